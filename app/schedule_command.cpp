@@ -132,7 +132,7 @@ void tell_scattered(const core::Engine& engine, const std::vector<Decision>& dec
     bool asks = false;
     for (const auto& set : workload.gang.pod_sets) asks = asks || set.topology.explicit_request();
     for (const auto& group : workload.gang.groups) {
-      asks = asks || group.topology.required || group.topology.preferred;
+      for (const auto& level : group.levels()) asks = asks || level;
     }
     const encode::Spread spread = encode::spread_of(engine, decision);
     if (asks || spread.groups < 2) continue;
@@ -328,7 +328,8 @@ void add_what_if_flags(CLI::App& command, ScheduleFlags& flags) {
       ->excludes(required);
   command
       .add_option("--slice", flags.slice,
-                  "Slices of PODS pods inside one domain of LEVEL (pod set with the most pods)")
+                  "Slices of PODS pods inside one domain of LEVEL (pod set with the most pods); "
+                  "auto: even slices on the fewest domains")
       ->type_name("LEVEL:PODS")
       ->group(group);
   command.add_option("--replicas", flags.replicas, "Replicas of the pod set with the most pods")

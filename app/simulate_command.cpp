@@ -50,7 +50,8 @@ class DecisionLog : public core::SimulationObserver {
   explicit DecisionLog(const std::string& path) : file_(path), opened_(file_.good()) {}
 
   void admitted(std::int64_t now, const core::Admitted& gang) override {
-    write({now, ++seq_, core::index(gang.gang), gang.workload->key(), gang.admission.get()});
+    write({now, ++seq_, core::index(gang.gang), gang.workload->key(), gang.admission.get(), false,
+           gang.grows});
   }
   void evicted(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
     write({now, ++seq_, core::index(gang), workload.key(), nullptr, true});

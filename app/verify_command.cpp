@@ -27,9 +27,11 @@ constexpr const char* kVerifyExamples =
     "  tessera schedule -C dump/ -f jobs/ -o pods > answer\n"
     "  tessera verify -C dump/ -f jobs/ --answer answer       any answer in this form, also by "
     "hand\n"
-    "  tessera verify -C dump/ -f jobs/ --answer answer.json  Workloads with assignments to hosts\n"
-    "Checks capacity, node filters, minima, levels, slices, exclusive domains and spread.\n"
-    "Does not check quota, nor whether a gang that the answer leaves out could be placed.\n"
+    "  tessera verify -C dump/ --answer answer.json           Workloads with assignments to hosts\n"
+    "Checks capacity, node filters, minima, levels, slices, exclusive domains, spread and "
+    "balance.\n"
+    "Does not check quota or spares, nor whether a gang that the answer leaves out could be "
+    "placed.\n"
     "Exit: 0 the answer is right, 12 it breaks a rule, 3 a line of it cannot be read\n";
 
 struct VerifyFlags {
@@ -105,8 +107,19 @@ class PodTable {
   std::vector<std::string> names_;
 };
 
+/// Without -f, a Workload of the answer says itself what it asks for.
+void add_unknown_workloads(const core::Inventory& answer, Session& session) {
+  if (!session.input->to_place.empty()) return;
+  std::vector<core::Workload>& known = session.input->inventory.workloads;
+  std::set<std::string> keys;
+  for (const core::Workload& workload : known) keys.insert(workload.key());
+  for (const core::Workload& workload : answer.workloads) {
+    if (!keys.contains(workload.key())) known.emplace_back(workload).status = {};
+  }
+}
+
 /// Workloads with assignments, as `schedule -o json` writes them.
-GivenAnswer read_workloads(const Session& session, const std::string& path, Messages& messages,
+GivenAnswer read_workloads(Session& session, const std::string& path, Messages& messages,
                            ExitCode& exit) {
   ingest::Loader loader(session.settings);
   loader.read_path(path, ingest::Role::kState);
@@ -116,7 +129,8 @@ GivenAnswer read_workloads(const Session& session, const std::string& path, Mess
     messages.error(error);
     exit.add(Exit::kInvalid);
   }
-  const core::Inventory& inventory = session.input->inventory;
+  core::Inventory& inventory = session.input->inventory;
+  add_unknown_workloads(loaded.inventory, session);
   std::map<std::string, std::size_t> positions;
   for (std::size_t w = 0; w < inventory.workloads.size(); ++w) {
     positions.emplace(inventory.workloads[w].key(), w);
@@ -175,7 +189,7 @@ std::string json_text(const GivenAnswer& answer, const std::vector<core::BrokenR
 int verify(const VerifyFlags& flags) {
   Messages messages = start_messages(flags.run);
   ExitCode exit;
-  const Session session = open_session(flags.run, flags.input, messages, exit);
+  Session session = open_session(flags.run, flags.input, messages, exit);
   const std::string text = read_file(flags.answer);
   const std::size_t first = text.find_first_not_of(" \t\r\n");
   const bool table = first == std::string::npos ||

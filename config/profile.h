@@ -32,6 +32,7 @@ struct Profile {
   SliceRemainder slice_remainder = SliceRemainder::kReject;
   bool preferred_affinity = true;
   DomainChoice tree_domains = DomainChoice::kTightest;
+  topology::ElasticSlices elastic_slices = topology::ElasticSlices::kWhole;
   LeaderFilters leader_filters = LeaderFilters::kOwn;
   PodUsage pod_usage = PodUsage::kAll;
   bool overlapping_flavors = true;

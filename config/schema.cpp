@@ -43,9 +43,11 @@ std::vector<ProfileField> make_fields() {
       // Spread preferred requests evenly: never, when that takes fewer domains, or whenever
       // possible.
       choice("balancedPlacement", &Profile::balanced_placement, {"Off", "WhenFewer", "Kueue"}),
-      // A slice size that does not divide the pod count: refused at once, or counted as Kueue does
-      // and never admitted short.
-      choice("sliceRemainder", &Profile::slice_remainder, {"Reject", "Kueue"}),
+      // A slice size that does not divide the pod count: refused at once; counted as Kueue does and
+      // never admitted short; or placed with a smaller last slice.
+      choice("sliceRemainder", &Profile::slice_remainder, {"Reject", "Kueue", "SmallerLast"}),
+      // A slice beyond the minimum of a gang tree starts whole, or with the pods that fit.
+      choice("elasticSlices", &Profile::elastic_slices, {"Whole", "Partial"}),
       // Preferred node affinity ranks domains before capacity does.
       flag("preferredAffinity", &Profile::preferred_affinity),
       // Whose node filters decide where a group's leader may go.

@@ -218,11 +218,20 @@ void SettingsReader::read_level(Value value, const std::string& path,
       level.alias = text(v, field);
     } else if (v.key() == "display") {
       level.display = text(v, field);
+    } else if (v.key() == "spares") {
+      level.spares = number(v, field, {0, 1'000'000}).value_or(0);
+    } else if (v.key() == "sparePolicy") {
+      level.spare_policy =
+          static_cast<topology::SparePolicy>(choice(v, field, {"Soft", "Hold"}).value_or(0));
     } else {
-      unknown(v, path, {"label", "alias", "display"});
+      unknown(v, path, {"label", "alias", "display", "spares", "sparePolicy"});
     }
   }
   if (level.label.empty()) return report(value, path + ".label", "a level needs a label");
+  if (level.spares > 0 && level.label == topology::hostname_label()) {
+    report(value["spares"], path + ".spares", "a host has no spare hosts: write this at the rack");
+    level.spares = 0;
+  }
   topology.levels.push_back(std::move(level));
 }
 

@@ -71,6 +71,11 @@ class Writer {
       std::string text = "  - {label: " + quoted(level.label.str());
       if (!level.alias.empty()) text += ", alias: " + quoted(level.alias);
       if (!level.display.empty()) text += ", display: " + quoted(level.display);
+      if (level.spares > 0) {
+        const bool hold = level.spare_policy == topology::SparePolicy::kHold;
+        text += ", spares: " + std::to_string(level.spares) +
+                ", sparePolicy: " + (hold ? "Hold" : "Soft");
+      }
       line(text + "}", true);
     }
     const bool open = topology.unlabelled == topology::UnlabelledNodes::kUnconstrainedOnly;

@@ -72,7 +72,7 @@ target_compile_definitions(tessera_planted PUBLIC TESSERA_PLANTED_BUGS)
 target_link_libraries(tessera_planted PUBLIC tessera_test_flags tessera_actors)
 tessera_tests(planted FOLDERS planted LINK tessera_planted tessera_engine_test_support)
 tessera_tests(ingest FOLDERS ${ingest_rooms} LINK tessera_test_support tessera_ingest)
-tessera_tests(app FOLDERS app app/console LINK tessera_test_support tessera_app)
+tessera_tests(app FOLDERS app app/console app/trees LINK tessera_test_support tessera_app)
 add_dependencies(app_tests tessera)
 
 # A test that no program holds would pass for ever.

@@ -50,6 +50,10 @@ DomainRuns::DomainRuns(const TopologySpec& topology, std::span<const NodeRecord>
     }
   }
   place_empty_runs();
+  above_host_ = level_count() - (topology.host_level() ? 1 : 0);
+  for (const std::uint32_t host : order_) {
+    if (depth == 0 || domain_of(level_count() - 1, host) == kNone) unlabelled_.push_back(host);
+  }
 }
 
 /// A domain without domains inside it has an empty run where they would be.

@@ -41,6 +41,19 @@ class DomainRuns {
   std::uint32_t host_count() const { return static_cast<std::uint32_t>(order_.size()); }
   /// Host numbers in path order; hosts that lack the next label come last in their domain.
   std::span<const std::uint32_t> order() const { return order_; }
+  /// The hosts of a domain, in path order.
+  std::span<const std::uint32_t> hosts(int of_level, std::uint32_t domain) const {
+    return order().subspan(level(of_level)[domain].begin, level(of_level)[domain].hosts());
+  }
+  /// Hosts that are in no domain of the last level.
+  std::span<const std::uint32_t> unlabelled() const { return unlabelled_; }
+  /// The number of levels above the hostname.
+  int levels_above_host() const { return above_host_; }
+  /// The domain of `to_level` that holds a domain of `of_level` (to_level <= of_level).
+  std::uint32_t above(int of_level, std::uint32_t domain, int to_level) const {
+    for (; of_level > to_level; --of_level) domain = level(of_level)[domain].parent;
+    return domain;
+  }
   /// The domain of a host at a level, or kNone.
   std::uint32_t domain_of(int level, std::uint32_t host) const {
     return domain_of_[static_cast<std::size_t>(level) * order_.size() + host];
@@ -54,7 +67,8 @@ class DomainRuns {
   void place_empty_runs();
 
   std::vector<std::vector<Domain>> levels_;
-  std::vector<std::uint32_t> order_;
+  std::vector<std::uint32_t> order_, unlabelled_;
+  int above_host_ = 0;
   std::vector<std::uint32_t> domain_of_;  // level by level
 };
 

@@ -24,10 +24,18 @@
 
 namespace tessera::topology {
 
+/// What becomes of the spare hosts of a domain (kinds.md C4).
+enum class SparePolicy : std::uint8_t {
+  kSoft,  // balanced groups are sized without them; any pod may use them
+  kHold,  // the same, and they stay idle until another host of the domain breaks
+};
+
 struct TopologyLevel {
   Symbol label;
-  std::string alias;    // short name for people ("rack"); empty: none
-  std::string display;  // label whose value is shown instead of the level's own; empty: none
+  std::string alias;        // short name for people ("rack"); empty: none
+  std::string display;      // label whose value is shown instead of the level's own; empty: none
+  std::int64_t spares = 0;  // hosts of each domain that it does not promise
+  SparePolicy spare_policy = SparePolicy::kSoft;
 };
 
 /// What happens to a node that lacks the label of a level.

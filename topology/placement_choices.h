@@ -13,7 +13,9 @@ namespace tessera::topology {
 enum class Algorithm : std::uint8_t { kBestFit, kLeastFreeCapacity, kMostFreeCapacity };
 enum class BalancedPlacement : std::uint8_t { kOff, kWhenFewer, kKueue };  // placement.md 5
 enum class LeaderFilters : std::uint8_t { kOwn, kWorkers };  // placement.md 2.2, Kueue issue 15373
-enum class SliceRemainder : std::uint8_t { kReject, kKueue };  // placement.md 7 [D]
+enum class SliceRemainder : std::uint8_t { kReject, kKueue, kSmallerLast };  // placement.md 7 [D]
+/// How a slice beyond the minimum of a gang tree is placed (gangs.md 3.3).
+enum class ElasticSlices : std::uint8_t { kWhole, kPartial };
 
 /// Which of the domains that could take a group of a gang tree is tried first (docs/gang-trees.md).
 enum class DomainChoice : std::uint8_t {

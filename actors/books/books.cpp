@@ -38,24 +38,20 @@ bool stands_for(const std::map<std::string, const Workload*>& holders, const Pod
 }  // namespace
 
 Books::Books(const Cluster& cluster, std::span<const Flavor> flavors, Ledger ledger,
-             const solver::IndexLimits& index)
-    : Books(cluster, flavors, cluster.empty(), std::move(ledger), index) {}
+             const solver::IndexLimits& index, std::span<const topology::TopologySpec> topologies)
+    : Books(cluster, flavors, cluster.empty(), Claims(topologies), std::move(ledger),
+            solver::Index(index)) {
+  spares_ = Spares(cluster, topologies, capacity_);
+}
 
 Books::Books(const Cluster& cluster, std::span<const Flavor> flavors, topology::Capacity capacity,
-             Ledger ledger, const solver::IndexLimits& index)
+             Claims claims, Ledger ledger, const solver::Index& index)
     : cluster_(&cluster),
       flavors_(flavors),
       capacity_(std::move(capacity)),
       index_(index),
-      ledger_(std::move(ledger)) {}
-
-Books::Books(const Cluster& cluster, std::span<const Flavor> flavors, topology::Capacity capacity,
-             const solver::Index& index, Ledger ledger)
-    : cluster_(&cluster),
-      flavors_(flavors),
-      capacity_(std::move(capacity)),
-      index_(index),
-      ledger_(std::move(ledger)) {}
+      ledger_(std::move(ledger)),
+      claims_(std::move(claims)) {}
 
 bool has_domains(const Admission& admission) {
   return std::any_of(admission.pod_sets.begin(), admission.pod_sets.end(),
@@ -103,6 +99,7 @@ std::optional<topology::NodeId> Books::count_pod(const PodRecord& pod, config::P
   if (!node || !others_.counted.emplace(pod.namespace_name, pod.name).second) return node;
   const Amounts amounts = solver::pod_amounts(pod.request);
   capacity_.add_pod(*node, amounts);
+  spares_.follow(*node, capacity_);
   others_.pods[*node].add(amounts);
   return node;
 }
@@ -112,6 +109,7 @@ std::optional<topology::NodeId> Books::discount_pod(const PodRecord& pod) {
   const std::optional<topology::NodeId> node = cluster_->find_node(pod.node.view());
   const Amounts amounts = solver::pod_amounts(pod.request);
   capacity_.remove_pod(*node, amounts);
+  spares_.follow(*node, capacity_);
   others_.pods[*node].subtract(amounts);
   return node;
 }
@@ -131,6 +129,7 @@ void Books::count_quota(const PodRecord& pod, const HoldersByKey& holders) {
 
 Held Books::empty_hands(const Workload& workload) {
   Held held;
+  held.requests.reserve(workload.gang.pod_sets.size());
   for (const solver::PodSet& pod_set : workload.gang.pod_sets) {
     held.requests.push_back(intern(pod_set.request));
   }
@@ -164,6 +163,8 @@ void Books::take(const Held& held) {
   for (const Held::Pods& part : held.pods) {
     capacity_.book(part.cell, held.requests[part.pod_set]->rows, part.pods);
   }
+  claims_.add(held.claims, capacity_);
+  spares_.follow(held.pods, capacity_);
 }
 
 /// Goes in reverse order, so that each step undoes the latest one. Then a cohort gives back to its
@@ -175,6 +176,8 @@ void Books::give_back(const Held& held) {
   for (auto it = held.pods.rbegin(); it != held.pods.rend(); ++it) {
     capacity_.release(it->cell, held.requests[it->pod_set]->rows, it->pods);
   }
+  claims_.remove(held.claims, capacity_);
+  spares_.follow(held.pods, capacity_);
 }
 
 void Books::admit(GangId gang, const Workload& workload, const Admission& admission,
@@ -201,6 +204,7 @@ Held Books::held_of(const Workload& workload, const Admission& admission,
     Seating seating =
         seat(Places(*cluster_, flavors_), *cluster_, workload, admission, held.requests, pods);
     held.pods = std::move(seating.pods);
+    held.claims = claims_.of(workload, held.pods, *cluster_);
     held.follows_pods = seating.follows_pods;
     for (const PodRecord* stray : seating.strays) count_pod(*stray, config::PodUsage::kAll);
     std::move(seating.mismatches.begin(), seating.mismatches.end(),
@@ -235,6 +239,9 @@ const Held& Books::place(GangId gang, const Workload& workload, const Decision& 
 
 Held Books::held_of(const Workload& workload, const Decision& decision) {
   Held held = empty_hands(workload);
+  std::size_t parts = 0;
+  for (const PodSetDecision& pod_set : decision.pod_sets) parts += pod_set.placement.size();
+  held.pods.reserve(parts);
   const std::optional<QuotaNode> queue = ledger_.queue(decision.cluster_queue);
   for (std::size_t i = 0; i < decision.pod_sets.size(); ++i) {
     const PodSetDecision& pod_set = decision.pod_sets[i];
@@ -247,6 +254,7 @@ Held Books::held_of(const Workload& workload, const Decision& decision) {
     }
     add_pods(pod_set, static_cast<std::uint32_t>(i), held);
   }
+  held.claims = claims_.of(workload, held.pods, *cluster_);
   held.follows_pods = cluster_->mixes_leaves() &&
                       std::any_of(held.pods.begin(), held.pods.end(), [&](const Held::Pods& part) {
                         return !cluster_->cells()->is_host(part.cell);
@@ -275,13 +283,29 @@ void Books::end_reservations() {
   reserved_.clear();
 }
 
+/// False if another gang has come to a domain that the placement would own.
+bool Books::may_claim(const Workload& workload, const Held& wanted, const Claims::List& own) const {
+  std::map<solver::ExclusiveScope, solver::HostTest> foreign;
+  for (const auto& claim : claims_.of(workload, wanted.pods, *cluster_)) {
+    if (std::any_of(own.begin(), own.end(),
+                    [&](const auto& has) { return has->hosts == claim->hosts; }))
+      continue;
+    solver::HostTest& test = foreign[claim->scope];
+    if (!test) test = claims_.foreign(workload, claim->scope, own, *cluster_, capacity_);
+    if (std::any_of(claim->hosts.begin(), claim->hosts.end(), test)) return false;
+  }
+  return true;
+}
+
 bool Books::room_for(const Workload& workload, std::span<const PodSetDecision> pod_sets) {
   Held wanted = empty_hands(workload);
   for (std::size_t i = 0; i < pod_sets.size(); ++i) {
     add_pods(pod_sets[i], static_cast<std::uint32_t>(i), wanted);
   }
   std::size_t assumed = 0;
-  bool fits = true;
+  const Claims::List own = claims_.own(workload, {});
+  bool fits = may_claim(workload, wanted, own);
+  close_claimed(own, capacity_, -1);
   for (; assumed < wanted.pods.size() && fits; ++assumed) {
     const Held::Pods& part = wanted.pods[assumed];
     fits = capacity_.fits(part.cell, wanted.requests[part.pod_set]->rows, part.pods);
@@ -292,6 +316,7 @@ bool Books::room_for(const Workload& workload, std::span<const PodSetDecision> p
     const Held::Pods& part = wanted.pods[i];
     capacity_.forget(part.cell, wanted.requests[part.pod_set]->rows, part.pods);
   }
+  close_claimed(own, capacity_, 1);
   return fits;
 }
 
@@ -306,18 +331,26 @@ Held Books::release(GangId gang) {
 }
 
 Books Books::without(std::span<const GangId> gangs, std::span<const PodRecord* const> pods) const {
-  Books books(*cluster_, flavors_, capacity_, index_, ledger_);
+  Books books(*cluster_, flavors_, capacity_, claims_, ledger_, index_);
+  books.spares_ = spares_;
   std::set<GangId> ended;
   for (const GangId gang : gangs) {
     const auto at = held_.find(gang);
     if (at != held_.end() && ended.insert(gang).second) books.give_back(at->second);
   }
   std::set<std::pair<std::string_view, std::string_view>> gone;
+  std::set<std::string_view> owners;
   for (const PodRecord* pod : pods) {
     if (others_.counted.count({pod->namespace_name, pod->name}) == 0) continue;
     if (!gone.emplace(pod->namespace_name, pod->name).second) continue;
     const std::optional<topology::NodeId> node = cluster_->find_node(pod->node.view());
     books.capacity_.remove_pod(*node, solver::pod_amounts(pod->request));
+    books.spares_.follow(*node, books.capacity_);
+    owners.insert(pod->workload);
+  }
+  for (const auto& claim : claims_.all()) {
+    if (claim->of_running && owners.contains(claim->workload))
+      books.claims_.remove({claim}, books.capacity_);
   }
   return books;
 }

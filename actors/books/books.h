@@ -21,7 +21,9 @@
 #include <vector>
 
 #include "actors/books/accounting.h"
+#include "actors/books/claims.h"
 #include "actors/books/seating.h"
+#include "actors/books/spares.h"
 #include "actors/capacity/cluster.h"
 #include "actors/quota/ledger.h"
 #include "actors/records/admitted.h"
@@ -31,12 +33,12 @@ namespace tessera::core {
 
 class Books {
  public:
-  /// The cluster and the flavors outlive the books.
+  /// The cluster, the flavors and the topologies outlive the books.
   Books(const Cluster& cluster, std::span<const Flavor> flavors, Ledger ledger,
-        const solver::IndexLimits& index);
-  /// Books over a given capacity. They start without any holdings.
+        const solver::IndexLimits& index, std::span<const topology::TopologySpec> topologies = {});
+  /// A snapshot for searches: a given capacity with its claims, and no holdings.
   Books(const Cluster& cluster, std::span<const Flavor> flavors, topology::Capacity capacity,
-        Ledger ledger, const solver::IndexLimits& index);
+        Claims claims, Ledger ledger, const solver::Index& index);
 
   const Cluster& cluster() const { return *cluster_; }
   const topology::Capacity& capacity() const { return capacity_; }
@@ -48,6 +50,14 @@ class Books {
   /// By gang.
   const std::unordered_map<GangId, Held>& held() const { return held_; }
   const OthersUse& others() const { return others_; }
+  const Claims& claims() const { return claims_; }
+  Spares& spares() { return spares_; }
+  /// The exclusive groups of the workload own the domains where their pods run already.
+  void claim_running(const Workload& workload) {
+    claims_.add(claims_.of(workload, std::nullopt, *cluster_), capacity_);
+  }
+  /// For a what-if: nobody owns a domain.
+  void drop_claims() { claims_.remove({claims_.all().begin(), claims_.all().end()}, capacity_); }
   /// How much quota of a column each gang holds, in any queue.
   std::map<GangId, std::int64_t> quota_holders(QuotaColumn column) const;
 
@@ -92,8 +102,6 @@ class Books {
   Books without(std::span<const GangId> gangs, std::span<const PodRecord* const> pods) const;
 
  private:
-  Books(const Cluster& cluster, std::span<const Flavor> flavors, topology::Capacity capacity,
-        const solver::Index& index, Ledger ledger);
   using HoldersByKey = std::map<std::string, const Workload*>;
   /// Counts the quota that a pod uses in a KAI Queue, unless an admission of one of `holders`
   /// stands for the pod.
@@ -107,6 +115,7 @@ class Books {
   void add_pods(const PodSetDecision& pod_set, std::uint32_t position, Held& held) const;
   void add_quota(QuotaNode queue, const ResourceFlavors& flavors, const Amounts& usage,
                  Held& held) const;
+  bool may_claim(const Workload& workload, const Held& wanted, const Claims::List& own) const;
   void take(const Held& held);
   void give_back(const Held& held);
 
@@ -115,10 +124,12 @@ class Books {
   topology::Capacity capacity_;
   solver::Index index_;  // of capacity_
   Ledger ledger_;
+  Claims claims_;
+  Spares spares_;
   std::unordered_map<GangId, Held> held_;
   /// Where the parts of each growth begin in what its gang holds, by gang that grew.
   struct Mark {
-    std::size_t pods, quota;
+    std::size_t pods, quota, claims;
   };
   std::unordered_map<GangId, std::vector<Mark>> growths_;
   std::unordered_multimap<std::uint64_t, std::shared_ptr<const PodRequest>> requests_;

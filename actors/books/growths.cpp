@@ -24,7 +24,8 @@ void Books::add(GangId gang, Held added) {
   if (at == held_.end()) throw BrokenInvariant("gang " + text(gang) + " grows and holds nothing");
   Held& held = at->second;
   take(added);
-  growths_[gang].push_back({held.pods.size(), held.quota.size()});
+  growths_[gang].push_back({held.pods.size(), held.quota.size(), held.claims.size()});
+  held.claims.insert(held.claims.end(), added.claims.begin(), added.claims.end());
   held.pods.insert(held.pods.end(), added.pods.begin(), added.pods.end());
   held.quota.insert(held.quota.end(), added.quota.begin(), added.quota.end());
   held.follows_pods = held.follows_pods || added.follows_pods;
@@ -40,13 +41,16 @@ Held Books::part(GangId gang, std::size_t number) const {
   const auto marks = growths_.find(gang);
   if (marks == growths_.end()) return all;
   const auto place = [](std::size_t at) { return static_cast<std::ptrdiff_t>(at); };
-  const Mark begin = number == 0 ? Mark{0, 0} : marks->second.at(number - 1);
-  const Mark end = number < marks->second.size() ? marks->second[number]
-                                                 : Mark{all.pods.size(), all.quota.size()};
+  const Mark begin = number == 0 ? Mark{0, 0, 0} : marks->second.at(number - 1);
+  const Mark end = number < marks->second.size()
+                       ? marks->second[number]
+                       : Mark{all.pods.size(), all.quota.size(), all.claims.size()};
   Held part;
   part.requests = all.requests;
   part.pods.assign(all.pods.begin() + place(begin.pods), all.pods.begin() + place(end.pods));
   part.quota.assign(all.quota.begin() + place(begin.quota), all.quota.begin() + place(end.quota));
+  part.claims.assign(all.claims.begin() + place(begin.claims),
+                     all.claims.begin() + place(end.claims));
   part.follows_pods = all.follows_pods;
   return part;
 }
@@ -57,6 +61,7 @@ Held Books::shrink(GangId gang) {
   Held& rest = held_.at(gang);
   rest.pods.resize(rest.pods.size() - last.pods.size());
   rest.quota.resize(rest.quota.size() - last.quota.size());
+  rest.claims.resize(rest.claims.size() - last.claims.size());
   const auto marks = growths_.find(gang);
   marks->second.pop_back();
   if (marks->second.empty()) growths_.erase(marks);

@@ -27,6 +27,15 @@ struct PodRequest {
   std::uint64_t hash = 0;  // amounts_hash() of `amounts`
 };
 
+/// A domain that an exclusive group owns (claims.h).
+struct Claim {
+  std::string workload, namespace_name;  // the first: Workload::key()
+  solver::ExclusiveScope scope = solver::ExclusiveScope::kNamespace;
+  bool of_running = false;   // through pods that ran before, not through an admission
+  std::uint32_t pod_on = 0;  // a host with a pod of the group
+  std::vector<std::uint32_t> hosts;
+};
+
 /// What one workload holds.
 struct Held {
   struct Pods {
@@ -42,6 +51,7 @@ struct Held {
   std::vector<std::shared_ptr<const PodRequest>> requests;  // by pod set
   std::vector<Pods> pods;
   std::vector<Quota> quota;
+  std::vector<std::shared_ptr<const Claim>> claims;
   /// The admission leaves open on which node a pod runs, and its bound pods say it: `pods` changes
   /// with them.
   bool follows_pods = false;

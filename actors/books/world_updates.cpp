@@ -24,17 +24,20 @@ Worlds::Followed Worlds::update_node(const topology::NodeRecord& record) {
   const auto at = std::lower_bound(nodes.begin(), nodes.end(), record.name, name_before);
   if (at == nodes.end() || at->name != record.name) {
     nodes.insert(at, record);
+    renumbered_ = true;
     return {false, std::nullopt};
   }
   const topology::NodeRecord before = std::exchange(*at, record);
   const topology::NodeId node{static_cast<std::uint32_t>(at - nodes.begin())};
-  if (nodes.size() != state_.nodes.size()) return {false, std::nullopt};  // they are made anew
+  const bool by_domain = current_->spares().any() || !current_->claims().all().empty();
+  if (renumbered_ || (by_domain && before.labels != record.labels)) return {false, std::nullopt};
   empty_ = nullptr;
   any_broken_.reset();
   healthy_ = nullptr;
   if (!cluster_->update_node(node, before, current_->scratch_capacity(), current_->live_index())) {
     return {false, std::nullopt};
   }
+  current_->spares().follow(node, current_->scratch_capacity());
   return {true, node};
 }
 
@@ -43,6 +46,7 @@ Worlds::Followed Worlds::delete_node(Symbol name) {
   const auto at = std::lower_bound(nodes.begin(), nodes.end(), name, name_before);
   if (at == nodes.end() || at->name != name) return {};
   nodes.erase(at);
+  renumbered_ = true;
   return {false, std::nullopt};
 }
 
@@ -128,7 +132,7 @@ Worlds::Followed Worlds::update_pod(const PodRecord& record) {
   state_.pods.insert_or_assign(key, record);
   index_pod(record);
   // No workload holds the quota that this pod uses in a KAI Queue, so the owners must be made anew.
-  if (!followed.in_place || !record.kai_queue.empty()) return {false, std::nullopt};
+  if (renumbered_ || !followed.in_place || !record.kai_queue.empty()) return {false, std::nullopt};
   if (const Admitted* admitted = assigned(record)) {
     if (current_->held().at(admitted->gang).follows_pods) return {false, std::nullopt};
     recount_near(record, *admitted);
@@ -152,7 +156,8 @@ Worlds::Followed Worlds::delete_pod(const PodKey& key) {
     if (on_node->second.empty()) of_workload->second.erase(on_node);
     if (of_workload->second.empty()) pods_of_.erase(of_workload);
   }
-  if (!record.kai_queue.empty()) return {false, std::nullopt};
+  if (renumbered_ || !record.kai_queue.empty() || state_.exclusive.contains(record.workload))
+    return {false, std::nullopt};
   const Followed followed{true, current_->discount_pod(record)};
   if (const Admitted* admitted = assigned(record)) {
     if (current_->held().at(admitted->gang).follows_pods) return {false, std::nullopt};

@@ -18,21 +18,29 @@ WorldState state_of(const std::shared_ptr<const Inventory>& inventory, bool live
   for (HeldAtStart& held : held_at_start(inventory)) {
     state.live.emplace(held.admitted.gang, std::move(held.admitted));
   }
+  for (const Workload& workload : inventory->workloads) {
+    if (workload.gang.has_exclusive_group())
+      state.exclusive[workload.key()] = {inventory, &workload};
+  }
   return state;
 }
 
-Worlds::Worlds(WorldState state, std::span<const Flavor> flavors, const Ledger& ledger,
+Worlds::Worlds(WorldState state, std::span<const Flavor> flavors,
+               std::span<const topology::TopologySpec> topologies, const Ledger& ledger,
                const config::Profile& profile, const solver::IndexLimits& index,
                Accounting& accounting)
     : state_(std::move(state)),
       flavors_(flavors),
+      topologies_(topologies),
       profile_(profile),
       index_(index),
       idle_(ledger),
       cluster_(std::make_unique<Cluster>(
           state_.nodes, flavors, profile,
-          is_live() ? topology::TreeUse::kLive : topology::TreeUse::kOnce)),
-      current_(std::make_unique<Books>(*cluster_, flavors, ledger, index)) {
+          // Pods on cordoned nodes matter to exclusive groups, and only a live tree books them.
+          is_live() || !state_.exclusive.empty() ? topology::TreeUse::kLive
+                                                 : topology::TreeUse::kOnce)),
+      current_(std::make_unique<Books>(*cluster_, flavors, ledger, index, topologies)) {
   for (const auto& [key, pod] : state_.pods) index_pod(pod);
   accounting.admitted_workloads = static_cast<std::int64_t>(state_.live.size());
   book_state(*current_, accounting);
@@ -44,10 +52,13 @@ void Worlds::book_state(Books& books, Accounting& accounting) const {
     books.admit(gang, *admitted.workload, *admitted.admission, settling_pods(admitted), accounting);
   }
   books.count_pods(state_.pods, state_.live, profile_.pod_usage, accounting);
+  for (const auto& [key, workload] : state_.exclusive) {
+    if (pods_of_.contains(key)) books.claim_running(*workload);
+  }
 }
 
 Books& Worlds::empty() {
-  if (!empty_) empty_ = std::make_unique<Books>(*cluster_, flavors_, idle_, index_);
+  if (!empty_) empty_ = std::make_unique<Books>(*cluster_, flavors_, idle_, index_, topologies_);
   return *empty_;
 }
 
@@ -63,7 +74,7 @@ Books& Worlds::healthy() {
   if (!healthy_) {
     healthy_nodes_ = healthy_nodes(state_.nodes);
     healthy_cluster_ = std::make_unique<Cluster>(healthy_nodes_, flavors_, profile_);
-    healthy_ = std::make_unique<Books>(*healthy_cluster_, flavors_, idle_, index_);
+    healthy_ = std::make_unique<Books>(*healthy_cluster_, flavors_, idle_, index_, topologies_);
   }
   return *healthy_;
 }
@@ -136,7 +147,7 @@ Worlds::Repaired Worlds::with_healthy_nodes(const std::vector<topology::NodeId>&
     record = healthy_node(record);
   }
   repaired.cluster = std::make_unique<Cluster>(repaired.nodes, flavors_, profile_);
-  repaired.books = std::make_unique<Books>(*repaired.cluster, flavors_, idle_, index_);
+  repaired.books = std::make_unique<Books>(*repaired.cluster, flavors_, idle_, index_, topologies_);
   Accounting unused;  // lost domains were reported when the state was read
   book_state(*repaired.books, unused);
   return repaired;

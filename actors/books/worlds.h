@@ -35,6 +35,8 @@ struct WorldState {
   std::vector<topology::NodeRecord> own_nodes;  // live worlds only: `nodes` shows these
   std::map<PodKey, PodRecord> pods;             // bound
   std::unordered_map<GangId, Admitted> live;    // workloads that hold something
+  /// By key, workloads of the input with exclusive groups. They own domains while pods of them run.
+  std::map<std::string, std::shared_ptr<const Workload>> exclusive;
 };
 /// The state of an inventory, whose nodes outlive it. `live`: the state has its own nodes, which
 /// may change.
@@ -42,8 +44,9 @@ WorldState state_of(const std::shared_ptr<const Inventory>& inventory, bool live
 
 class Worlds {
  public:
-  /// `flavors` and the nodes of `state` outlive the worlds.
-  Worlds(WorldState state, std::span<const Flavor> flavors, const Ledger& ledger,
+  /// `flavors`, `topologies` and the nodes of `state` outlive the worlds.
+  Worlds(WorldState state, std::span<const Flavor> flavors,
+         std::span<const topology::TopologySpec> topologies, const Ledger& ledger,
          const config::Profile& profile, const solver::IndexLimits& index, Accounting& accounting);
 
   Books& current() { return *current_; }
@@ -113,6 +116,7 @@ class Worlds {
   bool is_live() const { return !state_.own_nodes.empty(); }
 
   WorldState state_;
+  bool renumbered_ = false;  // a node came or went: the books name other nodes than the state
   using ByNode = std::map<std::string, std::set<PodKey>, std::less<>>;
   std::map<std::string, ByNode> pods_of_;  // by workload
   /// What the growths added that these worlds booked, by gang.
@@ -121,6 +125,7 @@ class Worlds {
   std::optional<std::unordered_map<std::string, GangId>> gang_of_;
   std::vector<topology::NodeId> touched_;
   std::span<const Flavor> flavors_;
+  std::span<const topology::TopologySpec> topologies_;
   config::Profile profile_;
   solver::IndexLimits index_;
   Ledger idle_;  // no quota is in use

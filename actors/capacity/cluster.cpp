@@ -166,6 +166,7 @@ bool Cluster::update_node(topology::NodeId node, const NodeRecord& before,
   const NodeRecord& now = nodes_[topology::index(node)];
   if (!capacity.resize_node(node, before.allocatable, now.allocatable)) return false;
   empty_->resize_node(node, before.allocatable, now.allocatable);
+  if (tree_hosts_) tree_hosts_->forget_promises();
   const bool same_place =
       before.labels == now.labels && before.taints == now.taints && before.usable() == now.usable();
   if (same_place) return true;

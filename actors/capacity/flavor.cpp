@@ -70,7 +70,8 @@ bool matches_labels(const FlavorRecord& flavor, const topology::NodeFilter& filt
 std::optional<Symbol> first_unknown_level(const topology::TopologySpec& topology,
                                           const solver::TopologyRequest& request) {
   const auto known = [&](Symbol name) { return topology.find_level(name.view()).has_value(); };
-  for (const std::optional<Symbol>& label : {request.required, request.preferred}) {
+  for (const std::optional<Symbol>& label :
+       {request.required, request.preferred, request.balance}) {
     if (label && !known(*label)) return label;
   }
   for (const solver::SliceLayer& layer : request.layers) {

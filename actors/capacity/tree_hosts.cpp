@@ -3,20 +3,58 @@
 
 #include <algorithm>
 
+#include "topology/closed_cells.h"
+
 namespace tessera::core {
 
 using topology::CellId;
 using topology::NodeId;
 
-TreeHosts::TreeHosts(std::span<const topology::NodeRecord> nodes, const topology::CellMap& cells)
-    : nodes_(nodes), map_(&cells) {
-  cells_.reserve(nodes.size());
-  for (std::uint32_t n = 0; n < nodes.size(); ++n) {
-    const std::span<const CellId> own = cells.cells_of_node(NodeId{n});
-    const auto host =
-        std::find_if(own.begin(), own.end(), [&](CellId cell) { return cells.is_host(cell); });
-    cells_.push_back(host != own.end() ? *host : own.empty() ? CellId{0} : own.front());
+namespace {
+
+std::int64_t times_in(const Amounts& room, const Amounts& one) {
+  std::int64_t most = INT32_MAX;
+  for (const topology::Amount& amount : one) {
+    if (amount.value > 0) most = std::min(most, room.get(amount.resource) / amount.value);
   }
+  return most;
+}
+
+/// Each size of pods must fit host by host, and all of them by their sum.
+std::int64_t units_in(std::span<const Amounts* const> hosts, const TreeHosts::Promise& asked) {
+  Amounts room, unit;
+  for (const Amounts* host : hosts) room.add(*host);
+  std::int64_t most = INT32_MAX;
+  for (const auto& [one, count] : asked.pods) {
+    std::int64_t fit = 0;
+    for (const Amounts* host : hosts) fit += times_in(*host, one);
+    most = std::min(most, fit / count);
+    unit.add(one.times(count));
+  }
+  return std::min(most, times_in(room, unit));
+}
+
+}  // namespace
+
+std::optional<topology::LeafId> TreeHosts::leaf_of(const solver::FlavorView& view,
+                                                   std::uint32_t host) const {
+  for (const CellId cell : map_->cells_of_node(NodeId{host})) {
+    if (const std::uint32_t leaf = view.leaf_of(cell); leaf != UINT32_MAX)
+      return topology::LeafId{leaf};
+  }
+  return std::nullopt;
+}
+
+std::span<const CellId> TreeHosts::cells(const std::vector<const solver::FlavorView*>& views) {
+  if (cells_.size() > kMostKept) cells_.clear();
+  std::vector<CellId>& cells = cells_[views];
+  for (auto host = static_cast<std::uint32_t>(cells.size()); host < nodes_.size(); ++host) {
+    CellId& cell = cells.emplace_back();
+    for (auto view = views.rbegin(); view != views.rend(); ++view) {
+      if (const auto leaf = leaf_of(**view, host)) cell = (*view)->cells()[topology::index(*leaf)];
+    }
+  }
+  return cells;
 }
 
 const topology::DomainRuns& TreeHosts::runs(const topology::TopologySpec& topology) {
@@ -36,7 +74,7 @@ std::span<const std::vector<std::uint32_t>> TreeHosts::domains(
     for (const topology::DomainRuns::Domain& domain : hosts.level(level)) {
       std::uint32_t leaf = UINT32_MAX;
       for (std::uint32_t k = domain.begin; k < domain.end && leaf == UINT32_MAX; ++k) {
-        leaf = view.leaf_of(cells_[hosts.order()[k]]);
+        if (const auto own = leaf_of(view, hosts.order()[k])) leaf = topology::index(*own);
       }
       found.push_back(leaf == UINT32_MAX ? UINT32_MAX
                                          : topology::index(tree.ancestor(
@@ -57,21 +95,53 @@ std::shared_ptr<const std::vector<bool>> TreeHosts::barred(const solver::FlavorV
   const topology::DomainTree& tree = view.tree();
   for (std::uint32_t leaf = 0; leaf < tree.leaf_count(); ++leaf) {
     if (of->verdict[leaf] != 0) continue;
-    if (!map_->is_host(view.cells()[leaf])) continue;
-    // Nodes with one hostname are one leaf; the first of them stands for it.
     (*hosts)[topology::index(tree.nodes(topology::LeafId{leaf}).front())] = false;
   }
-  if (barred_.size() == kMostBarred) barred_.erase(barred_.begin());
+  if (barred_.size() == kMostKept) barred_.erase(barred_.begin());
   barred_.push_back({&view, of, std::move(hosts)});
   return barred_.back().hosts;
 }
 
-std::optional<std::uint32_t> TreeHosts::find(std::string_view node) const {
-  const auto at = std::lower_bound(
-      nodes_.begin(), nodes_.end(), node,
-      [](const auto& each, std::string_view name) { return each.name.view() < name; });
-  if (at == nodes_.end() || at->name.view() != node) return std::nullopt;
-  return static_cast<std::uint32_t>(at - nodes_.begin());
+bool TreeHosts::in_use(std::uint32_t host, const topology::Capacity& capacity) const {
+  const Symbol gpu = topology::gpu_resource();
+  const std::span<const CellId> own = map_->cells_of_node(NodeId{host});
+  const bool has_host =
+      std::any_of(own.begin(), own.end(), [&](CellId cell) { return map_->is_host(cell); });
+  return std::any_of(own.begin(), own.end(), [&](CellId cell) {
+    if (map_->is_host(cell) != has_host) return false;
+    if (topology::has_bookings(capacity, cell)) return true;
+    std::int64_t gpus = 0;
+    for (const NodeId node : map_->nodes(cell))
+      gpus = topology::saturating_add(gpus, nodes_[topology::index(node)].allocatable.get(gpu));
+    return capacity.amount(topology::Basis::kEmpty, gpu, cell) < gpus;
+  });
+}
+
+std::int64_t TreeHosts::promised(const Promise& asked) {
+  for (const auto& [known, units] : promises_) {
+    if (known == asked) return units;
+  }
+  const topology::DomainRuns& all = runs(*asked.topology);
+  const int level = asked.topology->find_level(asked.level.view()).value();
+  const auto spares =
+      static_cast<std::size_t>(asked.topology->levels[static_cast<std::size_t>(level)].spares);
+  std::int64_t most = 1;
+  for (std::uint32_t d = 0; d < all.level(level).size(); ++d) {
+    std::vector<const Amounts*> hosts;
+    bool serves = false;
+    for (const std::uint32_t host : all.hosts(level, d)) {
+      const topology::NodeRecord& node = nodes_[host];
+      serves = serves || !(*asked.barred)[host];
+      const Symbol gpu = topology::gpu_resource();
+      const Amounts& built =
+          node.allocatable.get(gpu) < node.capacity.get(gpu) ? node.capacity : node.allocatable;
+      if (times_in(built, asked.pods.back().first) > 0) hosts.push_back(&built);
+    }
+    if (serves && hosts.size() > spares)
+      most = std::max(most, units_in(std::span(hosts).subspan(spares), asked));
+  }
+  if (promises_.size() == kMostKept) promises_.clear();
+  return promises_.emplace_back(asked, most).second;
 }
 
 }  // namespace tessera::core

@@ -3,9 +3,8 @@
 // by each topology, with their cells, and where the pods of a filter may not go.
 //
 // Made by Cluster when a gang tree is first planned; valid until the labels, the taints or the
-// health of a node change. A host is a node; its number is the NodeId. A node whose flavor's
-// topology ends above the host has no host cell and takes no pods of gang trees. One thread at a
-// time, since tables are made when they are first asked for.
+// health of a node change. A host is a node; its number is the NodeId. The first node of a leaf
+// stands for the leaf. One thread at a time, since tables are made when they are first asked for.
 #pragma once
 
 #include <cstdint>
@@ -18,6 +17,7 @@
 
 #include "actors/capacity/flavor.h"
 #include "solver/gang/flavor_view.h"
+#include "topology/capacity.h"
 #include "topology/domain_runs.h"
 
 namespace tessera::core {
@@ -25,12 +25,15 @@ namespace tessera::core {
 class TreeHosts {
  public:
   /// Both outlive this.
-  TreeHosts(std::span<const topology::NodeRecord> nodes, const topology::CellMap& cells);
+  TreeHosts(std::span<const topology::NodeRecord> nodes, const topology::CellMap& cells)
+      : nodes_(nodes), map_(&cells) {}
 
   /// The hosts by their domains in a topology; kept by the topology's name.
   const topology::DomainRuns& runs(const topology::TopologySpec& topology);
-  /// By host; a node without a host cell has some other cell.
-  std::span<const topology::CellId> cells() const { return cells_; }
+  /// By host: its cell in the first of these views that has it, else any. Valid until the next
+  /// call.
+  std::span<const topology::CellId> cells(const std::vector<const solver::FlavorView*>& views);
+  std::optional<topology::LeafId> leaf_of(const solver::FlavorView& view, std::uint32_t host) const;
   /// By host: true where pods with this filter may not go in this view.
   std::shared_ptr<const std::vector<bool>> barred(const solver::FlavorView& view,
                                                   const topology::NodeFilter& filter);
@@ -39,9 +42,27 @@ class TreeHosts {
   std::span<const std::vector<std::uint32_t>> domains(const topology::TopologySpec& topology,
                                                       const solver::FlavorView& view);
   /// The taints or the health of a node changed, and no label did.
-  void forget_barred() { barred_.clear(); }
-  /// The host of that node name.
-  std::optional<std::uint32_t> find(std::string_view node) const;
+  void forget_barred() {
+    barred_.clear();
+    cells_.clear();
+    domains_.clear();
+  }
+  /// True if a gang holds pods on the host, or another pod uses its GPUs. Pods of DaemonSets run
+  /// everywhere, so other pods do not count. Any thread.
+  bool in_use(std::uint32_t host, const topology::Capacity& capacity) const;
+
+  struct Promise {
+    const topology::TopologySpec* topology;
+    Symbol level;
+    std::vector<std::pair<Amounts, std::int64_t>> pods;  // of one unit: what each takes, how many
+    std::shared_ptr<const std::vector<bool>> barred;     // domains with no other host do not count
+    friend bool operator==(const Promise&, const Promise&) = default;
+  };
+  /// How many units the largest domain of the level takes when it is empty, without its spares; at
+  /// least 1. Broken hosts count, so that a gang has the same parts on every day.
+  std::int64_t promised(const Promise& asked);
+  /// What a node offers has changed.
+  void forget_promises() { promises_.clear(); }
 
  private:
   struct Barred {
@@ -52,13 +73,14 @@ class TreeHosts {
 
   std::span<const topology::NodeRecord> nodes_;
   const topology::CellMap* map_;
-  std::vector<topology::CellId> cells_;
+  std::map<std::vector<const solver::FlavorView*>, std::vector<topology::CellId>> cells_;
+  std::vector<std::pair<Promise, std::int64_t>> promises_;
   std::map<std::string, std::unique_ptr<topology::DomainRuns>> runs_;
   std::map<std::pair<std::string, const solver::FlavorView*>,
            std::vector<std::vector<std::uint32_t>>>
       domains_;
-  static constexpr std::size_t kMostBarred = 64;
-  std::vector<Barred> barred_;  // the latest last
+  static constexpr std::size_t kMostKept = 64;  // entries of each cache
+  std::vector<Barred> barred_;                  // the latest last
 };
 
 }  // namespace tessera::core

@@ -90,7 +90,7 @@ Cycle::Cycle(std::shared_ptr<const Definitions> definitions, config::Rounds orde
   for (const HeldAtStart& held : held_at_start(definitions_->inventory)) {
     gangs_.adopt(held.admitted);
     gangs_.put_in_queue(held.admitted.gang, queue_of(*held.admitted.admission));
-    offer_growth(held.admitted.gang);
+    if (limits.state_grows) offer_growth(held.admitted.gang);
   }
 }
 

@@ -40,6 +40,7 @@ struct CycleLimits {
   /// search. 0: a result counts when it comes.
   std::int64_t step_time = 0;
   std::optional<config::PodsReady> pods_ready = {};  // nothing: no time limit
+  bool state_grows = true;  // gang trees that hold something from the start may get more
 };
 
 class Cycle {

@@ -119,6 +119,8 @@ void Cycle::leave(const LifeStep& step) {
   outside_.erase(step.gang);
   if (step.left == LifeStep::Left::kHoldings) {
     if (!planted(PlantedBug::kSkippedRelease)) released_.push_back(step.gang);
+    // An exclusive domain may hold hosts of flavors that the gang did not use.
+    if (step.owned_domains) tracks_.wake_sleepers();
     return tracks_.note_freed(step.queue, step.admission.get());
   }
   searches_.drop(step.gang);

@@ -9,6 +9,7 @@
 #include "actors/engine/report.h"
 #include "actors/explain/ending.h"
 #include "actors/explain/explain.h"
+#include "actors/explain/node_causes.h"
 #include "actors/explain/planner_view.h"
 #include "actors/explain/remedies.h"
 #include "actors/explain/tree_evidence.h"
@@ -26,6 +27,7 @@ CycleLimits limits_of(const EngineOptions& options) {
   CycleLimits limits;
   limits.inputs = limits.batch = SIZE_MAX;
   limits.plans = options.rounds;
+  limits.state_grows = false;  // only the request is planned (ux.md rule 1)
   return limits;
 }
 
@@ -86,7 +88,7 @@ class Engine::State {
     problem.ignore_quota = options().ignore_quota;
     if (placed) return explain_left_out(problem);
     Evidence evidence;
-    if (problem.workload().gang.is_tree()) {
+    if (problem.workload().gang.is_tree() || refused_as_tree(decision)) {
       evidence = explain_tree(problem, depth);
     } else {
       problem.scene = find_scene(problem);
@@ -96,6 +98,7 @@ class Engine::State {
       evidence = told.evidence;
       problem.contested = told.contested;
     }
+    add_closed(problem, depth, evidence);
     if (depth == Depth::kRemedies) evidence.remedies = find_remedies(problem, evidence);
     return evidence;
   }
@@ -117,6 +120,20 @@ class Engine::State {
     Evidence evidence;
     std::optional<topology::DomainId> contested;
   };
+
+  /// Names closed hosts, and who owns them.
+  void add_closed(const RefusedCase& refused, Depth depth, Evidence& evidence) const {
+    Books& books = refused.worlds->current();
+    const solver::FlavorView* of_flavor = view_.view(evidence.flavor, evidence.open);
+    if (of_flavor == nullptr || (!books.spares().any() && books.claims().all().empty())) return;
+    evidence.closed = nodes_closed(*of_flavor, books.capacity(),
+                                   depth == Depth::kRemedies ? SIZE_MAX : kMostNamedNodes);
+    if (depth == Depth::kReason || refused.decision->outcome != Outcome::kWaits ||
+        refused.decision->reason != Reason::kExclusive)
+      return;
+    if (auto owners = owners_in_the_way(refused); !owners.empty())
+      evidence.blockers = std::move(owners);
+  }
 
   /// The ids that the engine gave to the submitted workloads, by position in `to_place`.
   std::vector<GangId> learn(const std::vector<std::shared_ptr<const CycleRecord>>& records,

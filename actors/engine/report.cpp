@@ -9,12 +9,17 @@
 namespace tessera::core {
 namespace {
 
-/// Pods that are added come to the leaves that are there, in path order.
-void add_pods(const solver::PodSetPlacement& added, solver::PodSetPlacement& placement) {
+/// Pods that are added come to the leaves that are there, in path order. Slices keep their ranks.
+void add_pods(const solver::PodSetPlacement& added, bool sliced,
+              solver::PodSetPlacement& placement) {
   for (const solver::LeafPods& more : added) {
-    const auto at = std::lower_bound(
-        placement.begin(), placement.end(), more,
-        [](const solver::LeafPods& a, const solver::LeafPods& b) { return a.leaf < b.leaf; });
+    const auto last = placement.end() - (placement.back().leaf == more.leaf ? 1 : 0);
+    const auto at =
+        sliced ? last
+               : std::lower_bound(placement.begin(), placement.end(), more,
+                                  [](const solver::LeafPods& a, const solver::LeafPods& b) {
+                                    return a.leaf < b.leaf;
+                                  });
     if (at != placement.end() && at->leaf == more.leaf) {
       at->pods += more.pods;
     } else {
@@ -23,7 +28,7 @@ void add_pods(const solver::PodSetPlacement& added, solver::PodSetPlacement& pla
   }
 }
 
-void add_growth(const Decision& added, Decision& decision) {
+void add_growth(const solver::Gang& gang, const Decision& added, Decision& decision) {
   for (std::size_t i = 0; i < added.pod_sets.size(); ++i) {
     const PodSetDecision& more = added.pod_sets[i];
     PodSetDecision& pod_set = decision.pod_sets[i];
@@ -35,7 +40,7 @@ void add_growth(const Decision& added, Decision& decision) {
     pod_set.count += more.count;
     for (const auto& [resource, flavor] : more.flavors) pod_set.flavors.set(resource, flavor);
     pod_set.usage.add(more.usage);
-    add_pods(more.placement, pod_set.placement);
+    add_pods(more.placement, !gang.pod_sets[i].topology.layers.empty(), pod_set.placement);
   }
   for (const std::string& check : added.waits_for_checks) {
     std::vector<std::string>& checks = decision.waits_for_checks;
@@ -80,7 +85,7 @@ std::vector<Decision> Report::placed() {
   for (LocalEngine::Placed& placed : engine_->take_placed()) {
     const auto before = placed.grows ? trees.find(placed.gang) : trees.end();
     if (before != trees.end()) {
-      add_growth(placed.decision, decisions[before->second]);
+      add_growth(workload(placed.gang).gang, placed.decision, decisions[before->second]);
       continue;
     }
     placed.decision.workload = positions_->at(placed.gang);

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "actors/records/gang_id.h"
+#include "solver/trees/tree_reasons.h"
 #include "topology/domain_tree.h"
 
 namespace tessera::core {
@@ -21,9 +22,18 @@ using topology::Symbol;
 
 /// One remedy. It was solved again on a copy before it is reported.
 struct Remedy {
-  enum class Kind { kFinish, kUncordon, kRepair, kRelax, kTolerate, kQuota } kind = Kind::kFinish;
+  enum class Kind {
+    kFinish,
+    kUncordon,
+    kRepair,
+    kRelax,
+    kTolerate,
+    kQuota,
+    kDrop
+  } kind = Kind::kFinish;
   /// Workload display name ("job/a", several joined by " and "), Node name, level label that
-  /// becomes preferred, taint text; kQuota: "nvidia.com/gpu in flavor gb200".
+  /// becomes preferred, taint text; kQuota: "nvidia.com/gpu in flavor gb200"; kDrop: "spread" or
+  /// "exclusive domains".
   std::string subject;
   bool enough = false;
   std::int64_t fits = 0, need = 0;  // when not enough: how far it gets, in pods
@@ -96,18 +106,18 @@ struct Blocker {
 
 /// Why a gang tree finds no place. Names as people know them.
 struct TreeEvidence {
-  std::string left_out;  // of a placed gang: the optional group that `group` keeps out
-  std::string group;     // the group that fails: "worker/worker-0"; of the root "."
-  /// It has fewer pods or child groups than it needs: `fits` of `need`. Then no domain matters.
-  bool short_of_pods = false;
+  std::string left_out;     // of a placed gang: the optional group that `group` keeps out
+  std::string group = ".";  // the group that fails: "worker/worker-0"; of the root "."
+  solver::TreeCause cause = solver::TreeCause::kUnknown;
   std::string level, topology;  // whose domain it must share; empty: anywhere in the cluster
   std::string best;             // path of the domain that takes most of it; empty: none takes a pod
   std::string pod_set;          // that is short there
-  std::int64_t need = 0, fits = 0;      // pods of it
-  bool torn = false;                    // its pods run in several domains already
-  bool several_topologies = false;      // groups above may bind it in another topology
-  std::vector<std::string> blocked_by;  // groups without any of which it would fit
-  bool exhaustive = true;               // proved; false: the search ran out of steps
+  std::int64_t need = 0, fits = 0;               // pods of it
+  std::int64_t beside = 0, siblings_needed = 0;  // as in solver::TreeReasons
+  bool several_topologies = false;               // groups above may bind it in another topology
+  std::vector<std::string> blocked_by;           // siblings in its way; of slices: none
+  std::vector<std::uint32_t> hosts;              // of the best domain; without one, all
+  bool exhaustive = true;                        // proved; false: the search ran out of steps
 };
 
 /// How much of the evidence is made. kReason: what binds, and the nodes left out if they are the
@@ -128,6 +138,8 @@ struct Evidence {
   bool whole_hosts = false;
   std::int64_t looked_at = 0;  // leaves in the tree now
   std::vector<NodeCause> without_room, left_out;
+  /// Hosts that take no pods though they may have room (topology/closed_cells.h).
+  std::vector<NodeCause> closed;
   std::vector<Blocker> blockers;
   std::vector<Remedy> remedies;
 };

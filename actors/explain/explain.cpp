@@ -11,6 +11,7 @@
 #include "actors/shortage/leaf_room.h"
 #include "solver/search/group_domains.h"
 #include "solver/search/place.h"
+#include "topology/closed_cells.h"
 
 namespace tessera::core {
 
@@ -222,6 +223,8 @@ void Explainer::name_resource(Binding& binding) const {
   const DomainRange leaves = leaves_in(tree, within);
   for (std::uint32_t leaf = leaves.begin; leaf < leaves.end; ++leaf) {
     if (filter.verdict[leaf] != 0) continue;
+    if (topology::closure_of(room.capacity(), view.cells()[leaf]) != topology::Closure::kOpen)
+      continue;
     // The leader has room here: what it lacks is a place beside its workers.
     if (room.leader_apart() && of_leader && limiting.pods(view.cells()[leaf]) > 0) return;
     ++hosts[(leaf == leads ? with_leader : limiting).at(view.cells()[leaf])];

@@ -118,8 +118,13 @@ bool has_running_pods(const Workload& workload) {
                      [](const solver::GangGroup& group) { return !group.running.empty(); });
 }
 
-/// The workload without the exclusive domains, or the spread, of its groups; nothing if it has
-/// none.
+bool searched_as_tree(const Workload& workload, const Attempt& attempt) {
+  return workload.gang.is_tree() ||
+         (attempt.refusal() && solver::is_of_tree(attempt.refusal()->obstacle));
+}
+
+}  // namespace
+
 std::optional<Workload> without_apart(const Workload& workload, Reason reason) {
   Workload copy = workload;
   bool any = false;
@@ -131,8 +136,6 @@ std::optional<Workload> without_apart(const Workload& workload, Reason reason) {
   return any ? std::optional(std::move(copy)) : std::nullopt;
 }
 
-}  // namespace
-
 Judge::Judge(const Planner& planner, std::span<const Flavor> flavors, Worlds& worlds,
              bool ignore_quota)
     : planner_(&planner), flavors_(flavors), worlds_(&worlds), ignore_quota_(ignore_quota) {}
@@ -142,7 +145,7 @@ void Judge::judge(const Workload& workload, const PlanQueue& queue, Attempt atte
   decision.failed_pod_set = attempt.failed_pod_set;
   decision.uncovered_resource = attempt.uncovered;
   // Kueue cuts remainders off: there a request is at fault only where Kueue would lose pods.
-  if (planner_->cuts_remainders() && attempt.invalid()) {
+  if ((planner_->cuts_remainders() || workload.gang.is_tree()) && attempt.invalid()) {
     return say_invalid(std::move(attempt), std::nullopt, decision);
   }
   BestCase& best = best_case(workload, queue);
@@ -241,12 +244,13 @@ Judge::BestCase& Judge::best_case(const Workload& workload, const PlanQueue& que
   const auto [at, added] = best_cases_.try_emplace(shape_of(workload, queue));
   BestCase& best = at->second;
   if (!added) return best;
-  if (!planner_->cuts_remainders()) best.fault = planner_->fault(workload, queue);
+  if (!planner_->cuts_remainders() && !workload.gang.is_tree())
+    best.fault = planner_->fault(workload, queue);
   if (best.fault) return best;
   best.attempt = planner_->evaluate(workload, queue, worlds_->healthy(), ever());
   best.fits = best.attempt.placed;
   if (best.fits) return best;
-  if (workload.gang.is_tree()) {
+  if (searched_as_tree(workload, best.attempt)) {
     best.fits = tree_may_fit(best.attempt) || has_running_pods(workload);
     return best;
   }
@@ -259,14 +263,14 @@ Judge::BestCase& Judge::best_case(const Workload& workload, const PlanQueue& que
 
 bool Judge::fits_empty(const Workload& workload, const PlanQueue& queue, BestCase& best) {
   if (!worlds_->any_node_broken()) return best.fits;
-  if (!best.fits_empty && workload.gang.is_tree()) {
-    const Attempt attempt = planner_->evaluate(workload, queue, worlds_->empty(), ever());
-    best.fits_empty = attempt.placed || tree_may_fit(attempt);
-  }
   if (!best.fits_empty) {
-    best.fits_empty = planner_->evaluate(workload, queue, worlds_->empty(), ever()).placed ||
-                      another_order(*planner_, flavors_, workload, queue, worlds_->empty(),
-                                    ever()) == OtherOrder::kMayFit;
+    const Attempt attempt = planner_->evaluate(workload, queue, worlds_->empty(), ever());
+    best.fits_empty =
+        attempt.placed ||
+        (searched_as_tree(workload, attempt)
+             ? tree_may_fit(attempt) || (has_running_pods(workload) && !best.attempt.placed)
+             : another_order(*planner_, flavors_, workload, queue, worlds_->empty(), ever()) ==
+                   OtherOrder::kMayFit);
   }
   return *best.fits_empty;
 }
@@ -286,7 +290,13 @@ Reason Judge::dominant_reason(const Workload& workload, const PlanQueue& queue,
 
 Reason Judge::placement_reason(const Workload& workload, const PlanQueue& queue,
                                const solver::Refusal& refusal, Books& books, QuotaRule rule) const {
-  if (workload.gang.is_tree()) return tree_reason(workload, queue, refusal, books, rule);
+  if (!books.claims().all().empty()) {
+    Books open = books.without({}, {});
+    open.drop_claims();
+    if (planner_->evaluate(workload, queue, open, rule).placed) return Reason::kExclusive;
+  }
+  if (solver::is_of_tree(refusal.obstacle))
+    return tree_reason(workload, queue, refusal, books, rule);
   const std::vector<FilterCause> causes = filter_causes(refusal);
   std::int64_t filtered = 0;
   for (const FilterCause& cause : causes) filtered += cause.leaves;
@@ -319,7 +329,7 @@ Reason Judge::tree_reason(const Workload& workload, const PlanQueue& queue,
 /// True if there is enough room in all, but not in any single domain of the required level.
 bool Judge::fragmented(const Workload& workload, const Attempt& attempt) const {
   for (const FlavorRejection& rejection : attempt.rejections) {
-    if (!rejection.refusal) continue;
+    if (!rejection.refusal || workload.gang.is_tree()) continue;
     const solver::PodSet& pod_set = workload.gang.pod_sets[rejection.pod_set];
     const std::optional<FlavorId> flavor = find_flavor(flavors_, rejection.flavor);
     if (!pod_set.topology.required || !flavor) return false;

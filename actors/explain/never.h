@@ -18,6 +18,10 @@
 
 namespace tessera::core {
 
+/// The workload without the exclusive domains (kExclusive) or the spread (kSpread) of its groups;
+/// nothing if it has none.
+std::optional<Workload> without_apart(const Workload& workload, Reason reason);
+
 class Judge {
  public:
   /// All outlive the judge.

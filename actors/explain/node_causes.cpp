@@ -9,6 +9,8 @@
 #include <string_view>
 #include <utility>
 
+#include "topology/closed_cells.h"
+
 namespace tessera::core {
 namespace {
 
@@ -91,10 +93,29 @@ std::vector<NodeCause> nodes_without_room(const UnitRoom& now, const Amounts& pe
   for (std::uint32_t leaf = 0; leaf < filter.verdict.size(); ++leaf) {
     const std::uint16_t verdict = filter.verdict[leaf];
     if (verdict == solver::FilterClass::kAbsentLeaf || now.on_leaf(leaf) > 0) continue;
+    if (topology::closure_of(now.capacity(), view.cells()[leaf]) != topology::Closure::kOpen)
+      continue;
     const std::size_t cause =
         verdict != 0 ? verdict - 1U : filter.causes.size() + limiting.at(view.cells()[leaf]);
     const auto nodes = view.tree().nodes(topology::LeafId{leaf});
     causes[cause].nodes.insert(causes[cause].nodes.end(), nodes.begin(), nodes.end());
+  }
+  return in_order(causes, view.nodes(), most_named);
+}
+
+std::vector<NodeCause> nodes_closed(const solver::FlavorView& view,
+                                    const topology::Capacity& capacity, std::size_t most_named) {
+  std::vector<Excluded> causes;
+  const auto shown = view.filter_class({});
+  for (const topology::Closure why : {topology::Closure::kSpare, topology::Closure::kExclusive}) {
+    causes.push_back({std::string(topology::closure_text(why)), {}});
+    for (std::uint32_t leaf = 0; leaf < shown->verdict.size(); ++leaf) {
+      if (shown->verdict[leaf] == solver::FilterClass::kAbsentLeaf ||
+          topology::closure_of(capacity, view.cells()[leaf]) != why)
+        continue;
+      const auto nodes = view.tree().nodes(topology::LeafId{leaf});
+      causes.back().nodes.insert(causes.back().nodes.end(), nodes.begin(), nodes.end());
+    }
   }
   return in_order(causes, view.nodes(), most_named);
 }

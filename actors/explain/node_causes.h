@@ -23,4 +23,8 @@ std::vector<NodeCause> nodes_without_room(const UnitRoom& now, const Amounts& pe
 std::vector<NodeCause> nodes_left_out(const solver::FlavorView& view, const Flavor& flavor,
                                       std::size_t most_named);
 
+/// Held spares, and hosts of domains that a group has to itself.
+std::vector<NodeCause> nodes_closed(const solver::FlavorView& view,
+                                    const topology::Capacity& capacity, std::size_t most_named);
+
 }  // namespace tessera::core

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "actors/explain/ending.h"
+#include "actors/explain/never.h"
 #include "actors/explain/tree_evidence.h"
 
 namespace tessera::core {
@@ -158,8 +159,14 @@ class Search {
   }
 
   void repair_nodes() {
-    if (!problem_.scene || !problem_.worlds->any_node_broken()) return;
-    const std::vector<topology::NodeId> nodes = broken_nodes();
+    if (!problem_.worlds->any_node_broken()) return;
+    std::vector<topology::NodeId> nodes;
+    if (problem_.scene) nodes = broken_nodes();
+    if (evidence_.tree) {
+      for (const std::uint32_t host : evidence_.tree->hosts) {
+        if (!is_healthy(problem_.inventory->nodes[host])) nodes.push_back(topology::NodeId{host});
+      }
+    }
     for (std::size_t i = 0; i < std::min(nodes.size(), kMaxRepairs) && spend(); ++i) {
       const topology::NodeRecord& node = problem_.inventory->nodes[topology::index(nodes[i])];
       const bool only_cordoned = node.ready && node.unschedulable;
@@ -169,24 +176,36 @@ class Search {
     }
   }
 
-  /// Makes the level of the group that fails a wish.
-  void relax_group() {
+  /// Drops what keeps its groups apart, or makes one level a wish for all groups.
+  void relax_tree() {
+    const Reason reason = problem_.decision->reason;
+    if (reason == Reason::kExclusive || reason == Reason::kSpread) {
+      const std::optional<Workload> together = without_apart(workload_, reason);
+      if (together && spend()) {
+        keep(Remedy::Kind::kDrop, reason == Reason::kSpread ? "spread" : "exclusive domains",
+             evaluate(*together, problem_.worlds->current(), rule_));
+      }
+    }
     const solver::Gang& gang = workload_.gang;
-    for (std::uint32_t g = 0; g < gang.groups.size(); ++g) {
+    std::set<Symbol, topology::ByText> tried;
+    for (auto g = static_cast<std::uint32_t>(gang.groups.size()); g-- > 0;) {
       const std::optional<Symbol> level = gang.groups[g].topology.required;
-      if (!level || group_path(gang, g) != evidence_.tree->group || !spend()) continue;
+      if (!level || !tried.insert(*level).second || !spend()) continue;
       Workload relaxed = workload_;
-      relaxed.gang.groups[g].topology.preferred = level;
-      relaxed.gang.groups[g].topology.required.reset();
+      for (solver::GangGroup& group : relaxed.gang.groups) {
+        if (group.topology.required == level)
+          group.topology.preferred = std::exchange(group.topology.required, std::nullopt);
+      }
       keep(Remedy::Kind::kRelax, level->str(),
            evaluate(relaxed, problem_.worlds->current(), rule_));
     }
   }
 
   void relax() {
-    if (evidence_.tree) return relax_group();
-    if (!problem_.scene) return;
-    const std::size_t pod_set = problem_.scene->pod_set;
+    if (evidence_.tree && workload_.gang.is_tree()) return relax_tree();
+    if (!problem_.scene && !evidence_.tree) return;
+    const std::size_t pod_set =
+        problem_.scene ? problem_.scene->pod_set : problem_.decision->failed_pod_set;
     const std::optional<Symbol> level = workload_.gang.pod_sets[pod_set].topology.required;
     if (!level || !spend()) return;
     Workload relaxed = workload_;

@@ -6,15 +6,16 @@
 #include <set>
 #include <utility>
 
+#include "actors/explain/node_causes.h"
 #include "actors/shortage/counted_pods.h"
 #include "actors/shortage/held_parts.h"
-#include "solver/search/place.h"
-#include "solver/trees/tree_reasons.h"
+#include "solver/lowering/tree_members.h"
+#include "solver/packing/domain_counts.h"
 
 namespace tessera::core {
 namespace {
 
-using solver::GangTree;
+using solver::TreeCause;
 using topology::NodeId;
 
 const FlavorRejection* tree_rejection(const Decision& decision) {
@@ -23,210 +24,112 @@ const FlavorRejection* tree_rejection(const Decision& decision) {
                         : decision.rejections;
   const auto at = std::find_if(
       all.begin(), all.end(), [](const FlavorRejection& each) { return each.refusal.has_value(); });
-  return at == all.end() ? nullptr : &*at;
+  return at == all.end() || !solver::is_of_tree(at->refusal->obstacle) ? nullptr : &*at;
 }
 
-class TreeExplainer {
- public:
-  explicit TreeExplainer(const RefusedCase& refused)
-      : refused_(refused), gang_(refused.workload().gang) {}
+solver::TreeOptions options_of(const RefusedCase& refused) {
+  solver::TreeOptions options;
+  options.max_steps = refused.profile->search_tree_steps;
+  options.workers = &refused.worlds->current().live_index().workers();
+  return options;
+}
 
-  Evidence run(Depth depth) {
-    const FlavorRejection* rejection = tree_rejection(*refused_.decision);
-    if (rejection == nullptr) return {};
-    evidence_.flavor = rejection->flavor;
-    evidence_.open = true;
-    evidence_.tree.emplace();
-    const solver::Refusal& refusal = *rejection->refusal;
-    switch (refusal.obstacle) {
-      case solver::Obstacle::kTreeShortOfPods:
-      case solver::Obstacle::kTreeUnknownLevel:
-        evidence_.tree->group = group_path(gang_, refusal.group);
-        evidence_.tree->need = refusal.need;
-        evidence_.tree->fits = refusal.fits;
-        evidence_.tree->short_of_pods = true;
-        break;
-      default:
-        find_reasons();
-        evidence_.tree->exhaustive =
-            evidence_.tree->exhaustive && refusal.obstacle == solver::Obstacle::kTreeDoesNotFit;
-        if (depth != Depth::kReason && refused_.decision->outcome == Outcome::kWaits) {
-          find_blockers();
-        }
+TreeEvidence too_few(const solver::Gang& gang, const solver::ShortGroup& lacks) {
+  TreeEvidence told;
+  told.group = group_path(gang, lacks.group);
+  told.cause = lacks.children ? TreeCause::kFewGroups : TreeCause::kFewPods;
+  told.need = lacks.need;
+  told.fits = lacks.have;
+  return told;
+}
+
+TreeEvidence by_names(const Planner::TreeProblem& of, const solver::TreeReasons& reasons) {
+  const solver::TreeProblem& problem = of.tree.problem;
+  const std::vector<std::uint32_t>& group_of = of.tree.names.group_of;
+  const std::uint32_t group = group_of[reasons.group];
+  TreeEvidence told;
+  told.group = group_path(of.gang, group);
+  told.cause = reasons.cause;
+  told.need = reasons.need;
+  told.fits = reasons.fits;
+  told.beside = reasons.beside;
+  told.siblings_needed = reasons.siblings_needed;
+  told.exhaustive = reasons.cause != TreeCause::kUnknown;
+  told.several_topologies = problem.runs.size() > 1;
+  if (reasons.leaf)
+    told.pod_set = of.gang.pod_sets[of.tree.names.leaves[*reasons.leaf].pod_set].name;
+  for (const std::uint32_t each : reasons.blocked_by) {
+    if (group_of[each] != group) told.blocked_by.push_back(group_path(of.gang, group_of[each]));
+  }
+  if (!reasons.level) return told;
+  const topology::TopologySpec& topology =
+      *of.tree.topologies[static_cast<std::size_t>(reasons.level.runs)];
+  const topology::TopologyLevel& level =
+      topology.levels[static_cast<std::size_t>(reasons.level.level)];
+  told.level = level.alias.empty() ? level.label.str() : level.alias;
+  told.topology = topology.name;
+  if (reasons.best)
+    told.best = problem.runs_of(reasons.level).path_text(reasons.level.level, *reasons.best);
+  return told;
+}
+
+/// Who has pods on these hosts; the one with the most comes first.
+std::vector<Blocker> holders_of(const RefusedCase& refused, std::span<const std::uint32_t> hosts) {
+  std::map<std::pair<std::string, std::string>, Blocker> found;
+  std::set<std::uint32_t> parts;  // one on a leaf above the host is on several hosts
+  for (const std::uint32_t host : hosts) {
+    for (const std::uint32_t at : refused.held_parts->on(NodeId{host})) {
+      if (!parts.insert(at).second) continue;
+      const HeldParts::Part& part = refused.held_parts->all()[at];
+      const std::size_t position = refused.positions->at(part.gang);
+      const Workload& workload = refused.inventory->workloads[position];
+      Blocker& blocker = found[{workload.namespace_name, display_name(workload)}];
+      blocker.gang = part.gang;
+      blocker.workload = position;
+      blocker.pods += part.pods->pods;
     }
-    return std::move(evidence_);
-  }
-
-  /// The books hold the gang: what it has counts as running.
-  Evidence run_left_out() {
-    const Admission held = held_by(*refused_.decision);
-    std::optional<GangTree> tree = refused_.planner->tree_problem(
-        refused_.workload(), *refused_.queue, refused_.worlds->current(), &held);
-    if (!tree) return {};
-    solver::TreeOptions options;
-    options.max_steps = refused_.profile->search_tree_steps;
-    for (std::uint32_t g = 1; g < tree->problem.groups.size();) {
-      const bool own = g == 1 || tree->names.group_of[g] != tree->names.group_of[g - 1];
-      if (!own || !left_out(tree->names.group_of[g])) {
-        ++g;
-        continue;
-      }
-      const solver::TreeReasons reasons = solver::why_left_out(tree->problem, g, options);
-      TreeEvidence& told = *(evidence_.tree = TreeEvidence{});
-      tell(*tree, reasons);
-      told.left_out = group_path(gang_, tree->names.group_of[g]);
-      evidence_.groups_left_out.push_back(std::move(told));
-      g = tree->problem.groups[g].end;
-    }
-    evidence_.tree.reset();
-    return std::move(evidence_);
-  }
-
- private:
-  /// The admission of a decision, as far as the search of trees asks for it.
-  Admission held_by(const Decision& decision) const {
-    Admission held;
-    const Cluster& cluster = refused_.worlds->current().cluster();
-    for (const PodSetDecision& each : decision.pod_sets) {
-      PodSetAssignment& assignment = held.pod_sets.emplace_back();
-      assignment.count = each.count;
-      const std::optional<FlavorId> flavor = find_flavor(refused_.flavors, each.topology_flavor);
-      if (!flavor) continue;
-      const topology::DomainTree& tree = cluster.view(*flavor, each.open)->tree();
-      for (const solver::LeafPods& leaf : each.placement) {
-        const Symbol host = tree.value(tree.domain_of(leaf.leaf));
-        assignment.domains.add({&host, 1}, leaf.pods);
-      }
-    }
-    return held;
-  }
-
-  /// True if a group needs pods and got none.
-  bool left_out(std::uint32_t group) const {
-    const solver::GangGroup& each = gang_.groups[group];
-    std::int64_t needs = 0, got = 0;
-    for (std::uint32_t g = group; g < each.end; ++g) {
-      needs += gang_.groups[g].min_pods;
-      got += static_cast<std::int64_t>(gang_.groups[g].running.size());
-      for (std::uint32_t p = gang_.groups[g].pods_begin; p < gang_.groups[g].pods_end; ++p) {
-        got += refused_.decision->pod_sets[p].count;
-      }
-    }
-    return needs > 0 && got == 0;
-  }
-
-  void find_reasons() {
-    const bool ever = refused_.decision->outcome == Outcome::kNever;
-    Books& books = ever ? refused_.worlds->healthy() : refused_.worlds->current();
-    std::optional<GangTree> tree =
-        refused_.planner->tree_problem(refused_.workload(), *refused_.queue, books);
-    if (!tree) return;
-    solver::TreeOptions options;
-    options.max_steps = refused_.profile->search_tree_steps;
-    const solver::TreeReasons reasons = solver::why_refused(tree->problem, options);
-    tell(*tree, reasons);
-    if (!reasons.level || !reasons.best) return note_all_hosts(books);
-    const topology::DomainRuns& runs =
-        *tree->problem.runs[static_cast<std::size_t>(reasons.level.runs)];
-    const auto& domain = runs.level(reasons.level.level)[*reasons.best];
-    for (std::uint32_t at = domain.begin; at < domain.end; ++at) hosts_.push_back(runs.order()[at]);
-  }
-
-  /// The reasons by names.
-  void tell(const GangTree& of, const solver::TreeReasons& reasons) {
-    const GangTree* tree = &of;
-    TreeEvidence& told = *evidence_.tree;
-    told.group = group_path(gang_, tree->names.group_of[reasons.group]);
-    told.need = reasons.need;
-    told.fits = reasons.fits;
-    told.exhaustive = reasons.exhaustive;
-    told.torn = reasons.torn;
-    told.several_topologies = tree->problem.runs.size() > 1;
-    const std::uint32_t pod_set = tree->names.pod_set_of[reasons.leaf];
-    if (pod_set != UINT32_MAX) told.pod_set = gang_.pod_sets[pod_set].name;
-    std::set<std::string> blocking;
-    for (const std::uint32_t each : reasons.blocked_by) {
-      blocking.insert(group_path(gang_, tree->names.group_of[each]));
-    }
-    told.blocked_by.assign(blocking.begin(), blocking.end());
-    if (!reasons.level) return;
-    name_level(*tree, reasons);
-    if (!reasons.best) return;
-    told.best = tree->problem.runs[static_cast<std::size_t>(reasons.level.runs)]->path_text(
-        reasons.level.level, *reasons.best);
-  }
-
-  void note_all_hosts(const Books& books) {
-    for (std::uint32_t n = 0; n < books.cluster().nodes().size(); ++n) hosts_.push_back(n);
-  }
-
-  /// The level by its alias; the label if it has none.
-  void name_level(const GangTree& tree, const solver::TreeReasons& reasons) {
-    for (std::uint32_t g = reasons.group;; g = tree.problem.groups[g].parent) {
-      const solver::GangGroup& group = gang_.groups[tree.names.group_of[g]];
-      const topology::TopologySpec* spec = refused_.planner->topology_of(group);
-      if (tree.problem.groups[g].required == reasons.level && spec != nullptr) {
-        const auto& level = spec->levels[static_cast<std::size_t>(reasons.level.level)];
-        evidence_.tree->level = level.alias.empty() ? level.label.str() : level.alias;
-        evidence_.tree->topology = spec->name;
-        return;
-      }
-      if (g == 0) return;
+    for (const std::size_t position : refused.counted_pods->on(NodeId{host})) {
+      Blocker& blocker = found[{refused.inventory->pods[position].namespace_name,
+                                refused.counted_pods->name_of(position)}];
+      if (!blocker.workload) blocker.workload = refused.counted_pods->workload_of(position);
+      ++blocker.pods;
     }
   }
-
-  /// Who holds, on the hosts of the best domain, something that the gang asks for.
-  void find_blockers() {
-    std::set<Symbol, topology::ByText> asked;
-    for (const solver::PodSet& pod_set : gang_.pod_sets) {
-      for (const topology::Amount& amount : solver::pod_amounts(pod_set.request)) {
-        if (amount.value > 0) asked.insert(amount.resource);
-      }
-    }
-    const auto matters = [&](const Amounts& held) {
-      return std::any_of(asked.begin(), asked.end(),
-                         [&](Symbol resource) { return held.get(resource) > 0; });
-    };
-    std::map<std::pair<std::string, std::string>, Blocker> found;
-    const auto of = [&](const std::string& space, const std::string& name) -> Blocker& {
-      Blocker& blocker = found[{space, name}];
-      blocker.namespace_name = space;
-      blocker.name = name;
-      return blocker;
-    };
-    for (const std::uint32_t host : hosts_) {
-      for (const std::uint32_t at : refused_.held_parts->on(NodeId{host})) {
-        const HeldParts::Part& part = refused_.held_parts->all()[at];
-        if (!matters(part.held->requests[part.pods->pod_set]->amounts)) continue;
-        const std::size_t position = refused_.positions->at(part.gang);
-        const Workload& workload = refused_.inventory->workloads[position];
-        Blocker& blocker = of(workload.namespace_name, display_name(workload));
-        blocker.gang = part.gang;
-        blocker.workload = position;
-        blocker.pods += part.pods->pods;
-      }
-      for (const std::size_t position : refused_.counted_pods->on(NodeId{host})) {
-        const PodRecord& pod = refused_.inventory->pods[position];
-        if (!matters(solver::pod_amounts(pod.request))) continue;
-        Blocker& blocker = of(pod.namespace_name, refused_.counted_pods->name_of(position));
-        if (!blocker.workload) blocker.workload = refused_.counted_pods->workload_of(position);
-        ++blocker.pods;
-      }
-    }
-    for (auto& [name, blocker] : found) {
-      const auto bound = refused_.counted_pods->of(name.first, name.second);
-      blocker.bound.assign(bound.begin(), bound.end());
-      evidence_.blockers.push_back(std::move(blocker));
-    }
-    std::stable_sort(evidence_.blockers.begin(), evidence_.blockers.end(),
-                     [](const Blocker& a, const Blocker& b) { return a.pods > b.pods; });
+  std::vector<Blocker> out;
+  for (auto& [name, blocker] : found) {
+    if (blocker.workload == refused.decision->workload) continue;
+    std::tie(blocker.namespace_name, blocker.name) = name;
+    const auto bound = refused.counted_pods->of(name.first, name.second);
+    blocker.bound.assign(bound.begin(), bound.end());
+    out.push_back(std::move(blocker));
   }
+  std::stable_sort(out.begin(), out.end(),
+                   [](const Blocker& a, const Blocker& b) { return a.pods > b.pods; });
+  return out;
+}
 
-  const RefusedCase& refused_;
-  const solver::Gang& gang_;
-  Evidence evidence_;
-  std::vector<std::uint32_t> hosts_;  // of the best domain
-};
+/// The highest groups that are not met.
+std::vector<std::uint32_t> unmet_groups(const solver::Gang& gang, const Decision& decision) {
+  std::vector<std::int64_t> pods(gang.groups.size()), met_children(gang.groups.size());
+  const auto met = [&](std::size_t g) {
+    return pods[g] >= gang.groups[g].min_pods && met_children[g] >= gang.groups[g].min_children;
+  };
+  for (std::size_t g = gang.groups.size(); g-- > 1;) {
+    const solver::GangGroup& each = gang.groups[g];
+    pods[g] += std::ssize(each.running);
+    for (std::uint32_t p = each.pods_begin; p < each.pods_end; ++p)
+      pods[g] += decision.pod_sets[p].count;
+    pods[each.parent] += pods[g];
+    if (met(g)) ++met_children[each.parent];
+  }
+  std::vector<std::uint32_t> out;
+  for (std::uint32_t g = 1; g < gang.groups.size(); ++g) {
+    if (met(g)) continue;
+    out.push_back(g);
+    g = gang.groups[g].end - 1;
+  }
+  return out;
+}
 
 }  // namespace
 
@@ -238,12 +141,92 @@ std::string group_path(const solver::Gang& gang, std::uint32_t group) {
   return path.empty() ? "." : path;
 }
 
+bool refused_as_tree(const Decision& decision) { return tree_rejection(decision) != nullptr; }
+
 Evidence explain_left_out(const RefusedCase& placed) {
-  return TreeExplainer(placed).run_left_out();
+  const solver::Gang& gang = placed.workload().gang;
+  const std::vector<std::uint32_t> groups = unmet_groups(gang, *placed.decision);
+  if (groups.empty()) return {};
+  Books& books = placed.worlds->current();
+  const Admission held =
+      admission_of(*placed.decision, placed.workload(), books.cluster(), placed.flavors);
+  const auto posed =
+      placed.planner->tree_problem(placed.workload(), *placed.queue, books, placed.now(), &held);
+  if (!posed) return {};
+  const std::vector<std::uint32_t>& group_of = posed->tree.names.group_of;
+  std::vector<std::uint32_t> in_problem;
+  auto at = group_of.begin();
+  for (const std::uint32_t group : groups) {
+    at = std::find(at, group_of.end(), group);
+    in_problem.push_back(static_cast<std::uint32_t>(at - group_of.begin()));
+  }
+  const auto reasons = solver::why_left_out(posed->tree.problem, in_problem, options_of(placed));
+  Evidence evidence;
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const auto lacks = solver::short_of_pods(gang, groups[i]);
+    evidence.groups_left_out.push_back(lacks ? too_few(gang, *lacks)
+                                             : by_names(*posed, reasons[i]));
+    evidence.groups_left_out.back().left_out = group_path(gang, groups[i]);
+  }
+  return evidence;
 }
 
 Evidence explain_tree(const RefusedCase& refused, Depth depth) {
-  return TreeExplainer(refused).run(depth);
+  const FlavorRejection* rejection = tree_rejection(*refused.decision);
+  if (rejection == nullptr || solver::is_invalid(rejection->refusal->obstacle)) return {};
+  Evidence evidence;
+  evidence.flavor = rejection->flavor;
+  evidence.open = true;
+  if (rejection->refusal->obstacle == solver::Obstacle::kTreeShortOfPods) {
+    evidence.tree =
+        too_few(refused.workload().gang, solver::short_of_pods(refused.workload().gang).value());
+    return evidence;
+  }
+  if (const auto flavor = find_flavor(refused.flavors, rejection->flavor)) {
+    evidence.left_out = nodes_left_out(*refused.worlds->cluster().view(*flavor, true),
+                                       refused.flavors[index(*flavor)],
+                                       depth == Depth::kRemedies ? SIZE_MAX : kMostNamedNodes);
+  }
+  const bool never = refused.decision->outcome == Outcome::kNever;
+  Books& books = never ? refused.worlds->healthy() : refused.worlds->current();
+  TreeEvidence& told = evidence.tree.emplace();
+  if (const auto posed = refused.planner->tree_problem(refused.workload(), *refused.queue, books,
+                                                       never ? refused.ever() : refused.now())) {
+    const solver::TreeReasons reasons =
+        solver::why_refused(posed->tree.problem, options_of(refused));
+    told = by_names(*posed, reasons);
+    const auto hosts = solver::hosts_of(
+        posed->tree.problem,
+        reasons.best ? solver::Scope{reasons.level, *reasons.best} : solver::Scope{});
+    if (depth != Depth::kReason) told.hosts.assign(hosts.begin(), hosts.end());
+  }
+  told.exhaustive = rejection->refusal->obstacle == solver::Obstacle::kTreeDoesNotFit;
+  if (!told.exhaustive && told.cause == TreeCause::kTogether) told.cause = TreeCause::kUnknown;
+  if (!never) evidence.blockers = holders_of(refused, told.hosts);
+  return evidence;
+}
+
+std::vector<Blocker> owners_in_the_way(const RefusedCase& refused) {
+  const Workload& workload = refused.workload();
+  std::optional<solver::ExclusiveScope> widest;
+  for (const solver::GangGroup& group : workload.gang.groups) {
+    if (group.exclusive.level) widest = std::max(widest, std::optional(group.exclusive.scope));
+  }
+  std::vector<std::uint32_t> hosts;
+  std::set<std::string> owners;
+  for (const auto& claim : refused.worlds->current().claims().all()) {
+    const bool in_the_way = widest ? keeps_out(*claim, *widest, workload.namespace_name)
+                                   : claim->scope == solver::ExclusiveScope::kEveryone;
+    if (!in_the_way) continue;
+    hosts.insert(hosts.end(), claim->hosts.begin(), claim->hosts.end());
+    owners.insert(claim->workload);
+  }
+  solver::sort_unique(hosts);
+  std::vector<Blocker> found = holders_of(refused, hosts);
+  std::erase_if(found, [&](const Blocker& each) {
+    return !each.workload || !owners.contains(refused.inventory->workloads[*each.workload].key());
+  });
+  return found;
 }
 
 }  // namespace tessera::core

@@ -17,7 +17,13 @@ namespace tessera::core {
 /// "." for the root, else the names from the top: "worker/worker-0".
 std::string group_path(const solver::Gang& gang, std::uint32_t group);
 
-/// Of a gang tree whose placement was refused. Fills Evidence::tree, flavor, open and blockers.
+/// True if the search of trees refused the workload, though its gang may be flat.
+bool refused_as_tree(const Decision& decision);
+
+/// The workloads that own a domain which this one may not use.
+std::vector<Blocker> owners_in_the_way(const RefusedCase& refused);
+
+/// Fills Evidence::tree, flavor, open, left_out and blockers.
 Evidence explain_tree(const RefusedCase& refused, Depth depth);
 
 /// Of a gang tree that is placed: why each optional group is not.

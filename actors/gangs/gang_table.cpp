@@ -227,6 +227,7 @@ void GangTable::leave(Entry& entry, LifeStep& out) {
   out.left = gang.live() ? LifeStep::Left::kHoldings : LifeStep::Left::kQueue;
   out.queue = gang.queue;
   out.admission = gang.admission;
+  out.owned_domains = gang.workload->gang.has_exclusive_group();
 }
 
 void GangTable::stand_aside(Entry& entry, LifeStep& out) {

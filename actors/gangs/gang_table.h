@@ -64,6 +64,7 @@ struct LifeStep {
   Left left = Left::kNothing;
   std::uint32_t queue = Gang::kNoQueue;
   std::shared_ptr<const Admission> admission = {};
+  bool owned_domains = false;  // it had exclusive groups
   Next next = Next::kStays;
 };
 

@@ -51,6 +51,7 @@ struct SearchState {
   std::shared_ptr<SearchGate> gate;
   const Cluster* cluster;  // only behind the gate
   topology::Capacity capacity;
+  Claims claims;
   Ledger ledger;
   BooksVersion version;
 };

@@ -139,11 +139,11 @@ Nomination Nominator::nominate_again(const Workload& workload, const PlanQueue& 
   return search_counts(workload, queue, books, {first, &lost.choice});
 }
 
-/// Kueue has no gang trees: one is evaluated as in sequential order, and keeps nobody from room.
+/// Kueue has no gang trees: one takes all that fits of it at once, and keeps nobody from room.
 Nomination Nominator::nominate_tree(const Workload& workload, const PlanQueue& queue,
                                     Books& books) const {
   Nomination nomination;
-  nomination.attempt = planner_->evaluate(workload, queue, books, rule_);
+  nomination.attempt = planner_->evaluate_whole(workload, queue, books, rule_);
   if (nomination.attempt.placed) {
     nomination.mode = Mode::kFit;
     nomination.pod_sets = std::move(nomination.attempt.pod_sets);

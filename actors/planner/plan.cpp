@@ -15,7 +15,8 @@ using Kind = FlavorRejection::Kind;
 /// its rejections name everything that stands in the way.
 bool is_monotone(const Workload& workload, const PlanQueue& queue, bool partial_admission) {
   const std::vector<solver::PodSet>& pod_sets = workload.gang.pod_sets;
-  if (pod_sets.size() != 1 || queue.groups.size() > 1) return false;
+  if (pod_sets.size() != 1 || queue.groups.size() > 1 || workload.gang.has_exclusive_group())
+    return false;
   return !partial_admission || !pod_sets[0].min_count ||
          *pod_sets[0].min_count >= pod_sets[0].count;
 }
@@ -37,13 +38,15 @@ Hope hope_of(const Workload& workload, const PlanQueue& queue, const Attempt& at
   Hope hope;
   if (!is_monotone(workload, queue, context.options->profile.partial_admission)) {
     hope = hope_of_growth(context);
-    hope.placements = true;
+    // The search of trees tries every way: less room helps only by leading it to other flavors.
+    hope.placements = !workload.gang.is_tree() || context.definitions->flavors.size() > 1;
     return hope;
   }
   for (const FlavorRejection& rejection : attempt.rejections) {
     if (rejection.kind == Kind::kNoUnusedQuota) hope.quota = true;
     if (rejection.kind != Kind::kPlacement) continue;
-    hope.flavors.push_back(*find_flavor(context.definitions->flavors, rejection.flavor));
+    if (const auto flavor = find_flavor(context.definitions->flavors, rejection.flavor))
+      hope.flavors.push_back(*flavor);
   }
   std::sort(hope.flavors.begin(), hope.flavors.end());
   return hope;

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "solver/lowering/flat_gang.h"
+
 namespace tessera::core {
 namespace {
 
@@ -32,8 +34,8 @@ bool places_may_clash(const Workload& workload) { return workload.gang.pod_sets.
 Planner::Planner(std::span<const Flavor> flavors,
                  std::span<const topology::TopologySpec> topologies, const config::Profile& profile)
     : flavors_(flavors),
-      topologies_(topologies),
-      tree_choices_{profile.tree_domains, profile.search_tree_steps},
+      tree_rules_{flavors, topologies, profile.tree_domains, profile.elastic_slices,
+                  profile.search_tree_steps},
       options_(search_options(profile)),
       partial_admission_(profile.partial_admission) {}
 
@@ -47,7 +49,8 @@ Attempt Planner::evaluate(const Workload& workload, const PlanQueue& queue, Book
                           QuotaRule rule, Allowance& allowance) const {
   books.live_index().begin_cycle();
   if (workload.gang.is_tree()) {
-    return evaluate_tree(workload, queue, books, rule, nullptr, allowance);
+    return evaluate_tree(workload, queue, books, rule, solver::TreePart::kMinimum, nullptr,
+                         allowance);
   }
   const PodCounts counts = pod_counts(workload);
   if (counts.broken()) {
@@ -117,40 +120,51 @@ Attempt Planner::evaluate_counts(const Workload& workload, std::span<const std::
     const std::size_t pod_set = refusal.pod_set;
     const FlavorId flavor = *choice.pod_sets[pod_set].topology;
     if (attempt.rejections.empty()) attempt.failed_pod_set = pod_set;
-    FlavorRejection rejection;
-    rejection.kind = Kind::kPlacement;
-    rejection.pod_set = pod_set;
-    rejection.flavor = flavors_[index(flavor)].record.name;
-    rejection.refusal = std::move(refusal);
-    attempt.rejections.push_back(std::move(rejection));
+    attempt.rejections.push_back(rejection_of(std::move(refusal), choice));
     passed_over.insert({first_of_unit(workload.gang, pod_set), flavor});
   }
   return attempt;
 }
 
-solver::Answer Planner::place(const Workload& workload, std::span<const std::int64_t> counts,
-                              const FlavorChoice& choice, Books& books, topology::Basis basis,
-                              Allowance& allowance) const {
-  if (workload.gang.is_tree()) {
-    return place_tree({&workload, &choice, flavors_, nullptr, {}}, solver::TreePart::kMinimum,
-                      books, basis, allowance);
+FlavorRejection Planner::rejection_of(solver::Refusal refusal, const FlavorChoice& choice) const {
+  FlavorRejection rejection;
+  rejection.kind = Kind::kPlacement;
+  rejection.pod_set = refusal.pod_set;
+  // A gang tree may have no pods, or no flavor with nodes.
+  if (!choice.pod_sets.empty() && choice.pod_sets[refusal.pod_set].topology) {
+    rejection.flavor = flavors_[index(*choice.pod_sets[refusal.pod_set].topology)].record.name;
   }
+  rejection.refusal = std::move(refusal);
+  return rejection;
+}
+
+std::vector<solver::PodSetTarget> Planner::targets_of(std::span<const std::int64_t> counts,
+                                                      const FlavorChoice& choice,
+                                                      const Cluster& cluster) const {
   std::vector<solver::PodSetTarget> targets(choice.pod_sets.size());
   for (std::size_t i = 0; i < targets.size(); ++i) {
     const PodSetFlavors& flavors = choice.pod_sets[i];
     if (!flavors.topology || counts[i] == 0) continue;
-    targets[i].view = books.cluster().view(*flavors.topology, flavors.open);
+    targets[i].view = cluster.view(*flavors.topology, flavors.open);
     targets[i].flavor = flavors_[index(*flavors.topology)].record.name;
   }
-  solver::SearchOptions options = options_;
-  options.max_steps = allowance.most - allowance.spent;
-  options.stop = allowance.stop;
-  solver::Answer answer =
-      solver::place_gang(workload.gang, counts, targets, books.scratch_capacity(), basis, options,
-                         &books.live_index());
-  allowance.spent += std::visit([](const auto& each) { return each.steps; }, answer);
-  allowance.over = std::holds_alternative<solver::OutOfSteps>(answer);
-  return answer;
+  return targets;
+}
+
+solver::Answer Planner::place(const Workload& workload, std::span<const std::int64_t> counts,
+                              const FlavorChoice& choice, Books& books, topology::Basis basis,
+                              Allowance& allowance) const {
+  const std::vector<solver::PodSetTarget> targets = targets_of(counts, choice, books.cluster());
+  const solver::SearchOptions options = allowance.limit(options_);
+  if (!solver::needs_tree(workload.gang, counts, options)) {
+    return allowance.pay(solver::place_gang(workload.gang, counts, targets,
+                                            books.scratch_capacity(), basis, options,
+                                            &books.live_index()));
+  }
+  auto tree = solver::tree_of_flat(workload.gang, counts, targets, options);
+  if (auto* fault = std::get_if<solver::Refusal>(&tree)) return std::move(*fault);
+  const TreeCase of{&workload, &std::get<solver::Gang>(tree), &choice, &books, basis};
+  return allowance.pay(place_case(tree_rules_, of, solver::TreePart::kMinimum, options));
 }
 
 std::vector<PodSetDecision> Planner::decide(std::span<const std::int64_t> counts,

@@ -30,6 +30,19 @@ struct Allowance {
   const std::atomic<bool>* stop = nullptr;  // SearchOptions::stop
   std::int64_t spent = 0;
   bool over = false;  // a search ended without an answer
+
+  /// The options of the next search.
+  solver::SearchOptions limit(solver::SearchOptions options) const {
+    options.max_steps = most - spent;
+    options.stop = stop;
+    return options;
+  }
+  /// Counts the steps of an answer, and hands it on.
+  solver::Answer pay(solver::Answer answer) {
+    spent += std::visit([](const auto& each) { return each.steps; }, answer);
+    over = std::holds_alternative<solver::OutOfSteps>(answer);
+    return answer;
+  }
 };
 
 class Planner {
@@ -53,15 +66,22 @@ class Planner {
   Attempt grow(const Workload& workload, const PlanQueue& queue, Books& books,
                const Admission& held, QuotaRule rule, Allowance& allowance) const;
 
-  /// The minimum of a gang tree as its search sees it, on the first flavors that match; nothing if
-  /// none does or a level is unknown. `held`: what the gang holds already. For explanations.
-  std::optional<solver::GangTree> tree_problem(const Workload& workload, const PlanQueue& queue,
-                                               Books& books, const Admission* held = nullptr) const;
-  /// The topology that a group of a gang tree names; null: it does not exist.
-  const topology::TopologySpec* topology_of(const solver::GangGroup& group) const;
+  /// A gang tree with all that fits of it at once, for orders in which gangs do not grow.
+  Attempt evaluate_whole(const Workload& workload, const PlanQueue& queue, Books& books,
+                         QuotaRule rule) const;
 
-  /// Places all pod sets on the topology flavors of `choice`. Of a gang tree the minimum, whatever
-  /// `counts` says.
+  /// For explanations: a gang, as a tree if it is flat, and the problem that its search solves.
+  struct TreeProblem {
+    solver::Gang gang;
+    PosedTree tree;
+  };
+  /// On the first flavors that it would get; nothing if there is no search. `held`: what the gang
+  /// holds already.
+  std::optional<TreeProblem> tree_problem(const Workload& workload, const PlanQueue& queue,
+                                          Books& books, QuotaRule rule,
+                                          const Admission* held = nullptr) const;
+
+  /// Places all pod sets of a flat gang on the topology flavors of `choice`.
   solver::Answer place(const Workload& workload, std::span<const std::int64_t> counts,
                        const FlavorChoice& choice, Books& books, topology::Basis basis) const {
     Allowance unlimited;
@@ -77,7 +97,7 @@ class Planner {
   }
   /// Why the workload is Invalid, whatever is free (request_fault.h).
   std::optional<FlavorRejection> fault(const Workload& workload, const PlanQueue& queue) const {
-    return request_fault(workload, queue, flavors_, partial_admission_);
+    return request_fault(workload, queue, flavors_, pod_counts(workload));
   }
   /// True if slices that do not divide a count are cut off as in Kueue: then they are no fault.
   bool cuts_remainders() const {
@@ -101,20 +121,22 @@ class Planner {
                                             const PlanQueue& queue, Books& books, QuotaRule rule,
                                             Allowance& allowance) const;
 
-  /// The minimum of a gang tree, or with `held` what it gets beyond that.
+  /// With `held`: what a gang tree gets beyond that.
   Attempt evaluate_tree(const Workload& workload, const PlanQueue& queue, Books& books,
-                        QuotaRule rule, const Admission* held, Allowance& allowance) const;
+                        QuotaRule rule, solver::TreePart part, const Admission* held,
+                        Allowance& allowance) const;
+  /// A gang tree on one choice of flavors.
+  Attempt tree_attempt(const FlavorProblem& problem, TreeCase of, solver::TreePart part,
+                       Allowance& allowance) const;
   /// Adds what refused every flavor to an attempt.
   static void add_refusal(const FlavorRefusal& refusal, Attempt& attempt);
-  Attempt tree_attempt(FlavorProblem problem, const PassedOver& passed_over, const TreeCase& of,
-                       FlavorChoice& choice, solver::Placement placement,
-                       const Cluster& cluster) const;
-  solver::Answer place_tree(const TreeCase& of, solver::TreePart part, Books& books,
-                            topology::Basis basis, Allowance& allowance) const;
+  FlavorRejection rejection_of(solver::Refusal refusal, const FlavorChoice& choice) const;
+  std::vector<solver::PodSetTarget> targets_of(std::span<const std::int64_t> counts,
+                                               const FlavorChoice& choice,
+                                               const Cluster& cluster) const;
 
   std::span<const Flavor> flavors_;
-  std::span<const topology::TopologySpec> topologies_;
-  TreeChoices tree_choices_;
+  TreeRules tree_rules_;
   solver::SearchOptions options_;
   bool partial_admission_;
 };

@@ -25,8 +25,8 @@ solver::IndexLimits index_limits(const EngineOptions& options) {
 
 PlannerState::Model::Model(const Definitions& definitions, const EngineOptions& options,
                            WorldState state, Accounting& accounting)
-    : worlds(std::move(state), definitions.flavors, definitions.ledger, options.profile,
-             index_limits(options), accounting),
+    : worlds(std::move(state), definitions.flavors, definitions.inventory->topologies,
+             definitions.ledger, options.profile, index_limits(options), accounting),
       planner(definitions.flavors, definitions.inventory->topologies, options.profile) {}
 
 PlannerState::PlannerState(std::shared_ptr<const Definitions> definitions, EngineOptions options)
@@ -204,8 +204,9 @@ Plan PlannerState::book(const std::vector<Admitted>& recorded) {
 
 std::shared_ptr<const SearchState> PlannerState::snapshot() const {
   const Books& books = worlds().current();
-  return std::make_shared<const SearchState>(SearchState{
-      definitions_, gate_, &worlds().cluster(), books.capacity(), books.ledger(), version_});
+  return std::make_shared<const SearchState>(SearchState{definitions_, gate_, &worlds().cluster(),
+                                                         books.capacity(), books.claims(),
+                                                         books.ledger(), version_});
 }
 
 void PlannerState::retract(std::span<const GangId> gangs) {

@@ -87,8 +87,8 @@ FlavorRejection remainder_fault(const Workload& workload, const PlanQueue& queue
 }
 
 std::optional<FlavorRejection> request_fault(const Workload& workload, const PlanQueue& queue,
-                                             std::span<const Flavor> flavors, bool partial) {
-  const PodCounts counts(workload, partial, topology::SliceRemainder::kReject);
+                                             std::span<const Flavor> flavors,
+                                             const PodCounts& counts) {
   const solver::Gang& gang = workload.gang;
   for (std::size_t i = 0; i < gang.pod_sets.size(); ++i) {
     if (gang.pod_sets[i].count == 0 || !gang.pod_sets[i].topology.explicit_request()) continue;

@@ -17,9 +17,9 @@ namespace tessera::core {
 
 /// The fault of the first pod set that has one, as a rejection of kind kPlacement. Its flavor is
 /// the first one that the fault concerns; empty: the queue has no topology flavor.
-/// `partial`: pod sets with a minimum count may have fewer pods.
 std::optional<FlavorRejection> request_fault(const Workload& workload, const PlanQueue& queue,
-                                             std::span<const Flavor> flavors, bool partial);
+                                             std::span<const Flavor> flavors,
+                                             const PodCounts& counts);
 
 /// The rejection for slices that divide no allowed count of pod set `i`.
 FlavorRejection remainder_fault(const Workload& workload, const PlanQueue& queue,

@@ -37,6 +37,7 @@ void append(std::string& shape, const Amounts& amounts) {
 void append(std::string& shape, const solver::TopologyRequest& request) {
   append(shape, request.required);
   append(shape, request.preferred);
+  append(shape, request.balance);
   append(shape, std::int64_t{request.unconstrained ? (*request.unconstrained ? 1 : 0) : -1});
   append(shape, static_cast<std::int64_t>(request.layers.size()));
   for (const solver::SliceLayer& layer : request.layers) {
@@ -49,14 +50,12 @@ void append(std::string& shape, const solver::GangGroup& group) {
   for (const std::int64_t number :
        {std::int64_t{group.parent}, std::int64_t{group.pods_begin}, std::int64_t{group.pods_end},
         group.min_pods, group.min_children, group.spread.most,
-        std::int64_t{group.exclusive.everyone}, static_cast<std::int64_t>(group.running.size())}) {
+        static_cast<std::int64_t>(group.exclusive.scope),
+        static_cast<std::int64_t>(group.running.size())}) {
     append(shape, number);
   }
   append(shape, group.topology.topology);
-  append(shape, group.topology.required);
-  append(shape, group.topology.preferred);
-  append(shape, group.exclusive.level);
-  append(shape, group.spread.level);
+  for (const std::optional<Symbol>& level : group.levels()) append(shape, level);
   for (const std::string& node : group.running) append(shape, node);
 }
 
@@ -80,6 +79,7 @@ std::string shape_of(const Workload& workload, const PlanQueue& queue) {
   }
   append(shape, static_cast<std::int64_t>(workload.gang.groups.size()));
   for (const solver::GangGroup& group : workload.gang.groups) append(shape, group);
+  if (workload.gang.has_exclusive_group()) append(shape, workload.namespace_name);
   for (const Amounts& request : workload.quota_requests) append(shape, request);
   return shape;
 }

@@ -18,23 +18,83 @@ std::optional<std::string> value_of(const topology::NodeRecord& node,
   return found ? std::optional(found->str()) : std::nullopt;
 }
 
-std::string of_group(const Workload& workload, std::uint32_t group) {
-  std::string path;
-  for (std::uint32_t g = group; g != 0; g = workload.gang.groups[g].parent) {
-    path = workload.gang.groups[g].name + (path.empty() ? "" : "/" + path);
-  }
-  return workload.key() + (path.empty() ? "" : " group " + path);
+/// By pod set, the node of each rank.
+using Ranks = std::map<std::int64_t, std::string>;
+std::vector<Ranks> ranks_of(const GangPlaces& places) {
+  std::vector<Ranks> ranks(places.workload().gang.pod_sets.size());
+  for (const AnsweredPod& pod : places.pods()) ranks[pod.pod_set][pod.rank] = pod.node;
+  return ranks;
 }
 
+/// Checks pods against the levels of one topology.
+struct LevelRules {
+  const GangPlaces& places;
+  std::string topology, subject;
+  std::vector<BrokenRule>& broken;
+
+  void one_domain(const char* rule, const Nodes& nodes, std::optional<Symbol> level) const {
+    if (level && !places.share(nodes, topology, *level))
+      broken.push_back({rule, subject, "is not in one domain of " + level->str()});
+  }
+
+  void slices(const Ranks& ranks, const std::vector<solver::SliceLayer>& layers) const {
+    for (const solver::SliceLayer& layer : layers) {
+      if (layer.size < 1) continue;
+      std::map<std::int64_t, Nodes> by_first;
+      for (const auto& [rank, node] : ranks) by_first[rank - rank % layer.size].push_back(node);
+      for (const auto& [first, nodes] : by_first) {
+        if (places.share(nodes, topology, layer.level)) continue;
+        broken.push_back({"Slice", subject,
+                          "pods " + std::to_string(first) + " to " +
+                              std::to_string(first + std::ssize(nodes) - 1) +
+                              " are not in one domain of " + layer.level.str()});
+      }
+    }
+  }
+
+  /// The fewest and the most parts in a domain that has any. Each part must lie in one domain.
+  std::pair<std::int64_t, std::int64_t> parts_in_a_domain(const char* rule,
+                                                          const std::vector<Nodes>& parts,
+                                                          Symbol level) const {
+    std::map<std::optional<std::string>, std::int64_t> counts;
+    for (const Nodes& part : parts) {
+      if (!places.share(part, topology, level))
+        broken.push_back({rule, subject, "has a part that is not in one domain of " + level.str()});
+      ++counts[places.domain(part.front(), topology, level)];
+    }
+    std::pair<std::int64_t, std::int64_t> out{std::ssize(parts), 0};
+    for (const auto& [domain, count] : counts)
+      out = {std::min(out.first, count), std::max(out.second, count)};
+    return out;
+  }
+
+  void spread(const std::vector<Nodes>& children, const solver::GroupSpread& asked) const {
+    if (!asked.level) return;
+    const std::int64_t most = parts_in_a_domain("Spread", children, *asked.level).second;
+    if (most > asked.most)
+      broken.push_back(
+          {"Spread", subject,
+           std::to_string(most) + " of its groups are in one domain of " + asked.level->str()});
+  }
+
+  void balance(const std::vector<Nodes>& parts, std::optional<Symbol> level) const {
+    if (!level) return;
+    const auto [fewest, most] = parts_in_a_domain("Balance", parts, *level);
+    if (most > fewest + 1)
+      broken.push_back({"Balance", subject,
+                        "has " + std::to_string(most) + " in one domain of " + level->str() +
+                            " and " + std::to_string(fewest) + " in another"});
+  }
+};
+
 /// Walks a gang tree and checks every group.
-class TreeRules {
+class GroupRules {
  public:
-  explicit TreeRules(const GangPlaces& places)
-      : places_(places), workload_(places.workload()), gang_(workload_.gang) {}
+  explicit GroupRules(const GangPlaces& places)
+      : places_(places), gang_(places.workload().gang), ranks_(ranks_of(places)) {}
 
   std::vector<BrokenRule> run() {
     check(0);
-    check_exclusive();
     return std::move(broken_);
   }
 
@@ -48,122 +108,76 @@ class TreeRules {
 
   Found check(std::uint32_t group) {
     const solver::GangGroup& each = gang_.groups[group];
-    Found found;
-    found.all = each.running;
-    auto own = static_cast<std::int64_t>(each.running.size());
-    for (const AnsweredPod& pod : places_.pods()) {
-      if (pod.pod_set < each.pods_begin || pod.pod_set >= each.pods_end) continue;
-      found.all.push_back(pod.node);
-      ++found.fresh;
-      ++own;
+    const LevelRules rules{places_, each.topology.topology, of_group(places_.workload(), group),
+                           broken_};
+    Found found{each.running, 0, false};
+    std::vector<Nodes> parts;  // its pods, or its children with new pods
+    for (std::uint32_t p = each.pods_begin; p < each.pods_end; ++p) {
+      for (const auto& [rank, node] : ranks_[p]) {
+        found.all.push_back(node);
+        parts.push_back({node});
+      }
+      found.fresh += std::ssize(ranks_[p]);
+      rules.slices(ranks_[p], gang_.pod_sets[p].topology.layers);
     }
-    check_slices(group);
     std::int64_t children = 0;
-    std::vector<Nodes> by_child;
+    std::vector<std::string> old;  // a node of each child that only ran before
     for (std::uint32_t c = group + 1; c < each.end; c = gang_.groups[c].end) {
       Found child = check(c);
       found.all.insert(found.all.end(), child.all.begin(), child.all.end());
       found.fresh += child.fresh;
       if (child.met) ++children;
-      if (!child.all.empty()) by_child.push_back(std::move(child.all));
+      if (child.fresh == 0 && !child.all.empty()) old.push_back(child.all.front());
+      if (child.fresh > 0) parts.push_back(std::move(child.all));
     }
-    found.met = own >= each.min_pods && children >= each.min_children;
-    if (found.fresh > 0) {
-      if (!found.met) note_minimum(group, own, children);
-      check_required(group, found.all);
-      check_spread(group, by_child);
-    }
-    nodes_of_.emplace(group, found.all);
+    found.met = std::ssize(found.all) >= each.min_pods && children >= each.min_children;
+    if (found.fresh == 0) return found;
+    if (!found.met) note_minimum(group, std::ssize(found.all), children);
+    rules.one_domain("Required", found.all, each.topology.required);
+    rules.one_domain("Exclusive", found.all, each.exclusive.level);
+    if (found.fresh == std::ssize(found.all)) rules.balance(parts, each.balance);
+    if (each.spread.level) add_neighbours(old, each, parts);
+    rules.spread(parts, each.spread);
     return found;
+  }
+
+  /// Children that ran before count for a spread where the answer adds to their domain.
+  void add_neighbours(const Nodes& old, const solver::GangGroup& group,
+                      std::vector<Nodes>& parts) const {
+    const auto domain = [&](const std::string& node) {
+      return places_.domain(node, group.topology.topology, *group.spread.level);
+    };
+    std::set<std::optional<std::string>> added;
+    for (const Nodes& part : parts) added.insert(domain(part.front()));
+    for (const std::string& node : old) {
+      if (added.contains(domain(node))) parts.push_back({node});
+    }
   }
 
   void note_minimum(std::uint32_t group, std::int64_t pods, std::int64_t children) {
     const solver::GangGroup& each = gang_.groups[group];
     const bool short_of_pods = pods < each.min_pods;
-    broken_.push_back({"Minimum", of_group(workload_, group),
+    broken_.push_back({"Minimum", of_group(places_.workload(), group),
                        "has " + std::to_string(short_of_pods ? pods : children) + " of the " +
                            std::to_string(short_of_pods ? each.min_pods : each.min_children) +
                            (short_of_pods ? " pods" : " groups") + " that it needs"});
   }
 
-  void check_required(std::uint32_t group, const Nodes& nodes) {
-    const solver::GroupTopology& asked = gang_.groups[group].topology;
-    if (!asked.required || places_.share(nodes, asked.topology, *asked.required)) return;
-    broken_.push_back({"Required", of_group(workload_, group),
-                       "is not in one domain of " + asked.required->str()});
-  }
-
-  void check_slices(std::uint32_t group) {
-    const solver::GangGroup& each = gang_.groups[group];
-    for (std::uint32_t p = each.pods_begin; p < each.pods_end; ++p) {
-      for (const solver::SliceLayer& layer : gang_.pod_sets[p].topology.layers) {
-        std::map<std::string, std::int64_t> pods;  // by domain
-        for (const AnsweredPod& pod : places_.pods()) {
-          if (pod.pod_set != p) continue;
-          ++pods[places_.domain(pod.node, each.topology.topology, layer.level).value_or("")];
-        }
-        std::int64_t broken = 0;
-        for (const auto& [domain, count] : pods) broken += count % layer.size != 0 ? 1 : 0;
-        // One short slice, the last, is allowed.
-        if (broken <= 1 && pods.count("") == 0) continue;
-        broken_.push_back({"Slice", of_group(workload_, group),
-                           "slices of " + std::to_string(layer.size) +
-                               " are split over domains of " + layer.level.str()});
-      }
-    }
-  }
-
-  void check_spread(std::uint32_t group, const std::vector<Nodes>& children) {
-    const solver::GangGroup& each = gang_.groups[group];
-    if (!each.spread.level) return;
-    std::map<std::string, std::int64_t> groups;  // by domain
-    for (const Nodes& nodes : children) {
-      std::set<std::string> domains;
-      for (const std::string& node : nodes) {
-        domains.insert(
-            places_.domain(node, each.topology.topology, *each.spread.level).value_or(""));
-      }
-      for (const std::string& domain : domains) ++groups[domain];
-    }
-    for (const auto& [domain, count] : groups) {
-      if (count <= each.spread.most) continue;
-      broken_.push_back({"Spread", of_group(workload_, group),
-                         std::to_string(count) + " of its groups are in one domain of " +
-                             each.spread.level->str()});
-    }
-  }
-
-  /// The domain of an exclusive group holds no other exclusive group of the gang, or no other pod
-  /// of it.
-  void check_exclusive() {
-    for (std::uint32_t g = 0; g < gang_.groups.size(); ++g) {
-      const solver::GangGroup& each = gang_.groups[g];
-      if (!each.exclusive.level || nodes_of_[g].empty()) continue;
-      const auto own =
-          places_.domain(nodes_of_[g][0], each.topology.topology, *each.exclusive.level);
-      for (std::uint32_t other = 0; other < gang_.groups.size(); ++other) {
-        const bool related =
-            (other >= g && other < each.end) || (g >= other && g < gang_.groups[other].end);
-        const bool counts = each.exclusive.everyone || gang_.groups[other].exclusive.level;
-        if (related || !counts) continue;
-        for (const std::string& node : nodes_of_[other]) {
-          if (places_.domain(node, each.topology.topology, *each.exclusive.level) != own) continue;
-          broken_.push_back({"Exclusive", of_group(workload_, g),
-                             "shares its domain with group " + gang_.groups[other].name});
-          break;
-        }
-      }
-    }
-  }
-
   const GangPlaces& places_;
-  const Workload& workload_;
   const solver::Gang& gang_;
-  std::map<std::uint32_t, Nodes> nodes_of_;  // by group
+  const std::vector<Ranks> ranks_;
   std::vector<BrokenRule> broken_;
 };
 
 }  // namespace
+
+std::string of_group(const Workload& workload, std::uint32_t group) {
+  std::string path;
+  for (std::uint32_t g = group; g != 0; g = workload.gang.groups[g].parent) {
+    path = workload.gang.groups[g].name + (path.empty() ? "" : "/" + path);
+  }
+  return workload.key() + (path.empty() ? "" : " group " + path);
+}
 
 bool passes_filter(const topology::NodeFilter& filter,
                    const std::vector<topology::Toleration>& tolerated,
@@ -205,21 +219,21 @@ bool GangPlaces::share(const Nodes& nodes, const std::string& topology, Symbol l
   return domains.size() <= 1 && domains.count(std::nullopt) == 0;
 }
 
-std::vector<BrokenRule> check_tree(const GangPlaces& places) { return TreeRules(places).run(); }
+std::vector<BrokenRule> check_tree(const GangPlaces& places) { return GroupRules(places).run(); }
 
 std::vector<BrokenRule> check_flat(const GangPlaces& places) {
   std::vector<BrokenRule> broken;
   const Workload& workload = places.workload();
+  const std::vector<Ranks> ranks = ranks_of(places);
   std::map<std::string, Nodes> of_unit;
   std::map<std::string, Symbol> level_of_unit;
   for (std::size_t p = 0; p < workload.gang.pod_sets.size(); ++p) {
     const solver::PodSet& pod_set = workload.gang.pod_sets[p];
-    std::vector<std::pair<std::int64_t, std::string>> by_rank;
     Nodes nodes;
-    for (const AnsweredPod& pod : places.pods()) {
-      if (pod.pod_set != p) continue;
-      by_rank.emplace_back(pod.rank, pod.node);
-      nodes.push_back(pod.node);
+    std::vector<Nodes> one_by_one;
+    for (const auto& [rank, node] : ranks[p]) {
+      nodes.push_back(node);
+      one_by_one.push_back({node});
     }
     const std::string subject = workload.key() + " pod set " + pod_set.name;
     const std::int64_t least = pod_set.min_count.value_or(pod_set.count);
@@ -228,33 +242,13 @@ std::vector<BrokenRule> check_flat(const GangPlaces& places) {
           {"Minimum", subject,
            "has " + std::to_string(nodes.size()) + " of " + std::to_string(least) + " pods"});
     }
-    if (pod_set.topology.required) {
-      if (!places.share(nodes, "", *pod_set.topology.required)) {
-        broken.push_back(
-            {"Required", subject, "is not in one domain of " + pod_set.topology.required->str()});
-      }
-      if (!pod_set.unit.empty()) level_of_unit.emplace(pod_set.unit, *pod_set.topology.required);
-    }
-    if (!pod_set.unit.empty()) {
-      of_unit[pod_set.unit].insert(of_unit[pod_set.unit].end(), nodes.begin(), nodes.end());
-    }
-    std::sort(by_rank.begin(), by_rank.end());
-    for (const solver::SliceLayer& layer : pod_set.topology.layers) {
-      if (layer.size < 1) continue;
-      for (std::size_t first = 0; first < by_rank.size();
-           first += static_cast<std::size_t>(layer.size)) {
-        Nodes slice;
-        for (std::size_t k = first;
-             k < std::min(by_rank.size(), first + static_cast<std::size_t>(layer.size)); ++k) {
-          slice.push_back(by_rank[k].second);
-        }
-        if (places.share(slice, "", layer.level)) continue;
-        broken.push_back({"Slice", subject,
-                          "pods " + std::to_string(first) + " to " +
-                              std::to_string(first + slice.size() - 1) +
-                              " are not in one domain of " + layer.level.str()});
-      }
-    }
+    const LevelRules rules{places, "", subject, broken};
+    rules.one_domain("Required", nodes, pod_set.topology.required);
+    rules.slices(ranks[p], pod_set.topology.layers);
+    rules.balance(one_by_one, pod_set.topology.balance);
+    if (pod_set.unit.empty()) continue;
+    if (pod_set.topology.required) level_of_unit.emplace(pod_set.unit, *pod_set.topology.required);
+    of_unit[pod_set.unit].insert(of_unit[pod_set.unit].end(), nodes.begin(), nodes.end());
   }
   for (const auto& [unit, nodes] : of_unit) {
     const auto level = level_of_unit.find(unit);

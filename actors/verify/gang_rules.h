@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The rules that the pods of one gang obey together: minima, shared domains, slices, units,
-// exclusive domains, spread.
+// spread, balance.
 //
 // Used by verify(); shares no code with the solver. Pure. A domain is the whole path of label
 // values down to its level; a node that lacks one of these labels is in no domain of that level.
@@ -49,6 +49,9 @@ class GangPlaces {
   const NodesByName* nodes_;
   const std::vector<topology::TopologySpec>* topologies_;
 };
+
+/// "ns/name group a/b"; of the root, and of a flat gang, "ns/name".
+std::string of_group(const Workload& workload, std::uint32_t group);
 
 std::vector<BrokenRule> check_tree(const GangPlaces& places);
 std::vector<BrokenRule> check_flat(const GangPlaces& places);

@@ -6,6 +6,7 @@
 #include <set>
 #include <tuple>
 
+#include "actors/verify/exclusive_rule.h"
 #include "actors/verify/gang_rules.h"
 
 namespace tessera::core {
@@ -30,6 +31,8 @@ class Verifier {
     check_pods();
     check_capacity();
     check_gangs();
+    for (BrokenRule& each : check_exclusive(inventory_, nodes_, placed_, held_))
+      broken_.push_back(std::move(each));
     std::sort(broken_.begin(), broken_.end(), [](const BrokenRule& a, const BrokenRule& b) {
       return std::tie(a.subject, a.rule, a.message) < std::tie(b.subject, b.rule, b.message);
     });
@@ -87,9 +90,9 @@ class Verifier {
       with_pods.insert(pod.workload);
     }
     for (const Workload& workload : inventory_.workloads) {
-      if (!workload.status.admission || with_pods.count(workload.key()) > 0) continue;
+      if (!workload.status.admission || workload.status.finished) continue;
       for (const PodSetAssignment& each : workload.status.admission->pod_sets) {
-        use_assignment(workload, each);
+        use_assignment(workload, each, with_pods.contains(workload.key()));
       }
     }
     std::set<std::string> touched;
@@ -112,14 +115,18 @@ class Verifier {
     }
   }
 
-  void use_assignment(const Workload& workload, const PodSetAssignment& assignment) {
+  void use_assignment(const Workload& workload, const PodSetAssignment& assignment, bool has_pods) {
     if (assignment.levels.empty() || assignment.levels.back() != topology::hostname_label()) return;
     const auto pod_set =
         std::find_if(workload.gang.pod_sets.begin(), workload.gang.pod_sets.end(),
                      [&](const solver::PodSet& each) { return each.name == assignment.name; });
     if (pod_set == workload.gang.pod_sets.end()) return;
     for (const DomainList::Domain domain : assignment.domains) {
-      use(node_of_host(domain.values.back()), pod_set->request, domain.pods);
+      const std::string node(node_of_host(domain.values.back()));
+      if (!has_pods) use(node, pod_set->request, domain.pods);
+      held_.push_back({static_cast<std::size_t>(&workload - inventory_.workloads.data()),
+                       static_cast<std::size_t>(pod_set - workload.gang.pod_sets.begin()), 0,
+                       node});
     }
   }
 
@@ -150,6 +157,7 @@ class Verifier {
 
   const Inventory& inventory_;
   const std::vector<AnsweredPod>& placed_;
+  std::vector<AnsweredPod> held_;  // by admissions of the input
   NodesByName nodes_;
   std::vector<topology::Toleration> flavor_tolerations_;
   std::map<std::string_view, std::string_view> hosts_;

@@ -10,7 +10,8 @@ profiles:
     unconstrained: LeastFreeCapacity
     trees: Tightest                 # Tightest | Loosest | FewestDomains | WholePrice | LowestId: for groups of a gang tree
   balancedPlacement: Off            # Off | WhenFewer | Kueue: even shares over the chosen domains
-  sliceRemainder: Reject            # Reject | Kueue: what happens if a slice size does not divide the pods
+  sliceRemainder: Reject            # Reject | Kueue | SmallerLast: what happens if a slice size does not divide the pods
+  elasticSlices: Whole              # Whole | Partial: how a slice beyond the minimum of a gang tree starts
   preferredAffinity: true           # true: preferred node affinity ranks domains
   leaderFilters: Own                # Own | Workers: which tolerations and selectors a leader obeys
   podUsage: All                     # All | KueueNonTas: with KueueNonTas, pods with topology annotations do not count as use

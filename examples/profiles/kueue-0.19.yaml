@@ -10,7 +10,8 @@ profiles:
     unconstrained: LeastFreeCapacity
     trees: Tightest                 # Tightest | Loosest | FewestDomains | WholePrice | LowestId: for groups of a gang tree
   balancedPlacement: Off            # Off | WhenFewer | Kueue: even shares over the chosen domains
-  sliceRemainder: Kueue             # Reject | Kueue: what happens if a slice size does not divide the pods
+  sliceRemainder: Kueue             # Reject | Kueue | SmallerLast: what happens if a slice size does not divide the pods
+  elasticSlices: Whole              # Whole | Partial: how a slice beyond the minimum of a gang tree starts
   preferredAffinity: false          # true: preferred node affinity ranks domains
   leaderFilters: Workers            # Own | Workers: which tolerations and selectors a leader obeys
   podUsage: KueueNonTas             # All | KueueNonTas: with KueueNonTas, pods with topology annotations do not count as use

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "ingest/annotations/foreign_requests.h"
+#include "ingest/annotations/group_annotations.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/fields.h"
 #include "topology/nodes/integer.h"
@@ -28,7 +29,7 @@ const std::vector<std::string>& known_annotations() {
     std::vector<std::string> known(std::begin(kTopologyKeys), std::end(kTopologyKeys));
     for (const std::string_view key :
          {annotation::kIndexOffset, annotation::kElastic, annotation::kMinParallelism,
-          annotation::kCompletionsEqual, annotation::kAdmissionGatedBy}) {
+          annotation::kCompletionsEqual, annotation::kAdmissionGatedBy, annotation::kBalance}) {
       known.emplace_back(key);
     }
     for (const char* key :
@@ -102,7 +103,13 @@ void warn_misspelt(FieldReader& context, const ObjectHeader& header, reader::Val
                    const std::vector<std::string>& other, bool labels) {
   for (reader::Value v = map.first(); v; v = v.next()) {
     const std::string_view key = v.key();
-    const bool ours = key.starts_with(kPrefix) || key.starts_with(kKaiPrefix);
+    if (key != annotation::kBalance && is_group_annotation(key)) {
+      context.warning(header, v, member(path, key),
+                      "has no effect here: it is an annotation of a PodGroup");
+      continue;
+    }
+    const bool ours =
+        key.starts_with("tessera.dev/") || key.starts_with(kPrefix) || key.starts_with(kKaiPrefix);
     if (!ours || is_in(key, known)) continue;
     if (is_in(key, other)) {
       context.warning(header, v, member(path, key),
@@ -132,7 +139,7 @@ void warn_misplaced_annotations(FieldReader& context, const ObjectHeader& header
                                 const std::string& template_path) {
   const reader::Value annotations = metadata["annotations"];
   for (reader::Value v = annotations.first(); v; v = v.next()) {
-    if (!is_in(v.key(), kTopologyKeys)) continue;
+    if (!is_in(v.key(), kTopologyKeys) && v.key() != annotation::kBalance) continue;
     context.warning(header, v, member(path + ".annotations", v.key()),
                     "has no effect here: it is read from the pod template (write it at " +
                         member(template_path + ".metadata.annotations", v.key()) + ")");

@@ -31,6 +31,7 @@ inline constexpr std::string_view kMinParallelism = "kueue.x-k8s.io/job-min-para
 inline constexpr std::string_view kCompletionsEqual =
     "kueue.x-k8s.io/job-completions-equal-parallelism";
 inline constexpr std::string_view kAdmissionGatedBy = "kueue.x-k8s.io/admission-gated-by";
+inline constexpr std::string_view kBalance = "tessera.dev/balance";
 }  // namespace annotation
 
 /// True if the pod with these annotations was placed by topology: one of the five keys of

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "ingest/annotations/annotation_keys.h"
+#include "ingest/annotations/group_annotations.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/field_errors.h"
 
@@ -328,6 +329,7 @@ TopologyReading AnnotationReader::read(std::optional<std::int64_t> default_slice
   read_main();
   read_slice_pair(default_slice_size);
   read_constraints();
+  read_balance(context_, header_, annotations_, path_, reading_.invalid, reading_.request);
   read_group();
   read_offset();
   if (find(annotation::kSpreading))
@@ -336,6 +338,20 @@ TopologyReading AnnotationReader::read(std::optional<std::int64_t> default_slice
 }
 
 }  // namespace
+
+void read_balance(FieldReader& context, const ObjectHeader& header, reader::Value annotations,
+                  const std::string& path, std::vector<Error>& invalid,
+                  solver::TopologyRequest& request) {
+  const reader::Value at = annotations[annotation::kBalance];
+  if (!at) return;
+  solver::GangGroup asked;
+  auto fault = set_from_value(GroupWord::kBalance, at.text(), *context.names, asked);
+  if (!request.layers.empty()) fault = "pods are balanced or cut into slices, not both";
+  if (fault)
+    return FieldErrors(context, header, invalid)
+        .invalid(at, member(path, annotation::kBalance), at.text(), *fault);
+  request.balance = asked.balance;
+}
 
 TopologyReading read_topology_annotations(FieldReader& context, const ObjectHeader& header,
                                           reader::Value metadata, const std::string& path,

@@ -34,4 +34,9 @@ TopologyReading read_topology_annotations(FieldReader& context, const ObjectHead
                                           std::int64_t count,
                                           std::optional<std::int64_t> default_slice_size = {});
 
+/// Reads tessera.dev/balance of the `annotations` at `path`, after the slices of the request.
+void read_balance(FieldReader& context, const ObjectHeader& header, reader::Value annotations,
+                  const std::string& path, std::vector<Error>& invalid,
+                  solver::TopologyRequest& request);
+
 }  // namespace tessera::ingest

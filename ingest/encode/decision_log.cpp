@@ -50,6 +50,7 @@ std::string decision_line(const LoggedDecision& decision) {
   rest["event"] = decision.admission != nullptr ? "Admitted"
                   : decision.evicted            ? "Evicted"
                                                 : "Finished";
+  if (decision.grows) rest["grows"] = true;
   if (decision.admission != nullptr) {
     Json& assignment = rest["assignment"] = Json::object();
     for (const core::PodSetAssignment& pod_set : decision.admission->pod_sets) {

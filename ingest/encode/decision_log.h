@@ -18,6 +18,7 @@ struct LoggedDecision {
   std::string workload;                        // "ns/name"
   const core::Admission* admission = nullptr;  // null: the gang was evicted or finished
   bool evicted = false;                        // false and no admission: finished
+  bool grows = false;  // the admission is what a gang tree gets besides: "grows": true
 };
 
 /// {"time": seconds, "seq", "gang", "workload", "event": "Admitted"|"Evicted"|"Finished",

@@ -74,8 +74,8 @@ Json causes_json(const std::vector<core::NodeCause>& causes, std::size_t most_li
 }
 
 Json remedies_json(const Evidence& evidence) {
-  static constexpr const char* kKinds[] = {"Finish", "Uncordon", "Repair",
-                                           "Relax",  "Tolerate", "Quota"};
+  static constexpr const char* kKinds[] = {"Finish",   "Uncordon", "Repair", "Relax",
+                                           "Tolerate", "Quota",    "Drop"};
   Json out = Json::array();
   for (const core::Remedy& remedy : evidence.remedies) {
     Json entry{{"kind", kKinds[static_cast<std::size_t>(remedy.kind)]},
@@ -94,11 +94,16 @@ Json remedies_json(const Evidence& evidence) {
 Json tree_json(const core::TreeEvidence& tree) {
   Json out{{"group", tree.group}, {"need", tree.need}, {"fits", tree.fits}};
   if (!tree.left_out.empty()) out["leftOut"] = tree.left_out;
-  if (tree.short_of_pods) out["shortOfPods"] = true;
+  using Cause = solver::TreeCause;
+  static constexpr const char* kCauses[] = {"Room",    "Together",  "Torn",  "Exclusive", "Spread",
+                                            "FewPods", "FewGroups", "Quota", "Unknown"};
+  out["cause"] = kCauses[static_cast<std::size_t>(tree.cause)];
+  if (tree.beside > 0) out["siblings"] = {{"need", tree.siblings_needed}, {"fit", tree.beside}};
+  if (tree.cause == Cause::kFewPods || tree.cause == Cause::kFewGroups) out["shortOfPods"] = true;
   if (!tree.level.empty()) out["level"] = tree.level;
   if (!tree.topology.empty()) out["topology"] = tree.topology;
   if (!tree.best.empty()) out["best"] = tree.best;
-  if (tree.torn) out["runsInSeveralDomains"] = true;
+  if (tree.cause == Cause::kTorn) out["runsInSeveralDomains"] = true;
   if (!tree.pod_set.empty()) out["podSet"] = tree.pod_set;
   out["blockedByGroups"] = tree.blocked_by;
   out["search"] = tree.exhaustive ? "exhaustive" : "bounded";
@@ -131,6 +136,7 @@ void add_evidence(const ClusterView& cluster, const Decision& decision, const Ev
   out["nodesLookedAt"] = evidence.looked_at;
   out["withoutRoom"] = causes_json(evidence.without_room, most_listed);
   out["leftOut"] = causes_json(evidence.left_out, most_listed);
+  if (!evidence.closed.empty()) out["closed"] = causes_json(evidence.closed, most_listed);
   out["remedies"] = remedies_json(evidence);
   Json tried = Json::array();
   for (const core::FlavorRejection& rejection : decision.rejections)

@@ -3,6 +3,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "ingest/annotations/annotation_keys.h"
+
 namespace tessera::encode {
 namespace {
 
@@ -111,6 +113,9 @@ Json pod_set_json(const solver::PodSet& pod_set) {
     pod_template["metadata"]["annotations"]["kueue.x-k8s.io/pod-index-offset"] =
         std::to_string(pod_set.index->offset);
   }
+  if (pod_set.topology.balance)
+    pod_template["metadata"]["annotations"][ingest::annotation::kBalance] =
+        pod_set.topology.balance->str();
   pod_template["spec"] = std::move(spec);
   Json request = topology_request_json(pod_set);
   if (!request.empty()) out["topologyRequest"] = std::move(request);

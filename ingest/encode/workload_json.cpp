@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "ingest/annotations/carried_groups.h"
 #include "ingest/annotations/carried_request.h"
 #include "ingest/annotations/kept_fields.h"
 #include "ingest/encode/explanation_json.h"
@@ -54,6 +55,8 @@ Json metadata_json(const core::Workload& workload, const Json& spec) {
   if (std::string carried = ingest::carried_request_text(workload, spec_text); !carried.empty()) {
     out["annotations"][ingest::kCarriedRequest] = std::move(carried);
   }
+  if (workload.gang.is_tree())
+    out["annotations"][ingest::kCarriedGroups] = ingest::carried_groups_text(workload.gang);
   const core::Origin& origin = workload.origin;
   if (!origin.kind.empty() && origin.kind != "Workload") {
     Json owner{{"apiVersion", origin.api_version}, {"kind", origin.kind}, {"name", origin.name}};
@@ -223,6 +226,11 @@ Json workload_json(const ClusterView& cluster, const Decision& decision,
            {"spec", std::move(spec)}};
   add_kept(kept["metadata"], out["metadata"]);
   if (decision.outcome == Outcome::kPlaced) {
+    if (!evidence.groups_left_out.empty()) {
+      Json explanation = explanation_json(cluster, decision, evidence);
+      explanation.erase("podSets");  // the admission says that
+      out["metadata"]["annotations"][kExplanationKey] = explanation.dump();
+    }
     out["status"] = placed_status(cluster, decision, options);
     add_kept_status(workload, options.now, out["status"]);
     if (kept.contains("status")) kept["status"].erase("conditions");

@@ -23,8 +23,8 @@ struct WorkloadJsonOptions {
 
 /// One Workload (v1beta1 or v1beta2). A placed workload has status.admission and the conditions
 /// QuotaReserved and Admitted. A refused one has QuotaReserved False and the annotation
-/// tessera.dev/explanation. `evidence`: that of the refusal, without remedies; not used for a
-/// placed workload.
+/// tessera.dev/explanation. `evidence`: that of the refusal, without remedies; of a placed gang
+/// tree, why groups were left out.
 nlohmann::ordered_json workload_json(const core::ClusterView& cluster,
                                      const core::Decision& decision, const core::Evidence& evidence,
                                      const WorkloadJsonOptions& options);

@@ -85,6 +85,8 @@ class LeafFiller {
     core::Workload& own = *pod.gang;
     solver::PodSet& single = own.gang.pod_sets[0];
     tell_not_honoured(own, single.topology);
+    if (!single.filter.preferred.empty())
+      add_not_honoured(workload_, "preferred node affinity on pods of a PodGroup");
     std::vector<solver::PodSet>& pod_sets = workload_.gang.pod_sets;
     const auto [at, is_new] =
         by_size_.try_emplace({own.templates[0], single.filter.key()}, pod_sets.size());

@@ -43,6 +43,7 @@ class GroupLevels {
   };
 
   void resolve(std::size_t i);
+  std::string nearest_topology(std::size_t i) const;
   void tell_useless(std::size_t i);
   const TopologySpec* find(std::size_t i);
   std::optional<int> level(const TopologySpec& topology, std::optional<Symbol>& name,
@@ -117,12 +118,38 @@ std::optional<int> GroupLevels::level(const TopologySpec& topology, std::optiona
 
 void GroupLevels::resolve(std::size_t i) {
   solver::GroupTopology& asked = groups_[i].topology;
-  if ((!asked.required && !asked.preferred) || topologies_.empty()) return;
+  std::vector<std::pair<std::optional<Symbol>*, const Where*>> annotated;
+  for (const auto& [name, word] : {std::pair(&groups_[i].exclusive.level, GroupWord::kExclusive),
+                                   std::pair(&groups_[i].spread.level, GroupWord::kSpread),
+                                   std::pair(&groups_[i].balance, GroupWord::kBalance)}) {
+    if (*name)
+      annotated.emplace_back(name, &object_.annotated.at({static_cast<std::uint32_t>(i), word}));
+  }
+  if (topologies_.empty()) return;
+  if (!asked.required && !asked.preferred) {
+    if (annotated.empty()) return;
+    asked.topology = nearest_topology(i);
+    object_.places[i].topology = *annotated.front().second;
+  }
   Ranks& ranks = ranks_[i];
   ranks.topology = find(i);
   if (ranks.topology == nullptr) return;
   ranks.required = level(*ranks.topology, asked.required, object_.places[i].required);
   ranks.preferred = level(*ranks.topology, asked.preferred, object_.places[i].preferred);
+  for (const auto& [name, where] : annotated) level(*ranks.topology, *name, *where);
+}
+
+/// For a group without a constraint: the topology of the nearest group above, else of the first
+/// below.
+std::string GroupLevels::nearest_topology(std::size_t i) const {
+  for (std::size_t at = i; at != 0;) {
+    at = groups_[at].parent;
+    if (!groups_[at].topology.topology.empty()) return groups_[at].topology.topology;
+  }
+  for (std::size_t at = i; at < groups_[i].end; ++at) {
+    if (!groups_[at].topology.topology.empty()) return groups_[at].topology.topology;
+  }
+  return {};
 }
 
 /// gangs.md 6.2 and 9: a level that is coarser than one that holds already is legal and adds

@@ -169,6 +169,12 @@ PodGroups::Gang PodGroups::take(std::size_t position) {
                                 context_.where(group.header, {}, "")});
   }
   add_gang_pods(context_, std::move(pods), workload);
+  for (std::uint32_t g = 0; g < workload.gang.groups.size(); ++g) {
+    if (const auto fault = group_fault(workload.gang, g)) {
+      workload.invalid.push_back({ErrorCode::kInvalidInput, "Forbidden: " + fault->second,
+                                  group.annotated.at({g, fault->first})});
+    }
+  }
   if (waiting > 0 && held > 0) {
     context_.warning(group.header, {}, "",
                      counted(held, "pod of it has scheduling gates or is being deleted and is",

@@ -314,6 +314,8 @@ void PodGroupReader::read() {
                                  tree);
     }
     tree.flatten(workload_.gang.groups, made_.places);
+    made_.annotated = read_group_annotations(context_, header_, root_["metadata"]["annotations"],
+                                             errors_, workload_.gang.groups);
   } else {
     workload_.gang.groups.emplace_back().end = 1;
     made_.places.emplace_back();

@@ -2,7 +2,9 @@
 #include "ingest/kinds/workload_object.h"
 
 #include "ingest/annotations/annotation_keys.h"
+#include "ingest/annotations/carried_groups.h"
 #include "ingest/annotations/carried_request.h"
+#include "ingest/annotations/topology_annotations.h"
 #include "ingest/fields/field_errors.h"
 #include "ingest/kinds/workload_admission.h"
 #include "ingest/kinds/workload_status.h"
@@ -205,6 +207,8 @@ void WorkloadReader::read_pod_set(reader::Value value, const std::string& path) 
     warn_unread_topology(context_, header_, pod_template["metadata"], template_path + ".metadata",
                          path);
   }
+  read_balance(context_, header_, pod_template["metadata"]["annotations"],
+               template_path + ".metadata.annotations", pods.invalid, pods.pod_set.topology);
   add_pod_set(workload_, std::move(pods));
 }
 
@@ -280,6 +284,7 @@ void WorkloadReader::read() {
   add_kai_requests(workload_, root_["metadata"]);
   warn_unread_topology(context_, header_, root_["metadata"], "metadata", "spec.podSets[]");
   read_carried_request(context_, header_, root_, workload_);
+  read_carried_groups(context_, header_, root_, workload_);
   read_workload_status(context_, header_, context_.map(header_, root_, "status", ""), workload_);
   // With a fault it is kept for what it holds: its nodes must not read as empty.
   const bool broken = header_.faulty || context_.error_count() != errors_before;

@@ -124,7 +124,7 @@ void Linker::add_pod_groups() {
   }
 }
 
-/// A Workload object cannot say what groups its gang has. While it waits, its PodGroup says that.
+/// While a Workload object waits, its PodGroup says what groups and pods its gang has now.
 void Linker::join(Linked& into, PodGroups::Gang gang) {
   if (gang.role == Role::kRequest) into.role = Role::kRequest;
   core::Workload& workload = into.workload;
@@ -211,7 +211,9 @@ void Linker::add_pod(std::size_t at) {
   if (owner) {
     Linked& linked = linked_[*owner];
     // A pod that is going away is no member any more: no admission stands for it.
-    if (linked.workload.gang.is_tree() && !pod_groups_.runs(at)) pod_owners_.back().reset();
+    const bool carried = linked.from_object && !pod_groups_.group_of(at);
+    if (linked.workload.gang.is_tree() && !carried && !pod_groups_.runs(at))
+      pod_owners_.back().reset();
     kai_queue = linked.workload.queue_is_kai ? linked.workload.queue : std::string();
     unsized_.runs(*owner, linked.workload, pod.record.request);
     // If a job has no Workload object, only its bound pods show that it runs.

@@ -17,6 +17,7 @@ using core::Workload;
 using topology::Symbol;
 
 constexpr const char* kAnnotations = "metadata.annotations[\"kueue.x-k8s.io/podset-";
+constexpr const char* kGroupsField = "metadata.annotations[\"tessera.dev/groups\"]";
 
 /// The names that a reference may use: a set for look-ups, and a list in reading order to find the
 /// nearest name.
@@ -108,8 +109,23 @@ class Checker {
       const solver::TopologyRequest& request = workload.gang.pod_sets[i].topology;
       if (request.required) check_level(workload, i, "required", *request.required);
       if (request.preferred) check_level(workload, i, "preferred", *request.preferred);
+      if (request.balance) check_level(workload, i, "balance", *request.balance);
       for (const solver::SliceLayer& layer : request.layers) {
         check_level(workload, i, "slice-required", layer.level);
+      }
+    }
+    // The levels of a PodGroup were looked up when it got its pods.
+    if (workload.invalid.empty()) check_groups(workload);
+  }
+
+  void check_groups(const Workload& workload) {
+    for (const solver::GangGroup& group : workload.gang.groups) {
+      if (!group.topology.topology.empty() && !topologies_.has(group.topology.topology)) {
+        check(object_of(workload), workload.where, kGroupsField, "Topology",
+              group.topology.topology, topologies_);
+      }
+      for (const std::optional<Symbol>& level : group.levels()) {
+        if (level) check_level(workload, 0, "groups", *level);
       }
     }
   }
@@ -124,7 +140,7 @@ class Checker {
                     speller_.did_you_mean(level.view(), level_names_.list())};
     error.where = workload.where;
     error.where.object = object_of(workload);
-    error.where.field = field_of(workload, pod_set, what);
+    error.where.field = what == "groups" ? kGroupsField : field_of(workload, pod_set, what);
     findings_.errors.push_back(std::move(error));
   }
 
@@ -164,7 +180,9 @@ class Checker {
                               const std::string& what) {
     std::string annotation = kAnnotations + what + "-topology\"]";
     const std::string at = "[" + std::to_string(pod_set) + "]";
+    if (what == "balance") annotation = "metadata.annotations[\"tessera.dev/balance\"]";
     if (workload.origin_label.empty()) {
+      if (what == "balance") return "spec.podSets" + at + ".template." + annotation;
       const std::string field = what == "slice-required" ? "podSetSliceRequiredTopology" : what;
       return "spec.podSets" + at + ".topologyRequest." + field;
     }

@@ -46,6 +46,28 @@ void add_kai_topologies(ReadContext& context) {
   context.kai_topologies.clear();
 }
 
+/// A Topology object cannot name spares: the configured topology of its name does.
+void add_spares(const TopologySpec& configured, TopologySpec& read, ReadContext& context) {
+  for (const topology::TopologyLevel& level : configured.levels) {
+    if (level.spares == 0) continue;
+    const auto warn = [&](const std::string& why) {
+      Error warning{ErrorCode::kConflict,
+                    "the spares of level " + level.label.str() + " in the configuration " + why};
+      warning.where.object = "Topology " + read.name;
+      context.warnings.push_back(std::move(warning));
+    };
+    const std::optional<int> at = read.find_level(level.label.view());
+    if (!at) {
+      warn("have no effect: the topology has no such level");
+      continue;
+    }
+    read.levels[static_cast<std::size_t>(*at)].spares = level.spares;
+    read.levels[static_cast<std::size_t>(*at)].spare_policy = level.spare_policy;
+    if (level.spare_policy == topology::SparePolicy::kHold && !read.host_level())
+      warn("are not held: the last level is not the host");
+  }
+}
+
 void derive(ReadContext& context) {
   auto derived = topology::derive_topology(context.inventory.nodes);
   if (!derived) {
@@ -69,6 +91,9 @@ void settle_topologies(ReadContext& context, const config::Settings& settings,
             [](const TopologySpec& a, const TopologySpec& b) { return a.name < b.name; });
   for (const TopologySpec& configured : settings.topologies) {
     if (find(all, configured.name) == nullptr) all.push_back(configured);
+    for (TopologySpec& read : all) {
+      if (read.name == configured.name) add_spares(configured, read, context);
+    }
   }
   if (all.empty() && !named_by_input && !context.inventory.nodes.empty()) derive(context);
   for (TopologySpec& one : all) topology::add_default_names(one, context.inventory.nodes);

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <vector>
 
+#include "ingest/annotations/group_annotations.h"
 #include "topology/text/nearest.h"
 
 namespace tessera::ingest {
@@ -66,12 +67,35 @@ void override_replicas(std::int64_t replicas, solver::PodSet& pod_set) {
   if (pod_set.min_count) pod_set.min_count = std::min(*pod_set.min_count, pod_set.count);
 }
 
+void override_slices(const std::pair<std::string, std::int64_t>& slice, std::uint32_t pod_set,
+                     core::Workload& workload) {
+  solver::Gang& gang = workload.gang;
+  solver::TopologyRequest& request = gang.pod_sets[pod_set].topology;
+  std::optional<Symbol> balance;
+  request.layers.clear();
+  if (slice.second == WhatIf::kBalanced) {
+    balance = Symbol(slice.first);
+  } else {
+    request.layers.push_back({Symbol(slice.first), slice.second});
+  }
+  if (!gang.is_tree()) request.balance = balance;
+  for (std::uint32_t g = 0; g < gang.groups.size(); ++g) {
+    if (pod_set < gang.groups[g].pods_begin || pod_set >= gang.groups[g].pods_end) continue;
+    gang.groups[g].balance = balance;
+    if (const auto fault = group_fault(gang, g))
+      workload.invalid.push_back(
+          {ErrorCode::kInvalidInput, "--slice: " + fault->second, workload.where});
+  }
+}
+
 }  // namespace
 
 Result<std::pair<std::string, std::int64_t>> parse_slice(const std::string& text) {
   const std::size_t colon = text.rfind(':');
   std::int64_t size = 0;
   if (colon != std::string::npos && colon > 0) {
+    if (text.substr(colon + 1) == "auto")
+      return std::pair{text.substr(0, colon), WhatIf::kBalanced};
     const char* const end = text.data() + text.size();
     const auto [stop, error] = std::from_chars(text.data() + colon + 1, end, size);
     if (error == std::errc() && stop == end && size > 0)
@@ -111,10 +135,9 @@ void apply(const WhatIf& what_if, core::Workload& workload) {
       [](const solver::PodSet& a, const solver::PodSet& b) { return a.count < b.count; });
   if (largest == pod_sets.end()) return;
   if (what_if.replicas) override_replicas(*what_if.replicas, *largest);
-  if (what_if.slice) {
-    largest->topology.layers = {
-        solver::SliceLayer{Symbol(what_if.slice->first), what_if.slice->second}};
-  }
+  if (what_if.slice)
+    override_slices(*what_if.slice, static_cast<std::uint32_t>(largest - pod_sets.begin()),
+                    workload);
 }
 
 }  // namespace tessera::ingest

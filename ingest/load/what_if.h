@@ -17,6 +17,8 @@
 namespace tessera::ingest {
 
 struct WhatIf {
+  static constexpr std::int64_t kBalanced = 0;  // as the pods of a slice: "auto"
+
   std::optional<std::string> required, preferred;  // level: label, alias or display label
   std::optional<std::pair<std::string, std::int64_t>> slice;  // level, pods
   std::optional<std::int64_t> replicas;  // of the pod set with the most pods, see apply()
@@ -24,7 +26,7 @@ struct WhatIf {
   bool any() const { return required || preferred || slice || replicas; }
 };
 
-/// Reads "rack:16". A fault is kUsage, with an example of what is right.
+/// Reads "rack:16" or "rack:auto". A fault is kUsage, with an example of what is right.
 Result<std::pair<std::string, std::int64_t>> parse_slice(const std::string& text);
 
 /// Replaces the names of levels by node labels. kUsage if no topology knows a name:

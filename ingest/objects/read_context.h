@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "actors/records/inventory.h"
+#include "ingest/annotations/group_annotations.h"
 #include "ingest/fields/field_reader.h"
 #include "ingest/objects/pod_resources.h"
 #include "topology/text/nearest.h"
@@ -56,6 +57,7 @@ struct PodGroupObject {
   ObjectHeader header;
   core::Workload workload;
   std::vector<TopologyPlaces> places;  // of each group of the gang
+  AnnotationPlaces annotated;
   bool broken = false;  // its subGroups make no tree, so that all its pods are in one group
 };
 

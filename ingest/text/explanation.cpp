@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/explain/tree_evidence.h"
+#include "ingest/annotations/group_annotations.h"
 #include "ingest/text/binding_text.h"
 #include "ingest/text/decision_text.h"
 #include "ingest/text/names.h"
@@ -98,6 +99,9 @@ std::string remedy_text(const Remedy& remedy, const topology::TopologySpec* topo
     case Remedy::Kind::kTolerate:
       action = "tolerate " + remedy.subject;
       break;
+    case Remedy::Kind::kDrop:
+      action = "its groups do without " + remedy.subject;
+      break;
     case Remedy::Kind::kQuota:
       action = "raise the quota of " + remedy.subject;
       break;
@@ -174,10 +178,8 @@ std::string placed_text(const ClusterView& cluster, const Decision& decision,
   }
   for (std::size_t i = 0; i < evidence.groups_left_out.size(); ++i) {
     const core::TreeEvidence& each = evidence.groups_left_out[i];
-    std::string why = each.need > 0 ? tree_text(each) : "the search ran out of steps";
-    if (each.group != each.left_out || each.need == 0) {
-      why = "group " + each.left_out + ": " + why;
-    }
+    const std::string why =
+        (each.group == each.left_out ? "" : "group " + each.left_out + ": ") + tree_text(each);
     out += labelled(i == 0 ? "left out" : "", why);
   }
   for (const std::string& check : decision.waits_for_checks)
@@ -188,22 +190,25 @@ std::string placed_text(const ClusterView& cluster, const Decision& decision,
 /// "worker/worker-0  needs 4 pods; required rack"
 std::string group_text(const solver::Gang& gang, std::uint32_t group) {
   const solver::GangGroup& each = gang.groups[group];
-  std::int64_t children = 0;
-  for (std::uint32_t c = group + 1; c < each.end; c = gang.groups[c].end) ++children;
+  const std::int64_t children = gang.child_count(group);
   std::string out = core::group_path(gang, group) + "  needs ";
   const auto running = static_cast<std::int64_t>(each.running.size());
   std::int64_t pods = running;
   for (std::uint32_t p = each.pods_begin; p < each.pods_end; ++p) pods += gang.pod_sets[p].count;
   if (children > 0) {
     out += std::to_string(each.min_children) + " of " + counted(children, "group", "groups");
+    if (each.min_pods > 0) out += " and " + counted(each.min_pods, "pod", "pods");
   } else {
     out += std::to_string(each.min_pods) + " of " + counted(pods, "pod", "pods");
     if (running > 0) out += ", " + std::to_string(running) + " running";
   }
   if (each.topology.required) out += "; required " + each.topology.required->str();
   if (each.topology.preferred) out += "; preferred " + each.topology.preferred->str();
-  if (each.exclusive.level) out += "; exclusive " + each.exclusive.level->str();
-  if (each.spread.level) out += "; spread over " + each.spread.level->str();
+  if (each.exclusive.level)
+    out += "; exclusive " + ingest::annotation_value(each, ingest::GroupWord::kExclusive);
+  if (each.spread.level)
+    out += "; at most " + std::to_string(each.spread.most) + " in one " + each.spread.level->str();
+  if (each.balance) out += "; balanced over " + each.balance->str();
   return out;
 }
 
@@ -223,6 +228,8 @@ std::string refused_text(const ClusterView& cluster, const Decision& decision,
   }
   if (!evidence.left_out.empty())
     out += labelled("left out", causes_text(evidence.left_out, view, options));
+  if (!evidence.closed.empty())
+    out += labelled("closed", causes_text(evidence.closed, view, options));
   const std::size_t blockers = std::min(evidence.blockers.size(), most_blockers(options));
   for (std::size_t i = 0; i < blockers && view != nullptr; ++i) {
     out += labelled(
@@ -260,6 +267,7 @@ std::string asks_text(const solver::PodSet& pod_set, const topology::TopologySpe
   if (request.unconstrained.value_or(false)) out += "; unconstrained";
   for (const solver::SliceLayer& layer : request.layers)
     out += "; slices of " + std::to_string(layer.size) + " at " + shown(layer.level);
+  if (request.balance) out += "; balanced over " + shown(*request.balance);
   if (!pod_set.unit.empty()) out += "; group " + pod_set.unit;
   return out;
 }
@@ -270,6 +278,8 @@ std::string explanation_text(const ClusterView& cluster, const Decision& decisio
   std::string out = workload.origin.display() + " " + outcome_text(decision.outcome);
   if (decision.reason != core::Reason::kNone)
     out += "   reason " + std::string(core::reason_name(decision.reason));
+  if (evidence.tree)
+    out += evidence.tree->exhaustive ? "   search exhaustive" : "   search bounded";
   if (!decision.cluster_queue.empty()) out += "   queue " + decision.cluster_queue;
   out = printable(out + "   profile " + cluster.profile().name) + "\n";
   for (std::uint32_t g = 0; g < workload.gang.groups.size(); ++g) {

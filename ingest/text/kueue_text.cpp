@@ -71,7 +71,7 @@ std::string body(const Refusal& refusal, const TopologySpec& topology) {
       return "no placement of the groups of the gang was found within the steps of its search";
     case Obstacle::kTreeShortOfPods:
       return "a group has " + std::to_string(refusal.fits) + " of the " +
-             std::to_string(refusal.need) + " pods or groups that it needs";
+             std::to_string(refusal.need) + " members that it needs";
     case Obstacle::kLayersShort:
       return layers_short(refusal, topology);
     case Obstacle::kNoDomains:

@@ -9,6 +9,7 @@
 
 #include "ingest/text/node_summary.h"
 #include "ingest/text/table.h"
+#include "topology/closed_cells.h"
 #include "topology/text/printable.h"
 
 namespace tessera::encode {
@@ -18,8 +19,8 @@ using topology::NodeId;
 using topology::NodeRecord;
 
 constexpr char kCordoned = '-', kDown = 'x', kDegraded = '!', kFree = '.', kMore = '+', kPods = '*',
-               kOthers = '#';
-constexpr std::string_view kLetters = "abcdefghijklmnopqrstuvwyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+               kOthers = '#', kSpare = 'r', kOwned = '=';
+constexpr std::string_view kLetters = "abcdefghijklmnopqstuvwyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
 /// Workloads that hold each node: the first, and one more if there are several.
 std::map<NodeId, std::vector<std::size_t>> holders(const core::ClusterView& cluster) {
@@ -35,9 +36,9 @@ std::map<NodeId, std::vector<std::size_t>> holders(const core::ClusterView& clus
   return by_node;
 }
 
-/// Letters name workloads, except 'x', which marks a node that is down.
+/// Letters name workloads, except 'x' and 'r'.
 bool is_letter(char mark) {
-  return mark != kDown && std::isalpha(static_cast<unsigned char>(mark));
+  return mark != kDown && mark != kSpare && std::isalpha(static_cast<unsigned char>(mark));
 }
 
 class RackMap {
@@ -90,6 +91,12 @@ class RackMap {
     if (by_ != MapBy::kGang && is_degraded(node)) return seen(kDegraded, "degraded");
     const std::int64_t used = host.devices - host.free;
     if (by_ == MapBy::kHealth) return seen(kFree, "healthy");
+    for (const topology::CellId cell : cluster_.capacity().cells().cells_of_node(host.node)) {
+      const topology::Closure why = topology::closure_of(cluster_.capacity(), cell);
+      if (why == topology::Closure::kOpen || used > 0 || holders_.contains(host.node)) continue;
+      return seen(why == topology::Closure::kSpare ? kSpare : kOwned,
+                  std::string(topology::closure_text(why)));
+    }
     if (by_ == MapBy::kGang) return gang(host, used);
     if (used == 0) return seen(kFree, "free");
     if (used > 9) return seen(kMore, "more than 9 in use");

@@ -46,6 +46,36 @@ const FlavorRejection* failed_placement(const Decision& decision) {
   return at == all.end() ? nullptr : &*at;
 }
 
+/// " beside a and b", " beside 2 of its 3 slices"
+std::string beside_text(const core::TreeEvidence& tree) {
+  constexpr std::size_t kNamed = 4;
+  if (tree.beside == 0) return "";
+  if (tree.blocked_by.empty())
+    return " beside " + std::to_string(tree.beside) + " of its " +
+           std::to_string(tree.siblings_needed) + " slices";
+  std::vector<std::string> names = tree.blocked_by;
+  if (names.size() > kNamed) {
+    names.resize(kNamed - 1);
+    names.push_back(std::to_string(tree.blocked_by.size() - names.size()) + " more");
+  }
+  return " beside " + joined_with_and(names);
+}
+
+std::string room_text(const core::TreeEvidence& tree) {
+  using Cause = solver::TreeCause;
+  const std::string where = tree.level.empty() ? "the cluster" : tree.best;
+  if (where.empty()) return "none has room for a pod";
+  if (tree.cause == Cause::kRoom)
+    return (tree.level.empty() ? where : "the best, " + where + ",") + " has room for " +
+           std::to_string(tree.fits);
+  if (tree.cause == Cause::kExclusive)
+    return where + " has room, but the group cannot have it to itself";
+  if (tree.cause == Cause::kSpread) return where + " has room, but they must lie apart";
+  if (tree.several_topologies)
+    return where + " has room for them, but none has that the groups above allow";
+  return "its parts fit one by one in " + where + ", but not together";
+}
+
 }  // namespace
 
 const std::vector<FlavorRejection>& standing(const Decision& decision) {
@@ -79,6 +109,7 @@ std::string filter_text(const ClusterView& cluster, const Decision& decision,
       room += "; " + counted(cause.leaves, "has", "have") + " too little " + cause.detail;
     }
   }
+  if (out.empty() && evidence.tree) return tree_text(*evidence.tree);
   const std::size_t pod_set = evidence.binding ? evidence.binding->pod_set : failed->pod_set;
   return "pod set " + gang.pod_sets[pod_set].name +
          (decision.reason == Reason::kTaint ? " does not tolerate " : " is kept out by ") + out +
@@ -98,35 +129,26 @@ std::string remainder_text(const core::Workload& workload, std::size_t pod_set, 
 }
 
 std::string tree_text(const core::TreeEvidence& tree) {
+  using Cause = solver::TreeCause;
   const std::string group = tree.group == "." ? "the gang" : "group " + tree.group;
-  if (tree.short_of_pods) {
-    return group + " has " + std::to_string(tree.fits) + " of the " + std::to_string(tree.need) +
-           " pods or groups that it needs";
+  if (tree.cause == Cause::kFewPods || tree.cause == Cause::kFewGroups) {
+    const bool pods = tree.cause == Cause::kFewPods;
+    return group + " has " + std::to_string(tree.fits) + " of the " +
+           (pods ? counted(tree.need, "pod", "pods")
+                 : counted(tree.need, "child group", "child groups")) +
+           " that it needs";
   }
+  if (tree.cause == Cause::kQuota) return group + " fits, but its queue has no quota for it";
+  if (tree.cause == Cause::kUnknown)
+    return "no place for " + group + " was found within search.treeSteps";
   std::string out = group + " needs " + counted(tree.need, "pod", "pods");
-  if (!tree.pod_set.empty() && tree.pod_set != tree.group) out += " of " + tree.pod_set;
-  out += tree.level.empty() ? " in the cluster" : " in one " + tree.level;
-  if (tree.torn) {
-    out += ", but its pods run in more than one already";
-  } else if (!tree.blocked_by.empty()) {
-    out += ", which fit alone but not beside ";
-    for (std::size_t i = 0; i < tree.blocked_by.size(); ++i) {
-      out += (i == 0 ? "" : ", ") + tree.blocked_by[i];
-    }
-    if (!tree.best.empty()) out += " (best: " + tree.best + ")";
-  } else if (tree.level.empty()) {
-    out += ", which has room for " + std::to_string(tree.fits);
-  } else if (tree.best.empty()) {
-    out += ", and none has room for a pod";
-  } else if (tree.fits == tree.need && tree.several_topologies) {
-    out += ": " + tree.best + " has room for them, but none has that the groups above allow";
-  } else if (tree.fits == tree.need) {
-    out += ": its pod sets fit one by one in " + tree.best + ", but not together";
-  } else {
-    out += ": the best, " + tree.best + ", has room for " + std::to_string(tree.fits);
-  }
-  if (!tree.exhaustive) out += "; not proved: the search ran out of steps";
-  return out;
+  const bool named = tree.group == "." ? tree.pod_set == "default"
+                                       : ("/" + tree.group).ends_with("/" + tree.pod_set);
+  if (!tree.pod_set.empty() && !named) out += " of " + tree.pod_set;
+  if (!tree.level.empty()) out += " in one " + tree.level;
+  if (tree.cause == Cause::kTorn) return out + ", but its pods run in more than one already";
+  out += beside_text(tree) + ": " + room_text(tree);
+  return tree.exhaustive ? out : out + "; not proved: the search ran out of steps";
 }
 
 std::string failed_placement_text(const ClusterView& cluster, const Decision& decision,
@@ -136,7 +158,11 @@ std::string failed_placement_text(const ClusterView& cluster, const Decision& de
     return standing(decision).empty() ? "does not fit"
                                       : clear_rejection(cluster, standing(decision).front());
   }
-  if (evidence.tree) return tree_text(*evidence.tree);
+  std::string nodes;
+  if (decision.reason == Reason::kNodeHealth && !evidence.left_out.empty())
+    nodes = "; " + cause_counts(evidence.left_out);
+  if (!evidence.closed.empty()) nodes += "; hosts: " + cause_counts(evidence.closed);
+  if (evidence.tree) return tree_text(*evidence.tree) + nodes;
   const core::Workload& workload = cluster.workload(decision.workload);
   const solver::Obstacle obstacle = failed->refusal->obstacle;
   if (obstacle == solver::Obstacle::kSliceRemainder) {
@@ -148,8 +174,7 @@ std::string failed_placement_text(const ClusterView& cluster, const Decision& de
   if (obstacle == solver::Obstacle::kNoDomains) return "no usable node in flavor " + failed->flavor;
   std::string text = binding_text(*view, workload.gang, evidence);
   if (obstacle == solver::Obstacle::kOverbooked) text += ", less what overlapping flavors hold";
-  if (decision.reason == Reason::kNodeHealth) text += "; " + cause_counts(evidence.left_out);
-  return text;
+  return text + nodes;
 }
 
 }  // namespace tessera::encode

@@ -38,9 +38,13 @@ class Steps {
   }
   /// True if the search can spend so many steps and still go on.
   bool affords(std::int64_t steps) const { return !over() && steps <= most_ - spent_; }
+  /// There are no more steps.
+  void end() { most_ = -1; }
   bool over() const { return spent_ > most_; }
   std::int64_t spent() const { return spent_; }
   std::int64_t left() const { return over() ? 0 : most_ - spent_; }
+  /// A budget of its own out of what is left. The caller spends here what it spent there.
+  Steps part(std::int64_t most) const { return Steps(most < left() ? most : left(), stop_); }
 
  private:
   std::int64_t most_;

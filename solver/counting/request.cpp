@@ -77,7 +77,7 @@ std::variant<ResolvedRequest, Refusal> resolve(const TopologyRequest& request,
   ResolvedRequest out;
   out.required = request.required.has_value();
   out.unconstrained = request.unconstrained.value_or(false) || implied ||
-                      (sliced && !request.required && !request.preferred);
+                      ((sliced || request.balance) && !request.required && !request.preferred);
   out.slice_level = lowest;
   out.unit = Units(topology.levels.size());
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Workers: runs independent parts of one computation on several threads.
 //
-// Used by the index for cold counts of large trees. Each part writes to its own places, so the
-// result is the same for any number of threads. Called by one thread at a time. An exception of a
-// part comes out of run().
+// Used by the index for cold counts of large trees, and by long searches of gang trees. Each part
+// writes to its own places, so the result is the same for any number of threads. Called by one
+// thread at a time. An exception of a part comes out of run().
 #pragma once
 
 #include <cstdint>

@@ -24,7 +24,8 @@ struct LeafPods {
 };
 
 /// Where the pods of one pod set go: leaves in path order, each once, none with 0 pods. The order
-/// of the leaves decides the ranks of the pods (placement.md 4.7).
+/// of the leaves decides the ranks of the pods (placement.md 4.7). Slices that the search of
+/// trees placed come in the order of their ranks instead, so a leaf may come again.
 using PodSetPlacement = std::vector<LeafPods>;
 
 /// One entry for each pod set of the gang, in spec order. The entry is empty if the pod set has
@@ -60,6 +61,8 @@ enum class Obstacle : std::uint8_t {
 
 /// True if the request itself is wrong: the result is Invalid (placement.md 7 [D]).
 bool is_invalid(Obstacle obstacle);
+/// True if the search of trees refused.
+inline bool is_of_tree(Obstacle obstacle) { return obstacle >= Obstacle::kTreeDoesNotFit; }
 
 /// How many leaves have no room or are filtered out, by cause. Each leaf counts once.
 struct CauseCount {

@@ -7,9 +7,12 @@
 // against quota is in actors/records/workload.h (queues.md 4).
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "topology/nodes/node_filter.h"
@@ -34,11 +37,14 @@ struct TopologyRequest {
   std::optional<bool>
       unconstrained;  // `false` alone is explicit and can never be placed (placement.md 11.1 10)
   std::vector<SliceLayer> layers;  // the constraint list C of placement.md 1.5
+  /// The pods are divided evenly over the fewest domains of this level (kinds.md C4). Not beside
+  /// `layers`.
+  std::optional<Symbol> balance = {};
 
   /// placement.md 1.6: an index label alone is no explicit request.
   bool explicit_request() const {
     return required.has_value() || preferred.has_value() || unconstrained.has_value() ||
-           !layers.empty();
+           !layers.empty() || balance.has_value();
   }
   friend bool operator==(const TopologyRequest&, const TopologyRequest&) = default;
 };
@@ -74,11 +80,19 @@ struct GroupTopology {
   friend bool operator==(const GroupTopology&, const GroupTopology&) = default;
 };
 
-/// A group owns its domain (kinds.md 0.6): no other exclusive group is there, or, if `everyone`, no
-/// other pod at all.
+/// Who is kept out of an exclusive domain (kinds.md 0.6).
+enum class ExclusiveScope : std::uint8_t {
+  kNamespace,      // other exclusive groups of the gang's namespace
+  kAllNamespaces,  // all other exclusive groups
+  kEveryone,       // all other pods
+};
+inline constexpr std::array<std::string_view, 3> kScopeNames = {"Namespace", "AllNamespaces",
+                                                                "Everyone"};
+
+/// A group lies in one domain of the level and owns it.
 struct GroupExclusive {
   std::optional<Symbol> level;  // nothing: the group is not exclusive
-  bool everyone = false;
+  ExclusiveScope scope = ExclusiveScope::kNamespace;
   friend bool operator==(const GroupExclusive&, const GroupExclusive&) = default;
 };
 
@@ -89,21 +103,29 @@ struct GroupSpread {
   friend bool operator==(const GroupSpread&, const GroupSpread&) = default;
 };
 
-/// An inner node of a gang tree (spec/gangs.md 4.2). It is met if `min_pods` of its own pods run
-/// and `min_children` of its child groups are met. All levels, `exclusive` and `spread` are of its
-/// topology.
+/// An inner node of a gang tree (spec/gangs.md 4.2). It has pod sets or child groups, never both.
+/// It is met if `min_pods` pods at or below it run and `min_children` of its child groups are met.
+/// A group that is not met gets no pods. All its levels are of its topology.
 struct GangGroup {
   std::string name;          // unique in the gang; of the root: empty
   std::uint32_t parent = 0;  // of the root: 0
   std::uint32_t end = 0;     // the groups below are [self + 1, end)
-  /// Its own pod sets are [pods_begin, pods_end). The minimum counts them in their order.
+  /// Its own pod sets are [pods_begin, pods_end). The minimum tries them in their order.
   std::uint32_t pods_begin = 0, pods_end = 0;
   std::int64_t min_pods = 0, min_children = 0;
   GroupTopology topology;
   GroupExclusive exclusive;
   GroupSpread spread;
+  /// Its child groups, or else its pods, are divided evenly over the fewest domains of this level.
+  /// They are equal, and all are needed.
+  std::optional<Symbol> balance;
   /// The nodes of its pods that run already, one entry for each pod. These pods are in no pod set.
   std::vector<std::string> running;
+
+  /// Every level that the group can name.
+  std::array<std::optional<Symbol>, 5> levels() const {
+    return {topology.required, topology.preferred, exclusive.level, spread.level, balance};
+  }
   friend bool operator==(const GangGroup&, const GangGroup&) = default;
 };
 
@@ -114,6 +136,15 @@ struct Gang {
   std::vector<GangGroup> groups = {};
 
   bool is_tree() const { return !groups.empty(); }
+  bool has_exclusive_group() const {
+    return std::any_of(groups.begin(), groups.end(),
+                       [](const GangGroup& group) { return group.exclusive.level.has_value(); });
+  }
+  std::int64_t child_count(std::uint32_t group) const {
+    std::int64_t children = 0;
+    for (std::uint32_t c = group + 1; c < groups[group].end; c = groups[c].end) ++children;
+    return children;
+  }
 };
 
 }  // namespace tessera::solver

@@ -60,7 +60,7 @@ class Index {
     std::uint64_t found = 0, counted = 0, evicted = 0;
   };
   const Totals& totals() const { return totals_; }
-  int threads_seen() const { return workers_->threads_seen(); }
+  Workers& workers() const { return *workers_; }
 
  private:
   friend class EveryKey;  // of the benchmark: brings all keys up to date, to time it

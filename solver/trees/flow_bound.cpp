@@ -36,8 +36,10 @@ std::int64_t most_shared_out(std::span<const Supply> supplies,
   Graph graph(sink + 1);
   for (std::size_t s = 0; s < supplies.size(); ++s) {
     connect(graph, 0, 1 + s, supplies[s].units);
-    for (const std::uint32_t domain : supplies[s].domains) {
-      connect(graph, 1 + s, first_domain + domain, supplies[s].units);
+    const Supply& each = supplies[s];
+    for (std::size_t k = 0; k < each.domains.size(); ++k) {
+      connect(graph, 1 + s, first_domain + each.domains[k],
+              each.most.empty() ? each.units : each.most[k]);
     }
   }
   for (std::size_t d = 0; d < capacities.size(); ++d) {

@@ -15,7 +15,8 @@ namespace tessera::solver {
 /// A group that needs `units` from the domains of its list together.
 struct Supply {
   std::int64_t units = 0;
-  std::vector<std::uint32_t> domains;  // indexes into the capacities
+  std::vector<std::uint32_t> domains;   // indexes into the capacities
+  std::vector<std::int64_t> most = {};  // from each of these domains; empty: no limit
 };
 
 /// The most units that can be shared out. Capacities below 0 count as 0.

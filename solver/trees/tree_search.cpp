@@ -2,299 +2,251 @@
 #include "solver/trees/tree_search.h"
 
 #include <algorithm>
-#include <set>
+
+#include "solver/trees/sibling_bounds.h"
 
 namespace tessera::solver {
-
-using topology::DomainRange;
-
 namespace {
 
-/// Steps of one choice: it picks a group, and looks at domains and hosts.
-constexpr std::int64_t kChoiceSteps = 50;
+constexpr std::int64_t kStepsOfChoice = 4, kStepsOfTry = 4;
+/// A search that got further for so many steps has too much to lose: it goes on to its end.
+constexpr std::int64_t kLongWay = 25'000;
+/// Of a search that has passed over a domain, and so cannot end with a proof.
+constexpr std::int64_t kPatienceOfHaste = 10'000;
+
+TreeVerdict verdict_of(bool fits) { return fits ? TreeVerdict::kPlaced : TreeVerdict::kRefused; }
 
 }  // namespace
 
-bool TreeSearch::place(std::uint32_t group) {
-  if (bounds_.never(group)) return false;
-  if (bounds_.met(group)) return true;
-  const TreeState::Mark mark = state_.mark();
-  Agenda agenda;
-  agenda.groups.push_back(group);
-  if (solve(std::move(agenda)) && !steps_.over()) return true;
-  state_.undo(mark);
-  return false;
+TreeSearch::TreeSearch(const TreeProblem& problem, Steps steps)
+    : problem_(&problem),
+      shapes_(std::make_shared<const TreeShapes>(shapes_of(problem))),
+      steps_(steps),
+      state_(problem),
+      lists_(problem, *shapes_),
+      agenda_(problem.groups.size()),
+      latest_(problem.groups.size(), kNoFrame) {
+  steps_.spend(kStepsOfChoice * std::ssize(problem.groups));
 }
 
-DomainRange TreeSearch::domains_in_scope(std::uint32_t group) const {
-  const TreeLevel level = state_.level(group);
-  const auto& runs = *problem_.runs[static_cast<std::size_t>(level.runs)];
-  // Of the groups above with a domain in this topology the one with the finest level decides.
-  TreeLevel outer;
-  std::uint32_t domain = 0;
-  for (std::uint32_t g = group; g != 0;) {
-    g = problem_.groups[g].parent;
-    const TreeLevel each = state_.level(g);
-    if (!state_.domain(g) || each.runs != level.runs || each.level <= outer.level) continue;
-    outer = each;
-    domain = *state_.domain(g);
+TreeVerdict TreeSearch::place(std::uint32_t group, std::int64_t patience) {
+  if (met(group)) return TreeVerdict::kPlaced;
+  start_ = {state_.mark(), agenda_.mark()};
+  // No list of candidates checks a group that needs no domain.
+  const bool fits = state_.domains().lacks_domain(group) ||
+                    TreeBounds(*problem_, shapes(), state_.counts())
+                            .copies(group, state_.domains().scope(group)) > 0;
+  for (bool hasty = true;; hasty = false) {
+    state_.set_hasty(hasty);
+    const TreeVerdict verdict = run(0, patience, !fits || !need(group));
+    const bool holds = verdict == TreeVerdict::kPlaced || !state_.passed_over();
+    state_.set_hasty(false);
+    if (holds) return verdict;
+    abandon();
   }
-  if (!outer) return {0, static_cast<std::uint32_t>(runs.level(level.level).size())};
-  if (outer.level < level.level) return runs.inside(outer.level, domain, level.level);
-  for (int l = outer.level; l > level.level; --l) domain = runs.level(l)[domain].parent;
-  return {domain, domain + 1};
 }
 
-TreeBounds::Candidates* TreeSearch::candidates(std::uint32_t group) {
-  if (state_.torn(group)) return nullptr;
-  return &bounds_.candidates(group, state_.level(group), domains_in_scope(group));
+void TreeSearch::abandon() {
+  while (!frames_.empty()) pop_frame();
+  state_.undo(start_.first);
+  agenda_.undo(start_.second);
 }
 
-bool TreeSearch::solve(Agenda agenda) {
-  if (!steps_.spend(kChoiceSteps) || !open_free_groups(agenda)) return false;
-  if (!agenda.groups.empty()) return choose_domain(std::move(agenda));
-  if (!agenda.choices.empty()) return choose_child(std::move(agenda));
-  return place_leaves(agenda);
-}
-
-/// Opens the groups that may go anywhere, or have a domain.
-bool TreeSearch::open_free_groups(Agenda& agenda) {
-  for (std::size_t i = 0; i < agenda.groups.size();) {
-    const std::uint32_t group = agenda.groups[i];
-    if (state_.torn(group)) return false;
-    if (state_.level(group) && !state_.domain(group)) {
-      ++i;
-      continue;
+/// Leaves the first `floor` frames alone. `failed`: what the last frame tried leads nowhere.
+TreeVerdict TreeSearch::run(std::size_t floor, std::int64_t patience, bool failed) {
+  const std::int64_t start = steps_.spent();
+  std::int64_t further_at = start;
+  std::size_t furthest = 0;
+  Progress progress;
+  patience_ = patience;
+  while (!steps_.over()) {
+    if (!failed && agenda_.empty()) {
+      while (!frames_.empty()) pop_frame();
+      return TreeVerdict::kPlaced;
     }
-    agenda.groups.erase(agenda.groups.begin() + static_cast<std::ptrdiff_t>(i));
-    if (!open(group, agenda)) return false;
+    if (!failed) push_frame();
+    if (frames_.size() > furthest) {
+      furthest = frames_.size();
+      further_at = steps_.spent();
+      patience_ = further_at - start > kLongWay
+                      ? INT64_MAX
+                      : topology::saturating_add(patience, further_at - start);
+    }
+    if (state_.hasty()) leave_if_stuck(floor, progress);
+    while (frames_.size() > floor && frames_.back().next >= frames_.back().end)
+      go_back(frames_.size() - 1);
+    if (frames_.size() == floor) {
+      if (floor == 0) abandon();
+      return steps_.over() ? TreeVerdict::kBounded : TreeVerdict::kRefused;
+    }
+    const TreeVerdict verdict = try_next(frames_.back());
+    failed = verdict == TreeVerdict::kRefused;
+    if (state_.passed_over()) patience_ = kPatienceOfHaste + further_at - start;
+    if (verdict == TreeVerdict::kBounded || (failed && steps_.spent() - further_at > patience_))
+      break;
   }
+  return TreeVerdict::kBounded;
+}
+
+void TreeSearch::push_frame() {
+  steps_.spend(kStepsOfChoice);
+  const Choice choice = agenda_.pop();
+  frames_.push_back({choice, state_.mark(), agenda_.mark(), 0, 1});
+  if (choice.of == Choice::Of::kDomain) begin_domain(frames_.back());
+  if (choice.of == Choice::Of::kChild) frames_.back().end = 2;
+  if (choice.of == Choice::Of::kPods) begin_pods(frames_.back());
+}
+
+void TreeSearch::pop_frame() {
+  const Frame& frame = frames_.back();
+  if (frame.choice.of == Choice::Of::kDomain)
+    latest_[shapes()[frame.choice.number].kind] = frame.equal;
+  frames_.pop_back();
+}
+
+/// Keeps so many frames, and undoes what the last of them tried.
+void TreeSearch::go_back(std::size_t frames) {
+  for (; frames_.size() > frames; pop_frame()) {
+    const Frame& frame = frames_.back();
+    if (frame.choice.of == Choice::Of::kDomain) resume_[frame.choice.at] = frame.resume;
+  }
+  if (frames_.empty()) return;
+  state_.undo(frames_.back().state);
+  agenda_.undo(frames_.back().agenda);
+}
+
+TreeVerdict TreeSearch::try_next(Frame& frame) {
+  go_back(frames_.size());
+  steps_.spend(kStepsOfTry);
+  const std::size_t alternative = frame.next++;
+  const Choice& choice = frame.choice;
+  switch (choice.of) {
+    case Choice::Of::kDomain:
+      return try_domain(frame, alternative);
+    case Choice::Of::kChild:
+      return verdict_of(try_child(choice, alternative == 0));
+    case Choice::Of::kPods:
+      return try_pods(frame, alternative);
+    case Choice::Of::kHosts:
+      break;
+  }
+  return state_.place(choice.number, problem_->pods[choice.number].must, steps_, patience_);
+}
+
+/// The group is to be met. Finer levels choose first, then fewer candidates, then the larger group.
+bool TreeSearch::need(std::uint32_t group) {
+  if (shapes()[group].never || state_.domains().torn(group) || !steps_.spend(1)) return false;
+  if (!state_.domains().lacks_domain(group)) return open(group);
+  const std::uint32_t list = lists_.list_of(group, state_, steps_);
+  if (lists_[list].size() == 0) return false;
+  agenda_.push({shapes()[group].depth - 1,
+                Choice::Of::kDomain,
+                group,
+                {-problem_->groups[group].required.level, std::ssize(lists_[list]),
+                 -lists_[list].at(0).load},
+                list});
   return true;
 }
 
 /// The group has its domain or needs none: its parts are next.
-bool TreeSearch::open(std::uint32_t group, Agenda& agenda) {
-  for (auto [leaf, last] = bounds_.own_leaves(group); leaf < last; ++leaf) {
-    if (problem_.pods[leaf].must == 0) continue;
-    if (state_.level(group)) {
-      if (!state_.place(leaf, problem_.pods[leaf].must)) return false;
-    } else {
-      agenda.leaves.push_back(leaf);
-    }
+bool TreeSearch::open(std::uint32_t group) {
+  const GroupShape& shape = shapes()[group];
+  agenda_.open(group);
+  for (std::uint32_t leaf = shape.first_leaf; leaf < shape.own_end; ++leaf) {
+    const TreePods& pods = problem_->pods[leaf];
+    if (pods.must == 0) continue;
+    const std::int64_t room = state_.counts().fits(pods.pod_class, state_.domains().scope(group));
+    if (room < pods.must) return false;
+    agenda_.push({shape.depth, Choice::Of::kHosts, leaf, {room}});
   }
-  const std::int64_t lacking = bounds_.children_lacking(group);
-  std::vector<std::uint32_t> children = bounds_.open_children(group);
-  if (lacking == 0) return true;
-  if (lacking > static_cast<std::int64_t>(children.size())) return false;
-  if (!flow_allows(group, children, lacking)) return false;
-  if (lacking == static_cast<std::int64_t>(children.size()) && !copies_suffice(children)) {
-    return false;
+  const std::int64_t inner_first = -std::int64_t{group};
+  if (problem_->groups[group].min_pods > 0) {
+    agenda_.push({shape.depth, Choice::Of::kPods, group, {inner_first}, group, shape.first_leaf});
   }
-  if (lacking == static_cast<std::int64_t>(children.size())) {
-    agenda.groups.insert(agenda.groups.end(), children.begin(), children.end());
-  } else {
-    agenda.choices.push_back({lacking, std::move(children)});
+  if (shape.lacking == 0) return true;
+  if (!siblings_can_fit(*problem_, shapes(), group, state_, lists_, steps_)) return false;
+  if (shape.needs_all() || problem_->groups[group].in_order) {
+    return std::all_of(shape.open.begin(), shape.open.begin() + shape.lacking,
+                       [&](std::uint32_t child) { return need(child); });
   }
+  agenda_.push({shape.depth, Choice::Of::kChild, group, {inner_first}, 0, 0, shape.lacking});
   return true;
 }
 
-/// The group with the fewest candidates. Nothing: some group has none.
-std::optional<TreeSearch::Branch> TreeSearch::pick_group(Agenda agenda) {
-  std::size_t pick = 0;
-  TreeBounds::Candidates* list = nullptr;
-  for (std::size_t i = 0; i < agenda.groups.size(); ++i) {
-    TreeBounds::Candidates* each = candidates(agenda.groups[i]);
-    if (each == nullptr || each->size() == 0) return std::nullopt;
-    const bool fewer =
-        list == nullptr || each->size() < list->size() ||
-        (each->size() == list->size() && each != list && each->at(0).load > list->at(0).load);
-    if (!fewer) continue;
-    pick = i;
-    list = each;
+bool TreeSearch::try_child(const Choice& choice, bool take) {
+  const std::vector<std::uint32_t>& children = shapes()[choice.number].open;
+  const std::uint32_t child = children[choice.at];
+  Choice rest = choice;
+  ++rest.at;
+  if (take) {
+    if (--rest.lacking > 0) agenda_.push(rest);
+    const bool fits = TreeBounds(*problem_, shapes(), state_.counts())
+                          .copies(child, state_.domains().scope(child)) > 0;
+    return fits && !agenda_.left_out(shapes()[child].kind) && need(child);
   }
-  const std::uint32_t group = agenda.groups[pick];
-  agenda.groups.erase(agenda.groups.begin() + static_cast<std::ptrdiff_t>(pick));
-  return Branch{group, list, std::move(agenda)};
+  agenda_.leave_out(shapes()[child].kind);
+  agenda_.push(rest);
+  steps_.spend(steps_of_pass(std::ssize(children) - rest.at));
+  return std::count_if(children.begin() + rest.at, children.end(), [&](std::uint32_t other) {
+           return !agenda_.left_out(shapes()[other].kind);
+         }) >= rest.lacking;
 }
 
-std::optional<TreeSearch::Branch> TreeSearch::first_branch(std::uint32_t group) {
-  Agenda agenda;
-  agenda.groups.push_back(group);
-  if (bounds_.never(group) || bounds_.met(group) || !open_free_groups(agenda)) return std::nullopt;
-  if (agenda.groups.empty()) return std::nullopt;
-  return pick_group(std::move(agenda));
+bool TreeSearch::has_its_turn(std::uint32_t group) const {
+  const std::uint32_t before = shapes()[group].previous;
+  return !problem_->groups[problem_->groups[group].parent].in_order || before == 0 ||
+         state_.placed_below(before) == shapes()[before].pods;
 }
 
-std::optional<TreeSearch::Branch> TreeSearch::branch_on(std::uint32_t group, std::uint32_t picked) {
-  Agenda agenda;
-  agenda.groups.push_back(group);
-  if (!open_free_groups(agenda)) return std::nullopt;
-  const auto at = std::find(agenda.groups.begin(), agenda.groups.end(), picked);
-  if (at == agenda.groups.end()) return std::nullopt;
-  agenda.groups.erase(at);
-  return Branch{picked, nullptr, std::move(agenda)};
-}
-
-/// Tells the domains of one branch that need no try from the others.
-class TreeSearch::Sieve {
- public:
-  Sieve(TreeSearch& search, std::uint32_t group)
-      : search_(search),
-        group_(group),
-        level_(search.state_.level(group)),
-        runs_(*search.problem_.runs[static_cast<std::size_t>(level_.runs)]) {}
-
-  /// What the bounds say costs a look at every host, so they are asked once something has failed.
-  /// Domains that look alike are filled alike, so only those with the load of one that failed are
-  /// compared with it.
-  bool passes(std::uint32_t domain, std::int64_t load) {
-    fresh_ = search_.problem_.runs.size() == 1 && search_.untouched(level_, domain);
-    domain_ = domain;
-    load_ = load;
-    if (!failed_any_) return true;
-    if (fresh_ && looks_like_failed(domain, load)) return false;
-    return search_.bounds_.sums_fit(group_, level_, domain);
-  }
-  /// The domain that passed last is done with, after a try of so many steps. A short try costs less
-  /// than a look.
-  void drop_likes(std::int64_t steps) {
-    failed_any_ = true;
-    if (fresh_ && steps >= kLongTry) failed_.emplace(load_, domain_);
-  }
-
- private:
-  static constexpr std::int64_t kLongTry = 100;  // steps
-
-  bool looks_like_failed(std::uint32_t domain, std::int64_t load) {
-    const std::uint32_t parent = runs_.level(level_.level)[domain].parent;
-    for (auto [at, last] = failed_.equal_range(load); at != last; ++at) {
-      if (runs_.level(level_.level)[at->second].parent != parent) continue;
-      if (search_.bounds_.look(level_, at->second) == search_.bounds_.look(level_, domain)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  TreeSearch& search_;
-  std::uint32_t group_;
-  TreeLevel level_;
-  const topology::DomainRuns& runs_;
-  bool failed_any_ = false;
-  // What was asked for last; fresh: nobody uses the domain.
-  std::uint32_t domain_ = 0;
-  std::int64_t load_ = 0;
-  bool fresh_ = false;
-  std::multimap<std::int64_t, std::uint32_t> failed_;  // fresh domains, by load
-};
-
-/// Where the profile wants few domains: the candidates that other groups of the gang have already.
-std::vector<std::uint32_t> TreeSearch::domains_in_use(Branch& branch) const {
-  std::vector<std::uint32_t> out;
-  if (problem_.choice != DomainChoice::kFewestDomains) return out;
-  const TreeLevel level = state_.level(branch.group);
-  for (std::size_t i = 0; i < branch.candidates->size(); ++i) {
-    const std::uint32_t domain = branch.candidates->at(i).domain;
-    if (!untouched(level, domain)) out.push_back(domain);
-  }
-  return out;
-}
-
-std::vector<std::uint32_t> TreeSearch::worth_trying(Branch& branch) {
-  Sieve sieve(*this, branch.group);
-  std::vector<std::uint32_t> out;
-  for (std::size_t i = 0; i < branch.candidates->size(); ++i) {
-    const auto [domain, load, rank] = branch.candidates->at(i);
-    if (!sieve.passes(domain, load)) continue;
-    sieve.drop_likes(INT64_MAX);
-    out.push_back(domain);
-  }
-  return out;
-}
-
-bool TreeSearch::follow(const Branch& branch, std::uint32_t domain) {
-  Agenda next = branch.rest;
-  return state_.choose_domain(branch.group, domain) && open(branch.group, next) &&
-         solve(std::move(next));
-}
-
-bool TreeSearch::choose_domain(Agenda agenda) {
-  std::optional<Branch> branch = pick_group(std::move(agenda));
-  if (!branch) return false;
-  Sieve sieve(*this, branch->group);
-  auto& shut = branch->rest.shut;
-  const std::vector<std::uint32_t> used = domains_in_use(*branch);
-  for (std::size_t i = 0; i < used.size() + branch->candidates->size(); ++i) {
-    // The domains in use are not fresh: their load does not matter.
-    const TreeBounds::Candidate candidate = i < used.size()
-                                                ? TreeBounds::Candidate{used[i], 0, 0}
-                                                : branch->candidates->at(i - used.size());
-    const std::uint32_t domain = candidate.domain;
-    const bool again =
-        i >= used.size() && std::find(used.begin(), used.end(), domain) != used.end();
-    if (again) continue;
-    const std::pair<std::uint32_t, std::uint32_t> key{bounds_.kind(branch->group), domain};
-    if (std::find(shut.begin(), shut.end(), key) != shut.end()) continue;
-    if (!sieve.passes(domain, candidate.load)) continue;
-    const TreeState::Mark mark = state_.mark();
-    const std::int64_t before = steps_.spent();
-    if (follow(*branch, domain)) return true;
-    if (steps_.over()) return false;
-    state_.undo(mark);
-    sieve.drop_likes(steps_.spent() - before);
-    shut.push_back(key);
-  }
-  return false;
-}
-
-/// Takes or leaves the next child of a group that needs only some of them.
-bool TreeSearch::choose_child(Agenda agenda) {
-  Choice choice = std::move(agenda.choices.back());
-  agenda.choices.pop_back();
-  if (choice.lacking == 0) return solve(std::move(agenda));
-  std::set<std::uint32_t> left;  // kinds that were left out: an equal child changes nothing
-  while (static_cast<std::int64_t>(choice.from.size()) >= choice.lacking) {
-    const std::uint32_t child = choice.from.front();
-    choice.from.erase(choice.from.begin());
-    if (left.count(bounds_.kind(child)) > 0) continue;
-    Agenda next = agenda;
-    next.choices.push_back({choice.lacking - 1, choice.from});
-    next.groups.push_back(child);
-    const TreeState::Mark mark = state_.mark();
-    if (solve(std::move(next))) return true;
-    if (steps_.over()) return false;
-    state_.undo(mark);
-    left.insert(bounds_.kind(child));
-  }
-  return false;
-}
-
-/// Places the leaves that share the domain of a group above, those with the least choice first.
-bool TreeSearch::place_leaves(const Agenda& agenda) {
-  std::vector<std::uint32_t> leaves = agenda.leaves;
-  const auto hosts = [&](std::uint32_t leaf) {
-    const TreeState::Scope scope = state_.scope(problem_.pods[leaf].group);
-    return scope.end - scope.begin;
+/// Moves on to the next source of pods: a group that can be opened, or a leaf of an open group.
+/// Afterwards `lacking` is the most that a leaf may give, or below 0 if no pod lacks.
+void TreeSearch::begin_pods(Frame& frame) {
+  Choice& choice = frame.choice;
+  const std::int64_t lacking =
+      problem_->groups[choice.number].min_pods - state_.placed_below(choice.number);
+  choice.lacking = -1;
+  if (lacking <= 0) return;
+  const auto offer = [&](std::uint32_t leaf) {
+    const TreePods& pods = problem_->pods[leaf];
+    const std::int64_t room =
+        state_.counts().fits(pods.pod_class, state_.domains().scope(pods.group));
+    return std::min(pods.must + pods.more, room) - pods_in(state_.placed()[leaf]);
   };
-  std::stable_sort(leaves.begin(), leaves.end(),
-                   [&](std::uint32_t a, std::uint32_t b) { return hosts(a) < hosts(b); });
-  for (const std::uint32_t leaf : leaves) {
-    if (!state_.place(leaf, problem_.pods[leaf].must)) return false;
-  }
-  return true;
+  const std::uint32_t end = shapes()[choice.number].leaf_end;
+  std::int64_t later = 0;
+  for (std::uint32_t leaf = choice.leaf + 1; leaf < end && later < lacking && steps_.spend(1);
+       ++leaf)
+    later += offer(leaf);
+  frame.end = 0;
+  if (choice.leaf == end) return;
+  choice.lacking = std::min(lacking, offer(choice.leaf));
+  const std::int64_t least = std::max<std::int64_t>(lacking - later, 0);
+  if (choice.lacking < least) return;
+  while (agenda_.opened(choice.at) && choice.leaf >= shapes()[choice.at].own_end) ++choice.at;
+  frame.end = agenda_.opened(choice.at) ? static_cast<std::size_t>(choice.lacking - least + 1) : 2;
 }
 
-/// True if no group has a domain inside this one.
-bool TreeSearch::untouched(TreeLevel level, std::uint32_t domain) const {
-  const auto& runs = *problem_.runs[static_cast<std::size_t>(level.runs)];
-  const auto& where = runs.level(level.level)[domain];
-  for (std::uint32_t g = 0; g < problem_.groups.size(); ++g) {
-    const TreeLevel each = state_.level(g);
-    if (!state_.domain(g) || each.runs != level.runs || each.level < level.level) continue;
-    const auto& inner = runs.level(each.level)[*state_.domain(g)];
-    if (inner.begin >= where.begin && inner.begin < where.end) return false;
+/// A leaf gives its most first; a group is opened first, and else left out.
+TreeVerdict TreeSearch::try_pods(const Frame& frame, std::size_t alternative) {
+  Choice rest = frame.choice;
+  if (rest.lacking < 0) return TreeVerdict::kPlaced;
+  const std::uint32_t source = rest.at;
+  if (agenda_.opened(source)) {
+    ++rest.leaf;
+    agenda_.push(rest);
+    return state_.place(frame.choice.leaf, rest.lacking - static_cast<std::int64_t>(alternative),
+                        steps_, patience_);
   }
-  return true;
+  if (alternative == 0) {
+    agenda_.push(rest);
+    return verdict_of(has_its_turn(source) && !agenda_.left_out(shapes()[source].kind) &&
+                      need(source));
+  }
+  if (has_its_turn(source)) agenda_.leave_out(shapes()[source].kind);
+  rest.at = problem_->groups[source].end;
+  rest.leaf = shapes()[source].leaf_end;
+  agenda_.push(rest);
+  return TreeVerdict::kPlaced;
 }
 
 }  // namespace tessera::solver

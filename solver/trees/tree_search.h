@@ -2,95 +2,125 @@
 // TreeSearch: finds a domain for every group of a gang tree and a host for every pod that the
 // minimum needs; a refusal is a proof that there is no way (spec/gangs.md 4, 5).
 //
-// One search over one TreeState, on one thread. Goes through the groups from the most constrained
-// to the least, tries their domains in order, and goes back to the choices made for earlier groups
-// when a later one fails. Equal groups and domains that look alike are tried once.
+// Makes one choice of the agenda after the other, and goes back to earlier choices when a later one
+// fails. Equal groups and domains that look alike are tried once. The choices stand on a stack of
+// its own, so their number is bounded by steps alone. One thread; a copy may go on on another.
+//
+// A hasty pass comes first. It passes over domains that are hard to decide, so it may find a
+// placement but no proof.
+//
+// `patience`: steps that the search may spend without getting further than it has been. It answers
+// kBounded after them, or when its steps are over.
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
-#include "solver/choice/steps.h"
-#include "solver/trees/flow_bound.h"
-#include "solver/trees/tree_bounds.h"
-#include "solver/trees/tree_state.h"
+#include "solver/trees/agenda.h"
+#include "solver/trees/candidates.h"
 
 namespace tessera::solver {
 
 class TreeSearch {
  public:
-  TreeSearch(const TreeProblem& problem, TreeBounds& bounds, TreeState& state, Steps& steps)
-      : problem_(problem), bounds_(bounds), state_(state), steps_(steps) {}
+  /// The problem outlives the search and its copies.
+  TreeSearch(const TreeProblem& problem, Steps steps);
 
-  /// Places what the minimum of `group` lacks. The groups above it have their domains. False: there
-  /// is no way, or the steps are over; then the state is as before.
-  bool place(std::uint32_t group);
+  const TreeShapes& shapes() const { return *shapes_; }
+  TreeState& state() { return state_; }
+  Steps& steps() { return steps_; }
+  /// By what runs, or by what place() has placed.
+  bool met(std::uint32_t group) const { return shapes()[group].met || agenda_.opened(group); }
+  /// False if the group must wait until the slice before it is whole.
+  bool has_its_turn(std::uint32_t group) const;
+  Candidates& candidates(std::uint32_t group) {
+    return lists_[lists_.list_of(group, state_, steps_)];
+  }
 
-  /// The domains that the group may still get: only those where it could fit if it were alone.
-  /// Null: none, since its pods run in several domains.
-  TreeBounds::Candidates* candidates(std::uint32_t group);
-  /// The domains of the group's level inside the domains of the groups above.
-  topology::DomainRange domains_in_scope(std::uint32_t group) const;
+  /// Places what the minimum of `group` lacks. The groups above have their domains. After kRefused
+  /// all is as before. After kBounded the caller goes on with abandon() or back_to_branch().
+  TreeVerdict place(std::uint32_t group, std::int64_t patience);
+  void abandon();
 
-  /// Some children of a group must still be chosen.
-  struct Choice {
-    std::int64_t lacking = 0;
-    std::vector<std::uint32_t> from;  // in order
+  /// A domain that the group of the branch may get.
+  struct Way {
+    std::size_t position = 0;  // in the order of the group
+    Scope domain;
+    bool fresh = false;  // a domain of the same parent that looks alike would do the same
   };
-  /// What is left to do.
-  struct Agenda {
-    std::vector<std::uint32_t> groups;  // chosen, without a domain yet
-    std::vector<Choice> choices;
-    std::vector<std::uint32_t> leaves;  // placed when all groups have their domains
-    /// (kind of group, domain): tried before for an equal group, to no avail.
-    std::vector<std::pair<std::uint32_t, std::uint32_t>> shut;
-  };
-  /// A group that gets its domain next.
-  struct Branch {
-    std::uint32_t group = 0;
-    TreeBounds::Candidates* candidates = nullptr;
-    Agenda rest;
-  };
-
-  /// The first choice that place() would make. Nothing: it comes to its end without one.
-  std::optional<Branch> first_branch(std::uint32_t group);
-  /// The same branch, when it is known that it is about `picked`. It has no candidates, which cost
-  /// a look at every domain.
-  std::optional<Branch> branch_on(std::uint32_t group, std::uint32_t picked);
-  /// The candidates of a branch that are worth a try: none that cannot hold the sum of the group,
-  /// one of each look.
-  std::vector<std::uint32_t> worth_trying(Branch& branch);
-  /// Gives the group of the branch a domain and places the rest. False: no way, or out of steps.
-  bool follow(const Branch& branch, std::uint32_t domain);
+  /// Goes back to the earliest group with several domains left to try: the branch. Returns these in
+  /// order; none: there is no such group.
+  std::vector<Way> back_to_branch();
+  /// Searches below one way of the branch. Unless it places the gang, it comes back to the branch.
+  TreeVerdict follow(const Way& way, std::int64_t patience, bool hasty);
+  /// Every way of the branch is refused: goes on with the choices before it.
+  TreeVerdict leave_branch(std::int64_t patience);
 
  private:
-  class Sieve;
-  bool solve(Agenda agenda);
-  bool open(std::uint32_t group, Agenda& agenda);
-  bool copies_suffice(const std::vector<std::uint32_t>& children);
-  bool flow_allows(std::uint32_t group, const std::vector<std::uint32_t>& children,
-                   std::int64_t lacking);
-  bool domains_suffice(std::uint32_t group, const std::vector<std::uint32_t>& children,
-                       std::int64_t lacking, const std::vector<Supply>& supplies,
-                       const std::map<std::uint32_t, std::uint32_t>& numbers) const;
-  bool room_suffices(const std::vector<std::uint32_t>& children, TreeLevel level,
-                     std::vector<Supply> supplies,
-                     const std::map<std::uint32_t, std::uint32_t>& numbers);
-  bool open_free_groups(Agenda& agenda);
-  std::optional<Branch> pick_group(Agenda agenda);
-  std::vector<std::uint32_t> domains_in_use(Branch& branch) const;
-  bool choose_domain(Agenda agenda);
-  bool choose_child(Agenda agenda);
-  bool place_leaves(const Agenda& agenda);
-  bool untouched(TreeLevel level, std::uint32_t domain) const;
+  /// The order in which a group tries its domains: `first`, then its list from `offset` round.
+  struct Order {
+    std::shared_ptr<const std::vector<Candidate>> first;  // by domain; null: none
+    std::size_t offset = 0;
+  };
+  static constexpr std::size_t kNoFrame = SIZE_MAX;
+  /// A choice that is being made.
+  struct Frame {
+    Choice choice;
+    TreeState::Mark state = 0;
+    Agenda::Mark agenda = 0;
+    std::size_t next = 0, end = 0;  // the alternatives that are left
+    // Of a choice of a domain:
+    Order order = {};
+    std::size_t equal = kNoFrame;  // the frame of the equal group before
+    std::size_t resume = 0;        // of its list, before
+    std::optional<Candidate> tried = {};
+    std::int64_t tried_at = 0;  // steps
+    /// Looks of the fresh domains that failed, by parent and load.
+    std::map<std::pair<std::uint32_t, std::int64_t>, std::set<std::uint64_t>> failed = {};
+  };
 
-  const TreeProblem& problem_;
-  TreeBounds& bounds_;
-  TreeState& state_;
-  Steps& steps_;
+  /// How far the search has come since it last passed over a domain.
+  struct Progress {
+    std::size_t frames = 0, untouched = 0;  // the most; how many of them have not changed since
+    std::uint32_t group = 0;                // of the last of these frames
+    std::int64_t at = 0;                    // steps
+  };
+
+  TreeVerdict run(std::size_t floor, std::int64_t patience, bool failed);
+  void push_frame();
+  void pop_frame();
+  void go_back(std::size_t frames);
+  TreeVerdict try_next(Frame& frame);
+  bool need(std::uint32_t group);
+  bool open(std::uint32_t group);
+  bool try_child(const Choice& choice, bool take);
+  void begin_pods(Frame& frame);
+  TreeVerdict try_pods(const Frame& frame, std::size_t alternative);
+
+  // tree_search_domains.cpp
+  void leave_if_stuck(std::size_t floor, Progress& progress);
+  void begin_domain(Frame& frame);
+  std::optional<Candidate> candidate_at(const Frame& frame, std::size_t position);
+  bool is_fresh(Scope domain) const;
+  bool looks_like_failed(Frame& frame, const Candidate& candidate);
+  TreeVerdict try_domain(Frame& frame, std::size_t position);
+
+  const TreeProblem* problem_;
+  std::shared_ptr<const TreeShapes> shapes_;
+  Steps steps_;
+  TreeState state_;
+  CandidateLists lists_;
+  Agenda agenda_;
+  std::vector<Frame> frames_;
+  std::pair<TreeState::Mark, Agenda::Mark> start_;  // of place()
+  std::int64_t patience_ = 0;
+  std::vector<std::size_t> latest_;  // by kind: the last frame that chooses such a group's domain
+  std::vector<std::size_t> resume_;  // by list: where the last group with that list found room
 };
 
 }  // namespace tessera::solver

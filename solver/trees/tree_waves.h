@@ -1,39 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// TreeWaves: a long search of a gang tree on several threads: the candidate domains of its first
-// choice, in waves of a fixed width, each on a private room.
+// place_minimum(): the whole search for the minimum of a gang tree. It starts on the calling
+// thread. When it gets no further, the domains of its earliest choice are tried in waves of eight
+// tasks, each on a copy of the search.
 //
-// The first candidate in order that leads to a placement wins. Which one that is, what it finds and
-// how many steps it took depends on the problem alone, never on the number of threads: a wave has
-// the same width on one thread, allowances follow from the waves before, and only the steps up to
-// the winner count. Runs in the arena of the caller.
+// The first domain in order that leads to a placement within its allowance wins. Answer and steps
+// never depend on the threads: a wave has the same tasks on one thread, allowances and memo come
+// from earlier waves only, and only the steps up to the winner count (design.md 4).
 #pragma once
 
-#include <atomic>
-#include <functional>
-#include <memory>
-#include <optional>
-#include <vector>
-
-#include "solver/choice/steps.h"
-#include "solver/trees/tree_state.h"
+#include "solver/trees/tree_options.h"
+#include "solver/trees/tree_search.h"
 
 namespace tessera::solver {
 
-struct WaveOptions {
-  const std::atomic<bool>* stop = nullptr;
-  /// Called at the start of each task, with the place of its candidate: tests delay tasks there.
-  std::function<void(std::size_t)> at_start;
-};
-
-/// What was found, with its own steps: they outlive the state.
-struct FoundState {
-  std::unique_ptr<Steps> steps;
-  std::unique_ptr<TreeState> state;
-};
-
-/// Places the minimum of the root. Spends `steps`. Nothing: no way, or the steps are over.
-std::optional<FoundState> search_in_waves(const TreeProblem& problem,
-                                          const std::vector<TreeLevel>& levels, Steps& steps,
-                                          const WaveOptions& options);
+/// `search` is new. After kPlaced its state holds the placement.
+TreeVerdict place_minimum(const TreeProblem& problem, TreeSearch& search,
+                          const TreeOptions& options);
 
 }  // namespace tessera::solver

@@ -91,6 +91,15 @@ topology::NodeRecord& ClusterBuilder::node(const std::string& name) {
                        [&](const auto& node) { return node.name.view() == name; });
 }
 
+ClusterBuilder& ClusterBuilder::hold_spare(const char* level) {
+  for (topology::TopologyLevel& each : inventory_.topologies.front().levels) {
+    if (each.label.view() != level) continue;
+    each.spares = 1;
+    each.spare_policy = topology::SparePolicy::kHold;
+  }
+  return *this;
+}
+
 ClusterBuilder& ClusterBuilder::topology(const std::string& name,
                                          const std::vector<const char*>& levels) {
   topology::TopologySpec spec;

@@ -35,6 +35,8 @@ class ClusterBuilder {
   ClusterBuilder& hosts(const std::string& text);
   topology::NodeRecord& node(const std::string& name);
 
+  /// Each domain of this level of "levels" holds one spare host.
+  ClusterBuilder& hold_spare(const char* level);
   /// A topology besides "levels", of these labels.
   ClusterBuilder& topology(const std::string& name, const std::vector<const char*>& levels);
 

@@ -140,7 +140,9 @@ solver::Index::Totals LiveWorld::totals() const {
           earlier_.evicted + now.evicted};
 }
 
-int LiveWorld::threads_seen() const { return std::max(earlier_threads_, index_->threads_seen()); }
+int LiveWorld::threads_seen() const {
+  return std::max(earlier_threads_, index_->workers().threads_seen());
+}
 
 std::string LiveWorld::text(const solver::Answer& answer) const {
   std::string out;

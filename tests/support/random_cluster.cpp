@@ -28,6 +28,31 @@ void split_groups(ClusterQueueRecord& queue, Dice& dice) {
 
 }  // namespace
 
+solver::Gang random_tree(Dice& dice) {
+  const Symbol levels[] = {Symbol(kBlock), Symbol(kRack), Symbol(kHost)};
+  solver::Gang gang{{}, std::vector<solver::GangGroup>(3)};
+  gang.groups[0].end = 3;
+  gang.groups[0].min_children = 2;
+  if (dice.percent(20)) gang.groups[0].spread.level = levels[dice.below(3)];
+  for (std::uint32_t g = 1; g < 3; ++g) {
+    solver::GangGroup& group = gang.groups[g];
+    group.name = "g" + std::to_string(g);
+    group.end = g + 1;
+    group.pods_begin = g - 1;
+    group.pods_end = g;
+    group.min_pods = dice.between(1, 3);
+    gang.pod_sets.push_back(pods(group.name, group.min_pods, dice.between(1, 2)));
+    gang.pod_sets.back().topology.unconstrained = true;
+    if (dice.percent(15)) group.balance = Symbol(kHost);
+  }
+  for (solver::GangGroup& group : gang.groups) {
+    if (dice.percent(30)) group.topology.required = levels[dice.below(2)];
+    if (dice.percent(30))
+      group.exclusive = {levels[dice.below(3)], static_cast<solver::ExclusiveScope>(dice.below(3))};
+  }
+  return gang;
+}
+
 RandomCluster::RandomCluster(Dice& dice, Kinds kinds) : dice_(dice), kinds_(kinds) {
   hosts_ = dice.between(4, 12);
   std::string text;
@@ -36,6 +61,7 @@ RandomCluster::RandomCluster(Dice& dice, Kinds kinds) : dice_(dice), kinds_(kind
             std::to_string(h) + ":" + std::to_string(dice.between(1, 8));
   }
   builder_.hosts(text);
+  if (kinds == Kinds::kTrees && dice.percent(40)) builder_.hold_spare(kBlock);
   for (std::int64_t h = 0; h < hosts_; ++h) {
     topology::NodeRecord& node = builder_.node("h" + std::to_string(h));
     node.labels.set(Symbol("kind"), Symbol(dice.percent(50) ? "x" : "y"));
@@ -70,7 +96,7 @@ std::shared_ptr<const core::Workload> RandomCluster::workload(std::size_t number
   workload->queue_is_kai = is_kai_;
   workload->created = static_cast<std::int64_t>(number) / 3;
   workload->priority = dice_.percent(20) ? 1 : 0;
-  workload->gang.pod_sets =
+  workload->gang =
       shapes_[static_cast<std::size_t>(dice_.below(static_cast<std::int64_t>(shapes_.size())))];
   for (const solver::PodSet& pod_set : workload->gang.pod_sets) {
     workload->quota_requests.push_back(pod_set.request);
@@ -98,13 +124,14 @@ void RandomCluster::add_queue(std::int64_t q, std::vector<std::string> flavors) 
     if (!cohort.empty() && dice_.percent(30)) gpus.borrowing_limit = dice_.between(0, 8);
     if (!cohort.empty() && dice_.percent(30)) gpus.lending_limit = dice_.between(0, 8);
   }
-  if (kinds_ == Kinds::kAll && dice_.percent(15)) split_groups(queue, dice_);
+  if (kinds_ != Kinds::kMonotone && dice_.percent(15)) split_groups(queue, dice_);
 }
 
-std::vector<solver::PodSet> RandomCluster::shape() {
+solver::Gang RandomCluster::shape() {
+  if (kinds_ == Kinds::kTrees && dice_.percent(60)) return random_tree(dice_);
   std::vector<solver::PodSet> pod_sets = {pod_set("one")};
-  if (kinds_ == Kinds::kAll && dice_.percent(30)) pod_sets.push_back(pod_set("two"));
-  return pod_sets;
+  if (kinds_ != Kinds::kMonotone && dice_.percent(30)) pod_sets.push_back(pod_set("two"));
+  return {pod_sets, {}};
 }
 
 solver::PodSet RandomCluster::pod_set(const char* name) {
@@ -122,8 +149,8 @@ solver::PodSet RandomCluster::pod_set(const char* name) {
       pod_set = required(pod_set, level);
   }
   if (dice_.percent(15)) pod_set.filter.node_selector.emplace_back(Symbol("kind"), Symbol("x"));
-  if (kinds_ == Kinds::kAll && dice_.percent(15)) pod_set.min_count = 1;
-  if (kinds_ == Kinds::kAll && dice_.percent(30)) {
+  if (kinds_ != Kinds::kMonotone && dice_.percent(15)) pod_set.min_count = 1;
+  if (kinds_ != Kinds::kMonotone && dice_.percent(30)) {
     pod_set.request.set(topology::cpu_resource(), 1'000 * dice_.between(1, 16));
   }
   return pod_set;

@@ -21,7 +21,11 @@ namespace tessera::test {
 enum class Kinds {
   kAll,
   kMonotone,  // one pod set, one group of resources, no partial admission
+  kTrees,     // like kAll, with gang trees among them, and some clusters hold spares
 };
+
+/// Two groups of which each needs all its pods, with levels, exclusive domains, spread or balance.
+solver::Gang random_tree(Dice& dice);
 
 class RandomCluster {
  public:
@@ -35,7 +39,7 @@ class RandomCluster {
 
  private:
   void add_queue(std::int64_t q, std::vector<std::string> flavors);
-  std::vector<solver::PodSet> shape();
+  solver::Gang shape();
   solver::PodSet pod_set(const char* name);
 
   Dice& dice_;
@@ -43,7 +47,7 @@ class RandomCluster {
   ClusterBuilder builder_;
   std::int64_t hosts_ = 0, queues_ = 0;
   bool is_kai_ = false;
-  std::vector<std::vector<solver::PodSet>> shapes_;
+  std::vector<solver::Gang> shapes_;
 };
 
 /// Arrivals, ends, evictions and now and then a node, instant by instant.

@@ -134,6 +134,8 @@ std::string apply(const Remedy& remedy, std::size_t workload, std::size_t pod_se
       return tolerate(refused, inventory, remedy.subject);
     case Remedy::Kind::kQuota:
       return raise(inventory, refused.queue, remedy.subject);
+    case Remedy::Kind::kDrop:
+      return "a flat gang has no exclusive or spread rule to drop";
   }
   return "unknown";
 }

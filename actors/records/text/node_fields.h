@@ -80,10 +80,16 @@ inline constexpr auto kFields<topology::NodeRecord> = fields<topology::NodeRecor
     field("unschedulable", &topology::NodeRecord::unschedulable));
 
 template <>
+inline constexpr std::array<std::string_view, 2> kNames<topology::SparePolicy> = {"Soft", "Hold"};
+static_assert(kNames<topology::SparePolicy>.size() == values_up_to(topology::SparePolicy::kHold));
+
+template <>
 inline constexpr auto kFields<topology::TopologyLevel> =
     fields<topology::TopologyLevel>(field("alias", &topology::TopologyLevel::alias),
                                     field("display", &topology::TopologyLevel::display),
-                                    field("label", &topology::TopologyLevel::label));
+                                    field("label", &topology::TopologyLevel::label),
+                                    field("sparePolicy", &topology::TopologyLevel::spare_policy),
+                                    field("spares", &topology::TopologyLevel::spares));
 
 template <>
 inline constexpr auto kFields<topology::TopologySpec> = fields<topology::TopologySpec>(

@@ -37,6 +37,7 @@ inline constexpr auto kFields<solver::SliceLayer> = fields<solver::SliceLayer>(
 
 template <>
 inline constexpr auto kFields<solver::TopologyRequest> = fields<solver::TopologyRequest>(
+    field("balance", &solver::TopologyRequest::balance),
     field("layers", &solver::TopologyRequest::layers),
     field("preferred", &solver::TopologyRequest::preferred),
     field("required", &solver::TopologyRequest::required),
@@ -63,9 +64,11 @@ inline constexpr auto kFields<solver::GroupTopology> =
                                   field("topology", &solver::GroupTopology::topology));
 
 template <>
-inline constexpr auto kFields<solver::GroupExclusive> =
-    fields<solver::GroupExclusive>(field("everyone", &solver::GroupExclusive::everyone),
-                                   field("level", &solver::GroupExclusive::level));
+inline constexpr auto kNames<solver::ExclusiveScope> = solver::kScopeNames;
+
+template <>
+inline constexpr auto kFields<solver::GroupExclusive> = fields<solver::GroupExclusive>(
+    field("level", &solver::GroupExclusive::level), field("scope", &solver::GroupExclusive::scope));
 
 template <>
 inline constexpr auto kFields<solver::GroupSpread> = fields<solver::GroupSpread>(
@@ -73,7 +76,8 @@ inline constexpr auto kFields<solver::GroupSpread> = fields<solver::GroupSpread>
 
 template <>
 inline constexpr auto kFields<solver::GangGroup> = fields<solver::GangGroup>(
-    field("end", &solver::GangGroup::end), field("exclusive", &solver::GangGroup::exclusive),
+    field("balance", &solver::GangGroup::balance), field("end", &solver::GangGroup::end),
+    field("exclusive", &solver::GangGroup::exclusive),
     field("minChildren", &solver::GangGroup::min_children),
     field("minPods", &solver::GangGroup::min_pods), field("name", &solver::GangGroup::name),
     field("parent", &solver::GangGroup::parent), field("podsBegin", &solver::GangGroup::pods_begin),

@@ -4,9 +4,12 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <cstdlib>
 
+#include "actors/verify/verify.h"
 #include "tests/support/gzip_lines.h"
 #include "tests/support/trees/tree_inventory.h"
+#include "tests/support/trees/tree_oracle.h"
 
 namespace tessera::test {
 namespace {
@@ -45,6 +48,49 @@ TEST(EngineTreeVectors, TheTablesOfKai) { check_file("trees-table.jsonl.gz", 53)
 TEST(EngineTreeVectors, OneCaseForEachRuleAndDefect) { check_file("trees-directed.jsonl.gz", 33); }
 TEST(EngineTreeVectors, RandomTrees) { check_file("trees-random.jsonl.gz", 2000); }
 TEST(EngineTreeVectors, GangsOfWhichSomePodsRun) { check_file("trees-partial.jsonl.gz", 308); }
+
+std::vector<core::AnsweredPod> as_answer(const core::Workload& workload, const TreePlaces& places) {
+  std::vector<core::AnsweredPod> out;
+  for (std::size_t p = 0; p < workload.gang.pod_sets.size(); ++p) {
+    std::int64_t rank = 0;
+    for (const std::string& pod : workload.gang.pod_sets[p].pods) {
+      if (places.contains(pod)) out.push_back({0, p, rank++, places.at(pod)});
+    }
+  }
+  return out;
+}
+
+TEST(EngineTreeWorlds, PlacedExactlyIfSomeWayExistsWithAndWithoutTheIndex) {
+  const std::uint64_t worlds = std::getenv("TESSERA_SOAK") != nullptr ? 100'000 : 2'000;
+  std::uint64_t bounded = 0;  // refusals that are right, but not proved
+  for (std::uint64_t seed = 200'000; seed < 200'000 + worlds; ++seed) {
+    SCOPED_TRACE("seed " + std::to_string(seed));
+    TreeVector vector = draw_tree_world(seed);
+    for (TreeBound& bound : vector.bound) bound.repels = false;
+    core::EngineOptions options;
+    options.profile.tree_domains = vector.choice;
+    if (seed % 4 == 0) options.profile.rounds = config::Rounds::kKueue;
+    core::Engine engine(inventory_of(vector), options);
+    if (engine.inventory().workloads[0].gang.pod_sets.empty()) continue;
+    const std::vector<core::Decision> decisions = engine.run({0});
+    ASSERT_EQ(decisions.at(0).outcome == core::Outcome::kPlaced,
+              tree_fits(vector, vector.gangs[0]));
+    const std::map<std::string, TreePlaces> placed = places_of(engine, decisions);
+    ASSERT_EQ(words(broken_rules(vector, placed)), "");
+    const auto broken = core::verify(engine.inventory(),
+                                     as_answer(engine.inventory().workloads[0], placed.at("g")));
+    ASSERT_TRUE(broken.empty()) << broken[0].rule << ": " << broken[0].message;
+    const core::Evidence evidence = engine.explain(decisions[0], core::Depth::kRemedies);
+    if (evidence.tree && !evidence.tree->exhaustive) ++bounded;
+    ASSERT_LE(bounded, worlds / 20'000);
+    // A group that would fit beside the others has no reason to be left out.
+    for (const core::TreeEvidence& each : evidence.groups_left_out)
+      ASSERT_NE(each.cause, solver::TreeCause::kUnknown) << each.left_out;
+    options.profile.index_max_keys = 0;
+    core::Engine plain(inventory_of(vector), options);
+    ASSERT_EQ(places_of(plain, plain.run({0})), placed);
+  }
+}
 
 }  // namespace
 }  // namespace tessera::test

@@ -169,6 +169,15 @@ TEST(RetryOracle, AdmitsNothingThatTheEngineDoesNotAdmit) {
   EXPECT_GT(figures.admitted, 20'000U);
 }
 
+TEST(RetryOracle, AdmitsNoMoreWithExclusiveDomainsAndSpares) {
+  CycleLimits limits;
+  limits.batch = 10'000;
+  Figures figures;
+  for (std::uint64_t seed = 1; seed <= 1'000 && !HasFatalFailure(); ++seed)
+    run_stream(seed, Kinds::kTrees, limits, figures);
+  EXPECT_GT(figures.admitted, 5'000U);
+}
+
 TEST(RetryOracle, AdmitsTheSameWhateverTheSizeOfABatch) {
   Figures figures;
   for (std::uint64_t seed = 1; seed <= 1'000; ++seed) {

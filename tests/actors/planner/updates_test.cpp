@@ -9,6 +9,8 @@
 #include "actors/engine/local_engine.h"
 #include "actors/records/broken_invariant.h"
 #include "tests/support/cluster_builder.h"
+#include "tests/support/random_cluster.h"
+#include "topology/closed_cells.h"
 
 namespace tessera::core {
 namespace {
@@ -118,6 +120,8 @@ std::string free_text(const PlannerState& planner) {
     for (const Symbol value : view.tree().path(view.tree().domain_of(id))) {
       part += "/" + value.str();
     }
+    const auto closure = topology::closure_of(books.capacity(), view.cells()[leaf]);
+    if (closure != topology::Closure::kOpen) part += topology::closure_text(closure);
     parts.push_back(
         part + "=" +
         std::to_string(books.capacity().amount(topology::Basis::kFree, kGpu, view.cells()[leaf])));
@@ -152,9 +156,17 @@ std::string probe(PlannerState& planner, const Workload& workload) {
   return text;
 }
 
+void make_tree(Workload& workload, std::mt19937& random) {
+  test::Dice dice(random());
+  workload.gang = test::random_tree(dice);
+  workload.quota_requests = {workload.gang.pod_sets[0].request, workload.gang.pod_sets[1].request};
+}
+
 void expect_as_if_started_now(Running& running, std::mt19937& random, const std::string& what) {
   PlannerState& planner = running.engine().planner();
-  const Inventory inventory = running.as_read();
+  Inventory inventory = running.as_read();
+  Workload& tree = inventory.workloads.emplace_back(ClusterBuilder().workload("tree", {}));
+  make_tree(tree, random);
   PlannerState fresh(std::make_shared<const Definitions>(inventory), {});
   ASSERT_EQ(free_text(planner), free_text(fresh)) << what;
 
@@ -168,7 +180,7 @@ void expect_as_if_started_now(Running& running, std::mt19937& random, const std:
               books.capacity().left(static_cast<std::uint32_t>(books.capacity().row(kGpu)), cell))
         << what << ", cell " << c;
   }
-  for (int i = 0; i < 4; ++i) {
+  for (int i = 0; i < 5; ++i) {
     solver::PodSet pod_set = test::pods("main", 1 + static_cast<int>(random() % 6), 1 + i % 3);
     if (i % 2 == 0) pod_set = test::required(pod_set, i == 0 ? test::kRack : test::kBlock);
     Workload workload;
@@ -177,12 +189,14 @@ void expect_as_if_started_now(Running& running, std::mt19937& random, const std:
     workload.queue = "q";
     workload.gang.pod_sets = {pod_set};
     workload.quota_requests = {pod_set.request};
+    if (i == 4) workload = tree;
     ASSERT_EQ(probe(planner, workload), probe(fresh, workload)) << what;
   }
 }
 
-ClusterBuilder base(int nominal) {
+ClusterBuilder base(int nominal, bool spares = false) {
   ClusterBuilder builder;
+  if (spares) builder.hold_spare(test::kRack);
   builder.hosts(
       "b1/r1/h1:4 b1/r1/h2:4 b1/r1/h3:4 b1/r2/h4:4 b1/r2/h5:4 b2/r3/h6:4 b2/r3/h7:2 b2/r4/h8:8");
   builder.flavor("f");
@@ -274,13 +288,14 @@ void change_gang(Running& running, std::mt19937& random) {
   if (below(random, 2) == 0) pod_set = test::required(pod_set, test::kRack);
   Workload workload = builder.workload("w" + std::to_string(running.gangs().size()), {pod_set},
                                        below(random, 2) == 0 ? "q" : "p");
+  if (below(random, 3) == 0) make_tree(workload, random);
   running.submit(workload);
 }
 
 TEST(LiveUpdates, AnyStreamEndsAsIfTheEngineWereStartedOnItsOutcome) {
   for (std::uint32_t seed = 0; seed < 300; ++seed) {
     std::mt19937 random(seed);
-    Running running(base(10).build());
+    Running running(base(10, seed % 3 == 0).build());
     for (int step = 0; step < 40; ++step) {
       std::string what;
       switch (below(random, 8)) {
@@ -297,7 +312,7 @@ TEST(LiveUpdates, AnyStreamEndsAsIfTheEngineWereStartedOnItsOutcome) {
             running.delete_node(running.nodes()[below(random, running.nodes().size())].name);
             what = "delete node";
           } else if (below(random, 3) == 0) {
-            running.redefine(base(static_cast<int>(4 + below(random, 12))).build());
+            running.redefine(base(static_cast<int>(4 + below(random, 12)), seed % 2 == 0).build());
             what = "redefine";
           }
           break;

@@ -169,7 +169,7 @@ TEST_P(AllThreads, ThatWereAskedForTakePart) {
   System system(script.inventory, std::move(options));
   const auto threads = static_cast<std::size_t>(GetParam());
   const auto solver_threads = [&] {
-    return objects.planner().worlds().current().live_index().threads_seen();
+    return objects.planner().worlds().current().live_index().workers().threads_seen();
   };
   std::size_t number = 0;
   do {

@@ -58,12 +58,12 @@ TEST_P(IndexThreads, AllTakePartAndNoneChangesAnAnswer) {
   const solver::Gang one = random_pod_set(dice, world.shapes());
   const solver::Gang other = random_group(dice, world.shapes());
   const solver::Gang third = random_sliced_group(dice, world.shapes());
-  for (int i = 0; i < 400'000 && world.index().threads_seen() < GetParam(); ++i) {
+  for (int i = 0; i < 400'000 && world.index().workers().threads_seen() < GetParam(); ++i) {
     for (const solver::Gang* gang : {&one, &other, &third}) {
       world.place(*gang, {}, Search::kIndex);
     }
   }
-  EXPECT_EQ(world.index().threads_seen(), GetParam());
+  EXPECT_EQ(world.index().workers().threads_seen(), GetParam());
 }
 
 INSTANTIATE_TEST_SUITE_P(Threads, IndexThreads, testing::Values(1, 2, 4, 8));

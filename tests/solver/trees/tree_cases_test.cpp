@@ -111,11 +111,10 @@ TEST(TreeCases, AFlowRefusesWhatEachGroupAndEachDomainAcceptsAlone) {
   // the search would try every order of eight groups on eight racks.
   std::vector<TreeVectorGroup> groups;
   for (int i = 0; i < 9; ++i) {
-    groups.push_back(leaf("s" + std::to_string(i), 1, 1, "rack"));
-    groups.back().pods[0].total.set(topology::pods_resource(), 1 + i);
+    groups.push_back(leaf("s" + std::to_string(i), 1 + i, 1, "rack"));
     groups.back().exclusive = "rack";
   }
-  const auto result = place(cluster(1, 8, 2), inner("g", groups));
+  const auto result = place(cluster(1, 8, 3), inner("g", groups));
   EXPECT_EQ(result.verdict, solver::TreeVerdict::kRefused);
   EXPECT_LT(result.steps, 1'000);
 }
@@ -193,14 +192,14 @@ TEST(TreeReasons, SiblingsThatTakeTheRoomAreNamed) {
   const TreeVectorGroup tree = inner(
       "g", {leaf("a", 2, 4, "rack"), leaf("b", 2, 4, "rack"), leaf("c", 2, 4, "rack")}, "block");
   EXPECT_EQ(why(cluster(2, 2, 2), tree),
-            "group c needs 2 pods of leaf 2 in rack, best b0/b0r0 has room for 2; blocked by a b");
+            "group c needs 2 pods of leaf 2 in rack, best none has room for 0; blocked by a b");
 }
 
 TEST(TreeReasons, ADomainThatIsTooSmallForAllPartsOfAGroup) {
   // Each half fits into a rack, both do not.
   const TreeVectorGroup tree = inner("g", {leaf("a", 2, 4), leaf("b", 1, 4)}, "rack");
   EXPECT_EQ(why(cluster(1, 2, 2), tree),
-            "group b needs 1 pods of leaf 1 in rack, best b0/b0r0 has room for 1; blocked by a");
+            "group b needs 1 pods of leaf 1 in rack, best none has room for 0; blocked by a");
 }
 
 TEST(TreeReasons, TheWholeClusterIsTooSmall) {
@@ -214,7 +213,7 @@ TEST(TreeReasons, OneOfTheChildrenIsEnoughAndNoneFits) {
   TreeVectorGroup tree = inner("g", {leaf("a", 3, 4, "rack"), leaf("b", 4, 4, "rack")});
   tree.min_children = 1;
   EXPECT_EQ(why(cluster(1, 2, 2), tree),
-            "group b needs 4 pods of leaf 1 in rack, best b0/b0r0 has room for 2");
+            "group a needs 3 pods of leaf 0 in rack, best b0/b0r0 has room for 2");
 }
 
 TEST(TreeCases, ASearchWithoutStepsSaysSo) {
@@ -235,9 +234,105 @@ TEST(TreeCases, PodsOfTwoSizesArePackedAnewOnManyHosts) {
     vector.nodes.back().allocatable.set(topology::gpu_resource(), 3);
   }
   const auto result =
-      place(vector, inner("g", {leaf("small", 1, 1), leaf("large", 10'000, 3)}, "rack"));
+      place(vector, inner("g", {leaf("small", 1, 1, "rack"), leaf("large", 10'000, 3)}, "rack"));
   EXPECT_EQ(result.places.size(), 10'001U);
   EXPECT_EQ(result.places.at("small.0"), "b0r0n0");
+}
+
+TEST(TreeReasons, AnOptionalGroupIsNotBlamedForOneThatIsNeeded) {
+  TreeVectorGroup either = inner("either", {leaf("fits", 1, 1), leaf("huge", 9, 4, "rack")});
+  either.min_children = 1;
+  EXPECT_EQ(why(cluster(1, 2, 2), inner("g", {leaf("needed", 3, 4, "rack"), either})),
+            "group needed needs 3 pods of leaf 0 in rack, best b0/b0r0 has room for 2");
+}
+
+TEST(TreeCases, AFlowRefusesKOfNWhereEachSizeAndEachSumFits) {
+  // A rack of 18 takes two groups of 7 or 8, so eight racks take 16.
+  TreeVectorGroup tree = inner("g", {});
+  for (int i = 0; i < 20; ++i)
+    tree.children.push_back(leaf("s" + std::to_string(i), 7 + i % 2, 4, "rack"));
+  tree.min_children = 17;
+  const auto result = place(cluster(1, 8, 18), tree);
+  EXPECT_EQ(result.verdict, solver::TreeVerdict::kRefused);
+  EXPECT_LT(result.steps, 1'000);
+  tree.min_children = 16;
+  EXPECT_EQ(place(cluster(1, 8, 18), tree).verdict, solver::TreeVerdict::kPlaced);
+}
+
+TEST(TreeCases, StepsGrowWithTheGroupsAndNoFaster) {
+  // The level stands at the replica, at its workers, or nowhere; with K of N and without.
+  for (int form = 0; form < 6; ++form) {
+    TreeVectorGroup tree = inner("g", {});
+    for (int i = 0; i < 600; ++i) {
+      const std::string name = "r" + std::to_string(i);
+      tree.children.push_back(
+          inner(name, {leaf(name + "l", 1, 1), leaf(name + "w", 2, 4, form % 3 == 1 ? "rack" : "")},
+                form % 3 == 0 ? "rack" : ""));
+    }
+    if (form >= 3) tree.min_children = 590;
+    const auto result = place(cluster(100, 8, 3), tree);
+    EXPECT_EQ(result.verdict, solver::TreeVerdict::kPlaced) << form;
+    EXPECT_LT(result.steps, 600 * 300) << form;
+  }
+}
+
+TEST(TreeCases, AMinimumTakesOtherPodsIfTheFirstDoNotFit) {
+  TreeVectorGroup tree = leaf("g", 3, 1, "rack");
+  tree.pods[0].total = gpus(4);
+  tree.min_pods = 2;
+  EXPECT_EQ(place(cluster(1, 1, 1), tree).places,
+            (TreePlaces{{"g.1", "b0r0n0"}, {"g.2", "b0r0n0"}}));
+}
+
+TEST(TreeCases, PodsThatFitInNoPreferredDomainTakeTheFewest) {
+  TreeVector vector = cluster(1, 4, 3);
+  for (const char* node : {"b0r0n0", "b0r0n1", "b0r1n0", "b0r1n1", "b0r2n0"})
+    vector.bound.push_back({node, "", "", "", gpus(4), false});
+  TreeVectorGroup tree = leaf("g", 5, 4);
+  tree.preferred = "rack";
+  EXPECT_EQ(racks_of(place(vector, tree), "g"), "b0r2 b0r3");
+}
+
+TEST(TreeCases, AsManyGroupsAsPossibleKeepTheirPreferredLevel) {
+  TreeVectorGroup tree = inner("g", {});
+  for (int i = 0; i < 100; ++i) {
+    tree.children.push_back(leaf("s" + std::to_string(i), 2, 4));
+    tree.children.back().preferred = "rack";
+  }
+  const auto result = place(cluster(10, 8, 3), tree);
+  EXPECT_EQ(
+      std::count_if(tree.children.begin(), tree.children.end(),
+                    [&](const auto& each) { return racks_of(result, each.name).size() == 4; }),
+      80);
+}
+
+/// Group `old` runs on these nodes. Rack b0r0 is the tightest and the first, and in another block.
+TreeWorld::Result grow(TreeVectorGroup tree, const std::vector<std::string>& running) {
+  TreeVector vector = cluster(2, 2, 3);
+  vector.bound = {{"b0r0n0", "", "", "", gpus(4), false}, {"b0r0n1", "", "", "", gpus(4), false}};
+  for (const std::string& node : running)
+    vector.bound.push_back({node, "g", "old", node, gpus(4), false});
+  vector.gangs.push_back({"g", std::move(tree), std::nullopt});
+  return TreeWorld(vector).extend(vector.gangs[0], kEnoughSteps);
+}
+
+TEST(TreeGrowth, PodsAndGroupsComeToTheDomainsThatTheGangUses) {
+  TreeVectorGroup lost = leaf("old", 1, 4);
+  EXPECT_EQ(racks_of(grow(lost, {"b1r1n0"}), "old"), "b1r1");  // elastic
+  lost.min_pods = 2;
+  EXPECT_EQ(racks_of(grow(lost, {"b1r1n0"}), "old"), "b1r1");  // a replacement
+  EXPECT_EQ(racks_of(grow(lost, {"b1r1n0", "b1r1n1", "b1r1n2"}), "old"), "b1r0");
+  const auto beside = [](int pods) {
+    return inner("g", {leaf("old", 0, 4), leaf("new", pods, 4, "rack")});
+  };
+  EXPECT_EQ(racks_of(grow(beside(1), {"b1r1n0"}), "new"), "b1r1");
+  EXPECT_EQ(racks_of(grow(beside(3), {"b1r1n0"}), "new"), "b1r0");
+}
+
+TEST(TreeGrowth, AGangThatLeftItsPreferredDomainStillGrows) {
+  TreeVectorGroup tree = leaf("old", 1, 4);
+  tree.preferred = "rack";
+  EXPECT_EQ(racks_of(grow(tree, {"b1r0n0", "b1r1n0"}), "old"), "b1r0");
 }
 
 }  // namespace

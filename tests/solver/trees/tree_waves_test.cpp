@@ -2,10 +2,9 @@
 // Searches on several threads: the answer, its places and its steps are those of one thread,
 // however long each task takes.
 #include <gtest/gtest.h>
-#include <oneapi/tbb/global_control.h>
-#include <oneapi/tbb/task_arena.h>
 
 #include <atomic>
+#include <cstdlib>
 #include <random>
 
 #include "tests/support/trees/tree_oracle.h"
@@ -24,32 +23,68 @@ std::function<void(std::size_t)> delays(std::uint64_t seed) {
   };
 }
 
-TreeWorld::Result place_on(int threads, const TreeVector& vector, std::uint64_t seed) {
-  oneapi::tbb::task_arena arena(threads);
-  TreeWorld world(vector);
-  TreeWorld::Result out;
-  arena.execute([&] { out = world.place_in_waves(vector.gangs[0], kWaveSteps, delays(seed)); });
+/// Forty blocks of four racks of up to six hosts, and a gang of four sizes that nearly fills a
+/// block.
+TreeVector crowded_blocks(std::uint64_t seed) {
+  std::mt19937_64 random(seed);
+  TreeVector out;
+  out.levels = {"block", "rack"};
+  for (int rack = 0; rack < 160; ++rack) {
+    for (std::uint64_t n = 5 + random() % 2; n > 0; --n) {
+      topology::NodeRecord& node = out.nodes.emplace_back();
+      node.name = topology::Symbol("n" + std::to_string(out.nodes.size()));
+      node.labels.set(topology::Symbol("block"), topology::Symbol(std::to_string(rack / 4)));
+      node.labels.set(topology::Symbol("rack"), topology::Symbol(std::to_string(rack)));
+      node.allocatable = {{topology::gpu_resource(), static_cast<std::int64_t>(4 + random() % 2)},
+                          {topology::cpu_resource(), 100},
+                          {topology::pods_resource(), 100}};
+      node.ready = true;
+    }
+  }
+  TreeVectorGroup tree;
+  tree.name = "g";
+  tree.required = "block";
+  for (int g = 0; g < 8; ++g) {
+    TreeVectorGroup& group = tree.children.emplace_back();
+    group.name = "s" + std::to_string(g);
+    group.required = "rack";
+    group.min_pods = 2 + random() % 3;
+    for (int p = 0; p < *group.min_pods; ++p) {
+      group.pods.push_back({group.name + "." + std::to_string(p),
+                            {{topology::gpu_resource(), 3 + g % 2},
+                             {topology::cpu_resource(), 2 - g % 2},
+                             {topology::pods_resource(), 1}}});
+    }
+  }
+  out.gangs.push_back({"g", tree, std::nullopt});
   return out;
 }
 
-TEST(TreeWaves, TheAnswerIsTheSameForAnyNumberOfThreads) {
-  const oneapi::tbb::global_control limit(oneapi::tbb::global_control::max_allowed_parallelism, 8);
-  std::size_t placed = 0, refused = 0;
-  for (std::uint64_t seed = 0; seed < 150; ++seed) {
-    const TreeVector vector = draw_tree_world(seed);
-    const TreeWorld::Result one = place_on(1, vector, seed);
-    ASSERT_EQ(one.verdict == solver::TreeVerdict::kPlaced, tree_fits(vector, vector.gangs[0]))
-        << "seed " << seed;
-    ++(one.verdict == solver::TreeVerdict::kPlaced ? placed : refused);
-    for (const int threads : {2, 4, 8}) {
-      const TreeWorld::Result more = place_on(threads, vector, seed + 1'000);
-      ASSERT_EQ(more.verdict, one.verdict) << "seed " << seed;
-      ASSERT_EQ(more.places, one.places) << "seed " << seed;
-      ASSERT_EQ(more.steps, one.steps) << "seed " << seed;
+TEST(TreeWaves, AnswerStepsAndReasonsAreTheSameForAnyNumberOfThreads) {
+  std::map<solver::TreeVerdict, int> in_waves;
+  std::vector<std::tuple<solver::TreeVerdict, TreePlaces, std::int64_t, std::string>> on_one;
+  for (const int threads : {1, 2, 4, 8}) {
+    solver::Workers workers(threads, 0);
+    for (std::uint64_t seed = 0; seed < 150; ++seed) {
+      const TreeVector vector = seed % 5 == 0 ? crowded_blocks(seed) : draw_tree_world(seed);
+      const std::int64_t steps = seed % 3 == 0 ? 20'000 : 300'000;
+      const auto delay = delays(seed * 10 + static_cast<std::uint64_t>(threads));
+      std::atomic<int> tasks = 0;
+      TreeWorld world(vector);
+      const auto result =
+          world.place_in_waves(vector.gangs[0], steps, &workers, [&](std::size_t task) {
+            ++tasks;
+            delay(task);
+          });
+      const bool placed = result.verdict == solver::TreeVerdict::kPlaced;
+      const std::tuple all(result.verdict, result.places, result.steps,
+                           placed ? "" : world.why(vector.gangs[0], steps, &workers));
+      if (threads == 1) on_one.push_back(all);
+      if (threads == 1 && tasks > 1) ++in_waves[result.verdict];
+      ASSERT_EQ(all, on_one[seed]) << "seed " << seed << ", " << threads << " threads";
     }
   }
-  EXPECT_GT(placed, 20U);
-  EXPECT_GT(refused, 20U);
+  EXPECT_EQ(in_waves.size(), 3U);  // waves have placed, refused and run out of steps
 }
 
 /// A rack of eight hosts of 20 GPUs, and a group whose pods of six sizes need all but `spare` of
@@ -85,20 +120,20 @@ TEST(TreeWaves, NoTrySpendsMoreThanTheGangHasLeft) {
   for (std::uint64_t seed = 0; seed < 40; ++seed) {
     const TreeVector vector = tight_rack(seed, 1);
     constexpr std::int64_t kFewSteps = 1'000;
-    const auto result = TreeWorld(vector).place_in_waves(vector.gangs[0], kFewSteps, {});
+    const auto result = TreeWorld(vector).place_in_waves(vector.gangs[0], kFewSteps, nullptr, {});
     if (result.verdict != solver::TreeVerdict::kBounded) continue;
     ++bounded;
-    // The one task of a wave may spend what was left; the allowance of a round is larger.
-    EXPECT_LE(result.steps, 2 * kFewSteps + 500) << "seed " << seed;
+    EXPECT_LE(result.steps, kFewSteps + 100) << "seed " << seed;
   }
   EXPECT_GT(bounded, 5U);
 }
 
 TEST(TreeWaves, AgreeWithTryingEveryWay) {
-  for (std::uint64_t seed = 5'000; seed < 6'000; ++seed) {
+  for (std::uint64_t seed = 5'000;
+       seed < (std::getenv("TESSERA_SOAK") != nullptr ? 105'000 : 7'000); ++seed) {
     const TreeVector vector = draw_tree_world(seed);
     TreeWorld world(vector);
-    const TreeWorld::Result result = world.place_in_waves(vector.gangs[0], kWaveSteps, {});
+    const TreeWorld::Result result = world.place_in_waves(vector.gangs[0], kWaveSteps, nullptr, {});
     ASSERT_EQ(result.verdict == solver::TreeVerdict::kPlaced, tree_fits(vector, vector.gangs[0]))
         << "seed " << seed;
     ASSERT_EQ(broken_rules(vector, {{vector.gangs[0].name, result.places}}),

@@ -2,6 +2,7 @@
 // Random small worlds with gang trees: what the search says is what trying everything says.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdlib>
 
 #include "tests/support/trees/tree_oracle.h"
@@ -35,6 +36,36 @@ TEST(TreeWorlds, AGangIsPlacedExactlyIfSomeWayExists) {
   // Both answers are common.
   EXPECT_GT(placed, worlds / 5);
   EXPECT_LT(placed, worlds * 4 / 5);
+}
+
+/// Other names for groups, and the children and pods of each in the reverse order.
+void turn_round(TreeVectorGroup& group) {
+  group.name = "x" + group.name;
+  std::reverse(group.children.begin(), group.children.end());
+  std::reverse(group.pods.begin(), group.pods.end());
+  for (TreeVectorGroup& child : group.children) turn_round(child);
+}
+
+TEST(TreeWorlds, NamesAndOrderNeverDecideWhetherAGangFits) {
+  for (std::uint64_t seed = 0; seed < 3'000; ++seed) {
+    TreeVector vector = draw_tree_world(seed);
+    const auto verdict = TreeWorld(vector).place(vector.gangs[0], kWorldSteps).verdict;
+    turn_round(vector.gangs[0].tree);
+    for (TreeBound& bound : vector.bound) bound.group = "x" + bound.group;
+    std::reverse(vector.nodes.begin(), vector.nodes.end());
+    for (topology::NodeRecord& node : vector.nodes) {
+      for (const std::string& level : vector.levels) {
+        const auto value = node.labels.find(topology::Symbol(level));
+        if (value)
+          node.labels.set(topology::Symbol(level),
+                          topology::Symbol(std::to_string('9' - value->view().back())));
+      }
+    }
+    const TreeWorld::Result whole = TreeWorld(vector).extend(vector.gangs[0], kWorldSteps);
+    ASSERT_EQ(whole.verdict, verdict) << "seed " << seed;
+    ASSERT_EQ(broken_rules(vector, {{"g", whole.places}}), std::vector<std::string>())
+        << "seed " << seed;
+  }
 }
 
 }  // namespace

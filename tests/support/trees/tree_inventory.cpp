@@ -34,9 +34,13 @@ class GangMaker {
     group.parent = parent;
     group.topology = {vector_.levels.empty() ? "" : "levels", label(from.required),
                       label(from.preferred)};
-    group.exclusive = {label(from.exclusive), from.everyone};
+    group.exclusive = {label(from.exclusive), from.everyone ? solver::ExclusiveScope::kEveryone
+                                                            : solver::ExclusiveScope::kNamespace};
     group.spread = {label(from.spread), from.most};
-    group.min_pods = from.is_leaf() ? from.min_pods.value_or(0) : 0;
+    for (const auto& level : group.levels()) {
+      if (vector_.has_rows && level == Symbol(TreeVector::kRow)) group.topology.topology = "rows";
+    }
+    group.min_pods = from.min_pods.value_or(0);
     group.min_children =
         from.min_children.value_or(static_cast<std::int64_t>(from.children.size()));
     for (const TreeBound& bound : vector_.bound) {
@@ -62,6 +66,8 @@ class GangMaker {
         pod_set.name = from.name + "-" + std::to_string(gang_.pod_sets.size() - first);
         pod_set.request = request;
         pod_set.topology.unconstrained = true;
+        for (const auto& [level, size] : from.slices)
+          pod_set.topology.layers.push_back({Symbol(level), size});
         gang_.pod_sets.push_back(std::move(pod_set));
         known = gang_.pod_sets.end() - 1;
       }
@@ -77,6 +83,12 @@ class GangMaker {
 
 }  // namespace
 
+solver::Gang gang_of(const TreeVector& vector, const TreeVectorGang& gang) {
+  solver::Gang out;
+  GangMaker(vector, gang, out);
+  return out;
+}
+
 core::Inventory inventory_of(const TreeVector& vector) {
   core::Inventory out;
   out.nodes = vector.nodes;
@@ -90,10 +102,12 @@ core::Inventory inventory_of(const TreeVector& vector) {
     if (!spec.host_level()) spec.levels.push_back({topology::hostname_label(), "", ""});
     out.topologies.push_back(std::move(spec));
   }
+  if (vector.has_rows) out.topologies.push_back({"rows", {{Symbol(TreeVector::kRow), "", ""}}});
   core::KaiQueueRecord queue;
   queue.name = "team";
   queue.cpu.limit = queue.memory.limit = queue.gpu.limit = topology::kUnlimited;
   queue.cpu.deserved = queue.memory.deserved = queue.gpu.deserved = topology::kUnlimited;
+  queue.gpu.limit = vector.gpu_quota.value_or(topology::kUnlimited);
   out.kai_queues.push_back(std::move(queue));
   out.has_queues = true;
   for (std::size_t b = 0; b < vector.bound.size(); ++b) {
@@ -116,7 +130,7 @@ core::Inventory inventory_of(const TreeVector& vector) {
     workload.queue_is_kai = true;
     workload.created = created++;
     workload.priority = gang.priority;
-    GangMaker(vector, gang, workload.gang);
+    workload.gang = gang_of(vector, gang);
     for (const solver::PodSet& each : workload.gang.pod_sets) {
       workload.quota_requests.push_back(each.request);
     }

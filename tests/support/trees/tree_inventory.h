@@ -11,6 +11,8 @@
 
 namespace tessera::test {
 
+solver::Gang gang_of(const TreeVector& vector, const TreeVectorGang& gang);
+
 /// Workloads have the names of their gangs. Pods that run count by themselves, as they do when they
 /// are read.
 core::Inventory inventory_of(const TreeVector& vector);

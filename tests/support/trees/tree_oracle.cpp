@@ -29,23 +29,40 @@ class BruteForce {
   BruteForce(const TreeVector& vector, const TreeVectorGang& gang) : vector_(vector), gang_(gang) {
     for (const topology::NodeRecord& node : vector.nodes) free_[node.name.str()] = node.allocatable;
     for (const TreeBound& bound : vector.bound) free_[bound.node].subtract(bound.total);
-    find_running(gang.tree);
+    list_pods(gang.tree, {});
   }
 
+  /// Tries every set of pods that meets the minima and holds no smaller such set.
   bool run() {
-    std::vector<WantedList> ways = ways_of(gang_.tree, {});
-    return std::any_of(ways.begin(), ways.end(),
-                       [&](const WantedList& way) { return place(way, 0); });
+    std::vector<std::uint32_t> tried;
+    for (std::uint32_t chosen = 0; chosen < (1U << pods_.size()); ++chosen) {
+      if (std::any_of(tried.begin(), tried.end(),
+                      [&](std::uint32_t set) { return (set & chosen) == set; }))
+        continue;
+      WantedList list;
+      std::int64_t gpus = 0;
+      for (std::size_t i = 0; i < pods_.size(); ++i) {
+        if ((chosen >> i & 1U) == 0) continue;
+        list.push_back(pods_[i]);
+        gpus += pods_[i].pod->total.get(topology::gpu_resource());
+      }
+      bool whole = true;
+      if (!met(gang_.tree, list, whole) || !whole) continue;
+      tried.push_back(chosen);
+      if (gpus <= vector_.gpu_quota.value_or(gpus) && place(list, 0)) return true;
+    }
+    return false;
   }
 
  private:
   using Path = std::vector<std::string>;
-  using Bound = std::pair<const TreeVectorGroup*, std::string>;  // a group and a level of it
+  /// A group, a level of it, and the number of a slice or -1.
+  using Bound = std::tuple<const TreeVectorGroup*, std::string, std::int64_t>;
 
   /// The domain of a node at a level; nothing if it lacks a label.
   std::optional<Path> path(const topology::NodeRecord& node, const std::string& level) const {
     Path out;
-    for (const std::string& key : vector_.levels) {
+    for (const std::string& key : vector_.levels_with(level)) {
       const auto value = node.labels.find(Symbol(key));
       if (!value) return std::nullopt;
       out.push_back(value->str());
@@ -54,69 +71,45 @@ class BruteForce {
     return out;
   }
 
-  std::vector<std::string> find_running(const TreeVectorGroup& group) {
-    std::vector<std::string> nodes;
+  void list_pods(const TreeVectorGroup& group, std::vector<const TreeVectorGroup*> above) {
+    above.push_back(&group);
+    for (const TreePod& pod : group.pods) pods_.push_back({&pod, &group, above});
+    for (const TreeVectorGroup& child : group.children) list_pods(child, above);
     for (const TreeBound& bound : vector_.bound) {
-      if (group.is_leaf() && bound.gang == gang_.name && bound.group == group.name)
-        nodes.push_back(bound.node);
-    }
-    running_[&group] = static_cast<std::int64_t>(nodes.size());
-    for (const TreeVectorGroup& child : group.children) {
-      const std::vector<std::string> more = find_running(child);
-      nodes.insert(nodes.end(), more.begin(), more.end());
-    }
-    if (group.required.empty()) return nodes;
-    for (const std::string& name : nodes) {
-      for (const topology::NodeRecord& node : vector_.nodes) {
-        if (node.name.view() != name) continue;
-        const std::optional<Path> at = path(node, group.required);
-        const Bound bound{&group, group.required};
-        const auto known = domain_.find(bound);
-        if (!at || (known != domain_.end() && known->second != *at)) torn_.insert(&group);
-        if (at) domain_[bound] = *at;
+      if (bound.gang != gang_.name || bound.group != group.name) continue;
+      where_[&group].push_back(bound.node);
+      const auto node =
+          std::find_if(vector_.nodes.begin(), vector_.nodes.end(),
+                       [&](const auto& each) { return each.name.view() == bound.node; });
+      std::vector<Bound> fresh;
+      for (std::size_t g = 0; g < above.size(); ++g) {
+        ++running_[above[g]];
+        if (!enter_group(*node, above, g, fresh)) torn_.insert(above[g]);
       }
     }
-    return nodes;
   }
 
-  /// Every list of pods that would meet the minimum of a group; an empty list: it is met.
-  std::vector<WantedList> ways_of(const TreeVectorGroup& group,
-                                  std::vector<const TreeVectorGroup*> above) const {
-    above.push_back(&group);
-    if (group.is_leaf()) {
-      const std::int64_t lacking =
-          std::max<std::int64_t>(group.min_pods.value_or(0) - running_.at(&group), 0);
-      if (lacking > static_cast<std::int64_t>(group.pods.size())) return {};
-      WantedList list;
-      for (std::int64_t i = 0; i < lacking; ++i)
-        list.push_back({&group.pods[static_cast<std::size_t>(i)], &group, above});
-      return {list};
+  /// `whole` becomes false if a group gets pods without being met, or a part of a slice.
+  bool met(const TreeVectorGroup& group, const WantedList& list, bool& whole) {
+    std::int64_t fresh = 0, children = 0;
+    for (const Wanted& each : list) {
+      if (each.leaf == &group && !group.slices.empty() && each.pod - group.pods.data() != fresh)
+        whole = false;
+      fresh += std::count(each.above.begin(), each.above.end(), &group);
     }
-    const auto count = group.children.size();
-    const auto need =
-        static_cast<std::size_t>(group.min_children.value_or(static_cast<std::int64_t>(count)));
-    std::vector<WantedList> out;
-    for (std::uint32_t chosen = 0; chosen < (1U << count); ++chosen) {
-      if (static_cast<std::size_t>(__builtin_popcount(chosen)) != need) continue;
-      std::vector<WantedList> lists{{}};
-      for (std::size_t c = 0; c < count; ++c) {
-        if ((chosen >> c & 1U) == 0) continue;
-        std::vector<WantedList> longer;
-        for (const WantedList& way : ways_of(group.children[c], above)) {
-          for (WantedList list : lists) {
-            list.insert(list.end(), way.begin(), way.end());
-            longer.push_back(std::move(list));
-          }
-        }
-        lists = std::move(longer);
-      }
-      out.insert(out.end(), lists.begin(), lists.end());
-    }
-    return out;
+    if (!group.slices.empty() && fresh < std::ssize(group.pods) &&
+        fresh % group.slices[0].second != 0)
+      whole = false;
+    for (const TreeVectorGroup& child : group.children) children += met(child, list, whole) ? 1 : 0;
+    const bool enough = fresh + running_[&group] >= group.min_pods.value_or(0) &&
+                        children >= group.min_children.value_or(std::ssize(group.children));
+    if (fresh > 0 && !enough) whole = false;
+    return enough;
   }
 
   bool place(const WantedList& list, std::size_t next) {
-    if (next == list.size()) return apart(vector_, gang_.tree, where_);
+    if (!apart(vector_, gang_.tree, where_)) return false;
+    if (next == list.size()) return true;
     const Wanted& wanted = list[next];
     for (const topology::NodeRecord& node : vector_.nodes) {
       Amounts& free = free_[node.name.str()];
@@ -139,25 +132,35 @@ class BruteForce {
   /// Notes the domains that a pod on this node gives the groups above it. False: one of them has
   /// another.
   bool enter(const topology::NodeRecord& node, const Wanted& wanted, std::vector<Bound>& fresh) {
-    const TreeVectorGroup* parent = nullptr;
-    for (const TreeVectorGroup* group : wanted.above) {
-      for (const std::string& level : levels_of(*group, parent)) {
-        if (torn_.count(group) > 0) return false;
-        const std::optional<Path> at = path(node, level);
-        if (!at) return false;
-        const auto known = domain_.find({group, level});
-        if (known == domain_.end()) {
-          domain_[{group, level}] = *at;
-          fresh.emplace_back(group, level);
-        } else if (known->second != *at) {
-          return false;
-        }
-      }
-      parent = group;
+    for (std::size_t g = 0; g < wanted.above.size(); ++g) {
+      if (torn_.contains(wanted.above[g]) || !enter_group(node, wanted.above, g, fresh))
+        return false;
     }
-    return true;
+    const std::int64_t rank = wanted.pod - wanted.leaf->pods.data();
+    return std::all_of(wanted.leaf->slices.begin(), wanted.leaf->slices.end(),
+                       [&](const auto& layer) {
+                         return bind(node, {wanted.leaf, layer.first, rank / layer.second}, fresh);
+                       });
   }
 
+  bool enter_group(const topology::NodeRecord& node,
+                   const std::vector<const TreeVectorGroup*>& above, std::size_t g,
+                   std::vector<Bound>& fresh) {
+    const std::vector<std::string> levels = levels_of(*above[g], g == 0 ? nullptr : above[g - 1]);
+    return std::all_of(levels.begin(), levels.end(), [&](const std::string& level) {
+      return bind(node, {above[g], level, -1}, fresh);
+    });
+  }
+
+  bool bind(const topology::NodeRecord& node, const Bound& bound, std::vector<Bound>& fresh) {
+    const std::optional<Path> at = path(node, std::get<1>(bound));
+    if (!at) return false;
+    const auto [known, added] = domain_.emplace(bound, *at);
+    if (added) fresh.push_back(bound);
+    return known->second == *at;
+  }
+
+  WantedList pods_;
   const TreeVector& vector_;
   const TreeVectorGang& gang_;
   std::map<std::string, Amounts> free_;
@@ -179,8 +182,16 @@ class Draw {
     const int depth = roll(0, 3);
     const std::vector<std::string> labels{"block", "rack", "host"};
     out.levels.assign(labels.begin(), labels.begin() + depth);
-    const int nodes = roll(1, 7), racks = roll(1, 4), blocks = roll(1, 2);
+    const int nodes = roll(1, 10), racks = roll(1, 4), blocks = roll(1, 2);
     for (int i = 0; i < nodes; ++i) out.nodes.push_back(node(i, roll(0, racks - 1), blocks, depth));
+    // Equal hosts and equal groups are what the search does not try twice.
+    const bool equal_hosts = roll(0, 2) == 0;
+    for (topology::NodeRecord& each : out.nodes) {
+      if (equal_hosts) each.capacity = each.allocatable = out.nodes[0].allocatable;
+      each.labels.set(Symbol(TreeVector::kRow), Symbol(std::to_string(roll(0, 2))));
+    }
+    out.has_rows = rows_ = depth > 0 && roll(0, 4) == 0;
+    if (roll(0, 4) == 0) out.gpu_quota = roll(0, 12);
     levels_ = out.levels;
     apart_ = !levels_.empty() && roll(0, 1) == 0;
     TreeVectorGang gang{"g", group(roll(1, 4), "g"), std::nullopt};
@@ -189,8 +200,17 @@ class Draw {
       if (roll(0, 2) == 0 && holds(each.allocatable, used))
         out.bound.push_back({each.name.str(), "", "", "", used, roll(0, 1) == 0});
     }
-    if (!apart_) add_running(gang.tree, out);
     out.gangs.push_back(std::move(gang));
+    const TreeVector waiting = out;
+    add_running(out.gangs[0].tree, out);
+    // Pods that run may have left a required domain, but not the rules that keep groups apart.
+    TreePlaces running;
+    for (const TreeBound& bound : out.bound) {
+      if (!bound.gang.empty()) running[bound.pod] = bound.node;
+    }
+    for (const std::string& rule : broken_rules(waiting, {{"g", running}})) {
+      if (apart_ && rule != "minimum") out = waiting;
+    }
     return out;
   }
 
@@ -227,6 +247,7 @@ class Draw {
   TreeVectorGroup group(int depth, const std::string& name) {
     TreeVectorGroup out;
     out.name = name;
+    in_rows_ = rows_ && roll(0, 2) == 0;
     if (!levels_.empty() && roll(0, 2) > 0) out.required = any_level();
     if (!levels_.empty() && roll(0, 3) == 0) out.preferred = any_level();
     if (apart_ && roll(0, 2) == 0) {
@@ -242,32 +263,44 @@ class Draw {
       out.most = roll(1, 2);
     }
     const int children = roll(1, 3);
-    for (int c = 0; c < children; ++c)
-      out.children.push_back(group(depth - 1, name + "-" + std::to_string(c)));
+    const bool equal = roll(0, 2) == 0;
+    const std::mt19937_64 first = random_;
+    const int before = pods_;
+    for (int c = 0; c < children; ++c) {
+      if (equal) random_ = first;
+      out.children.push_back(
+          group(roll(0, 3) == 0 ? 1 : depth - 1, name + "-" + std::to_string(c)));
+    }
+    if (roll(0, 3) == 0) out.min_pods = roll(0, pods_ - before);
     if (roll(0, 2) == 0) out.min_children = roll(0, children);
     return out;
   }
 
   std::string any_level() {
+    if (in_rows_) return TreeVector::kRow;
     return levels_[static_cast<std::size_t>(roll(0, static_cast<int>(levels_.size()) - 1))];
   }
 
   void add_pods(TreeVectorGroup& out) {
-    const int count = roll(0, 3);
-    const bool mixed = roll(0, 1) == 0;
+    constexpr int kMostPods = 8;
+    const bool sliced = !levels_.empty() && !in_rows_ && roll(0, 4) == 0;
+    const int count = std::min(roll(0, sliced ? 7 : 3), kMostPods - pods_);
+    const bool mixed = !sliced && roll(0, 1) == 0;
+    if (sliced) out.slices = {{any_level(), roll(1, 4)}};
+    if (sliced && out.slices[0].second == 4 && out.slices[0].first != levels_.back())
+      out.slices.emplace_back(levels_.back(), 2);
     const int size = roll(1, 3);
     for (int i = 0; i < count; ++i) {
       out.pods.push_back({out.name + "." + std::to_string(i), pod_of(mixed ? roll(1, 4) : size)});
     }
     pods_ += count;
-    // Which pods of a mixed leaf make up its minimum would be open.
-    out.min_pods = mixed ? count : roll(0, count + (roll(0, 9) == 0 ? 1 : 0));
+    out.min_pods = roll(0, 1) == 0 ? count : roll(0, count + (roll(0, 9) == 0 ? 1 : 0));
   }
 
   /// Some pods of the gang run already, wherever there was room.
   void add_running(TreeVectorGroup& group, TreeVector& out) {
     for (TreeVectorGroup& child : group.children) add_running(child, out);
-    if (!group.is_leaf() || group.pods.empty() || roll(0, 4) > 0) return;
+    if (!group.is_leaf() || group.pods.empty() || !group.slices.empty() || roll(0, 4) > 0) return;
     const TreePod pod = group.pods.back();
     for (const topology::NodeRecord& node : out.nodes) {
       Amounts free = node.allocatable;
@@ -283,7 +316,8 @@ class Draw {
 
   std::mt19937_64 random_;
   std::vector<std::string> levels_;
-  bool apart_ = false;  // exclusive and spread groups, and nothing that runs
+  bool apart_ = false;                   // exclusive and spread groups
+  bool rows_ = false, in_rows_ = false;  // there is a second topology; the group at hand names it
   int pods_ = 0;
 };
 

@@ -88,6 +88,7 @@ class RuleCheck {
       for (const TreeBound& bound : vector_.bound) {
         if (bound.gang == gang_.name && bound.group == group.name) out.nodes.push_back(bound.node);
       }
+      check_slices(group);
       where_[&group] = out.nodes;
       have = static_cast<std::int64_t>(out.nodes.size());
       need = group.min_pods.value_or(0);
@@ -100,7 +101,7 @@ class RuleCheck {
       }
       need = group.min_children.value_or(static_cast<std::int64_t>(group.children.size()));
     }
-    out.met = have >= need;
+    out.met = have >= need && std::ssize(out.nodes) >= group.min_pods.value_or(0);
     if (out.fresh > 0 && !out.met) broken_.insert("minimum");
     for (const std::string& level : levels_of(group, parent)) {
       if (out.fresh > 0) check_required(level, out.nodes);
@@ -108,11 +109,26 @@ class RuleCheck {
     return out;
   }
 
+  void check_slices(const TreeVectorGroup& group) {
+    for (const auto& [level, size] : group.slices) {
+      std::map<std::int64_t, std::vector<std::string>> slices;
+      for (std::int64_t rank = 0; rank < std::ssize(group.pods); ++rank) {
+        const auto at = placed_.find(group.pods[static_cast<std::size_t>(rank)].name);
+        if (at != placed_.end()) slices[rank / size].push_back(at->second);
+      }
+      for (const auto& [number, nodes] : slices) {
+        if (std::ssize(nodes) != std::min(size, std::ssize(group.pods) - number * size))
+          broken_.insert("minimum");
+        check_required(level, nodes);
+      }
+    }
+  }
+
   void check_required(const std::string& level, const std::vector<std::string>& nodes) {
     std::set<std::vector<std::string>> domains;
     for (const std::string& name : nodes) {
       std::vector<std::string> path;
-      for (const std::string& key : vector_.levels) {
+      for (const std::string& key : vector_.levels_with(level)) {
         const auto value = node(name).labels.find(Symbol(key));
         if (!value) broken_.insert("required");
         path.push_back(value ? value->str() : "");
@@ -185,7 +201,7 @@ class ApartCheck {
     std::set<std::string> out;
     for (const topology::NodeRecord& node : vector_.nodes) {
       bool same = true;
-      for (const std::string& key : vector_.levels) {
+      for (const std::string& key : vector_.levels_with(level)) {
         const auto value = node.labels.find(Symbol(key));
         if (!value || value != record(name).labels.find(Symbol(key))) same = false;
         if (key == level) break;
@@ -285,6 +301,7 @@ std::vector<std::string> broken_rules(const TreeVector& vector,
                                       const std::map<std::string, TreePlaces>& placed) {
   std::set<std::string> broken;
   std::map<std::string, Amounts> used;
+  std::int64_t gpus = 0;
   for (const TreeBound& bound : vector.bound) used[bound.node].add(bound.total);
   for (const TreeVectorGang& gang : vector.gangs) {
     const auto at = placed.find(gang.name);
@@ -295,6 +312,7 @@ std::vector<std::string> broken_rules(const TreeVector& vector,
         broken.insert("unknown");
       } else {
         used[node].add(known->total);
+        gpus += known->total.get(topology::gpu_resource());
       }
     }
     RuleCheck(vector, gang, at->second, broken).run();
@@ -304,6 +322,7 @@ std::vector<std::string> broken_rules(const TreeVector& vector,
       if (amount > node.allocatable.get(resource)) broken.insert("capacity");
     }
   }
+  if (gpus > vector.gpu_quota.value_or(gpus)) broken.insert("quota");
   return {broken.begin(), broken.end()};
 }
 

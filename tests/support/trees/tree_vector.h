@@ -31,6 +31,8 @@ struct TreeVectorGroup {
   bool everyone = false;            // nobody else may be there; else no other exclusive group
   std::string spread;               // a label key: at most `most` children in each domain
   std::int64_t most = 1;
+  std::vector<std::pair<std::string, std::int64_t>>
+      slices;  // of its pods, which are equal: level, size
   std::vector<TreeVectorGroup> children;
   std::vector<TreePod> pods;  // only without children
   bool is_leaf() const { return children.empty(); }
@@ -57,6 +59,14 @@ struct TreeVector {
   std::vector<TreeVectorGang> gangs;
   bool kai_defect = false;
   solver::DomainChoice choice = solver::DomainChoice::kTightest;
+  std::optional<std::int64_t> gpu_quota;  // for the pods that wait
+  bool has_rows = false;                  // a second topology, whose only level is kRow
+
+  static constexpr const char* kRow = "row";
+  /// The levels of the topology that has this one.
+  std::vector<std::string> levels_with(const std::string& level) const {
+    return has_rows && level == kRow ? std::vector<std::string>{kRow} : levels;
+  }
 };
 
 TreeVector read_tree_vector(const std::string& line);
@@ -64,7 +74,7 @@ TreeVector read_tree_vector(const std::string& line);
 /// Pod -> node.
 using TreePlaces = std::map<std::string, std::string>;
 
-/// Which rules a placement breaks: "capacity", "required", "minimum", "unknown", "apart".
+/// Which rules a placement breaks: "capacity", "required", "minimum", "unknown", "apart", "quota".
 /// Empty: none. `placed`: by gang.
 std::vector<std::string> broken_rules(const TreeVector& vector,
                                       const std::map<std::string, TreePlaces>& placed);
@@ -92,11 +102,12 @@ class TreeWorld {
   Result place(const TreeVectorGang& gang, std::int64_t max_steps);
   /// The same on several threads from the start. `delay`: called at the start of each task.
   Result place_in_waves(const TreeVectorGang& gang, std::int64_t max_steps,
-                        std::function<void(std::size_t)> delay);
+                        solver::Workers* workers, std::function<void(std::size_t)> delay);
   /// Why the minimum of a gang is refused: "group a needs 9 pods of leaf 0 in rack, best b0/r1 has
   /// room for 8; blocked by b c".
-  std::string why(const TreeVectorGang& gang, std::int64_t max_steps);
-  /// Places what else of it fits.
+  std::string why(const TreeVectorGang& gang, std::int64_t max_steps,
+                  solver::Workers* workers = nullptr);
+  /// Places its minimum, if that lacks, and what else of it fits.
   Result extend(const TreeVectorGang& gang, std::int64_t max_steps);
 
  private:

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 
+#include "solver/lowering/tree_of_gang.h"
+#include "solver/packing/tree_state.h"
+#include "solver/search/place.h"
 #include "solver/trees/place_tree.h"
 #include "solver/trees/tree_reasons.h"
+#include "tests/support/trees/tree_inventory.h"
 #include "tests/support/trees/tree_vector.h"
 
 namespace tessera::test {
 
-using solver::TreeGroup;
-using solver::TreePods;
-using topology::Amounts;
 using topology::Symbol;
 
 namespace {
@@ -23,142 +24,55 @@ solver::TreeOptions options_of(solver::TreePart part, std::int64_t max_steps) {
 
 constexpr const char* kHostLabel = "test.example.com/host";
 
-struct Named {
-  std::string name, group;
-};
-
-/// A gang of a vector as the solver takes it, and the pods behind each leaf.
-class ProblemBuilder {
- public:
-  ProblemBuilder(const TreeVector& vector, const TreeVectorGang& gang,
-                 const std::map<std::string, std::uint32_t>& hosts,
-                 const topology::Capacity& capacity)
-      : vector_(vector), gang_(gang), hosts_(hosts), capacity_(capacity) {
-    for (std::uint32_t r = 0; r < capacity.resources().size(); ++r) problem.rows.push_back(r);
-    add(gang.tree, 0, nullptr);
-  }
-
-  solver::TreeProblem problem;
-  std::vector<std::vector<Named>> names;  // by leaf: its pods, in order
-  std::vector<std::string> groups;
-
- private:
-  solver::TreeLevel level(const std::string& label) const {
-    for (std::size_t l = 0; l < vector_.levels.size(); ++l) {
-      if (vector_.levels[l] == label) return {0, static_cast<int>(l)};
-    }
-    return {};
-  }
-
-  void add(const TreeVectorGroup& group, std::uint32_t parent, const TreeVectorGroup* above) {
-    const auto self = static_cast<std::uint32_t>(problem.groups.size());
-    TreeGroup out;
-    out.parent = parent;
-    out.preferred = level(group.preferred);
-    for (const std::string& each : levels_of(group, above)) {
-      if (level(each).level > out.required.level) out.required = level(each);
-    }
-    if (!group.exclusive.empty()) {
-      out.exclusive = {level(group.exclusive), group.everyone, foreign(group.everyone)};
-    }
-    if (!group.spread.empty()) out.spread = {level(group.spread), group.most};
-    problem.groups.push_back(out);
-    groups.push_back(group.name);
-    if (group.is_leaf()) add_pods(group, self);
-    for (const TreeVectorGroup& child : group.children) add(child, self, &group);
-    problem.groups[self].end = static_cast<std::uint32_t>(problem.groups.size());
-    problem.groups[self].min_children =
-        group.min_children.value_or(static_cast<std::int64_t>(group.children.size()));
-  }
-
-  void add_pods(const TreeVectorGroup& group, std::uint32_t self) {
-    std::vector<std::uint32_t> running;
-    std::int64_t lacking = group.min_pods.value_or(0);
-    for (const TreeBound& bound : vector_.bound) {
-      if (bound.gang != gang_.name || bound.group != group.name) continue;
-      running.push_back(hosts_.at(bound.node));
-      --lacking;
-    }
-    const auto waiting = std::count_if(group.pods.begin(), group.pods.end(),
-                                       [&](const TreePod& pod) { return !runs(pod.name); });
-    if (lacking > waiting) problem.groups[self].short_of_pods = true;
-    std::map<std::vector<std::pair<std::string, std::int64_t>>, std::size_t> known;
-    for (const TreePod& pod : group.pods) {
-      if (runs(pod.name)) continue;
-      std::vector<std::pair<std::string, std::int64_t>> key;
-      for (const auto& [resource, amount] : pod.total) key.emplace_back(resource.str(), amount);
-      const auto [at, fresh] = known.emplace(key, problem.pods.size());
-      if (fresh) {
-        problem.pods.push_back({self, need(pod.total), nullptr, 0, 0, {}});
-        names.emplace_back();
-      }
-      names[at->second].push_back({pod.name, group.name});
-      TreePods& leaf = problem.pods[at->second];
-      (lacking-- > 0 ? leaf.must : leaf.more) += 1;
-    }
-    if (running.empty()) return;
-    std::sort(running.begin(), running.end());
-    running.erase(std::unique(running.begin(), running.end()), running.end());
-    if (problem.pods.empty() || problem.pods.back().group != self) {
-      problem.pods.push_back({self, {}, nullptr, 0, 0, {}});
-      names.emplace_back();
-    }
-    problem.pods.back().running = running;
-  }
-
-  std::shared_ptr<const std::vector<bool>> foreign(bool everyone) const {
-    auto out = std::make_shared<std::vector<bool>>(vector_.nodes.size(), false);
-    for (const TreeBound& bound : vector_.bound) {
-      if (bound.gang.empty() && (everyone || bound.repels)) (*out)[hosts_.at(bound.node)] = true;
-    }
-    return out;
-  }
-
-  bool runs(const std::string& pod) const {
-    return std::any_of(vector_.bound.begin(), vector_.bound.end(), [&](const TreeBound& bound) {
-      return bound.gang == gang_.name && bound.pod == pod;
-    });
-  }
-
-  solver::Need need(const Amounts& total) const {
-    solver::Need out;
-    for (const auto& [resource, amount] : total) {
-      const int row = capacity_.row(resource);
-      if (amount == 0) continue;
-      if (row < 0) {
-        out.unknown = true;
-      } else {
-        out.parts.push_back({static_cast<std::uint32_t>(row), amount});
-      }
-    }
-    return out;
-  }
-
-  const TreeVector& vector_;
-  const TreeVectorGang& gang_;
-  const std::map<std::string, std::uint32_t>& hosts_;
-  const topology::Capacity& capacity_;
-};
-
 }  // namespace
 
 struct TreeWorld::Parts {
   TreeVector vector;
-  topology::TopologySpec topology;
-  std::unique_ptr<topology::DomainRuns> runs;
+  topology::TopologySpec topology, rows{"rows", {{Symbol(TreeVector::kRow), "", ""}}};
+  std::unique_ptr<topology::DomainRuns> runs, row_runs;
   std::unique_ptr<topology::DomainTree> hosts;
   std::shared_ptr<const topology::CellMap> cells;
   std::unique_ptr<topology::Capacity> capacity;
   std::map<std::string, std::uint32_t> host_by_name;
   std::vector<topology::CellId> host_cells;
 
-  ProblemBuilder build(const TreeVectorGang& gang) const {
-    ProblemBuilder out(vector, gang, host_by_name, *capacity);
-    out.problem.runs = {runs.get()};
-    out.problem.capacity = capacity.get();
-    out.problem.choice = vector.choice;
-    out.problem.cells = host_cells;
-    return out;
+  std::map<std::string, std::vector<std::vector<solver::HostPods>>> held;  // by gang and pod set
+
+  /// Hosts with pods of nobody: all of them, or those that repel.
+  solver::HostTest with_pods(bool all) const {
+    std::vector<bool> found(vector.nodes.size());
+    for (const TreeBound& bound : vector.bound) {
+      if (bound.gang.empty() && (all || bound.repels)) found[host_by_name.at(bound.node)] = true;
+    }
+    return [found](std::uint32_t host) { return found[host]; };
+  }
+
+  solver::GangTree pose(const std::string& name, const solver::Gang& gang) {
+    solver::TreeOfGang from;
+    from.gang = &gang;
+    from.topologies = {&topology, &rows};
+    from.cluster.runs = {runs.get()};
+    if (vector.has_rows) from.cluster.runs.push_back(row_runs.get());
+    from.cluster.capacity = capacity.get();
+    from.cluster.choice = vector.choice;
+    from.cluster.cells = host_cells;
+    from.cluster.in_use = with_pods(true);
+    if (vector.gpu_quota) from.cluster.quota = {*vector.gpu_quota};
+    from.foreign = [this](solver::ExclusiveScope scope) {
+      return with_pods(scope == solver::ExclusiveScope::kEveryone);
+    };
+    for (const solver::GangGroup& group : gang.groups) {
+      from.groups.emplace_back().topology = group.topology.topology == rows.name ? 1 : 0;
+      for (const std::string& node : group.running)
+        from.groups.back().running.push_back(host_by_name.at(node));
+    }
+    held[name].resize(gang.pod_sets.size());
+    for (std::size_t p = 0; p < gang.pod_sets.size(); ++p) {
+      from.pod_sets.push_back({{}, held[name][p]});
+      const std::int64_t gpus = gang.pod_sets[p].request.get(topology::gpu_resource());
+      if (vector.gpu_quota && gpus > 0) from.pod_sets.back().pods.quota.parts = {{0, gpus}};
+    }
+    return solver::tree_of_gang(from);
   }
 };
 
@@ -167,6 +81,7 @@ TreeWorld::TreeWorld(const TreeVector& vector) : parts_(std::make_unique<Parts>(
   for (const std::string& label : vector.levels)
     parts_->topology.levels.push_back({Symbol(label), "", ""});
   parts_->runs = std::make_unique<topology::DomainRuns>(parts_->topology, vector.nodes);
+  parts_->row_runs = std::make_unique<topology::DomainRuns>(parts_->rows, vector.nodes);
   std::vector<topology::NodeRecord> nodes = vector.nodes;
   for (topology::NodeRecord& node : nodes) node.labels.set(Symbol(kHostLabel), node.name);
   topology::TopologySpec flat;
@@ -181,7 +96,7 @@ TreeWorld::TreeWorld(const TreeVector& vector) : parts_(std::make_unique<Parts>(
   parts_->capacity = std::make_unique<topology::Capacity>(parts_->cells, nodes);
   for (std::uint32_t i = 0; i < nodes.size(); ++i) {
     parts_->host_by_name[nodes[i].name.str()] = i;
-    parts_->host_cells.push_back(parts_->cells->cells_of_tree(0)[i]);
+    parts_->host_cells.push_back(parts_->cells->cells_of_node(topology::NodeId{i}).front());
   }
   for (const TreeBound& bound : vector.bound) {
     parts_->capacity->add_pod(topology::NodeId{parts_->host_by_name.at(bound.node)}, bound.total);
@@ -199,51 +114,59 @@ TreeWorld::Result TreeWorld::extend(const TreeVectorGang& gang, std::int64_t max
 }
 
 TreeWorld::Result TreeWorld::place_in_waves(const TreeVectorGang& gang, std::int64_t max_steps,
+                                            solver::Workers* workers,
                                             std::function<void(std::size_t)> delay) {
   solver::TreeOptions options = options_of(solver::TreePart::kMinimum, max_steps);
-  options.steps_alone = 0;
+  options.patience = INT32_MIN;  // the first failure starts the waves
+  options.workers = workers;
   options.at_start = std::move(delay);
   return run(gang, options);
 }
 
-std::string TreeWorld::why(const TreeVectorGang& gang, std::int64_t max_steps) {
-  const ProblemBuilder builder = parts_->build(gang);
-  const solver::TreeReasons reasons =
-      solver::why_refused(builder.problem, options_of(solver::TreePart::kMinimum, max_steps));
-  std::string out = "group " + builder.groups[reasons.group] + " needs " +
-                    std::to_string(reasons.need) + " pods of leaf " + std::to_string(reasons.leaf);
+std::string TreeWorld::why(const TreeVectorGang& gang, std::int64_t max_steps,
+                           solver::Workers* workers) {
+  const solver::Gang made = gang_of(parts_->vector, gang);
+  const solver::GangTree tree = parts_->pose(gang.name, made);
+  solver::TreeOptions options = options_of(solver::TreePart::kMinimum, max_steps);
+  options.workers = workers;
+  const solver::TreeReasons reasons = solver::why_refused(tree.problem, options);
+  const auto name = [&](std::uint32_t group) {
+    return made.groups[tree.names.group_of[group]].name;
+  };
+  std::string out =
+      "group " + name(reasons.group) + " needs " + std::to_string(reasons.need) + " pods";
+  if (reasons.leaf) out += " of leaf " + std::to_string(*reasons.leaf);
   if (reasons.level) {
     const auto level = static_cast<std::size_t>(reasons.level.level);
     out += " in " + parts_->vector.levels[level] + ", best " +
-           (reasons.best ? parts_->runs->path_text(reasons.level.level, *reasons.best) : "none");
+           (reasons.best
+                ? tree.problem.runs_of(reasons.level).path_text(reasons.level.level, *reasons.best)
+                : "none");
   }
   out += " has room for " + std::to_string(reasons.fits);
   for (const std::uint32_t each : reasons.blocked_by) {
-    out += (each == reasons.blocked_by[0] ? "; blocked by " : " ") + builder.groups[each];
+    out += (each == reasons.blocked_by[0] ? "; blocked by " : " ") + name(each);
   }
-  return out + (reasons.exhaustive ? "" : "; bounded");
+  return out;
 }
 
 TreeWorld::Result TreeWorld::run(const TreeVectorGang& gang, const solver::TreeOptions& options) {
-  ProblemBuilder builder = parts_->build(gang);
-  const solver::TreeProblem& problem = builder.problem;
-  const solver::TreeAnswer answer = solver::place_tree(problem, options);
+  const solver::Gang made = gang_of(parts_->vector, gang);
+  const solver::GangTree tree = parts_->pose(gang.name, made);
+  const solver::TreeAnswer answer = solver::place_tree(tree.problem, options);
   Result out{answer.verdict, {}, answer.steps};
-  for (std::size_t leaf = 0; leaf < answer.pods.size(); ++leaf) {
-    std::size_t next = 0;
-    for (const solver::HostPods& each : answer.pods[leaf]) {
-      const topology::NodeRecord& node = parts_->vector.nodes[each.host];
-      for (std::int64_t k = 0; k < each.pods; ++k) {
-        const Named& pod = builder.names[leaf].at(next++);
-        out.places[pod.name] = node.name.str();
-        parts_->vector.bound.push_back(
-            {node.name.str(), gang.name, pod.group, pod.name, {}, false});
-      }
-      topology::RowAmounts rows;
-      for (const auto& part : problem.pods[leaf].need.parts) {
-        rows.entries.push_back({part.row, part.value});
-      }
-      parts_->capacity->book(problem.cells[each.host], rows, each.pods);
+  const auto by_set = solver::pods_by_set(answer, tree, made.pod_sets.size());
+  for (std::size_t p = 0; p < by_set.size(); ++p) {
+    std::vector<solver::HostPods>& held = parts_->held[gang.name][p];
+    auto rank = static_cast<std::size_t>(solver::pods_in(held));
+    for (const solver::HostPods& on : by_set[p]) {
+      for (std::int64_t k = 0; k < on.pods; ++k)
+        out.places[made.pod_sets[p].pods.at(rank++)] = parts_->vector.nodes[on.host].name.str();
+      const topology::Amounts total = solver::pod_amounts(made.pod_sets[p].request).times(on.pods);
+      parts_->capacity->book(parts_->host_cells[on.host], total);
+      if (parts_->vector.gpu_quota)
+        *parts_->vector.gpu_quota -= total.get(topology::gpu_resource());
+      held.push_back(on);
     }
   }
   return out;

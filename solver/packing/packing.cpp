@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "solver/trees/packing.h"
+#include "solver/packing/packing.h"
 
 #include <algorithm>
 #include <map>
@@ -10,6 +10,12 @@
 
 namespace tessera::solver {
 namespace {
+
+using topology::saturating_add;
+using topology::saturating_mul;
+
+/// Each item takes a part of the stack: with more, the packing ends as if it had no steps left.
+constexpr std::size_t kMostItems = 2'000;
 
 class Packer {
  public:
@@ -75,20 +81,13 @@ class Packer {
     for (const Need::Part& part : items_[item].need->parts) amounts[part.row] -= part.value * pods;
   }
 
-  /// The item with the least choice first, then the one with the larger pods.
+  /// The item with the least choice first, then the one of whose pods the fewest fit.
   void order_items() {
-    std::vector<std::pair<double, double>> keys;
-    std::vector<std::int64_t> total(rows_, 1);
-    for (std::uint32_t h = 0; h < hosts_.size(); ++h) {
-      for (std::size_t r = 0; r < rows_; ++r) total[r] += std::max<std::int64_t>(free(h)[r], 0);
-    }
+    constexpr std::int64_t kParts = 1024;
+    std::vector<std::pair<std::int64_t, std::int64_t>> keys;
     for (std::uint32_t i = 0; i < items_.size(); ++i) {
-      double size = 0;
-      for (const Need::Part& part : items_[i].need->parts) {
-        size =
-            std::max(size, static_cast<double>(part.value) / static_cast<double>(total[part.row]));
-      }
-      keys.emplace_back(static_cast<double>(fits(i)) / static_cast<double>(items_[i].pods), -size);
+      const std::int64_t room = fits(i);
+      keys.emplace_back(saturating_mul(room, kParts) / items_[i].pods, room);
     }
     order_.resize(items_.size());
     std::iota(order_.begin(), order_.end(), 0U);
@@ -102,19 +101,22 @@ class Packer {
     std::vector<bool> serves(hosts_.size(), false);
     for (std::size_t at = from; at < order_.size(); ++at) {
       const std::uint32_t item = order_[at];
+      steps_.spend(static_cast<std::int64_t>(where_[item].size()) / 4 + 1);
       if (fits(item) < items_[item].pods) return false;
       for (const Need::Part& part : items_[item].need->parts) {
-        need[part.row] += part.value * items_[item].pods;
+        need[part.row] =
+            saturating_add(need[part.row], saturating_mul(part.value, items_[item].pods));
         step[part.row] = std::gcd(step[part.row], part.value);
       }
       for (const std::uint32_t host : where_[item]) serves[host] = true;
     }
-    steps_.spend(static_cast<std::int64_t>(hosts_.size() * (order_.size() - from)) / 16 + 1);
+    steps_.spend(static_cast<std::int64_t>(hosts_.size()) / 2 + 1);
     for (std::size_t r = 0; r < rows_; ++r) {
       if (need[r] == 0) continue;
       std::int64_t room = 0;
       for (std::uint32_t h = 0; h < hosts_.size(); ++h) {
-        if (serves[h]) room += std::max<std::int64_t>(free(h)[r], 0) / step[r] * step[r];
+        if (serves[h])
+          room = saturating_add(room, std::max<std::int64_t>(free(h)[r], 0) / step[r] * step[r]);
       }
       if (room < need[r]) return false;
     }
@@ -124,6 +126,7 @@ class Packer {
   /// Places the items from position `at` of the order on.
   bool place(std::size_t at) {
     if (at == order_.size()) return true;
+    if (at == kMostItems) steps_.end();
     if (steps_.over()) return false;
     std::vector<std::int64_t> state;
     if (at > 0) {

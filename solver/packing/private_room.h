@@ -8,18 +8,19 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <memory>
 #include <span>
 #include <vector>
 
-#include "solver/trees/tree_problem.h"
+#include "solver/packing/tree_problem.h"
 
 namespace tessera::solver {
 
 class PrivateRoom {
  public:
   explicit PrivateRoom(const TreeProblem& problem)
-      : problem_(&problem), rows_(problem.rows.size()), slots_(problem.cells.size() / kChunk + 1) {}
+      : problem_(&problem),
+        rows_(problem.rows.size()),
+        chunks_(problem.cells.size() / kChunk + 1) {}
 
   std::size_t rows() const { return rows_; }
   /// What is free on a host, by row. Valid until the next call.
@@ -48,24 +49,25 @@ class PrivateRoom {
   static constexpr std::uint32_t kChunk = 256;
 
   std::int64_t* load(std::uint32_t host) {
-    std::unique_ptr<std::uint32_t[]>& chunk = slots_[host / kChunk];
-    if (!chunk) chunk = std::make_unique<std::uint32_t[]>(kChunk);
-    std::uint32_t& slot = chunk[host % kChunk];
+    std::uint32_t& end = chunks_[host / kChunk];
+    if (end == 0) {
+      slots_.resize(slots_.size() + kChunk);
+      end = static_cast<std::uint32_t>(slots_.size());
+    }
+    std::uint32_t& slot = slots_[end - kChunk + host % kChunk];
     if (slot == 0) slot = fetch(host);
     return amounts_.data() + std::size_t{slot - 1} * rows_;
   }
   std::uint32_t fetch(std::uint32_t host) {
-    for (const std::uint32_t row : problem_->rows) {
-      amounts_.push_back(
-          problem_->capacity->rows(problem_->basis).get(row, index(problem_->cells[host])));
-    }
+    for (std::size_t row = 0; row < rows_; ++row) amounts_.push_back(problem_->free(host, row));
     return ++loaded_;
   }
 
   const TreeProblem* problem_;
   std::size_t rows_;
-  std::vector<std::unique_ptr<std::uint32_t[]>> slots_;  // by host: 0 not read, else its number + 1
-  std::vector<std::int64_t> amounts_;                    // host by host
+  std::vector<std::uint32_t> chunks_;  // where each ends in slots_; 0: not there
+  std::vector<std::uint32_t> slots_;   // by host: 0 not read, else its number + 1
+  std::vector<std::int64_t> amounts_;  // host by host
   std::uint32_t loaded_ = 0;
 };
 

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "solver/choice/steps.h"
-#include "solver/trees/private_room.h"
+#include "solver/packing/private_room.h"
 
 namespace tessera::solver {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "solver/trees/uniform_tree.h"
+#include "solver/lowering/uniform_tree.h"
 
 #include <algorithm>
 
@@ -7,7 +7,7 @@ namespace tessera::solver {
 namespace {
 
 bool asks_for_more(const GangGroup& group) {
-  return group.topology.preferred || group.exclusive.level || group.spread.level ||
+  return group.topology.preferred || group.exclusive.level || group.spread.level || group.balance ||
          !group.running.empty();
 }
 
@@ -54,7 +54,7 @@ std::optional<UniformTree> uniform_tree(const Gang& gang) {
       }
       out.members.push_back(*own);
     }
-    if (root_group.min_children != children) return std::nullopt;
+    if (root_group.min_children != children || root_group.min_pods > 0) return std::nullopt;
     pods.topology.layers = {{*first.required, gang.pod_sets[out.members.front()].count}};
   }
   const PodSet& first = gang.pod_sets[out.members.front()];
@@ -70,12 +70,14 @@ std::vector<PodSetPlacement> deal_uniform(const UniformTree& tree, const Gang& g
   std::vector<PodSetPlacement> out(gang.pod_sets.size());
   std::size_t member = 0;
   std::int64_t wanted = gang.pod_sets[tree.members.front()].count;
+  for (const std::uint32_t each : tree.members)
+    out[each].reserve(placed.size() / tree.members.size() + 1);
   // The leaves come in path order and each domain holds whole slices, so each run of `count` pods
   // lies in one domain.
   for (const LeafPods& leaf : placed) {
     for (std::int64_t left = leaf.pods; left > 0;) {
       const std::int64_t some = std::min(left, wanted);
-      out[tree.members[member]].push_back({leaf.leaf, some});
+      out[tree.members[member]].emplace_back(leaf).pods = some;
       left -= some;
       wanted -= some;
       if (wanted == 0 && ++member < tree.members.size()) {

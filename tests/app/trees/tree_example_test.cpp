@@ -83,7 +83,9 @@ INSTANTIATE_TEST_SUITE_P(
                     Story{"4-replicas-of-groups.yaml",
                           {{"leaders", 2, 0, 0}, {"workers-1", 3, 0, 0}, {"workers-2", 3, 0, 0}},
                           8},
-                    Story{"5-no-groups.yaml", {{"default", 4, 1, 1}}, 4}));
+                    Story{"5-no-groups.yaml", {{"default", 4, 1, 1}}, 4},
+                    Story{"6-replicas-apart.yaml", {{"replica", 4, 2, 2}}, 4},
+                    Story{"7-even-parts.yaml", {{"main", 6, 0, 2}}, 6}));
 
 }  // namespace
 }  // namespace tessera::app_test
