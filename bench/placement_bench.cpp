@@ -206,7 +206,7 @@ void add_hero(std::uint32_t nodes, std::int64_t used_percent, std::int64_t share
       world.make_live(index);
       const Order hero = order(sliced_gang(slices * 16, false), *world.cluster().view);
       decide(state, world, kSlicedBlock, hero, Traffic::kHot, &index);
-      state.counters["threads_seen"] = index.threads_seen();
+      state.counters["threads_seen"] = index.workers().threads_seen();
     });
   }
 }

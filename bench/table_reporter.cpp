@@ -88,6 +88,12 @@ TableReporter::Row TableReporter::row_of(const Run& run) {
   row.threads = counter(run, "threads_seen", 0);
   row.used = counter(run, "used_share", -1);
   row.share = counter(run, "placed_share", counter(run, "refused_share", -1));
+  if (const double median = counter(run, "speedup", 0); median > 0) {
+    row.speedup = ", two threads x" + digits(median) + " (" +
+                  digits(counter(run, "speedup_min", 0)) + " to " +
+                  digits(counter(run, "speedup_max", 0)) + "; independent work x" +
+                  digits(counter(run, "speedup_baseline", 0)) + ")";
+  }
   return row;
 }
 
@@ -163,6 +169,7 @@ void TableReporter::print(const Row& row) const {
   if (row.share >= 0) notes = formatted("%.1f %% ", row.share * 100);
   if (row.share >= 0) notes += row.name.rfind("BM_CannotFit", 0) == 0 ? "refused" : "placed";
   if (row.used >= 0) notes += formatted(" at %.0f %% use", row.used * 100);
+  notes += row.speedup;
   if (row.threads > 0) {
     notes += (notes.empty() ? "" : ", ") + formatted("%.0f took part", row.threads);
   }

@@ -29,6 +29,7 @@ class TableReporter : public benchmark::BenchmarkReporter {
     double share = -1;                 // of decisions placed, or refused; below 0: unknown
     double used = -1;                  // share of the cluster; below 0: unknown
     double threads = 0;                // that took part; 0: unknown
+    std::string speedup;               // of two threads, in words; empty: not measured
   };
 
   static Row row_of(const Run& run);

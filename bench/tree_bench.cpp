@@ -3,9 +3,11 @@
 // booking of what it found, on a cluster that gangs of the timed shapes use to 85 %. Gangs end at
 // random between two timings, untimed.
 #include <tbb/global_control.h>
+#include <tbb/parallel_invoke.h>
 
 #include <optional>
 #include <random>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -22,26 +24,29 @@ using topology::Symbol;
 
 constexpr double kUsedShare = 0.85;
 
-solver::GangGroup group(std::string name, std::uint32_t self, std::uint32_t end,
+solver::GangGroup group(std::string name, std::uint32_t pod_set, std::uint32_t end,
                         const char* required) {
   solver::GangGroup out;
   out.name = std::move(name);
   out.end = end;
   out.topology.topology = "nvl";
   if (required != nullptr) out.topology.required = Symbol(required);
-  out.pods_begin = out.pods_end = self == 0 ? 0 : self - 1;
+  out.pods_begin = out.pods_end = pod_set;
   return out;
 }
 
 void add_leaf(core::Workload& workload, const char* name, const char* required, std::int64_t pods,
-              std::int64_t gpus, std::int64_t cpu) {
+              std::int64_t gpus, std::int64_t cpu, std::uint32_t parent = 0) {
   solver::Gang& gang = workload.gang;
   const auto self = static_cast<std::uint32_t>(gang.groups.size());
-  gang.groups.push_back(group(std::string(name) + std::to_string(self), self, self + 1, required));
+  gang.groups.push_back(group(std::string(name) + std::to_string(self),
+                              static_cast<std::uint32_t>(gang.pod_sets.size()), self + 1,
+                              required));
+  gang.groups.back().parent = parent;
   gang.groups.back().min_pods = pods;
   gang.groups.back().pods_end = gang.groups.back().pods_begin + 1;
   gang.groups[0].end = self + 1;
-  ++gang.groups[0].min_children;
+  ++gang.groups[parent].min_children;
   solver::PodSet pod_set;
   pod_set.name = gang.groups.back().name;
   pod_set.count = pods;
@@ -79,20 +84,35 @@ core::Workload serving() {
   return workload;
 }
 
-/// Fits nowhere, and no bound says so: a rack takes two of these groups, a block 16, and there are
-/// 17. Each kind alone would fit, and so would the sums.
+/// Fits nowhere, and no bound says so: the five large groups take a rack each, and the three other
+/// racks of a block take six of the seven small ones. Each size alone would fit, and so would the
+/// sums.
 core::Workload unplaceable() {
   core::Workload workload = tree_workload("block");
-  for (int i = 0; i < 9; ++i) add_leaf(workload, "seven-", "rack", 7, 4, 64'000);
-  for (int i = 0; i < 8; ++i) add_leaf(workload, "eight-", "rack", 8, 4, 64'000);
+  for (int i = 0; i < 5; ++i) add_leaf(workload, "large-", "rack", 12 + i % 2, 4, 64'000);
+  for (int i = 0; i < 7; ++i) add_leaf(workload, "small-", "rack", 7 + i % 2, 4, 64'000);
+  return workload;
+}
+
+/// Replicas of a leader and its workers, each in one rack.
+core::Workload replicas(std::uint32_t count) {
+  core::Workload workload = tree_workload(nullptr);
+  std::vector<solver::GangGroup>& groups = workload.gang.groups;
+  for (std::uint32_t i = 0; i < count; ++i) {
+    const auto self = static_cast<std::uint32_t>(groups.size());
+    groups.push_back(group("replica-" + std::to_string(i), 2 * i, self + 3, "rack"));
+    ++groups[0].min_children;
+    add_leaf(workload, "leader-", nullptr, 1, 0, 8'000, self);
+    add_leaf(workload, "workers-", nullptr, 4, 4, 64'000, self);
+  }
   return workload;
 }
 
 /// The planner's books of a cluster of the shape kNvl, with gangs in it.
 class TreeWorld {
  public:
-  explicit TreeWorld(std::uint32_t nodes)
-      : state_(definitions_of(nodes), core::EngineOptions{}), queue_(queue_of(state_)) {}
+  explicit TreeWorld(std::uint32_t nodes, std::int64_t steps = config::Profile().search_tree_steps)
+      : state_(definitions_of(nodes), options_of(steps)), queue_(queue_of(state_)) {}
 
   bool decide(const core::Workload& workload, std::vector<core::PodSetDecision>& out) {
     core::Attempt attempt =
@@ -124,6 +144,11 @@ class TreeWorld {
   }
 
  private:
+  static core::EngineOptions options_of(std::int64_t steps) {
+    core::EngineOptions options;
+    options.profile.search_tree_steps = steps;
+    return options;
+  }
   std::shared_ptr<const core::Definitions> definitions_of(std::uint32_t nodes) {
     const Cluster cluster({WorldSpec::Shape::kNvl, nodes, 0});
     core::Inventory inventory;
@@ -152,9 +177,9 @@ class TreeWorld {
   std::mt19937 random_{17};
 };
 
-/// Times decisions on the first shape in a cluster that gangs of all shapes fill.
-void decide(benchmark::State& state, std::uint32_t nodes, std::vector<core::Workload> shapes) {
-  TreeWorld world(nodes);
+/// Fills the cluster with gangs of all shapes in turn. Returns them by shape.
+std::vector<std::vector<GangId>> fill_with(const std::vector<core::Workload>& shapes,
+                                           TreeWorld& world) {
   std::vector<std::vector<GangId>> running(shapes.size());
   std::vector<core::PodSetDecision> found;
   for (std::size_t k = 0, refused = 0; world.used_share() < kUsedShare && refused < shapes.size();
@@ -167,14 +192,23 @@ void decide(benchmark::State& state, std::uint32_t nodes, std::vector<core::Work
       ++refused;
     }
   }
+  return running;
+}
+
+/// Times decisions on the first shape in a cluster that gangs of all shapes fill.
+void decide(benchmark::State& state, std::uint32_t nodes, std::vector<core::Workload> shapes) {
+  TreeWorld world(nodes);
+  std::vector<std::vector<GangId>> running = fill_with(shapes, world);
+  std::vector<core::PodSetDecision> found;
   const std::size_t before = running[0].size();
-  const std::size_t batch = std::clamp<std::size_t>(before / 16, 1, 32);
+  const std::size_t batch = std::clamp<std::size_t>(before / 32, 1, 32);
   std::int64_t placed = 0;
+  double used = 0;
   std::size_t next_end = 0;
   Timings timings(state);
   for (auto _ : state) {
     if (next_end-- == 0) {
-      while (running[0].size() + batch > before && !running[0].empty()) {
+      while (running[0].size() + (batch + 1) / 2 > before && !running[0].empty()) {
         const std::uint32_t which =
             world.random_below(static_cast<std::uint32_t>(running[0].size()));
         world.end(running[0][which], shapes[0]);
@@ -183,6 +217,7 @@ void decide(benchmark::State& state, std::uint32_t nodes, std::vector<core::Work
       }
       next_end = batch - 1;
     }
+    used += world.used_share();
     bool fits = false;
     GangId gang{};
     timings.time([&] {
@@ -194,39 +229,64 @@ void decide(benchmark::State& state, std::uint32_t nodes, std::vector<core::Work
     running[0].push_back(gang);
   }
   timings.report();
-  state.counters["used_share"] = world.used_share();
+  state.counters["used_share"] = used / static_cast<double>(state.iterations());
   state.counters["placed_share"] =
       static_cast<double>(placed) / static_cast<double>(state.iterations());
 }
 
-/// Times refusals of a gang that fits nowhere, in a cluster that is hardly used: nearly every block
-/// must be searched.
-void refuse(benchmark::State& state, std::uint32_t nodes, int threads) {
-  const tbb::global_control most(tbb::global_control::max_allowed_parallelism,
-                                 static_cast<std::size_t>(threads));
-  TreeWorld world(nodes);
+/// The speed-up that this machine gives two threads now for work that shares nothing. It is far
+/// below 2 while they are two threads of one core.
+double gain_of_machine() {
+  const auto work = [] {
+    std::set<std::uint32_t> numbers;
+    for (std::uint32_t i = 0; i < 200'000; ++i) {
+      if (!numbers.insert(i * 7 % 64).second) numbers.erase(i * 7 % 64);
+    }
+    benchmark::DoNotOptimize(numbers);
+  };
+  const auto start = std::chrono::steady_clock::now();
+  work();
+  const auto middle = std::chrono::steady_clock::now();
+  tbb::parallel_invoke(work, work);
+  return 2 * std::chrono::duration<double>(middle - start) /
+         (std::chrono::steady_clock::now() - middle);
+}
+
+/// Times refusals of a gang that fits nowhere, on one thread and on two in turn. The row's time is
+/// that of one thread; its counters have the speed-up of two: median, least and most.
+void refuse(benchmark::State& state, std::uint32_t nodes, bool full, std::int64_t steps) {
+  TreeWorld world(nodes, steps);
+  if (full) fill_with({serving(), segments(16)}, world);
   std::vector<core::PodSetDecision> found;
-  const core::Workload small = serving(), gang = unplaceable();
-  for (std::uint32_t i = 0; i < nodes / 2'000 && world.decide(small, found); ++i) {
-    world.book(small, std::move(found));
-  }
-  std::int64_t refused = 0;
+  const core::Workload gang = unplaceable();
+  const auto time_on = [&](std::size_t threads) {
+    const tbb::global_control most(tbb::global_control::max_allowed_parallelism, threads);
+    const auto start = std::chrono::steady_clock::now();
+    if (world.decide(gang, found)) state.SkipWithError("the gang was placed");
+    return std::chrono::steady_clock::now() - start;
+  };
+  time_on(2);  // starts the second thread
+  std::vector<double> gains, baselines;
   Timings timings(state);
   for (auto _ : state) {
-    bool fits = true;
-    timings.time([&] { fits = world.decide(gang, found); });
-    if (!fits) ++refused;
+    const double one = timings.add(time_on(1));
+    gains.push_back(one / std::chrono::duration<double>(time_on(2)).count());
+    baselines.push_back(gain_of_machine());
   }
   timings.report();
+  std::sort(gains.begin(), gains.end());
   state.counters["used_share"] = world.used_share();
-  state.counters["refused_share"] =
-      static_cast<double>(refused) / static_cast<double>(state.iterations());
+  std::sort(baselines.begin(), baselines.end());
+  state.counters["speedup_baseline"] = baselines.at(baselines.size() / 2);
+  state.counters["speedup"] = gains.at(gains.size() / 2);
+  state.counters["speedup_min"] = gains.front();
+  state.counters["speedup_max"] = gains.back();
 }
 
 }  // namespace
 
 void add_tree_rows(std::uint32_t nodes) {
-  constexpr int kTimings = 1'000, kRefusals = 20;
+  constexpr int kTimings = 5'000, kRefusals = 20;
   add_row("BM_TreeSegments16", nodes, "random", kTimings, [=](benchmark::State& state) {
     decide(state, nodes, {segments(16), serving()});
   });
@@ -236,11 +296,17 @@ void add_tree_rows(std::uint32_t nodes) {
   add_row("BM_TreeServing", nodes, "random", kTimings, [=](benchmark::State& state) {
     decide(state, nodes, {serving(), segments(4)});
   });
-  for (const int threads : {1, 2}) {
-    add_row("BM_TreeCannotFit", nodes,
-            std::to_string(threads) + " thread" + (threads > 1 ? "s" : ""), kRefusals,
-            [=](benchmark::State& state) { refuse(state, nodes, threads); });
-  }
+  add_row("BM_TreeReplicas", nodes, "random", kTimings, [=](benchmark::State& state) {
+    decide(state, nodes, {replicas(32), serving()});
+  });
+  const auto add_refusal = [&](const char* name, bool full, std::int64_t steps) {
+    add_row("BM_TreeCannotFit", nodes, name, kRefusals,
+            [=](benchmark::State& state) { refuse(state, nodes, full, steps); });
+  };
+  const std::int64_t budget = config::Profile().search_tree_steps;
+  add_refusal("used", true, budget);
+  add_refusal("empty", false, budget);
+  add_refusal("short", false, budget / 8);
 }
 
 }  // namespace tessera::bench

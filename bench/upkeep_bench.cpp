@@ -100,7 +100,7 @@ void cold_key(benchmark::State& state, World& world, int threads) {
     });
   }
   timings.report();
-  state.counters["threads_seen"] = index.threads_seen();
+  state.counters["threads_seen"] = index.workers().threads_seen();
 }
 
 /// Times copies of capacity and index, or with `first_write` the first decision after a copy, which
