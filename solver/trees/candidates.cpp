@@ -6,7 +6,7 @@
 namespace tessera::solver {
 namespace {
 
-constexpr auto kTriedLater = [](const Candidate& a, const Candidate& b) {
+constexpr auto kTriedLater = [](const RankedDomain& a, const RankedDomain& b) {
   return std::tie(a.distance, a.price, a.rank, a.domain) >
          std::tie(b.distance, b.price, b.rank, b.domain);
 };
@@ -59,11 +59,11 @@ class DomainTest {
 
 }  // namespace
 
-Candidates::Candidates(std::vector<Candidate> list) : list_(std::move(list)) {
+Candidates::Candidates(std::vector<RankedDomain> list) : list_(std::move(list)) {
   std::make_heap(list_.begin(), list_.end(), kTriedLater);
 }
 
-Candidate Candidates::at(std::size_t i) {
+RankedDomain Candidates::at(std::size_t i) {
   for (; taken_ <= i; ++taken_) {
     std::pop_heap(list_.begin(), list_.end() - static_cast<std::ptrdiff_t>(taken_), kTriedLater);
   }
@@ -89,7 +89,7 @@ std::uint32_t CandidateLists::list_of(std::uint32_t group, TreeState& state, Ste
     const std::vector<std::uint32_t>& running = state.counts().running_in(domain.level);
     return !std::binary_search(running.begin(), running.end(), domain.domain);
   };
-  std::vector<Candidate> list;
+  std::vector<RankedDomain> list;
   const topology::DomainRange range = domains_of(*problem_, scope, each.required.level);
   for (Scope domain{each.required, range.begin}; domain.domain < range.end && !steps.over();
        ++domain.domain) {
@@ -101,7 +101,7 @@ std::uint32_t CandidateLists::list_of(std::uint32_t group, TreeState& state, Ste
                                             problem_->foreign[each.exclusive.foreign])) {
       continue;
     }
-    Candidate found{domain.domain, 0, 0, rank_of(problem_->choice, load), load};
+    RankedDomain found{domain.domain, 0, 0, rank_of(problem_->choice, load), load};
     if (!state.counts().running().empty())
       found.distance = count_upwards(*problem_, domain, is_new);
     if (problem_->choice == DomainChoice::kWholePrice)

@@ -18,7 +18,7 @@
 
 namespace tessera::solver {
 
-struct Candidate {
+struct RankedDomain {
   std::uint32_t domain = 0;
   /// The least is tried first: levels up to a domain where the gang runs; whole domains that it
   /// breaks; its load in the order of the profile.
@@ -30,14 +30,14 @@ struct Candidate {
 /// Sorted as far as somebody has asked.
 class Candidates {
  public:
-  explicit Candidates(std::vector<Candidate> list);
+  explicit Candidates(std::vector<RankedDomain> list);
   std::size_t size() const { return list_.size(); }
   /// The i-th, i < size().
-  Candidate at(std::size_t i);
-  std::span<const Candidate> unsorted() const { return list_; }
+  RankedDomain at(std::size_t i);
+  std::span<const RankedDomain> unsorted() const { return list_; }
 
  private:
-  std::vector<Candidate> list_;  // a heap, and behind it what was taken out, the last one first
+  std::vector<RankedDomain> list_;  // a heap, and behind it what was taken out, the last one first
   std::size_t taken_ = 0;
 };
 

@@ -62,7 +62,7 @@ class SiblingBounds {
     std::int64_t fit = 0;
     for (const auto& [list, equal] : by_list_) {
       std::int64_t copies = 0;
-      for (const Candidate& each : lists_[list].unsorted()) {
+      for (const RankedDomain& each : lists_[list].unsorted()) {
         if (copies >= equal.count) break;
         copies += bounds_.copies(equal.group, {level_of(equal), each.domain});
       }
@@ -98,7 +98,7 @@ class SiblingBounds {
       const bool takes_slot =
           !owners || problem_.groups[equal.group].exclusive.level == apart.level;
       std::set<std::uint32_t> domains;
-      for (const Candidate& each : lists_[list].unsorted()) {
+      for (const RankedDomain& each : lists_[list].unsorted()) {
         if (!takes_slot || std::ssize(domains) == all_) break;
         domains.insert(
             domains_of(problem_, {level_of(equal), each.domain}, apart.level.level).begin);
@@ -140,7 +140,7 @@ class SiblingBounds {
     ByRow takes, sums;  // by supply; by number of domain
     for (const auto& [list, equal] : by_list_) {
       Supply supply{equal.count, {}};
-      for (const Candidate& each : lists_[list].unsorted()) {
+      for (const RankedDomain& each : lists_[list].unsorted()) {
         const Scope domain{level_of(equal), each.domain};
         supply.domains.push_back(number_of(numbers, each.domain));
         supply.most.push_back(bounds_.copies(equal.group, domain));

@@ -64,7 +64,7 @@ class TreeSearch {
  private:
   /// The order in which a group tries its domains: `first`, then its list from `offset` round.
   struct Order {
-    std::shared_ptr<const std::vector<Candidate>> first;  // by domain; null: none
+    std::shared_ptr<const std::vector<RankedDomain>> first;  // by domain; null: none
     std::size_t offset = 0;
   };
   static constexpr std::size_t kNoFrame = SIZE_MAX;
@@ -78,7 +78,7 @@ class TreeSearch {
     Order order = {};
     std::size_t equal = kNoFrame;  // the frame of the equal group before
     std::size_t resume = 0;        // of its list, before
-    std::optional<Candidate> tried = {};
+    std::optional<RankedDomain> tried = {};
     std::int64_t tried_at = 0;  // steps
     /// Looks of the fresh domains that failed, by parent and load.
     std::map<std::pair<std::uint32_t, std::int64_t>, std::set<std::uint64_t>> failed = {};
@@ -105,9 +105,9 @@ class TreeSearch {
   // tree_search_domains.cpp
   void leave_if_stuck(std::size_t floor, Progress& progress);
   void begin_domain(Frame& frame);
-  std::optional<Candidate> candidate_at(const Frame& frame, std::size_t position);
+  std::optional<RankedDomain> candidate_at(const Frame& frame, std::size_t position);
   bool is_fresh(Scope domain) const;
-  bool looks_like_failed(Frame& frame, const Candidate& candidate);
+  bool looks_like_failed(Frame& frame, const RankedDomain& candidate);
   TreeVerdict try_domain(Frame& frame, std::size_t position);
 
   const TreeProblem* problem_;

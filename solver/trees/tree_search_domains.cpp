@@ -8,7 +8,7 @@
 namespace tessera::solver {
 namespace {
 
-constexpr auto kByDomain = [](const Candidate& a, const Candidate& b) {
+constexpr auto kByDomain = [](const RankedDomain& a, const RankedDomain& b) {
   return a.domain < b.domain;
 };
 
@@ -26,26 +26,26 @@ void TreeSearch::begin_domain(Frame& frame) {
     frame.order = frames_[frame.equal].order;
     frame.next = frames_[frame.equal].next - 1;
   } else if (problem_->choice == DomainChoice::kFewestDomains) {
-    std::vector<Candidate> used;
-    for (const Candidate& each : list.unsorted()) {
+    std::vector<RankedDomain> used;
+    for (const RankedDomain& each : list.unsorted()) {
       if (state_.domains().touched().contains(
               {problem_->groups[choice.number].required, each.domain}))
         used.push_back(each);
     }
     steps_.spend(steps_of_pass(std::ssize(list)));
     std::sort(used.begin(), used.end(), kByDomain);
-    frame.order.first = std::make_shared<const std::vector<Candidate>>(std::move(used));
+    frame.order.first = std::make_shared<const std::vector<RankedDomain>>(std::move(used));
   }
   frame.end = list.size() + (frame.order.first ? frame.order.first->size() : 0);
 }
 
 /// Nothing: that domain stands earlier in the order too.
-std::optional<Candidate> TreeSearch::candidate_at(const Frame& frame, std::size_t position) {
-  std::span<const Candidate> first;
+std::optional<RankedDomain> TreeSearch::candidate_at(const Frame& frame, std::size_t position) {
+  std::span<const RankedDomain> first;
   if (frame.order.first) first = *frame.order.first;
   if (position < first.size()) return first[position];
   Candidates& list = lists_[frame.choice.at];
-  const Candidate found = list.at((frame.order.offset + position - first.size()) % list.size());
+  const RankedDomain found = list.at((frame.order.offset + position - first.size()) % list.size());
   if (std::binary_search(first.begin(), first.end(), found, kByDomain)) return std::nullopt;
   return found;
 }
@@ -56,14 +56,14 @@ bool TreeSearch::is_fresh(Scope domain) const {
 
 /// A look costs a pass over the hosts. So only a try that took longer is noted, and only domains
 /// with its load are compared with it.
-bool TreeSearch::looks_like_failed(Frame& frame, const Candidate& candidate) {
+bool TreeSearch::looks_like_failed(Frame& frame, const RankedDomain& candidate) {
   const TreeLevel level = problem_->groups[frame.choice.number].required;
   const auto domains = problem_->runs_of(level).level(level.level);
-  const auto look = [&](const Candidate& of) {
+  const auto look = [&](const RankedDomain& of) {
     steps_.spend(domains[of.domain].hosts() / 2);
     return look_of(*problem_, state_.counts().running(), {level, of.domain});
   };
-  const std::optional<Candidate> failed = std::exchange(frame.tried, std::nullopt);
+  const std::optional<RankedDomain> failed = std::exchange(frame.tried, std::nullopt);
   if (failed && steps_.spent() - frame.tried_at > domains[failed->domain].hosts() &&
       is_fresh({level, failed->domain})) {
     frame.failed[{domains[failed->domain].parent, failed->load}].insert(look(*failed));
@@ -75,7 +75,7 @@ bool TreeSearch::looks_like_failed(Frame& frame, const Candidate& candidate) {
 
 TreeVerdict TreeSearch::try_domain(Frame& frame, std::size_t position) {
   const std::uint32_t group = frame.choice.number;
-  const std::optional<Candidate> candidate = candidate_at(frame, position);
+  const std::optional<RankedDomain> candidate = candidate_at(frame, position);
   if (!candidate || looks_like_failed(frame, *candidate)) return TreeVerdict::kRefused;
   // Up to the whole, the shares of its pods prove that the sums fit.
   if (candidate->load > TreeBounds::kWhole) {
@@ -127,7 +127,7 @@ std::vector<TreeSearch::Way> TreeSearch::back_to_branch() {
   go_back(static_cast<std::size_t>(branch - frames_.begin()) + 1);
   std::vector<Way> ways;
   for (std::size_t position = branch->next - 1; position < branch->end; ++position) {
-    const std::optional<Candidate> candidate = candidate_at(*branch, position);
+    const std::optional<RankedDomain> candidate = candidate_at(*branch, position);
     if (!candidate) continue;
     const Scope domain{problem_->groups[branch->choice.number].required, candidate->domain};
     ways.push_back({position, domain, is_fresh(domain)});
