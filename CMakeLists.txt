@@ -33,9 +33,6 @@ if(TESSERA_SANITIZE)
   add_compile_options(-fsanitize=${TESSERA_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${TESSERA_SANITIZE})
 endif()
-if(TESSERA_FUZZ)
-  add_compile_options(-fsanitize=fuzzer-no-link)  # the libraries report coverage, or the fuzzers search blindly
-endif()
 
 add_library(tessera_warnings INTERFACE)
 target_compile_options(tessera_warnings INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror
@@ -105,7 +102,7 @@ tessera_library(tessera_config FOLDERS config LINK tessera_topology tessera_read
 tessera_library(tessera_core FOLDERS ${core_rooms} LINK tessera_topology tessera_solver tessera_config)
 target_link_libraries(tessera_core PRIVATE nlohmann_json::nlohmann_json)
 tessera_library(tessera_ingest FOLDERS ${ingest_rooms} LINK tessera_reader tessera_solver tessera_core)
-target_link_libraries(tessera_ingest PRIVATE nlohmann_json::nlohmann_json)
+target_link_libraries(tessera_ingest PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto)
 tessera_library(tessera_actors FOLDERS actors/runtime LINK tessera_core tessera_ingest CAF::core)
 target_link_libraries(tessera_actors PRIVATE OpenSSL::Crypto)
 if(TESSERA_SANITIZE AND CMAKE_CXX_COMPILER_ID MATCHES Clang)

@@ -75,6 +75,14 @@ tessera_tests(ingest FOLDERS ${ingest_rooms} LINK tessera_test_support tessera_i
 tessera_tests(app FOLDERS app app/console app/trees LINK tessera_test_support tessera_app)
 add_dependencies(app_tests tessera)
 
+# To optimize tests takes longer than to run them. Only those with loops of their own are optimized, and lightly.
+foreach(program reader config core actors planted ingest app)
+  target_compile_options(${program}_tests PRIVATE -O0)
+endforeach()
+foreach(target topology_tests solver_tests tessera_planted)
+  target_compile_options(${target} PRIVATE -O1)
+endforeach()
+
 # A test that no program holds would pass for ever.
 file(GLOB_RECURSE test_files CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp)
 get_property(held GLOBAL PROPERTY tessera_test_files)

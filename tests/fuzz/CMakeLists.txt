@@ -16,4 +16,8 @@ if(TESSERA_SANITIZE MATCHES address)
   foreach(library tessera_topology tessera_reader tessera_ingest)
     target_compile_options(${library} PRIVATE -fsanitize=fuzzer-no-link)
   endforeach()
+  # Of core only the text of records is fuzzed. Counters in the rest would slow the tests of the engine.
+  set(text ${CMAKE_SOURCE_DIR}/actors/records/text)
+  set_source_files_properties(${text}/read_record.cpp ${text}/record_text.cpp TARGET_DIRECTORY tessera_core
+    PROPERTIES COMPILE_OPTIONS -fsanitize=fuzzer-no-link)
 endif()
