@@ -45,6 +45,7 @@ struct ScheduleFlags {
   OutputFlags output;
   std::string namespace_name, only, summary_file, slice, version = "v1beta2", required, preferred;
   bool all_namespaces = false, ignore_quota = false, with_waiting = false, exit_zero = false;
+  bool pack = false;
   int rounds = 0;
   std::int64_t replicas = 0;
 };
@@ -166,10 +167,11 @@ void add_results(const std::vector<Decision>& decisions, ExitCode& exit) {
 }
 
 std::string json_list(core::Engine& engine, const std::vector<Decision>& decisions,
-                      const Session& session, const std::string& version) {
+                      const Session& session, const ScheduleFlags& flags) {
   encode::WorkloadJsonOptions options;
-  options.version = version == "v1beta1" ? encode::AssignmentVersion::kV1Beta1
-                                         : encode::AssignmentVersion::kV1Beta2;
+  options.version = flags.version == "v1beta1" ? encode::AssignmentVersion::kV1Beta1
+                                               : encode::AssignmentVersion::kV1Beta2;
+  if (flags.pack) options.form = encode::SliceForm::kPacked;
   options.now = now_text();
   options.kept_fields = &session.input->kept_fields;
   Json items = Json::array();
@@ -236,7 +238,7 @@ bool write_answer(core::Engine& engine, const Answer& answer, const Session& ses
     return good;
   }
   if (format == "json") {
-    return write_stdout(json_list(engine, answer.decisions, session, flags.version));
+    return write_stdout(json_list(engine, answer.decisions, session, flags));
   }
   if (format == "name") return write_stdout(names(engine, answer.decisions));
   return answer.decisions.empty() || write_stdout(table(engine, answer, session, flags.output));
@@ -361,8 +363,10 @@ void add_schedule(CLI::App& app, Run& run) {
       ->check(CLI::Range(0, 1'000'000));
   command
       ->add_option("--assignment-version", flags->version,
-                   "Version of the Workloads of -o json: v1beta1 or v1beta2")
-      ->check(CLI::IsMember({"v1beta1", "v1beta2"}));
+                   "Version of the Workloads of -o json; v1beta2 is short for v1beta2-prefix")
+      ->check(CLI::IsMember({"v1beta1", "v1beta2", "v1beta2-prefix"}));
+  command->add_flag("--pack", flags->pack, "Smaller assignments in -o json, still v1beta2")
+      ->excludes("--assignment-version");
   command->add_option("--summary-json", flags->summary_file, "Write the figures to this file")
       ->check(named_path())
       ->type_name("FILE");

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <span>
-#include <string_view>
 
+#include "ingest/encode/packed_runs.h"
 #include "ingest/encode/prefix_runs.h"
 
 namespace tessera::encode {
@@ -13,16 +13,6 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 using Run = std::span<const AssignedDomain>;
-
-std::size_t common_prefix(std::string_view a, std::string_view b) {
-  return static_cast<std::size_t>(std::mismatch(a.begin(), a.end(), b.begin(), b.end()).first -
-                                  a.begin());
-}
-
-std::size_t common_suffix(std::string_view a, std::string_view b) {
-  return static_cast<std::size_t>(std::mismatch(a.rbegin(), a.rend(), b.rbegin(), b.rend()).first -
-                                  a.rbegin());
-}
 
 /// One level of a slice: one value for all, or the middles between the longest common prefix and
 /// suffix.
@@ -94,6 +84,10 @@ Json v1beta2(const Assignment& assignment, SliceForm form) {
     if (single.dump().size() < by_prefix.dump().size()) by_prefix = std::move(single);
   }
   out["slices"] = std::move(by_prefix);
+  if (form == SliceForm::kPacked) {
+    Json packed = slices_json(assignment, packed_runs(assignment));
+    if (packed.dump().size() < out["slices"].dump().size()) out["slices"] = std::move(packed);
+  }
   return out;
 }
 

@@ -15,8 +15,9 @@ namespace tessera::encode {
 enum class AssignmentVersion { kV1Beta1, kV1Beta2 };
 
 /// How v1beta2 cuts domains into slices. kByHostnamePrefix is Kueue's default: one slice for each
-/// run of hosts with a common prefix, unless a single slice is strictly shorter as JSON.
-enum class SliceForm { kSingle, kByHostnamePrefix };
+/// run of hosts with a common prefix, unless a single slice is strictly shorter as JSON. kPacked
+/// cuts wherever that saves bytes (packed_runs.h), and is never longer than kByHostnamePrefix.
+enum class SliceForm { kSingle, kByHostnamePrefix, kPacked };
 
 nlohmann::ordered_json assignment_json(const Assignment& assignment, AssignmentVersion version,
                                        SliceForm form = SliceForm::kByHostnamePrefix);

@@ -35,6 +35,16 @@ std::vector<std::size_t> runs_of_equal(const std::vector<std::string_view>& keys
 
 }  // namespace
 
+std::size_t common_prefix(std::string_view a, std::string_view b) {
+  return static_cast<std::size_t>(std::mismatch(a.begin(), a.end(), b.begin(), b.end()).first -
+                                  a.begin());
+}
+
+std::size_t common_suffix(std::string_view a, std::string_view b) {
+  return static_cast<std::size_t>(std::mismatch(a.rbegin(), a.rend(), b.rbegin(), b.rend()).first -
+                                  a.rbegin());
+}
+
 std::vector<std::size_t> prefix_runs(const Assignment& assignment) {
   const std::size_t count = assignment.domains.size();
   std::vector<std::string_view> keys(count);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <string_view>
 #include <vector>
 
 #include "ingest/encode/assignment.h"
@@ -11,6 +12,10 @@ namespace tessera::encode {
 
 inline constexpr std::size_t kMostDomainsInSlice = 100'000;
 inline constexpr std::size_t kMostSlices = 1'000;
+
+/// Bytes that two texts share at their start, and at their end.
+std::size_t common_prefix(std::string_view a, std::string_view b);
+std::size_t common_suffix(std::string_view a, std::string_view b);
 
 /// End positions of the runs, ascending; the last is the number of domains. Gives one run unless
 /// the host is the only level.

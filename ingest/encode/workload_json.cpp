@@ -120,7 +120,7 @@ Json condition(const char* type, bool holds, std::string reason, std::string mes
 }
 
 Json admission_json(const ClusterView& cluster, const Decision& decision,
-                    AssignmentVersion version) {
+                    const WorkloadJsonOptions& options) {
   const core::Workload& workload = cluster.workload(decision.workload);
   Json assignments = Json::array();
   for (std::size_t i = 0; i < decision.pod_sets.size(); ++i) {
@@ -130,7 +130,8 @@ Json admission_json(const ClusterView& cluster, const Decision& decision,
              {"resourceUsage", amounts_json(placed.usage)},
              {"count", placed.count}};
     if (!placed.topology_flavor.empty())
-      out["topologyAssignment"] = assignment_json(assignment_of(cluster, placed), version);
+      out["topologyAssignment"] =
+          assignment_json(assignment_of(cluster, placed), options.version, options.form);
     assignments.push_back(std::move(out));
   }
   return Json{{"clusterQueue", decision.cluster_queue},
@@ -198,7 +199,7 @@ void add_kept(const Json& kept, Json& out) {
 
 Json placed_status(const ClusterView& cluster, const Decision& decision,
                    const WorkloadJsonOptions& options) {
-  Json out{{"admission", admission_json(cluster, decision, options.version)}};
+  Json out{{"admission", admission_json(cluster, decision, options)}};
   Json conditions = Json::array(
       {condition("QuotaReserved", true, "QuotaReserved",
                  "Quota reserved in ClusterQueue " + decision.cluster_queue, options.now)});

@@ -19,6 +19,7 @@ struct WorkloadJsonOptions {
   std::string now;  // RFC 3339, lastTransitionTime of the conditions
   /// Loaded::kept_fields, which outlives the call; null: none.
   const std::map<std::string, std::string>* kept_fields = nullptr;
+  SliceForm form = SliceForm::kByHostnamePrefix;
 };
 
 /// One Workload (v1beta1 or v1beta2). A placed workload has status.admission and the conditions

@@ -60,6 +60,37 @@ TEST(ScheduleJson, OlderVersionListsDomains) {
   EXPECT_EQ(workers["topologyAssignment"]["domains"].size(), 32u);
 }
 
+TEST(ScheduleJson, PackCutsWhereThePrefixFormDoesNot) {
+  std::string nodes;
+  for (int i = 0; i < 40; ++i) {
+    const std::string name = std::string(30, i < 20 ? 'a' : 'b') + std::to_string(i);
+    nodes += "---\napiVersion: v1\nkind: Node\nmetadata: {name: " + name +
+             ", labels: {kubernetes.io/hostname: " + name +
+             "}}\nstatus: {allocatable: {cpu: 1, pods: 9}, conditions: [{type: Ready, status: "
+             "'True'}]}\n";
+  }
+  const Scratch scratch;
+  const std::string request = scratch.file("w.yaml", R"(apiVersion: kueue.x-k8s.io/v1beta2
+kind: Workload
+metadata: {name: w}
+spec:
+  podSets:
+  - count: 40
+    topologyRequest: {unconstrained: true}
+    template: {spec: {containers: [{name: c, resources: {requests: {cpu: 1}}}]}}
+)");
+  const auto slices = [&](const std::string& flag) {
+    json list =
+        json::parse(tessera({"schedule", "-C", "-", "-f", request, "-o", "json", flag}, nodes).out);
+    return list["items"][0]["status"]["admission"]["podSetAssignments"][0]["topologyAssignment"]
+               ["slices"]
+                   .size();
+  };
+  EXPECT_EQ(slices("--assignment-version=v1beta2-prefix"), 1u);
+  EXPECT_EQ(slices("--pack"), 2u);
+  EXPECT_EQ(place({"--pack", "--assignment-version", "v1beta1"}).exit, 2);
+}
+
 TEST(ScheduleJson, RefusedItemHasTheReasonAndNoAdmission) {
   const Answer run = place({});
   EXPECT_EQ(run.exit, 6);
