@@ -84,7 +84,7 @@ endfunction()
 set(solver_rooms solver/gang solver/counting solver/choice solver/index solver/search solver/packing solver/trees solver/lowering)
 set(core_rooms actors/records actors/records/text actors/capacity actors/quota actors/queues actors/gangs actors/books actors/flavors actors/planner actors/cycle
   actors/catalogue actors/shortage actors/explain actors/engine actors/verify)
-set(ingest_rooms ingest/fields ingest/annotations ingest/objects ingest/kinds ingest/groups ingest/link ingest/load ingest/text ingest/encode)
+set(ingest_rooms ingest/fields ingest/annotations ingest/rules ingest/objects ingest/kinds ingest/groups ingest/link ingest/load ingest/text ingest/encode)
 
 # Each kernel is compiled alone: for its own instructions, and since all kernels give their parts the same names.
 file(GLOB kernels CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/solver/counting/*kernel*.cpp)

@@ -6,6 +6,7 @@
 #include "app/console/terminal.h"
 #include "app/request_check.h"
 #include "app/session.h"
+#include "ingest/fields/field_errors.h"
 #include "ingest/link/reference_check.h"
 #include "topology/text/wording.h"
 
@@ -24,8 +25,15 @@ struct ValidateFlags {
   InputFlags input;
 };
 
+/// Every error of a field has a type, as those of an API server have (ux.md 7).
+std::string typed_error_text(const Error& error) {
+  if (error.where.field.empty()) return error.text();
+  return Error{error.code, ingest::with_fault_type(error.message), error.where}.text();
+}
+
 int validate(const ValidateFlags& flags) {
   Messages messages = start_messages(flags.run);
+  messages.write_errors_with(typed_error_text);
   ExitCode exit;
   const Session session = open_session(flags.run, flags.input, messages, exit);
   const core::Inventory& inventory = session.input->inventory;

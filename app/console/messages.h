@@ -18,7 +18,9 @@ class Messages {
   Messages(Volume volume, bool color) : volume_(volume), color_(color) {}
 
   void error(const std::string& text);
-  void error(const Error& error) { this->error(error.text()); }
+  void error(const Error& error) { this->error(error_text_ ? error_text_(error) : error.text()); }
+  /// From now on `text` writes the line of an Error.
+  void write_errors_with(std::string (*text)(const Error&)) { error_text_ = text; }
   void warning(const std::string& text);
   void note(const std::string& text);
   /// An accounting line under a label of its own; an empty label continues the last.
@@ -35,6 +37,7 @@ class Messages {
 
   Volume volume_;
   bool color_;
+  std::string (*error_text_)(const Error&) = nullptr;
   int errors_ = 0, warnings_ = 0;
   std::set<std::string> told_;
 };

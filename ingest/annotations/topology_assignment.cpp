@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "ingest/fields/field_text.h"
+#include "ingest/fields/field_errors.h"
 
 namespace tessera::ingest {
 namespace {
@@ -29,15 +29,11 @@ tl::unexpected<Error> refuse(Value at, std::string field, std::string message) {
   return fail(ErrorCode::kInvalidInput, std::move(message), std::move(where));
 }
 
-std::string at_most(std::size_t limit, const char* what) {
-  return "has more than " + std::to_string(limit) + " " + what;
-}
-
 bool present(Value value) { return value && !value.is(Type::kNull); }
 
 /// The list under `key`, of `low` to `high` entries; `parent` gives the position when it is absent.
 Result<Value> list(Value parent, std::string_view key, const std::string& path, std::uint32_t low,
-                   std::uint32_t high, const char* what) {
+                   std::uint32_t high) {
   const Value value = parent[key];
   if (!present(value)) {
     if (low == 0) return Value();
@@ -45,13 +41,19 @@ Result<Value> list(Value parent, std::string_view key, const std::string& path, 
   }
   if (!value.is(Type::kSequence)) return refuse(value, path, "must be a list");
   if (value.size() < low) return refuse(value, path, "is empty");
-  if (value.size() > high) return refuse(value, path, at_most(high, what));
+  if (value.size() > high)
+    return refuse(value, path,
+                  fault_text(FaultType::kTooMany, too_many_detail(value.size(), high)));
   return value;
 }
 
 Result<std::string_view> text(Value value, const std::string& path, std::size_t limit) {
   if (!value.is(Type::kString)) return refuse(value, path, "must be a text");
-  if (value.text().size() > limit) return refuse(value, path, at_most(limit, "bytes"));
+  if (value.text().size() > limit) {
+    return refuse(value, path,
+                  fault_text(FaultType::kTooLong,
+                             "may not be more than " + std::to_string(limit) + " bytes"));
+  }
   return value.text();
 }
 
@@ -64,7 +66,7 @@ Result<std::int64_t> count(Value value, const std::string& path, std::int64_t hi
 }
 
 Result<std::vector<Symbol>> read_levels(Value assignment) {
-  const Result<Value> names = list(assignment, "levels", "levels", 1, kMaxLevels, "levels");
+  const Result<Value> names = list(assignment, "levels", "levels", 1, kMaxLevels);
   if (!names) return tl::unexpected(names.error());
   std::vector<Symbol> levels;
   for (Value v = names->first(); v; v = v.next()) {
@@ -97,7 +99,7 @@ struct Reading {
 Result<void> read_domain(Value entry, const std::string& path, std::size_t level_count,
                          Reading& reading) {
   const std::string values_path = path + ".values";
-  const auto values = list(entry, "values", values_path, 1, kMaxLevels, "values");
+  const auto values = list(entry, "values", values_path, 1, kMaxLevels);
   if (!values) return tl::unexpected(values.error());
   if (values->size() != level_count) {
     return refuse(*values, values_path,
@@ -115,7 +117,7 @@ Result<void> read_domain(Value entry, const std::string& path, std::size_t level
 }
 
 void read_domains(Value assignment, std::size_t level_count, Reading& reading) {
-  const auto entries = list(assignment, "domains", "domains", 0, kMaxDomains, "domains");
+  const auto entries = list(assignment, "domains", "domains", 0, kMaxDomains);
   if (!entries) return reading.fault(entries.error());
   reading.domains.reserve(entries->size(), level_count);
   std::size_t index = 0;
@@ -129,20 +131,21 @@ void read_domains(Value assignment, std::size_t level_count, Reading& reading) {
 Result<bool> is_universal(Value entry, const std::string& path) {
   const bool universal = present(entry["universal"]);
   if (universal == present(entry["individual"])) {
-    return refuse(entry, path, "exactly one of universal and individual must be set");
+    return refuse(entry, path, "exactly one of the fields in [universal individual] must be set");
   }
   return universal;
 }
 
 /// A list beside the domains of a slice: as long as domainCount says, which is checked before
-/// anything is kept.
+/// anything is kept. Kueue tells another length at the slice, as a breach of `rule`.
 Result<Value> per_domain(Value parent, std::string_view key, const std::string& path,
-                         std::int64_t domain_count) {
-  auto entries = list(parent, key, path, 1, kMaxDomains, "entries");
+                         std::int64_t domain_count, std::string_view rule) {
+  auto entries = list(parent, key, path, 1, kMaxDomains);
   if (entries && entries->size() != domain_count) {
-    return refuse(*entries, path,
-                  "has " + std::to_string(entries->size()) + " entries where domainCount is " +
-                      std::to_string(domain_count));
+    const std::string slice = path.substr(0, path.find('.'));
+    return refuse(*entries, slice,
+                  std::to_string(entries->size()) + " entries for " + std::to_string(domain_count) +
+                      " domains: " + std::string(rule));
   }
   return entries;
 }
@@ -188,7 +191,9 @@ Result<LevelValues> read_level_values(Value entry, const std::string& path,
   const auto suffix = optional_text(individual, "suffix", individual_path);
   if (!suffix) return tl::unexpected(suffix.error());
   const std::string roots_path = individual_path + ".roots";
-  const auto roots = per_domain(individual, "roots", roots_path, domain_count);
+  const auto roots = per_domain(individual, "roots", roots_path, domain_count,
+                                "valuesPerLevel.individual, if set, must have roots of length "
+                                "equal to domainCount of this TopologyAssignmentSlice");
   if (!roots) return tl::unexpected(roots.error());
   std::size_t index = 0;
   for (Value v = roots->first(); v; v = v.next()) {
@@ -204,11 +209,13 @@ Result<LevelValues> read_level_values(Value entry, const std::string& path,
 Result<std::vector<LevelValues>> read_values(Value slice, const std::string& path,
                                              std::int64_t domain_count, std::size_t level_count) {
   const std::string values_path = path + ".valuesPerLevel";
-  const auto entries = list(slice, "valuesPerLevel", values_path, 1, kMaxLevels, "levels");
+  const auto entries = list(slice, "valuesPerLevel", values_path, 1, kMaxLevels);
   if (!entries) return tl::unexpected(entries.error());
   if (entries->size() != level_count) {
-    return refuse(*entries, values_path,
-                  "must have one entry a level (" + std::to_string(level_count) + ")");
+    return refuse(*entries, "",
+                  path +
+                      ": valuesPerLevel must have the same length as the number of levels in this "
+                      "TopologyAssignment");
   }
   std::vector<LevelValues> levels;
   for (Value v = entries->first(); v; v = v.next()) {
@@ -252,10 +259,13 @@ Result<void> read_slice(Value slice, const std::string& path, std::size_t level_
   if (!universal) {
     pods = tl::unexpected(universal.error());
   } else if (!*universal) {
-    pods = per_domain(counts, "individual", counts_path + ".individual", *domain_count);
+    pods = per_domain(counts, "individual", counts_path + ".individual", *domain_count,
+                      "podCounts.individual must have length equal to domainCount");
     if (pods) pods = pods->first();
   }
   if (!pods) reading.fault(pods.error());
+  const std::string pods_path =
+      counts_path + (universal.value_or(true) ? ".universal" : ".individual");
   std::vector<Symbol> values;
   for (std::int64_t d = 0; d < *domain_count; ++d) {
     values.clear();
@@ -265,14 +275,14 @@ Result<void> read_slice(Value slice, const std::string& path, std::size_t level_
       reading.domains.add(values, 0);
       continue;
     }
-    reading.add(values, count(*pods, counts_path, INT32_MAX));
+    reading.add(values, count(*pods, pods_path, INT32_MAX));
     if (!*universal) pods = pods->next();
   }
   return {};
 }
 
 void read_slices(Value assignment, std::size_t level_count, Reading& reading) {
-  const auto slices = list(assignment, "slices", "slices", 0, kMaxSlices, "slices");
+  const auto slices = list(assignment, "slices", "slices", 0, kMaxSlices);
   if (!slices) return reading.fault(slices.error());
   std::size_t index = 0;
   for (Value v = slices->first(); v; v = v.next()) {

@@ -195,7 +195,9 @@ void FieldCheck::check_keys(const Object& object, const FieldTree::Field& field,
 
 void FieldCheck::tell_names(const Object& object, Value at, const Step* path,
                             const std::vector<std::string>& faults, std::string_view name) {
-  const std::string field = member(path->text(true), at.key());
+  // Kueue's webhooks name the map, not its entry.
+  const bool of_kueue = object.header.group == "kueue.x-k8s.io";
+  const std::string field = of_kueue ? path->text(true) : member(path->text(true), at.key());
   for (const std::string& fault : faults) {
     std::int64_t& told = refused_[object.header.kind + " " + path->text(false)];
     if (++told > kObjectsNamed) continue;

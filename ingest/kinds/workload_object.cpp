@@ -9,6 +9,7 @@
 #include "ingest/kinds/workload_admission.h"
 #include "ingest/kinds/workload_status.h"
 #include "ingest/objects/job_parts.h"
+#include "ingest/rules/workload_rules.h"
 
 namespace tessera::ingest {
 namespace {
@@ -58,7 +59,7 @@ class RequestReader {
     if (!name) return std::nullopt;
     const std::string field = path_ + "." + std::string(key);
     if (name->size() > kMaxTopologyText) {
-      errors_.invalid(request_[key], field, *name, "may not be more than 63 bytes");
+      errors_.too_long(request_[key], field, "may not be more than 63 bytes");
     }
     return context_.asked_name(header_, request_[key], field, *name);
   }
@@ -77,7 +78,7 @@ std::vector<SliceLayer> RequestReader::read_constraints(reader::Value list,
                                                         const std::string& path) {
   std::vector<SliceLayer> layers;
   if (list.size() > kMaxLayers) {
-    errors_.invalid(list, path, "must have at most 3 items");
+    errors_.too_many(list, path, too_many_detail(list.size(), kMaxLayers));
     return layers;
   }
   for (reader::Value v = list.first(); v; v = v.next()) {
@@ -86,7 +87,7 @@ std::vector<SliceLayer> RequestReader::read_constraints(reader::Value list,
     const auto name = context_.text(header_, v, "topology", entry);
     if (!name) errors_.required(v, entry + ".topology", "names the level of the slices");
     if (name && name->size() > kMaxTopologyText) {
-      errors_.invalid(v, entry + ".topology", *name, "may not be more than 63 bytes");
+      errors_.too_long(v, entry + ".topology", "may not be more than 63 bytes");
     }
     layer.level =
         context_.asked_name(header_, v, entry + ".topology", name.value_or("")).value_or(Symbol());
@@ -100,20 +101,13 @@ std::vector<SliceLayer> RequestReader::read_constraints(reader::Value list,
 }
 
 /// Reads the slices (placement.md 1.5): the list of constraints if it has entries, else the single
-/// pair of level and size. An incomplete pair (V11) is only a warning here. Where the pair matters,
-/// the search refuses it with the text of 3.4. A size without a level has no effect, and a leader's
-/// pair has none.
+/// pair of level and size. An incomplete pair (V11) is left to ingest/rules. Where the pair
+/// matters, the search refuses it with the text of 3.4. A size without a level has no effect, and a
+/// leader's pair has none.
 void RequestReader::read_slices(solver::TopologyRequest& topology) {
   const auto slice_level = level("podSetSliceRequiredTopology");
   const auto size = integer("podSetSliceSize", INT32_MIN);
   const std::string size_path = path_ + ".podSetSliceSize";
-  if (slice_level && !size) {
-    context_.warning(header_, request_["podSetSliceRequiredTopology"], size_path,
-                     "must be set when podSetSliceRequiredTopology is specified");
-  } else if (size && !slice_level) {
-    context_.warning(header_, request_["podSetSliceSize"], size_path,
-                     "has no effect without podSetSliceRequiredTopology");
-  }
   if (size && *size < 1) {
     errors_.invalid(request_["podSetSliceSize"], size_path, std::to_string(*size),
                     "must be greater than 0");
@@ -286,6 +280,7 @@ void WorkloadReader::read() {
   read_carried_request(context_, header_, root_, workload_);
   read_carried_groups(context_, header_, root_, workload_);
   read_workload_status(context_, header_, context_.map(header_, root_, "status", ""), workload_);
+  RuleCheck(context_, header_, errors_before).run(workload_rules, root_);
   // With a fault it is kept for what it holds: its nodes must not read as empty.
   const bool broken = header_.faulty || context_.error_count() != errors_before;
   const bool holds = workload_.status.admission && !workload_.gang.pod_sets.empty();

@@ -186,7 +186,7 @@ void StatusReader::read_admission() {
   if (!written) {
     if (status.quota_reserved && !status.finished && !status_["admission"]) {
       context_.error(header_, status_, "status.admission",
-                     "must be set while the QuotaReserved condition is true");
+                     "Required value: must be set while the QuotaReserved condition is true");
     }
     return;
   }

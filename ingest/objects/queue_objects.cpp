@@ -5,6 +5,7 @@
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/fields.h"
 #include "ingest/objects/quota_groups.h"
+#include "ingest/rules/queue_rules.h"
 
 namespace tessera::ingest {
 namespace {
@@ -148,6 +149,7 @@ void read_cluster_queue(ReadContext& context, const ObjectHeader& header, Value 
   read_preemption(context, header, spec, queue);
   queue.fair_sharing = read_fair_sharing(context, header, spec);
   queue.checks = read_checks(context, header, spec);
+  RuleCheck(context, header, errors).run(cluster_queue_rules, root);
   if (context.error_count() == errors) {
     context.inventory.cluster_queues.push_back(std::move(queue));
   }
@@ -162,6 +164,7 @@ void read_cohort(ReadContext& context, const ObjectHeader& header, Value root) {
   cohort.parent = read_renamed(context, header, spec, "parentName", "parent", "spec").value_or("");
   cohort.groups = read_resource_groups(context, header, spec, !cohort.parent.empty());
   cohort.fair_sharing = read_fair_sharing(context, header, spec);
+  RuleCheck(context, header, errors).run(cohort_rules, root);
   if (context.error_count() == errors) context.inventory.cohorts.push_back(std::move(cohort));
 }
 
@@ -171,9 +174,15 @@ void read_local_queue(ReadContext& context, const ObjectHeader& header, Value ro
   core::LocalQueueRecord queue;
   queue.namespace_name = header.namespace_name;
   queue.name = header.name;
-  queue.cluster_queue = read_required(context, header, spec ? spec : root, "clusterQueue", "spec");
+  queue.cluster_queue = context.text(header, spec, "clusterQueue", "spec").value_or("");
   queue.stop = read_stop(context, header, spec);
-  if (context.error_count() == errors) context.inventory.local_queues.push_back(std::move(queue));
+  RuleCheck(context, header, errors).run(local_queue_rules, root);
+  if (context.error_count() != errors) return;
+  if (queue.cluster_queue.empty()) {  // an API server takes it
+    return context.warning(header, spec ? spec : root, "spec.clusterQueue",
+                           "is missing: this queue admits nothing");
+  }
+  context.inventory.local_queues.push_back(std::move(queue));
 }
 
 void read_admission_check(ReadContext& context, const ObjectHeader& header, Value root) {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-#include "ingest/fields/field_text.h"
+#include "ingest/fields/field_errors.h"
 #include "ingest/fields/fields.h"
 
 namespace tessera::ingest {
@@ -67,10 +67,11 @@ ResourceQuota GroupReader::resource(Value in, const std::string& path) {
   read.nominal = nominal.value_or(0);
   read.borrowing_limit = limit(in, "borrowingLimit", path, read.resource);
   read.lending_limit = limit(in, "lendingLimit", path, read.resource);
-  if (nominal && read.lending_limit && *read.lending_limit > *nominal) {
-    context_.error(header_, in["lendingLimit"], path + ".lendingLimit",
-                   quoted(in["lendingLimit"].text()) + " is above nominalQuota " +
-                       quoted(in["nominalQuota"].text()));
+  // A cohort also lends what its children have.
+  if (header_.kind != "Cohort" && nominal && read.lending_limit && *read.lending_limit > *nominal) {
+    FieldErrors(context_, header_, context_.errors)
+        .invalid(in["lendingLimit"], path + ".lendingLimit", in["lendingLimit"].text(),
+                 "must be less than or equal to the nominalQuota");
   }
   return read;
 }
@@ -107,7 +108,7 @@ FlavorQuotas GroupReader::flavor(Value in, const std::string& path,
   for (Value one = list.first(); one; one = one.next()) {
     read.resources.push_back(resource(one, item(path + ".resources", read.resources.size())));
   }
-  check_covered(in, path, read, covered);
+  if (!covered.empty()) check_covered(in, path, read, covered);
   return read;
 }
 
@@ -121,7 +122,7 @@ ResourceGroup GroupReader::group(Value in, const std::string& path) {
     if (one.text().empty()) {
       context_.error(header_, one, here, "must be the name of a resource");
     } else if (!resources_.emplace(one.text()).second) {
-      context_.error(header_, one, here, quoted(one.text()) + " is covered twice");
+      FieldErrors(context_, header_, context_.errors).duplicate(one, here, one.text());
     }
   }
   if (read.covered.empty()) {

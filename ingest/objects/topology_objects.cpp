@@ -6,10 +6,11 @@
 #include <string>
 
 #include "ingest/fields/api_names.h"
-#include "ingest/fields/field_text.h"
+#include "ingest/fields/field_errors.h"
 #include "ingest/fields/fields.h"
 #include "ingest/objects/node_filter_reader.h"
 #include "ingest/objects/nodes.h"
+#include "ingest/rules/queue_rules.h"
 
 namespace tessera::ingest {
 namespace {
@@ -20,22 +21,39 @@ using topology::Symbol;
 // Limits of the API (placement.md 1.1, 1.2).
 constexpr std::size_t kMaxLevelsOfTopology = 16;
 constexpr std::size_t kMaxFlavorEntries = 8;
+constexpr std::size_t kLongestLevelLabel = 316;
 
-/// Checks one level, given the levels above it.
-void check_level(ReadContext& context, const ObjectHeader& header, Value level,
-                 const std::string& label, const topology::TopologySpec& above, bool last) {
-  const std::string path = item("spec.levels", above.levels.size()) + ".nodeLabel";
-  const Value at = level["nodeLabel"];
-  for (const std::string& fault : label_key_faults(label)) {
-    context.error(header, at, path, ingest::quoted(label) + " is not a label key: " + fault);
+void check_level_label(ReadContext& context, const ObjectHeader& header, Value at,
+                       const std::string& path) {
+  FieldErrors errors(context, header, context.errors);
+  if (at.text().size() > kLongestLevelLabel) {
+    return errors.too_long(at, path, "may not be more than 316 bytes");
   }
-  const Symbol symbol(label);
-  const bool repeated = std::any_of(above.levels.begin(), above.levels.end(),
-                                    [&](const auto& other) { return other.label == symbol; });
-  if (repeated)
-    context.error(header, at, path, ingest::quoted(label) + " stands at a level above already");
-  if (symbol == topology::hostname_label() && !last) {
-    context.error(header, at, path, ingest::quoted(label) + " must be the last level");
+  for (const std::string& fault : label_key_faults(at.text())) {
+    const std::string message = ingest::quoted(at.text()) + " is not a label key: " + fault;
+    // The schema limits the length of the whole only. No node can have such a label.
+    if (fault.ends_with(" bytes")) {
+      context.warning(header, at, path, message);
+    } else {
+      context.error(header, at, path, message);
+    }
+  }
+}
+
+void check_level_order(ReadContext& context, const ObjectHeader& header, Value levels,
+                       const topology::TopologySpec& read) {
+  FieldErrors errors(context, header, context.errors);
+  const Symbol host = topology::hostname_label();
+  std::set<std::string_view> above;
+  for (Value level = levels.first(); level; level = level.next()) {
+    const Value label = level["nodeLabel"];
+    if (!above.insert(label.text()).second) {
+      errors.invalid(label, "spec.levels", label.text(), "must be unique");
+    } else if (label.text() == host.view() && read.levels.back().label != host) {
+      errors.invalid(
+          label, "spec.levels",
+          "the kubernetes.io/hostname label can only be used at the lowest level of topology");
+    }
   }
 }
 
@@ -62,19 +80,26 @@ std::optional<topology::TopologySpec> read_topology(ReadContext& context,
   read.name = header.name;
   const Value spec = context.map(header, root, "spec", "");
   const Value levels = context.sequence(header, spec, "levels", "spec");
-  if (levels.size() == 0 || levels.size() > kMaxLevelsOfTopology) {
+  if (context.error_count() != errors) return std::nullopt;
+  if (levels.size() == 0) {
     context.error(header, levels ? levels : spec, "spec.levels",
-                  "has " + std::to_string(levels.size()) + " levels (right: 1..16)");
+                  levels ? "has 0 levels (right: 1..16)" : "is missing");
+    return std::nullopt;
+  }
+  if (levels.size() > kMaxLevelsOfTopology) {
+    FieldErrors(context, header, context.errors)
+        .too_many(levels, "spec.levels", too_many_detail(levels.size(), kMaxLevelsOfTopology));
     return std::nullopt;
   }
   for (Value level = levels.first(); level; level = level.next()) {
     const std::string path = item("spec.levels", read.levels.size());
     const std::string label = read_required(context, header, level, "nodeLabel", path);
-    if (!label.empty()) check_level(context, header, level, label, read, !level.next());
+    if (!label.empty()) check_level_label(context, header, level["nodeLabel"], path + ".nodeLabel");
     read.levels.push_back({Symbol(label), {}, {}});
     if (!has_aliases) continue;
     read.levels.back().alias = context.text(header, level, "alias", path).value_or("");
   }
+  if (context.error_count() == errors) check_level_order(context, header, levels, read);
   check_aliases(context, header, levels, read);
   if (context.error_count() != errors) return std::nullopt;
   return read;
@@ -129,9 +154,10 @@ void read_resource_flavor(ReadContext& context, const ObjectHeader& header, Valu
                   "has " + std::to_string(list.size()) + " entries (right: at most 8)");
   }
   if (!flavor.topology.empty() && spec["nodeLabels"].size() == 0) {
-    context.error(header, spec["topologyName"], "spec.topologyName",
-                  "needs at least one entry in spec.nodeLabels");
+    context.error(header, spec["topologyName"], "spec",
+                  "topologyName needs at least one entry in nodeLabels");
   }
+  RuleCheck(context, header, errors).run(resource_flavor_rules, root);
   if (context.error_count() == errors) context.inventory.flavors.push_back(std::move(flavor));
 }
 

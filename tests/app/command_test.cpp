@@ -141,10 +141,10 @@ TEST(Validate, UnknownLevelIsNamedWithTheUsersField) {  // cases.md C167
   EXPECT_EQ(run.exit, 3);
   EXPECT_THAT(
       run.err,
-      HasSubstr(
-          "js.yaml:1:1: JobSet ml-train/x: "
-          "spec.replicatedJobs[1].template.spec.template.metadata.annotations[\"kueue.x-k8s."
-          "io/podset-required-topology\"]: level \"rak\" is not in topology nvl72 (levels: "));
+      HasSubstr("js.yaml:1:1: JobSet ml-train/x: "
+                "spec.replicatedJobs[1].template.spec.template.metadata.annotations[\"kueue.x-k8s."
+                "io/podset-required-topology\"]: Invalid value: level \"rak\" is not in topology "
+                "nvl72 (levels: "));
   EXPECT_THAT(run.err, Not(HasSubstr("replicatedJobs[0]")));
 }
 

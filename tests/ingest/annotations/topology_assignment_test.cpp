@@ -96,7 +96,7 @@ const DecodeCase kDecodes[] = {
     {"no levels", "{slices: []}", "levels: is missing"},
     {"no level", "{levels: []}", "levels: is empty"},
     {"17 levels", "{levels: [a,a,a,a,a,a,a,a,a,a,a,a,a,a,a,a,a]}",
-     "levels: has more than 16 levels"},
+     "levels: Too many: 17: must have at most 16 items"},
     {"two encodings", "{levels: [h], domains: [], slices: []}",
      "slices: cannot stand beside domains (two encodings)"},
     {"value a level", "{levels: [b, r], domains: [{values: [b1], count: 1}]}",
@@ -124,26 +124,30 @@ const DecodeCase kDecodes[] = {
     {"roots of another length",
      "{levels: [h], slices: [{domainCount: 3, valuesPerLevel: [{individual: {roots: [a, b]}}], "
      "podCounts: {universal: 1}}]}",
-     "slices[0].valuesPerLevel[0].individual.roots: has 2 entries where domainCount is 3"},
+     "slices[0]: 2 entries for 3 domains: valuesPerLevel.individual, if set, must have roots of "
+     "length equal to domainCount of this TopologyAssignmentSlice"},
     {"counts of another length",
      "{levels: [h], slices: [{domainCount: 2, valuesPerLevel: [{individual: {roots: [a, b]}}], "
      "podCounts: {individual: [1]}}]}",
-     "slices[0].podCounts.individual: has 1 entries where domainCount is 2"},
+     "slices[0]: 1 entries for 2 domains: podCounts.individual must have length equal to "
+     "domainCount"},
     {"values for another number of levels",
      "{levels: [b, h], slices: [{domainCount: 1, valuesPerLevel: [{universal: a}], podCounts: "
      "{universal: 1}}]}",
-     "slices[0].valuesPerLevel: must have one entry a level (2)"},
+     ": slices[0]: valuesPerLevel must have the same length as the number of levels in this "
+     "TopologyAssignment"},
     {"both forms of values",
      "{levels: [h], slices: [{domainCount: 1, valuesPerLevel: [{universal: a, individual: {roots: "
      "[a]}}], podCounts: {universal: 1}}]}",
-     "slices[0].valuesPerLevel[0]: exactly one of universal and individual must be set"},
+     "slices[0].valuesPerLevel[0]: exactly one of the fields in [universal individual] must be "
+     "set"},
     {"no form of counts",
      "{levels: [h], slices: [{domainCount: 1, valuesPerLevel: [{universal: a}], podCounts: {}}]}",
-     "slices[0].podCounts: exactly one of universal and individual must be set"},
+     "slices[0].podCounts: exactly one of the fields in [universal individual] must be set"},
     {"a count among counts",
      "{levels: [h], slices: [{domainCount: 2, valuesPerLevel: [{individual: {roots: [a, b]}}], "
      "podCounts: {individual: [1, -1]}}]}",
-     "slices[0].podCounts: must be an integer from 1 to 2147483647"},
+     "slices[0].podCounts.individual: must be an integer from 1 to 2147483647"},
 };
 
 TEST(AssignmentDecode, HoldsTheLimits) {
@@ -156,12 +160,12 @@ TEST(AssignmentDecode, RefusesTooManySlicesAndLongTexts) {
   std::string slices;
   for (int i = 0; i < 1001; ++i) slices += i == 0 ? "{}" : ",{}";
   EXPECT_EQ(decoded("{levels: [h], slices: [" + slices + "]}").text,
-            "slices: has more than 1000 slices");
+            "slices: Too many: 1001: must have at most 1000 items");
   const std::string longest(63, 'x');
   EXPECT_EQ(decoded("{levels: [h], domains: [{values: [" + longest + "], count: 1}]}").text,
             longest + "/1");
   EXPECT_EQ(decoded("{levels: [h], domains: [{values: [" + longest + "x], count: 1}]}").text,
-            "domains[0].values[0]: has more than 63 bytes");
+            "domains[0].values[0]: Too long: may not be more than 63 bytes");
 }
 
 TEST(AssignmentDecode, NamesTheLine) {

@@ -294,7 +294,7 @@ const NamesCase kNames[] = {
     {"those of a flavor",
      kind("apiVersion: kueue.x-k8s.io/v1beta2\nkind: ResourceFlavor",
           "spec: {nodeLabels: {'a:b': c}}"),
-     "spec.nodeLabels[\"a:b\"]\n"},
+     "spec.nodeLabels\n"},
     {"those that a server took", job("", "", ", labels: {a: 'b c'}, resourceVersion: '7'"), ""},
 };
 

@@ -40,7 +40,7 @@ const HeldCase kHeld[] = {
      "{name: a, count: 1, template: {spec: {containers: [{resources: {requests: {cpu: 1}}}]}}}, "
      "{name: a, count: 2, template: {spec: {containers: [{resources: {requests: {cpu: 2}}}]}}}",
      kReserved, kOnX, "a 1 cpu=1000; a 2 cpu=2000; in a 2 cpu=4000 x:2",
-     "is the name of another pod set"},
+     "spec.podSets[1]: Duplicate value"},
     {"a count of the spec that is no number",
      "{name: a, count: x, template: {spec: {containers: [{resources: {requests: {cpu: 2}}}]}}}",
      kReserved, kOnX, "a 1 cpu=2000; in a 2 cpu=4000 x:2", "spec.podSets[0].count"},

@@ -276,7 +276,7 @@ const BadCase kBad[] = {
      12},
     {"check state", "  admissionChecks: [{name: c, state: Redy}]\n", "did you mean \"Ready\"", 5},
     {"reserved without admission", "  conditions: [{type: QuotaReserved, status: 'True'}]\n",
-     "status.admission: must be set", 4},
+     "status.admission: Required value: must be set", 4},
     {"reclaimable", "  reclaimablePods: [{name: zz, count: 1}]\n", "is no pod set", 5},
     {"back-off without end", "  requeueState: {requeueAt: soon}\n",
      "status.requeueState.requeueAt: \"soon\" is not a time", 5},
@@ -307,7 +307,7 @@ TEST(WorkloadObject, NeedsPodSetsWithNamesOfTheirOwn) {
   EXPECT_NE(findings(read_objects("kind: Workload\nmetadata: {name: w}\nspec: {podSets: [{name: a, "
                                   "count: 1}, {name: a, count: 1}]}\n")
                          .errors)
-                .find("is the name of another pod set"),
+                .find("spec.podSets[1]: Duplicate value"),
             std::string::npos);
   EXPECT_NE(findings(read_objects("kind: Workload\nmetadata: {name: w}\nspec: {podSets: [{name: a, "
                                   "count: -1}]}\n")

@@ -174,14 +174,12 @@ const FaultCase kFaults[] = {
     {"UnknownPreemption", "ClusterQueue", "  preemption: {reclaimWithinCohort: Always}\n",
      "state.yaml:5:16: ClusterQueue x: spec.preemption.reclaimWithinCohort: \"Always\" is unknown "
      "(right: Never, LowerPriority, LowerOrNewerEqualPriority, Any)\n"},
-    {"QueueWithoutClusterQueue", "LocalQueue", "  {}\n",
-     "state.yaml:4:1: LocalQueue default/x: spec.clusterQueue: is missing\n"},
     {"LendingMoreThanNominal", "ClusterQueue",
      "  cohortName: c\n  resourceGroups:\n  - coveredResources: [cpu]\n    flavors:\n"
      "    - name: f\n      resources:\n      - {name: cpu, nominalQuota: 1, lendingLimit: 1500m}\n",
      "state.yaml:11:38: ClusterQueue x: "
-     "spec.resourceGroups[0].flavors[0].resources[0].lendingLimit: \"1500m\" is above "
-     "nominalQuota \"1\"\n"},
+     "spec.resourceGroups[0].flavors[0].resources[0].lendingLimit: Invalid value: \"1500m\": must "
+     "be less than or equal to the nominalQuota\n"},
     {"BadQuota", "ClusterQueue",
      "  resourceGroups:\n  - coveredResources: [cpu]\n    flavors:\n"
      "    - {name: f, resources: [{name: cpu, nominalQuota: 4 Gi}]}\n",
@@ -190,32 +188,32 @@ const FaultCase kFaults[] = {
     {"ResourceLacksQuota", "ClusterQueue",
      "  resourceGroups:\n  - coveredResources: [cpu, memory]\n    flavors:\n"
      "    - {name: f, resources: [{name: cpu, nominalQuota: 4}]}\n",
-     "state.yaml:8:7: ClusterQueue x: spec.resourceGroups[0].flavors[0].resources: lacks "
-     "\"memory\", which coveredResources names\n"},
+     "state.yaml:8:7: ClusterQueue x: spec.resourceGroups[0]: Invalid value: \"f\": flavors must "
+     "have the same number of resources as the coveredResources\n"},
     {"FlavorTwice", "ClusterQueue",
      "  resourceGroups:\n  - coveredResources: [cpu]\n    flavors:\n"
      "    - {name: f, resources: [{name: cpu, nominalQuota: 4}]}\n"
      "    - {name: f, resources: [{name: cpu, nominalQuota: 4}]}\n",
-     "state.yaml:9:8: ClusterQueue x: spec.resourceGroups[0].flavors[1].name: \"f\" stands in "
-     "resourceGroups twice\n"},
+     "state.yaml:9:8: ClusterQueue x: spec.resourceGroups[0].flavors[1]: Duplicate value: "
+     "\"f\"\nstate.yaml:9:8: ClusterQueue x: spec.resourceGroups[0].flavors[1].name: Duplicate "
+     "value: \"f\"\n"},
     {"NoLevels", "Topology", "  levels: []\n",
      "state.yaml:5:3: Topology x: spec.levels: has 0 levels (right: 1..16)\n"},
     {"LevelTwice", "Topology", "  levels: [{nodeLabel: a}, {nodeLabel: a}]\n",
-     "state.yaml:5:29: Topology x: spec.levels[1].nodeLabel: \"a\" stands at a level above "
-     "already\n"},
+     "state.yaml:5:29: Topology x: spec.levels: Invalid value: \"a\": must be unique\n"},
     {"HostnameAboveTheLast", "Topology",
      "  levels: [{nodeLabel: kubernetes.io/hostname}, {nodeLabel: a}]\n",
-     "state.yaml:5:13: Topology x: spec.levels[0].nodeLabel: \"kubernetes.io/hostname\" must be "
-     "the last level\n"},
+     "state.yaml:5:13: Topology x: spec.levels: Invalid value: the kubernetes.io/hostname label "
+     "can only be used at the lowest level of topology\n"},
     {"TopologyFlavorWithoutLabels", "ResourceFlavor", "  topologyName: t\n",
-     "state.yaml:5:3: ResourceFlavor x: spec.topologyName: needs at least one entry in "
-     "spec.nodeLabels\n"},
+     "state.yaml:5:3: ResourceFlavor x: spec: topologyName needs at least one entry in "
+     "nodeLabels\n"},
     {"TooManyFlavorLabels", "ResourceFlavor",
      "  nodeLabels: {a: a, b: a, c: a, d: a, e: a, f: a, g: a, h: a, i: a}\n",
-     "state.yaml:5:3: ResourceFlavor x: spec.nodeLabels: has 9 entries (right: at most 8)\n"},
+     "state.yaml:5:3: ResourceFlavor x: spec.nodeLabels: Too many: 9: must have at most 8 items\n"},
     {"UnknownTaintEffect", "ResourceFlavor", "  nodeTaints:\n  - {key: k, effect: NoSchedul}\n",
-     "state.yaml:6:14: ResourceFlavor x: spec.nodeTaints[0].effect: \"NoSchedul\" is unknown "
-     "(right: NoSchedule, PreferNoSchedule, NoExecute; did you mean \"NoSchedule\"?)\n"},
+     "state.yaml:6:14: ResourceFlavor x: spec.nodeTaints: Invalid value: \"NoSchedul\": supported "
+     "taint effect values: 'NoSchedule', 'PreferNoSchedule', 'NoExecute'\n"},
     {"NumberForText", "ResourceFlavor", "  topologyName: 7\n",
      "state.yaml:5:3: ResourceFlavor x: spec.topologyName: must be a text, is a number (put it in "
      "quotes)\n"},
