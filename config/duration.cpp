@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "config/duration.h"
 
+#include <algorithm>
 #include <charconv>
 
 namespace tessera::config {
@@ -35,6 +36,21 @@ std::optional<std::int64_t> parse_duration(std::string_view text) {
     text.remove_prefix(name.size());
   }
   return sum;
+}
+
+bool is_go_duration(std::string_view text) {
+  constexpr std::string_view kNumber = "0123456789.";
+  constexpr std::string_view kNames[] = {"h", "m", "s", "ms", "us", "\u00b5s", "ns"};
+  if (text.size() < 2) return text == "0";
+  while (!text.empty()) {
+    const std::string_view number = text.substr(0, text.find_first_not_of(kNumber));
+    text.remove_prefix(number.size());
+    const std::string_view unit = text.substr(0, text.find_first_of(kNumber));
+    text.remove_prefix(unit.size());
+    if (number.empty() || number == "." || number.find('.') != number.rfind('.')) return false;
+    if (std::find(std::begin(kNames), std::end(kNames), unit) == std::end(kNames)) return false;
+  }
+  return true;
 }
 
 std::string duration_text(std::int64_t nanoseconds) {

@@ -14,6 +14,9 @@ namespace tessera::config {
 /// Nanoseconds. Nothing if the text is no length of time, or is longer than 100 years.
 std::optional<std::int64_t> parse_duration(std::string_view text);
 
+/// True if Go reads the text as a duration without a sign: also "1.5h", "10us" and "0".
+bool is_go_duration(std::string_view text);
+
 /// The length of time as a text, without parts below a millisecond.
 std::string duration_text(std::int64_t nanoseconds);
 

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "config/kind_settings.h"
 #include "config/pods_ready.h"
 #include "config/profile.h"
 #include "config/resource_rules.h"
@@ -34,6 +35,7 @@ struct Settings {
   std::optional<PodsReady> pods_ready;  // nothing: pods may take any time
   std::vector<topology::TopologySpec> topologies;
   ResourceRules resources;
+  KindSettings kinds;
   std::vector<Profile> profiles;  // built-in ones first, then the file's, in order
   std::vector<ProfileRule> profile_rules;
 

@@ -117,14 +117,16 @@ void SettingsReader::object(const reader::Object& object) {
                   "expected apiVersion: tessera.dev/v1alpha1 and kind: Configuration, found \"" +
                       version + "\" and \"" + kind + "\"");
   }
-  const std::vector<std::string> known{"apiVersion",       "kind",      "threads",
-                                       "shards",           "resources", "topologies",
-                                       "waitForPodsReady", "profiles",  "profileRules"};
+  const std::vector<std::string> known{"apiVersion",   "kind",       "threads",          "shards",
+                                       "resources",    "topologies", "waitForPodsReady", "profiles",
+                                       "profileRules", "kinds"};
   for (Value v = root.first(); v; v = v.next()) {
     const std::string key(v.key());
     std::size_t i = 0;
     if (key == "threads") {
       read_threads(v, key);
+    } else if (key == "kinds") {
+      read_kinds(v, key);
     } else if (key == "shards") {
       read_shards(v, key);
     } else if (key == "waitForPodsReady") {

@@ -50,6 +50,9 @@ class SettingsReader : public reader::Sink {
 
   void read_threads(reader::Value value, const std::string& path);
   void read_shards(reader::Value value, const std::string& path);
+  void read_kinds(reader::Value value, const std::string& path);
+  void read_kai(reader::Value value, const std::string& path);
+  void read_kind_defaults(reader::Value value, const std::string& path);
   void read_pods_ready(reader::Value value, const std::string& path);
   void read_requeuing(reader::Value value, const std::string& path, PodsReady& rule);
   void read_topology(reader::Value value, const std::string& path);

@@ -30,6 +30,7 @@ class Writer {
     if (!settings_.topologies.empty()) line("topologies:");
     for (const topology::TopologySpec& topology : settings_.topologies) write(topology);
     if (!settings_.resources.empty()) write(settings_.resources);
+    if (settings_.kinds != built_in.kinds || options_.effective) write(settings_.kinds);
     if (settings_.pods_ready) write(*settings_.pods_ready);
     line(settings_.profiles.size() == built_in.profiles.size() && !options_.effective
              ? "profiles: []"
@@ -50,6 +51,34 @@ class Writer {
       text += from_file ? " # " + settings_.source : " # built in";
     }
     out_ += text + "\n";
+  }
+
+  void write(const KindSettings& kinds) {
+    const KindSettings built_in;
+    const auto name = [](const auto& names, auto value) {
+      return std::string(names[static_cast<std::size_t>(value)]);
+    };
+    line("kinds:");
+    line("  dialect: " + (kinds.dialect ? name(kDialectNames, *kinds.dialect) : "Auto"),
+         kinds.dialect.has_value());
+    line("  defaultDialect: " + name(kDialectNames, kinds.default_dialect),
+         kinds.default_dialect != built_in.default_dialect);
+    line("  segmentMinimum: " + name(kSegmentMinimumNames, kinds.segment_minimum),
+         kinds.segment_minimum != built_in.segment_minimum);
+    line("  kai:");
+    line("    queueLabelKey: " + quoted(kinds.queue_label),
+         kinds.queue_label != built_in.queue_label);
+    line("    nodePoolLabelKey: " + quoted(kinds.node_pool_label),
+         kinds.node_pool_label != built_in.node_pool_label);
+    line(kinds.gang_knative ? "    gangKnative: true" : "    gangKnative: false",
+         !kinds.gang_knative);
+    if (!kinds.defaults.empty()) line("    defaultsPerType:");
+    for (const KindDefaults& each : kinds.defaults) {
+      line("    - {typeName: " + quoted(each.kind) + ", group: " + quoted(each.group) +
+               ", priorityName: " + quoted(each.priority_class) +
+               ", preemptibility: " + quoted(each.preemptibility) + "}",
+           true);
+    }
   }
 
   static std::string quoted(const std::string& text) {

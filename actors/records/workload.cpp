@@ -4,13 +4,12 @@
 #include <algorithm>
 #include <cctype>
 
+#include "topology/text/wording.h"
+
 namespace tessera::core {
 
 std::string Origin::display() const {
-  std::string text = kind;
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return text + "/" + name;
+  return lower_case(kind) + "/" + name + (replica.empty() ? "" : "-" + replica);
 }
 
 std::string Workload::invalid_text() const {

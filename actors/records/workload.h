@@ -21,7 +21,8 @@ namespace tessera::core {
 /// The object a workload was read from, e.g. batch/v1 Job "eval-a".
 struct Origin {
   std::string api_version, kind, name, uid;
-  /// "job/eval-a", "jobset/pretrain", or "workload/x" for a Workload of its own.
+  std::string replica = {};  // which gang of an object that makes several: "0"; else empty
+  /// "job/eval-a", "leaderworkerset/llm-0", or "workload/x" for a Workload of its own.
   std::string display() const;
 };
 

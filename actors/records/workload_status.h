@@ -54,6 +54,7 @@ struct WorkloadStatus {
   bool backs_off = false;               // condition Requeued is False
   bool replaces_pods = false;           // condition WaitingForReplacementPods is True
   std::vector<ReclaimablePods> reclaimable;
+  std::vector<std::string> unhealthy_nodes;
   /// Of a workload that waits: what it has besides QuotaReserved and Admitted. For `-o json`.
   std::vector<WorkloadCondition> conditions;
 };

@@ -20,6 +20,13 @@ inline std::string counted(std::int64_t number, std::string_view one, std::strin
   return (std::to_string(number) + " ").append(word_for(number, one, many));
 }
 
+/// With A to Z in lower case.
+inline std::string lower_case(std::string_view text) {
+  std::string lower(text);
+  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  return lower;
+}
+
 /// The texts in a row, with `between` between two of them: "a, b".
 template <class Texts>
 std::string joined(const Texts& texts, std::string_view between = ", ") {

@@ -25,6 +25,7 @@ template <>
 inline constexpr auto kFields<Origin> = fields<Origin>(field("apiVersion", &Origin::api_version),
                                                        field("kind", &Origin::kind),
                                                        field("name", &Origin::name),
+                                                       field("replica", &Origin::replica),
                                                        field("uid", &Origin::uid));
 
 template <>
@@ -120,7 +121,8 @@ inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
     field("reclaimable", &WorkloadStatus::reclaimable),
     field("replacesPods", &WorkloadStatus::replaces_pods),
     field("requeueAt", &WorkloadStatus::requeue_at, INT64_MIN),
-    field("requeues", &WorkloadStatus::requeues));
+    field("requeues", &WorkloadStatus::requeues),
+    field("unhealthyNodes", &WorkloadStatus::unhealthy_nodes));
 
 template <>
 inline constexpr auto kFields<Workload> = fields<Workload>(

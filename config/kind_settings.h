@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// KindSettings: the part `kinds` of the configuration: by whose rules manifests become gangs
+// (docs/kinds.md). Plain values.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace tessera::config {
+
+enum class Dialect : std::uint8_t { kKueue, kKai };
+inline constexpr std::array<const char*, 2> kDialectNames = {"Kueue", "KAI"};
+
+/// What the segments of an elastic role need (gangs.md 3.3).
+enum class SegmentMinimum : std::uint8_t {
+  kWhole,  // each all its pods; the role needs the segments that its minimum touches
+  kExact,  // the same, but the last needed segment only the rest of the minimum
+  kSeed,   // KAI's rule: segments beyond the minimum need no pods
+};
+inline constexpr std::array<const char*, 3> kSegmentMinimumNames = {"Whole", "Exact", "Seed"};
+
+/// What workloads of a kind get under KAI's rules if they name nothing.
+struct KindDefaults {
+  std::string kind, group, priority_class, preemptibility;
+  friend bool operator==(const KindDefaults&, const KindDefaults&) = default;
+};
+
+struct KindSettings {
+  std::optional<Dialect> dialect;  // nothing: the labels and annotations of a workload decide
+  Dialect default_dialect = Dialect::kKueue;
+  SegmentMinimum segment_minimum = SegmentMinimum::kWhole;
+  std::string queue_label = "kai.scheduler/queue", node_pool_label = "kai.scheduler/node-pool";
+  bool gang_knative = true;
+  std::vector<KindDefaults> defaults;
+
+  /// The operator has said that KAI schedules this cluster.
+  bool kai_cluster() const { return dialect.value_or(default_dialect) == Dialect::kKai; }
+  friend bool operator==(const KindSettings&, const KindSettings&) = default;
+};
+
+}  // namespace tessera::config
