@@ -10,6 +10,8 @@
 #include <vector>
 
 #include "app/console/messages.h"
+#include "config/kind_settings.h"
+#include "ingest/groups/keep.h"
 
 namespace tessera::app {
 
@@ -27,6 +29,8 @@ struct InputFlags {
   std::vector<std::string> cluster, request, trace;
   std::string profile;
   bool keep_fields = false;  // see Loader::keep_fields()
+  ingest::Keep keep = ingest::Keep::kNothing;
+  std::optional<config::Dialect> dialect;  // in place of kinds.dialect
 };
 
 struct OutputFlags {

@@ -21,6 +21,7 @@
 #include "ingest/text/decision_table.h"
 #include "ingest/text/node_summary.h"
 #include "ingest/text/state_text.h"
+#include "ingest/views/patches.h"
 #include "topology/text/printable.h"
 #include "topology/text/wording.h"
 
@@ -68,24 +69,9 @@ void narrow(const ScheduleFlags& flags, const ingest::WhatIf& what_if, Session& 
             Messages& messages, ExitCode& exit) {
   core::Inventory& inventory = session.input->inventory;
   std::vector<std::size_t>& list = session.input->to_place;
-  std::vector<std::size_t> kept;
-  std::optional<std::size_t> only;
-  if (!flags.only.empty()) {
-    const auto found = ingest::find_workload(inventory, flags.only, flags.namespace_name);
-    if (found) {
-      only = *found;
-    } else {
-      messages.error(found.error());
-      exit.add(found.error().code == ErrorCode::kNotFound ? Exit::kNotFound : Exit::kUsage);
-    }
-  }
-  for (const std::size_t i : list) {
-    const std::string& ns = inventory.workloads[i].namespace_name;
-    if (!flags.namespace_name.empty() && ns != flags.namespace_name) continue;
-    if (!flags.only.empty() && only != i) continue;
-    kept.push_back(i);
-  }
-  list = std::move(kept);
+  const std::vector<bool> chosen =
+      chosen_workloads(session, flags.namespace_name, flags.only, messages, exit);
+  std::erase_if(list, [&](std::size_t i) { return !chosen[i]; });
   if (!what_if.any()) return;
   const auto resolved = ingest::resolve_levels(what_if, inventory);
   if (!resolved) throw UsageError(resolved.error().message);
@@ -229,12 +215,20 @@ std::string names(const core::Engine& engine, const std::vector<Decision>& decis
 
 /// False, and a message, if stdout takes no more.
 bool write_answer(core::Engine& engine, const Answer& answer, const Session& session,
-                  const ScheduleFlags& flags) {
+                  const ScheduleFlags& flags, Messages& messages, ExitCode& exit) {
   const std::string& format = flags.output.format;
+  bool good = true;
+  const auto out = [&good](std::string_view text) { good = good && write_stdout(text); };
+  if (format == "patch") {
+    for (const Error& error :
+         encode::write_patches(*session.input, engine, answer.decisions, out)) {
+      messages.error(error);
+      exit.add(Exit::kInvalid);
+    }
+    return good;
+  }
   if (format == "pods") {
-    bool good = true;
-    encode::write_pod_table(engine, answer.decisions, !flags.output.no_headers,
-                            [&good](std::string_view text) { good = good && write_stdout(text); });
+    encode::write_pod_table(engine, answer.decisions, !flags.output.no_headers, out);
     return good;
   }
   if (format == "json") {
@@ -281,6 +275,7 @@ int schedule(const ScheduleFlags& flags) {
   const ingest::WhatIf what_if = what_if_of(flags);
   InputFlags input = flags.input;
   input.keep_fields = flags.output.format == "json";
+  if (flags.output.format == "patch") input.keep = ingest::Keep::kGangs;
   Session session = open_session(flags.run, input, messages, exit);
   check_outputs({{"--summary-json", flags.summary_file}}, flags.input, session);
   narrow(flags, what_if, session, messages, exit);
@@ -307,7 +302,7 @@ int schedule(const ScheduleFlags& flags) {
   tell_scattered(engine, answer.decisions, messages);
   tell_only_quota(engine, answer.decisions, messages);
   add_results(answer.decisions, exit);
-  if (!write_answer(engine, answer, session, flags)) exit.add(Exit::kInternal);
+  if (!write_answer(engine, answer, session, flags, messages, exit)) exit.add(Exit::kInternal);
   if (!flags.summary_file.empty()) {
     const auto written =
         write_file(flags.summary_file, summary_json(engine, answer.decisions, messages));
@@ -356,7 +351,7 @@ void add_schedule(CLI::App& app, Run& run) {
   command->add_option("-n,--namespace", flags->namespace_name, "Only workloads of this namespace");
   command->add_flag("-A,--all-namespaces", flags->all_namespaces,
                     "Workloads of all namespaces (the default)");
-  add_output_flag(*command, flags->output, {"table", "wide", "json", "name", "pods"});
+  add_output_flag(*command, flags->output, {"table", "wide", "json", "name", "pods", "patch"});
   add_hostlist_flag(*command, flags->output);
   command->add_flag("--with-waiting", flags->with_waiting, "Plan the waiting workloads of -C too");
   command->add_option("--rounds", flags->rounds, "Stop after N rounds (default: when settled)")

@@ -205,12 +205,14 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
                      ExitCode& exit) {
   Session session;
   session.settings = read_settings(run.config, messages, exit);
+  if (input.dialect) session.settings.kinds.dialect = input.dialect;
   const std::int64_t start = steady_nanoseconds();
   {
     check_streams(input);
     const Progress progress("reading", messages.volume() != Volume::kQuiet);
     ingest::Loader loader(session.settings);
     if (input.keep_fields) loader.keep_fields();
+    loader.keep(input.keep);
     read_paths(input, loader);
     session.input = std::make_shared<ingest::Loaded>(loader.finish());
   }
@@ -245,6 +247,29 @@ void tell_not_honoured(const ingest::Loaded& input, const std::vector<std::size_
     const std::string others = count == 1 ? "" : " and " + std::to_string(count - 1) + " more";
     messages.warning(ingest::full_name(*first) + others + words + phrases);
   }
+}
+
+std::vector<bool> chosen_workloads(const Session& session, const std::string& namespace_name,
+                                   const std::string& only, Messages& messages, ExitCode& exit) {
+  const core::Inventory& inventory = session.input->inventory;
+  std::vector<bool> chosen;
+  for (const core::Workload& each : inventory.workloads)
+    chosen.push_back(only.empty() &&
+                     (namespace_name.empty() || each.namespace_name == namespace_name));
+  if (only.empty()) return chosen;
+  const std::vector<std::size_t> found = ingest::find_workloads(inventory, only, namespace_name);
+  const auto object = [&](std::size_t i) {
+    const core::Workload& each = inventory.workloads[i];
+    return std::tie(each.namespace_name, each.origin.kind, each.origin.name);
+  };
+  if (found.empty() || std::any_of(found.begin(), found.end(),
+                                   [&](std::size_t i) { return object(i) != object(found[0]); })) {
+    messages.error(ingest::find_workload(inventory, only, namespace_name).error());
+    exit.add(found.empty() ? Exit::kNotFound : Exit::kUsage);
+    return chosen;
+  }
+  for (const std::size_t i : found) chosen[i] = true;
+  return chosen;
 }
 
 core::EngineOptions engine_options(const Session& session) {

@@ -38,6 +38,10 @@ config::Settings read_settings(const std::string& path, Messages& messages, Exit
 Session open_session(const RunFlags& run, const InputFlags& input, Messages& messages,
                      ExitCode& exit);
 
+/// By position, the workloads that -n and --only leave. The name of an object means all its gangs.
+std::vector<bool> chosen_workloads(const Session& session, const std::string& namespace_name,
+                                   const std::string& only, Messages& messages, ExitCode& exit);
+
 /// The options of the engine that the configuration decides.
 core::EngineOptions engine_options(const Session& session);
 

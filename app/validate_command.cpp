@@ -45,9 +45,21 @@ int validate(const ValidateFlags& flags) {
   for (const core::Workload& workload : inventory.workloads) {
     for (const Error& found : workload.invalid) error(found);
   }
-  const ingest::ReferenceFindings references = ingest::check_references(inventory);
+  // Also where a Workload object or a PodGroup stands for the gang.
+  for (const ingest::GangDraft& gang : session.input->grouping->gangs) {
+    for (const Error& found : gang.invalid) error(found);
+  }
+  const ingest::ReferenceFindings references =
+      ingest::check_references(inventory, *session.input->grouping);
   for (const Error& found : references.errors) error(found);
-  for (const Error& found : check_topology_requests(*session.input, session.profile)) error(found);
+  for (const Error& found : check_topology_requests(*session.input, session.profile)) {
+    // Kueue takes slices that do not divide. They are an error only against a cluster.
+    if (inventory.topologies.empty()) {
+      messages.warning(found.text());
+    } else {
+      error(found);
+    }
+  }
   for (const Error& found : session.input->warnings) messages.warning(found.text());
   for (const Error& found : references.warnings) messages.warning(found.text());
   tell_not_honoured(*session.input, session.input->to_place, messages);
@@ -70,6 +82,7 @@ int validate(const ValidateFlags& flags) {
 void add_validate(CLI::App& app, Run& run) {
   CLI::App* command = app.add_subcommand("validate", "Read everything and say what is wrong");
   const auto flags = std::make_shared<ValidateFlags>();
+  flags->input.keep = ingest::Keep::kGangs;
   add_cluster_flag(*command, flags->input);
   add_request_flag(*command, flags->input);
   add_run_flags(*command, flags->run);

@@ -81,9 +81,10 @@ bool is_in(std::string_view key, const Keys& keys) {
 template <class Keys>
 void warn_job_keys(FieldReader& context, const ObjectHeader& header, reader::Value map,
                    const std::string& path, const char* name, const Keys& job_keys,
-                   const std::map<std::string, std::string>& own) {
+                   const TextMap& own) {
   for (reader::Value v = map.first(); v; v = v.next()) {
     const std::string_view key = v.key();
+    if (!is_in(key, job_keys) && key != kPodGroupLabel && key != kPodGroupCount) continue;
     const std::string here = member(path + "." + name, key);
     if (is_in(key, job_keys) && own.count(std::string(key)) == 0) {
       context.warning(header, v, here,
@@ -125,7 +126,7 @@ void warn_misspelt(FieldReader& context, const ObjectHeader& header, reader::Val
 
 }  // namespace
 
-bool is_topology_annotated(const std::map<std::string, std::string>& annotations) {
+bool is_topology_annotated(const TextMap& annotations) {
   static const std::string kMarks[] = {
       std::string(annotation::kRequired), std::string(annotation::kPreferred),
       std::string(annotation::kSliceRequired), std::string(annotation::kSliceConstraints),
@@ -142,9 +143,8 @@ void warn_misplaced_annotations(FieldReader& context, const ObjectHeader& header
     if (!is_in(v.key(), kTopologyKeys) && v.key() != annotation::kBalance) continue;
     context.warning(header, v, member(path + ".annotations", v.key()),
                     "has no effect here: it is read from the pod template (write it at " +
-                        member(template_path + ".metadata.annotations", v.key()) + ")");
+                        member(template_path + ".annotations", v.key()) + ")");
   }
-  warn_misspelt_annotations(context, header, metadata, path);
 }
 
 void warn_unread_topology(FieldReader& context, const ObjectHeader& header, reader::Value metadata,
@@ -158,10 +158,12 @@ void warn_unread_topology(FieldReader& context, const ObjectHeader& header, read
 
 void warn_misspelt_annotations(FieldReader& context, const ObjectHeader& header,
                                reader::Value metadata, const std::string& path) {
-  warn_misspelt(context, header, metadata["annotations"], path + ".annotations",
-                known_annotations(), known_labels(), false);
-  warn_misspelt(context, header, metadata["labels"], path + ".labels", known_labels(),
-                known_annotations(), true);
+  if (metadata["annotations"])
+    warn_misspelt(context, header, metadata["annotations"], path + ".annotations",
+                  known_annotations(), known_labels(), false);
+  if (metadata["labels"])
+    warn_misspelt(context, header, metadata["labels"], path + ".labels", known_labels(),
+                  known_annotations(), true);
 }
 
 void warn_keys_of_the_job(FieldReader& context, const ObjectHeader& header, reader::Value metadata,

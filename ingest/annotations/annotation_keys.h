@@ -31,15 +31,16 @@ inline constexpr std::string_view kMinParallelism = "kueue.x-k8s.io/job-min-para
 inline constexpr std::string_view kCompletionsEqual =
     "kueue.x-k8s.io/job-completions-equal-parallelism";
 inline constexpr std::string_view kAdmissionGatedBy = "kueue.x-k8s.io/admission-gated-by";
+inline constexpr std::string_view kComponentIndex = "kueue.x-k8s.io/component-workload-index";
 inline constexpr std::string_view kBalance = "tessera.dev/balance";
 }  // namespace annotation
 
 /// True if the pod with these annotations was placed by topology: one of the five keys of
 /// placement.md 2.4 is there.
-bool is_topology_annotated(const std::map<std::string, std::string>& annotations);
+bool is_topology_annotated(const TextMap& annotations);
 
 /// Warns of topology annotations that have no effect in `metadata` (at `path`), and says where they
-/// belong: `template_path` ("spec.template"). ux.md rule 4.
+/// belong: `template_path` ("spec.template.metadata"). ux.md rule 4.
 void warn_misplaced_annotations(FieldReader& context, const ObjectHeader& header,
                                 reader::Value metadata, const std::string& path,
                                 const std::string& template_path);

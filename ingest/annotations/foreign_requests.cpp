@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "ingest/fields/metadata.h"
+
 namespace tessera::ingest {
 namespace {
 
@@ -78,18 +80,11 @@ std::optional<ForeignPodGroup> foreign_pod_group(Value metadata, Value spec) {
       }
     }
   }
-  // Kubernetes' own pod groups, 1.36 and later.
-  const Value group = spec["schedulingGroup"];
-  if (group.is(Type::kMap) && group.size() > 0) {
-    return ForeignPodGroup{std::string(text_of(group, "podGroupName")), "spec.schedulingGroup"};
+  for (const char* key : {"schedulingGroup", "workloadRef"}) {  // Kubernetes' own
+    if (spec[key].is(Type::kMap) && spec[key].size() > 0)
+      return ForeignPodGroup{core_pod_group(spec), std::string("spec.") + key};
   }
-  const Value workload = spec["workloadRef"];  // the same in 1.35
-  if (!workload.is(Type::kMap) || workload.size() == 0) return std::nullopt;
-  std::string name(text_of(workload, "name"));
-  for (const char* part : {"podGroup", "podGroupReplicaKey"}) {
-    if (!text_of(workload, part).empty()) name.append("/").append(text_of(workload, part));
-  }
-  return ForeignPodGroup{std::move(name), "spec.workloadRef"};
+  return std::nullopt;
 }
 
 std::span<const std::string_view> kai_annotations() { return kKaiAnnotations; }

@@ -53,7 +53,7 @@ class AnnotationReader {
                                   std::size_t index);
   void check_sizes(const Found& found, const std::vector<SliceLayer>& layers);
   void read_group();
-  void read_offset();
+  void check_offset();
   void check_label(const Found& found);
   std::optional<Symbol> level_name(const Found& found);
   void forbid_beside(std::string_view key, std::string_view other);
@@ -308,11 +308,10 @@ void AnnotationReader::read_group() {
   }
 }
 
-void AnnotationReader::read_offset() {
+void AnnotationReader::check_offset() {
   const std::optional<Found> found = find(annotation::kIndexOffset);
   if (!found) return;
-  reading_.index_offset = parse_go_int32(found->text);
-  if (!reading_.index_offset) {
+  if (!parse_go_int32(found->text)) {
     context_.warning(header_, found->at, found->field,
                      ingest::quoted(found->text) + " is not an integer: no offset is taken");
   }
@@ -331,7 +330,7 @@ TopologyReading AnnotationReader::read(std::optional<std::int64_t> default_slice
   read_constraints();
   read_balance(context_, header_, annotations_, path_, reading_.invalid, reading_.request);
   read_group();
-  read_offset();
+  check_offset();
   if (find(annotation::kSpreading))
     reading_.not_honoured.emplace_back("spreading over topology domains");
   return std::move(reading_);

@@ -20,7 +20,6 @@ namespace tessera::ingest {
 struct TopologyReading {
   solver::TopologyRequest request;
   std::string group;
-  std::optional<std::int64_t> index_offset;
   std::vector<std::string> not_honoured;
   std::vector<Error> invalid;
 };

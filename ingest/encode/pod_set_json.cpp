@@ -59,13 +59,13 @@ void add_filter(const topology::NodeFilter& filter, Json& spec) {
   if (!affinity.empty()) spec["affinity"]["nodeAffinity"] = std::move(affinity);
 }
 
-Json topology_request_json(const solver::PodSet& pod_set) {
+Json topology_request_json(const solver::PodSet& pod_set, bool layer_list) {
   const solver::TopologyRequest& request = pod_set.topology;
   Json out = Json::object();
   if (request.required) out["required"] = request.required->str();
   if (request.preferred) out["preferred"] = request.preferred->str();
   if (request.unconstrained) out["unconstrained"] = *request.unconstrained;
-  if (request.layers.size() == 1) {
+  if (request.layers.size() == 1 && !layer_list) {
     out["podSetSliceRequiredTopology"] = request.layers[0].level.str();
     if (request.layers[0].size > 0) out["podSetSliceSize"] = request.layers[0].size;
   } else {
@@ -93,6 +93,13 @@ Json flavors_json(const core::ResourceFlavors& flavors) {
   return out;
 }
 
+Json priority_class_json(const core::Workload& workload) {
+  const bool of_pods = workload.pod_priority_class;
+  return {{"group", of_pods ? "scheduling.k8s.io" : "kueue.x-k8s.io"},
+          {"kind", of_pods ? "PriorityClass" : "WorkloadPriorityClass"},
+          {"name", workload.priority_class}};
+}
+
 Json amounts_json(const topology::Amounts& amounts) {
   Json out = Json::object();
   for (const topology::Amount& amount : amounts) {
@@ -101,7 +108,7 @@ Json amounts_json(const topology::Amounts& amounts) {
   return out;
 }
 
-Json pod_set_json(const solver::PodSet& pod_set) {
+Json pod_set_json(const solver::PodSet& pod_set, bool layer_list) {
   Json spec{{"containers",
              Json::array({Json{{"name", "main"},
                                {"resources", {{"requests", amounts_json(pod_set.request)}}}}})}};
@@ -117,7 +124,7 @@ Json pod_set_json(const solver::PodSet& pod_set) {
     pod_template["metadata"]["annotations"][ingest::annotation::kBalance] =
         pod_set.topology.balance->str();
   pod_template["spec"] = std::move(spec);
-  Json request = topology_request_json(pod_set);
+  Json request = topology_request_json(pod_set, layer_list);
   if (!request.empty()) out["topologyRequest"] = std::move(request);
   return out;
 }

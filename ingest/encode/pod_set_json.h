@@ -9,11 +9,16 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "actors/records/assignment.h"
+#include "actors/records/workload.h"
 #include "solver/gang/gang.h"
 
 namespace tessera::encode {
 
-nlohmann::ordered_json pod_set_json(const solver::PodSet& pod_set);
+/// `layer_list`: also a single layer of slices is written as a list.
+nlohmann::ordered_json pod_set_json(const solver::PodSet& pod_set, bool layer_list = false);
+
+/// spec.priorityClassRef
+nlohmann::ordered_json priority_class_json(const core::Workload& workload);
 
 /// {"cpu": "flavor", ...}
 nlohmann::ordered_json flavors_json(const core::ResourceFlavors& flavors);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "ingest/annotations/annotation_keys.h"
 #include "ingest/annotations/carried_groups.h"
 #include "ingest/annotations/carried_request.h"
 #include "ingest/annotations/kept_fields.h"
@@ -30,7 +31,7 @@ std::string made_from(const core::Workload& workload) {
   const std::size_t slash = origin.find('/');
   if (slash == std::string::npos || workload.origin.kind == "Workload") return {};
   const std::string kind = origin.substr(0, slash), name = origin.substr(slash + 1);
-  return workload.name == kind + "-" + name ? kind + "." + name : std::string();
+  return workload.name == kind + "-" + name ? kind + "." + workload.origin.name : std::string();
 }
 
 /// `spec`: what is written beside the metadata.
@@ -58,6 +59,8 @@ Json metadata_json(const core::Workload& workload, const Json& spec) {
   if (workload.gang.is_tree())
     out["annotations"][ingest::kCarriedGroups] = ingest::carried_groups_text(workload.gang);
   const core::Origin& origin = workload.origin;
+  if (!origin.replica.empty())
+    out["annotations"][ingest::annotation::kComponentIndex] = origin.replica;
   if (!origin.kind.empty() && origin.kind != "Workload") {
     Json owner{{"apiVersion", origin.api_version}, {"kind", origin.kind}, {"name", origin.name}};
     if (!origin.uid.empty()) owner["uid"] = origin.uid;
@@ -98,10 +101,7 @@ Json spec_json(const core::Workload& workload, AssignmentVersion version) {
                                        ? "scheduling.k8s.io/priorityclass"
                                        : "kueue.x-k8s.io/workloadpriorityclass";
     } else {
-      const bool of_pods = workload.pod_priority_class;
-      out["priorityClassRef"] = Json{{"group", of_pods ? "scheduling.k8s.io" : "kueue.x-k8s.io"},
-                                     {"kind", of_pods ? "PriorityClass" : "WorkloadPriorityClass"},
-                                     {"name", workload.priority_class}};
+      out["priorityClassRef"] = priority_class_json(workload);
     }
   }
   out["podSets"] = Json::array();

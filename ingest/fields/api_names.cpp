@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/fields/api_names.h"
 
+#include <openssl/sha.h>
+
+#include <cstdint>
+
 namespace tessera::ingest {
 namespace {
 
@@ -110,6 +114,26 @@ bool is_label_key(std::string_view key) {
 
 bool is_label_value(std::string_view value) {
   return value.empty() || (value.size() <= kMaxNamePart && is_name(value));
+}
+
+std::string with_hash(const std::string& base, const std::string& identity) {
+  constexpr std::size_t kDigits = 5;
+  std::string name = base.substr(0, kLongestLabel - kDigits - 1);
+  while (!name.empty() && (name.back() == '.' || name.back() == '-')) name.pop_back();
+  std::uint64_t hash = 0xcbf29ce484222325u;  // FNV-1a: the same on every machine
+  for (const char c : identity) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3u;
+  name += '-';
+  for (std::size_t i = 0; i < kDigits; ++i, hash >>= 4) name += "0123456789abcdef"[hash & 15];
+  return name;
+}
+
+std::string sha1_hex(std::string_view text) {
+  unsigned char digest[SHA_DIGEST_LENGTH];
+  SHA1(reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest);
+  std::string hex;
+  for (const unsigned char byte : digest)
+    hex.append({"0123456789abcdef"[byte >> 4], "0123456789abcdef"[byte & 15]});
+  return hex;
 }
 
 }  // namespace tessera::ingest

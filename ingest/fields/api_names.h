@@ -29,4 +29,12 @@ std::vector<std::string> label_value_faults(std::string_view value);
 bool is_label_key(std::string_view key);
 bool is_label_value(std::string_view value);
 
+inline constexpr std::size_t kLongestLabel = 63;
+
+/// `base`, cut so that "-" and five hex digits of a hash of `identity` fit into a label.
+std::string with_hash(const std::string& base, const std::string& identity);
+
+/// Kueue and LeaderWorkerSet put it into names and labels.
+std::string sha1_hex(std::string_view text);
+
 }  // namespace tessera::ingest

@@ -27,6 +27,21 @@ std::string with_fault_type(const std::string& message) {
   return fault_text(missing ? FaultType::kRequired : FaultType::kInvalid, message);
 }
 
+FaultParts fault_parts(const std::string& message) {
+  const std::string typed = with_fault_type(message);
+  const std::size_t colon = std::min(typed.find(':'), typed.size());
+  FaultParts parts;
+  for (std::size_t i = 0; i < colon; ++i)
+    parts.code += typed[i] == ' ' ? static_cast<char>(typed[++i] - 'a' + 'A') : typed[i];
+  if (typed.compare(colon, 3, ": \"") != 0) return parts;
+  parts.value.emplace();
+  for (std::size_t i = colon + 3; i < typed.size() && typed[i] != '"'; ++i) {
+    if (typed[i] == '\\' && (typed[i + 1] == '"' || typed[i + 1] == '\\')) ++i;
+    *parts.value += typed[i];
+  }
+  return parts;
+}
+
 void FieldErrors::add(reader::Value at, const std::string& field, std::string message) {
   out_.push_back(
       {ErrorCode::kInvalidInput, std::move(message), context_.where(header_, at, field)});
@@ -53,20 +68,12 @@ void FieldErrors::duplicate(reader::Value at, const std::string& field, std::str
   add(at, field, "Duplicate value: " + quoted(value));
 }
 
-void FieldErrors::unsupported(reader::Value at, const std::string& field, std::string_view detail) {
-  add(at, field, fault_text(FaultType::kUnsupported, detail));
-}
-
 void FieldErrors::too_long(reader::Value at, const std::string& field, std::string_view detail) {
   add(at, field, fault_text(FaultType::kTooLong, detail));
 }
 
 void FieldErrors::too_many(reader::Value at, const std::string& field, std::string_view detail) {
   add(at, field, fault_text(FaultType::kTooMany, detail));
-}
-
-void FieldErrors::not_found(reader::Value at, const std::string& field, std::string_view detail) {
-  add(at, field, fault_text(FaultType::kNotFound, detail));
 }
 
 }  // namespace tessera::ingest

@@ -36,6 +36,13 @@ std::string too_many_detail(std::size_t items, std::size_t most);
 /// The message of any error of a field, with a type in front if it has none (ux.md 7).
 std::string with_fault_type(const std::string& message);
 
+/// Such a message for programs: its type as one word, "InvalidValue", and the value that it quotes.
+struct FaultParts {
+  std::string code;
+  std::optional<std::string> value;
+};
+FaultParts fault_parts(const std::string& message);
+
 class FieldErrors {
  public:
   FieldErrors(const FieldReader& context, const ObjectHeader& header, std::vector<Error>& out)
@@ -47,10 +54,8 @@ class FieldErrors {
   void required(reader::Value at, const std::string& field, std::string_view detail);
   void forbidden(reader::Value at, const std::string& field, std::string_view detail);
   void duplicate(reader::Value at, const std::string& field, std::string_view value);
-  void unsupported(reader::Value at, const std::string& field, std::string_view detail);
   void too_long(reader::Value at, const std::string& field, std::string_view detail);
   void too_many(reader::Value at, const std::string& field, std::string_view detail);
-  void not_found(reader::Value at, const std::string& field, std::string_view detail);
 
  private:
   void add(reader::Value at, const std::string& field, std::string message);

@@ -27,7 +27,10 @@ std::string quoted(std::string_view text) {
 }
 
 std::string member(const std::string& path, std::string_view key) {
-  return path + "[\"" + std::string(key) + "\"]";
+  std::string field;
+  field.reserve(path.size() + key.size() + 4);
+  field.append(path).append("[\"").append(key).append("\"]");
+  return field;
 }
 
 std::string item(const std::string& path, std::size_t index) {

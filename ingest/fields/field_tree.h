@@ -3,8 +3,8 @@
 // the nearest right name, since the API server drops such a field without a word; and faults of
 // labels, annotations and selectors that the API server refuses.
 //
-// The tables are in ingest/kinds/field_tables.cpp. The loader checks every object that it reads, so
-// the check looks at keys alone and writes a path only for a finding. A sub-tree that no table
+// The tables are in ingest/fields/field_tables.cpp. The loader checks every object that it reads,
+// so the check looks at keys alone and writes a path only for a finding. A sub-tree that no table
 // describes is not judged: a warning about a valid object is worse than a missed one.
 #pragma once
 

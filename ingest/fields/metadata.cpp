@@ -11,9 +11,9 @@ namespace {
 using reader::Type;
 using reader::Value;
 
-std::map<std::string, std::string> read_texts(FieldReader& context, const ObjectHeader& header,
-                                              Value metadata, std::string_view key) {
-  std::map<std::string, std::string> texts;
+TextMap read_texts(FieldReader& context, const ObjectHeader& header, Value metadata,
+                   std::string_view key) {
+  TextMap texts;
   const Value entries = context.map(header, metadata, key, "metadata");
   for (Value entry = entries.first(); entry; entry = entry.next()) {
     if (entry.is(Type::kMap) || entry.is(Type::kSequence)) {
@@ -95,6 +95,19 @@ std::string invented_name(const std::string& prefix, const Where& where) {
   return name;
 }
 
+std::string core_pod_group(Value spec) {
+  for (const Value name :
+       {spec["schedulingGroup"]["podGroupName"], spec["parentCompositePodGroupName"]}) {
+    if (name) return std::string(name.text());
+  }
+  const Value workload = spec["workloadRef"];
+  std::string name(workload["name"].text());
+  for (const char* part : {"podGroup", "podGroupReplicaKey"}) {
+    if (!workload[part].text().empty()) name.append("/").append(workload[part].text());
+  }
+  return name;
+}
+
 bool read_metadata(FieldReader& context, ObjectHeader& header, Value root, bool namespaced,
                    HeaderParts parts) {
   const std::size_t errors = context.error_count();
@@ -119,10 +132,12 @@ bool read_metadata(FieldReader& context, ObjectHeader& header, Value root, bool 
   header.uid = context.text(header, metadata, "uid", "metadata").value_or("");
   if (parts == HeaderParts::kAll) {
     read_created(context, header, metadata);
+    header.generation = metadata["generation"].integer().value_or(0);
     header.deleted = !metadata["deletionTimestamp"].text().empty();
     header.labels = read_texts(context, header, metadata, "labels");
     header.annotations = read_texts(context, header, metadata, "annotations");
     header.owners = read_owners(context, header, metadata);
+    header.member_of = core_pod_group(root["spec"]);
   }
   return context.error_count() == errors;
 }

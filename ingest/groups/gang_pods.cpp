@@ -12,6 +12,7 @@
 #include "ingest/fields/field_text.h"
 #include "ingest/objects/job_parts.h"
 #include "topology/nodes/integer.h"
+#include "topology/text/wording.h"
 
 namespace tessera::ingest {
 namespace {
@@ -81,23 +82,23 @@ class LeafFiller {
   LeafFiller(core::Workload& workload, PodSetNames& names, const std::string& leaf)
       : workload_(workload), names_(names), leaf_(leaf), first_(workload.gang.pod_sets.size()) {}
 
-  void add(PodObject& pod) {
-    core::Workload& own = *pod.gang;
-    solver::PodSet& single = own.gang.pod_sets[0];
+  void add(const PodObject& pod) {
+    const PodSpecReading& own = pod.asked->spec;
+    const solver::PodSet& single = pod.asked->pod_set;
     tell_not_honoured(own, single.topology);
     if (!single.filter.preferred.empty())
       add_not_honoured(workload_, "preferred node affinity on pods of a PodGroup");
     std::vector<solver::PodSet>& pod_sets = workload_.gang.pod_sets;
     const auto [at, is_new] =
-        by_size_.try_emplace({own.templates[0], single.filter.key()}, pod_sets.size());
+        by_size_.try_emplace({own.resources, single.filter.key()}, pod_sets.size());
     if (is_new) {
-      single.name = names_.name(leaf_, pod_sets.size() - first_);
-      single.count = 0;
-      single.topology = {};
-      single.unit.clear();
-      pod_sets.push_back(std::move(single));
-      workload_.templates.push_back(own.templates[0]);
-      workload_.quota_requests.push_back(std::move(own.quota_requests[0]));
+      solver::PodSet made;
+      made.name = names_.name(leaf_, pod_sets.size() - first_);
+      made.request = single.request;
+      made.filter = single.filter;
+      pod_sets.push_back(std::move(made));
+      workload_.templates.push_back(own.resources);
+      workload_.quota_requests.push_back(single.request);
     }
     solver::PodSet& pod_set = pod_sets[at->second];
     ++pod_set.count;
@@ -105,7 +106,7 @@ class LeafFiller {
   }
 
  private:
-  void tell_not_honoured(const core::Workload& own, const solver::TopologyRequest& topology) {
+  void tell_not_honoured(const PodSpecReading& own, const solver::TopologyRequest& topology) {
     for (const std::string& phrase : own.not_honoured) {
       if (!is_said_by_group(phrase)) add_not_honoured(workload_, phrase);
     }
@@ -121,9 +122,7 @@ class LeafFiller {
   std::map<std::pair<std::uint32_t, std::string>, std::size_t> by_size_;  // position of the pod set
 };
 
-}  // namespace
-
-void add_gang_pods(ReadContext& context, std::vector<GangPod> pods, core::Workload& workload) {
+void fill_leaves(ReadContext& context, const std::vector<GangPod>& pods, core::Workload& workload) {
   std::vector<PodRank> ranks;
   ranks.reserve(pods.size());
   for (const GangPod& each : pods) ranks.push_back(rank_of(context, each.pod->header));
@@ -140,8 +139,11 @@ void add_gang_pods(ReadContext& context, std::vector<GangPod> pods, core::Worklo
     groups[i].pods_begin = static_cast<std::uint32_t>(workload.gang.pod_sets.size());
     LeafFiller filler(workload, names, groups[i].name);
     for (; next < order.size() && pods[order[next]].leaf == i; ++next) {
-      PodObject& pod = *pods[order[next]].pod;
-      if (workload.queue.empty()) workload.queue = kai_queue_of(pod.header);
+      const PodObject& pod = *pods[order[next]].pod;
+      if (workload.queue.empty()) {
+        workload.queue = kai_queue_of(pod.header);
+        workload.queue_is_kai = !workload.queue.empty();
+      }
       if (pod.record.node.empty()) {
         filler.add(pod);
       } else {
@@ -150,7 +152,37 @@ void add_gang_pods(ReadContext& context, std::vector<GangPod> pods, core::Worklo
     }
     groups[i].pods_end = static_cast<std::uint32_t>(workload.gang.pod_sets.size());
   }
-  workload.queue_is_kai = !workload.queue.empty();
+}
+
+}  // namespace
+
+bool add_gang_pods(ReadContext& context, const ObjectHeader& group, std::vector<GangPod> pods,
+                   core::Workload& workload) {
+  std::int64_t held = 0, waiting = 0;
+  std::erase_if(pods, [&](const GangPod& each) {
+    const bool bound = !each.pod->record.node.empty();
+    // A bound pod that is being deleted uses its node, but counts for no minimum.
+    const bool out = each.pod->header.deleted || (!bound && !each.pod->gates.empty());
+    if (!bound) ++(out ? held : waiting);
+    return out;
+  });
+  if (static_cast<std::size_t>(waiting) > kMostPodsOfGang) {
+    workload.invalid.push_back({ErrorCode::kLimit,
+                                "Invalid value: " + std::to_string(waiting) +
+                                    " pods wait; at most " + std::to_string(kMostPodsOfGang) +
+                                    " are placed as one gang",
+                                context.where(group, {}, "")});
+  }
+  fill_leaves(context, pods, workload);
+  if (waiting > 0 && held > 0) {
+    context.warning(group, {}, "",
+                    counted(held, "pod of it has scheduling gates or is being deleted and is",
+                            "pods of it have scheduling gates or are being deleted and are") +
+                        " not placed");
+  } else if (held > 0) {
+    workload.held_by = "scheduling gates or the deletion of " + counted(held, "pod", "pods");
+  }
+  return waiting == 0 && workload.held_by.empty();
 }
 
 }  // namespace tessera::ingest

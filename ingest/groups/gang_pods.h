@@ -2,7 +2,7 @@
 // Fills the leaves of a gang tree with pods: equal pods that wait become a pod set, pods that run
 // are noted by their nodes (gangs.md 1.3).
 //
-// Called by the linking step for each PodGroup. Pods of a leaf go by task priority, time and name
+// Called by the linking step for each pod group. Pods of a leaf go by task priority, time and name
 // (gangs.md 4.2), so that the order of the input does not matter.
 #pragma once
 
@@ -13,14 +13,21 @@
 
 namespace tessera::ingest {
 
-/// A pod that waits or runs, and the position of its leaf in Gang::groups.
+/// Members that wait for a node; more make the gang Invalid.
+inline constexpr std::size_t kMostPodsOfGang = 100'000;
+/// For Workload::held_by.
+inline constexpr const char* kWithoutPods = "its pods, of which none is in the input";
+
+/// A pod that has not ended, and the position of its leaf in Gang::groups.
 struct GangPod {
-  PodObject* pod = nullptr;
+  const PodObject* pod = nullptr;
   std::uint32_t leaf = 0;
 };
 
-/// `workload`: its gang has groups and no pod sets yet. Takes the requests out of the pods. If it
-/// names no queue, it gets that of its first pod with one.
-void add_gang_pods(ReadContext& context, std::vector<GangPod> pods, core::Workload& workload);
+/// `workload`: its gang has groups and no pod sets yet. If it names no queue, it gets that of its
+/// first pod with one. Pods that are gated or being deleted are left out. True: nothing of it
+/// waits.
+bool add_gang_pods(ReadContext& context, const ObjectHeader& group, std::vector<GangPod> pods,
+                   core::Workload& workload);
 
 }  // namespace tessera::ingest

@@ -19,10 +19,13 @@ using topology::TopologySpec;
 
 class GroupLevels {
  public:
-  GroupLevels(ReadContext& context, PodGroupObject& object)
+  GroupLevels(ReadContext& context, const ObjectHeader& header, WrittenLevels& written,
+              core::Workload& workload)
       : context_(context),
-        object_(object),
-        groups_(object.workload.gang.groups),
+        header_(header),
+        written_(written),
+        invalid_(workload.invalid),
+        groups_(workload.gang.groups),
         topologies_(context.inventory.topologies),
         ranks_(groups_.size()) {}
 
@@ -30,7 +33,7 @@ class GroupLevels {
     for (std::size_t i = 0; i < groups_.size(); ++i) resolve(i);
     for (std::size_t i = 0; i < groups_.size(); ++i) tell_useless(i);
     if (derived_for_.empty()) return;
-    context_.warning(object_.header, {}, "",
+    context_.warning(header_, {}, "",
                      "Topology " + shown_names(derived_for_) +
                          " is not in the input: levels are those derived from node labels");
   }
@@ -49,12 +52,17 @@ class GroupLevels {
   std::optional<int> level(const TopologySpec& topology, std::optional<Symbol>& name,
                            const Where& where);
   void invalid(const Where& where, std::string message) {
-    object_.workload.invalid.push_back({ErrorCode::kInvalidInput, std::move(message), where});
+    // The segments of a role have their levels from one field.
+    if (!told_.insert(where.field + message).second) return;
+    invalid_.push_back({ErrorCode::kInvalidInput, std::move(message), where});
   }
   bool was_refused(const std::string& topology) const;
 
   ReadContext& context_;
-  PodGroupObject& object_;
+  const ObjectHeader& header_;
+  WrittenLevels& written_;
+  std::vector<Error>& invalid_;
+  std::set<std::string> told_;
   std::vector<solver::GangGroup>& groups_;
   const std::vector<TopologySpec>& topologies_;
   std::vector<Ranks> ranks_;           // of each group
@@ -73,7 +81,7 @@ bool GroupLevels::was_refused(const std::string& topology) const {
 /// holds no Topology, the one that is derived from node labels stands for any.
 const TopologySpec* GroupLevels::find(std::size_t i) {
   std::string& name = groups_[i].topology.topology;
-  const Where& where = object_.places[i].topology;
+  const Where& where = written_.places[i].topology;
   if (topologies_.size() == 1 && (name.empty() || topologies_[0].derived)) {
     if (!name.empty()) derived_for_.insert(std::exchange(name, {}));
     return &topologies_[0];
@@ -123,19 +131,18 @@ void GroupLevels::resolve(std::size_t i) {
                                    std::pair(&groups_[i].spread.level, GroupWord::kSpread),
                                    std::pair(&groups_[i].balance, GroupWord::kBalance)}) {
     if (*name)
-      annotated.emplace_back(name, &object_.annotated.at({static_cast<std::uint32_t>(i), word}));
+      annotated.emplace_back(name, &written_.annotated.at({static_cast<std::uint32_t>(i), word}));
   }
-  if (topologies_.empty()) return;
   if (!asked.required && !asked.preferred) {
     if (annotated.empty()) return;
-    asked.topology = nearest_topology(i);
-    object_.places[i].topology = *annotated.front().second;
+    if (asked.topology.empty()) asked.topology = nearest_topology(i);
+    written_.places[i].topology = *annotated.front().second;
   }
   Ranks& ranks = ranks_[i];
   ranks.topology = find(i);
   if (ranks.topology == nullptr) return;
-  ranks.required = level(*ranks.topology, asked.required, object_.places[i].required);
-  ranks.preferred = level(*ranks.topology, asked.preferred, object_.places[i].preferred);
+  ranks.required = level(*ranks.topology, asked.required, written_.places[i].required);
+  ranks.preferred = level(*ranks.topology, asked.preferred, written_.places[i].preferred);
   for (const auto& [name, where] : annotated) level(*ranks.topology, *name, *where);
 }
 
@@ -160,7 +167,7 @@ void GroupLevels::tell_useless(std::size_t i) {
     context_.warnings.push_back({ErrorCode::kInvalidInput, message, where});
   };
   if (own.preferred && own.required && *own.preferred < *own.required) {
-    tell(object_.places[i].preferred,
+    tell(written_.places[i].preferred,
          "is coarser than the required level of the group and adds nothing");
   }
   if (!own.required) return;
@@ -169,7 +176,7 @@ void GroupLevels::tell_useless(std::size_t i) {
     const Ranks& above = ranks_[at];
     if (above.topology != own.topology || !above.required) continue;
     if (*own.required < *above.required) {
-      tell(object_.places[i].required,
+      tell(written_.places[i].required,
            "is coarser than the required level of " +
                (at == 0 ? std::string("the whole gang") : "group " + quoted(groups_[at].name)) +
                " and adds nothing");
@@ -178,10 +185,63 @@ void GroupLevels::tell_useless(std::size_t i) {
   }
 }
 
+/// `records` are sorted by `key_of`.
+template <class Record, class Key, class KeyOf>
+const Record* sorted_find(const std::vector<Record>& records, const Key& key, const KeyOf& key_of) {
+  const auto at = std::partition_point(records.begin(), records.end(),
+                                       [&](const Record& each) { return key_of(each) < key; });
+  return at != records.end() && key_of(*at) == key ? &*at : nullptr;
+}
+
+/// Adds those of the flavors of the workload's queue, in its order.
+void add_queue_topologies(const core::Inventory& inventory, const core::Workload& workload,
+                          std::vector<std::string_view>& names) {
+  const auto name = [](const auto& each) { return std::string_view(each.name); };
+  const auto* local =
+      sorted_find(inventory.local_queues, std::tie(workload.namespace_name, workload.queue),
+                  [](const auto& each) { return std::tie(each.namespace_name, each.name); });
+  const auto* queue = local == nullptr
+                          ? nullptr
+                          : sorted_find(inventory.cluster_queues, local->cluster_queue, name);
+  if (queue == nullptr) return;
+  for (const core::ResourceGroup& group : queue->groups) {
+    for (const core::FlavorQuotas& each : group.flavors) {
+      if (const auto* flavor = sorted_find(inventory.flavors, each.flavor, name))
+        names.push_back(flavor->topology);
+    }
+  }
+}
+
 }  // namespace
 
-void resolve_group_levels(ReadContext& context, PodGroupObject& group) {
-  GroupLevels(context, group).resolve();
+const TopologySpec* own_topology(const core::Inventory& inventory, const core::Workload& workload) {
+  const std::vector<TopologySpec>& all = inventory.topologies;
+  if (all.size() < 2) return all.empty() ? nullptr : all.data();
+  std::vector<std::string_view> names;
+  std::set<std::string_view> levels;
+  for (const solver::GangGroup& group : workload.gang.groups) {
+    if (names.empty() && !group.topology.topology.empty()) names.push_back(group.topology.topology);
+    for (const std::optional<Symbol>& level : group.levels()) {
+      if (level && group.topology.topology.empty()) levels.insert(level->view());
+    }
+  }
+  for (const solver::PodSet& pods : workload.gang.pod_sets) {
+    for (const solver::SliceLayer& layer : pods.topology.layers) levels.insert(layer.level.view());
+  }
+  add_queue_topologies(inventory, workload, names);
+  const auto rank = [&](const TopologySpec& each) {
+    const bool lacks = std::any_of(levels.begin(), levels.end(),
+                                   [&](std::string_view level) { return !each.find_level(level); });
+    return std::pair(lacks, std::find(names.begin(), names.end(), each.name) - names.begin());
+  };
+  return &*std::min_element(all.begin(), all.end(),
+                            [&](const auto& a, const auto& b) { return rank(a) < rank(b); });
+}
+
+void resolve_group_levels(ReadContext& context, const ObjectHeader& header, WrittenLevels& written,
+                          core::Workload& workload) {
+  if (!context.inventory.topologies.empty())
+    GroupLevels(context, header, written, workload).resolve();
 }
 
 }  // namespace tessera::ingest

@@ -110,7 +110,7 @@ PodGroups::PodGroups(ReadContext& context) : context_(context) {
   }
   members_.resize(context.pod_groups.size());
   group_of_.resize(context.pods.size());
-  runs_.resize(context.pods.size());
+  in_leaf_.resize(context.pods.size());
   if (by_key_.empty()) return;
   for (std::size_t i = 0; i < context.pods.size(); ++i) {
     const PodObject& pod = context.pods[i];
@@ -133,61 +133,31 @@ bool PodGroups::knows(const ObjectHeader& pod) const {
 
 PodGroups::Gang PodGroups::take(std::size_t position) {
   PodGroupObject& group = context_.pod_groups[position];
-  resolve_group_levels(context_, group);
+  resolve_group_levels(context_, group.header, group.levels, group.workload);
+  Gang gang{group.workload, group.header.role};
   std::vector<GangPod> pods;
-  Gang gang;
-  gang.role = group.header.role;
   Leaves leaves(context_, group);
-  std::int64_t held = 0, running = 0, astray = 0;
+  bool astray = false;
   for (const std::size_t at : members_[position]) {
-    PodObject& pod = context_.pods[at];
+    const PodObject& pod = context_.pods[at];
     if (pod.ended) continue;
     if (pod.header.role == Role::kRequest) gang.role = Role::kRequest;
     const std::optional<std::uint32_t> leaf = leaves.leaf_of(pod);
-    if (!leaf) {
-      ++astray;
-      continue;
-    }
-    const bool bound = !pod.record.node.empty();
-    if (bound ? pod.header.deleted : pod.gated || pod.header.deleted) {
-      held += bound ? 0 : 1;  // a bound one uses its node, but counts for no minimum
-      continue;
-    }
-    running += bound ? 1 : 0;
-    runs_[at] = bound;
-    pods.push_back({&pod, *leaf});
+    astray = astray || !leaf;
+    in_leaf_[at] = leaf.has_value();
+    if (leaf) pods.push_back({&pod, *leaf});
   }
   leaves.tell_rest();
-  const auto waiting = static_cast<std::int64_t>(pods.size()) - running;
-  gang.workload = std::move(group.workload);
   core::Workload& workload = gang.workload;
-  if (static_cast<std::size_t>(waiting) > kMostPodsOfGang) {
-    workload.invalid.push_back({ErrorCode::kLimit,
-                                "Invalid value: " + std::to_string(waiting) +
-                                    " pods wait; at most " + std::to_string(kMostPodsOfGang) +
-                                    " are placed as one gang",
-                                context_.where(group.header, {}, "")});
-  }
-  add_gang_pods(context_, std::move(pods), workload);
+  if (members_[position].empty()) workload.held_by = kWithoutPods;
+  if (pods.empty() && astray) workload.held_by = "its pods, of which none names a leaf of it";
+  gang.settled = add_gang_pods(context_, group.header, std::move(pods), workload);
   for (std::uint32_t g = 0; g < workload.gang.groups.size(); ++g) {
     if (const auto fault = group_fault(workload.gang, g)) {
       workload.invalid.push_back({ErrorCode::kInvalidInput, "Forbidden: " + fault->second,
-                                  group.annotated.at({g, fault->first})});
+                                  group.levels.annotated.at({g, fault->first})});
     }
   }
-  if (waiting > 0 && held > 0) {
-    context_.warning(group.header, {}, "",
-                     counted(held, "pod of it has scheduling gates or is being deleted and is",
-                             "pods of it have scheduling gates or are being deleted and are") +
-                         " not placed");
-  } else if (held > 0) {
-    workload.held_by = "scheduling gates or the deletion of " + counted(held, "pod", "pods");
-  } else if (members_[position].empty()) {
-    workload.held_by = "its pods, of which none is in the input";
-  } else if (waiting + running == 0 && astray > 0) {
-    workload.held_by = "its pods, of which none names a leaf of it";
-  }
-  gang.settled = waiting == 0 && workload.held_by.empty();
   return gang;
 }
 

@@ -12,12 +12,10 @@
 #include <unordered_map>
 #include <vector>
 
+#include "ingest/groups/gang_pods.h"
 #include "ingest/objects/read_context.h"
 
 namespace tessera::ingest {
-
-/// Members that wait for a node; more make the gang Invalid.
-inline constexpr std::size_t kMostPodsOfGang = 100'000;
 
 /// The PodGroup that the annotation of a pod names, or an empty text.
 std::string named_pod_group(const ObjectHeader& pod);
@@ -29,8 +27,8 @@ class PodGroups {
   /// Position in ReadContext::pod_groups of the group that the pod at this position of
   /// ReadContext::pods is a member of.
   std::optional<std::size_t> group_of(std::size_t pod) const { return group_of_[pod]; }
-  /// True for a member that is noted as running in its group. Known once the group is taken.
-  bool runs(std::size_t pod) const { return runs_[pod]; }
+  /// True for a member that names a leaf of its group. Known once the group is taken.
+  bool in_leaf(std::size_t pod) const { return in_leaf_[pod]; }
   /// True if the input holds the PodGroup that the pod names, whoever places the pod.
   bool knows(const ObjectHeader& pod) const;
 
@@ -39,7 +37,7 @@ class PodGroups {
     Role role = Role::kState;  // kRequest if the group or a pod of it came with the request
     bool settled = false;      // nothing of it waits
   };
-  /// The gang of a group, with its pods. Takes them out of the context: call it once a group.
+  /// The gang of a group, with its pods. Call it once a group.
   Gang take(std::size_t group);
 
  private:
@@ -48,7 +46,7 @@ class PodGroups {
   ReadContext& context_;
   std::unordered_map<std::string, std::size_t> by_key_;
   std::vector<std::optional<std::size_t>> group_of_;  // parallel to the pods
-  std::vector<bool> runs_;                            // parallel to the pods
+  std::vector<bool> in_leaf_;                         // parallel to the pods
   std::vector<std::vector<std::size_t>> members_;     // of each group: positions of its pods
 };
 

@@ -1,145 +1,155 @@
 // SPDX-License-Identifier: Apache-2.0
+// Job and CronJob of batch/v1: one role "main" (kinds.md A1; V10 of placement.md 7).
 #include "ingest/kinds/batch_job.h"
 
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/conditions.h"
-#include "ingest/fields/field_errors.h"
+#include "ingest/fields/field_text.h"
 #include "ingest/objects/job_parts.h"
 #include "topology/nodes/integer.h"
 
 namespace tessera::ingest {
 namespace {
 
-constexpr std::string_view kOwnAnnotations = "metadata.annotations";
-
-/// The annotations of the Job itself and the rules that tie them to its spec.
-class JobAnnotations {
- public:
-  JobAnnotations(const ReadContext& context, const ObjectHeader& header, reader::Value root,
-                 core::Workload& workload)
-      : header_(header),
-        root_(root),
-        workload_(workload),
-        errors_(context, header, workload.invalid) {}
-
-  void read(const JobShape& shape);
-
- private:
-  reader::Value at(std::string_view key) const { return root_["metadata"]["annotations"][key]; }
-  static std::string field(std::string_view key) {
-    return member(std::string(kOwnAnnotations), key);
-  }
-  bool elastic() const;
-  void read_minimum(const JobShape& shape);
-  void check_completions(const JobShape& shape);
-  void check_elastic();
-
-  const ObjectHeader& header_;
-  reader::Value root_;
-  core::Workload& workload_;
-  FieldErrors errors_;
-};
-
-bool JobAnnotations::elastic() const {
-  const auto text = annotation_of(header_, annotation::kElastic);
-  return text && parse_go_bool(*text).value_or(false);
-}
-
-/// Partial admission: the minimum is at least 1 and less than the number of pods that run at once.
-/// The message says "between 0", as Kueue's does (kinds.md A1).
-void JobAnnotations::read_minimum(const JobShape& shape) {
-  constexpr std::string_view kKey = annotation::kMinParallelism;
-  const auto text = annotation_of(header_, kKey);
-  if (!text) return;
-  const std::optional<std::int64_t> minimum = topology::parse_integer(*text);
+/// Partial admission. The message says "between 0", as Kueue's does, though 0 is refused.
+void read_min_parallelism(Reading& in, solver::PodSet& pods) {
+  const Cursor asked = in.annotation(annotation::kMinParallelism);
+  if (!asked) return;
+  const std::optional<std::int64_t> minimum = topology::parse_integer(asked.scalar());
   if (!minimum) {
-    errors_.invalid(at(kKey), field(kKey), *text, "must be an integer");
-  } else if (*minimum < 1 || *minimum >= shape.pods()) {
-    errors_.invalid(at(kKey), field(kKey), *text,
-                    "should be between 0 and " + std::to_string(shape.pods() - 1));
+    asked.invalid("must be an integer");
+  } else if (*minimum < 1 || *minimum >= pods.count) {
+    asked.invalid("should be between 0 and " + std::to_string(pods.count - 1));
   } else {
-    workload_.gang.pod_sets[0].min_count = *minimum;
+    pods.min_count = minimum;
   }
-  if (elastic()) {
-    errors_.invalid(at(kKey), field(kKey), *text,
-                    "partial admission and elastic job cannot be used together");
-  }
+  if (is_elastic(*in.header))
+    asked.invalid("partial admission and elastic job cannot be used together");
 }
 
-void JobAnnotations::check_completions(const JobShape& shape) {
-  constexpr std::string_view kKey = annotation::kCompletionsEqual;
-  const auto text = annotation_of(header_, kKey);
-  if (!text) return;
-  const std::optional<bool> wanted = parse_go_bool(*text);
-  if (!wanted) {
-    errors_.invalid(at(kKey), field(kKey), *text, "must be a boolean value");
-    return;
-  }
-  if (!*wanted) return;
-  if (!shape.indexed) {
-    errors_.invalid(at(kKey), field(kKey), *text, "should not be enabled for NonIndexed jobs");
-  }
-  if (shape.completions.value_or(1) != shape.parallelism) {
-    errors_.invalid(
-        root_["spec"], "spec.completions",
-        "should be equal to parallelism when " + std::string(kKey) + " annotation is true");
-  }
+void check_completions(Reading& in, const Cursor& spec, const JobSize& size) {
+  const Cursor asked = in.annotation(annotation::kCompletionsEqual);
+  if (!asked) return;
+  const std::optional<bool> wanted = parse_go_bool(asked.scalar());
+  if (!wanted) asked.invalid("must be a boolean value");
+  if (wanted != true) return;
+  if (!size.indexed) asked.invalid("should not be enabled for NonIndexed jobs");
+  if (size.completions.value_or(1) == size.parallelism) return;
+  spec["completions"].refuse("Invalid value: should be equal to parallelism when " +
+                             std::string(annotation::kCompletionsEqual) + " annotation is true");
 }
 
-/// V10.
-void JobAnnotations::check_elastic() {
-  if (!elastic()) return;
-  const reader::Value annotations = root_["spec"]["template"]["metadata"]["annotations"];
-  const std::string path = "spec.template.metadata.annotations";
-  if (const reader::Value v = annotations[annotation::kRequired]) {
-    errors_.forbidden(v, member(path, annotation::kRequired),
-                      "required topology is not supported with elastic jobs");
-  }
-  if (const reader::Value v = annotations[annotation::kPreferred]) {
-    errors_.forbidden(v, member(path, annotation::kPreferred),
-                      "preferred topology is not supported with elastic jobs");
-  }
+void check_elastic_job(const Cursor& metadata) {
+  if (const Cursor level = metadata.annotation(annotation::kRequired))
+    level.refuse("Forbidden: required topology is not supported with elastic jobs");
+  if (const Cursor level = metadata.annotation(annotation::kPreferred))
+    level.refuse("Forbidden: preferred topology is not supported with elastic jobs");
 }
 
-void JobAnnotations::read(const JobShape& shape) {
-  read_minimum(shape);
-  check_completions(shape);
-  check_elastic();
+/// Older versions of KAI made a group for each pod. Such a pod keeps it. Returns the other pods.
+PodList keep_groups_of_pods(Reading& in) {
+  PodList rest;
+  for (const PodObject* pod : in.pods) {
+    const std::string name = in.kai_name(pod->header.name);
+    if (in.kai_group(name) == nullptr) {
+      rest.push_back(pod);
+    } else {
+      add_gang_of_pods(in, PodList{pod}, 1, pod->header.name).kai.name = name;
+    }
+  }
+  return rest;
+}
+
+void read_job_spec(Reading& in, const Cursor& spec) {
+  const PodList pods = in.kai() ? keep_groups_of_pods(in) : in.pods;
+  if (pods.empty() && !in.pods.empty()) return;
+  const JobSize size = read_job_size(in, spec, false);
+  const TemplateParts parts = template_parts(in, spec.map("template"));
+  GangShape shape;
+  PodRole& role = add_role(in, shape, "main", size.pods(), parts);
+  set_index(role, kCompletionIndexLabel);
+  if (!size.indexed) role.pods.index.reset();
+  read_min_parallelism(in, role.pods);
+  check_completions(in, spec, size);
+  if (is_elastic(*in.header)) check_elastic_job(parts.metadata);
+  for (const char* key : {"scheduling", "schedulingPolicy"}) {  // Kubernetes' own gangs, from 1.36
+    if (spec.value[key].size() > 0) in.not_honoured.push_back(spec[key].path);
+  }
+  GroupDraft& all = make_root_leaf(shape);
+  if (in.kai()) {
+    // To KAI a Job is no gang. That holds only where KAI is said to schedule (kinds.md A1).
+    if (in.input.settings.kai_cluster()) all.min_pods = 1;
+    const Cursor asked = in.annotation(kBatchMinMember);
+    const std::size_t faults = in.findings.invalid.size();
+    if (const auto least = asked.number(0))
+      all.min_pods = checked_minimum(asked, *least, all.count);
+    // KAI runs the Job of a CronJob whatever this annotation says.
+    if (in.handed == Handoff::kAsDefaults) in.only_warn(faults);
+  }
+  shape.describe = [](const core::Origin& origin, ExpectedPod& pod) {
+    pod.labels["batch.kubernetes.io/job-name"] = origin.name;
+  };
+  in.add_gang(finish_shape(in, std::move(shape)), pods);
+}
+
+/// Its Jobs are the workloads. Without any, a request means the Job that it will make.
+void read_cron_job(Reading& in) {
+  if (!in.children("Job").empty()) return in.hand_off(Handoff::kAsDefaults);
+  if (in.header->role == Role::kState) return;
+  const Cursor job = in.root.map("spec").map("jobTemplate");
+  in.overlay(job.map("metadata").value);
+  read_job_spec(in, job.map("spec"));
+}
+
+JobProgress job_progress(reader::Value status) {
+  return {status["active"].integer() > 0,
+          condition_is_true(status, "Complete") || condition_is_true(status, "Failed")};
+}
+
+std::string_view job_of_labels(const ObjectHeader& below) {
+  const std::string_view name = below.label("batch.kubernetes.io/job-name");
+  return name.empty() ? below.label("job-name") : name;  // before Kubernetes 1.27
+}
+
+std::string job_pod_name(const core::Origin& origin, const solver::PodSet&, std::int64_t rank) {
+  return origin.name + "-" + std::to_string(rank);
 }
 
 }  // namespace
 
-void read_batch_job(ReadContext& context, const ObjectHeader& header, reader::Value root) {
-  const std::size_t errors_before = context.error_count();
-  const reader::Value spec = context.map(header, root, "spec", "");
-  const JobShape shape = read_job_shape(context, header, spec, "spec", false);
-  const reader::Value pod_template = context.map(header, spec, "template", "spec");
-  PodSetReading pods =
-      read_pod_template(context, header, pod_template, "spec.template", "main", shape.pods());
-  if (context.error_count() != errors_before) return;
+JobSize read_job_size(Reading& in, const Cursor& spec, bool indexed) {
+  JobSize size{spec.count("parallelism").value_or(1), spec.count("completions"), indexed};
+  const std::string mode = spec.text("completionMode");
+  if (mode.empty()) return size;
+  size.indexed = mode == "Indexed";
+  if (!size.indexed && mode != "NonIndexed") {
+    in.context.errors.push_back(spec["completionMode"].fault(
+        ingest::quoted(mode) + " is unknown (right: NonIndexed, Indexed)"));
+  }
+  return size;
+}
 
-  JobObject job;
-  job.header = header;
-  job.workload = start_workload(header);
-  if (shape.indexed) {
-    if (!pods.pod_set.index) pods.pod_set.index.emplace();
-    pods.pod_set.index->label = kCompletionIndexLabel;
-  } else {
-    pods.pod_set.index.reset();
-  }
-  add_pod_set(job.workload, std::move(pods));
-  add_kai_requests(job.workload, root["metadata"]);
-  for (const char* key : {"scheduling", "schedulingPolicy"}) {  // Kubernetes' own gangs, from 1.36
-    if (spec[key].size() > 0) add_not_honoured(job.workload, std::string("spec.") + key);
-  }
-  check_job_labels(context, header, root, job.workload.invalid);
-  JobAnnotations(context, header, root, job.workload).read(shape);
-  warn_misplaced_annotations(context, header, root["metadata"], "metadata", "spec.template");
-  const reader::Value status = root["status"];
-  job.workload.status.finished =
-      condition_is_true(status, "Complete") || condition_is_true(status, "Failed");
-  job.running = job.workload.status.finished || status["active"].integer().value_or(0) > 0;
-  context.jobs.push_back(std::move(job));
+void register_batch_job(WorkloadKinds& kinds) {
+  kinds.push_back({.group = "batch",
+                   .kind = "Job",
+                   .versions = {"v1"},
+                   .fields = "@object spec{@jobSpec} status{@jobStatus}",
+                   .read = [](Reading& in) { read_job_spec(in, in.root.map("spec")); },
+                   .progress = job_progress,
+                   .named_by = job_of_labels,
+                   .pod_name = job_pod_name,
+                   .elastic = true,
+                   .building_block = true});
+  kinds.push_back({.group = "batch",
+                   .kind = "CronJob",
+                   .versions = {"v1"},
+                   .fields = R"(@object status spec{
+        concurrencyPolicy failedJobsHistoryLimit jobTemplate{metadata{@metadata} spec{@jobSpec}}
+        schedule startingDeadlineSeconds successfulJobsHistoryLimit suspend timeZone})",
+                   .owns = Owns::kWorkloads,
+                   .read = read_cron_job,
+                   .pod_name = job_pod_name,
+                   .building_block = true});
 }
 
 }  // namespace tessera::ingest

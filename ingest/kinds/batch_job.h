@@ -1,16 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads a batch/v1 Job into a workload with one pod set "main" (kinds.md A1; rules V1..V8 and V10
-// of placement.md 7).
-//
-// Called through ingest/kinds/registry.cpp. A fault that leaves no usable job (a negative or
-// non-integer parallelism) is an error, and the job is left out. A broken rule of validation makes
-// the workload Invalid.
+// The batch/v1 JobSpec, for the kinds that hold one (kinds.md A1).
 #pragma once
 
-#include "ingest/objects/read_context.h"
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "ingest/drafts/shapes.h"
 
 namespace tessera::ingest {
 
-void read_batch_job(ReadContext& context, const ObjectHeader& header, reader::Value root);
+inline constexpr std::string_view kBatchMinMember = "kai.scheduler/batch-min-member";
+
+/// How many pods of a JobSpec run at once, and whether they carry an index.
+struct JobSize {
+  std::int64_t parallelism = 1;
+  std::optional<std::int64_t> completions;  // absent: a work queue
+  bool indexed = false;
+
+  std::int64_t pods() const { return std::min(parallelism, completions.value_or(parallelism)); }
+};
+
+/// `indexed`: the completion mode if none is written.
+JobSize read_job_size(Reading& in, const Cursor& spec, bool indexed);
+
+inline constexpr std::string_view kCompletionIndexLabel =
+    "batch.kubernetes.io/job-completion-index";
 
 }  // namespace tessera::ingest

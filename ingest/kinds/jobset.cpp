@@ -1,160 +1,183 @@
 // SPDX-License-Identifier: Apache-2.0
+// JobSet: a role for each replicated job. Under KAI's rules, and where jobs own their domains, a
+// leaf for each child job.
 #include "ingest/kinds/jobset.h"
 
 #include <algorithm>
+#include <set>
 
 #include "ingest/annotations/annotation_keys.h"
+#include "ingest/annotations/foreign_requests.h"
 #include "ingest/fields/conditions.h"
-#include "ingest/fields/field_errors.h"
+#include "ingest/fields/field_text.h"
 #include "ingest/fields/fields.h"
-#include "ingest/kinds/group_rules.h"
-#include "ingest/objects/job_parts.h"
+#include "topology/text/wording.h"
 
 namespace tessera::ingest {
 namespace {
 
-constexpr std::string_view kExclusive = "alpha.jobset.sigs.k8s.io/exclusive-topology";
-constexpr std::string_view kJobIndexLabel = "jobset.sigs.k8s.io/job-index";
+constexpr std::string_view kJobSetExclusive = "alpha.jobset.sigs.k8s.io/exclusive-topology";
+constexpr const char* kJobSetLabel = "jobset.sigs.k8s.io/jobset-name";
+constexpr const char* kReplicatedJobLabel = "jobset.sigs.k8s.io/replicatedjob-name";
 
-class JobSetReader {
- public:
-  JobSetReader(ReadContext& context, const ObjectHeader& header, reader::Value root)
-      : context_(context), header_(header), root_(root) {
-    job_.header = header;
-    job_.workload = start_workload(header);
+constexpr std::string_view kJobSetFields = R"(@object
+    spec{
+      coordinator{jobIndex podIndex replicatedJob}
+      failurePolicy{
+        maxRestarts restartStrategy
+        rules[action name onJobFailureMessagePatterns onJobFailureReasons targetReplicatedJobs]}
+      managedBy network{enableDNSHostnames publishNotReadyAddresses subdomain}
+      replicatedJobs[
+        dependsOn[name status] groupName name replicas template{metadata{@metadata} spec{@jobSpec}}
+        network{enableDNSHostnames publishNotReadyAddresses subdomain}]
+      startupPolicy{startupPolicyOrder} successPolicy{operator targetReplicatedJobs}
+      suspend ttlSecondsAfterFinished
+      volumeClaimPolicies[
+        retentionPolicy{whenDeleted}
+        templates[apiVersion kind metadata{@metadata} spec{@claimSpec} status]]}
+    status{
+      @conditions currentInPlaceRestartAttempt previousInPlaceRestartAttempt
+      replicatedJobsStatus[
+        active failed jobRestarts jobRestartsCountTowardsMax name ready succeeded suspended]
+      restarts restartsCountTowardsMax terminalState})";
+
+void add_child_jobs(Reading& in, const ReplicatedJob& job, PodRole& role, GroupDraft& group) {
+  const Cursor own = job.metadata.annotation(kJobSetExclusive);
+  const auto exclusive = level_at(in, own ? own : in.annotation(kJobSetExclusive));
+  if (!in.kai() && !exclusive) return;
+  std::int64_t least = job.size.pods();
+  if (in.kai()) {
+    const Cursor asked = job.metadata.annotation(kBatchMinMember);
+    least = checked_minimum(asked, asked.number(1).value_or(least), least);
   }
-
-  void read();
-
- private:
-  void read_replicated_job(reader::Value value, const std::string& path);
-  std::string read_name(reader::Value value, const std::string& path);
-  std::int64_t pod_count(reader::Value at, const std::string& path, std::int64_t replicas,
-                         std::int64_t pods_per_job);
-  void check_exclusive(reader::Value metadata);
-  void check_elastic();
-  bool running() const;
-
-  ReadContext& context_;
-  const ObjectHeader& header_;
-  reader::Value root_;
-  JobObject job_;
-  std::vector<TemplatePlace> places_;
-};
-
-void JobSetReader::check_exclusive(reader::Value metadata) {
-  if (!metadata["annotations"][kExclusive]) return;
-  add_not_honoured(job_.workload, "exclusive topology (" + std::string(kExclusive) + ")");
+  const SharedTopology levels = kai_constraint(in, job.metadata);
+  if (job.size.pods() == 0)
+    group.min_pods = group.count = job.replicas;  // a leaf each all the same
+  cut_leaf(group, std::max<std::int64_t>(1, job.size.pods()), group.name + "-replica-",
+           job.at["replicas"]);
+  role.needs = PodRole::Needs::kSubIndex;
+  role.pods.index = role.kueue.index;
+  for (GroupDraft& child : group.children) {
+    child.min_pods = least;
+    child.count = job.size.pods();
+    child.topology = levels;
+    if (exclusive) child.exclusive = {exclusive, solver::ExclusiveScope::kAllNamespaces};
+  }
 }
 
-std::string JobSetReader::read_name(reader::Value value, const std::string& path) {
-  std::string name = read_required(context_, header_, value, "name", path);
-  // Kueue writes pod set names in lower case.
-  std::transform(name.begin(), name.end(), name.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+/// Older versions of KAI made flat groups: one for the set, or one for each replicated job.
+bool keeps_flat_groups(Reading& in, const std::vector<ReplicatedJob>& jobs) {
+  const auto is_old = [&](const std::string& name) {
+    const PodGroupObject* group = in.kai_group(name);
+    return group != nullptr && group->workload.gang.groups.size() == 1;
+  };
+  const bool each = std::any_of(jobs.begin(), jobs.end(), [&](const ReplicatedJob& job) {
+    return is_old(in.kai_name() + "-" + job.name);
   });
-  for (const solver::PodSet& other : job_.workload.gang.pod_sets) {
-    if (name.empty() || other.name != name) continue;
-    context_.error(header_, value["name"], path + ".name",
-                   quoted(name) + " is the name of another replicated job");
-  }
-  return name;
+  if (!each && !is_old(in.kai_name())) return false;
+  const std::int64_t least = in.annotation(kBatchMinMember).number(1).value_or(1);
+  for (const auto& [job, pods] : in.pods_by(each ? kReplicatedJobLabel : ""))
+    add_gang_of_pods(in, pods, least, job);
+  return true;
 }
 
-/// The number of pods of a replicated job. More than 32 bits can hold is an error.
-std::int64_t JobSetReader::pod_count(reader::Value at, const std::string& path,
-                                     std::int64_t replicas, std::int64_t pods_per_job) {
-  const std::int64_t count = topology::saturating_mul(replicas, pods_per_job);
-  if (count <= INT32_MAX) return count;
-  context_.error(header_, at, path + ".replicas",
-                 std::to_string(replicas) + " jobs of " + std::to_string(pods_per_job) +
-                     " pods are more than 2147483647 pods");
-  return 0;
+void read_jobset(Reading& in) {
+  const std::vector<ReplicatedJob> jobs = read_replicated_jobs(in, in.root.map("spec"));
+  if (in.kai() && keeps_flat_groups(in, jobs)) return;
+  GangShape shape = jobset_shape(in, jobs);
+  check_pod_set_groups(in, shape);
+  in.add_gang(finish_shape(in, std::move(shape)), in.pods);
 }
 
-void JobSetReader::read_replicated_job(reader::Value value, const std::string& path) {
-  const std::string name = read_name(value, path);
-  const std::int64_t replicas =
-      context_.integer(header_, value, "replicas", path, 0, INT32_MAX).value_or(1);
-  const reader::Value job_template = context_.map(header_, value, "template", path);
-  const std::string job_path = path + ".template";
-  const reader::Value job_spec = context_.map(header_, job_template, "spec", job_path);
-  const std::string spec_path = job_path + ".spec";
-  const JobShape shape = read_job_shape(context_, header_, job_spec, spec_path, true);
-  const std::int64_t count = pod_count(value["replicas"], path, replicas, shape.pods());
-
-  const std::string pods_path = spec_path + ".template";
-  const reader::Value pod_template = context_.map(header_, job_spec, "template", spec_path);
-  PodSetReading pods =
-      read_pod_template(context_, header_, pod_template, pods_path, name, count, shape.pods());
-  if (shape.indexed) {
-    if (!pods.pod_set.index) pods.pod_set.index.emplace();
-    pods.pod_set.index->label = kCompletionIndexLabel;
-    pods.pod_set.index->sub_label = kJobIndexLabel;
-    pods.pod_set.index->sub_count = replicas;
-  } else {
-    pods.pod_set.index.reset();
+JobProgress jobset_progress(reader::Value status) {
+  JobProgress progress;
+  progress.finished = condition_is_true(status, "Completed") ||
+                      condition_is_true(status, "Failed") ||
+                      !status["terminalState"].text().empty();
+  for (reader::Value v = status["replicatedJobsStatus"].first(); v; v = v.next()) {
+    progress.running = progress.running || v["active"].integer() > 0;
   }
-  add_pod_set(job_.workload, std::move(pods));
-  places_.push_back({pod_template, pods_path});
-  check_exclusive(job_template["metadata"]);
-  add_kai_requests(job_.workload, job_template["metadata"]);
-  warn_misplaced_annotations(context_, header_, job_template["metadata"], job_path + ".metadata",
-                             pods_path);
-  warn_keys_of_the_job(context_, header_, job_template["metadata"], job_path + ".metadata");
-}
-
-/// V10 allows elastic Jobs only, not JobSets.
-void JobSetReader::check_elastic() {
-  const auto text = annotation_of(header_, annotation::kElastic);
-  if (!text || !parse_go_bool(*text).value_or(false)) return;
-  FieldErrors errors(context_, header_, job_.workload.invalid);
-  errors.forbidden(root_["metadata"]["annotations"][annotation::kElastic],
-                   member("metadata.annotations", annotation::kElastic),
-                   "elastic job is not supported for \"" + header_.api_version + ", Kind=JobSet\"");
-}
-
-bool JobSetReader::running() const {
-  const reader::Value jobs = root_["status"]["replicatedJobsStatus"];
-  for (reader::Value v = jobs.first(); v; v = v.next()) {
-    if (v["active"].integer().value_or(0) > 0) return true;
-  }
-  return false;
-}
-
-void JobSetReader::read() {
-  const std::size_t errors_before = context_.error_count();
-  const reader::Value spec = context_.map(header_, root_, "spec", "");
-  const reader::Value jobs = context_.sequence(header_, spec, "replicatedJobs", "spec");
-  if (!context_.few_enough(header_, jobs, "replicatedJobs", "spec")) return;
-  std::size_t index = 0;
-  for (reader::Value v = jobs.first(); v; v = v.next()) {
-    read_replicated_job(v, item("spec.replicatedJobs", index++));
-  }
-  if (jobs.size() == 0 && context_.error_count() == errors_before) {
-    context_.error(header_, spec, "spec.replicatedJobs", "is missing or empty");
-  }
-  if (context_.error_count() != errors_before) return;
-
-  check_job_labels(context_, header_, root_, job_.workload.invalid);
-  check_groups(context_, header_, places_, job_.workload);
-  check_elastic();
-  check_exclusive(root_["metadata"]);
-  add_kai_requests(job_.workload, root_["metadata"]);
-  warn_misplaced_annotations(context_, header_, root_["metadata"], "metadata",
-                             "spec.replicatedJobs[].template.spec.template");
-  const reader::Value status = root_["status"];
-  job_.workload.status.finished = condition_is_true(status, "Completed") ||
-                                  condition_is_true(status, "Failed") ||
-                                  !status["terminalState"].text().empty();
-  job_.running = job_.workload.status.finished || running();
-  context_.jobs.push_back(std::move(job_));
+  return progress;
 }
 
 }  // namespace
 
-void read_jobset(ReadContext& context, const ObjectHeader& header, reader::Value root) {
-  JobSetReader(context, header, root).read();
+std::vector<ReplicatedJob> read_replicated_jobs(Reading& in, const Cursor& spec) {
+  const std::size_t errors = in.context.error_count();
+  std::vector<ReplicatedJob> jobs;
+  std::set<std::string> names;
+  for (const Cursor& at : spec.list("replicatedJobs")) {
+    const std::string name =
+        lower_case(read_required(in.context, *in.header, at.value, "name", at.path));
+    if (!name.empty() && !names.insert(name).second) {
+      in.context.errors.push_back(
+          at["name"].fault(ingest::quoted(name) + " is the name of another replicated job"));
+    }
+    const Cursor job = at.map("template"), job_spec = job.map("spec");
+    jobs.push_back({at, name, at.count("replicas").value_or(1), read_job_size(in, job_spec, true),
+                    job.map("metadata"), template_parts(in, job_spec.map("template"))});
+  }
+  if (jobs.empty() && in.context.error_count() == errors) {
+    in.context.error(*in.header, spec.value, spec["replicatedJobs"].path, "is missing or empty");
+  }
+  return jobs;
+}
+
+GangShape jobset_shape(Reading& in, const std::vector<ReplicatedJob>& jobs) {
+  GangShape shape;
+  shape.role_label = kReplicatedJobLabel;
+  std::set<std::string> later;
+  std::int64_t groups = 0;
+  for (const ReplicatedJob& job : jobs) {
+    const std::int64_t count = pod_count(in, job.at["replicas"], job.replicas, job.size.pods());
+    PodRole& role = add_role(in, shape, job.name, count, job.pods, job.size.pods());
+    set_index(role, kCompletionIndexLabel);
+    role.kueue.index->sub_label = "jobset.sigs.k8s.io/job-index";
+    role.kueue.index->sub_count = job.replicas;
+    role.pods.index = job.size.indexed ? role.kueue.index : std::nullopt;
+    for (std::string& phrase : kai_requests(job.metadata.value))
+      in.not_honoured.push_back(std::move(phrase));
+    warn_misplaced_annotations(in.context, *in.header, job.metadata.value, job.metadata.path,
+                               job.pods.metadata.path);
+    warn_misspelt_annotations(in.context, *in.header, job.metadata.value, job.metadata.path);
+    warn_keys_of_the_job(in.context, *in.header, job.metadata.value, job.metadata.path);
+    for (const Cursor& before : job.at.list("dependsOn")) {
+      if (before.text("status") == "Complete" || later.contains(before.text("name")))
+        later.insert(job.name);
+    }
+    if (job.replicas == 0 || groups > kMostGroupsOfObject) continue;
+    GroupDraft& group = add_leaf(shape);
+    group.later_phase =
+        later.contains(job.name) && !in.header->annotations.contains(kBatchMinMember);
+    add_child_jobs(in, job, role, group);
+    groups += std::ssize(group.children);
+  }
+  if (const auto least = in.kai() ? in.annotation(kBatchMinMember).number(1) : std::nullopt) {
+    shape.root.min_children = std::min(*least, std::ssize(shape.root.children));
+  }
+  shape.describe = [](const core::Origin& origin, ExpectedPod& pod) {
+    pod.labels[kJobSetLabel] = origin.name;
+  };
+  return shape;
+}
+
+std::string jobset_pod_name(const core::Origin& origin, const solver::PodSet& pods,
+                            std::int64_t rank) {
+  const std::int64_t jobs = pods.index ? std::max<std::int64_t>(1, pods.index->sub_count) : 1;
+  const std::int64_t each = std::max<std::int64_t>(1, pods.count / jobs);
+  return origin.name + "-" + pods.name + "-" + std::to_string(rank / each) + "-" +
+         std::to_string(rank % each);
+}
+
+void register_jobset(WorkloadKinds& kinds) {
+  kinds.push_back({.group = "jobset.x-k8s.io",
+                   .kind = "JobSet",
+                   .versions = {"v1alpha2"},
+                   .fields = kJobSetFields,
+                   .read = read_jobset,
+                   .progress = jobset_progress,
+                   .named_by = [](const ObjectHeader& below) { return below.label(kJobSetLabel); },
+                   .pod_name = jobset_pod_name});
 }
 
 }  // namespace tessera::ingest

@@ -1,16 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads a jobset.x-k8s.io JobSet into a workload with one pod set for each replicated job (kinds.md
-// A2; V1..V9 of placement.md 7).
-//
-// Called through ingest/kinds/registry.cpp. All replicated jobs are reserved together, whatever
-// dependsOn and startupPolicy say. If a slice level has no size, each child job is a slice, and a
-// warning says so.
+// The replicated jobs of a JobSet, for the kinds that make one (kinds.md A2).
 #pragma once
 
-#include "ingest/objects/read_context.h"
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "ingest/kinds/batch_job.h"
 
 namespace tessera::ingest {
 
-void read_jobset(ReadContext& context, const ObjectHeader& header, reader::Value root);
+struct ReplicatedJob {
+  Cursor at;
+  std::string name;
+  std::int64_t replicas = 1;
+  JobSize size;
+  Cursor metadata;  // of its Job template
+  TemplateParts pods;
+};
+
+/// `spec`: a JobSetSpec.
+std::vector<ReplicatedJob> read_replicated_jobs(Reading& in, const Cursor& spec);
+
+/// Role i is of job i. All jobs are reserved together, whatever dependsOn and startupPolicy say.
+GangShape jobset_shape(Reading& in, const std::vector<ReplicatedJob>& jobs);
+
+/// "<name>-<replicated job>-<job index>-<i>"
+std::string jobset_pod_name(const core::Origin& origin, const solver::PodSet& pods,
+                            std::int64_t rank);
 
 }  // namespace tessera::ingest

@@ -3,11 +3,7 @@
 
 #include <algorithm>
 
-#include "ingest/kinds/batch_job.h"
-#include "ingest/kinds/field_tables.h"
-#include "ingest/kinds/jobset.h"
-#include "ingest/kinds/pod_group.h"
-#include "ingest/kinds/workload_object.h"
+#include "ingest/fields/field_tables.h"
 #include "ingest/objects/class_objects.h"
 #include "ingest/objects/kai_queues.h"
 #include "ingest/objects/limit_ranges.h"
@@ -15,6 +11,8 @@
 #include "ingest/objects/pods.h"
 #include "ingest/objects/queue_objects.h"
 #include "ingest/objects/topology_objects.h"
+#include "ingest/workloads/pod_group.h"
+#include "ingest/workloads/workload_object.h"
 
 namespace tessera::ingest {
 namespace {
@@ -54,6 +52,16 @@ auto& runtime_classes(ReadContext& c) { return c.runtime_classes; }
 auto& workload_objects(ReadContext& c) { return c.workload_objects; }
 auto& pod_groups(ReadContext& c) { return c.pod_groups; }
 auto& jobs(ReadContext& c) { return c.jobs; }
+
+auto& references(ReadContext& c) { return c.references; }
+
+void keep_object(ReadContext& context, const ObjectHeader& header, reader::Value root) {
+  const WorkloadKind* kind = find_workload_kind(header.group, header.kind);
+  auto text = std::make_shared<reader::Document>();
+  text->copy(root);
+  (kind->owns == Owns::kNothing ? context.references : context.jobs)
+      .push_back({header, kind, std::move(text)});
+}
 
 std::vector<KindReader> make_kinds() {
   constexpr std::string_view kKueue = "kueue.x-k8s.io";
@@ -95,18 +103,44 @@ std::vector<KindReader> make_kinds() {
        read_workload_priority_class, shelf<workload_priority_classes>()},
       {kKueue, "Workload", beta, true, kAll, KindRole::kWorkload, read_workload,
        shelf<workload_objects>()},
-      {"batch", "Job", v1, true, kAll, KindRole::kJob, read_batch_job, shelf<jobs>()},
-      {"jobset.x-k8s.io", "JobSet", v1alpha2, true, kAll, KindRole::kJob, read_jobset,
-       shelf<jobs>()},
   };
 }
 
 }  // namespace
 
+#define TESSERA_KIND(file) void register_##file(WorkloadKinds&);
+TESSERA_KIND_FILES
+#undef TESSERA_KIND
+
+const WorkloadKinds& workload_kinds() {
+  static const WorkloadKinds kKinds = [] {
+    WorkloadKinds kinds;
+#define TESSERA_KIND(file) register_##file(kinds);
+    TESSERA_KIND_FILES
+#undef TESSERA_KIND
+    return kinds;
+  }();
+  return kKinds;
+}
+
+const WorkloadKind* find_workload_kind(std::string_view group, std::string_view kind) {
+  for (const WorkloadKind& each : workload_kinds()) {
+    if (each.kind == kind && each.group == group) return &each;
+  }
+  return nullptr;
+}
+
 std::span<const KindReader> known_kinds() {
   static const std::vector<KindReader> kKinds = [] {
     std::vector<KindReader> kinds = make_kinds();
-    for (KindReader& kind : kinds) kind.fields = field_tree_of(kind.group, kind.kind);
+    for (KindReader& kind : kinds) kind.table = field_table_of(kind.group, kind.kind);
+    for (const WorkloadKind& each : workload_kinds()) {
+      if (each.bundle != nullptr) continue;  // pods have a reader of their own
+      const bool job = each.owns != Owns::kNothing;
+      kinds.push_back({each.group, each.kind, each.versions, each.namespaced, HeaderParts::kAll,
+                       job ? KindRole::kJob : KindRole::kOther, keep_object,
+                       job ? shelf<jobs>() : shelf<references>(), each.fields});
+    }
     return kinds;
   }();
   return kKinds;
@@ -122,12 +156,6 @@ const KindReader* find_kind(std::string_view group, std::string_view kind) {
 
 bool makes_workloads(const KindReader& kind) {
   return kind.role == KindRole::kJob || kind.role == KindRole::kWorkload;
-}
-
-GroupVersion split_api_version(std::string_view api_version) {
-  const std::size_t slash = api_version.find('/');
-  if (slash == std::string_view::npos) return {"", api_version};
-  return {api_version.substr(0, slash), api_version.substr(slash + 1)};
 }
 
 }  // namespace tessera::ingest

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Registry: which kinds are read, in which versions, by which reader.
 //
-// Called by the loader. A new kind is one row in registry.cpp and a reader in a file of its own.
-// One object gives at most one record, so that a later version of the same object can replace it.
+// A workload kind is one file of this folder: NAME.cpp defines register_NAME(), and the build lists
+// the files. Other objects (nodes, queues) are rows in registry.cpp. One object gives at most one
+// record, so that a later version of the same object can replace it.
 #pragma once
 
 #include <span>
@@ -10,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "ingest/drafts/workload_kind.h"
 #include "ingest/fields/field_tree.h"
 #include "ingest/fields/metadata.h"
 #include "ingest/objects/read_context.h"
@@ -28,20 +30,20 @@ enum class KindRole : std::uint8_t {
   kQueue,     // its presence means that the input has queues (ux.md rule 1)
   kFlavor,    // its presence means that the input has flavors
   kTopology,  // its presence means that no topology is derived
-  kJob,       // owns pods: its unbound pods are never gangs of their own
+  kJob,       // a workload kind
   kWorkload,  // makes workloads, but owns no pods
   kPodGroup,  // makes a workload of pods that name it, and none without them
 };
 
 struct KindReader {
   std::string_view group, kind;
-  std::vector<std::string_view> versions;
+  std::vector<std::string_view> versions;  // empty: any
   bool namespaced = false;
   HeaderParts parts = HeaderParts::kAll;
   KindRole role = KindRole::kOther;
   void (*read)(ReadContext&, const ObjectHeader&, reader::Value) = nullptr;
   Shelf shelf;
-  const FieldTree* fields = nullptr;  // what such an object can have
+  std::string_view table = {};  // the fields that such an object can have: field_tree_of()
 };
 
 std::span<const KindReader> known_kinds();
@@ -52,10 +54,8 @@ const KindReader* find_kind(std::string_view group, std::string_view kind);
 /// True if such an object may stand for a workload.
 bool makes_workloads(const KindReader& kind);
 
-/// "kueue.x-k8s.io" and "v1beta2"; the group of "v1" is empty.
-struct GroupVersion {
-  std::string_view group, version;
-};
-GroupVersion split_api_version(std::string_view api_version);
+const WorkloadKinds& workload_kinds();
+/// Null if the kind is not known.
+const WorkloadKind* find_workload_kind(std::string_view group, std::string_view kind);
 
 }  // namespace tessera::ingest

@@ -6,13 +6,16 @@
 #include <set>
 #include <tuple>
 
+#include "ingest/drafts/shapes.h"
 #include "ingest/fields/shown_names.h"
+#include "ingest/groups/controllers.h"
+#include "ingest/groups/draft_workload.h"
 #include "ingest/groups/pod_groups.h"
-#include "ingest/link/controllers.h"
 #include "ingest/link/names.h"
-#include "ingest/link/owners.h"
+#include "ingest/link/shown_gangs.h"
 #include "ingest/link/unplaced_pods.h"
 #include "ingest/link/unsized.h"
+#include "ingest/link/workload_index.h"
 #include "ingest/objects/job_parts.h"
 #include "topology/text/wording.h"
 
@@ -22,48 +25,59 @@ namespace {
 /// A workload of the result, before all workloads are sorted.
 struct Linked {
   core::Workload workload;
-  ObjectHeader header;
+  const ObjectHeader* header = nullptr;
   Role role = Role::kState;
   bool running = false;      // its job has active pods or is finished: not to be placed
   bool from_object = false;  // a Workload object: it has a name
+  bool of_pods = false;      // its pod sets are the given pods that wait
+  std::size_t position = 0;  // in the result
 };
 
 class Linker {
  public:
-  Linker(ReadContext& context, Priorities& priorities)
-      : context_(context), owners_(context), pod_groups_(context), priorities_(priorities) {}
+  Linker(ReadContext& context, Priorities& priorities, Keep keep)
+      : context_(context),
+        keep_(keep),
+        owners_(context),
+        workloads_(context, owners_),
+        pod_groups_(context),
+        priorities_(priorities),
+        members_(context.pods.size()) {}
 
-  LinkedWorkloads link();
+  LinkedWorkloads link(const config::KindSettings& settings);
 
  private:
   void add_workload_objects();
   void add_pod_groups();
-  void add_jobs();
-  void join(Linked& into, const JobObject& job);
+  void add_gang(GangDraft& gang);
+  std::optional<std::size_t> pod_group_of(const GangDraft& gang) const;
+  void join(Linked& into, const GangDraft& gang);
   void join(Linked& into, PodGroups::Gang gang);
-  std::string missing_owner(const ObjectHeader& job) const;
   void add_pod(std::size_t at);
-  void add_unbound_pod(PodObject& pod);
   std::optional<std::size_t> workload_of(std::size_t pod) const;
   void name_all();
   void name_pods();
   std::int64_t time_of_new_objects() const;
   LinkedWorkloads store();
-
-  /// Position in linked_ of a root.
-  std::size_t position(const Root& root) const {
-    return root.kind == Root::Kind::kWorkload ? root.position : job_positions_[root.position];
+  void keep_grouping(Grouping& grouping);
+  std::size_t position(const PodObject& pod) const {
+    return static_cast<std::size_t>(&pod - context_.pods.data());
   }
 
   ReadContext& context_;
-  OwnerIndex owners_;
+  const Keep keep_;
+  OwnerForest owners_;
+  WorkloadIndex workloads_;
   PodGroups pod_groups_;
   Priorities& priorities_;
-  std::vector<Linked> linked_;                // Workload objects first, in their order
-  std::vector<std::size_t> group_positions_;  // in linked_, of each PodGroup
-  std::vector<std::size_t>
-      job_positions_;  // for each job that is its own root: its position in linked_
-  std::map<std::size_t, std::size_t> gang_of_job_;      // of roots that a PodGroup stands for
+  std::vector<Linked> linked_;                             // Workload objects first, in their order
+  std::vector<std::size_t> group_positions_;               // in linked_, of each PodGroup
+  std::map<OwnerForest::Node, std::size_t> group_of_job_;  // in linked_, of the owners of PodGroups
+  struct Member {
+    std::optional<std::size_t> of;  // in linked_
+    bool in_leaf = false;
+  };
+  std::vector<Member> members_;                         // parallel to the pods
   std::vector<std::optional<std::size_t>> pod_owners_;  // parallel to inventory.pods
   UnsizedPodSets unsized_{context_.pod_resources};
   std::set<std::string> running_pods_, ended_pods_;  // of -f, that belong to no workload
@@ -72,27 +86,29 @@ class Linker {
 };
 
 void Linker::add_workload_objects() {
-  for (const auto& [header, read] : context_.workload_objects) {
-    Linked linked{read, header, header.role, false, true};
+  for (auto& [header, read] : context_.workload_objects) {
+    Linked linked{std::move(read), &header, header.role, false, true};
     priorities_.resolve_object(header, linked.workload);
     const ObjectHeader::Owner* owner = controller_of(header);
     if (owner != nullptr && !owner->kind.empty() && !owner->name.empty()) {
-      linked.workload.origin = {owner->api_version, owner->kind, owner->name, owner->uid};
+      linked.workload.origin = {owner->api_version, owner->kind, owner->name, owner->uid,
+                                replica_of_workload(header)};
     }
     unsized_.add(linked_.size(), linked.workload);
     linked_.push_back(std::move(linked));
   }
 }
 
-/// Adds what a job says about the workload that stands for it. A finished child job does not mean
-/// that its parent runs: the other child jobs may still wait. If the workload's own job is
+/// Adds what a job says about the Workload object that stands for it. If the workload's own job is
 /// finished, so is the workload, though its object does not say so yet.
-void Linker::join(Linked& into, const JobObject& job) {
-  if (job.header.role == Role::kRequest) into.role = Role::kRequest;
-  const bool same =
-      into.workload.origin.kind == job.header.kind && into.workload.origin.name == job.header.name;
-  into.running = into.running || (job.running && (same || !job.workload.status.finished));
-  if (!same || !job.workload.status.finished || into.workload.status.finished) return;
+void Linker::join(Linked& into, const GangDraft& gang) {
+  const bool same = into.workload.origin.kind == gang.origin.kind &&
+                    into.workload.origin.name == gang.origin.name;
+  into.running = into.running || gang.progress.running;
+  if (!into.workload.gang.is_tree() && !is_flat(*gang.shape))
+    add_not_honoured(into.workload, "the groups of " + gang.origin.display() +
+                                        ", since its Workload object has none");
+  if (!same || !gang.progress.finished || into.workload.status.finished) return;
   into.workload.status.finished = true;
   if (into.workload.status.admission) {
     ended_.insert(into.workload.key() + " (" + into.workload.origin.display() + ")");
@@ -105,21 +121,19 @@ void Linker::add_pod_groups() {
   for (std::size_t i = 0; i < context_.pod_groups.size(); ++i) {
     PodGroups::Gang gang = pod_groups_.take(i);
     const ObjectHeader& header = context_.pod_groups[i].header;
-    std::optional<std::size_t> at = owners_.workload_made_for(header);
+    std::optional<std::size_t> at = workloads_.made_for(header);
     if (at) {
       join(linked_[*at], std::move(gang));
     } else {
       at = linked_.size();
-      linked_.push_back({std::move(gang.workload), header, gang.role, gang.settled, false});
+      linked_.push_back({std::move(gang.workload), &header, gang.role, gang.settled, false, true});
       priorities_.resolve_pod_group(header, linked_.back().workload);
     }
     group_positions_.push_back(*at);
     for (const ObjectHeader::Owner& owner : header.owners) {
-      const std::optional<std::size_t> job = owners_.named_job(header, owner);
-      if (!job || owners_.root_of_job(*job).kind != Root::Kind::kJob) continue;
-      const std::size_t root = owners_.root_of_job(*job).position;
-      gang_of_job_.emplace(root, *at);
-      if (context_.jobs[root].header.role == Role::kRequest) linked_[*at].role = Role::kRequest;
+      group_of_job_.emplace(owners_.find(split_api_version(owner.api_version).group, owner.kind,
+                                         header.namespace_name, owner.name),
+                            *at);
     }
   }
 }
@@ -127,6 +141,7 @@ void Linker::add_pod_groups() {
 /// While a Workload object waits, its PodGroup says what groups and pods its gang has now.
 void Linker::join(Linked& into, PodGroups::Gang gang) {
   if (gang.role == Role::kRequest) into.role = Role::kRequest;
+  into.of_pods = true;
   core::Workload& workload = into.workload;
   const core::WorkloadStatus& status = workload.status;
   if (status.admission || status.quota_reserved || status.finished) return;
@@ -139,71 +154,77 @@ void Linker::join(Linked& into, PodGroups::Gang gang) {
   into.running = gang.settled;
 }
 
-void Linker::add_jobs() {
-  job_positions_.resize(context_.jobs.size());
-  for (std::size_t i = 0; i < context_.jobs.size(); ++i) {
-    const Root root = owners_.root_of_job(i);
-    if (root.kind != Root::Kind::kJob || root.position != i) continue;
-    const JobObject& job = context_.jobs[i];
-    job_positions_[i] = linked_.size();
-    if (const auto gang = gang_of_job_.find(i); gang != gang_of_job_.end()) {
-      job_positions_[i] = gang->second;
-      continue;
-    }
-    linked_.push_back({job.workload, job.header, job.header.role, job.running, false});
-    core::Workload& workload = linked_.back().workload;
-    priorities_.resolve(job.header, workload);
-    if (workload.held_by.empty()) workload.held_by = missing_owner(job.header);
+/// Position in linked_ of the PodGroup of KAI that stands for a gang.
+std::optional<std::size_t> Linker::pod_group_of(const GangDraft& gang) const {
+  if (gang.kai.existing != nullptr)
+    return group_positions_[static_cast<std::size_t>(gang.kai.existing -
+                                                     context_.pod_groups.data())];
+  for (const GangMember& each : gang.members) {
+    if (const auto group = pod_groups_.group_of(position(*each.pod)))
+      return group_positions_[*group];
   }
-  for (std::size_t i = 0; i < context_.jobs.size(); ++i) {
-    const Root root = owners_.root_of_job(i);
-    if (root.kind == Root::Kind::kJob &&
-        (root.position == i || gang_of_job_.count(root.position) > 0)) {
-      continue;
-    }
-    join(linked_[position(root)], context_.jobs[i]);
+  if (group_of_job_.empty() || !gang.origin.replica.empty() || gang.subject->kind == "Pod")
+    return std::nullopt;
+  for (const OwnerForest::Node node : owners_.below(gang.node)) {
+    if (const auto found = group_of_job_.find(node); found != group_of_job_.end())
+      return found->second;
   }
+  return std::nullopt;
 }
 
-/// What a job waits for whose controller makes one gang of it and of others, and is not read:
-/// "jobset/js, which owns it and is not in the input". Empty if there is no such controller.
-std::string Linker::missing_owner(const ObjectHeader& job) const {
-  const ObjectHeader::Owner* owner = controller_of(job);
-  if (const std::string prebuilt = prebuilt_workload(job); !prebuilt.empty()) {
-    return "workload/" + prebuilt + ", its prebuilt Workload, which is not in the input";
+void Linker::add_gang(GangDraft& gang) {
+  std::optional<std::size_t> at = workloads_.of_gang(gang);
+  if (at) join(linked_[*at], gang);
+  if (!at) at = pod_group_of(gang);
+  const bool own = !at;
+  if (own) {
+    at = linked_.size();
+    DraftedWorkload made = workload_of_draft(context_, gang);
+    priorities_.resolve(gang, made.workload);
+    if (const std::string prebuilt(gang.header->label(kPrebuiltLabel)); !prebuilt.empty()) {
+      gang.held_by = made.workload.held_by =
+          "workload/" + prebuilt + ", its prebuilt Workload, which is not in the input";
+    }
+    linked_.push_back(
+        {std::move(made.workload), gang.subject, Role::kState, made.settled, false, made.of_pods});
   }
-  if (owner == nullptr || !gangs_its_jobs(*owner) || owners_.has_job(job, *owner)) return {};
-  const bool refused = std::any_of(context_.inventory.refused.begin(),
-                                   context_.inventory.refused.end(), [&](const auto& each) {
-                                     return each.kind == owner->kind && each.name == owner->name &&
-                                            each.namespace_name == job.namespace_name;
-                                   });
-  return core::Origin{owner->api_version, owner->kind, owner->name, owner->uid}.display() +
-         ", which owns it and " +
-         (!is_job_kind(*owner) ? "is of a kind that is not read"
-          : refused            ? "was refused with an error"
-                               : "is not in the input");
+  Linked& linked = linked_[gang.workload = *at];
+  if (gang.header->role == Role::kRequest && (own || gang.subject->kind != "Pod"))
+    linked.role = Role::kRequest;
+  for (const OwnerForest::Node node : gang.subject == gang.header && gang.origin.replica.empty()
+                                          ? owners_.below(gang.node)
+                                          : std::span<const OwnerForest::Node>()) {
+    if (owners_.job(node) != nullptr && owners_.header(node).role == Role::kRequest)
+      linked.role = Role::kRequest;
+  }
+  for (const GangMember& each : gang.members) {
+    members_[position(*each.pod)] = {at, own && each.leaf != nullptr};
+    const bool counts = own && (linked.of_pods || gang.subject->kind == "Pod");
+    if (counts && each.pod->header.role == Role::kRequest) linked.role = Role::kRequest;
+  }
 }
 
 /// Position in linked_ of the workload of a pod.
 std::optional<std::size_t> Linker::workload_of(std::size_t pod) const {
   if (const auto group = pod_groups_.group_of(pod)) return group_positions_[*group];
-  const Root root = owners_.root_of_pod(context_.pods[pod].header);
-  return root ? std::optional(position(root)) : std::nullopt;
+  if (const auto named = workloads_.of_pod(context_.pods[pod].header)) return named;
+  return members_[pod].of ? members_[pod].of
+                          : workloads_.at_or_above(owners_.node_of(context_.pods[pod]));
 }
 
 void Linker::add_pod(std::size_t at) {
   PodObject& pod = context_.pods[at];
   const bool asked = pod.header.role == Role::kRequest;
+  const bool owned = owners_.trees().parent(owners_.node_of(pod)) != OwnerForest::kNone;
   if (pod.ended) {
-    if (asked && !workload_of(at)) {
+    if (asked && !owned && !workload_of(at)) {
       ended_pods_.insert(pod.header.namespace_name + "/" + pod.header.name);
     }
     return;
   }
   const std::optional<std::size_t> owner = workload_of(at);
   if (pod.record.node.empty()) {
-    if (!owner) add_unbound_pod(pod);  // else its workload stands for it
+    if (!owner) unplaced_.add(pod, owned, pod_groups_.knows(pod.header));
     return;
   }
   std::string kai_queue = kai_queue_of(pod.header);
@@ -211,47 +232,21 @@ void Linker::add_pod(std::size_t at) {
   if (owner) {
     Linked& linked = linked_[*owner];
     // A pod that is going away is no member any more: no admission stands for it.
-    const bool carried = linked.from_object && !pod_groups_.group_of(at);
-    if (linked.workload.gang.is_tree() && !carried && !pod_groups_.runs(at))
-      pod_owners_.back().reset();
+    const bool member = !pod.header.deleted && (pod_groups_.in_leaf(at) || members_[at].in_leaf);
+    if (linked.of_pods && linked.workload.gang.is_tree() && !member) pod_owners_.back().reset();
     kai_queue = linked.workload.queue_is_kai ? linked.workload.queue : std::string();
     unsized_.runs(*owner, linked.workload, pod.record.request);
     // If a job has no Workload object, only its bound pods show that it runs.
-    linked.running = linked.running || (!linked.from_object && !linked.workload.gang.is_tree());
+    linked.running = linked.running || (!linked.from_object && !linked.of_pods);
   } else {
-    pod.record.owner = absent_owner(pod.header);
+    if (!owned) pod.record.owner = absent_owner(pod.header);
     if (asked) {
       running_pods_.insert(pod.header.namespace_name + "/" + pod.header.name + " on " +
                            pod.record.node.str());
     }
   }
   pod.record.kai_queue = topology::AskedText(kai_queue);
-  context_.inventory.pods.push_back(std::move(pod.record));
-}
-
-void Linker::add_unbound_pod(PodObject& pod) {
-  using Cause = UnplacedPods::Cause;
-  const ObjectHeader& header = pod.header;
-  const ObjectHeader::Owner* owner = controller_of(header);
-  const bool of_job = owner != nullptr && is_job_kind(*owner);
-  const auto group = header.labels.find("kueue.x-k8s.io/pod-group-name");
-  if (group != header.labels.end()) {
-    unplaced_.add(Cause::kPlainGroup, header.namespace_name + "/" + group->second);
-  } else if (pod_groups_.knows(header)) {
-    unplaced_.add(Cause::kOtherScheduler, header.namespace_name + "/" + header.name);
-  } else if (!pod.pod_group.empty()) {
-    unplaced_.add(named_pod_group(header).empty() ? Cause::kForeignGroup : Cause::kAbsentPodGroup,
-                  header.namespace_name + "/" + pod.pod_group);
-  } else if (of_job || !annotated_workload(header).empty()) {
-    unplaced_.add(Cause::kAbsentWorkload, absent_owner(header));
-  } else if (owner != nullptr && !places_pods_alone(*owner)) {
-    unplaced_.add(Cause::kUnreadKind,
-                  core::Origin{owner->api_version, owner->kind, owner->name, owner->uid}.display());
-  } else if (pod.gang) {
-    if (owner != nullptr) unplaced_.add(Cause::kOnItsOwn, owner->kind);
-    linked_.push_back({std::move(*pod.gang), header, header.role, false, false});
-    priorities_.resolve(header, linked_.back().workload);
-  }
+  context_.inventory.pods.push_back(keep_ == Keep::kNothing ? std::move(pod.record) : pod.record);
 }
 
 /// Names workloads in byte order of namespace, kind, name and apiVersion. So the same workload gets
@@ -268,8 +263,8 @@ void Linker::name_all() {
   }
   std::sort(unnamed.begin(), unnamed.end(), [](const Linked* a, const Linked* b) {
     const core::Origin &x = a->workload.origin, &y = b->workload.origin;
-    return std::tie(a->workload.namespace_name, x.kind, x.name, x.api_version) <
-           std::tie(b->workload.namespace_name, y.kind, y.name, y.api_version);
+    return std::tie(a->workload.namespace_name, x.kind, x.name, x.api_version, x.replica) <
+           std::tie(b->workload.namespace_name, y.kind, y.name, y.api_version, y.replica);
   });
   for (Linked* linked : unnamed) names.name(linked->workload);
 }
@@ -293,10 +288,13 @@ std::int64_t Linker::time_of_new_objects() const {
 }
 
 LinkedWorkloads Linker::store() {
-  std::sort(linked_.begin(), linked_.end(), [](const Linked& a, const Linked& b) {
-    return std::tie(a.workload.namespace_name, a.workload.name) <
-           std::tie(b.workload.namespace_name, b.workload.name);
+  std::vector<Linked*> sorted;
+  for (Linked& linked : linked_) sorted.push_back(&linked);
+  std::sort(sorted.begin(), sorted.end(), [](const Linked* a, const Linked* b) {
+    return std::tie(a->workload.namespace_name, a->workload.name) <
+           std::tie(b->workload.namespace_name, b->workload.name);
   });
+  context_.inventory.workloads.reserve(sorted.size());
   const std::int64_t now = time_of_new_objects();
   LinkedWorkloads result;
   // A pod without a node is told as a workload; these would be dropped without a word.
@@ -315,51 +313,75 @@ LinkedWorkloads Linker::store() {
         counted(static_cast<std::int64_t>(ended_.size()), "workload is", "workloads are") +
         " admitted though the job is finished, and holds nothing: " + shown_names(ended_));
   }
-  for (Linked& linked : linked_) {
+  for (Linked* each : sorted) {
+    Linked& linked = *each;
+    linked.position = context_.inventory.workloads.size();
     core::Workload& workload = linked.workload;
     const bool held = workload.status.quota_reserved || workload.status.admission.has_value();
     const bool waits = !held && !workload.status.finished && !linked.running;
     const bool asked = linked.role == Role::kRequest;
     if (waits || asked) {
       auto& list = !waits ? result.settled_request : asked ? result.to_place : result.waiting_state;
-      list.push_back(context_.inventory.workloads.size());
+      list.push_back(linked.position);
     }
     // The header's role: a Workload of -C stays the earliest, though its job came with -f.
-    if (waits && linked.header.deleted && workload.held_by.empty()) {
+    if (waits && linked.header->deleted && workload.held_by.empty()) {
       workload.held_by = "its deletion (metadata.deletionTimestamp)";
     }
-    const bool is_new = linked.header.role == Role::kRequest && workload.created == INT64_MIN;
+    const bool is_new = linked.header->role == Role::kRequest && workload.created == INT64_MIN;
     if (waits && is_new) workload.created = now;
     context_.inventory.workloads.push_back(std::move(linked.workload));
   }
   return result;
 }
 
-LinkedWorkloads Linker::link() {
+void Linker::keep_grouping(Grouping& grouping) {
+  for (GangDraft& gang : grouping.gangs) gang.workload = linked_[gang.workload].position;
+  for (std::size_t i = 0; i < context_.pods.size(); ++i) {
+    const std::optional<std::size_t> owner = workload_of(i);
+    grouping.workload_of_pod.push_back(owner ? linked_[*owner].position : Grouping::kNone);
+  }
+  std::vector<std::size_t> objects;
+  for (std::size_t i = 0; i < context_.workload_objects.size(); ++i)
+    objects.push_back(linked_[i].position);
+  for (const std::size_t at : group_positions_) objects.push_back(linked_[at].position);
+  if (keep_ >= Keep::kEverything) add_object_gangs(context_, objects, grouping);
+  grouping.jobs.swap(context_.jobs);
+  grouping.pods.swap(context_.pods);
+  grouping.pod_groups.swap(context_.pod_groups);
+  grouping.references = context_.references;
+}
+
+LinkedWorkloads Linker::link(const config::KindSettings& settings) {
+  auto grouping = std::make_shared<Grouping>();
+  group_objects(context_, owners_, settings, keep_, *grouping);
+  linked_.reserve(context_.workload_objects.size() + context_.pod_groups.size() +
+                  grouping->gangs.size());
   add_workload_objects();
   add_pod_groups();
-  add_jobs();
+  for (GangDraft& gang : grouping->gangs) {
+    add_gang(gang);
+    if (keep_ == Keep::kNothing) gang.shape.reset();
+  }
   for (std::size_t i = 0; i < context_.pods.size(); ++i) add_pod(i);
   unsized_.settle([&](std::size_t owner) -> core::Workload& { return linked_[owner].workload; });
   unplaced_.warn(context_.warnings);
   name_all();
   name_pods();
+  LinkedWorkloads result = store();
+  if (keep_ != Keep::kNothing) keep_grouping(*(result.grouping = grouping));
   context_.jobs.clear();
   context_.workload_objects.clear();
   context_.pods.clear();
   context_.pod_groups.clear();
-  return store();
+  return result;
 }
 
 }  // namespace
 
-LinkedWorkloads link_objects(ReadContext& context, Priorities& priorities) {
-  return Linker(context, priorities).link();
-}
-
-LinkedWorkloads link_objects(ReadContext& context) {
-  Priorities priorities(context);
-  return link_objects(context, priorities);
+LinkedWorkloads link_objects(ReadContext& context, Priorities& priorities,
+                             const config::KindSettings& settings, Keep keep) {
+  return Linker(context, priorities, keep).link(settings);
 }
 
 }  // namespace tessera::ingest

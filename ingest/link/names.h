@@ -5,8 +5,8 @@
 // Called by the linking step, in an order that does not depend on the input's.
 #pragma once
 
-#include <set>
 #include <string>
+#include <unordered_set>
 #include <utility>
 
 #include "actors/records/workload.h"
@@ -24,7 +24,7 @@ class NameBook {
  private:
   bool claim(const std::string& namespace_name, const std::string& name);
 
-  std::set<std::pair<std::string, std::string>> taken_;
+  std::unordered_set<std::string> taken_;  // "namespace/name"
 };
 
 }  // namespace tessera::ingest

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "ingest/fields/field_text.h"
+#include "ingest/groups/kai_terms.h"
 
 namespace tessera::ingest {
 namespace {
@@ -13,8 +14,6 @@ namespace {
 constexpr char kWorkloadPriorityLabel[] = "kueue.x-k8s.io/priority-class";
 
 constexpr std::int64_t kPriorityOfPodGroups = 50;
-constexpr std::pair<std::string_view, std::int64_t> kKaiClasses[] = {
-    {"train", 50}, {"build-preemptible", 75}, {"build", 100}, {"inference", 125}};
 
 }  // namespace
 
@@ -55,11 +54,15 @@ void Priorities::take(const ObjectHeader& header, core::Workload& workload, Clas
                        speller_.did_you_mean(workload.priority_class, classes.names));
 }
 
-void Priorities::resolve(const ObjectHeader& header, core::Workload& workload) {
+void Priorities::resolve(GangDraft& gang, core::Workload& workload) {
+  const ObjectHeader& header = *gang.header;
+  const std::size_t warnings = context_.warnings.size();
   const auto label = header.labels.find(kWorkloadPriorityLabel);
   if (label != header.labels.end() && !label->second.empty()) {
     workload.priority_class = label->second;
     take(header, workload, of_workloads_, "WorkloadPriorityClass");
+  } else if (gang.dialect == Dialect::kKai && workload.queue_is_kai) {
+    resolve_pod_group(header, workload);
   } else if (!workload.priority_class.empty()) {
     workload.pod_priority_class = true;
     take(header, workload, of_pods_, "PriorityClass");
@@ -68,6 +71,7 @@ void Priorities::resolve(const ObjectHeader& header, core::Workload& workload) {
     workload.priority_class = default_name_;
     workload.pod_priority_class = !default_name_.empty();
   }
+  gang.kueue.lacks_class = context_.warnings.size() > warnings;
 }
 
 void Priorities::resolve_object(const ObjectHeader& header, core::Workload& workload) {

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "ingest/drafts/gang_draft.h"
 #include "ingest/objects/read_context.h"
 #include "topology/text/nearest.h"
 
@@ -21,8 +22,9 @@ class Priorities {
   /// The context receives the warnings, and must outlive this object.
   explicit Priorities(ReadContext& context);
 
-  /// For jobs and pods. Sets priority and priority_class.
-  void resolve(const ObjectHeader& header, core::Workload& workload);
+  /// Sets priority and priority_class, by the rules of the dialect. Notes a missing class in
+  /// `gang`.
+  void resolve(GangDraft& gang, core::Workload& workload);
 
   /// For Workload objects: spec.priority decides; without it, the class that the object names.
   void resolve_object(const ObjectHeader& header, core::Workload& workload);

@@ -16,7 +16,7 @@ namespace {
 using core::Workload;
 using topology::Symbol;
 
-constexpr const char* kAnnotations = "metadata.annotations[\"kueue.x-k8s.io/podset-";
+constexpr const char* kAnnotations = ".annotations[\"kueue.x-k8s.io/podset-";
 constexpr const char* kGroupsField = "metadata.annotations[\"tessera.dev/groups\"]";
 
 /// The names that a reference may use: a set for look-ups, and a list in reading order to find the
@@ -37,7 +37,9 @@ class KnownNames {
 
 class Checker {
  public:
-  explicit Checker(const core::Inventory& inventory) : inventory_(inventory) {
+  Checker(const core::Inventory& inventory, const Grouping& grouping) : inventory_(inventory) {
+    for (const GangDraft& gang : grouping.gangs)
+      shapes_.emplace(&inventory.workloads[gang.workload], gang.shape.get());
     for (const core::FlavorRecord& flavor : inventory.flavors) flavors_.add(flavor.name);
     for (const topology::TopologySpec& one : inventory.topologies) topologies_.add(one.name);
     for (const core::KaiQueueRecord& queue : inventory.kai_queues) kai_queues_.add(queue.name);
@@ -93,7 +95,7 @@ class Checker {
 
   void check_workload(const Workload& workload) {
     if (workload.queue_is_kai) {
-      const bool of_group = workload.gang.is_tree();
+      const bool of_group = workload.gang.is_tree() && !shapes_.contains(&workload);
       check(object_of(workload), workload.where,
             of_group ? "spec.queue" : "metadata.labels[\"kai.scheduler/queue\"]", "Queue",
             workload.queue, kai_queues_);
@@ -140,7 +142,9 @@ class Checker {
                     speller_.did_you_mean(level.view(), level_names_.list())};
     error.where = workload.where;
     error.where.object = object_of(workload);
-    error.where.field = what == "groups" ? kGroupsField : field_of(workload, pod_set, what);
+    error.where.field = what != "groups"              ? field_of(workload, pod_set, what)
+                        : shapes_.contains(&workload) ? "spec"
+                                                      : kGroupsField;
     findings_.errors.push_back(std::move(error));
   }
 
@@ -176,21 +180,23 @@ class Checker {
     return workload.origin.kind + " " + workload.namespace_name + "/" + workload.origin.name;
   }
 
-  static std::string field_of(const Workload& workload, std::size_t pod_set,
-                              const std::string& what) {
+  std::string field_of(const Workload& workload, std::size_t pod_set,
+                       const std::string& what) const {
     std::string annotation = kAnnotations + what + "-topology\"]";
     const std::string at = "[" + std::to_string(pod_set) + "]";
-    if (what == "balance") annotation = "metadata.annotations[\"tessera.dev/balance\"]";
+    if (what == "balance") annotation = ".annotations[\"tessera.dev/balance\"]";
     if (workload.origin_label.empty()) {
-      if (what == "balance") return "spec.podSets" + at + ".template." + annotation;
+      if (what == "balance") return "spec.podSets" + at + ".template.metadata" + annotation;
       const std::string field = what == "slice-required" ? "podSetSliceRequiredTopology" : what;
       return "spec.podSets" + at + ".topologyRequest." + field;
     }
-    if (workload.origin.kind == "Pod") return annotation;
-    if (workload.origin.kind == "JobSet") {
-      return "spec.replicatedJobs" + at + ".template.spec.template." + annotation;
-    }
-    return "spec.template." + annotation;
+    const auto shape = shapes_.find(&workload);
+    if (shape == shapes_.end()) return "metadata" + annotation;
+    std::size_t role = workload.gang.is_tree() ? 0 : pod_set;
+    for_each_group(shape->second->root, [&](const GroupDraft& each) {
+      if (each.is_leaf() && each.name == workload.gang.pod_sets[pod_set].name) role = each.role;
+    });
+    return shape->second->roles[role].metadata_path + annotation;
   }
 
   void check_values(const topology::TopologySpec& one) {
@@ -211,6 +217,7 @@ class Checker {
   }
 
   const core::Inventory& inventory_;
+  std::unordered_map<const Workload*, const GangShape*> shapes_;
   KnownNames flavors_, topologies_, kai_queues_;
   std::unordered_map<std::string, KnownNames> local_queues_;        // by namespace
   std::unordered_map<std::string, std::set<std::string>> refused_;  // kinds by name
@@ -223,8 +230,8 @@ class Checker {
 
 }  // namespace
 
-ReferenceFindings check_references(const core::Inventory& inventory) {
-  return Checker(inventory).run();
+ReferenceFindings check_references(const core::Inventory& inventory, const Grouping& grouping) {
+  return Checker(inventory, grouping).run();
 }
 
 }  // namespace tessera::ingest

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/records/inventory.h"
+#include "ingest/groups/grouping.h"
 #include "topology/text/result.h"
 
 namespace tessera::ingest {
@@ -17,6 +18,7 @@ struct ReferenceFindings {
   std::vector<Error> warnings;  // an absent object; a value under two parents
 };
 
-ReferenceFindings check_references(const core::Inventory& inventory);
+/// `grouping` says where in its object a level is written.
+ReferenceFindings check_references(const core::Inventory& inventory, const Grouping& grouping);
 
 }  // namespace tessera::ingest

@@ -98,6 +98,14 @@ class Settling {
     if (overheads_known && overheads_asked) drop_phrase(workload);
   }
 
+  Amounts request(const std::string& namespace_name, std::uint32_t number) const {
+    PodResources resources = context_.pod_resources[number];
+    add_overhead(resources);
+    if (const auto limits = limits_.find(namespace_name); limits != limits_.end())
+      apply_defaults(limits->second, resources);
+    return resources.effective_request();
+  }
+
  private:
   /// False if the RuntimeClass of the pod is not in the input.
   bool add_overhead(PodResources& resources) const {
@@ -148,6 +156,20 @@ void settle_requests(const ReadContext& context, const config::ResourceRules& ru
                      std::vector<core::Workload>& workloads) {
   const Settling settling(context, rules);
   for (core::Workload& workload : workloads) settling.settle(workload);
+}
+
+void settle_requests(const ReadContext& context, Grouping& grouping) {
+  const config::ResourceRules none;
+  const Settling settling(context, none);
+  const bool changes = !context.limit_ranges.empty() || !context.runtime_classes.empty();
+  for (const GangDraft& gang : grouping.gangs) {
+    const std::string& namespace_name = gang.header->namespace_name;
+    for (PodRole& role : gang.shape->roles) {
+      if (changes) role.pods.request = settling.request(namespace_name, role.resources);
+      if (role.kueue.resources)
+        role.kueue.request = settling.request(namespace_name, *role.kueue.resources);
+    }
+  }
 }
 
 }  // namespace tessera::ingest

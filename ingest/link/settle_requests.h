@@ -9,12 +9,16 @@
 #include <vector>
 
 #include "config/resource_rules.h"
+#include "ingest/groups/grouping.h"
 #include "ingest/objects/read_context.h"
 
 namespace tessera::ingest {
 
 void settle_requests(const ReadContext& context, const config::ResourceRules& rules,
                      std::vector<core::Workload>& workloads);
+
+/// The same for the roles of drafts, which are only shown.
+void settle_requests(const ReadContext& context, Grouping& grouping);
 
 /// The amounts that a pod with the request `request` counts against quota.
 topology::Amounts quota_request(const topology::Amounts& request,

@@ -2,6 +2,9 @@
 #include "ingest/link/unplaced_pods.h"
 
 #include "ingest/fields/shown_names.h"
+#include "ingest/groups/controllers.h"
+#include "ingest/groups/pod_groups.h"
+#include "ingest/objects/job_parts.h"
 #include "topology/text/wording.h"
 
 namespace tessera::ingest {
@@ -16,16 +19,15 @@ struct CauseWords {
 constexpr CauseWords kCauseWords[UnplacedPods::kCauses] = {
     {"pod without a node belongs", "pods without a node belong",
      " to workloads that are not in the input and are not placed: "},
-    {"pod", "pods", " of plain pod groups, which this version does not place: "},
-    {"pod", "pods", " of pod groups of other schedulers, which this version does not place: "},
+    {"pod", "pods", " of pod groups that are not in the input or are not read, and not placed: "},
     {"pod without a node waits", "pods without a node wait",
      " for a PodGroup that is not in the input or was refused: "},
     {"pod names", "pods name",
      " a PodGroup, but only pods of schedulerName kai-scheduler are placed with it: "},
     {"pod without a node belongs", "pods without a node belong",
-     " to objects of kinds that are not read and are not placed: "},
+     " to objects that are not in the input and are not placed: "},
     {"pod without a node is", "pods without a node are",
-     " owned by a kind that is not read and placed on its own: "},
+     " in no gang (refused, skipped, or of another scheduler) and not placed: "},
 };
 
 }  // namespace
@@ -34,6 +36,23 @@ void UnplacedPods::add(Cause cause, std::string name) {
   Counted& counted = counted_[static_cast<std::size_t>(cause)];
   ++counted.pods;
   counted.names.insert(std::move(name));
+}
+
+void UnplacedPods::add(const PodObject& pod, bool owned, bool has_group) {
+  const ObjectHeader& header = pod.header;
+  const ObjectHeader::Owner* owner = owned ? nullptr : controller_of(header);
+  if (has_group) {
+    add(Cause::kOtherScheduler, header.namespace_name + "/" + header.name);
+  } else if (!pod.pod_group.empty()) {
+    add(named_pod_group(header).empty() ? Cause::kForeignGroup : Cause::kAbsentPodGroup,
+        header.namespace_name + "/" + pod.pod_group);
+  } else if (!header.annotation(kWorkloadAnnotation).empty()) {
+    add(Cause::kAbsentWorkload, absent_owner(header));
+  } else if (owner != nullptr && !places_pods_alone(*owner)) {
+    add(is_job_kind(*owner) ? Cause::kAbsentWorkload : Cause::kUnreadKind, owner_text(*owner));
+  } else {
+    add(Cause::kLeftOut, header.namespace_name + "/" + header.name);
+  }
 }
 
 void UnplacedPods::warn(std::vector<Error>& warnings) const {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// UnplacedPods: unbound pods that are not placed, or each on its own, counted by cause, so that one
+// UnplacedPods: unbound pods that are not placed, counted by cause, so that one
 // warning a cause names them.
 //
 // Filled by the linking step, pod by pod. Decides nothing about a pod.
@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "ingest/objects/read_context.h"
 #include "topology/text/result.h"
 
 namespace tessera::ingest {
@@ -19,20 +20,22 @@ class UnplacedPods {
  public:
   enum class Cause : std::uint8_t {
     kAbsentWorkload,  // its workload is not in the input
-    kPlainGroup,      // of a pod group of Kueue
-    kForeignGroup,    // of a pod group of another scheduler
+    kForeignGroup,    // its pod group is not in the input, or of a scheduler that is not known
     kAbsentPodGroup,  // its PodGroup of KAI is not in the input
     kOtherScheduler,  // it names a PodGroup, but another scheduler than KAI's
-    kUnreadKind,      // its owner is of a kind that is not read
-    kOnItsOwn,        // the same, but such pods are placed
+    kUnreadKind,      // its owner, of a kind without a rule, is not in the input
+    kLeftOut,         // the rule of its kind left it out
   };
-  static constexpr std::size_t kCauses = 7;
+  static constexpr std::size_t kCauses = 6;
 
-  /// `name`: what the warning names: an owner, a group, a pod.
-  void add(Cause cause, std::string name);
+  /// `owned`: its owner is in the input. `has_group`: so is the PodGroup of KAI that it names.
+  void add(const PodObject& pod, bool owned, bool has_group);
   void warn(std::vector<Error>& warnings) const;
 
  private:
+  /// `name`: what the warning names: an owner, a group, a pod.
+  void add(Cause cause, std::string name);
+
   struct Counted {
     std::int64_t pods = 0;
     std::set<std::string> names;

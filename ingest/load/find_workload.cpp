@@ -7,7 +7,9 @@ namespace tessera::ingest {
 namespace {
 
 bool is_exact(const core::Workload& workload, std::string_view name) {
-  return name == workload.name || name == workload.origin.display() ||
+  core::Origin whole = workload.origin;
+  whole.replica.clear();
+  return name == workload.name || name == whole.display() || name == workload.origin.display() ||
          name == "workload/" + workload.name;
 }
 

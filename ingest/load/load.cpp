@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "ingest/annotations/kept_fields.h"
+#include "ingest/fields/field_tables.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/metadata.h"
 #include "ingest/kinds/registry.h"
@@ -18,6 +19,7 @@
 #include "ingest/link/topologies.h"
 #include "ingest/load/object_index.h"
 #include "ingest/load/trace.h"
+#include "ingest/load/unknown_kinds.h"
 #include "ingest/objects/kai_queues.h"
 #include "ingest/reader/reader.h"
 #include "topology/text/nearest.h"
@@ -52,15 +54,6 @@ std::string known_versions(const KindReader& kind) {
     text += version;
   }
   return text;
-}
-
-/// The known kind that a misspelt kind of the same group most likely means.
-std::string nearest_kind(std::string_view group, std::string_view kind) {
-  std::vector<std::string> known;
-  for (const KindReader& one : known_kinds()) {
-    if (one.group == group) known.emplace_back(one.kind);
-  }
-  return nearest(kind, known);
 }
 
 template <class T>
@@ -98,6 +91,7 @@ class Loader::State : public reader::Sink {
   Role role = Role::kState;
   bool in_trace = false;
   bool keeps_fields = false;
+  Keep keep = Keep::kNothing;
   std::uint64_t bytes = 0;
 
  private:
@@ -114,14 +108,13 @@ class Loader::State : public reader::Sink {
   void read(const KindReader& kind, const ObjectHeader& header, Value root, Action action);
   void keep_fields(Value root);
   void refuse(const reader::Object& object, Value at, std::string field, std::string message);
-  std::vector<KindCount> skipped_kinds();
 
   const config::Settings& settings_;
   ReadContext context_;
   FieldCheck field_check_{context_};
   ObjectIndex index_;
   Trace trace_;
-  std::map<std::pair<std::string, std::string>, std::int64_t> skipped_;  // (apiVersion, kind)
+  UnknownKinds unknown_;
   std::int64_t objects_ = 0;
   std::vector<std::string> notes_;
   std::map<std::string, std::string> kept_fields_;  // of Workloads of -f, by key
@@ -189,6 +182,7 @@ std::optional<ObjectHeader> Loader::State::type_of(const reader::Object& object)
   header.group = parts.group;
   header.version = parts.version;
   header.role = role;
+  header.number = objects_;
   header.where.file = object.file;
   return header;
 }
@@ -196,7 +190,9 @@ std::optional<ObjectHeader> Loader::State::type_of(const reader::Object& object)
 bool Loader::State::knows_version(const reader::Object& object, const KindReader& kind,
                                   const ObjectHeader& header) {
   const auto& versions = kind.versions;
-  if (std::find(versions.begin(), versions.end(), header.version) != versions.end()) return true;
+  if (versions.empty() ||
+      std::find(versions.begin(), versions.end(), header.version) != versions.end())
+    return true;
   refuse(object, object.root["apiVersion"], "apiVersion",
          ingest::quoted(header.api_version) + " is not a known version of " + header.kind +
              " (right: " + known_versions(kind) + ")");
@@ -222,7 +218,7 @@ void Loader::State::trace_line(const reader::Object& line) {
   }
   if (!knows_version(object, *kind, *header)) return;
   const bool named = read_metadata(context_, *header, object.root, kind->namespaced, kind->parts);
-  field_check_.check(kind->fields, *header, object.root);
+  field_check_.check(field_tree_of(kind->table), *header, object.root);
   if (!named) return;
   const reader::Position at = line.root.position();
   const std::size_t errors = context_.error_count();
@@ -241,12 +237,13 @@ void Loader::State::apply(const reader::Object& object, Action action) {
   ++objects_;
   const KindReader* kind = find_kind(header->group, header->kind);
   if (kind == nullptr) {
-    ++skipped_[{header->api_version, header->kind}];
+    if (action != Action::kDelete) unknown_.add(context_, std::move(*header), object.root);
     return;
   }
   if (!knows_version(object, *kind, *header)) return;
   const bool named = read_metadata(context_, *header, object.root, kind->namespaced, kind->parts);
-  if (action != Action::kDelete) field_check_.check(kind->fields, *header, object.root);
+  if (action != Action::kDelete)
+    field_check_.check(field_tree_of(kind->table), *header, object.root);
   if (action == Action::kDelete) {
     if (!header->name.empty()) index_.remove(*kind, *header);
     return;
@@ -256,7 +253,8 @@ void Loader::State::apply(const reader::Object& object, Action action) {
   if (named || kind->role == KindRole::kWorkload) {
     if (header->name.empty()) header->name = invented_name("unnamed-", header->where);
     read(*kind, *header, object.root, action);
-    if (keeps_fields && kind->kind == "Workload" && role == Role::kRequest) {
+    if (keeps_fields && kind->role == KindRole::kWorkload && kind->kind == "Workload" &&
+        role == Role::kRequest) {
       keep_fields(object.root);
     }
   } else if (!header->name.empty()) {
@@ -286,32 +284,6 @@ void Loader::State::read(const KindReader& kind, const ObjectHeader& header, Val
                        ":" + std::to_string(earlier->line));
 }
 
-std::vector<KindCount> Loader::State::skipped_kinds() {
-  constexpr std::size_t kKindsNamed = 20;
-  std::vector<KindCount> kinds;
-  std::string list;
-  std::int64_t total = 0;
-  for (const auto& [type, count] : skipped_) {
-    const auto& [api_version, kind] = type;
-    kinds.push_back({api_version + " " + kind, count});
-    total += count;
-    if (kinds.size() > kKindsNamed) continue;
-    const std::string near = nearest_kind(split_api_version(api_version).group, kind);
-    if (!list.empty()) list += ", ";
-    list += std::to_string(count) + " " + api_version + " " + kind;
-    if (!near.empty()) list += " (did you mean " + ingest::quoted(near) + "?)";
-  }
-  if (total == 0) return kinds;
-  if (kinds.size() > kKindsNamed) {
-    list += " and " + std::to_string(kinds.size() - kKindsNamed) + " more kinds";
-  }
-  std::string message =
-      total == 1 ? "skipped 1 object of a kind that is not read: "
-                 : "skipped " + std::to_string(total) + " objects of kinds that are not read: ";
-  context_.warnings.push_back({ErrorCode::kInvalidInput, std::move(message) + list});
-  return kinds;
-}
-
 Loaded Loader::State::finish() {
   Loaded loaded;
   core::Inventory& inventory = context_.inventory;
@@ -325,12 +297,23 @@ Loaded Loader::State::finish() {
   keep_caps(context_);
   check_nodes(context_);
   check_kai_queues(context_);
+  std::sort(context_.references.begin(), context_.references.end(),
+            [](const JobObject& a, const JobObject& b) { return a.key() < b.key(); });
+  for (const WorkloadKind& kind : workload_kinds()) {
+    if (kind.prepare != nullptr) kind.prepare(context_, kind);
+  }
   settle_topologies(context_, settings_, has_topology);
-  LinkedWorkloads linked = link_objects(context_);
+  Priorities priorities(context_);
+  LinkedWorkloads linked = link_objects(context_, priorities, settings_.kinds, keep);
+  std::sort(inventory.refused.begin(), inventory.refused.end(), [](const auto& a, const auto& b) {
+    return std::tie(a.kind, a.namespace_name, a.name) < std::tie(b.kind, b.namespace_name, b.name);
+  });
+  if (linked.grouping) settle_requests(context_, *linked.grouping);
+  loaded.grouping = std::move(linked.grouping);
   check_cluster_queues(context_);
-  settle_requests(context_, settings_.resources, inventory.workloads);
-  loaded.trace = trace_.finish(context_, settings_.resources, loaded.notes);
-  loaded.skipped = skipped_kinds();
+  if (keep < Keep::kEverything) settle_requests(context_, settings_.resources, inventory.workloads);
+  loaded.trace = trace_.finish(context_, settings_, loaded.notes);
+  loaded.skipped = unknown_.finish(context_);
   loaded.kept_fields = std::move(kept_fields_);
   loaded.notes.insert(loaded.notes.end(), notes_.begin(), notes_.end());
   loaded.notes.insert(loaded.notes.end(), linked.notes.begin(), linked.notes.end());
@@ -352,6 +335,8 @@ Loader::Loader(const config::Settings& settings, const reader::Cutting& cutting)
 Loader::~Loader() = default;
 
 void Loader::keep_fields() { state_->keeps_fields = true; }
+
+void Loader::keep(Keep what) { state_->keep = what; }
 
 void Loader::read_path(const std::string& path, Role role) {
   state_->role = role;

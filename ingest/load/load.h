@@ -30,6 +30,8 @@ class Loader {
   /// Before anything is read: fills Loaded::kept_fields, which costs a quarter of the time that
   /// Workloads of -f take.
   void keep_fields();
+  /// What Loaded::grouping holds.
+  void keep(Keep what);
   void read_path(const std::string& path, Role role);
   void read_text(std::string_view text, std::string_view file, Role role);
 

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "actors/records/inventory.h"
+#include "ingest/groups/keep.h"
 #include "topology/text/result.h"
 
 namespace tessera::ingest {
@@ -47,6 +48,7 @@ struct Loaded {
   std::vector<KindCount> skipped;  // unknown kinds, by name
   /// By workload key, if Loader::keep_fields() asked for it (ingest/annotations/kept_fields.h).
   std::map<std::string, std::string> kept_fields;
+  std::shared_ptr<const Grouping> grouping;  // if Loader::keep() asked for it
   std::int64_t objects = 0;
   std::uint64_t bytes = 0;
 };

@@ -105,20 +105,33 @@ void Trace::tell_warnings(std::vector<Error>& warnings) {
   warning_positions_.clear();
 }
 
-std::vector<core::Workload> Trace::link(ReadContext& context, std::vector<std::size_t>& line_of) {
+std::vector<core::Workload> Trace::link(ReadContext& context, const config::KindSettings& kinds,
+                                        std::vector<std::size_t>& line_of) {
   ReadContext one;
   one.priority_classes = context.priority_classes;
   one.workload_priority_classes = context.workload_priority_classes;
+  one.references = context.references;
+  one.inventory.topologies = context.inventory.topologies;
+  one.inventory.flavors = context.inventory.flavors;
+  one.inventory.cluster_queues = context.inventory.cluster_queues;
+  one.inventory.local_queues = context.inventory.local_queues;
+  std::swap(one.pod_resources, context.pod_resources);
   Priorities priorities(one);
   std::vector<core::Workload> all;
   for (std::size_t i = 0; i < lines_.size(); ++i) {
     Line& line = lines_[i];
+    const bool is_pod = !line.lists.pods.empty();
     line.lists.swap(one);
-    link_objects(one, priorities);
+    const std::size_t errors = context.error_count();
+    link_objects(one, priorities, kinds);
+    std::move(one.errors.begin(), one.errors.end(), std::back_inserter(context.errors));
+    one.errors.clear();
+    fold_warnings(one.warnings, 0);
     line.lists = {};
-    if (one.inventory.workloads.empty()) {
+    if (one.inventory.workloads.empty() && context.error_count() == errors) {
       report(context, line.where,
-             "the workload is a pod that runs, has ended, or is a part of one");
+             is_pod ? "the workload is a pod that runs, has ended, or is a part of one"
+                    : "the workload makes no gang");
     }
     for (core::Workload& workload : one.inventory.workloads) {
       context.errors.insert(context.errors.end(), workload.invalid.begin(), workload.invalid.end());
@@ -135,8 +148,8 @@ std::vector<core::Workload> Trace::link(ReadContext& context, std::vector<std::s
     one.inventory.workloads.clear();
     one.inventory.pods.clear();
   }
-  std::move(one.errors.begin(), one.errors.end(), std::back_inserter(context.errors));
-  fold_warnings(one.warnings, 0);
+  std::swap(one.pod_resources, context.pod_resources);
+  fold_warnings(one.name_faults, 0);
   tell_warnings(context.warnings);
   return all;
 }
@@ -155,7 +168,7 @@ std::size_t Trace::count_out_of_order() const {
   return count;
 }
 
-std::vector<TraceEntry> Trace::finish(ReadContext& context, const config::ResourceRules& rules,
+std::vector<TraceEntry> Trace::finish(ReadContext& context, const config::Settings& settings,
                                       std::vector<std::string>& notes) {
   const std::size_t moved = count_out_of_order();
   if (moved > 0) {
@@ -163,8 +176,8 @@ std::vector<TraceEntry> Trace::finish(ReadContext& context, const config::Resour
                     " of the trace not in the order of time: sorted");
   }
   std::vector<std::size_t> line_of;
-  std::vector<core::Workload> workloads = link(context, line_of);
-  settle_requests(context, rules, workloads);
+  std::vector<core::Workload> workloads = link(context, settings.kinds, line_of);
+  settle_requests(context, settings.resources, workloads);
   std::vector<TraceEntry> entries;
   entries.reserve(workloads.size());
   for (std::size_t i = 0; i < workloads.size(); ++i) {

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "config/resource_rules.h"
+#include "config/settings.h"
 #include "ingest/load/loaded.h"
 #include "ingest/objects/read_context.h"
 #include "ingest/reader/sink.h"
@@ -50,7 +51,7 @@ class Trace {
 
   /// The workloads of all lines by arrival. Workloads of one instant keep the order in which they
   /// were read. Priority classes, LimitRanges and RuntimeClasses are those of the context.
-  std::vector<TraceEntry> finish(ReadContext& context, const config::ResourceRules& rules,
+  std::vector<TraceEntry> finish(ReadContext& context, const config::Settings& settings,
                                  std::vector<std::string>& notes);
 
  private:
@@ -74,7 +75,8 @@ class Trace {
   void fold_warnings(std::vector<Error>& warnings, std::size_t first);
   void tell_warnings(std::vector<Error>& warnings);
   /// Workloads of all lines as they were read, and the line of each.
-  std::vector<core::Workload> link(ReadContext& context, std::vector<std::size_t>& line_of);
+  std::vector<core::Workload> link(ReadContext& context, const config::KindSettings& kinds,
+                                   std::vector<std::size_t>& line_of);
   std::size_t count_out_of_order() const;
 
   struct Warning {

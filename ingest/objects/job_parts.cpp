@@ -34,16 +34,12 @@ core::Workload start_workload(const ObjectHeader& header) {
   workload.made = header.created;
   workload.where = header.where;
   // Kueue copies the gate to the Workload that it makes of the object.
-  workload.admission_gated_by = annotation_of(header, annotation::kAdmissionGatedBy).value_or("");
+  workload.admission_gated_by = header.annotation(annotation::kAdmissionGatedBy);
   return workload;
 }
 
 void add_pod_set(core::Workload& workload, PodSetReading reading) {
   if (workload.priority_class.empty()) workload.priority_class = reading.spec.priority_class;
-  if (workload.queue.empty() && !reading.kai_queue.empty()) {
-    workload.queue = std::move(reading.kai_queue);
-    workload.queue_is_kai = true;
-  }
   for (const std::string& gate : reading.spec.gates) {
     add_not_honoured(workload, "scheduling gate " + gate);
   }
@@ -89,30 +85,8 @@ void check_job_labels(const ReadContext& context, const ObjectHeader& header, re
                  number ? "should be greater than 0" : "must be an integer");
 }
 
-std::optional<std::string> annotation_of(const ObjectHeader& header, std::string_view key) {
-  const auto found = header.annotations.find(std::string(key));
-  if (found == header.annotations.end()) return std::nullopt;
-  return found->second;
-}
-
-std::int64_t JobShape::pods() const {
-  return completions ? std::min(parallelism, *completions) : parallelism;
-}
-
-JobShape read_job_shape(ReadContext& context, const ObjectHeader& header, reader::Value spec,
-                        const std::string& path, bool indexed) {
-  JobShape shape;
-  shape.parallelism = context.integer(header, spec, "parallelism", path, 0, INT32_MAX).value_or(1);
-  shape.completions = context.integer(header, spec, "completions", path, 0, INT32_MAX);
-  shape.indexed = indexed;
-  if (const auto mode = context.text(header, spec, "completionMode", path)) {
-    shape.indexed = *mode == "Indexed";
-    if (!shape.indexed && *mode != "NonIndexed") {
-      context.error(header, spec["completionMode"], path + ".completionMode",
-                    quoted(*mode) + " is unknown (right: NonIndexed, Indexed)");
-    }
-  }
-  return shape;
+bool is_elastic(const ObjectHeader& header) {
+  return parse_go_bool(header.annotation(annotation::kElastic)) == true;
 }
 
 }  // namespace tessera::ingest

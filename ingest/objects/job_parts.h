@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the readers of job kinds share: the workload that an object becomes, its pod sets, and the
-// batch/v1 JobSpec.
+// What every object that becomes a workload shares: Kueue's labels, the workload that it starts as,
+// and its pod sets.
 //
-// Called by the readers of Job, JobSet and Pod; add_pod_set() also by the reader of Workload
-// objects. Names, labels and priorities are settled when objects are linked (ingest/link/link.h).
+// Names, labels and priorities are settled when objects are linked (ingest/link/link.h).
 #pragma once
 
 #include <string>
@@ -15,6 +14,12 @@ namespace tessera::ingest {
 
 /// The label by which a job names its LocalQueue.
 inline constexpr const char* kQueueLabel = "kueue.x-k8s.io/queue-name";
+inline constexpr std::string_view kPrebuiltLabel = "kueue.x-k8s.io/prebuilt-workload-name";
+inline constexpr std::string_view kPodGroupNameLabel = "kueue.x-k8s.io/pod-group-name";
+inline constexpr std::string_view kPodGroupIndexLabel = "kueue.x-k8s.io/pod-group-pod-index";
+inline constexpr std::string_view kPodSetLabel = "kueue.x-k8s.io/podset";
+inline constexpr std::string_view kWorkloadAnnotation = "kueue.x-k8s.io/workload";
+inline constexpr std::size_t kMostKueuePodSets = 18;
 
 /// A workload without pods for the object of `header`.
 core::Workload start_workload(const ObjectHeader& header);
@@ -24,8 +29,7 @@ std::string kai_queue_of(const ObjectHeader& header);
 
 /// Appends the pod set with its requests, its broken rules and the phrases of what is not honoured
 /// (each phrase once). The workload gets the priority class of the first pod set that names a
-/// class. If the workload's own object names no KAI Queue, the workload gets the queue of the first
-/// pod set that names one (kinds.md 0.A).
+/// class.
 void add_pod_set(core::Workload& workload, PodSetReading reading);
 
 /// Adds a phrase of what is not honoured, once.
@@ -39,26 +43,7 @@ void add_kai_requests(core::Workload& workload, reader::Value metadata);
 void check_job_labels(const ReadContext& context, const ObjectHeader& header, reader::Value root,
                       std::vector<Error>& invalid);
 
-/// A text of the header's annotations; nothing if absent.
-std::optional<std::string> annotation_of(const ObjectHeader& header, std::string_view key);
-
-/// How many pods of a batch/v1 JobSpec run at once, and whether they carry an index.
-struct JobShape {
-  std::int64_t parallelism = 1;
-  std::optional<std::int64_t> completions;  // absent: a work queue
-  bool indexed = false;
-
-  /// min(parallelism, completions): kinds.md A1.
-  std::int64_t pods() const;
-};
-
-/// `spec`: a JobSpec at `path`. `indexed`: the completion mode if none is written. Faults are
-/// reported in `context`.
-JobShape read_job_shape(ReadContext& context, const ObjectHeader& header, reader::Value spec,
-                        const std::string& path, bool indexed);
-
-/// Label of the pods of Indexed Jobs.
-inline constexpr std::string_view kCompletionIndexLabel =
-    "batch.kubernetes.io/job-completion-index";
+/// True if it is marked as an elastic job of Kueue.
+bool is_elastic(const ObjectHeader& header);
 
 }  // namespace tessera::ingest

@@ -83,49 +83,33 @@ PodSpecReading read_pod_spec(ReadContext& context, const ObjectHeader& header, r
   return read;
 }
 
-void add_foreign_requests(reader::Value pod_template, std::vector<std::string>& phrases) {
-  const reader::Value metadata = pod_template["metadata"];
+void add_foreign_requests(reader::Value metadata, reader::Value spec,
+                          std::vector<std::string>& phrases) {
   for (std::string& phrase : kai_requests(metadata)) phrases.push_back(std::move(phrase));
-  if (const auto group = foreign_pod_group(metadata, pod_template["spec"])) {
+  if (const auto group = foreign_pod_group(metadata, spec)) {
     phrases.push_back("pod group " + group->name + " (" + group->mark + ")");
   }
 }
 
 PodSetReading read_pod_template(ReadContext& context, const ObjectHeader& header,
-                                reader::Value pod_template, const std::string& path,
-                                const std::string& name, std::int64_t count,
+                                const WrittenPod& pod, std::int64_t count,
                                 std::optional<std::int64_t> default_slice_size) {
   PodSetReading read;
-  const std::string prefix = path.empty() ? path : path + ".";
-  const reader::Value spec = context.map(header, pod_template, "spec", path);
-  if (!spec) {
-    const bool wrong_type = pod_template["spec"] && !pod_template["spec"].is(reader::Type::kNull);
-    if (!wrong_type) context.error(header, pod_template, prefix + "spec", "is missing");
-    return read;
-  }
-  read.spec = read_pod_spec(context, header, spec, prefix + "spec");
-  if (!path.empty()) {
-    warn_keys_of_the_job(context, header, pod_template["metadata"], prefix + "metadata");
-  }
+  read.spec = read_pod_spec(context, header, pod.spec, pod.spec_path);
   TopologyReading topology = read_topology_annotations(
-      context, header, context.map(header, pod_template, "metadata", path), prefix + "metadata",
-      count, default_slice_size);
+      context, header, pod.metadata, pod.metadata_path, count, default_slice_size);
   read.invalid = std::move(topology.invalid);
   read.spec.not_honoured.insert(read.spec.not_honoured.end(), topology.not_honoured.begin(),
                                 topology.not_honoured.end());
-  add_foreign_requests(pod_template, read.spec.not_honoured);
+  add_foreign_requests(pod.metadata, pod.spec, read.spec.not_honoured);
   for (const std::string_view key : kKaiQueueLabels) {
-    if (read.kai_queue.empty()) read.kai_queue = pod_template["metadata"]["labels"][key].text();
+    if (read.kai_queue.empty()) read.kai_queue = pod.metadata["labels"][key].text();
   }
-  read.pod_set.name = name;
   read.pod_set.count = count;
-  read.pod_set.request = read.spec.request;
-  read.pod_set.filter = read.spec.filter;
+  read.pod_set.request = std::move(read.spec.request);
+  read.pod_set.filter = std::move(read.spec.filter);
   read.pod_set.topology = std::move(topology.request);
   read.pod_set.unit = std::move(topology.group);
-  if (topology.index_offset) {
-    read.pod_set.index = solver::IndexRule{"", "", 0, *topology.index_offset};
-  }
   return read;
 }
 

@@ -38,11 +38,17 @@ PodSpecReading read_pod_spec(ReadContext& context, const ObjectHeader& header, r
 
 /// Adds what a pod template asks of other schedulers (ingest/annotations/foreign_requests.h): KAI's
 /// annotations, and a pod group.
-void add_foreign_requests(reader::Value pod_template, std::vector<std::string>& phrases);
+void add_foreign_requests(reader::Value metadata, reader::Value spec,
+                          std::vector<std::string>& phrases);
 
-/// The spec and the topology annotations of `pod_template` (a PodTemplateSpec at `path`, or a Pod
-/// with an empty path): one pod set named `name` of `count` pods. What the topology annotations ask
-/// for and is not honoured is added to `spec.not_honoured`.
+/// The two halves of a pod template or of a Pod, with their field paths.
+struct WrittenPod {
+  reader::Value metadata, spec;
+  const std::string &metadata_path, &spec_path;
+};
+
+/// A pod set without a name, of `count` pods. What the topology annotations ask for and is not
+/// honoured is added to `spec.not_honoured`. The filter and the request are in the pod set.
 struct PodSetReading {
   solver::PodSet pod_set;
   std::string kai_queue;  // that its labels name; empty: none
@@ -50,8 +56,7 @@ struct PodSetReading {
   std::vector<Error> invalid;
 };
 PodSetReading read_pod_template(ReadContext& context, const ObjectHeader& header,
-                                reader::Value pod_template, const std::string& path,
-                                const std::string& name, std::int64_t count,
+                                const WrittenPod& pod, std::int64_t count,
                                 std::optional<std::int64_t> default_slice_size = {});
 
 }  // namespace tessera::ingest

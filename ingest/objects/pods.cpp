@@ -13,20 +13,18 @@ namespace tessera::ingest {
 
 namespace {
 
-/// A pod that waits for a node, as a gang of one; nothing if it cannot be read.
-std::optional<core::Workload> read_gang(ReadContext& context, const ObjectHeader& header,
-                                        reader::Value root) {
-  const std::size_t errors_before = context.error_count();
-  PodSetReading pods = read_pod_template(context, header, root, "", "main", 1);
-  if (context.error_count() != errors_before) return std::nullopt;
-  pods.pod_set.index.reset();
-  core::Workload gang = start_workload(header);
-  // No scheduler takes the pod before its gates are gone. Kueue removes its own.
-  for (const std::string& gate : std::exchange(pods.spec.gates, {})) {
-    gang.held_by += (gang.held_by.empty() ? "scheduling gate " : ", ") + gate;
-  }
-  add_pod_set(gang, std::move(pods));
-  return gang;
+/// Null if it cannot be read.
+std::shared_ptr<const PodSetReading> read_asked(ReadContext& context, const ObjectHeader& header,
+                                                reader::Value root, reader::Value spec) {
+  const std::size_t errors = context.error_count();
+  if (!root["spec"] || root["spec"].is(reader::Type::kNull))
+    context.error(header, root, "spec", "is missing");
+  // The size of its group is not known here, so no slice is too large.
+  PodSetReading read =
+      read_pod_template(context, header, {root["metadata"], spec, "metadata", "spec"}, INT32_MAX);
+  std::erase(read.spec.not_honoured, "spec.nodeName");
+  return spec && context.error_count() == errors ? std::make_shared<PodSetReading>(std::move(read))
+                                                 : nullptr;
 }
 
 }  // namespace
@@ -40,9 +38,17 @@ void read_pod(ReadContext& context, const ObjectHeader& header, reader::Value ro
       topology::AskedText(context.text(header, spec, "nodeName", "spec").value_or(""));
   pod.record.tas_annotated = is_topology_annotated(header.annotations);
   pod.of_kai = spec["schedulerName"].text() == "kai-scheduler";
-  pod.gated = spec["schedulingGates"].size() > 0;
+  pod.priority_class = spec["priorityClassName"].text();
+  for (auto v = spec["schedulingGates"].first(); v; v = v.next())
+    pod.gates.emplace_back(v["name"].text());
+  for (auto v = spec["nodeSelector"].first(); v; v = v.next())
+    pod.node_selector.emplace_back(v.key(), v.text());
   const reader::Value phase = root["status"]["phase"];
-  pod.ended = phase && (phase.text() == "Succeeded" || phase.text() == "Failed");
+  pod.failed = phase.text() == "Failed";
+  pod.ended = pod.failed || phase.text() == "Succeeded";
+  const bool waits = !pod.ended && pod.record.node.empty();
+  if (!header.faulty && (waits || header.labels.contains(kPodGroupNameLabel)))
+    pod.asked = read_asked(context, header, root, spec);
   if (!pod.record.node.empty()) {
     // A pod with an unreadable amount is kept: to count a part of its use is nearer to the truth
     // than to count nothing.
@@ -50,9 +56,8 @@ void read_pod(ReadContext& context, const ObjectHeader& header, reader::Value ro
   } else if (header.faulty) {
     return;
   } else if (!pod.ended) {
-    pod.gang = read_gang(context, header, root);
-    if (!pod.gang) return;
-    pod.record.request = pod.gang->quota_requests[0];
+    if (!pod.asked) return;
+    pod.record.request = pod.asked->pod_set.request;
     if (const auto group = foreign_pod_group(root["metadata"], spec)) {
       pod.pod_group = group->name + " (" + group->mark + ")";
     }

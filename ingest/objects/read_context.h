@@ -7,8 +7,11 @@
 // out an object that cannot be used.
 #pragma once
 
+#include <algorithm>
+#include <memory>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <unordered_set>
 #include <utility>
 #include <vector>
@@ -21,29 +24,39 @@
 
 namespace tessera::ingest {
 
+struct PodSetReading;
+struct WorkloadKind;
+
 /// A pod, bound or not, as the linking step takes it (ingest/link/link.h). The header holds what
 /// links the pod to a workload.
 struct PodObject {
   ObjectHeader header;
-  core::PodRecord record;              // record.node empty: not bound
-  bool ended = false;                  // phase Succeeded or Failed
-  std::string pod_group;               // of another scheduler, if not bound: "ring (label x)"
-  bool of_kai = false;                 // KAI's scheduler places it
-  bool gated = false;                  // has scheduling gates
-  std::optional<core::Workload> gang;  // if not bound and not ended: the pod as a gang of one pod
+  core::PodRecord record;  // record.node empty: not bound
+  bool ended = false;      // phase Succeeded or Failed
+  std::string pod_group;   // of another scheduler, if not bound: "ring (label x)"
+  bool of_kai = false;     // KAI's scheduler places it
+  bool failed = false;
+  std::string priority_class;
+  std::vector<std::string> gates;
+  std::vector<std::pair<std::string, std::string>> node_selector;
+  /// Of a pod that waits, or is of a pod group of Kueue: all that it asks for.
+  std::shared_ptr<const PodSetReading> asked;
 };
 
 /// priority of a Workload object that names none, until it is linked.
 inline constexpr std::int64_t kNoPriority = INT64_MIN;
 
-/// A job-like object as a workload, before it is linked with Workload objects and pods. The linking
-/// step sets `name`, `origin_label` and `priority`. `workload.priority_class` is the class of the
-/// first pod template that names one; the label kueue.x-k8s.io/priority-class of the object wins
-/// over it (queues.md 1.1).
+/// An object that may own pods, or that the rule of a kind looks up. Rules run when everything is
+/// read, since they look at owners and at other objects: so the text is kept until then.
 struct JobObject {
   ObjectHeader header;
-  core::Workload workload;
-  bool running = false;  // has active pods, or is finished: state (ux.md rule 1)
+  const WorkloadKind* kind = nullptr;  // null: unknown; it counts only as an owner
+  std::shared_ptr<const reader::Document> text = {};
+
+  reader::Value root() const { return text ? text->root() : reader::Value(); }
+  std::tuple<std::string_view, std::string_view, std::string_view> key() const {
+    return {header.kind, header.namespace_name, header.name};
+  }
 };
 
 /// Where a group of a PodGroup says what it asks of the topology.
@@ -51,13 +64,21 @@ struct TopologyPlaces {
   Where topology, required, preferred;
 };
 
+/// Where the levels of a gang tree are written.
+struct WrittenLevels {
+  std::vector<TopologyPlaces> places = {};  // of each group
+  AnnotationPlaces annotated = {};
+};
+
 /// A KAI PodGroup (gangs.md 1.1), before it is linked with its pods: its gang has groups and no pod
 /// sets. Levels are as written until then.
 struct PodGroupObject {
   ObjectHeader header;
   core::Workload workload;
-  std::vector<TopologyPlaces> places;  // of each group of the gang
-  AnnotationPlaces annotated;
+  WrittenLevels levels;
+  std::string preemptibility, preemption_delay, staleness;
+  std::optional<bool> mark_unschedulable;
+  std::optional<std::int64_t> backoff;
   bool broken = false;  // its subGroups make no tree, so that all its pods are in one group
 };
 
@@ -101,6 +122,7 @@ class ReadContext : public FieldReader {
   core::Inventory inventory;  // records in reading order
   NodeResources node_resources;
   std::vector<JobObject> jobs;
+  std::vector<JobObject> references;  // by key(), once everything is read
   std::vector<std::pair<ObjectHeader, core::Workload>> workload_objects;
   std::vector<PodObject> pods;
   std::vector<PodGroupObject> pod_groups;
@@ -110,6 +132,15 @@ class ReadContext : public FieldReader {
   std::vector<RuntimeClassObject> runtime_classes;
   PodResourcesBook pod_resources;
   Speller speller;  // for names in and of PodGroups
+
+  /// Null: `references` lacks it.
+  const JobObject* reference(std::string_view kind, std::string_view namespace_name,
+                             std::string_view name) const {
+    const std::tuple key(kind, namespace_name, name);
+    const auto at = std::partition_point(references.begin(), references.end(),
+                                         [&](const JobObject& each) { return each.key() < key; });
+    return at != references.end() && at->key() == key ? &*at : nullptr;
+  }
 };
 
 }  // namespace tessera::ingest

@@ -3,22 +3,16 @@
 
 #include <algorithm>
 
+#include "ingest/drafts/shapes.h"
+#include "ingest/kinds/registry.h"
+
 namespace tessera::encode {
 
 std::string pod_name(const core::Workload& workload, std::size_t pod_set, std::int64_t rank) {
-  const solver::PodSet& set = workload.gang.pod_sets[pod_set];
-  const auto given = static_cast<std::size_t>(rank);
-  if (given < set.pods.size()) return set.pods[given];
-  const std::string& name = workload.origin.name;
-  if (workload.origin.kind == "Pod") return name;
-  if (workload.origin.kind == "Job") return name + "-" + std::to_string(rank);
-  if (workload.origin.kind == "JobSet") {
-    const std::int64_t jobs = set.index ? std::max<std::int64_t>(1, set.index->sub_count) : 1;
-    const std::int64_t pods_each = std::max<std::int64_t>(1, set.count / jobs);
-    return name + "-" + set.name + "-" + std::to_string(rank / pods_each) + "-" +
-           std::to_string(rank % pods_each);
-  }
-  return name + "-" + set.name + "-" + std::to_string(rank);
+  const core::Origin& origin = workload.origin;
+  const auto* kind =
+      ingest::find_workload_kind(ingest::split_api_version(origin.api_version).group, origin.kind);
+  return ingest::name_of_pod(kind, origin, workload.gang.pod_sets[pod_set], rank);
 }
 
 std::string group_name(const core::Workload& workload, std::size_t pod_set) {

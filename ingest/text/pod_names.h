@@ -10,9 +10,7 @@
 
 namespace tessera::encode {
 
-/// A pod that was read has its own name. Job: "<job>-<i>"; JobSet: "<jobset>-<replicated job>-<job
-/// index>-<i>"; Pod: its name; others:
-/// "<name>-<pod set>-<i>".
+/// A pod that was read has its own name. Others: see WorkloadKind::pod_name.
 std::string pod_name(const core::Workload& workload, std::size_t pod_set, std::int64_t rank);
 
 /// Of a gang tree the name of the leaf group, else of the pod set. A tree without groups below its

@@ -60,12 +60,12 @@ class Layout {
   }
   void append_line(const std::vector<std::string>& cells, std::string& out) const {
     for (std::size_t i = 0; i < columns_.size(); ++i) {
-      const std::string pad(widths_[i] - width(cells[i]), ' ');
+      const std::size_t pad = widths_[i] - width(cells[i]);
       const bool last = i + 1 == columns_.size();
       if (columns_[i].align == Table::Align::kRight) {
-        out += pad + cells[i];
+        out.append(pad, ' ').append(cells[i]);
       } else {
-        out += last ? cells[i] : cells[i] + pad;
+        out.append(cells[i]).append(last ? 0 : pad, ' ');
       }
       out += last ? "\n" : "  ";
     }

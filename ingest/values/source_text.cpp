@@ -77,11 +77,12 @@ bool plain_ascii(const char* bytes) {
 Position LineCounter::at(std::size_t offset) {
   const std::size_t end = std::min(offset, text_.size());
   while (offset_ < end) {
-    if (end - offset_ >= 8) {
+    if (text_.size() - offset_ >= 8) {
       const std::uint64_t word = load(text_.data() + offset_);
       if (((word & kHigh) | zero_bytes(word ^ (kOnes * std::uint64_t{'\n'}))) == 0) {
-        offset_ += 8;
-        position_.column += 8;
+        const auto step = static_cast<std::uint32_t>(std::min<std::size_t>(8, end - offset_));
+        offset_ += step;
+        position_.column += step;
         continue;
       }
     }

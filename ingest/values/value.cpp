@@ -41,8 +41,10 @@ std::optional<std::int64_t> Value::integer() const {
 
 Value Value::operator[](std::string_view key) const {
   if (!is(Type::kMap)) return {};
-  for (Value entry = first(); entry; entry = entry.next()) {
-    if (entry.key() == key) return entry;
+  // Most look-ups of a reader find nothing, so keys are passed over by their length.
+  for (std::uint32_t at = size() == 0 ? 0 : index_ + 1; at != 0; at = document_->nodes_[at].next) {
+    const Document::Node& node = document_->nodes_[at];
+    if (node.key_size == key.size() && document_->key_of(node) == key) return {document_, at};
   }
   return {};
 }

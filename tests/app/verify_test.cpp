@@ -32,7 +32,8 @@ TEST(VerifyCommand, TakesWhatScheduleSays) {
 
 TEST(VerifyCommand, NamesTheRuleThatIsBroken) {
   std::string text = scheduled("pods");
-  text.erase(text.rfind('\n', text.size() - 2) + 1);  // the last pod is missing
+  const std::size_t first = text.find('\n');
+  text.erase(first, text.find('\n', first + 1) - first);  // the first pod is missing
   const Answer run = verify(text);
   EXPECT_EQ(run.exit, 12) << run.out;
   EXPECT_NE(run.out.find("Minimum: "), std::string::npos) << run.out;

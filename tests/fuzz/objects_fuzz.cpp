@@ -8,12 +8,15 @@
 #include <string_view>
 
 #include "ingest/load/load.h"
+#include "ingest/views/tree_view.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace tessera;
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  const config::Settings settings;
+  config::Settings settings;
+  if (size % 3 == 0) settings.kinds.dialect = config::Dialect::kKai;
   ingest::Loader loader(settings);
+  if (size % 2 == 0) loader.keep(ingest::Keep::kEverything);
   loader.read_text(text.substr(0, size / 2), "state", ingest::Role::kState);
   loader.read_text(text, "request", ingest::Role::kRequest);
   const ingest::Loaded loaded = loader.finish();
@@ -24,5 +27,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const std::size_t position : loaded.to_place) {
     if (position >= loaded.inventory.workloads.size()) std::abort();
   }
+  if (!loaded.grouping) return 0;
+  const auto report =
+      encode::group_report(loaded, encode::GroupForm::kTree, std::vector<bool>(keys.size(), true));
+  encode::write_tree_table(report.gangs, true, [](std::string_view) {});
   return 0;
 }

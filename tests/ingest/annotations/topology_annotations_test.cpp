@@ -56,9 +56,9 @@ const RequestCase kRequests[] = {
 TEST(TopologyAnnotations, BecomeARequest) {
   for (const RequestCase& c : kRequests) {
     SCOPED_TRACE(c.name);
-    const ingest::ReadContext context = read_objects(job(c.annotations));
-    ASSERT_EQ(context.jobs.size(), 1u) << findings(context.errors);
-    const core::Workload& workload = context.jobs[0].workload;
+    const ReadObjects context = read_objects(job(c.annotations));
+    ASSERT_EQ(context.gangs.size(), 1u) << findings(context.errors);
+    const core::Workload& workload = context.gangs[0].workload;
     EXPECT_EQ(findings(workload.invalid), "");
     EXPECT_EQ(findings(context.warnings), "");
     EXPECT_EQ(request_text(workload.gang.pod_sets[0]), c.request);
@@ -117,9 +117,9 @@ const RuleCase kRules[] = {
 TEST(TopologyAnnotations, BrokenRulesNameTheUsersField) {
   for (const RuleCase& c : kRules) {
     SCOPED_TRACE(c.name);
-    const ingest::ReadContext context = read_objects(job(c.annotations, c.own));
-    ASSERT_EQ(context.jobs.size(), 1u) << findings(context.errors);
-    const std::vector<Error>& invalid = context.jobs[0].workload.invalid;
+    const ReadObjects context = read_objects(job(c.annotations, c.own));
+    ASSERT_EQ(context.gangs.size(), 1u) << findings(context.errors);
+    const std::vector<Error>& invalid = context.gangs[0].workload.invalid;
     ASSERT_FALSE(invalid.empty());
     std::string field = "spec.template.metadata.annotations";
     if (*c.field != '\0') field += "[\"kueue.x-k8s.io/" + std::string(c.field) + "\"]";
@@ -132,7 +132,7 @@ TEST(TopologyAnnotations, BrokenRulesNameTheUsersField) {
 }
 
 TEST(TopologyAnnotations, MisspeltKeyIsNamedWithTheNearest) {
-  const ingest::ReadContext context = read_objects(job("podset-required-topolgy: rack"));
+  const ReadObjects context = read_objects(job("podset-required-topolgy: rack"));
   EXPECT_EQ(findings(context.warnings),
             "spec.template.metadata.annotations[\"kueue.x-k8s.io/podset-required-topolgy\"]: "
             "unknown key (did you mean \"kueue.x-k8s.io/podset-required-topology\"?)\n");
@@ -140,18 +140,18 @@ TEST(TopologyAnnotations, MisspeltKeyIsNamedWithTheNearest) {
 }
 
 TEST(TopologyAnnotations, OnTheJobItselfHaveNoEffectAndSayWhereTheyBelong) {
-  const ingest::ReadContext context =
+  const ReadObjects context =
       read_objects(job("pod-index-offset: 0", "kueue.x-k8s.io/podset-required-topology: rack"));
   EXPECT_EQ(findings(context.warnings),
             "metadata.annotations[\"kueue.x-k8s.io/podset-required-topology\"]: has no effect "
             "here: it is read from the pod template (write it at "
             "spec.template.metadata.annotations[\"kueue.x-k8s.io/podset-required-topology\"])\n");
-  EXPECT_EQ(request_text(context.jobs[0].workload.gang.pod_sets[0]), "-");
+  EXPECT_EQ(request_text(context.gangs[0].workload.gang.pod_sets[0]), "-");
 }
 
 TEST(TopologyAnnotations, AListOrMapIsAnErrorNotAText) {
-  const ingest::ReadContext context = read_objects(job("podset-required-topology: [rack]"));
-  EXPECT_TRUE(context.jobs.empty());
+  const ReadObjects context = read_objects(job("podset-required-topology: [rack]"));
+  EXPECT_TRUE(context.gangs.empty());
   EXPECT_NE(findings(context.errors).find("must be a text"), std::string::npos);
 }
 
@@ -195,17 +195,17 @@ const FilterCase kBadFilters[] = {
 TEST(NodeFilters, AreNeverGuessed) {
   for (const FilterCase& c : kBadFilters) {
     SCOPED_TRACE(c.name);
-    const ingest::ReadContext context =
+    const ReadObjects context =
         read_objects("kind: Job\nmetadata: {name: j}\nspec: {template: {spec: {containers: [], " +
                      std::string(c.spec) + "}}}\n");
-    EXPECT_TRUE(context.jobs.empty());
+    EXPECT_TRUE(context.gangs.empty());
     EXPECT_NE(findings(context.errors).find(c.finding), std::string::npos)
         << findings(context.errors);
   }
 }
 
 TEST(NodeFilters, AllPartsAreRead) {
-  const ingest::ReadContext context = read_objects(R"(
+  const ReadObjects context = read_objects(R"(
 kind: Job
 metadata: {name: j}
 spec:
@@ -227,8 +227,8 @@ spec:
           - weight: 7
             preference: {matchExpressions: [{key: g, operator: Gt, values: ["3"]}]}
 )");
-  ASSERT_EQ(context.jobs.size(), 1u) << findings(context.errors);
-  const topology::NodeFilter& filter = context.jobs[0].workload.gang.pod_sets[0].filter;
+  ASSERT_EQ(context.gangs.size(), 1u) << findings(context.errors);
+  const topology::NodeFilter& filter = context.gangs[0].workload.gang.pod_sets[0].filter;
   ASSERT_EQ(filter.node_selector.size(), 2u);
   EXPECT_EQ(filter.node_selector[0].first.view(), "a");
   ASSERT_EQ(filter.tolerations.size(), 3u);
@@ -245,12 +245,12 @@ spec:
 }
 
 TEST(NodeFilters, EmptyRequiredAffinityIsNotNoAffinity) {
-  const ingest::ReadContext context = read_objects(
+  const ReadObjects context = read_objects(
       "kind: Job\nmetadata: {name: j}\nspec: {template: {spec: {containers: [], affinity: "
       "{nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: "
       "[]}}}}}}\n");
-  ASSERT_EQ(context.jobs.size(), 1u);
-  EXPECT_TRUE(context.jobs[0].workload.gang.pod_sets[0].filter.required.has_value());
+  ASSERT_EQ(context.gangs.size(), 1u);
+  EXPECT_TRUE(context.gangs[0].workload.gang.pod_sets[0].filter.required.has_value());
 }
 
 }  // namespace

@@ -10,7 +10,7 @@
 
 #include "actors/engine/engine.h"
 #include "ingest/encode/workload_json.h"
-#include "ingest/kinds/field_tables.h"
+#include "ingest/fields/field_tables.h"
 #include "tests/ingest/load/loading.h"
 
 namespace tessera::test {
@@ -84,7 +84,8 @@ Json sample_of(const ingest::FieldTree& tree) {
 
 /// Every field that a Workload which waits may have, in one version of the API.
 Json whole_workload(bool old) {
-  Json out = sample_of(*ingest::field_tree_of("kueue.x-k8s.io", "Workload"));
+  Json out =
+      sample_of(*ingest::field_tree_of(ingest::field_table_of("kueue.x-k8s.io", "Workload")));
   out["apiVersion"] = old ? "kueue.x-k8s.io/v1beta1" : "kueue.x-k8s.io/v1beta2";
   Json& metadata = out["metadata"];
   metadata["name"] = "w";

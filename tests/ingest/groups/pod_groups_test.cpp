@@ -9,8 +9,8 @@
 #include <algorithm>
 #include <random>
 
-#include "tests/ingest/kinds/gang_text.h"
 #include "tests/ingest/load/loading.h"
+#include "tests/ingest/workloads/gang_text.h"
 
 namespace tessera::test {
 namespace {

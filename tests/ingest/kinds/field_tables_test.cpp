@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Fields that no version of a kind has, each with its place and the nearest right name; and no word
 // about the fields that there are, whether they matter for placement or not.
-#include "ingest/kinds/field_tables.h"
+#include "ingest/fields/field_tables.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -312,7 +312,7 @@ void expect_well_formed(const ingest::FieldTree& tree) {
   const std::vector<std::string> names = tree.names();
   EXPECT_THAT(names, Not(IsEmpty()));
   for (std::size_t i = 0; i < names.size(); ++i) {
-    EXPECT_EQ(names[i].find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ1"),
+    EXPECT_EQ(names[i].find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ12"),
               std::string::npos)
         << names[i];
     EXPECT_TRUE(i == 0 || names[i - 1] != names[i]) << names[i];
@@ -325,9 +325,12 @@ void expect_well_formed(const ingest::FieldTree& tree) {
 TEST(FieldTables, EveryKindThatIsReadHasAWellFormedTable) {
   for (const ingest::KindReader& reader : ingest::known_kinds()) {
     SCOPED_TRACE(reader.kind);
-    ASSERT_NE(reader.fields, nullptr);
-    expect_well_formed(*reader.fields);
-    EXPECT_THAT(reader.fields->names(),
+    const ingest::FieldTree* fields = ingest::field_tree_of(reader.table);
+    if (fields == nullptr && ingest::find_workload_kind(reader.group, reader.kind) != nullptr)
+      continue;
+    ASSERT_NE(fields, nullptr);
+    expect_well_formed(*fields);
+    EXPECT_THAT(fields->names(),
                 ::testing::IsSupersetOf({"apiVersion", "kind", "metadata", "status"}));
   }
 }

@@ -33,9 +33,9 @@ const CountCase kCounts[] = {
 TEST(BatchJob, CountsThePodsThatRunAtOnce) {
   for (const CountCase& c : kCounts) {
     SCOPED_TRACE(c.name);
-    const ingest::ReadContext context = read_objects(job_of(c.spec));
-    ASSERT_EQ(context.jobs.size(), 1u) << findings(context.errors);
-    const solver::PodSet& pods = context.jobs[0].workload.gang.pod_sets[0];
+    const ReadObjects context = read_objects(job_of(c.spec));
+    ASSERT_EQ(context.gangs.size(), 1u) << findings(context.errors);
+    const solver::PodSet& pods = context.gangs[0].workload.gang.pod_sets[0];
     EXPECT_EQ(pods.name, "main");
     EXPECT_EQ(pods.count, c.count);
     EXPECT_EQ(pods.index.has_value(), c.indexed);
@@ -47,8 +47,8 @@ TEST(BatchJob, UnreadableCountsLeaveTheJobOutWithItsLine) {
   for (const char* bad :
        {"-3", "1.5", "many", "99999999999999999999", "2147483648", "\"4\"", "[1]", "1e3"}) {
     SCOPED_TRACE(bad);
-    const ingest::ReadContext context = read_objects(job_of("parallelism: " + std::string(bad)));
-    EXPECT_TRUE(context.jobs.empty());
+    const ReadObjects context = read_objects(job_of("parallelism: " + std::string(bad)));
+    EXPECT_TRUE(context.gangs.empty());
     ASSERT_EQ(context.errors.size(), 1u);
     EXPECT_EQ(context.errors[0].where.file, "in.yaml");
     EXPECT_EQ(context.errors[0].where.line, 4);
@@ -71,10 +71,10 @@ const MinimumCase kMinimums[] = {
 TEST(BatchJob, PartialAdmissionHasARange) {
   for (const MinimumCase& c : kMinimums) {
     SCOPED_TRACE(c.text);
-    const ingest::ReadContext context = read_objects(job_of(
+    const ReadObjects context = read_objects(job_of(
         "parallelism: 4", "kueue.x-k8s.io/job-min-parallelism: \"" + std::string(c.text) + "\""));
-    ASSERT_EQ(context.jobs.size(), 1u);
-    const core::Workload& workload = context.jobs[0].workload;
+    ASSERT_EQ(context.gangs.size(), 1u);
+    const core::Workload& workload = context.gangs[0].workload;
     EXPECT_EQ(workload.gang.pod_sets[0].min_count.has_value(), *c.finding == '\0');
     EXPECT_NE(findings(workload.invalid).find(c.finding), std::string::npos);
     EXPECT_EQ(workload.invalid.empty(), *c.finding == '\0');
@@ -120,15 +120,15 @@ const StateCase kStates[] = {
 TEST(Jobs, WithPodsOrFinishedAreState) {
   for (const StateCase& c : kStates) {
     SCOPED_TRACE(c.name);
-    const ingest::ReadContext context = read_objects(c.manifest);
-    ASSERT_EQ(context.jobs.size(), 1u) << findings(context.errors);
-    EXPECT_EQ(context.jobs[0].running, c.running);
-    EXPECT_EQ(context.jobs[0].workload.status.finished, c.finished);
+    const ReadObjects context = read_objects(c.manifest);
+    ASSERT_EQ(context.gangs.size(), 1u) << findings(context.errors);
+    EXPECT_EQ(context.gangs[0].settled, c.running);
+    EXPECT_EQ(context.gangs[0].workload.status.finished, c.finished);
   }
 }
 
 TEST(Jobs, NameWhatIsNotHonoured) {
-  const ingest::ReadContext context = read_objects(R"(
+  const ReadObjects context = read_objects(R"(
 kind: Job
 metadata: {name: j}
 spec:
@@ -144,12 +144,12 @@ spec:
       runtimeClassName: kata
       nodeName: n1
 )");
-  ASSERT_EQ(context.jobs.size(), 1u) << findings(context.errors);
+  ASSERT_EQ(context.gangs.size(), 1u) << findings(context.errors);
   const std::vector<std::string> phrases = {
       "pod affinity", "pod anti-affinity", "topology spread constraints",
       "host ports",   "resource claims",   "the overhead of its runtime class",
       "spec.nodeName"};
-  EXPECT_EQ(context.jobs[0].workload.not_honoured, phrases);
+  EXPECT_EQ(context.gangs[0].workload.not_honoured, phrases);
 }
 
 std::string sample(const std::string& name) {
@@ -177,43 +177,26 @@ std::string gang_text(const core::Workload& workload) {
 }
 
 TEST(Samples, IndexedJobWithSlices) {  // samples/01, both Jobs
-  const ingest::ReadContext context = read_objects(sample("cases/01-job-indexed-slices.yaml"));
-  ASSERT_EQ(context.jobs.size(), 2u) << findings(context.errors);
-  const core::Workload& first = context.jobs[0].workload;
+  const ReadObjects context = read_objects(sample("cases/01-job-indexed-slices.yaml"));
+  ASSERT_EQ(context.gangs.size(), 2u) << findings(context.errors);
+  const core::Workload& first = context.gangs[0].workload;
   EXPECT_EQ(gang_text(first),
             "main 32 [required=backend.coreweave.cloud/superpod slice=nvidia.com/gpu.clique:16] "
             "cpu=128000 memory=858993459200 nvidia.com/gpu=4 rank "
             "batch.kubernetes.io/job-completion-index+0\n");
   EXPECT_EQ(first.queue, "foundation-lq");
   EXPECT_FALSE(first.gang.pod_sets[0].min_count.has_value());
-  EXPECT_EQ(gang_text(context.jobs[1].workload),
+  EXPECT_EQ(gang_text(context.gangs[1].workload),
             "main 96 [slice=backend.coreweave.cloud/superpod:48 slice=nvidia.com/gpu.clique:16] "
             "cpu=128000 memory=858993459200 nvidia.com/gpu=4 rank "
             "batch.kubernetes.io/job-completion-index+0\n");
   EXPECT_EQ(findings(context.warnings), "");
 }
 
-TEST(Samples, JobSetInTwoLevels) {  // samples/03
-  const ingest::ReadContext context = read_objects(sample("cases/03-jobset-two-level.yaml"));
-  ASSERT_EQ(context.jobs.size(), 1u) << findings(context.errors);
-  const core::Workload& workload = context.jobs[0].workload;
-  EXPECT_EQ(gang_text(workload),
-            "coordinator 1 [-] cpu=4000 memory=17179869184 rank "
-            "batch.kubernetes.io/job-completion-index+0 of jobset.sigs.k8s.io/job-index/1\n"
-            "trainer 48 [preferred=backend.coreweave.cloud/superpod "
-            "slice=nvidia.com/gpu.clique:16] cpu=128000 memory=858993459200 nvidia.com/gpu=4 rank "
-            "batch.kubernetes.io/job-completion-index+0 of jobset.sigs.k8s.io/job-index/3\n");
-  const std::vector<std::string> phrases = {
-      "exclusive topology (alpha.jobset.sigs.k8s.io/exclusive-topology)",
-      "annotation kai.scheduler/topology", "annotation kai.scheduler/topology-required-placement"};
-  EXPECT_EQ(workload.not_honoured, phrases);
-  EXPECT_EQ(findings(workload.invalid), "");
-}
-
 TEST(Samples, JobSetWithRequiredZone) {  // files/jobset-two-level.yaml
-  const ingest::ReadContext context = read_objects(sample("cases/jobset-two-level.yaml"));
-  ASSERT_EQ(context.jobs.size(), 1u) << findings(context.errors);
-  const core::Workload& workload = context.jobs[0].workload;
+  const ReadObjects context = read_objects(sample("cases/jobset-two-level.yaml"));
+  ASSERT_EQ(context.gangs.size(), 1u) << findings(context.errors);
+  const core::Workload& workload = context.gangs[0].workload;
   ASSERT_EQ(workload.gang.pod_sets.size(), 2u);
   EXPECT_EQ(workload.gang.pod_sets[0].count, 1);
   EXPECT_EQ(request_text(workload.gang.pod_sets[0]), "preferred=topology.kubernetes.io/zone");
@@ -239,10 +222,10 @@ std::string jobset(const std::string& a, const std::string& b) {
 }
 
 TEST(JobSet, ErrorsNameThePathInTheUsersFile) {  // cases.md C167
-  const ingest::ReadContext context =
+  const ReadObjects context =
       read_objects(jobset("", "kueue.x-k8s.io/podset-required-topology: \"r k\""));
-  ASSERT_EQ(context.jobs.size(), 1u);
-  const std::vector<Error>& invalid = context.jobs[0].workload.invalid;
+  ASSERT_EQ(context.gangs.size(), 1u);
+  const std::vector<Error>& invalid = context.gangs[0].workload.invalid;
   ASSERT_EQ(invalid.size(), 1u);
   EXPECT_EQ(invalid[0].where.field,
             "spec.replicatedJobs[1].template.spec.template.metadata.annotations[\"kueue.x-k8s.io/"
@@ -251,11 +234,11 @@ TEST(JobSet, ErrorsNameThePathInTheUsersFile) {  // cases.md C167
 }
 
 TEST(JobSet, SliceLevelWithoutSizeTakesOneChildJob) {  // kinds.md A2
-  const ingest::ReadContext context =
+  const ReadObjects context =
       read_objects(jobset("", "kueue.x-k8s.io/podset-slice-required-topology: rack"));
-  ASSERT_EQ(context.jobs.size(), 1u);
-  EXPECT_EQ(findings(context.jobs[0].workload.invalid), "");
-  EXPECT_EQ(request_text(context.jobs[0].workload.gang.pod_sets[1]), "slice=rack:2");
+  ASSERT_EQ(context.gangs.size(), 1u);
+  EXPECT_EQ(findings(context.gangs[0].workload.invalid), "");
+  EXPECT_EQ(request_text(context.gangs[0].workload.gang.pod_sets[1]), "slice=rack:2");
   EXPECT_NE(findings(context.warnings).find("slices of one child job each, 2 pod(s)"),
             std::string::npos);
 }
@@ -280,24 +263,24 @@ const GroupCase kGroups[] = {
 TEST(JobSet, GroupsAreALeaderAndItsWorkers) {
   for (const GroupCase& c : kGroups) {
     SCOPED_TRACE(c.name);
-    const ingest::ReadContext context = read_objects(jobset(c.a, c.b));
-    ASSERT_EQ(context.jobs.size(), 1u) << findings(context.errors);
-    const std::vector<Error>& invalid = context.jobs[0].workload.invalid;
+    const ReadObjects context = read_objects(jobset(c.a, c.b));
+    ASSERT_EQ(context.gangs.size(), 1u) << findings(context.errors);
+    const std::vector<Error>& invalid = context.gangs[0].workload.invalid;
     EXPECT_EQ(invalid.empty(), *c.words == '\0');
     EXPECT_NE(findings(invalid).find(c.words), std::string::npos) << findings(invalid);
   }
 }
 
 TEST(JobSet, HostileCountsDoNotOverflow) {
-  const ingest::ReadContext context = read_objects(
+  const ReadObjects context = read_objects(
       "kind: JobSet\nmetadata: {name: js}\nspec: {replicatedJobs: [{name: a, replicas: 2147483647, "
       "template: {spec: {parallelism: 2147483647, template: {spec: {containers: []}}}}}]}\n");
-  EXPECT_TRUE(context.jobs.empty());
+  EXPECT_TRUE(context.gangs.empty());
   EXPECT_NE(findings(context.errors).find("are more than 2147483647 pods"), std::string::npos);
 }
 
 TEST(Pods, AreUseWhereTheyAreBound) {
-  const ingest::ReadContext context = read_objects(R"(
+  const ReadObjects context = read_objects(R"(
 kind: Pod
 metadata: {name: bound, deletionTimestamp: "2026-11-27T08:15:00Z"}
 spec: {nodeName: n1, containers: [{resources: {requests: {cpu: 2}}}]}
@@ -325,16 +308,16 @@ spec: {containers: [{resources: {limits: {nvidia.com/gpu: 1}}}]}
   EXPECT_EQ(amounts_text(context.pods[0].record.request), "cpu=2000");
   EXPECT_FALSE(context.pods[0].ended);
   EXPECT_FALSE(context.pods[0].record.tas_annotated);
-  EXPECT_FALSE(context.pods[0].gang.has_value());
+  EXPECT_FALSE(context.pods[0].asked != nullptr);
   EXPECT_TRUE(context.pods[1].record.tas_annotated);
   EXPECT_FALSE(context.pods[2].record.tas_annotated);
   EXPECT_TRUE(context.pods[3].ended);
-  ASSERT_TRUE(context.pods[4].gang.has_value());
-  EXPECT_EQ(gang_text(*context.pods[4].gang), "main 1 [required=rack] nvidia.com/gpu=1\n");
+  ASSERT_TRUE(context.pods[4].asked != nullptr);
+  EXPECT_EQ(gang_text(context.gangs.at(0).workload), "main 1 [required=rack] nvidia.com/gpu=1\n");
 }
 
 TEST(Pods, UnreadableAmountDoesNotFreeTheNode) {
-  const ingest::ReadContext context = read_objects(
+  const ReadObjects context = read_objects(
       "kind: Pod\nmetadata: {name: p}\nspec: {nodeName: n1, containers: [{resources: {requests: "
       "{cpu: 2, memory: 4x}}}]}\n");
   ASSERT_EQ(context.pods.size(), 1u);

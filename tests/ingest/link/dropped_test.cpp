@@ -51,10 +51,9 @@ const PodCase kPods[] = {
      "are not placed: statefulset/bert"},
     {"a ReplicaSet of another group", waiting_pod(owned_by("x.io/v1", "ReplicaSet")), "-",
      "are not placed: replicaset/bert"},
-    {"a ReplicaSet", waiting_pod(owned_by("apps/v1", "ReplicaSet")), "ns/pod-p",
-     "placed on its own: ReplicaSet"},
+    {"a ReplicaSet", waiting_pod(owned_by("apps/v1", "ReplicaSet")), "ns/pod-p", ""},
     {"a ReplicationController", waiting_pod(owned_by("v1", "ReplicationController")), "ns/pod-p",
-     "placed on its own: ReplicationController"},
+     ""},
     {"nobody", waiting_pod(""), "ns/pod-p", ""},
 };
 
@@ -78,17 +77,18 @@ struct RequestCase {
   const char* not_honoured;  // joined by "; "
 };
 const RequestCase kRequests[] = {
-    {"on the job",
+    {"a level on the job is honoured",
      waiting_job(
          "annotations: {kai.scheduler/topology: t, kai.scheduler/topology-required-placement: r}"),
-     "annotation kai.scheduler/topology; annotation kai.scheduler/topology-required-placement"},
+     ""},
     {"on the template", waiting_job("", "annotations: {gpu-fraction: 0.5}"),
      "annotation gpu-fraction"},
     {"on both, once",
      waiting_job("annotations: {gpu-memory: '1'}", "annotations: {gpu-memory: '1'}"),
      "annotation gpu-memory"},
-    {"segments", waiting_job("", "annotations: {kai.scheduler/segment-size: '4'}"),
-     "annotation kai.scheduler/segment-size"},
+    {"a level on the template is not",
+     waiting_job("", "annotations: {kai.scheduler/topology-required-placement: r}"),
+     "annotation kai.scheduler/topology-required-placement (it has no effect where it stands)"},
     {"a label", waiting_job("", "labels: {kai.scheduler/subgroup-name: s}"),
      "label kai.scheduler/subgroup-name"},
     {"a pod group of the template",

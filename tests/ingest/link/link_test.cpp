@@ -170,8 +170,8 @@ const LinkCase kLinks[] = {
     {"LonePodIsAGangOfOne", "", pod("p"), "ns/pod-p", "-", "-"},
     {"BoundLonePodIsUse", "", pod("p", "", "x"), "-", "-", "p"},
     {"UnboundPodOfAnAbsentJobIsNotPlaced", "", pod("p", owned("Job", "a", "u1")), "-", "-", "-"},
-    {"PodOfAPodGroupIsNotPlaced", "", pod("p", "labels: {kueue.x-k8s.io/pod-group-name: g}"), "-",
-     "-", "-"},
+    {"PodOfAPodGroupIsNoGangOfItsOwn", "", pod("p", "labels: {kueue.x-k8s.io/pod-group-name: g}"),
+     "ns/podgroup-g", "-", "-"},
 };
 
 class Linking : public ::testing::TestWithParam<LinkCase> {};
@@ -264,10 +264,7 @@ TEST(Link, CountsPodsThatAreNotPlacedInOneWarningEach) {
                    pod("s", owned("ReplicaSet", "d", "u2")));
   EXPECT_EQ(texts(loaded.warnings),
             "2 pods without a node belong to workloads that are not in the input and are not "
-            "placed: job/a\n"
-            "1 pod of plain pod groups, which this version does not place: ns/g\n"
-            "1 pod without a node is owned by a kind that is not read and placed on its own: "
-            "ReplicaSet\n");
+            "placed: job/a\n");
 }
 
 struct PriorityCase {

@@ -20,8 +20,8 @@ struct HeldCase {
 const HeldCase kHeld[] = {
     {"a JobSet that is not there", waiting_job(owned_by("jobset.x-k8s.io/v1alpha2", "JobSet")),
      "jobset/bert, which owns it and is not in the input"},
-    {"a kind that is not read", waiting_job(owned_by("kubeflow.org/v2beta1", "MPIJob")),
-     "mpijob/bert, which owns it and is of a kind that is not read"},
+    {"an MPIJob", waiting_job(owned_by("kubeflow.org/v2beta1", "MPIJob")),
+     "mpijob/bert, which owns it and is not in the input"},
     {"a JobSet with a fault",
      waiting_job(owned_by("jobset.x-k8s.io/v1alpha2", "JobSet"), "",
                  "---\n{apiVersion: jobset.x-k8s.io/v1alpha2, kind: JobSet, metadata: {name: bert, "

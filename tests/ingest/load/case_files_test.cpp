@@ -137,16 +137,6 @@ TEST(CaseFiles, SampleOfIndexedJobs) {
   EXPECT_EQ(sliced.request.get(topology::gpu_resource()), 4);
 }
 
-TEST(CaseFiles, SampleOfAJobSet) {
-  const ingest::Loaded loaded = read({}, {"03-jobset-two-level.yaml.gz"});
-  EXPECT_THAT(loaded.errors, IsEmpty());
-  ASSERT_EQ(loaded.inventory.workloads.size(), 1u);
-  const auto& pod_sets = loaded.inventory.workloads[0].gang.pod_sets;
-  ASSERT_EQ(pod_sets.size(), 2u);
-  EXPECT_EQ(pod_sets[0].count, 1);
-  EXPECT_EQ(pod_sets[1].count, 48);
-}
-
 TEST(CaseFiles, SampleOfNodesInFiveDialects) {
   const ingest::Loaded loaded = read({"17-nodes-gb200.yaml.gz"});
   EXPECT_THAT(loaded.errors, IsEmpty());

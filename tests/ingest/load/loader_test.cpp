@@ -77,10 +77,11 @@ const DocumentCase kDocuments[] = {
      "BOOKMARK)\n",
      ""},
     {"UnknownKindsAreCountedInOneWarning",
-     "apiVersion: apps/v1\nkind: ReplicaSet\n---\napiVersion: apps/v1\nkind: ReplicaSet\n---\n"
+     "apiVersion: apps/v1\nkind: ControllerRevision\n---\napiVersion: apps/v1\nkind: "
+     "ControllerRevision\n---\n"
      "apiVersion: kueue.x-k8s.io/v1beta2\nkind: ClusterQeue\n",
      "", "",
-     "skipped 3 objects of kinds that are not read: 2 apps/v1 ReplicaSet, 1 "
+     "skipped 3 objects of kinds that are not read: 2 apps/v1 ControllerRevision, 1 "
      "kueue.x-k8s.io/v1beta2 ClusterQeue (did you mean \"ClusterQueue\"?)\n"},
     {"UnknownVersionOfKnownKind",
      "apiVersion: kueue.x-k8s.io/v1alpha1\nkind: ClusterQueue\nmetadata: {name: q}\n", "",

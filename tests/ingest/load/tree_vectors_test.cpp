@@ -6,8 +6,8 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
-#include "tests/ingest/kinds/gang_text.h"
 #include "tests/ingest/load/loading.h"
+#include "tests/ingest/workloads/gang_text.h"
 #include "tests/support/gzip_lines.h"
 #include "topology/text/wording.h"
 

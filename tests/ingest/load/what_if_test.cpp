@@ -4,8 +4,8 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/ingest/kinds/gang_text.h"
 #include "tests/ingest/load/loading.h"
+#include "tests/ingest/workloads/gang_text.h"
 
 namespace tessera::test {
 namespace {

@@ -74,7 +74,7 @@ TEST(AskedNames, OneTooManyIsRefusedWithItsField) {
     topology::NameBudget none(0), one(1);
     read_objects(c.object, &none);  // interns the names that the readers look for
     const std::size_t before = topology::Symbol::count();
-    const ingest::ReadContext refused = read_objects(c.object, &none);
+    const ReadObjects refused = read_objects(c.object, &none);
     EXPECT_NE(findings(refused.errors).find(std::string(c.field) + ": nothing in the cluster has"),
               std::string::npos)
         << findings(refused.errors);
@@ -112,11 +112,10 @@ spec: {nodeName: asked-node-2}
 )";
   read_objects("kind: Pod\nmetadata: {name: p}\nspec: {}");  // interns what the readers look for
   const std::size_t before = topology::Symbol::count();
-  const ingest::ReadContext context = read_objects(kObjects);
+  const ReadObjects context = read_objects(kObjects);
   EXPECT_EQ(findings(context.errors), "");
   ASSERT_EQ(context.pods.size(), 2U);
-  EXPECT_EQ(context.pods[0].gang->gang.pod_sets[0].filter.node_selector[0].second.view(),
-            "asked-1");
+  EXPECT_EQ(context.pods[0].asked->pod_set.filter.node_selector[0].second.view(), "asked-1");
   EXPECT_EQ(context.pods[1].record.node.view(), "asked-node-2");
   EXPECT_EQ(topology::Symbol::count(), before);
 }

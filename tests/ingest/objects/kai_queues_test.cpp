@@ -316,7 +316,7 @@ TEST(KaiQueues, OutputHoldsItsLimitWhenItIsReadAgain) {
 
 TEST(KaiQueues, ReferenceCheckTellsTheNearestQueue) {
   const ingest::Loaded loaded = load(org(), job("kai.scheduler/queue: team-aa", ""));
-  EXPECT_NE(texts(ingest::check_references(loaded.inventory).warnings)
+  EXPECT_NE(texts(ingest::check_references(loaded.inventory, {}).warnings)
                 .find("metadata.labels[\"kai.scheduler/queue\"]: Queue \"team-aa\" is not in the "
                       "input (did you mean \"team-a\"?)"),
             std::string::npos);

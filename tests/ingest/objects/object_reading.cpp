@@ -2,24 +2,14 @@
 #include "tests/ingest/objects/object_reading.h"
 
 #include "ingest/fields/metadata.h"
-#include "ingest/kinds/batch_job.h"
-#include "ingest/kinds/jobset.h"
-#include "ingest/kinds/workload_object.h"
+#include "ingest/groups/grouping.h"
+#include "ingest/kinds/registry.h"
 #include "ingest/objects/pods.h"
 #include "ingest/reader/reader.h"
+#include "ingest/workloads/workload_object.h"
 
 namespace tessera::test {
 namespace {
-
-using Reader = void (*)(ingest::ReadContext&, const ingest::ObjectHeader&, reader::Value);
-
-Reader reader_of(std::string_view kind) {
-  if (kind == "Pod") return ingest::read_pod;
-  if (kind == "Job") return ingest::read_batch_job;
-  if (kind == "JobSet") return ingest::read_jobset;
-  if (kind == "Workload") return ingest::read_workload;
-  return nullptr;
-}
 
 class ContextSink : public reader::Sink {
  public:
@@ -30,10 +20,15 @@ class ContextSink : public reader::Sink {
     header.api_version = std::string(object.root["apiVersion"].text());
     header.kind = std::string(object.root["kind"].text());
     header.where.file = std::string(object.file);
-    const Reader read = reader_of(header.kind);
-    if (read == nullptr) return;
+    // The texts of these tests may leave out the apiVersion.
+    const auto kinds = ingest::known_kinds();
+    const auto kind = std::find_if(kinds.begin(), kinds.end(),
+                                   [&](const auto& each) { return each.kind == header.kind; });
+    if (kind == kinds.end() || !makes_workloads(*kind)) return;
+    header.group = kind->group;
+    header.version = ingest::split_api_version(header.api_version).version;
     if (ingest::read_metadata(context_, header, object.root, true, ingest::HeaderParts::kAll)) {
-      read(context_, header, object.root);
+      kind->read(context_, header, object.root);
     }
   }
   void error(Error error) override { context_.errors.push_back(std::move(error)); }
@@ -44,11 +39,15 @@ class ContextSink : public reader::Sink {
 
 }  // namespace
 
-ingest::ReadContext read_objects(std::string_view text, topology::NameBudget* names) {
-  ingest::ReadContext context;
+ReadObjects read_objects(std::string_view text, topology::NameBudget* names) {
+  ReadObjects context;
   if (names != nullptr) context.names = names;
   ContextSink sink(context);
   reader::read_text(text, "in.yaml", {}, sink);
+  ingest::Grouping grouping;
+  group_objects(context, ingest::OwnerForest(context), {}, ingest::Keep::kNothing, grouping);
+  for (ingest::GangDraft& gang : grouping.gangs)
+    context.gangs.push_back(workload_of_draft(context, gang));
   return context;
 }
 

@@ -5,13 +5,19 @@
 #include <string>
 #include <string_view>
 
+#include "ingest/groups/draft_workload.h"
+#include "ingest/objects/pod_template.h"
 #include "ingest/objects/read_context.h"
 
 namespace tessera::test {
 
-/// Pods, Jobs, JobSets and Workloads of `text` (YAML or JSON); other kinds are passed over. The
+struct ReadObjects : ingest::ReadContext {
+  std::vector<ingest::DraftedWorkload> gangs;  // of the jobs and pods, not linked
+};
+
+/// Pods, jobs and Workloads of `text` (YAML or JSON); other kinds are passed over. The
 /// file is called "in.yaml". `names`: nullptr: the budget of the process.
-ingest::ReadContext read_objects(std::string_view text, topology::NameBudget* names = nullptr);
+ReadObjects read_objects(std::string_view text, topology::NameBudget* names = nullptr);
 
 /// "field: message" of each, one a line.
 std::string findings(const std::vector<Error>& errors);

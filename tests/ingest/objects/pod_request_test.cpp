@@ -29,7 +29,7 @@ TEST(PodRequest, EqualsTheReference) {
   for (const std::string& line : read_gzip_lines(TESSERA_TEST_DATA "/requests.jsonl.gz")) {
     const json vector = json::parse(line);
     const json pod = {{"kind", "Pod"}, {"metadata", {{"name", "p"}}}, {"spec", vector["spec"]}};
-    const ingest::ReadContext context = read_objects(pod.dump());
+    const ReadObjects context = read_objects(pod.dump());
     ASSERT_EQ(context.pods.size(), 1u) << vector["id"] << findings(context.errors);
     const Amounts want = amounts_of(vector["requests"]);
     const Amounts& got = context.pods[0].record.request;
@@ -78,7 +78,7 @@ TEST(PodRequest, FollowsTheRulesOfKubernetes) {
   for (const RequestCase& c : kRequests) {
     SCOPED_TRACE(c.name);
     const std::string pod = "kind: Pod\nmetadata: {name: p}\nspec: " + std::string(c.spec) + "\n";
-    const ingest::ReadContext context = read_objects(pod);
+    const ReadObjects context = read_objects(pod);
     ASSERT_EQ(context.pods.size(), 1u) << findings(context.errors);
     EXPECT_EQ(amounts_text(context.pods[0].record.request), c.request);
   }
@@ -99,7 +99,7 @@ const BadRequestCase kBadRequests[] = {
 TEST(PodRequest, NeverGuessesABadAmount) {
   for (const BadRequestCase& c : kBadRequests) {
     SCOPED_TRACE(c.name);
-    const ingest::ReadContext context =
+    const ReadObjects context =
         read_objects("kind: Pod\nmetadata: {name: p}\nspec: {containers: [{resources: " +
                      std::string(c.resources) + "}]}\n");
     EXPECT_TRUE(context.pods.empty());

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "ingest/drafts/constraints.h"
+
+#include <algorithm>
+#include <functional>
+#include <memory>
+#include <set>
+#include <utility>
+
+#include "ingest/annotations/annotation_keys.h"
+#include "ingest/fields/api_names.h"
+#include "ingest/fields/field_text.h"
+
+namespace tessera::ingest {
+namespace {
+
+constexpr std::string_view kKaiRequired = "kai.scheduler/topology-required-placement";
+constexpr std::string_view kKaiPreferred = "kai.scheduler/topology-preferred-placement";
+
+/// The smallest group with all leaves that `wanted` takes, made if need be. Null: there is none.
+GroupDraft* group_around(GroupDraft& from, const std::function<bool(std::size_t)>& wanted,
+                         const std::string& name) {
+  if (from.is_leaf()) return wanted(from.role) ? &from : nullptr;
+  const auto holds = [&](const GroupDraft& child) {
+    bool any = false;
+    for_each_group(
+        child, [&](const GroupDraft& each) { any = any || (each.is_leaf() && wanted(each.role)); });
+    return any;
+  };
+  std::vector<GroupDraft>& children = from.children;
+  const auto count = std::count_if(children.begin(), children.end(), holds);
+  if (count == 0) return nullptr;
+  const auto first = std::find_if(children.begin(), children.end(), holds);
+  if (count == 1) {
+    GroupDraft* inner = group_around(*first, wanted, name);
+    if (!inner->topology) return inner;
+  }
+  if (count == std::ssize(children) && !from.topology) return &from;
+  GroupDraft around;
+  around.name = name;
+  const auto end = std::stable_partition(first, children.end(), holds);
+  around.children.assign(std::make_move_iterator(first), std::make_move_iterator(end));
+  if (count == std::ssize(children)) around.min_children = std::exchange(from.min_children, {});
+  *first = std::move(around);
+  children.erase(first + 1, end);
+  return &*first;
+}
+
+}  // namespace
+
+void add_kueue_constraints(GangShape& shape, const Where& object) {
+  std::set<std::string_view> units;
+  for (std::size_t r = 0; r < shape.roles.size(); ++r) {
+    const PodRole& role = shape.roles[r];
+    const solver::TopologyRequest& request = role.pods.topology;
+    const std::string& unit = role.pods.unit;
+    if (!request.required && !request.preferred) continue;
+    if (!unit.empty() && !units.insert(unit).second) continue;
+    const auto wanted = [&](std::size_t other) {
+      return other == r || (!unit.empty() && shape.roles[other].pods.unit == unit);
+    };
+    GroupDraft* group = group_around(shape.root, wanted, unit.empty() ? role.pods.name : unit);
+    if (group == nullptr) continue;
+    auto written = std::make_shared<WrittenTopology>();
+    written->asked = {"", request.required, request.preferred};
+    Where& place = (request.required ? written->places.required : written->places.preferred) =
+        object;
+    place.field = member(role.metadata_path + ".annotations",
+                         request.required ? annotation::kRequired : annotation::kPreferred);
+    if (group->topology) {  // a leaf at the root, with a constraint of its kind
+      GroupDraft leaf = std::exchange(*group, {});
+      leaf.name = role.pods.name;
+      group->children.push_back(std::move(leaf));
+    }
+    group->topology = std::move(written);
+    group->topology_of_pod_sets = true;
+  }
+}
+
+std::optional<topology::Symbol> level_at(Reading& in, const Cursor& field) {
+  if (field.scalar().empty() && field.value.size() == 0) return std::nullopt;
+  if (is_label_key(field.scalar()))
+    return in.context.asked_name(*in.header, field.value, field.path, field.scalar());
+  field.invalid("must name a topology level, such as \"nvidia.com/gpu.clique\"");
+  return std::nullopt;
+}
+
+SharedTopology constraint_of(Reading& in, const Cursor& name, const Cursor& required,
+                             const Cursor& preferred) {
+  solver::GroupTopology asked{std::string(name.scalar()), level_at(in, required),
+                              level_at(in, preferred)};
+  if (!asked.required && !asked.preferred) return nullptr;
+  const auto place = [](const Cursor& field) { return field ? field.fault({}).where : Where(); };
+  return std::make_shared<WrittenTopology>(
+      WrittenTopology{std::move(asked), {place(name), place(required), place(preferred)}});
+}
+
+SharedTopology kai_constraint(Reading& in, const Cursor& name, const Cursor& required,
+                              const Cursor& preferred) {
+  Cursor named = name.scalar().empty() ? in.annotation(kKaiTopology) : name;
+  if (required.scalar().empty() && preferred.scalar().empty()) return nullptr;
+  const std::vector<topology::TopologySpec>& all = in.context.inventory.topologies;
+  if (named.scalar().empty()) {
+    if (all.size() != 1) {
+      (required ? required : preferred)
+          .warn("has no effect: no annotation " + std::string(kKaiTopology) +
+                " names the topology of this level");
+      return nullptr;
+    }
+    if (!all[0].derived) named.inherited = all[0].name;
+  }
+  return constraint_of(in, named, required, preferred);
+}
+
+SharedTopology kai_constraint(Reading& in, const Cursor& metadata) {
+  if (!in.kai()) return nullptr;
+  return kai_constraint(in, metadata.annotation(kKaiTopology), metadata.annotation(kKaiRequired),
+                        metadata.annotation(kKaiPreferred));
+}
+
+void add_dialect_constraints(Reading& in, GangShape& shape) {
+  if (!in.kai()) return add_kueue_constraints(shape, in.root.fault({}).where);
+  if (shape.root.topology) return;
+  shape.root.topology = kai_constraint(in, in.annotation(kKaiTopology), in.annotation(kKaiRequired),
+                                       in.annotation(kKaiPreferred));
+}
+
+}  // namespace tessera::ingest

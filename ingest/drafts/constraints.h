@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the groups of a draft ask of the topology: from KAI's annotations, from Kueue's, and from
+// fields of a kind.
+//
+// Called by the rules of kinds. Levels stay as written; ingest/groups/group_levels.h looks them up.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string_view>
+
+#include "ingest/drafts/reading.h"
+
+namespace tessera::ingest {
+
+using SharedTopology = std::shared_ptr<const WrittenTopology>;
+
+inline constexpr std::string_view kKaiTopology = "kai.scheduler/topology";
+
+/// The level that a field names; nothing if it is absent or empty.
+std::optional<topology::Symbol> level_at(Reading& in, const Cursor& field);
+
+/// Null without a level. `name` may be absent: then the flavor's topology is meant.
+SharedTopology constraint_of(Reading& in, const Cursor& name, const Cursor& required,
+                             const Cursor& preferred);
+
+/// The same under KAI's rules. Without `name`: the topology that the object names, else the only
+/// one, else a warning and no constraint (kinds-kai.md).
+SharedTopology kai_constraint(Reading& in, const Cursor& name, const Cursor& required,
+                              const Cursor& preferred);
+
+/// KAI's three annotations in `metadata`; null under Kueue's rules.
+SharedTopology kai_constraint(Reading& in, const Cursor& metadata);
+
+/// The level of each role, or of roles with one group name, goes to the group that holds their
+/// pods.
+void add_kueue_constraints(GangShape& shape, const Where& object);
+
+/// That; under KAI's rules instead, the annotations of the object go to the root.
+void add_dialect_constraints(Reading& in, GangShape& shape);
+
+}  // namespace tessera::ingest

@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+// GangDraft: what the rule of a kind makes of an object: roles, a tree of groups over their pods,
+// and the given pods that are members (the normal form of kinds.md 0).
+//
+// Made by the rules in ingest/kinds. ingest/groups turns a draft into a workload; `tessera group`
+// prints it. Plain values that point into the objects of the ReadContext, which must outlive them.
+// Replicas of one object share a shape.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "config/kind_settings.h"
+#include "ingest/objects/read_context.h"
+#include "ingest/workloads/group_tree.h"
+
+namespace tessera::ingest {
+
+using config::Dialect;
+
+/// What one object may ask for. More makes it Invalid.
+inline constexpr std::int64_t kMostGangsOfObject = 10'000, kMostSegments = 10'000,
+                              kMostGroupsOfObject = 200'000, kMostPodsOfTrees = 100'000;
+
+/// A role as Kueue writes it into a Workload, where that differs from what its pods do.
+struct KueueRole {
+  std::string name;  // if it is that of another role too
+  std::optional<solver::IndexRule> index;
+  std::string offset;       // the annotation pod-index-offset after Kueue's webhooks
+  bool layer_list = false;  // slices are written as a list, even one
+  std::optional<std::int64_t> count;
+  std::optional<std::uint32_t> resources;
+  topology::Amounts request;  // settled
+};
+
+/// The pods of one template.
+struct PodRole {
+  /// Which labels a given pod needs to find its leaf.
+  enum class Needs : std::uint8_t {
+    kNoIndex,
+    kSubIndex,
+    kIndex,
+    kIndexIfAny,  // a pod without the label is in the last leaf
+  };
+
+  solver::PodSet pods;  // under Kueue's name; the offset of its index is the label of rank 0
+  std::uint32_t resources = 0;  // position in ReadContext::pod_resources
+  std::string priority_class, kai_queue;
+  reader::Value metadata, spec;  // of the template, if any; void once its text is gone (Keep)
+  std::string metadata_path;
+  std::string label;  // value of GangShape::role_label on its pods
+  Needs needs = Needs::kNoIndex;
+  bool given = false;  // there is no template and no count: its pods are those of the input
+  bool segmented_by_index = true;  // false: only if kai.scheduler/pod-index-label names a label
+  const ObjectHeader* sample = nullptr;  // its first given pod by name
+  KueueRole kueue;
+};
+
+struct GroupDraft {
+  static constexpr std::size_t kNoRole = SIZE_MAX;
+
+  std::string name;            // of the root: empty
+  std::size_t role = kNoRole;  // of a leaf: it holds the ranks [first, first + count) of this role
+  std::int64_t first = 0, count = 0;
+  std::int64_t min_pods = 0;                        // at or below it
+  std::optional<std::int64_t> min_children;         // nothing: all
+  std::shared_ptr<const WrittenTopology> topology;  // null: no level
+  solver::GroupExclusive exclusive;
+  std::optional<std::int64_t> segment;  // its number, if it is one
+  std::int64_t segment_size = 0;        // of the segments below it
+  bool topology_of_pod_sets =
+      false;                  // `topology` repeats what Kueue's annotations of its roles say
+  bool prefers_near = false;  // the finest level above the host is preferred (kinds.md B10)
+  bool later_phase = false;   // its pods are made when other pods of the gang have ended
+  std::vector<GroupDraft> children;
+
+  bool is_leaf() const { return role != kNoRole; }
+  std::int64_t children_needed() const { return min_children.value_or(std::ssize(children)); }
+};
+
+/// Calls `visit(group)` in pre-order.
+template <class Group, class Visit>
+void for_each_group(Group& group, const Visit& visit) {
+  visit(group);
+  for (auto& child : group.children) for_each_group(child, visit);
+}
+
+/// A pod as its controller will make it.
+struct ExpectedPod {
+  struct Container {
+    std::string name;
+    reader::Value written;
+    TextMap environment;  // only what is added
+  };
+  const PodRole* role = nullptr;
+  std::int64_t rank = 0;  // in its role
+  std::string name;
+  TextMap labels, annotations;
+  std::vector<Container> containers;
+};
+
+struct GangShape {
+  std::vector<PodRole> roles;
+  GroupDraft root;
+  std::string role_label;  // the label that tells the role of a pod; empty: there is none
+  bool last_role_takes_rest = false;  // else a pod of no role is refused
+  bool flat_in_kai = false;           // KAI has no subGroups for its roles
+  /// Adds what the controller adds besides the labels of role and index. May be empty.
+  std::function<void(const core::Origin&, ExpectedPod&)> describe;
+};
+using SharedShape = std::shared_ptr<GangShape>;
+
+struct GangMember {
+  const PodObject* pod = nullptr;
+  const GroupDraft* leaf = nullptr;  // null: the gang is Invalid, or the pod is in no leaf
+  std::int64_t rank = -1;            // in its role; -1: it has none
+};
+
+/// The PodGroup that KAI would keep for a gang, but for its tree (gangs.md 2.2).
+struct KaiTerms {
+  std::string name;
+  const ObjectHeader* owner = nullptr;
+  const ObjectHeader* carries = nullptr;  // whose labels and annotations it gets; null: the gang's
+  std::string queue, priority_class, preemptibility, preemption_delay, staleness;
+  TextMap labels, annotations;  // from pods, besides those of the object
+  const PodGroupObject* existing = nullptr;
+};
+
+struct KueueTerms {
+  std::string name = {};  // empty: made from the origin
+  bool of_pods = false;   // a group workload: Kueue gates the pods and does not suspend the object
+  bool named_by_owner = true;  // false: its pods own it
+  bool copies_run_limit = true;
+  bool first_role_only = false;      // fast admission: Kueue takes all pods to be like the first
+  bool lacks_class = false;          // its priority class is not in the input
+  std::vector<Error> refusals = {};  // why Kueue would refuse what Tessera can place
+};
+
+/// What the status of an object says.
+struct JobProgress {
+  bool running = false, finished = false;
+};
+
+struct GangDraft {
+  const ObjectHeader* header = nullptr;   // what the rule read, with labels from owners above
+  const ObjectHeader* subject = nullptr;  // the object of `origin`: that one, or a pod of it
+  std::uint32_t node = 0;                 // of `header` in the OwnerForest
+  core::Origin origin;
+  std::size_t number = 0;              // among the gangs of its object
+  const WorkloadKind* kind = nullptr;  // null: the default rule
+  Dialect dialect = Dialect::kKueue;
+  SharedShape shape;
+  std::vector<GangMember> members;    // by role, rank and name
+  std::string queue, priority_class;  // if fields of the kind name them
+  std::vector<Error> invalid;
+  std::vector<std::string> not_honoured;
+  std::string held_by;
+  JobProgress progress;
+  KaiTerms kai;
+  KueueTerms kueue;
+  std::size_t workload = 0;  // position in Inventory::workloads, once linked
+};
+
+}  // namespace tessera::ingest

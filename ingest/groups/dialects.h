@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+// By whose rules a workload is read: Kueue's or KAI's (docs/kinds.md). Pure.
+#pragma once
+
+#include "ingest/drafts/owner_forest.h"
+
+namespace tessera::ingest {
+
+/// For an object without an owner and all below it. The setting decides; else the family of their
+/// annotations; else that of their labels and scheduler; else the default. Kueue wins a tie.
+Dialect dialect_of(const OwnerForest& owners, OwnerForest::Node root,
+                   const config::KindSettings& settings);
+
+}  // namespace tessera::ingest

@@ -1,0 +1,228 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "ingest/groups/draft_workload.h"
+
+#include <algorithm>
+#include <map>
+#include <memory>
+
+#include "ingest/annotations/annotation_keys.h"
+#include "ingest/drafts/shapes.h"
+#include "ingest/groups/gang_pods.h"
+#include "ingest/groups/group_levels.h"
+#include "ingest/groups/kai_terms.h"
+#include "ingest/kinds/registry.h"
+#include "ingest/objects/job_parts.h"
+
+namespace tessera::ingest {
+namespace {
+
+void append_pod_set(solver::PodSet pods, const PodRole& role, core::Workload& workload) {
+  workload.templates.push_back(role.resources);
+  workload.quota_requests.push_back(pods.request);
+  workload.gang.pod_sets.push_back(std::move(pods));
+}
+
+void add_flat_pod_sets(const GangShape& shape, core::Workload& workload) {
+  for (const PodRole& role : shape.roles) {
+    solver::PodSet pods = role.pods;
+    if (role.given) pods.pods.clear();
+    pods.name = dns_label(pods.name);
+    // In a group the offset follows from the counts (placement.md 8.1).
+    if (pods.index && !pods.unit.empty())
+      pods.index->offset = parse_go_int32(role.kueue.offset).value_or(0);
+    append_pod_set(std::move(pods), role, workload);
+  }
+}
+
+/// The finest level above the host.
+std::optional<topology::Symbol> near_level(const topology::TopologySpec& of) {
+  const std::size_t above = of.levels.size() - (of.host_level() ? 1 : 0);
+  return above == 0 ? std::nullopt : std::optional(of.levels[above - 1].label);
+}
+
+class TreeWriter {
+ public:
+  TreeWriter(ReadContext& context, const GangDraft& gang, DraftedWorkload& out)
+      : context_(context), gang_(gang), out_(out), groups_(out.workload.gang.groups) {}
+
+  void write() {
+    add(gang_.shape->root, 0);
+    if (const topology::TopologySpec* own = own_topology(context_.inventory, out_.workload)) {
+      for (const std::uint32_t g : near_) groups_[g].topology.preferred = near_level(*own);
+      for (solver::GangGroup& group : groups_) {
+        if (group.topology.topology.empty() && context_.inventory.topologies.size() > 1)
+          group.topology.topology = own->name;
+      }
+    }
+    resolve_group_levels(context_, *gang_.header, levels_, out_.workload);
+    if (!out_.of_pods) return;
+    std::vector<GangPod> pods;
+    for (const GangMember& each : gang_.members) {
+      if (each.leaf != nullptr) pods.push_back({each.pod, numbers_.at(each.leaf)});
+    }
+    if (pods.empty()) out_.workload.held_by = kWithoutPods;
+    out_.settled = add_gang_pods(context_, *gang_.header, std::move(pods), out_.workload);
+  }
+
+ private:
+  void add(const GroupDraft& draft, std::uint32_t parent) {
+    const auto self = static_cast<std::uint32_t>(groups_.size());
+    solver::GangGroup& group = groups_.emplace_back();
+    group.name = draft.name;
+    group.parent = parent;
+    group.min_pods = draft.min_pods;
+    group.min_children = draft.children_needed();
+    group.exclusive = draft.exclusive;
+    if (draft.topology) group.topology = draft.topology->asked;
+    if (draft.prefers_near && !draft.topology) near_.push_back(self);
+    group.pods_begin = group.pods_end =
+        static_cast<std::uint32_t>(out_.workload.gang.pod_sets.size());
+    if (out_.of_pods) {
+      numbers_.emplace(&draft, self);
+    } else if (draft.is_leaf() && draft.count > 0) {
+      add_pods(draft, group);
+    }
+    if (!context_.inventory.topologies.empty()) {
+      levels_.places.push_back(draft.topology ? draft.topology->places : TopologyPlaces());
+      for (const GroupWord word : {GroupWord::kExclusive, GroupWord::kBalance}) {
+        if (group.exclusive.level || group.balance)
+          levels_.annotated[{self, word}] =
+              context_.where(*gang_.header, {}, "metadata.annotations");
+      }
+    }
+    for (const GroupDraft& child : draft.children) add(child, self);
+    groups_[self].end = static_cast<std::uint32_t>(groups_.size());
+  }
+
+  void add_pods(const GroupDraft& leaf, solver::GangGroup& group) {
+    const PodRole& role = gang_.shape->roles[leaf.role];
+    const solver::TopologyRequest& asked = role.pods.topology;
+    solver::PodSet pods;
+    pods.name = leaf.name.empty() ? role.pods.name : leaf.name;
+    pods.count = leaf.count;
+    pods.request = role.pods.request;
+    pods.filter = role.pods.filter;
+    pods.index = leaf_index(role, leaf);
+    for (std::int64_t i = 0; i < leaf.count; ++i)
+      pods.pods.push_back(name_of_pod(gang_.kind, gang_.origin, role.pods, leaf.first + i));
+    for (const solver::SliceLayer& layer : asked.layers) {
+      if (layer.size == gang_.shape->root.segment_size) continue;  // the segments have its level
+      if (leaf.count == role.pods.count ||
+          (leaf.count % layer.size == 0 && leaf.first % layer.size == 0)) {
+        pods.topology.layers.push_back(layer);
+      } else {
+        add_not_honoured(out_.workload, "slices of " + std::to_string(layer.size) +
+                                            " pods across groups of " + role.pods.name);
+      }
+    }
+    if (leaf.min_pods == role.pods.count) {
+      group.balance = asked.balance;
+    } else if (asked.balance) {
+      add_not_honoured(out_.workload, "balance of a role that is elastic or cut into groups");
+    }
+    if (!pods.filter.preferred.empty())
+      add_not_honoured(out_.workload, "preferred node affinity in a gang tree");
+    append_pod_set(std::move(pods), role, out_.workload);
+    ++group.pods_end;
+  }
+
+  ReadContext& context_;
+  const GangDraft& gang_;
+  DraftedWorkload& out_;
+  std::vector<solver::GangGroup>& groups_;
+  WrittenLevels levels_;
+  std::vector<std::uint32_t> near_;
+  std::map<const GroupDraft*, std::uint32_t> numbers_;
+};
+
+/// The queue of Kueue's label, else KAI's, else that of a field of the kind.
+void set_queue_and_class(const GangDraft& gang, core::Workload& workload) {
+  // KAI's default class must not lift a gang above the others of a queue of Kueue.
+  const bool kai = gang.dialect == Dialect::kKai && gang.header->label(kQueueLabel).empty();
+  workload.priority_class = kai ? gang.kai.priority_class : gang.priority_class;
+  for (const PodRole& role : gang.shape->roles) {
+    if (workload.priority_class.empty()) workload.priority_class = role.priority_class;
+    if (workload.queue.empty()) workload.queue = role.kai_queue;
+  }
+  for (const GangMember& each : gang.members) {
+    if (workload.priority_class.empty()) workload.priority_class = each.pod->priority_class;
+  }
+  if (!gang.header->label(kQueueLabel).empty()) return;
+  if (kai) workload.queue = gang.kai.queue;
+  workload.queue_is_kai = !workload.queue.empty();
+  if (workload.queue.empty()) workload.queue = gang.queue;
+}
+
+GroupDraft draft_of_group(const solver::Gang& gang, std::uint32_t g, GangShape& shape) {
+  const solver::GangGroup& group = gang.groups[g];
+  GroupDraft draft;
+  if (group.end > g + 1) {
+    draft.min_children = group.min_children;
+  } else if (group.pods_end == group.pods_begin + 1 && group.running.empty()) {
+    draft = leaf_of(shape, group.pods_begin);
+  } else {
+    add_given_role(shape, group.name);
+    draft = leaf_of(shape, shape.roles.size() - 1);
+  }
+  draft.name = group.name;
+  draft.min_pods = group.min_pods;
+  draft.exclusive = group.exclusive;
+  if (group.topology.required || group.topology.preferred)
+    draft.topology = std::make_shared<WrittenTopology>(WrittenTopology{group.topology, {}});
+  for (std::uint32_t c = g + 1; c < group.end; c = gang.groups[c].end)
+    draft.children.push_back(draft_of_group(gang, c, shape));
+  return draft;
+}
+
+}  // namespace
+
+DraftedWorkload workload_of_draft(ReadContext& context, GangDraft& gang) {
+  DraftedWorkload out{start_workload(*gang.header)};
+  core::Workload& workload = out.workload;
+  workload.origin = gang.origin;
+  workload.made = workload.created = gang.subject->created;
+  workload.not_honoured = gang.not_honoured;
+  workload.held_by = gang.held_by;
+  workload.status.finished = gang.progress.finished;
+  set_queue_and_class(gang, workload);
+  const GangShape& shape = *gang.shape;
+  if (!gang.invalid.empty() || is_flat(shape)) {
+    workload.invalid = gang.invalid;
+    add_flat_pod_sets(shape, workload);
+  } else {
+    // Pods that run count towards the minima, and hold the domains of their groups (kinds.md F17).
+    const auto runs = [](const GangMember& each) {
+      return each.leaf != nullptr && !each.pod->record.node.empty();
+    };
+    out.of_pods = std::any_of(gang.members.begin(), gang.members.end(), runs) ||
+                  std::all_of(shape.roles.begin(), shape.roles.end(),
+                              [](const PodRole& role) { return role.given; });
+    TreeWriter(context, gang, out).write();
+    gang.invalid = workload.invalid;
+  }
+  out.settled = out.settled || gang.progress.running || gang.progress.finished;
+  return out;
+}
+
+SharedShape shape_of_workload(const core::Workload& workload) {
+  auto shape = std::make_shared<GangShape>();
+  for (const solver::PodSet& pods : workload.gang.pod_sets) {
+    const std::size_t position = shape->roles.size();
+    PodRole& role = shape->roles.emplace_back();
+    role.pods = pods;
+    role.resources = workload.templates[position];
+    role.kueue.index = pods.index;
+    if (pods.index && pods.index->offset != 0)
+      role.kueue.offset = std::to_string(pods.index->offset);
+    add_leaf(*shape);
+  }
+  if (workload.gang.is_tree()) {
+    shape->root = draft_of_group(workload.gang, 0, *shape);
+  } else {
+    if (shape->roles.size() == 1) make_root_leaf(*shape);
+    add_kueue_constraints(*shape, workload.where);
+  }
+  return shape;
+}
+
+}  // namespace tessera::ingest

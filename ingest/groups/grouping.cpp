@@ -1,0 +1,351 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "ingest/groups/grouping.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <span>
+#include <tuple>
+
+#include "ingest/annotations/annotation_keys.h"
+#include "ingest/annotations/foreign_requests.h"
+#include "ingest/drafts/shapes.h"
+#include "ingest/groups/controllers.h"
+#include "ingest/groups/dialects.h"
+#include "ingest/groups/kai_terms.h"
+#include "ingest/groups/pod_groups.h"
+#include "ingest/kinds/registry.h"
+#include "ingest/objects/job_parts.h"
+
+namespace tessera::ingest {
+namespace {
+
+constexpr std::string_view kSkipGrouper = "kai.scheduler/skip-podgrouper";
+
+class Grouper {
+ public:
+  Grouper(ReadContext& context, const OwnerForest& owners, const config::KindSettings& settings,
+          Keep keep, Grouping& out)
+      : context_(context),
+        owners_(owners),
+        keep_(keep),
+        out_(out),
+        input_{context, settings, owners, out.store, keep >= Keep::kEverything},
+        left_alone_(owners.trees().size()) {
+    for (const PodGroupObject& group : context.pod_groups)
+      input_.pod_groups.emplace(group.header.namespace_name + "/" + group.header.name, &group);
+  }
+
+  void run();
+
+ private:
+  using Node = OwnerForest::Node;
+  /// An object that may head a workload.
+  struct Head {
+    Node node = 0;
+    Dialect dialect = Dialect::kKueue;
+    const Reading* inherits = nullptr;
+    int depth = 0;
+    bool owner_refused = false;
+    const ObjectHeader* header = nullptr;  // if what it inherits is added already
+  };
+
+  void mark_left_alone(Node root);
+  void visit(const Head& head);
+  void visit_below(const Head& head, const Reading* inherits, bool refused = false);
+  void visit_pod(const Head& head);
+  void read_bundles();
+  PodList pods_below(Node node) const;
+  const ObjectHeader& header_of(const Head& head);
+  void read(const Head& head, const WorkloadKind* kind, PodList pods);
+  void default_rule(Reading& in) const;
+  void take_gangs(const Head& head, Reading& in);
+  void tell_refused(Reading& in);
+  JobProgress progress_of(Node node) const;
+  std::string missing_owner(const Head& head) const;
+  const std::vector<std::string>& classes();
+
+  ReadContext& context_;
+  const OwnerForest& owners_;
+  const Keep keep_;
+  Grouping& out_;
+  RuleInput input_;
+  const WorkloadKind* const pod_kind_ = find_workload_kind("", "Pod");
+  std::vector<bool> left_alone_;  // by node
+  std::map<std::tuple<std::string_view, std::string_view, Dialect>, std::vector<Head>> bundles_;
+  std::vector<std::string> classes_;
+};
+
+/// Labels and annotations that every kind has.
+void check_object(Reading& in) {
+  const reader::Value metadata = in.root.value["metadata"];
+  check_job_labels(in.context, *in.header, in.root.value, in.findings.invalid);
+  const std::vector<Error>& faults = in.findings.invalid;
+  if (in.kind->serving && !faults.empty() &&
+      faults.back().where.field.ends_with("max-exec-time-seconds\"]"))
+    in.only_warn(faults.size() - 1);
+  warn_misspelt_annotations(in.context, *in.header, metadata, "metadata");
+  in.not_honoured = kai_requests(metadata);
+  if (is_elastic(*in.header) && !in.kind->elastic) {
+    in.annotation(annotation::kElastic)
+        .refuse("Forbidden: elastic job is not supported for \"" + in.header->group + "/" +
+                in.header->version + ", Kind=" + in.header->kind + "\"");
+  }
+}
+
+/// Kueue takes the highest object that names a queue.
+bool only_children_are_queued(const Reading& in) {
+  if (in.kai() || in.kind == nullptr || in.kind->owns != Owns::kGangs ||
+      !in.header->label(kQueueLabel).empty())
+    return false;
+  const OwnerForest& owners = in.input.owners;
+  const auto children = owners.trees().children(in.node);
+  return !children.empty() &&
+         std::all_of(children.begin(), children.end(), [&](OwnerForest::Node child) {
+           return owners.job(child) != nullptr && !owners.header(child).label(kQueueLabel).empty();
+         });
+}
+
+/// Each once, and without the keys that the rule has read.
+std::vector<std::string> phrases_left(const Reading& in) {
+  std::vector<std::string> left;
+  if (in.not_honoured.empty()) return left;
+  const std::set<std::string_view> read(in.findings.annotations_read.begin(),
+                                        in.findings.annotations_read.end());
+  std::set<std::string_view> seen;
+  for (const std::string_view phrase : in.not_honoured) {
+    if (!seen.insert(phrase).second ||
+        (in.kai() && read.contains(phrase.substr(phrase.find(' ') + 1))))
+      continue;
+    left.emplace_back(phrase);
+    if (phrase.starts_with("annotation kai.scheduler/"))
+      left.back() += in.kai() ? " (it has no effect where it stands)" : " under Kueue's rules";
+  }
+  return left;
+}
+
+void Grouper::run() {
+  for (Node node = 0; node < owners_.trees().size(); ++node) {
+    if (owners_.trees().parent(node) != OwnerForest::kNone || owners_.lost_its_pods(node)) continue;
+    const Dialect dialect = dialect_of(owners_, node, input_.settings);
+    if (dialect == Dialect::kKai) mark_left_alone(node);
+    visit({node, dialect});
+    if (keep_ == Keep::kTemplates) continue;
+    out_.store.texts.clear();
+    for (const Node below : owners_.below(node)) {
+      if (owners_.job(below) != nullptr) context_.jobs[below].text.reset();
+    }
+  }
+  read_bundles();
+}
+
+/// gangs.md 2.1, step 1.
+void Grouper::mark_left_alone(Node root) {
+  for (const Node node : owners_.below(root)) {
+    const ObjectHeader& header = owners_.header(node);
+    const bool is_pod = owners_.job(node) == nullptr;
+    left_alone_[node] = header.annotation(kSkipGrouper) == "true" ||
+                        (node != root && left_alone_[owners_.trees().parent(node)]) ||
+                        (is_pod && input_.settings.kai_cluster() && !owners_.pod(node).of_kai);
+  }
+}
+
+void Grouper::visit(const Head& head) {
+  const JobObject* job = owners_.job(head.node);
+  if (head.depth > OwnerForest::kMostOwners) {
+    context_.error(owners_.header(head.node), {}, "metadata.ownerReferences",
+                   "Too many: at most 16 owners are read above a workload");
+  } else if (job == nullptr) {
+    if (!left_alone_[head.node] && !head.owner_refused) visit_pod(head);
+  } else if (!left_alone_[head.node]) {
+    if (job->kind != nullptr || owners_.below(head.node).size() > 1)
+      read(head, job->kind, pods_below(head.node));
+  } else if (job->header.role == Role::kRequest && owners_.below(head.node).size() == 1) {
+    context_.warning(job->header, {}, "",
+                     "makes no gang: it has the annotation " + std::string(kSkipGrouper));
+  }
+}
+
+void Grouper::visit_below(const Head& head, const Reading* inherits, bool refused) {
+  for (const Node child : owners_.trees().children(head.node))
+    visit({child, head.dialect, inherits, head.depth + 1, refused});
+}
+
+void Grouper::visit_pod(const Head& head) {
+  const PodObject& pod = owners_.pod(head.node);
+  const bool kai = head.dialect == Dialect::kKai;
+  if (!named_pod_group(pod.header).empty() && (head.depth == 0 || !input_.everything)) return;
+  if (!kai) visit_below(head, nullptr);
+  if (const std::string_view key = pod_kind_->bundle(pod.header, head.dialect); !key.empty()) {
+    return bundles_[{pod.header.namespace_name, key, head.dialect}].push_back(
+        {head.node, head.dialect, nullptr, head.depth, false, &header_of(head)});
+  }
+  const ObjectHeader::Owner* owner = controller_of(pod.header);
+  if (head.depth == 0 && owner != nullptr && !places_pods_alone(*owner)) return;
+  const bool alone = !kai || owners_.below(head.node).size() == 1;
+  if (alone && (pod.ended || (!pod.record.node.empty() && !input_.everything))) return;
+  PodList pods = alone ? PodList{&pod} : pods_below(head.node);
+  if (!pods.empty()) read(head, pod_kind_, std::move(pods));
+}
+
+/// The oldest pod stands for its bundle.
+void Grouper::read_bundles() {
+  for (auto& [key, heads] : bundles_) {
+    std::sort(heads.begin(), heads.end(), [&](const Head& a, const Head& b) {
+      const ObjectHeader &x = owners_.header(a.node), &y = owners_.header(b.node);
+      return std::tuple(x.created, x.name.size(), std::string_view(x.name)) <
+             std::tuple(y.created, y.name.size(), std::string_view(y.name));
+    });
+    PodList pods;
+    for (const Head& head : heads) {
+      const PodList more =
+          head.dialect == Dialect::kKai ? pods_below(head.node) : PodList{&owners_.pod(head.node)};
+      pods.insert(pods.end(), more.begin(), more.end());
+    }
+    if (!pods.empty()) read(heads[0], pod_kind_, std::move(pods));
+  }
+}
+
+PodList Grouper::pods_below(Node node) const {
+  PodList pods;
+  for (const Node each : owners_.below(node)) {
+    if (owners_.job(each) == nullptr && !left_alone_[each] && !owners_.pod(each).ended)
+      pods.push_back(&owners_.pod(each));
+  }
+  return pods;
+}
+
+const ObjectHeader& Grouper::header_of(const Head& head) {
+  const ObjectHeader& own = owners_.header(head.node);
+  if (head.inherits == nullptr) return head.header == nullptr ? own : *head.header;
+  ObjectHeader& made = out_.store.headers.emplace_back(own);
+  inherit_metadata(*head.inherits->header, input_.settings, made);
+  return made;
+}
+
+/// For an owner without a rule. To KAI its pods are one group, unless it hides a kind with a rule.
+void Grouper::default_rule(Reading& in) const {
+  const std::span<const Node> below = owners_.below(in.node).subspan(1);
+  const bool hides = std::any_of(below.begin(), below.end(), [&](Node node) {
+    const WorkloadKind* kind = owners_.job(node) == nullptr ? nullptr : owners_.job(node)->kind;
+    return kind != nullptr &&
+           !(kind->building_block && (input_.settings.kai_cluster() || in.kind != nullptr));
+  });
+  if (!in.kai() || in.pods.empty() || hides) return in.hand_off();
+  add_gang_of_pods(in, in.pods, 1);
+}
+
+void Grouper::read(const Head& head, const WorkloadKind* kind, PodList pods) {
+  Reading in(input_, head.node, header_of(head), kind, head.dialect);
+  in.pods = std::move(pods);
+  if (head.inherits != nullptr) in.handed = head.inherits->handoff;
+  const std::size_t errors = context_.error_count();
+  if (only_children_are_queued(in)) {
+    in.hand_off(Handoff::kWithoutLabels);
+  } else if (kind != nullptr && kind->read != nullptr) {
+    check_object(in);
+    kind->read(in);
+  } else {
+    default_rule(in);
+  }
+  if (in.gangs.empty() || context_.error_count() != errors) {
+    auto& list = in.header->role == Role::kRequest ? context_.errors : context_.name_faults;
+    list.insert(list.end(), in.findings.invalid.begin(), in.findings.invalid.end());
+  }
+  context_.name_faults.insert(context_.name_faults.end(), in.kueue_refusals.begin(),
+                              in.kueue_refusals.end());
+  if (context_.error_count() != errors) {
+    context_.inventory.refused.push_back(
+        {in.header->kind, in.header->namespace_name, in.header->name});
+    for (const PodObject* pod : in.pods) out_.refused.push_back({pod, context_.errors[errors]});
+    if (!input_.everything && kind != pod_kind_) visit_below(head, nullptr, true);
+    return;
+  }
+  tell_refused(in);
+  take_gangs(head, in);
+  if (in.handoff == Handoff::kNo) return;
+  const Owns role = kind == nullptr ? Owns::kNothing : kind->owns;
+  if (in.header->role == Role::kRequest && (role == Owns::kWorkloads || role == Owns::kPods) &&
+      owners_.below(head.node).size() == 1) {
+    in.root.warn(
+        "makes no gang: only the objects and pods that it owns are read, and the input has none");
+  }
+  visit_below(head, in.handoff != Handoff::kWithoutLabels && (in.kai() || role == Owns::kGangs)
+                        ? &in
+                        : nullptr);
+}
+
+/// Kueue places pods whatever their labels, and a pod that runs needs no leaf.
+void Grouper::tell_refused(Reading& in) {
+  for (RefusedPod& each : in.refused) {
+    left_alone_[owners_.node_of(*each.pod)] = true;
+    if (!input_.everything && !(in.kai() && each.pod->record.node.empty())) continue;
+    (each.pod->header.role == Role::kRequest ? context_.errors : context_.warnings)
+        .push_back(each.why);
+    out_.refused.push_back(std::move(each));
+  }
+}
+
+void Grouper::take_gangs(const Head& head, Reading& in) {
+  for (GangDraft& gang : in.gangs) {
+    if (in.kai()) settle_kai_terms(in, classes(), gang);
+  }
+  const std::vector<std::string> phrases = phrases_left(in);
+  for (GangDraft& gang : in.gangs) {
+    gang.not_honoured.insert(gang.not_honoured.end(), phrases.begin(), phrases.end());
+    if (gang.kai.preemptibility == "non-preemptible")
+      gang.not_honoured.emplace_back("label kai.scheduler/preemptibility");
+    gang.kueue.refusals = in.kueue_refusals;
+    if (gang.subject->kind != "Pod") {
+      if (gang.origin.replica.empty()) gang.progress = progress_of(head.node);
+      if (gang.held_by.empty()) gang.held_by = missing_owner(head);
+    }
+    out_.gangs.push_back(std::move(gang));
+  }
+}
+
+/// A finished child job does not mean that its parent runs: the other child jobs may still wait.
+JobProgress Grouper::progress_of(Node node) const {
+  JobProgress all;
+  for (const Node each : owners_.below(node)) {
+    const JobObject* job = owners_.job(each);
+    if (job == nullptr || job->kind == nullptr || job->kind->progress == nullptr) continue;
+    const JobProgress own = job->kind->progress(job->root()["status"]);
+    all.running = all.running || (own.running && !own.finished);
+    if (each == node) all.finished = own.finished;
+  }
+  return all;
+}
+
+/// What a job waits for whose controller makes one gang of it and of others, and is not read.
+std::string Grouper::missing_owner(const Head& head) const {
+  const ObjectHeader& header = owners_.header(head.node);
+  const ObjectHeader::Owner* owner = controller_of(header);
+  if (owner == nullptr || !is_job_kind(*owner) || (head.depth > 0 && !head.owner_refused))
+    return {};
+  const WorkloadKind* kind = owners_.job(head.node)->kind;
+  if (kind != nullptr && kind->owns == Owns::kMembers) return {};
+  if (!head.owner_refused && owners_.find(split_api_version(owner->api_version).group, owner->kind,
+                                          header.namespace_name, owner->name) != OwnerForest::kNone)
+    return {};
+  return owner_text(*owner) + ", which owns it and " +
+         (head.owner_refused ? "was refused with an error" : "is not in the input");
+}
+
+const std::vector<std::string>& Grouper::classes() {
+  if (!classes_.empty()) return classes_;
+  classes_ = {"system-cluster-critical", "system-node-critical"};
+  for (const auto& each : kKaiClasses) classes_.emplace_back(each.first);
+  for (const PriorityClassObject& each : context_.priority_classes) classes_.push_back(each.name);
+  std::sort(classes_.begin(), classes_.end());
+  return classes_;
+}
+
+}  // namespace
+
+void group_objects(ReadContext& context, const OwnerForest& owners,
+                   const config::KindSettings& settings, Keep keep, Grouping& out) {
+  Grouper(context, owners, settings, keep, out).run();
+}
+
+}  // namespace tessera::ingest

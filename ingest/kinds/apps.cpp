@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+// StatefulSet, Deployment and ReplicaSet of apps/v1 (kinds.md A9, A10), and the owners whose pods
+// run beside workloads.
+#include <algorithm>
+
+#include "ingest/drafts/shapes.h"
+#include "ingest/objects/job_parts.h"
+
+namespace tessera::ingest {
+namespace {
+
+/// Under KAI's rules one pod is needed and the others ride along.
+void add_one_gang_of_replicas(Reading& in, GangShape shape) {
+  GroupDraft& all = make_root_leaf(shape);
+  if (all.count == 0 && in.pods.empty() && !in.wrapped) return;
+  if (in.kai() && !in.wrapped) all.min_pods = 1;
+  in.add_gang(finish_shape(in, std::move(shape)), in.pods).kueue.of_pods = true;
+}
+
+void read_stateful_set(Reading& in) {
+  const Cursor spec = in.root.map("spec");
+  GangShape shape;
+  PodRole& role = add_role(in, shape, "main", spec.count("replicas").value_or(1),
+                           template_parts(in, spec.map("template")));
+  role.segmented_by_index = false;  // gangs.md 3.3 lists no label for it
+  set_index(role, "apps.kubernetes.io/pod-index");
+  if (const auto start = spec.map("ordinals").count("start"); start > 0)
+    set_first_index(in, role, *start, true);
+  add_one_gang_of_replicas(in, std::move(shape));
+}
+
+/// A gang for each pod, and for each replica that has no pod yet.
+void read_replicas(Reading& in) {
+  const Cursor spec = in.root.map("spec");
+  const std::int64_t replicas = spec.count("replicas").value_or(1);
+  const bool together = in.wrapped || (in.kai() && in.kind->kind == "ReplicaSet");
+  std::int64_t made = std::ssize(in.pods);
+  if (!in.input.everything)
+    made = std::max(made, in.root.value["status"]["replicas"].integer().value_or(0));
+  if (!together) {
+    for (const PodObject* pod : in.pods) add_pod_gang(in, *pod);
+    if (made >= replicas || (made > 0 && !spec["template"]["spec"])) return;
+  }
+  const TemplateParts parts = template_parts(in, spec.map("template"));
+  // Kueue reads the queue from each pod, so the template may name it.
+  if (in.header->label(kQueueLabel).empty() && parts.metadata.value["labels"][kQueueLabel])
+    in.overlay(parts.metadata.value);
+  GangShape shape;
+  PodRole& role = add_role(in, shape, "main", replicas, parts);
+  if (together) return add_one_gang_of_replicas(in, std::move(shape));
+  role.pods.count = 1;
+  role.kueue.offset.clear();
+  role.kueue.index = {std::string(kPodGroupIndexLabel), "", 0, 0};
+  make_root_leaf(shape);
+  const SharedShape each = finish_shape(in, std::move(shape));
+  const std::int64_t missing = checked_replicas(spec["replicas"], replicas - made, *each);
+  for (std::int64_t i = 0; i < missing; ++i)
+    in.add_gang(each, {}, std::to_string(made + i)).kueue = {.named_by_owner = false,
+                                                             .copies_run_limit = false};
+}
+
+/// The ReplicaSet of a Deployment is "<name>-<pod-template-hash>".
+std::string_view deployment_of_labels(const ObjectHeader& below) {
+  const ObjectHeader::Owner* owner = controller_of(below);
+  if (owner == nullptr || owner->kind != "ReplicaSet") return {};
+  const std::string_view name = owner->name, hash = below.label("pod-template-hash");
+  return !hash.empty() && name.size() > hash.size() && name.ends_with(hash)
+             ? name.substr(0, name.size() - hash.size() - 1)
+             : "";
+}
+
+std::string replica_pod_name(const core::Origin& origin, const solver::PodSet& pods,
+                             std::int64_t rank) {
+  return origin.name + "-" +
+         (origin.replica.empty() ? std::to_string(rank + (pods.index ? pods.index->offset : 0))
+                                 : origin.replica);
+}
+
+JobProgress replicas_progress(reader::Value status) {
+  return {status["readyReplicas"].integer() > 0, false};
+}
+
+}  // namespace
+
+void register_apps(WorkloadKinds& kinds) {
+  kinds.push_back({.group = "apps",
+                   .kind = "StatefulSet",
+                   .versions = {"v1"},
+                   .fields = R"(@object status spec{
+        minReadySeconds ordinals{start} persistentVolumeClaimRetentionPolicy podManagementPolicy
+        replicas revisionHistoryLimit selector{@selector} serviceName template{@podTemplate}
+        updateStrategy volumeClaimTemplates})",
+                   .read = read_stateful_set,
+                   .progress = replicas_progress,
+                   .pod_name = replica_pod_name,
+                   .serving = true,
+                   .building_block = true});
+  kinds.push_back({.group = "apps",
+                   .kind = "Deployment",
+                   .versions = {"v1"},
+                   .fields = R"(@object status spec{
+        minReadySeconds paused progressDeadlineSeconds replicas revisionHistoryLimit
+        selector{@selector} strategy template{@podTemplate}})",
+                   .owns = Owns::kPods,
+                   .read = read_replicas,
+                   .named_by = deployment_of_labels,
+                   .pod_name = replica_pod_name,
+                   .kai_class = "inference",
+                   .serving = true,
+                   .building_block = true});
+  kinds.push_back({.group = "apps",
+                   .kind = "ReplicaSet",
+                   .versions = {"v1"},
+                   .fields = "@object status spec{minReadySeconds replicas selector{@selector} "
+                             "template{@podTemplate}}",
+                   .owns = Owns::kPods,
+                   .read = read_replicas,
+                   .progress = replicas_progress,
+                   .pod_name = replica_pod_name,
+                   .serving = true,
+                   .building_block = true});
+  kinds.push_back({.group = "apps", .kind = "DaemonSet", .owns = Owns::kPods});
+  kinds.push_back({.group = "", .kind = "ReplicationController", .owns = Owns::kPods});
+}
+
+}  // namespace tessera::ingest

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+// The pod groups of Kubernetes (scheduling.k8s.io, kinds.md A12) and of its coscheduling plugin
+// (A11). Their pods are those of the input; a CompositePodGroup is a group of groups.
+#include <algorithm>
+#include <map>
+
+#include "ingest/annotations/foreign_requests.h"
+#include "ingest/drafts/shapes.h"
+#include "ingest/workloads/pod_group.h"
+
+namespace tessera::ingest {
+namespace {
+
+constexpr std::string_view kCoreGroup = "scheduling.k8s.io";
+
+SharedTopology core_constraint(Reading& in, const Cursor& spec) {
+  const Cursor asked = spec.map("schedulingConstraints");
+  const bool early = static_cast<bool>(asked["topologyConstraints"]);
+  const std::vector<Cursor> keys = asked.list(early ? "topologyConstraints" : "topology");
+  if (keys.size() > 1) keys[1].refuse("Too many: a group has one level");
+  return keys.empty() ? nullptr
+                      : constraint_of(in, in.at({}, {}), keys[0][early ? "topologyKey" : "key"],
+                                      in.at({}, {}));
+}
+
+GroupDraft core_group(Reading& in, OwnerForest::Node node, std::uint32_t depth, GangShape& shape) {
+  const OwnerForest& owners = in.input.owners;
+  const JobObject& object = *owners.job(node);
+  const Cursor spec = in.at(object).map("spec"), gang = spec.map("schedulingPolicy").map("gang");
+  GroupDraft group;
+  if (object.header.kind == "PodGroup") {
+    PodRole& role = add_given_role(shape, object.header.name);
+    for (const OwnerForest::Node child : owners.trees().children(node)) {
+      if (owners.job(child) == nullptr) role.pods.pods.push_back(owners.header(child).name);
+    }
+    std::sort(role.pods.pods.begin(), role.pods.pods.end());
+    group = leaf_of(shape, shape.roles.size() - 1);
+    group.min_pods = gang.count("minCount").value_or(1);
+  } else if (depth == kMostGroupLevels) {
+    spec["parentCompositePodGroupName"].invalid("at most " + std::to_string(kMostGroupLevels) +
+                                                " groups are read below each other");
+  } else {
+    for (const OwnerForest::Node child : owners.trees().children(node)) {
+      const ObjectHeader& below = owners.header(child);
+      if (below.group == kCoreGroup && below.kind.ends_with("PodGroup"))
+        group.children.push_back(core_group(in, child, depth + 1, shape));
+    }
+    std::sort(group.children.begin(), group.children.end(),
+              [](const GroupDraft& a, const GroupDraft& b) { return a.name < b.name; });
+    group.min_children = checked_minimum(
+        gang["minGroupCount"], gang.count("minGroupCount").value_or(1), std::ssize(group.children));
+  }
+  group.name = depth == 0 ? "" : object.header.name;
+  group.topology = core_constraint(in, spec);
+  if (spec["resourceClaims"]) in.not_honoured.emplace_back("resource claims");
+  return group;
+}
+
+void read_core_pod_group(Reading& in) {
+  const Cursor spec = in.root.map("spec"), parent = spec["parentCompositePodGroupName"];
+  // A group with a parent heads a gang only if the parent is missing, or a circle was cut here.
+  if (!parent.scalar().empty()) {
+    const bool there =
+        in.input.owners.find(kCoreGroup, "CompositePodGroup", in.header->namespace_name,
+                             parent.scalar()) != OwnerForest::kNone;
+    parent.invalid(there ? "makes a cycle of parents"
+                         : "no CompositePodGroup of the input has this name");
+  }
+  GangShape shape;
+  shape.root = core_group(in, in.node, 0, shape);
+  in.add_gang(finish_shape(in, std::move(shape)), in.pods).priority_class =
+      spec.text("priorityClassName");
+}
+
+/// In v1alpha1 pods name the Workload: a gang for each of its groups and replica keys. Later
+/// versions hold only templates of PodGroups.
+void read_core_workload(Reading& in) {
+  if (in.header->version != "v1alpha1") return in.hand_off();
+  std::map<std::string, std::int64_t> minima;
+  for (const Cursor& group : in.root.map("spec").list("podGroups"))
+    minima[group.text("name")] = group.map("policy").map("gang").count("minCount").value_or(1);
+  std::map<std::string, PodList> gangs;  // by "group/replica key"
+  for (const PodObject* pod : in.pods) {
+    const std::string& named = pod->header.member_of;
+    gangs[named.substr(named.find('/') + 1)].push_back(pod);
+  }
+  for (const auto& [key, pods] : gangs) {
+    const auto least = minima.find(key.substr(0, key.find('/')));
+    if (least != minima.end()) {
+      add_gang_of_pods(in, pods, least->second, dns_label(key));
+      continue;
+    }
+    for (const PodObject* pod : pods)
+      in.refuse(*pod, "", "its spec.workloadRef names no pod group of " + in.header->display());
+  }
+}
+
+void read_coscheduling_group(Reading& in) {
+  const Cursor spec = in.root.map("spec");
+  if (spec["minResources"]) in.not_honoured.emplace_back("spec.minResources");
+  add_gang_of_pods(in, in.pods, spec.count("minMember").value_or(1));
+}
+
+}  // namespace
+
+void register_core_pod_group(WorkloadKinds& kinds) {
+  using Name = std::string_view;
+  kinds.push_back({.group = kCoreGroup,
+                   .kind = "PodGroup",
+                   .owns = Owns::kMembers,
+                   .read = read_core_pod_group,
+                   .named_by = [](const ObjectHeader& below) {
+                     return below.kind == "Pod" ? Name(below.member_of) : "";
+                   }});
+  kinds.push_back({.group = kCoreGroup,
+                   .kind = "CompositePodGroup",
+                   .owns = Owns::kMembers,
+                   .read = read_core_pod_group,
+                   .named_by = [](const ObjectHeader& below) {
+                     return below.group == kCoreGroup ? Name(below.member_of) : "";
+                   }});
+  kinds.push_back({.group = kCoreGroup,
+                   .kind = "Workload",
+                   .owns = Owns::kMembers,
+                   .read = read_core_workload,
+                   .named_by = [](const ObjectHeader& below) {
+                     const std::size_t slash = below.member_of.find('/');
+                     return Name(below.member_of).substr(0, slash == Name::npos ? 0 : slash);
+                   }});
+  kinds.push_back({.group = "scheduling.x-k8s.io",
+                   .kind = "PodGroup",
+                   .versions = {"v1alpha1"},
+                   .fields = "@object status spec{minMember minResources scheduleTimeoutSeconds}",
+                   .owns = Owns::kMembers,
+                   .read = read_coscheduling_group,
+                   .named_by = [](const ObjectHeader& below) {
+                     return below.kind == "Pod" ? below.label("scheduling.x-k8s.io/pod-group") : "";
+                   }});
+}
+
+}  // namespace tessera::ingest

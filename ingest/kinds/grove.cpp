@@ -1,0 +1,357 @@
+// SPDX-License-Identifier: Apache-2.0
+// Grove: a PodCliqueSet makes a base gang for each replica and a gang for each replica of a scaling
+// group beyond its minimum. Where its PodGangs are in the input, they are the gangs (kinds.md A8).
+#include <algorithm>
+#include <array>
+#include <map>
+#include <memory>
+
+#include "ingest/drafts/shapes.h"
+#include "ingest/fields/field_text.h"
+
+namespace tessera::ingest {
+namespace {
+
+constexpr const char* kPodGangLabel = "grove.io/podgang";
+constexpr const char* kCliqueLabel = "grove.io/podclique";
+constexpr const char* kCliqueIndex = "grove.io/podclique-pod-index";
+
+Cursor grove_topology(Reading& in) {
+  const Cursor own = in.annotation("grove.io/topology-name");
+  return own.scalar().empty() ? in.annotation(kKaiTopology) : own;
+}
+
+// ---- PodGang
+
+SharedTopology pack_constraint(Reading& in, const Cursor& of) {
+  const Cursor pack = of.map("topologyConstraint").map("packConstraint"), name = grove_topology(in);
+  SharedTopology levels = constraint_of(in, name, pack["required"], pack["preferred"]);
+  if (levels && name.scalar().empty() && in.kai() && in.context.inventory.topologies.size() != 1) {
+    pack.invalid("needs the annotation grove.io/topology-name");
+  }
+  return levels;
+}
+
+void add_pod_group(Reading& in, const Cursor& group, GangShape& shape) {
+  PodRole& role = add_given_role(shape, group.text("name"));
+  set_index(role, kCliqueIndex);
+  const Cursor pods = group["podReferences"], least = group["minReplicas"];
+  if (!pods.value.is(reader::Type::kSequence)) pods.invalid("must list the pods of the group");
+  for (reader::Value pod = pods.value.first(); pod; pod = pod.next()) {
+    if (pod["namespace"] && pod["namespace"].text() != in.header->namespace_name) {
+      in.at(pod, item(pods.path, role.pods.pods.size()))["namespace"].invalid(
+          "must be the namespace of the gang");
+    }
+    role.pods.pods.emplace_back(pod["name"].text());
+  }
+  if (!least) least.invalid("the pods that the group needs");
+  GroupDraft& leaf = add_leaf(shape);
+  leaf.min_pods = least.number(1).value_or(1);
+  leaf.topology = pack_constraint(in, group);
+}
+
+void read_pod_gang(Reading& in) {
+  const Cursor spec = in.root.map("spec");
+  GangShape shape;
+  shape.role_label = kCliqueLabel;
+  std::map<std::string, std::string> origins;
+  const auto check_name = [&](const Cursor& at) {
+    const auto [known, is_new] = origins.try_emplace(at.text("name"), at.path);
+    if (known->first.empty()) at["name"].invalid("a group needs a name");
+    if (!is_new)
+      at["name"].refuse("Duplicate value: " + ingest::quoted(known->first) + ": also the name of " +
+                        known->second);
+  };
+  for (const Cursor& group : spec.list("podgroups")) {
+    check_name(group);
+    add_pod_group(in, group, shape);
+  }
+  std::vector<GroupDraft>& top = shape.root.children;
+  for (const Cursor& config : spec.list("topologyConstraintGroupConfigs")) {
+    GroupDraft group;
+    group.name = config.text("name");
+    for (const Cursor& name : config.list("podGroupNames")) {
+      const auto leaf = std::find_if(top.begin(), top.end(), [&](const GroupDraft& each) {
+        return each.is_leaf() && each.name == name.scalar();
+      });
+      if (leaf == top.end()) {
+        name.warn(ingest::quoted(name.scalar()) +
+                  " is no pod group, or is in another config: it does not count here");
+        continue;
+      }
+      group.children.push_back(std::move(*leaf));
+      top.erase(leaf);
+    }
+    if (group.children.empty()) continue;
+    check_name(config);
+    group.topology = pack_constraint(in, config);
+    top.push_back(std::move(group));
+  }
+  shape.root.topology = pack_constraint(in, spec);
+  GangDraft& gang = in.add_gang(finish_shape(in, std::move(shape)), in.pods);
+  // The label of an owner comes before the field, its own label after it.
+  const bool of_owner = in.header->label("priorityClassName") !=
+                        in.input.owners.header(in.node).label("priorityClassName");
+  if (!of_owner) gang.priority_class = spec.text("priorityClassName");
+}
+
+// ---- PodCliqueSet
+
+class CliqueSetReader {
+ public:
+  CliqueSetReader(Reading& in, const Cursor& set)
+      : in_(in), set_(set), pods_(in.pods_by(kPodGangLabel)) {
+    levels_ = constraint(set, nullptr);
+    cliques_.role_label = kCliqueLabel;
+    for (const Cursor& clique : set.list("cliques")) read_clique(clique);
+    if (written_.empty()) set["cliques"].invalid("needs a clique");
+    scaled_.resize(written_.size());
+    for (const Cursor& group : set.list("podCliqueScalingGroups")) read_scaling_group(group);
+  }
+
+  void add_gangs(const Cursor& field, std::int64_t replicas) {
+    std::int64_t leaves = std::ssize(written_), pods = 0;
+    for (std::size_t c = 0; c < written_.size(); ++c)
+      pods += scaled_[c] ? 0 : cliques_.roles[c].pods.count;
+    for (const ScalingGroup& group : groups_) {
+      leaves += group.replicas * std::ssize(group.cliques);
+      for (const std::size_t c : group.cliques)
+        pods = topology::saturating_add(pods, group.replicas * cliques_.roles[c].pods.count);
+    }
+    if (topology::saturating_mul(replicas, leaves) > kMostSegments ||
+        topology::saturating_mul(replicas, pods) > kMostPodsOfTrees) {
+      field.refuse("Too many: one set may have " + std::to_string(kMostSegments) + " cliques and " +
+                   std::to_string(kMostPodsOfTrees) + " pods in all");
+    }
+    if (!in_.findings.invalid.empty()) {
+      in_.add_gang(std::make_shared<GangShape>(cliques_), in_.pods);
+      return;
+    }
+    for (std::int64_t i = 0; i < replicas; ++i) add_replica(std::to_string(i));
+    for (const auto& rest : pods_) {
+      for (const PodObject* pod : rest.second)
+        in_.refuse(*pod, kPodGangLabel, "must name a gang of " + in_.header->display());
+    }
+  }
+
+ private:
+  struct ScalingGroup {
+    std::string name;
+    std::int64_t replicas = 1, least = 1;
+    SharedTopology levels;
+    std::vector<std::size_t> cliques = {};
+  };
+
+  static Cursor required_domain(const Cursor& of) {
+    const Cursor asked = of["topologyConstraint"];
+    return asked["packDomain"] ? asked["packDomain"] : asked["pack"]["required"];
+  }
+
+  static void check_nesting(const Cursor& inner, const Cursor& outer) {
+    static constexpr std::array<std::string_view, 7> kDomains = {
+        "region", "zone", "datacenter", "block", "rack", "host", "numa"};
+    const Cursor own = required_domain(inner), above = required_domain(outer);
+    const auto* const bound = std::find(kDomains.begin(), kDomains.end(), above.scalar());
+    if (bound != kDomains.end() && std::find(kDomains.begin(), bound, own.scalar()) != bound) {
+      own.invalid("is wider than " + std::string(*bound) + " at " + above.path);
+    }
+  }
+
+  /// A domain is the level that the binding gives it; without a binding, an alias of a level.
+  SharedTopology constraint(const Cursor& of, const Cursor* above) {
+    const Cursor asked = of.map("topologyConstraint");
+    if (!asked) return nullptr;
+    if (above != nullptr) check_nesting(of, *above);
+    Cursor name =
+        asked["topologyName"] ? asked["topologyName"] : set_["topologyConstraint"]["topologyName"];
+    if (!name) name = grove_topology(in_);
+    Cursor levels[] = {required_domain(of), asked.map("pack")["preferred"]};
+    const JobObject* binding = in_.context.reference("ClusterTopologyBinding", "", name.scalar());
+    if (binding == nullptr) binding = in_.context.reference("ClusterTopology", "", name.scalar());
+    if (binding == nullptr) return constraint_of(in_, name, levels[0], levels[1]);
+    for (reader::Value v = binding->root()["spec"]["levels"].first(); v; v = v.next()) {
+      for (Cursor& level : levels) {
+        if (level && v["domain"].text() == level.value.text()) level.inherited = v["key"].text();
+      }
+    }
+    const auto& known = in_.context.inventory.topologies;
+    if (std::none_of(known.begin(), known.end(),
+                     [&](const auto& each) { return each.name == name.scalar(); }))
+      name.inherited = "";
+    return constraint_of(in_, name, levels[0], levels[1]);
+  }
+
+  void read_clique(const Cursor& clique) {
+    const std::string name = clique.text("name");
+    const Cursor spec = clique.map("spec"), pod = spec.map("podSpec");
+    if (name.empty()) clique["name"].invalid("a clique needs a name");
+    if (std::find(names_.begin(), names_.end(), name) != names_.end())
+      clique["name"].refuse("Duplicate value: " + ingest::quoted(name));
+    if (!pod) pod.invalid("the pods of the clique");
+    set_index(add_role(in_, cliques_, name, spec.count("replicas").value_or(1), {clique, pod}),
+              kCliqueIndex);
+    GroupDraft& leaf = add_leaf(cliques_);
+    leaf.min_pods = checked_minimum(spec["minAvailable"],
+                                    spec.count("minAvailable").value_or(leaf.count), leaf.count);
+    leaf.topology = constraint(clique, &set_);
+    names_.push_back(name);
+    written_.push_back(clique);
+  }
+
+  void read_scaling_group(const Cursor& at) {
+    const std::int64_t replicas = at.count("replicas").value_or(1);
+    ScalingGroup group{
+        at.text("name"), replicas,
+        checked_minimum(at["minAvailable"], at.count("minAvailable").value_or(1), replicas),
+        constraint(at, &set_)};
+    for (const ScalingGroup& other : groups_) {
+      if (other.name == group.name)
+        at["name"].refuse("Duplicate value: " + ingest::quoted(group.name));
+    }
+    for (const Cursor& name : at.list("cliqueNames")) {
+      const auto c = static_cast<std::size_t>(
+          std::find(names_.begin(), names_.end(), name.scalar()) - names_.begin());
+      if (c == names_.size()) {
+        name.invalid("no clique has this name" +
+                     in_.context.speller.did_you_mean(name.scalar(), names_));
+      } else if (scaled_[c]) {
+        name.invalid("this clique is in a scaling group already");
+      } else {
+        scaled_[c] = true;
+        group.cliques.push_back(c);
+        check_nesting(written_[c], at);
+      }
+    }
+    if (at.value["cliqueNames"].size() == 0) at["cliqueNames"].invalid("needs a clique");
+    groups_.push_back(std::move(group));
+  }
+
+  /// `prefix`: what Grove puts before the name of the clique.
+  GroupDraft clique_leaf(std::size_t clique, const std::string& prefix, GangShape& shape) const {
+    GroupDraft leaf = cliques_.root.children[clique];
+    leaf.role = shape.roles.size();
+    PodRole& role = shape.roles.emplace_back(cliques_.roles[clique]);
+    leaf.name = role.label = role.pods.name = prefix + "-" + names_[clique];
+    return leaf;
+  }
+
+  GroupDraft group_replica(const ScalingGroup& group, const std::string& prefix, std::int64_t j,
+                           GangShape& shape) const {
+    GroupDraft replica;
+    replica.name = prefix + "-" + group.name + "-" + std::to_string(j);
+    replica.topology = group.levels;
+    for (const std::size_t c : group.cliques)
+      replica.children.push_back(clique_leaf(c, replica.name, shape));
+    return replica;
+  }
+
+  GangDraft& add_gang(GangShape shape, const std::string& replica) {
+    shape.role_label = kCliqueLabel;
+    shape.root.name.clear();
+    if (!shape.root.topology) shape.root.topology = levels_;
+    shape.describe = [](const core::Origin& origin, ExpectedPod& pod) {
+      pod.labels[kPodGangLabel] = origin.name + "-" + origin.replica;
+    };
+    const auto pods = pods_.extract(in_.header->name + "-" + replica);
+    GangDraft& gang = in_.add_gang(finish_shape(in_, std::move(shape)),
+                                   pods ? PodSpan(pods.mapped()) : PodSpan(), replica);
+    gang.priority_class = set_.text("priorityClassName");
+    // One clique may name the queue for the whole set.
+    for (const Cursor& clique : written_) {
+      if (gang.queue.empty() && in_.kai())
+        gang.queue = clique.value["labels"][in_.input.settings.queue_label].text();
+    }
+    return gang;
+  }
+
+  void add_replica(const std::string& index) {
+    const std::string prefix = in_.header->name + "-" + index;
+    GangShape base;
+    for (std::size_t c = 0; c < names_.size(); ++c) {
+      if (!scaled_[c]) base.root.children.push_back(clique_leaf(c, prefix, base));
+    }
+    for (const ScalingGroup& group : groups_) {
+      for (std::int64_t j = 0; j < group.least; ++j)
+        base.root.children.push_back(group_replica(group, prefix, j, base));
+    }
+    if (!base.roles.empty()) add_gang(std::move(base), index);
+    for (const ScalingGroup& group : groups_) {
+      for (std::int64_t j = group.least; j < group.replicas; ++j) {
+        GangShape scaled;
+        scaled.root = group_replica(group, prefix, j, scaled);
+        add_gang(std::move(scaled),
+                 index + "-" + group.name + "-" + std::to_string(j - group.least))
+            .not_honoured = {"its wait for the base gang"};
+      }
+    }
+  }
+
+  Reading& in_;
+  Cursor set_;
+  std::map<std::string, PodList> pods_;  // by gang, until it is added
+  SharedTopology levels_;
+  GangShape cliques_;  // a role and a leaf for each
+  std::vector<std::string> names_;
+  std::vector<Cursor> written_;
+  std::vector<bool> scaled_;
+  std::vector<ScalingGroup> groups_;
+};
+
+void read_clique_set(Reading& in) {
+  if (in.children("PodGang").empty() && (in.pods.empty() || !in.input.settings.kai_cluster())) {
+    const Cursor spec = in.root.map("spec");
+    return CliqueSetReader(in, spec.map("template"))
+        .add_gangs(spec["replicas"], spec.count("replicas").value_or(1));
+  }
+  const OwnerForest& owners = in.input.owners;
+  for (const PodObject* pod : in.pods) {
+    if (owners.header(owners.trees().parent(owners.node_of(*pod))).kind != "PodGang")
+      in.refuse(*pod, kPodGangLabel, "must name a PodGang of the input");
+  }
+  in.hand_off(Handoff::kQueueLast);
+}
+
+}  // namespace
+
+void register_grove(WorkloadKinds& kinds) {
+  for (const char* kind : {"PodCliqueSet", "PodGangSet"}) {
+    kinds.push_back(
+        {.group = "grove.io",
+         .kind = kind,
+         .versions = {"v1alpha1"},
+         .fields = R"(@object status spec{replicas replicaSpreadConstraints updateStrategy template{
+          cliqueStartupType headlessServiceConfig priorityClassName resourceClaimTemplates
+          resourceSharing schedulingPolicyConfig terminationDelay
+          topologyConstraint{pack{preferred required} packDomain topologyName}
+          cliques[
+            annotations=annotations labels=labels name resourceSharing
+            spec{autoScalingConfig minAvailable podSpec{@podSpec} replicas roleName startsAfter}
+            topologyConstraint{pack{preferred required} packDomain topologyName}]
+          podCliqueScalingGroups[
+            annotations cliqueNames minAvailable name replicas resourceSharing scaleConfig
+            topologyConstraint{pack{preferred required} packDomain topologyName}]}})",
+         .read = read_clique_set,
+         .named_by =
+             [](const ObjectHeader& below) {
+               return below.labels.contains(kCliqueLabel) ? below.label("app.kubernetes.io/part-of")
+                                                          : "";
+             },
+         .pod_name = [](const core::Origin&, const solver::PodSet& pods,
+                        std::int64_t rank) { return pods.name + "-" + std::to_string(rank); }});
+  }
+  kinds.push_back({.group = "scheduler.grove.io",
+                   .kind = "PodGang",
+                   .versions = {"v1alpha1"},
+                   .owns = Owns::kMembers,
+                   .read = read_pod_gang,
+                   .named_by = [](const ObjectHeader& below) {
+                     return below.kind == "Pod" ? below.label(kPodGangLabel) : "";
+                   }});
+  for (const char* kind : {"PodClique", "PodCliqueScalingGroup"})
+    kinds.push_back({.group = "grove.io", .kind = kind, .read = [](Reading&) {}});
+  for (const char* kind : {"ClusterTopologyBinding", "ClusterTopology"})
+    kinds.push_back(
+        {.group = "grove.io", .kind = kind, .namespaced = false, .owns = Owns::kNothing});
+}
+
+}  // namespace tessera::ingest

@@ -1,0 +1,284 @@
+// SPDX-License-Identifier: Apache-2.0
+// Each kind under the rules of Kueue and of KAI, its mistakes, and random changes to it.
+// tests/ingest/views/grouped.h has the notation.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <map>
+#include <random>
+#include <utility>
+
+#include "ingest/annotations/carried_groups.h"
+#include "ingest/encode/pod_set_json.h"
+#include "ingest/views/kai_view.h"
+#include "tests/ingest/views/grouped.h"
+
+namespace tessera::test {
+namespace {
+
+struct KindCase {
+  const char* kind;
+  const char* spec;
+  const char* kueue;
+  const char* kai = nullptr;  // null: the same
+};
+const KindCase kKindCases[] = {
+    {"batch/v1 Job", "parallelism: 4, completions: 3, completionMode: Indexed, template: POD",
+     "3/3", "1/3"},
+    {"batch/v1 CronJob", "jobTemplate: {spec: {parallelism: 2, template: POD}}", "2/2", "1/2"},
+    {"jobset.x-k8s.io/v1alpha2 JobSet",
+     "startupPolicy: {startupPolicyOrder: InOrder}, replicatedJobs: [{name: a, replicas: 2, "
+     "template: {spec: {parallelism: 4, completions: 3, template: POD}}}, {name: b, template: "
+     "{spec: {template: POD}}}]",
+     "2(a 6/6, b 1/1)", "2(a 2(a-replica-0 3/3, a-replica-1 3/3), b 1(b-replica-0 1/1))"},
+    {"leaderworkerset.x-k8s.io/v1 LeaderWorkerSet",
+     "replicas: 2, startupPolicy: LeaderReady, leaderWorkerTemplate: {size: 4, workerTemplate: "
+     "POD}",
+     "4/4; 4/4", "2(leader 1/1, workers 3/3); 2(leader 1/1, workers 3/3)"},
+    {"leaderworkerset.x-k8s.io/v1 LeaderWorkerSet",
+     "leaderWorkerTemplate: {size: 5, subGroupPolicy: {subGroupSize: 2}, leaderTemplate: POD, "
+     "workerTemplate: POD}",
+     "2(segment-0 2(leader 1/1, workers 2/2), segment-1 2/2)"},
+    {"kubeflow.org/v2beta1 MPIJob",
+     "runPolicy: {schedulingPolicy: {minAvailable: 3}}, mpiReplicaSpecs: {Launcher: {template: "
+     "POD}, Worker: {replicas: 4, template: POD}}",
+     "2(launcher 1/1, worker 4/4)", "3p(launcher 1/1, worker 0/4)"},
+    {"kubeflow.org/v1 MPIJob",
+     "mpiReplicaSpecs: {Launcher: {template: POD}, Worker: {template: POD}}", "1(launcher 1/1)"},
+    {"kubeflow.org/v1 PyTorchJob",
+     "elasticPolicy: {minReplicas: 3}, pytorchReplicaSpecs: {Worker: {replicas: 4, template: POD}, "
+     "Master: {template: POD}}",
+     "2(master 1/1, worker 4/4)", "2(master 1/1, worker 2/4)"},
+    {"kubeflow.org/v1 TFJob",
+     "tfReplicaSpecs: {Evaluator: {template: POD}, worker: {replicas: 2, template: POD}, PS: "
+     "{template: POD}}",
+     "3(ps 1/1, worker 2/2, evaluator 1/1)"},
+    {"kubeflow.org/v1 XGBoostJob",
+     "xgbReplicaSpecs: {Master: {template: POD}, Worker: {replicas: 0, template: POD}}",
+     "1(master 1/1)"},
+    {"kubeflow.org/v1 JAXJob", "jaxReplicaSpecs: {Worker: {replicas: 8, template: POD}}",
+     "1(worker 8/8)"},
+    {"kubeflow.org/v1 PaddleJob", "paddleReplicaSpecs: {Worker: {replicas: 2, template: POD}}",
+     "1(worker 2/2)"},
+    {"trainer.kubeflow.org/v1alpha1 TrainJob", "runtimeRef: {name: x}, trainer: {numNodes: 4}",
+     "1(node 4/4)", "1(node 1(node-replica-0 4/4))"},
+    {"ray.io/v1 RayCluster",
+     "headGroupSpec: {template: POD}, workerGroupSpecs: [{groupName: A_b, replicas: 5, "
+     "minReplicas: 1, maxReplicas: 3, numOfHosts: 2, template: POD}, {groupName: s, replicas: 2, "
+     "suspend: true, template: POD}]",
+     "2(headgroup 1/1, a-b 6/6)"},
+    {"ray.io/v1 RayJob", "rayClusterSpec: {headGroupSpec: {template: POD}}",
+     "2(headgroup 1/1, submitter 1/1)", "1(headgroup 1/1)"},
+    {"ray.io/v1 RayService",
+     "rayClusterConfig: {enableInTreeAutoscaling: true, headGroupSpec: {template: POD}, "
+     "workerGroupSpecs: [{groupName: w, replicas: 3, minReplicas: 1, template: POD}]}",
+     "2(headgroup 1/1, w 1/3)"},
+    {"grove.io/v1alpha1 PodCliqueSet",  // C121
+     "replicas: 1, template: {topologyConstraint: {pack: {required: block}}, cliques: [{name: a, "
+     "spec: {replicas: 2, minAvailable: 1, podSpec: SPEC}}], podCliqueScalingGroups: [{name: g, "
+     "replicas: 2, cliqueNames: [a], topologyConstraint: {packDomain: rack}}]}",
+     "1(x-0-g-0 1(x-0-g-0-a 1/2)!rack)!block; 1(x-0-g-1-a 1/2)!rack"},
+    {"scheduler.grove.io/v1alpha1 PodGang",
+     "podgroups: [{name: a, minReplicas: 2, podReferences: []}], topologyConstraintGroupConfigs: "
+     "[{name: g, podGroupNames: [a]}]",
+     "1(g 1(a 2))"},
+    {"apps/v1 StatefulSet", "replicas: 3, ordinals: {start: 1}, template: POD", "3/3", "1/3"},
+    {"apps/v1 Deployment", "replicas: 2, template: POD", "1/1; 1/1"},
+    {"apps/v1 ReplicaSet", "replicas: 2, template: POD", "1/1; 1/1", "1/2"},
+    {"sparkoperator.k8s.io/v1beta2 SparkApplication", "executor: {instances: 2}",
+     "2(driver 1/1, executor 2/2)"},
+    {"workload.codeflare.dev/v1beta2 AppWrapper",
+     "components: [{template: {apiVersion: apps/v1, kind: Deployment, spec: {replicas: 3, "
+     "template: POD}}}, {podSets: [{path: 'template.l[1]', replicas: 2}], template: {l: [{}, "
+     "POD]}}]",
+     "2(component-0 3/3, component-1 1(component-1-pods-0 2/2))"},
+    {"batch.volcano.sh/v1alpha1 Job",
+     "minAvailable: 4, tasks: [{name: a, replicas: 2, minAvailable: 1, template: POD}, {name: b, "
+     "replicas: 4, template: POD, partitionPolicy: {totalPartitions: 2, partitionSize: 2, "
+     "minPartitions: 1, networkTopology: {highestTierName: rack}}}]",
+     "4p(a 1/2, b 1(b-0 2/2!rack, b-1 2/2!rack))"},
+    {"scheduling.volcano.sh/v1beta1 PodGroup", "minMember: 3, minTaskMember: {a: 2}", "3p(a 2)"},
+    {"scheduling.x-k8s.io/v1alpha1 PodGroup", "minMember: 3", "3"},
+    {"scheduling.k8s.io/v1beta1 PodGroup",
+     "schedulingPolicy: {gang: {minCount: 2}}, schedulingConstraints: {topology: [{key: rack}]}",
+     "2!rack"},
+    {"scheduling.run.ai/v2alpha2 PodGroup", "subGroups: [{name: a, minMember: 2}]", "1(a 2)"},
+    {"kueue.x-k8s.io/v1beta2 Workload",
+     "podSets: [{name: a, count: 3, minCount: 2, topologyRequest: {required: rack}, template: "
+     "POD}]",
+     "2/3!rack"},
+    {"v1 Pod", "schedulerName: kai-scheduler, containers: []", "1/1[x]"},
+};
+
+std::string with_runtime(const std::string& text) {
+  return text +
+         manifest(
+             "trainer.kubeflow.org/v1alpha1 ClusterTrainingRuntime",
+             "template: {spec: {replicatedJobs: [{name: node, template: {spec: {template: POD}, "
+             "metadata: {labels: {trainer.kubeflow.org/trainjob-ancestor-step: trainer}}}}]}}");
+}
+
+TEST(Kinds, BecomeTheirTreesInBothDialects) {
+  for (const KindCase& c : kKindCases) {
+    for (const auto dialect : {config::Dialect::kKueue, config::Dialect::kKai}) {
+      const Grouped grouped(with_runtime(manifest(c.kind, c.spec)), in_dialect(dialect));
+      EXPECT_EQ(grouped.trees() + grouped.errors(),
+                dialect == config::Dialect::kKai && c.kai != nullptr ? c.kai : c.kueue)
+          << c.kind;
+    }
+  }
+}
+
+TEST(Kinds, MistakesAreNamedAndTheRestGoesOn) {
+  const struct {
+    std::size_t of_case;
+    std::string right, wrong, error;
+  } mistakes[] = {
+      {2, "replicas: 2", "replicas: 1000000",
+       "replicas: Invalid value: \"1000000\": makes 1000000 groups"},
+      {3, "replicas: 2", "replicas: 1000000", "spec.replicas: Too many: 1000000 gangs"},
+      {3, "LeaderReady", "LeaderRedy", "did you mean \"LeaderReady\""},
+      {4, "Size: 2", "Size: 3", "must divide the size 5 or the 4 workers"},  // C151
+      {4, "Size: 2", "Size: 8", "is more than the size 5"},
+      {4, "Size: 2", "Size: 0", "must be at least 1"},
+      {4, "Size: 2", "Size: 5, type: LeaderExcluded", "since the leader is excluded"},
+      {5, "Available: 3", "Available: 6", "the minimum 6 is more than the 5"},
+      {7, "replicas: 4", "replicas: 1000000", "Too many: 1000001 pods in gang trees"},
+      {7, "Worker", "Wroker", "did you mean \"Worker\""},
+      {10, "8", "[8]", "[Worker].replicas: a list is not a whole number"},
+      {12, "name: x", "name: y2", "runtime 'y2' not found"},
+      {13, "groupName: s", "groupName: A_b", "Duplicate value: \"A_b\""},
+      {16, "rack", "zone", "is wider than block"},
+      {16, "[a]", "[b]", "no clique has this name"},
+      {16, "replicas: 1", "replicas: 2147483647", "Too many"},
+      {22, "l[1]", "l[2]", "must lead to a pod template"},
+      {23, "Size: 2", "Size: 3", "must be the 4 replicas"},
+      {26, "scheduling", "parentCompositePodGroupName: p, scheduling", "no CompositePodGroup"},
+  };
+  for (const auto& c : mistakes) {
+    std::string spec = kKindCases[c.of_case].spec;
+    spec.replace(spec.find(c.right), c.right.size(), c.wrong);
+    const Grouped grouped(
+        manifest(kKindCases[c.of_case].kind, spec) + manifest("batch/v1 Job", "template: POD"),
+        in_dialect(config::Dialect::kKai));
+    EXPECT_THAT(grouped.errors(), testing::HasSubstr(c.error)) << spec;
+    EXPECT_EQ(grouped.trees(), "1/1") << spec;
+  }
+}
+
+TEST(Kinds, SamplesGiveTheirStatedReadings) {
+  const std::map<std::string, std::string> readings = {
+      {"03-jobset-two-level",
+       "2(coordinator 1/1, trainer 3(trainer-replica-0 16/16=gpu.clique, trainer-replica-1 "
+       "16/16=gpu.clique, trainer-replica-2 16/16=gpu.clique)~superpod)"},
+      {"05-lws-joint-group",
+       "2(leader 1/1, worker 4/4)!gpu.clique; 2(leader 1/1, worker 4/4)!gpu.clique; 2(segment-0 "
+       "2(leader 1/1, workers 3/3), segment-1 4/4)"},
+      {"07-pytorchjob-elastic-segments",
+       "2(master 1/1, worker 3(worker-0 4/4!gpu.clique, worker-1 4/4!gpu.clique, worker-2 "
+       "4/4!gpu.clique, worker-3 4/4!gpu.clique, worker-4 4/4!gpu.clique))~superpod"},
+      {"09-ray", "3(headgroup 1/1, gpu 8/16, cpu 0/3); 3(headgroup 1/1, w 2/2, submitter 1/1)"},
+      {"11-statefulset-deployment", "4/4!gpu.clique; 1/1; 1/1; 1/1; 1/1; 1/1; 1/1"},
+      {"13-core-workload-api",
+       "2(serve-decode 3!rack-half[serve-decode-0 serve-decode-1 serve-decode-2 serve-decode-3], "
+       "serve-prefill 2[serve-prefill-0 serve-prefill-1])!gpu.clique"},
+      {"15-volcano-job",
+       "2(master 1/1, worker 3(worker-0 8/8!tier-1, worker-1 8/8!tier-1, worker-2 8/8!tier-1, "
+       "worker-3 8/8!tier-1))~tier-2"},
+  };
+  for (const auto& [name, trees] : readings)
+    EXPECT_EQ(Grouped(case_text(name)).trees(), trees) << name;
+}
+
+TEST(Kinds, AddWhatTheirOperatorsAddToRequests) {
+  const auto request = [](const std::string& text, std::size_t role) {
+    return encode::amounts_json(
+               Grouped(text).report.gangs.at(0).draft.shape->roles.at(role).pods.request)
+        .dump();
+  };
+  const std::string spark = manifest("sparkoperator.k8s.io/v1beta2 SparkApplication",
+                                     "executor: {cores: 4, memory: 10g}");
+  EXPECT_EQ(request(spark, 0), R"({"cpu":"1","memory":"1408Mi"})");
+  EXPECT_EQ(request(spark, 1), R"({"cpu":"4","memory":"11Gi"})");
+  EXPECT_EQ(request(manifest(kKindCases[15].kind, kKindCases[15].spec), 0),
+            R"({"cpu":"500m","memory":"512Mi"})");
+}
+
+/// Other numbers, annotations on templates and on the object, wrong types, fields that are gone.
+std::string random_manifest(const KindCase& c, std::mt19937& random) {
+  const auto one_of = [&](std::initializer_list<const char*> texts) {
+    return std::string(texts.begin()[random() % texts.size()]);
+  };
+  const auto annotations = [&] {
+    return "annotations: {" +
+           one_of({"", "kai.scheduler/segment-size: '2', ",
+                   "kai.scheduler/segment-size: '3', kai.scheduler/pod-index-label: i, "}) +
+           one_of({"", "kueue.x-k8s.io/podset-required-topology: rack, ",
+                   "kueue.x-k8s.io/podset-preferred-topology: rack, "
+                   "kueue.x-k8s.io/podset-group-name: a, "}) +
+           one_of({"", "alpha.jobset.sigs.k8s.io/exclusive-topology: rack",
+                   "leaderworkerset.sigs.k8s.io/exclusive-topology: rack",
+                   "kai.scheduler/topology: t, kai.scheduler/topology-required-placement: rack"}) +
+           "}";
+  };
+  std::string spec = c.spec;
+  for (std::size_t at = spec.size(); at-- > 1;) {
+    if (spec[at] >= '0' && spec[at] <= '9' && spec[at - 1] == ' ') {
+      if (random() % 2 == 0)
+        spec.replace(at, 1,
+                     one_of({"0", "1", "2", "3", "4", "6", "9", "null", "-1", "x", "{}", "1000000",
+                             "2147483647"}));
+    } else if (spec.compare(at, 3, "POD") == 0) {
+      spec.replace(at, 3,
+                   random() % 20 == 0 ? one_of({"[]", "3", "{}"})
+                                      : "{spec: SPEC, metadata: {" + annotations() + "}}");
+    } else if (spec[at] == ':' && random() % 40 == 0) {
+      spec.insert(at, "Gone");
+    }
+  }
+  return with_runtime(manifest(c.kind, spec, "name: x, " + annotations()));
+}
+
+/// The leaves of each role hold each of its ranks once.
+void expect_every_pod_in_one_leaf(const ingest::GangShape& shape) {
+  std::vector<std::int64_t> next(shape.roles.size());
+  for_each_group(shape.root, [&](const ingest::GroupDraft& group) {
+    EXPECT_LE(group.children_needed(), std::ssize(group.children));
+    if (!group.is_leaf() || group.count == 0) return;
+    EXPECT_EQ(group.first, std::exchange(next[group.role], group.first + group.count));
+    EXPECT_LE(group.min_pods, group.count);
+  });
+  for (std::size_t r = 0; r < next.size(); ++r) EXPECT_EQ(next[r], shape.roles[r].pods.count);
+}
+
+TEST(Kinds, RandomManifestsGiveErrorsOrTreesThatOurReadersAccept) {
+  int trees = 0;
+  for (std::uint32_t seed = 0; seed < 3000 && !HasFailure(); ++seed) {
+    std::mt19937 random(seed);
+    const std::string text = random_manifest(kKindCases[seed % std::size(kKindCases)], random);
+    SCOPED_TRACE(text);
+    const Grouped grouped(text, in_dialect(static_cast<config::Dialect>(random() % 2)));
+    std::string written;
+    write_kai_objects(grouped.report.gangs, {}, [&](const nlohmann::ordered_json& item) {
+      written += item["kind"] == "Pod" ? "" : item.dump() + "\n";
+    });
+    for (const auto& [draft, workload] : grouped.report.gangs) {
+      expect_every_pod_in_one_leaf(*draft.shape);
+      if (!workload.gang.is_tree() || workload.gang.pod_sets.empty()) continue;
+      nlohmann::ordered_json object{{"apiVersion", "kueue.x-k8s.io/v1beta2"}, {"kind", "Workload"}};
+      object["metadata"]["name"] = workload.name;
+      object["metadata"]["annotations"][ingest::kCarriedGroups] =
+          ingest::carried_groups_text(workload.gang);
+      for (const solver::PodSet& pods : workload.gang.pod_sets)
+        object["spec"]["podSets"].push_back(encode::pod_set_json(pods));
+      written += object.dump() + "\n";
+      ++trees;
+    }
+    EXPECT_EQ(Grouped(written).errors(), "") << written;
+  }
+  EXPECT_GT(trees, 300);
+}
+
+}  // namespace
+
+}  // namespace tessera::test
