@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "ingest/annotations/annotation_keys.h"
+#include "ingest/objects/job_parts.h"
 #include "ingest/objects/pod_template.h"
 #include "topology/text/wording.h"
 

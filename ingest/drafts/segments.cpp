@@ -81,8 +81,14 @@ void add_segments(Reading& in, PodRole& role, GroupDraft& leaf, const std::strin
   if (!in.kai() || role.given || !role.pods.pods.empty() || leaf.count == 0) return;
   const Cursor asked = role_annotation(in, role, kSegmentSize);
   const std::int64_t size = asked.scalar().empty() ? 0 : asked.number(1).value_or(0);
-  // A size on the object is for the roles that are large enough.
-  if (size == 0 || (asked.inherited && size > leaf.count && !stem.starts_with("segment-"))) return;
+  if (size == 0) return;
+  // A size on the object is for the roles that are large enough. A lone pod loses nothing by that.
+  if (asked.inherited && size > leaf.count && !stem.starts_with("segment-")) {
+    if (leaf.count == 1) return;
+    return asked.warn("has no effect on " + role.pods.name + ", which has only " +
+                      std::to_string(leaf.count) +
+                      " pods (write it on the pod template to make them one segment)");
+  }
   const Cursor label = role_annotation(in, role, "kai.scheduler/pod-index-label");
   if (!label.scalar().empty() && (!role.pods.index || role.pods.index->label != label.scalar())) {
     role.pods.index = {std::string(label.scalar()), "", 0, 0};

@@ -121,6 +121,7 @@ const solver::PodSet* AdmissionReader::pod_set_of(reader::Value value, const std
   if (context_.error_count() != errors_before && position < asked_) {
     assignment.name = pod_sets[position].name;
   }
+  if (position < asked_ && pod_sets[position].name == assignment.name) return &pod_sets[position];
   return find_pod_set(workload_, assignment.name);
 }
 
@@ -141,7 +142,9 @@ void AdmissionReader::warn_of_missing(reader::Value value, const std::string& pa
                                       const PodSetAssignment& assignment) {
   if (asked_ == 0) return;
   std::vector<std::string> known;
-  for (std::size_t i = 0; i < asked_; ++i) known.push_back(workload_.gang.pod_sets[i].name);
+  constexpr std::size_t kMostCompared = 64;  // a tree has thousands of pod sets
+  for (std::size_t i = 0; i < std::min(asked_, kMostCompared); ++i)
+    known.push_back(workload_.gang.pod_sets[i].name);
   std::string message = quoted(assignment.name) + " is no pod set of this workload" +
                         did_you_mean(assignment.name, known);
   if (holds_) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/workloads/workload_object.h"
 
+#include <set>
+
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/annotations/carried_groups.h"
 #include "ingest/annotations/carried_request.h"
@@ -19,6 +21,7 @@ using topology::Symbol;
 
 constexpr std::size_t kMaxLayers = 3;
 constexpr std::size_t kMaxTopologyText = 63;
+constexpr std::size_t kMostTreePodSets = 20'000;  // each segment of a tree is a pod set
 constexpr std::string_view kPodPrioritySource = "scheduling.k8s.io/priorityclass";
 
 /// Reads podSets[].topologyRequest (placement.md 1.5).
@@ -140,6 +143,7 @@ class WorkloadReader {
   const ObjectHeader& header_;
   reader::Value root_;
   core::Workload workload_;
+  std::set<std::string> pod_set_names_;
 };
 
 /// v1beta1: priorityClassName; v1beta2: priorityClassRef.
@@ -169,8 +173,7 @@ void WorkloadReader::read_minimum(reader::Value value, const std::string& path,
 void WorkloadReader::read_pod_set(reader::Value value, const std::string& path) {
   if (!value.is(reader::Type::kMap)) context_.error(header_, value, path, "must be a map");
   const std::string name = context_.text(header_, value, "name", path).value_or("main");
-  for (const solver::PodSet& other : workload_.gang.pod_sets) {
-    if (other.name != name) continue;
+  if (!pod_set_names_.insert(name).second) {
     context_.error(header_, value, path + ".name",
                    quoted(name) + " is the name of another pod set");
   }
@@ -252,7 +255,13 @@ void WorkloadReader::read_spec(reader::Value spec) {
   workload_.active = context_.boolean(header_, spec, "active", "spec").value_or(true);
   read_priority_class(spec);
   const reader::Value pod_sets = context_.sequence(header_, spec, "podSets", "spec");
-  if (!context_.few_enough(header_, pod_sets, "podSets", "spec")) return;
+  if (!root_["metadata"]["annotations"][kCarriedGroups]) {
+    if (!context_.few_enough(header_, pod_sets, "podSets", "spec")) return;
+  } else if (pod_sets.size() > kMostTreePodSets) {
+    context_.error(header_, pod_sets, "spec.podSets",
+                   "a tree is read with at most " + std::to_string(kMostTreePodSets) + " pod sets");
+    return;
+  }
   std::size_t index = 0;
   for (reader::Value v = pod_sets.first(); v; v = v.next()) {
     read_pod_set(v, item("spec.podSets", index++));

@@ -77,6 +77,8 @@ TEST(KindsPlaced, AReplicaThatRunsKeepsItsDomainAndItsPodsJoinIt) {
   EXPECT_EQ(scene.placed(), "x-1/main r1:2");
   scene.state = pod("0", "r1-n01") + pod("1", "");
   EXPECT_EQ(scene.placed(), "x-0/default r1:1; x-1/main r2:2");
+  scene.state = pod("0", "gone") + pod("1", "");
+  EXPECT_EQ(scene.placed(), "x-1/main r2:2");  // C153
 }
 
 TEST(KindsPlaced, RolesOfOneNameGetTwoPodSets) {
@@ -102,6 +104,32 @@ TEST(KindsPlaced, SegmentsAreWholeAndTheLowestComeFirst) {
   EXPECT_EQ((TreeScene{{4, 4, 3}, torch_of(16, 4)}.placed()), "x/worker-0 r1:4; x/worker-1 r2:4");
   EXPECT_EQ((TreeScene{{4, 3}, torch_of(10, 8)}.placed()), "");
   EXPECT_EQ((TreeScene{{4}, torch_of(10, 2)}.placed()), "x/worker-0 r1:4");
+}
+
+TEST(KindsPlaced, AJobSmallerThanASegmentStaysInOneRack) {  // C141
+  const std::string job =
+      indexed_job("x", 3,
+                  {{"kai.scheduler/segment-size", "4"},
+                   {"kai.scheduler/segment-topology-required-placement", "rack"}});
+  EXPECT_THAT((TreeScene{{2, 3}, job}.placed()), testing::EndsWith(" r2:3"));
+  EXPECT_EQ((TreeScene{{2, 2}, job}.placed()), "");
+  EXPECT_THAT((TreeScene{{2, 3}, torch_of(3, 3)}.run({"schedule"}).err),
+              HasSubstr("has no effect on worker, which has only 3 pods"));
+}
+
+TEST(KindsPlaced, AThousandSegmentsReadBackAndKeepTheirNodes) {
+  TreeScene scene{std::vector<int>(65, 64), torch_of(4160, 4160)};
+  scene.state = scene.run({"schedule", "-o", "json"}).out;
+  scene.gangs = lws_of(1, "size: 1");
+  const Answer next = scene.run({"schedule"});
+  EXPECT_THAT(next.out, HasSubstr("0 placed, 1 waits")) << next.err;
+}
+
+TEST(KindsPlaced, NoPartStartsBeforeThePodsOfAllPartsAreThere) {  // C123
+  const ScenePods a{"a", 2};
+  EXPECT_EQ((TreeScene{{5}, pod_group("g", {a, {"b", 0, 4, R"({"minMember": 3})"}})}.placed()), "");
+  EXPECT_EQ((TreeScene{{2}, pod_group("g", {a, {"b", 3}})}.placed()), "");
+  EXPECT_EQ((TreeScene{{5}, pod_group("g", {a, {"b", 3}})}.placed()), "g/a r1:2; g/b r1:3");
 }
 
 TEST(KindsPlaced, EachRayGroupNeedsItsMinimum) {  // C115
