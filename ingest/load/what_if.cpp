@@ -64,7 +64,47 @@ void override_replicas(std::int64_t replicas, solver::PodSet& pod_set) {
     pod_set.index->sub_count = replicas;
   }
   pod_set.count = topology::saturating_mul(replicas, pods_each);
+  // The names are by rank. None is known for a pod that is added.
+  const auto count = static_cast<std::size_t>(pod_set.count);
+  pod_set.pods.resize(count <= pod_set.pods.size() ? count : 0);
   if (pod_set.min_count) pod_set.min_count = std::min(*pod_set.min_count, pod_set.count);
+}
+
+/// The minima follow: a group that needed all its pods still does.
+void override_replicas_in_tree(std::int64_t replicas, std::uint32_t pod_set,
+                               core::Workload& workload) {
+  solver::Gang& gang = workload.gang;
+  solver::PodSet& pods = gang.pod_sets[pod_set];
+  const std::int64_t before = pods.count;
+  std::int64_t others = 0;
+  bool plain = true;
+  for (const solver::GangGroup& group : gang.groups)
+    plain = plain && group.parent == 0 && group.running.empty();
+  for (const solver::PodSet& other : gang.pod_sets) {
+    if (&other == &pods) continue;
+    others += other.count;
+    plain = plain && other.count <= 1;
+  }
+  if (!plain) {
+    workload.invalid.push_back({ErrorCode::kInvalidInput,
+                                "--replicas cannot resize segments, several groups or pods that "
+                                "exist: change the count in the manifest",
+                                workload.where});
+    return;
+  }
+  override_replicas(replicas, pods);
+  for (std::uint32_t g = 0; g < gang.groups.size(); ++g) {
+    solver::GangGroup& group = gang.groups[g];
+    if (g > 0 && (pod_set < group.pods_begin || pod_set >= group.pods_end)) continue;
+    std::int64_t rest = -pods.count;
+    for (std::uint32_t p = group.pods_begin; p < group.pods_end; ++p)
+      rest += gang.pod_sets[p].count;
+    if (g == 0) rest = others;
+    if (group.min_pods >= rest + std::min(before, pods.count)) group.min_pods = rest + pods.count;
+    if (const auto fault = group_fault(gang, g))
+      workload.invalid.push_back(
+          {ErrorCode::kInvalidInput, "--replicas: " + fault->second, workload.where});
+  }
 }
 
 void override_slices(const std::pair<std::string, std::int64_t>& slice, std::uint32_t pod_set,
@@ -134,10 +174,10 @@ void apply(const WhatIf& what_if, core::Workload& workload) {
       pod_sets.begin(), pod_sets.end(),
       [](const solver::PodSet& a, const solver::PodSet& b) { return a.count < b.count; });
   if (largest == pod_sets.end()) return;
-  if (what_if.replicas) override_replicas(*what_if.replicas, *largest);
-  if (what_if.slice)
-    override_slices(*what_if.slice, static_cast<std::uint32_t>(largest - pod_sets.begin()),
-                    workload);
+  const auto chosen = static_cast<std::uint32_t>(largest - pod_sets.begin());
+  if (what_if.replicas && is_tree) override_replicas_in_tree(*what_if.replicas, chosen, workload);
+  if (what_if.replicas && !is_tree) override_replicas(*what_if.replicas, *largest);
+  if (what_if.slice) override_slices(*what_if.slice, chosen, workload);
 }
 
 }  // namespace tessera::ingest

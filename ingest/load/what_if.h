@@ -36,7 +36,8 @@ Result<WhatIf> resolve_levels(WhatIf what_if, const core::Inventory& inventory);
 
 /// Levels apply to every pod set that asks for a topology, or to all if none does. Slices and
 /// replicas apply to the pod set with the most pods. A replica is a child job if the kind has them
-/// (replicas of a JobSet), else a pod.
+/// (replicas of a JobSet), else a pod. Replicas make a tree invalid unless it is one role beside
+/// lone pods.
 void apply(const WhatIf& what_if, core::Workload& workload);
 
 }  // namespace tessera::ingest

@@ -132,6 +132,15 @@ TEST(KindsPlaced, NoPartStartsBeforeThePodsOfAllPartsAreThere) {  // C123
   EXPECT_EQ((TreeScene{{5}, pod_group("g", {a, {"b", 3}})}.placed()), "g/a r1:2; g/b r1:3");
 }
 
+TEST(KindsPlaced, OtherReplicasMoveTheMinimaOrAreRefused) {
+  const TreeScene scene{
+      {5}, lws_of(1, "size: 4", "leaderworkerset.sigs.k8s.io/exclusive-topology: rack")};
+  EXPECT_THAT(scene.run({"schedule", "--replicas", "2"}).out, HasSubstr("2 pods, 8 of 20 GPUs"));
+  EXPECT_EQ(scene.run({"schedule", "--replicas", "6"}).exit, 6);
+  EXPECT_THAT((TreeScene{{8}, torch_of(8, 8)}.run({"schedule", "--replicas", "2"}).out),
+              HasSubstr("--replicas cannot resize segments"));
+}
+
 TEST(KindsPlaced, EachRayGroupNeedsItsMinimum) {  // C115
   const std::string group = ", replicas: 3, minReplicas: 1, template: {" + kTraySpec + "}}";
   const std::string ray = kind_of("ray.io/v1", "RayCluster", "x",
