@@ -88,7 +88,7 @@ void override_replicas_in_tree(std::int64_t replicas, std::uint32_t pod_set,
   if (!plain) {
     workload.invalid.push_back({ErrorCode::kInvalidInput,
                                 "--replicas cannot resize segments, several groups or pods that "
-                                "exist: change the count in the manifest",
+                                "run: change the count in the manifest",
                                 workload.where});
     return;
   }
