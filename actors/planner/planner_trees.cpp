@@ -120,6 +120,16 @@ Attempt Planner::tree_attempt(const FlavorProblem& problem, TreeCase of, solver:
         allowance.pay(place_case(tree_rules_, of, part, allowance.limit(options_)));
     if (allowance.over) break;
     if (auto* refusal = std::get_if<solver::Refusal>(&answer)) {
+      // Without nodes no level is known. That is no fault of the gang.
+      if (refusal->obstacle == solver::Obstacle::kTreeUnknownLevel &&
+          tree_rules_.topologies.empty()) {
+        FlavorRejection& unknown =
+            attempt.rejections.emplace_back(rejection_of(*refusal, *of.choice));
+        unknown.kind = FlavorRejection::Kind::kUnknownLevel;
+        unknown.level = refusal->level_a;
+        unknown.refusal = {};
+        break;
+      }
       // Without a proof it is not known that quota stands in the way.
       if (attempt.rejections.empty() || refusal->obstacle == solver::Obstacle::kTreeBounded) {
         attempt.rejections.push_back(rejection_of(std::move(*refusal), *of.choice));
