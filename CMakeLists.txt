@@ -86,7 +86,7 @@ set(solver_rooms solver/gang solver/counting solver/choice solver/index solver/s
 set(core_rooms actors/records actors/records/text actors/capacity actors/quota actors/queues actors/gangs actors/books actors/flavors actors/planner actors/cycle
   actors/catalogue actors/shortage actors/explain actors/engine actors/verify)
 set(ingest_rooms ingest/fields ingest/annotations ingest/rules ingest/objects ingest/workloads ingest/drafts ingest/kinds
-  ingest/groups ingest/link ingest/load ingest/text ingest/encode ingest/views)
+  ingest/kinds/declared ingest/groups ingest/link ingest/load ingest/text ingest/encode ingest/views)
 
 # Each kernel is compiled alone: for its own instructions, and since all kernels give their parts the same names.
 file(GLOB kernels CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/solver/counting/*kernel*.cpp)

@@ -47,6 +47,12 @@ void add_request_flag(CLI::App& command, InputFlags& flags) {
       ->allow_extra_args(false)
       ->check(named_path())
       ->type_name("PATH");
+  command
+      .add_option("--interface", flags.interfaces,
+                  "ResourceInterface documents, which teach a workload kind; may repeat")
+      ->allow_extra_args(false)
+      ->check(named_path())
+      ->type_name("PATH");
 }
 
 void add_trace_flag(CLI::App& command, InputFlags& flags) {

@@ -26,7 +26,7 @@ struct RunFlags {
 
 /// The paths to read, and the profile that decides.
 struct InputFlags {
-  std::vector<std::string> cluster, request, trace;
+  std::vector<std::string> interfaces, cluster, request, trace;
   std::string profile;
   bool keep_fields = false;  // see Loader::keep_fields()
   ingest::Keep keep = ingest::Keep::kNothing;

@@ -22,6 +22,7 @@ constexpr const char* kGroupExamples =
     "  tessera group -f lws.yaml --pods -o yaml      its pods, with labels and environment\n"
     "  tessera group -f job.yaml --as kueue -o yaml  the Workload that Kueue would create\n"
     "  tessera group -f job.yaml -o dot | dot -Tsvg  a picture\n"
+    "  tessera group --interface my-kind.yaml -f job.yaml --explain\n"
     "Exit: 0, or 3 if something is wrong; the rest is still shown\n";
 
 struct GroupFlags {
@@ -29,7 +30,7 @@ struct GroupFlags {
   InputFlags input;
   OutputFlags output;
   std::string as = "tree", dialect, namespace_name, only;
-  bool pods = false, inject = false;
+  bool pods = false, inject = false, explain = false;
 
   encode::GroupForm form() const {
     return as == "tree"  ? encode::GroupForm::kTree
@@ -70,12 +71,15 @@ void write_groups(const GroupFlags& flags, const Session& session,
 int show_groups(GroupFlags flags) {
   if (flags.output.format == "dot" && (flags.pods || flags.as != "tree"))
     throw UsageError("-o dot draws trees: not with --pods or another --as");
+  if (flags.explain && (flags.as != "tree" || flags.output.format == "dot"))
+    throw UsageError("--explain is for trees as table, json or yaml");
   Messages messages = start_messages(flags.run);
   ExitCode exit;
   const std::string& dialect = flags.dialect.empty() ? flags.as : flags.dialect;
   if (dialect != "tree")
     flags.input.dialect = dialect == "kai" ? config::Dialect::kKai : config::Dialect::kKueue;
-  flags.input.keep = flags.pods ? ingest::Keep::kTemplates : ingest::Keep::kEverything;
+  flags.input.keep =
+      flags.pods || flags.explain ? ingest::Keep::kTemplates : ingest::Keep::kEverything;
   flags.input.profile = "default";  // nothing is decided
   // Never freed: that would take a twentieth of a long run, just before the process ends.
   static const Session* volatile kept = nullptr;
@@ -93,8 +97,17 @@ int show_groups(GroupFlags flags) {
   if (report.gangs.empty() && report.errors.empty())
     messages.note(flags.as == "kueue" ? "no workloads that name a queue of Kueue" : "no workloads");
   bool good = true;
-  write_groups(flags, session, report,
-               [&good](std::string_view text) { good = good && write_stdout(text); });
+  const encode::TextSink out = [&good](std::string_view text) {
+    good = good && write_stdout(text);
+  };
+  write_groups(flags, session, report, out);
+  if (flags.explain && std::none_of(report.gangs.begin(), report.gangs.end(),
+                                    [](const auto& gang) { return gang.draft.declared; })) {
+    messages.note("nothing to explain: no ResourceInterface made a gang");
+  } else if (flags.explain && flags.output.format == "table") {
+    out("\n");
+    write_source_table(report.gangs, !flags.output.no_headers, out);
+  }
   if (!good) exit.add(Exit::kInternal);
   return finish(flags.run, messages, exit);
 }
@@ -117,6 +130,9 @@ void add_group(CLI::App& app, Run& run) {
                    ->excludes(as);
   command->add_flag("--inject", flags->inject, "Add KAI_SEGMENT_INDEX to pods of segments")
       ->needs(pods);
+  command
+      ->add_flag("--explain", flags->explain, "Which path of a ResourceInterface gave each value")
+      ->excludes(pods);
   add_output_flag(*command, flags->output, {"table", "json", "yaml", "dot"});
   auto* one = command->add_option("-n,--namespace", flags->namespace_name,
                                   "Only workloads of this namespace");

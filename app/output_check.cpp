@@ -25,7 +25,7 @@ bool same_file(const std::string& a, const std::string& b) {
 
 /// The input file that a write to `output` would change; empty: none.
 std::string find_input(const std::string& output, const InputFlags& input) {
-  for (const auto* paths : {&input.cluster, &input.request, &input.trace}) {
+  for (const auto* paths : {&input.interfaces, &input.cluster, &input.request, &input.trace}) {
     for (const std::string& path : *paths) {
       for (const std::string& file : reader::files_of(path)) {
         if (same_file(output, file)) return file;

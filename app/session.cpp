@@ -69,13 +69,14 @@ config::Profile choose_profile(const config::Settings& settings, const std::stri
 
 void read_paths(const InputFlags& flags, ingest::Loader& loader) {
   std::size_t stdins = 0;
-  for (const auto* paths : {&flags.cluster, &flags.request, &flags.trace}) {
+  for (const auto* paths : {&flags.interfaces, &flags.cluster, &flags.request, &flags.trace}) {
     stdins += static_cast<std::size_t>(std::count(paths->begin(), paths->end(), "-"));
   }
   if (stdins > 1) throw UsageError("stdin (-) can be read once only");
-  if (flags.cluster.empty() && flags.request.empty()) {
+  if (flags.cluster.empty() && flags.request.empty() && flags.interfaces.empty()) {
     throw UsageError("nothing to read: name the state with -C PATH or the request with -f PATH");
   }
+  for (const std::string& path : flags.interfaces) loader.read_path(path, ingest::Role::kState);
   for (const std::string& path : flags.cluster) loader.read_path(path, ingest::Role::kState);
   for (const std::string& path : flags.request) loader.read_path(path, ingest::Role::kRequest);
   for (const std::string& path : flags.trace) loader.read_trace(path);

@@ -43,7 +43,7 @@ std::string stream_to(const std::string& path) {
 
 void check_streams(const InputFlags& input) {
   if (std::none_of(std::begin(kStreams), std::end(kStreams), is_regular)) return;
-  for (const auto* paths : {&input.cluster, &input.request, &input.trace}) {
+  for (const auto* paths : {&input.interfaces, &input.cluster, &input.request, &input.trace}) {
     for (const std::string& path : *paths) {
       std::vector<std::string> files = reader::files_of(path);
       if (path == "-") files.emplace_back("/dev/stdin");

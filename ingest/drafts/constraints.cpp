@@ -14,9 +14,6 @@
 namespace tessera::ingest {
 namespace {
 
-constexpr std::string_view kKaiRequired = "kai.scheduler/topology-required-placement";
-constexpr std::string_view kKaiPreferred = "kai.scheduler/topology-preferred-placement";
-
 /// The smallest group with all leaves that `wanted` takes, made if need be. Null: there is none.
 GroupDraft* group_around(GroupDraft& from, const std::function<bool(std::size_t)>& wanted,
                          const std::string& name) {
@@ -95,21 +92,23 @@ SharedTopology constraint_of(Reading& in, const Cursor& name, const Cursor& requ
       WrittenTopology{std::move(asked), {place(name), place(required), place(preferred)}});
 }
 
+std::optional<Cursor> default_topology(Reading& in) {
+  Cursor named = in.annotation(kKaiTopology);
+  if (const Cursor of_root = in.annotation("topology-name.kai.scheduler/root")) named = of_root;
+  if (!named.scalar().empty()) return named;
+  const std::vector<topology::TopologySpec>& all = in.context.inventory.topologies;
+  if (all.size() != 1) return std::nullopt;
+  if (!all[0].derived) named.inherited = all[0].name;
+  return named;
+}
+
 SharedTopology kai_constraint(Reading& in, const Cursor& name, const Cursor& required,
                               const Cursor& preferred) {
-  Cursor named = name.scalar().empty() ? in.annotation(kKaiTopology) : name;
+  const std::optional<Cursor> named = name.scalar().empty() ? default_topology(in) : name;
   if (required.scalar().empty() && preferred.scalar().empty()) return nullptr;
-  const std::vector<topology::TopologySpec>& all = in.context.inventory.topologies;
-  if (named.scalar().empty()) {
-    if (all.size() != 1) {
-      (required ? required : preferred)
-          .warn("has no effect: no annotation " + std::string(kKaiTopology) +
-                " names the topology of this level");
-      return nullptr;
-    }
-    if (!all[0].derived) named.inherited = all[0].name;
-  }
-  return constraint_of(in, named, required, preferred);
+  if (named) return constraint_of(in, *named, required, preferred);
+  (required ? required : preferred).warn(kNoTopologyNamed);
+  return nullptr;
 }
 
 SharedTopology kai_constraint(Reading& in, const Cursor& metadata) {

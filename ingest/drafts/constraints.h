@@ -15,7 +15,15 @@ namespace tessera::ingest {
 
 using SharedTopology = std::shared_ptr<const WrittenTopology>;
 
-inline constexpr std::string_view kKaiTopology = "kai.scheduler/topology";
+inline constexpr std::string_view kKaiTopology = "kai.scheduler/topology",
+                                  kKaiRequired = "kai.scheduler/topology-required-placement",
+                                  kKaiPreferred = "kai.scheduler/topology-preferred-placement";
+inline constexpr const char* kNoTopologyNamed =
+    "has no effect: no annotation kai.scheduler/topology names the topology of this level "
+    "[TopologyMissing]";
+
+/// The topology that the object names, else the only one.
+std::optional<Cursor> default_topology(Reading& in);
 
 /// The level that a field names; nothing if it is absent or empty.
 std::optional<topology::Symbol> level_at(Reading& in, const Cursor& field);

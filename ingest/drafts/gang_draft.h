@@ -55,10 +55,13 @@ struct PodRole {
   std::string metadata_path;
   std::string label;  // value of GangShape::role_label on its pods
   Needs needs = Needs::kNoIndex;
-  bool given = false;  // there is no template and no count: its pods are those of the input
+  bool given = false;              // there is no template: its pods are those of the input
+  bool counted = false;            // its leaves have counts all the same
   bool segmented_by_index = true;  // false: only if kai.scheduler/pod-index-label names a label
   const ObjectHeader* sample = nullptr;  // its first given pod by name
   KueueRole kueue;
+
+  bool has_count() const { return !given || counted; }
 };
 
 struct GroupDraft {
@@ -146,13 +149,30 @@ struct JobProgress {
   bool running = false, finished = false;
 };
 
+/// Where a value of a tree came from, for `group --explain`.
+struct ValueSource {
+  std::string group;  // "workers/gpu"; empty: the root
+  std::string field;  // of the document
+  std::string value;
+  std::string path, from;  // as written, and the field of the owner; both empty: a literal
+};
+
+/// What a ResourceInterface says of a gang besides its tree.
+struct DeclaredGang {
+  std::string interface, group, queue, preemptibility;
+  bool only = false;  // its owner has no other gang
+  std::vector<ValueSource> sources;
+};
+
 struct GangDraft {
   const ObjectHeader* header = nullptr;   // what the rule read, with labels from owners above
   const ObjectHeader* subject = nullptr;  // the object of `origin`: that one, or a pod of it
   std::uint32_t node = 0;                 // of `header` in the OwnerForest
   core::Origin origin;
-  std::size_t number = 0;              // among the gangs of its object
-  const WorkloadKind* kind = nullptr;  // null: the default rule
+  std::size_t number = 0;                        // among the gangs of its object
+  const WorkloadKind* kind = nullptr;            // null: the default rule
+  std::shared_ptr<const DeclaredGang> declared;  // null: a built-in rule made it
+  bool members_only = false;                     // the other pods of its object are in other gangs
   Dialect dialect = Dialect::kKueue;
   SharedShape shape;
   std::vector<GangMember> members;    // by role, rank and name
@@ -164,6 +184,10 @@ struct GangDraft {
   KaiTerms kai;
   KueueTerms kueue;
   std::size_t workload = 0;  // position in Inventory::workloads, once linked
+
+  bool is_whole_object() const {
+    return !members_only && (declared ? declared->only : origin.replica.empty());
+  }
 };
 
 }  // namespace tessera::ingest

@@ -105,6 +105,12 @@ auto member_order(const GangMember& each) {
 
 }  // namespace
 
+void sort_members(std::vector<GangMember>& members) {
+  std::sort(members.begin(), members.end(), [](const GangMember& a, const GangMember& b) {
+    return member_order(a) < member_order(b);
+  });
+}
+
 Reading::Reading(const RuleInput& of, OwnerForest::Node at, const ObjectHeader& object,
                  const WorkloadKind* its_kind, Dialect by)
     : input(of),
@@ -181,9 +187,7 @@ GangDraft& Reading::add_gang(const SharedShape& shape, PodSpan members, std::str
   LeafFinder finder(*this, *shape);
   for (const PodObject* pod : members)
     gang.members.push_back(gang.invalid.empty() ? finder.find(*pod) : GangMember{pod});
-  std::sort(gang.members.begin(), gang.members.end(), [](const GangMember& a, const GangMember& b) {
-    return member_order(a) < member_order(b);
-  });
+  sort_members(gang.members);
   return gang;
 }
 

@@ -32,6 +32,7 @@ struct RuleInput {
   const OwnerForest& owners;
   DraftStore& store;
   bool everything = false;  // also what runs becomes a gang: `tessera group`
+  bool explains = false;    // fills DeclaredGang::sources
   std::unordered_map<std::string, const PodGroupObject*> pod_groups =
       {};  // KAI's, by "namespace/name"
 };
@@ -49,6 +50,9 @@ enum class Handoff : std::uint8_t {
   kAsDefaults,  // the same, and their PodGroups do not carry them
   kWithoutLabels,
 };
+
+/// By role, rank and name.
+void sort_members(std::vector<GangMember>& members);
 
 class Reading {
  public:

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "ingest/fields/field_text.h"
+#include "ingest/fields/field_errors.h"
 #include "topology/text/wording.h"
 
 namespace tessera::ingest {
@@ -98,16 +98,23 @@ void add_segments(Reading& in, PodRole& role, GroupDraft& leaf, const std::strin
         "has no effect on " + role.pods.name +
         ": no index is known for its segments (name the label in kai.scheduler/pod-index-label)");
   }
+  cut_segments(in, role, leaf, size, stem, asked);
+  if (!leaf.is_leaf()) mark_segments(leaf, size, segment_constraint(in, role));
+}
+
+void cut_segments(Reading& in, PodRole& role, GroupDraft& leaf, std::int64_t size,
+                  const std::string& stem, const Cursor& field) {
   const std::int64_t least = leaf.min_pods;
-  cut_leaf(leaf, size, stem, asked);
+  cut_leaf(leaf, size, stem, field);
   if (leaf.is_leaf()) return;
   if (leaf.count % size != 0) {
-    asked.warn(std::to_string(size) + " does not divide " + counted(leaf.count, "pod", "pods") +
-               " of " + role.pods.name + ": the last segment has " +
-               std::to_string(leaf.count % size));
+    field.warn(with_code(size > leaf.count ? "SegmentAboveCount" : "LastSegmentSmaller",
+                         std::to_string(size) + " does not divide " +
+                             counted(leaf.count, "pod", "pods") + " of " + role.pods.name +
+                             ": the last segment has " + std::to_string(leaf.count % size)));
   }
   role.needs = PodRole::Needs::kIndex;
-  mark_segments(leaf, size, segment_constraint(in, role));
+  leaf.segment_size = size;
   apply_minimum(in.input.settings.segment_minimum, least, leaf);
 }
 

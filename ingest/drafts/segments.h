@@ -23,6 +23,10 @@ Cursor role_annotation(Reading& in, const PodRole& role, std::string_view key);
 /// `field`, and the leaf stays.
 void cut_leaf(GroupDraft& leaf, std::int64_t size, const std::string& stem, const Cursor& field);
 
+/// cut_leaf() with the minima that the settings ask for, and a warning of a short last segment.
+void cut_segments(Reading& in, PodRole& role, GroupDraft& leaf, std::int64_t size,
+                  const std::string& stem, const Cursor& field);
+
 /// The children of the group are segments of `size` pods, each with these levels.
 void mark_segments(GroupDraft& group, std::int64_t size, const SharedTopology& levels);
 

@@ -7,6 +7,7 @@
 #include <unordered_set>
 
 #include "ingest/annotations/annotation_keys.h"
+#include "ingest/drafts/tree_annotations.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/objects/job_parts.h"
@@ -146,9 +147,10 @@ SharedShape finish_shape(Reading& in, GangShape shape, bool segments) {
   wait_with_counts(in);
   if (segments && in.kai() && in.gangs.empty() && !in.pods.empty()) find_samples(in, shape);
   if (segments && in.kai()) segment_leaves(in, shape, shape.root, groups);
-  checked_replicas(in.root["spec"], 1, shape);
   if (in.findings.invalid.empty()) add_dialect_constraints(in, shape);
   name_groups(shape.root);
+  if (in.findings.invalid.empty()) annotate_tree(in, shape);
+  checked_replicas(in.root["spec"], 1, shape);
   if (in.gangs.empty() && !shape.roles.empty() && shape.roles.back().spec &&
       !in.header->annotations.empty()) {
     warn_misplaced_annotations(in.context, *in.header, in.root.value["metadata"],

@@ -33,6 +33,7 @@ struct WorkloadKind {
   Owns owns = Owns::kGangs;
   /// The rule: adds gangs, or hands off to the objects below (gangs.md 11.7).
   void (*read)(Reading&) = nullptr;
+  std::string_view index_label = {};  // of its pods, for segments of a ResourceInterface
   JobProgress (*progress)(reader::Value status) = nullptr;
   /// The name of the object of this kind that `below` belongs to by its labels; else empty.
   std::string_view (*named_by)(const ObjectHeader& below) = nullptr;

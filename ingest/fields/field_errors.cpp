@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/fields/field_errors.h"
 
+#include <algorithm>
+
 namespace tessera::ingest {
 namespace {
 
@@ -27,12 +29,26 @@ std::string with_fault_type(const std::string& message) {
   return fault_text(missing ? FaultType::kRequired : FaultType::kInvalid, message);
 }
 
+std::string with_code(std::string_view code, std::string message) {
+  message.append(" [").append(code).append("]");
+  return message;
+}
+
+std::string_view code_of(std::string_view message) {
+  const std::size_t open = message.rfind(" [");
+  if (open == std::string_view::npos || !message.ends_with(']')) return {};
+  const std::string_view code = message.substr(open + 2, message.size() - open - 3);
+  const auto is_letter = [](char c) { return (c | 32) >= 'a' && (c | 32) <= 'z'; };
+  return std::all_of(code.begin(), code.end(), is_letter) && code < "a" ? code : "";
+}
+
 FaultParts fault_parts(const std::string& message) {
   const std::string typed = with_fault_type(message);
   const std::size_t colon = std::min(typed.find(':'), typed.size());
   FaultParts parts;
   for (std::size_t i = 0; i < colon; ++i)
     parts.code += typed[i] == ' ' ? static_cast<char>(typed[++i] - 'a' + 'A') : typed[i];
+  if (!code_of(message).empty()) parts.code = code_of(message);
   if (typed.compare(colon, 3, ": \"") != 0) return parts;
   parts.value.emplace();
   for (std::size_t i = colon + 3; i < typed.size() && typed[i] != '"'; ++i) {

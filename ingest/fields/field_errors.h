@@ -36,7 +36,12 @@ std::string too_many_detail(std::size_t items, std::size_t most);
 /// The message of any error of a field, with a type in front if it has none (ux.md 7).
 std::string with_fault_type(const std::string& message);
 
-/// Such a message for programs: its type as one word, "InvalidValue", and the value that it quotes.
+/// "message [TypeMismatch]": a code that says more than the type, and that the docs list.
+std::string with_code(std::string_view code, std::string message);
+/// Empty if the message has none.
+std::string_view code_of(std::string_view message);
+
+/// Such a message for programs: its code, else its type as one word, and the value that it quotes.
 struct FaultParts {
   std::string code;
   std::optional<std::string> value;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/groups/dialects.h"
 
+#include "ingest/drafts/tree_annotations.h"
+
 namespace tessera::ingest {
 namespace {
 
@@ -11,7 +13,8 @@ struct DialectMarks {
 
   void add(std::string_view key, unsigned weight) {
     if (key.starts_with("kueue.x-k8s.io/")) kueue |= weight;
-    if (key.starts_with("kai.scheduler/") || key == "runai/queue" || key == queue_label)
+    if (key.starts_with("kai.scheduler/") || key == "runai/queue" || key == queue_label ||
+        is_tree_annotation(key))
       kai |= weight;
   }
 

@@ -186,7 +186,7 @@ DraftedWorkload workload_of_draft(ReadContext& context, GangDraft& gang) {
   workload.status.finished = gang.progress.finished;
   set_queue_and_class(gang, workload);
   const GangShape& shape = *gang.shape;
-  if (!gang.invalid.empty() || is_flat(shape)) {
+  if (!gang.invalid.empty() || (is_flat(shape) && !gang.members_only)) {
     workload.invalid = gang.invalid;
     add_flat_pod_sets(shape, workload);
   } else {
@@ -194,7 +194,8 @@ DraftedWorkload workload_of_draft(ReadContext& context, GangDraft& gang) {
     const auto runs = [](const GangMember& each) {
       return each.leaf != nullptr && !each.pod->record.node.empty();
     };
-    out.of_pods = std::any_of(gang.members.begin(), gang.members.end(), runs) ||
+    out.of_pods = gang.members_only ||
+                  std::any_of(gang.members.begin(), gang.members.end(), runs) ||
                   std::all_of(shape.roles.begin(), shape.roles.end(),
                               [](const PodRole& role) { return role.given; });
     TreeWriter(context, gang, out).write();

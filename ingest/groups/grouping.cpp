@@ -3,17 +3,18 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <span>
 #include <tuple>
 
-#include "ingest/annotations/annotation_keys.h"
-#include "ingest/annotations/foreign_requests.h"
 #include "ingest/drafts/shapes.h"
+#include "ingest/drafts/tree_annotations.h"
 #include "ingest/groups/controllers.h"
 #include "ingest/groups/dialects.h"
+#include "ingest/groups/every_kind.h"
 #include "ingest/groups/kai_terms.h"
 #include "ingest/groups/pod_groups.h"
+#include "ingest/kinds/declared/declared_gangs.h"
+#include "ingest/kinds/declared/resolution.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/objects/job_parts.h"
 
@@ -30,7 +31,12 @@ class Grouper {
         owners_(owners),
         keep_(keep),
         out_(out),
-        input_{context, settings, owners, out.store, keep >= Keep::kEverything},
+        input_{context,
+               settings,
+               owners,
+               out.store,
+               keep >= Keep::kEverything,
+               keep == Keep::kTemplates},
         left_alone_(owners.trees().size()) {
     for (const PodGroupObject& group : context.pod_groups)
       input_.pod_groups.emplace(group.header.namespace_name + "/" + group.header.name, &group);
@@ -48,6 +54,7 @@ class Grouper {
     int depth = 0;
     bool owner_refused = false;
     const ObjectHeader* header = nullptr;  // if what it inherits is added already
+    bool rest_only = false;  // a document above has taken its pods, but for those it handed off
   };
 
   void mark_left_alone(Node root);
@@ -57,11 +64,13 @@ class Grouper {
   void read_bundles();
   PodList pods_below(Node node) const;
   const ObjectHeader& header_of(const Head& head);
-  void read(const Head& head, const WorkloadKind* kind, PodList pods);
+  void read(Head head, const WorkloadKind* kind, PodList pods);
+  bool apply_documents(Head& head, const WorkloadKind* kind, PodList& pods, bool fallback);
+  bool run_rule(const Head& head, Reading& in, const std::function<void()>& rule);
+  void add_default_gang(Node root);
   void default_rule(Reading& in) const;
   void take_gangs(const Head& head, Reading& in);
   void tell_refused(Reading& in);
-  JobProgress progress_of(Node node) const;
   std::string missing_owner(const Head& head) const;
   const std::vector<std::string>& classes();
 
@@ -74,68 +83,31 @@ class Grouper {
   std::vector<bool> left_alone_;  // by node
   std::map<std::tuple<std::string_view, std::string_view, Dialect>, std::vector<Head>> bundles_;
   std::vector<std::string> classes_;
+
+  // Of the top owner that is being read.
+  bool has_documents_ = false;  // for it or an object below: the order of gangs.md 11.7 holds
+  PodList default_pods_;
 };
-
-/// Labels and annotations that every kind has.
-void check_object(Reading& in) {
-  const reader::Value metadata = in.root.value["metadata"];
-  check_job_labels(in.context, *in.header, in.root.value, in.findings.invalid);
-  const std::vector<Error>& faults = in.findings.invalid;
-  if (in.kind->serving && !faults.empty() &&
-      faults.back().where.field.ends_with("max-exec-time-seconds\"]"))
-    in.only_warn(faults.size() - 1);
-  warn_misspelt_annotations(in.context, *in.header, metadata, "metadata");
-  in.not_honoured = kai_requests(metadata);
-  if (is_elastic(*in.header) && !in.kind->elastic) {
-    in.annotation(annotation::kElastic)
-        .refuse("Forbidden: elastic job is not supported for \"" + in.header->group + "/" +
-                in.header->version + ", Kind=" + in.header->kind + "\"");
-  }
-}
-
-/// Kueue takes the highest object that names a queue.
-bool only_children_are_queued(const Reading& in) {
-  if (in.kai() || in.kind == nullptr || in.kind->owns != Owns::kGangs ||
-      !in.header->label(kQueueLabel).empty())
-    return false;
-  const OwnerForest& owners = in.input.owners;
-  const auto children = owners.trees().children(in.node);
-  return !children.empty() &&
-         std::all_of(children.begin(), children.end(), [&](OwnerForest::Node child) {
-           return owners.job(child) != nullptr && !owners.header(child).label(kQueueLabel).empty();
-         });
-}
-
-/// Each once, and without the keys that the rule has read.
-std::vector<std::string> phrases_left(const Reading& in) {
-  std::vector<std::string> left;
-  if (in.not_honoured.empty()) return left;
-  const std::set<std::string_view> read(in.findings.annotations_read.begin(),
-                                        in.findings.annotations_read.end());
-  std::set<std::string_view> seen;
-  for (const std::string_view phrase : in.not_honoured) {
-    if (!seen.insert(phrase).second ||
-        (in.kai() && read.contains(phrase.substr(phrase.find(' ') + 1))))
-      continue;
-    left.emplace_back(phrase);
-    if (phrase.starts_with("annotation kai.scheduler/"))
-      left.back() += in.kai() ? " (it has no effect where it stands)" : " under Kueue's rules";
-  }
-  return left;
-}
 
 void Grouper::run() {
   for (Node node = 0; node < owners_.trees().size(); ++node) {
     if (owners_.trees().parent(node) != OwnerForest::kNone || owners_.lost_its_pods(node)) continue;
     const Dialect dialect = dialect_of(owners_, node, input_.settings);
     if (dialect == Dialect::kKai) mark_left_alone(node);
+    has_documents_ =
+        std::any_of(owners_.below(node).begin(), owners_.below(node).end(), [&](Node each) {
+          return !interfaces_of(context_, owners_.header(each).group, owners_.header(each).kind)
+                      .empty();
+        });
     visit({node, dialect});
+    add_default_gang(node);
     if (keep_ == Keep::kTemplates) continue;
     out_.store.texts.clear();
     for (const Node below : owners_.below(node)) {
       if (owners_.job(below) != nullptr) context_.jobs[below].text.reset();
     }
   }
+  has_documents_ = false;
   read_bundles();
 }
 
@@ -158,7 +130,7 @@ void Grouper::visit(const Head& head) {
   } else if (job == nullptr) {
     if (!left_alone_[head.node] && !head.owner_refused) visit_pod(head);
   } else if (!left_alone_[head.node]) {
-    if (job->kind != nullptr || owners_.below(head.node).size() > 1)
+    if (job->kind != nullptr || has_documents_ || owners_.below(head.node).size() > 1)
       read(head, job->kind, pods_below(head.node));
   } else if (job->header.role == Role::kRequest && owners_.below(head.node).size() == 1) {
     context_.warning(job->header, {}, "",
@@ -168,7 +140,7 @@ void Grouper::visit(const Head& head) {
 
 void Grouper::visit_below(const Head& head, const Reading* inherits, bool refused) {
   for (const Node child : owners_.trees().children(head.node))
-    visit({child, head.dialect, inherits, head.depth + 1, refused});
+    visit({child, head.dialect, inherits, head.depth + 1, refused, nullptr, head.rest_only});
 }
 
 void Grouper::visit_pod(const Head& head) {
@@ -183,9 +155,13 @@ void Grouper::visit_pod(const Head& head) {
   const ObjectHeader::Owner* owner = controller_of(pod.header);
   if (head.depth == 0 && owner != nullptr && !places_pods_alone(*owner)) return;
   const bool alone = !kai || owners_.below(head.node).size() == 1;
-  if (alone && (pod.ended || (!pod.record.node.empty() && !input_.everything))) return;
+  // No owner had a rule for it, and the rule of pods is for those without an owner.
+  const bool unclaimed = has_documents_ && kai && head.inherits != nullptr &&
+                         (head.inherits->kind == nullptr || head.inherits->kind->read == nullptr);
+  if (alone && (pod.ended || (!pod.record.node.empty() && !input_.everything && !unclaimed)))
+    return;
   PodList pods = alone ? PodList{&pod} : pods_below(head.node);
-  if (!pods.empty()) read(head, pod_kind_, std::move(pods));
+  if (!pods.empty()) read(head, unclaimed ? nullptr : pod_kind_, std::move(pods));
 }
 
 /// The oldest pod stands for its bundle.
@@ -217,7 +193,8 @@ PodList Grouper::pods_below(Node node) const {
 
 const ObjectHeader& Grouper::header_of(const Head& head) {
   const ObjectHeader& own = owners_.header(head.node);
-  if (head.inherits == nullptr) return head.header == nullptr ? own : *head.header;
+  if (head.inherits == nullptr || head.header != nullptr)
+    return head.header == nullptr ? own : *head.header;
   ObjectHeader& made = out_.store.headers.emplace_back(own);
   inherit_metadata(*head.inherits->header, input_.settings, made);
   return made;
@@ -231,23 +208,87 @@ void Grouper::default_rule(Reading& in) const {
     return kind != nullptr &&
            !(kind->building_block && (input_.settings.kai_cluster() || in.kind != nullptr));
   });
-  if (!in.kai() || in.pods.empty() || hides) return in.hand_off();
+  if (!in.kai() || in.pods.empty() || hides || has_documents_) return in.hand_off();
   add_gang_of_pods(in, in.pods, 1);
 }
 
-void Grouper::read(const Head& head, const WorkloadKind* kind, PodList pods) {
-  Reading in(input_, head.node, header_of(head), kind, head.dialect);
+void Grouper::read(Head head, const WorkloadKind* kind, PodList pods) {
+  head.header = &header_of(head);
+  if ((head.rest_only && pods.empty()) || apply_documents(head, kind, pods, false)) return;
+  Reading in(input_, head.node, *head.header, kind, head.dialect);
   in.pods = std::move(pods);
-  if (head.inherits != nullptr) in.handed = head.inherits->handoff;
-  const std::size_t errors = context_.error_count();
-  if (only_children_are_queued(in)) {
-    in.hand_off(Handoff::kWithoutLabels);
-  } else if (kind != nullptr && kind->read != nullptr) {
+  const bool good = run_rule(head, in, [&] {
+    if (only_children_are_queued(in)) return in.hand_off(Handoff::kWithoutLabels);
+    if (kind == nullptr || kind->read == nullptr) return default_rule(in);
     check_object(in);
     kind->read(in);
-  } else {
-    default_rule(in);
+  });
+  if (!good || in.handoff == Handoff::kNo ||
+      (in.gangs.empty() && apply_documents(head, kind, in.pods, true)))
+    return;
+  if (owners_.job(head.node) == nullptr) {
+    default_pods_.insert(default_pods_.end(), in.pods.begin(), in.pods.end());
+    return;
   }
+  const Owns role = kind == nullptr ? Owns::kNothing : kind->owns;
+  if (in.header->role == Role::kRequest &&
+      (role == Owns::kWorkloads || role == Owns::kPods || has_documents_) &&
+      owners_.below(head.node).size() == 1) {
+    in.root.warn(
+        "makes no gang: only the objects and pods that it owns are read, and the input has none");
+  }
+  const bool inherits = in.kai() || role == Owns::kGangs || has_documents_;
+  visit_below(head, inherits && in.handoff != Handoff::kWithoutLabels ? &in : nullptr);
+}
+
+/// Those that go before the built-in rule, or after it. False: `pods` are left for the next rule.
+bool Grouper::apply_documents(Head& head, const WorkloadKind* kind, PodList& pods, bool fallback) {
+  using Mode = ResourceInterface::Mode;
+  const ObjectHeader& header = *head.header;
+  for (const auto& document :
+       has_documents_ ? interfaces_of(context_, header.group, header.kind) : Interfaces()) {
+    // Kueue knows no such documents.
+    const bool late =
+        document->mode == Mode::kFallback || input_.settings.dialect == Dialect::kKueue;
+    const bool by_default = document->mode == Mode::kDefault;
+    if (late != fallback || !document->takes(header.version) ||
+        (document->groups.empty() && !by_default))
+      continue;
+    Reading in(input_, head.node, header, kind, Dialect::kKai);
+    in.pods = pods;
+    const bool good = by_default || run_rule(head, in, [&] {
+                        check_object(in);
+                        in.annotation(kKaiTopology);  // it is no fault if no level needs it
+                        pods = add_declared_gangs(in, *document);
+                      });
+    if (by_default && pods.empty() && header.role == Role::kRequest)
+      in.root.warn("makes no gang: ResourceInterface " + document->name +
+                   " asks for the default rule, which needs its pods");
+    if (!good || pods.empty()) return true;
+    if (by_default || document->unclassified == ResourceInterface::Unclassified::kDefault) {
+      default_pods_.insert(default_pods_.end(), pods.begin(), pods.end());
+      return true;
+    }
+    for (const PodObject* pod : in.pods) left_alone_[owners_.node_of(*pod)] = true;
+    for (const PodObject* pod : pods) left_alone_[owners_.node_of(*pod)] = false;
+    head.rest_only = true;
+  }
+  return false;
+}
+
+void Grouper::add_default_gang(Node root) {
+  if (default_pods_.empty()) return;
+  Reading in(input_, root, owners_.header(root), nullptr, Dialect::kKai);
+  in.pods = std::exchange(default_pods_, {});
+  run_rule({root, Dialect::kKai}, in,
+           [&] { add_gang_of_pods(in, in.pods, 1).members_only = true; });
+}
+
+/// Takes the gangs and findings of a rule. False: the object is refused.
+bool Grouper::run_rule(const Head& head, Reading& in, const std::function<void()>& rule) {
+  if (head.inherits != nullptr) in.handed = head.inherits->handoff;
+  const std::size_t errors = context_.error_count();
+  rule();
   if (in.gangs.empty() || context_.error_count() != errors) {
     auto& list = in.header->role == Role::kRequest ? context_.errors : context_.name_faults;
     list.insert(list.end(), in.findings.invalid.begin(), in.findings.invalid.end());
@@ -258,21 +299,13 @@ void Grouper::read(const Head& head, const WorkloadKind* kind, PodList pods) {
     context_.inventory.refused.push_back(
         {in.header->kind, in.header->namespace_name, in.header->name});
     for (const PodObject* pod : in.pods) out_.refused.push_back({pod, context_.errors[errors]});
-    if (!input_.everything && kind != pod_kind_) visit_below(head, nullptr, true);
-    return;
+    if (!input_.everything && owners_.job(head.node) != nullptr) visit_below(head, nullptr, true);
+    return false;
   }
+  warn_unused_tree_annotations(in);
   tell_refused(in);
   take_gangs(head, in);
-  if (in.handoff == Handoff::kNo) return;
-  const Owns role = kind == nullptr ? Owns::kNothing : kind->owns;
-  if (in.header->role == Role::kRequest && (role == Owns::kWorkloads || role == Owns::kPods) &&
-      owners_.below(head.node).size() == 1) {
-    in.root.warn(
-        "makes no gang: only the objects and pods that it owns are read, and the input has none");
-  }
-  visit_below(head, in.handoff != Handoff::kWithoutLabels && (in.kai() || role == Owns::kGangs)
-                        ? &in
-                        : nullptr);
+  return true;
 }
 
 /// Kueue places pods whatever their labels, and a pod that runs needs no leaf.
@@ -292,36 +325,30 @@ void Grouper::take_gangs(const Head& head, Reading& in) {
   }
   const std::vector<std::string> phrases = phrases_left(in);
   for (GangDraft& gang : in.gangs) {
+    if (head.rest_only && gang.members.empty() && !gang.declared) continue;
+    gang.members_only = gang.members_only || head.rest_only;
     gang.not_honoured.insert(gang.not_honoured.end(), phrases.begin(), phrases.end());
     if (gang.kai.preemptibility == "non-preemptible")
       gang.not_honoured.emplace_back("label kai.scheduler/preemptibility");
     gang.kueue.refusals = in.kueue_refusals;
     if (gang.subject->kind != "Pod") {
-      if (gang.origin.replica.empty()) gang.progress = progress_of(head.node);
+      if (gang.is_whole_object()) gang.progress = progress_of(owners_, head.node);
+      // A Job is active as soon as it has pods. The pods say whether they wait.
+      if ((gang.declared || gang.members_only) && !gang.members.empty())
+        gang.progress.running = false;
       if (gang.held_by.empty()) gang.held_by = missing_owner(head);
     }
     out_.gangs.push_back(std::move(gang));
   }
 }
 
-/// A finished child job does not mean that its parent runs: the other child jobs may still wait.
-JobProgress Grouper::progress_of(Node node) const {
-  JobProgress all;
-  for (const Node each : owners_.below(node)) {
-    const JobObject* job = owners_.job(each);
-    if (job == nullptr || job->kind == nullptr || job->kind->progress == nullptr) continue;
-    const JobProgress own = job->kind->progress(job->root()["status"]);
-    all.running = all.running || (own.running && !own.finished);
-    if (each == node) all.finished = own.finished;
-  }
-  return all;
-}
-
 /// What a job waits for whose controller makes one gang of it and of others, and is not read.
 std::string Grouper::missing_owner(const Head& head) const {
   const ObjectHeader& header = owners_.header(head.node);
   const ObjectHeader::Owner* owner = controller_of(header);
-  if (owner == nullptr || !is_job_kind(*owner) || (head.depth > 0 && !head.owner_refused))
+  if (owner == nullptr ||
+      !(is_job_kind(*owner) || is_declared(context_, owner->api_version, owner->kind)) ||
+      (head.depth > 0 && !head.owner_refused))
     return {};
   const WorkloadKind* kind = owners_.job(head.node)->kind;
   if (kind != nullptr && kind->owns == Owns::kMembers) return {};

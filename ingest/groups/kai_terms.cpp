@@ -48,6 +48,8 @@ class TermReader {
     terms.queue = terms.existing != nullptr ? terms.existing->workload.queue : queue();
     terms.priority_class = priority_class();
     std::vector<Said> said = along_chain(kPreemptibilityLabel, true);
+    if (gang_.declared)
+      said.insert(said.begin(), {gang_.declared->preemptibility, "preemptibilityPath"});
     add_defaults(&config::KindDefaults::preemptibility, said);
     terms.preemptibility = first_valid(
         said, "preemptible or non-preemptible",
@@ -100,6 +102,7 @@ class TermReader {
   }
 
   std::string queue() const {
+    if (gang_.declared && !gang_.declared->queue.empty()) return gang_.declared->queue;
     const ObjectHeader& own =
         in_.handed > Handoff::kWithLabels ? in_.input.owners.header(gang_.node) : object_;
     for (const std::string_view key :

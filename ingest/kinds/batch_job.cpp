@@ -135,6 +135,7 @@ void register_batch_job(WorkloadKinds& kinds) {
                    .versions = {"v1"},
                    .fields = "@object spec{@jobSpec} status{@jobStatus}",
                    .read = [](Reading& in) { read_job_spec(in, in.root.map("spec")); },
+                   .index_label = kCompletionIndexLabel,
                    .progress = job_progress,
                    .named_by = job_of_labels,
                    .pod_name = job_pod_name,

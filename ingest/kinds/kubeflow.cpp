@@ -170,6 +170,7 @@ void register_kubeflow(WorkloadKinds& kinds) {
                      .versions = {"v1"},
                      .fields = each.fields,
                      .read = read_kubeflow_job,
+                     .index_label = kReplicaIndex,
                      .progress = kubeflow_progress});
     if (each.kind != "MPIJob") continue;
     kinds.back().versions.emplace_back("v2beta1");

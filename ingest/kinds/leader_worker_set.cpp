@@ -296,6 +296,7 @@ void register_leader_worker_set(WorkloadKinds& kinds) {
           workerTemplate{@podTemplate}}
         networkConfig{subdomainPolicy} replicas rolloutStrategy startupPolicy})",
                    .read = read_leader_worker_set,
+                   .index_label = kWorkerIndex,
                    .named_by =
                        [](const ObjectHeader& below) {
                          return below.label("leaderworkerset.sigs.k8s.io/name");

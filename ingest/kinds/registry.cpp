@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "ingest/fields/field_tables.h"
+#include "ingest/kinds/declared/resource_interface.h"
 #include "ingest/objects/class_objects.h"
 #include "ingest/objects/kai_queues.h"
 #include "ingest/objects/limit_ranges.h"
@@ -55,12 +56,16 @@ auto& jobs(ReadContext& c) { return c.jobs; }
 
 auto& references(ReadContext& c) { return c.references; }
 
+auto& interfaces(ReadContext& c) { return c.interfaces; }
+
 void keep_object(ReadContext& context, const ObjectHeader& header, reader::Value root) {
   const WorkloadKind* kind = find_workload_kind(header.group, header.kind);
-  auto text = std::make_shared<reader::Document>();
-  text->copy(root);
   (kind->owns == Owns::kNothing ? context.references : context.jobs)
-      .push_back({header, kind, std::move(text)});
+      .push_back({header, kind, kept_text(root)});
+}
+
+void keep_owner(ReadContext& context, const ObjectHeader& header, reader::Value root) {
+  context.jobs.push_back({header, nullptr, kept_text(root)});
 }
 
 std::vector<KindReader> make_kinds() {
@@ -84,6 +89,8 @@ std::vector<KindReader> make_kinds() {
        read_kueue_topology, shelf<topologies>()},
       {"kai.scheduler", "Topology", v1alpha1, false, kIdentity, KindRole::kTopology,
        read_kai_topology, shelf<kai_topologies>()},
+      {"kai.scheduler", "ResourceInterface", v1, false, kIdentity, kOther, read_resource_interface,
+       shelf<interfaces>()},
       {kKueue, "ResourceFlavor", beta, false, kIdentity, KindRole::kFlavor, read_resource_flavor,
        shelf<flavors>()},
       {kKueue, "ClusterQueue", beta, false, kIdentity, KindRole::kQueue, read_cluster_queue,
@@ -152,6 +159,10 @@ const KindReader* find_kind(std::string_view group, std::string_view kind) {
     return reader.kind == kind && reader.group == group;
   });
   return found == kinds.end() ? nullptr : &*found;
+}
+
+KindReader owner_reader(std::string_view group, std::string_view kind) {
+  return {group, kind, {}, true, HeaderParts::kAll, KindRole::kJob, keep_owner, shelf<jobs>()};
 }
 
 bool makes_workloads(const KindReader& kind) {

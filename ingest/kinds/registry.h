@@ -51,6 +51,9 @@ std::span<const KindReader> known_kinds();
 /// The reader of a kind, whatever the version; null if the kind is not read.
 const KindReader* find_kind(std::string_view group, std::string_view kind);
 
+/// For a kind without a built-in rule. The two texts must outlive the reader.
+KindReader owner_reader(std::string_view group, std::string_view kind);
+
 /// True if such an object may stand for a workload.
 bool makes_workloads(const KindReader& kind);
 

@@ -163,7 +163,7 @@ std::optional<std::size_t> Linker::pod_group_of(const GangDraft& gang) const {
     if (const auto group = pod_groups_.group_of(position(*each.pod)))
       return group_positions_[*group];
   }
-  if (group_of_job_.empty() || !gang.origin.replica.empty() || gang.subject->kind == "Pod")
+  if (group_of_job_.empty() || !gang.is_whole_object() || gang.subject->kind == "Pod")
     return std::nullopt;
   for (const OwnerForest::Node node : owners_.below(gang.node)) {
     if (const auto found = group_of_job_.find(node); found != group_of_job_.end())
@@ -191,7 +191,7 @@ void Linker::add_gang(GangDraft& gang) {
   Linked& linked = linked_[gang.workload = *at];
   if (gang.header->role == Role::kRequest && (own || gang.subject->kind != "Pod"))
     linked.role = Role::kRequest;
-  for (const OwnerForest::Node node : gang.subject == gang.header && gang.origin.replica.empty()
+  for (const OwnerForest::Node node : gang.subject == gang.header && gang.is_whole_object()
                                           ? owners_.below(gang.node)
                                           : std::span<const OwnerForest::Node>()) {
     if (owners_.job(node) != nullptr && owners_.header(node).role == Role::kRequest)

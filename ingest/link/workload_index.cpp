@@ -100,9 +100,10 @@ WorkloadIndex::Found WorkloadIndex::of_gang(const GangDraft& gang) const {
   if (by_key_.empty()) return std::nullopt;
   const core::Origin& origin = gang.origin;
   const std::string& namespace_name = gang.header->namespace_name;
+  const std::string replica = gang.is_whole_object() ? "" : origin.replica;
   Found found = owned_by({split_api_version(origin.api_version).group, origin.kind, namespace_name,
                           origin.name, origin.uid},
-                         origin.replica);
+                         replica);
   if (!found) found = named(namespace_name, gang.header->label(kPrebuiltLabel));
   for (std::size_t i = 0; !found && i < gang.members.size(); ++i)
     found = of_pod(gang.members[i].pod->header);
@@ -110,7 +111,7 @@ WorkloadIndex::Found WorkloadIndex::of_gang(const GangDraft& gang) const {
   // A pod of a Deployment is not one of the replicas that were placed before it had pods.
   const JobObject* job = owners_.job(gang.node);
   const bool of_replicas = job != nullptr && origin.kind == "Pod" && made_for(job->header);
-  return of_replicas ? Found() : at_or_above(gang.node, origin.replica);
+  return of_replicas ? Found() : at_or_above(gang.node, replica);
 }
 
 }  // namespace tessera::ingest

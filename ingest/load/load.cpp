@@ -10,6 +10,7 @@
 #include "ingest/fields/field_tables.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/metadata.h"
+#include "ingest/kinds/declared/resolution.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/link/caps.h"
 #include "ingest/link/link.h"
@@ -54,6 +55,26 @@ std::string known_versions(const KindReader& kind) {
     text += version;
   }
   return text;
+}
+
+Error error_at(const reader::Object& object, Value at, std::string field, std::string message) {
+  const reader::Position position = at.position();
+  return {ErrorCode::kInvalidInput,
+          std::move(message),
+          {std::string(object.file), static_cast<int>(position.line),
+           static_cast<int>(position.column), "", std::move(field)}};
+}
+
+/// Nothing if the kind is not known, or is known in this version.
+std::optional<Error> wrong_version(const reader::Object& object, const KindReader* kind,
+                                   const ObjectHeader& header) {
+  if (kind == nullptr || kind->versions.empty() ||
+      std::find(kind->versions.begin(), kind->versions.end(), header.version) !=
+          kind->versions.end())
+    return std::nullopt;
+  return error_at(object, object.root["apiVersion"], "apiVersion",
+                  ingest::quoted(header.api_version) + " is not a known version of " + header.kind +
+                      " (right: " + known_versions(*kind) + ")");
 }
 
 template <class T>
@@ -103,8 +124,7 @@ class Loader::State : public reader::Sink {
   /// A header with the kind and version of the object. Nothing, and an error, if the object does
   /// not name them.
   std::optional<ObjectHeader> type_of(const reader::Object& object);
-  bool knows_version(const reader::Object& object, const KindReader& kind,
-                     const ObjectHeader& header);
+  void take(const KindReader& kind, ObjectHeader& header, Value root, Action action);
   void read(const KindReader& kind, const ObjectHeader& header, Value root, Action action);
   void keep_fields(Value root);
   void refuse(const reader::Object& object, Value at, std::string field, std::string message);
@@ -122,11 +142,7 @@ class Loader::State : public reader::Sink {
 
 void Loader::State::refuse(const reader::Object& object, Value at, std::string field,
                            std::string message) {
-  const reader::Position position = at.position();
-  Error error{ErrorCode::kInvalidInput, std::move(message)};
-  error.where = {std::string(object.file), static_cast<int>(position.line),
-                 static_cast<int>(position.column), "", std::move(field)};
-  context_.errors.push_back(std::move(error));
+  context_.errors.push_back(error_at(object, at, std::move(field), std::move(message)));
 }
 
 void Loader::State::object(const reader::Object& object) {
@@ -187,18 +203,6 @@ std::optional<ObjectHeader> Loader::State::type_of(const reader::Object& object)
   return header;
 }
 
-bool Loader::State::knows_version(const reader::Object& object, const KindReader& kind,
-                                  const ObjectHeader& header) {
-  const auto& versions = kind.versions;
-  if (versions.empty() ||
-      std::find(versions.begin(), versions.end(), header.version) != versions.end())
-    return true;
-  refuse(object, object.root["apiVersion"], "apiVersion",
-         ingest::quoted(header.api_version) + " is not a known version of " + header.kind +
-             " (right: " + known_versions(kind) + ")");
-  return false;
-}
-
 void Loader::State::trace_line(const reader::Object& line) {
   ++objects_;
   const std::optional<TraceTimes> times = read_trace_times(context_, line);
@@ -208,6 +212,10 @@ void Loader::State::trace_line(const reader::Object& line) {
   std::optional<ObjectHeader> header = type_of(object);
   if (!header) return;
   const KindReader* kind = find_kind(header->group, header->kind);
+  for (const auto& document : context_.interfaces) {
+    if (kind == nullptr && document->group == header->group && document->kind == header->kind)
+      kind = unknown_.reader(*header);
+  }
   if (kind == nullptr || !makes_workloads(*kind)) {
     const std::string near =
         kind == nullptr ? nearest_kind(header->group, header->kind) : std::string();
@@ -216,7 +224,7 @@ void Loader::State::trace_line(const reader::Object& line) {
                (near.empty() ? "" : " (did you mean " + ingest::quoted(near) + "?)"));
     return;
   }
-  if (!knows_version(object, *kind, *header)) return;
+  if (auto wrong = wrong_version(object, kind, *header)) return error(*std::move(wrong));
   const bool named = read_metadata(context_, *header, object.root, kind->namespaced, kind->parts);
   field_check_.check(field_tree_of(kind->table), *header, object.root);
   if (!named) return;
@@ -236,29 +244,31 @@ void Loader::State::apply(const reader::Object& object, Action action) {
   if (!header) return;
   ++objects_;
   const KindReader* kind = find_kind(header->group, header->kind);
-  if (kind == nullptr) {
-    if (action != Action::kDelete) unknown_.add(context_, std::move(*header), object.root);
-    return;
-  }
-  if (!knows_version(object, *kind, *header)) return;
-  const bool named = read_metadata(context_, *header, object.root, kind->namespaced, kind->parts);
-  if (action != Action::kDelete)
-    field_check_.check(field_tree_of(kind->table), *header, object.root);
+  std::optional<Error> wrong = wrong_version(object, kind, *header);
+  if (kind != nullptr && !wrong) return take(*kind, *header, object.root, action);
+  if (wrong && kind->role != KindRole::kJob) return error(*std::move(wrong));
+  unknown_.add(context_, *header, std::move(wrong), [&] {
+    if (const KindReader* any = unknown_.reader(*header)) take(*any, *header, object.root, action);
+  });
+}
+
+void Loader::State::take(const KindReader& kind, ObjectHeader& header, Value root, Action action) {
+  const bool named = read_metadata(context_, header, root, kind.namespaced, kind.parts);
   if (action == Action::kDelete) {
-    if (!header->name.empty()) index_.remove(*kind, *header);
+    if (!header.name.empty()) index_.remove(kind, header);
     return;
   }
+  field_check_.check(field_tree_of(kind.table), header, root);
   // What a pod or a workload holds is there all the same.
-  header->faulty = !named;
-  if (named || kind->role == KindRole::kWorkload) {
-    if (header->name.empty()) header->name = invented_name("unnamed-", header->where);
-    read(*kind, *header, object.root, action);
-    if (keeps_fields && kind->role == KindRole::kWorkload && kind->kind == "Workload" &&
-        role == Role::kRequest) {
-      keep_fields(object.root);
-    }
-  } else if (!header->name.empty()) {
-    index_.put(*kind, *header, std::nullopt);  // it is there, and refused
+  header.faulty = !named;
+  if (named || kind.role == KindRole::kWorkload) {
+    if (header.name.empty()) header.name = invented_name("unnamed-", header.where);
+    read(kind, header, root, action);
+    if (keeps_fields && kind.role == KindRole::kWorkload && kind.kind == "Workload" &&
+        role == Role::kRequest)
+      keep_fields(root);
+  } else if (!header.name.empty()) {
+    index_.put(kind, header, std::nullopt);  // it is there, and refused
   }
 }
 
@@ -293,6 +303,8 @@ Loaded Loader::State::finish() {
   inventory.refused = index_.refused();
   index_.sweep(context_);
   field_check_.finish();
+  settle_interfaces(context_);
+  loaded.skipped = unknown_.finish(context_);
   sort_records(inventory);
   keep_caps(context_);
   check_nodes(context_);
@@ -313,7 +325,6 @@ Loaded Loader::State::finish() {
   check_cluster_queues(context_);
   if (keep < Keep::kEverything) settle_requests(context_, settings_.resources, inventory.workloads);
   loaded.trace = trace_.finish(context_, settings_, loaded.notes);
-  loaded.skipped = unknown_.finish(context_);
   loaded.kept_fields = std::move(kept_fields_);
   loaded.notes.insert(loaded.notes.end(), notes_.begin(), notes_.end());
   loaded.notes.insert(loaded.notes.end(), linked.notes.begin(), linked.notes.end());

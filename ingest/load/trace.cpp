@@ -110,6 +110,7 @@ std::vector<core::Workload> Trace::link(ReadContext& context, const config::Kind
   ReadContext one;
   one.priority_classes = context.priority_classes;
   one.workload_priority_classes = context.workload_priority_classes;
+  one.interfaces = context.interfaces;
   one.references = context.references;
   one.inventory.topologies = context.inventory.topologies;
   one.inventory.flavors = context.inventory.flavors;

@@ -2,6 +2,7 @@
 #include "ingest/load/unknown_kinds.h"
 
 #include "ingest/fields/field_text.h"
+#include "ingest/kinds/declared/resolution.h"
 #include "ingest/kinds/registry.h"
 
 namespace tessera::ingest {
@@ -14,12 +15,31 @@ std::string nearest_kind(std::string_view group, std::string_view kind) {
   return nearest(kind, known);
 }
 
-void UnknownKinds::add(ReadContext& context, ObjectHeader header, reader::Value root) {
-  ++skipped_[{header.api_version, header.kind}];
-  if (header.group.empty() || header.kind == "Event") return;  // these own no pods
-  FieldReader unheard;
-  if (read_metadata(unheard, header, root, true, HeaderParts::kAll))
-    context.jobs.push_back({std::move(header)});
+const KindReader* UnknownKinds::reader(const ObjectHeader& header) {
+  // Dumps hold many of these.
+  for (const std::string_view group :
+       {"", "apiextensions.k8s.io", "coordination.k8s.io", "discovery.k8s.io", "events.k8s.io",
+        "resource.k8s.io", "storage.k8s.io"}) {
+    if (header.group == group && header.kind != "ReplicationController") return nullptr;
+  }
+  const auto [at, is_new] = readers_.try_emplace({header.group, header.kind});
+  if (is_new) at->second = owner_reader(at->first.first, at->first.second);
+  return &at->second;
+}
+
+void UnknownKinds::add(ReadContext& context, const ObjectHeader& header,
+                       std::optional<Error> wrong_version, const std::function<void()>& read) {
+  Seen& seen = seen_[{header.api_version, header.kind}];
+  ++seen.count;
+  if (wrong_version) seen.wrong_versions.push_back(*std::move(wrong_version));
+  const auto swap = [&] {
+    seen.errors.swap(context.errors);
+    seen.warnings.swap(context.warnings);
+    seen.name_faults.swap(context.name_faults);
+  };
+  swap();
+  read();
+  swap();
 }
 
 std::vector<KindCount> UnknownKinds::finish(ReadContext& context) const {
@@ -27,8 +47,26 @@ std::vector<KindCount> UnknownKinds::finish(ReadContext& context) const {
   std::vector<KindCount> kinds;
   std::string list;
   std::int64_t total = 0;
-  for (const auto& [type, count] : skipped_) {
+  std::erase_if(context.jobs, [&](const JobObject& job) {
+    const ObjectHeader& own = job.header;
+    return job.kind == nullptr && !is_declared(context, own.api_version, own.kind) &&
+           find_kind(own.group, own.kind) != nullptr;
+  });
+  const auto tell = [](const std::vector<Error>& found, std::vector<Error>& out) {
+    out.insert(out.end(), found.begin(), found.end());
+  };
+  for (const auto& [type, seen] : seen_) {
     const auto& [api_version, kind] = type;
+    if (is_declared(context, api_version, kind) &&
+        readers_.contains({std::string(split_api_version(api_version).group), kind})) {
+      tell(seen.errors, context.errors);
+      tell(seen.warnings, context.warnings);
+      tell(seen.name_faults, context.name_faults);
+      continue;
+    }
+    tell(seen.wrong_versions, context.errors);
+    if (!seen.wrong_versions.empty()) continue;
+    const std::int64_t count = seen.count;
     kinds.push_back({api_version + " " + kind, count});
     total += count;
     if (kinds.size() > kKindsNamed) continue;

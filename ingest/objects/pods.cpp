@@ -63,6 +63,10 @@ void read_pod(ReadContext& context, const ObjectHeader& header, reader::Value ro
     }
   }
   pod.header = header;
+  if (!pod.ended && context.room_for_pod_texts > 0) {
+    pod.text = kept_text(root);
+    context.room_for_pod_texts -= static_cast<std::int64_t>(pod.text->node_count());
+  }
   context.pods.push_back(std::move(pod));
 }
 

@@ -25,7 +25,14 @@
 namespace tessera::ingest {
 
 struct PodSetReading;
+struct ResourceInterface;
 struct WorkloadKind;
+
+inline std::shared_ptr<const reader::Document> kept_text(reader::Value root) {
+  auto text = std::make_shared<reader::Document>();
+  text->copy(root);
+  return text;
+}
 
 /// A pod, bound or not, as the linking step takes it (ingest/link/link.h). The header holds what
 /// links the pod to a workload.
@@ -41,6 +48,7 @@ struct PodObject {
   std::vector<std::pair<std::string, std::string>> node_selector;
   /// Of a pod that waits, or is of a pod group of Kueue: all that it asks for.
   std::shared_ptr<const PodSetReading> asked;
+  std::shared_ptr<const reader::Document> text;  // see ReadContext::room_for_pod_texts
 };
 
 /// priority of a Workload object that names none, until it is linked.
@@ -50,7 +58,7 @@ inline constexpr std::int64_t kNoPriority = INT64_MIN;
 /// read, since they look at owners and at other objects: so the text is kept until then.
 struct JobObject {
   ObjectHeader header;
-  const WorkloadKind* kind = nullptr;  // null: unknown; it counts only as an owner
+  const WorkloadKind* kind = nullptr;  // null: it has no built-in rule
   std::shared_ptr<const reader::Document> text = {};
 
   reader::Value root() const { return text ? text->root() : reader::Value(); }
@@ -130,6 +138,10 @@ class ReadContext : public FieldReader {
   std::vector<PriorityClassObject> priority_classes, workload_priority_classes;
   std::vector<LimitRangeObject> limit_ranges;
   std::vector<RuntimeClassObject> runtime_classes;
+  std::vector<std::shared_ptr<const ResourceInterface>> interfaces;
+  /// So many more values of pods are kept for a ResourceInterface that may come later and read
+  /// more than their metadata. Such a document lifts the bound.
+  std::int64_t room_for_pod_texts = 200'000;
   PodResourcesBook pod_resources;
   Speller speller;  // for names in and of PodGroups
 

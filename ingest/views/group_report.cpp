@@ -8,6 +8,7 @@
 
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/field_errors.h"
+#include "ingest/groups/gang_pods.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/link/reference_check.h"
 #include "ingest/objects/job_parts.h"
@@ -104,6 +105,7 @@ nlohmann::ordered_json object_json(const std::string& display,
 }
 
 std::string warning_code(const std::string& message) {
+  if (!ingest::code_of(message).empty()) return std::string(ingest::code_of(message));
   for (const auto& [start, code] : {std::pair("has no effect", "NoEffect"),
                                     {"not honoured", "NotHonoured"},
                                     {"unknown", "UnknownName"},
@@ -143,7 +145,8 @@ GroupReport group_report(const ingest::Loaded& input, GroupForm form,
       for (const ingest::GangMember& each : draft.members) pods.push_back(each.pod->header.name);
     } else if (listed) {
       report.gangs.push_back(gang);
-      if (!gang.workload.held_by.empty())
+      if (!gang.workload.held_by.empty() &&
+          !(draft.declared && gang.workload.held_by == ingest::kWithoutPods))
         warnings.add(about(draft, "waits for " + gang.workload.held_by));
     }
     for (const auto* phrases : {&gang.workload.not_honoured, &draft.not_honoured}) {

@@ -52,7 +52,7 @@ void for_each_expected_pod(const ingest::GangDraft& gang, bool inject, const Vis
       const ingest::ObjectHeader& pod = *given[&group][static_cast<std::size_t>(i)];
       visit(ExpectedPod{&role, i, pod.name, pod.labels, {}, {}}, path, rank++);
     }
-    for (; i < group.count; ++i) {
+    for (; i < group.count && !role.given; ++i) {
       ExpectedPod pod = expected_pod(gang, role, group.first + i);
       for (ExpectedPod::Container& container : pod.containers) {
         if (inject && segment)

@@ -24,6 +24,7 @@ class GangTreeView {
   }
 
   std::string rule() const {
+    if (gang_.declared) return "ResourceInterface/" + gang_.declared->interface;
     return gang_.kind == nullptr ? "Default" : std::string("BuiltIn/").append(gang_.kind->kind);
   }
   const char* dialect() const { return gang_.dialect == config::Dialect::kKai ? "kai" : "kueue"; }
@@ -32,7 +33,9 @@ class GangTreeView {
     nlohmann::ordered_json out = object_for(11);
     out["name"] = group.name;
     if (group.segment) out["segment"] = *group.segment;
-    if (counts_pods(group)) out["minPods"] = group.min_pods;
+    if (counts_pods(group))
+      out[group.segment_size > 0 && group.min_children ? "minPodsInSegments" : "minPods"] =
+          group.min_pods;
     if (counts_children(group)) out["minChildren"] = group.children_needed();
     if (group.segment_size > 0) out["segmentSize"] = group.segment_size;
     if (group.topology) {
@@ -63,8 +66,9 @@ class GangTreeView {
     std::int64_t all = 0;
     for_each_group(group, [&](const GroupDraft& each) {
       if (each.is_leaf())
-        all += shape_.roles[each.role].given && pods_.contains(&each) ? std::ssize(pods_.at(&each))
-                                                                      : each.count;
+        all += !shape_.roles[each.role].has_count() && pods_.contains(&each)
+                   ? std::ssize(pods_.at(&each))
+                   : each.count;
     });
     return all;
   }
@@ -95,7 +99,7 @@ class GangTreeView {
 
   void add_role(const GroupDraft& leaf, nlohmann::ordered_json& out) const {
     const ingest::PodRole& role = shape_.roles[leaf.role];
-    if (!role.given) out["count"] = leaf.count;
+    if (role.has_count()) out["count"] = leaf.count;
     out["role"] = role.pods.name;
     if (const auto& rule = role.pods.index) {
       nlohmann::ordered_json& index = out["index"] = object_for(4);
@@ -137,7 +141,7 @@ nlohmann::ordered_json gang_tree_json(const ShownGang& gang) {
   out["origin"] = lower_case(draft.origin.kind) + "/" + draft.origin.name;
   out["replica"] = draft.number;
   out["rule"] = view.rule();
-  out["group"] = "";
+  out["group"] = draft.declared ? draft.declared->group : "";
   out["dialect"] = view.dialect();
   out["owner"] = owner_json(*draft.header);
   out["queue"] = gang.workload.queue;
@@ -146,7 +150,30 @@ nlohmann::ordered_json gang_tree_json(const ShownGang& gang) {
   if (!draft.kai.preemption_delay.empty()) out["preemptionDelay"] = draft.kai.preemption_delay;
   if (!draft.kai.staleness.empty()) out["stalenessGracePeriod"] = draft.kai.staleness;
   out["tree"] = view.json(draft.shape->root);
+  if (!draft.declared) return out;
+  for (const ingest::ValueSource& each : draft.declared->sources) {
+    out["sources"].push_back({{"group", each.group.empty() ? "." : each.group},
+                              {"field", each.field},
+                              {"value", each.value},
+                              {"path", each.path},
+                              {"from", each.from}});
+  }
   return out;
+}
+
+void write_source_table(const std::vector<ShownGang>& gangs, bool headers, const TextSink& out) {
+  const auto rows = [&](const std::function<void(std::vector<std::string>)>& add) {
+    for (const ShownGang& gang : gangs) {
+      if (!gang.draft.declared) continue;
+      for (const ingest::ValueSource& each : gang.draft.declared->sources) {
+        add({gang.draft.origin.display(), each.group.empty() ? "." : each.group, each.field,
+             each.value, each.path,
+             each.path.empty() && each.from.empty() ? "the document" : each.from});
+      }
+    }
+  };
+  stream_table({{"WORKLOAD"}, {"GROUP"}, {"FIELD"}, {"VALUE"}, {"PATH"}, {"FROM"}}, headers, rows,
+               out);
 }
 
 void write_tree_table(const std::vector<ShownGang>& gangs, bool headers, const TextSink& out) {

@@ -15,6 +15,9 @@ nlohmann::ordered_json gang_tree_json(const ShownGang& gang);
 /// NAMESPACE WORKLOAD GROUP MINIMUM PODS TOPOLOGY RULE: a row for each group.
 void write_tree_table(const std::vector<ShownGang>& gangs, bool headers, const TextSink& out);
 
+/// WORKLOAD GROUP FIELD VALUE PATH FROM: a row for each value that a ResourceInterface gave.
+void write_source_table(const std::vector<ShownGang>& gangs, bool headers, const TextSink& out);
+
 void write_tree_graph(const std::vector<ShownGang>& gangs, const TextSink& out);
 
 /// Calls `visit(group, path)` in pre-order. The path of the root is ".", others "worker/worker-0".

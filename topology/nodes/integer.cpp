@@ -16,4 +16,8 @@ std::optional<std::int64_t> parse_integer(std::string_view text) {
   return value;
 }
 
+std::optional<std::int64_t> parse_digits(std::string_view text) {
+  return text.starts_with('+') || text.starts_with('-') ? std::nullopt : parse_integer(text);
+}
+
 }  // namespace tessera::topology

@@ -11,4 +11,7 @@ namespace tessera::topology {
 /// Nothing unless the whole text is a number. A leading + is allowed, white space is not.
 std::optional<std::int64_t> parse_integer(std::string_view text);
 
+/// The same without any sign.
+std::optional<std::int64_t> parse_digits(std::string_view text);
+
 }  // namespace tessera::topology
