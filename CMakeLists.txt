@@ -86,7 +86,7 @@ set(solver_rooms solver/gang solver/counting solver/choice solver/index solver/s
 set(core_rooms actors/records actors/records/text actors/capacity actors/quota actors/queues actors/gangs actors/books actors/flavors actors/planner actors/cycle
   actors/catalogue actors/shortage actors/explain actors/engine actors/verify)
 set(ingest_rooms ingest/fields ingest/annotations ingest/rules ingest/objects ingest/workloads ingest/drafts ingest/kinds
-  ingest/kinds/declared ingest/groups ingest/link ingest/load ingest/text ingest/encode ingest/views)
+  ingest/kinds/declared ingest/groups ingest/link ingest/slurm ingest/load ingest/text ingest/encode ingest/views)
 
 # Each kernel is compiled alone: for its own instructions, and since all kernels give their parts the same names.
 file(GLOB kernels CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/solver/counting/*kernel*.cpp)
@@ -104,7 +104,7 @@ tessera_library(tessera_config FOLDERS config LINK tessera_topology tessera_read
 tessera_library(tessera_core FOLDERS ${core_rooms} LINK tessera_topology tessera_solver tessera_config)
 target_link_libraries(tessera_core PRIVATE nlohmann_json::nlohmann_json)
 tessera_library(tessera_ingest FOLDERS ${ingest_rooms} LINK tessera_reader tessera_solver tessera_core)
-target_link_libraries(tessera_ingest PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto PkgConfig::YAML PkgConfig::RE2)
+target_link_libraries(tessera_ingest PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto PkgConfig::YAML PkgConfig::RE2 Boost::headers)
 # -O2 keeps the build of `make demo` short. No decision is made here.
 target_compile_options(tessera_ingest PRIVATE $<$<CONFIG:Release>:-O2>)
 # The registry calls register_NAME() of each other file NAME.cpp of ingest/kinds.

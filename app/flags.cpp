@@ -58,7 +58,8 @@ void add_request_flag(CLI::App& command, InputFlags& flags) {
 void add_trace_flag(CLI::App& command, InputFlags& flags) {
   command
       .add_option("--trace", flags.trace,
-                  "Trace, what arrives when: JSON lines in a file, a folder or - (stdin); one path "
+                  "Trace, what arrives when: JSON lines, sacct -aPX or Workloads, in a file, a "
+                  "folder or - (stdin); one path "
                   "a flag, may repeat")
       ->allow_extra_args(false)
       ->check(named_path())

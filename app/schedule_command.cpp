@@ -22,6 +22,7 @@
 #include "ingest/text/node_summary.h"
 #include "ingest/text/state_text.h"
 #include "ingest/views/patches.h"
+#include "ingest/views/sbatch_view.h"
 #include "topology/text/printable.h"
 #include "topology/text/wording.h"
 
@@ -38,6 +39,7 @@ constexpr const char* kScheduleExamples =
     "  tessera schedule -C nodes.yaml -f job.yaml -o wide  Node names instead of host names\n"
     "  tessera schedule -C dump/ -f job.yaml -o json       Kueue Workloads with assignments\n"
     "  tessera schedule -C dump/ -f job.yaml --required rack --replicas 8   what if\n"
+    "  tessera schedule -C slurm/ -f train.sbatch -o slurm options for sbatch, with --nodelist\n"
     "Exit: 0 all placed, 6 something never fits, 7 something waits (tessera help exit-codes)\n";
 
 struct ScheduleFlags {
@@ -227,6 +229,16 @@ bool write_answer(core::Engine& engine, const Answer& answer, const Session& ses
     }
     return good;
   }
+  if (format == "slurm") {
+    const std::vector<std::size_t>& asked = session.input->to_place;
+    std::vector<Decision> own = answer.decisions;
+    std::erase_if(own, [&](const Decision& each) {
+      return !std::binary_search(asked.begin(), asked.end(), each.workload);
+    });
+    for (const std::string& note : encode::write_sbatch_options(engine, own, out))
+      messages.note(note);
+    return good;
+  }
   if (format == "pods") {
     encode::write_pod_table(engine, answer.decisions, !flags.output.no_headers, out);
     return good;
@@ -351,7 +363,8 @@ void add_schedule(CLI::App& app, Run& run) {
   command->add_option("-n,--namespace", flags->namespace_name, "Only workloads of this namespace");
   command->add_flag("-A,--all-namespaces", flags->all_namespaces,
                     "Workloads of all namespaces (the default)");
-  add_output_flag(*command, flags->output, {"table", "wide", "json", "name", "pods", "patch"});
+  add_output_flag(*command, flags->output,
+                  {"table", "wide", "json", "name", "pods", "patch", "slurm"});
   add_hostlist_flag(*command, flags->output);
   command->add_flag("--with-waiting", flags->with_waiting, "Plan the waiting workloads of -C too");
   command->add_option("--rounds", flags->rounds, "Stop after N rounds (default: when settled)")

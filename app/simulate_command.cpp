@@ -31,6 +31,8 @@ constexpr const char* kSimulateExamples =
     "  tessera simulate -C dump/ --trace jan.jsonl                  use, waits, decisions/s\n"
     "  tessera simulate -C dump/ --trace jan.jsonl --profile kueue  as Kueue would\n"
     "  tessera simulate -C dump/ --trace jan.jsonl -o json --decisions jan-decisions.jsonl\n"
+    "  tessera simulate -C slurm/ --trace sacct.txt                 against what Slurm did\n"
+    "  tessera simulate -C dump/ --trace workloads.json             against what Kueue did\n"
     "A line of the trace: {\"time\": 12.5, \"runSeconds\": 3600, \"workload\": {\"apiVersion\": "
     "\"batch/v1\", \"kind\": \"Job\", ...}}\n"
     "Exit: 0 all gangs started, 3 some are invalid, 6 some can never fit, 7 some still wait at the "
@@ -218,6 +220,17 @@ void tell_waiting_state(std::size_t count, Messages& messages) {
                         "waiting workloads in -C are not simulated"));
 }
 
+std::optional<core::Comparison> compare_with_history(const ingest::Loaded& input,
+                                                     const std::vector<core::Arrival>& trace,
+                                                     const core::SimulationResult& result,
+                                                     const core::ClusterGpus& cluster) {
+  if (!input.of_history) return std::nullopt;
+  if (!input.history_fault.empty()) return core::Comparison{input.history_fault};
+  core::StartTimes observed;
+  for (const ingest::TraceEntry& entry : input.trace) observed.push_back(entry.observed);
+  return core::compare(trace, observed, result.starts, cluster);
+}
+
 int simulate(const SimulateFlags& flags) {
   Messages messages = start_messages(flags.run);
   ExitCode exit;
@@ -243,6 +256,7 @@ int simulate(const SimulateFlags& flags) {
     const std::int64_t began = steady_nanoseconds();
     report.result = core::simulate(*driver, trace, cluster, &listener);
     report.wall_nanoseconds = steady_nanoseconds() - began;
+    report.comparison = compare_with_history(*session.input, trace, report.result, cluster);
   }
   if (log != nullptr) {
     const bool opened = log->opened();

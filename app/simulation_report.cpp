@@ -7,6 +7,7 @@
 #include "ingest/encode/json_text.h"
 #include "ingest/text/names.h"
 #include "ingest/text/table.h"
+#include "topology/text/printable.h"
 #include "topology/text/wording.h"
 
 namespace tessera::app {
@@ -72,6 +73,30 @@ std::string p50_p95(const Waits& waits) {
 
 std::string p95(const Waits& waits) { return waits.gangs == 0 ? "" : age(waits.p95); }
 
+Json comparison_json(const core::Comparison& both) {
+  if (!both.not_comparable.empty())
+    return Json{{"comparable", false}, {"reason", both.not_comparable}};
+  const auto side = [](const core::Comparison::Side& one) {
+    return Json{{"gpuUse", one.gpu_use}, {"waitSeconds", waits_json(one.waits)}};
+  };
+  return Json{{"comparable", true},
+              {"gangs", both.observed.waits.gangs},
+              {"observed", side(both.observed)},
+              {"simulated", side(both.simulated)},
+              {"sameStartOrder", both.same_order}};
+}
+
+std::string comparison_text(const core::Comparison& both) {
+  if (!both.not_comparable.empty()) return "not comparable: " + printable(both.not_comparable);
+  const auto percent = [](double share) { return fixed(100 * share, 1); };
+  const auto wait = [&](std::int64_t Waits::*rank) {
+    return age(both.observed.waits.*rank) + "/" + age(both.simulated.waits.*rank);
+  };
+  return "GPU use " + percent(both.observed.gpu_use) + "/" + percent(both.simulated.gpu_use) +
+         " %, wait p50 " + wait(&Waits::p50) + ", p95 " + wait(&Waits::p95) +
+         ", same start order " + percent(both.same_order) + " %";
+}
+
 }  // namespace
 
 std::string simulation_json(const SimulationReport& report) {
@@ -84,28 +109,29 @@ std::string simulation_json(const SimulationReport& report) {
     by_size.push_back(std::move(one));
   }
   const auto waiting = static_cast<std::int64_t>(result.waiting.size());
-  const Json out{{"apiVersion", "tessera.dev/v1alpha1"},
-                 {"kind", "Simulation"},
-                 {"profile", report.profile},
-                 {"decisionHash", core::hash_text(result.hash)},
-                 {"nodes", report.nodes},
-                 {"gpus", report.gpus},
-                 {"gangs", result.gangs},
-                 {"admitted", result.admitted},
-                 {"finished", result.finished},
-                 {"evictions", result.evictions},
-                 {"waiting", waiting},
-                 {"never", report.never},
-                 {"decisions", result.decisions},
-                 {"waitSeconds", waits_json(result.waits)},
-                 {"waitSecondsBySize", std::move(by_size)},
-                 {"gpuUse", result.gpu_use},
-                 {"makespanSeconds", seconds(result.end - result.begin)},
-                 {"wallSeconds", seconds(report.wall_nanoseconds)},
-                 {"decisionsPerSecond", per_second(result.decisions, report.wall_nanoseconds)},
-                 {"counters", counters_json(result.counters)},
-                 {"errors", report.errors},
-                 {"warnings", report.warnings}};
+  Json out{{"apiVersion", "tessera.dev/v1alpha1"},
+           {"kind", "Simulation"},
+           {"profile", report.profile},
+           {"decisionHash", core::hash_text(result.hash)},
+           {"nodes", report.nodes},
+           {"gpus", report.gpus},
+           {"gangs", result.gangs},
+           {"admitted", result.admitted},
+           {"finished", result.finished},
+           {"evictions", result.evictions},
+           {"waiting", waiting},
+           {"never", report.never},
+           {"decisions", result.decisions},
+           {"waitSeconds", waits_json(result.waits)},
+           {"waitSecondsBySize", std::move(by_size)},
+           {"gpuUse", result.gpu_use},
+           {"makespanSeconds", seconds(result.end - result.begin)},
+           {"wallSeconds", seconds(report.wall_nanoseconds)},
+           {"decisionsPerSecond", per_second(result.decisions, report.wall_nanoseconds)},
+           {"counters", counters_json(result.counters)},
+           {"errors", report.errors},
+           {"warnings", report.warnings}};
+  if (report.comparison) out["history"] = comparison_json(*report.comparison);
   return encode::json_text(out);
 }
 
@@ -137,6 +163,8 @@ std::string simulation_table(const SimulationReport& report, bool headers) {
       grouped(result.decisions, "decision", "decisions") + ", " +
       grouped(static_cast<std::int64_t>(result.counters.retries_avoided), "retry", "retries") +
       " avoided\n";
+  if (report.comparison)
+    last += "observed vs simulated: " + comparison_text(*report.comparison) + "\n";
   return age(result.end - result.begin) + ", " + grouped(report.nodes, "node", "nodes") + ", " +
          grouped(report.gpus, "GPU", "GPUs") + ", " + grouped(result.gangs, "gang", "gangs") +
          ": " + fixed(seconds(report.wall_nanoseconds), 1) + " s   hash " +

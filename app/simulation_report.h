@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string>
 
-#include "actors/engine/simulation.h"
+#include "actors/engine/comparison.h"
 
 namespace tessera::app {
 
@@ -16,6 +16,7 @@ struct SimulationReport {
   std::int64_t nodes = 0, gpus = 0;  // usable nodes and their GPUs
   core::SimulationResult result;
   std::int64_t never = 0;  // of result.waiting: gangs that would not fit the empty, healthy cluster
+  std::optional<core::Comparison> comparison;  // if the trace is a history
   std::int64_t wall_nanoseconds = 0;
   int errors = 0, warnings = 0;
 };

@@ -29,7 +29,11 @@ std::optional<int> TopologySpec::find_level(std::string_view text) const {
   if (auto level = first_with([](const TopologyLevel& l) { return std::string_view(l.alias); })) {
     return level;
   }
-  return first_with([](const TopologyLevel& l) { return std::string_view(l.display); });
+  return first_with([](const TopologyLevel& l) {
+    const std::string_view label = l.label.view();
+    return label.starts_with(kSlurmLevel) ? label.substr(label.find_last_of("/.") + 1)
+                                          : std::string_view(l.display);
+  });
 }
 
 std::optional<Symbol> TopologySpec::value(const NodeRecord& node, std::size_t level) const {

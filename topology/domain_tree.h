@@ -46,6 +46,9 @@ enum class UnlabelledNodes : std::uint8_t {
           // (KAI, gangs.md 6.1 [D])
 };
 
+/// Labels that Tessera makes of Slurm's topologies begin with this (kinds.md D8).
+inline constexpr std::string_view kSlurmLevel = "slurm.topology/";
+
 struct TopologySpec {
   std::string name;
   std::vector<TopologyLevel> levels;  // coarsest first; 1..16
@@ -53,7 +56,8 @@ struct TopologySpec {
   bool derived = false;  // made from node labels because the input names none (spec/kinds.md C2)
 
   bool host_level() const { return !levels.empty() && levels.back().label == hostname_label(); }
-  /// By label, alias or display label, in this order; nothing if unknown.
+  /// By label, alias or display label, in this order, or by Slurm's word for it; nothing if
+  /// unknown.
   std::optional<int> find_level(std::string_view text) const;
   /// The first level whose label is missing, or -1. An empty value counts as present
   /// (placement.md 2.1).

@@ -29,21 +29,6 @@ std::int64_t gpus_of(const Workload& workload, const Admission& admission) {
   return gpus;
 }
 
-Waits percentiles(std::vector<std::int64_t> waits) {
-  Waits out;
-  out.gangs = static_cast<std::int64_t>(waits.size());
-  if (waits.empty()) return out;
-  std::sort(waits.begin(), waits.end());
-  const auto rank = [&](std::size_t percent) {
-    constexpr std::size_t kAll = 100;
-    return waits[(waits.size() * percent + kAll - 1) / kAll - 1];
-  };
-  out.p50 = rank(50);
-  out.p95 = rank(95);
-  out.p99 = rank(99);
-  return out;
-}
-
 class Simulation {
  public:
   Simulation(Driver& driver, const std::vector<Arrival>& trace, SimulationObserver* observer)
@@ -230,6 +215,7 @@ SimulationResult Simulation::run(const ClusterGpus& cluster) {
   std::optional<std::int64_t> last_end;
   for (std::size_t i = 0; i < gangs_.size(); ++i) {
     const Gang& gang = gangs_[i];
+    result_.starts.push_back(gang.start);
     if (!gang.start) {
       result_.waiting.push_back(i);
       continue;
@@ -255,6 +241,21 @@ SimulationResult Simulation::run(const ClusterGpus& cluster) {
 }
 
 }  // namespace
+
+Waits percentiles(std::vector<std::int64_t> waits) {
+  Waits out;
+  out.gangs = static_cast<std::int64_t>(waits.size());
+  if (waits.empty()) return out;
+  std::sort(waits.begin(), waits.end());
+  const auto rank = [&](std::size_t percent) {
+    constexpr std::size_t kAll = 100;
+    return waits[(waits.size() * percent + kAll - 1) / kAll - 1];
+  };
+  out.p50 = rank(50);
+  out.p95 = rank(95);
+  out.p99 = rank(99);
+  return out;
+}
 
 SizeClass size_class(std::int64_t gpus) {
   constexpr std::int64_t kMostOfSmall = 8, kMostOfMedium = 64;

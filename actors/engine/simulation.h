@@ -38,6 +38,11 @@ struct Waits {
   std::int64_t p50 = 0, p95 = 0, p99 = 0;
 };
 
+Waits percentiles(std::vector<std::int64_t> waits);
+
+/// By position in the trace; nothing: the gang has not started.
+using StartTimes = std::vector<std::optional<std::int64_t>>;
+
 /// Gangs of at most 8 GPUs, of 9 to 64, of more.
 enum class SizeClass : std::uint8_t { kSmall, kMedium, kLarge };
 inline constexpr std::size_t kSizeClasses = 3;
@@ -46,6 +51,7 @@ SizeClass size_class(std::int64_t gpus);
 struct SimulationResult {
   std::int64_t gangs = 0, admitted = 0, finished = 0;
   std::int64_t evictions = 0;
+  StartTimes starts;                 // of the last admission
   std::vector<std::size_t> waiting;  // positions in the trace: hold nothing at the end, unfinished
   std::int64_t decisions = 0;        // admissions and refusals
   Waits waits;                       // from arrival to the last admission

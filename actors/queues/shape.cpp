@@ -49,7 +49,7 @@ void append(std::string& shape, const solver::TopologyRequest& request) {
 void append(std::string& shape, const solver::GangGroup& group) {
   for (const std::int64_t number :
        {std::int64_t{group.parent}, std::int64_t{group.pods_begin}, std::int64_t{group.pods_end},
-        group.min_pods, group.min_children, group.spread.most,
+        group.min_pods, group.min_children, group.spread.most, group.max_domains.most,
         static_cast<std::int64_t>(group.exclusive.scope),
         static_cast<std::int64_t>(group.running.size())}) {
     append(shape, number);

@@ -77,6 +77,16 @@ struct LevelRules {
            std::to_string(most) + " of its groups are in one domain of " + asked.level->str()});
   }
 
+  void max_domains(const Nodes& nodes, const solver::GroupMaxDomains& asked) const {
+    if (!asked.level) return;
+    std::set<std::optional<std::string>> domains;
+    for (const auto& node : nodes) domains.insert(places.domain(node, topology, *asked.level));
+    if (std::ssize(domains) > asked.most || domains.contains(std::nullopt))
+      broken.push_back({"MaxDomains", subject,
+                        "does not lie in at most " + std::to_string(asked.most) + " domains of " +
+                            asked.level->str()});
+  }
+
   void balance(const std::vector<Nodes>& parts, std::optional<Symbol> level) const {
     if (!level) return;
     const auto [fewest, most] = parts_in_a_domain("Balance", parts, *level);
@@ -137,6 +147,7 @@ class GroupRules {
     rules.one_domain("Exclusive", found.all, each.exclusive.level);
     if (found.fresh == std::ssize(found.all)) rules.balance(parts, each.balance);
     if (each.spread.level) add_neighbours(old, each, parts);
+    rules.max_domains(found.all, each.max_domains);
     rules.spread(parts, each.spread);
     return found;
   }

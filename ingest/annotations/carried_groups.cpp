@@ -13,7 +13,8 @@ namespace {
 
 constexpr std::pair<const char*, GroupWord> kValueKeys[] = {{"exclusive", GroupWord::kExclusive},
                                                             {"spread", GroupWord::kSpread},
-                                                            {"balance", GroupWord::kBalance}};
+                                                            {"balance", GroupWord::kBalance},
+                                                            {"maxDomains", GroupWord::kMaxDomains}};
 
 nlohmann::json group_json(const solver::Gang& gang, std::uint32_t group) {
   const solver::GangGroup& each = gang.groups[group];
@@ -96,7 +97,7 @@ class GroupsReader {
   void check_keys(const Tree& in) const {
     static const std::vector<std::string> kKeys = {
         "name",   "minPods", "minChildren", "topology", "required", "preferred", "exclusive",
-        "spread", "balance", "podSets",     "pods",     "running",  "children"};
+        "spread", "balance", "maxDomains",  "podSets",  "pods",     "running",   "children"};
     for (const auto& entry : in.items()) {
       if (std::find(kKeys.begin(), kKeys.end(), entry.key()) == kKeys.end())
         refuse(unknown_word(entry.key(), kKeys));

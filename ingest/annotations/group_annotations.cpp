@@ -86,6 +86,8 @@ std::string annotation_value(const solver::GangGroup& group, GroupWord word) {
   }
   if (word == GroupWord::kSpread && group.spread.level)
     return group.spread.level->str() + ":" + std::to_string(group.spread.most);
+  if (word == GroupWord::kMaxDomains && group.max_domains.level)
+    return group.max_domains.level->str() + ":" + std::to_string(group.max_domains.most);
   return word == GroupWord::kBalance && group.balance ? group.balance->str() : "";
 }
 
@@ -102,11 +104,13 @@ std::optional<std::string> set_from_value(GroupWord word, std::string_view value
   if (!level) return "too many different levels and resources were asked for";
   (word == GroupWord::kExclusive ? group.exclusive.level
    : word == GroupWord::kSpread  ? group.spread.level
-                                 : group.balance) = level;
+   : word == GroupWord::kBalance ? group.balance
+                                 : group.max_domains.level) = level;
   if (colon == std::string_view::npos) return std::nullopt;
   const std::string_view rest = value.substr(colon + 1);
-  if (word == GroupWord::kSpread) {
-    if (!read_count(rest, 1, group.spread.most))
+  if (word != GroupWord::kExclusive) {
+    if (!read_count(rest, 1,
+                    word == GroupWord::kSpread ? group.spread.most : group.max_domains.most))
       return "must be LEVEL or LEVEL:GROUPS, such as \"rack:2\"";
     return std::nullopt;
   }
@@ -157,6 +161,12 @@ std::optional<std::pair<GroupWord, std::string>> group_fault(const solver::Gang&
   const solver::GangGroup& each = gang.groups[group];
   if (each.spread.level && each.end == group + 1)
     return {{GroupWord::kSpread, "the group has no child groups to spread"}};
+  if (each.max_domains.level &&
+      (each.balance || !each.running.empty() || each.pods_end != each.pods_begin + 1 ||
+       gang.groups.size() > 1 || balance_fault(gang, group)))
+    return {
+        {GroupWord::kMaxDomains,
+         "only a gang of equal pods without groups or slices, all needed, can have maxDomains"}};
   const std::optional<std::string> fault = each.balance ? balance_fault(gang, group) : std::nullopt;
   if (fault) return {{GroupWord::kBalance, *fault}};
   return std::nullopt;

@@ -19,7 +19,13 @@
 
 namespace tessera::ingest {
 
-enum class GroupWord : std::uint8_t { kExclusive, kSpread, kBalance, kMinPods };
+enum class GroupWord : std::uint8_t {
+  kExclusive,
+  kSpread,
+  kBalance,
+  kMinPods,
+  kMaxDomains,  // no annotation of a PodGroup: only carried groups have it
+};
 
 /// Where each annotation stands, by group.
 using AnnotationPlaces = std::map<std::pair<std::uint32_t, GroupWord>, Where>;

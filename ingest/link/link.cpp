@@ -87,7 +87,7 @@ class Linker {
 
 void Linker::add_workload_objects() {
   for (auto& [header, read] : context_.workload_objects) {
-    Linked linked{std::move(read), &header, header.role, false, true};
+    Linked linked{std::move(read), &header, header.role, false, header.kind != kSlurmJobKind};
     priorities_.resolve_object(header, linked.workload);
     const ObjectHeader::Owner* owner = controller_of(header);
     if (owner != nullptr && !owner->kind.empty() && !owner->name.empty()) {

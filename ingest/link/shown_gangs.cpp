@@ -14,11 +14,13 @@ void add_object_gang(const core::Workload& workload, std::size_t position,
                      const ObjectHeader& header, const PodGroupObject* group, PodSpan pods,
                      Grouping& grouping) {
   static const WorkloadKind kWorkload{"kueue.x-k8s.io", "Workload"},
-      kPodGroup{"scheduling.run.ai", "PodGroup"};
+      kPodGroup{"scheduling.run.ai", "PodGroup"}, kSlurmJob{"", kSlurmJobKind};
   GangDraft& gang = grouping.gangs.emplace_back();
   gang.header = gang.subject = gang.kai.owner = &grouping.store.headers.emplace_back(header);
   gang.origin = workload.origin;
-  gang.kind = group == nullptr ? &kWorkload : &kPodGroup;
+  gang.kind = group != nullptr               ? &kPodGroup
+              : header.kind == kSlurmJobKind ? &kSlurmJob
+                                             : &kWorkload;
   gang.dialect = group == nullptr ? Dialect::kKueue : Dialect::kKai;
   gang.shape = shape_of_workload(workload);
   gang.invalid = workload.invalid;

@@ -18,11 +18,13 @@
 #include "ingest/link/queue_check.h"
 #include "ingest/link/settle_requests.h"
 #include "ingest/link/topologies.h"
+#include "ingest/load/object_errors.h"
 #include "ingest/load/object_index.h"
 #include "ingest/load/trace.h"
 #include "ingest/load/unknown_kinds.h"
 #include "ingest/objects/kai_queues.h"
 #include "ingest/reader/reader.h"
+#include "ingest/slurm/slurm_input.h"
 #include "topology/text/nearest.h"
 
 namespace tessera::ingest {
@@ -44,37 +46,6 @@ std::uint64_t bytes_of(const std::string& path) {
     if (!unreadable) bytes += size;
   }
   return bytes;
-}
-
-/// "kueue.x-k8s.io/v1beta1, kueue.x-k8s.io/v1beta2"
-std::string known_versions(const KindReader& kind) {
-  std::string text;
-  for (const std::string_view version : kind.versions) {
-    if (!text.empty()) text += ", ";
-    if (!kind.group.empty()) text.append(kind.group).append("/");
-    text += version;
-  }
-  return text;
-}
-
-Error error_at(const reader::Object& object, Value at, std::string field, std::string message) {
-  const reader::Position position = at.position();
-  return {ErrorCode::kInvalidInput,
-          std::move(message),
-          {std::string(object.file), static_cast<int>(position.line),
-           static_cast<int>(position.column), "", std::move(field)}};
-}
-
-/// Nothing if the kind is not known, or is known in this version.
-std::optional<Error> wrong_version(const reader::Object& object, const KindReader* kind,
-                                   const ObjectHeader& header) {
-  if (kind == nullptr || kind->versions.empty() ||
-      std::find(kind->versions.begin(), kind->versions.end(), header.version) !=
-          kind->versions.end())
-    return std::nullopt;
-  return error_at(object, object.root["apiVersion"], "apiVersion",
-                  ingest::quoted(header.api_version) + " is not a known version of " + header.kind +
-                      " (right: " + known_versions(*kind) + ")");
 }
 
 template <class T>
@@ -105,6 +76,9 @@ class Loader::State : public reader::Sink {
 
   void object(const reader::Object& object) override;
   void error(Error error) override { context_.errors.push_back(std::move(error)); }
+  bool plain_text(std::string_view text, std::string_view file) override {
+    return slurm_.read(text, file, role, in_trace);
+  }
   Loaded finish();
 
   void note(std::string text) { notes_.push_back(std::move(text)); }
@@ -127,6 +101,7 @@ class Loader::State : public reader::Sink {
   void take(const KindReader& kind, ObjectHeader& header, Value root, Action action);
   void read(const KindReader& kind, const ObjectHeader& header, Value root, Action action);
   void keep_fields(Value root);
+  void settle_cluster();
   void refuse(const reader::Object& object, Value at, std::string field, std::string message);
 
   const config::Settings& settings_;
@@ -134,6 +109,7 @@ class Loader::State : public reader::Sink {
   FieldCheck field_check_{context_};
   ObjectIndex index_;
   Trace trace_;
+  slurm::SlurmInput slurm_{context_};
   UnknownKinds unknown_;
   std::int64_t objects_ = 0;
   std::vector<std::string> notes_;
@@ -151,7 +127,7 @@ void Loader::State::object(const reader::Object& object) {
     trace_line(object);
   } else if (root["object"].is(reader::Type::kMap) && root["type"] && !root["kind"]) {
     watch_event(object);
-  } else {
+  } else if (!slurm_.read(object)) {
     apply(object, Action::kApply);
   }
 }
@@ -205,18 +181,22 @@ std::optional<ObjectHeader> Loader::State::type_of(const reader::Object& object)
 
 void Loader::State::trace_line(const reader::Object& line) {
   ++objects_;
-  const std::optional<TraceTimes> times = read_trace_times(context_, line);
+  const bool past = line.root["kind"].text() == "Workload" ||
+                    (line.list_kind == "WorkloadList" && !line.root["kind"]);
+  const std::optional<TraceTimes> times =
+      past ? trace_.times_of(times_of_workload(line.root)) : read_trace_times(context_, line);
   if (!times) return;
   reader::Object object = line;
-  object.root = line.root["workload"];
+  if (!past) object.root = line.root["workload"];
   std::optional<ObjectHeader> header = type_of(object);
   if (!header) return;
   const KindReader* kind = find_kind(header->group, header->kind);
   for (const auto& document : context_.interfaces) {
-    if (kind == nullptr && document->group == header->group && document->kind == header->kind)
+    if (kind == nullptr && !past && document->group == header->group &&
+        document->kind == header->kind)
       kind = unknown_.reader(*header);
   }
-  if (kind == nullptr || !makes_workloads(*kind)) {
+  if (kind == nullptr || !makes_workloads(*kind) || (past && kind->role != KindRole::kWorkload)) {
     const std::string near =
         kind == nullptr ? nearest_kind(header->group, header->kind) : std::string();
     refuse(object, object.root["kind"], "kind",
@@ -294,8 +274,8 @@ void Loader::State::read(const KindReader& kind, const ObjectHeader& header, Val
                        ":" + std::to_string(earlier->line));
 }
 
-Loaded Loader::State::finish() {
-  Loaded loaded;
+/// All that comes before workloads are linked.
+void Loader::State::settle_cluster() {
   core::Inventory& inventory = context_.inventory;
   inventory.has_queues = index_.has(KindRole::kQueue);
   inventory.has_flavors = index_.has(KindRole::kFlavor);
@@ -304,7 +284,7 @@ Loaded Loader::State::finish() {
   index_.sweep(context_);
   field_check_.finish();
   settle_interfaces(context_);
-  loaded.skipped = unknown_.finish(context_);
+  slurm_.add_cluster(notes_);
   sort_records(inventory);
   keep_caps(context_);
   check_nodes(context_);
@@ -315,6 +295,23 @@ Loaded Loader::State::finish() {
     if (kind.prepare != nullptr) kind.prepare(context_, kind);
   }
   settle_topologies(context_, settings_, has_topology);
+  const auto add_past = [&](slurm::PastJob job) {
+    const auto times = trace_.times_of({job.arrived, job.started, job.ended, job.limit});
+    if (times)
+      trace_.add(context_, *times, job.header.where, [&] {
+        context_.workload_objects.emplace_back(std::move(job.header), std::move(job.workload));
+      });
+  };
+  slurm_.add_jobs(add_past, notes_);
+  if (slurm_.any()) sort_records(inventory);
+}
+
+Loaded Loader::State::finish() {
+  settle_cluster();
+  Loaded loaded;
+  loaded.skipped = unknown_.finish(context_);
+  loaded.history_fault = slurm_.history_fault();
+  core::Inventory& inventory = context_.inventory;
   Priorities priorities(context_);
   LinkedWorkloads linked = link_objects(context_, priorities, settings_.kinds, keep);
   std::sort(inventory.refused.begin(), inventory.refused.end(), [](const auto& a, const auto& b) {
@@ -324,14 +321,14 @@ Loaded Loader::State::finish() {
   loaded.grouping = std::move(linked.grouping);
   check_cluster_queues(context_);
   if (keep < Keep::kEverything) settle_requests(context_, settings_.resources, inventory.workloads);
-  loaded.trace = trace_.finish(context_, settings_, loaded.notes);
+  loaded.waiting_state = std::move(linked.waiting_state);
+  trace_.finish(context_, settings_, loaded);
   loaded.kept_fields = std::move(kept_fields_);
   loaded.notes.insert(loaded.notes.end(), notes_.begin(), notes_.end());
   loaded.notes.insert(loaded.notes.end(), linked.notes.begin(), linked.notes.end());
   if (!inventory.has_queues && objects_ > 0) loaded.notes.emplace_back("no queues in the input");
   loaded.inventory = std::move(inventory);
   loaded.to_place = std::move(linked.to_place);
-  loaded.waiting_state = std::move(linked.waiting_state);
   loaded.settled_request = std::move(linked.settled_request);
   loaded.errors = std::move(context_.errors);
   loaded.warnings = std::move(context_.warnings);

@@ -31,6 +31,7 @@ struct TraceEntry {
   std::int64_t start = 0;                          // from its admission until its pods are ready
   std::int64_t run = kRunsForEver;                 // from then until it ends
   Where where;                                     // the line of the trace
+  std::optional<std::int64_t> observed = {};       // of a history: when it did start
 };
 
 struct Loaded {
@@ -41,6 +42,8 @@ struct Loaded {
   std::vector<std::size_t> settled_request;  // the other workloads of -f: they hold a place, run or
                                              // are finished
   std::vector<TraceEntry> trace;             // by arrival
+  bool of_history = false;                   // the trace is what a cluster did
+  std::string history_fault;                 // why it cannot be compared with a simulation
   std::vector<Error> errors;                 // exit 3
   std::vector<Error> warnings;
   std::vector<Error> name_faults;  // names that the API server would refuse

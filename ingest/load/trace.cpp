@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 
 #include "ingest/fields/field_text.h"
 #include "ingest/link/link.h"
@@ -45,6 +46,18 @@ std::optional<std::int64_t> read_seconds(ReadContext& context, const reader::Obj
          (scalar ? quoted(value.text()) + " is not a number of seconds" : "must be a number") +
              " from 0 to " + std::to_string(kMostSeconds) + " (100 years)");
   return std::nullopt;
+}
+
+/// Kueue takes finished pods off the counts, and deactivates what ran too long.
+void restore_request(const TraceTimes& times, core::Workload& workload) {
+  for (const core::ReclaimablePods& done : workload.status.reclaimable) {
+    for (solver::PodSet& pods : workload.gang.pod_sets) {
+      if (pods.name != done.pod_set) continue;
+      pods.count = done.asked;
+      pods.min_count = done.asked_min;
+    }
+  }
+  workload.active = workload.active || times.observed;
 }
 
 }  // namespace
@@ -137,6 +150,7 @@ std::vector<core::Workload> Trace::link(ReadContext& context, const config::Kind
     for (core::Workload& workload : one.inventory.workloads) {
       context.errors.insert(context.errors.end(), workload.invalid.begin(), workload.invalid.end());
       if (!workload.invalid.empty()) continue;
+      if (line.times.of_history) restore_request(line.times, workload);
       workload.status = {};             // as it was submitted
       if (!workload.held_by.empty()) {  // of what held it back then the trace knows no end
         workload.not_honoured.push_back(std::move(workload.held_by));
@@ -163,33 +177,78 @@ std::size_t Trace::count_out_of_order() const {
   for (std::size_t i = 0; i < lines_.size(); ++i) {
     const std::int64_t time = lines_[i].times.arrival;
     if (i > 0 && lines_[i].where.file != lines_[i - 1].where.file) latest = 0;
-    if (time < latest) ++count;
+    if (time < latest && !lines_[i].times.of_history) ++count;
     latest = std::max(latest, time);
   }
   return count;
 }
 
-std::vector<TraceEntry> Trace::finish(ReadContext& context, const config::Settings& settings,
-                                      std::vector<std::string>& notes) {
+std::optional<TraceTimes> Trace::times_of(const PastTimes& past) {
+  if (past.unusable() == nullptr)
+    return TraceTimes{*past.arrived, 0, past.run(), true, past.started};
+  ++left_out_[past.unusable()];
+  return std::nullopt;
+}
+
+/// Dumps of several days overlap, and the state may hold workloads of the history: each counts
+/// once.
+void Trace::settle_history(ReadContext& context, Loaded& out) {
+  using Identity = std::tuple<std::string, std::string, std::int64_t>;
+  std::map<Identity, Line*> latest;
+  std::int64_t begin = INT64_MAX;
+  for (Line& line : lines_) {
+    if (!line.times.of_history) continue;
+    const ObjectHeader& header = line.lists.workload_objects[0].first;
+    Line* earlier =
+        std::exchange(latest[{header.namespace_name, header.name, line.times.arrival}], &line);
+    if (earlier != nullptr) earlier->lists = {};
+    begin = std::min(begin, line.times.arrival);
+  }
+  out.of_history = !latest.empty() || !left_out_.empty() || !out.history_fault.empty();
+  if (!out.of_history) return;
+  std::erase_if(lines_, [](const Line& line) { return line.lists.empty(); });
+  if (latest.size() < lines_.size()) out.history_fault = "the trace has lines that are no history";
+  for (Line& line : lines_) {
+    if (line.times.of_history) line.times.arrival -= begin;
+    if (line.times.observed) *line.times.observed -= begin;
+  }
+  for (const auto& [why, jobs] : left_out_)
+    out.notes.push_back(counted(jobs, "job", "jobs") + " of the history left out: " + why);
+  std::set<std::string> again;
+  for (core::Workload& workload : context.inventory.workloads) {
+    if (!latest.contains({workload.namespace_name, workload.name, workload.made})) continue;
+    workload.status.finished = true;
+    again.insert(workload.key());
+  }
+  std::erase_if(context.inventory.pods,
+                [&](const core::PodRecord& pod) { return again.contains(pod.workload); });
+  std::erase_if(out.waiting_state,
+                [&](std::size_t i) { return context.inventory.workloads[i].status.finished; });
+}
+
+void Trace::finish(ReadContext& context, const config::Settings& settings, Loaded& out) {
+  settle_history(context, out);
   const std::size_t moved = count_out_of_order();
   if (moved > 0) {
-    notes.push_back(counted(static_cast<std::int64_t>(moved), "line", "lines") +
-                    " of the trace not in the order of time: sorted");
+    out.notes.push_back(counted(static_cast<std::int64_t>(moved), "line", "lines") +
+                        " of the trace not in the order of time: sorted");
   }
   std::vector<std::size_t> line_of;
   std::vector<core::Workload> workloads = link(context, settings.kinds, line_of);
   settle_requests(context, settings.resources, workloads);
-  std::vector<TraceEntry> entries;
+  if (out.of_history && workloads.size() < lines_.size())
+    out.history_fault = "jobs of the history were refused with errors";
+  std::vector<TraceEntry>& entries = out.trace;
   entries.reserve(workloads.size());
   for (std::size_t i = 0; i < workloads.size(); ++i) {
     const Line& line = lines_[line_of[i]];
     entries.push_back({std::make_shared<const core::Workload>(std::move(workloads[i])),
-                       line.times.arrival, line.times.start, line.times.run, line.where});
+                       line.times.arrival, line.times.start, line.times.run, line.where,
+                       line.times.observed});
   }
   std::stable_sort(entries.begin(), entries.end(),
                    [](const TraceEntry& a, const TraceEntry& b) { return a.arrival < b.arrival; });
   lines_.clear();
-  return entries;
 }
 
 }  // namespace tessera::ingest

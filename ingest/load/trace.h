@@ -17,6 +17,7 @@
 
 #include "config/resource_rules.h"
 #include "config/settings.h"
+#include "ingest/load/history.h"
 #include "ingest/load/loaded.h"
 #include "ingest/objects/read_context.h"
 #include "ingest/reader/sink.h"
@@ -26,6 +27,8 @@ namespace tessera::ingest {
 /// Nanoseconds.
 struct TraceTimes {
   std::int64_t arrival = 0, start = 0, run = kRunsForEver;
+  bool of_history = false;                    // its times are since the epoch
+  std::optional<std::int64_t> observed = {};  // when it did start
 };
 
 /// The times of a line. Nothing, and an error, if a part of the line other than the workload is
@@ -49,10 +52,13 @@ class Trace {
     return any;
   }
 
-  /// The workloads of all lines by arrival. Workloads of one instant keep the order in which they
-  /// were read. Priority classes, LimitRanges and RuntimeClasses are those of the context.
-  std::vector<TraceEntry> finish(ReadContext& context, const config::Settings& settings,
-                                 std::vector<std::string>& notes);
+  /// For add(). Nothing: the job is counted as left out.
+  std::optional<TraceTimes> times_of(const PastTimes& past);
+
+  /// The workloads of all lines by arrival. A history begins at 0. Workloads of one instant keep
+  /// the order in which they were read. Priority classes, LimitRanges and RuntimeClasses are those
+  /// of the context.
+  void finish(ReadContext& context, const config::Settings& settings, Loaded& out);
 
  private:
   /// The lists of a context from which the linking step makes workloads.
@@ -78,6 +84,7 @@ class Trace {
   std::vector<core::Workload> link(ReadContext& context, const config::KindSettings& kinds,
                                    std::vector<std::size_t>& line_of);
   std::size_t count_out_of_order() const;
+  void settle_history(ReadContext& context, Loaded& out);
 
   struct Warning {
     Error first;
@@ -85,6 +92,7 @@ class Trace {
   };
 
   std::vector<Line> lines_;
+  std::map<std::string, std::int64_t> left_out_;  // jobs of a history, by why
   std::vector<Warning> warnings_;
   std::map<std::string, std::size_t> warning_positions_;  // field and message -> in warnings_
 };

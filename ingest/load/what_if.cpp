@@ -122,6 +122,7 @@ void override_slices(const std::pair<std::string, std::int64_t>& slice, std::uin
   for (std::uint32_t g = 0; g < gang.groups.size(); ++g) {
     if (pod_set < gang.groups[g].pods_begin || pod_set >= gang.groups[g].pods_end) continue;
     gang.groups[g].balance = balance;
+    gang.groups[g].max_domains = {};
     if (const auto fault = group_fault(gang, g))
       workload.invalid.push_back(
           {ErrorCode::kInvalidInput, "--slice: " + fault->second, workload.where});

@@ -95,6 +95,12 @@ void read_node(ReadContext& context, const ObjectHeader& header, Value root) {
   node.capacity = context.amounts(header, status, "capacity", "status");
   if (context.error_count() != errors) return;
   leave_out_rare_resources(context, header, status, node.allocatable);
+  const Value annotations = root["metadata"]["annotations"];
+  if (const Value id = annotations["topograph.run/instance"])
+    context.instance_ids.emplace_back(node.name, id.text());
+  if (const Value units = annotations["topology.slinky.slurm.net/spec"])
+    context.slurm_units.emplace_back(
+        node.labels.find(topology::hostname_label()).value_or(node.name), units.text());
   context.inventory.nodes.push_back(std::move(node));
 }
 

@@ -51,6 +51,9 @@ struct PodObject {
   std::shared_ptr<const reader::Document> text;  // see ReadContext::room_for_pod_texts
 };
 
+/// The kind of a job of Slurm. Such jobs stand among the Workload objects, without names.
+inline constexpr std::string_view kSlurmJobKind = "SlurmJob";
+
 /// priority of a Workload object that names none, until it is linked.
 inline constexpr std::int64_t kNoPriority = INT64_MIN;
 
@@ -129,6 +132,8 @@ class ReadContext : public FieldReader {
  public:
   core::Inventory inventory;  // records in reading order
   NodeResources node_resources;
+  /// Annotations of nodes, by their names: topograph's id, and Slinky's "TOPOLOGY:UNIT".
+  std::vector<std::pair<topology::Symbol, std::string>> instance_ids, slurm_units;
   std::vector<JobObject> jobs;
   std::vector<JobObject> references;  // by key(), once everything is read
   std::vector<std::pair<ObjectHeader, core::Workload>> workload_objects;

@@ -12,6 +12,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <optional>
+#include <span>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -187,13 +188,31 @@ bool read_file(const std::string& path, const Limits& limits, Sink& sink, const 
   return read_stream(std::move(file), path, limits, sink, cutting);
 }
 
-bool has_known_extension(std::string_view name) {
-  const auto ends_with = [&name](std::string_view end) {
-    return name.size() >= end.size() && name.substr(name.size() - end.size()) == end;
-  };
-  if (ends_with(".gz")) name.remove_suffix(3);
-  return ends_with(".yaml") || ends_with(".yml") || ends_with(".json") || ends_with(".jsonl");
+bool has_extension(std::string_view name, std::span<const std::string_view> known) {
+  if (name.ends_with(".gz")) name.remove_suffix(3);
+  return std::any_of(known.begin(), known.end(),
+                     [&](std::string_view end) { return name.ends_with(end); });
 }
+
+constexpr std::string_view kOfObjects[] = {".yaml", ".yml", ".json", ".jsonl"};
+constexpr std::string_view kOfPlainTexts[] = {".conf", ".txt", ".sbatch", ".slurm", ".sh"};
+
+/// For a file of a folder that may hold anything: it counts only if the sink knows its text.
+class PlainOnly : public Sink {
+ public:
+  explicit PlainOnly(Sink& sink) : sink_(sink) {}
+  void object(const Object& /*object*/) override {}
+  void error(Error /*error*/) override {}
+  bool plain_text(std::string_view text, std::string_view file) override {
+    if (sink_.plain_text(text, file)) ++known;
+    return true;
+  }
+
+  std::size_t known = 0;
+
+ private:
+  Sink& sink_;
+};
 
 // Links to files are followed, links to folders are not: a mounted ConfigMap would be read three
 // times, and a loop for ever.
@@ -205,7 +224,8 @@ void list_folder(const fs::path& folder, std::vector<std::string>& paths, Sink* 
     const fs::path& path = entry->path();
     if (entry->symlink_status(ignored).type() == fs::file_type::directory) {
       list_folder(path, paths, sink);
-    } else if (has_known_extension(path.native())) {
+    } else if (has_extension(path.native(), kOfObjects) ||
+               has_extension(path.native(), kOfPlainTexts)) {
       const fs::file_type type = entry->status(ignored).type();
       const bool broken_link = type == fs::file_type::not_found;
       if (type == fs::file_type::regular || broken_link) paths.push_back(path.native());
@@ -228,7 +248,11 @@ std::vector<std::string> list_files(const std::string& path, Sink* sink) {
 
 std::vector<std::string> files_of(const std::string& path) {
   if (path == "-") return {};
-  return list_files(path, nullptr);
+  std::vector<std::string> files = list_files(path, nullptr);
+  std::erase_if(files, [&](const std::string& file) {
+    return file != path && !has_extension(file, kOfObjects);
+  });
+  return files;
 }
 
 std::size_t read_path(const std::string& path, const Limits& limits, Sink& sink,
@@ -236,10 +260,16 @@ std::size_t read_path(const std::string& path, const Limits& limits, Sink& sink,
   if (path == "-") {
     return read_stream(Descriptor(dup(STDIN_FILENO)), "<stdin>", limits, sink, cutting) ? 1 : 0;
   }
-  const std::vector<std::string> paths = list_files(path, &sink);
-  return static_cast<std::size_t>(std::count_if(
-      paths.begin(), paths.end(),
-      [&](const std::string& file) { return read_file(file, limits, sink, cutting); }));
+  PlainOnly plain(sink);
+  std::size_t read = 0;
+  for (const std::string& file : list_files(path, &sink)) {
+    if (file != path && !has_extension(file, kOfObjects)) {
+      read_file(file, limits, plain, cutting);
+    } else if (read_file(file, limits, sink, cutting)) {
+      ++read;
+    }
+  }
+  return read + plain.known;
 }
 
 }  // namespace tessera::reader

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/reader/list_splitter.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace tessera::reader {
@@ -57,6 +58,9 @@ bool ListSplitter::key(std::string_view text, Position at) {
                : text == "kind"       ? TopKey::kKind
                : text == "apiVersion" ? TopKey::kApiVersion
                                       : TopKey::kOther;
+    const auto* other = std::find(std::begin(kOtherLists), std::end(kOtherLists), text);
+    other_list_ =
+        other != std::end(kOtherLists) && !has_kind_ && api_version_.empty() ? *other : "";
   }
   document.key(text, at);
   return within_limits(document, at);
@@ -98,7 +102,8 @@ bool ListSplitter::begin(Type type, Position at) {
     if (type != Type::kMap) return refuse(ErrorCode::kInvalidInput, not_an_object(type), at);
     item_.clear();
   }
-  const bool opens_list = depth_ == 1 && element_depth_ == 0 && top_key_ == TopKey::kItems &&
+  const bool opens_list = depth_ == 1 && element_depth_ == 0 &&
+                          (top_key_ == TopKey::kItems || !other_list_.empty()) &&
                           type == Type::kSequence && (!has_kind_ || is_list_kind(kind_));
   if (depth_ == 1 && element_depth_ == 0 && top_key_ == TopKey::kKind && !take_kind(type, {}, at)) {
     return false;
@@ -107,7 +112,7 @@ bool ListSplitter::begin(Type type, Position at) {
   document.begin(type, at);
   ++depth_;
   if (opens_list) {
-    is_list_ = true;
+    is_list_ = is_list_ || other_list_.empty();  // the rest of another list is an object too
     element_depth_ = depth_;
   }
   return within_limits(document, at);
@@ -121,7 +126,8 @@ bool ListSplitter::end() {
   }
   target().end();
   --depth_;
-  if (at_element()) hand_over(item_.root(), api_version_, kind_);
+  if (at_element())
+    hand_over(item_.root(), api_version_, other_list_.empty() ? kind_ : other_list_);
   return !error_;
 }
 
@@ -139,6 +145,7 @@ void ListSplitter::reset() {
   depth_ = element_depth_ = 0;
   is_list_ = has_kind_ = false;
   top_key_ = TopKey::kOther;
+  other_list_ = {};
   api_version_.clear();
   kind_.clear();
   handed_over_ = 0;

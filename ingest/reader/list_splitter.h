@@ -74,6 +74,7 @@ class ListSplitter {
   bool is_list_ = false;  // the document is a list: its elements are objects
   bool has_kind_ = false;
   TopKey top_key_ = TopKey::kOther;
+  std::string_view other_list_;  // the top key, if it is one of kOtherLists
   std::string api_version_, kind_;
   std::size_t handed_over_ = 0;
 };

@@ -201,6 +201,7 @@ Reading read_whole_text(std::string_view text, std::string_view file, const Limi
     return {};
   }
   text.remove_prefix(skip_byte_order_mark(text, 0));
+  if (sink.plain_text(text, file)) return {};
   Reading reading;
   std::size_t objects = 0;
   if (text.size() >= cutting.from_bytes) {

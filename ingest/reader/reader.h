@@ -36,12 +36,12 @@ inline constexpr const char* kFileNames = ".yaml, .yml, .json, .jsonl, each also
 
 /// Reads a file, a folder (recursive; .yaml .yml .json .jsonl, each also .gz; byte order of paths)
 /// or "-" (stdin). A path that does not exist is one Error kNotFound. Returns the number of files
-/// read.
+/// read. Of a folder, .conf .txt .sbatch .slurm and .sh are offered to Sink::plain_text() only.
 std::size_t read_path(const std::string& path, const Limits& limits, Sink& sink,
                       const Cutting& cutting = {});
 
-/// The files that read_path() would read, in its order: those of a folder, else `path` itself. None
-/// for stdin.
+/// The files that read_path() would parse, in its order: those of a folder, else `path` itself.
+/// None for stdin.
 std::vector<std::string> files_of(const std::string& path);
 
 }  // namespace tessera::reader

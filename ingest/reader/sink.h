@@ -12,6 +12,10 @@
 
 namespace tessera::reader {
 
+/// In a document without apiVersion and kind, these keys hold lists as `items` does. Slurm and
+/// topograph write them.
+inline constexpr std::string_view kOtherLists[] = {"nodes", "jobs", "instances", "sinfo"};
+
 /// One object of the input. `root` is valid during the call only. `file` is the name to show ("-"
 /// shows as "<stdin>").
 struct Object {
@@ -22,7 +26,7 @@ struct Object {
   /// Also empty if the list names them only later: `kubectl -o json` prints `kind` behind `items`,
   /// and items do not wait for it.
   std::string_view list_api_version;
-  std::string_view list_kind;
+  std::string_view list_kind;  // or one of kOtherLists
 };
 
 class Sink {
@@ -30,6 +34,9 @@ class Sink {
   virtual ~Sink() = default;
   virtual void object(const Object& object) = 0;
   virtual void error(Error error) = 0;  // where.file, line and column are set whenever known
+  /// Is offered each text before it is parsed. True: the sink has read it, as neither YAML nor
+  /// JSON.
+  virtual bool plain_text(std::string_view /*text*/, std::string_view /*file*/) { return false; }
 };
 
 }  // namespace tessera::reader

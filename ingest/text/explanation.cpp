@@ -208,6 +208,9 @@ std::string group_text(const solver::Gang& gang, std::uint32_t group) {
     out += "; exclusive " + ingest::annotation_value(each, ingest::GroupWord::kExclusive);
   if (each.spread.level)
     out += "; at most " + std::to_string(each.spread.most) + " in one " + each.spread.level->str();
+  if (each.max_domains.level)
+    out += "; in at most " + std::to_string(each.max_domains.most) + " of " +
+           each.max_domains.level->str();
   if (each.balance) out += "; balanced over " + each.balance->str();
   return out;
 }

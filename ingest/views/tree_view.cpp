@@ -27,7 +27,10 @@ class GangTreeView {
     if (gang_.declared) return "ResourceInterface/" + gang_.declared->interface;
     return gang_.kind == nullptr ? "Default" : std::string("BuiltIn/").append(gang_.kind->kind);
   }
-  const char* dialect() const { return gang_.dialect == config::Dialect::kKai ? "kai" : "kueue"; }
+  const char* dialect() const {
+    if (gang_.origin.kind == ingest::kSlurmJobKind) return "slurm";
+    return gang_.dialect == config::Dialect::kKai ? "kai" : "kueue";
+  }
 
   nlohmann::ordered_json json(const GroupDraft& group) const {
     nlohmann::ordered_json out = object_for(11);

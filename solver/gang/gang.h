@@ -103,6 +103,14 @@ struct GroupSpread {
   friend bool operator==(const GroupSpread&, const GroupSpread&) = default;
 };
 
+/// The pods touch at most `most` domains of a level (kinds.md D4, D5). Only for a gang of one pod
+/// set without slices, of which all pods are needed and none runs.
+struct GroupMaxDomains {
+  std::optional<Symbol> level;  // nothing: any number
+  std::int64_t most = 1;
+  friend bool operator==(const GroupMaxDomains&, const GroupMaxDomains&) = default;
+};
+
 /// An inner node of a gang tree (spec/gangs.md 4.2). It has pod sets or child groups, never both.
 /// It is met if `min_pods` pods at or below it run and `min_children` of its child groups are met.
 /// A group that is not met gets no pods. All its levels are of its topology.
@@ -116,6 +124,7 @@ struct GangGroup {
   GroupTopology topology;
   GroupExclusive exclusive;
   GroupSpread spread;
+  GroupMaxDomains max_domains;
   /// Its child groups, or else its pods, are divided evenly over the fewest domains of this level.
   /// They are equal, and all are needed.
   std::optional<Symbol> balance;
@@ -123,8 +132,9 @@ struct GangGroup {
   std::vector<std::string> running;
 
   /// Every level that the group can name.
-  std::array<std::optional<Symbol>, 5> levels() const {
-    return {topology.required, topology.preferred, exclusive.level, spread.level, balance};
+  std::array<std::optional<Symbol>, 6> levels() const {
+    return {topology.required, topology.preferred, exclusive.level, spread.level,
+            balance,           max_domains.level};
   }
   friend bool operator==(const GangGroup&, const GangGroup&) = default;
 };

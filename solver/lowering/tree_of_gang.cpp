@@ -5,6 +5,7 @@
 #include <map>
 #include <tuple>
 
+#include "solver/lowering/bounded_parts.h"
 #include "solver/lowering/tree_members.h"
 #include "solver/packing/tree_state.h"
 #include "solver/search/place.h"
@@ -176,6 +177,23 @@ class Maker {
     return true;
   }
 
+  void add_bounded_pods(std::uint32_t group, std::uint32_t self, std::uint32_t pod_set) {
+    const GroupMaxDomains& bound = gang_.groups[group].max_domains;
+    const TreeLevel over = level(group, bound.level);
+    const std::int64_t count = waiting(pod_set);
+    std::vector<std::int64_t> sizes =
+        bounded_parts(problem_, {&problem_.classes[class_of_[pod_set]], count, bound.most, over,
+                                 problem_.groups[self].required.level});
+    // No parts fit then. The search refuses these, and finds the evidence.
+    if (sizes.empty()) sizes = even_parts(count, parts_of(count, bound.most));
+    problem_.groups[self].min_children = std::ssize(sizes);
+    if (over.level > problem_.groups[self].required.level) problem_.groups[self].spread = {over, 1};
+    for (const std::int64_t size : sizes) {
+      new_group(self, group, over, 0);
+      add_leaf(pod_set, size, 0, run_);
+    }
+  }
+
   void add_pods(std::uint32_t group, std::uint32_t self) {
     const GangGroup& each = gang_.groups[group];
     TreeGroup& made = problem_.groups[self];
@@ -189,6 +207,8 @@ class Maker {
       certain += certain_pods(waiting(p), surplus);
     made.short_of_pods = surplus < 0;
     if (certain >= made.min_pods) made.min_pods = 0;  // nothing is left to choose
+    if (from_.with_slices && each.max_domains.level && waiting(each.pods_begin) > 0)
+      return add_bounded_pods(group, self, each.pods_begin);
     const bool balanced =
         each.balance && each.pods_end == each.pods_begin + 1 && held_[each.pods_begin] == 0;
     if (from_.with_slices && balanced && add_balanced_pods(group, self, each.pods_begin)) return;
@@ -259,6 +279,8 @@ std::int64_t slice_count(const TreeOfGang& from) {
     const GangGroup& group = from.gang->groups[g];
     for (std::uint32_t p = group.pods_begin; p < group.pods_end; ++p) {
       const PodSet& pods = from.gang->pod_sets[p];
+      if (group.max_domains.level)
+        slices = topology::saturating_add(slices, std::min(pods.count, group.max_domains.most));
       if (group.balance)
         slices = topology::saturating_add(slices, parts_of(pods.count, from.groups[g].promised));
       for (const SliceLayer& layer : pods.topology.layers)

@@ -8,7 +8,7 @@ namespace {
 
 bool asks_for_more(const GangGroup& group) {
   return group.topology.preferred || group.exclusive.level || group.spread.level || group.balance ||
-         !group.running.empty();
+         group.max_domains.level || !group.running.empty();
 }
 
 /// The pod set of a group that is all of it and of which every pod must run; nothing: there is

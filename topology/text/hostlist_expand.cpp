@@ -5,6 +5,7 @@ namespace tessera::encode {
 namespace {
 
 constexpr std::size_t kLongestNumber = 18;  // fits int64
+constexpr std::size_t kLongestName = 253;
 
 bool digit(char c) { return c >= '0' && c <= '9'; }
 
@@ -35,6 +36,7 @@ class Expander {
     std::size_t text_after_bracket = 0;
     bool bracket = false;
     while (at_ < list_.size() && list_[at_] != ',') {
+      if (open.back().size() >= kLongestName) return bad("a name has more than 253 characters");
       if (list_[at_] == '[') {
         auto numbers = ranges();
         if (!numbers) return fail(numbers.error());

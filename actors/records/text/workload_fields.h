@@ -76,9 +76,15 @@ inline constexpr auto kFields<solver::GroupSpread> = fields<solver::GroupSpread>
     field("level", &solver::GroupSpread::level), field("most", &solver::GroupSpread::most, 1));
 
 template <>
+inline constexpr auto kFields<solver::GroupMaxDomains> =
+    fields<solver::GroupMaxDomains>(field("level", &solver::GroupMaxDomains::level),
+                                    field("most", &solver::GroupMaxDomains::most, 1));
+
+template <>
 inline constexpr auto kFields<solver::GangGroup> = fields<solver::GangGroup>(
     field("balance", &solver::GangGroup::balance), field("end", &solver::GangGroup::end),
     field("exclusive", &solver::GangGroup::exclusive),
+    field("maxDomains", &solver::GangGroup::max_domains),
     field("minChildren", &solver::GangGroup::min_children),
     field("minPods", &solver::GangGroup::min_pods), field("name", &solver::GangGroup::name),
     field("parent", &solver::GangGroup::parent), field("podsBegin", &solver::GangGroup::pods_begin),

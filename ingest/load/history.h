@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+// What happened to a job on a real cluster, as the times of a line of a trace (ux.md rule 16).
+//
+// Used by the loader for Kueue's Workloads and for the jobs of sacct. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "ingest/values/value.h"
+
+namespace tessera::ingest {
+
+/// Nanoseconds; all but the limit since the epoch.
+struct PastTimes {
+  std::optional<std::int64_t> arrived, started, ended, limit;
+
+  /// Why the job is left out of the trace; else null.
+  const char* unusable() const;
+  /// A job that has not ended runs until its limit, or for ever.
+  std::int64_t run() const;
+};
+
+/// From its creation time and its conditions.
+PastTimes times_of_workload(reader::Value workload);
+
+}  // namespace tessera::ingest

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// From jobs to workloads: the partition of each, its number of nodes, and what it takes of one.
+//
+// A pod stands for the share of one node, so no node may take two pods of one job. A job whose
+// share would fit twice asks for a token besides, of which each node has one. There are kTokens
+// different ones, dealt in turn: two jobs with the same token do not share a node.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "ingest/slurm/job_filter.h"
+
+namespace tessera::ingest::slurm {
+
+class JobWorkloads {
+ public:
+  static constexpr std::size_t kTokens = 16;
+
+  /// The topologies of the inventory are settled.
+  JobWorkloads(Site& site, const Machines& machines);
+
+  /// Invalid if sbatch would refuse the job.
+  core::Workload workload_of(Job& job);
+
+  /// For a Workload object that was made of a job: nodes and queues get what it names.
+  void expect(const core::Workload& workload);
+
+  /// Gives the nodes their tokens and the sizes that they lack. Where the cluster has several
+  /// topologies, each becomes a flavor, and each partition a queue for its own.
+  void finish();
+
+ private:
+  /// The nodes of a partition.
+  struct Pool {
+    std::string name;
+    const Partition* partition = nullptr;
+    const Layout* layout = nullptr;
+    bool is_everything = false, tainted = false;
+    Amounts largest = {};         // of any node, resource by resource
+    std::int64_t least_gpus = 0;  // of any node
+  };
+
+  const Pool& pool_of(Job& job);
+  Pool make_pool(const std::string& name, const Partition& partition) const;
+  Amounts share_of(const Job& job, const Pool& pool, std::int64_t nodes) const;
+  std::int64_t nodes_of(Job& job, const Pool& pool, std::int64_t listed) const;
+  solver::Gang gang_in(Job& job, const Pool& pool);
+  void add_queues() const;
+
+  Site& site_;
+  const Machines& machines_;
+  JobFilters filters_;
+  Layout of_labels_;  // without a topology of Slurm: the racks of the inventory as blocks
+  std::map<std::string, Pool> pools_;
+  Amounts largest_, tokens_;  // of any job
+  std::size_t dealt_ = 0;
+};
+
+}  // namespace tessera::ingest::slurm

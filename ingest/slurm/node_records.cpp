@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "ingest/slurm/node_records.h"
+
+#include <algorithm>
+
+#include "ingest/fields/field_text.h"
+#include "topology/text/wording.h"
+
+namespace tessera::ingest::slurm {
+namespace {
+
+using Source = NodeFacts::Source;
+
+void read_sizes(const Site& site, const Record& record, NodeFacts& facts) {
+  const auto factor = [&](const char* keys) {
+    return std::min<std::int64_t>(record[keys].count().value_or(1), 4096);
+  };
+  facts.cpus = record["cpuefctv effectivecpus cputot cpus procs"].count();
+  const std::vector<std::string> sums = split(record["cpusaiot"].text, "/");
+  if (sums.size() == 4 && facts.hosts.size() == 1) {
+    facts.used_cpus = record["cpusaiot"].with(sums[0]).count();
+    facts.cpus = record["cpusaiot"].with(sums[3]).count();
+  }
+  if (!facts.cpus && record["sockets socketsperboard corespersocket"]) {
+    facts.cpus =
+        (record["sockets"] ? factor("sockets") : factor("boards") * factor("socketsperboard")) *
+        factor("corespersocket") * factor("threadspercore");
+  }
+  if (facts.cpus && facts.source == Source::kConfiguration)
+    facts.cpus = std::max<std::int64_t>(
+        0, *facts.cpus - record["corespeccount"].count().value_or(0) * factor("threadspercore"));
+  if (const auto memory = record["realmemory memory"].size())
+    facts.memory = std::max<std::int64_t>(
+        0, *memory - record["memspeclimit specializedmemory"].size().value_or(0));
+  const bool whole = facts.source == Source::kConfiguration;  // what it leaves out, the node lacks
+  if (record["gres"].given() || whole) facts.gres = site.gres(record["gres"]);
+  const Field& features = record["availablefeatures availfeatures features feature activefeatures"];
+  if (features.given() || whole) facts.features = split(features ? features.text : "", ",");
+  facts.weight = record["weight"].size(1);
+}
+
+void read_use(const Site& site, const Record& record, NodeFacts& facts) {
+  if (!facts.used_cpus) facts.used_cpus = record["cpualloc alloccpus"].count();
+  facts.used_memory = record["allocmem allocmemory"].size();
+  // AllocTRES has GPUs only where the cluster accounts for them.
+  const Field& tres = record["alloctres tresused"];
+  if (record["gresused"]) {
+    facts.used_gres = site.gres(record["gresused"]);
+  } else if ((record["cfgtres tres"].text + tres.text).find("gres/gpu") != std::string::npos) {
+    facts.used_gres = {site.tres(tres), {}};
+  }
+  const Field& state = record["statecomplete state"];
+  if (facts.source == Source::kDownNodes) facts.state = NodeState{.down = true};
+  if (!state || (facts.source < Source::kSinfo && plain_key(state.text) == "unknown")) return;
+  std::string unknown;
+  facts.state = parse_state(state.text + "," + record["stateflags"].text, unknown);
+  if (!unknown.empty())
+    site.warn(
+        "state " + ingest::quoted(unknown) + " is not known: no job goes to " + folded(facts.hosts),
+        site.at(state.line));
+}
+
+void join_partitions(Site& site, const Record& record, const Hosts& hosts) {
+  const Field& list = record["partitions partition"];
+  for (std::string name : split(list ? list.text : "", ",")) {
+    const bool is_default = name.ends_with('*');
+    if (is_default) name.pop_back();
+    site.spend(list, hosts.size());
+    Partition& partition = site.partitions[name];
+    partition.hosts.insert(partition.hosts.end(), hosts.begin(), hosts.end());
+    partition.is_default = partition.is_default || is_default;
+    if (record["avail"]) partition.stopped = record["avail"].text != "up";
+    if (record["timelimit"]) partition.max_seconds = record["timelimit"].seconds();
+  }
+}
+
+}  // namespace
+
+NodeState parse_state(std::string_view text, std::string& unknown) {
+  using Load = NodeState::Load;
+  NodeState state;
+  state.drained = text.find_first_of("$@^%!") != std::string_view::npos;
+  bool silent = text.find('*') != std::string_view::npos,
+       asleep = text.find_first_of("~#") != std::string_view::npos;
+  for (const std::string& written : split(text, "+,*~#!%$@^- ")) {
+    const std::string word = " " + plain_key(written) + " ";
+    const auto is = [&](std::string_view words) {
+      return words.find(word) != std::string_view::npos;
+    };
+    if (is(" mix mixed drng draining failg failing "))
+      state.load = std::max(state.load, Load::kSome);
+    if (is(" alloc allocated ")) {
+      state.load = std::max(state.load, Load::kFull);
+    } else if (is(" comp completing block blocked ")) {
+      state.load = Load::kClosed;
+    } else if (is(" down err error futr future inval invalid invalidreg unk unknown ")) {
+      state.down = true;
+    } else if (is(" notresponding norespond ")) {
+      silent = true;
+    } else if (is(" power powereddown poweringup powerup powup ")) {
+      asleep = true;  // Slurm wakes it for a job
+    } else if (!is(" idle mix mixed cloud dynamic dynamicnorm dynamicfuture external plnd planned "
+                   "resume undrain rebootcanceled ")) {
+      state.drained = true;
+      if (!is(" drain drained drng draining fail failg failing maint maintenance resv reserved "
+              "boot reboot rebootrequested rebootissued powdn powerdown poweringdown powerdrain "
+              "npc perfctrs "))
+        unknown = written;
+    }
+  }
+  state.down = state.down || (silent && !asleep);
+  return state;
+}
+
+void read_nodes(Site& site, const Record& record, Source source) {
+  const Field& list = record["nodename name downnodes nodelist hostnames"];
+  if (!list && record["nodes"].text == "0") return join_partitions(site, record, {});
+  if (!list) Field{"name", "", 0}.refuse("the names of the nodes");
+  NodeFacts facts;
+  facts.source = source;
+  facts.hosts = site.hosts(list);
+  site.nodes.emplace_back(facts).state = NodeState{.down = true};
+  join_partitions(site, record, facts.hosts);
+  if (record["nodes"].count().value_or(std::ssize(facts.hosts)) != std::ssize(facts.hosts))
+    list.refuse("these are not the " + record["nodes"].text +
+                " nodes of column NODES: is the column cut?");
+  read_sizes(site, record, facts);
+  read_use(site, record, facts);
+  site.spend(list, facts.hosts.size() *
+                       ((facts.features ? facts.features->size() : 0) +
+                        (facts.gres ? facts.gres->types.size() + facts.gres->amounts.size() : 0)));
+  if (record["topology"]) site.joins.emplace_back(facts.hosts, record["topology"]);
+  site.nodes.back() = std::move(facts);
+}
+
+void read_partition(Site& site, const Record& record) {
+  const auto bounded = [&](const char* key) {
+    const std::string word = plain_key(record[key].text);
+    return word == "unlimited" || word == "infinite" ? Field() : record[key];
+  };
+  Partition read;
+  read.hosts = site.hosts(record["nodes"]);
+  if (record["topology"]) read.topology = record["topology"].text;
+  read.is_default = record["default"].is_yes();
+  read.stopped = record["state"] && plain_key(record["state"].text) != "up";
+  read.exclusive = plain_key(record["oversubscribe shared"].text) == "exclusive" ||
+                   plain_key(record["exclusive"].text) == "node";
+  read.exclusive_blocks =
+      record["exclusivetopo"].is_yes() || plain_key(record["exclusive"].text) == "topo";
+  read.max_seconds = record["maxtime"].seconds();
+  read.max_nodes = bounded("maxnodes").count();
+  read.memory_per_cpu = bounded("defmempercpu").size();
+  read.memory_per_node = bounded("defmempernode").size();
+  Partition& known = site.partitions[record["partitionname"].text];
+  std::swap(read.hosts, known.hosts);
+  read.hosts.insert(read.hosts.end(), known.hosts.begin(), known.hosts.end());
+  read.stopped = read.stopped || known.stopped;
+  known = std::move(read);
+}
+
+}  // namespace tessera::ingest::slurm

@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "ingest/slurm/sbatch.h"
+
+#include <algorithm>
+
+#include "ingest/fields/field_text.h"
+#include "topology/text/nearest.h"
+#include "topology/text/wording.h"
+
+namespace tessera::ingest::slurm {
+namespace {
+
+struct SbatchOption {
+  std::string name;
+  char letter = 0;
+  bool takes_value = false, named = false;
+};
+
+/// "N,nodes=": its letter, its name, and = if it must have a value.
+const std::vector<SbatchOption>& sbatch_options() {
+  constexpr std::string_view kRead =
+      "N,nodes= n,ntasks= ntasks-per-node= tasks-per-node= c,cpus-per-task= cpus-per-gpu= mincpus= "
+      "mem= mem-per-cpu= mem-per-gpu= gres= G,gpus= gpus-per-node= gpus-per-task= segment= "
+      "spread-segments consolidate-segments switches= exclusive C,constraint= t,time= w,nodelist= "
+      "x,exclude= p,partition= J,job-name= H,hold";
+  constexpr std::string_view kHarmless =
+      "A,account= acctg-freq= D,chdir= comment= container= container-id= container-image= "
+      "container-mounts= container-name= container-workdir= cpu-freq= e,error= export= "
+      "export-file= get-user-env gid= gpu-bind= gpu-freq= ignore-pbs i,input= kill-on-invalid-dep= "
+      "mail-type= mail-user= mem-bind= k,no-kill no-requeue oom-kill-step open-mode= o,output= "
+      "parsable profile= propagate Q,quiet requeue signal= stepmgr test-only tres-bind= uid= "
+      "v,verbose W,wait wait-all-nodes= wckey= wrap= use-min-nodes";
+  constexpr std::string_view kNamed =
+      "a,array= batch= bb= bbf= b,begin= cluster-constraint= M,clusters= contiguous S,core-spec= "
+      "cores-per-socket= deadline= delay-boot= d,dependency= m,distribution= extra= "
+      "B,extra-node-info= gpus-per-socket= gres-flags= hint= L,licenses= mcs-label= network= nice "
+      "F,nodefile= ntasks-per-core= ntasks-per-gpu= ntasks-per-socket= O,overcommit "
+      "s,oversubscribe power= prefer= priority= q,qos= reboot reservation= resv-ports "
+      "sockets-per-node= spread-job thread-spec= threads-per-core= time-min= tmp= tres-per-task=";
+  static const std::vector<SbatchOption> kAll = [&] {
+    std::vector<SbatchOption> all;
+    for (const std::string_view table : {kRead, kHarmless, kNamed}) {
+      for (const std::string& word : split(table, " "))
+        all.push_back({"--" + split(word, ",=").back(), word[1] == ',' ? word[0] : '\0',
+                       word.ends_with('='), table == kNamed});
+    }
+    return all;
+  }();
+  return kAll;
+}
+
+/// A long name may be cut while only one option begins so. Null: a plugin of the site may know it.
+const SbatchOption* find_option(const Field& word) {
+  std::vector<std::string> names, begun;
+  const SbatchOption* found = nullptr;
+  for (const SbatchOption& each : sbatch_options()) {
+    if (each.name == word.text || word.text == std::string{'-', each.letter}) return &each;
+  }
+  for (const SbatchOption& each : sbatch_options()) {
+    names.push_back(each.name);
+    if (each.name.starts_with(word.text)) begun.push_back((found = &each)->name);
+  }
+  if (begun.size() > 1) word.refuse("may mean " + joined(begun, " or "));
+  const std::string near = did_you_mean(word.text, names);
+  if (found == nullptr && (!near.empty() || word.text[1] != '-'))
+    word.refuse("sbatch has no such option" + near);
+  return found;
+}
+
+void read_amounts(const Site& site, const Record& options, Job& job) {
+  const Symbol cpu = topology::cpu_resource();
+  job.tasks = options["ntasks"].count(1).value_or(0);
+  job.tasks_per_node = options["ntaskspernode taskspernode"].count(1).value_or(0);
+  job.per_task.set(cpu, 1000 * options["cpuspertask"].count(1).value_or(1));
+  if (const auto cpus = options["cpuspergpu"].count(1)) job.per_gpu.set(cpu, 1000 * *cpus);
+  if (const auto cpus = options["mincpus"].count()) job.per_node.set(cpu, 1000 * *cpus);
+  if (const auto bytes = options["mem"].size()) job.per_node.set(memory_resource(), *bytes);
+  if (const auto bytes = options["mempergpu"].size()) job.per_gpu.set(memory_resource(), *bytes);
+  job.memory_per_cpu = options["mempercpu"].size().value_or(0);
+  add_gres(site, options["gres"], &Job::per_node, job);
+  for (const auto& [key, per] : {std::pair("gpuspernode", &Job::per_node),
+                                 {"gpuspertask", &Job::per_task},
+                                 {"gpus", &Job::per_job}}) {
+    if (const Field& gpus = options[key])
+      add_gres(site, gpus.with("gpu:" + joined(split(gpus.text, ","), ",gpu:")), per, job);
+  }
+}
+
+void read_shape(const Record& options, Job& job) {
+  const Field &nodes = options["nodes"], &switches = options["switches"],
+              &exclusive = options["exclusive"];
+  if (nodes) {
+    const std::vector<std::string> sizes = split(nodes.text, "-,:", true);
+    for (const std::string& size : sizes) {
+      if (!nodes.with(size).count(1)) nodes.refuse("must be a number of nodes, or MIN-MAX");
+    }
+    job.nodes = *nodes.with(sizes[0]).count();
+    if (sizes.back() != sizes[0])
+      job.not_honoured.push_back("more than " + sizes[0] + " nodes of --nodes=" + nodes.text);
+  }
+  job.segment = options["segment"].count(1).value_or(0);
+  job.spread = options["spreadsegments"].given();
+  job.consolidate = options["consolidatesegments"].given();
+  const std::size_t wait = switches.text.find('@');
+  job.switches = switches.with(switches.text.substr(0, wait)).count().value_or(0);
+  if (wait != std::string::npos && switches.with(switches.text.substr(wait + 1)).seconds())
+    job.not_honoured.emplace_back(
+        "the time in --switches (the job waits for its switches without end)");
+  job.exclusive_blocks = exclusive.text == "topo";
+  job.exclusive = exclusive.given() || options["mem"].size() == 0;
+  if (exclusive.text == "user" || exclusive.text == "mcs") {
+    job.not_honoured.push_back("sharing by --exclusive=" + exclusive.text +
+                               " (the job gets whole nodes)");
+  } else if (exclusive && !job.exclusive_blocks) {
+    exclusive.refuse("must be user, mcs, topo or nothing");
+  }
+}
+
+}  // namespace
+
+/// Returns the position of its last word.
+std::size_t SbatchOptions::add_option(const std::vector<std::string>& words, std::size_t at,
+                                      int line) {
+  const std::string& word = words[at];
+  const bool is_long = word[1] == '-';
+  for (std::size_t letter = 1; letter < word.size(); ++letter) {
+    const std::size_t end = is_long ? std::min(word.find('='), word.size()) : letter + 1;
+    const Field written{"option", is_long ? word.substr(0, end) : std::string{'-', word[letter]},
+                        line};
+    const SbatchOption* option = find_option(written);
+    if (option == nullptr || option->named)
+      not_honoured_.insert(option == nullptr ? written.text : option->name);
+    if (option == nullptr) break;
+    Field field{option->name, "", line};
+    const bool ends = is_long || option->takes_value;
+    if (ends && end < word.size()) {
+      field.text = word.substr(is_long ? end + 1 : end);
+    } else if (option->takes_value) {
+      if (++at == words.size()) field.refuse("the option needs a value");
+      field.text = words[at];
+    }
+    record_.set(std::move(field));
+    if (ends) break;
+  }
+  return at;
+}
+
+std::string SbatchOptions::add(const std::vector<std::string>& words, int line) {
+  try {
+    for (std::size_t at = 0; at < words.size(); at = add_option(words, at, line) + 1) {
+      if (words[at].size() < 2 || words[at][0] != '-') return words[at];
+    }
+  } catch (Fault& fault) {
+    if (!fault_) fault_ = std::move(fault.error);
+  }
+  return {};
+}
+
+void SbatchOptions::add_script(const Site& site, Lines script) {
+  constexpr std::string_view kDirective = "#SBATCH";
+  bool commands = false;
+  while (!fault_ && script.next()) {
+    const std::string_view line = script.trimmed();
+    commands = commands || (!line.empty() && line[0] != '#');
+    if (!line.starts_with(kDirective)) continue;
+    if (commands || script.line[0] != '#') {
+      site.warn(
+          "has no effect: sbatch reads #SBATCH only at the start of a line, before the first "
+          "command",
+          site.at(script.number));
+      if (commands) return;
+      continue;
+    }
+    const std::string other = add(shell_words(line.substr(kDirective.size())), script.number);
+    if (other == "hetjob" || other == "packjob") {
+      not_honoured_.emplace("the further components of a heterogeneous job");
+      return;
+    }
+    if (!other.empty())
+      fault_ = {ErrorCode::kInvalidInput,
+                "Invalid value: " + ingest::quoted(other) + ": is no option",
+                {"", script.number, 0, "", "#SBATCH"}};
+  }
+}
+
+void SbatchOptions::add_defaults(const SbatchOptions& script) {
+  record_.add_defaults(script.record_);
+  not_honoured_.insert(script.not_honoured_.begin(), script.not_honoured_.end());
+  if (!fault_) fault_ = script.fault_;
+}
+
+Job& SbatchOptions::submit(Site& site, const std::string& name, int line) const {
+  Job& job = add_job(site, {}, record_["jobname"] ? record_["jobname"].text : name, line);
+  job.not_honoured.assign(not_honoured_.begin(), not_honoured_.end());
+  job.partition = record_["partition"].text;
+  job.constraint = record_["constraint"];
+  job.nodelist = record_["nodelist"];
+  job.exclude = record_["exclude"];
+  if (record_["hold"].given()) job.held_by = "--hold";
+  for (const char* key : {"nodes", "ntasks", "segment", "time", "partition", "gres"})
+    job.lines[record_[key].key] = record_[key].line;
+  if (fault_) job.invalid.push_back(*fault_);
+  try {
+    read_shape(record_, job);
+    read_amounts(site, record_, job);
+    job.seconds = record_["time"].seconds();
+  } catch (Fault& fault) {
+    job.invalid.push_back(std::move(fault.error));
+  }
+  return job;
+}
+
+Job& add_job(Site& site, Job job, std::string name, int line) {
+  job.name = std::move(name);
+  job.where = site.at(line);
+  job.role = site.role;
+  return site.jobs.emplace_back(std::move(job));
+}
+
+void add_gres(const Site& site, const Field& list, Amounts Job::*per, Job& job) {
+  const Gres asked = site.gres(list);
+  (job.*per).raise_to(asked.amounts);
+  job.gres_types.insert(job.gres_types.end(), asked.types.begin(), asked.types.end());
+}
+
+}  // namespace tessera::ingest::slurm

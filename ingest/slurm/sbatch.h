@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// The options of sbatch, in a script or on a command line, and the Job that they ask for
+// (kinds.md D5).
+//
+// An option that could change where or when a job runs is honoured or named. What sbatch would
+// refuse makes the job Invalid. Nothing of a script is run.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "ingest/slurm/site.h"
+
+namespace tessera::ingest::slurm {
+
+class SbatchOptions {
+ public:
+  /// Returns the first word that is no option, which names the script; else empty.
+  std::string add(const std::vector<std::string>& words, int line);
+  void add_script(const Site& site, Lines script);
+  /// Those of the command line go before those of the script.
+  void add_defaults(const SbatchOptions& script);
+
+  /// Adds the job to the site. `name`: if no option names it.
+  Job& submit(Site& site, const std::string& name, int line) const;
+
+ private:
+  std::size_t add_option(const std::vector<std::string>& words, std::size_t at, int line);
+
+  Record record_;
+  std::set<std::string> not_honoured_;
+  std::optional<Error> fault_;
+};
+
+/// Of the file that is being read.
+Job& add_job(Site& site, Job job, std::string name, int line);
+/// Adds "gpu:h100:4" to one of the job's amounts.
+void add_gres(const Site& site, const Field& list, Amounts Job::*per, Job& job);
+
+}  // namespace tessera::ingest::slurm

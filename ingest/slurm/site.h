@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+// Site: what the files of a Slurm cluster say, before it becomes nodes, topologies and workloads.
+//
+// The readers of this folder fill it in any order. One thread. A host list of a few bytes names
+// many hosts, so all lists of one input share a budget.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ingest/objects/read_context.h"
+#include "ingest/slurm/record.h"
+
+namespace tessera::ingest::slurm {
+
+using topology::Amounts;
+using topology::Symbol;
+using Hosts = std::vector<Symbol>;
+
+// Labels of nodes. The name of a partition, feature or type follows.
+inline const std::string kPartitionLabel = "slurm.partition/", kFeatureLabel = "slurm.feature/",
+                         kGresLabel = "slurm.gres/";
+
+Symbol memory_resource();
+/// A node has kJobSlots of it. A job takes one, an exclusive job all.
+Symbol slots_resource();
+inline constexpr std::int64_t kJobSlots = 1000;
+
+struct Gres {
+  Amounts amounts;
+  std::vector<std::string> types;  // "gpu.h100"
+};
+
+struct NodeState {
+  enum class Load : std::uint8_t { kIdle, kSome, kFull, kClosed };  // kClosed: whatever runs there
+  Load load = Load::kIdle;
+  bool down = false, drained = false;
+};
+
+/// What one line says of each of its nodes. What it does not say is absent.
+struct NodeFacts {
+  enum class Source : std::uint8_t {
+    kConfiguration,
+    kDownNodes,
+    kSinfo,
+    kScontrol
+  };  // the later wins
+  Source source = Source::kConfiguration;
+  Hosts hosts;
+  std::optional<std::int64_t> cpus, memory, used_cpus, used_memory, weight;
+  std::optional<Gres> gres, used_gres;
+  std::optional<std::vector<std::string>> features;
+  std::optional<NodeState> state;
+};
+
+struct Partition {
+  Hosts hosts;  // also ALL and names of node sets
+  std::string topology;
+  bool is_default = false, stopped = false, exclusive = false, exclusive_blocks = false;
+  std::optional<std::int64_t> max_seconds, max_nodes, memory_per_cpu, memory_per_node;
+};
+
+/// A switch, block, ring or torus.
+struct Unit {
+  Symbol name;
+  Hosts hosts, children;
+  Where where;
+};
+
+struct WrittenLayout {
+  enum class Kind : std::uint8_t { kBlock, kTree, kRing, kTorus, kFlat };
+  std::string name;
+  Kind kind = Kind::kFlat;
+  bool is_default = false, of_yaml = false;
+  std::vector<Unit> units = {};  // in the order of the file
+  std::set<std::int64_t> block_sizes = {};
+  Where where = {};
+  bool of_links = false;  // topograph's graph: units of one name add up, and have no order
+};
+inline constexpr const char* kLayoutWords[] = {"block", "tree", "ring", "torus3d", "flat"};
+
+/// What a job asks for. 0: it does not say.
+struct Job {
+  std::string name, partition;
+  Where where;
+  Role role = Role::kState;
+  std::int64_t nodes = 0, tasks = 0, tasks_per_node = 0, segment = 0, switches = 0;
+  Amounts per_node, per_task, per_gpu, per_job;
+  std::int64_t memory_per_cpu = 0;
+  std::vector<std::string> gres_types;
+  bool exclusive = false, exclusive_blocks = false, spread = false, consolidate = false;
+  Field constraint, nodelist, exclude;
+  std::optional<std::int64_t> seconds;
+  std::int64_t priority = 0;
+  std::optional<std::int64_t> submitted, started, ended;  // nanoseconds
+  bool has_id = false, of_history = false;
+  std::map<std::string, int> lines;                 // of its options
+  std::vector<std::pair<Symbol, Amounts>> running;  // by host
+  bool gres_unknown = false;                        // of `running`
+  std::string held_by;
+  std::vector<std::string> not_honoured;
+  std::vector<Error> invalid;
+};
+
+struct Site {
+  ReadContext& context;
+  std::int64_t names_left;
+  std::string file = {};  // that is being read
+  Role role = Role::kState;
+  bool in_trace = false;
+
+  std::vector<NodeFacts> nodes = {};
+  std::map<std::string, Partition> partitions = {};
+  Record settings = {};  // of the whole cluster
+  std::map<std::string, Record> node_sets = {};
+  std::map<std::pair<std::string, bool>, WrittenLayout> layouts = {};  // by name and of_yaml
+  std::vector<std::pair<Hosts, Field>> joins = {};                  // Topology=NAME:UNIT of nodes
+  std::vector<std::pair<Symbol, topology::Labels>> instances = {};  // of topograph
+  std::deque<Job> jobs = {};
+  std::map<std::string, Where> included = {};  // by the name of the file
+  std::map<std::string, int> errors_of_file = {};
+  std::string history_fault = {};  // why a history cannot be compared
+
+  /// Runs `read`. False: it threw a Fault, which is an error of the context now.
+  bool attempt(int line, const std::function<void()>& read);
+  Where at(int line) const { return {file, line, 0, "", ""}; }
+  void warn(std::string message, Where where = {}) const;
+  /// "3 nodes WHAT: n[1-3]"; silent without any.
+  void warn_of(const Hosts& hosts, const char* one, const char* many,
+               const std::string& rest) const;
+
+  /// Takes from the budget.
+  void spend(const Field& field, std::size_t names);
+  Hosts hosts(const Field& list);
+  /// "gpu:h100:4(S:0-1),nic:2"
+  Gres gres(const Field& list) const;
+  /// "cpu=16,mem=62.50G,gres/gpu=4", as cpu, memory and generic resources.
+  Amounts tres(const Field& list) const;
+  WrittenLayout& layout(const std::string& name, WrittenLayout::Kind kind, bool of_yaml, int line);
+};
+
+inline std::int64_t divided_up(std::int64_t amount, std::int64_t by) {
+  return amount / by + (amount % by > 0 ? 1 : 0);
+}
+
+std::string folded(const Hosts& hosts);
+/// The key of a label: what a key cannot hold becomes a hash.
+std::string label_key(const std::string& prefix, std::string_view name);
+/// The name of an object, in the same way.
+std::string object_name(const std::string& name);
+
+}  // namespace tessera::ingest::slurm

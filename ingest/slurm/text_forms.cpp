@@ -1,0 +1,233 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "ingest/fields/field_text.h"
+#include "ingest/slurm/conf_text.h"
+#include "ingest/slurm/forms.h"
+#include "ingest/slurm/job_records.h"
+#include "ingest/slurm/node_records.h"
+#include "ingest/slurm/sbatch.h"
+#include "ingest/values/source_text.h"
+#include "topology/text/wording.h"
+
+namespace tessera::ingest::slurm {
+namespace {
+
+enum class TextForm : std::uint8_t { kOther, kScript, kConf, kSinfo, kSacct, kJobs, kSession };
+
+/// What follows the prompt "$ ", "me@login:~$ " or "[me@login ~]# ".
+std::optional<std::string_view> command_of(std::string_view line) {
+  const std::size_t end = std::min(line.find("$ "), line.find("# "));
+  const std::string_view prompt = line.substr(0, end);
+  const bool named =
+      prompt.find('@') != std::string_view::npos &&
+      prompt.find_first_of(prompt.ends_with(']') ? "\"=#" : "\"=# ") == std::string_view::npos;
+  if (end != std::string_view::npos && (named || line.starts_with("$ ")))
+    return line.substr(end + 2);
+  return line == "$" ? std::optional<std::string_view>("") : std::nullopt;
+}
+
+std::vector<std::string> cells_of(std::string_view line, bool bars) {
+  std::vector<std::string> cells = split(line, bars ? "|" : " \t", bars);
+  for (std::string& cell : cells) cell = std::string(Lines{"", 0, cell}.trimmed());
+  return cells;
+}
+
+TextForm table_form(std::string_view header) {
+  if (header.find_first_of("\"{[=") != std::string_view::npos ||
+      header.find(": ") != std::string_view::npos)
+    return TextForm::kOther;
+  const std::vector<std::string> names = split(header, " \t|");
+  const auto has = [&](const char* name) {
+    return std::find(names.begin(), names.end(), name) != names.end();
+  };
+  if (has("JobID") || has("JobIDRaw")) return TextForm::kSacct;
+  if (has("JOBID")) return TextForm::kJobs;
+  return has("NODELIST") || has("HOSTNAMES") ? TextForm::kSinfo : TextForm::kOther;
+}
+
+/// Moves `text` to the header of a table.
+TextForm form_of(Lines& text) {
+  constexpr std::size_t kLookedAt = 1 << 20;
+  Lines head{text.rest.substr(0, kLookedAt), text.number};
+  while (head.next() && (head.trimmed().empty() || head.trimmed()[0] == '#')) {
+    if (head.line.starts_with("#SBATCH")) return TextForm::kScript;
+  }
+  const std::string_view line = head.trimmed();
+  if (line.empty() || line[0] == '{' || line[0] == '-' || line[0] == '#') return TextForm::kOther;
+  if (command_of(line)) return TextForm::kSession;
+  if (line.starts_with("JobId=")) return TextForm::kJobs;
+  const std::size_t sign = line.find_first_of("=:\"[");
+  if ((sign != std::string_view::npos && line[sign] == '=') ||
+      lower_case(line.substr(0, 8)) == "include ")
+    return !text.rest.starts_with("#!") && has_conf_lines(text) ? TextForm::kConf
+                                                                : TextForm::kOther;
+  // With -l a date comes first.
+  if (table_form(line) == TextForm::kOther && split(line, " :").size() == 7) head.next();
+  const TextForm form = table_form(head.trimmed());
+  while (form != TextForm::kOther && text.number < head.number) text.next();
+  return form;
+}
+
+void check_columns(Site& site, const Record& header, bool history, bool bars) {
+  if (!history) {
+    if (!header["state statecomplete"] && header["nodesaiot nodesai reason"])
+      Field{"STATE", "", 0}.refuse(
+          "this output of sinfo does not say what each node does: use plain sinfo");
+    return;
+  }
+  const std::string lacks = !bars                               ? "| between its columns"
+                            : !header["start"]                  ? "column Start"
+                            : !header["end elapsed elapsedraw"] ? "column End"
+                                                                : "";
+  const std::string weak = !header["submit eligible"]                       ? "column Submit"
+                           : !header["alloctres reqtres allocgres reqgres"] ? "column AllocTRES"
+                                                                            : "";
+  if (!(lacks + weak).empty())
+    site.history_fault = site.file + " has no " + (lacks.empty() ? weak : lacks);
+  if (!lacks.empty()) Field().refuse("the " + lacks + " (right: " + kSacctCommand + ")");
+}
+
+void read_table(Site& site, Lines text, bool history) {
+  const std::string_view header = text.trimmed();
+  const bool bars = header.find('|') != std::string_view::npos;
+  const std::vector<std::string> names = cells_of(header, bars);
+  Record columns;
+  for (const std::string& name : names) columns.set({name, name, text.number});
+  check_columns(site, columns, history, bars);
+  // What people wrote may hold the separator.
+  const auto free =
+      std::find_if(names.begin(), names.end(),
+                   [](const std::string& name) {
+                     return name == "Constraints" || name == "JobName" || name == "REASON";
+                   }) -
+      names.begin();
+  while (text.next()) {
+    if (text.trimmed().empty() || text.trimmed() == header) continue;
+    site.attempt(text.number, [&] {
+      std::vector<std::string> cells = cells_of(text.trimmed(), bars);
+      if (const auto more = std::ssize(cells) - std::ssize(names);
+          more > 0 && free < std::ssize(names)) {
+        const auto first = cells.begin() + free;
+        *first = joined(std::vector(first, first + more + 1), "|");
+        cells.erase(first + 1, first + more + 1);
+      }
+      if (cells.size() + 1 == names.size() && names.back() == "NODELIST") cells.emplace_back();
+      if (cells.size() != names.size())
+        Field{"", std::string(text.trimmed()), 0}.refuse(
+            "has " + counted(std::ssize(cells), "column", "columns") + ", the header " +
+            std::to_string(names.size()));
+      Record row;
+      for (std::size_t i = 0; i < names.size(); ++i)
+        row.set({names[i], std::move(cells[i]), text.number});
+      history ? read_past_job(site, row, text.number)
+              : read_nodes(site, row, NodeFacts::Source::kSinfo);
+    });
+  }
+}
+
+std::string stem_of(const std::string& path) {
+  const std::string name = path.substr(path.rfind('/') + 1);
+  return name.substr(0, name.find('.'));
+}
+
+void read_form(Site& site, TextForm form, const Lines& text, const std::string& topology) {
+  if (form == TextForm::kSacct && !site.in_trace)
+    return site.warn("is history, and counts only with simulate --trace", site.at(text.number));
+  if (form != TextForm::kSacct && site.in_trace)
+    return site.warn("is no history, and does not count with --trace", site.at(text.number));
+  if (form == TextForm::kJobs)
+    Field().refuse("the output of squeue --json: this form of it is not read");
+  if (form == TextForm::kConf) return read_conf(site, text, topology);
+  if (form != TextForm::kScript) return read_table(site, text, form == TextForm::kSacct);
+  SbatchOptions options;
+  options.add_script(site, text);
+  options.submit(site, stem_of(site.file), 1);
+}
+
+class SessionReader {
+ public:
+  explicit SessionReader(Site& site) : site_(site) {}
+
+  void read(Lines text) {
+    while (text.next()) {
+      const std::vector<std::string> words = shell_words(command_of(text.trimmed()).value_or(""));
+      Lines output{text.rest, text.number};
+      for (Lines next = text; next.next() && !command_of(next.trimmed());) text = next;
+      output.rest.remove_suffix(text.rest.size());
+      if (!words.empty()) site_.attempt(output.number, [&] { take(words, output); });
+    }
+  }
+
+ private:
+  static std::string file_name(const std::string& path) { return path.substr(path.rfind('/') + 1); }
+
+  void take(const std::vector<std::string>& words, Lines output) {
+    if (words[0] == "sbatch" && !site_.in_trace)
+      return submit({words.begin() + 1, words.end()}, output);
+    const int line = output.number;
+    const TextForm form = form_of(output);
+    if (form == TextForm::kScript || output.rest.starts_with("#!")) {
+      (scripts_[file_name(words.back())] = {}).add_script(site_, output);
+    } else if (form != TextForm::kOther && form != TextForm::kJobs) {
+      read_form(site_, form, output,
+                words.size() == 4 && words[2].starts_with("topo") &&
+                        words[3].find('=') == std::string::npos
+                    ? words[3]
+                    : "");
+    } else if (output.rest.starts_with('{') || words.back().ends_with("topology.yaml")) {
+      read_inner_objects(site_, output.rest,
+                         site_.file + " (below line " + std::to_string(line) + ")");
+    } else {
+      site_.warn("what " + ingest::quoted(words[0]) + " did or printed is not read",
+                 site_.at(line));
+    }
+  }
+
+  void submit(const std::vector<std::string>& words, Lines output) {
+    SbatchOptions options;
+    const std::string script = options.add(words, output.number);
+    if (const auto shown = scripts_.find(file_name(script)); shown != scripts_.end()) {
+      options.add_defaults(shown->second);
+    } else if (!script.empty()) {
+      site_.warn("the log does not show " + ingest::quoted(script) +
+                     ": only the options of this line count",
+                 site_.at(output.number));
+    }
+    Job& job = options.submit(site_, script.empty() ? "wrap" : stem_of(script), output.number);
+    while (output.next()) {
+      if (!output.trimmed().starts_with("Submitted batch job ")) continue;
+      job.name = split(output.trimmed(), " ")[3];
+      job.has_id = true;
+    }
+  }
+
+  Site& site_;
+  std::map<std::string, SbatchOptions> scripts_;
+};
+
+}  // namespace
+
+bool read_text_form(Site& site, std::string_view text) {
+  Lines lines{text};
+  const bool named = site.file.ends_with(".sbatch") || site.file.ends_with(".slurm");
+  const TextForm form = named ? TextForm::kScript : form_of(lines);
+  if (form == TextForm::kOther) return false;
+  // Old files hold names and comments in other encodings. What is kept must be UTF-8.
+  std::string ascii;
+  if (reader::find_bad_byte(text)) {
+    ascii = text;
+    std::replace_if(
+        ascii.begin(), ascii.end(), [](char c) { return c == 0 || (c & 0x80) != 0; }, '?');
+    const int header = std::exchange(lines, {ascii}).number;
+    while (lines.number < header) lines.next();
+  }
+  site.attempt(std::max(lines.number, 1), [&] {
+    form == TextForm::kSession ? SessionReader(site).read(lines) : read_form(site, form, lines, "");
+  });
+  return true;
+}
+
+}  // namespace tessera::ingest::slurm
