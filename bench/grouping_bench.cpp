@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Grouping 100,000 workloads of eight kinds on one core: from JSON text to named gangs.
+// Grouping 100,000 workloads of eight kinds, or of a declared kind, on one core: from JSON text to
+// named gangs.
 #include <benchmark/benchmark.h>
 
 #include <array>
@@ -51,8 +52,28 @@ std::string mixed_workloads() {
   return text;
 }
 
-void group_mixed(benchmark::State& state) {
-  const std::string text = mixed_workloads();
+/// Three roles each, with a level, a fallback and a classifier.
+std::string declared_workloads() {
+  std::string text =
+      R"({"apiVersion":"kai.scheduler/v1","kind":"ResourceInterface","metadata":{"name":"w"},"spec":{)"
+      R"("targetGVK":{"group":"x.io","version":"v1","kind":"W"},"gangScheduling":{"podGroups":[{)"
+      R"("name":"main","topology":"t","subgroups":[{"foreach":".spec.roles[] as $r",)"
+      R"("componentName":"$r.name","minReplicasPath":["$r.min","$r.size"],"replicasPath":"$r.size",)"
+      R"("required":"rack","podClassifier":{"matchExpressions":[)"
+      R"({"key":"role","operator":"Equals","valuePath":"$r.name"}]}}]}]}}})";
+  for (std::size_t i = 0; i < kMixedWorkloads; ++i) {
+    text +=
+        "\n"
+        R"({"apiVersion":"x.io/v1","kind":"W","metadata":{"name":"w)" +
+        std::to_string(i) +
+        R"("},"spec":{"roles":[{"name":"head","size":1},{"name":"prefill","size":4},)"
+        R"({"name":"decode","size":16,"min":8}]}})";
+  }
+  return text;
+}
+
+void group_workloads(benchmark::State& state, std::string (*make)()) {
+  const std::string text = make();
   const config::Settings settings = config::built_in_settings();
   reader::Cutting cutting;
   cutting.threads = 1;
@@ -66,8 +87,11 @@ void group_mixed(benchmark::State& state) {
 }
 
 [[maybe_unused]] const auto* const kGroupingRow =
-    benchmark::RegisterBenchmark("BM_GroupMixed/one core/100000", group_mixed)
+    benchmark::RegisterBenchmark("BM_GroupMixed/one core/100000", group_workloads, mixed_workloads)
         -> Unit(benchmark::kMillisecond);
+[[maybe_unused]] const auto* const kDeclaredRow =
+    benchmark::RegisterBenchmark("BM_GroupDeclared/one core/100000", group_workloads,
+                                 declared_workloads) -> Unit(benchmark::kMillisecond);
 
 }  // namespace
 

@@ -46,6 +46,7 @@ constexpr TargetRow kTargets[] = {
     {"BM_ReadYamlNodes", 0, "", {40, 0, 0}},
     {"BM_ReadJsonNodes", 0, "", {100, 0, 0}},
     {"BM_ReadCompactNodes", 0, "", {100, 0, 0}},
+    {"BM_GroupDeclared", 0, "", {3'000'000, 0, 0}},
     {"BM_GroupMixed", 0, "", {5'000'000, 0, 0}},
     {"BM_ReadMemory", 0, "", {6'000, 0, 0}},
     {"BM_Engine", 100'000, "actors", {50'000, 0, 0}},

@@ -114,6 +114,7 @@ struct TreeEvidence {
   std::string pod_set;          // that is short there
   std::int64_t need = 0, fits = 0;               // pods of it
   std::int64_t beside = 0, siblings_needed = 0;  // as in solver::TreeReasons
+  std::int64_t all_pods = 0, most_domains = 0;   // of maxDomains; `need` is an even part then
   bool several_topologies = false;               // groups above may bind it in another topology
   std::vector<std::string> blocked_by;           // siblings in its way; of slices: none
   std::vector<std::uint32_t> hosts;              // of the best domain; without one, all

@@ -68,6 +68,12 @@ TreeEvidence by_names(const Planner::TreeProblem& of, const solver::TreeReasons&
       topology.levels[static_cast<std::size_t>(reasons.level.level)];
   told.level = level.alias.empty() ? level.label.str() : level.alias;
   told.topology = topology.name;
+  if (const solver::GangGroup& own = of.gang.groups[group];
+      own.max_domains.level &&
+      topology.find_level(own.max_domains.level->view()) == reasons.level.level) {
+    told.all_pods = own.min_pods;
+    told.most_domains = own.max_domains.most;
+  }
   if (reasons.best)
     told.best = problem.runs_of(reasons.level).path_text(reasons.level.level, *reasons.best);
   return told;

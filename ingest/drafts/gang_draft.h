@@ -74,6 +74,8 @@ struct GroupDraft {
   std::optional<std::int64_t> min_children;         // nothing: all
   std::shared_ptr<const WrittenTopology> topology;  // null: no level
   solver::GroupExclusive exclusive;
+  solver::GroupSpread spread;  // like the next, only of a gang that was read whole
+  solver::GroupMaxDomains max_domains;
   std::optional<std::int64_t> segment;  // its number, if it is one
   std::int64_t segment_size = 0;        // of the segments below it
   bool topology_of_pod_sets =

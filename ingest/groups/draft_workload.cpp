@@ -161,12 +161,17 @@ GroupDraft draft_of_group(const solver::Gang& gang, std::uint32_t g, GangShape& 
   } else if (group.pods_end == group.pods_begin + 1 && group.running.empty()) {
     draft = leaf_of(shape, group.pods_begin);
   } else {
-    add_given_role(shape, group.name);
+    add_given_role(shape, group.name).counted = group.pods_end > group.pods_begin;
     draft = leaf_of(shape, shape.roles.size() - 1);
+    draft.count = std::ssize(group.running);
+    for (std::uint32_t p = group.pods_begin; p < group.pods_end; ++p)
+      draft.count += gang.pod_sets[p].count;
   }
   draft.name = group.name;
   draft.min_pods = group.min_pods;
   draft.exclusive = group.exclusive;
+  draft.spread = group.spread;
+  draft.max_domains = group.max_domains;
   if (group.topology.required || group.topology.preferred)
     draft.topology = std::make_shared<WrittenTopology>(WrittenTopology{group.topology, {}});
   for (std::uint32_t c = g + 1; c < group.end; c = gang.groups[c].end)

@@ -261,7 +261,7 @@ void Linker::name_all() {
       unnamed.push_back(&linked);
     }
   }
-  std::sort(unnamed.begin(), unnamed.end(), [](const Linked* a, const Linked* b) {
+  std::stable_sort(unnamed.begin(), unnamed.end(), [](const Linked* a, const Linked* b) {
     const core::Origin &x = a->workload.origin, &y = b->workload.origin;
     return std::tie(a->workload.namespace_name, x.kind, x.name, x.api_version, x.replica) <
            std::tie(b->workload.namespace_name, y.kind, y.name, y.api_version, y.replica);
@@ -290,7 +290,7 @@ std::int64_t Linker::time_of_new_objects() const {
 LinkedWorkloads Linker::store() {
   std::vector<Linked*> sorted;
   for (Linked& linked : linked_) sorted.push_back(&linked);
-  std::sort(sorted.begin(), sorted.end(), [](const Linked* a, const Linked* b) {
+  std::stable_sort(sorted.begin(), sorted.end(), [](const Linked* a, const Linked* b) {
     return std::tie(a->workload.namespace_name, a->workload.name) <
            std::tie(b->workload.namespace_name, b->workload.name);
   });

@@ -21,10 +21,10 @@ std::int64_t PastTimes::run() const {
 }
 
 PastTimes times_of_workload(reader::Value workload) {
-  constexpr std::int64_t kNano = 1'000'000'000, kYear2100 = 4'102'444'800 * kNano;
+  constexpr std::int64_t kNano = 1'000'000'000, kYear2070 = 3'155'760'000 * kNano;
   const auto time = [&](reader::Value text) {
     const std::optional<std::int64_t> read = parse_timestamp(text.text());
-    return read >= 0 && read < kYear2100 ? read : std::nullopt;
+    return read >= 0 && read < kYear2070 ? read : std::nullopt;
   };
   const reader::Value status = workload["status"];
   const auto since = [&](const char* type) {

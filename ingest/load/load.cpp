@@ -77,7 +77,9 @@ class Loader::State : public reader::Sink {
   void object(const reader::Object& object) override;
   void error(Error error) override { context_.errors.push_back(std::move(error)); }
   bool plain_text(std::string_view text, std::string_view file) override {
-    return slurm_.read(text, file, role, in_trace);
+    const bool known = slurm_.read(text, file, role, in_trace);
+    if (known) ++objects_;
+    return known;
   }
   Loaded finish();
 
@@ -127,7 +129,9 @@ void Loader::State::object(const reader::Object& object) {
     trace_line(object);
   } else if (root["object"].is(reader::Type::kMap) && root["type"] && !root["kind"]) {
     watch_event(object);
-  } else if (!slurm_.read(object)) {
+  } else if (slurm_.read(object)) {
+    ++objects_;
+  } else {
     apply(object, Action::kApply);
   }
 }
@@ -326,7 +330,8 @@ Loaded Loader::State::finish() {
   loaded.kept_fields = std::move(kept_fields_);
   loaded.notes.insert(loaded.notes.end(), notes_.begin(), notes_.end());
   loaded.notes.insert(loaded.notes.end(), linked.notes.begin(), linked.notes.end());
-  if (!inventory.has_queues && objects_ > 0) loaded.notes.emplace_back("no queues in the input");
+  if (!inventory.has_queues && objects_ > 0 && !slurm_.any())
+    loaded.notes.emplace_back("no queues in the input");
   loaded.inventory = std::move(inventory);
   loaded.to_place = std::move(linked.to_place);
   loaded.settled_request = std::move(linked.settled_request);

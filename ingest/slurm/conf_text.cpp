@@ -93,7 +93,7 @@ class ConfReader {
       (goes_on ? words.back() : words.emplace_back()) += word;
     }
     if (key == "include" && words.size() > 1)
-      site_.included[words[1].substr(words[1].rfind('/') + 1)] = site_.at(number);
+      site_.included[base_name(words[1])] = site_.at(number);
     Record record;
     for (const std::string& word : words) {
       const std::size_t sign = word.find('=');

@@ -124,7 +124,7 @@ const JobWorkloads::Pool& JobWorkloads::pool_of(Job& job) {
     if (asked.empty() && (partition.is_default || site_.partitions.size() == 1)) name = own;
   }
   const auto found = site_.partitions.find(name);
-  if (found == site_.partitions.end() && !name.empty() && !names.empty())
+  if (found == site_.partitions.end() && !name.empty() && !names.empty() && !job.of_history)
     Field{"--partition", name, 0}.refuse(
         "there is no such partition (right: " + shown_names(names) + ")" +
         site_.context.speller.did_you_mean(name, names));
@@ -234,7 +234,7 @@ solver::Gang JobWorkloads::gang_in(Job& job, const Pool& pool) {
 core::Workload JobWorkloads::workload_of(Job& job) {
   core::Workload workload;
   workload.namespace_name = kNamespace;
-  workload.origin = {"slurm.tessera.dev/v1alpha1", std::string(kSlurmJobKind), job.name, ""};
+  workload.origin = {kApiVersion, std::string(kSlurmJobKind), job.name, ""};
   workload.where = job.where;
   workload.priority = job.priority;
   workload.made = workload.created = job.submitted.value_or(INT64_MIN);

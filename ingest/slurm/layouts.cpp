@@ -138,7 +138,7 @@ void add_aggregates(const WrittenLayout& written, const std::vector<std::size_t>
     Level level{word, word, {}, size};
     for (const std::size_t block : blocks) {
       const std::string number = std::to_string(block / run);
-      level.values.emplace_back(std::string(digits - number.size(), '0') + number);
+      level.values.emplace_back(word + "-" + std::string(digits - number.size(), '0') + number);
     }
     layout.levels.insert(layout.levels.begin(), std::move(level));
   }

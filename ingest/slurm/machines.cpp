@@ -17,6 +17,18 @@ void mark(topology::NodeRecord& node, Symbol label) {
   node.labels.set(label, kTrue);
 }
 
+/// The least that a source says: only some take off what is set aside for the system.
+std::optional<std::int64_t> size_of(const Machine& machine,
+                                    std::optional<std::int64_t> NodeFacts::*field) {
+  const NodeFacts* best = nullptr;
+  for (const NodeFacts* each : machine.facts) {
+    if (each->*field && (best == nullptr ||
+                         std::tie(each->rough, each->*field) < std::tie(best->rough, best->*field)))
+      best = each;
+  }
+  return best == nullptr ? std::nullopt : best->*field;
+}
+
 /// Those that a line describes. If nothing describes any node: all that are named.
 std::vector<const Hosts*> lists_of_nodes(const Site& site, const std::vector<Layout>& layouts,
                                          const Hosts& instances) {
@@ -112,15 +124,15 @@ void Machines::describe(const Machine& machine) {
   topology::NodeRecord& own = node(machine);
   const Gres* gres = machine.get(&NodeFacts::gres);
   if (machine.made) {
-    const std::int64_t* cpus = machine.get(&NodeFacts::cpus);
+    const auto cpus = size_of(machine, &NodeFacts::cpus);
     own.ready = true;
     own.labels.set(topology::hostname_label(), own.name);
     if (gres != nullptr) own.allocatable = gres->amounts;
-    if (cpus != nullptr) own.allocatable.set(topology::cpu_resource(), 1000 * *cpus);
-    if (const std::int64_t* bytes = machine.get(&NodeFacts::memory))
+    if (cpus) own.allocatable.set(topology::cpu_resource(), 1000 * *cpus);
+    if (const auto bytes = size_of(machine, &NodeFacts::memory))
       own.allocatable.set(memory_resource(), *bytes);
     own.allocatable.set(topology::pods_resource(),
-                        cpus == nullptr && own.allocatable.empty() ? 1 : kJobSlots);
+                        !cpus && own.allocatable.empty() ? 1 : kJobSlots);
   } else if (own.labels.find(topology::hostname_label()) != machine.name) {
     own.labels.set(Symbol(kNameLabel), machine.name);
   }

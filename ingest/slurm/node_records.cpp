@@ -36,6 +36,7 @@ void read_sizes(const Site& site, const Record& record, NodeFacts& facts) {
   if (record["gres"].given() || whole) facts.gres = site.gres(record["gres"]);
   const Field& features = record["availablefeatures availfeatures features feature activefeatures"];
   if (features.given() || whole) facts.features = split(features ? features.text : "", ",");
+  facts.rough = record["cpus"].text.ends_with('+') || record["memory"].text.ends_with('+');
   facts.weight = record["weight"].size(1);
 }
 

@@ -84,10 +84,10 @@ std::optional<std::int64_t> Field::seconds() const {
 
 std::optional<std::int64_t> Field::instant() const {
   if (!*this || text == "0") return std::nullopt;
-  constexpr std::int64_t kNano = 1'000'000'000, kYear2100 = 4'102'444'800;
+  constexpr std::int64_t kNano = 1'000'000'000, kYear2070 = 3'155'760'000;
   const auto number = topology::parse_digits(text);
   const auto time = number ? topology::saturating_mul(*number, kNano) : parse_timestamp(text + "Z");
-  if (time < 0 || time > kYear2100 * kNano)
+  if (time < 0 || time > kYear2070 * kNano)
     refuse("must be a time such as 2026-01-05T10:00:00, or seconds since 1970");
   return time;
 }

@@ -59,7 +59,8 @@ Hosts Site::hosts(const Field& list) {
   const auto names =
       encode::expand_hosts(joined(split(list.text, " \t\n"), ","), static_cast<std::size_t>(most));
   if (!names) {
-    names_left -= most / 10;  // it may have been expanded nearly to its end
+    // It may have been expanded nearly to its end.
+    if (list.text.find('[') != std::string::npos) names_left -= most / 10;
     const std::string& why = names.error().message;
     const int column = names.error().where.column;
     list.refuse(column == 0 ? why
@@ -76,7 +77,10 @@ Hosts Site::hosts(const Field& list) {
     };
     if (std::any_of(name.begin(), name.end(), is_odd))
       list.refuse("a name has only letters, digits and - . _ :");
-    all.emplace_back(name);
+    const Symbol known = Symbol::find(name);
+    if (known.empty() && --new_names_left < 0)
+      list.refuse("the Slurm files name too many different hosts");
+    all.push_back(known.empty() ? Symbol(name) : known);
   }
   return all;
 }

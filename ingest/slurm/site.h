@@ -55,6 +55,7 @@ struct NodeFacts {
   Source source = Source::kConfiguration;
   Hosts hosts;
   std::optional<std::int64_t> cpus, memory, used_cpus, used_memory, weight;
+  bool rough = false;  // "16+": the sizes are those of its smallest node
   std::optional<Gres> gres, used_gres;
   std::optional<std::vector<std::string>> features;
   std::optional<NodeState> state;
@@ -112,7 +113,8 @@ struct Job {
 struct Site {
   ReadContext& context;
   std::int64_t names_left;
-  std::string file = {};  // that is being read
+  std::int64_t new_names_left = names_left / 16;  // they stay for ever, as symbols
+  std::string file = {};                          // that is being read
   Role role = Role::kState;
   bool in_trace = false;
 
@@ -126,6 +128,7 @@ struct Site {
   std::deque<Job> jobs = {};
   std::map<std::string, Where> included = {};  // by the name of the file
   std::map<std::string, int> errors_of_file = {};
+  bool has_history = false;
   std::string history_fault = {};  // why a history cannot be compared
 
   /// Runs `read`. False: it threw a Fault, which is an error of the context now.
@@ -148,6 +151,10 @@ struct Site {
 
 inline std::int64_t divided_up(std::int64_t amount, std::int64_t by) {
   return amount / by + (amount % by > 0 ? 1 : 0);
+}
+
+inline std::string base_name(std::string_view path) {
+  return std::string(path.substr(path.rfind('/') + 1));
 }
 
 std::string folded(const Hosts& hosts);

@@ -19,10 +19,6 @@
 namespace tessera::ingest::slurm {
 namespace {
 
-std::string base_name(std::string_view path) {
-  return std::string(path.substr(path.rfind('/') + 1));
-}
-
 /// A job that was read twice counts once: as it runs, else as it was read last. Different jobs of
 /// one name get numbers.
 void name_jobs(std::deque<Job>& jobs) {
@@ -117,9 +113,10 @@ void SlurmInput::add_jobs(const std::function<void(PastJob)>& past,
   constexpr std::int64_t kNano = 1'000'000'000;
   Site& site = state_->site;
   auto& objects = site.context.workload_objects;
-  const bool history = std::any_of(site.jobs.begin(), site.jobs.end(),
-                                   [](const Job& job) { return job.of_history; });
+  const bool history = site.has_history;
   if (history) std::erase_if(site.jobs, [](const Job& job) { return !job.of_history; });
+  if (history && site.jobs.empty() && site.history_fault.empty())
+    site.history_fault = "no job is in the history";
   name_jobs(site.jobs);
   std::map<std::string, std::size_t> written;  // Workloads that `-o json` made of jobs
   for (std::size_t i = 0; i < objects.size(); ++i) {

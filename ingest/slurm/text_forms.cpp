@@ -78,6 +78,7 @@ void check_columns(Site& site, const Record& header, bool history, bool bars) {
           "this output of sinfo does not say what each node does: use plain sinfo");
     return;
   }
+  site.has_history = true;
   const std::string lacks = !bars                               ? "| between its columns"
                             : !header["start"]                  ? "column Start"
                             : !header["end elapsed elapsedraw"] ? "column End"
@@ -90,7 +91,7 @@ void check_columns(Site& site, const Record& header, bool history, bool bars) {
   if (!lacks.empty()) Field().refuse("the " + lacks + " (right: " + kSacctCommand + ")");
 }
 
-void read_table(Site& site, Lines text, bool history) {
+void read_table(Site& site, Lines text, bool history, const std::string& partition) {
   const std::string_view header = text.trimmed();
   const bool bars = header.find('|') != std::string_view::npos;
   const std::vector<std::string> names = cells_of(header, bars);
@@ -106,7 +107,7 @@ void read_table(Site& site, Lines text, bool history) {
       names.begin();
   while (text.next()) {
     if (text.trimmed().empty() || text.trimmed() == header) continue;
-    site.attempt(text.number, [&] {
+    const bool good = site.attempt(text.number, [&] {
       std::vector<std::string> cells = cells_of(text.trimmed(), bars);
       if (const auto more = std::ssize(cells) - std::ssize(names);
           more > 0 && free < std::ssize(names)) {
@@ -120,28 +121,40 @@ void read_table(Site& site, Lines text, bool history) {
             "has " + counted(std::ssize(cells), "column", "columns") + ", the header " +
             std::to_string(names.size()));
       Record row;
+      row.set({"PARTITION", partition, text.number});
       for (std::size_t i = 0; i < names.size(); ++i)
         row.set({names[i], std::move(cells[i]), text.number});
       history ? read_past_job(site, row, text.number)
               : read_nodes(site, row, NodeFacts::Source::kSinfo);
     });
+    if (history && !good) site.history_fault = site.file + " has rows with errors";
   }
 }
 
 std::string stem_of(const std::string& path) {
-  const std::string name = path.substr(path.rfind('/') + 1);
+  const std::string name = base_name(path);
   return name.substr(0, name.find('.'));
 }
 
-void read_form(Site& site, TextForm form, const Lines& text, const std::string& topology) {
+/// The topology of "scontrol show topology NAME", or the partition of "sinfo -p NAME"; else empty.
+std::string subject_of(const std::vector<std::string>& words) {
+  for (std::size_t i = 1; i + 1 < words.size(); ++i) {
+    const bool names = words[0] == "sinfo" ? words[i] == "-p"
+                                           : words[0] == "scontrol" && words[i].starts_with("topo");
+    if (names && words[i + 1].find_first_of("=,|") == std::string::npos) return words[i + 1];
+  }
+  return {};
+}
+
+void read_form(Site& site, TextForm form, const Lines& text, const std::string& subject) {
   if (form == TextForm::kSacct && !site.in_trace)
     return site.warn("is history, and counts only with simulate --trace", site.at(text.number));
   if (form != TextForm::kSacct && site.in_trace)
     return site.warn("is no history, and does not count with --trace", site.at(text.number));
   if (form == TextForm::kJobs)
     Field().refuse("the output of squeue --json: this form of it is not read");
-  if (form == TextForm::kConf) return read_conf(site, text, topology);
-  if (form != TextForm::kScript) return read_table(site, text, form == TextForm::kSacct);
+  if (form == TextForm::kConf) return read_conf(site, text, subject);
+  if (form != TextForm::kScript) return read_table(site, text, form == TextForm::kSacct, subject);
   SbatchOptions options;
   options.add_script(site, text);
   options.submit(site, stem_of(site.file), 1);
@@ -162,21 +175,14 @@ class SessionReader {
   }
 
  private:
-  static std::string file_name(const std::string& path) { return path.substr(path.rfind('/') + 1); }
-
   void take(const std::vector<std::string>& words, Lines output) {
-    if (words[0] == "sbatch" && !site_.in_trace)
-      return submit({words.begin() + 1, words.end()}, output);
+    if (words[0] == "sbatch") return submit({words.begin() + 1, words.end()}, output);
     const int line = output.number;
     const TextForm form = form_of(output);
     if (form == TextForm::kScript || output.rest.starts_with("#!")) {
-      (scripts_[file_name(words.back())] = {}).add_script(site_, output);
+      (scripts_[base_name(words.back())] = {}).add_script(site_, output);
     } else if (form != TextForm::kOther && form != TextForm::kJobs) {
-      read_form(site_, form, output,
-                words.size() == 4 && words[2].starts_with("topo") &&
-                        words[3].find('=') == std::string::npos
-                    ? words[3]
-                    : "");
+      read_form(site_, form, output, subject_of(words));
     } else if (output.rest.starts_with('{') || words.back().ends_with("topology.yaml")) {
       read_inner_objects(site_, output.rest,
                          site_.file + " (below line " + std::to_string(line) + ")");
@@ -189,7 +195,7 @@ class SessionReader {
   void submit(const std::vector<std::string>& words, Lines output) {
     SbatchOptions options;
     const std::string script = options.add(words, output.number);
-    if (const auto shown = scripts_.find(file_name(script)); shown != scripts_.end()) {
+    if (const auto shown = scripts_.find(base_name(script)); shown != scripts_.end()) {
       options.add_defaults(shown->second);
     } else if (!script.empty()) {
       site_.warn("the log does not show " + ingest::quoted(script) +
@@ -225,7 +231,8 @@ bool read_text_form(Site& site, std::string_view text) {
     while (lines.number < header) lines.next();
   }
   site.attempt(std::max(lines.number, 1), [&] {
-    form == TextForm::kSession ? SessionReader(site).read(lines) : read_form(site, form, lines, "");
+    form == TextForm::kSession && !site.in_trace ? SessionReader(site).read(lines)
+                                                 : read_form(site, form, lines, "");
   });
   return true;
 }

@@ -21,6 +21,8 @@ void add_bound_pod(const Site& site, std::string name, const std::string& job, S
   pod.header.kind = "Pod";
   pod.record.namespace_name = pod.header.namespace_name = kNamespace;
   pod.record.name = pod.header.name = std::move(name);
+  pod.header.owners.push_back(
+      {kApiVersion, std::string(kSlurmJobKind), job.empty() ? "unlisted" : job, ""});
   if (!job.empty()) pod.header.annotations.emplace(kWorkloadAnnotation, job);
   pod.record.node = topology::AskedText(node.view());
   pod.record.request = used;

@@ -9,7 +9,8 @@
 
 namespace tessera::ingest::slurm {
 
-/// The namespace of Slurm's jobs.
+// Of Slurm's jobs.
+inline constexpr const char* kApiVersion = "slurm.tessera.dev/v1alpha1";
 inline constexpr const char* kNamespace = "slurm";
 
 /// A node that does not say how much of a resource it has gets `largest`: the most that a job asks.

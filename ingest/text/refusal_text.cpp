@@ -141,6 +141,13 @@ std::string tree_text(const core::TreeEvidence& tree) {
   if (tree.cause == Cause::kQuota) return group + " fits, but its queue has no quota for it";
   if (tree.cause == Cause::kUnknown)
     return "no place for " + group + " was found within search.treeSteps";
+  if (tree.most_domains > 1) {
+    return group + " needs " + counted(tree.all_pods, "pod", "pods") + " in at most " +
+           std::to_string(tree.most_domains) + " domains of level " + tree.level +
+           ", and no division fits; for " +
+           (tree.beside > 0 ? "part " + std::to_string(tree.beside + 1) + " with " : "a part of ") +
+           std::to_string(tree.need) + ", " + room_text(tree);
+  }
   std::string out = group + " needs " + counted(tree.need, "pod", "pods");
   const bool named = tree.group == "." ? tree.pod_set == "default"
                                        : ("/" + tree.group).ends_with("/" + tree.pod_set);

@@ -52,6 +52,11 @@ class GangTreeView {
       out["exclusive"] = {
           {"level", group.exclusive.level->view()},
           {"scope", solver::kScopeNames[static_cast<std::size_t>(group.exclusive.scope)]}};
+    if (group.spread.level)
+      out["spread"] = {{"level", group.spread.level->view()}, {"most", group.spread.most}};
+    if (group.max_domains.level)
+      out["maxDomains"] = {{"level", group.max_domains.level->view()},
+                           {"most", group.max_domains.most}};
     if (group.is_leaf()) add_role(group, out);
     for (const GroupDraft& child : group.children) out["children"].push_back(json(child));
     return out;
@@ -85,6 +90,10 @@ class GangTreeView {
     if (group.prefers_near && !group.topology)
       parts.emplace_back("preferred the level above the host");
     if (group.exclusive.level) parts.push_back("exclusive " + group.exclusive.level->str());
+    if (group.spread.level) parts.push_back("spread over " + group.spread.level->str());
+    if (group.max_domains.level)
+      parts.push_back("at most " + std::to_string(group.max_domains.most) + " of " +
+                      group.max_domains.level->str());
     if (group.is_leaf()) {
       const solver::TopologyRequest& request = shape_.roles[group.role].pods.topology;
       for (const solver::SliceLayer& layer : request.layers)

@@ -33,17 +33,17 @@ std::vector<Block> blocks(const std::string& readme) {
   return out;
 }
 
-/// Times differ from run to run.
+/// Times, and the decisions a second of `simulate`, differ from run to run.
 std::string without_times(const std::string& text) {
-  return std::regex_replace(text, std::regex("[0-9.]+ (ns|us|ms|s)\\b"), "TIME");
+  return std::regex_replace(text, std::regex("[0-9.]+ (ns|us|ms|s)\\b|m +[0-9,]+\n"), "TIME");
 }
 
-TEST(Readme, ShowsWhatTheCommandsPrint) {
-  const std::vector<Block> shown = blocks(read_file(source_file("README.md")));
-  EXPECT_GE(shown.size(), 4u);
+void expect_true_blocks(const std::string& page, const std::string& folder) {
+  const std::vector<Block> shown = blocks(read_file(source_file(page)));
+  EXPECT_GE(shown.size(), 3u);
   for (const Block& block : shown) {
     std::vector<std::string> arguments{"-c", "cd \"$1\" && shift && exec \"$@\"", "sh",
-                                       source_file("examples/gb200"),
+                                       source_file(folder),
                                        std::filesystem::absolute(TESSERA_BINARY).string()};
     std::istringstream words(block.command);
     for (std::string word; words >> word;) arguments.push_back(word);
@@ -52,6 +52,13 @@ TEST(Readme, ShowsWhatTheCommandsPrint) {
     EXPECT_EQ(without_times(answer.out), without_times(block.output)) << block.command << "\n"
                                                                       << answer.err;
   }
+}
+
+TEST(Readme, ShowsWhatTheCommandsPrint) { expect_true_blocks("README.md", "examples/gb200"); }
+
+TEST(Docs, ShowWhatTheCommandsPrint) {
+  expect_true_blocks("docs/slurm.md", "examples/slurm");
+  expect_true_blocks("docs/resource-interface.md", "examples");
 }
 
 /// "app/main.cpp: main()" in a page: the file, and the name behind it; empty if there is none.

@@ -33,6 +33,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     demand(!entry.workload->gang.pod_sets.empty());
     before = entry.arrival;
   }
-  demand(!loaded.trace.empty() || loaded.objects == 0 || !loaded.errors.empty());
+  demand(!loaded.trace.empty() || loaded.objects == 0 || !loaded.errors.empty() ||
+         !loaded.warnings.empty() || loaded.of_history);
   return 0;
 }

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <random>
 
+#include "tests/support/soak.h"
 #include "tests/topology/overlapping_trees.h"
 
 namespace tessera::topology {
@@ -300,7 +301,7 @@ TEST(Capacity, ANodeWithAResourceThatNobodyHadNeedsNewRows) {
 }
 
 TEST(Capacity, EqualsPlainSumsAfterAnyBookings) {
-  for (std::uint32_t seed = 0; seed < 200; ++seed) {
+  for (std::uint32_t seed = 0; seed < test::soaked(200U, 30U); ++seed) {
     RandomRun run(seed);
     const Cluster cluster(run.nodes, run.trees, run.policy);
     Capacity capacity = cluster.capacity();

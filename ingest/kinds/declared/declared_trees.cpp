@@ -31,13 +31,20 @@ bool has_templates(const GroupRule& rule) {
              : std::all_of(rule.subgroups.begin(), rule.subgroups.end(), has_templates);
 }
 
+/// Roles and groups are large, and stay in memory.
+template <class T>
+void make_room(std::vector<T>& list, std::size_t more) {
+  if (list.size() + more > list.capacity())
+    list.reserve(list.size() + std::max(more, list.size() / 2));
+}
+
 class TreeBuilder {
  public:
   explicit TreeBuilder(Scope& scope) : scope_(scope), in_(scope.in) {}
 
   DeclaredTrees build() {
     for (const GroupRule& rule : scope_.document.groups)
-      scope_.for_each(rule.each, [&] { add_tree(rule); });
+      scope_.for_each(rule.each, [&](std::size_t) { add_tree(rule); });
     return std::move(out_);
   }
 
@@ -128,9 +135,15 @@ class TreeBuilder {
       fill_leaf(rule, group);
       return true;
     }
-    group.children.reserve(rule.subgroups.size());
-    for (const GroupRule& below : rule.subgroups)
-      scope_.for_each(below.each, [&] { add_child(below, group); });
+    make_room(group.children, rule.subgroups.size());
+    for (const GroupRule& below : rule.subgroups) {
+      scope_.for_each(below.each, [&](std::size_t left) {
+        make_room(group.children, left);
+        make_room(shape_->roles, left);
+        make_room(out_.classifiers, left);
+        add_child(below, group);
+      });
+    }
     if (!group.children.empty()) group.min_children = scope_.count(rule.minimum);
     return !group.children.empty();
   }
@@ -150,10 +163,13 @@ class TreeBuilder {
 
   /// It may have a name without levels, or levels without a name.
   SharedTopology levels(const LevelRule& rule) {
+    if (&rule == same_rule_) return same_levels_;
+    bool same = !in_.input.explains;
     std::shared_ptr<WrittenTopology> made;
     for (const auto& [list, part] : {std::pair(&rule.topology, TopologyPart::kName),
                                      std::pair(&rule.required, TopologyPart::kRequired),
                                      std::pair(&rule.preferred, TopologyPart::kPreferred)}) {
+      for (const Path& path : list->paths) same = same && path.root != Path::Root::kVariable;
       const Scope::Found found = scope_.first(*list);
       if (found.path == nullptr) continue;
       const std::string text = scope_.text(*list, found);
@@ -165,6 +181,10 @@ class TreeBuilder {
       field.inherited = text;
       if (!made) made = std::make_shared<WrittenTopology>();
       set_part(in_, *made, part, field);
+    }
+    if (same && made) {
+      same_rule_ = &rule;
+      same_levels_ = made;
     }
     return made;
   }
@@ -242,6 +262,8 @@ class TreeBuilder {
   DeclaredTrees out_;
   Names group_names_;
   std::int64_t groups_ = 0;
+  const LevelRule* same_rule_ = nullptr;  // the last one that is the same for all items
+  SharedTopology same_levels_;
 
   // Of the tree that is being built.
   SharedShape shape_;

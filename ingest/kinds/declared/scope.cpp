@@ -134,6 +134,7 @@ void Scope::walk(const PathList& each, const Item& from, std::vector<Item>& out)
            "Invalid value: " + from.datum.shown() + ": must be a list or an object");
   const bool keyed = from.datum.type == reader::Type::kMap;
   const std::size_t begin = out.size();
+  if (begin == 0) out.reserve(from.datum.value.size());
   for (reader::Value v = from.datum.value.first(); v; v = v.next()) {
     spend(each, kStepsOfItem + from.field.size() + v.key().size());
     out.push_back({Datum(v),
@@ -145,9 +146,9 @@ void Scope::walk(const PathList& each, const Item& from, std::vector<Item>& out)
               [](const Item& a, const Item& b) { return a.key < b.key; });
 }
 
-void Scope::for_each(const PathList& each, const std::function<void()>& body) {
+void Scope::for_each(const PathList& each, const std::function<void(std::size_t)>& body) {
   spend(each, kStepsOfItem);
-  if (each.empty()) return body();
+  if (each.empty()) return body(1);
   const Path& path = each.paths[0];
   std::vector<Item> items{{start(path), field(&path, path.steps[0].offset), ""}};
   for (std::size_t s = 0; s < path.steps.size(); ++s) {
@@ -170,7 +171,7 @@ void Scope::for_each(const PathList& each, const std::function<void()>& body) {
       continue;
     }
     items_.push_back(&next);
-    body();
+    body(static_cast<std::size_t>(&items.back() - &next) + 1);
     items_.pop_back();
   }
 }

@@ -28,8 +28,8 @@ class Scope {
 
   Scope(Reading& reading, const ResourceInterface& of);
 
-  /// Calls `body` for each item with the variables bound; once if there is no foreach.
-  void for_each(const PathList& each, const std::function<void()>& body);
+  /// Calls `body(items left)` for each item with the variables bound; once if there is no foreach.
+  void for_each(const PathList& each, const std::function<void(std::size_t)>& body);
 
   Found value(const PathList& list, const Path& path);
   /// Passes over null and empty text.

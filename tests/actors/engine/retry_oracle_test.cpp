@@ -12,6 +12,7 @@
 #include "actors/records/text/record_text.h"
 #include "tests/support/cluster_builder.h"
 #include "tests/support/random_cluster.h"
+#include "tests/support/soak.h"
 
 namespace tessera::core {
 namespace {
@@ -156,38 +157,40 @@ void run_stream(std::uint64_t seed, Kinds kinds, const CycleLimits& limits, Figu
   figures.oracle_solves += oracle.solves();
 }
 
+const std::uint64_t kOracleSeeds = test::soaked<std::uint64_t>(1000, 150);
+
 TEST(RetryOracle, AdmitsNothingThatTheEngineDoesNotAdmit) {
   CycleLimits limits;
   limits.batch =
       10'000;  // one batch: a cycle ends with its batch, and woken gangs would go first in the next
   Figures figures;
-  for (std::uint64_t seed = 1; seed <= 2'000; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 2 * kOracleSeeds; ++seed) {
     run_stream(seed, Kinds::kAll, limits, figures);
     if (HasFatalFailure()) return;
   }
   figures.print("all kinds");
-  EXPECT_GT(figures.admitted, 20'000U);
+  EXPECT_GT(figures.admitted, 20 * kOracleSeeds);
 }
 
 TEST(RetryOracle, AdmitsNoMoreWithExclusiveDomainsAndSpares) {
   CycleLimits limits;
   limits.batch = 10'000;
   Figures figures;
-  for (std::uint64_t seed = 1; seed <= 1'000 && !HasFatalFailure(); ++seed)
+  for (std::uint64_t seed = 1; seed <= kOracleSeeds && !HasFatalFailure(); ++seed)
     run_stream(seed, Kinds::kTrees, limits, figures);
-  EXPECT_GT(figures.admitted, 5'000U);
+  EXPECT_GT(figures.admitted, 5 * kOracleSeeds);
 }
 
 TEST(RetryOracle, AdmitsTheSameWhateverTheSizeOfABatch) {
   Figures figures;
-  for (std::uint64_t seed = 1; seed <= 1'000; ++seed) {
+  for (std::uint64_t seed = 1; seed <= kOracleSeeds; ++seed) {
     CycleLimits limits;
     limits.batch = 1 + seed % 5;
     run_stream(seed, Kinds::kMonotone, limits, figures);
     if (HasFatalFailure()) return;
   }
   figures.print("one pod set, small batches");
-  EXPECT_GT(figures.admitted, 10'000U);
+  EXPECT_GT(figures.admitted, 10 * kOracleSeeds);
 }
 
 /// 12 racks of 64 GPUs, 85 % of them used by gangs of 8 pods that end at random while as many

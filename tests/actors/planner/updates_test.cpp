@@ -10,6 +10,7 @@
 #include "actors/records/broken_invariant.h"
 #include "tests/support/cluster_builder.h"
 #include "tests/support/random_cluster.h"
+#include "tests/support/soak.h"
 #include "topology/closed_cells.h"
 
 namespace tessera::core {
@@ -293,7 +294,7 @@ void change_gang(Running& running, std::mt19937& random) {
 }
 
 TEST(LiveUpdates, AnyStreamEndsAsIfTheEngineWereStartedOnItsOutcome) {
-  for (std::uint32_t seed = 0; seed < 300; ++seed) {
+  for (std::uint32_t seed = 0; seed < test::soaked(300U, 60U); ++seed) {
     std::mt19937 random(seed);
     Running running(base(10, seed % 3 == 0).build());
     for (int step = 0; step < 40; ++step) {

@@ -13,13 +13,14 @@
 #include "tests/support/engine_text.h"
 #include "tests/support/engine_worlds.h"
 #include "tests/support/random_world.h"
+#include "tests/support/soak.h"
 
 namespace tessera::core {
 namespace {
 
 using Records = std::vector<std::shared_ptr<const CycleRecord>>;
 
-constexpr std::uint64_t kSeeds = 300;
+const std::uint64_t kSeeds = test::soaked<std::uint64_t>(300, 80);
 
 struct RebuildCase {
   const char* name;

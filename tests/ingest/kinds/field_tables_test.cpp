@@ -324,6 +324,7 @@ void expect_well_formed(const ingest::FieldTree& tree) {
 
 TEST(FieldTables, EveryKindThatIsReadHasAWellFormedTable) {
   for (const ingest::KindReader& reader : ingest::known_kinds()) {
+    if (reader.kind == "ResourceInterface") continue;  // its compiler refuses unknown fields
     SCOPED_TRACE(reader.kind);
     const ingest::FieldTree* fields = ingest::field_tree_of(reader.table);
     if (fields == nullptr && ingest::find_workload_kind(reader.group, reader.kind) != nullptr)

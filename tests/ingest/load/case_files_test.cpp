@@ -147,12 +147,6 @@ TEST(CaseFiles, SampleOfNodesInFiveDialects) {
             "backend.coreweave.cloud/superpod > nvidia.com/gpu.clique > kubernetes.io/hostname");
 }
 
-TEST(CaseFiles, SlurmTopologyIsAClearErrorForEachEntry) {
-  const ingest::Loaded loaded = read({"topology.yaml.gz"});
-  ASSERT_EQ(loaded.errors.size(), 3u);
-  EXPECT_THAT(loaded.errors[0].text(), HasSubstr("topology.yaml.gz:3:3: kind: is missing"));
-}
-
 // cases.md C163.
 TEST(CaseFiles, CliquesThatDifferBeforeTheDotStayApart) {
   std::string text;

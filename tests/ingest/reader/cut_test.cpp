@@ -11,6 +11,7 @@
 
 #include "ingest/reader/piece_reader.h"
 #include "tests/ingest/reader/read.h"
+#include "tests/support/soak.h"
 
 namespace tessera::reader {
 namespace {
@@ -209,7 +210,7 @@ TEST_P(Cut, ChangesNothingOfATruncatedText) {
 // NUL, line ends, tabs, quotes, brackets, YAML's indicators, parts of UTF-8 characters.
 TEST_P(Cut, ChangesNothingWhateverByteIsWrong) {
   constexpr char kBytes[] = "\0\n\r\t \"'{}[],:-&*#|<%\\x\xC3\xA9\xEF";
-  for (std::size_t at = 0; at < GetParam().text.size(); ++at) {
+  for (std::size_t at = 0; at < GetParam().text.size(); at += test::soaked(1U, 3U)) {
     for (const char byte : std::string_view(kBytes, sizeof kBytes - 1)) {
       std::string replaced = GetParam().text, inserted = GetParam().text;
       replaced[at] = byte;

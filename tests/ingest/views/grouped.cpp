@@ -27,7 +27,8 @@ std::string tree_line(nlohmann::ordered_json group) {
   if (group.contains("children")) {
     std::vector<std::string> children;
     for (const auto& child : group["children"]) children.push_back(tree_line(child));
-    if (group.contains("minPods")) line += group["minPods"].dump() + "p";
+    for (const char* key : {"minPods", "minPodsInSegments"})
+      line += group.contains(key) ? group[key].dump() + "p" : "";
     line += (group.contains("minChildren") ? group["minChildren"].dump() : "") + "(" +
             joined(children) + ")";
   } else {

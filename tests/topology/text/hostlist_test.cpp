@@ -4,6 +4,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <random>
+#include <set>
+
+#include "tests/support/soak.h"
+
 namespace tessera::encode {
 namespace {
 
@@ -38,6 +43,47 @@ TEST(FoldHosts, ExpandsBackToTheSameNames) {
   auto back = expand_hosts(fold_hosts(hosts));
   ASSERT_TRUE(back) << back.error().text();
   EXPECT_THAT(*back, testing::UnorderedElementsAreArray(hosts));
+}
+
+/// Appends a random item to `list`, and returns its names by the rules of kinds.md D2.
+std::vector<std::string> add_random_item(std::mt19937& random, std::string& list) {
+  std::vector<std::string> names{""};
+  for (auto brackets = random() % 3 == 0 ? 2 : 1; brackets > 0; --brackets) {
+    const std::string prefix = std::array{"n", "n0", "r1-n", "-"}[random() % 4];
+    std::vector<std::string> numbers;
+    list += prefix + "[";
+    for (auto ranges = 1 + random() % 2; ranges > 0; --ranges) {
+      const std::size_t width = random() % 5,
+                        low = std::array{0U, 7U, 97U, 997U}[random() % 4] + random() % 4,
+                        count = 1 + random() % 4;
+      for (std::size_t i = 0; i < count; ++i) {
+        std::string& number = numbers.emplace_back(std::to_string(low + i));
+        number.insert(0, width - std::min(width, number.size()), '0');
+        if (i == 0 || i + 1 == count) list += (i == 0 ? "" : "-") + number;
+      }
+      list += ranges > 1 ? "," : "]";
+    }
+    for (const std::string& start : std::exchange(names, {})) {
+      for (const std::string& number : numbers) names.push_back(start + prefix + number);
+    }
+  }
+  return names;
+}
+
+TEST(Hostlists, RandomOnesExpandByTheRulesAndFoldBack) {
+  for (unsigned seed = 0; seed < test::soaked(100'000U, 3000U); ++seed) {
+    std::mt19937 random(seed);
+    std::string list = "n9";
+    std::vector<std::string> names{list};
+    for (auto items = 1 + random() % 3; items > 0; --items) {
+      for (const std::string& name : add_random_item(random, list += ",")) names.push_back(name);
+    }
+    ASSERT_EQ(expand_hosts(list).value(), names) << list;
+    const std::vector<std::string> back = expand_hosts(fold_hosts(names)).value();
+    const std::set<std::string> once(names.begin(), names.end());
+    ASSERT_EQ(std::multiset(back.begin(), back.end()), std::multiset(once.begin(), once.end()))
+        << list;
+  }
 }
 
 struct ExpandCase {

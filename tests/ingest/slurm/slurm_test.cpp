@@ -1,0 +1,280 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <gmock/gmock.h>
+
+#include <functional>
+#include <map>
+#include <set>
+
+#include "ingest/slurm/node_records.h"
+#include "tests/ingest/load/loading.h"
+#include "topology/text/hostlist.h"
+#include "topology/text/wording.h"
+
+namespace tessera::test {
+namespace {
+
+namespace slurm = ingest::slurm;
+using testing::HasSubstr;
+using Texts = std::vector<std::string>;
+
+/// The files are called "a", "b", ...
+ingest::Loaded load_files(const Texts& files) {
+  const config::Settings settings;
+  ingest::Loader loader(settings);
+  char name = 'a';
+  for (const std::string& text : files) {
+    text.starts_with("tests/")
+        ? loader.read_path(text, ingest::Role::kRequest)
+        : loader.read_text(text, std::string(1, name++), ingest::Role::kRequest);
+  }
+  return loader.finish();
+}
+
+std::string said(const ingest::Loaded& loaded) {
+  std::string all = texts(loaded.errors) + texts(loaded.warnings);
+  for (const core::Workload& each : loaded.inventory.workloads)
+    all += texts(each.invalid) + joined(each.not_honoured) + each.held_by;
+  return all;
+}
+
+/// "n[1-2] what; n3 other"
+std::string by_hosts(const ingest::Loaded& loaded,
+                     const std::function<std::string(const topology::NodeRecord&)>& describe) {
+  std::map<std::string, Texts> hosts;
+  for (const topology::NodeRecord& node : loaded.inventory.nodes)
+    hosts[describe(node)].push_back(node.name.str());
+  hosts.erase("");
+  std::set<std::string> parts;
+  for (const auto& [what, names] : hosts) parts.insert(encode::fold_hosts(names) + " " + what);
+  return joined(parts, "; ");
+}
+
+/// cpus/megabytes/GPUs
+std::string amounts_text(const topology::Amounts& of) {
+  return std::to_string(of.get(topology::cpu_resource()) / 1000) + "/" +
+         std::to_string(of.get(slurm::memory_resource()) >> 20) + "/" +
+         std::to_string(of.get(topology::gpu_resource()));
+}
+
+std::string free_text(const ingest::Loaded& loaded) {
+  return by_hosts(loaded, [&](const topology::NodeRecord& node) {
+    topology::Amounts free = node.allocatable;
+    for (const core::PodRecord& pod : loaded.inventory.pods) {
+      if (pod.node == node.name) free.subtract(pod.request);
+    }
+    return !node.ready ? "down" : node.unschedulable ? "drained" : amounts_text(free);
+  });
+}
+
+std::string domains_text(const ingest::Loaded& loaded) {
+  Texts all;
+  for (const topology::TopologySpec& spec : loaded.inventory.topologies) {
+    Texts aliases;
+    for (std::size_t i = 0; i + 1 < spec.levels.size(); ++i)
+      aliases.push_back(spec.levels[i].alias);
+    all.push_back(spec.name + "(" + joined(aliases, ">") + ") " +
+                  by_hosts(loaded, [&](const topology::NodeRecord& node) {
+                    Texts path;
+                    for (std::size_t i = 0; i < aliases.size() && spec.first_missing(node) < 0; ++i)
+                      path.push_back(spec.value(node, i)->str());
+                    return joined(path, "/");
+                  }));
+  }
+  return joined(all, " | ");
+}
+
+struct SlurmCase {
+  const char* name;
+  Texts files;
+  std::string wanted, message = {};  // no message: nothing is said
+};
+
+void expect_cases(const std::vector<SlurmCase>& cases,
+                  const std::function<std::string(const ingest::Loaded&)>& show) {
+  for (const SlurmCase& each : cases) {
+    const ingest::Loaded loaded = load_files(each.files);
+    EXPECT_EQ(show(loaded), each.wanted) << each.name;
+    EXPECT_TRUE(each.message.empty() ? said(loaded).empty()
+                                     : said(loaded).find(each.message) != std::string::npos)
+        << each.name << ": " << said(loaded);
+  }
+}
+
+const std::string kTwoBlocks = "BlockName=a Nodes=n[1-2]\nBlockName=b Nodes=n[3-4]\n",
+                  kAsRacks = "block(rack) n[1-2] a; n[3-4] b";
+const std::string kTwoLeaves = "SwitchName=l1 Nodes=n[1-2]\nSwitchName=l2 Nodes=n[3-4]\n";
+const std::string kKubernetesNode =
+    "{apiVersion: v1, kind: Node, status: {allocatable: {pods: 9}}, metadata: {name: k, ";
+
+// clang-format off
+const std::vector<SlurmCase> kTopologyCases = {
+    {"blocks", {kTwoBlocks}, kAsRacks},
+    {"case, comments, CRLF, joined lines", {"\xEF\xBB\xBF# a=nvl-1 \xE4\r\nblockname = a \\\r\n NODES=n1,\\\r\nn2 # two\r\nBlockName=b Nodes=\"n[3-4]\""}, kAsRacks},
+    {"C139: the same file twice", {kTwoBlocks, kTwoBlocks}, kAsRacks},
+    {"an empty block keeps its place", {"BlockName=e\n" + kTwoBlocks + "BlockSizes=2,4"}, "block(agg1>rack) n[1-2] agg1-0/a; n[3-4] agg1-1/b"},
+    {"sizes from the first block", {kTwoBlocks + "BlockName=c Nodes=n5"}, "block(agg1>rack) n5 agg1-1/c; n[1-2] agg1-0/a; n[3-4] agg1-0/b"},
+    {"C159: sizes are nodes", {"- {topology: t, block: {block_sizes: [18, 72], blocks: [{block: a, nodes: n1}]}}"}, "t(agg2>rack) n1 agg2-0/a"},
+    {"no power of two", {kTwoBlocks + "BlockSizes=2,6"}, kAsRacks, "a:3: BlockSizes: Invalid value: \"2,6\""},
+    {"a node in two blocks", {"BlockName=a Nodes=n[1-2]\nBlockName=b Nodes=n[2-4]"}, kAsRacks, "a:2: Duplicate value: n2 is in block b and in a (a:1)"},
+    {"a name twice", {kTwoBlocks + "BlockName=a Nodes=n5"}, kAsRacks, "a:1 has this name too"},
+    {"a misspelt key", {kTwoBlocks + "BlockName=c Node=n5"}, kAsRacks, "did you mean \"Nodes\""},
+    {"a misspelt line", {kTwoBlocks + "BlokName=c Nodes=n5"}, kAsRacks, "did you mean \"BlockName\""},
+    {"C157: a broken list", {kTwoBlocks + "BlockName=c Nodes=n[9-5]\nBlockSizes=2"}, kAsRacks, "runs backwards at character"},
+    {"too many hosts", {kTwoBlocks + "BlockName=c Nodes=n[1-9999]x[1-9999]\nBlockSizes=2"}, kAsRacks, "more than 1000000 hosts"},
+    {"C165: nodes outside", {kTwoBlocks, "PartitionName=p Nodes=n[1-6]"}, kAsRacks + " | flat() ", "2 nodes are in no topology"},
+    {"yaml wins", {kTwoBlocks, "- {topology: f, flat: true}", "NodeName=n1"}, "f() ", "topology.yaml goes before it"},
+    {"two kinds", {"- {topology: f, flat: true, tree: {switches: []}}"}, "", "one of tree, block"},
+    {"plugin flat", {kTwoBlocks, "TopologyPlugin=topology/flat\nNodeName=n1"}, "flat() ", "has no effect"},
+    {"dynamic nodes", {kTwoBlocks, "NodeName=n[1-3]\nNodeName=n[4-5] Topology=default:a"}, "block(rack) n3 b; n[1-2,4-5] a"},
+    {"ring", {"RingName=r Nodes=n[1-2]"}, "ring(ring) n[1-2] r", "shape there is not honoured"},
+    {"torus", {"- {topology: t, torus3d: {toruses: [{name: p, regions: [{nodes: n1}, {nodes: n2}]}]}}"}, "t(torus) n[1-2] p", "not honoured"},
+    {"unequal depth", {kTwoLeaves + "SwitchName=s Switches=l1\nSwitchName=c Switches=s,l2"}, "tree(core>spine>leaf) n[1-2] c/s/l1; n[3-4] c/l2/l2"},
+    {"fat tree", {kTwoLeaves + "SwitchName=s Switches=l[1-2]\nSwitchName=t Switches=l2,l1"}, "tree(spine>leaf) n[1-2] s/l1; n[3-4] s/l2", "count as one: t as s"},
+    {"two ways up", {kTwoLeaves + "SwitchName=s Switches=l1\nSwitchName=t Switches=l[1-2]"}, "tree(spine>leaf) n[1-2] s/l1; n[3-4] t/l2", "s/l1 (line 3) and t/l1 (line 4)"},
+    {"a circle", {kTwoLeaves + "SwitchName=s Switches=t,l1\nSwitchName=t Switches=s,l2"}, "tree(spine>leaf) n[1-2] s/l1; n[3-4] t/l2", "circle give no level: s > t, t > s"},
+    {"a loose link", {kTwoLeaves + "SwitchName=s Switches=l[1-3]"}, "tree(spine>leaf) n[1-2] s/l1; n[3-4] s/l2", "no level: s > l3"},
+    {"scontrol", {"tests/data/slurm-22.05/topology.txt"}, "tree(spine>leaf) n[01-04] top/s1; n[05-08] top/s2"},
+    {"racks below switches", {kTwoBlocks, kTwoLeaves + "SwitchName=s Switches=l[1-2]"}, "block(block>rack) n[1-2] s/a; n[3-4] s/b"},
+    {"a rack under two blocks", {kTwoBlocks, "SwitchName=s Nodes=n[1-3]\nSwitchName=t Nodes=n4"}, kAsRacks, "s/b/n3 and t/b/n4"},
+    {"topograph's graph, new and old", {R"({"instances": [{"id": "i1", "network_layers": ["s"], "labels": {"accelerator.topograph.run/domain": "a"}},
+        {"id": "i2", "network_layers": ["s"], "attributes": {"nvlink": "b"}}]})"}, "topograph(block>rack) i1 s/a; i2 s/b"},
+    {"topograph's ids", {R"({"instances": [{"id": "i1", "network_layers": ["l", "s"]}]})", kKubernetesNode + "labels: {kubernetes.io/hostname: h}, annotations: {topograph.run/instance: i1}}}"},
+     "topograph-tree(spine>leaf) k s/l"},
+    {"Slinky", {"{apiVersion: v1, kind: ConfigMap, data: {topology.conf: BlockName=a}}",
+                kKubernetesNode + "labels: {kubernetes.io/hostname: h}, annotations: {topology.slinky.slurm.net/spec: 'default:a'}}}"}, "block(rack) k a"},
+};
+
+const std::string kReal = "tests/data/slurm-22.05/";
+const std::string kRealFree = "n03 0/48000/0; n04 16/64000/0; n07 down; n08 drained; n[01-02] 13/61000/0; n[05-06] 16/63000/0";
+const std::string kFourNodes = "NodeName=n[1-4] CPUs=8 RealMemory=100 Gres=gpu:h100:4\n";
+const std::string kMixed = "NodeName=n1 CPUAlloc=2 CPUTot=8\n   Gres=gpu:a:3(S:0,1),gpu:b:1\n   State=MIXED";
+const std::string kRunning = R"J({"jobs": [{"job_id": 7, "job_state": ["RUNNING"], "nodes": "n[1-2]", "tres_alloc_str": "cpu=4,mem=20M",
+    "gres_detail": ["gpu:h100:3(IDX:0,2-3)", "gpu:1(IDX:0)"], "job_resources": {"nodes": {"allocation": [{"cpus": {"count": 3}}, {"cpus": {"count": 1}}]}}},
+    {"job_id": 8, "job_state": "COMPLETED", "nodes": "n3"}]})J";
+
+const std::vector<SlurmCase> kNodeCases = {
+    {"scontrol", {kReal + "nodes.txt"}, kRealFree},
+    {"scontrol -o", {kReal + "nodes-oneline.txt"}, kRealFree},
+    {"sinfo and squeue", {kReal + "sinfo.txt", kReal + "squeue.json", kReal + "slurm.conf"}, kRealFree},
+    {"sinfo -Nl", {kReal + "sinfo-long.txt", kReal + "squeue.json", kReal + "slurm.conf"}, kRealFree},
+    {"sinfo -O", {kReal + "sinfo-columns.txt", kReal + "slurm.conf"}, kRealFree},
+    {"JSON", {kReal + "nodes.json", kReal + "slurm.conf"}, kRealFree},
+    {"all at once", {kReal}, kRealFree},
+    {"defaults", {"NodeName=DEFAULT Sockets=2 CoresPerSocket=4\nNodeName=DEFAULT ThreadsPerCore=2\nNodeName=n1 State=UNKNOWN\nNodeName=n2 CoreSpecCount=1"}, "n1 16/0/0; n2 14/0/0"},
+    {"a lower bound of sinfo", {kFourNodes, "STATE CPUS NODELIST\nidle 2+ n[1-5]"}, "n5 2/0/0; n[1-4] 8/100/4"},
+    {"DownNodes", {"DownNodes=n1 Reason=\"no power\"\nDownNodes=n2 State=DRAIN\n" + kFourNodes}, "n1 down; n2 drained; n[3-4] 8/100/4"},
+    {"gres.conf", {kFourNodes, "NodeName=n[1-9] Name=gpu File=/dev/nvidia[0-3]"}, "n[1-4] 8/100/4"},
+    {"Include", {"Include /etc/more.conf\n" + kFourNodes}, "n[1-4] 8/100/4", "add more.conf with -C"},
+    {"GresUsed", {kMixed + " GresUsed=gpu:a:1(IDX:0),gpu:(null):0(IDX:N/A)"}, "n1 6/0/3"},
+    {"AllocTRES", {kMixed + " AllocTRES=cpu=2,gres/gpu=2,gres/gpu:a=2"}, "n1 6/0/2"},
+    {"GPUs in use are not told", {kMixed + " AllocTRES=cpu=2"}, "n1 6/0/0", "counts as full"},
+    {"newer JSON", {R"({"nodes": [{"name": "n1", "state": ["MIXED", "PLANNED"], "cpus": 8, "alloc_cpus": 1, "real_memory": {"set": true, "number": 9},
+        "alloc_memory": 2, "gres": "gpu:4", "gres_used": "gpu:1"}, {"name": "n2", "state": ["IDLE", "DRAIN"]}], "errors": []})"}, "n1 7/7/3; n2 drained"},
+    {"an error of Slurm", {R"({"jobs": [], "errors": [{"description": "timed out"}]})"}, "", "timed out"},
+    {"uneven job, read twice", {kFourNodes, kRunning, kRunning}, "n1 5/90/1; n2 7/90/3; n[3-4] 8/100/4"},
+    {"a broken record is not idle", {kFourNodes, "NodeName=n[1-4] CPUAlloc=x State=IDLE"}, "n[1-4] down", "b:1: CPUAlloc"},
+    {"a cut column", {"NODES STATE NODELIST\n9 idle n1"}, "n1 down", "is the column cut"},
+    {"a summary", {"NODES(A/I/O/T) NODELIST\n1/0/0/1 n1"}, "", "use plain sinfo"},
+    {"squeue as text", {"JOBID ST NODELIST(REASON)\n1 R n1"}, "", "squeue --json"},
+};
+
+const std::string kSite = "NodeName=DEFAULT CPUs=8 RealMemory=4096\nNodeName=n[1-2] Gres=gpu:h100:4 Features=big,ib\nNodeName=n[3-4] Gres=gpu:4 Features=ib\n"
+    "NodeSet=large Feature=big\nPartitionName=all Nodes=ALL Default=YES MaxTime=1-0\nPartitionName=two Nodes=large DefMemPerCPU=5\nPartitionName=off Nodes=n1 State=DOWN\n" + kTwoBlocks;
+
+Texts sbatch(const std::string& options) { return {kSite, "#!/bin/sh\n\n#SBATCH " + options + "\nsrun x\n"}; }
+
+const std::vector<SlurmCase> kJobCases = {
+    {"nothing", sbatch("-o 'a b' # -N 9"), "n[1-4] 1 x 1/0/0"},
+    {"ways to write", sbatch("-kN2 --ntasks-per-node 3 --cpus-per-t=2 --mem=1G --gres gpu"), "n[1-4] 2 x 6/1024/1"},
+    {"the later wins", sbatch("-N 3\n#SBATCH --nodes=2"), "n[1-4] 2 x 1/0/0"},
+    {"nodes from tasks", sbatch("-n 4 --ntasks-per-node=2 --gpus-per-task=2 --mem-per-gpu=10 --cpus-per-gpu=2"), "n[1-4] 2 x 8/40/4"},
+    {"nodes from GPUs", sbatch("-G h100:8"), "n[1-2] 2 x 1/0/4", "uneven shares"},
+    {"exclusive takes all GPUs", sbatch("--exclusive --mem-per-cpu=7"), "n[1-4] 1 x 1/7/4"},
+    {"partition", sbatch("-p two -c 2"), "n[1-2] 1 x 2/10/0"},
+    {"constraint from left to right", sbatch("-C 'ib|big&big'"), "n[1-2] 1 x 1/0/0"},
+    {"constraint in brackets", sbatch("-C 'ib|(big&big)' -x n4"), "n[1-3] 1 x 1/0/0"},
+    {"nodelist", sbatch("-w n[3-4]"), "n[3-4] 2 x 1/0/0"},
+    {"host list functions", sbatch("-N1 -w n1,blockwith{n3} -x feature{big}"), "n[3-4] 1 x 1/0/0"},
+    {"a range", sbatch("-N 2-4"), "n[1-4] 2 x 1/0/0", "more than 2 nodes"},
+    {"named", sbatch("-a 1-9 --qos=x --site-plugin=1"), "n[1-4] 1 x 1/0/0", "--array, --qos, --site-plugin"},
+    {"behind a command", sbatch("-N2\ndate\n#SBATCH -N3"), "n[1-4] 2 x 1/0/0", "b:5: has no effect"},
+    {"hetjob", sbatch("-N2\n#SBATCH hetjob\n#SBATCH -N3"), "n[1-4] 2 x 1/0/0", "heterogeneous"},
+    {"partition down", sbatch("-p off"), "n1 1 x 1/0/0", "not up"},
+    {"C141", sbatch("-N40 --segment=16"), "Invalid", "b:3: SlurmJob slurm/b: --segment: Invalid value: \"16\": must divide"},
+    {"too long", sbatch("-t 24:00:01"), "Invalid", "allows 1440 minutes"},
+    {"no time", sbatch("-t 1:2-3"), "Invalid", "DAYS-HH"},
+    {"misspelt", sbatch("--segmnet=2"), "Invalid", "did you mean \"--segment\""},
+    {"no partition", sbatch("-p tow"), "Invalid", "right: all, off, two"},
+    {"no feature", sbatch("-C bigg"), "Invalid", "did you mean \"big\""},
+    {"no type", sbatch("--gres=gpu:a100:1"), "Invalid", "no node has this type"},
+    {"no node", sbatch("-x n[4-6]"), "Invalid", "no node n[5-6]"},
+    {"no count", sbatch("--gres=gpu:-1"), "Invalid", "must be an amount"},
+    {"no value", sbatch("-N"), "Invalid", "needs a value"},
+};
+// clang-format on
+
+TEST(SlurmFiles, GiveTheirTopologies) { expect_cases(kTopologyCases, domains_text); }
+
+// tests/data/slurm-22.05 is what Slurm 22.05.8 printed of one state of a small cluster.
+TEST(SlurmFiles, GiveWhatIsFreeOnEachNode) { expect_cases(kNodeCases, free_text); }
+
+TEST(SlurmFiles, GiveWhatAJobTakesOfWhichNodes) {
+  expect_cases(kJobCases, [](const ingest::Loaded& loaded) {
+    const solver::PodSet& pods = loaded.inventory.workloads.at(0).gang.pod_sets.at(0);
+    return !loaded.inventory.workloads[0].invalid.empty()
+               ? "Invalid"
+               : by_hosts(loaded, [&](const topology::NodeRecord& node) {
+                   return test_node(node, pods.filter, {}).cause == topology::FilterCause::kNone
+                              ? std::to_string(pods.count) + " x " + amounts_text(pods.request)
+                              : "";
+                 });
+  });
+}
+
+TEST(SlurmFiles, SampleTopologyHasItsStatedReading) {
+  const ingest::Loaded loaded = load_files({"tests/data/cases/topology.yaml.gz"});
+  EXPECT_EQ(said(loaded), "");
+  EXPECT_EQ(loaded.inventory.nodes.size(), 69U + 35U);
+  EXPECT_THAT(domains_text(loaded),
+              HasSubstr("h100-23-[01-05] core/spine2/leaf23 | nvl(agg1>rack) gb-r01-n[01-18] "
+                        "agg1-0/rack01; gb-r02-n[01-18] agg1-0/rack02; gb-r03-n[01-16] "
+                        "agg1-1/rack03; gb-r04-n[01-09,11-18] agg1-1/rack04"));
+  EXPECT_THAT(joined(loaded.notes), HasSubstr("cpu (flat), ib (tree), nvl (block, default)"));
+}
+
+TEST(SlurmStates, AreReadWithTheirFlags) {
+  for (const auto& [wanted, states] : std::map<std::string, std::string>{
+           {"idle",
+            "idle idle~ idle# idle- plnd IDLE+CLOUD+POWERED_DOWN IDLE+NOT_RESPONDING+POWERING_UP"},
+           {"busy", "mix mix- alloc alloc+ comp IDLE+COMPLETING IDLE+BLOCKED"},
+           {"drained",
+            "drain drng idle$ mix@ idle^ idle% idle! resv maint fail MIXED+DRAIN IDLE+RESERVED"},
+           {"down", "down down~ idle* drain* futr inval unk IDLE+NOT_RESPONDING"},
+           {"drainedNOVEL", "IDLE+NOVEL"}}) {
+    for (const std::string& text : slurm::split(states, " ")) {
+      std::string unknown;
+      const slurm::NodeState state = slurm::parse_state(text, unknown);
+      EXPECT_EQ((state.down                                    ? "down"
+                 : state.drained                               ? "drained"
+                 : state.load == slurm::NodeState::Load::kIdle ? "idle"
+                                                               : "busy") +
+                    unknown,
+                wanted)
+          << text;
+    }
+  }
+}
+
+TEST(SlurmTimes, AreReadInAllSixForms) {
+  for (const auto& [text, seconds] : std::map<std::string, int>{{"2", 120},
+                                                                {"2:03", 123},
+                                                                {"1:02:03", 3723},
+                                                                {"1-1", 90'000},
+                                                                {"1-1:02", 90'120},
+                                                                {"1-01:02:03", 90'123}})
+    EXPECT_EQ(slurm::Field().with(text).seconds(), seconds) << text;
+}
+
+}  // namespace
+
+}  // namespace tessera::test
