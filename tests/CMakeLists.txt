@@ -78,8 +78,11 @@ add_dependencies(app_tests tessera)
 # To optimize tests takes longer than to run them. Only those with loops of their own are optimized, and lightly.
 foreach(program reader config core actors planted ingest app)
   target_compile_options(${program}_tests PRIVATE -O0)
+  if(TESSERA_SANITIZE MATCHES address AND CMAKE_CXX_COMPILER_ID MATCHES Clang)  # the same checks, as calls: less to compile
+    target_compile_options(${program}_tests PRIVATE -fsanitize-address-outline-instrumentation)
+  endif()
 endforeach()
-foreach(target topology_tests solver_tests tessera_planted)
+foreach(target topology_tests solver_tests tessera_planted tessera_test_support tessera_engine_test_support)
   target_compile_options(${target} PRIVATE -O1)
 endforeach()
 
