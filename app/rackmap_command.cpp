@@ -33,8 +33,11 @@ struct RackmapFlags {
 /// the topology has no such level.
 std::optional<std::size_t> find_level(const encode::Census& census, const std::string& level) {
   if (level.empty()) return census.levels.size() - 1;
+  const std::optional<int> known = census.topology.find_level(level);
+  const std::string label =
+      known ? census.topology.levels[static_cast<std::size_t>(*known)].label.str() : level;
   for (std::size_t i = 0; i < census.levels.size(); ++i) {
-    if (level == census.levels[i].name || level == census.levels[i].label) return i;
+    if (level == census.levels[i].name || label == census.levels[i].label) return i;
   }
   return std::nullopt;
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/link/workload_index.h"
 
+#include <algorithm>
+#include <numeric>
+
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/objects/job_parts.h"
@@ -23,7 +26,13 @@ std::string WorkloadIndex::Reference::key() const {
 
 WorkloadIndex::WorkloadIndex(const ReadContext& context, const OwnerForest& owners)
     : owners_(owners) {
-  for (std::size_t i = 0; i < context.workload_objects.size(); ++i) {
+  // The Workload of a replica stands for the whole owner only if no other does.
+  std::vector<std::size_t> order(context.workload_objects.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::stable_partition(order.begin(), order.end(), [&](std::size_t i) {
+    return replica_of_workload(context.workload_objects[i].first).empty();
+  });
+  for (const std::size_t i : order) {
     const ObjectHeader& header = context.workload_objects[i].first;
     by_key_.emplace(header.namespace_name + "/" + header.name, i);
     for (const ObjectHeader::Owner& owner : header.owners) {

@@ -52,6 +52,14 @@ std::vector<KindCount> UnknownKinds::finish(ReadContext& context) const {
     return job.kind == nullptr && !is_declared(context, own.api_version, own.kind) &&
            find_kind(own.group, own.kind) != nullptr;
   });
+  for (const auto& document : context.interfaces) {
+    const KindReader* kind = find_kind(document->group, document->kind);
+    if (kind != nullptr && kind->role != KindRole::kJob && kind->kind != "Pod")
+      context.warnings.push_back(
+          {ErrorCode::kInvalidInput,
+           "has no effect: a " + document->kind + " is not read as an owner of pods",
+           document->where});
+  }
   const auto tell = [](const std::vector<Error>& found, std::vector<Error>& out) {
     out.insert(out.end(), found.begin(), found.end());
   };

@@ -36,21 +36,37 @@ bool is_line_key(const std::string& key) {
 class ConfReader {
  public:
   ConfReader(Site& site, Lines text, const std::string& topology)
-      : site_(site), text_(text), topology_(topology) {
-    for (const char* mark : {" CPUTot=", " CPUAlloc=", " AllocTRES=", " TotalNodes="})
-      shown_ = shown_ || text.rest.find(mark) != std::string_view::npos;
-  }
+      : site_(site), text_(text), topology_(topology) {}
 
   void read() {
     while (text_.next()) {
       const int number = text_.number;
       const std::string key = first_key(text_.trimmed());
       if (key.empty() || key[0] == '#') continue;
+      shown_ = is_shown();
       site_.attempt(number, [&] { shown_ ? take(key, shown_record()) : take_line(key, number); });
     }
   }
 
  private:
+  static bool goes_on(const Lines& next) {
+    return !is_line_key(first_key(next.trimmed())) && !next.trimmed().empty() &&
+           (next.line[0] == ' ' || next.line.find('=') != std::string_view::npos);
+  }
+
+  /// True if the record that begins here has a key that only scontrol prints.
+  bool is_shown() const {
+    if (!is_line_key(first_key(text_.trimmed()))) return false;
+    Lines next = text_;
+    do {
+      for (const char* mark : {"CPUTot=", "CPUAlloc=", "AllocTRES=", "TotalNodes=", "GresUsed="}) {
+        if (!next.trimmed().starts_with('#') && next.line.find(mark) != std::string_view::npos)
+          return true;
+      }
+    } while (next.next() && goes_on(next));
+    return false;
+  }
+
   /// scontrol goes on in further lines, and does not quote the texts that people wrote.
   Record shown_record() {
     Record record;
@@ -64,7 +80,7 @@ class ConfReader {
           record.set({word.substr(0, sign), word.substr(sign + 1), text_.number});
       }
       Lines next = text_;
-      more = next.next() && !is_line_key(first_key(next.trimmed()));
+      more = next.next() && goes_on(next);
       if (more) text_ = next;
     }
     return record;
@@ -87,10 +103,10 @@ class ConfReader {
   void take_line(const std::string& key, int number) {
     std::vector<std::string> words;
     for (std::string& word : shell_words(whole_line())) {
-      const bool goes_on =
+      const bool joins =
           !words.empty() && (word.starts_with('=') ||
                              (words.back().ends_with('=') && word.find('=') == std::string::npos));
-      (goes_on ? words.back() : words.emplace_back()) += word;
+      (joins ? words.back() : words.emplace_back()) += word;
     }
     if (key == "include" && words.size() > 1)
       site_.included[base_name(words[1])] = site_.at(number);
@@ -101,6 +117,9 @@ class ConfReader {
         record.set({word.substr(0, sign), word.substr(sign + 1), number});
       } else if (is_line_key(key)) {
         Field{"", word, number}.refuse("must be KEY=VALUE");
+      } else if (&word == words.data() && key != "include") {
+        Field{"", word, number}.refuse(
+            "must be KEY=VALUE (the output of another command needs a file of its own)");
       }
     }
     take(key, std::move(record));
@@ -116,7 +135,7 @@ class ConfReader {
       read_nodes(site_, record, NodeFacts::Source::kDownNodes);
     } else if (key == "nodeset") {
       site_.hosts(record["nodes"]);
-      site_.node_sets[name.text] = std::move(record);
+      site_.node_sets[name.text] = record;
     } else if (key == "switchname") {
       record.allow("SwitchName Switches Nodes LinkSpeed Level");
       if (!record["level"] && record["switches"] && record["nodes"])
@@ -164,7 +183,7 @@ class ConfReader {
   Site& site_;
   Lines text_;
   const std::string& topology_;
-  bool shown_ = false;  // by scontrol
+  bool shown_ = false;  // scontrol printed the present record
   std::map<std::string, Record> defaults_;
 };
 

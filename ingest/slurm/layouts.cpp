@@ -76,6 +76,8 @@ void add_switch_levels(const Site& site, const WrittenLayout& written, Layout& l
     const std::string word =
         --height < std::size(kWords) ? kWords[height] : "tier" + std::to_string(height);
     layout.levels.push_back({word, word, std::move(values)});
+    if (written.of_links)
+      layout.levels.back().label = Symbol("fabric.topograph.run/tier-" + std::to_string(height));
   }
 }
 
@@ -88,6 +90,7 @@ std::vector<std::size_t> add_unit_level(const Site& site, const WrittenLayout& w
       layout.levels.emplace_back(Level{word, written.kind == Kind::kBlock ? "rack" : word, {}});
   std::unordered_map<Symbol, std::size_t> first;
   std::vector<std::size_t> numbers;
+  if (written.of_links) level.label = Symbol("accelerator.topograph.run/domain");
   for (std::size_t u = 0; u < written.units.size(); ++u) {
     const Unit& unit = written.units[u];
     Hosts taken;
@@ -191,7 +194,8 @@ bool add_switches_above(const Site& site, const Layout& tree, Layout& blocks) {
   };
   std::optional<std::size_t> above_racks;
   for (std::size_t depth = 0; depth < tree.levels.size(); ++depth) {
-    Level level{tree.levels[depth].word, tree.levels[depth].alias, {}};
+    Level level = tree.levels[depth];
+    level.values.clear();
     for (const Symbol host : blocks.hosts)
       level.values.push_back(tree.levels[depth].values[in_tree[host]]);
     if (!torn(level, levels.back()) && depth > 0) break;  // these switches are inside the racks

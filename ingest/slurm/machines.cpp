@@ -120,7 +120,7 @@ void Machines::add_nodes() {
   }
 }
 
-void Machines::describe(const Machine& machine) {
+void Machines::describe(const Machine& machine) const {
   topology::NodeRecord& own = node(machine);
   const Gres* gres = machine.get(&NodeFacts::gres);
   if (machine.made) {
@@ -226,9 +226,10 @@ void Machines::add_topology(Layout& layout) {
       return std::any_of(other.levels.begin(), other.levels.end(),
                          [&](const Layout::Level& each) { return each.word == level.word; });
     };
-    level.label = Symbol(label_key(prefix, std::any_of(layouts.data(), &layout, has_word)
-                                               ? layout.name + "." + level.word
-                                               : level.word));
+    if (level.label.empty())
+      level.label = Symbol(label_key(prefix, std::any_of(layouts.data(), &layout, has_word)
+                                                 ? layout.name + "." + level.word
+                                                 : level.word));
     spec.levels.push_back({level.label, level.alias, "", level.spares});
   }
   spec.levels.push_back({topology::hostname_label(), "host", ""});

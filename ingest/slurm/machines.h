@@ -49,7 +49,7 @@ class Machines {
  private:
   void index();
   void add_nodes();
-  void describe(const Machine& machine);
+  void describe(const Machine& machine) const;
   void join_partitions();
   void fill_flat_layouts();
   void add_topology(Layout& layout);

@@ -218,7 +218,10 @@ class SessionReader {
 
 bool read_text_form(Site& site, std::string_view text) {
   Lines lines{text};
-  const bool named = site.file.ends_with(".sbatch") || site.file.ends_with(".slurm");
+  // A .sh with #SBATCH behind its commands may be one that writes scripts.
+  const bool named = site.file.ends_with(".sbatch") || site.file.ends_with(".slurm") ||
+                     (text.starts_with("#!") && !site.file.ends_with(".sh") &&
+                      text.find("\n#SBATCH") != std::string_view::npos);
   const TextForm form = named ? TextForm::kScript : form_of(lines);
   if (form == TextForm::kOther) return false;
   // Old files hold names and comments in other encodings. What is kept must be UTF-8.

@@ -140,7 +140,7 @@ class DeclaredGrouping {
     static const WorkloadKind kDeclared{};
     auto declared = std::make_shared<DeclaredGang>(tree.gang);
     declared->group = group_name(tree, keys);
-    declared->only = members_.size() == 1 && keys.empty();
+    declared->only = members_.size() == 1 && keys.empty() && unclassified_.empty();
     for (std::size_t k = 0; in_.input.explains && k < keys.size(); ++k)
       declared->sources.push_back({"", "groupBy", keys[k], tree.group_by.paths[k].text, ""});
     GangDraft& gang = in_.add_gang(tree.shape, {}, declared->group);

@@ -162,6 +162,8 @@ const std::vector<SlurmCase> kNodeCases = {
     {"all at once", {kReal}, kRealFree},
     {"defaults", {"NodeName=DEFAULT Sockets=2 CoresPerSocket=4\nNodeName=DEFAULT ThreadsPerCore=2\nNodeName=n1 State=UNKNOWN\nNodeName=n2 CoreSpecCount=1"}, "n1 16/0/0; n2 14/0/0"},
     {"a lower bound of sinfo", {kFourNodes, "STATE CPUS NODELIST\nidle 2+ n[1-5]"}, "n5 2/0/0; n[1-4] 8/100/4"},
+    {"slurm.conf and scontrol in one file", {"NodeName=DEFAULT Weight=1\n" + kFourNodes + kMixed + " AllocMem=1 GresUsed=gpu:1"}, "n1 6/99/3; n[2-4] 8/100/4", "no state"},
+    {"sinfo behind slurm.conf", {kFourNodes + "STATE NODELIST\nalloc n1"}, "n[1-4] 8/100/4", "a:2: Invalid value: \"STATE\""},
     {"DownNodes", {"DownNodes=n1 Reason=\"no power\"\nDownNodes=n2 State=DRAIN\n" + kFourNodes}, "n1 down; n2 drained; n[3-4] 8/100/4"},
     {"gres.conf", {kFourNodes, "NodeName=n[1-9] Name=gpu File=/dev/nvidia[0-3]"}, "n[1-4] 8/100/4"},
     {"Include", {"Include /etc/more.conf\n" + kFourNodes}, "n[1-4] 8/100/4", "add more.conf with -C"},
@@ -198,6 +200,7 @@ const std::vector<SlurmCase> kJobCases = {
     {"a range", sbatch("-N 2-4"), "n[1-4] 2 x 1/0/0", "more than 2 nodes"},
     {"named", sbatch("-a 1-9 --qos=x --site-plugin=1"), "n[1-4] 1 x 1/0/0", "--array, --qos, --site-plugin"},
     {"behind a command", sbatch("-N2\ndate\n#SBATCH -N3"), "n[1-4] 2 x 1/0/0", "b:5: has no effect"},
+    {"only behind a command", {kSite, "#!/bin/sh\ndate\n#SBATCH -N3"}, "n[1-4] 1 x 1/0/0", "b:3: has no effect"},
     {"hetjob", sbatch("-N2\n#SBATCH hetjob\n#SBATCH -N3"), "n[1-4] 2 x 1/0/0", "heterogeneous"},
     {"partition down", sbatch("-p off"), "n1 1 x 1/0/0", "not up"},
     {"C141", sbatch("-N40 --segment=16"), "Invalid", "b:3: SlurmJob slurm/b: --segment: Invalid value: \"16\": must divide"},
@@ -240,6 +243,14 @@ TEST(SlurmFiles, SampleTopologyHasItsStatedReading) {
                         "agg1-0/rack01; gb-r02-n[01-18] agg1-0/rack02; gb-r03-n[01-16] "
                         "agg1-1/rack03; gb-r04-n[01-09,11-18] agg1-1/rack04"));
   EXPECT_THAT(joined(loaded.notes), HasSubstr("cpu (flat), ib (tree), nvl (block, default)"));
+}
+
+TEST(TopographGraph, GivesLevelsUnderTheLabelsOfTopograph) {
+  const auto loaded = load_files(
+      {R"({"instances": [{"id": "i", "network_layers": ["s"], "attributes": {"nvlink": "a"}}]})"});
+  EXPECT_EQ(
+      levels_text(loaded.inventory.topologies.at(0)),
+      "fabric.topograph.run/tier-0 > accelerator.topograph.run/domain > kubernetes.io/hostname");
 }
 
 TEST(SlurmStates, AreReadWithTheirFlags) {

@@ -174,6 +174,12 @@ TEST(Interfaces, TakeAVersionThatTheBuiltInRuleLacks) {
   EXPECT_EQ(got.trees() + got.errors() + got.warnings(), "3/3");
 }
 
+TEST(Interfaces, ForAKindThatOwnsNoPodsAreNamed) {
+  EXPECT_THAT(
+      Grouped(document("minReplicas: 1", "", "group: '', version: v1, kind: Node")).warnings(),
+      HasSubstr("has no effect"));
+}
+
 TEST(Interfaces, ReadTheLaterOfTwoEqualOwners) {
   const Grouped got(manifest("x.io/v1 W", "size: 3") + manifest("x.io/v1 W", "size: 5") +
                     document("replicasPath: .spec.size"));
