@@ -30,40 +30,32 @@ void add_run_flags(CLI::App& command, RunFlags& flags) {
   command.add_option("--timeout", flags.timeout, "End with exit 10 after this time (30s, 2m)");
 }
 
-void add_cluster_flag(CLI::App& command, InputFlags& flags) {
+namespace {
+
+void add_paths_flag(CLI::App& command, const char* name, std::vector<std::string>& paths,
+                    const std::string& what) {
   command
-      .add_option("-C,--cluster", flags.cluster,
-                  "State: a file, a folder or - (stdin); one path a flag, may repeat")
+      .add_option(name, paths, what + " a file, a folder or - (stdin); one path a flag, may repeat")
       ->allow_extra_args(false)
       ->check(named_path())
       ->type_name("PATH");
+}
+
+}  // namespace
+
+void add_cluster_flag(CLI::App& command, InputFlags& flags) {
+  add_paths_flag(command, "-C,--cluster", flags.cluster, "State:");
 }
 
 void add_request_flag(CLI::App& command, InputFlags& flags) {
-  command
-      .add_option("-f,--filename", flags.request,
-                  "Request, what to place: a file, a folder or - (stdin); one path a flag, may "
-                  "repeat")
-      ->allow_extra_args(false)
-      ->check(named_path())
-      ->type_name("PATH");
-  command
-      .add_option("--interface", flags.interfaces,
-                  "ResourceInterface documents, which teach a workload kind; may repeat")
-      ->allow_extra_args(false)
-      ->check(named_path())
-      ->type_name("PATH");
+  add_paths_flag(command, "-f,--filename", flags.request, "Request, what to place:");
+  add_paths_flag(command, "--interface", flags.interfaces,
+                 "ResourceInterface documents, which teach a workload kind:");
 }
 
 void add_trace_flag(CLI::App& command, InputFlags& flags) {
-  command
-      .add_option("--trace", flags.trace,
-                  "Trace, what arrives when: JSON lines, sacct -aPX or Workloads, in a file, a "
-                  "folder or - (stdin); one path "
-                  "a flag, may repeat")
-      ->allow_extra_args(false)
-      ->check(named_path())
-      ->type_name("PATH");
+  add_paths_flag(command, "--trace", flags.trace,
+                 "Trace, what arrives when: JSON lines, sacct -aPX or Workloads, in");
 }
 
 void add_profile_flag(CLI::App& command, InputFlags& flags) {
