@@ -26,6 +26,8 @@ pkg_check_modules(JEMALLOC REQUIRED IMPORTED_TARGET jemalloc)
 pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
 find_package(CAF 0.17 REQUIRED)
 find_package(OpenSSL REQUIRED)
+pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
+pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET sqlite3)
 # For the log of the server, which does not exist yet. CMake looks for spdlog already, so that a machine that builds today
 # builds that too.
 pkg_check_modules(SPDLOG REQUIRED IMPORTED_TARGET spdlog)
@@ -86,7 +88,7 @@ set(solver_rooms solver/gang solver/counting solver/choice solver/index solver/s
 set(core_rooms actors/records actors/records/text actors/capacity actors/quota actors/queues actors/gangs actors/books actors/flavors actors/planner actors/cycle
   actors/catalogue actors/shortage actors/explain actors/engine actors/verify)
 set(ingest_rooms ingest/fields ingest/annotations ingest/rules ingest/objects ingest/workloads ingest/drafts ingest/kinds
-  ingest/kinds/declared ingest/groups ingest/link ingest/slurm ingest/load ingest/text ingest/encode ingest/views)
+  ingest/kinds/declared ingest/groups ingest/link ingest/slurm ingest/load ingest/text ingest/encode ingest/views ingest/live ingest/api)
 
 # Each kernel is compiled alone: for its own instructions, and since all kernels give their parts the same names.
 file(GLOB kernels CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/solver/counting/*kernel*.cpp)
@@ -104,7 +106,7 @@ tessera_library(tessera_config FOLDERS config LINK tessera_topology tessera_read
 tessera_library(tessera_core FOLDERS ${core_rooms} LINK tessera_topology tessera_solver tessera_config)
 target_link_libraries(tessera_core PRIVATE nlohmann_json::nlohmann_json)
 tessera_library(tessera_ingest FOLDERS ${ingest_rooms} LINK tessera_reader tessera_solver tessera_core)
-target_link_libraries(tessera_ingest PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto PkgConfig::YAML PkgConfig::RE2 Boost::headers)
+target_link_libraries(tessera_ingest PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto PkgConfig::YAML PkgConfig::RE2 PkgConfig::ZSTD Boost::headers)
 # -O2 keeps the build of `make demo` short. No decision is made here.
 target_compile_options(tessera_ingest PRIVATE $<$<CONFIG:Release>:-O2>)
 # The registry calls register_NAME() of each other file NAME.cpp of ingest/kinds.
@@ -113,8 +115,8 @@ list(REMOVE_ITEM kinds registry.cpp)
 list(TRANSFORM kinds REPLACE "(.*)[.]cpp" "TESSERA_KIND(\\1)")
 list(JOIN kinds " " kinds)
 set_source_files_properties(ingest/kinds/registry.cpp PROPERTIES COMPILE_DEFINITIONS "TESSERA_KIND_FILES=${kinds}")
-tessera_library(tessera_actors FOLDERS actors/runtime LINK tessera_core tessera_ingest CAF::core)
-target_link_libraries(tessera_actors PRIVATE OpenSSL::Crypto)
+tessera_library(tessera_actors FOLDERS actors/store actors/scheduler actors/runtime LINK tessera_core tessera_ingest CAF::core)
+target_link_libraries(tessera_actors PRIVATE OpenSSL::Crypto PkgConfig::SQLITE ZLIB::ZLIB)
 if(TESSERA_SANITIZE AND CMAKE_CXX_COMPILER_ID MATCHES Clang)
   target_compile_options(tessera_actors PUBLIC -fsanitize-ignorelist=${CMAKE_SOURCE_DIR}/.ci/sanitizer-ignorelist)
 endif()

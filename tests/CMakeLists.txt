@@ -63,6 +63,7 @@ tessera_tests(solver FOLDERS ${solver_rooms} LINK tessera_test_support tessera_s
 tessera_tests(config FOLDERS config LINK tessera_config)
 tessera_tests(core FOLDERS ${core_rooms} LINK tessera_test_support tessera_core)
 tessera_tests(actors FOLDERS actors/runtime LINK tessera_engine_test_support)
+tessera_tests(scheduler FOLDERS actors/store actors/scheduler LINK tessera_actors PkgConfig::SQLITE)
 # The rooms that ask for planted bugs, once more with them. They are whole rooms: where a room is one source, the linker
 # would else take a second copy from the libraries.
 room_sources(planted_sources actors/capacity actors/quota actors/planner actors/cycle actors/runtime)
@@ -76,7 +77,7 @@ tessera_tests(app FOLDERS app app/console app/trees LINK tessera_test_support te
 add_dependencies(app_tests tessera)
 
 # To optimize tests takes longer than to run them. Only those with loops of their own are optimized, and lightly.
-foreach(program reader config core actors planted ingest app)
+foreach(program reader config core actors scheduler planted ingest app)
   target_compile_options(${program}_tests PRIVATE -O0)
   if(TESSERA_SANITIZE MATCHES address AND CMAKE_CXX_COMPILER_ID MATCHES Clang)  # the same checks, as calls: less to compile
     target_compile_options(${program}_tests PRIVATE -fsanitize-address-outline-instrumentation)

@@ -30,9 +30,7 @@ Admission quota_side(const Decision& decision, const Workload& workload) {
 /// True if the pod is of one of these workloads, and an admission of it may stand for the pod.
 bool stands_for(const std::map<std::string, const Workload*>& holders, const PodRecord& pod) {
   const auto holder = pod.workload.empty() ? holders.end() : holders.find(pod.workload);
-  if (holder == holders.end()) return false;
-  const PodRecord* const one[] = {&pod};
-  return !holder->second->gang.is_tree() || !pods_to_seat(*holder->second, one).empty();
+  return holder != holders.end() && core::stands_for(*holder->second, pod);
 }
 
 }  // namespace
@@ -53,6 +51,11 @@ Books::Books(const Cluster& cluster, std::span<const Flavor> flavors, topology::
       ledger_(std::move(ledger)),
       claims_(std::move(claims)) {}
 
+bool stands_for(const Workload& holder, const PodRecord& pod) {
+  const PodRecord* const one[] = {&pod};
+  return !holder.gang.is_tree() || !pods_to_seat(holder, one).empty();
+}
+
 bool has_domains(const Admission& admission) {
   return std::any_of(admission.pod_sets.begin(), admission.pod_sets.end(),
                      [](const PodSetAssignment& each) { return !each.domains.empty(); });
@@ -70,7 +73,7 @@ void Books::count_pods(const std::map<std::pair<std::string, std::string>, PodRe
   }
   std::set<std::string> unknown;
   for (const auto& [key, pod] : pods) {
-    count_quota(pod, holders);
+    if (!pod.kai_queue.empty()) count_quota(pod, !stands_for(holders, pod));
     // An assignment counts in place of its pods, except under Kueue's rule.
     const bool stood_for = rule == config::PodUsage::kAll && stands_for(assigned, pod);
     if (stood_for && others_.counted.count(key) == 0) {
@@ -114,16 +117,19 @@ std::optional<topology::NodeId> Books::discount_pod(const PodRecord& pod) {
   return node;
 }
 
-void Books::count_quota(const PodRecord& pod, const HoldersByKey& holders) {
-  if (pod.kai_queue.empty() || stands_for(holders, pod)) return;
+void Books::count_quota(const PodRecord& pod, bool counts) {
   const std::optional<QuotaNode> queue = ledger_.queue(pod.kai_queue.str());
-  if (!queue) return;
+  const std::pair key(pod.namespace_name, pod.name);
+  if (!queue || counts == others_.quota.contains(key)) return;
+  if (!counts) others_.quota.erase(key);
   for (const topology::Amount& amount : pod.request) {
     // The flavor does not matter: a KAI Queue counts all flavors together.
     const std::optional<QuotaColumn> column = ledger_.column(*queue, Symbol(), amount.resource);
     if (!column) continue;
-    ledger_.add(*queue, *column, amount.value);
-    others_.quota.push_back({*queue, *column, amount.value});
+    counts ? ledger_.add(*queue, *column, amount.value)
+           : ledger_.remove(*queue, *column, amount.value);
+    quota_moves_.push_back({*queue, *column, counts ? amount.value : -amount.value});
+    if (counts) others_.quota[key].push_back(quota_moves_.back());
   }
 }
 

@@ -75,6 +75,10 @@ class Books {
   std::optional<topology::NodeId> count_pod(const PodRecord& pod, config::PodUsage rule);
   /// Undoes count_pod(), if the pod was counted.
   std::optional<topology::NodeId> discount_pod(const PodRecord& pod);
+  /// Counts the quota that a pod uses in a KAI Queue, or ends that.
+  void count_quota(const PodRecord& pod, bool counts);
+  /// What count_quota() did since the last call. Below zero: given back.
+  std::vector<Held::Quota> take_quota_moves() { return std::move(quota_moves_); }
   /// Books a decision that was placed on these books.
   const Held& place(GangId gang, const Workload& workload, const Decision& decision);
   /// Books what a gang gets besides what it holds: a decision that was placed on these books, or an
@@ -103,9 +107,6 @@ class Books {
 
  private:
   using HoldersByKey = std::map<std::string, const Workload*>;
-  /// Counts the quota that a pod uses in a KAI Queue, unless an admission of one of `holders`
-  /// stands for the pod.
-  void count_quota(const PodRecord& pod, const HoldersByKey& holders);
   Held empty_hands(const Workload& workload);
   Held held_of(const Workload& workload, const Decision& decision);
   Held held_of(const Workload& workload, const Admission& admission,
@@ -135,12 +136,16 @@ class Books {
   std::unordered_multimap<std::uint64_t, std::shared_ptr<const PodRequest>> requests_;
   std::size_t sweep_at_ = 64;  // size of requests_ at which unused requests are dropped
   OthersUse others_;
+  std::vector<Held::Quota> quota_moves_;
   std::vector<Held> reserved_;
 };
 
 /// A placed decision as an admission, as it stands in the output.
 Admission admission_of(const Decision& decision, const Workload& workload, const Cluster& cluster,
                        std::span<const Flavor> flavors);
+
+/// True if an admission of the workload may stand for this pod of it.
+bool stands_for(const Workload& holder, const PodRecord& pod);
 
 /// True if an admission names domains: then it is counted in place of the workload's pods.
 bool has_domains(const Admission& admission);

@@ -62,7 +62,7 @@ struct Held {
 struct OthersUse {
   std::map<topology::NodeId, topology::Amounts> pods;
   std::set<std::pair<std::string, std::string>> counted;  // (namespace, name)
-  std::vector<Held::Quota> quota;                         // of KAI Queues
+  std::map<std::pair<std::string, std::string>, std::vector<Held::Quota>> quota;  // of KAI Queues
 };
 
 }  // namespace tessera::core

@@ -15,7 +15,12 @@ bool name_before(const topology::NodeRecord& node, Symbol name) {
 
 WorldState Worlds::take_state() {
   WorldState state = std::move(state_);
-  state.nodes = state.own_nodes;
+  std::vector<topology::NodeRecord>& nodes = state.own_nodes;
+  std::erase_if(nodes, [this](const auto& node) { return deleted_.contains(node.name); });
+  for (auto& [name, node] : added_) nodes.push_back(std::move(node));
+  std::inplace_merge(nodes.begin(), nodes.end() - std::ssize(added_), nodes.end(),
+                     [](const auto& a, const auto& b) { return name_before(a, b.name); });
+  state.nodes = nodes;
   return state;
 }
 
@@ -23,18 +28,21 @@ Worlds::Followed Worlds::update_node(const topology::NodeRecord& record) {
   std::vector<topology::NodeRecord>& nodes = state_.own_nodes;
   const auto at = std::lower_bound(nodes.begin(), nodes.end(), record.name, name_before);
   if (at == nodes.end() || at->name != record.name) {
-    nodes.insert(at, record);
-    renumbered_ = true;
+    added_.insert_or_assign(record.name, record);
+    stale_ = true;
     return {false, std::nullopt};
   }
+  deleted_.erase(record.name);
   const topology::NodeRecord before = std::exchange(*at, record);
   const topology::NodeId node{static_cast<std::uint32_t>(at - nodes.begin())};
   const bool by_domain = current_->spares().any() || !current_->claims().all().empty();
-  if (renumbered_ || (by_domain && before.labels != record.labels)) return {false, std::nullopt};
+  stale_ = stale_ || (by_domain && before.labels != record.labels);
+  if (stale_) return {false, std::nullopt};
   empty_ = nullptr;
   any_broken_.reset();
   healthy_ = nullptr;
   if (!cluster_->update_node(node, before, current_->scratch_capacity(), current_->live_index())) {
+    stale_ = true;
     return {false, std::nullopt};
   }
   current_->spares().follow(node, current_->scratch_capacity());
@@ -44,10 +52,16 @@ Worlds::Followed Worlds::update_node(const topology::NodeRecord& record) {
 Worlds::Followed Worlds::delete_node(Symbol name) {
   std::vector<topology::NodeRecord>& nodes = state_.own_nodes;
   const auto at = std::lower_bound(nodes.begin(), nodes.end(), name, name_before);
+  added_.erase(name);
   if (at == nodes.end() || at->name != name) return {};
-  nodes.erase(at);
-  renumbered_ = true;
-  return {false, std::nullopt};
+  // These see nodes that take no pods too.
+  stale_ = stale_ || current_->spares().any() || !current_->claims().all().empty() ||
+           cluster_->mixes_leaves();
+  topology::NodeRecord down = *at;
+  down.ready = false;
+  const Followed followed = update_node(down);
+  deleted_.insert(name);
+  return followed;
 }
 
 void Worlds::index_pod(const PodRecord& pod) {
@@ -82,21 +96,28 @@ std::vector<const PodRecord*> Worlds::settling_pods(const Admitted& admitted) co
   return pods_to_seat(*admitted.workload, pods_of(admitted.workload->key()));
 }
 
-const Admitted* Worlds::assigned(const PodRecord& pod) {
-  if (profile_.pod_usage != config::PodUsage::kAll || pod.workload.empty()) return nullptr;
+const Admitted* Worlds::holder(const PodRecord& pod) {
+  if (pod.workload.empty()) return nullptr;
   if (!gang_of_) {
     gang_of_.emplace();
     for (const auto& [gang, admitted] : state_.live) (*gang_of_)[admitted.workload->key()] = gang;
   }
   const auto gang = gang_of_->find(pod.workload);
-  if (gang == gang_of_->end()) return nullptr;
-  const Admitted& admitted = state_.live.at(gang->second);
-  return has_domains(*admitted.admission) ? &admitted : nullptr;
+  return gang == gang_of_->end() ? nullptr : &state_.live.at(gang->second);
+}
+
+const Admitted* Worlds::assigned(const PodRecord& pod) {
+  const Admitted* admitted = profile_.pod_usage == config::PodUsage::kAll ? holder(pod) : nullptr;
+  return admitted != nullptr && has_domains(*admitted->admission) ? admitted : nullptr;
 }
 
 void Worlds::recount(const std::vector<const PodRecord*>& pods, const Admitted* admitted) {
   std::vector<std::optional<topology::NodeId>> before;
-  for (const PodRecord* pod : pods) before.push_back(current_->discount_pod(*pod));
+  for (const PodRecord* pod : pods) {
+    before.push_back(current_->discount_pod(*pod));
+    if (!pod->kai_queue.empty())
+      current_->count_quota(*pod, admitted == nullptr || !stands_for(*admitted->workload, *pod));
+  }
   const bool stood_for = admitted != nullptr && has_domains(*admitted->admission) &&
                          profile_.pod_usage == config::PodUsage::kAll;
   std::vector<const PodRecord*> counted = pods;
@@ -131,8 +152,11 @@ Worlds::Followed Worlds::update_pod(const PodRecord& record) {
   Followed followed = delete_pod(key);
   state_.pods.insert_or_assign(key, record);
   index_pod(record);
-  // No workload holds the quota that this pod uses in a KAI Queue, so the owners must be made anew.
-  if (renumbered_ || !followed.in_place || !record.kai_queue.empty()) return {false, std::nullopt};
+  if (stale_ || !followed.in_place) return {false, std::nullopt};
+  if (!record.kai_queue.empty()) {
+    const Admitted* held = holder(record);
+    current_->count_quota(record, held == nullptr || !stands_for(*held->workload, record));
+  }
   if (const Admitted* admitted = assigned(record)) {
     if (current_->held().at(admitted->gang).follows_pods) return {false, std::nullopt};
     recount_near(record, *admitted);
@@ -156,8 +180,8 @@ Worlds::Followed Worlds::delete_pod(const PodKey& key) {
     if (on_node->second.empty()) of_workload->second.erase(on_node);
     if (of_workload->second.empty()) pods_of_.erase(of_workload);
   }
-  if (renumbered_ || !record.kai_queue.empty() || state_.exclusive.contains(record.workload))
-    return {false, std::nullopt};
+  if (stale_ || state_.exclusive.contains(record.workload)) return {false, std::nullopt};
+  if (!record.kai_queue.empty()) current_->count_quota(record, false);
   const Followed followed{true, current_->discount_pod(record)};
   if (const Admitted* admitted = assigned(record)) {
     if (current_->held().at(admitted->gang).follows_pods) return {false, std::nullopt};

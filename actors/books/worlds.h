@@ -107,6 +107,8 @@ class Worlds {
   /// The pods for which the assignment stands, or beside which it is counted. Empty if the workload
   /// has no assignment, or if the profile does not count its pods by where they run.
   std::vector<const PodRecord*> settling_pods(const Admitted& admitted) const;
+  /// The workload of the pod, if it holds something.
+  const Admitted* holder(const PodRecord& pod);
   /// The workload of the pod, if it has an assignment and the pod counts by where it runs.
   const Admitted* assigned(const PodRecord& pod);
   /// Counts these pods of one workload again. `admitted`: what it holds now, if anything.
@@ -116,7 +118,11 @@ class Worlds {
   bool is_live() const { return !state_.own_nodes.empty(); }
 
   WorldState state_;
-  bool renumbered_ = false;  // a node came or went: the books name other nodes than the state
+  bool stale_ = false;  // a change was not followed in place
+  /// Until take_state() the list of nodes keeps its positions: a new node waits here, and a deleted
+  /// one stays in the list as a node that is not ready.
+  std::map<Symbol, topology::NodeRecord, topology::ByText> added_;
+  std::set<Symbol, topology::ByText> deleted_;
   using ByNode = std::map<std::string, std::set<PodKey>, std::less<>>;
   std::map<std::string, ByNode> pods_of_;  // by workload
   /// What the growths added that these worlds booked, by gang.

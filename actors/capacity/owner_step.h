@@ -48,6 +48,8 @@ struct ShardStep {
   std::vector<CellPods> reserve;  // by item
   /// The planner's hash of the shard after `nodes` and `released`, before `reserve`.
   std::optional<std::uint64_t> hash;
+  /// Booked with `released`, whether they fit or not.
+  std::vector<std::pair<GangId, CellPods>> adopted = {};
 };
 
 /// The answer of an owner: all items below `accepted` are reserved (UINT32_MAX: all).

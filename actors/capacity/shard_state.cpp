@@ -113,6 +113,8 @@ OwnerReply ShardState::step(const ShardStep& step) {
   for (const GangId gang : step.released) {
     holdings_.release(gang, [this](const Part& part) { give_back(part); });
   }
+  for (const auto& [gang, part] : step.adopted)
+    adopt(gang, part.cell, step.items->pod_amounts[part.request], part.pods);
   if (step.hash && *step.hash != hash_) {
     throw BrokenInvariant("cycle " + std::to_string(step.cycle) + ": shard " +
                           std::to_string(index(shard_)) + " and the planner's copy of it differ");

@@ -159,11 +159,8 @@ bool Cycle::begin() {
 
 /// Step 2.
 void Cycle::plan() {
-  auto request = std::make_shared<PlanRequest>();
+  auto request = std::make_shared<PlanRequest>(std::exchange(next_, {}));
   request->cycle = cycle_;
-  request->released = std::exchange(released_, {});
-  request->updates = std::exchange(updates_, {});
-  request->definitions = std::exchange(new_definitions_, nullptr);
   request->most = limits_.batch;
   request->may_search = searches_.may_begin();
   request->searches_wait = searches_.any_waits();
@@ -174,7 +171,7 @@ void Cycle::plan() {
   }
   if (again != nullptr) rerun_.pop();
   if (request->windows.empty() && !request->recorded && request->released.empty() &&
-      request->updates.empty() && !request->definitions &&
+      request->updates.empty() && request->adopted.empty() && !request->definitions &&
       !(request->may_search && request->searches_wait)) {
     return take_plan(std::make_shared<PlanReply>());
   }

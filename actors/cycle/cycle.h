@@ -110,6 +110,7 @@ class Cycle {
   // Step 1: inputs, and what the queues hear (cycle_inputs.cpp).
   void take_inputs();
   void take(Input& input);
+  void take_submit(Submit& input);
   void take_time(const Advance& input);
   void redefine(const Redefine& input);
   void take_result(const SearchEnded& input);
@@ -158,10 +159,7 @@ class Cycle {
   CycleNumber cycle_ = 0;
   int plans_ = 0;
   std::shared_ptr<CycleRecord> record_;
-  // What the next request to the planner will hold.
-  std::vector<GangId> released_;
-  std::vector<Input> updates_;
-  std::shared_ptr<const Definitions> new_definitions_;
+  PlanRequest next_;  // what the inputs so far mean for the planner
   // Windows that were asked for, and those that came.
   std::set<std::uint32_t> asked_;
   std::map<std::uint32_t, Window> windows_;

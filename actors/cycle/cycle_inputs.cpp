@@ -34,13 +34,7 @@ void Cycle::take(Input& input) {
       [&](auto& each) {
         using Kind = std::decay_t<decltype(each)>;
         if constexpr (std::is_same_v<Kind, Submit>) {
-          const LifeStep step = gangs_.submit(each.workload);
-          if (each.gang != kNoGang && each.gang != step.gang) {
-            throw BrokenInvariant("a record submits gang " + text(each.gang) +
-                                  ", but this engine gives it id " + text(step.gang));
-          }
-          each.gang = step.gang;
-          apply(step, *record_);
+          take_submit(each);
         } else if constexpr (std::is_constructible_v<LifeInput, Kind>) {
           apply(gangs_.take(each), *record_);
         } else if constexpr (std::is_same_v<Kind, Advance>) {
@@ -50,11 +44,30 @@ void Cycle::take(Input& input) {
         } else if constexpr (std::is_same_v<Kind, SearchEnded>) {
           take_result(each);
         } else {
-          updates_.emplace_back(each);  // of a node or pod: the planner follows it
+          next_.updates.emplace_back(each);  // of a node or pod: the planner follows it
           tracks_.wake_sleepers();
         }
       },
       input);
+}
+
+void Cycle::take_submit(Submit& input) {
+  LifeStep step;
+  if (input.holds) {
+    const Admitted& held = next_.adopted.emplace_back(gangs_.adopt(input.workload));
+    gangs_.put_in_queue(held.gang, queue_of(*held.admission));
+    tracks_.wake_sleepers();
+    step.gang = held.gang;
+    step.next = LifeStep::Next::kGrows;
+  } else {
+    step = gangs_.submit(input.workload);
+  }
+  if (input.gang != kNoGang && input.gang != step.gang) {
+    throw BrokenInvariant("a record submits gang " + text(input.gang) +
+                          ", but this engine gives it id " + text(step.gang));
+  }
+  input.gang = step.gang;
+  apply(step, *record_);
 }
 
 void Cycle::take_time(const Advance& input) {
@@ -72,7 +85,8 @@ void Cycle::take_time(const Advance& input) {
 /// All waiting gangs enter the new queues. All gangs that hold something keep it.
 void Cycle::redefine(const Redefine& input) {
   definitions_ = std::make_shared<const Definitions>(input.definitions);
-  new_definitions_ = definitions_;
+  next_.definitions = definitions_;
+  next_.new_books = next_.new_books || !input.same_books;
   tracks_.reset(definitions_);
   rounds_.take_blocked();
   outside_.clear();
@@ -118,7 +132,8 @@ void Cycle::apply(const LifeStep& step, CycleRecord& record) {
 void Cycle::leave(const LifeStep& step) {
   outside_.erase(step.gang);
   if (step.left == LifeStep::Left::kHoldings) {
-    if (!planted(PlantedBug::kSkippedRelease)) released_.push_back(step.gang);
+    std::erase_if(next_.adopted, [&](const Admitted& each) { return each.gang == step.gang; });
+    if (!planted(PlantedBug::kSkippedRelease)) next_.released.push_back(step.gang);
     // An exclusive domain may hold hosts of flavors that the gang did not use.
     if (step.owned_domains) tracks_.wake_sleepers();
     return tracks_.note_freed(step.queue, step.admission.get());

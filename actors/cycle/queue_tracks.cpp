@@ -23,16 +23,15 @@ void QueueTracks::reset(std::shared_ptr<const Definitions> definitions) {
 
 void QueueTracks::submit(std::uint32_t queue, Waiting waiting) {
   touched_.insert(queue);
+  tracks_[queue].places[waiting.gang] = tracks_[queue].next.submitted.size();
   tracks_[queue].next.submitted.push_back(std::move(waiting));
 }
 
 void QueueTracks::remove(std::uint32_t queue, GangId gang) {
   touched_.insert(queue);
   QueueStep& next = tracks_[queue].next;
-  const auto same = std::find_if(next.submitted.begin(), next.submitted.end(),
-                                 [gang](const Waiting& each) { return each.gang == gang; });
-  if (same != next.submitted.end()) {
-    next.submitted.erase(same);
+  if (const auto same = tracks_[queue].places.extract(gang)) {
+    next.submitted[same.mapped()].gang = kNoGang;
   } else {
     next.removed.push_back(gang);
   }
@@ -62,6 +61,8 @@ void QueueTracks::hand_over(std::vector<QueueOutcomes> outcomes, std::size_t pla
 
 void QueueTracks::restore(std::uint32_t queue, std::vector<Waiting> waiting) {
   tracks_[queue].next = {};
+  tracks_[queue].places.clear();
+  for (std::size_t i = 0; i < waiting.size(); ++i) tracks_[queue].places[waiting[i].gang] = i;
   tracks_[queue].next.submitted = std::move(waiting);
 }
 
@@ -113,7 +114,10 @@ void QueueTracks::wake_due(std::int64_t now) {
 std::set<std::uint32_t> QueueTracks::take_touched() { return std::exchange(touched_, {}); }
 
 QueueStep QueueTracks::take_step(std::uint32_t queue) {
-  return std::exchange(tracks_[queue].next, {});
+  Track& track = tracks_[queue];
+  track.places.clear();
+  std::erase_if(track.next.submitted, [](const Waiting& each) { return each.gang == kNoGang; });
+  return std::exchange(track.next, {});
 }
 
 void QueueTracks::note(const Window& window) {

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <set>
 #include <vector>
@@ -66,6 +67,7 @@ class QueueTracks {
     std::int64_t next_deadline = INT64_MAX;
     std::size_t waiting = 0;
     QueueStep next;
+    std::map<GangId, std::size_t> places;  // in next.submitted; a gang that left has kNoGang there
 
     /// Some gang of the queue may wait for a change.
     bool may_sleep() const { return sleepers || !next.outcomes.empty(); }

@@ -280,10 +280,24 @@ Reason Judge::dominant_reason(const Workload& workload, const PlanQueue& queue,
   if (const solver::Refusal* refusal = attempt.refusal()) {
     return placement_reason(workload, queue, *refusal, books, rule);
   }
+  return plain_reason(queue, books.ledger(), attempt);
+}
+
+Reason plain_reason(const PlanQueue& queue, const Ledger& ledger, const Attempt& attempt) {
+  if (attempt.invalid()) return Reason::kInvalid;
+  if (const solver::Refusal* refusal = attempt.refusal()) {
+    if (refusal->obstacle == solver::Obstacle::kTreeBounded) return Reason::kBudget;
+    if (refusal->obstacle == solver::Obstacle::kTreeShortOfPods) return Reason::kMinMembers;
+    const std::vector<FilterCause> causes = filter_causes(*refusal);
+    std::int64_t filtered = 0;
+    for (const FilterCause& cause : causes) filtered += cause.leaves;
+    return filtered > 0 && filtered == refusal->leaves ? causes.front().reason
+                                                       : Reason::kTopologyFit;
+  }
   if (attempt.uncovered) return Reason::kQuota;
   const auto quota = std::find_if(attempt.rejections.begin(), attempt.rejections.end(), is_quota);
   if (quota != attempt.rejections.end()) {
-    return parent_is_short(queue, books.ledger(), *quota) ? Reason::kQuotaParent : Reason::kQuota;
+    return parent_is_short(queue, ledger, *quota) ? Reason::kQuotaParent : Reason::kQuota;
   }
   return flavor_reason(attempt.rejections);
 }

@@ -22,6 +22,9 @@ namespace tessera::core {
 /// nothing if it has none.
 std::optional<Workload> without_apart(const Workload& workload, Reason reason);
 
+/// The reason that the attempt itself shows, without a second evaluation.
+Reason plain_reason(const PlanQueue& queue, const Ledger& ledger, const Attempt& attempt);
+
 class Judge {
  public:
   /// All outlive the judge.

@@ -26,6 +26,17 @@ void GangTable::adopt(const Admitted& held) {
   if (workload.status.admitted_at != INT64_MIN) await_pods(entry, workload.status.admitted_at);
 }
 
+Admitted GangTable::adopt(const std::shared_ptr<const Workload>& workload) {
+  Admitted held{
+      GangId{index(last_id_) + 1}, workload, {workload, &workload->status.admission.value()}, {}};
+  adopt(held);
+  LifeStep known;  // to the caller
+  if (workload->status.evicted)
+    begin_eviction(*gangs_.find(held.gang), EvictionReason::kRequested, workload->status.requeue_at,
+                   known);
+  return held;
+}
+
 LifeStep GangTable::submit(std::shared_ptr<const Workload> workload) {
   last_id_ = GangId{index(last_id_) + 1};
   Entry& entry = *gangs_.try_emplace(last_id_).first;
@@ -80,6 +91,20 @@ LifeStep GangTable::step(const Evict& input, Entry& entry) {
   }
   gang.not_before = goes_on ? std::max(gang.not_before, input.requeue_at) : input.requeue_at;
   end_eviction(entry, out);
+  return out;
+}
+
+LifeStep GangTable::step(const Update& input, Entry& entry) {
+  LifeStep out{entry.first};
+  Gang& gang = entry.second;
+  if (gang.live()) return out;
+  leave(entry, out);
+  move_phase(gang.phase, GangPhase::kPending, *gang.workload);
+  gang.workload = input.workload;
+  gang.active = input.workload->active;
+  gang.requeues = input.workload->status.requeues;
+  gang.evicted_at.reset();
+  wait_again(entry, input.workload->status.requeue_at, out);
   return out;
 }
 

@@ -73,7 +73,7 @@ struct Stranded {
   GangId gang{};
 };
 /// The inputs about the life of a known gang.
-using LifeInput = std::variant<Started, Finish, Evict, PodsGone, Suspend, Resume, Stranded>;
+using LifeInput = std::variant<Started, Finish, Evict, PodsGone, Suspend, Resume, Stranded, Update>;
 
 class GangTable {
  public:
@@ -82,6 +82,8 @@ class GangTable {
 
   /// A gang that holds something when the engine starts, with its id.
   void adopt(const Admitted& held);
+  /// A gang that comes later with its admission. It gets the next id.
+  Admitted adopt(const std::shared_ptr<const Workload>& workload);
   /// A new gang, with the next id.
   LifeStep submit(std::shared_ptr<const Workload> workload);
   /// What an input does to a gang. If the gang is unknown, or the input means nothing in its phase,
@@ -127,6 +129,7 @@ class GangTable {
   LifeStep step(const Suspend& input, Entry& entry);
   LifeStep step(const Resume& input, Entry& entry);
   LifeStep step(const Stranded& input, Entry& entry);
+  LifeStep step(const Update& input, Entry& entry);
   void suspend(Entry& entry, LifeStep& out);
   LifeStep time_out(Entry& entry);
   void begin_eviction(Entry& entry, EvictionReason reason, std::int64_t requeue_at, LifeStep& out);

@@ -61,6 +61,18 @@ void Outgoing::release(GangId gang, const Held& held) {
   move_hashes(held, -1, *layout_, *ledger_, *hashes_);
 }
 
+void Outgoing::adopt(GangId gang, const Held& held) {
+  for (const Held::Pods& part : held.pods) {
+    shard(layout_->of(part.cell))
+        .adopted.push_back({gang, {0, request(held.requests[part.pod_set]), part.cell, part.pods}});
+  }
+  for (const Held::Quota& part : held.quota) {
+    if (with_quota_)
+      root(part.queue).adopted.push_back({gang, {0, part.queue, part.column, part.amount}});
+  }
+  move_hashes(held, 1, *layout_, *ledger_, *hashes_);
+}
+
 void Outgoing::end_releases() {
   for (auto& [shard, step] : shards_) step->hash = hashes_->shards[shard];
   for (auto& [root, step] : roots_) step->hash = hashes_->roots[root];

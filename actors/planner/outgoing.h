@@ -33,6 +33,8 @@ class Outgoing {
            OwnerHashes& hashes);
 
   void release(GangId gang, const Held& held);
+  /// What is held without a plan. kNoGang: quota of pods, below zero if it is given back.
+  void adopt(GangId gang, const Held& held);
   /// Called after all releases: takes the hashes that the owners compare with their own.
   void end_releases();
   /// Adds the next item of the plan.

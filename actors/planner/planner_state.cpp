@@ -23,17 +23,18 @@ solver::IndexLimits index_limits(const EngineOptions& options) {
 
 }  // namespace
 
-PlannerState::Model::Model(const Definitions& definitions, const EngineOptions& options,
+PlannerState::Model::Model(std::shared_ptr<const Definitions> from, const EngineOptions& options,
                            WorldState state, Accounting& accounting)
-    : worlds(std::move(state), definitions.flavors, definitions.inventory->topologies,
-             definitions.ledger, options.profile, index_limits(options), accounting),
-      planner(definitions.flavors, definitions.inventory->topologies, options.profile) {}
+    : definitions(std::move(from)),
+      worlds(std::move(state), definitions->flavors, definitions->inventory->topologies,
+             definitions->ledger, options.profile, index_limits(options), accounting),
+      planner(definitions->flavors, definitions->inventory->topologies, options.profile) {}
 
 PlannerState::PlannerState(std::shared_ptr<const Definitions> definitions, EngineOptions options)
     : definitions_(std::move(definitions)),
       options_(std::move(options)),
       model_(std::make_unique<Model>(
-          *definitions_, options_, state_of(definitions_->inventory, options_.live), accounting_)) {
+          definitions_, options_, state_of(definitions_->inventory, options_.live), accounting_)) {
   accounting_.queue_warnings = definitions_->directory.warnings();
   lay_out_shards();
 }
@@ -87,6 +88,7 @@ std::shared_ptr<Owners> PlannerState::make_owners() {
     }
   }
   hand_over_others(owners);
+  worlds().current().take_quota_moves();
   const auto& all_held = worlds().current().held();
   for (const GangId gang : gangs_of(all_held)) {
     const Held& held = all_held.at(gang);
@@ -120,9 +122,11 @@ void PlannerState::hand_over_others(Owners& owners) const {
     if (!change) continue;
     owners.shards[index(layout_.of(cells.cells_of_node(node).front()))]->change(*change);
   }
-  for (const Held::Quota& part : worlds().current().others().quota) {
-    owners.roots.at(definitions_->ledger.root(part.queue))
-        ->adopt(kNoGang, part.queue, part.column, part.amount);
+  for (const auto& [pod, parts] : worlds().current().others().quota) {
+    for (const Held::Quota& part : parts) {
+      owners.roots.at(definitions_->ledger.root(part.queue))
+          ->adopt(kNoGang, part.queue, part.column, part.amount);
+    }
   }
 }
 
@@ -136,6 +140,11 @@ PlanReply PlannerState::step(const PlanRequest& request) {
   for (const GangId gang : request.released) {
     const Held held = worlds().release(gang);
     if (!anew) outgoing.release(gang, held);
+  }
+  for (const Admitted& held : request.adopted) {
+    Accounting unused;
+    worlds().admit(held, unused);
+    if (!anew) outgoing.adopt(held.gang, worlds().current().held().at(held.gang));
   }
   if (anew) {
     lay_out_shards();

@@ -30,7 +30,9 @@ struct PlanRequest {
   std::vector<GangId> released;                    // workloads that give back what they hold
   std::vector<Input> updates;                      // of nodes and pods, in order
   std::shared_ptr<const Definitions> definitions;  // new ones; null: as before
-  std::vector<Window> windows;                     // by queue; none: only the rest is applied
+  bool new_books = false;                          // they have other flavors, topologies or quota
+  std::vector<Admitted> adopted;  // booked after the releases, whether they fit or not
+  std::vector<Window> windows;    // by queue; none: only the rest is applied
   /// Recovery: books these in place of a plan; no windows.
   std::shared_ptr<const std::vector<Admitted>> recorded;
   int round = 0;                // `rounds: Kueue`: its number
@@ -92,8 +94,9 @@ class PlannerState {
   /// Everything that is made anew when definitions change, or when nodes or pods change so that the
   /// worlds cannot follow.
   struct Model {
-    Model(const Definitions& definitions, const EngineOptions& options, WorldState state,
+    Model(std::shared_ptr<const Definitions> from, const EngineOptions& options, WorldState state,
           Accounting& accounting);
+    std::shared_ptr<const Definitions> definitions;  // the other two point into them
     Worlds worlds;
     Planner planner;
   };
@@ -111,7 +114,7 @@ class PlannerState {
   bool follow(const PlanRequest& request);
   bool follow(const Input& update);
   void end_searches();
-  void note_stranded(Symbol node);
+  void note_stranded(const std::vector<Input>& updates);
   void tell_nodes(Outgoing& outgoing, PlanReply& reply);
   std::optional<NodeChange> change_of(topology::NodeId node) const;
   void move_home(topology::NodeId node, PlanReply& reply);

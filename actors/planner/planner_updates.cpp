@@ -19,22 +19,23 @@ bool changes_nodes(const std::vector<Input>& updates) {
 }  // namespace
 
 bool PlannerState::follow(const PlanRequest& request) {
-  bool in_place = request.definitions == nullptr;
-  if (!options_.live && (!in_place || !request.updates.empty())) {
+  bool in_place = !request.new_books;
+  if (!options_.live && (request.definitions || !request.updates.empty())) {
     throw BrokenInvariant("nodes, pods or definitions change in an engine that is not live");
   }
   touched_.clear();
   stranded_.clear();
-  if (changes_nodes(request.updates)) end_searches();
+  if (changes_nodes(request.updates) || (request.definitions && in_place)) end_searches();
+  if (request.definitions) definitions_ = request.definitions;
+  note_stranded(request.updates);
   for (const Input& update : request.updates) in_place = follow(update) && in_place;
   if (!in_place) {
     end_searches();
     WorldState state = worlds().take_state();
-    if (request.definitions) definitions_ = request.definitions;
     touched_.clear();
     accounting_ = {};
     accounting_.queue_warnings = definitions_->directory.warnings();
-    model_ = std::make_unique<Model>(*definitions_, options_, std::move(state), accounting_);
+    model_ = std::make_unique<Model>(definitions_, options_, std::move(state), accounting_);
   }
   return in_place;
 }
@@ -50,7 +51,6 @@ bool PlannerState::follow(const Input& update) {
   if (const auto* node = std::get_if<NodeUpdate>(&update)) {
     followed = worlds().update_node(node->record);
   } else if (const auto* gone = std::get_if<NodeDelete>(&update)) {
-    note_stranded(gone->name);
     followed = worlds().delete_node(gone->name);
   } else if (const auto* pod = std::get_if<PodUpdate>(&update)) {
     followed = worlds().update_pod(pod->record);
@@ -63,17 +63,22 @@ bool PlannerState::follow(const Input& update) {
 
 /// Notes the workloads with pods on a deleted node. Pods on a leaf above the host are left out:
 /// nobody knows which node they are on.
-void PlannerState::note_stranded(Symbol name) {
+void PlannerState::note_stranded(const std::vector<Input>& updates) {
   const Books& books = worlds().current();
-  const std::optional<topology::NodeId> node = books.cluster().find_node(name.view());
-  if (!node) return;
   const topology::CellMap& cells = books.capacity().cells();
+  std::set<topology::CellId> gone;
+  for (const Input& update : updates) {
+    const auto* deleted = std::get_if<NodeDelete>(&update);
+    const auto node = deleted ? books.cluster().find_node(deleted->name.view()) : std::nullopt;
+    if (!node) continue;
+    for (const topology::CellId cell : cells.cells_of_node(*node)) {
+      if (cells.is_host(cell) && cells.nodes(cell).front() == *node) gone.insert(cell);
+    }
+  }
+  if (gone.empty()) return;
   for (const auto& [gang, held] : books.held()) {
     for (const Held::Pods& part : held.pods) {
-      const std::span<const topology::NodeId> nodes = cells.nodes(part.cell);
-      if (!cells.is_host(part.cell) || nodes.empty() || nodes.front() != *node) continue;
-      stranded_.insert(gang);
-      break;
+      if (gone.contains(part.cell)) stranded_.insert(gang);
     }
   }
 }
@@ -89,6 +94,9 @@ std::optional<NodeChange> PlannerState::change_of(topology::NodeId node) const {
 
 /// Tells each node that changed to its shard. The node may belong to another shard now.
 void PlannerState::tell_nodes(Outgoing& outgoing, PlanReply& reply) {
+  Held of_pods;
+  of_pods.quota = worlds().current().take_quota_moves();
+  outgoing.adopt(kNoGang, of_pods);
   for (const topology::NodeId node : worlds().take_touched()) touched_.insert(node);
   for (const topology::NodeId node : touched_) {
     const std::optional<NodeChange> change = change_of(node);

@@ -49,6 +49,15 @@ OwnerReply RootState::step(const RootStep& step) {
   for (const GangId gang : step.released) {
     holdings_.release(gang, [this](const Part& part) { give_back(part); });
   }
+  for (const auto& [gang, part] : step.adopted) {
+    if (gang != kNoGang) {
+      adopt(gang, part.queue, part.column, part.amount);
+    } else if (part.amount >= 0) {
+      take({part.queue, part.column, part.amount});
+    } else {
+      give_back({part.queue, part.column, -part.amount});
+    }
+  }
   if (step.hash && *step.hash != hash_) {
     throw BrokenInvariant("cycle " + std::to_string(step.cycle) + ": quota root " + number(root_) +
                           " and the planner's copy of it differ");

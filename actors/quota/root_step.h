@@ -29,6 +29,8 @@ struct RootStep {
   std::shared_ptr<const BatchItems> items;
   std::vector<ColumnAmount> reserve;  // by item
   std::optional<std::uint64_t> hash;
+  /// Booked with `released`, whether they fit or not. kNoGang: of pods, which may give back too.
+  std::vector<std::pair<GangId, ColumnAmount>> adopted = {};
 };
 
 }  // namespace tessera::core

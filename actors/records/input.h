@@ -2,7 +2,7 @@
 // Inputs: everything that can change a decision reaches the coordinator as one of these. The
 // coordinator numbers inputs in the order in which it takes them.
 //
-// Plain values, made by a command, a simulation, later HTTP. All inputs of one instant are handed
+// Plain values, made by a command, a simulation, the server. All inputs of one instant are handed
 // over together; a cycle begins only between instants. Times are nanoseconds: since the epoch, or
 // virtual.
 #pragma once
@@ -26,6 +26,14 @@ struct Submit {
   /// The coordinator fills this in when it takes the input, and the record tells it. The caller
   /// leaves it as it is.
   GangId gang = kNoGang;
+  /// It holds status.admission already. That is a fact: it is booked even above capacity.
+  bool holds = false;
+};
+/// A workload that holds nothing asks for something else, and keeps its id. Its back-off is that of
+/// the new status.
+struct Update {
+  GangId gang{};
+  std::shared_ptr<const Workload> workload;
 };
 /// A workload ended or was deleted: from now on it holds nothing and waits for nothing.
 struct Finish {
@@ -75,6 +83,8 @@ struct PodDelete {
 /// pods and workloads of the inventory.
 struct Redefine {
   std::shared_ptr<const Inventory> definitions;
+  /// Flavors, topologies and quota are as before, so books and owners stay.
+  bool same_books = false;
 };
 
 /// A background search has ended. The engine itself makes this input.
@@ -84,7 +94,8 @@ struct SearchEnded {
   std::shared_ptr<const SearchResult> result;
 };
 
-using Input = std::variant<Submit, Started, Finish, Evict, PodsGone, Suspend, Resume, Advance,
-                           NodeUpdate, NodeDelete, PodUpdate, PodDelete, Redefine, SearchEnded>;
+using Input =
+    std::variant<Submit, Started, Finish, Evict, PodsGone, Suspend, Resume, Advance, NodeUpdate,
+                 NodeDelete, PodUpdate, PodDelete, Redefine, SearchEnded, Update>;
 
 }  // namespace tessera::core

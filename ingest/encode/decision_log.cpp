@@ -6,6 +6,7 @@
 
 #include "ingest/encode/assignment_json.h"
 #include "ingest/encode/json_text.h"
+#include "ingest/encode/placed_assignment.h"
 
 namespace tessera::encode {
 namespace {
@@ -13,24 +14,6 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 constexpr std::int64_t kNano = 1'000'000'000;
-
-Json topology_assignment(const core::PodSetAssignment& pod_set) {
-  // Of a topology that ends at the host the hostname alone is written (placement.md 4.7).
-  const bool hosts = pod_set.levels.back() == topology::hostname_label();
-  const std::size_t from = hosts ? pod_set.levels.size() - 1 : 0;
-  Assignment out;
-  for (const topology::Symbol level : std::span(pod_set.levels).subspan(from)) {
-    out.levels.push_back(level.str());
-  }
-  for (const core::DomainList::Domain domain : pod_set.domains) {
-    AssignedDomain written{{}, domain.pods};
-    for (const topology::Symbol value : domain.values.subspan(from)) {
-      written.values.push_back(value.str());
-    }
-    out.domains.push_back(std::move(written));
-  }
-  return assignment_json(out, AssignmentVersion::kV1Beta2);
-}
 
 }  // namespace
 
@@ -54,7 +37,9 @@ std::string decision_line(const LoggedDecision& decision) {
   if (decision.admission != nullptr) {
     Json& assignment = rest["assignment"] = Json::object();
     for (const core::PodSetAssignment& pod_set : decision.admission->pod_sets) {
-      if (!pod_set.levels.empty()) assignment[pod_set.name] = topology_assignment(pod_set);
+      if (!pod_set.levels.empty())
+        assignment[pod_set.name] =
+            assignment_json(assignment_of(pod_set), AssignmentVersion::kV1Beta2);
     }
   }
   // The time goes before the rest as text: a double would round it.

@@ -28,4 +28,22 @@ Assignment assignment_of(const core::ClusterView& cluster, const core::PodSetDec
   return out;
 }
 
+Assignment assignment_of(const core::PodSetAssignment& pod_set) {
+  // Of a topology that ends at the host the hostname alone is written (placement.md 4.7).
+  const bool hosts = pod_set.levels.back() == topology::hostname_label();
+  const std::size_t from = hosts ? pod_set.levels.size() - 1 : 0;
+  Assignment out;
+  for (const topology::Symbol level : std::span(pod_set.levels).subspan(from)) {
+    out.levels.push_back(level.str());
+  }
+  for (const core::DomainList::Domain domain : pod_set.domains) {
+    AssignedDomain written{{}, domain.pods};
+    for (const topology::Symbol value : domain.values.subspan(from)) {
+      written.values.push_back(value.str());
+    }
+    out.domains.push_back(std::move(written));
+  }
+  return out;
+}
+
 }  // namespace tessera::encode

@@ -11,5 +11,7 @@ namespace tessera::encode {
 
 /// The assignment of one placed pod set as domains: hostnames, or whole paths above the host level.
 Assignment assignment_of(const core::ClusterView& cluster, const core::PodSetDecision& pod_set);
+/// The same of an admission. The pod set has levels.
+Assignment assignment_of(const core::PodSetAssignment& pod_set);
 
 }  // namespace tessera::encode

@@ -214,18 +214,23 @@ Json placed_status(const ClusterView& cluster, const Decision& decision,
 
 }  // namespace
 
-Json workload_json(const ClusterView& cluster, const Decision& decision,
-                   const core::Evidence& evidence, const WorkloadJsonOptions& options) {
-  const core::Workload& workload = cluster.workload(decision.workload);
-  const bool old = options.version == AssignmentVersion::kV1Beta1;
-  Json spec = spec_json(workload, options.version);
-  Json kept = kept_of(workload, options);
+Json request_json(const core::Workload& workload, AssignmentVersion version, Json& kept) {
+  const bool old = version == AssignmentVersion::kV1Beta1;
+  Json spec = spec_json(workload, version);
   add_kept(kept["spec"], spec);
   Json out{{"apiVersion", old ? "kueue.x-k8s.io/v1beta1" : "kueue.x-k8s.io/v1beta2"},
            {"kind", "Workload"},
            {"metadata", metadata_json(workload, spec)},
            {"spec", std::move(spec)}};
   add_kept(kept["metadata"], out["metadata"]);
+  return out;
+}
+
+Json workload_json(const ClusterView& cluster, const Decision& decision,
+                   const core::Evidence& evidence, const WorkloadJsonOptions& options) {
+  const core::Workload& workload = cluster.workload(decision.workload);
+  Json kept = kept_of(workload, options);
+  Json out = request_json(workload, options.version, kept);
   if (decision.outcome == Outcome::kPlaced) {
     if (!evidence.groups_left_out.empty()) {
       Json explanation = explanation_json(cluster, decision, evidence);

@@ -22,6 +22,10 @@ struct WorkloadJsonOptions {
   SliceForm form = SliceForm::kByHostnamePrefix;
 };
 
+/// The Workload without its status. `kept`: metadata and spec that its object says besides.
+nlohmann::ordered_json request_json(const core::Workload& workload, AssignmentVersion version,
+                                    nlohmann::ordered_json& kept);
+
 /// One Workload (v1beta1 or v1beta2). A placed workload has status.admission and the conditions
 /// QuotaReserved and Admitted. A refused one has QuotaReserved False and the annotation
 /// tessera.dev/explanation. `evidence`: that of the refusal, without remedies; of a placed gang

@@ -63,6 +63,7 @@ void read_core_pod_group(Reading& in) {
     const bool there =
         in.input.owners.find(kCoreGroup, "CompositePodGroup", in.header->namespace_name,
                              parent.scalar()) != OwnerForest::kNone;
+    if (!there) in.context.lacks_object = true;
     parent.invalid(there ? "makes a cycle of parents"
                          : "no CompositePodGroup of the input has this name");
   }

@@ -27,6 +27,7 @@ SharedTopology pack_constraint(Reading& in, const Cursor& of) {
   const Cursor pack = of.map("topologyConstraint").map("packConstraint"), name = grove_topology(in);
   SharedTopology levels = constraint_of(in, name, pack["required"], pack["preferred"]);
   if (levels && name.scalar().empty() && in.kai() && in.context.inventory.topologies.size() != 1) {
+    in.context.lacks_object = true;
     pack.invalid("needs the annotation grove.io/topology-name");
   }
   return levels;

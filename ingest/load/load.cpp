@@ -12,17 +12,14 @@
 #include "ingest/fields/metadata.h"
 #include "ingest/kinds/declared/resolution.h"
 #include "ingest/kinds/registry.h"
-#include "ingest/link/caps.h"
 #include "ingest/link/link.h"
-#include "ingest/link/node_check.h"
 #include "ingest/link/queue_check.h"
+#include "ingest/link/settle_definitions.h"
 #include "ingest/link/settle_requests.h"
-#include "ingest/link/topologies.h"
 #include "ingest/load/object_errors.h"
 #include "ingest/load/object_index.h"
 #include "ingest/load/trace.h"
 #include "ingest/load/unknown_kinds.h"
-#include "ingest/objects/kai_queues.h"
 #include "ingest/reader/reader.h"
 #include "ingest/slurm/slurm_input.h"
 #include "topology/text/nearest.h"
@@ -46,26 +43,6 @@ std::uint64_t bytes_of(const std::string& path) {
     if (!unreadable) bytes += size;
   }
   return bytes;
-}
-
-template <class T>
-void sort_by_name(std::vector<T>& records) {
-  std::sort(records.begin(), records.end(), [](const T& a, const T& b) { return a.name < b.name; });
-}
-
-void sort_records(core::Inventory& inventory) {
-  std::sort(inventory.nodes.begin(), inventory.nodes.end(),
-            [](const auto& a, const auto& b) { return a.name.view() < b.name.view(); });
-  sort_by_name(inventory.flavors);
-  sort_by_name(inventory.cluster_queues);
-  sort_by_name(inventory.cohorts);
-  sort_by_name(inventory.kai_queues);
-  sort_by_name(inventory.checks);
-  sort_by_name(inventory.namespaces);
-  std::sort(inventory.local_queues.begin(), inventory.local_queues.end(),
-            [](const auto& a, const auto& b) {
-              return std::tie(a.namespace_name, a.name) < std::tie(b.namespace_name, b.name);
-            });
 }
 
 }  // namespace
@@ -289,16 +266,7 @@ void Loader::State::settle_cluster() {
   field_check_.finish();
   settle_interfaces(context_);
   slurm_.add_cluster(notes_);
-  sort_records(inventory);
-  keep_caps(context_);
-  check_nodes(context_);
-  check_kai_queues(context_);
-  std::sort(context_.references.begin(), context_.references.end(),
-            [](const JobObject& a, const JobObject& b) { return a.key() < b.key(); });
-  for (const WorkloadKind& kind : workload_kinds()) {
-    if (kind.prepare != nullptr) kind.prepare(context_, kind);
-  }
-  settle_topologies(context_, settings_, has_topology);
+  settle_definitions(context_, settings_, has_topology, true);
   const auto add_past = [&](slurm::PastJob job) {
     const auto times = trace_.times_of({job.arrived, job.started, job.ended, job.limit});
     if (times)

@@ -87,6 +87,8 @@ Amounts PodResources::effective_request() const {
   return request;
 }
 
+std::string PodResourcesBook::key(std::uint32_t number) const { return key_of(known_[number]); }
+
 std::uint32_t PodResourcesBook::number_of(const PodResources& resources) {
   const auto [at, added] =
       numbers_.try_emplace(key_of(resources), static_cast<std::uint32_t>(known_.size()));

@@ -42,6 +42,8 @@ class PodResourcesBook {
  public:
   PodResourcesBook() { number_of({}); }
   std::uint32_t number_of(const PodResources& resources);
+  /// A text that is equal for equal resources, in every book.
+  std::string key(std::uint32_t number) const;
   const PodResources& operator[](std::uint32_t number) const { return known_[number]; }
 
  private:

@@ -147,6 +147,8 @@ class ReadContext : public FieldReader {
   /// So many more values of pods are kept for a ResourceInterface that may come later and read
   /// more than their metadata. Such a document lifts the bound.
   std::int64_t room_for_pod_texts = 200'000;
+  /// A rule looked for an object that is not there. Its faults may end when that object comes.
+  mutable bool lacks_object = false;
   PodResourcesBook pod_resources;
   Speller speller;  // for names in and of PodGroups
 
@@ -156,7 +158,9 @@ class ReadContext : public FieldReader {
     const std::tuple key(kind, namespace_name, name);
     const auto at = std::partition_point(references.begin(), references.end(),
                                          [&](const JobObject& each) { return each.key() < key; });
-    return at != references.end() && at->key() == key ? &*at : nullptr;
+    if (at != references.end() && at->key() == key) return &*at;
+    lacks_object = true;
+    return nullptr;
   }
 };
 

@@ -40,6 +40,8 @@ template <>
 inline constexpr std::string_view kInputName<Redefine> = "redefine";
 template <>
 inline constexpr std::string_view kInputName<SearchEnded> = "searchEnded";
+template <>
+inline constexpr std::string_view kInputName<Update> = "update";
 
 template <>
 inline constexpr auto kFields<BooksVersion> =
@@ -63,7 +65,11 @@ inline constexpr auto kFields<SearchResult> = fields<SearchResult>(
 
 template <>
 inline constexpr auto kFields<Submit> = fields<Submit>(field("gang", &Submit::gang),
+                                                       field("holds", &Submit::holds),
                                                        field("workload", &Submit::workload));
+template <>
+inline constexpr auto kFields<Update> = fields<Update>(field("gang", &Update::gang),
+                                                       field("workload", &Update::workload));
 
 template <>
 inline constexpr auto kFields<Started> = fields<Started>(field("gang", &Started::gang));
@@ -104,8 +110,8 @@ inline constexpr auto kFields<PodDelete> = fields<PodDelete>(field("name", &PodD
                                                                    &PodDelete::namespace_name));
 
 template <>
-inline constexpr auto kFields<Redefine> = fields<Redefine>(field("definitions",
-                                                                 &Redefine::definitions));
+inline constexpr auto kFields<Redefine> = fields<Redefine>(
+    field("definitions", &Redefine::definitions), field("sameBooks", &Redefine::same_books));
 
 template <>
 inline constexpr auto kFields<SearchEnded> =

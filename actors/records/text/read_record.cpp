@@ -17,6 +17,7 @@
 #include <variant>
 #include <vector>
 
+#include "actors/records/text/read_place.h"
 #include "actors/records/text/record_fields.h"
 #include "actors/records/text/record_text.h"
 #include "topology/text/nearest.h"
@@ -40,48 +41,12 @@ std::string shown(std::string_view text) {
   return '"' + std::string(text.substr(0, kMost)) + (text.size() > kMost ? "..." : "") + '"';
 }
 
-/// The place in the record that is being read, and the first fault.
-class Place {
- public:
-  /// Notes the first fault. Always returns false.
-  bool fault(std::string message) {
-    if (!error_.message.empty()) return false;
-    error_.message = std::move(message);
-    error_.where.field = path_;
-    return false;
-  }
-  const Error& error() const { return error_; }
-
-  /// Reads a part. A fault in it is reported with the place of the part.
-  template <class Read>
-  bool inside(std::string_view key, Read&& read_part) {
-    const std::size_t before = path_.size();
-    if (before > 0) path_ += '.';
-    path_ += key;
-    const bool good = read_part();
-    path_.resize(before);
-    return good;
-  }
-  template <class Read>
-  bool inside(std::size_t position, Read&& read_part) {
-    const std::size_t before = path_.size();
-    path_ += '[' + std::to_string(position) + ']';
-    const bool good = read_part();
-    path_.resize(before);
-    return good;
-  }
-
- private:
-  std::string path_;
-  Error error_;
-};
-
 /// Fills values from JSON by the tables of fields. Each value is checked for its type and range;
 /// the first fault ends the reading and is reported with its place. Goes no deeper than the types
 /// that it fills.
-class ValueReader : private Place {
+class ValueReader : private ReadPlace {
  public:
-  using Place::error;
+  using ReadPlace::error;
 
   /// False if there was a fault; then `error()` returns it.
   template <HasFields T>
@@ -381,6 +346,16 @@ void link_workloads(CycleRecord& record) {
 }
 
 }  // namespace
+
+template <class T>
+Result<T> read_value(std::string_view text) {
+  T value;
+  ValueReader reader;
+  if (!reader.read_object(Json::parse(text, nullptr, false), value)) return fail(reader.error());
+  return value;
+}
+template Result<PodRecord> read_value(std::string_view);
+template Result<ServedGang> read_value(std::string_view);
 
 Result<CycleRecord> read_record(std::string_view text) {
   const Result<Json> json = parse(text);

@@ -2,6 +2,7 @@
 // The fields of the record of a cycle in the canonical text: see fields.h.
 #pragma once
 
+#include "actors/records/served_gang.h"
 #include "actors/records/text/input_fields.h"
 
 namespace tessera::core {
@@ -14,5 +15,26 @@ inline constexpr auto kFields<CycleRecord> = fields<CycleRecord>(
     undecided("hash", &CycleRecord::hash), undecided("inputs", &CycleRecord::inputs),
     field("now", &CycleRecord::now, INT64_MIN), field("planned", &CycleRecord::planned),
     field("recovers", &CycleRecord::recovers), field("refused", &CycleRecord::refused));
+
+template <>
+inline constexpr auto kFields<GangEdits> = fields<GangEdits>(
+    field("active", &GangEdits::active, true), field("priority", &GangEdits::priority),
+    field("status", &GangEdits::status), field("text", &GangEdits::text));
+template <>
+inline constexpr auto kFields<ServedGang> = fields<ServedGang>(
+    field("admission", &ServedGang::admission), field("admissions", &ServedGang::admissions),
+    field("checks", &ServedGang::checks), field("clusterQueue", &ServedGang::cluster_queue),
+    field("deactivated", &ServedGang::deactivated), field("edits", &ServedGang::edits),
+    field("evicting", &ServedGang::evicting), field("eviction", &ServedGang::eviction),
+    field("expired", &ServedGang::expired), field("generation", &ServedGang::generation, 1),
+    field("given", &ServedGang::given), field("kueueReason", &ServedGang::kueue_reason),
+    field("message", &ServedGang::message), field("ofPods", &ServedGang::of_pods),
+    field("queuedAt", &ServedGang::queued_at, INT64_MIN), field("reason", &ServedGang::reason),
+    field("requeueAt", &ServedGang::requeue_at, INT64_MIN),
+    field("requeues", &ServedGang::requeues), field("runs", &ServedGang::runs),
+    field("since", &ServedGang::since), field("source", &ServedGang::source),
+    field("started", &ServedGang::started), field("stored", &ServedGang::stored),
+    field("theirs", &ServedGang::theirs), field("version", &ServedGang::version),
+    field("workload", &ServedGang::workload));
 
 }  // namespace tessera::core

@@ -26,6 +26,21 @@ void append_decisions_text(const CycleRecord& record, std::string& text) {
   append<TextPart::kDecisions>(record, text);
 }
 
+template <class T>
+std::string text_of_value(const T& value) {
+  std::string text;
+  {
+    JsonText out(text);
+    TextWriter<TextPart::kWhole>(out).write_value(value);
+  }
+  return {text.data(), text.size()};  // without the room that the writer left
+}
+template std::string text_of_value(const Input&);
+template std::string text_of_value(const Workload&);
+template std::string text_of_value(const Admission&);
+template std::string text_of_value(const PodRecord&);
+template std::string text_of_value(const ServedGang&);
+
 std::vector<Submitted> CycleRecord::submitted() const {
   std::vector<Submitted> out;
   for (const Input& input : inputs) {

@@ -13,6 +13,7 @@
 #include <string_view>
 
 #include "actors/records/cycle_record.h"
+#include "actors/records/served_gang.h"
 #include "topology/text/result.h"
 
 namespace tessera::core {
@@ -31,5 +32,13 @@ void append_decisions_text(const CycleRecord& record, std::string& text);
 /// gang is set if this record submits the gang, and null otherwise: an engine that applies records
 /// knows the gangs.
 Result<CycleRecord> read_record(std::string_view text);
+
+/// The same for single values, without a version: Input, Workload, Admission, PodRecord,
+/// ServedGang.
+template <class T>
+std::string text_of_value(const T& value);
+/// For texts that this program wrote and a checksum guards: PodRecord, ServedGang.
+template <class T>
+Result<T> read_value(std::string_view text);
 
 }  // namespace tessera::core

@@ -46,6 +46,11 @@ class TextWriter {
     });
   }
 
+  template <class T>
+  void write_value(const T& value) {
+    write(value);
+  }
+
  private:
   template <class M>
   void write_field(std::string_view key, const M& value, const DefaultOf<M>& otherwise) {

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a request may not change or delete, since admitted gangs rest on it. Called by
+// check_write().
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "ingest/api/api_error.h"
+#include "ingest/api/item.h"
+#include "ingest/live/live_objects.h"
+
+namespace tessera::api {
+
+Error field_error(const std::string& field, std::string message);
+
+struct Fixed {
+  std::vector<Error> causes;
+  std::vector<std::string> gangs;  // the admitted ones that would differ
+};
+/// `probe`: of `after`.
+Fixed changes_of_fixed(live::LiveObjects& objects, const live::Object& before,
+                       const live::Object& after, const live::Probe& probe);
+
+/// The key of an admitted gang that uses this queue, flavor or topology. Empty: none does.
+std::string first_user(live::LiveObjects& objects, const Item& item);
+
+/// What clients own in a Workload that the server made. 422 if anything else differs.
+Answer<Json> edits_between(const core::ServedGang& gang, const Json& before, const Json& after);
+
+}  // namespace tessera::api

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "ingest/live/gang_book.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+namespace tessera::live {
+
+void release(core::ServedGang& gang, std::int64_t now) {
+  gang.admission = nullptr;
+  gang.checks.clear();
+  gang.theirs = gang.started = gang.evicting = false;
+  gang.since = now;
+}
+
+GangPtr GangBook::find(const std::string& key) const {
+  const auto at = gangs_.find(key);
+  return at == gangs_.end() ? nullptr : at->second;
+}
+
+std::vector<std::string> GangBook::of_source(const std::string& source) const {
+  const auto at = by_source_.find(source);
+  if (at == by_source_.end()) return {};
+  return {at->second.begin(), at->second.end()};
+}
+
+void GangBook::put(core::ServedGang gang) {
+  const std::string key = gang.workload->key();
+  erase(key);
+  by_source_[gang.source].insert(key);
+  gangs_[key] = std::make_shared<core::ServedGang>(std::move(gang));
+}
+
+core::ServedGang& GangBook::edit(const std::string& key) {
+  std::shared_ptr<core::ServedGang>& gang = gangs_.at(key);
+  if (touched_.try_emplace(key, gang).second) gang = std::make_shared<core::ServedGang>(*gang);
+  return *gang;
+}
+
+void GangBook::erase(const std::string& key) {
+  const auto old = gangs_.extract(key);
+  touched_.try_emplace(touched_.end(), key, old ? old.mapped() : nullptr);
+  if (!old) return;
+  const auto at = by_source_.find(old.mapped()->source);
+  at->second.erase(key);
+  if (at->second.empty()) by_source_.erase(at);
+}
+
+void GangBook::count_pod(const std::string& key, bool ready, int sign) {
+  if (key.empty()) return;
+  Pods& pods = pods_[key];
+  if (ready) pods.ready += sign;
+  if ((pods.bound += sign) == 0) pods_.erase(key);
+  if (next_move(key) != Move::kNone) due_.insert(key);
+}
+
+GangBook::Move GangBook::next_move(const std::string& key) const {
+  const GangPtr gang = find(key);
+  if (!gang || !gang->admission) return Move::kNone;
+  const auto pods = pods_.find(key);
+  if (gang->evicting) return pods == pods_.end() ? Move::kRelease : Move::kNone;
+  const core::WorkloadStatus& status = gang->workload->status;
+  const bool failed = std::any_of(status.checks.begin(), status.checks.end(), [](const auto& each) {
+    return each.state == core::CheckState::kRetry || each.state == core::CheckState::kRejected;
+  });
+  if (!gang->workload->active || failed) return Move::kEvict;
+  if (gang->started) return Move::kNone;
+  std::int64_t admitted = 0;
+  for (const core::PodSetAssignment& each : gang->admission->pod_sets) admitted += each.count;
+  return status.pods_ready || (pods != pods_.end() && pods->second.ready >= admitted) ? Move::kStart
+                                                                                      : Move::kNone;
+}
+
+std::vector<std::string> GangBook::move_on(std::int64_t now) {
+  for (const auto& [key, before] : touched_) {
+    if (next_move(key) != Move::kNone) due_.insert(key);
+  }
+  std::vector<std::string> sources;
+  for (const std::string& key : std::exchange(due_, {})) {
+    for (Move move = next_move(key); move != Move::kNone; move = next_move(key)) {
+      core::ServedGang& gang = edit(key);
+      if (move == Move::kStart) {
+        gang.started = true;
+      } else if (move == Move::kEvict) {
+        gang.evicting = true;
+        gang.eviction = gang.workload->active ? core::EvictionReason::kRequested
+                                              : core::EvictionReason::kDeactivated;
+      } else {
+        release(gang, now);
+        sources.push_back(gang.source);
+      }
+    }
+  }
+  return sources;
+}
+
+void GangBook::end_turn() {
+  for (const auto& [key, before] : std::exchange(touched_, {})) {
+    if (next_move(key) != Move::kNone) due_.insert(key);
+  }
+}
+
+}  // namespace tessera::live
