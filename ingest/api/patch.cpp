@@ -116,7 +116,7 @@ Answer<void> apply_steps(const Json& steps, Json& object) {
       if (at(step, "op") == "move") {
         const Json::json_pointer from(text_at(step, "from"));
         const Json moved = object.at(from);
-        const Answer<void> done =
+        Answer<void> done =
             apply_steps({{{"op", "remove"}, {"path", from.to_string()}},
                          {{"op", "add"}, {"path", path.to_string()}, {"value", moved}}},
                         object);
