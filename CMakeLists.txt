@@ -28,9 +28,12 @@ find_package(CAF 0.17 REQUIRED)
 find_package(OpenSSL REQUIRED)
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET sqlite3)
-# For the log of the server, which does not exist yet. CMake looks for spdlog already, so that a machine that builds today
-# builds that too.
 pkg_check_modules(SPDLOG REQUIRED IMPORTED_TARGET spdlog)
+pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
+pkg_check_modules(MICROHTTPD REQUIRED IMPORTED_TARGET libmicrohttpd)
+pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET gnutls)
+pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl)
+pkg_check_modules(SYSTEMD REQUIRED IMPORTED_TARGET libsystemd)
 
 if(TESSERA_SANITIZE)
   add_compile_options(-fsanitize=${TESSERA_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
@@ -86,7 +89,7 @@ endfunction()
 # The rooms of a library, bottom up, as .ci/check-layout has them.
 set(solver_rooms solver/gang solver/counting solver/choice solver/index solver/search solver/packing solver/trees solver/lowering)
 set(core_rooms actors/records actors/records/text actors/capacity actors/quota actors/queues actors/gangs actors/books actors/flavors actors/planner actors/cycle
-  actors/catalogue actors/shortage actors/explain actors/engine actors/verify)
+  actors/shortage actors/explain actors/engine actors/verify)
 set(ingest_rooms ingest/fields ingest/annotations ingest/rules ingest/objects ingest/workloads ingest/drafts ingest/kinds
   ingest/kinds/declared ingest/groups ingest/link ingest/slurm ingest/load ingest/text ingest/encode ingest/views ingest/live ingest/api)
 
@@ -115,8 +118,12 @@ list(REMOVE_ITEM kinds registry.cpp)
 list(TRANSFORM kinds REPLACE "(.*)[.]cpp" "TESSERA_KIND(\\1)")
 list(JOIN kinds " " kinds)
 set_source_files_properties(ingest/kinds/registry.cpp PROPERTIES COMPILE_DEFINITIONS "TESSERA_KIND_FILES=${kinds}")
-tessera_library(tessera_actors FOLDERS actors/store actors/scheduler actors/runtime LINK tessera_core tessera_ingest CAF::core)
-target_link_libraries(tessera_actors PRIVATE OpenSSL::Crypto PkgConfig::SQLITE ZLIB::ZLIB)
+tessera_library(tessera_actors FOLDERS actors/store actors/scheduler actors/service actors/runtime actors/runtime/server
+  LINK tessera_core tessera_ingest CAF::core)
+target_link_libraries(tessera_actors PRIVATE OpenSSL::Crypto PkgConfig::SQLITE PkgConfig::SPDLOG PkgConfig::PROMETHEUS ZLIB::ZLIB
+  nlohmann_json::nlohmann_json)
+# -O2 keeps the build short. The work is done in the libraries below.
+target_compile_options(tessera_actors PRIVATE $<$<CONFIG:Release>:-O2>)
 if(TESSERA_SANITIZE AND CMAKE_CXX_COMPILER_ID MATCHES Clang)
   target_compile_options(tessera_actors PUBLIC -fsanitize-ignorelist=${CMAKE_SOURCE_DIR}/.ci/sanitizer-ignorelist)
 endif()

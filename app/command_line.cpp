@@ -98,7 +98,13 @@ int run_command_line(int argc, char** argv) {
   add_topology(app, run);
   add_rackmap(app, run);
   add_verify(app, run);
+  add_serve(app, run);
+  add_change_commands(app, run);
+  add_show_commands(app, run);
+  add_journal_commands(app, run);
+  add_snapshot(app, run);
   add_config(app, run);
+  add_completion(app, run);
   add_version(app, run);
   add_help(app, run);
   allow_leftovers(app);

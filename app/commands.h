@@ -19,6 +19,15 @@ void add_validate(CLI::App& app, Run& run);
 void add_topology(CLI::App& app, Run& run);
 void add_rackmap(CLI::App& app, Run& run);
 void add_verify(CLI::App& app, Run& run);
+
+// These are in verbs/.
+void add_serve(CLI::App& app, Run& run);
+void add_change_commands(CLI::App& app, Run& run);
+void add_show_commands(CLI::App& app, Run& run);
+void add_journal_commands(CLI::App& app, Run& run);
+void add_snapshot(CLI::App& app, Run& run);
+void add_completion(CLI::App& app, Run& run);
+
 void add_config(CLI::App& app, Run& run);
 void add_version(CLI::App& app, Run& run);
 void add_help(CLI::App& app, Run& run);

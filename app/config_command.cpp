@@ -5,6 +5,7 @@
 #include "app/commands.h"
 #include "app/console/terminal.h"
 #include "app/session.h"
+#include "config/explain.h"
 #include "config/view.h"
 
 namespace tessera::app {
@@ -13,7 +14,7 @@ namespace {
 struct ConfigFlags {
   RunFlags run;
   config::ViewOptions view;
-  std::string file;
+  std::string file, field;
 };
 
 int view(const ConfigFlags& flags) {
@@ -32,6 +33,13 @@ int check(const ConfigFlags& flags) {
   return finish(flags.run, messages, exit);
 }
 
+int explain_field(const ConfigFlags& flags) {
+  const Result<std::string> text = config::explain(flags.field);
+  if (!text) throw CommandError(Exit::kNotFound, text.error().message);
+  print(*text);
+  return 0;
+}
+
 }  // namespace
 
 void add_config(CLI::App& app, Run& run) {
@@ -48,6 +56,14 @@ void add_config(CLI::App& app, Run& run) {
       "  tessera config view --effective --show-source\n"
       "  tessera config view --config examples/profiles/default.yaml\n");
   shown->callback([flags, &run] { run = [flags] { return view(*flags); }; });
+
+  CLI::App* explained =
+      parent->add_subcommand("explain", "What a field of the configuration means");
+  explained->add_option("FIELD", flags->field, "Its path; without one, the top level");
+  explained->footer(
+      "Examples:\n  tessera config explain server.limits\n  tessera config explain "
+      "profiles.algorithm.required\n");
+  explained->callback([flags, &run] { run = [flags] { return explain_field(*flags); }; });
 
   CLI::App* checked = parent->add_subcommand("check", "Check a configuration file");
   checked->add_option("FILE", flags->file, "Configuration file")->required();

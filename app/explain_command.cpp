@@ -101,6 +101,7 @@ void add_explain(CLI::App& app, Run& run) {
   const auto flags = std::make_shared<ExplainFlags>();
   command->add_option("NAME", flags->name, "Workload: NAME, kind/NAME or ns/kind/NAME")->required();
   add_cluster_flag(*command, flags->input);
+  add_watch_flag(*command, flags->input);
   add_request_flag(*command, flags->input);
   add_profile_flag(*command, flags->input);
   command->add_option("-n,--namespace", flags->namespace_name, "Namespace of the workload");
@@ -110,7 +111,12 @@ void add_explain(CLI::App& app, Run& run) {
   command->add_flag("--exit-zero", flags->exit_zero, "Exit 0 instead of 6 and 7");
   add_run_flags(*command, flags->run);
   command->footer(kExplainExamples);
-  command->callback([flags, &run] { run = [flags] { return explain(*flags); }; });
+  command->callback([flags, &run] {
+    run = [flags] {
+      return show_and_watch(flags->input.server, flags->input.watch,
+                            [&] { return explain(*flags); });
+    };
+  });
 }
 
 }  // namespace tessera::app

@@ -22,6 +22,10 @@ void add_run_flags(CLI::App& command, RunFlags& flags) {
   command.add_option("--config", flags.config,
                      "Configuration file (default: $TESSERA_CONFIG, /etc/tessera/config.yaml, "
                      "built-in)");
+  add_message_flags(command, flags);
+}
+
+void add_message_flags(CLI::App& command, RunFlags& flags) {
   command.add_flag("--strict", flags.strict, "Warnings are errors: exit 3");
   command.add_flag("-v,--verbose", flags.verbose, "Say more on stderr");
   command.add_flag("-q,--quiet", flags.quiet, "Only errors on stderr");
@@ -29,8 +33,6 @@ void add_run_flags(CLI::App& command, RunFlags& flags) {
       ->check(CLI::IsMember({"auto", "always", "never"}));
   command.add_option("--timeout", flags.timeout, "End with exit 10 after this time (30s, 2m)");
 }
-
-namespace {
 
 void add_paths_flag(CLI::App& command, const char* name, std::vector<std::string>& paths,
                     const std::string& what) {
@@ -41,10 +43,39 @@ void add_paths_flag(CLI::App& command, const char* name, std::vector<std::string
       ->type_name("PATH");
 }
 
-}  // namespace
+bool InputFlags::reads_server() const {
+  const char* named = std::getenv("TESSERA_SERVER");
+  return !server.server.empty() || watch ||
+         (cluster.empty() && request.empty() && snapshot.empty() && named != nullptr &&
+          *named != '\0');
+}
+
+void add_server_flags(CLI::App& command, ServerFlags& flags) {
+  for (CLI::Option* option :
+       {command.add_option("-s,--server", flags.server,
+                           "HOST:PORT, a URL or unix:PATH (default: $TESSERA_SERVER)"),
+        command.add_option("--token-file", flags.token_file,
+                           "It holds the token (default: $TESSERA_TOKEN_FILE)"),
+        command.add_option("--certificate-authority", flags.authority_file,
+                           "Who has signed the server's certificate"),
+        command.add_option("--client-certificate", flags.certificate_file,
+                           "For a server that asks for one"),
+        command.add_option("--client-key", flags.key_file, "Its key")})
+    option->group("Server");
+}
+
+void add_watch_flag(CLI::App& command, InputFlags& flags) {
+  command.add_flag("-w,--watch", flags.watch, "Again after each change of the server")
+      ->excludes("--cluster")
+      ->excludes("--snapshot");
+}
 
 void add_cluster_flag(CLI::App& command, InputFlags& flags) {
   add_paths_flag(command, "-C,--cluster", flags.cluster, "State:");
+  add_server_flags(command, flags.server);
+  command.add_option("--snapshot", flags.snapshot, "State: a file of `tessera snapshot save`")
+      ->check(named_path())
+      ->excludes("--server");
 }
 
 void add_request_flag(CLI::App& command, InputFlags& flags) {

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "app/client/remote.h"
 #include "app/console/messages.h"
 #include "config/kind_settings.h"
 #include "ingest/groups/keep.h"
@@ -27,10 +28,17 @@ struct RunFlags {
 /// The paths to read, and the profile that decides.
 struct InputFlags {
   std::vector<std::string> interfaces, cluster, request, trace;
+  ServerFlags server;    // the state, in place of -C
+  std::string snapshot;  // the same
+  bool watch = false;
   std::string profile;
   bool keep_fields = false;  // see Loader::keep_fields()
   ingest::Keep keep = ingest::Keep::kNothing;
   std::optional<config::Dialect> dialect;  // in place of kinds.dialect
+
+  /// By --server, or by $TESSERA_SERVER if no other input is named.
+  bool reads_server() const;
+  bool has_state() const { return !cluster.empty() || !snapshot.empty() || reads_server(); }
 };
 
 struct OutputFlags {
@@ -41,6 +49,14 @@ struct OutputFlags {
 };
 
 void add_run_flags(CLI::App& command, RunFlags& flags);
+/// The same without --config.
+void add_message_flags(CLI::App& command, RunFlags& flags);
+void add_paths_flag(CLI::App& command, const char* name, std::vector<std::string>& paths,
+                    const std::string& what);
+void add_server_flags(CLI::App& command, ServerFlags& flags);
+/// -w, for show_and_watch().
+void add_watch_flag(CLI::App& command, InputFlags& flags);
+/// -C, --server and --snapshot.
 void add_cluster_flag(CLI::App& command, InputFlags& flags);
 void add_request_flag(CLI::App& command, InputFlags& flags);
 void add_trace_flag(CLI::App& command, InputFlags& flags);

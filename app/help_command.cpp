@@ -7,6 +7,7 @@
 #include "app/console/exit_code.h"
 #include "app/console/terminal.h"
 #include "app/console/usage_error.h"
+#include "ingest/text/reason_meaning.h"
 #include "ingest/text/table.h"
 #include "topology/text/nearest.h"
 
@@ -18,48 +19,34 @@ using core::Reason;
 /// Kueue's condition reason (queues.md 10.3) and Slurm's code (squeue %r) for each of ours.
 struct ReasonRow {
   Reason reason;
-  const char *kueue, *slurm, *meaning;
+  const char *kueue, *slurm;
 };
 constexpr ReasonRow kReasons[] = {
-    {Reason::kTopologyFit, "TopologyPlacementFailed", "Resources",
-     "no domain of the level has room for the pods"},
-    {Reason::kQuota, "WaitingForQuota, ExceedsMaxQuota", "AssocGrpGRES",
-     "the queue's quota is used up, or smaller than the request"},
-    {Reason::kQuotaParent, "WaitingForQuota, ExceedsMaxQuota, Suspended", "AssocGrpGRES",
-     "a queue or cohort above is used up, too small, missing, or below itself"},
-    {Reason::kQueueMissing, "Misconfigured", "PartitionInactive",
-     "the LocalQueue or ClusterQueue is not there"},
-    {Reason::kQueueStopped, "Suspended", "PartitionDown", "the queue is held"},
-    {Reason::kFragmented, "TopologyPlacementFailed", "Resources",
-     "enough is free, but not inside one domain"},
-    {Reason::kNodeHealth, "TopologyPlacementFailed", "ReqNodeNotAvail",
-     "only cordoned, down or degraded nodes stand in the way"},
-    {Reason::kTaint, "TopologyPlacementFailed", "BadConstraints", "a taint is not tolerated"},
-    {Reason::kAffinity, "TopologyPlacementFailed", "BadConstraints",
-     "node affinity excludes the nodes"},
-    {Reason::kNodeSelector, "TopologyPlacementFailed", "BadConstraints",
-     "the node selector excludes the nodes"},
-    {Reason::kFlavor, "NoMatchingFlavor", "BadConstraints", "no flavor suits the request"},
-    {Reason::kTopologyMissing, "Suspended", "BadConstraints",
-     "the topology or its level is not there"},
-    {Reason::kExclusive, "TopologyPlacementFailed", "Resources",
-     "asks for a domain of its own, and none is empty"},
-    {Reason::kSpread, "TopologyPlacementFailed", "Resources", "too few domains to spread over"},
-    {Reason::kMinMembers, "TopologyPlacementFailed", "Resources",
-     "a group gets fewer members than its minimum"},
-    {Reason::kBehindHead, "-", "Priority", "the head of a StrictFIFO queue is refused"},
-    {Reason::kDeferred, "-", "Priority", "its search goes on in the background"},
-    {Reason::kBudget, "-", "None", "the search ended at its limit"},
-    {Reason::kNamespace, "Misconfigured", "AccountNotAllowed",
-     "the namespace does not match the queue's selector"},
-    {Reason::kInactive, "Deactivated", "JobHeldUser", "the workload is not active"},
-    {Reason::kGated, "AdmissionGated", "JobHeldUser", "an admission gate is set"},
-    {Reason::kAdmissionCheck, "PendingEvaluation", "Prolog",
-     "an admission check asks to retry or rejects"},
-    {Reason::kBackoff, "-", "BeginTime", "waits before the next attempt"},
-    {Reason::kLimitRange, "Misconfigured", "QOSMaxGRESPerJob", "outside a limit of the namespace"},
-    {Reason::kInvalid, "TopologyPlacementFailed, Misconfigured", "BadConstraints",
-     "the request contradicts itself"},
+    {Reason::kTopologyFit, "TopologyPlacementFailed", "Resources"},
+    {Reason::kQuota, "WaitingForQuota, ExceedsMaxQuota", "AssocGrpGRES"},
+    {Reason::kQuotaParent, "WaitingForQuota, ExceedsMaxQuota, Suspended", "AssocGrpGRES"},
+    {Reason::kQueueMissing, "Misconfigured", "PartitionInactive"},
+    {Reason::kQueueStopped, "Suspended", "PartitionDown"},
+    {Reason::kFragmented, "TopologyPlacementFailed", "Resources"},
+    {Reason::kNodeHealth, "TopologyPlacementFailed", "ReqNodeNotAvail"},
+    {Reason::kTaint, "TopologyPlacementFailed", "BadConstraints"},
+    {Reason::kAffinity, "TopologyPlacementFailed", "BadConstraints"},
+    {Reason::kNodeSelector, "TopologyPlacementFailed", "BadConstraints"},
+    {Reason::kFlavor, "NoMatchingFlavor", "BadConstraints"},
+    {Reason::kTopologyMissing, "Suspended", "BadConstraints"},
+    {Reason::kExclusive, "TopologyPlacementFailed", "Resources"},
+    {Reason::kSpread, "TopologyPlacementFailed", "Resources"},
+    {Reason::kMinMembers, "TopologyPlacementFailed", "Resources"},
+    {Reason::kBehindHead, "-", "Priority"},
+    {Reason::kDeferred, "-", "Priority"},
+    {Reason::kBudget, "-", "None"},
+    {Reason::kNamespace, "Misconfigured", "AccountNotAllowed"},
+    {Reason::kInactive, "Deactivated", "JobHeldUser"},
+    {Reason::kGated, "AdmissionGated", "JobHeldUser"},
+    {Reason::kAdmissionCheck, "PendingEvaluation", "Prolog"},
+    {Reason::kBackoff, "-", "BeginTime"},
+    {Reason::kLimitRange, "Misconfigured", "QOSMaxGRESPerJob"},
+    {Reason::kInvalid, "TopologyPlacementFailed, Misconfigured", "BadConstraints"},
 };
 
 struct ExitRow {
@@ -72,18 +59,22 @@ constexpr ExitRow kExits[] = {
     {Exit::kUsage, "usage: unknown command, flag or value"},
     {Exit::kInvalid, "invalid input or configuration (the valid rest was still answered)"},
     {Exit::kNotFound, "not found"},
-    {Exit::kConflict, "conflict"},
+    {Exit::kConflict, "conflict: a stale version, an object in use, a data folder in use"},
     {Exit::kNever, "something can never fit (0 with --exit-zero)"},
     {Exit::kWaits, "something waits (0 with --exit-zero)"},
-    {Exit::kWrong, "verify: the answer breaks a rule"},
+    {Exit::kDenied, "the server denies it: no token, or another role"},
+    {Exit::kUnreachable, "the server does not answer or is not ready"},
     {Exit::kTimeout, "the time of --timeout is over"},
+    {Exit::kStoreDamaged, "the store is damaged or has a newer format"},
+    {Exit::kWrong, "verify: the answer breaks a rule; replay, snapshot diff: something differs"},
     {Exit::kInterrupted, "interrupted"},
 };
 
 std::string reasons() {
   encode::Table table({{"REASON"}, {"KUEUE"}, {"SLURM"}, {"MEANING"}});
   for (const ReasonRow& row : kReasons) {
-    table.add({std::string(core::reason_name(row.reason)), row.kueue, row.slurm, row.meaning});
+    table.add({std::string(core::reason_name(row.reason)), row.kueue, row.slurm,
+               std::string(encode::reason_meaning(row.reason))});
   }
   return table.text();
 }
@@ -93,7 +84,7 @@ std::string exit_codes() {
   for (const ExitRow& row : kExits) {
     table.add({std::to_string(static_cast<int>(row.exit)), row.meaning});
   }
-  return table.text() + "If several apply, the first of 1, 2, 3, 10, 5, 4, 6, 7 wins.\n";
+  return table.text() + "If several apply, the first of 1, 2, 3, 11, 9, 10, 8, 5, 4, 6, 7 wins.\n";
 }
 
 std::string topic_text(const CLI::App& app, const std::string& topic) {

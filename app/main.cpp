@@ -6,6 +6,7 @@
 #include <system_error>
 
 #include "app/command_line.h"
+#include "app/console/command_error.h"
 #include "app/console/exit_code.h"
 #include "app/console/file_writer.h"
 #include "app/console/signals.h"
@@ -30,6 +31,8 @@ int main(int argc, char** argv) {
     return tessera::app::run_command_line(argc, argv);
   } catch (const tessera::app::UsageError& error) {
     return end_with(Exit::kUsage, error.what());
+  } catch (const tessera::app::CommandError& error) {
+    return error.exit() == Exit::kDone ? 0 : end_with(error.exit(), error.what());
   } catch (const std::system_error& error) {
     return end_with(Exit::kInternal, error.what());
   } catch (const std::bad_alloc&) {

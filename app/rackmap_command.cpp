@@ -104,6 +104,7 @@ void add_rackmap(CLI::App& app, Run& run) {
   CLI::App* command = app.add_subcommand("rackmap", "One character a host, one line a rack");
   const auto flags = std::make_shared<RackmapFlags>();
   add_cluster_flag(*command, flags->input);
+  add_watch_flag(*command, flags->input);
   add_request_flag(*command, flags->input);
   add_profile_flag(*command, flags->input);
   command
@@ -116,7 +117,12 @@ void add_rackmap(CLI::App& app, Run& run) {
   command->add_flag("--ascii", flags->ascii, "Only ASCII characters (always the case)");
   add_run_flags(*command, flags->run);
   command->footer(kRackmapExamples);
-  command->callback([flags, &run] { run = [flags] { return rackmap(*flags); }; });
+  command->callback([flags, &run] {
+    run = [flags] {
+      return show_and_watch(flags->input.server, flags->input.watch,
+                            [&] { return rackmap(*flags); });
+    };
+  });
 }
 
 }  // namespace tessera::app

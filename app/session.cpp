@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "app/client/saved_state.h"
 #include "app/console/clocks.h"
 #include "app/console/terminal.h"
 #include "app/console/usage_error.h"
@@ -73,7 +74,7 @@ void read_paths(const InputFlags& flags, ingest::Loader& loader) {
     stdins += static_cast<std::size_t>(std::count(paths->begin(), paths->end(), "-"));
   }
   if (stdins > 1) throw UsageError("stdin (-) can be read once only");
-  if (flags.cluster.empty() && flags.request.empty() && flags.interfaces.empty()) {
+  if (!flags.has_state() && flags.request.empty() && flags.interfaces.empty()) {
     throw UsageError("nothing to read: name the state with -C PATH or the request with -f PATH");
   }
   for (const std::string& path : flags.interfaces) loader.read_path(path, ingest::Role::kState);
@@ -205,7 +206,16 @@ config::Settings read_settings(const std::string& path, Messages& messages, Exit
 Session open_session(const RunFlags& run, const InputFlags& input, Messages& messages,
                      ExitCode& exit) {
   Session session;
-  session.settings = read_settings(run.config, messages, exit);
+  std::optional<StateDump> dump;
+  if (input.reads_server()) dump = dump_of_server(input.server);
+  if (!input.snapshot.empty()) dump = dump_of_snapshot(input.snapshot);
+  // A server's state comes with the server's settings.
+  const bool recorded = dump && run.config.empty();
+  session.settings =
+      recorded ? config::parse_settings(dump->setup.configuration, "of the server").settings
+               : read_settings(run.config, messages, exit);
+  const std::string profile =
+      recorded && input.profile.empty() ? dump->setup.profile : input.profile;
   if (input.dialect) session.settings.kinds.dialect = input.dialect;
   const std::int64_t start = steady_nanoseconds();
   {
@@ -214,12 +224,15 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
     ingest::Loader loader(session.settings);
     if (input.keep_fields) loader.keep_fields();
     loader.keep(input.keep);
+    if (dump)
+      loader.read_text(dump->objects, input.snapshot.empty() ? "server" : input.snapshot,
+                       ingest::Role::kState);
     read_paths(input, loader);
     session.input = std::make_shared<ingest::Loaded>(loader.finish());
   }
   session.read_nanoseconds = steady_nanoseconds() - start;
   for (const Error& error : session.input->errors) tell_error(error, messages, exit);
-  session.profile = choose_profile(session.settings, input.profile, *session.input, messages);
+  session.profile = choose_profile(session.settings, profile, *session.input, messages);
   messages.detail(std::to_string(session.input->objects) + " objects, " +
                   std::to_string(session.input->bytes) + " bytes; profile " + session.profile.name +
                   "; configuration " +

@@ -7,6 +7,7 @@
 
 #include "actors/engine/simulation.h"
 #include "actors/explain/planner_view.h"
+#include "app/client/replay_run.h"
 #include "app/commands.h"
 #include "app/console/clocks.h"
 #include "app/console/file_writer.h"
@@ -42,7 +43,7 @@ struct SimulateFlags {
   RunFlags run;
   InputFlags input;
   OutputFlags output;
-  std::string decisions_file, summary_file;
+  std::string decisions_file, summary_file, journal;
   bool exit_zero = false;
 };
 
@@ -281,6 +282,17 @@ int simulate(const SimulateFlags& flags) {
   return finish(flags.run, messages, exit, flags.exit_zero);
 }
 
+int simulate_journal(const SimulateFlags& flags) {
+  Messages messages = start_messages(flags.run);
+  ExitCode exit;
+  ReplayOptions options{
+      flags.journal,      {},   flags.input.profile,           flags.decisions_file,
+      flags.summary_file, true, flags.output.format == "json", !flags.output.no_headers};
+  if (!flags.run.config.empty()) options.settings = read_settings(flags.run.config, messages, exit);
+  if (messages.errors() == 0) exit.add(run_replay(options));
+  return exit.value();
+}
+
 }  // namespace
 
 void add_simulate(CLI::App& app, Run& run) {
@@ -289,6 +301,16 @@ void add_simulate(CLI::App& app, Run& run) {
   const auto flags = std::make_shared<SimulateFlags>();
   add_cluster_flag(*command, flags->input);
   add_trace_flag(*command, flags->input);
+  command
+      ->add_option("--from-journal", flags->journal,
+                   "In place of -C and --trace: the data folder of a server that does not run. "
+                   "Exit 12 if it decided otherwise")
+      ->check(named_path())
+      ->excludes("--cluster")
+      ->excludes("--trace")
+      ->excludes("--server")
+      ->excludes("--snapshot")
+      ->type_name("DIR");
   add_profile_flag(*command, flags->input);
   add_output_flag(*command, flags->output, {"table", "json"});
   command
@@ -304,7 +326,8 @@ void add_simulate(CLI::App& app, Run& run) {
   command->footer(kSimulateExamples);
   command->callback([flags, &run] {
     run = [flags] {
-      if (flags->input.cluster.empty()) throw UsageError("the cluster is missing: -C PATH");
+      if (!flags->journal.empty()) return simulate_journal(*flags);
+      if (!flags->input.has_state()) throw UsageError("the cluster is missing: -C PATH");
       if (flags->input.trace.empty()) throw UsageError("the trace is missing: --trace FILE");
       return simulate(*flags);
     };

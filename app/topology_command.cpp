@@ -109,6 +109,7 @@ void add_topology(CLI::App& app, Run& run) {
       parent->add_subcommand("show", "Domains level by level, with what could start in them");
   const auto flags = std::make_shared<TopologyFlags>();
   add_cluster_flag(*command, flags->input);
+  add_watch_flag(*command, flags->input);
   add_request_flag(*command, flags->input);
   auto* shape = command->add_option("--shape", flags->shape, "One pod: RESOURCE=QUANTITY,...");
   command->add_option("--shape-of", flags->shape_of, "One pod of KIND/NAME[/PODSET]")
@@ -116,7 +117,11 @@ void add_topology(CLI::App& app, Run& run) {
   add_output_flag(*command, flags->output, {"table", "json"});
   add_run_flags(*command, flags->run);
   command->footer(kTopologyExamples);
-  command->callback([flags, &run] { run = [flags] { return show(*flags); }; });
+  command->callback([flags, &run] {
+    run = [flags] {
+      return show_and_watch(flags->input.server, flags->input.watch, [&] { return show(*flags); });
+    };
+  });
 }
 
 }  // namespace tessera::app

@@ -3,6 +3,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "actors/store/row.h"
 #include "app/commands.h"
 #include "app/console/exit_code.h"
 #include "app/console/terminal.h"
@@ -29,7 +30,8 @@ int version(const OutputFlags& flags) {
     const nlohmann::ordered_json json = {
         {"version", TESSERA_VERSION},
         {"kueue", {{"version", kKueueVersion}, {"commit", kKueueCommit}}},
-        {"profiles", std::move(profiles)}};
+        {"profiles", std::move(profiles)},
+        {"storeFormat", actors::kStoreFormat}};
     text = json.dump(2) + "\n";
   }
   return static_cast<int>(write_stdout(text) ? Exit::kDone : Exit::kInternal);

@@ -28,63 +28,74 @@ ProfileField number(std::string path, std::int64_t Profile::*member, Range range
   return field(std::move(path), member, {}, range);
 }
 
-std::vector<ProfileField> make_fields() {
+ProfileField about(ProfileField described, std::string text) {
+  described.about = std::move(text);
+  return described;
+}
+
+std::vector<ProfileField> placement_fields() {
   const std::vector<std::string> algorithms{"BestFit", "LeastFreeCapacity", "MostFreeCapacity"};
   return {
-      // How domains are chosen for required requests.
-      choice("algorithm.required", &Profile::required, algorithms),
-      // How domains are chosen for preferred requests.
-      choice("algorithm.preferred", &Profile::preferred, algorithms),
-      // How domains are chosen without a topology level, and for requests that name slices only.
-      choice("algorithm.unconstrained", &Profile::unconstrained, algorithms),
-      // Which domain a group of a gang tree tries first.
-      choice("algorithm.trees", &Profile::tree_domains,
-             {"Tightest", "Loosest", "FewestDomains", "WholePrice", "LowestId"}),
-      // Spread preferred requests evenly: never, when that takes fewer domains, or whenever
-      // possible.
-      choice("balancedPlacement", &Profile::balanced_placement, {"Off", "WhenFewer", "Kueue"}),
-      // A slice size that does not divide the pod count: refused at once; counted as Kueue does and
-      // never admitted short; or placed with a smaller last slice.
-      choice("sliceRemainder", &Profile::slice_remainder, {"Reject", "Kueue", "SmallerLast"}),
-      // A slice beyond the minimum of a gang tree starts whole, or with the pods that fit.
-      choice("elasticSlices", &Profile::elastic_slices, {"Whole", "Partial"}),
-      // Preferred node affinity ranks domains before capacity does.
-      flag("preferredAffinity", &Profile::preferred_affinity),
-      // Whose node filters decide where a group's leader may go.
-      choice("leaderFilters", &Profile::leader_filters, {"Own", "Workers"}),
-      // Which bound pods are use: all without an assignment in the input, or only pods without
-      // topology annotations.
-      choice("podUsage", &Profile::pod_usage, {"All", "KueueNonTas"}),
-      // Flavors over the same hosts see each other's use.
-      flag("overlappingFlavors", &Profile::overlapping_flavors),
-      // Leaves above the host level see the use of all flavors over their nodes, not only their
-      // own.
-      flag("sharedLeavesAboveHost", &Profile::shared_leaves_above_host),
-      // The best waiting workload of all queues next, each seeing those before it; or rounds of
-      // one head per queue, as Kueue.
-      choice("rounds", &Profile::rounds, {"Sequential", "Kueue"}),
-      // A placement lost within its round is made again on its flavors.
-      flag("recomputeInCycle", &Profile::recompute_in_cycle),
-      // minCount may lower the number of pods.
-      flag("partialAdmission", &Profile::partial_admission),
-      // Wording of conditions.
-      choice("messages", &Profile::messages, {"Clear", "Kueue"}),
-      // Workloads planned in one cycle of rounds: Sequential while time goes on; schedule plans
-      // all in one.
-      number("batch", &Profile::batch, {1, 4096}),
-      // Steps of about 50 ns after which the search for a workload no longer delays others: it
-      // goes on in the background (rounds: Sequential, while time goes on).
-      number("search.maxSteps", &Profile::search_max_steps, {1, 1'000'000'000'000}),
-      // Steps of about 50 ns that the search for a gang tree may take in all; a refusal after so
-      // many is no proof.
-      number("search.treeSteps", &Profile::search_tree_steps, {1, 1'000'000'000'000}),
-      // Virtual nanoseconds that a step in the background takes in a simulation.
-      number("search.stepNanoseconds", &Profile::search_step_nanoseconds, {1, 1'000'000}),
-      // Shapes of requests whose counts are kept between decisions; 0 counts every leaf each time,
-      // with the same answers.
-      number("index.maxKeys", &Profile::index_max_keys, {0, 4096}),
-      // Cycles without use after which the counts of a shape are dropped.
-      number("index.maxAgeCycles", &Profile::index_max_age_cycles, {1, 1'000'000'000}),
+      about(choice("algorithm.required", &Profile::required, algorithms),
+            "How domains are chosen for required requests."),
+      about(choice("algorithm.preferred", &Profile::preferred, algorithms),
+            "How domains are chosen for preferred requests."),
+      about(choice("algorithm.unconstrained", &Profile::unconstrained, algorithms),
+            "How domains are chosen without a topology level, and for requests that name slices "
+            "only."),
+      about(choice("algorithm.trees", &Profile::tree_domains,
+                   {"Tightest", "Loosest", "FewestDomains", "WholePrice", "LowestId"}),
+            "Which domain a group of a gang tree tries first."),
+      about(
+          choice("balancedPlacement", &Profile::balanced_placement, {"Off", "WhenFewer", "Kueue"}),
+          "Spread preferred requests evenly: never, when that takes fewer domains, or whenever "
+          "possible."),
+      about(choice("sliceRemainder", &Profile::slice_remainder, {"Reject", "Kueue", "SmallerLast"}),
+            "A slice size that does not divide the pod count: refused at once; counted as Kueue "
+            "does and never admitted short; or placed with a smaller last slice."),
+      about(choice("elasticSlices", &Profile::elastic_slices, {"Whole", "Partial"}),
+            "A slice beyond the minimum of a gang tree starts whole, or with the pods that fit."),
+      about(flag("preferredAffinity", &Profile::preferred_affinity),
+            "Preferred node affinity ranks domains before capacity does."),
+      about(choice("leaderFilters", &Profile::leader_filters, {"Own", "Workers"}),
+            "Whose node filters decide where a group's leader may go."),
+  };
+}
+
+std::vector<ProfileField> engine_fields() {
+  return {
+      about(choice("podUsage", &Profile::pod_usage, {"All", "KueueNonTas"}),
+            "Which bound pods are use: all without an assignment in the input, or only pods "
+            "without topology annotations."),
+      about(flag("overlappingFlavors", &Profile::overlapping_flavors),
+            "Flavors over the same hosts see each other's use."),
+      about(flag("sharedLeavesAboveHost", &Profile::shared_leaves_above_host),
+            "Leaves above the host level see the use of all flavors over their nodes, not only "
+            "their own."),
+      about(choice("rounds", &Profile::rounds, {"Sequential", "Kueue"}),
+            "The best waiting workload of all queues next, each seeing those before it; or rounds "
+            "of one head per queue, as Kueue."),
+      about(flag("recomputeInCycle", &Profile::recompute_in_cycle),
+            "A placement lost within its round is made again on its flavors."),
+      about(flag("partialAdmission", &Profile::partial_admission),
+            "minCount may lower the number of pods."),
+      about(choice("messages", &Profile::messages, {"Clear", "Kueue"}), "Wording of conditions."),
+      about(number("batch", &Profile::batch, {1, 4096}),
+            "Workloads planned in one cycle of rounds: Sequential while time goes on; schedule "
+            "plans all in one."),
+      about(number("search.maxSteps", &Profile::search_max_steps, {1, 1'000'000'000'000}),
+            "Steps of about 50 ns after which the search for a workload no longer delays others: "
+            "it goes on in the background (rounds: Sequential, while time goes on)."),
+      about(number("search.treeSteps", &Profile::search_tree_steps, {1, 1'000'000'000'000}),
+            "Steps of about 50 ns that the search for a gang tree may take in all; a refusal after "
+            "so many is no proof."),
+      about(number("search.stepNanoseconds", &Profile::search_step_nanoseconds, {1, 1'000'000}),
+            "Virtual nanoseconds that a step in the background takes in a simulation."),
+      about(number("index.maxKeys", &Profile::index_max_keys, {0, 4096}),
+            "Shapes of requests whose counts are kept between decisions; 0 counts every leaf each "
+            "time, with the same answers."),
+      about(number("index.maxAgeCycles", &Profile::index_max_age_cycles, {1, 1'000'000'000}),
+            "Cycles without use after which the counts of a shape are dropped."),
   };
 }
 
@@ -96,7 +107,11 @@ std::string ProfileField::written(const Profile& profile) const {
 }
 
 const std::vector<ProfileField>& profile_fields() {
-  static const std::vector<ProfileField> kFields = make_fields();
+  static const std::vector<ProfileField> kFields = [] {
+    std::vector<ProfileField> all = placement_fields();
+    for (ProfileField& each : engine_fields()) all.push_back(std::move(each));
+    return all;
+  }();
   return kFields;
 }
 

@@ -32,6 +32,7 @@ struct ProfileField {
   std::optional<Range> range;        // of a number; none for a choice
   std::function<std::int64_t(const Profile&)> get;
   std::function<void(Profile&, std::int64_t)> set;
+  std::string about = {};  // for `config explain`
 
   /// The value as users write it.
   std::string written(const Profile& profile) const;

@@ -14,6 +14,7 @@
 #include "config/pods_ready.h"
 #include "config/profile.h"
 #include "config/resource_rules.h"
+#include "config/server_settings.h"
 #include "topology/domain_tree.h"
 #include "topology/text/result.h"
 
@@ -38,6 +39,7 @@ struct Settings {
   KindSettings kinds;
   std::vector<Profile> profiles;  // built-in ones first, then the file's, in order
   std::vector<ProfileRule> profile_rules;
+  ServerSettings server;
 
   const Profile* find_profile(std::string_view name) const;  // knows the alias "kueue"
 };

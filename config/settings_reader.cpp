@@ -119,7 +119,8 @@ void SettingsReader::object(const reader::Object& object) {
   }
   const std::vector<std::string> known{"apiVersion",   "kind",       "threads",          "shards",
                                        "resources",    "topologies", "waitForPodsReady", "profiles",
-                                       "profileRules", "kinds"};
+                                       "profileRules", "kinds",      "server",           "store",
+                                       "effects",      "log",        "metrics"};
   for (Value v = root.first(); v; v = v.next()) {
     const std::string key(v.key());
     std::size_t i = 0;
@@ -141,6 +142,8 @@ void SettingsReader::object(const reader::Object& object) {
       for (Value r : entries(v, key)) read_rule(r, numbered(key, i++));
     } else if (std::find(known.begin(), known.end(), key) == known.end()) {
       unknown(v, "", known);
+    } else if (key != "apiVersion" && key != "kind") {
+      read_server(v, key);
     }
   }
 }

@@ -48,6 +48,7 @@ class SettingsReader : public reader::Sink {
   std::optional<std::int64_t> choice(reader::Value value, const std::string& field,
                                      const std::vector<std::string>& choices);
 
+  void read_server(reader::Value value, const std::string& path);
   void read_threads(reader::Value value, const std::string& path);
   void read_shards(reader::Value value, const std::string& path);
   void read_kinds(reader::Value value, const std::string& path);

@@ -27,6 +27,7 @@ class Writer {
       line("shards: {level: " + quoted(settings_.shard_level) + "}",
            !settings_.shard_level.empty());
     }
+    if (options_.server) write(settings_.server);
     if (!settings_.topologies.empty()) line("topologies:");
     for (const topology::TopologySpec& topology : settings_.topologies) write(topology);
     if (!settings_.resources.empty()) write(settings_.resources);
@@ -51,6 +52,25 @@ class Writer {
       text += from_file ? " # " + settings_.source : " # built in";
     }
     out_ += text + "\n";
+  }
+
+  void write(const ServerSettings& server) {
+    std::string last;
+    for (const ServerField& field : server_fields()) {
+      const std::string value = field.written(server);
+      const bool chosen = value != field.written({});
+      if (!chosen && !options_.effective) continue;
+      std::string indent;
+      std::size_t from = 0;
+      for (std::size_t dot = 0; (dot = field.path.find('.', from)) != std::string::npos;) {
+        if (!last.starts_with(field.path.substr(0, dot + 1)))
+          line(indent + field.path.substr(from, dot - from) + ":");
+        from = dot + 1;
+        indent += "  ";
+      }
+      line(indent + field.path.substr(from) + ": " + (field.text ? quoted(value) : value), chosen);
+      last = field.path;
+    }
   }
 
   void write(const KindSettings& kinds) {

@@ -11,6 +11,7 @@ namespace tessera::config {
 struct ViewOptions {
   bool effective = false;    // built-in profiles and every default too
   bool show_source = false;  // each line says whether it is built in or from the file
+  bool server = true;        // also the parts that only `serve` reads
 };
 
 std::string view(const Settings& settings, const ViewOptions& options);

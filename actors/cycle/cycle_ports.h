@@ -42,7 +42,7 @@ class CyclePorts {
   virtual void commit(const TouchedOwners& owners, CycleNumber cycle) = 0;
   virtual void abort(const TouchedOwners& owners, CycleNumber cycle) = 0;
   virtual void append(std::shared_ptr<const CycleRecord> record) = 0;
-  /// Tells gangs, catalogue and clients of a record that is durable.
+  /// Tells gangs and clients of a record that is durable.
   virtual void publish(std::shared_ptr<const CycleRecord> record) = 0;
 };
 

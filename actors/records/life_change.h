@@ -17,6 +17,8 @@ enum class EvictionReason : std::uint8_t {
   kDeactivated,  // by a Suspend, or after the last timeout that was allowed
   kPodsReadyTimeout,
   kNodeFailures,
+  kClusterQueueStopped,  // by stopPolicy HoldAndDrain, as the next
+  kLocalQueueStopped,
 };
 
 struct LifeChange {

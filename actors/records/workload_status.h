@@ -4,7 +4,7 @@
 //
 // Filled by ingest/ together with the workload, immutable afterwards. The engine reads it once,
 // when the gang is submitted or found held at the start. From then on the GangTable owns these
-// facts and the catalogue tells them; nobody writes them back here. Times are nanoseconds since
+// facts; nobody writes them back here. Times are nanoseconds since
 // the epoch, or virtual.
 #pragma once
 

@@ -4,7 +4,6 @@
 #include <caf/all.hpp>
 #include <exception>
 
-#include "actors/records/held_at_start.h"
 #include "actors/runtime/gangs.h"
 #include "actors/runtime/shells.h"
 
@@ -12,8 +11,7 @@ namespace tessera::actors {
 namespace {
 
 constexpr std::int64_t kMinute = 60'000'000'000;
-constexpr std::size_t kMostFailures = 3;     // within a minute
-constexpr std::size_t kKeptEvents = 65'536;  // of the catalogue
+constexpr std::size_t kMostFailures = 3;  // within a minute
 
 }  // namespace
 
@@ -31,16 +29,9 @@ Coordinator::Coordinator(caf::actor_config& config, const Beginning& beginning, 
   std::vector<core::GangId> live;
   for (const auto& [id, admitted] : beginning.planner->worlds().live()) live.push_back(id);
   spawn_alone(beginning);
-  const auto catalogue = std::make_shared<core::Catalogue>(kKeptEvents);
-  for (const core::HeldAtStart& held : core::held_at_start(definitions_->inventory)) {
-    catalogue->adopt(held.admitted);
-  }
-  catalogue_ = spawn(catalogue_shell, hooks_, catalogue);
-  note(catalogue_, Role::kCatalogue);
-  if (hooks_->observer != nullptr) hooks_->observer->on_catalogue(catalogue);
   spawn_queues();
   spawn_owners(*owners);
-  gangs_ = spawn<Gangs>(hooks_, address(), catalogue_, live);
+  gangs_ = spawn<Gangs>(hooks_, address(), live);
   note(gangs_, Role::kGangs);
 }
 
@@ -113,11 +104,11 @@ void Coordinator::end_owners() {
 void Coordinator::on_exit() {
   for (const caf::actor& actor : queues_) send_exit(actor, caf::exit_reason::user_shutdown);
   end_owners();
-  for (const caf::actor& actor : {planner_, searcher_, journal_, catalogue_, gangs_}) {
+  for (const caf::actor& actor : {planner_, searcher_, journal_, gangs_}) {
     send_exit(actor, caf::exit_reason::user_shutdown);
   }
   queues_.clear();
-  planner_ = searcher_ = journal_ = catalogue_ = gangs_ = nullptr;
+  planner_ = searcher_ = journal_ = gangs_ = nullptr;
 }
 
 template <class Task>
@@ -249,9 +240,9 @@ void Coordinator::append(std::shared_ptr<const core::CycleRecord> record) {
 }
 
 void Coordinator::publish(std::shared_ptr<const core::CycleRecord> record) {
-  messages_ += 2 + record->changes.size();
+  messages_ += 1 + record->changes.size();
   tell_after_windows(gangs_, Committed{record->cycle, record});
-  if (options_.collects) records_.push_back(std::move(record));
+  records_.push_back(std::move(record));
 }
 
 const Gangs& Coordinator::gangs() const { return *caf::actor_cast<const Gangs*>(gangs_); }

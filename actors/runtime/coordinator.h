@@ -25,7 +25,6 @@ class Gangs;
 struct CoordinatorOptions {
   core::CycleLimits limits;
   bool detached = true;  // planner, searcher and journal have threads of their own
-  bool collects = true;  // SystemOptions::collects
 };
 
 /// What a System is made of. The coordinator passes each object on to the actor that owns it.
@@ -49,7 +48,7 @@ class Coordinator : public caf::event_based_actor, private core::CyclePorts {
   const Gangs& gangs() const;
   /// Actors that failed and were restored.
   std::size_t restored() const { return restored_; }
-  /// Published since the last Settled; without CoordinatorOptions::collects always empty.
+  /// Published since the last Settled.
   const std::vector<std::shared_ptr<const core::CycleRecord>>& records() const { return records_; }
   /// True while messages to others wait until the planner has its message.
   bool holds_back() const { return !held_back_.empty(); }
@@ -95,7 +94,7 @@ class Coordinator : public caf::event_based_actor, private core::CyclePorts {
   core::Cycle cycle_;
   std::vector<caf::actor> queues_, shards_;
   std::unordered_map<std::uint32_t, caf::actor> roots_;
-  caf::actor planner_, searcher_, journal_, catalogue_, gangs_;
+  caf::actor planner_, searcher_, journal_, gangs_;
   std::vector<std::pair<caf::actor, caf::message>> held_back_;     // in the order of the calls
   std::vector<std::shared_ptr<const core::CycleRecord>> records_;  // since the last Settled
   std::optional<caf::response_promise> settle_waits_;

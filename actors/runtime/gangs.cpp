@@ -7,9 +7,8 @@
 namespace tessera::actors {
 namespace {
 
-/// One gang that holds something. It owns what goes on outside for the gang: effects to deliver and
-/// pods to watch, which come with the server. It keeps no phase. It ends when its parent drops the
-/// reference to it.
+/// One gang that holds something. It hears of each change of its life, and keeps no phase. It ends
+/// when its parent drops the reference to it.
 class Gang : public caf::event_based_actor {
  public:
   Gang(caf::actor_config& config, const Hooks* hooks, core::GangId id)
@@ -45,11 +44,8 @@ class Gang : public caf::event_based_actor {
 }  // namespace
 
 Gangs::Gangs(caf::actor_config& config, const Hooks* hooks, caf::actor_addr coordinator,
-             caf::actor catalogue, const std::vector<core::GangId>& live)
-    : caf::event_based_actor(config),
-      hooks_(hooks),
-      coordinator_(std::move(coordinator)),
-      catalogue_(std::move(catalogue)) {
+             const std::vector<core::GangId>& live)
+    : caf::event_based_actor(config), hooks_(hooks), coordinator_(std::move(coordinator)) {
   for (const core::GangId id : live) start(id);
 }
 
@@ -58,7 +54,6 @@ caf::behavior Gangs::make_behavior() {
       [this](const Committed& message) {
         try {
           take(*message.record);
-          send(catalogue_, message);
         } catch (const std::exception& error) {
           hooks_->fatal(std::string("gangs: ") + error.what());
         }
@@ -68,10 +63,7 @@ caf::behavior Gangs::make_behavior() {
 }
 
 /// Drops the references to the gangs' actors; CAF then ends them.
-void Gangs::on_exit() {
-  actors_.clear();
-  catalogue_ = nullptr;
-}
+void Gangs::on_exit() { actors_.clear(); }
 
 void Gangs::take(const core::CycleRecord& record) {
   for (const core::LifeChange& change : record.changes) tell(change, record.cycle);

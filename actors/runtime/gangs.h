@@ -2,11 +2,10 @@
 // Gangs: the parent of the gangs' actors. It starts an actor for each admitted gang, tells the
 // actor what happened to the gang, and ends the actor (design.md 3).
 //
-// GangTable alone keeps and moves phases (actors/gangs/): an actor stands for what its gang has
-// outside. The parent hears of committed cycles only, in their order. It runs beside the
-// coordinator, so that nobody waits while actors are made. It passes each cycle on to the catalogue
-// when it is done: if both worked at once, two workers would be missing for the actors that the
-// planner waits for. It restores a gang whose actor failed, and tells the coordinator.
+// GangTable alone keeps and moves phases (actors/gangs/). The parent hears of committed cycles
+// only, in their order. It runs beside the coordinator, so that nobody waits while actors are made.
+// It restores a gang whose actor failed, and tells the coordinator. Effects outlive an engine, so
+// the server has actors of its own for them (server/effects.h).
 #pragma once
 
 #include <caf/actor.hpp>
@@ -24,7 +23,7 @@ class Gangs : public caf::event_based_actor {
  public:
   /// `live`: the gangs that hold something from the start. `hooks` outlive the actor.
   Gangs(caf::actor_config& config, const Hooks* hooks, caf::actor_addr coordinator,
-        caf::actor catalogue, const std::vector<core::GangId>& live);
+        const std::vector<core::GangId>& live);
 
   caf::behavior make_behavior() override;
   const char* name() const override { return "gangs"; }
@@ -40,7 +39,6 @@ class Gangs : public caf::event_based_actor {
 
   const Hooks* hooks_;
   caf::actor_addr coordinator_;
-  caf::actor catalogue_;
   std::unordered_map<core::GangId, caf::actor> actors_;  // of gangs that hold something
 };
 

@@ -12,7 +12,6 @@
 #include <memory>
 #include <string>
 
-#include "actors/catalogue/catalogue.h"
 #include "actors/planner/planner_state.h"
 #include "actors/queues/queue_state.h"
 
@@ -23,7 +22,6 @@ enum class Role : std::uint8_t {
   kPlanner,
   kSearcher,
   kJournal,
-  kCatalogue,
   kGangs,
   kQueue,
   kShard,
@@ -41,7 +39,6 @@ class ActorObserver {
   virtual ~ActorObserver() = default;
   virtual void on_actor(caf::actor_id actor, Role role) = 0;
   virtual void on_planner(std::shared_ptr<const core::PlannerState> planner) = 0;
-  virtual void on_catalogue(std::shared_ptr<const core::Catalogue> catalogue) = 0;
   /// The queues of these definitions follow. The queues told before are out of use.
   virtual void on_definitions(std::shared_ptr<const core::Definitions> definitions) = 0;
   /// Called again when a queue was restored.

@@ -180,13 +180,4 @@ caf::behavior journal_shell(caf::event_based_actor* self, const Hooks* hooks,
   };
 }
 
-caf::behavior catalogue_shell(caf::event_based_actor*, const Hooks* hooks,
-                              std::shared_ptr<core::Catalogue> catalogue) {
-  return {
-      [=](const Committed& message) {
-        guarded(hooks, "catalogue", [&] { catalogue->take(*message.record); });
-      },
-  };
-}
-
 }  // namespace tessera::actors

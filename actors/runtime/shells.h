@@ -34,7 +34,5 @@ caf::behavior root_shell(caf::event_based_actor* self, const Hooks* hooks,
                          std::shared_ptr<core::RootState> root);
 caf::behavior journal_shell(caf::event_based_actor* self, const Hooks* hooks,
                             std::shared_ptr<Journal> journal);
-caf::behavior catalogue_shell(caf::event_based_actor* self, const Hooks* hooks,
-                              std::shared_ptr<core::Catalogue> catalogue);
 
 }  // namespace tessera::actors

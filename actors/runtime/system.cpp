@@ -80,7 +80,7 @@ class System::State {
         config_(make_config(options_)),
         caf_(*config_),
         outside_(caf_) {
-    const CoordinatorOptions coordinator{options_.limits, !options_.by_hand, options_.collects};
+    const CoordinatorOptions coordinator{options_.limits, !options_.by_hand};
     coordinator_ =
         caf_.spawn<Coordinator>(begin(std::move(start), options_), &options_.hooks, coordinator);
   }
@@ -134,7 +134,7 @@ core::EngineStart System::make_start(std::shared_ptr<const core::Inventory> stat
   int actors = options.actor_threads;
   share_out_threads(actors, engine.solver_threads);
   engine.live = true;
-  engine.defers = true;
+  engine.defers = options.defers;
   return core::make_start(std::move(state), std::move(engine));
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // System: the engine behind actors: coordinator, queues, quota roots, shards, gangs, planner,
-// searcher, catalogue and journal (docs/engine.md). `simulate` and later `serve` run it.
+// searcher and journal (docs/engine.md). `simulate` and `serve` run it.
 //
 // The same inputs, handed over in the same instants, give the same records as in core::LocalEngine,
 // for any number of threads. Without virtual time (CycleLimits::step_time), results of background
@@ -24,9 +24,8 @@ struct SystemOptions {
   int actor_threads = 0;
   /// Actors run only when the owner of the CAF system runs them, in one thread (tests).
   bool by_hand = false;
-  /// settle() hands out what was committed. False: a process that runs on, whose clients ask the
-  /// catalogue, keeps no cycles; settle() returns none.
-  bool collects = true;
+  /// False: a long search stays in its cycle, as in `schedule`.
+  bool defers = true;
   std::unique_ptr<Journal> journal;  // null: a MemoryJournal
   Hooks hooks;
 };

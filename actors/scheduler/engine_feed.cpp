@@ -6,7 +6,9 @@
 #include <memory>
 #include <set>
 
+#include "actors/capacity/state_hash.h"
 #include "actors/explain/never.h"
+#include "actors/queues/shape.h"
 #include "actors/records/grown.h"
 #include "actors/records/held_at_start.h"
 #include "actors/records/text/record_text.h"
@@ -38,11 +40,11 @@ std::shared_ptr<core::Inventory> EngineFeed::definitions() {
   return out;
 }
 
-EngineFeed::EngineFeed(live::LiveObjects& objects, const MakeEngine& make,
-                       const config::Settings& settings, std::int64_t now)
+EngineFeed::EngineFeed(live::LiveObjects& objects, const MakeEngine& make, const EngineSetup& setup,
+                       std::int64_t now)
     : objects_(objects),
       gangs_(objects.gangs()),
-      orders_by_eviction_(settings.pods_ready && settings.pods_ready->orders_by_eviction) {
+      orders_by_eviction_(setup.limits.pods_ready && setup.limits.pods_ready->orders_by_eviction) {
   const std::shared_ptr<core::Inventory> state = definitions();
   state->nodes = objects.cluster().nodes();
   for (const auto& [key, entry] : objects.entries()) {
@@ -59,7 +61,7 @@ EngineFeed::EngineFeed(live::LiveObjects& objects, const MakeEngine& make,
   }
   for (const core::HeldAtStart& held : core::held_at_start(state))
     learn(held.admitted.gang, *held.admitted.workload);
-  engine_ = make(state, settings);
+  engine_ = make(state, setup);
   decide(std::move(submits), now);
 }
 
@@ -111,9 +113,44 @@ void EngineFeed::decide(std::vector<core::Input> inputs, std::int64_t now) {
   const auto submits = std::find_if(inputs.begin(), inputs.end(), [](const core::Input& each) {
     return std::holds_alternative<core::Submit>(each);
   });
+  const bool all = known_ != told_;
+  told_ = known_;
   inputs.emplace(submits, core::Advance{now});
   engine_->submit(std::move(inputs));
   for (const auto& record : engine_->settle()) take(*record, now);
+  tell_unevaluated(all, now);
+}
+
+/// The engine evaluates only the first gang of a shape, and none behind a strict head. The others
+/// get a reason when they enter their queue. `all`: all gangs have entered anew.
+void EngineFeed::tell_unevaluated(bool all, std::int64_t now) {
+  constexpr std::size_t kSpareShapes = 1024;
+  const bool sweeps = shapes_.size() > 2 * ids_.size() + kSpareShapes;
+  std::unordered_map<std::uint64_t, core::Reason> in_use;
+  const auto tell = [&](const std::string& key) {
+    const live::GangPtr gang = gangs_.find(key);
+    if (!gang || !gang->waits()) return;
+    const auto workload = live::engine_form(*gang);
+    const core::Directory::Entry entry = known_->directory.enter(*workload);
+    const auto shape = entry.stands
+                           ? shapes_.find(core::text_hash(shape_of(*workload, *entry.queue)))
+                           : shapes_.end();
+    if (sweeps && shape != shapes_.end()) in_use.insert(*shape);
+    if (refused_.contains(ids_.at(key)) || (!all && gang->reason != core::Reason::kNone)) return;
+    set_reason(key,
+               !entry.stands                       ? entry.reason
+               : workload->status.requeue_at > now ? core::Reason::kBackoff
+               : shape != shapes_.end()            ? shape->second
+                                                   : core::Reason::kBehindHead,
+               entry.stands ? "" : entry.detail, entry.queue != nullptr ? entry.queue->name : "");
+  };
+  if (all || sweeps) {
+    for (const auto& [key, id] : ids_) tell(key);
+  } else {
+    for (const auto& [key, before] : gangs_.touched()) tell(key);
+  }
+  if (sweeps) shapes_ = std::move(in_use);
+  refused_.clear();
 }
 
 void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
@@ -127,6 +164,8 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
                                           core::merged(*gang.admission, *admitted.admission))
                                     : admitted.admission;
     if (admitted.grows) continue;
+    gang.reason = core::Reason::kNone;
+    gang.message.clear();
     gang.checks = admitted.waits_for_checks;
     gang.cluster_queue = admitted.admission->cluster_queue;
     gang.since = now;
@@ -149,17 +188,24 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
 void EngineFeed::take(const core::RefusedWorkload& refused) {
   const auto key = keys_.find(refused.gang);
   if (key == keys_.end()) return;  // it ended in the same instant
-  const core::Reason reason =
-      refused.reason != core::Reason::kNone
-          ? refused.reason
-          : core::plain_reason(known_->directory.queues().at(refused.cluster_queue), known_->ledger,
-                               refused.attempt);
-  const live::GangPtr old = gangs_.find(key->second);
-  if (old->reason == reason && old->message == refused.detail) return;
-  core::ServedGang& gang = gangs_.edit(key->second);
+  core::Reason reason = refused.reason;
+  if (reason == core::Reason::kNone) {
+    const core::PlanQueue& queue = known_->directory.queues().at(refused.cluster_queue);
+    reason = core::plain_reason(queue, known_->ledger, refused.attempt);
+    shapes_[core::text_hash(shape_of(*refused.workload, queue))] = reason;
+  }
+  refused_.insert(refused.gang);
+  set_reason(key->second, reason, refused.detail, refused.cluster_queue);
+}
+
+void EngineFeed::set_reason(const std::string& key, core::Reason reason, const std::string& message,
+                            const std::string& queue) {
+  const live::GangPtr old = gangs_.find(key);
+  if (old->reason == reason && old->message == message && old->cluster_queue == queue) return;
+  core::ServedGang& gang = gangs_.edit(key);
   gang.reason = reason;
-  gang.message = refused.detail;
-  gang.cluster_queue = refused.cluster_queue;
+  gang.message = message;
+  gang.cluster_queue = queue;
 }
 
 }  // namespace tessera::actors

@@ -6,26 +6,22 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <string>
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
-#include "actors/engine/driver.h"
 #include "actors/queues/definitions.h"
+#include "actors/scheduler/setup.h"
 #include "ingest/live/live_objects.h"
 
 namespace tessera::actors {
 
-/// An engine for nodes that change, which never cuts an instant (CycleLimits::inputs).
-using MakeEngine = std::function<std::unique_ptr<core::Driver>(
-    std::shared_ptr<const core::Inventory>, const config::Settings&)>;
-
 class EngineFeed {
  public:
   /// Starts an engine from `objects`, which are derived and outlive the feed, and lets it decide.
-  EngineFeed(live::LiveObjects& objects, const MakeEngine& make, const config::Settings& settings,
+  EngineFeed(live::LiveObjects& objects, const MakeEngine& make, const EngineSetup& setup,
              std::int64_t now);
   /// Hands over `inputs` and the touched gangs, and lets the engine decide.
   void follow(std::vector<core::Input> inputs, std::int64_t now);
@@ -38,15 +34,20 @@ class EngineFeed {
   void decide(std::vector<core::Input> inputs, std::int64_t now);
   void take(const core::CycleRecord& record, std::int64_t now);
   void take(const core::RefusedWorkload& refused);
+  void tell_unevaluated(bool all, std::int64_t now);
+  void set_reason(const std::string& key, core::Reason reason, const std::string& message,
+                  const std::string& queue);
   void learn(core::GangId id, const core::Workload& workload);
 
   live::LiveObjects& objects_;
   live::GangBook& gangs_;
   const bool orders_by_eviction_;
   std::unique_ptr<core::Driver> engine_;
-  std::shared_ptr<const core::Definitions> known_;
+  std::shared_ptr<const core::Definitions> known_, told_;  // the second: as of the last decision
   std::unordered_map<std::string, core::GangId> ids_;
   std::unordered_map<core::GangId, std::string> keys_;
+  std::unordered_set<core::GangId> refused_;                // in the present call
+  std::unordered_map<std::uint64_t, core::Reason> shapes_;  // their last refusals, by hash
 };
 
 }  // namespace tessera::actors

@@ -5,177 +5,221 @@
 #include <memory>
 #include <utility>
 
-#include "actors/capacity/state_hash.h"
 #include "actors/records/text/record_text.h"
-#include "actors/scheduler/object_row.h"
+#include "actors/scheduler/evictions.h"
+#include "actors/scheduler/row_bodies.h"
 #include "config/load_settings.h"
+#include "ingest/fields/object_header.h"
 
 namespace tessera::actors {
 namespace {
 
-std::string named_text(std::string_view key, std::string_view value) {
-  return "{" + live::json_string(key) + ":" + live::json_string(value) + "}";
+/// From so many nodes on, new ones wait. For each node that there is, they wait about six times
+/// what the engine takes for it.
+constexpr std::int64_t kManyNodes = 1000, kNanosecondsANode = 30'000;
+/// What an open effect counts in WriteBounds::total_bytes.
+constexpr std::size_t kEffectBytes = 2048;
+
+bool is_shown_finished(const live::GangPtr& gang) {
+  return gang && gang->finished() && gang->shown();
 }
 
-/// Undoes named_text().
-std::string text_in(const Row& row) {
-  std::string text;
-  (void)live::for_each_value(row.body,
-                             [&](const reader::Object& each) { text = each.root.first().text(); });
-  return text;
+/// Without its Workload, a job would be queued again.
+bool has_job(const live::LiveObjects& objects, const core::Workload& workload) {
+  const core::Origin& origin = workload.origin;
+  const live::ApiKind* kind =
+      live::find_api_kind(ingest::split_api_version(origin.api_version).group, origin.kind);
+  return kind != nullptr && !kind->is_workload() &&
+         objects.find(kind->key(workload.namespace_name, origin.name));
 }
 
 }  // namespace
 
 void Scheduler::add_row(std::string_view kind, std::string body) {
-  rows_.push_back({++seq_, turns_ + 1, now_, std::string(kind), std::move(body)});
+  commit_.rows.push_back({++seq_, turns_ + 1, now_, std::string(kind), std::move(body)});
 }
 
-Result<void> Scheduler::configure(const std::string& configuration) {
-  if (settings_ && configuration == configuration_) return {};
-  config::LoadedSettings loaded = config::parse_settings(configuration, "configuration");
-  if (!loaded.errors.empty()) return fail(loaded.errors[0]);
-  configuration_ = configuration;
-  settings_ = std::make_shared<config::Settings>(std::move(loaded.settings));
-  objects_.cluster().configure(settings_);
+void Scheduler::end_turn() {
+  add_row(kBoundary, "{}");
+  ++turns_;
+}
+
+Result<void> Scheduler::configure(Setup setup) {
+  std::shared_ptr<const config::Settings> settings = settings_;
+  if (!settings || setup.configuration != setup_.configuration) {
+    config::LoadedSettings loaded = config::parse_settings(setup.configuration, "configuration");
+    if (!loaded.errors.empty()) return fail(loaded.errors[0]);
+    settings = std::make_shared<config::Settings>(std::move(loaded.settings));
+  }
+  if (settings->find_profile(setup.profile) == nullptr)
+    return fail(ErrorCode::kInvalidInput, "there is no profile \"" + setup.profile + "\"");
+  if (settings != settings_) objects_.cluster().configure(settings_ = settings);
+  setup_ = std::move(setup);
+  if (!setup_.effects) effects_.clear();
+  feed_ = nullptr;
+  basis_ = nullptr;
   return {};
 }
 
-Result<void> Scheduler::start(const std::string& configuration, std::int64_t now) {
-  return configure(configuration).map([&] {
+Result<void> Scheduler::start(Setup setup, std::int64_t now) {
+  setup.writer = version_;
+  return configure(std::move(setup)).map([&] {
     now_ = std::max(now_, now);
-    add_row("settings", named_text("configuration", configuration));
-    feed_ = nullptr;
+    add_row("settings", setup_.row_body(*settings_));
     turn();
   });
 }
 
 api::Answer<api::Written> Scheduler::write(api::Write request, std::int64_t now,
-                                           const api::WriteBounds& bounds) {
+                                           api::WriteBounds bounds) {
   now_ = std::max(now_, now);
+  bounds.total_bytes -= std::min(bounds.total_bytes, effects_.size() * kEffectBytes);
   const bool dry_run = request.dry_run;
   api::Answer<api::Checked> checked =
       api::check_write(objects_, std::move(request), bounds, now_, seq_ + 1);
   if (!checked) return tl::unexpected(checked.error());
-  if (dry_run) return checked->written;
+  if (dry_run) return std::move(checked->written);
+  checked->written.stored = !checked->changes.empty() && !checked->changes[0].deleted;
   for (const live::Change& change : checked->changes) {
-    add_row(change.object->kind->is_pod() ? "pod-event"
-            : change.deleted              ? "object-deleted"
-                                          : "object-applied",
+    const live::Object& object = *change.object;
+    add_row(object.kind->is_pod() ? "pod-event"
+            : change.deleted      ? "object-deleted"
+                                  : "object-applied",
             object_row_text({change}));
+    if (change.deleted || !object.kind->is_workload()) {
+      const bool named = &change == checked->changes.data();
+      commit_.items.push_back(
+          {named ? checked->written.item : api::Item{change.object}, seq_, change.deleted});
+    } else {  // its status is known at the end of the turn
+      workloads_.insert(object.namespace_name + "/" + object.name);
+    }
+    only_new_nodes_ = only_new_nodes_ && object.kind->part == live::ApiKind::Part::kNode &&
+                      checked->written.result == api::Written::Result::kCreated;
     objects_.take(change, std::exchange(checked->probe, {}));
   }
-  return checked->written;
+  return std::move(checked->written);
 }
 
-Rows Scheduler::settle(std::int64_t now) {
+void Scheduler::acknowledge(std::uint64_t effect, std::int64_t now) {
+  now_ = std::max(now_, now);
+  if (effects_.erase(effect) > 0)
+    add_row("effect-acked", R"({"id":)" + std::to_string(effect) + "}");
+}
+
+void Scheduler::expire(std::int64_t now, std::int64_t retain, std::size_t most) {
+  while (!finished_.empty() &&
+         (finished_.size() > most || finished_.begin()->first <= now - retain)) {
+    const live::GangPtr gang =
+        objects_.gangs().find(finished_.extract(finished_.begin()).value().second);
+    if (!is_shown_finished(gang) || (gang->stored && has_job(objects_, *gang->workload))) continue;
+    const live::ApiKind& kind = live::workload_kind();
+    api::Write request{api::Write::Verb::kDelete};
+    request.manifest.api_version = kind.api_version(kind.versions.back());
+    request.manifest.kind = kind.kind;
+    request.manifest.namespace_name = gang->workload->namespace_name;
+    request.manifest.name = gang->workload->name;
+    (void)write(std::move(request), now);
+  }
+}
+
+Commit Scheduler::settle(std::int64_t now, bool all) {
   now_ = std::max(now_, now);
   if (now_ >= feed_->next_deadline()) turn();
-  while (!objects_.settled()) turn();
-  return std::exchange(rows_, {});
-}
-
-/// By the names in the admissions: an engine knows only the nodes of its flavors.
-void Scheduler::evict_from(const std::unordered_set<topology::Symbol>& hosts) {
-  if (hosts.empty()) return;
-  for (const auto& [key, gang] : objects_.gangs().all()) {
-    if (!gang->admission || gang->evicting) continue;
-    bool stranded = false;
-    for (const core::PodSetAssignment& pod_set : gang->admission->pod_sets) {
-      for (const auto domain : pod_set.domains)
-        stranded = stranded || (pod_set.levels.back() == topology::hostname_label() &&
-                                hosts.contains(domain.values.back()));
-    }
-    if (!stranded) continue;
-    core::ServedGang& evicted = objects_.gangs().edit(key);
-    evicted.evicting = true;
-    evicted.eviction = core::EvictionReason::kNodeFailures;
-  }
+  while (!objects_.settled() &&
+         (all || !only_new_nodes_ || now_ >= nodes_due_ || !objects_.gangs().settled()))
+    turn();
+  if (!commit_.rows.empty() && commit_.rows.back().kind != kBoundary) end_turn();
+  std::stable_sort(commit_.items.begin(), commit_.items.end(),
+                   [](const ItemChange& a, const ItemChange& b) { return a.version < b.version; });
+  commit_.seq = seq_;
+  commit_.settled = objects_.settled();
+  commit_.tells_events = setup_.effects;
+  const auto& definitions = objects_.cluster().definitions();
+  if (!basis_ || basis_->definitions != definitions)
+    commit_.basis = basis_ = std::make_shared<Basis>(Basis{setup_, settings_, definitions});
+  return std::exchange(commit_, {});
 }
 
 void Scheduler::turn() {
+  const std::int64_t nodes_before = std::ssize(objects_.cluster().nodes());
   live::Derived derived = objects_.derive(now_, seq_);
-  add_row("advance", named_text("derived", std::to_string(derived.hash)));
+  add_row("advance", R"({"derived":")" + std::to_string(derived.hash) + "\"}");
+  const std::int64_t nodes = std::ssize(objects_.cluster().nodes());
+  if (nodes > nodes_before && nodes >= kManyNodes) nodes_due_ = now_ + nodes * kNanosecondsANode;
+  only_new_nodes_ = true;
   if (derived.restarts) feed_ = nullptr;
-  evict_from(derived.lost_hosts);
+  evict_from_hosts(derived.lost_hosts, objects_.gangs());
+  for (const core::Input& input : derived.inputs) {
+    if (const auto* redefine = std::get_if<core::Redefine>(&input)) {
+      evict_from_drained_queues(*redefine->definitions, objects_.gangs());
+    } else {
+      commit_.inputs.push_back(input);
+    }
+  }
   if (feed_) {
     feed_->follow(std::move(derived.inputs), now_);
   } else {
-    feed_ = std::make_unique<EngineFeed>(objects_, make_, *settings_, now_);
+    feed_ = std::make_unique<EngineFeed>(
+        objects_, make_, EngineSetup(*settings_, *settings_->find_profile(setup_.profile)), now_);
   }
+  write_gangs();
+  end_turn();
+}
+
+void Scheduler::write_gangs() {
   live::GangBook& gangs = objects_.gangs();
-  for (const auto& [key, before] : gangs.touched()) {
-    if (!gangs.find(key)) continue;  // its end follows from the objects
-    core::ServedGang& gang = gangs.edit(key);
-    gang.version = seq_ + 1;
-    add_row(gang.evicting ? "eviction" : "decision", core::text_of_value(gang));
-  }
-  gangs.end_turn();
-  add_row(kBoundary, "{}");
-  ++turns_;
-}
-
-Result<void> Scheduler::apply(const Row& row, bool of_snapshot) {
-  seq_ = row.seq;
-  turns_ = row.cycle;
-  now_ = row.time;
-  if (row.kind == "settings") return configure(text_in(row));
-  if (row.kind == "decision" || row.kind == "eviction") {
-    Result<core::ServedGang> gang = core::read_value<core::ServedGang>(row.body);
-    if (!gang || !gang->workload) return fail(ErrorCode::kInternal, "it holds no gang");
-    objects_.gangs().put(*std::move(gang));
-  } else if (row.kind == "advance") {
-    if (std::to_string(objects_.derive(now_, seq_ - 1).hash) != text_in(row))
-      return fail(ErrorCode::kInternal,
-                  "the objects give other inputs than when the row was written");
-  } else if (row.kind == kBoundary) {
-    of_snapshot ? objects_.end_restore() : objects_.gangs().end_turn();
-  } else {
-    const Result<ObjectRow> read = read_object_row(row.body);
-    if (!read) return fail(read.error());
-    const live::Change& change = read->change;
-    const bool reads = of_snapshot ? change.object->kind->part == live::ApiKind::Part::kNode
-                                   : !change.deleted && !change.edit;
-    const live::Probe probe =
-        reads ? objects_.cluster().reader().probe(*change.object, false) : live::Probe();
-    of_snapshot ? objects_.restore(read->entry, probe.node) : objects_.take(change, probe);
-  }
-  return {};
-}
-
-Result<void> Scheduler::recover(const Rows& snapshot, const Rows& tail) {
-  for (const bool of_snapshot : {true, false}) {
-    for (const Row& row : of_snapshot ? snapshot : tail) {
-      if (const Result<void> done = apply(row, of_snapshot); !done)
-        return fail(ErrorCode::kInternal, "row " + std::to_string(row.seq) + " (" + row.kind +
-                                              "): " + done.error().text());
+  for (const auto& [key, was] : gangs.touched()) {
+    live::GangPtr before = was;
+    const live::GangPtr after = gangs.find(key);
+    if (before && (!after || after->workload->uid != before->workload->uid)) {
+      // Recovery knows it from the objects. The row gives the end a number.
+      add_row("end", R"({"workload":)" + live::json_string(key) + "}");
+      if (!before->stored) commit_.items.push_back({{nullptr, before}, seq_, true});
+      note_gang(std::exchange(before, nullptr), nullptr, seq_);
     }
+    if (after) {
+      gangs.edit(key).version = seq_ + 1;
+      add_row(after->evicting ? "eviction" : "decision", core::text_of_value(*after));
+      note_gang(before, after, seq_);
+    }
+    if (after || (was && was->stored)) show_workload(key, seq_);
+    const bool unshown = after && after->runs && !after->shown();
+    if (unshown || (was && was->runs)) commit_.unshown.emplace_back(key, unshown ? after : nullptr);
   }
-  return {};
+  while (!workloads_.empty()) show_workload(std::string(*workloads_.begin()), 0);
+  gangs.end_turn();
 }
 
-Rows Scheduler::snapshot() {
-  Rows rows;
-  const auto add = [&](std::string_view kind, std::string body) {
-    rows.push_back({seq_, turns_, now_, std::string(kind), std::move(body)});
-  };
-  add("settings", named_text("configuration", configuration_));
-  for (const auto& [key, entry] : objects_.entries())
-    add("object-applied", object_row_text({{entry.object}, entry}));
-  for (const auto& [key, gang] : objects_.gangs().all())
-    add("decision", core::text_of_value(*gang));
-  add(kBoundary, "{}");
-  return rows;
+/// `seq`: the last row of its gang; 0: it has none in this turn.
+void Scheduler::show_workload(const std::string& key, std::uint64_t seq) {
+  workloads_.erase(key);
+  const std::size_t slash = key.find('/');
+  if (api::Item item = api::find_item(objects_, live::workload_kind(), key.substr(0, slash),
+                                      key.substr(slash + 1))) {
+    const std::uint64_t version = std::max(item.version(), seq);
+    commit_.items.push_back({std::move(item), version});
+  } else if (live::GangPtr gang = objects_.gangs().find(key); gang && seq > 0) {
+    commit_.items.push_back({{nullptr, std::move(gang)}, seq, true});
+  }
 }
 
-std::uint64_t Scheduler::hash() {
-  std::uint64_t sum = 0;
-  for (const auto& [key, entry] : objects_.entries())
-    sum += core::text_hash(key + entry.object->uid + std::to_string(entry.object->body_hash()));
-  for (const auto& [key, gang] : objects_.gangs().all()) {
-    if (gang->admission) sum += core::text_hash(key + core::text_of_value(*gang->admission));
+void Scheduler::note_gang(const live::GangPtr& before, const live::GangPtr& after,
+                          std::uint64_t seq) {
+  if (is_shown_finished(before)) finished_.erase({before->since, before->workload->key()});
+  if (is_shown_finished(after)) finished_.emplace(after->since, after->workload->key());
+  for (LifeEvent& event : life_events(before, after, seq)) {
+    if (setup_.effects) effects_.emplace(event.id, event);
+    commit_.events.push_back(std::move(event));
   }
-  return sum;
+}
+
+Snapshot Scheduler::snapshot() {
+  Snapshot out{{seq_, turns_, now_, "settings", setup_.row_body(*settings_)}};
+  out.entries.reserve(objects_.entries().size());
+  for (const auto& [key, entry] : objects_.entries()) out.entries.push_back(entry);
+  for (const auto& [key, gang] : objects_.gangs().all()) out.gangs.push_back(gang);
+  for (const auto& [id, effect] : effects_) out.effects.push_back(effect);
+  return out;
 }
 
 }  // namespace tessera::actors

@@ -4,58 +4,88 @@
 //
 // It works in turns: writes are taken, the engine decides until it has settled, and the turn ends
 // with a boundary row. So a write is judged by the admissions as they are. The owner appends the
-// rows to a Store, and answers no client before that. No clock and no thread; one owner.
+// rows to a Store, and answers no client before that. No clock; one owner. Times are nanoseconds
+// since the epoch, and a time that goes back counts as the last one.
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 
+#include "actors/scheduler/commit.h"
 #include "actors/scheduler/engine_feed.h"
-#include "actors/store/row.h"
+#include "actors/scheduler/snapshot.h"
 #include "ingest/api/write.h"
 
 namespace tessera::actors {
 
 class Scheduler {
  public:
-  explicit Scheduler(MakeEngine make) : make_(std::move(make)) {}
+  /// `version`: of this program.
+  explicit Scheduler(MakeEngine make = local_engine, std::string version = "")
+      : make_(std::move(make)), version_(std::move(version)) {}
 
-  /// Before anything else. Applies recorded decisions; no engine runs. Fails if a row cannot be
-  /// read, or if the objects give other inputs than they gave then.
-  Result<void> recover(const Rows& snapshot, const Rows& tail);
-  /// Starts a new engine with this text of a configuration file. At each start, before any write.
-  Result<void> start(const std::string& configuration, std::int64_t now);
+  /// Before anything else; a RowSink. Applies recorded decisions, and no engine runs. Fails if a
+  /// row cannot be read, or if this version wrote it and the objects now give other inputs.
+  Result<void> recover(const Rows& rows, bool of_snapshot);
+  /// In place of recover(), for one row of the journal: the engine decides again, and recorded
+  /// decisions are passed over. Gives what a turn decided. `other`: see Replay.
+  Result<Commit> repeat(const Row& row, const Setup& other);
+  /// After recover(): everything that there is, without rows. Its events are the open effects.
+  Commit everything();
+  /// Starts a new engine. At each start before any write, and when the configuration changes.
+  Result<void> start(Setup setup, std::int64_t now);
 
-  /// `now`: nanoseconds since the epoch. A time that goes back counts as the last one.
   api::Answer<api::Written> write(api::Write request, std::int64_t now,
-                                  const api::WriteBounds& bounds = {});
-  /// Decides on the writes so far as one instant, and fires deadlines. Returns the new rows.
-  Rows settle(std::int64_t now);
+                                  api::WriteBounds bounds = {});
+  /// The receiver has that effect.
+  void acknowledge(std::uint64_t effect, std::int64_t now);
+  /// Deletes Workloads that finished `retain` ago, and the oldest beyond `most`.
+  void expire(std::int64_t now, std::int64_t retain, std::size_t most);
+  /// Decides on the writes so far as one instant, and fires deadlines. A large engine is made anew
+  /// for new nodes, so while nothing else changes it gets them only now and then, unless `all`.
+  Commit settle(std::int64_t now, bool all = false);
 
-  // Only after settle() or recover():
-  Rows snapshot();
-  /// Over objects and holdings. Equal after a restart.
-  std::uint64_t hash();
+  /// Only after recover(), or after a settle() that has settled.
+  Snapshot snapshot();
+  const Setup& setup() const { return setup_; }
   /// To look at.
   live::LiveObjects& objects() { return objects_; }
 
  private:
+  struct ReadRow;
+
   void add_row(std::string_view kind, std::string body);
-  void evict_from(const std::unordered_set<topology::Symbol>& hosts);
+  void end_turn();
   void turn();
-  Result<void> configure(const std::string& configuration);
-  Result<void> apply(const Row& row, bool of_snapshot);
+  void write_gangs();
+  void note_gang(const live::GangPtr& before, const live::GangPtr& after, std::uint64_t seq);
+  void show_workload(const std::string& key, std::uint64_t seq);
+  Result<void> configure(Setup setup);
+  static ReadRow read_row(const Row& row, bool of_snapshot);
+  Result<void> apply(const Row& row, ReadRow read, bool of_snapshot);
+  Result<void> apply_boundary(const Row& row, bool of_snapshot);
 
   MakeEngine make_;
-  std::string configuration_;
+  std::string version_;
+  Setup setup_;
   std::shared_ptr<const config::Settings> settings_;
   live::LiveObjects objects_;
   std::unique_ptr<EngineFeed> feed_;
-  Rows rows_;
-  std::uint64_t seq_ = 0, turns_ = 0;
+  std::uint64_t seq_ = 0, turns_ = 0, snapshot_hash_ = 0;
   std::int64_t now_ = 0;
+
+  std::map<std::uint64_t, LifeEvent> effects_;               // not acknowledged, by id
+  std::set<std::pair<std::int64_t, std::string>> finished_;  // shown gangs: since when, key
+
+  Commit commit_;
+  std::shared_ptr<const Basis> basis_;  // as last committed
+  std::set<std::string> workloads_;     // keys of stored Workloads that this turn has changed
+  bool only_new_nodes_ = true;          // nothing else has changed in this turn
+  std::int64_t nodes_due_ = 0;
 };
 
 }  // namespace tessera::actors

@@ -1,105 +1,102 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/store/store.h"
 
-#include <fcntl.h>
-#include <sqlite3.h>
-#include <sys/file.h>
-#include <unistd.h>
-#include <zlib.h>
-
-#include <cstring>
-#include <filesystem>
-#include <fstream>
+#include <algorithm>
 #include <memory>
+#include <optional>
+#include <utility>
+
+#include "actors/store/data_folder.h"
+#include "actors/store/sql.h"
+#include "ingest/live/compress.h"
 
 namespace tessera::actors {
 namespace {
 
-/// Ends an operation of the store. Never leaves this file.
-struct StoreFault {
-  std::string message;
-  ErrorCode code = ErrorCode::kInternal;
-};
+using std::to_string;
 
-using Statement = std::unique_ptr<sqlite3_stmt, decltype(&sqlite3_finalize)>;
+constexpr const char* kTables =
+    "CREATE TABLE journal (seq INTEGER PRIMARY KEY, cycle INTEGER, time INTEGER, kind TEXT, "
+    "version INTEGER, body TEXT, crc INTEGER);"
+    "CREATE TABLE snapshot (seq INTEGER, time INTEGER, last INTEGER, crc INTEGER, body BLOB);";
+constexpr std::size_t kBytesAtOnce = std::size_t{4} << 20U;  // of rows that are handed over
 
-std::uint64_t number_at(const Statement& from, int column) {
-  return static_cast<std::uint64_t>(sqlite3_column_int64(from.get(), column));
+Row row_of(const Sql::Statement& from) {
+  return {from.number(0), from.number(1), static_cast<std::int64_t>(from.number(2)),
+          std::string(from.text(3)), std::string(from.text(4))};
 }
 
-Row row_of(const Statement& from) {
-  const auto text = [&](int column) {
-    const auto* bytes = static_cast<const char*>(sqlite3_column_blob(from.get(), column));
-    return std::string(bytes, bytes + sqlite3_column_bytes(from.get(), column));
-  };
-  return {number_at(from, 0), number_at(from, 1), sqlite3_column_int64(from.get(), 2), text(3),
-          text(5)};
+std::string rows_from(std::uint64_t seq) {
+  return "SELECT seq, cycle, time, kind, body, crc FROM journal WHERE seq >= " + to_string(seq) +
+         " ORDER BY seq";
 }
 
-constexpr int kCrcColumn = 6;
+std::string parts_of(std::uint64_t seq) {
+  return "SELECT crc, body, last FROM snapshot WHERE seq = " + to_string(seq) + " ORDER BY rowid";
+}
+
+void need(const Result<void>& done) {
+  if (!done) throw StoreFault{done.error().message, done.error().code};
+}
 
 }  // namespace
 
 class Store::State {
-  /// A place in the chain.
-  struct Link {
-    std::uint64_t seq = 0, crc = 0;
-
-    void add(const Row& row) {
-      const std::string head = std::to_string(row.seq) + " " + std::to_string(row.cycle) + " " +
-                               std::to_string(row.time) + " " + row.kind;
-      for (const std::string* part : {&head, &row.body})
-        crc = crc32_z(crc, reinterpret_cast<const Bytef*>(part->data()), part->size());
-      seq = row.seq;
-    }
-  };
-
  public:
-  ~State() {
-    sqlite3_close(db_);
-    for (const int file : {watermark_, lock_}) {
-      if (file >= 0) close(file);
-    }
-  }
-
   template <class Task>
-  Result<void> guarded(Task task) {
+  auto guarded(Task task) -> Result<decltype(task())> {
     try {
-      task();
-      return {};
+      if constexpr (std::is_void_v<decltype(task())>) {
+        task();
+        return {};
+      } else {
+        return task();
+      }
     } catch (const StoreFault& fault) {
-      if (db_ != nullptr) sqlite3_exec(db_, "ROLLBACK", nullptr, nullptr, nullptr);
-      return fail(fault.code, folder_ + ": " + fault.message);
+      insert_.reset();
+      if (sql_) sql_->roll_back();
+      return fail(fault.code, path_ + ": " + fault.message);
     }
   }
 
-  void open(const std::string& folder, Stored& stored) {
-    folder_ = folder;
-    lock();
-    check(sqlite3_open_v2((folder + "/journal.db").c_str(), &db_,
-                          SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, nullptr));
-    sqlite3_db_config(db_, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1,
-                      nullptr);  // a damaged store stays as it is
-    run("PRAGMA locking_mode=EXCLUSIVE; PRAGMA wal_autocheckpoint=0");
-    run("PRAGMA synchronous=FULL");
-    const std::uint64_t format = ask("PRAGMA user_version");
-    if (format > kStoreFormat)
-      throw StoreFault{"the store has format " + std::to_string(format) +
-                       "; this program reads format " + std::to_string(kStoreFormat)};
-    const Link mark = read_watermark();
-    if (format > 0) read(mark, stored);
-    if (last_.seq < mark.seq)
-      throw StoreFault{"the journal is whole up to row " + std::to_string(last_.seq) +
-                       ", but row " + std::to_string(mark.seq) + " was durable"};
-    if (format == 0) {
-      const std::string columns =
-          ", cycle INTEGER, time INTEGER, kind TEXT, version INTEGER, body TEXT, crc INTEGER);";
-      run("PRAGMA journal_mode=WAL; BEGIN; CREATE TABLE journal (seq INTEGER PRIMARY KEY" +
-          columns + "CREATE TABLE snapshot (seq INTEGER" + columns +
-          "PRAGMA user_version=" + std::to_string(kStoreFormat) + "; COMMIT");
+  void open(const std::string& path, const StoreOptions& options) {
+    path_ = path;
+    options_ = options;
+    folder_.emplace(path, !options.only_reads);
+    connect();
+    format_ = sql_->ask("PRAGMA user_version");
+    if (format_ > kStoreFormat)
+      throw StoreFault{"the store has format " + to_string(format_) +
+                       "; this program reads format " + to_string(kStoreFormat) +
+                       ". Use the version that wrote it, or load a snapshot of this version"};
+  }
+
+  Stored read(From from, const RowSink& take) {
+    Stored found;
+    const Link mark = folder_->watermark();
+    last_ = {};
+    if (format_ > 0) {
+      read_snapshot(from, take, found);
+      read_turns(mark, take);
+      found.cut = static_cast<std::int64_t>(
+          sql_->ask("SELECT count(*) FROM journal WHERE seq > " + to_string(last_.seq)));
     }
-    run("DELETE FROM journal WHERE seq > " + std::to_string(last_.seq));
-    stored.cut = sqlite3_changes(db_);
+    if (last_.seq < mark.seq)
+      throw StoreFault{"the journal is whole up to row " + to_string(last_.seq) + ", but row " +
+                       to_string(mark.seq) + " was durable"};
+    found.last = last_.seq;
+    cuts_ = found.cut > 0;
+    return found;
+  }
+
+  Rows rows(std::uint64_t from, std::size_t most) {
+    Rows out;
+    std::size_t bytes = 0;
+    if (format_ == 0 || from > last_.seq) return out;
+    for (Sql::Statement query(connection(), rows_from(from));
+         out.size() < most && bytes < kBytesAtOnce && query.next() && query.number(0) <= last_.seq;)
+      bytes += out.emplace_back(row_of(query)).body.size();
+    return out;
   }
 
   void append(const Rows& rows) {
@@ -107,146 +104,201 @@ class Store::State {
       if (rows[i].seq != last_.seq + 1 + i || rows.back().kind != kBoundary)
         throw StoreFault{"the rows are not the next whole turns"};
     }
-    run("BEGIN");
-    last_ = commit("journal", rows, last_);
-    // The third number shows a torn write. If the write fails, the older mark is still true.
-    std::string text = std::to_string(last_.seq) + " " + std::to_string(last_.crc) + " " +
-                       std::to_string(last_.seq ^ last_.crc);
-    text.resize(64, ' ');
-    [[maybe_unused]] const ssize_t written = pwrite(watermark_, text.data(), text.size(), 0);
+    begin();
+    if (cuts_) sql_->run("DELETE FROM journal WHERE seq > " + to_string(last_.seq));
+    if (!insert_)
+      insert_.emplace(*sql_,
+                      "INSERT OR REPLACE INTO journal (seq, cycle, time, version, crc, kind, body) "
+                      "VALUES (?, ?, ?, ?, ?, ?, ?)");
+    Link link = last_;
+    for (const Row& row : rows) {
+      link.add(row);
+      insert_->run(
+          {row.seq, row.cycle, static_cast<std::uint64_t>(row.time), kStoreFormat, link.crc},
+          {row.kind, row.body});
+    }
+    sql_->run("COMMIT");
+    cuts_ = false;
+    folder_->set_watermark(last_ = link);
   }
 
-  void save_snapshot(const Rows& rows) {
-    if (rows.empty() || rows.back().seq != last_.seq)
-      throw StoreFault{"the snapshot is not of the last row"};
-    run("BEGIN; DELETE FROM snapshot");
-    commit("snapshot", rows, {});
+  void add_to_snapshot(const Rows& rows) {
+    const Row& last = rows.back();
+    // A snapshot in an empty store was loaded from a file: the journal goes on after it.
+    if (last_.seq != 0 && last.seq > last_.seq)
+      throw StoreFault{"the snapshot is of a row that is not durable"};
+    std::string text;
+    for (const Row& row : rows) append_line(row, text);
+    text = live::compress(text);
+    Link link = std::exchange(snapshot_, {});
+    begin();
+    if (link.seq != last.seq) {
+      link = {last.seq};
+      sql_->run("DELETE FROM snapshot WHERE seq = " + to_string(last.seq));
+    }
+    link.add(text);
+    const bool ends = last.kind == kBoundary;
+    Sql::Statement(*sql_, "INSERT INTO snapshot VALUES (?, ?, ?, ?, ?)")
+        .run({last.seq, static_cast<std::uint64_t>(last.time), ends ? 1U : 0U, link.crc}, {text},
+             true);
+    sql_->run("COMMIT");
+    if (!ends) snapshot_ = link;
+  }
+
+  void checkpoint(bool now) {
+    constexpr int kPages = 1000;
+    if (sql_ && writes_ && (now || sql_->logged_pages() >= kPages)) sql_->checkpoint();
+  }
+
+  /// The journal must go on from the oldest snapshot. So a few snapshots are kept over the time.
+  bool compact(std::int64_t now, std::int64_t retain) {
+    constexpr std::int64_t kSpans = 4;
+    if (!writes_ || format_ == 0) return false;
+    std::vector<std::pair<std::uint64_t, std::int64_t>> kept;  // number and time
+    for (Sql::Statement query(connection(),
+                              "SELECT seq, time FROM snapshot WHERE last ORDER BY seq");
+         query.next();) {
+      const auto time = static_cast<std::int64_t>(query.number(1));
+      if (time <= now - retain) kept.clear();
+      if (kept.size() > 1 && kept.back().second - kept[kept.size() - 2].second < retain / kSpans)
+        kept.pop_back();
+      kept.emplace_back(query.number(0), time);
+    }
+    std::string names = to_string(snapshot_.seq);
+    for (const auto& [seq, time] : kept) names += "," + to_string(seq);
+    sql_->run("DELETE FROM snapshot WHERE rowid IN (SELECT rowid FROM snapshot WHERE seq NOT IN (" +
+              names + ") ORDER BY rowid DESC LIMIT 8)");
+    if (sql_->changes() > 0) return true;
+    if (kept.empty() || kept[0].second > now - retain) return false;
+    // The snapshot's own row stays: the chain goes on from its CRC.
+    sql_->run("DELETE FROM journal WHERE seq IN (SELECT seq FROM journal WHERE seq < " +
+              to_string(kept[0].first) + " ORDER BY seq LIMIT 2000)");
+    return sql_->changes() > 0;
   }
 
  private:
-  int check(int code) const {
-    if (code != SQLITE_OK && code != SQLITE_ROW && code != SQLITE_DONE)
-      throw StoreFault{sqlite3_errmsg(db_)};
-    return code;
-  }
-  void run(const std::string& sql) const {
-    check(sqlite3_exec(db_, sql.c_str(), nullptr, nullptr, nullptr));
-  }
-  Statement prepare(const std::string& sql) const {
-    sqlite3_stmt* made = nullptr;
-    check(sqlite3_prepare_v2(db_, sql.c_str(), -1, &made, nullptr));
-    return {made, sqlite3_finalize};
-  }
-  bool step(const Statement& statement) const {
-    return check(sqlite3_step(statement.get())) == SQLITE_ROW;
-  }
-  std::uint64_t ask(const std::string& sql) const {
-    const Statement query = prepare(sql);
-    return step(query) ? number_at(query, 0) : 0;
+  void connect() {
+    insert_.reset();
+    writes_ = !options_.only_reads && folder_->writable();
+    sql_.emplace(folder_->journal(), writes_);
+    sql_->run("PRAGMA locking_mode=EXCLUSIVE");
+    sql_->run(options_.syncs ? "PRAGMA synchronous=FULL" : "PRAGMA synchronous=OFF");
+    sql_->run("PRAGMA secure_delete=OFF; PRAGMA journal_size_limit=67108864");
   }
 
-  int open_file(const std::string& name) const {
-    const int file = ::open((folder_ + "/" + name).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0640);
-    if (file < 0) throw StoreFault{name + ": " + std::strerror(errno)};
-    return file;
+  Sql& connection() {
+    if (!sql_) connect();
+    return *sql_;
   }
 
-  void lock() {
-    std::error_code told_below;
-    std::filesystem::create_directories(folder_, told_below);
-    lock_ = open_file("lock");
-    if (flock(lock_, LOCK_EX | LOCK_NB) != 0) {
-      std::string pid;
-      std::ifstream(folder_ + "/lock") >> pid;
-      throw StoreFault{"is in use by process " + pid, ErrorCode::kConflict};
+  void begin() {
+    if (!sql_ || (!writes_ && folder_->writable())) connect();
+    if (!writes_) throw StoreFault{"the folder is read-only", ErrorCode::kNoRoom};
+    if (format_ == 0) {
+      sql_->run(std::string("PRAGMA journal_mode=WAL; BEGIN;") + kTables +
+                "PRAGMA user_version=" + to_string(kStoreFormat) + "; COMMIT");
+      format_ = kStoreFormat;
     }
-    std::ofstream(folder_ + "/lock") << getpid() << "\n";
-    watermark_ = open_file("watermark");
+    sql_->run("BEGIN");
   }
 
-  Link read_watermark() const {
-    Link mark;
-    std::uint64_t both = 0;
-    std::ifstream(folder_ + "/watermark") >> mark.seq >> mark.crc >> both;
-    return both == (mark.seq ^ mark.crc) ? mark : Link();
-  }
-
-  /// The journal keeps every row, so a damaged snapshot is passed over.
-  void read(const Link& mark, Stored& stored) {
+  bool is_whole(std::uint64_t seq) const {
     Link link;
-    for (const Statement query = prepare("SELECT * FROM snapshot ORDER BY rowid"); step(query);) {
-      link.add(stored.snapshot.emplace_back(row_of(query)));
-      if (link.crc == number_at(query, kCrcColumn)) continue;
-      stored.snapshot.clear();
-      break;
+    bool ended = false;
+    for (Sql::Statement query(*sql_, parts_of(seq)); query.next(); ended = query.number(2) != 0) {
+      link.add(query.text(1));
+      if (link.crc != query.number(0)) return false;
     }
-    if (!stored.snapshot.empty() && stored.snapshot.back().kind != kBoundary)
-      stored.snapshot.clear();
-    if (!stored.snapshot.empty())
-      last_ = {link.seq, ask("SELECT crc FROM journal WHERE seq = " + std::to_string(link.seq))};
-    link = last_;
-    for (const Statement query = prepare("SELECT * FROM journal WHERE seq > " +
-                                         std::to_string(link.seq) + " ORDER BY seq");
-         step(query);) {
-      link.add(stored.tail.emplace_back(row_of(query)));
-      if (link.crc != number_at(query, kCrcColumn) ||
-          (link.seq == mark.seq && link.crc != mark.crc))
+    return ended;
+  }
+
+  void read_snapshot(From from, const RowSink& take, Stored& found) {
+    const std::uint64_t oldest = sql_->ask("SELECT min(seq) FROM journal");
+    const bool all = from == From::kOldestRow;
+    bool chosen = all && oldest == 1;
+    for (Sql::Statement query(*sql_, std::string("SELECT seq FROM snapshot WHERE last ORDER BY ") +
+                                         (all ? "seq" : "seq DESC"));
+         (all || !chosen) && query.next();) {
+      if (!is_whole(query.number(0))) {
+        ++found.damaged_snapshots;
+      } else if (!chosen && query.number(0) + 1 >= oldest) {
+        found.snapshot = query.number(0);
+        chosen = true;
+      }
+    }
+    if (!chosen && (oldest > 1 || (oldest == 0 && found.damaged_snapshots > 0)))
+      throw StoreFault{"no snapshot is whole, and the journal does not begin with row 1"};
+    if (found.snapshot == 0) return;
+    for (Sql::Statement query(*sql_, parts_of(found.snapshot)); query.next();) {
+      const std::optional<std::string> text = live::decompress(query.text(1));
+      if (!text) throw StoreFault{"a snapshot cannot be unpacked"};
+      need(rows_of_lines(*text).and_then([&](const Rows& rows) { return take(rows, true); }));
+    }
+    last_ = {found.snapshot,
+             sql_->ask("SELECT crc FROM journal WHERE seq = " + to_string(found.snapshot))};
+  }
+
+  void read_turns(const Link& mark, const RowSink& take) {
+    constexpr int kCrcColumn = 5;
+    Link link = last_;
+    Rows rows;
+    std::size_t bytes = 0;
+    for (Sql::Statement query(*sql_, rows_from(link.seq + 1)); query.next();) {
+      link.add(rows.emplace_back(row_of(query)));
+      bytes += rows.back().body.size();
+      if (link.crc != query.number(kCrcColumn) || (link.seq == mark.seq && link.crc != mark.crc))
         break;
-      if (stored.tail.back().kind == kBoundary) last_ = link;
+      if (rows.back().kind != kBoundary) continue;
+      last_ = link;
+      if (bytes < kBytesAtOnce) continue;
+      need(take(std::exchange(rows, {}), false));
+      bytes = 0;
     }
-    std::erase_if(stored.tail, [this](const Row& row) { return row.seq > last_.seq; });
+    while (!rows.empty() && rows.back().seq > last_.seq) rows.pop_back();
+    need(take(rows, false));
   }
 
-  Link commit(const std::string& table, const Rows& rows, Link link) {
-    constexpr std::size_t kCheckpointBytes = 4'000'000, kPageBytes = 4096;
-    const Statement insert =
-        prepare("INSERT OR REPLACE INTO " + table + " VALUES (?, ?, ?, ?, ?, ?, ?)");
-    for (const Row& row : rows) {
-      link.add(row);
-      sqlite3_bind_int64(insert.get(), 1, static_cast<std::int64_t>(row.seq));
-      sqlite3_bind_int64(insert.get(), 2, static_cast<std::int64_t>(row.cycle));
-      sqlite3_bind_int64(insert.get(), 3, row.time);
-      sqlite3_bind_text(insert.get(), 4, row.kind.c_str(), -1, nullptr);
-      sqlite3_bind_int(insert.get(), 5, kStoreFormat);
-      check(sqlite3_bind_text64(insert.get(), 6, row.body.data(), row.body.size(), nullptr,
-                                SQLITE_UTF8));
-      sqlite3_bind_int64(insert.get(), 7, static_cast<std::int64_t>(link.crc));
-      step(insert);
-      sqlite3_reset(insert.get());
-      logged_ += row.body.size();
-    }
-    run("COMMIT");
-    logged_ += kPageBytes;
-    // The rows are durable, also if the checkpoint fails.
-    if (logged_ > kCheckpointBytes && sqlite3_wal_checkpoint(db_, nullptr) == SQLITE_OK)
-      logged_ = 0;
-    return link;
-  }
-
-  std::string folder_;
-  sqlite3* db_ = nullptr;
-  int lock_ = -1, watermark_ = -1;
+  std::string path_;
+  StoreOptions options_;
+  std::optional<DataFolder> folder_;
+  std::optional<Sql> sql_;
+  std::optional<Sql::Statement> insert_;
+  std::uint64_t format_ = 0;  // 0: there are no tables yet
+  bool writes_ = false, cuts_ = false;
   Link last_;
-  std::size_t logged_ = INT32_MAX;  // bytes since the last checkpoint; at the start unknown
+  Link snapshot_;  // that is being written; row 0: none
 };
 
 Store::Store() : state_(std::make_unique<State>()) {}
 Store::~Store() = default;
 
-Result<std::unique_ptr<Store>> Store::open(const std::string& folder, Stored& stored) {
+Result<std::unique_ptr<Store>> Store::open(const std::string& folder, const StoreOptions& options) {
   std::unique_ptr<Store> store(new Store);
-  stored = {};
-  const Result<void> opened = store->state_->guarded([&] { store->state_->open(folder, stored); });
+  const Result<void> opened = store->state_->guarded([&] { store->state_->open(folder, options); });
   if (!opened) return fail(opened.error());
   return store;
+}
+
+Result<Stored> Store::read(From from, const RowSink& take) {
+  return state_->guarded([&] { return state_->read(from, take); });
+}
+
+Result<Rows> Store::rows(std::uint64_t from, std::size_t most) {
+  return state_->guarded([&] { return state_->rows(from, most); });
 }
 
 Result<void> Store::append(const Rows& rows) {
   return state_->guarded([&] { state_->append(rows); });
 }
 
-Result<void> Store::save_snapshot(const Rows& rows) {
-  return state_->guarded([&] { state_->save_snapshot(rows); });
+Result<void> Store::add_to_snapshot(const Rows& rows) {
+  return state_->guarded([&] { state_->add_to_snapshot(rows); });
+}
+
+void Store::checkpoint(bool now) { state_->checkpoint(now); }
+
+Result<bool> Store::compact(std::int64_t now, std::int64_t retain) {
+  return state_->guarded([&] { return state_->compact(now, retain); });
 }
 
 }  // namespace tessera::actors

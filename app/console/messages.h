@@ -28,6 +28,9 @@ class Messages {
   /// Only with -v.
   void detail(const std::string& text);
 
+  /// What was told may be told again.
+  void forget() { told_.clear(); }
+
   int errors() const { return errors_; }
   int warnings() const { return warnings_; }
   Volume volume() const { return volume_; }

@@ -15,6 +15,7 @@ std::string ApiError::json() const {
                                                       {403, "Forbidden"},
                                                       {404, "NotFound"},
                                                       {405, "MethodNotAllowed"},
+                                                      {406, "NotAcceptable"},
                                                       {409, "Conflict"},
                                                       {410, "Expired"},
                                                       {413, "RequestEntityTooLarge"},

@@ -7,10 +7,13 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
+#include "actors/capacity/state_hash.h"
+#include "actors/records/text/record_text.h"
 #include "ingest/encode/placed_assignment.h"
 #include "ingest/encode/pod_set_json.h"
 #include "ingest/encode/workload_json.h"
 #include "ingest/fields/timestamp.h"
+#include "ingest/text/reason_meaning.h"
 
 namespace tessera::api {
 namespace {
@@ -61,7 +64,8 @@ std::vector<Json> conditions_of(const ServedGang& gang) {
         gang.reason == core::Reason::kNone ? "Pending"
         : gang.kueue_reason.empty()        ? std::string(core::reason_name(gang.reason))
                                            : gang.kueue_reason,
-        gang.message, gang.since);
+        gang.message.empty() ? std::string(encode::reason_meaning(gang.reason)) : gang.message,
+        gang.since);
   }
   if (gang.eviction) {
     const bool moved =
@@ -108,9 +112,38 @@ void add_server_status(const ServedGang& gang, AssignmentVersion version, Json& 
 }  // namespace
 
 std::string eviction_name(core::EvictionReason reason) {
-  constexpr std::array kNames = {"AdmissionCheck", "Deactivated", "PodsReadyTimeout",
-                                 "NodeFailures"};
+  constexpr std::array kNames = {"AdmissionCheck", "Deactivated",         "PodsReadyTimeout",
+                                 "NodeFailures",   "ClusterQueueStopped", "LocalQueueStopped"};
   return kNames.at(static_cast<std::size_t>(reason));
+}
+
+std::size_t Item::size() const {
+  constexpr std::size_t kNames = 300, kPodSet = 600, kDomain = 30;
+  std::size_t bytes = kNames + (object ? object->size() : 0);
+  if (!gang) return bytes;
+  bytes +=
+      kPodSet * gang->workload->gang.pod_sets.size() + (gang->edits ? gang->edits->text.size() : 0);
+  if (!gang->admission) return bytes;
+  for (const core::PodSetAssignment& each : gang->admission->pod_sets)
+    bytes += kDomain * each.domains.size();
+  return bytes;
+}
+
+std::uint64_t Item::hash() const {
+  std::string text = kind().key(namespace_name(), name()) + " " + uid() + " ";
+  if (!gang) return core::text_hash(text + std::to_string(object->body_hash()));
+  const core::Workload& workload = *gang->workload;
+  text += workload.queue + (workload.active ? " active" : "") + (gang->finished() ? " ended" : "");
+  for (const solver::PodSet& each : workload.gang.pod_sets)
+    text +=
+        " " + std::to_string(each.count) + " " + std::to_string(core::amounts_hash(each.request));
+  if (gang->admission) text += core::text_of_value(*gang->admission);
+  return core::text_hash(text);
+}
+
+Json Item::metadata() const {
+  if (!object) return json_of(text())["metadata"];
+  return json_of(R"({"name":"")" + object->body().metadata + "}");
 }
 
 std::string Item::text(std::string_view api_version, std::uint64_t shown_version) const {

@@ -31,6 +31,16 @@ struct Item {
     return std::max(object ? object->version : 0, gang ? gang->version : 0);
   }
 
+  /// Nanoseconds since the epoch.
+  std::int64_t created() const { return object ? object->created : gang->workload->made; }
+  /// About the length of text().
+  std::size_t size() const;
+  /// Of an object: its uid and content. Of a Workload: what it asks for and what it holds, whoever
+  /// made it. Versions, times and the reason why it waits do not count.
+  std::uint64_t hash() const;
+
+  /// For its labels and annotations; cheaper than text().
+  Json metadata() const;
   /// JSON. `api_version` counts for a Workload that the server made; other objects keep theirs.
   /// `shown_version`: in place of version().
   std::string text(std::string_view api_version = {}, std::uint64_t shown_version = 0) const;

@@ -38,6 +38,7 @@ struct Written {
   Result result = Result::kUnchanged;
   Item item = {};
   std::vector<std::string> warnings = {};
+  bool stored = false;  // the item was created or changed, and it was no dry run
 };
 
 struct WriteBounds {

@@ -82,6 +82,15 @@ ObjectRead read_object(ingest::ReadContext& context, const Object& object, bool 
   return out;
 }
 
+Probe probe_alone(const Object& object, bool check) {
+  Probe out;
+  ingest::ReadContext alone;
+  read_object(alone, object, check);
+  take_findings(alone, out);
+  if (!alone.inventory.nodes.empty()) out.node = std::move(alone.inventory.nodes[0]);
+  return out;
+}
+
 std::string identity_of(const core::Workload& workload, bool stored) {
   if (stored) return "/" + workload.name + "/" + workload.uid;
   const core::Origin& origin = workload.origin;
@@ -163,14 +172,8 @@ std::vector<Error> FamilyReader::faults_of(const Linked& linked) const {
 }
 
 Probe FamilyReader::probe(const Object& object, bool check) {
+  if (object.kind->part != ApiKind::Part::kMember) return probe_alone(object, check);
   Probe out;
-  if (object.kind->part != ApiKind::Part::kMember) {
-    ingest::ReadContext alone;
-    read_object(alone, object, check);
-    take_findings(alone, out);
-    if (!alone.inventory.nodes.empty()) out.node = std::move(alone.inventory.nodes[0]);
-    return out;
-  }
   begin(object.namespace_name);
   const ObjectRead read = read_object(context_, object, check);
   take_findings(context_, out);

@@ -49,6 +49,9 @@ struct Probe {
   std::optional<Linked> alone;
 };
 
+/// Of a node or a definition, which needs no other object. Any thread.
+Probe probe_alone(const Object& object, bool check);
+
 /// Equal for the same gang, whatever its name has become.
 std::string identity_of(const core::Workload& workload, bool stored);
 /// The field of a Workload in which the two differ, among those that an admitted gang may not

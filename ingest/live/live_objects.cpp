@@ -36,6 +36,7 @@ void LiveObjects::take(const Change& change, Probe probe) {
     if (!gang) return;
     mark(gang->source);
     if (!change.deleted) {
+      gangs_.edit(key).version = object.version;  // a second write in this turn must name it
       gangs_.edit(key).edits = edits_of(object, *gang->workload);
       pending_[&entries_.at(gang->source)].cause.changed = true;
     } else if (gang->finished()) {

@@ -12,10 +12,10 @@
 namespace tessera::encode {
 namespace {
 
-/// Writes a JSON value as the only item of a YAML list.
+/// Writes a JSON value as YAML: alone, or as the only item of a list.
 class YamlItem {
  public:
-  YamlItem(const nlohmann::ordered_json& item, std::string& out) {
+  YamlItem(const nlohmann::ordered_json& item, std::string& out, bool in_list = true) {
     yaml_emitter_initialize(&emitter_);
     yaml_emitter_set_width(&emitter_, -1);
     yaml_emitter_set_output(
@@ -27,7 +27,8 @@ class YamlItem {
         &out);
     emit(yaml_stream_start_event_initialize(&event_, YAML_UTF8_ENCODING));
     emit(yaml_document_start_event_initialize(&event_, nullptr, nullptr, nullptr, 1));
-    write(nlohmann::ordered_json::parse("[" + json_line(item) + "]"));  // now it is valid UTF-8
+    const std::string line = json_line(item);  // now it is valid UTF-8
+    write(nlohmann::ordered_json::parse(in_list ? "[" + line + "]" : line));
     emit(yaml_document_end_event_initialize(&event_, 1));
   }
   ~YamlItem() { yaml_emitter_delete(&emitter_); }
@@ -80,6 +81,12 @@ nlohmann::ordered_json object_for(std::size_t keys) {
   nlohmann::ordered_json out = nlohmann::ordered_json::object();
   out.get_ref<nlohmann::ordered_json::object_t&>().reserve(keys);
   return out;
+}
+
+std::string yaml_text(const nlohmann::ordered_json& value) {
+  std::string text;
+  const YamlItem written(value, text, false);
+  return text;
 }
 
 ListWriter::ListWriter(bool yaml, TextSink out)

@@ -17,6 +17,9 @@ using ItemSink = std::function<void(const nlohmann::ordered_json&)>;
 /// An empty object with room for so many keys: one that grows copies all its values.
 nlohmann::ordered_json object_for(std::size_t keys);
 
+/// One YAML document.
+std::string yaml_text(const nlohmann::ordered_json& value);
+
 class ListWriter {
  public:
   ListWriter(bool yaml, TextSink out);

@@ -196,8 +196,13 @@ TEST(Settings, AMistakeNamesItsPlaceAndTheNearestName) {
       {"misspelt choice", "profiles:\n- name: x\n  messages: Kueu\n",
        "config.yaml:5:13: profiles[0].messages: \"Kueu\" is not one of Clear, Kueue (did you mean "
        "\"Kueue\"?)"},
-      {"a key of a later version", "server: {address: 127.0.0.1:7272}\n",
-       "config.yaml:3:1: server: unknown field"},
+      {"a key of a later version", "fairSharing: {}\n",
+       "config.yaml:3:1: fairSharing: unknown field"},
+      {"a misspelt limit", "server: {limits: {maxWatchs: 1}}\n",
+       "config.yaml:3:19: server.limits.maxWatchs: unknown field (did you mean \"maxWatches\"?)"},
+      {"a time without its unit", "store: {retainJournal: 30}\n",
+       "config.yaml:3:24: store.retainJournal: \"30\" is not a length of time (right: 2ms, 10s, "
+       "5m, 30d)"},
       {"unknown parent", "profiles:\n- name: x\n  extends: kueue-0.20\n",
        "config.yaml:4:3: profiles[0].extends: no profile \"kueue-0.20\" (did you mean "
        "\"kueue-0.19\"?)"},

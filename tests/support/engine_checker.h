@@ -103,7 +103,6 @@ class EngineChecker {
   void check_copy();
   bool should_grow(core::GangId id) const;
   void check_phase(core::GangId id);
-  void check_catalogue(core::GangId id, bool suspended);
   void find(const std::string& what);
   std::string name(core::GangId id) const;
 

@@ -21,27 +21,6 @@ void EngineChecker::check_phase(core::GangId id) {
   }
 }
 
-/// Clients know each workload that was submitted and has not ended, evaluated or not.
-void EngineChecker::check_catalogue(core::GangId id, bool suspended) {
-  const auto entry = objects_->catalogue().find(core::object_name(*script_->gangs.at(id)));
-  const bool known = entry != nullptr && !entry->ended;
-  if (known == (finished_.count(id) > 0)) {
-    find("the catalogue knows " + name(id) + " after its end, or not before");
-  }
-  if (!known) return;
-  if ((entry->admission != nullptr) != (admitted_.count(id) > 0)) {
-    find("the catalogue does not know whether " + name(id) + " is admitted");
-  }
-  if (entry->suspended != suspended) {
-    find("the catalogue does not know whether " + name(id) + " is suspended");
-  }
-  const auto& outside = system_->coordinator().cycle().look().outside;
-  const auto at = outside.find(id);
-  if (at != outside.end() && !suspended && entry->reason != at->second.reason) {
-    find("the catalogue does not know why " + name(id) + " is in no queue");
-  }
-}
-
 /// True if the queue of a gang that holds something keeps it, to let it grow.
 bool EngineChecker::should_grow(core::GangId id) const {
   const auto phase = phases_.find(id);
@@ -66,7 +45,6 @@ std::string EngineChecker::check_end() {
       find(gang.name + " holds something, and no record says so");
     }
     check_phase(id);
-    check_catalogue(id, suspended.count(id) > 0);
     const auto& queues = objects_->queues();
     const auto waits = std::count_if(queues.begin(), queues.end(), [id](const auto& queue) {
       return queue->find(id) != nullptr;

@@ -23,7 +23,6 @@ class EngineObjects : public actors::ActorObserver {
     return at == roles_.end() ? actors::Role::kGang : at->second;
   }
   const core::PlannerState& planner() const { return *planner_; }
-  const core::Catalogue& catalogue() const { return *catalogue_; }
   const std::shared_ptr<const core::Definitions>& definitions() const { return definitions_; }
   /// By position.
   const std::vector<std::shared_ptr<const core::QueueState>>& queues() const { return queues_; }
@@ -39,9 +38,6 @@ class EngineObjects : public actors::ActorObserver {
   void on_actor(caf::actor_id actor, actors::Role role) override { roles_[actor] = role; }
   void on_planner(std::shared_ptr<const core::PlannerState> planner) override {
     planner_ = std::move(planner);
-  }
-  void on_catalogue(std::shared_ptr<const core::Catalogue> catalogue) override {
-    catalogue_ = std::move(catalogue);
   }
   void on_definitions(std::shared_ptr<const core::Definitions> definitions) override {
     definitions_ = std::move(definitions);
@@ -65,7 +61,6 @@ class EngineObjects : public actors::ActorObserver {
 
   std::unordered_map<caf::actor_id, actors::Role> roles_;
   std::shared_ptr<const core::PlannerState> planner_;
-  std::shared_ptr<const core::Catalogue> catalogue_;
   std::shared_ptr<const core::Definitions> definitions_;
   std::vector<std::shared_ptr<const core::QueueState>> queues_;
   std::size_t generation_ = 0;

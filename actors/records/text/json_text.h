@@ -103,7 +103,7 @@ class JsonText {
       grow(bytes);
   }
   void grow(std::size_t bytes) {
-    constexpr std::size_t kLeast = 4096;
+    constexpr std::size_t kLeast = 1024;
     const std::size_t used = size();
     text_->resize(2 * used + bytes + kLeast);
     at_ = text_->data() + used;

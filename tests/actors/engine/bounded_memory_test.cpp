@@ -8,7 +8,6 @@
 #include <map>
 #include <ostream>
 
-#include "actors/catalogue/catalogue.h"
 #include "actors/engine/local_engine.h"
 #include "tests/support/cluster_builder.h"
 
@@ -20,7 +19,6 @@ using test::kRack;
 
 constexpr std::int64_t kOneSecond = 1'000'000'000;
 constexpr std::size_t kTogether = 12;  // gangs that are known at once
-constexpr std::size_t kEvents = 50;    // of the catalogue
 
 struct BoundedCase {
   const char* name;
@@ -57,7 +55,7 @@ void ask_of_nodes(std::size_t number, topology::NodeFilter& filter) {
 /// that there is.
 class Process {
  public:
-  explicit Process(const BoundedCase& of) : catalogue_(kEvents) {
+  explicit Process(const BoundedCase& of) {
     ClusterBuilder builder;
     builder.hosts("b1/r1/a:4 b1/r1/b:4 b1/r2/c:4 b1/r2/d:4 b2/r3/e:4 b2/r3/f:4");
     builder.flavor("f");
@@ -112,7 +110,6 @@ class Process {
     }
     return out;
   }
-  std::size_t in_catalogue() const { return catalogue_.size(); }
   EngineCounters counters() const { return engine_->counters(); }
 
  private:
@@ -163,12 +160,10 @@ class Process {
     engine_->submit(std::move(inputs));
     for (const auto& record : engine_->settle()) {
       for (const Submitted& each : record->submitted()) known_.push_back(each.gang);
-      catalogue_.take(*record);
     }
   }
 
   std::unique_ptr<LocalEngine> engine_;
-  Catalogue catalogue_;
   std::vector<GangId> known_;
   std::size_t number_ = 0;
 };
@@ -192,14 +187,12 @@ TEST_P(BoundedMemory, NoTableKeepsGangsThatEnded) {
   for (const std::size_t gangs : {200U, 2'000U, 2'000U}) {
     process.run(gangs);
     for (const auto& [table, size] : most(process)) EXPECT_LE(size, kTogether + 1) << table;
-    EXPECT_LE(process.in_catalogue(), kTogether + kEvents);
   }
   EXPECT_GT(process.counters().admitted, 1'000U);
   EXPECT_EQ(process.counters().deferred > 1'000U, GetParam().max_steps < 100)
       << process.counters().deferred;
   process.end_all();
   for (const auto& [table, size] : process.sizes()) EXPECT_EQ(size, 0U) << table;
-  EXPECT_LE(process.in_catalogue(), kEvents);
   EXPECT_EQ(topology::Symbol::count(), symbols);
 }
 INSTANTIATE_TEST_SUITE_P(Cases, BoundedMemory, testing::ValuesIn(kCases),

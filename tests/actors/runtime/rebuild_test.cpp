@@ -5,9 +5,7 @@
 
 #include <regex>
 
-#include "actors/catalogue/catalogue.h"
 #include "actors/engine/engine_hashes.h"
-#include "actors/records/held_at_start.h"
 #include "actors/records/text/record_text.h"
 #include "tests/support/engine_script.h"
 #include "tests/support/engine_text.h"
@@ -126,16 +124,6 @@ std::size_t growths(const Records& records) {
   return count;
 }
 
-/// What clients are told by an engine that handed out these records.
-std::uint64_t catalogue_hash(const test::EngineScript& script, const Records& records) {
-  constexpr std::size_t kEvents = 40;  // some scripts have more
-  Catalogue catalogue(kEvents);
-  const auto state = std::make_shared<const Inventory>(script.inventory);
-  for (const HeldAtStart& held : held_at_start(state)) catalogue.adopt(held.admitted);
-  for (const auto& record : records) catalogue.take(*record);
-  return catalogue.hash();
-}
-
 /// The records as a journal gives them back.
 Records read_again(const Records& records) {
   Records out;
@@ -165,7 +153,6 @@ TEST_P(Rebuild, RecordsAloneLeadToTheSameState) {
     ASSERT_EQ(now.roots, then.roots);
     ASSERT_EQ(now.queues, then.queues);
     ASSERT_EQ(now.gangs, then.gangs);
-    ASSERT_EQ(catalogue_hash(script, read), catalogue_hash(script, records));
   }
   EXPECT_GT(admitted, 5 * kSeeds);
   EXPECT_EQ(grown > kSeeds, GetParam().rounds == config::Rounds::kSequential) << grown;

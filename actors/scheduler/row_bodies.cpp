@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "actors/scheduler/object_row.h"
+#include "actors/scheduler/row_bodies.h"
 
 #include <memory>
 
@@ -95,6 +95,25 @@ Result<ObjectRow> read_object_row(std::string_view text) {
   }
   if (!good) return fail(ErrorCode::kInternal, "it holds no object");
   return out;
+}
+
+bool holds_object(const Row& row) {
+  return row.kind.starts_with("object-") || row.kind == "pod-event";
+}
+
+bool holds_gang(const Row& row) { return row.kind == "decision" || row.kind == "eviction"; }
+
+Result<core::ServedGang> read_gang_row(std::string_view body) {
+  Result<core::ServedGang> gang = core::read_value<core::ServedGang>(body);
+  if (!gang || !gang->workload) return fail(ErrorCode::kInternal, "it holds no gang");
+  return gang;
+}
+
+std::string only_value(const Row& row) {
+  std::string text;
+  (void)live::for_each_value(row.body,
+                             [&](const reader::Object& each) { text = each.root.first().text(); });
+  return text;
 }
 
 }  // namespace tessera::actors

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// The body of a row that holds an object, in both directions (docs/journal.md). Pure.
+// The bodies of rows, in both directions (docs/journal.md). Pure.
 //
-// The object comes last, as its canonical text. So reading a row parses only the few fields before
-// it.
+// An object comes last in its row, as its canonical text. So reading the row parses only the few
+// fields before it.
 #pragma once
 
 #include <string>
 #include <string_view>
 
+#include "actors/store/row.h"
 #include "ingest/live/live_objects.h"
 
 namespace tessera::actors {
@@ -19,5 +20,11 @@ struct ObjectRow {
 
 std::string object_row_text(const ObjectRow& row);
 Result<ObjectRow> read_object_row(std::string_view text);
+
+bool holds_object(const Row& row);
+bool holds_gang(const Row& row);
+Result<core::ServedGang> read_gang_row(std::string_view body);
+/// Of a body with one key.
+std::string only_value(const Row& row);
 
 }  // namespace tessera::actors

@@ -1,0 +1,352 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/runtime/server/service.h"
+
+#include <atomic>
+#include <caf/actor_system.hpp>
+#include <caf/actor_system_config.hpp>
+#include <mutex>
+#include <optional>
+#include <utility>
+
+#include "actors/runtime/server/effects.h"
+#include "actors/runtime/server/engines.h"
+#include "actors/runtime/server/log.h"
+#include "actors/runtime/server/metrics.h"
+#include "actors/runtime/server/worker.h"
+#include "actors/service/committer.h"
+
+namespace tessera::actors {
+namespace {
+
+using config::kNanosPerSecond;
+using std::to_string;
+
+constexpr std::int64_t kTick = kNanosPerSecond / 10;  // deadlines fire so exactly
+constexpr std::int64_t kJournalTick = kNanosPerSecond / 2;
+
+std::unique_ptr<caf::actor_system_config> one_pooled_thread() {
+  auto config = std::make_unique<caf::actor_system_config>();
+  config->set("scheduler.max-threads", std::size_t{1});
+  config->set("scheduler.policy", caf::atom("sharing"));
+  return config;
+}
+
+}  // namespace
+
+class Service::State : public Committer::Listener {
+  friend class Service;
+
+ public:
+  explicit State(ServiceOptions options) : options_(std::move(options)) {}
+  ~State() override {
+    for (Worker* worker : {&intake_actor_, &journal_actor_, &survey_actor_}) worker->end();
+    effects_.end();
+    system_.await_all_actors_done();
+  }
+
+  Result<void> start(std::unique_ptr<Store> store, const Setup& setup,
+                     const config::ServerSettings& settings) {
+    settings_ = std::make_shared<config::ServerSettings>(settings);
+    auto scheduler = std::make_unique<Scheduler>(measured_engines(metrics_), options_.version);
+    const Result<Stored> stored = store->read(
+        Store::From::kLastSnapshot,
+        [&](const Rows& rows, bool of_snapshot) { return scheduler->recover(rows, of_snapshot); });
+    if (!stored) return fail(stored.error());
+    tell_recovery(*stored);
+    Commit found = scheduler->everything();
+    std::vector<LifeEvent> open = std::move(found.events);
+    intake_.emplace(std::move(scheduler), stored->last - stored->snapshot);
+    committer_.emplace(std::move(store), *this);
+    journal_actor_.post([&] { catalogue_.take(found, 0); });  // while the engine starts
+    Result<void> started = intake_->configure(setup, settings, wall_time());
+    journal_actor_.run([&] {
+      if (!started) return;
+      if (setup.effects) effects_.deliver(std::move(open));
+      committer_->add(intake_->end_turn(wall_time(), Intake::Save::kNo));
+      committer_->commit();
+    });
+    if (!started) return started;
+    tick();
+    tick_journal();
+    return {};
+  }
+
+  void on_append(const Result<void>& appended) override {
+    if (appended) metrics_.time(Metrics::Timed::kFsync, steady_time() - committed_at_);
+    if (writable_.exchange(appended.has_value()) == appended.has_value()) return;
+    appended ? write_log(LogLevel::kInfo, "the journal can be written again")
+             : write_log(LogLevel::kError, appended.error().message + ". New work is refused");
+  }
+
+  void on_durable(Commit& commit) override {
+    catalogue_.take(commit, static_cast<std::size_t>(settings()->watch_events));
+    for (const LifeEvent& event : commit.events) metrics_.count(event);
+    if (commit.tells_events) effects_.deliver(std::move(commit.events));
+    if (commit.basis && !commit.tells_events) effects_.forget();
+    if (options_.on_change) options_.on_change();
+  }
+
+  void on_snapshot(const Result<std::uint64_t>& seq) override {
+    saves_ = false;
+    seq ? write_log(LogLevel::kDebug, "snapshot of row " + to_string(*seq))
+        : write_log(LogLevel::kWarning, "no snapshot: " + seq.error().message);
+  }
+
+  void at(const char* point) override {
+    if (std::string_view(point) == "append") committed_at_ = steady_time();
+    if (options_.failpoint) options_.failpoint(point);
+  }
+
+ private:
+  static void tell_recovery(const Stored& stored) {
+    if (stored.cut > 0)
+      write_log(LogLevel::kWarning, "the journal has a torn tail: " + to_string(stored.cut) +
+                                        " rows after row " + to_string(stored.last) + " are cut");
+    if (stored.damaged_snapshots > 0)
+      write_log(LogLevel::kWarning, "a snapshot is damaged: older rows stand in for it");
+    write_log(LogLevel::kInfo, "recovered up to row " + to_string(stored.last) + ", " +
+                                   to_string(stored.last - stored.snapshot) +
+                                   " rows after the snapshot");
+  }
+
+  std::shared_ptr<const config::ServerSettings> settings() {
+    const std::lock_guard lock(mutex_);
+    return settings_;
+  }
+
+  /// All that reaches the intake before the end of the turn does is one instant.
+  void in_turn(std::function<void()> call) {
+    intake_actor_.post([this, call = std::move(call)] {
+      if (stopped_) return;
+      if (!std::exchange(turn_open_, true)) {
+        turn_began_ = steady_time();
+        intake_actor_.post([this] { end_turn(saves_ ? Intake::Save::kNo : Intake::Save::kIfDue); });
+      }
+      call();
+    });
+  }
+
+  void end_turn(Intake::Save save) {
+    if (stopped_) return;
+    turn_open_ = false;
+    auto parcel = std::make_shared<Parcel>(intake_->end_turn(wall_time(), save));
+    if (!parcel->commit.rows.empty())
+      metrics_.time(Metrics::Timed::kCycle, steady_time() - turn_began_);
+    if (parcel->commit.rows.empty() && parcel->replies.empty() && !parcel->snapshot) return;
+    if (parcel->snapshot) saves_ = true;
+    if (options_.answers_early) {
+      for (const Reply& reply : std::exchange(parcel->replies, {})) reply(true);
+    }
+    journal_actor_.post([this, parcel] {
+      committer_->add(std::move(*parcel));
+      commit_soon();
+    });
+  }
+
+  void tick() {
+    if (writable_) in_turn([] {});
+    intake_actor_.post_after(kTick, [this] { tick(); });
+  }
+
+  /// A client that is alone has nobody to wait for.
+  void commit_soon() {
+    if (std::exchange(commit_open_, true)) return;
+    const std::int64_t wait = committed_at_ + settings()->group_commit_delay - steady_time();
+    journal_actor_.post_after(crowded_ ? wait : 0, [this] {
+      commit_open_ = false;
+      crowded_ = committer_->waiting() > 1;
+      committer_->commit();
+      if (saves_ && !tidies_) tidy();
+    });
+  }
+
+  void tidy() {
+    tidies_ = !finished_ && committer_->tidy(wall_time(), settings()->retain_journal);
+    if (tidies_) journal_actor_.post([this] { tidy(); });
+  }
+
+  void tick_journal() {
+    journal_actor_.post_after(kJournalTick, [this] {
+      if (finished_) return;
+      if (!writable_) commit_soon();
+      if (!tidies_) tidy();
+      tick_journal();
+    });
+  }
+
+  void hear_of_effect(const LifeEvent& effect, const std::string& fault) {
+    metrics_.count_effect(fault.empty());
+    if (fault.empty()) in_turn([this, id = effect.id] { intake_->acknowledge(id, wall_time()); });
+    // One line a minute: every gang fails while the receiver is down.
+    if (fault.empty() || steady_time() < effects_quiet_until_) return;
+    effects_quiet_until_ = steady_time() + 60 * kNanosPerSecond;
+    write_log(LogLevel::kWarning, "effect " + std::string(effect.name()) + " of " +
+                                      effect.gang->workload->key() + " is tried again: " + fault);
+  }
+
+  /// Counting takes an engine. So a large cluster is counted at most every 15 s, and a scrape does
+  /// not wait for it.
+  void count_room(const std::function<void()>& done) {
+    constexpr std::size_t kFewNodes = 5000;
+    const Catalogue::Mark mark = catalogue_.mark();
+    const bool small = mark.nodes <= kFewNodes;
+    if (mark.seq == room_seq_ || survey_actor_.depth() > 0 || (!small && steady_time() < room_due_))
+      return done();
+    room_due_ = steady_time() + 15 * kNanosPerSecond;
+    if (!small) done();
+    survey_actor_.post([this, done, small] {
+      const ClusterState state = catalogue_.state(true);
+      auto room = std::make_shared<const std::vector<FreeRoom>>(free_room(state));
+      room_seq_ = state.seq;
+      {
+        const std::lock_guard lock(mutex_);
+        room_ = std::move(room);
+      }
+      if (small) done();
+    });
+  }
+
+  std::string metrics_text() {
+    Metrics::Gauges gauges{queue_usage(catalogue_.state(false)),
+                           {},
+                           settings()->per_domain == "true",
+                           writable_,
+                           reloaded_,
+                           {{"intake", intake_actor_.depth()},
+                            {"journal", journal_actor_.depth()},
+                            {"survey", survey_actor_.depth()}}};
+    if (const std::lock_guard lock(mutex_); room_) gauges.room = *room_;
+    return metrics_.text(gauges);
+  }
+
+  // Any thread.
+  const ServiceOptions options_;
+  Metrics metrics_{options_.version};
+  Catalogue catalogue_;
+  std::mutex mutex_;  // of the next two
+  std::shared_ptr<const config::ServerSettings> settings_;
+  std::shared_ptr<const std::vector<FreeRoom>> room_;
+  std::atomic<std::uint64_t> room_seq_ = 0;
+  std::atomic<std::int64_t> room_due_ = 0, effects_quiet_until_ = 0;
+  std::atomic<std::int64_t> open_changes_ = 0, open_bytes_ = 0;  // taken, and not answered yet
+  std::atomic<bool> writable_ = true, reloaded_ = true, saves_ = false;
+
+  // Of the intake.
+  std::optional<Intake> intake_;
+  bool turn_open_ = false, stopped_ = false;
+  std::int64_t turn_began_ = 0;
+
+  // Of the journal.
+  std::optional<Committer> committer_;
+  bool commit_open_ = false, crowded_ = false, tidies_ = false, finished_ = false;
+  std::int64_t committed_at_ = 0;  // when the last commit began
+
+  std::unique_ptr<caf::actor_system_config> config_ = one_pooled_thread();
+  caf::actor_system system_{*config_};
+  Worker intake_actor_{system_, "intake"}, journal_actor_{system_, "journal"},
+      survey_actor_{system_, "survey"};
+  Effects effects_{system_,
+                   {options_.courier, [this](const LifeEvent& effect, const std::string& fault) {
+                      hear_of_effect(effect, fault);
+                    }}};
+};
+
+Service::Service(std::unique_ptr<State> state) : state_(std::move(state)) {}
+Service::~Service() = default;
+
+Result<std::unique_ptr<Service>> Service::start(std::unique_ptr<Store> store, const Setup& setup,
+                                                const config::ServerSettings& settings,
+                                                ServiceOptions options) {
+  auto state = std::make_unique<State>(std::move(options));
+  if (const Result<void> started = state->start(std::move(store), setup, settings); !started)
+    return fail(started.error());
+  return std::unique_ptr<Service>(new Service(std::move(state)));
+}
+
+void Service::write(std::vector<api::Write> writes, std::size_t bytes,
+                    std::function<void(Results)> done) {
+  State* const s = state_.get();
+  if (!s->writable_)
+    return done(api::refuse(503, "the journal cannot be written: the server is read-only"));
+  const auto settings = s->settings();
+  const std::int64_t changes = std::ssize(writes), size = static_cast<std::int64_t>(bytes);
+  const std::int64_t changes_before = s->open_changes_.fetch_add(changes),
+                     bytes_before = s->open_bytes_.fetch_add(size);
+  auto answer = [=, done = std::move(done)](Results results) {
+    s->open_changes_ -= changes;
+    s->open_bytes_ -= size;
+    done(std::move(results));
+  };
+  if (changes_before > 0 && (changes_before + changes > settings->max_undurable_changes ||
+                             bytes_before + size > settings->max_undurable_bytes))
+    return answer(api::refuse(429, "too many changes wait for the disk: try again"));
+  s->in_turn(
+      [s, all = std::make_shared<std::vector<api::Write>>(std::move(writes)),
+       answer = std::move(answer)] { s->intake_->write(std::move(*all), answer, wall_time()); });
+}
+
+void Service::reload(const Setup& setup, const config::ServerSettings& settings) {
+  State* const s = state_.get();
+  s->intake_actor_.run([&] {
+    s->turn_began_ = steady_time();
+    s->end_turn(Intake::Save::kNo);
+    s->reloaded_ = s->intake_->configure(setup, settings, wall_time()).has_value();
+    s->end_turn(Intake::Save::kNo);
+  });
+  s->journal_actor_.run([&] { s->committer_->commit(); });
+  const std::lock_guard lock(s->mutex_);
+  s->settings_ = std::make_shared<config::ServerSettings>(settings);
+}
+
+void Service::note_refused_reload() { state_->reloaded_ = false; }
+
+void Service::snapshot(std::function<void(std::shared_ptr<Snapshot>)> done) {
+  state_->in_turn([s = state_.get(), done = std::move(done)] { s->intake_->take_snapshot(done); });
+}
+
+void Service::rows(std::uint64_t from, std::size_t most, std::function<void(Result<Rows>)> done) {
+  state_->journal_actor_.post([=, s = state_.get(), done = std::move(done)] {
+    done(s->committer_->store().rows(from, most));
+  });
+}
+
+void Service::explain(const std::string& key, bool json,
+                      std::function<void(api::Answer<std::string>)> done) {
+  constexpr std::int64_t kMostWaiting = 16;
+  if (state_->survey_actor_.depth() >= kMostWaiting)
+    return done(api::refuse(429, "too many explanations are asked for: try again"));
+  state_->survey_actor_.post([=, s = state_.get(), done = std::move(done)] {
+    done(explain_gang(s->catalogue_.state(true), key, json, wall_time()));
+  });
+}
+
+void Service::metrics(std::function<void(std::function<std::string()>)> done) {
+  state_->count_room(
+      [s = state_.get(), done = std::move(done)] { done([s] { return s->metrics_text(); }); });
+}
+
+const Catalogue& Service::catalogue() const { return state_->catalogue_; }
+bool Service::writable() const { return state_->writable_; }
+
+bool Service::settled() const {
+  return state_->open_changes_ == 0 && state_->writable_ && state_->catalogue_.mark().settled;
+}
+
+bool Service::stop() {
+  State* const s = state_.get();
+  s->intake_actor_.run([s] {
+    s->turn_began_ = steady_time();
+    s->end_turn(Intake::Save::kNo);
+    s->end_turn(Intake::Save::kIfChanged);
+    s->stopped_ = true;
+  });
+  bool whole = false;
+  s->journal_actor_.run([&] {
+    whole = s->committer_->finish();
+    s->finished_ = true;
+  });
+  s->survey_actor_.run([] {});
+  return whole;
+}
+
+}  // namespace tessera::actors

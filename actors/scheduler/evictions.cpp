@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/scheduler/evictions.h"
+
+#include <set>
+
+namespace tessera::actors {
+namespace {
+
+template <class Test>
+void evict_if(live::GangBook& gangs, core::EvictionReason reason, Test test) {
+  for (const auto& [key, gang] : gangs.all()) {
+    if (!gang->admission || gang->evicting || !test(*gang)) continue;
+    core::ServedGang& evicted = gangs.edit(key);
+    evicted.evicting = true;
+    evicted.eviction = reason;
+  }
+}
+
+}  // namespace
+
+void evict_from_hosts(const std::unordered_set<topology::Symbol>& hosts, live::GangBook& gangs) {
+  if (hosts.empty()) return;
+  evict_if(gangs, core::EvictionReason::kNodeFailures, [&](const core::ServedGang& gang) {
+    for (const core::PodSetAssignment& pod_set : gang.admission->pod_sets) {
+      if (pod_set.levels.empty() || pod_set.levels.back() != topology::hostname_label()) continue;
+      for (const auto domain : pod_set.domains) {
+        if (hosts.contains(domain.values.back())) return true;
+      }
+    }
+    return false;
+  });
+}
+
+void evict_from_drained_queues(const core::Inventory& definitions, live::GangBook& gangs) {
+  std::set<std::string> cluster, local;
+  for (const core::ClusterQueueRecord& each : definitions.cluster_queues) {
+    if (each.stop == core::StopPolicy::kHoldAndDrain) cluster.insert(each.name);
+  }
+  for (const core::LocalQueueRecord& each : definitions.local_queues) {
+    if (each.stop == core::StopPolicy::kHoldAndDrain)
+      local.insert(each.namespace_name + "/" + each.name);
+  }
+  if (!cluster.empty())
+    evict_if(gangs, core::EvictionReason::kClusterQueueStopped, [&](const core::ServedGang& gang) {
+      return cluster.contains(gang.admission->cluster_queue);
+    });
+  if (!local.empty())
+    evict_if(gangs, core::EvictionReason::kLocalQueueStopped, [&](const core::ServedGang& gang) {
+      const core::Workload& workload = *gang.workload;
+      return !workload.queue_is_kai &&
+             local.contains(workload.namespace_name + "/" + workload.queue);
+    });
+}
+
+}  // namespace tessera::actors

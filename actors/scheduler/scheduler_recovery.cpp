@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+// How Scheduler reads rows: to recover, or to decide again.
+#include <algorithm>
+#include <future>
+#include <memory>
+#include <thread>
+#include <utility>
+
+#include "actors/scheduler/row_bodies.h"
+#include "actors/scheduler/scheduler.h"
+
+namespace tessera::actors {
+namespace {
+
+tl::unexpected<Error> fault_in(const Row& row, const Error& error) {
+  return fail(ErrorCode::kInternal,
+              "row " + std::to_string(row.seq) + " (" + row.kind + "): " + error.text());
+}
+
+}  // namespace
+
+/// The part of a row's work that needs no other row.
+struct Scheduler::ReadRow {
+  Result<ObjectRow> object;
+  Result<core::ServedGang> gang;
+  std::optional<topology::NodeRecord> node;
+  std::uint64_t hash = 0;
+};
+
+Scheduler::ReadRow Scheduler::read_row(const Row& row, bool of_snapshot) {
+  ReadRow out;
+  if (of_snapshot) out.hash = snapshot_hash(row);
+  if (holds_gang(row)) out.gang = read_gang_row(row.body);
+  if (!holds_object(row) || !(out.object = read_object_row(row.body))) return out;
+  const live::Change& change = out.object->change;
+  if (change.object->kind->part == live::ApiKind::Part::kNode && !change.deleted)
+    out.node = live::probe_alone(*change.object, false).node;
+  return out;
+}
+
+Result<void> Scheduler::apply_boundary(const Row& row, bool of_snapshot) {
+  commit_ = {};
+  if (!of_snapshot) {
+    objects_.gangs().end_turn();
+    return {};
+  }
+  if (row.body != snapshot_end(snapshot_hash_))
+    return fail(ErrorCode::kInternal, "the snapshot has another hash than its rows");
+  objects_.end_restore();
+  return {};
+}
+
+Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
+  seq_ = row.seq;
+  turns_ = row.cycle;
+  now_ = row.time;
+  live::GangBook& gangs = objects_.gangs();
+  if (row.kind == kBoundary) return apply_boundary(row, of_snapshot);
+  snapshot_hash_ += read.hash;
+  if (row.kind == "settings") return configure(Setup::of_row(row.body));
+  if (!settings_) return fail(ErrorCode::kInternal, "no settings come before it");
+  if (row.kind == "effect")
+    return read_effect_row(row.body).map([&](const LifeEvent& each) { effects_[each.id] = each; });
+  if (holds_gang(row)) {
+    if (!read.gang) return fail(read.gang.error());
+    const std::string key = read.gang->workload->key();
+    gangs.put(*std::move(read.gang));
+    const live::GangPtr &before = gangs.touched().at(key), after = gangs.find(key);
+    const bool same = before && before->workload->uid == after->workload->uid;
+    // A gang of a snapshot is as it was: nothing has happened to it.
+    note_gang(of_snapshot ? after : same ? before : nullptr, after, seq_);
+  } else if (row.kind == "end") {
+    const std::string key = only_value(row);
+    gangs.erase(key);
+    note_gang(gangs.touched().at(key), nullptr, seq_);
+  } else if (row.kind == "effect-acked") {
+    effects_.erase(std::strtoull(only_value(row).c_str(), nullptr, 10));
+  } else if (row.kind == "advance") {
+    if (std::to_string(objects_.derive(now_, seq_ - 1).hash) != only_value(row) &&
+        setup_.writer == version_)
+      return fail(ErrorCode::kInternal,
+                  "the objects give other inputs than when the row was written");
+  } else if (!holds_object(row) || !read.object) {
+    return fail(ErrorCode::kInternal, "it holds no object");
+  } else if (of_snapshot) {
+    objects_.restore(std::move(read.object->entry), std::move(read.node));
+  } else {
+    const live::Change& change = read.object->change;
+    live::Probe probe;
+    if (change.object->kind->part == live::ApiKind::Part::kMember && !change.deleted &&
+        !change.edit)
+      probe = objects_.cluster().reader().probe(*change.object, false);
+    probe.node = std::move(read.node);
+    objects_.take(change, std::move(probe));
+  }
+  return {};
+}
+
+Result<void> Scheduler::recover(const Rows& rows, bool of_snapshot) {
+  constexpr std::size_t kRowsAThread = 200;
+  std::vector<ReadRow> read(rows.size());
+  const std::size_t threads = std::clamp<std::size_t>(
+      rows.size() / kRowsAThread, 1, std::max(1U, std::thread::hardware_concurrency()));
+  const auto read_share = [&](std::size_t first) {
+    for (std::size_t i = first; i < rows.size(); i += threads)
+      read[i] = read_row(rows[i], of_snapshot);
+  };
+  std::vector<std::future<void>> others;
+  for (std::size_t first = 1; first < threads; ++first)
+    others.push_back(std::async(std::launch::async, read_share, first));
+  read_share(0);
+  for (std::future<void>& each : others) each.get();
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (const Result<void> done = apply(rows[i], std::move(read[i]), of_snapshot); !done)
+      return fault_in(rows[i], done.error());
+  }
+  return {};
+}
+
+Result<Commit> Scheduler::repeat(const Row& row, const Setup& other) {
+  Result<void> done;
+  if (row.kind == "settings") {
+    Setup setup = Setup::of_row(row.body);
+    if (!other.configuration.empty()) setup.configuration = other.configuration;
+    if (!other.profile.empty()) setup.profile = other.profile;
+    done = configure(std::move(setup));
+    if (!done) return fail(done.error());
+  } else if (holds_object(row)) {
+    done = apply(row, read_row(row, false), false);
+  } else if (row.kind == "advance") {
+    seq_ = row.seq - 1;
+    turns_ = row.cycle - 1;
+    now_ = row.time;
+    turn();
+    effects_.clear();
+  }
+  if (!done) return fault_in(row, done.error());
+  return std::exchange(commit_, {});
+}
+
+Commit Scheduler::everything() {
+  Commit out;
+  out.seq = seq_;
+  out.settled = false;
+  out.tells_events = true;
+  for (const auto& [id, effect] : effects_) out.events.push_back(effect);
+  const auto show = [&](api::Item item) {
+    const std::uint64_t version = item.version();
+    out.items.push_back({std::move(item), version});
+  };
+  for (const auto& [key, entry] : objects_.entries()) {
+    const live::Object& object = *entry.object;
+    show(object.kind->is_workload()
+             ? api::find_item(objects_, *object.kind, object.namespace_name, object.name)
+             : api::Item{entry.object});
+    if (entry.pod) out.inputs.emplace_back(core::PodUpdate{*entry.pod});
+  }
+  for (const auto& [key, gang] : objects_.gangs().all()) {
+    if (!gang->stored && gang->shown()) show({nullptr, gang});
+    if (gang->runs && !gang->shown()) out.unshown.emplace_back(key, gang);
+  }
+  for (const topology::NodeRecord& node : objects_.cluster().nodes())
+    out.inputs.emplace_back(core::NodeUpdate{node});
+  if (settings_)
+    out.basis = std::make_shared<Basis>(Basis{setup_, settings_, objects_.cluster().definitions()});
+  return out;
+}
+
+}  // namespace tessera::actors

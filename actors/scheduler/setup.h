@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// Setup: all of a configuration that decisions depend on, and the engine that it asks for.
+//
+// A value. It is the body of the row `settings`, so recovery and replay need no file.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "actors/cycle/cycle.h"
+#include "actors/engine/driver.h"
+#include "actors/planner/engine_options.h"
+#include "config/settings.h"
+
+namespace tessera::actors {
+
+struct Setup {
+  std::string configuration;  // the text of a file, without the server's parts
+  std::string profile = "default";
+  bool effects = false;     // somebody is told of admissions, evictions and ends
+  std::string writer = {};  // version of the program
+
+  /// Leaves `writer` empty. `profile` is in `settings`.
+  static Setup of(config::Settings settings, std::string profile);
+  static Setup of_row(std::string_view body);
+  /// Also spells out every default, for those who read the journal.
+  std::string row_body(const config::Settings& settings) const;
+  friend bool operator==(const Setup&, const Setup&) = default;
+};
+
+/// An engine for nodes that change. It never cuts an instant, and defers no search: a turn waits
+/// for the engine anyway, and the decisions are then those of `schedule`.
+struct EngineSetup {
+  EngineSetup(const config::Settings& settings, const config::Profile& profile);
+
+  core::EngineOptions options;
+  core::CycleLimits limits;
+  int actor_threads = 0;
+};
+
+using MakeEngine = std::function<std::unique_ptr<core::Driver>(
+    std::shared_ptr<const core::Inventory>, const EngineSetup&)>;
+
+/// A MakeEngine whose engine runs in the calling thread.
+std::unique_ptr<core::Driver> local_engine(std::shared_ptr<const core::Inventory> state,
+                                           const EngineSetup& setup);
+
+}  // namespace tessera::actors

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/service/committer.h"
+
+#include <iterator>
+#include <utility>
+
+namespace tessera::actors {
+
+void Committer::add(Parcel parcel) {
+  Rows rows = std::exchange(parcel.commit.rows, {});
+  std::move(rows.begin(), rows.end(), std::back_inserter(rows_));
+  if (!rows.empty()) commits_.push_back(std::move(parcel.commit));
+  std::move(parcel.replies.begin(), parcel.replies.end(), std::back_inserter(replies_));
+  if (parcel.snapshot) next_snapshot_ = std::move(parcel.snapshot);
+}
+
+void Committer::commit() {
+  if (!rows_.empty()) {
+    listener_.at("append");
+    const Result<void> appended = store_->append(rows_);
+    listener_.on_append(appended);
+    if (appended) {
+      listener_.at("durable");
+      for (Commit& each : commits_) listener_.on_durable(each);
+    }
+    for (const Reply& reply : std::exchange(replies_, {})) reply(appended.has_value());
+    listener_.at("answered");
+    // After a failure, a checkpoint lets the log start again at its beginning.
+    store_->checkpoint(!appended);
+    if (!appended) return;
+    rows_ = {};
+    commits_.clear();
+  }
+  for (const Reply& reply : std::exchange(replies_, {})) reply(true);
+  if (next_snapshot_) snapshot_ = std::exchange(next_snapshot_, nullptr);
+}
+
+void Committer::save_part() {
+  constexpr std::size_t kPartBytes = 512 * std::size_t{1024};
+  const Rows rows = snapshot_->next(kPartBytes);
+  const Result<void> saved = store_->add_to_snapshot(rows);
+  listener_.at("snapshot");
+  store_->checkpoint();
+  if (saved && rows.back().kind != kBoundary) return;
+  snapshot_ = nullptr;
+  listener_.on_snapshot(saved.map([&] { return rows.back().seq; }));
+}
+
+bool Committer::tidy(std::int64_t now, std::int64_t retain) {
+  if (snapshot_) {
+    save_part();
+    return true;
+  }
+  if (!store_->compact(now, retain).value_or(false)) return false;
+  listener_.at("compact");
+  store_->checkpoint();
+  return true;
+}
+
+bool Committer::finish() {
+  commit();
+  while (snapshot_) save_part();
+  store_->checkpoint(true);
+  return rows_.empty();
+}
+
+}  // namespace tessera::actors

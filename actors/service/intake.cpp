@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/service/intake.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace tessera::actors {
+
+tl::unexpected<api::ApiError> outcome_unknown() {
+  return api::refuse(503,
+                     "the journal cannot be written: the outcome is unknown, and a repeat is safe");
+}
+
+Result<void> Intake::configure(Setup setup, const config::ServerSettings& settings,
+                               std::int64_t now) {
+  setup.writer = scheduler_->setup().writer;
+  if (!started_ || setup != scheduler_->setup()) {
+    if (Result<void> done = scheduler_->start(std::move(setup), now); !done) return done;
+  }
+  if (!std::exchange(started_, true)) saved_at_ = now;
+  settings_ = settings;
+  return {};
+}
+
+void Intake::write(std::vector<api::Write> writes, std::function<void(Results)> done,
+                   std::int64_t now) {
+  const api::WriteBounds bounds{static_cast<std::size_t>(settings_.max_object_bytes),
+                                static_cast<std::size_t>(settings_.max_total_bytes)};
+  Results results;
+  results->reserve(writes.size());
+  for (api::Write& write : writes)
+    results->push_back(scheduler_->write(std::move(write), now, bounds));
+  open_.push_back({std::move(results), std::move(done)});
+}
+
+void Intake::take_snapshot(std::function<void(std::shared_ptr<Snapshot>)> done) {
+  want_snapshot_.push_back(std::move(done));
+}
+
+/// A row after the snapshot costs recovery about as much as a row of the snapshot.
+bool Intake::is_due(std::int64_t now, Save save) {
+  constexpr std::size_t kLeastRows = 50'000;
+  if (save == Save::kNo || unsaved_ == 0) return false;
+  live::LiveObjects& objects = scheduler_->objects();
+  return save == Save::kIfChanged || now - saved_at_ >= settings_.snapshot_interval ||
+         unsaved_ >= std::max(kLeastRows, objects.entries().size() + objects.gangs().all().size());
+}
+
+Parcel Intake::end_turn(std::int64_t now, Save save) {
+  scheduler_->expire(now, settings_.retain_finished,
+                     static_cast<std::size_t>(settings_.max_finished));
+  const bool saves = is_due(now, save);
+  Parcel out{scheduler_->settle(now, saves || !want_snapshot_.empty())};
+  unsaved_ += out.commit.rows.size();
+  if (saves) {
+    out.snapshot = std::make_shared<Snapshot>(scheduler_->snapshot());
+    unsaved_ = 0;
+    saved_at_ = now;
+  }
+  for (auto& done : std::exchange(want_snapshot_, {})) {
+    out.replies.emplace_back(
+        [done = std::move(done), made = std::make_shared<Snapshot>(scheduler_->snapshot())](
+            bool durable) { done(durable ? made : nullptr); });
+  }
+  for (Open& open : std::exchange(open_, {})) {
+    // A Workload has its status only now.
+    for (api::Answer<api::Written>& each : *open.results) {
+      if (!each || !each->stored || !each->item.kind().is_workload()) continue;
+      const api::Item& item = each->item;
+      api::Item now_shown =
+          api::find_item(scheduler_->objects(), item.kind(), item.namespace_name(), item.name());
+      if (now_shown && now_shown.uid() == item.uid()) each->item = std::move(now_shown);
+    }
+    out.replies.emplace_back([open = std::move(open)](bool durable) mutable {
+      open.done(durable ? std::move(open.results) : outcome_unknown());
+    });
+  }
+  return out;
+}
+
+}  // namespace tessera::actors

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/service/survey.h"
+
+#include <algorithm>
+#include <memory>
+#include <nlohmann/json.hpp>
+
+#include "actors/engine/engine.h"
+#include "ingest/encode/explanation_json.h"
+#include "ingest/encode/json_text.h"
+#include "ingest/live/gang_update.h"
+#include "ingest/text/explanation.h"
+#include "ingest/text/state_text.h"
+#include "ingest/text/topology_census.h"
+
+namespace tessera::actors {
+namespace {
+
+/// Its workloads are the gangs of the state, in their order.
+core::Engine engine_of(const ClusterState& state, std::int64_t now) {
+  core::Inventory inventory = *state.basis->definitions;
+  for (const auto& node : state.nodes) inventory.nodes.push_back(*node);
+  for (const auto& pod : state.pods) inventory.pods.push_back(*pod);
+  for (const live::GangPtr& gang : state.gangs) {
+    core::WorkloadStatus& status =
+        inventory.workloads.emplace_back(*live::engine_form(*gang)).status;
+    status.backs_off = status.backs_off || status.requeue_at > now;  // this engine has no clock
+  }
+  core::EngineOptions options;
+  options.profile = *state.basis->settings->find_profile(state.basis->setup.profile);
+  options.solver_threads = 1;
+  return {std::move(inventory), std::move(options)};
+}
+
+/// Of a gang that is not planned.
+std::string held_text(const core::Engine& engine, std::size_t position, bool json) {
+  const core::Workload& workload = engine.workload(position);
+  const std::string message = encode::state_text(engine.inventory(), position, true);
+  if (!json) return workload.origin.display() + " " + message + "\n";
+  nlohmann::ordered_json out;
+  out["apiVersion"] = "tessera.dev/v1alpha1";
+  out["kind"] = "Explanation";
+  out["workload"] = workload.key();
+  out["origin"] = workload.origin.display();
+  out["result"] = "Placed";
+  out["reason"] = core::reason_name(core::Reason::kNone);
+  out["profile"] = engine.profile().name;
+  if (workload.status.admission) out["clusterQueue"] = workload.status.admission->cluster_queue;
+  out["message"] = message;
+  return encode::json_line(out);
+}
+
+}  // namespace
+
+api::Answer<std::string> explain_gang(const ClusterState& state, const std::string& key, bool json,
+                                      std::int64_t now) {
+  std::vector<std::size_t> waiting;
+  std::size_t asked = SIZE_MAX;
+  for (std::size_t i = 0; i < state.gangs.size(); ++i) {
+    if (state.gangs[i]->waits()) waiting.push_back(i);
+    if (state.gangs[i]->workload->key() == key) asked = i;
+  }
+  if (asked == SIZE_MAX) return api::refuse(404, "workload " + key + " not found");
+  core::Engine engine = engine_of(state, now);
+  if (!state.gangs[asked]->waits()) return held_text(engine, asked, json);
+  for (const core::Decision& decision : engine.run(waiting)) {
+    if (decision.workload != asked) continue;
+    const core::Evidence evidence = engine.explain(decision, core::Depth::kRemedies);
+    return json ? encode::json_line(encode::explanation_json(engine, decision, evidence))
+                : encode::explanation_text(engine, decision, evidence,
+                                           {.now_seconds = now / config::kNanosPerSecond});
+  }
+  return api::refuse(404, "workload " + key + " was not evaluated");
+}
+
+std::vector<FreeRoom> free_room(const ClusterState& state) {
+  const core::Engine engine = engine_of(state, 0);
+  std::vector<FreeRoom> out;
+  for (const encode::Census& census :
+       encode::take_census(engine, encode::own_shape(engine.nodes()))) {
+    for (const encode::Domain& domain : census.levels.back().domains)
+      out.push_back({census.topology.name, domain.name, domain.whole, domain.starts});
+  }
+  return out;
+}
+
+std::map<std::string, QueueUsage> queue_usage(const ClusterState& state) {
+  const core::Inventory& definitions = *state.basis->definitions;
+  std::map<std::string, QueueUsage> out;
+  for (const core::ClusterQueueRecord& queue : definitions.cluster_queues) {
+    QueueUsage& usage = out[queue.name];
+    for (const core::ResourceGroup& group : queue.groups) {
+      for (const core::FlavorQuotas& flavor : group.flavors) {
+        for (const core::ResourceQuota& each : flavor.resources)
+          usage.quotas[{flavor.flavor, each.resource.str()}].nominal = each.nominal;
+      }
+    }
+  }
+  for (const live::GangPtr& gang : state.gangs) {
+    if (gang->waits())
+      ++out[gang->cluster_queue].pending[std::string(
+          gang->reason == core::Reason::kNone ? "Pending" : core::reason_name(gang->reason))];
+    if (!gang->admission) continue;
+    QueueUsage& usage = out[gang->admission->cluster_queue];
+    ++usage.admitted;
+    for (const core::PodSetAssignment& pod_set : gang->admission->pod_sets) {
+      for (const auto& [resource, flavor] : pod_set.flavors) {
+        QueueUsage::Quota& quota = usage.quotas[{flavor.str(), resource.str()}];
+        const std::int64_t amount = pod_set.usage.get(resource);
+        quota.reserved = topology::saturating_add(quota.reserved, amount);
+        if (gang->may_start()) quota.used = topology::saturating_add(quota.used, amount);
+      }
+    }
+  }
+  return out;
+}
+
+}  // namespace tessera::actors

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// BatchSender: sends the objects of files or of a stream to a server, and prints what became of
+// each.
+//
+// Main thread only. A batch is one instant of the server, and has at most 4,096 objects. An object
+// that cannot be read or is refused is an error; the others are sent.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "app/client/remote.h"
+#include "app/console/messages.h"
+#include "ingest/reader/sink.h"
+
+namespace tessera::app {
+
+struct SendOptions {
+  std::string namespace_name;    // of objects that name none
+  std::string format = "table";  // name, json
+  bool deletes = false, dry_run = false, facts = false, force = false, strict = false;
+  bool absent_is_fine = false;  // for a deletion
+};
+
+class BatchSender : private reader::Sink {
+ public:
+  BatchSender(Remote& remote, SendOptions options, Messages& messages, ExitCode& exit)
+      : remote_(remote), options_(std::move(options)), messages_(messages), exit_(exit) {}
+
+  void read_path(const std::string& path);
+  /// JSON values, one after the other, until the file ends. Sends whenever the file pauses.
+  void read_stream(int file);
+  /// Sends the rest.
+  void finish();
+
+ private:
+  void object(const reader::Object& object) override;
+  void error(Error error) override;
+  void send();
+  void tell(const api::Json& result, const std::string& place);
+
+  Remote& remote_;
+  const SendOptions options_;
+  Messages& messages_;
+  ExitCode& exit_;
+  std::string body_;
+  std::vector<std::string> places_;  // file:line of each object of the body
+  std::size_t objects_ = 0;
+};
+
+}  // namespace tessera::app

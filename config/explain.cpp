@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "config/explain.h"
+
+#include <vector>
+
+#include "config/schema.h"
+#include "config/server_settings.h"
+#include "topology/text/nearest.h"
+#include "topology/text/wording.h"
+
+namespace tessera::config {
+namespace {
+
+struct Explained {
+  std::string path, about;
+  std::string values = {};
+};
+
+/// The maps, and the fields that have readers of their own.
+std::vector<Explained> described_by_hand() {
+  return {
+      {"server", "Addresses, TLS, tokens and limits of `tessera serve`."},
+      {"store", "Where the journal is, and what it keeps."},
+      {"effects", "Who is told of admissions, evictions and ends."},
+      {"log", "The server's log on stderr."},
+      {"metrics", "What /metrics tells."},
+      {"threads", "No decision depends on these numbers."},
+      {"threads.solver", "Threads of the solver. 0: by the number of cores.", "default 0"},
+      {"threads.actors", "Threads of the actors. 0: by the number of cores.", "default 0"},
+      {"shards", "How capacity is divided among actors."},
+      {"shards.level", "A level of the primary topology. Empty: the engine chooses."},
+      {"topologies", "A list of topologies, besides the Topology objects."},
+      {"topologies.name", "The name by which a flavor asks for it."},
+      {"topologies.levels", "From the largest domain to the smallest."},
+      {"topologies.levels.label", "The node label that names the domain."},
+      {"topologies.levels.alias", "A short name for flags and messages."},
+      {"topologies.levels.display", "A node label whose value is shown for the domain."},
+      {"topologies.levels.spares", "Hosts of each domain that are meant as spares.", "default 0"},
+      {"topologies.levels.sparePolicy", "Hold keeps the spares free.",
+       "default Soft; one of Soft, Hold"},
+      {"topologies.unlabelledNodes",
+       "Whether nodes without a level's label take pods that ask for no level.",
+       "default Exclude; one of Exclude, UnconstrainedOnly"},
+      {"kinds", "How manifests become gangs (docs/kinds.md)."},
+      {"kinds.dialect", "Whose rules read every workload. Auto: its annotations decide.",
+       "default Auto"},
+      {"kinds.defaultDialect", "For a workload whose annotations do not decide."},
+      {"kinds.segmentMinimum", "How a gang's minimum is divided among its segments."},
+      {"kinds.kai", "queueLabelKey, nodePoolLabelKey, gangKnative and defaultsPerType, as in KAI."},
+      {"resources", "What quota counts, as in Kueue's configuration."},
+      {"resources.excludeResourcePrefixes", "Resources that quota ignores."},
+      {"resources.transformations",
+       "Resources that count as others: input, strategy, multiplyBy, outputs."},
+      {"waitForPodsReady", "Evicts a gang whose pods are not ready in time."},
+      {"waitForPodsReady.timeout", "From the admission on."},
+      {"waitForPodsReady.requeuingStrategy",
+       "timestamp, backoffLimitCount, backoffBaseSeconds and backoffMaxSeconds, as in Kueue."},
+      {"profileRules",
+       "A list of {queue, kind, profile}. The first rule that matches names the profile."},
+      {"profiles", "A list of named sets of choices."},
+      {"profiles.name", "default and kueue-0.19 are built in."},
+      {"profiles.extends", "The profile that gives all other values.", "default default"}};
+}
+
+std::vector<Explained> all_fields() {
+  std::vector<Explained> all = described_by_hand();
+  for (const ServerField& each : server_fields()) {
+    const std::string value = each.written({});
+    all.push_back({each.path, each.about,
+                   "default " + (value.empty() ? "empty" : value) +
+                       (each.choices.empty() ? "" : "; one of " + joined(each.choices)) +
+                       (each.needs_restart ? "; needs a restart" : "")});
+  }
+  for (const ProfileField& each : profile_fields()) {
+    all.push_back({"profiles." + each.path, each.about,
+                   "default " + each.written({}) +
+                       (each.range ? "; from " + std::to_string(each.range->least) + " to " +
+                                         std::to_string(each.range->most)
+                                   : "; one of " + joined(each.choices))});
+  }
+  return all;
+}
+
+}  // namespace
+
+Result<std::string> explain(std::string_view path) {
+  std::string text;
+  std::vector<std::string> known;
+  for (const Explained& each : all_fields()) {
+    known.push_back(each.path);
+    const bool shown = path.empty() ? each.path.find('.') == std::string::npos
+                                    : (each.path + ".").starts_with(std::string(path) + ".");
+    if (shown)
+      text += each.path + (each.values.empty() ? "" : "  (" + each.values + ")") + "\n    " +
+              each.about + "\n";
+  }
+  if (!text.empty()) return text;
+  return fail(ErrorCode::kNotFound, "the configuration has no field \"" + std::string(path) + "\"" +
+                                        did_you_mean(path, known));
+}
+
+}  // namespace tessera::config

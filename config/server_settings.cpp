@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "config/server_settings.h"
+
+#include <algorithm>
+
+#include "config/duration.h"
+#include "config/settings_reader.h"
+#include "topology/nodes/quantity.h"
+#include "topology/text/nearest.h"
+#include "topology/text/wording.h"
+
+namespace tessera::config {
+namespace {
+
+using Server = ServerSettings;
+using FieldType = ServerField::Type;
+
+ServerField text_field(std::string path, std::string Server::*member, std::string about,
+                       std::vector<std::string> choices = {}) {
+  const FieldType type = choices.empty() ? FieldType::kText : FieldType::kChoice;
+  return {std::move(path), std::move(about), type, member, nullptr, std::move(choices)};
+}
+
+ServerField number_field(std::string path, FieldType type, std::int64_t Server::*member,
+                         std::string about) {
+  return {std::move(path), std::move(about), type, nullptr, member};
+}
+
+ServerField at_start(ServerField field) {
+  field.needs_restart = true;
+  return field;
+}
+
+std::vector<ServerField> listener_fields() {
+  using enum FieldType;
+  return {
+      at_start(text_field("server.address", &Server::address,
+                          "HOST:PORT of the API. Beyond loopback it needs TLS and tokens.")),
+      at_start(text_field("server.metricsAddress", &Server::metrics_address,
+                          "HOST:PORT for /metrics and health. Empty: no such listener.")),
+      at_start(text_field("server.socket", &Server::socket,
+                          "Unix socket of the API. Empty: $RUNTIME_DIRECTORY/tessera.sock, if that "
+                          "variable is set.")),
+      at_start(text_field("server.tls.certFile", &Server::cert_file,
+                          "The server's certificate, as PEM. It turns TLS on.")),
+      at_start(text_field("server.tls.keyFile", &Server::key_file, "Its key, as PEM.")),
+      at_start(text_field("server.tls.clientCAFile", &Server::client_ca_file,
+                          "Clients must show a certificate that this authority has signed.")),
+      text_field("server.auth.tokensFile", &Server::tokens_file,
+                 "Lines role:name:sha256:HEX, mode 0600. Empty: everybody is admin."),
+      number_field("server.limits.maxBodyBytes", kBytes, &Server::max_body_bytes,
+                   "A larger request gets 413."),
+      number_field("server.limits.maxObjectBytes", kBytes, &Server::max_object_bytes,
+                   "A larger object gets 422."),
+      number_field("server.limits.maxTotalBytes", kBytes, &Server::max_total_bytes,
+                   "All objects together, uncompressed. Beyond it, what grows gets 507."),
+      number_field("server.limits.maxUndurableChanges", kCount, &Server::max_undurable_changes,
+                   "Changes that wait for the disk. More get 429."),
+      number_field("server.limits.maxUndurableBytes", kBytes, &Server::max_undurable_bytes,
+                   "The bytes of those changes. More get 429."),
+      number_field("server.limits.requestsPerSecond", kCount, &Server::requests_per_second,
+                   "For each token. More get 429. Health is not counted."),
+      at_start(number_field("server.limits.maxConnections", kCount, &Server::max_connections,
+                            "Of each listener. Further clients wait.")),
+      at_start(number_field("server.limits.requestTimeout", kTime, &Server::request_timeout,
+                            "Time for a client to send its request, or to read on.")),
+      number_field("server.limits.maxWatches", kCount, &Server::max_watches,
+                   "Open watches. More get 429."),
+      number_field("server.limits.watchEvents", kCount, &Server::watch_events,
+                   "The last changes that are kept. A watch from before them gets 410."),
+      number_field("server.limits.watchBufferBytes", kBytes, &Server::watch_buffer_bytes,
+                   "Text that one watch holds for its client, and one object more."),
+  };
+}
+
+std::vector<ServerField> store_fields() {
+  using enum FieldType;
+  return {
+      at_start(text_field("store.dataDir", &Server::data_dir, "The folder of the journal.")),
+      number_field("store.groupCommitDelay", kTime, &Server::group_commit_delay,
+                   "While several clients write, the least time from one commit to the next."),
+      number_field("store.snapshotInterval", kTime, &Server::snapshot_interval,
+                   "The longest time from a change to a snapshot that holds it."),
+      number_field("store.retainJournal", kTime, &Server::retain_journal,
+                   "Older rows go, once a snapshot stands for them."),
+      number_field("store.retainFinished", kTime, &Server::retain_finished,
+                   "A finished Workload is deleted after this time."),
+      number_field("store.maxFinished", kCount, &Server::max_finished,
+                   "Beyond this number, the oldest finished Workloads are deleted at once."),
+      text_field("store.onDiskFull", &Server::on_disk_full,
+                 "If the journal cannot be written: serve reads and try again, or exit with 1.",
+                 {"ReadOnly", "Exit"}),
+      text_field("effects.url", &Server::effects_url,
+                 "Gets a POST when a workload is admitted, is evicted or ends. Empty: nobody."),
+      number_field("effects.timeout", kTime, &Server::effects_timeout, "Of one such POST."),
+      text_field("log.level", &Server::log_level, "The least level that is written.",
+                 {"debug", "info", "warning", "error"}),
+      text_field("log.format", &Server::log_format,
+                 "auto is text, with journald's levels under systemd.", {"auto", "text", "json"}),
+      text_field("metrics.perDomain", &Server::per_domain,
+                 "Free slots for each domain, and not only their sum.", {"false", "true"}),
+  };
+}
+
+/// Also days: "30d".
+std::optional<std::int64_t> time_of(std::string_view text) {
+  if (text == "0") return 0;
+  if (!text.ends_with('d')) return parse_duration(text);
+  constexpr std::int64_t kHours = 24;
+  const auto hours = parse_duration(std::string(text.substr(0, text.size() - 1)) + "h");
+  if (!hours || *hours > INT64_MAX / 4 / kHours) return std::nullopt;
+  return *hours * kHours;
+}
+
+}  // namespace
+
+const std::vector<ServerField>& server_fields() {
+  static const std::vector<ServerField> kFields = [] {
+    std::vector<ServerField> all = listener_fields();
+    for (ServerField& each : store_fields()) all.push_back(std::move(each));
+    return all;
+  }();
+  return kFields;
+}
+
+std::string ServerField::written(const ServerSettings& settings) const {
+  if (text != nullptr) return settings.*text;
+  if (type == Type::kTime) return duration_text(settings.*number);
+  return type == Type::kBytes ? topology::amount_text("memory", settings.*number)
+                              : std::to_string(settings.*number);
+}
+
+std::string ServerField::set(ServerSettings& settings, std::string_view value) const {
+  const std::string shown = "\"" + std::string(value) + "\"";
+  if (text != nullptr) {
+    if (type == Type::kChoice && std::find(choices.begin(), choices.end(), value) == choices.end())
+      return shown + " is not one of " + joined(choices) + did_you_mean(value, choices);
+    if (text == &Server::effects_url && !value.empty() && !value.starts_with("http://") &&
+        !value.starts_with("https://"))
+      return shown + " must begin with http:// or https://";
+    settings.*text = value;
+    return {};
+  }
+  if (type == Type::kTime) {
+    const std::int64_t least = number == &Server::group_commit_delay ? 0 : 1;
+    const std::int64_t time = time_of(value).value_or(-1);
+    if (time < least) return shown + " is not a length of time (right: 2ms, 10s, 5m, 30d)";
+    settings.*number = time;
+    return {};
+  }
+  const auto quantity = topology::Quantity::parse(value);
+  const std::int64_t amount = quantity ? quantity->value().value_or(0) : 0;
+  const bool digits = value.find_first_not_of("0123456789") == std::string_view::npos;
+  if (type == Type::kCount && (!digits || amount < 1 || amount > INT32_MAX))
+    return shown + " is not a whole number from 1 to " + std::to_string(INT32_MAX);
+  if (type == Type::kBytes && (amount < 1024 || amount > INT64_MAX / 8))
+    return shown + " is not a size of at least 1Ki (right: 64Mi, 4Gi)";
+  settings.*number = amount;
+  return {};
+}
+
+void SettingsReader::read_server(reader::Value value, const std::string& path) {
+  if (value.is(reader::Type::kNull)) return;
+  if (!value.is(reader::Type::kMap)) return report(value, path, "expected a map");
+  // ux.md 4 writes `effects` under `server`. Both places count.
+  const std::string prefix = (path == "server.effects" ? "effects" : path) + ".";
+  std::vector<std::string> names;
+  if (path == "server") names.emplace_back("effects");
+  for (const ServerField& each : server_fields()) {
+    if (!each.path.starts_with(prefix)) continue;
+    const std::string rest = each.path.substr(prefix.size());
+    names.push_back(rest.substr(0, rest.find('.')));
+  }
+  for (reader::Value v = value.first(); v; v = v.next()) {
+    const std::string key(v.key()), field = path + "." + key;
+    const auto known = std::find_if(server_fields().begin(), server_fields().end(),
+                                    [&](const auto& each) { return each.path == prefix + key; });
+    if (std::find(names.begin(), names.end(), key) == names.end()) {
+      unknown(v, path, names);
+    } else if (known == server_fields().end()) {
+      read_server(v, field);
+    } else if (v.is(reader::Type::kMap) || v.is(reader::Type::kSequence)) {
+      report(v, field, "expected one value");
+    } else if (!v.is(reader::Type::kNull)) {
+      std::string fault = known->set(loaded_.settings.server, v.text());
+      if (!fault.empty()) report(v, field, std::move(fault));
+    }
+  }
+}
+
+}  // namespace tessera::config

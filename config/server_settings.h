@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// ServerSettings: the parts `server`, `store`, `effects`, `log` and `metrics` of the configuration.
+//
+// A plain value. No decision depends on it, so the journal does not hold it. server_fields() says
+// what each member means. Times are nanoseconds, sizes are bytes.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace tessera::config {
+
+inline constexpr std::int64_t kNanosPerSecond = 1'000'000'000, kMebibyte = 1 << 20;
+
+struct ServerSettings {
+  std::string address = "127.0.0.1:7272", metrics_address = "127.0.0.1:9272", socket;
+  std::string cert_file, key_file, client_ca_file, tokens_file;
+
+  std::int64_t max_body_bytes = 64 * kMebibyte, max_object_bytes = kMebibyte;
+  std::int64_t max_total_bytes = 4096 * kMebibyte;
+  std::int64_t max_undurable_changes = 16'384, max_undurable_bytes = 64 * kMebibyte;
+  std::int64_t requests_per_second = 500, max_connections = 1024;
+  std::int64_t request_timeout = 30 * kNanosPerSecond;
+  std::int64_t max_watches = 256, watch_events = 65'536, watch_buffer_bytes = kMebibyte;
+
+  std::string data_dir = "/var/lib/tessera", on_disk_full = "ReadOnly";
+  std::int64_t group_commit_delay = 2'000'000, snapshot_interval = 600 * kNanosPerSecond;
+  std::int64_t retain_journal = 720 * (3600 * kNanosPerSecond);
+  std::int64_t retain_finished = 3600 * kNanosPerSecond, max_finished = 100'000;
+
+  std::string effects_url;
+  std::int64_t effects_timeout = 10 * kNanosPerSecond;
+  std::string log_level = "info", log_format = "auto", per_domain = "false";
+
+  friend bool operator==(const ServerSettings&, const ServerSettings&) = default;
+};
+
+/// One field of the file.
+struct ServerField {
+  enum class Type : std::uint8_t { kText, kChoice, kCount, kBytes, kTime };
+
+  std::string path, about;
+  Type type = Type::kText;
+  std::string ServerSettings::*text = nullptr;     // kText, kChoice
+  std::int64_t ServerSettings::*number = nullptr;  // the others
+  std::vector<std::string> choices = {};
+  bool needs_restart = false;
+
+  /// The value as users write it.
+  std::string written(const ServerSettings& settings) const;
+  /// Returns what is wrong with `value`; empty: it is set.
+  std::string set(ServerSettings& settings, std::string_view value) const;
+};
+
+/// Fields under one map stand together.
+const std::vector<ServerField>& server_fields();
+
+}  // namespace tessera::config
