@@ -63,7 +63,7 @@ tessera_tests(solver FOLDERS ${solver_rooms} LINK tessera_test_support tessera_s
 tessera_tests(config FOLDERS config LINK tessera_config)
 tessera_tests(core FOLDERS ${core_rooms} LINK tessera_test_support tessera_core)
 tessera_tests(actors FOLDERS actors/runtime LINK tessera_engine_test_support)
-tessera_tests(scheduler FOLDERS actors/store actors/scheduler LINK tessera_actors PkgConfig::SQLITE)
+tessera_tests(scheduler FOLDERS actors/store actors/scheduler actors/service LINK tessera_actors PkgConfig::SQLITE)
 # The rooms that ask for planted bugs, once more with them. They are whole rooms: where a room is one source, the linker
 # would else take a second copy from the libraries.
 room_sources(planted_sources actors/capacity actors/quota actors/planner actors/cycle actors/runtime)
@@ -73,8 +73,14 @@ target_compile_definitions(tessera_planted PUBLIC TESSERA_PLANTED_BUGS)
 target_link_libraries(tessera_planted PUBLIC tessera_test_flags tessera_actors)
 tessera_tests(planted FOLDERS planted LINK tessera_planted tessera_engine_test_support)
 tessera_tests(ingest FOLDERS ${ingest_rooms} LINK tessera_test_support tessera_ingest)
-tessera_tests(app FOLDERS app app/console app/trees LINK tessera_test_support tessera_app)
-add_dependencies(app_tests tessera)
+tessera_tests(app FOLDERS app app/console app/trees app/server LINK tessera_test_support tessera_app)
+# `tessera serve` with failpoints, on a disk that can lose its power.
+room_sources(crash_sources tests/support/crash)
+add_executable(crash_server ${crash_sources})
+target_compile_options(crash_server PRIVATE -O1)
+target_link_libraries(crash_server PRIVATE tessera_room_flags tessera_app PkgConfig::SQLITE)
+target_compile_definitions(app_tests PRIVATE TESSERA_CRASH_SERVER="${binary_dir}/tests/crash_server")
+add_dependencies(app_tests tessera crash_server)
 
 # To optimize tests takes longer than to run them. Only those with loops of their own are optimized, and lightly.
 foreach(program reader config core actors scheduler planted ingest app)

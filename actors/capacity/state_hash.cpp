@@ -2,6 +2,8 @@
 #include "actors/capacity/state_hash.h"
 
 #include <algorithm>
+#include <bit>
+#include <cstring>
 
 namespace tessera::core {
 namespace {
@@ -23,6 +25,11 @@ std::uint64_t text_hash(std::string_view text) {
   std::uint64_t hash = hash_factor(HashOf::kText, text.size());
   for (; !text.empty(); text.remove_prefix(std::min<std::size_t>(text.size(), 8))) {
     std::uint64_t word = 0;
+    if (text.size() >= 8 && std::endian::native == std::endian::little) {
+      std::memcpy(&word, text.data(), 8);
+      hash = mix(hash ^ __builtin_bswap64(word));
+      continue;
+    }
     for (const char c : text.substr(0, 8)) word = word << 8 | static_cast<unsigned char>(c);
     hash = mix(hash ^ word);
   }

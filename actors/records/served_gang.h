@@ -54,7 +54,7 @@ struct ServedGang {
   // Why it waits, as of its last evaluation.
   std::string cluster_queue;
   Reason reason = Reason::kNone;
-  std::string kueue_reason, message;  // the first only with `messages: Kueue`
+  std::string message;  // empty: the reason says all that is known without an explanation
 
   std::int64_t generation = 1;
   std::uint64_t version = 0;  // number of the row of its last change

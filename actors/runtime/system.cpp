@@ -83,6 +83,8 @@ class System::State {
     const CoordinatorOptions coordinator{options_.limits, !options_.by_hand};
     coordinator_ =
         caf_.spawn<Coordinator>(begin(std::move(start), options_), &options_.hooks, coordinator);
+    // CAF binds the thread that starts a system to it, and no other thread could then end it.
+    caf::logger::set_current_actor_system(nullptr);
   }
 
   ~State() {

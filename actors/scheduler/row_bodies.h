@@ -18,7 +18,9 @@ struct ObjectRow {
   live::LiveObjects::Entry entry = {};  // in a snapshot: what the object was read as
 };
 
-std::string object_row_text(const ObjectRow& row);
+/// `entry`: for a snapshot.
+std::string object_row_text(const live::Change& change,
+                            const live::LiveObjects::Entry* entry = nullptr);
 Result<ObjectRow> read_object_row(std::string_view text);
 
 bool holds_object(const Row& row);

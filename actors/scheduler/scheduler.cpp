@@ -85,7 +85,7 @@ api::Answer<api::Written> Scheduler::write(api::Write request, std::int64_t now,
     add_row(object.kind->is_pod() ? "pod-event"
             : change.deleted      ? "object-deleted"
                                   : "object-applied",
-            object_row_text({change}));
+            object_row_text(change));
     if (change.deleted || !object.kind->is_workload()) {
       const bool named = &change == checked->changes.data();
       commit_.items.push_back(

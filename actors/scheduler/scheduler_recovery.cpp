@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <future>
 #include <memory>
-#include <thread>
 #include <utility>
 
 #include "actors/scheduler/row_bodies.h"
@@ -33,7 +32,7 @@ Scheduler::ReadRow Scheduler::read_row(const Row& row, bool of_snapshot) {
   if (holds_gang(row)) out.gang = read_gang_row(row.body);
   if (!holds_object(row) || !(out.object = read_object_row(row.body))) return out;
   const live::Change& change = out.object->change;
-  if (change.object->kind->part == live::ApiKind::Part::kNode && !change.deleted)
+  if (change.object->kind->part == live::ApiKind::Part::kNode && !change.deleted && !of_snapshot)
     out.node = live::probe_alone(*change.object, false).node;
   return out;
 }
@@ -83,7 +82,7 @@ Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
   } else if (!holds_object(row) || !read.object) {
     return fail(ErrorCode::kInternal, "it holds no object");
   } else if (of_snapshot) {
-    objects_.restore(std::move(read.object->entry), std::move(read.node));
+    objects_.restore(std::move(read.object->entry));
   } else {
     const live::Change& change = read.object->change;
     live::Probe probe;
@@ -97,22 +96,24 @@ Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
 }
 
 Result<void> Scheduler::recover(const Rows& rows, bool of_snapshot) {
-  constexpr std::size_t kRowsAThread = 200;
-  std::vector<ReadRow> read(rows.size());
-  const std::size_t threads = std::clamp<std::size_t>(
-      rows.size() / kRowsAThread, 1, std::max(1U, std::thread::hardware_concurrency()));
-  const auto read_share = [&](std::size_t first) {
-    for (std::size_t i = first; i < rows.size(); i += threads)
-      read[i] = read_row(rows[i], of_snapshot);
+  constexpr std::size_t kRowsAtOnce = 128;
+  const auto read_from = [&](std::size_t first) {
+    std::vector<ReadRow> read;
+    for (std::size_t i = first; i < std::min(rows.size(), first + kRowsAtOnce); ++i)
+      read.push_back(read_row(rows[i], of_snapshot));
+    return read;
   };
-  std::vector<std::future<void>> others;
-  for (std::size_t first = 1; first < threads; ++first)
-    others.push_back(std::async(std::launch::async, read_share, first));
-  read_share(0);
-  for (std::future<void>& each : others) each.get();
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (const Result<void> done = apply(rows[i], std::move(read[i]), of_snapshot); !done)
-      return fault_in(rows[i], done.error());
+  // Another thread reads the next rows while this one applies.
+  std::future<std::vector<ReadRow>> next = std::async(std::launch::deferred, read_from, 0);
+  for (std::size_t i = 0; i < rows.size();) {
+    std::vector<ReadRow> read = next.get();
+    if (i + read.size() < rows.size())
+      next = std::async(std::launch::async, read_from, i + read.size());
+    for (ReadRow& each : read) {
+      const Row& row = rows[i++];
+      if (const Result<void> done = apply(row, std::move(each), of_snapshot); !done)
+        return fault_in(row, done.error());
+    }
   }
   return {};
 }

@@ -37,7 +37,7 @@ Rows Snapshot::next(std::size_t bytes) {
       row = head;
     } else if (given < first_gang) {
       row.kind = "object-applied";
-      row.body = object_row_text({{entries[given - 1].object}, entries[given - 1]});
+      row.body = object_row_text({entries[given - 1].object}, &entries[given - 1]);
     } else if (given < first_effect) {
       row.kind = "decision";
       row.body = core::text_of_value(*gangs[given - first_gang]);

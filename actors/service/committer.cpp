@@ -11,7 +11,7 @@ void Committer::add(Parcel parcel) {
   std::move(rows.begin(), rows.end(), std::back_inserter(rows_));
   if (!rows.empty()) commits_.push_back(std::move(parcel.commit));
   std::move(parcel.replies.begin(), parcel.replies.end(), std::back_inserter(replies_));
-  if (parcel.snapshot) next_snapshot_ = std::move(parcel.snapshot);
+  if (parcel.snapshot) snapshot_ = std::move(parcel.snapshot);
 }
 
 void Committer::commit() {
@@ -32,36 +32,21 @@ void Committer::commit() {
     commits_.clear();
   }
   for (const Reply& reply : std::exchange(replies_, {})) reply(true);
-  if (next_snapshot_) snapshot_ = std::exchange(next_snapshot_, nullptr);
+  if (snapshot_) listener_.on_snapshot(std::exchange(snapshot_, nullptr));
 }
 
-void Committer::save_part() {
-  constexpr std::size_t kPartBytes = 512 * std::size_t{1024};
-  const Rows rows = snapshot_->next(kPartBytes);
-  const Result<void> saved = store_->add_to_snapshot(rows);
+Result<void> Committer::save(const SnapshotPart& part) {
+  Result<void> saved = store_->add_to_snapshot(part);
   listener_.at("snapshot");
   store_->checkpoint();
-  if (saved && rows.back().kind != kBoundary) return;
-  snapshot_ = nullptr;
-  listener_.on_snapshot(saved.map([&] { return rows.back().seq; }));
+  return saved;
 }
 
-bool Committer::tidy(std::int64_t now, std::int64_t retain) {
-  if (snapshot_) {
-    save_part();
-    return true;
-  }
+bool Committer::compact(std::int64_t now, std::int64_t retain) {
   if (!store_->compact(now, retain).value_or(false)) return false;
   listener_.at("compact");
   store_->checkpoint();
   return true;
-}
-
-bool Committer::finish() {
-  commit();
-  while (snapshot_) save_part();
-  store_->checkpoint(true);
-  return rows_.empty();
 }
 
 }  // namespace tessera::actors

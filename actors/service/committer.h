@@ -26,8 +26,8 @@ class Committer {
     virtual void on_append(const Result<void>& appended) = 0;
     /// Before the replies. May take the commit apart.
     virtual void on_durable(Commit& commit) = 0;
-    /// A snapshot is stored, or was given up.
-    virtual void on_snapshot(const Result<std::uint64_t>& seq) = 0;
+    /// The row of this snapshot is durable, so its parts may go to save().
+    virtual void on_snapshot(std::shared_ptr<Snapshot> snapshot) = 0;
     /// A failpoint, where tests kill the process: "append", "durable", "answered", "snapshot",
     /// "compact".
     virtual void at(const char* point) = 0;
@@ -41,23 +41,20 @@ class Committer {
   /// Clients that wait for commit().
   std::size_t waiting() const { return replies_.size(); }
   void commit();
-  /// Does a few milliseconds of what can wait: a part of a snapshot, or of removing what is older
-  /// than `retain`. True: there is more.
-  bool tidy(std::int64_t now, std::int64_t retain);
-  /// Before the process ends: commits, completes the snapshot and checkpoints. False: not all is
-  /// durable.
-  bool finish();
+  /// Everything that was added is durable.
+  bool is_durable() const { return rows_.empty(); }
+  Result<void> save(const SnapshotPart& part);
+  /// As Store::compact(). It takes a few milliseconds.
+  bool compact(std::int64_t now, std::int64_t retain);
   Store& store() { return *store_; }
 
  private:
-  void save_part();
-
   std::unique_ptr<Store> store_;
   Listener& listener_;
   Rows rows_;
   std::vector<Commit> commits_;  // without their rows
   std::vector<Reply> replies_;
-  std::shared_ptr<Snapshot> next_snapshot_, snapshot_;  // the second is of a durable row
+  std::shared_ptr<Snapshot> snapshot_;
 };
 
 }  // namespace tessera::actors

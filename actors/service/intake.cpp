@@ -37,13 +37,16 @@ void Intake::take_snapshot(std::function<void(std::shared_ptr<Snapshot>)> done) 
   want_snapshot_.push_back(std::move(done));
 }
 
-/// A row after the snapshot costs recovery about as much as a row of the snapshot.
+/// Recovery reads a row of the journal five times as slowly as one of a snapshot.
 bool Intake::is_due(std::int64_t now, Save save) {
-  constexpr std::size_t kLeastRows = 50'000;
+  constexpr std::size_t kManyRows = 20'000;
+  constexpr std::int64_t kLeastPause = 30 * config::kNanosPerSecond;
   if (save == Save::kNo || unsaved_ == 0) return false;
+  if (save == Save::kIfChanged || now - saved_at_ >= settings_.snapshot_interval) return true;
   live::LiveObjects& objects = scheduler_->objects();
-  return save == Save::kIfChanged || now - saved_at_ >= settings_.snapshot_interval ||
-         unsaved_ >= std::max(kLeastRows, objects.entries().size() + objects.gangs().all().size());
+  return unsaved_ >= kManyRows &&
+         (now - saved_at_ >= kLeastPause ||
+          unsaved_ >= objects.entries().size() + objects.gangs().all().size());
 }
 
 Parcel Intake::end_turn(std::int64_t now, Save save) {

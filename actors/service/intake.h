@@ -45,7 +45,7 @@ class Intake {
   /// `done` gets the state at the end of this turn; null if that is not durable.
   void take_snapshot(std::function<void(std::shared_ptr<Snapshot>)> done);
 
-  /// kIfDue: after store.snapshotInterval, or when the rows since the last one outnumber the state.
+  /// kIfDue: after store.snapshotInterval, or earlier if many rows have come.
   enum class Save : std::uint8_t { kNo, kIfDue, kIfChanged };
   Parcel end_turn(std::int64_t now, Save save);
 

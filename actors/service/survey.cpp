@@ -97,9 +97,7 @@ std::map<std::string, QueueUsage> queue_usage(const ClusterState& state) {
     }
   }
   for (const live::GangPtr& gang : state.gangs) {
-    if (gang->waits())
-      ++out[gang->cluster_queue].pending[std::string(
-          gang->reason == core::Reason::kNone ? "Pending" : core::reason_name(gang->reason))];
+    if (gang->waits()) ++out[gang->cluster_queue].pending[api::waiting_reason(*gang)];
     if (!gang->admission) continue;
     QueueUsage& usage = out[gang->admission->cluster_queue];
     ++usage.admitted;

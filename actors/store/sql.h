@@ -23,7 +23,7 @@ struct StoreFault {
 
 class Sql {
  public:
-  /// Without `writes` nothing is created, and SQLite takes no lock.
+  /// Without `writes` the file must be there, and SQLite takes no lock.
   Sql(const std::string& file, bool writes);
   ~Sql();
   Sql(const Sql&) = delete;

@@ -122,27 +122,22 @@ class Store::State {
     folder_->set_watermark(last_ = link);
   }
 
-  void add_to_snapshot(const Rows& rows) {
-    const Row& last = rows.back();
+  void add_to_snapshot(const SnapshotPart& part) {
     // A snapshot in an empty store was loaded from a file: the journal goes on after it.
-    if (last_.seq != 0 && last.seq > last_.seq)
+    if (last_.seq != 0 && part.seq > last_.seq)
       throw StoreFault{"the snapshot is of a row that is not durable"};
-    std::string text;
-    for (const Row& row : rows) append_line(row, text);
-    text = live::compress(text);
     Link link = std::exchange(snapshot_, {});
     begin();
-    if (link.seq != last.seq) {
-      link = {last.seq};
-      sql_->run("DELETE FROM snapshot WHERE seq = " + to_string(last.seq));
+    if (link.seq != part.seq) {
+      link = {part.seq};
+      sql_->run("DELETE FROM snapshot WHERE seq = " + to_string(part.seq));
     }
-    link.add(text);
-    const bool ends = last.kind == kBoundary;
+    link.add(part.packed);
     Sql::Statement(*sql_, "INSERT INTO snapshot VALUES (?, ?, ?, ?, ?)")
-        .run({last.seq, static_cast<std::uint64_t>(last.time), ends ? 1U : 0U, link.crc}, {text},
-             true);
+        .run({part.seq, static_cast<std::uint64_t>(part.time), part.last ? 1U : 0U, link.crc},
+             {part.packed}, true);
     sql_->run("COMMIT");
-    if (!ends) snapshot_ = link;
+    if (!part.last) snapshot_ = link;
   }
 
   void checkpoint(bool now) {
@@ -269,6 +264,12 @@ class Store::State {
   Link snapshot_;  // that is being written; row 0: none
 };
 
+SnapshotPart::SnapshotPart(const Rows& rows)
+    : seq(rows.back().seq), time(rows.back().time), last(rows.back().kind == kBoundary) {
+  for (const Row& row : rows) append_line(row, packed);
+  packed = live::compress(packed);
+}
+
 Store::Store() : state_(std::make_unique<State>()) {}
 Store::~Store() = default;
 
@@ -291,8 +292,8 @@ Result<void> Store::append(const Rows& rows) {
   return state_->guarded([&] { state_->append(rows); });
 }
 
-Result<void> Store::add_to_snapshot(const Rows& rows) {
-  return state_->guarded([&] { state_->add_to_snapshot(rows); });
+Result<void> Store::add_to_snapshot(const SnapshotPart& part) {
+  return state_->guarded([&] { state_->add_to_snapshot(part); });
 }
 
 void Store::checkpoint(bool now) { state_->checkpoint(now); }

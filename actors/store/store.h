@@ -18,7 +18,7 @@
 namespace tessera::actors {
 
 struct StoreOptions {
-  bool only_reads = false;  // nothing is created or changed
+  bool only_reads = false;  // no row changes, and no store is created
   bool syncs = true;        // false: for the test that shows what a power cut then loses
 };
 
@@ -28,6 +28,17 @@ struct Stored {
   std::uint64_t last = 0;      // number of the last row
   std::int64_t cut = 0;        // rows of a torn tail: the next append removes them
   std::int64_t damaged_snapshots = 0;  // that were passed over
+};
+
+/// Some rows of a snapshot, compressed. Any thread may make one.
+struct SnapshotPart {
+  /// They are not empty, and all have one number.
+  explicit SnapshotPart(const Rows& rows);
+
+  std::uint64_t seq;
+  std::int64_t time;
+  bool last;  // it ends with the boundary
+  std::string packed;
 };
 
 class Store {
@@ -48,9 +59,9 @@ class Store {
   /// Whole turns, in one transaction. They are durable on return. After an error, append them
   /// again.
   Result<void> append(const Rows& rows);
-  /// The next rows of a snapshot, which all have the number of a durable row. It counts once its
-  /// boundary is there. Turns may be appended in between.
-  Result<void> add_to_snapshot(const Rows& rows);
+  /// The next part of a snapshot of a durable row. The snapshot counts once its last part is there.
+  /// Turns may be appended in between.
+  Result<void> add_to_snapshot(const SnapshotPart& part);
   /// Checkpoints, if the log has grown enough or if `now`. For the time after clients have their
   /// answers.
   void checkpoint(bool now = false);

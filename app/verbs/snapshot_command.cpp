@@ -58,7 +58,7 @@ int load_snapshot(const SnapshotFlags& flags) {
         Exit::kConflict,
         flags.data_dir + " holds a journal already: move it away, or name a new folder");
   read_snapshot_file(flags.file, [&](const actors::Rows& rows, bool) {
-    if (const Result<void> added = store->add_to_snapshot(rows); !added)
+    if (const Result<void> added = store->add_to_snapshot(actors::SnapshotPart(rows)); !added)
       throw_store_error(added.error());
     store->checkpoint(rows.back().kind == actors::kBoundary);
     return Result<void>();

@@ -8,7 +8,6 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/capacity/state_hash.h"
-#include "actors/records/text/record_text.h"
 #include "ingest/encode/placed_assignment.h"
 #include "ingest/encode/pod_set_json.h"
 #include "ingest/encode/workload_json.h"
@@ -60,10 +59,7 @@ std::vector<Json> conditions_of(const ServedGang& gang) {
   } else if (gang.runs) {
     add("QuotaReserved", false, "Gated", "its job runs already", gang.since);
   } else {
-    add("QuotaReserved", false,
-        gang.reason == core::Reason::kNone ? "Pending"
-        : gang.kueue_reason.empty()        ? std::string(core::reason_name(gang.reason))
-                                           : gang.kueue_reason,
+    add("QuotaReserved", false, waiting_reason(gang),
         gang.message.empty() ? std::string(encode::reason_meaning(gang.reason)) : gang.message,
         gang.since);
   }
@@ -76,6 +72,22 @@ std::vector<Json> conditions_of(const ServedGang& gang) {
         moved ? gang.queued_at : gang.since);
   }
   return list;
+}
+
+/// Only what the Workload's text says: a host stands without the levels above it.
+void append_holdings(const core::Admission& admission, std::string& text) {
+  text += admission.cluster_queue;
+  for (const core::PodSetAssignment& each : admission.pod_sets) {
+    text += " " + each.name + " " + std::to_string(each.count) + " " +
+            std::to_string(core::amounts_hash(each.usage));
+    for (const auto& [resource, flavor] : each.flavors) text.append(" ").append(flavor.view());
+    const bool hosts = !each.levels.empty() && each.levels.back() == topology::hostname_label();
+    for (const auto domain : each.domains) {
+      for (const topology::Symbol value : hosts ? domain.values.last(1) : domain.values)
+        text.append(" ").append(value.view());
+      text.append(" ").append(std::to_string(domain.pods));
+    }
+  }
 }
 
 bool is_of_admission(const Json& condition) {
@@ -111,6 +123,11 @@ void add_server_status(const ServedGang& gang, AssignmentVersion version, Json& 
 
 }  // namespace
 
+std::string waiting_reason(const ServedGang& gang) {
+  return std::string(gang.reason == core::Reason::kNone ? "Pending"
+                                                        : core::reason_name(gang.reason));
+}
+
 std::string eviction_name(core::EvictionReason reason) {
   constexpr std::array kNames = {"AdmissionCheck", "Deactivated",         "PodsReadyTimeout",
                                  "NodeFailures",   "ClusterQueueStopped", "LocalQueueStopped"};
@@ -137,7 +154,7 @@ std::uint64_t Item::hash() const {
   for (const solver::PodSet& each : workload.gang.pod_sets)
     text +=
         " " + std::to_string(each.count) + " " + std::to_string(core::amounts_hash(each.request));
-  if (gang->admission) text += core::text_of_value(*gang->admission);
+  if (gang->admission) append_holdings(*gang->admission, text);
   return core::text_hash(text);
 }
 

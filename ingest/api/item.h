@@ -48,6 +48,8 @@ struct Item {
 
 /// Takes what the server wrote out of the status of a Workload that a client sends back.
 void drop_server_status(const live::GangPtr& gang, Json& workload);
+/// As in the condition QuotaReserved.
+std::string waiting_reason(const core::ServedGang& gang);
 /// As in the condition Evicted.
 std::string eviction_name(core::EvictionReason reason);
 

@@ -26,8 +26,7 @@ std::string pods_cell(const core::ServedGang& gang) {
 std::string reason_cell(const core::ServedGang& gang) {
   if (gang.evicting) return eviction_name(gang.eviction.value_or(core::EvictionReason::kRequested));
   if (gang.admission && !gang.may_start()) return "AdmissionCheck";
-  if (!gang.waits()) return "";
-  return gang.reason == core::Reason::kNone ? "Pending" : std::string(reason_name(gang.reason));
+  return gang.waits() ? waiting_reason(gang) : "";
 }
 
 template <std::string (*cell)(const core::ServedGang&)>

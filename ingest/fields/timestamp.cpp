@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/fields/timestamp.h"
 
-#include <array>
 #include <chrono>
-#include <cstdio>
 
 #include "topology/nodes/amounts.h"
 
@@ -84,13 +82,18 @@ std::string timestamp_text(std::int64_t nanoseconds) {
   const auto day = floor<std::chrono::days>(second);
   const std::chrono::year_month_day date(day);
   const std::chrono::hh_mm_ss<std::chrono::seconds> clock(second - day);
-  std::array<char, 32> text{};
-  std::snprintf(text.data(), text.size(), "%04d-%02u-%02uT%02d:%02d:%02dZ",
-                static_cast<int>(date.year()), static_cast<unsigned>(date.month()),
-                static_cast<unsigned>(date.day()), static_cast<int>(clock.hours().count()),
-                static_cast<int>(clock.minutes().count()),
-                static_cast<int>(clock.seconds().count()));
-  return text.data();
+  std::string text = "0000-00-00T00:00:00Z";
+  const auto put = [&text](std::size_t end, auto part) {
+    for (auto number = static_cast<unsigned>(part); number > 0; number /= 10)
+      text[--end] = static_cast<char>('0' + number % 10);
+  };
+  put(4, static_cast<int>(date.year()));
+  put(7, date.month());
+  put(10, date.day());
+  put(13, clock.hours().count());
+  put(16, clock.minutes().count());
+  put(19, clock.seconds().count());
+  return text;
 }
 
 }  // namespace tessera::ingest

@@ -90,6 +90,7 @@ class Settling {
         workload.resources_fault = request_fault(resources, path);
       }
       workload.gang.pod_sets[i].request = resources.effective_request();
+      if (workload.status.admission && rules_.empty()) keep_admitted_defaults(workload, i);
       workload.quota_requests[i] = quota_request(workload.gang.pod_sets[i].request, rules_);
     }
     if (workload.resources_fault.empty()) workload.resources_fault = std::move(range_faults);
@@ -107,6 +108,22 @@ class Settling {
   }
 
  private:
+  /// An admitted pod has the defaults of its time, and resourceUsage tells them. Resource rules
+  /// make that another amount than the pod's, so with them today's defaults stand in.
+  void keep_admitted_defaults(core::Workload& workload, std::size_t position) const {
+    solver::PodSet& pod_set = workload.gang.pod_sets[position];
+    const Amounts own = context_.pod_resources[workload.templates[position]].effective_request();
+    if (own == pod_set.request) return;
+    for (const core::PodSetAssignment& held : workload.status.admission->pod_sets) {
+      if (held.name != pod_set.name || held.count <= 0 || held.usage.empty()) continue;
+      for (const topology::Amount& today : std::exchange(pod_set.request, own)) {
+        const std::int64_t then = held.usage.get(today.resource) / held.count;
+        if (today.value != own.get(today.resource) && then > own.get(today.resource))
+          pod_set.request.set(today.resource, then);
+      }
+    }
+  }
+
   /// False if the RuntimeClass of the pod is not in the input.
   bool add_overhead(PodResources& resources) const {
     if (resources.runtime_class.empty() || !resources.overhead.empty()) return true;

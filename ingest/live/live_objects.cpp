@@ -49,6 +49,7 @@ void LiveObjects::take(const Change& change, Probe probe) {
   Entry& entry = store(object.key(), change.deleted ? nullptr : change.object);
   if (object.kind->part != ApiKind::Part::kMember) {
     if (object.kind->part == ApiKind::Part::kNode) {
+      entry.node = probe.node ? std::make_shared<topology::NodeRecord>(*probe.node) : nullptr;
       cluster_.set_node(topology::Symbol(object.name), std::move(probe.node));
     } else {
       cluster_.set_definition(object, change.deleted);
@@ -118,13 +119,10 @@ Derived LiveObjects::derive(std::int64_t now, std::uint64_t seq) {
   return std::exchange(derived_, {});
 }
 
-void LiveObjects::restore(Entry entry, std::optional<topology::NodeRecord> node) {
-  if (entry.object->kind->part != ApiKind::Part::kMember) {
-    Probe probe;
-    probe.node = std::move(node);
-    return take({entry.object}, std::move(probe));
-  }
+void LiveObjects::restore(Entry entry) {
+  if (entry.object->kind->part == ApiKind::Part::kDefinition) return take({entry.object}, {});
   Entry& stored = store(entry.object->key(), entry.object);
+  if ((stored.node = entry.node)) cluster_.set_node(entry.node->name, *entry.node);
   families_.set_ties(stored, std::move(entry.ties));
   stored.pod = entry.pod;
   stored.ready = entry.ready;

@@ -43,6 +43,7 @@ class LiveObjects {
   struct Entry : Families::Member {
     ObjectPtr object;                            // null from its deletion until derive()
     std::shared_ptr<const core::PodRecord> pod;  // as the engine knows it
+    std::shared_ptr<const topology::NodeRecord> node;
     bool ready = false;
     const std::string* key = nullptr;
   };
@@ -54,8 +55,8 @@ class LiveObjects {
   /// True if derive() has nothing to do.
   bool settled() const { return cluster_.settled() && pending_.empty() && gangs_.settled(); }
 
-  /// An entry of a snapshot. Jobs and pods are not read again.
-  void restore(Entry entry, std::optional<topology::NodeRecord> node);
+  /// An entry of a snapshot. Nodes, jobs and pods are not read again.
+  void restore(Entry entry);
   void end_restore();
 
   /// Null: there is none.

@@ -347,16 +347,6 @@ void link_workloads(CycleRecord& record) {
 
 }  // namespace
 
-template <class T>
-Result<T> read_value(std::string_view text) {
-  T value;
-  ValueReader reader;
-  if (!reader.read_object(Json::parse(text, nullptr, false), value)) return fail(reader.error());
-  return value;
-}
-template Result<PodRecord> read_value(std::string_view);
-template Result<ServedGang> read_value(std::string_view);
-
 Result<CycleRecord> read_record(std::string_view text) {
   const Result<Json> json = parse(text);
   if (!json) return fail(json.error());

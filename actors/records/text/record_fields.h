@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/records/served_gang.h"
+#include "actors/records/stored_object.h"
 #include "actors/records/text/input_fields.h"
 
 namespace tessera::core {
@@ -27,14 +28,24 @@ inline constexpr auto kFields<ServedGang> = fields<ServedGang>(
     field("deactivated", &ServedGang::deactivated), field("edits", &ServedGang::edits),
     field("evicting", &ServedGang::evicting), field("eviction", &ServedGang::eviction),
     field("expired", &ServedGang::expired), field("generation", &ServedGang::generation, 1),
-    field("given", &ServedGang::given), field("kueueReason", &ServedGang::kueue_reason),
-    field("message", &ServedGang::message), field("ofPods", &ServedGang::of_pods),
-    field("queuedAt", &ServedGang::queued_at, INT64_MIN), field("reason", &ServedGang::reason),
-    field("requeueAt", &ServedGang::requeue_at, INT64_MIN),
+    field("given", &ServedGang::given), field("message", &ServedGang::message),
+    field("ofPods", &ServedGang::of_pods), field("queuedAt", &ServedGang::queued_at, INT64_MIN),
+    field("reason", &ServedGang::reason), field("requeueAt", &ServedGang::requeue_at, INT64_MIN),
     field("requeues", &ServedGang::requeues), field("runs", &ServedGang::runs),
     field("since", &ServedGang::since), field("source", &ServedGang::source),
     field("started", &ServedGang::started), field("stored", &ServedGang::stored),
     field("theirs", &ServedGang::theirs), field("version", &ServedGang::version),
     field("workload", &ServedGang::workload));
+template <>
+inline constexpr auto kFields<StoredObject> = fields<StoredObject>(
+    field("anew", &StoredObject::anew), field("apiVersion", &StoredObject::api_version),
+    field("created", &StoredObject::created), field("deleted", &StoredObject::deleted),
+    field("edit", &StoredObject::edit), field("fact", &StoredObject::fact),
+    field("generation", &StoredObject::generation), field("kind", &StoredObject::kind),
+    field("name", &StoredObject::name), field("namespace", &StoredObject::namespace_name),
+    field("node", &StoredObject::node), field("pod", &StoredObject::pod),
+    field("ready", &StoredObject::ready), field("sizes", &StoredObject::sizes),
+    field("ties", &StoredObject::ties), field("uid", &StoredObject::uid),
+    field("version", &StoredObject::version));
 
 }  // namespace tessera::core

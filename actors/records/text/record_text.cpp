@@ -40,6 +40,7 @@ template std::string text_of_value(const Workload&);
 template std::string text_of_value(const Admission&);
 template std::string text_of_value(const PodRecord&);
 template std::string text_of_value(const ServedGang&);
+template std::string text_of_value(const StoredObject&);
 
 std::vector<Submitted> CycleRecord::submitted() const {
   std::vector<Submitted> out;

@@ -34,11 +34,12 @@ void append_decisions_text(const CycleRecord& record, std::string& text);
 Result<CycleRecord> read_record(std::string_view text);
 
 /// The same for single values, without a version: Input, Workload, Admission, PodRecord,
-/// ServedGang.
+/// ServedGang, StoredObject.
 template <class T>
 std::string text_of_value(const T& value);
-/// For texts that this program wrote and a checksum guards: PodRecord, ServedGang.
+/// Takes a ServedGang or a StoredObject off the front of a text that this program wrote. False: it
+/// is none.
 template <class T>
-Result<T> read_value(std::string_view text);
+bool read_value(std::string_view& text, T& out);
 
 }  // namespace tessera::core

@@ -39,7 +39,8 @@ class Service::State : public Committer::Listener {
  public:
   explicit State(ServiceOptions options) : options_(std::move(options)) {}
   ~State() override {
-    for (Worker* worker : {&intake_actor_, &journal_actor_, &survey_actor_}) worker->end();
+    for (Worker* worker : {&intake_actor_, &journal_actor_, &saver_actor_, &survey_actor_})
+      worker->end();
     effects_.end();
     system_.await_all_actors_done();
   }
@@ -66,6 +67,7 @@ class Service::State : public Committer::Listener {
       committer_->commit();
     });
     if (!started) return started;
+    for (Worker* worker : {&saver_actor_, &survey_actor_}) worker->give_way();
     tick();
     tick_journal();
     return {};
@@ -86,10 +88,9 @@ class Service::State : public Committer::Listener {
     if (options_.on_change) options_.on_change();
   }
 
-  void on_snapshot(const Result<std::uint64_t>& seq) override {
-    saves_ = false;
-    seq ? write_log(LogLevel::kDebug, "snapshot of row " + to_string(*seq))
-        : write_log(LogLevel::kWarning, "no snapshot: " + seq.error().message);
+  void on_snapshot(std::shared_ptr<Snapshot> snapshot) override {
+    newest_snapshot_ = snapshot->head.seq;
+    saver_actor_.post([this, snapshot = std::move(snapshot)] { save(*snapshot); });
   }
 
   void at(const char* point) override {
@@ -156,20 +157,36 @@ class Service::State : public Committer::Listener {
       commit_open_ = false;
       crowded_ = committer_->waiting() > 1;
       committer_->commit();
-      if (saves_ && !tidies_) tidy();
     });
   }
 
-  void tidy() {
-    tidies_ = !finished_ && committer_->tidy(wall_time(), settings()->retain_journal);
-    if (tidies_) journal_actor_.post([this] { tidy(); });
+  /// Gives up as soon as a newer snapshot waits.
+  void save(Snapshot& snapshot) {
+    constexpr std::size_t kPartBytes = 512 * std::size_t{1024};
+    Result<void> saved;
+    for (Rows rows; saved && snapshot.head.seq == newest_snapshot_ &&
+                    !(rows = snapshot.next(kPartBytes)).empty();) {
+      const SnapshotPart part(rows);
+      saved = fail(ErrorCode::kConflict, "the server stops");
+      journal_actor_.run([&] { saved = committer_->save(part); });
+    }
+    saves_ = false;
+    journal_actor_.post([this] {
+      if (!compacts_) compact();
+    });
+    if (!saved) write_log(LogLevel::kWarning, "no snapshot: " + saved.error().message);
+  }
+
+  void compact() {
+    compacts_ = !finished_ && committer_->compact(wall_time(), settings()->retain_journal);
+    if (compacts_) journal_actor_.post([this] { compact(); });
   }
 
   void tick_journal() {
     journal_actor_.post_after(kJournalTick, [this] {
       if (finished_) return;
       if (!writable_) commit_soon();
-      if (!tidies_) tidy();
+      if (!compacts_) compact();
       tick_journal();
     });
   }
@@ -226,7 +243,7 @@ class Service::State : public Committer::Listener {
   std::mutex mutex_;  // of the next two
   std::shared_ptr<const config::ServerSettings> settings_;
   std::shared_ptr<const std::vector<FreeRoom>> room_;
-  std::atomic<std::uint64_t> room_seq_ = 0;
+  std::atomic<std::uint64_t> room_seq_ = 0, newest_snapshot_ = 0;
   std::atomic<std::int64_t> room_due_ = 0, effects_quiet_until_ = 0;
   std::atomic<std::int64_t> open_changes_ = 0, open_bytes_ = 0;  // taken, and not answered yet
   std::atomic<bool> writable_ = true, reloaded_ = true, saves_ = false;
@@ -238,13 +255,13 @@ class Service::State : public Committer::Listener {
 
   // Of the journal.
   std::optional<Committer> committer_;
-  bool commit_open_ = false, crowded_ = false, tidies_ = false, finished_ = false;
+  bool commit_open_ = false, crowded_ = false, compacts_ = false, finished_ = false;
   std::int64_t committed_at_ = 0;  // when the last commit began
 
   std::unique_ptr<caf::actor_system_config> config_ = one_pooled_thread();
   caf::actor_system system_{*config_};
   Worker intake_actor_{system_, "intake"}, journal_actor_{system_, "journal"},
-      survey_actor_{system_, "survey"};
+      saver_actor_{system_, "saver"}, survey_actor_{system_, "survey"};
   Effects effects_{system_,
                    {options_.courier, [this](const LifeEvent& effect, const std::string& fault) {
                       hear_of_effect(effect, fault);
@@ -340,9 +357,12 @@ bool Service::stop() {
     s->end_turn(Intake::Save::kIfChanged);
     s->stopped_ = true;
   });
+  s->journal_actor_.run([s] { s->committer_->commit(); });
+  s->saver_actor_.run([] {});
   bool whole = false;
   s->journal_actor_.run([&] {
-    whole = s->committer_->finish();
+    s->committer_->store().checkpoint(true);
+    whole = s->committer_->is_durable();
     s->finished_ = true;
   });
   s->survey_actor_.run([] {});

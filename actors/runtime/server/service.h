@@ -4,8 +4,9 @@
 //   write() -> [ intake ] -> parcel -> [ journal ] -> catalogue, effects, answers
 //
 // The actor `intake` owns the objects and feeds the engine. The actor `journal` owns the store. The
-// actor `survey` explains and counts on copies. Any thread may call. Each `done` is called once, on
-// any thread, and must not wait. Nothing is shown or answered before it is durable.
+// actor `saver` writes snapshots out, and `survey` explains and counts on copies. Any thread may
+// call. Each `done` is called once, on any thread, and must not wait. Nothing is shown or answered
+// before it is durable.
 #pragma once
 
 #include <functional>

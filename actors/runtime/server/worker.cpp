@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/runtime/server/worker.h"
 
+#include <sys/resource.h>
+#include <unistd.h>
+
 #include <caf/actor_system.hpp>
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/event_based_actor.hpp>
@@ -57,13 +60,18 @@ void Worker::post_after(std::int64_t nanoseconds, std::function<void()> call) {
 }
 
 void Worker::run(const std::function<void()>& call) {
-  const auto done = std::make_shared<std::promise<void>>();
+  auto done = std::make_shared<std::promise<void>>();
   std::future<void> awaited = done->get_future();
-  post([&call, done] {
+  post([&call, done = std::move(done)] {
     call();
     done->set_value();
   });
   awaited.wait();
+}
+
+void Worker::give_way() {
+  constexpr int kNice = 10;
+  post([] { setpriority(PRIO_PROCESS, static_cast<id_t>(gettid()), kNice); });
 }
 
 void Worker::end() { caf::anon_send_exit(actor_, caf::exit_reason::user_shutdown); }

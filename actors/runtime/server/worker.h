@@ -20,8 +20,10 @@ class Worker {
 
   void post(std::function<void()> call);
   void post_after(std::int64_t nanoseconds, std::function<void()> call);
-  /// Returns when the call has run.
+  /// Returns when the call has run, or was dropped.
   void run(const std::function<void()>& call);
+  /// From now on its thread runs behind all others.
+  void give_way();
   /// Posted calls that have not begun.
   std::int64_t depth() const { return depth_; }
   /// Earlier calls still run. Later ones are dropped.

@@ -124,7 +124,131 @@ TEST_F(Changes, RecoveryRefusesObjectsThatGiveOtherInputs) {
     if (const std::size_t at = row.body.find("ism\":2"); at != std::string::npos)
       row.body[at + 5] = '3';
   }
-  EXPECT_FALSE(actors::Scheduler(make).recover({}, tail));
+  EXPECT_FALSE(actors::Scheduler(make).recover(tail, false));
+  EXPECT_TRUE(actors::Scheduler(make, "another version").recover(tail, false));
+}
+
+TEST_F(Changes, RecoveryRefusesASnapshotThatLacksARow) {
+  take_snapshot();
+  snapshot.erase(snapshot.begin() + 1);
+  EXPECT_FALSE(actors::Scheduler(make).recover(snapshot, true));
+}
+
+TEST_F(Changes, TwoEditsOfOneVersionInOneTurnConflict) {
+  const std::string head =
+      R"({"metadata":{"resourceVersion":")" + std::to_string(gang("job-a")->version);
+  settles = false;
+  EXPECT_EQ(edit("job-a", head + R"(","labels":{"x":"1"}}})"), 200);
+  EXPECT_EQ(edit("job-a", head + R"(","labels":{"x":"2"}}})"), 409);
+}
+
+TEST_F(Changes, EveryWaitingGangHasItsReasonThoughOnlyTheFirstIsEvaluated) {
+  remove(queue_yamls(99)[3]);
+  write(job_yaml("b", 3) + job_yaml("c", 3));
+  EXPECT_EQ(gang("job-c")->reason, core::Reason::kQueueMissing);
+  write(queue_yamls(99)[3]);
+  write(job_yaml("d", 3));
+  restart();
+  for (const char* name : {"job-b", "job-c", "job-d"})
+    EXPECT_EQ(gang(name)->reason, core::Reason::kTopologyFit) << name;
+  write(queue_yamls(99)[2], {.verb = api::Write::Verb::kPatch,
+                             .patch = R"({"spec":{"queueingStrategy":"StrictFIFO"}})"});
+  write(job_yaml("e", 1));
+  EXPECT_EQ(gang("job-e")->reason, core::Reason::kBehindHead);
+}
+
+TEST_F(Changes, HoldKeepsGangsAndHoldAndDrainEvictsThem) {
+  const auto stop = [&](std::size_t queue, const std::string& policy) {
+    write(queue_yamls(99)[queue], {.verb = api::Write::Verb::kPatch,
+                                   .patch = R"({"spec":{"stopPolicy":")" + policy + "\"}}"});
+  };
+  for (const auto& [queue, reason] : {std::pair(2U, core::EvictionReason::kClusterQueueStopped),
+                                      std::pair(3U, core::EvictionReason::kLocalQueueStopped)}) {
+    stop(queue, "Hold");
+    EXPECT_EQ(nodes("job-a"), "n0 n1 ");
+    stop(queue, "HoldAndDrain");
+    EXPECT_EQ(nodes("job-a"), "");
+    EXPECT_EQ(gang("job-a")->eviction, reason);
+    stop(queue, "None");
+  }
+}
+
+TEST_F(Changes, ANodeStaysFullWhenItsTopologyIsReplaced) {  // cases.md C179
+  std::string other = queue_yamls(99)[0];
+  write(other, {.verb = api::Write::Verb::kDelete, .force = true});
+  write(other.insert(other.find("{nodeLabel"), "{nodeLabel: os}, "));
+  restart();  // C177: the gang is recovered whatever comes first
+  write(job_yaml("b", 2) + job_yaml("c", 1));
+  EXPECT_EQ(nodes("job-b") + nodes("job-c"), "n2 n3 ");
+}
+
+TEST_F(Changes, AGangPastItsTimeHoldsItsNodesWhileAPodRuns) {  // cases.md C185
+  write(pod_yaml("p", "a", "n0"));
+  now += 301'000'000'000;
+  write(job_yaml("b", 4));
+  EXPECT_TRUE(gang("job-a")->evicting);
+  EXPECT_EQ(nodes("job-b"), "");
+  remove(pod_yaml("p", "a", "n0"));
+  EXPECT_EQ(nodes("job-b"), "n0 n1 n2 n3 ");
+}
+
+TEST_F(Changes, FinishedWorkloadsGoByAgeAndByNumberAndTheirJobsStayFinished) {
+  write(job_yaml("b", 1));
+  for (const char* name : {"job-a", "job-b"}) {
+    now += 10;
+    edit(name, R"({"status":{"conditions":[{"type":"Finished","status":"True"}]}})");
+  }
+  const auto left_after = [&](std::int64_t retain, std::size_t most) {
+    scheduler->expire(now, retain, most);
+    settle();
+    take_snapshot();
+    restart();
+    return catalogue->list(live::workload_kind(), {})->items.size();
+  };
+  EXPECT_EQ(left_after(11, 2), 2U);
+  EXPECT_EQ(left_after(11, 1), 1U);
+  EXPECT_EQ(left_after(0, 1), 0U);
+  EXPECT_EQ(nodes("job-a") + nodes("job-b"), "");
+}
+
+TEST_F(Changes, EffectsStayOpenInTheirOrderUntilTheyAreAcknowledged) {
+  const auto open = [&] {
+    restart();
+    std::string text;
+    for (const actors::LifeEvent& each : events) text += std::string(each.name()) + " ";
+    return text;
+  };
+  now -= 3'000'000'000;  // cases.md C189: the clock goes back
+  edit("job-a", R"({"spec":{"active":false}})");
+  take_snapshot();
+  edit("job-a", R"({"spec":{"active":true}})");
+  EXPECT_EQ(events.back().waited, 0);
+  remove(job_yaml("a", 2));
+  EXPECT_EQ(open(), "admit evict admit end ");
+  EXPECT_EQ(events[1].gang->eviction, core::EvictionReason::kDeactivated);
+  for (const std::size_t i : {0U, 1U}) scheduler->acknowledge(events[i].id, now);
+  settle();
+  EXPECT_EQ(open(), "admit end ");
+  setup.effects = false;
+  restart();
+  EXPECT_EQ(open(), "");
+}
+
+TEST_F(Changes, NewNodesOfALargeClusterWaitOnlyWhileNothingElseChanges) {
+  std::string many;
+  for (int i = 4; i < 1000; ++i) many += node_yaml(i);
+  write(many);
+  write(node_yaml(1000));
+  EXPECT_FALSE(catalogue->mark().settled);
+  EXPECT_EQ(catalogue->mark().nodes, 1000U);
+  now += 30'000'000;
+  settle();
+  EXPECT_EQ(catalogue->mark().nodes, 1001U);
+  write(node_yaml(1004));
+  restart();
+  write(node_yaml(1008));
+  write(job_yaml("b", 1) + job_yaml("c", 1) + job_yaml("d", 1));
+  EXPECT_EQ(nodes("job-b") + nodes("job-c") + nodes("job-d"), "n1000 n1004 n1008 ");
 }
 
 }  // namespace

@@ -5,8 +5,7 @@
 
 #include <memory>
 
-#include "actors/engine/local_engine.h"
-#include "actors/runtime/system.h"
+#include "actors/runtime/server/engines.h"
 
 namespace tessera::test {
 
@@ -51,19 +50,10 @@ std::vector<std::string> queue_yamls(int quota) {
 }
 
 Served::Served(bool behind_actors, const std::string& settings)
-    : configuration("apiVersion: tessera.dev/v1alpha1\nkind: Configuration\n" + settings) {
-  make = [behind_actors](const std::shared_ptr<const core::Inventory>& state,
-                         const config::Settings& read) -> std::unique_ptr<core::Driver> {
-    actors::SystemOptions options;
-    options.engine.profile = *read.find_profile("default");
-    options.engine.live = true;
-    options.engine.solver_threads = 1;
-    options.limits.inputs = SIZE_MAX;
-    options.limits.pods_ready = read.pods_ready;
-    if (behind_actors) return std::make_unique<actors::System>(state, std::move(options));
-    return std::make_unique<core::LocalEngine>(std::make_shared<core::Definitions>(state),
-                                               options.engine, options.limits);
-  };
+    : make(behind_actors ? actors::engine_behind_actors : actors::local_engine),
+      setup{"apiVersion: tessera.dev/v1alpha1\nkind: Configuration\nthreads: {solver: 1}\n" +
+                settings,
+            "default", true} {
   restart();
 }
 
@@ -86,14 +76,27 @@ int Served::edit(const std::string& workload, const std::string& patch, bool by_
 }
 
 void Served::settle() {
-  for (actors::Row& row : scheduler->settle(now)) tail.push_back(std::move(row));
+  actors::Commit commit = scheduler->settle(now);
+  for (actors::Rows* rows : {&tail, &journal})
+    rows->insert(rows->end(), commit.rows.begin(), commit.rows.end());
+  events.insert(events.end(), commit.events.begin(), commit.events.end());
+  catalogue->take(commit, 1000);
+}
+
+void Served::take_snapshot() {
+  snapshot = scheduler->snapshot().next(SIZE_MAX);
+  tail.clear();
 }
 
 void Served::restart() {
   scheduler = std::make_unique<actors::Scheduler>(make);
-  const Result<void> recovered = scheduler->recover(snapshot, tail);
+  const Result<void> recovered =
+      scheduler->recover(snapshot, true).and_then([&] { return scheduler->recover(tail, false); });
   EXPECT_TRUE(recovered) << recovered.error().text();
-  EXPECT_TRUE(scheduler->start(configuration, now));
+  actors::Commit found = scheduler->everything();
+  events = found.events;
+  (catalogue = std::make_unique<actors::Catalogue>())->take(found, 0);
+  EXPECT_TRUE(scheduler->start(setup, now));
   settle();
 }
 
@@ -107,15 +110,7 @@ std::string Served::nodes(const std::string& name) const {
 
 std::string Served::dump() const {
   std::string text;
-  live::LiveObjects& objects = scheduler->objects();
-  for (const auto& [key, entry] : objects.entries()) {
-    if (!entry.object->kind->is_workload()) text += entry.object->text() + "\n";
-  }
-  for (const auto& [key, gang] : objects.gangs().all()) {
-    if (const api::Item item =
-            api::find_item(objects, live::workload_kind(), "default", gang->workload->name))
-      text += item.text() + "\n";
-  }
+  for (const api::Item& item : catalogue->all()) text += item.text() + "\n";
   return text;
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/scheduler/scheduler.h"
+#include "actors/service/catalogue.h"
 
 namespace tessera::test {
 
@@ -28,6 +29,7 @@ struct Served {
   int remove(const std::string& yaml) { return write(yaml, {api::Write::Verb::kDelete}); }
   int edit(const std::string& workload, const std::string& patch, bool by_operator = true);
   void settle();
+  void take_snapshot();
   /// Forgets all but `snapshot` and `tail`, and recovers.
   void restart();
   live::GangPtr gang(const std::string& name) const {
@@ -37,11 +39,15 @@ struct Served {
   std::string nodes(const std::string& name) const;
   /// All objects as clients see them.
   std::string dump() const;
+  std::uint64_t hash() const { return catalogue->mark().hash; }
 
   actors::MakeEngine make;
-  std::string configuration;
+  actors::Setup setup;
   std::unique_ptr<actors::Scheduler> scheduler;
-  actors::Rows snapshot, tail;
+  std::unique_ptr<actors::Catalogue> catalogue;  // fed as a server feeds it
+  actors::Rows snapshot, tail, journal;
+  std::vector<actors::LifeEvent>
+      events;  // since the last start, which begins with the open effects
   std::int64_t now = 1'800'000'000'000'000'000;
   bool settles = true;  // after each write
 };

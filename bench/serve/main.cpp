@@ -1,0 +1,269 @@
+// SPDX-License-Identifier: Apache-2.0
+// serve_bench TESSERA FOLDER [ROW...]: measures the server on 100,000 nodes, with its data in
+// FOLDER.
+//
+// Without a ROW it runs all but `months`, which takes an hour. Each runs in a process of its own. A
+// missed target is printed, and is no failure.
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <atomic>
+#include <filesystem>
+#include <thread>
+
+#include "actors/runtime/server/log.h"
+#include "actors/scheduler/replay.h"
+#include "bench/serve/rig.h"
+#include "ingest/api/item_table.h"
+
+namespace tessera::bench {
+namespace {
+
+using Verb = api::Write::Verb;
+
+constexpr int kNodes = 100'000, kLive = 42'000;  // gangs that use 84 % of the GPUs
+constexpr std::uint64_t kBatch = 256;
+constexpr const char* kBatchPath = "/apis/tessera.dev/v1alpha1/batch";
+constexpr double kMilli = 1000, kMega = 1e6;
+
+struct Place {
+  std::string binary, folder;
+};
+
+/// The oldest gangs end, and as many come.
+Writes exchange(const InProcess& rig, std::uint64_t& next, std::uint64_t gangs,
+                std::uint64_t live) {
+  Writes writes;
+  for (const std::uint64_t end = next + gangs; next < end; ++next) {
+    writes.push_back(rig.job(next - live, true));
+    writes.push_back(rig.job(next));
+  }
+  return writes;
+}
+
+void throughput(const Place& place) {
+  constexpr std::uint64_t kGangs = 200'000;
+  {
+    InProcess rig(place.folder);
+    rig.load(kNodes, kLive);
+    rig.take_commits();
+    const double began = seconds_now();
+    for (std::uint64_t next = kLive; next < kLive + kGangs;)
+      rig.send(exchange(rig, next, kBatch, kLive), 6);
+    rig.drain();
+    const double took = seconds_now() - began;
+    report("in process: submitted, placed, journaled, released", kGangs / took, "gangs/s", 10'000);
+    report("  commits", static_cast<double>(rig.take_commits().size()) / took, "fsyncs/s");
+    report("  gangs that hold their nodes at the end", static_cast<double>(rig.admitted()), "",
+           kLive);
+  }
+  actors::Replay replay(actors::local_engine, {}, {[](const actors::Replay::Difference& each) {
+                          std::fprintf(
+                              stderr, "row %ju: %s was on %s, and is on %s\n", each.seq,
+                              each.workload.c_str(),
+                              each.recorded ? api::places_of(*each.recorded).c_str() : "-",
+                              each.replayed ? api::places_of(*each.replayed).c_str() : "-");
+                        }});
+  const double began = seconds_now();
+  (void)actors::Store::open(place.folder, {true})
+      .value()
+      ->read(actors::Store::From::kOldestRow,
+             [&](const actors::Rows& rows, bool of_snapshot) {
+               return replay.take(rows, of_snapshot);
+             })
+      .value();
+  report("replay of that journal", static_cast<double>(replay.counts().decisions), "decisions",
+         100'000);
+  report("  that differ", static_cast<double>(replay.counts().differences), "");
+  report("  in", seconds_now() - began, "s");
+}
+
+/// Open loop: a request is late from the time when it was due.
+void latency(const Place& place) {
+  constexpr int kRate = 1000, kSeconds = 30;
+  InProcess rig(place.folder);
+  rig.load(kNodes, kLive);
+  std::this_thread::sleep_for(std::chrono::seconds(5));  // the snapshot of the load
+  rig.take_commits();
+  std::vector<double> waits;
+  const double began = seconds_now();
+  std::uint64_t next = kLive;
+  for (int i = 0; i < kRate * kSeconds; ++i) {
+    const double due = began + i / double{kRate};
+    std::this_thread::sleep_for(std::chrono::duration<double>(due - seconds_now()));
+    rig.send(exchange(rig, next, 1, kLive), INT32_MAX,
+             [&waits, due] { waits.push_back(seconds_now() - due); });
+  }
+  rig.drain();
+  const std::vector<double> commits = rig.take_commits();
+  report("1,000 gangs/s: submit to durable, p50", kMilli * quantile(waits, 0.5), "ms");
+  report("  p99", kMilli * quantile(waits, 0.99), "ms", 0,
+         3 * kMilli * quantile(commits, 0.99) + 5);
+  report("  write and fsync, p50", kMilli * quantile(commits, 0.5), "ms");
+  report("  write and fsync, p99", kMilli * quantile(commits, 0.99), "ms");
+  report("  commits", static_cast<double>(commits.size()) / kSeconds, "fsyncs/s");
+}
+
+void over_http(const Place& place) {
+  constexpr std::uint64_t kGangs = 100'000;
+  const Program program(place.binary, place.folder);
+  http::Client client(Program::target());
+  Program::post(client, kBatchPath, queues_text());
+  double began = seconds_now();
+  for (int i = 0; i < kNodes; ++i) Program::post(client, "/api/v1/nodes", node_text(i));
+  report("100,000 nodes, one request after the other", seconds_now() - began, "s", 0, 120);
+  const auto run = [](std::uint64_t from, std::uint64_t to) {
+    std::atomic<std::uint64_t> next = from;
+    const auto send = [&] {
+      http::Client own(Program::target());
+      for (std::uint64_t first = 0; (first = next.fetch_add(kBatch)) < to;) {
+        std::string body;
+        for (std::uint64_t i = first; i < std::min(to, first + kBatch); ++i) {
+          if (i >= kLive)
+            body +=
+                R"({"type":"DELETED","object":{"apiVersion":"batch/v1","kind":"Job","metadata":{"name":"j)" +
+                std::to_string(i - kLive) + "\"}}}\n";
+          body += job_text(i);
+        }
+        Program::post(own, kBatchPath, std::move(body));
+      }
+    };
+    const std::jthread second(send), third(send);
+    send();
+  };
+  run(0, kLive);
+  began = seconds_now();
+  run(kLive, kLive + kGangs);
+  report("over HTTP, 3 clients, batches of 256 gangs", kGangs / (seconds_now() - began), "gangs/s",
+         2000);
+}
+
+/// 50,000 of the 100,000 gangs hold the whole cluster; the others wait.
+void recovery(const Place& place, std::size_t images) {
+  const std::string nodes = images == 0 ? "nodes of 0.5 kB" : "nodes of 15 kB";
+  const auto start = [&](const std::string& after) {
+    const double began = seconds_now();
+    const Program program(place.binary, place.folder);
+    report(nodes + ", 100,000 gangs: ready after " + after, seconds_now() - began, "s", 0, 5);
+  };
+  std::optional<InProcess> rig(place.folder);
+  rig->load(kNodes, kNodes, images);
+  report(nodes + ", 100,000 gangs: resident", resident() / (1 << 30), "GiB", 0, 2);
+  rig.reset();
+  start("kill -9");
+  rig.emplace(place.folder).service().stop();
+  rig.reset();
+  start("SIGTERM");
+}
+
+void changes(const Place& place) {
+  constexpr int kTimes = 21;
+  InProcess rig(place.folder);
+  rig.load(kNodes, kLive);
+  const auto measure = [&](const std::string& what, const std::function<Writes(int)>& writes) {
+    std::vector<double> times;
+    for (int i = 0; i < kTimes; ++i) {
+      Writes each = writes(i);
+      rig.take_commits();
+      const double began = seconds_now();
+      rig.send(std::move(each));
+      while (!rig.service().settled()) rig.service().snapshot([](auto) {}), rig.drain();
+      double took = seconds_now() - began;
+      for (const double commit : rig.take_commits()) took -= commit;
+      times.push_back(took);
+    }
+    report("without its fsync: " + what, kMilli * quantile(times, 0.5), "ms");
+  };
+  std::this_thread::sleep_for(std::chrono::seconds(5));
+  measure("a pod of an admitted gang", [&](int i) {
+    const auto gang = rig.service()
+                          .catalogue()
+                          .find(live::workload_kind(), "default", "job-j" + std::to_string(i))
+                          .gang;
+    return writes_of(pod_text(static_cast<std::uint64_t>(i),
+                              gang->admission->pod_sets[0].domains[0].values.back().str()));
+  });
+  measure("a heartbeat of a node", [](int i) { return writes_of(node_text(i, 1)); });
+  measure("a LocalQueue", [](int i) {
+    return writes_of(
+        R"({"apiVersion":"kueue.x-k8s.io/v1beta2","kind":"LocalQueue","spec":{"clusterQueue":"q"},"metadata":{"name":"q)" +
+        std::to_string(i) + "\"}}");
+  });
+  measure("a node goes", [](int i) { return writes_of(node_text(1000 * i), Verb::kDelete); });
+  measure("it comes back", [](int i) { return writes_of(node_text(1000 * i)); });
+  measure("a new node", [](int i) { return writes_of(node_text(kNodes + i)); });
+}
+
+/// Each gang has a name, a label value and a bound pod of its own.
+void months(const Place& place) {
+  constexpr std::uint64_t kGangs = 4096, kMillion = 1'000'000;
+  InProcess rig(place.folder);
+  rig.load(kNodes, kGangs);
+  double first = 0, sum = 0, samples = 0;
+  for (std::uint64_t next = kGangs; next < 10 * kMillion;) {
+    const std::uint64_t from = next;
+    Writes writes = exchange(rig, next, kBatch, kGangs);
+    std::string come, go;
+    for (std::uint64_t i = from; i < next; ++i) {
+      if (i >= kGangs + kBatch) go += pod_text(i - 2 * kBatch, "");
+      come += pod_text(i - kBatch, "gb-r00000-n00");
+    }
+    for (const auto& [text, verb] :
+         {std::pair(&go, Verb::kDelete), std::pair(&come, Verb::kApply)}) {
+      for (api::Write& each : writes_of(*text, verb)) writes.push_back(std::move(each));
+    }
+    rig.send(std::move(writes), 4);
+    // The mean over the last fifth of a million, since snapshots come and go.
+    if (next % kMillion > kMillion * 4 / 5) sum += resident(), ++samples;
+    if (next / kMillion == from / kMillion) continue;
+    const double mean = std::exchange(sum, 0) / std::exchange(samples, 0);
+    if (first == 0) first = mean;
+    report("resident after " + std::to_string(next / kMillion) + " million jobs and pods",
+           mean / kMega, "MB", 0, 1.05 * first / kMega);
+    rig.take_commits();
+  }
+}
+
+struct Row {
+  std::string_view name;
+  void (*run)(const Place&);
+};
+constexpr Row kRows[] = {{"throughput", throughput},
+                         {"latency", latency},
+                         {"http", over_http},
+                         {"recovery", [](const Place& place) { recovery(place, 0); }},
+                         {"large-nodes", [](const Place& place) { recovery(place, 14'500); }},
+                         {"changes", changes},
+                         {"months", months}};
+
+}  // namespace
+}  // namespace tessera::bench
+
+int main(int argc, char** argv) {
+  const std::vector<std::string> words(argv, argv + argc);
+  if (argc < 3) {
+    std::fputs(
+        "usage: serve_bench TESSERA FOLDER [throughput latency http recovery large-nodes changes "
+        "months]\n",
+        stderr);
+    return 2;
+  }
+  const tessera::bench::Place place{words[1], words[2] + "/serve-bench-data"};
+  tessera::actors::configure_log("warning", "text");
+  for (const auto& row : tessera::bench::kRows) {
+    if (argc == 3 ? row.name == "months"
+                  : std::count(words.begin() + 3, words.end(), row.name) == 0)
+      continue;
+    std::filesystem::remove_all(place.folder);
+    if (fork() == 0) {
+      row.run(place);
+      std::_Exit(0);
+    }
+    int status = 0;
+    wait(&status);
+    std::filesystem::remove_all(place.folder);
+    if (status != 0) return 1;
+  }
+  return 0;
+}
