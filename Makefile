@@ -3,20 +3,21 @@
 
 JOBS ?= $(shell nproc)
 FUZZ_SECONDS ?= 60
+TIDY_TESTS ?= yes
 
 # The Debian packages that building and testing need. .ci/check-deps compares this list with the CMake files.
 PACKAGES := g++ cmake ninja-build ccache pkgconf libtbb-dev libjemalloc-dev nlohmann-json3-dev libyaml-dev libboost-graph-dev \
   libexpected-dev libcli11-dev zlib1g-dev libre2-dev libzstd-dev libsqlite3-dev libcaf-dev libssl-dev openssl libspdlog-dev \
   prometheus-cpp-dev libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev libsystemd-dev libgtest-dev libgmock-dev libbenchmark-dev
-# The packages that `format`, `lint`, `sanitize`, `soak` and `tsan` need besides.
-DEV_PACKAGES := git clang clang-format clang-tidy libclang-rt-14-dev shellcheck
+# The packages that `clients`, `format`, `lint`, `sanitize`, `soak` and `tsan` need besides.
+DEV_PACKAGES := git clang clang-format clang-tidy libclang-rt-14-dev shellcheck curl
 
 .DEFAULT_GOAL := help
-.PHONY: help deps dev-deps demo test bench format lint sanitize soak tsan clean
+.PHONY: help deps dev-deps demo test crash clients bench bench-serve format lint sanitize soak tsan clean
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-10s %s\n", $$1, $$2}' Makefile
-	@echo "Variables: JOBS=$(JOBS) (parallel jobs), FUZZ_SECONDS=$(FUZZ_SECONDS) (each fuzz target of sanitize)"
+	@echo "Variables: JOBS=$(JOBS) (parallel jobs), FUZZ_SECONDS=$(FUZZ_SECONDS) (each fuzz target of sanitize), TIDY_TESTS=$(TIDY_TESTS) (lint reads the tests too)"
 
 deps: ## install the Debian packages that are missing (needs root only then)
 	@.ci/install-packages $(PACKAGES)
@@ -34,6 +35,21 @@ test: deps ## build everything and run every test
 	cmake --build --preset release --parallel $(JOBS)
 	@ctest --preset release --parallel $(JOBS)
 
+crash: deps ## kill a loaded server 500 times, and cut its power 500 times
+	cmake --preset release
+	cmake --build --preset release --parallel $(JOBS) --target app_tests
+	TESSERA_CRASHES=500 build/release/tests/app_tests --gtest_filter='Crash.*'
+
+clients: dev-deps ## drive a server with curl, kubectl and promtool
+	cmake --preset release
+	cmake --build --preset release --parallel $(JOBS) --target tessera
+	.ci/clients build/release/app/tessera build/clients
+
+bench-serve: deps ## measure the server on 100,000 nodes; ROWS="latency http" names some rows
+	cmake --preset bench
+	cmake --build --preset bench --parallel $(JOBS) --target tessera serve_bench
+	build/bench/bench/serve_bench build/bench/app/tessera build/bench $(ROWS)
+
 bench: deps ## run the benchmarks; their figures go to build/bench/bench.json too
 	cmake --preset bench
 	cmake --build --preset bench --parallel $(JOBS) --target tessera_bench
@@ -49,7 +65,7 @@ lint: dev-deps ## check format, layout, dependencies, scripts and clang-tidy's l
 	.ci/check-deps "$(PACKAGES) $(DEV_PACKAGES)"
 	.ci/check-scripts
 	cmake --preset release
-	.ci/tidy build/release $(JOBS)
+	TIDY_TESTS=$(TIDY_TESTS) .ci/tidy build/release $(JOBS)
 
 sanitize: dev-deps ## run the tests and the fuzz targets under ASan and UBSan
 	cmake --preset asan

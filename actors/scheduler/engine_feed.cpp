@@ -51,6 +51,9 @@ EngineFeed::EngineFeed(live::LiveObjects& objects, const MakeEngine& make, const
     if (entry.pod) state->pods.push_back(*entry.pod);
   }
   std::vector<core::Input> submits;
+  state->workloads.reserve(state->workloads.size() + gangs_.all().size());
+  ids_.reserve(gangs_.all().size());
+  keys_.reserve(gangs_.all().size());
   for (const auto& [key, gang] :
        std::map<std::string_view, live::GangPtr>(gangs_.all().begin(), gangs_.all().end())) {
     const bool held = gang->admission && !gang->evicting;
@@ -127,8 +130,7 @@ void EngineFeed::tell_unevaluated(bool all, std::int64_t now) {
   constexpr std::size_t kSpareShapes = 1024;
   const bool sweeps = shapes_.size() > 2 * ids_.size() + kSpareShapes;
   std::unordered_map<std::uint64_t, core::Reason> in_use;
-  const auto tell = [&](const std::string& key) {
-    const live::GangPtr gang = gangs_.find(key);
+  const auto tell = [&](const std::string& key, const live::GangPtr& gang) {
     if (!gang || !gang->waits()) return;
     const auto workload = live::engine_form(*gang);
     const core::Directory::Entry entry = known_->directory.enter(*workload);
@@ -145,9 +147,11 @@ void EngineFeed::tell_unevaluated(bool all, std::int64_t now) {
                entry.stands ? "" : entry.detail, entry.queue != nullptr ? entry.queue->name : "");
   };
   if (all || sweeps) {
-    for (const auto& [key, id] : ids_) tell(key);
+    for (const auto& [key, gang] : gangs_.all()) {
+      if (gang->waits()) tell(key, gang);
+    }
   } else {
-    for (const auto& [key, before] : gangs_.touched()) tell(key);
+    for (const auto& [key, before] : gangs_.touched()) tell(key, gangs_.find(key));
   }
   if (sweeps) shapes_ = std::move(in_use);
   refused_.clear();

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/scheduler/snapshot.h"
 
+#include <algorithm>
 #include <charconv>
 #include <memory>
+#include <tuple>
 
 #include "actors/capacity/state_hash.h"
 #include "actors/records/text/record_text.h"
@@ -19,6 +21,20 @@ std::string effect_row_text(const LifeEvent& effect) {
          "}";
 }
 
+/// Equal states then give equal rows, and recovery fills its tables in order.
+void sort_by_name(Snapshot& snapshot) {
+  std::sort(snapshot.entries.begin(), snapshot.entries.end(), [](const auto& a, const auto& b) {
+    const live::Object &x = *a.object, &y = *b.object;
+    return x.kind != y.kind
+               ? std::tie(x.kind->group, x.kind->kind) < std::tie(y.kind->group, y.kind->kind)
+               : std::tie(x.namespace_name, x.name) < std::tie(y.namespace_name, y.name);
+  });
+  std::sort(snapshot.gangs.begin(), snapshot.gangs.end(), [](const auto& a, const auto& b) {
+    return std::tie(a->workload->namespace_name, a->workload->name) <
+           std::tie(b->workload->namespace_name, b->workload->name);
+  });
+}
+
 }  // namespace
 
 std::uint64_t snapshot_hash(const Row& row) { return core::text_hash(row.body); }
@@ -28,6 +44,7 @@ std::string snapshot_end(std::uint64_t hash) {
 }
 
 Rows Snapshot::next(std::size_t bytes) {
+  if (given == 0) sort_by_name(*this);
   Rows rows;
   const std::size_t first_gang = 1 + entries.size(), first_effect = first_gang + gangs.size(),
                     end = first_effect + effects.size();

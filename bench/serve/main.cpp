@@ -196,12 +196,12 @@ void changes(const Place& place) {
 }
 
 /// Each gang has a name, a label value and a bound pod of its own.
-void months(const Place& place) {
-  constexpr std::uint64_t kGangs = 4096, kMillion = 1'000'000;
+void months(const Place& place, std::uint64_t step) {
+  constexpr std::uint64_t kGangs = 4096;
   InProcess rig(place.folder);
   rig.load(kNodes, kGangs);
   double first = 0, sum = 0, samples = 0;
-  for (std::uint64_t next = kGangs; next < 10 * kMillion;) {
+  for (std::uint64_t next = kGangs; next < 10 * step;) {
     const std::uint64_t from = next;
     Writes writes = exchange(rig, next, kBatch, kGangs);
     std::string come, go;
@@ -214,13 +214,13 @@ void months(const Place& place) {
       for (api::Write& each : writes_of(*text, verb)) writes.push_back(std::move(each));
     }
     rig.send(std::move(writes), 4);
-    // The mean over the last fifth of a million, since snapshots come and go.
-    if (next % kMillion > kMillion * 4 / 5) sum += resident(), ++samples;
-    if (next / kMillion == from / kMillion) continue;
+    // The mean over the last fifth of a step, since snapshots come and go.
+    if (next % step > step * 4 / 5) sum += resident(), ++samples;
+    if (next / step == from / step) continue;
     const double mean = std::exchange(sum, 0) / std::exchange(samples, 0);
     if (first == 0) first = mean;
-    report("resident after " + std::to_string(next / kMillion) + " million jobs and pods",
-           mean / kMega, "MB", 0, 1.05 * first / kMega);
+    report("resident after " + std::to_string(next / step * step) + " jobs and pods", mean / kMega,
+           "MB", 0, 1.05 * first / kMega);
     rig.take_commits();
   }
 }
@@ -235,7 +235,8 @@ constexpr Row kRows[] = {{"throughput", throughput},
                          {"recovery", [](const Place& place) { recovery(place, 0); }},
                          {"large-nodes", [](const Place& place) { recovery(place, 14'500); }},
                          {"changes", changes},
-                         {"months", months}};
+                         {"days", [](const Place& place) { months(place, 100'000); }},
+                         {"months", [](const Place& place) { months(place, 1'000'000); }}};
 
 }  // namespace
 }  // namespace tessera::bench

@@ -150,7 +150,8 @@ std::uint64_t Item::hash() const {
   std::string text = kind().key(namespace_name(), name()) + " " + uid() + " ";
   if (!gang) return core::text_hash(text + std::to_string(object->body_hash()));
   const core::Workload& workload = *gang->workload;
-  text += workload.queue + (workload.active ? " active" : "") + (gang->finished() ? " ended" : "");
+  if (gang->finished()) return core::text_hash(text + "finished");
+  text += workload.queue + (workload.active ? " active" : "");
   for (const solver::PodSet& each : workload.gang.pod_sets)
     text +=
         " " + std::to_string(each.count) + " " + std::to_string(core::amounts_hash(each.request));

@@ -20,11 +20,14 @@ void sort_by_name(std::vector<T>& records) {
 
 }  // namespace
 
-void sort_records(core::Inventory& inventory) {
+void sort_nodes(core::Inventory& inventory) {
   auto& nodes = inventory.nodes;
   const auto before = [](const auto& a, const auto& b) { return a.name.view() < b.name.view(); };
   if (!std::is_sorted(nodes.begin(), nodes.end(), before))
     std::sort(nodes.begin(), nodes.end(), before);
+}
+
+void sort_definitions(core::Inventory& inventory) {
   sort_by_name(inventory.flavors);
   sort_by_name(inventory.cluster_queues);
   sort_by_name(inventory.cohorts);
@@ -39,7 +42,7 @@ void sort_records(core::Inventory& inventory) {
 
 void settle_definitions(ReadContext& context, const config::Settings& settings, bool has_topology,
                         bool warns_of_nodes) {
-  sort_records(context.inventory);
+  sort_definitions(context.inventory);
   keep_caps(context);
   if (warns_of_nodes) check_nodes(context);
   check_kai_queues(context);

@@ -10,10 +10,12 @@
 
 namespace tessera::ingest {
 
-/// Sorts nodes and definitions by name.
-void sort_records(core::Inventory& inventory);
+/// By name.
+void sort_nodes(core::Inventory& inventory);
+void sort_definitions(core::Inventory& inventory);
 
-/// `has_topology`: there is a Topology, readable or not, so that none is derived.
+/// The nodes are sorted. `has_topology`: there is a Topology, readable or not, so that none is
+/// derived.
 void settle_definitions(ReadContext& context, const config::Settings& settings, bool has_topology,
                         bool warns_of_nodes);
 

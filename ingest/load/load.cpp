@@ -266,6 +266,7 @@ void Loader::State::settle_cluster() {
   field_check_.finish();
   settle_interfaces(context_);
   slurm_.add_cluster(notes_);
+  sort_nodes(context_.inventory);
   settle_definitions(context_, settings_, has_topology, true);
   const auto add_past = [&](slurm::PastJob job) {
     const auto times = trace_.times_of({job.arrived, job.started, job.ended, job.limit});
@@ -275,7 +276,10 @@ void Loader::State::settle_cluster() {
       });
   };
   slurm_.add_jobs(add_past, notes_);
-  if (slurm_.any()) sort_records(inventory);
+  if (slurm_.any()) {
+    sort_nodes(inventory);
+    sort_definitions(inventory);
+  }
 }
 
 Loaded Loader::State::finish() {
