@@ -7,7 +7,10 @@ set_target_properties(tessera_app PROPERTIES UNITY_BUILD_MODE GROUP)
 target_link_libraries(tessera_app PRIVATE tessera_room_flags PUBLIC tessera_ingest tessera_actors CLI11::CLI11)
 target_link_libraries(tessera_app PRIVATE PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::CURL PkgConfig::SYSTEMD OpenSSL::Crypto)
 # Flags are read once in a command, but optimizing that code would take half of this library's build.
-target_compile_options(tessera_app PRIVATE $<$<CONFIG:Release>:-O1> $<$<BOOL:${TESSERA_SANITIZE}>:-O0>)
+target_compile_options(tessera_app PRIVATE $<$<CONFIG:Release>:-O1>)
+if(TESSERA_SANITIZE)
+  target_compile_options(tessera_app PRIVATE -O0)
+endif()
 target_compile_definitions(tessera_app PRIVATE TESSERA_VERSION="${PROJECT_VERSION}")
 
 add_executable(tessera main.cpp)

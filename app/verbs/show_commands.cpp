@@ -36,6 +36,8 @@ struct ShowFlags : VerbFlags {
         if (event["type"] == "ERROR")
           throw CommandError(Exit::kConflict, api::text_at(event, "object.message"));
         version = api::text_at(event, "object.metadata.resourceVersion");
+        if (event["type"] == "DELETED" && api::text_at(event, "object.kind") == "Table")
+          event["object"]["rows"][0]["cells"].back() = "(deleted)";  // in place of its age
         printer.add(kind, event["object"]);
       }
       text.erase(0, from);

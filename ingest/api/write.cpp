@@ -281,7 +281,11 @@ Item find_item(live::LiveObjects& objects, const ApiKind& kind, const std::strin
 
 Answer<Checked> check_write(live::LiveObjects& objects, Write write, const WriteBounds& bounds,
                             std::int64_t now, std::uint64_t seq) {
-  return WriteCheck(objects, std::move(write), bounds, now, seq).run();
+  try {
+    return WriteCheck(objects, std::move(write), bounds, now, seq).run();
+  } catch (const Json::exception& error) {  // nothing has changed, so the server goes on
+    return refuse(500, std::string("internal error, please report it: ") + error.what());
+  }
 }
 
 Answer<std::vector<Write>> writes_of(std::string_view text, const Write& like, std::size_t most) {
