@@ -31,7 +31,7 @@ ServerField at_start(ServerField field) {
 }
 
 std::vector<ServerField> listener_fields() {
-  using enum FieldType;
+  using enum ServerField::Type;
   return {
       at_start(text_field("server.address", &Server::address,
                           "HOST:PORT of the API. Beyond loopback it needs TLS and tokens.")),
@@ -73,11 +73,12 @@ std::vector<ServerField> listener_fields() {
 }
 
 std::vector<ServerField> store_fields() {
-  using enum FieldType;
+  using enum ServerField::Type;
   return {
       at_start(text_field("store.dataDir", &Server::data_dir, "The folder of the journal.")),
-      number_field("store.groupCommitDelay", kTime, &Server::group_commit_delay,
-                   "While several clients write, the least time from one commit to the next."),
+      number_field(
+          "store.groupCommitDelay", kTime, &Server::group_commit_delay,
+          "While five or more clients write at once, the least time from one commit to the next."),
       number_field("store.snapshotInterval", kTime, &Server::snapshot_interval,
                    "The longest time from a change to a snapshot that holds it."),
       number_field("store.retainJournal", kTime, &Server::retain_journal,

@@ -22,13 +22,24 @@ using config::kNanosPerSecond;
 using std::to_string;
 
 constexpr std::int64_t kTick = kNanosPerSecond / 10;  // deadlines fire so exactly
-constexpr std::int64_t kJournalTick = kNanosPerSecond / 2;
+constexpr std::int64_t kJournalTick = kNanosPerSecond / 2, kTicksToCompact = 60;
 
 std::unique_ptr<caf::actor_system_config> one_pooled_thread() {
   auto config = std::make_unique<caf::actor_system_config>();
   config->set("scheduler.max-threads", std::size_t{1});
   config->set("scheduler.policy", caf::atom("sharing"));
   return config;
+}
+
+/// A fault on a copy has broken nothing, so the server goes on.
+template <class T>
+api::Answer<T> surveyed(const std::function<api::Answer<T>()>& survey) {
+  try {
+    return survey();
+  } catch (const std::exception& error) {
+    write_log(LogLevel::kError, std::string("a survey failed: ") + error.what());
+    return api::refuse(500, error.what());
+  }
 }
 
 }  // namespace
@@ -149,13 +160,14 @@ class Service::State : public Committer::Listener {
     intake_actor_.post_after(kTick, [this] { tick(); });
   }
 
-  /// A client that is alone has nobody to wait for.
+  /// A few clients gain less from a shared commit than they lose by the wait.
   void commit_soon() {
+    constexpr std::size_t kCrowd = 5;
     if (std::exchange(commit_open_, true)) return;
     const std::int64_t wait = committed_at_ + settings()->group_commit_delay - steady_time();
     journal_actor_.post_after(crowded_ ? wait : 0, [this] {
       commit_open_ = false;
-      crowded_ = committer_->waiting() > 1;
+      crowded_ = committer_->waiting() >= kCrowd;
       committer_->commit();
     });
   }
@@ -186,7 +198,7 @@ class Service::State : public Committer::Listener {
     journal_actor_.post_after(kJournalTick, [this] {
       if (finished_) return;
       if (!writable_) commit_soon();
-      if (!compacts_) compact();
+      if (!compacts_ && ++journal_ticks_ % kTicksToCompact == 0) compact();
       tick_journal();
     });
   }
@@ -213,7 +225,10 @@ class Service::State : public Committer::Listener {
     if (!small) done();
     survey_actor_.post([this, done, small] {
       const ClusterState state = catalogue_.state(true);
-      auto room = std::make_shared<const std::vector<FreeRoom>>(free_room(state));
+      auto room =
+          std::make_shared<const std::vector<FreeRoom>>(surveyed<std::vector<FreeRoom>>([&] {
+                                                          return free_room(state);
+                                                        }).value_or(std::vector<FreeRoom>()));
       room_seq_ = state.seq;
       {
         const std::lock_guard lock(mutex_);
@@ -257,6 +272,7 @@ class Service::State : public Committer::Listener {
   std::optional<Committer> committer_;
   bool commit_open_ = false, crowded_ = false, compacts_ = false, finished_ = false;
   std::int64_t committed_at_ = 0;  // when the last commit began
+  std::int64_t journal_ticks_ = 0;
 
   std::unique_ptr<caf::actor_system_config> config_ = one_pooled_thread();
   caf::actor_system system_{*config_};
@@ -333,7 +349,8 @@ void Service::explain(const std::string& key, bool json,
   if (state_->survey_actor_.depth() >= kMostWaiting)
     return done(api::refuse(429, "too many explanations are asked for: try again"));
   state_->survey_actor_.post([=, s = state_.get(), done = std::move(done)] {
-    done(explain_gang(s->catalogue_.state(true), key, json, wall_time()));
+    done(surveyed<std::string>(
+        [&] { return explain_gang(s->catalogue_.state(true), key, json, wall_time()); }));
   });
 }
 
