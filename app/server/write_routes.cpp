@@ -163,7 +163,7 @@ http::Response batch_response(const actors::Results& results,
 }
 
 template <class Render>
-void submit(Call& call, std::vector<Write> writes, Render render) {
+void submit(Call& call, std::vector<Write>&& writes, Render render) {
   call.service.write(
       std::move(writes), call.request.body.size(),
       [respond = call.respond, render = std::move(render)](actors::Results results) mutable {
