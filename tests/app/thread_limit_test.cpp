@@ -9,9 +9,9 @@ namespace tessera::app_test {
 namespace {
 
 /// Megabytes of addresses. A sanitizer takes terabytes of them for itself, so there is no limit
-/// under which such a program starts.
+/// under which such a program starts. Without one, the program and its libraries take 50.
 const std::vector<int> kLimits =
-    test::kSanitized ? std::vector<int>() : std::vector<int>{40, 55, 70, 85};
+    test::kSanitized ? std::vector<int>() : std::vector<int>{55, 62, 70, 85};
 
 TEST(ThreadLimit, SimulateSaysSoAndEnds) {
   const Scratch scratch;
