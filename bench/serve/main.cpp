@@ -246,7 +246,7 @@ int main(int argc, char** argv) {
   if (argc < 3) {
     std::fputs(
         "usage: serve_bench TESSERA FOLDER [throughput latency http recovery large-nodes changes "
-        "months]\n",
+        "days months]\n",
         stderr);
     return 2;
   }
