@@ -65,6 +65,14 @@ const std::vector<Family>& families() {
   return kTable;
 }
 
+std::vector<const NodeRecord*> usable_nodes(std::span<const NodeRecord> nodes) {
+  std::vector<const NodeRecord*> usable;
+  for (const NodeRecord& node : nodes) {
+    if (node.usable()) usable.push_back(&node);
+  }
+  return usable;
+}
+
 /// How many nodes carry at least one of the labels. A label that no node has is not interned, so
 /// Symbol::find() does not know it.
 std::size_t count_with_any(const std::vector<const NodeRecord*>& nodes,
@@ -208,10 +216,7 @@ void add_notes(DerivedTopology& derived, const FamilyChoice& choice,
 }  // namespace
 
 Result<DerivedTopology> derive_topology(std::span<const NodeRecord> nodes) {
-  std::vector<const NodeRecord*> usable;
-  for (const NodeRecord& node : nodes) {
-    if (node.usable()) usable.push_back(&node);
-  }
+  const std::vector<const NodeRecord*> usable = usable_nodes(nodes);
   const FamilyChoice choice = choose_family(usable);
   const Result<std::vector<Symbol>> labels = level_labels(usable, nodes, choice.family);
   if (!labels) return tl::unexpected(labels.error());
@@ -227,6 +232,11 @@ Result<DerivedTopology> derive_topology(std::span<const NodeRecord> nodes) {
   sort_out_nodes(derived, nodes);
   add_notes(derived, choice, nodes);
   return derived;
+}
+
+bool derives_from_keys(std::span<const NodeRecord> nodes) {
+  const FamilyChoice choice = choose_family(usable_nodes(nodes));
+  return choice.family == nullptr || (choice.family->ordered && choice.passed_over.empty());
 }
 
 std::string default_alias(std::string_view label) {

@@ -30,6 +30,10 @@ struct DerivedTopology {
 /// Only usable nodes decide. kConflict if the labels of a family without a known order cross.
 Result<DerivedTopology> derive_topology(std::span<const NodeRecord> nodes);
 
+/// True if only the keys of labels decide what derive_topology() makes of these nodes: not their
+/// values, and not how many nodes have the same keys.
+bool derives_from_keys(std::span<const NodeRecord> nodes);
+
 /// The usual word for a well-known label ("rack", "block", "zone"), or an empty text.
 std::string default_alias(std::string_view label);
 

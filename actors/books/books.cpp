@@ -64,6 +64,7 @@ bool has_domains(const Admission& admission) {
 void Books::count_pods(const std::map<std::pair<std::string, std::string>, PodRecord>& pods,
                        const std::unordered_map<GangId, Admitted>& live, config::PodUsage rule,
                        Accounting& accounting) {
+  if (pods.empty()) return;
   HoldersByKey assigned, holders;
   for (const auto& [gang, admitted] : live) {
     if (has_domains(*admitted.admission)) {

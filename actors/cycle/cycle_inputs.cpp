@@ -84,14 +84,18 @@ void Cycle::take_time(const Advance& input) {
 
 /// All waiting gangs enter the new queues. All gangs that hold something keep it.
 void Cycle::redefine(const Redefine& input) {
-  definitions_ = std::make_shared<const Definitions>(input.definitions);
+  const auto old =
+      std::exchange(definitions_, std::make_shared<const Definitions>(input.definitions));
+  const bool same_queues = std::equal(
+      old->queues.begin(), old->queues.end(), definitions_->queues.begin(),
+      definitions_->queues.end(), [](const auto* a, const auto* b) { return a->name == b->name; });
   next_.definitions = definitions_;
   next_.new_books = next_.new_books || !input.same_books;
   tracks_.reset(definitions_);
   rounds_.take_blocked();
   outside_.clear();
   ports_->replace_queues(definitions_);
-  for (const GangId id : gangs_.ids()) {
+  for (const GangId id : same_queues ? gangs_.unsatisfied() : gangs_.ids()) {
     const Gang& gang = *gangs_.find(id);
     if (gang.live()) {
       gangs_.put_in_queue(id, queue_of(*gang.admission));

@@ -353,6 +353,15 @@ std::vector<GangId> GangTable::ids() const {
   return ids;
 }
 
+std::vector<GangId> GangTable::unsatisfied() const {
+  std::vector<GangId> ids;
+  for (const auto& [id, gang] : gangs_) {
+    if (!gang.live() || gang.grows) ids.push_back(id);
+  }
+  std::sort(ids.begin(), ids.end());
+  return ids;
+}
+
 std::uint64_t GangTable::hash() const {
   std::uint64_t sum = text_hash(std::to_string(now_));
   for (const auto& [id, gang] : gangs_) {

@@ -116,6 +116,8 @@ class GangTable {
   void put_in_queue(GangId id, std::uint32_t queue);
   /// Ascending.
   std::vector<GangId> ids() const;
+  /// The same for those that hold nothing, or grow.
+  std::vector<GangId> unsatisfied() const;
   /// A hash of the phase and the times of all gangs. Background searches do not count.
   std::uint64_t hash() const;
 

@@ -27,7 +27,7 @@ bool PlannerState::follow(const PlanRequest& request) {
   stranded_.clear();
   if (changes_nodes(request.updates) || (request.definitions && in_place)) end_searches();
   if (request.definitions) definitions_ = request.definitions;
-  note_stranded(request.updates);
+  if (options_.evicts_stranded) note_stranded(request.updates);
   for (const Input& update : request.updates) in_place = follow(update) && in_place;
   if (!in_place) {
     end_searches();

@@ -15,6 +15,7 @@
 #include "actors/scheduler/setup.h"
 #include "actors/store/row.h"
 #include "ingest/api/item.h"
+#include "ingest/live/cluster_objects.h"
 
 namespace tessera::actors {
 
@@ -40,7 +41,8 @@ struct Commit {
   bool tells_events = false;      // they are effects too
 
   // For explanations.
-  std::vector<core::Input> inputs;  // of nodes and pods
+  live::Nodes nodes;              // null: it is gone
+  std::vector<core::Input> pods;  // PodUpdate and PodDelete
   /// Gangs that run without a Workload, by key. Null: it is no such gang any more.
   std::vector<std::pair<std::string, live::GangPtr>> unshown;
   std::shared_ptr<const Basis> basis;  // null: as before

@@ -2,7 +2,6 @@
 #include "actors/scheduler/engine_feed.h"
 
 #include <algorithm>
-#include <map>
 #include <memory>
 #include <set>
 
@@ -46,7 +45,7 @@ EngineFeed::EngineFeed(live::LiveObjects& objects, const MakeEngine& make, const
       gangs_(objects.gangs()),
       orders_by_eviction_(setup.limits.pods_ready && setup.limits.pods_ready->orders_by_eviction) {
   const std::shared_ptr<core::Inventory> state = definitions();
-  state->nodes = objects.cluster().nodes();
+  state->nodes = live::records_of(objects.cluster().nodes());
   for (const auto& [key, entry] : objects.entries()) {
     if (entry.pod) state->pods.push_back(*entry.pod);
   }
@@ -54,11 +53,13 @@ EngineFeed::EngineFeed(live::LiveObjects& objects, const MakeEngine& make, const
   state->workloads.reserve(state->workloads.size() + gangs_.all().size());
   ids_.reserve(gangs_.all().size());
   keys_.reserve(gangs_.all().size());
-  for (const auto& [key, gang] :
-       std::map<std::string_view, live::GangPtr>(gangs_.all().begin(), gangs_.all().end())) {
+  std::vector<std::pair<std::string, live::GangPtr>> by_key(gangs_.all().begin(),
+                                                            gangs_.all().end());
+  std::sort(by_key.begin(), by_key.end());
+  for (const auto& [key, gang] : by_key) {
     const bool held = gang->admission && !gang->evicting;
     if (held || (!gang->admission && gang->workload->gang.has_exclusive_group()))
-      state->workloads.push_back(*live::engine_form(*gang));
+      state->workloads.push_back(live::engine_workload(*gang));
     if (!held && in_engine(gang))
       submits.emplace_back(core::Submit{live::engine_form(*gang), core::kNoGang, gang->evicting});
   }
@@ -147,9 +148,7 @@ void EngineFeed::tell_unevaluated(bool all, std::int64_t now) {
                entry.stands ? "" : entry.detail, entry.queue != nullptr ? entry.queue->name : "");
   };
   if (all || sweeps) {
-    for (const auto& [key, gang] : gangs_.all()) {
-      if (gang->waits()) tell(key, gang);
-    }
+    for (const live::GangPtr& gang : gangs_.unadmitted()) tell(gang->workload->key(), gang);
   } else {
     for (const auto& [key, before] : gangs_.touched()) tell(key, gangs_.find(key));
   }

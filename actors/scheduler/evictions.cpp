@@ -6,13 +6,17 @@
 namespace tessera::actors {
 namespace {
 
+void evict(live::GangBook& gangs, const std::string& key, core::EvictionReason reason) {
+  if (gangs.find(key)->evicting) return;
+  core::ServedGang& evicted = gangs.edit(key);
+  evicted.evicting = true;
+  evicted.eviction = reason;
+}
+
 template <class Test>
 void evict_if(live::GangBook& gangs, core::EvictionReason reason, Test test) {
   for (const auto& [key, gang] : gangs.all()) {
-    if (!gang->admission || gang->evicting || !test(*gang)) continue;
-    core::ServedGang& evicted = gangs.edit(key);
-    evicted.evicting = true;
-    evicted.eviction = reason;
+    if (gang->admission && test(*gang)) evict(gangs, key, reason);
   }
 }
 
@@ -20,15 +24,8 @@ void evict_if(live::GangBook& gangs, core::EvictionReason reason, Test test) {
 
 void evict_from_hosts(const std::unordered_set<topology::Symbol>& hosts, live::GangBook& gangs) {
   if (hosts.empty()) return;
-  evict_if(gangs, core::EvictionReason::kNodeFailures, [&](const core::ServedGang& gang) {
-    for (const core::PodSetAssignment& pod_set : gang.admission->pod_sets) {
-      if (pod_set.levels.empty() || pod_set.levels.back() != topology::hostname_label()) continue;
-      for (const auto domain : pod_set.domains) {
-        if (hosts.contains(domain.values.back())) return true;
-      }
-    }
-    return false;
-  });
+  for (const std::string& key : gangs.on_hosts(hosts))
+    evict(gangs, key, core::EvictionReason::kNodeFailures);
 }
 
 void evict_from_drained_queues(const core::Inventory& definitions, live::GangBook& gangs) {

@@ -13,7 +13,7 @@ constexpr std::string_view kHeadKey = R"({"head":)", kObjectKey = R"(,"object":)
 
 }  // namespace
 
-std::string object_row_text(const live::Change& change, const live::LiveObjects::Entry* entry) {
+std::string object_row_text(const live::Change& change, const live::LiveObjects::Saved* entry) {
   const live::Object& object = *change.object;
   core::StoredObject head{
       object.api_version, object.kind->kind, object.namespace_name,

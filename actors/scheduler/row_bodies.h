@@ -15,12 +15,12 @@ namespace tessera::actors {
 
 struct ObjectRow {
   live::Change change;
-  live::LiveObjects::Entry entry = {};  // in a snapshot: what the object was read as
+  live::LiveObjects::Saved entry = {};  // in a snapshot: what the object was read as
 };
 
 /// `entry`: for a snapshot.
 std::string object_row_text(const live::Change& change,
-                            const live::LiveObjects::Entry* entry = nullptr);
+                            const live::LiveObjects::Saved* entry = nullptr);
 Result<ObjectRow> read_object_row(std::string_view text);
 
 bool holds_object(const Row& row);

@@ -93,11 +93,20 @@ api::Answer<api::Written> Scheduler::write(api::Write request, std::int64_t now,
     } else {  // its status is known at the end of the turn
       workloads_.insert(object.namespace_name + "/" + object.name);
     }
-    only_new_nodes_ = only_new_nodes_ && object.kind->part == live::ApiKind::Part::kNode &&
-                      checked->written.result == api::Written::Result::kCreated;
+    if (!is_new_node(object, checked->written.result)) only_new_nodes_ = false;
     objects_.take(change, std::exchange(checked->probe, {}));
   }
   return std::move(checked->written);
+}
+
+/// An engine keeps the place of a deleted node until it is made anew for another node.
+bool Scheduler::is_new_node(const live::Object& object, api::Written::Result result) {
+  if (object.kind->part != live::ApiKind::Part::kNode) return false;
+  if (result == api::Written::Result::kDeleted) deleted_nodes_.insert(object.name);
+  if (result != api::Written::Result::kCreated || deleted_nodes_.erase(object.name) > 0)
+    return false;
+  deleted_nodes_.clear();
+  return true;
 }
 
 void Scheduler::acknowledge(std::uint64_t effect, std::int64_t now) {
@@ -148,13 +157,16 @@ void Scheduler::turn() {
   if (nodes > nodes_before && nodes >= kManyNodes) nodes_due_ = now_ + nodes * kNanosecondsANode;
   only_new_nodes_ = true;
   if (derived.restarts) feed_ = nullptr;
-  evict_from_hosts(derived.lost_hosts, objects_.gangs());
+  const live::ClusterChanges& cluster = derived.cluster;
+  evict_from_hosts(cluster.lost_hosts, objects_.gangs());
+  if (cluster.definitions)
+    evict_from_drained_queues(*cluster.definitions->definitions, objects_.gangs());
+  for (const auto& [name, node] : cluster.nodes)
+    commit_.nodes.insert_or_assign(commit_.nodes.end(), name, node);
   for (const core::Input& input : derived.inputs) {
-    if (const auto* redefine = std::get_if<core::Redefine>(&input)) {
-      evict_from_drained_queues(*redefine->definitions, objects_.gangs());
-    } else {
-      commit_.inputs.push_back(input);
-    }
+    if (std::holds_alternative<core::PodUpdate>(input) ||
+        std::holds_alternative<core::PodDelete>(input))
+      commit_.pods.push_back(input);
   }
   if (feed_) {
     feed_->follow(std::move(derived.inputs), now_);
@@ -216,7 +228,7 @@ void Scheduler::note_gang(const live::GangPtr& before, const live::GangPtr& afte
 Snapshot Scheduler::snapshot() {
   Snapshot out{{seq_, turns_, now_, "settings", setup_.row_body(*settings_)}};
   out.entries.reserve(objects_.entries().size());
-  for (const auto& [key, entry] : objects_.entries()) out.entries.push_back(entry);
+  for (const auto& [key, entry] : objects_.entries()) out.entries.push_back({entry, entry.ties()});
   for (const auto& [key, gang] : objects_.gangs().all()) out.gangs.push_back(gang);
   for (const auto& [id, effect] : effects_) out.effects.push_back(effect);
   return out;

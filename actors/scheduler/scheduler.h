@@ -59,13 +59,14 @@ class Scheduler {
   struct ReadRow;
 
   void add_row(std::string_view kind, std::string body);
+  bool is_new_node(const live::Object& object, api::Written::Result result);
   void end_turn();
   void turn();
   void write_gangs();
   void note_gang(const live::GangPtr& before, const live::GangPtr& after, std::uint64_t seq);
   void show_workload(const std::string& key, std::uint64_t seq);
   Result<void> configure(Setup setup);
-  static ReadRow read_row(const Row& row, bool of_snapshot);
+  static ReadRow read_row(const Row& row, bool of_snapshot, live::FamilyReader* reader);
   Result<void> apply(const Row& row, ReadRow read, bool of_snapshot);
   Result<void> apply_boundary(const Row& row, bool of_snapshot);
 
@@ -86,6 +87,7 @@ class Scheduler {
   std::set<std::string> workloads_;     // keys of stored Workloads that this turn has changed
   bool only_new_nodes_ = true;          // nothing else has changed in this turn
   std::int64_t nodes_due_ = 0;
+  std::set<std::string> deleted_nodes_;
 };
 
 }  // namespace tessera::actors

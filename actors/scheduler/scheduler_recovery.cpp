@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // How Scheduler reads rows: to recover, or to decide again.
 #include <algorithm>
+#include <deque>
 #include <future>
 #include <memory>
 #include <utility>
@@ -16,24 +17,32 @@ tl::unexpected<Error> fault_in(const Row& row, const Error& error) {
               "row " + std::to_string(row.seq) + " (" + row.kind + "): " + error.text());
 }
 
+live::Probe probe_of(const live::Change& change, live::FamilyReader& reader) {
+  if (change.deleted || change.edit ||
+      change.object->kind->part == live::ApiKind::Part::kDefinition)
+    return {};
+  return reader.probe(*change.object, false);
+}
+
 }  // namespace
 
 /// The part of a row's work that needs no other row.
 struct Scheduler::ReadRow {
   Result<ObjectRow> object;
   Result<core::ServedGang> gang;
-  std::optional<topology::NodeRecord> node;
+  std::optional<live::Probe> probe;
   std::uint64_t hash = 0;
 };
 
-Scheduler::ReadRow Scheduler::read_row(const Row& row, bool of_snapshot) {
+/// `reader`: null: apply() reads the object.
+Scheduler::ReadRow Scheduler::read_row(const Row& row, bool of_snapshot,
+                                       live::FamilyReader* reader) {
   ReadRow out;
   if (of_snapshot) out.hash = snapshot_hash(row);
   if (holds_gang(row)) out.gang = read_gang_row(row.body);
   if (!holds_object(row) || !(out.object = read_object_row(row.body))) return out;
   const live::Change& change = out.object->change;
-  if (change.object->kind->part == live::ApiKind::Part::kNode && !change.deleted && !of_snapshot)
-    out.node = live::probe_alone(*change.object, false).node;
+  if (!of_snapshot && reader != nullptr) out.probe = probe_of(change, *reader);
   return out;
 }
 
@@ -62,12 +71,16 @@ Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
     return read_effect_row(row.body).map([&](const LifeEvent& each) { effects_[each.id] = each; });
   if (holds_gang(row)) {
     if (!read.gang) return fail(read.gang.error());
+    if (of_snapshot) {  // nothing has happened to it
+      const live::GangPtr gang = gangs.restore(*std::move(read.gang));
+      note_gang(gang, gang, seq_);
+      return {};
+    }
     const std::string key = read.gang->workload->key();
     gangs.put(*std::move(read.gang));
     const live::GangPtr &before = gangs.touched().at(key), after = gangs.find(key);
     const bool same = before && before->workload->uid == after->workload->uid;
-    // A gang of a snapshot is as it was: nothing has happened to it.
-    note_gang(of_snapshot ? after : same ? before : nullptr, after, seq_);
+    note_gang(same ? before : nullptr, after, seq_);
   } else if (row.kind == "end") {
     const std::string key = only_value(row);
     gangs.erase(key);
@@ -85,32 +98,38 @@ Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
     objects_.restore(std::move(read.object->entry));
   } else {
     const live::Change& change = read.object->change;
-    live::Probe probe;
-    if (change.object->kind->part == live::ApiKind::Part::kMember && !change.deleted &&
-        !change.edit)
-      probe = objects_.cluster().reader().probe(*change.object, false);
-    probe.node = std::move(read.node);
-    objects_.take(change, std::move(probe));
+    objects_.take(change, read.probe ? *std::move(read.probe)
+                                     : probe_of(change, objects_.cluster().reader()));
   }
   return {};
 }
 
+/// Other threads read the next rows while this one applies.
 Result<void> Scheduler::recover(const Rows& rows, bool of_snapshot) {
-  constexpr std::size_t kRowsAtOnce = 128;
-  const auto read_from = [&](std::size_t first) {
+  constexpr std::size_t kRowsAtOnce = 400, kThreads = 2;
+  struct Part {
+    std::shared_ptr<const core::Inventory> definitions;  // that its objects were read with
+    std::future<std::vector<ReadRow>> rows;
+  };
+  const auto read_from = [&](std::size_t first, const std::shared_ptr<live::FamilyReader>& reader) {
     std::vector<ReadRow> read;
+    read.reserve(kRowsAtOnce);
     for (std::size_t i = first; i < std::min(rows.size(), first + kRowsAtOnce); ++i)
-      read.push_back(read_row(rows[i], of_snapshot));
+      read.push_back(read_row(rows[i], of_snapshot, reader.get()));
     return read;
   };
-  // Another thread reads the next rows while this one applies.
-  std::future<std::vector<ReadRow>> next = std::async(std::launch::deferred, read_from, 0);
-  for (std::size_t i = 0; i < rows.size();) {
-    std::vector<ReadRow> read = next.get();
-    if (i + read.size() < rows.size())
-      next = std::async(std::launch::async, read_from, i + read.size());
-    for (ReadRow& each : read) {
-      const Row& row = rows[i++];
+  live::ClusterObjects& cluster = objects_.cluster();
+  std::deque<Part> parts;
+  for (std::size_t applied = 0, begun = 0; applied < rows.size(); parts.pop_front()) {
+    for (; begun < rows.size() && parts.size() <= kThreads; begun += kRowsAtOnce) {
+      parts.push_back(
+          {cluster.definitions(),
+           std::async(begun == 0 ? std::launch::deferred : std::launch::async, read_from, begun,
+                      of_snapshot ? nullptr : cluster.reader().twin())});
+    }
+    for (ReadRow& each : parts.front().rows.get()) {
+      if (parts.front().definitions != cluster.definitions()) each.probe.reset();
+      const Row& row = rows[applied++];
       if (const Result<void> done = apply(row, std::move(each), of_snapshot); !done)
         return fault_in(row, done.error());
     }
@@ -127,7 +146,7 @@ Result<Commit> Scheduler::repeat(const Row& row, const Setup& other) {
     done = configure(std::move(setup));
     if (!done) return fail(done.error());
   } else if (holds_object(row)) {
-    done = apply(row, read_row(row, false), false);
+    done = apply(row, read_row(row, false, nullptr), false);
   } else if (row.kind == "advance") {
     seq_ = row.seq - 1;
     turns_ = row.cycle - 1;
@@ -144,6 +163,7 @@ Commit Scheduler::everything() {
   out.seq = seq_;
   out.settled = false;
   out.tells_events = true;
+  out.items.reserve(objects_.entries().size() + objects_.gangs().all().size());
   for (const auto& [id, effect] : effects_) out.events.push_back(effect);
   const auto show = [&](api::Item item) {
     const std::uint64_t version = item.version();
@@ -154,14 +174,13 @@ Commit Scheduler::everything() {
     show(object.kind->is_workload()
              ? api::find_item(objects_, *object.kind, object.namespace_name, object.name)
              : api::Item{entry.object});
-    if (entry.pod) out.inputs.emplace_back(core::PodUpdate{*entry.pod});
+    if (entry.pod) out.pods.emplace_back(core::PodUpdate{*entry.pod});
   }
   for (const auto& [key, gang] : objects_.gangs().all()) {
     if (!gang->stored && gang->shown()) show({nullptr, gang});
     if (gang->runs && !gang->shown()) out.unshown.emplace_back(key, gang);
   }
-  for (const topology::NodeRecord& node : objects_.cluster().nodes())
-    out.inputs.emplace_back(core::NodeUpdate{node});
+  out.nodes = objects_.cluster().nodes();
   if (settings_)
     out.basis = std::make_shared<Basis>(Basis{setup_, settings_, objects_.cluster().definitions()});
   return out;

@@ -35,6 +35,7 @@ EngineSetup::EngineSetup(const config::Settings& settings, const config::Profile
     : actor_threads(settings.actor_threads) {
   options.profile = profile;
   options.live = true;
+  options.evicts_stranded = false;  // evict_from_hosts() does
   options.shard_level = settings.shard_level;
   options.solver_threads = settings.solver_threads;
   limits.inputs = SIZE_MAX;

@@ -17,7 +17,7 @@ namespace tessera::actors {
 
 struct Snapshot {
   Row head;  // the row `settings`; all rows get its number, turn and time
-  std::vector<live::LiveObjects::Entry> entries = {};
+  std::vector<live::LiveObjects::Saved> entries = {};
   std::vector<live::GangPtr> gangs = {};
   std::vector<LifeEvent> effects = {};  // not acknowledged
   std::size_t given = 0;                // rows so far

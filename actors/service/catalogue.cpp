@@ -40,7 +40,11 @@ void Catalogue::take(Commit& commit, std::size_t most_events) {
   if (!first_) first_ = commit.seq;
   for (std::size_t i = 0; i < hashes.size(); ++i)
     take(commit.items[i], hashes[i], commit.items[i].version > *first_);
-  for (core::Input& input : commit.inputs) take(input);
+  for (const auto& [name, node] : commit.nodes) {
+    const auto at = nodes_.insert_or_assign(nodes_.end(), name, node);
+    if (!node) nodes_.erase(at);
+  }
+  for (core::Input& input : commit.pods) take(input);
   for (const auto& [key, gang] : commit.unshown) {
     unshown_.erase(key);
     if (gang) unshown_.emplace(key, gang);
@@ -75,12 +79,7 @@ void Catalogue::take(ItemChange& change, std::uint64_t hash, bool makes_event) {
 }
 
 void Catalogue::take(core::Input& input) {
-  if (auto* node = std::get_if<core::NodeUpdate>(&input)) {
-    const std::string_view name = node->record.name.view();
-    nodes_[name] = std::make_shared<topology::NodeRecord>(std::move(node->record));
-  } else if (const auto* gone = std::get_if<core::NodeDelete>(&input)) {
-    nodes_.erase(gone->name.view());
-  } else if (auto* pod = std::get_if<core::PodUpdate>(&input)) {
+  if (auto* pod = std::get_if<core::PodUpdate>(&input)) {
     auto& kept = pods_[position(pod->record.namespace_name, pod->record.name)];
     kept = std::make_shared<core::PodRecord>(std::move(pod->record));
   } else if (const auto* ended = std::get_if<core::PodDelete>(&input)) {

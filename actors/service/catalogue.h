@@ -23,7 +23,7 @@ struct ClusterState {
   std::uint64_t seq = 0;
   std::shared_ptr<const Basis> basis;
   std::vector<live::GangPtr> gangs;
-  std::vector<std::shared_ptr<const topology::NodeRecord>> nodes = {};  // by name
+  std::vector<live::NodePtr> nodes = {};  // by name
   std::vector<std::shared_ptr<const core::PodRecord>> pods = {};
 };
 
@@ -54,7 +54,7 @@ class Catalogue {
     std::shared_ptr<const Basis> basis;
   };
 
-  /// The first commit is what recovery found: it makes no events. Takes its inputs apart.
+  /// The first commit is what recovery found: it makes no events. Takes its pods apart.
   void take(Commit& commit, std::size_t most_events);
 
   Mark mark() const;
@@ -95,7 +95,7 @@ class Catalogue {
   std::map<const live::ApiKind*, Shelf> shelves_;
   std::deque<Shelf*> order_;  // of all events
   std::size_t event_bytes_ = 0;
-  std::map<std::string_view, std::shared_ptr<const topology::NodeRecord>> nodes_;
+  live::Nodes nodes_;
   std::map<std::string, std::shared_ptr<const core::PodRecord>> pods_;
   std::map<std::string, live::GangPtr> unshown_;
 };

@@ -39,10 +39,12 @@ void Intake::take_snapshot(std::function<void(std::shared_ptr<Snapshot>)> done) 
 
 /// Recovery reads a row of the journal five times as slowly as one of a snapshot.
 bool Intake::is_due(std::int64_t now, Save save) {
-  constexpr std::size_t kManyRows = 20'000;
-  constexpr std::int64_t kLeastPause = 30 * config::kNanosPerSecond;
+  constexpr std::size_t kManyRows = 20'000, kSomeRows = 5000;
+  constexpr std::int64_t kLeastPause = 30 * config::kNanosPerSecond,
+                         kQuiet = config::kNanosPerSecond;
   if (save == Save::kNo || unsaved_ == 0) return false;
   if (save == Save::kIfChanged || now - saved_at_ >= settings_.snapshot_interval) return true;
+  if (unsaved_ >= kSomeRows && open_.empty() && now - written_at_ >= kQuiet) return true;
   live::LiveObjects& objects = scheduler_->objects();
   return unsaved_ >= kManyRows &&
          (now - saved_at_ >= kLeastPause ||
@@ -55,6 +57,7 @@ Parcel Intake::end_turn(std::int64_t now, Save save) {
   const bool saves = is_due(now, save);
   Parcel out{scheduler_->settle(now, saves || !want_snapshot_.empty())};
   unsaved_ += out.commit.rows.size();
+  if (!out.commit.rows.empty()) written_at_ = now;
   if (saves) {
     out.snapshot = std::make_shared<Snapshot>(scheduler_->snapshot());
     unsaved_ = 0;

@@ -45,7 +45,8 @@ class Intake {
   /// `done` gets the state at the end of this turn; null if that is not durable.
   void take_snapshot(std::function<void(std::shared_ptr<Snapshot>)> done);
 
-  /// kIfDue: after store.snapshotInterval, or earlier if many rows have come.
+  /// kIfDue: after store.snapshotInterval, or earlier if many rows have come, or some and then
+  /// none.
   enum class Save : std::uint8_t { kNo, kIfDue, kIfChanged };
   Parcel end_turn(std::int64_t now, Save save);
 
@@ -61,8 +62,9 @@ class Intake {
   bool started_ = false;
   std::vector<Open> open_;
   std::vector<std::function<void(std::shared_ptr<Snapshot>)>> want_snapshot_;
-  std::uint64_t unsaved_;      // rows since the last snapshot
-  std::int64_t saved_at_ = 0;  // or the start
+  std::uint64_t unsaved_;        // rows since the last snapshot
+  std::int64_t saved_at_ = 0;    // or the start
+  std::int64_t written_at_ = 0;  // the last row
 };
 
 }  // namespace tessera::actors

@@ -3,11 +3,9 @@
 
 #include <algorithm>
 #include <memory>
-#include <nlohmann/json.hpp>
 
 #include "actors/engine/engine.h"
 #include "ingest/encode/explanation_json.h"
-#include "ingest/encode/json_text.h"
 #include "ingest/live/gang_update.h"
 #include "ingest/text/explanation.h"
 #include "ingest/text/state_text.h"
@@ -23,7 +21,7 @@ core::Engine engine_of(const ClusterState& state, std::int64_t now) {
   for (const auto& pod : state.pods) inventory.pods.push_back(*pod);
   for (const live::GangPtr& gang : state.gangs) {
     core::WorkloadStatus& status =
-        inventory.workloads.emplace_back(*live::engine_form(*gang)).status;
+        inventory.workloads.emplace_back(live::engine_workload(*gang)).status;
     status.backs_off = status.backs_off || status.requeue_at > now;  // this engine has no clock
   }
   core::EngineOptions options;
@@ -37,17 +35,7 @@ std::string held_text(const core::Engine& engine, std::size_t position, bool jso
   const core::Workload& workload = engine.workload(position);
   const std::string message = encode::state_text(engine.inventory(), position, true);
   if (!json) return workload.origin.display() + " " + message + "\n";
-  nlohmann::ordered_json out;
-  out["apiVersion"] = "tessera.dev/v1alpha1";
-  out["kind"] = "Explanation";
-  out["workload"] = workload.key();
-  out["origin"] = workload.origin.display();
-  out["result"] = "Placed";
-  out["reason"] = core::reason_name(core::Reason::kNone);
-  out["profile"] = engine.profile().name;
-  if (workload.status.admission) out["clusterQueue"] = workload.status.admission->cluster_queue;
-  out["message"] = message;
-  return encode::json_line(out);
+  return encode::explanation_line(engine, position, message);
 }
 
 }  // namespace
@@ -66,7 +54,7 @@ api::Answer<std::string> explain_gang(const ClusterState& state, const std::stri
   for (const core::Decision& decision : engine.run(waiting)) {
     if (decision.workload != asked) continue;
     const core::Evidence evidence = engine.explain(decision, core::Depth::kRemedies);
-    return json ? encode::json_line(encode::explanation_json(engine, decision, evidence))
+    return json ? encode::explanation_line(engine, decision, evidence)
                 : encode::explanation_text(engine, decision, evidence,
                                            {.now_seconds = now / config::kNanosPerSecond});
   }

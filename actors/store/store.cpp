@@ -224,10 +224,13 @@ class Store::State {
     if (!chosen && (oldest > 1 || (oldest == 0 && found.damaged_snapshots > 0)))
       throw StoreFault{"no snapshot is whole, and the journal does not begin with row 1"};
     if (found.snapshot == 0) return;
+    std::string lines;
     for (Sql::Statement query(*sql_, parts_of(found.snapshot)); query.next();) {
       const std::optional<std::string> text = live::decompress(query.text(1));
       if (!text) throw StoreFault{"a snapshot cannot be unpacked"};
-      need(rows_of_lines(*text).and_then([&](const Rows& rows) { return take(rows, true); }));
+      if ((lines += *text).size() < kBytesAtOnce && query.number(2) == 0) continue;
+      need(rows_of_lines(lines).and_then([&](const Rows& rows) { return take(rows, true); }));
+      lines.clear();
     }
     last_ = {found.snapshot,
              sql_->ask("SELECT crc FROM journal WHERE seq = " + to_string(found.snapshot))};

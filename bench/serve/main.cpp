@@ -84,7 +84,7 @@ void latency(const Place& place) {
   constexpr int kRate = 1000, kSeconds = 30;
   InProcess rig(place.folder);
   rig.load(kNodes, kLive);
-  std::this_thread::sleep_for(std::chrono::seconds(5));  // the snapshot of the load
+  std::this_thread::sleep_for(std::chrono::seconds(8));  // the snapshot of the load
   rig.take_commits();
   std::vector<double> waits;
   const double began = seconds_now();
@@ -175,15 +175,22 @@ void changes(const Place& place) {
     }
     report("without its fsync: " + what, kMilli * quantile(times, 0.5), "ms");
   };
-  std::this_thread::sleep_for(std::chrono::seconds(5));
-  measure("a pod of an admitted gang", [&](int i) {
-    const auto gang = rig.service()
-                          .catalogue()
-                          .find(live::workload_kind(), "default", "job-j" + std::to_string(i))
-                          .gang;
-    return writes_of(pod_text(static_cast<std::uint64_t>(i),
-                              gang->admission->pod_sets[0].domains[0].values.back().str()));
-  });
+  std::this_thread::sleep_for(std::chrono::seconds(8));  // the snapshot of the load
+  std::uint64_t job = 0;
+  for (const int count : {1, 1000}) {
+    measure(count == 1 ? "a pod of an admitted gang" : "1,000 of them in a batch", [&](int) {
+      std::string text;
+      for (int i = 0; i < count; ++i, ++job) {
+        const auto gang = rig.service()
+                              .catalogue()
+                              .find(live::workload_kind(), "default", "job-j" + std::to_string(job))
+                              .gang;
+        text += pod_text(job, gang->admission->pod_sets[0].domains[0].values.back().str());
+      }
+      return writes_of(text);
+    });
+  }
+  std::this_thread::sleep_for(std::chrono::seconds(8));  // the snapshot of these pods
   measure("a heartbeat of a node", [](int i) { return writes_of(node_text(i, 1)); });
   measure("a LocalQueue", [](int i) {
     return writes_of(

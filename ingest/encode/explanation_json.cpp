@@ -6,6 +6,7 @@
 #include <span>
 
 #include "ingest/encode/assignment_json.h"
+#include "ingest/encode/json_text.h"
 #include "ingest/encode/placed_assignment.h"
 #include "ingest/encode/pod_set_json.h"
 #include "ingest/text/binding_text.h"
@@ -144,10 +145,7 @@ void add_evidence(const ClusterView& cluster, const Decision& decision, const Ev
   out["tried"] = std::move(tried);
 }
 
-}  // namespace
-
-Json explanation_json(const ClusterView& cluster, const Decision& decision,
-                      const Evidence& evidence, std::size_t most_listed) {
+Json explanation_head(const ClusterView& cluster, const Decision& decision) {
   const core::Workload& workload = cluster.workload(decision.workload);
   Json out{{"apiVersion", "tessera.dev/v1alpha1"},
            {"kind", "Explanation"},
@@ -157,6 +155,15 @@ Json explanation_json(const ClusterView& cluster, const Decision& decision,
            {"reason", core::reason_name(decision.reason)},
            {"profile", cluster.profile().name}};
   if (!decision.cluster_queue.empty()) out["clusterQueue"] = decision.cluster_queue;
+  return out;
+}
+
+}  // namespace
+
+Json explanation_json(const ClusterView& cluster, const Decision& decision,
+                      const Evidence& evidence, std::size_t most_listed) {
+  const core::Workload& workload = cluster.workload(decision.workload);
+  Json out = explanation_head(cluster, decision);
   if (!workload.not_honoured.empty()) out["notHonoured"] = workload.not_honoured;
   if (decision.outcome == core::Outcome::kPlaced) {
     for (std::size_t i = 0; i < decision.pod_sets.size(); ++i) {
@@ -181,6 +188,24 @@ Json explanation_json(const ClusterView& cluster, const Decision& decision,
   if (pod_set < workload.gang.pod_sets.size()) out["podSet"] = workload.gang.pod_sets[pod_set].name;
   add_evidence(cluster, decision, evidence, most_listed, out);
   return out;
+}
+
+std::string explanation_line(const ClusterView& cluster, const Decision& decision,
+                             const Evidence& evidence) {
+  return json_line(explanation_json(cluster, decision, evidence));
+}
+
+std::string explanation_line(const ClusterView& cluster, std::size_t workload,
+                             const std::string& message) {
+  Decision held;
+  held.workload = workload;
+  held.outcome = core::Outcome::kPlaced;
+  held.reason = core::Reason::kNone;
+  if (const auto& admission = cluster.workload(workload).status.admission)
+    held.cluster_queue = admission->cluster_queue;
+  Json out = explanation_head(cluster, held);
+  out["message"] = message;
+  return json_line(out);
 }
 
 }  // namespace tessera::encode

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <nlohmann/json_fwd.hpp>
+#include <string>
 
 #include "actors/explain/cluster_view.h"
 #include "actors/explain/evidence.h"
@@ -21,5 +22,11 @@ nlohmann::ordered_json explanation_json(const core::ClusterView& cluster,
                                         const core::Decision& decision,
                                         const core::Evidence& evidence,
                                         std::size_t most_listed = SIZE_MAX);
+/// The same as one line of text.
+std::string explanation_line(const core::ClusterView& cluster, const core::Decision& decision,
+                             const core::Evidence& evidence);
+/// The line of a workload that is not planned, since it runs or has finished.
+std::string explanation_line(const core::ClusterView& cluster, std::size_t workload,
+                             const std::string& message);
 
 }  // namespace tessera::encode

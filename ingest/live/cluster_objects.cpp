@@ -10,14 +10,14 @@
 
 #include "actors/records/text/record_text.h"
 #include "ingest/kinds/declared/resolution.h"
+#include "ingest/link/caps.h"
 #include "ingest/link/settle_definitions.h"
+#include "topology/derive.h"
 
 namespace tessera::live {
 namespace {
 
 using topology::NodeRecord;
-
-bool node_before(const NodeRecord& a, const NodeRecord& b) { return a.name.view() < b.name.view(); }
 
 bool same_node(const NodeRecord& a, const NodeRecord& b) {
   const auto parts = [](const NodeRecord& n) {
@@ -27,16 +27,16 @@ bool same_node(const NodeRecord& a, const NodeRecord& b) {
   return parts(a) == parts(b);
 }
 
-void add_differences(const std::vector<NodeRecord>& before, const std::vector<NodeRecord>& after,
-                     std::vector<core::Input>& inputs) {
-  for (const NodeRecord& node : before) {
-    if (!std::binary_search(after.begin(), after.end(), node, node_before))
-      inputs.emplace_back(core::NodeDelete{node.name});
+Nodes differences(const Nodes& before, const Nodes& after) {
+  Nodes changed;
+  for (const auto& [name, node] : before) {
+    if (!after.contains(name)) changed[name] = nullptr;
   }
-  for (const NodeRecord& node : after) {
-    const auto was = std::lower_bound(before.begin(), before.end(), node, node_before);
-    if (was == before.end() || !same_node(*was, node)) inputs.emplace_back(core::NodeUpdate{node});
+  for (const auto& [name, node] : after) {
+    const auto was = before.find(name);
+    if (was == before.end() || !same_node(*was->second, *node)) changed[name] = node;
   }
+  return changed;
 }
 
 /// Texts of the topologies, of all that the books are made of, and of everything.
@@ -56,6 +56,13 @@ std::array<std::string, 3> texts_of(const std::shared_ptr<const core::Inventory>
 
 }  // namespace
 
+std::vector<NodeRecord> records_of(const Nodes& nodes) {
+  std::vector<NodeRecord> records;
+  records.reserve(nodes.size());
+  for (const auto& [name, node] : nodes) records.push_back(*node);
+  return records;
+}
+
 ClusterObjects::ClusterObjects() {
   configure(std::make_shared<config::Settings>(config::built_in_settings()));
   reader_ = std::make_unique<FamilyReader>(read_, settings_);
@@ -66,7 +73,7 @@ void ClusterObjects::configure(std::shared_ptr<const config::Settings> settings)
   redefines_ = stale_.all = true;
 }
 
-void ClusterObjects::set_node(topology::Symbol name, std::optional<NodeRecord> record) {
+void ClusterObjects::set_node(topology::Symbol name, NodePtr record) {
   if (record) has_room_for(*record);
   changed_nodes_.insert_or_assign(changed_nodes_.end(), name, std::move(record));
 }
@@ -102,32 +109,34 @@ void ClusterObjects::set_definition(const Object& object, bool deleted) {
   }
 }
 
-void ClusterObjects::move_nodes(std::vector<core::Input>& inputs) {
-  std::vector<NodeRecord> added;
-  std::unordered_set<topology::Symbol> gone;
-  for (auto& [name, record] : std::exchange(changed_nodes_, {})) {
-    NodeRecord wanted;
-    wanted.name = name;
-    const auto at = std::lower_bound(nodes_.begin(), nodes_.end(), wanted, node_before);
-    const bool known = at != nodes_.end() && at->name == name;
-    if (record ? known && same_node(*at, *record) : !known) continue;
-    redefines_ = redefines_ || follows_nodes_ || !known || !record || at->labels != record->labels;
-    if (!record) {
-      gone.insert(name);
-      lost_hosts_.insert(at->labels.find(topology::hostname_label()).value_or(name));
-      inputs.emplace_back(core::NodeDelete{name});
-    } else {
-      inputs.emplace_back(core::NodeUpdate{*record});
-      (known ? *at : added.emplace_back()) = *std::move(record);
+void ClusterObjects::move_nodes(ClusterChanges& changes) {
+  changes.nodes = std::exchange(changed_nodes_, {});
+  for (auto each = changes.nodes.begin(); each != changes.nodes.end();) {
+    const auto& [name, record] = *each;
+    const auto at = nodes_.try_emplace(nodes_.end(), name);
+    const NodePtr old = std::exchange(at->second, record);
+    if (!record) nodes_.erase(at);
+    if (old && record ? same_node(*old, *record) : old == record) {
+      each = changes.nodes.erase(each);
+      continue;
     }
+    if (!record)
+      changes.lost_hosts.insert(old->labels.find(topology::hostname_label()).value_or(name));
+    if (!old || !record || old->labels != record->labels || old->usable() != record->usable()) {
+      const bool first = record && samples_.count(*record, 1);
+      const bool last = old && samples_.count(*old, -1);
+      redefines_ = redefines_ || first || last || needs_all_nodes_;
+    }
+    ++each;
   }
-  if (!gone.empty())
-    std::erase_if(nodes_, [&](const NodeRecord& node) { return gone.contains(node.name); });
-  std::move(added.begin(), added.end(), std::back_inserter(nodes_));
-  std::inplace_merge(nodes_.begin(), nodes_.end() - std::ssize(added), nodes_.end(), node_before);
+  if (!changes.nodes.empty() && (labelled_ || caps_flavors())) redefines_ = true;
 }
 
-void ClusterObjects::redefine(std::vector<core::Input>& inputs) {
+bool ClusterObjects::caps_flavors() const {
+  return read_.inventory.flavors.size() * nodes_.size() > ingest::Caps().flavor_nodes;
+}
+
+void ClusterObjects::redefine(bool labels_nodes, ClusterChanges& changes) {
   ingest::ReadContext context = read_;
   core::Inventory& inventory = context.inventory;
   inventory.has_queues = inventory.cluster_queues.size() + inventory.local_queues.size() +
@@ -135,41 +144,43 @@ void ClusterObjects::redefine(std::vector<core::Input>& inputs) {
                          0;
   inventory.has_flavors = !inventory.flavors.empty();
   const bool has_topology = inventory.topologies.size() + context.kai_topologies.size() > 0;
-  follows_nodes_ = labelled_ || (!has_topology && settings_->topologies.empty());
+  const bool derives = !has_topology && settings_->topologies.empty();
+  inventory.nodes = samples_.nodes();
+  needs_all_nodes_ =
+      labels_nodes || caps_flavors() || (derives && !derives_from_keys(inventory.nodes));
+  if (needs_all_nodes_) inventory.nodes = records_of(nodes_);
   settle_interfaces(context);
-  inventory.nodes.swap(labelled_ ? *labelled_ : nodes_);
   settle_definitions(context, *settings_, has_topology, false);
-  inventory.nodes.swap(labelled_ ? *labelled_ : nodes_);
+  labelled_ = labels_nodes ? std::optional(Nodes()) : std::nullopt;
+  for (NodeRecord& node : std::exchange(inventory.nodes, {})) {
+    const topology::Symbol name = node.name;
+    if (labelled_) (*labelled_)[name] = std::make_shared<NodeRecord>(std::move(node));
+  }
   faults_ = context.errors;
   const auto before = texts_of(definitions_);
   definitions_ = std::make_shared<core::Inventory>(inventory);
   const auto after = texts_of(definitions_);
   stale_.all = stale_.all || before[0] != after[0];
-  if (before[2] != after[2])
-    inputs.emplace_back(core::Redefine{definitions_, before[1] == after[1]});
+  if (before[2] != after[2]) changes.definitions = {definitions_, before[1] == after[1]};
   reader_ = std::make_unique<FamilyReader>(std::move(context), settings_);
   redefines_ = false;
 }
 
-Stale ClusterObjects::derive(std::vector<core::Input>& inputs) {
-  if (settled()) return {};
+ClusterChanges ClusterObjects::derive() {
+  ClusterChanges changes;
+  if (settled()) return changes;
   const bool labels_nodes =
       std::any_of(read_.references.begin(), read_.references.end(),
                   [](const ingest::JobObject& each) { return each.kind->prepare != nullptr; });
-  if (!labels_nodes && !labelled_) {
-    move_nodes(inputs);
-    if (redefines_) redefine(inputs);
-    return std::exchange(stale_, {});
+  if (labels_nodes && !labelled_) labelled_ = nodes_;
+  move_nodes(changes);
+  if (redefines_) {
+    const std::optional<Nodes> told = std::move(labelled_);
+    redefine(labels_nodes, changes);
+    if (told) changes.nodes = differences(*told, nodes());
   }
-  if (!labelled_) labelled_ = nodes_;
-  std::vector<core::Input> unlabelled;
-  move_nodes(unlabelled);
-  if (!redefines_) return {};
-  const std::vector<NodeRecord> before = *std::exchange(labelled_, std::nullopt);
-  if (labels_nodes) labelled_ = nodes_;
-  redefine(inputs);
-  add_differences(before, nodes(), inputs);
-  return std::exchange(stale_, {});
+  changes.stale = std::exchange(stale_, {});
+  return changes;
 }
 
 }  // namespace tessera::live

@@ -17,8 +17,14 @@
 
 #include "actors/records/input.h"
 #include "ingest/live/family_reader.h"
+#include "ingest/live/node_samples.h"
 
 namespace tessera::live {
+
+using NodePtr = std::shared_ptr<const topology::NodeRecord>;
+using Nodes = std::map<topology::Symbol, NodePtr, topology::ByText>;
+/// Copies, by name.
+std::vector<topology::NodeRecord> records_of(const Nodes& nodes);
 
 /// Which waiting gangs must be read anew.
 struct Stale {
@@ -29,43 +35,49 @@ struct Stale {
   bool any() const { return all || trees || !namespaces.empty(); }
 };
 
+/// What differs from the last derive().
+struct ClusterChanges {
+  Nodes nodes;                                      // null: it is gone
+  std::unordered_set<topology::Symbol> lost_hosts;  // hostnames of those that are gone
+  std::optional<core::Redefine> definitions;
+  Stale stale;
+};
+
 class ClusterObjects {
  public:
   ClusterObjects();
   void configure(std::shared_ptr<const config::Settings> settings);
 
-  /// Nothing: the node is gone.
-  void set_node(topology::Symbol name, std::optional<topology::NodeRecord> record);
+  /// Null: the node is gone.
+  void set_node(topology::Symbol name, NodePtr record);
   /// False if the node would bring one kind of resource too many.
   bool has_room_for(const topology::NodeRecord& record);
   void set_definition(const Object& object, bool deleted);
-  /// Appends NodeUpdate, NodeDelete and at most one Redefine.
-  Stale derive(std::vector<core::Input>& inputs);
-  /// Hostnames of the nodes that derive() has deleted since the last call.
-  std::unordered_set<topology::Symbol> take_lost_hosts() { return std::exchange(lost_hosts_, {}); }
+  ClusterChanges derive();
   bool settled() const { return changed_nodes_.empty() && !redefines_; }
 
   // As of the last derive().
   FamilyReader& reader() { return *reader_; }
-  const std::vector<topology::NodeRecord>& nodes() const { return labelled_ ? *labelled_ : nodes_; }
+  const Nodes& nodes() const { return labelled_ ? *labelled_ : nodes_; }
   const std::shared_ptr<const core::Inventory>& definitions() const { return definitions_; }
   /// What is wrong with the definitions together, such as a circle of queues.
   const std::vector<Error>& faults() const { return faults_; }
 
  private:
-  void move_nodes(std::vector<core::Input>& inputs);
-  void redefine(std::vector<core::Input>& inputs);
+  void move_nodes(ClusterChanges& changes);
+  bool caps_flavors() const;
+  void redefine(bool labels_nodes, ClusterChanges& changes);
 
   std::shared_ptr<const config::Settings> settings_;
-  std::vector<topology::NodeRecord> nodes_;                    // by name
-  std::optional<std::vector<topology::NodeRecord>> labelled_;  // by HyperNodes, if there are any
-  std::map<topology::Symbol, std::optional<topology::NodeRecord>, topology::ByText> changed_nodes_;
-  ingest::ReadContext read_;  // definitions as they were read
+  Nodes nodes_, changed_nodes_;
+  std::optional<Nodes> labelled_;  // by HyperNodes, if there are any
+  NodeSamples samples_;            // of nodes_
+  ingest::ReadContext read_;       // definitions as they were read
   std::map<decltype(ingest::Shelf::remove), std::vector<std::string>>
       keys_;  // of each list's records
-  bool redefines_ = false, follows_nodes_ = false;
+  bool redefines_ = false;
+  bool needs_all_nodes_ = false;  // the definitions were not settled on the samples
   Stale stale_;
-  std::unordered_set<topology::Symbol> lost_hosts_;
   std::unique_ptr<FamilyReader> reader_;
   std::shared_ptr<const core::Inventory> definitions_ = std::make_shared<core::Inventory>();
   std::vector<Error> faults_;

@@ -2,7 +2,7 @@
 #include "ingest/live/families.h"
 
 #include <algorithm>
-#include <unordered_set>
+#include <utility>
 
 #include "actors/capacity/state_hash.h"
 #include "ingest/groups/pod_groups.h"
@@ -44,37 +44,49 @@ Ties ties_of(const ingest::ObjectHeader& header) {
   return ties;
 }
 
+Ties Families::Member::ties() const {
+  Ties ties;
+  ties.reserve(links_.size());
+  for (const Link& link : links_) ties.push_back(link.tie);
+  return ties;
+}
+
 void Families::set_ties(Member& member, Ties ties) {
   std::sort(ties.begin(), ties.end());
   ties.erase(std::unique(ties.begin(), ties.end()), ties.end());
-  if (ties == member.ties) return;
-  auto& holders = holders_[member.is_pod ? 1 : 0];
-  for (const std::uint64_t tie : member.ties) {
-    const auto at = holders.find(tie);
-    at->second.erase(&member);
-    if (at->second.empty()) holders.erase(at);
+  if (std::equal(ties.begin(), ties.end(), member.links_.begin(), member.links_.end(),
+                 [](std::uint64_t tie, const Link& link) { return tie == link.tie; }))
+    return;
+  for (const Link& link : member.links_) {
+    *link.from = link.next;
+    if (link.next != nullptr) link.next->from = link.from;
+    if (*link.name == Name()) names_.erase(link.tie >> 1U);
   }
-  member.ties = std::move(ties);
-  for (const std::uint64_t tie : member.ties) holders[tie].insert(&member);
+  member.links_ = std::vector<Link>(ties.size());
+  for (std::size_t i = 0; i < ties.size(); ++i) {
+    Name& name = names_[ties[i] >> 1U];
+    Link*& first = name[(member.is_pod ? 2 : 0) + (ties[i] & 1U)];
+    Link& link = member.links_[i] = {ties[i], &member, &name, &first, first};
+    if (first != nullptr) first->from = &link.next;
+    first = &link;
+  }
 }
 
-std::vector<Families::Member*> Families::family(Member& start, bool pods) const {
+std::vector<Families::Member*> Families::family(Member& start, bool pods) {
+  const std::uint64_t walk = start.walk_ = ++walks_;
   std::vector<Member*> found{&start};
-  std::unordered_set<const void*> seen;  // members and holders
-  const auto visit = [&](std::uint64_t tie) {
-    for (std::size_t i = 0; i < (pods ? 2U : 1U); ++i) {
-      const auto at = holders_[i].find(tie);
-      if (at == holders_[i].end() || (at->second.size() > 1 && !seen.insert(&at->second).second))
-        continue;
-      for (Member* each : at->second) {
-        if (each != &start && seen.insert(each).second) found.push_back(each);
-      }
+  const auto visit = [&](Link* first) {
+    if (first == nullptr || std::exchange(first->walk, walk) == walk) return;
+    for (const Link* each = first; each != nullptr; each = each->next) {
+      if (std::exchange(each->member->walk_, walk) != walk) found.push_back(each->member);
     }
   };
   for (std::size_t next = 0; next < found.size();) {
-    for (const std::uint64_t tie : found[next++]->ties) {
-      visit(tie | 1U);
-      if ((tie & 1U) != 0) visit(tie - 1);
+    for (const Link& link : found[next++]->links_) {
+      for (std::size_t wanting = 0; wanting < (pods ? 4U : 2U); wanting += 2) {
+        visit((*link.name)[wanting + 1]);
+        if ((link.tie & 1U) != 0) visit((*link.name)[wanting]);
+      }
     }
   }
   return found;

@@ -9,7 +9,6 @@
 
 #include <array>
 #include <cstdint>
-#include <set>
 #include <unordered_map>
 #include <vector>
 
@@ -22,21 +21,44 @@ using Ties = std::vector<std::uint64_t>;
 Ties ties_of(const ingest::ObjectHeader& header);
 
 class Families {
+  struct Link;
+
  public:
-  struct Member {
-    Ties ties;
+  /// It stays where it is while it has ties.
+  class Member {
+   public:
+    Member() = default;
+    Member(const Member&) = delete;
+    Member& operator=(const Member&) = delete;
+
+    Ties ties() const;
     bool is_pod = false;
+
+   private:
+    friend class Families;
+    std::vector<Link> links_;  // by tie
+    std::uint64_t walk_ = 0;   // the last one that found it
   };
 
-  /// The member stays where it is while it has ties.
   void set_ties(Member& member, Ties ties);
   /// The family of `start`, in no order. Without `pods`: no pod but `start`.
-  std::vector<Member*> family(Member& start, bool pods) const;
+  std::vector<Member*> family(Member& start, bool pods);
 
  private:
-  using Holders = std::set<Member*>;
-  /// By tie: those that are no pods, and the pods.
-  std::array<std::unordered_map<std::uint64_t, Holders>, 2> holders_;
+  /// The first links of four lists: who wants it and who offers it, then the same for pods.
+  using Name = std::array<Link*, 4>;
+  /// One tie of one member, in a list of its name.
+  struct Link {
+    std::uint64_t tie = 0;
+    Member* member = nullptr;
+    Name* name = nullptr;
+    Link** from = nullptr;  // what points here
+    Link* next = nullptr;
+    std::uint64_t walk = 0;  // the last one that began here
+  };
+
+  std::unordered_map<std::uint64_t, Name> names_;  // by the tie without its lowest bit
+  std::uint64_t walks_ = 0;
 };
 
 }  // namespace tessera::live

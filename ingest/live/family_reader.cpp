@@ -118,6 +118,12 @@ FamilyReader::FamilyReader(ingest::ReadContext definitions,
     limits_[each.namespace_name].push_back(each);
 }
 
+std::shared_ptr<FamilyReader> FamilyReader::twin() const {
+  auto twin = std::make_shared<FamilyReader>(context_, settings_);
+  twin->limits_ = limits_;
+  return twin;
+}
+
 void FamilyReader::begin(const std::string& namespace_name) {
   context_.errors.clear();
   context_.warnings.clear();

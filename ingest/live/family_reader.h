@@ -2,7 +2,7 @@
 // FamilyReader: reads a few objects with the loader's readers, and links them against the present
 // definitions.
 //
-// One owner: LiveObjects. It keeps nothing of what it has read, and always reads the canonical
+// One owner. It keeps nothing of what it has read, and always reads the canonical
 // text: so an object is read alike when it comes and after a restart.
 #pragma once
 
@@ -64,6 +64,8 @@ class FamilyReader {
   FamilyReader(ingest::ReadContext definitions, std::shared_ptr<const config::Settings> settings);
   FamilyReader(const FamilyReader&) = delete;
   FamilyReader& operator=(const FamilyReader&) = delete;
+  /// One that reads alike, for another thread.
+  std::shared_ptr<FamilyReader> twin() const;
 
   /// `check`: also finds what only a request is refused for.
   Probe probe(const Object& object, bool check);

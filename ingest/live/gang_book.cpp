@@ -6,6 +6,21 @@
 #include <utility>
 
 namespace tessera::live {
+namespace {
+
+bool is_unadmitted(const GangPtr& gang) { return gang && !gang->admission && !gang->finished(); }
+
+std::vector<topology::Symbol> hosts_of(const GangPtr& gang) {
+  std::vector<topology::Symbol> hosts;
+  if (!gang || !gang->admission) return hosts;
+  for (const core::PodSetAssignment& pod_set : gang->admission->pod_sets) {
+    if (pod_set.levels.empty() || pod_set.levels.back() != topology::hostname_label()) continue;
+    for (const auto domain : pod_set.domains) hosts.push_back(domain.values.back());
+  }
+  return hosts;
+}
+
+}  // namespace
 
 void release(core::ServedGang& gang, std::int64_t now) {
   gang.admission = nullptr;
@@ -23,6 +38,64 @@ std::vector<std::string> GangBook::of_source(const std::string& source) const {
   const auto at = by_source_.find(source);
   if (at == by_source_.end()) return {};
   return {at->second.begin(), at->second.end()};
+}
+
+std::vector<GangPtr> GangBook::unadmitted() const {
+  std::vector<GangPtr> found;
+  for (const std::string& key : unadmitted_) {
+    if (!touched_.contains(key)) found.push_back(find(key));
+  }
+  for (const auto& [key, before] : touched_) {
+    if (GangPtr gang = find(key); is_unadmitted(gang)) found.push_back(std::move(gang));
+  }
+  return found;
+}
+
+std::set<std::string> GangBook::on_hosts(const std::unordered_set<topology::Symbol>& hosts) {
+  if (!by_host_) {
+    by_host_.emplace();
+    for (const auto& [key, gang] : gangs_) {
+      if (!touched_.contains(key)) index_hosts(key, nullptr, gang);
+    }
+    for (const auto& [key, before] : touched_) index_hosts(key, nullptr, before);
+  }
+  std::set<std::string> keys;
+  for (const topology::Symbol host : hosts) {
+    if (const auto at = by_host_->find(host); at != by_host_->end())
+      keys.insert(at->second.begin(), at->second.end());
+  }
+  for (const auto& [key, before] : touched_) {
+    keys.erase(key);
+    for (const topology::Symbol host : hosts_of(find(key))) {
+      if (hosts.contains(host)) keys.insert(key);
+    }
+  }
+  return keys;
+}
+
+void GangBook::index_hosts(const std::string& key, const GangPtr& before, const GangPtr& after) {
+  for (const topology::Symbol host : hosts_of(before)) {
+    std::set<std::string>& keys = (*by_host_)[host];
+    keys.erase(key);
+    if (keys.empty()) by_host_->erase(host);
+  }
+  for (const topology::Symbol host : hosts_of(after)) (*by_host_)[host].insert(key);
+}
+
+void GangBook::index(const std::string& key, const GangPtr& before, const GangPtr& after) {
+  if (is_unadmitted(before)) unadmitted_.erase(key);
+  if (is_unadmitted(after)) unadmitted_.insert(key);
+  if (by_host_ && !(before && after && before->admission == after->admission))
+    index_hosts(key, before, after);
+  if (after && after->admission && next_move(key) != Move::kNone) due_.insert(key);
+}
+
+GangPtr GangBook::restore(core::ServedGang gang) {
+  const std::string key = gang.workload->key();
+  by_source_[gang.source].insert(key);
+  GangPtr kept = gangs_[key] = std::make_shared<core::ServedGang>(std::move(gang));
+  index(key, nullptr, kept);
+  return kept;
 }
 
 void GangBook::put(core::ServedGang gang) {
@@ -96,9 +169,7 @@ std::vector<std::string> GangBook::move_on(std::int64_t now) {
 }
 
 void GangBook::end_turn() {
-  for (const auto& [key, before] : std::exchange(touched_, {})) {
-    if (next_move(key) != Move::kNone) due_.insert(key);
-  }
+  for (const auto& [key, before] : std::exchange(touched_, {})) index(key, before, find(key));
 }
 
 }  // namespace tessera::live

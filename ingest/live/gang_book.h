@@ -10,9 +10,11 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 #include "actors/records/served_gang.h"
@@ -31,7 +33,13 @@ class GangBook {
   const auto& all() const { return gangs_; }
   /// Keys of the gangs that were read from that object.
   std::vector<std::string> of_source(const std::string& source) const;
+  /// Those that hold nothing and have not finished, in no order.
+  std::vector<GangPtr> unadmitted() const;
+  /// Keys of the gangs whose admission names one of these hosts.
+  std::set<std::string> on_hosts(const std::unordered_set<topology::Symbol>& hosts);
 
+  /// A gang of a snapshot. It does not count as touched.
+  GangPtr restore(core::ServedGang gang);
   /// Adds or replaces a gang.
   void put(core::ServedGang gang);
   /// To change anything but its name and its source.
@@ -55,12 +63,17 @@ class GangBook {
     std::int64_t bound = 0, ready = 0;
   };
   Move next_move(const std::string& key) const;
+  void index(const std::string& key, const GangPtr& before, const GangPtr& after);
+  void index_hosts(const std::string& key, const GangPtr& before, const GangPtr& after);
 
   std::unordered_map<std::string, std::shared_ptr<core::ServedGang>> gangs_;
   std::unordered_map<std::string, std::set<std::string>> by_source_;
   std::unordered_map<std::string, Pods> pods_;
   std::map<std::string, GangPtr> touched_;
   std::set<std::string> due_;
+  // As of the last end_turn(). The second is made when it is first needed.
+  std::unordered_set<std::string> unadmitted_;
+  std::optional<std::unordered_map<topology::Symbol, std::set<std::string>>> by_host_;
 };
 
 }  // namespace tessera::live

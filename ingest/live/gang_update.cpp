@@ -108,12 +108,11 @@ std::shared_ptr<const core::GangEdits> edits_of(const Object& object, const core
   return edits;
 }
 
-std::shared_ptr<const core::Workload> engine_form(const core::ServedGang& gang) {
-  if (!gang.admission && gang.admissions == 0) return gang.workload;
-  auto out = std::make_shared<core::Workload>(*gang.workload);
-  core::WorkloadStatus& status = out->status;
-  out->active = out->active && !gang.deactivated;
-  out->created = std::max(out->created, gang.queued_at);
+core::Workload engine_workload(const core::ServedGang& gang) {
+  core::Workload out = *gang.workload;
+  core::WorkloadStatus& status = out.status;
+  out.active = out.active && !gang.deactivated;
+  out.created = std::max(out.created, gang.queued_at);
   status.requeues = std::max(status.requeues, gang.requeues);
   status.requeue_at = std::max(status.requeue_at, gang.requeue_at);
   if (!gang.admission) return out;
@@ -125,15 +124,20 @@ std::shared_ptr<const core::Workload> engine_form(const core::ServedGang& gang) 
   // Reclaimable pods use no quota (queues.md 4).
   for (const core::ReclaimablePods& pods : status.reclaimable) {
     const std::int64_t left = std::max<std::int64_t>(0, pods.asked - pods.count);
-    for (std::size_t i = 0; i < out->quota_requests.size(); ++i) {
-      if (out->gang.pod_sets[i].name != pods.pod_set) continue;
+    for (std::size_t i = 0; i < out.quota_requests.size(); ++i) {
+      if (out.gang.pod_sets[i].name != pods.pod_set) continue;
       for (core::PodSetAssignment& held : status.admission->pod_sets) {
         if (held.name == pods.pod_set && left < held.count)
-          held.usage = out->quota_requests[i].times(left);
+          held.usage = out.quota_requests[i].times(left);
       }
     }
   }
   return out;
+}
+
+std::shared_ptr<const core::Workload> engine_form(const core::ServedGang& gang) {
+  if (!gang.admission && gang.admissions == 0) return gang.workload;
+  return std::make_shared<core::Workload>(engine_workload(gang));
 }
 
 }  // namespace tessera::live

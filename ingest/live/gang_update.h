@@ -24,6 +24,8 @@ bool update_gang(core::ServedGang& gang, Linked::Gang read, Cause cause, std::in
 std::shared_ptr<const core::GangEdits> edits_of(const Object& object, const core::Workload& of);
 
 /// The gang as an engine takes it: with its admission, its back-off and its place in the queue.
+core::Workload engine_workload(const core::ServedGang& gang);
+/// The same, without a copy where nothing differs.
 std::shared_ptr<const core::Workload> engine_form(const core::ServedGang& gang);
 
 }  // namespace tessera::live

@@ -29,7 +29,7 @@ bool arrived_before(const Entry* a, const Entry* b) {
 
 }  // namespace
 
-LiveObjects::Family LiveObjects::family_of(Entry& entry, bool pods) const {
+LiveObjects::Family LiveObjects::family_of(Entry& entry, bool pods) {
   Family family;
   for (Families::Member* each : families_.family(entry, pods))
     family.push_back(static_cast<Entry*>(each));

@@ -49,8 +49,9 @@ void LiveObjects::take(const Change& change, Probe probe) {
   Entry& entry = store(object.key(), change.deleted ? nullptr : change.object);
   if (object.kind->part != ApiKind::Part::kMember) {
     if (object.kind->part == ApiKind::Part::kNode) {
-      entry.node = probe.node ? std::make_shared<topology::NodeRecord>(*probe.node) : nullptr;
-      cluster_.set_node(topology::Symbol(object.name), std::move(probe.node));
+      entry.node =
+          probe.node ? std::make_shared<topology::NodeRecord>(*std::move(probe.node)) : nullptr;
+      cluster_.set_node(topology::Symbol(object.name), entry.node);
     } else {
       cluster_.set_definition(object, change.deleted);
     }
@@ -68,7 +69,7 @@ void LiveObjects::take(const Change& change, Probe probe) {
   pending.alone = std::move(probe.alone);
   pending.ready = probe.ready;
   pending.ties = probe.ties;
-  probe.ties.insert(probe.ties.end(), entry.ties.begin(), entry.ties.end());
+  for (const std::uint64_t tie : entry.ties()) probe.ties.push_back(tie);
   families_.set_ties(entry, std::move(probe.ties));
 }
 
@@ -79,8 +80,7 @@ void LiveObjects::mark(const std::string& key) {
 void LiveObjects::mark(const Stale& stale) {
   if (!stale.any()) return;
   for (auto& [entry, pending] : pending_) pending.alone.reset();
-  for (const auto& [key, gang] : gangs_.all()) {
-    if (gang->admission || gang->finished()) continue;
+  for (const GangPtr& gang : gangs_.unadmitted()) {
     const core::Workload& workload = *gang->workload;
     if (stale.all || (stale.trees && workload.gang.is_tree()) ||
         stale.namespaces.contains(workload.namespace_name))
@@ -89,16 +89,26 @@ void LiveObjects::mark(const Stale& stale) {
   if (!stale.all) return;
   // An object that made no gang may make one now.
   for (auto& [key, entry] : entries_) {
-    if (!entry.ties.empty() && !entry.is_pod && gangs_.of_source(key).empty()) mark(key);
+    const bool member = !entry.object || entry.object->kind->part == ApiKind::Part::kMember;
+    if (member && !entry.is_pod && gangs_.of_source(key).empty()) mark(key);
   }
+}
+
+void LiveObjects::add_cluster_inputs() {
+  for (const auto& [name, node] : derived_.cluster.nodes) {
+    derived_.inputs.push_back(node ? core::Input(core::NodeUpdate{*node})
+                                   : core::Input(core::NodeDelete{name}));
+  }
+  if (derived_.cluster.definitions) derived_.inputs.emplace_back(*derived_.cluster.definitions);
 }
 
 Derived LiveObjects::derive(std::int64_t now, std::uint64_t seq) {
   now_ = now;
   seq_ = seq;
   uids_ = 0;
-  mark(cluster_.derive(derived_.inputs));
-  derived_.lost_hosts = cluster_.take_lost_hosts();
+  derived_.cluster = cluster_.derive();
+  add_cluster_inputs();
+  mark(derived_.cluster.stale);
   do {
     read_pending();
     for (const std::string& source : gangs_.move_on(now)) mark(source);
@@ -119,20 +129,13 @@ Derived LiveObjects::derive(std::int64_t now, std::uint64_t seq) {
   return std::exchange(derived_, {});
 }
 
-void LiveObjects::restore(Entry entry) {
+void LiveObjects::restore(Saved entry) {
   if (entry.object->kind->part == ApiKind::Part::kDefinition) return take({entry.object}, {});
   Entry& stored = store(entry.object->key(), entry.object);
-  if ((stored.node = entry.node)) cluster_.set_node(entry.node->name, *entry.node);
-  families_.set_ties(stored, std::move(entry.ties));
-  stored.pod = entry.pod;
-  stored.ready = entry.ready;
+  if (entry.node) cluster_.set_node(entry.node->name, entry.node);
   if (entry.pod) gangs_.count_pod(entry.pod->workload, entry.ready, 1);
-}
-
-void LiveObjects::end_restore() {
-  std::vector<core::Input> unused;
-  cluster_.derive(unused);
-  gangs_.end_turn();
+  families_.set_ties(stored, std::move(entry.ties));
+  static_cast<Kept&>(stored) = std::move(static_cast<Kept&>(entry));
 }
 
 std::vector<ObjectPtr> LiveObjects::workloads_of(const Object& owner) {

@@ -31,21 +31,28 @@ struct Change {
 
 /// What differs, besides GangBook::touched().
 struct Derived {
-  std::vector<core::Input> inputs;                  // of nodes, pods and definitions
-  std::unordered_set<topology::Symbol> lost_hosts;  // hostnames of deleted nodes
-  std::uint64_t hash = 0;                           // of the inputs and of the gangs
+  ClusterChanges cluster;
+  std::vector<core::Input> inputs;  // of those changes, and of pods
+  std::uint64_t hash = 0;           // of the inputs and of the gangs
   bool restarts = false;  // pods of exclusive groups run without an admission: only a new engine
                           // books their domains
 };
 
 class LiveObjects {
  public:
-  struct Entry : Families::Member {
+  /// An object and what it was read as.
+  struct Kept {
     ObjectPtr object;                            // null from its deletion until derive()
     std::shared_ptr<const core::PodRecord> pod;  // as the engine knows it
-    std::shared_ptr<const topology::NodeRecord> node;
+    NodePtr node;
     bool ready = false;
+  };
+  struct Entry : Kept, Families::Member {
     const std::string* key = nullptr;
+  };
+  /// An entry as a snapshot has it.
+  struct Saved : Kept {
+    Ties ties;
   };
 
   /// `probe`: of the change's object, from cluster().reader().
@@ -55,9 +62,9 @@ class LiveObjects {
   /// True if derive() has nothing to do.
   bool settled() const { return cluster_.settled() && pending_.empty() && gangs_.settled(); }
 
-  /// An entry of a snapshot. Nodes, jobs and pods are not read again.
-  void restore(Entry entry);
-  void end_restore();
+  /// Nodes, jobs and pods are not read again.
+  void restore(Saved entry);
+  void end_restore() { cluster_.derive(); }
 
   /// Null: there is none.
   ObjectPtr find(const std::string& key) const;
@@ -87,8 +94,9 @@ class LiveObjects {
   Entry& store(const std::string& key, ObjectPtr object);
   void mark(const std::string& key);
   void mark(const Stale& stale);
+  void add_cluster_inputs();
   void read_pending();
-  Family family_of(Entry& entry, bool pods) const;
+  Family family_of(Entry& entry, bool pods);
   bool read_pods_alone(const Family& pods, const Family& owners);
   void read_family(const Family& family);
   Names end_gangs(const Family& family, const Linked& linked, std::vector<std::string>& unread);

@@ -112,11 +112,11 @@ TEST_F(Changes, AStrategicPatchMergesListsByKeyAndAJsonPatchCannotAbort) {
   EXPECT_EQ(patch(api::PatchType::kStrategic,
                   R"({"status":{"conditions":[{"type":"Other","status":"False"}]}})"),
             200);
-  EXPECT_TRUE(scheduler->objects().cluster().nodes()[2].ready);
+  EXPECT_TRUE(scheduler->objects().cluster().nodes().at(topology::Symbol("n2"))->ready);
   EXPECT_EQ(patch(api::PatchType::kJson, R"([{"op":"add","path":"/kind/x","value":1}])"), 422);
   EXPECT_EQ(patch(api::PatchType::kJson, R"([{"op":"remove","path":"/status/conditions/0"}])"),
             200);
-  EXPECT_FALSE(scheduler->objects().cluster().nodes()[2].ready);
+  EXPECT_FALSE(scheduler->objects().cluster().nodes().at(topology::Symbol("n2"))->ready);
 }
 
 TEST_F(Changes, RecoveryRefusesObjectsThatGiveOtherInputs) {
