@@ -147,6 +147,8 @@ void Linker::join(Linked& into, PodGroups::Gang gang) {
   if (status.admission || status.quota_reserved || status.finished) return;
   workload.gang = std::move(gang.workload.gang);
   workload.templates = std::move(gang.workload.templates);
+  workload.settled = gang.workload.settled;  // these pods have not had their defaults yet
+  workload.resources_fault = std::move(gang.workload.resources_fault);
   workload.quota_requests = std::move(gang.workload.quota_requests);
   workload.invalid = std::move(gang.workload.invalid);
   workload.not_honoured = std::move(gang.workload.not_honoured);

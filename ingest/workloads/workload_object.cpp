@@ -255,7 +255,8 @@ void WorkloadReader::read_spec(reader::Value spec) {
   workload_.active = context_.boolean(header_, spec, "active", "spec").value_or(true);
   read_priority_class(spec);
   const reader::Value pod_sets = context_.sequence(header_, spec, "podSets", "spec");
-  if (!root_["metadata"]["annotations"][kCarriedGroups]) {
+  const bool is_tree = bool(root_["metadata"]["annotations"][kCarriedGroups]);
+  if (!is_tree) {
     if (!context_.few_enough(header_, pod_sets, "podSets", "spec")) return;
   } else if (pod_sets.size() > kMostTreePodSets) {
     context_.error(header_, pod_sets, "spec.podSets",
@@ -267,7 +268,8 @@ void WorkloadReader::read_spec(reader::Value spec) {
     read_pod_set(v, item("spec.podSets", index++));
   }
   const reader::Value written = spec["podSets"];
-  if (pod_sets.size() == 0 && (!written || written.is(reader::Type::kSequence))) {
+  // The pods of a tree may be yet to come.
+  if (pod_sets.size() == 0 && !is_tree && (!written || written.is(reader::Type::kSequence))) {
     context_.error(header_, spec, "spec.podSets", "needs at least one pod set");
   }
   check_minimums();
@@ -288,6 +290,8 @@ void WorkloadReader::read() {
   warn_unread_topology(context_, header_, root_["metadata"], "metadata", "spec.podSets[]");
   read_carried_request(context_, header_, root_, workload_);
   read_carried_groups(context_, header_, root_, workload_);
+  if (workload_.gang.pod_sets.empty() && workload_.held_by.empty())
+    workload_.held_by = "its pods, of which none waits";
   read_workload_status(context_, header_, context_.map(header_, root_, "status", ""), workload_);
   RuleCheck(context_, header_, errors_before).run(workload_rules, root_);
   // With a fault it is kept for what it holds: its nodes must not read as empty.

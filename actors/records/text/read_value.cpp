@@ -30,7 +30,10 @@ class CanonicalReader {
 
  private:
   bool skip(std::string_view word) {
-    if (!rest_.starts_with(word)) return false;
+    if (word.empty()) return true;
+    // Most keys are absent, and their last byte shows it.
+    if (rest_.size() < word.size() || rest_[word.size() - 1] != word.back()) return false;
+    if (word.size() > 1 && !rest_.starts_with(word)) return false;
     rest_.remove_prefix(word.size());
     return true;
   }

@@ -61,6 +61,17 @@ TEST_F(Changes, AnEvictionEndsWithTheLastPod) {
   EXPECT_EQ(nodes("job-a"), "n1 n2 ");
 }
 
+TEST_F(Changes, ADeletedNodeEvictsTheGangThatIsOnItNow) {
+  write(job_yaml("b", 1));
+  remove(node_yaml(3));  // nobody is on it
+  remove(job_yaml("a", 2));
+  write(job_yaml("c", 2));
+  EXPECT_EQ(nodes("job-c"), "n0 n1 ");
+  remove(node_yaml(1));
+  EXPECT_EQ(gang("job-c")->eviction, core::EvictionReason::kNodeFailures);
+  EXPECT_EQ(nodes("job-b") + nodes("job-c"), "n2 ");
+}
+
 TEST_F(Changes, BoundPodsUseTheirNodesBeforeAndAfterTheirJob) {
   write(pod_yaml("p", "a", "n0") + pod_yaml("o", "early", "n2"));
   write(job_yaml("early", 1));
@@ -244,6 +255,9 @@ TEST_F(Changes, NewNodesOfALargeClusterWaitOnlyWhileNothingElseChanges) {
   now += 30'000'000;
   settle();
   EXPECT_EQ(catalogue->mark().nodes, 1001U);
+  remove(node_yaml(7));
+  write(node_yaml(7));  // the engine has kept its place
+  EXPECT_TRUE(catalogue->mark().settled);
   write(node_yaml(1004));
   restart();
   write(node_yaml(1008));

@@ -35,6 +35,25 @@ std::string pod_yaml(const std::string& name, const std::string& job, const std:
          "{conditions: [{type: Ready, status: 'True'}]}}\n";
 }
 
+std::string kai_queue_yaml(int gpus) {
+  return "---\n{apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: k}, spec: "
+         "{resources: {cpu: {limit: -1}, memory: {limit: -1}, gpu: {limit: " +
+         std::to_string(gpus) + "}}}}\n";
+}
+
+std::string pod_group_yaml(const std::string& name, int min_member) {
+  return "---\n{apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: " + name +
+         "}, spec: {queue: k, minMember: " + std::to_string(min_member) +
+         ", topologyConstraint: {topology: q, preferredTopologyLevel: nvidia.com/gpu.clique}}}\n";
+}
+
+std::string member_yaml(const std::string& group, int i, const std::string& node) {
+  return "---\n{apiVersion: v1, kind: Pod, metadata: {name: " + group + "-" + std::to_string(i) +
+         ", annotations: {pod-group-name: " + group + "}}, spec: {schedulerName: kai-scheduler, " +
+         (node.empty() ? "" : "nodeName: " + node + ", ") +
+         "containers: [{name: c, resources: {limits: {nvidia.com/gpu: 4}}}]}}\n";
+}
+
 std::vector<std::string> queue_yamls(int quota) {
   const std::string head = "---\n{apiVersion: kueue.x-k8s.io/v1beta2, metadata: {name: q}, kind: ";
   return {head +

@@ -18,6 +18,11 @@ std::string node_yaml(int i);
 std::string job_yaml(const std::string& name, int pods, const std::string& metadata = "");
 /// A ready pod of that Job.
 std::string pod_yaml(const std::string& name, const std::string& job, const std::string& node);
+/// A KAI Queue "k", and a PodGroup in it whose pods prefer one rack.
+std::string kai_queue_yaml(int gpus);
+std::string pod_group_yaml(const std::string& name, int min_member);
+/// A pod of 4 GPUs of that PodGroup. `node`: empty: it waits.
+std::string member_yaml(const std::string& group, int i, const std::string& node = "");
 /// Topology, flavor, ClusterQueue and LocalQueue.
 std::vector<std::string> queue_yamls(int quota);
 

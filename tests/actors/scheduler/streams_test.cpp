@@ -60,6 +60,12 @@ constexpr const char* kDefinitions[] = {
     "{apiVersion: v1, kind: Namespace, metadata: {name: default, labels: {team: a}}}",
     "{apiVersion: kueue.x-k8s.io/v1beta2, kind: Cohort, metadata: {name: all}}"};
 
+std::string kai_object(int which, const std::string& group, int number, const std::string& node) {
+  return which == 0   ? kai_queue_yaml(8 * (1 + number))
+         : which == 1 ? pod_group_yaml(group, 1 + number)
+                      : member_yaml(group, number, which == 2 ? node : "");
+}
+
 void change_something(Served& served, std::mt19937& random) {
   using Verb = api::Write::Verb;
   const auto below = [&](unsigned bound) { return static_cast<int>(random() % bound); };
@@ -67,7 +73,7 @@ void change_something(Served& served, std::mt19937& random) {
   const auto patch = [&](const std::string& yaml, const char* yes, const char* no) {
     served.write(yaml, {.verb = Verb::kPatch, .patch = below(3) == 0 ? yes : no});
   };
-  const int what = below(28);
+  const int what = below(32);
   if (what == 0) {
     served.edit("job-" + job,
                 below(2) == 0 ? R"({"spec":{"active":false}})" : R"({"spec":{"active":true}})");
@@ -88,6 +94,7 @@ void change_something(Served& served, std::mt19937& random) {
       : what < 11 ? pod_yaml("p" + std::to_string(below(4)), job, node)
       : what < 19 ? node_yaml(below(32))
       : what < 23 ? other_member(below(6), "o" + std::to_string(below(2)), 1 + below(3), node)
+      : what < 27 ? kai_object(below(5), "g" + std::to_string(below(2)), below(3), node)
                   : job_yaml(job, 1 + below(4));
   served.write(yaml,
                {.verb = below(5) == 0 ? Verb::kDelete : Verb::kApply, .facts = below(8) == 0});
@@ -157,12 +164,17 @@ void run_stream(Served& served, std::mt19937 random) {
   served.settle();
 }
 
-/// TESSERA_STREAMS=10000 runs that many.
+unsigned number_from(const char* variable, unsigned otherwise) {
+  const char* text = std::getenv(variable);
+  return text == nullptr ? otherwise : static_cast<unsigned>(std::stoul(text));
+}
+
+/// `make streams` runs 10,000.
 void run_streams(bool behind_actors, unsigned streams) {
-  if (const char* asked = std::getenv("TESSERA_STREAMS"))
-    streams = static_cast<unsigned>(std::stoul(asked));
+  const unsigned first = number_from("TESSERA_FIRST_STREAM", 1),
+                 end = first + number_from("TESSERA_STREAMS", streams);
   int placed = 0;
-  for (unsigned seed = 1; seed <= streams && !testing::Test::HasFailure(); ++seed) {
+  for (unsigned seed = first; seed < end && !testing::Test::HasFailure(); ++seed) {
     SCOPED_TRACE(seed);
     Served served(behind_actors);
     run_stream(served, std::mt19937(seed));
