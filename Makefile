@@ -3,7 +3,7 @@
 
 JOBS ?= $(shell nproc)
 FUZZ_SECONDS ?= 60
-TIDY_TESTS ?= yes
+LINT ?= whole
 
 # The Debian packages that building and testing need. .ci/check-deps compares this list with the CMake files.
 PACKAGES := g++ cmake ninja-build ccache pkgconf libtbb-dev libjemalloc-dev nlohmann-json3-dev libyaml-dev libboost-graph-dev \
@@ -13,11 +13,11 @@ PACKAGES := g++ cmake ninja-build ccache pkgconf libtbb-dev libjemalloc-dev nloh
 DEV_PACKAGES := git clang clang-format clang-tidy libclang-rt-14-dev shellcheck curl
 
 .DEFAULT_GOAL := help
-.PHONY: help deps dev-deps demo test crash clients bench bench-serve format lint sanitize soak tsan clean
+.PHONY: help deps dev-deps demo test crash streams clients bench bench-serve format lint sanitize soak tsan clean
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-10s %s\n", $$1, $$2}' Makefile
-	@echo "Variables: JOBS=$(JOBS) (parallel jobs), FUZZ_SECONDS=$(FUZZ_SECONDS) (each fuzz target of sanitize), TIDY_TESTS=$(TIDY_TESTS) (lint reads the tests too)"
+	@echo "Variables: JOBS=$(JOBS) (parallel jobs), FUZZ_SECONDS=$(FUZZ_SECONDS) (each fuzz target of sanitize), LINT=$(LINT) (quick: without the tests, and no file alone)"
 
 deps: ## install the Debian packages that are missing (needs root only then)
 	@.ci/install-packages $(PACKAGES)
@@ -39,6 +39,12 @@ crash: deps ## kill a loaded server 500 times, and cut its power 500 times
 	cmake --preset release
 	cmake --build --preset release --parallel $(JOBS) --target app_tests
 	TESSERA_CRASHES=500 build/release/tests/app_tests --gtest_filter='Crash.*'
+
+streams: deps ## compare 10,000 random streams of changes with a fresh load, in two halves (20 minutes)
+	cmake --preset release
+	cmake --build --preset release --parallel $(JOBS) --target scheduler_tests
+	printf '1\n5001\n' | xargs -P $(JOBS) -I FIRST env TESSERA_FIRST_STREAM=FIRST TESSERA_STREAMS=5000 \
+	  build/release/tests/scheduler_tests --gtest_filter=Streams.EndWhereAFreshLoadStands
 
 clients: dev-deps ## drive a server with curl, kubectl and promtool
 	cmake --preset release
@@ -65,7 +71,7 @@ lint: dev-deps ## check format, layout, dependencies, scripts and clang-tidy's l
 	.ci/check-deps "$(PACKAGES) $(DEV_PACKAGES)"
 	.ci/check-scripts
 	cmake --preset release
-	TIDY_TESTS=$(TIDY_TESTS) .ci/tidy build/release $(JOBS)
+	LINT=$(LINT) .ci/tidy build/release $(JOBS)
 
 sanitize: dev-deps ## run the tests and the fuzz targets under ASan and UBSan
 	cmake --preset asan

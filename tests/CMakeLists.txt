@@ -66,12 +66,17 @@ tessera_tests(actors FOLDERS actors/runtime LINK tessera_engine_test_support)
 tessera_tests(scheduler FOLDERS actors/store actors/scheduler actors/service LINK tessera_actors PkgConfig::SQLITE)
 # The rooms that ask for planted bugs, once more with them. They are whole rooms: where a room is one source, the linker
 # would else take a second copy from the libraries.
-room_sources(planted_sources actors/capacity actors/quota actors/planner actors/cycle actors/runtime)
-add_library(tessera_planted OBJECT ${planted_sources})
-set_target_properties(tessera_planted PROPERTIES UNITY_BUILD_MODE GROUP)
-target_compile_definitions(tessera_planted PUBLIC TESSERA_PLANTED_BUGS)
-target_link_libraries(tessera_planted PUBLIC tessera_test_flags tessera_actors)
-tessera_tests(planted FOLDERS planted LINK tessera_planted tessera_engine_test_support)
+# A sanitizer has nothing to find there that it does not find in the rooms themselves.
+if(NOT TESSERA_SANITIZE)
+  room_sources(planted_sources actors/capacity actors/quota actors/planner actors/cycle actors/runtime)
+  add_library(tessera_planted OBJECT ${planted_sources})
+  set_target_properties(tessera_planted PROPERTIES UNITY_BUILD_MODE GROUP)
+  target_compile_definitions(tessera_planted PUBLIC TESSERA_PLANTED_BUGS)
+  target_link_libraries(tessera_planted PUBLIC tessera_test_flags tessera_actors)
+  tessera_tests(planted FOLDERS planted LINK tessera_planted tessera_engine_test_support)
+  target_compile_options(tessera_planted PRIVATE -O1)
+  target_compile_options(planted_tests PRIVATE -O0)
+endif()
 tessera_tests(ingest FOLDERS ${ingest_rooms} LINK tessera_test_support tessera_ingest)
 tessera_tests(app FOLDERS app app/console app/trees app/server LINK tessera_test_support tessera_app)
 # `tessera serve` with failpoints, on a disk that can lose its power.
@@ -83,21 +88,25 @@ target_compile_definitions(app_tests PRIVATE TESSERA_CRASH_SERVER="${binary_dir}
 add_dependencies(app_tests tessera crash_server)
 
 # To optimize tests takes longer than to run them. Only those with loops of their own are optimized, and lightly.
-foreach(program reader config core actors scheduler planted ingest app)
-  target_compile_options(${program}_tests PRIVATE -O0)
-  if(TESSERA_SANITIZE MATCHES address AND CMAKE_CXX_COMPILER_ID MATCHES Clang)  # the same checks, as calls: less to compile
-    target_compile_options(${program}_tests PRIVATE -fsanitize-address-outline-instrumentation)
+set(plain reader_tests config_tests core_tests actors_tests scheduler_tests ingest_tests app_tests)
+set(looping topology_tests solver_tests tessera_test_support tessera_engine_test_support)
+foreach(target IN LISTS plain looping)
+  if(target IN_LIST plain)
+    target_compile_options(${target} PRIVATE -O0)
+  else()
+    target_compile_options(${target} PRIVATE -O1)
   endif()
-endforeach()
-foreach(target topology_tests solver_tests tessera_planted tessera_test_support tessera_engine_test_support)
-  target_compile_options(${target} PRIVATE -O1)
+  # Less to compile: AddressSanitizer's checks as calls, and UBSan in the libraries only.
+  if(TESSERA_SANITIZE MATCHES address AND CMAKE_CXX_COMPILER_ID MATCHES Clang)
+    target_compile_options(${target} PRIVATE -fsanitize-address-outline-instrumentation -fno-sanitize=undefined)
+  endif()
 endforeach()
 
 # A test that no program holds would pass for ever.
 file(GLOB_RECURSE test_files CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp)
 get_property(held GLOBAL PROPERTY tessera_test_files)
 list(REMOVE_ITEM test_files ${held})
-if(test_files)
+if(test_files AND NOT TESSERA_SANITIZE)
   message(FATAL_ERROR "no tessera_tests() names the folder of ${test_files}")
 endif()
 

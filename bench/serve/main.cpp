@@ -42,6 +42,28 @@ Writes exchange(const InProcess& rig, std::uint64_t& next, std::uint64_t gangs,
   return writes;
 }
 
+void tell_difference(const actors::Replay::Difference& each) {
+  std::fprintf(stderr, "row %ju: %s was on %s, and is on %s\n", each.seq, each.workload.c_str(),
+               each.recorded ? api::places_of(*each.recorded).c_str() : "-",
+               each.replayed ? api::places_of(*each.replayed).c_str() : "-");
+}
+
+/// From a snapshot, a new engine must decide as the one that ran all the time.
+void replay(const Place& place, actors::Store::From from) {
+  actors::Replay again(actors::local_engine, {}, {tell_difference});
+  const double began = seconds_now();
+  (void)actors::Store::open(place.folder, {true})
+      .value()
+      ->read(from, [&](const actors::Rows& rows,
+                       bool of_snapshot) { return again.take(rows, of_snapshot); })
+      .value();
+  const bool whole = from == actors::Store::From::kOldestRow;
+  report(whole ? "replay of that journal" : "replay from its last snapshot",
+         static_cast<double>(again.counts().decisions), "decisions", whole ? 100'000 : 0);
+  report("  that differ", static_cast<double>(again.counts().differences), "");
+  report("  in", seconds_now() - began, "s");
+}
+
 void throughput(const Place& place) {
   constexpr std::uint64_t kGangs = 200'000;
   {
@@ -58,25 +80,8 @@ void throughput(const Place& place) {
     report("  gangs that hold their nodes at the end", static_cast<double>(rig.admitted()), "",
            kLive);
   }
-  actors::Replay replay(actors::local_engine, {}, {[](const actors::Replay::Difference& each) {
-                          std::fprintf(
-                              stderr, "row %ju: %s was on %s, and is on %s\n", each.seq,
-                              each.workload.c_str(),
-                              each.recorded ? api::places_of(*each.recorded).c_str() : "-",
-                              each.replayed ? api::places_of(*each.replayed).c_str() : "-");
-                        }});
-  const double began = seconds_now();
-  (void)actors::Store::open(place.folder, {true})
-      .value()
-      ->read(actors::Store::From::kOldestRow,
-             [&](const actors::Rows& rows, bool of_snapshot) {
-               return replay.take(rows, of_snapshot);
-             })
-      .value();
-  report("replay of that journal", static_cast<double>(replay.counts().decisions), "decisions",
-         100'000);
-  report("  that differ", static_cast<double>(replay.counts().differences), "");
-  report("  in", seconds_now() - began, "s");
+  replay(place, actors::Store::From::kOldestRow);
+  replay(place, actors::Store::From::kLastSnapshot);
 }
 
 /// Open loop: a request is late from the time when it was due.
