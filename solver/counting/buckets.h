@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "topology/chunked_rows.h"
 #include "topology/prefetch.h"
 
 namespace tessera::solver {
@@ -72,8 +73,8 @@ class Buckets {
   /// Visits the domains begin..end whose class is `from` or above, the lowest class first, until a
   /// class held a domain for which visit(domain) returned true. Behind such a domain, only domains
   /// with smaller numbers are visited; with kAll, also those with the same number.
-  /// `numbers_from(domain)` points to its number; those of the other domains of its word lie behind
-  /// it.
+  /// `numbers_from(domain)` points to its number in ChunkedRows: the rest of its chunk lies behind
+  /// it. A word may have domains of two chunks.
   template <class NumbersFrom, class Visit>
   void rising(std::uint32_t begin, std::uint32_t end, int from, Equals equals,
               NumbersFrom numbers_from, Visit visit) {
@@ -88,6 +89,7 @@ class Buckets {
 
  private:
   static constexpr int kExactClasses = 32, kClasses = 64;
+  static constexpr std::uint32_t kChunk = topology::kChunkCells;
   static constexpr std::uint32_t kAtOnce = 8;  // numbers compared before the first is visited
 
   std::uint32_t word_of(std::uint32_t domain) const { return (domain + shift_) / kWidth; }
@@ -120,15 +122,15 @@ class Buckets {
       if ((words_[w] & bit) == 0) continue;
       const std::uint32_t word_begin = std::max(w * kWidth, shift_) - shift_;
       const std::uint32_t word_end = std::min(domains_, (w + 1) * kWidth - shift_);
-      const auto* const numbers = numbers_from(word_begin);
       bool empty = true;
-      for (std::uint32_t at = word_begin; at < word_end; at += kAtOnce) {
-        std::uint32_t members =
-            members_of(range, numbers + (at - word_begin), std::min(kAtOnce, word_end - at));
+      for (std::uint32_t at = word_begin, count = 0; at < word_end; at += count) {
+        count = std::min({kAtOnce, word_end - at, kChunk - at % kChunk});
+        const auto* const numbers = numbers_from(at);
+        std::uint32_t members = members_of(range, numbers, count);
         for (; members != 0; members &= members - 1) {
           empty = false;
           const std::uint32_t member = at + static_cast<std::uint32_t>(std::countr_zero(members));
-          const std::int64_t number = numbers[member - word_begin];
+          const std::int64_t number = numbers[member - at];
           if (!better.has(number) || member < begin || member >= end || !visit(member)) continue;
           found = true;
           (kRising ? better.most : better.least) = kRising ? number - step : number + step;

@@ -9,6 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "topology/chunked_rows.h"
+
 namespace tessera::solver {
 namespace {
 
@@ -204,6 +206,26 @@ TEST(Buckets, AClassThatEmptiedIsForgottenByTheSearchThatFindsItEmpty) {
   EXPECT_EQ(row.reads(), 1);  // the word of position 70
   EXPECT_EQ(row.rising(0, 200, 33, kAll, 33), Positions{});
   EXPECT_EQ(row.reads(), 0);
+}
+
+// 695 zones before the racks: so a word has the last domains of one chunk and the first of the
+// next.
+TEST(BucketWords, ThatLieInTwoChunksReadTheirOwnNumbers) {
+  constexpr std::uint32_t kZones = 695, kDomains = 6251, kNext = topology::kChunkCells;
+  topology::ChunkedRows<std::int64_t> rows(2, kDomains);
+  Buckets buckets;
+  buckets.reset(kDomains, kZones);
+  for (const auto& [domain, number] : {std::pair(kNext - 2, 72), std::pair(kNext + 3, 16)}) {
+    rows.set(0, domain, number);
+    buckets.note(domain, number);
+  }
+  rows.set(1, 9, 16);  // it lies where the first row would have domain kNext + 9
+  std::vector<std::uint32_t> visited;
+  const auto numbers_from = [&](std::uint32_t domain) { return rows.peek(0, domain); };
+  const auto visit = [&](std::uint32_t domain) { return visited.emplace_back(domain) > 0; };
+  buckets.rising(kZones, kDomains, 8, Buckets::Equals::kFirst, numbers_from, visit);
+  buckets.falling(kZones, kDomains, Buckets::Equals::kFirst, numbers_from, visit);
+  EXPECT_EQ(visited, (std::vector{kNext + 3, kNext - 2}));
 }
 
 }  // namespace
