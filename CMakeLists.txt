@@ -127,12 +127,6 @@ target_compile_options(tessera_actors PRIVATE $<$<CONFIG:Release>:-O2>)
 if(TESSERA_SANITIZE AND CMAKE_CXX_COMPILER_ID MATCHES Clang)
   target_compile_options(tessera_actors PUBLIC -fsanitize-ignorelist=${CMAKE_SOURCE_DIR}/.ci/sanitizer-ignorelist)
 endif()
-# To optimize these under AddressSanitizer takes longer than their tests gain by it.
-if(TESSERA_SANITIZE MATCHES address AND CMAKE_CXX_COMPILER_ID MATCHES Clang)
-  foreach(library config ingest actors)
-    target_compile_options(tessera_${library} PRIVATE -O0 -fsanitize-address-outline-instrumentation)
-  endforeach()
-endif()
 
 add_subdirectory(app)
 if(TESSERA_TESTS)

@@ -105,7 +105,8 @@ class SequentialPlan {
     const std::int64_t start = context_->clock();
     Attempt attempt = context_->planner->grow(*item.workload, *standing_[now.window].queue, books(),
                                               *held, context_->rule(), unlimited);
-    if (!attempt.placed || !grows_in_place(*held, attempt.pod_sets)) {
+    if (!attempt.placed || !grows_in_place(*held, attempt.pod_sets) ||
+        grows_too_far(*item.workload, *held, attempt.pod_sets)) {
       builder_.refuse_growth(now.window, now.item);
       return false;
     }
@@ -126,6 +127,16 @@ class SequentialPlan {
       if (view.tree().topology().levels.back().label != levels.back()) return false;
     }
     return true;
+  }
+
+  /// The search does not see the pods that the admission has on nodes that are gone.
+  static bool grows_too_far(const Workload& workload, const Admission& held,
+                            const std::vector<PodSetDecision>& added) {
+    for (std::size_t p = 0; p < added.size() && p < held.pod_sets.size(); ++p) {
+      const std::int64_t room = workload.gang.pod_sets[p].count - held.pod_sets[p].count;
+      if (added[p].count > std::max<std::int64_t>(0, room)) return true;
+    }
+    return false;
   }
 
   void offer_growth(std::size_t window, std::size_t item) {

@@ -115,7 +115,9 @@ class Settling {
     const Amounts own = context_.pod_resources[workload.templates[position]].effective_request();
     if (own == pod_set.request) return;
     for (const core::PodSetAssignment& held : workload.status.admission->pod_sets) {
-      if (held.name != pod_set.name || held.count <= 0 || held.usage.empty()) continue;
+      if (held.name != pod_set.name) continue;
+      if (held.count == 0) pod_set.request = own;  // a tree whose running pods sufficed
+      if (held.count <= 0 || held.usage.empty()) continue;
       for (const topology::Amount& today : std::exchange(pod_set.request, own)) {
         const std::int64_t then = held.usage.get(today.resource) / held.count;
         if (today.value != own.get(today.resource) && then > own.get(today.resource))

@@ -51,6 +51,17 @@ TEST_F(ServedPodGroups, WaitingPodsGetTheirDefaultsAlsoBesideTheirWorkload) {
       2000);
 }
 
+TEST_F(ServedPodGroups, AnAdmissionOnAnUnknownNodeNeverGrowsBeyondItsPods) {
+  remove(node_yaml(2));
+  write(pod_group_yaml("g", 2) + member_yaml("g", 0) + member_yaml("g", 1) + member_yaml("g", 2));
+  EXPECT_EQ(nodes("podgroup-g"), "n0 n1 ");
+  Served copy;
+  copy.write(kai_queue_yaml(99) + queue_yamls(99)[0] + queue_yamls(99)[1]);
+  copy.write(node_yaml(1) + node_yaml(2) + node_yaml(3));
+  copy.write(api::Item{nullptr, gang("podgroup-g")}.text(), {.facts = true});
+  EXPECT_LE(copy.gang("podgroup-g")->admission->pod_sets[0].count, 3);
+}
+
 TEST_F(ServedPodGroups, ATreeWithoutPodSetsIsNeverAdmitted) {
   EXPECT_EQ(
       write("{apiVersion: kueue.x-k8s.io/v1beta2, kind: Workload, metadata: {name: w, labels: "

@@ -138,6 +138,8 @@ void compare_with_new_server(Served& served) {
   fresh.write(served.dump(), {.facts = true});
   for (const api::Item& item : served.catalogue->all()) {
     if (item.gang && item.gang->runs && fresh.gang(item.name())->admission) return;  // as below
+    // A fact does not begin an eviction, so there the tree may grow.
+    if (item.gang && item.gang->evicting && item.gang->workload->gang.is_tree()) return;
   }
   for (const api::Item& item : served.catalogue->all()) {
     const api::Item other = fresh.catalogue->find(item.kind(), item.namespace_name(), item.name());
@@ -145,6 +147,16 @@ void compare_with_new_server(Served& served) {
     ASSERT_EQ(item.hash(), other.hash()) << item.text() << "\n" << other.text();
   }
   EXPECT_EQ(served.hash(), fresh.hash());
+}
+
+std::string changed_items(const Served& served, const std::vector<api::Item>& before) {
+  std::string text;
+  for (const api::Item& item : before) {
+    const api::Item now = served.catalogue->find(item.kind(), item.namespace_name(), item.name());
+    if (!now || now.hash() != item.hash())
+      text += "\n" + item.text() + "\n" + (now ? now.text() : "");
+  }
+  return text;
 }
 
 void run_stream(Served& served, std::mt19937 random) {
@@ -157,9 +169,10 @@ void run_stream(Served& served, std::mt19937 random) {
     if (random() % 60 == 0) served.take_snapshot();
     if (random() % 60 != 0) continue;
     const std::uint64_t hash = served.hash();
+    const auto items = served.catalogue->all();
     change_something(served, random);  // never durable
     served.restart();
-    EXPECT_EQ(served.hash(), hash) << "step " << step;
+    EXPECT_EQ(served.hash(), hash) << "step " << step << changed_items(served, items);
   }
   served.settle();
 }
