@@ -47,7 +47,15 @@ void Definitions::add_room(const Admission& admission, std::vector<FlavorId>& ro
       if (name == last) continue;
       last = name;
       const std::optional<FlavorId> flavor = find_flavor(flavors, name.view());
-      if (!flavor || !flavors[index(*flavor)].topology) continue;
+      if (!flavor || !flavors[index(*flavor)].topology) {
+        if (pod_set.domains.empty()) continue;
+        // Its flavor has gone, so its nodes may be those of any other.
+        room.clear();
+        for (std::uint32_t f = 0; f < flavors.size(); ++f) {
+          if (flavors[f].topology) room.push_back(FlavorId{f});
+        }
+        return;
+      }
       for (const FlavorId each : neighbours[index(*flavor)]) {
         const auto at = std::lower_bound(room.begin(), room.end(), each);
         if (at == room.end() || *at != each) room.insert(at, each);

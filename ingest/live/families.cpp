@@ -60,7 +60,8 @@ void Families::set_ties(Member& member, Ties ties) {
   for (const Link& link : member.links_) {
     *link.from = link.next;
     if (link.next != nullptr) link.next->from = link.from;
-    if (*link.name == Name()) names_.erase(link.tie >> 1U);
+    if (std::count(link.name->begin(), link.name->end(), nullptr) == std::ssize(*link.name))
+      names_.erase(link.tie >> 1U);
   }
   member.links_ = std::vector<Link>(ties.size());
   for (std::size_t i = 0; i < ties.size(); ++i) {

@@ -72,6 +72,16 @@ TEST_F(Changes, ADeletedNodeEvictsTheGangThatIsOnItNow) {
   EXPECT_EQ(nodes("job-b") + nodes("job-c"), "n2 ");
 }
 
+TEST(ChangedFlavors, TheEndOfAGangWhoseFlavorIsGoneWakesThoseThatWait) {
+  Served served;
+  served.write(node_yaml(0) + job_yaml("a", 1));  // in the flavor "default"
+  for (const std::string& each : queue_yamls(99)) served.write(each);
+  served.write(job_yaml("b", 1));
+  EXPECT_EQ(served.nodes("job-b"), "");
+  served.remove(job_yaml("a", 1));
+  EXPECT_EQ(served.nodes("job-b"), "n0 ");
+}
+
 TEST_F(Changes, BoundPodsUseTheirNodesBeforeAndAfterTheirJob) {
   write(pod_yaml("p", "a", "n0") + pod_yaml("o", "early", "n2"));
   write(job_yaml("early", 1));
