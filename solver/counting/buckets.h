@@ -122,10 +122,11 @@ class Buckets {
       if ((words_[w] & bit) == 0) continue;
       const std::uint32_t word_begin = std::max(w * kWidth, shift_) - shift_;
       const std::uint32_t word_end = std::min(domains_, (w + 1) * kWidth - shift_);
+      const auto* numbers = numbers_from(word_begin);
       bool empty = true;
       for (std::uint32_t at = word_begin, count = 0; at < word_end; at += count) {
+        numbers = at != word_begin && at % kChunk == 0 ? numbers_from(at) : numbers + count;
         count = std::min({kAtOnce, word_end - at, kChunk - at % kChunk});
-        const auto* const numbers = numbers_from(at);
         std::uint32_t members = members_of(range, numbers, count);
         for (; members != 0; members &= members - 1) {
           empty = false;
