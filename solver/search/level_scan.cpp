@@ -25,13 +25,15 @@ class Tightest {
     slices_ = slices;
     pods_ = have;
     best_ = domain;
+    found_ = true;
     return true;
   }
-  std::optional<DomainId> best() const { return best_; }
+  std::optional<DomainId> best() const { return found_ ? std::optional(best_) : std::nullopt; }
 
  private:
   std::int64_t need_, slices_ = INT64_MAX, pods_ = INT64_MAX;
-  std::optional<DomainId> best_;
+  DomainId best_{};  // no optional: g++ 12 would warn of it without cause
+  bool found_ = false;
 };
 
 /// The slices of a level, as its search reads them: rows of inner domains, or pods of leaves. For
