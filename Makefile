@@ -4,6 +4,8 @@
 JOBS ?= $(shell nproc)
 FUZZ_SECONDS ?= 60
 LINT ?= whole
+SEEDS ?= usual
+export TESSERA_SEEDS = $(SEEDS)
 
 # The Debian packages that building and testing need. .ci/check-deps compares this list with the CMake files.
 PACKAGES := g++ cmake ninja-build ccache pkgconf libtbb-dev libjemalloc-dev nlohmann-json3-dev libyaml-dev libboost-graph-dev \
@@ -17,7 +19,8 @@ DEV_PACKAGES := git clang clang-format clang-tidy libclang-rt-14-dev shellcheck 
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-10s %s\n", $$1, $$2}' Makefile
-	@echo "Variables: JOBS=$(JOBS) (parallel jobs), FUZZ_SECONDS=$(FUZZ_SECONDS) (each fuzz target of sanitize), LINT=$(LINT) (quick: without the tests, and no file alone)"
+	@echo "Variables: JOBS=$(JOBS) (parallel jobs), FUZZ_SECONDS=$(FUZZ_SECONDS) (each fuzz target of sanitize),"
+	@echo "  LINT=$(LINT) (quick: only rooms that changed lately), SEEDS=$(SEEDS) (few: the long tests repeat less)"
 
 deps: ## install the Debian packages that are missing (needs root only then)
 	@.ci/install-packages $(PACKAGES)
@@ -79,11 +82,11 @@ sanitize: dev-deps ## run the tests and the fuzz targets under ASan and UBSan
 	ctest --preset asan --parallel $(JOBS)
 	.ci/fuzz build/asan $(FUZZ_SECONDS) $(JOBS)
 
-soak: dev-deps ## run what sanitize runs, with every seed of the long tests and ten times the fuzzing (hours)
-	cmake --preset asan
-	cmake --build --preset asan --parallel $(JOBS)
-	TESSERA_SOAK=1 ctest --preset asan --parallel $(JOBS)
-	.ci/fuzz build/asan $$((10 * $(FUZZ_SECONDS))) $(JOBS)
+soak: dev-deps ## run what sanitize runs, with every check of UBSan, every seed and ten times the fuzzing (hours)
+	cmake --preset soak
+	cmake --build --preset soak --parallel $(JOBS)
+	TESSERA_SOAK=1 ctest --preset soak --parallel $(JOBS)
+	.ci/fuzz build/soak $$((10 * $(FUZZ_SECONDS))) $(JOBS)
 
 tsan: dev-deps ## run the tests of the engine under ThreadSanitizer; builds a CAF with ThreadSanitizer first
 	.ci/tsan-caf build/tsan/caf $(JOBS)

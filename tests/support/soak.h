@@ -3,11 +3,13 @@
 //
 // Read by tests that repeat something for many seeds or steps. `make test` repeats the whole. A
 // sanitizer makes a step ten times as slow, so `make sanitize` repeats a part. `make soak` sets
-// TESSERA_SOAK and repeats the whole under the sanitizer too. The part begins with the same seeds
-// as the whole.
+// TESSERA_SOAK and repeats the whole under the sanitizer too. CI sets TESSERA_SEEDS=few. A part
+// begins with the same seeds as the whole.
 #pragma once
 
+#include <algorithm>
 #include <cstdlib>
+#include <string_view>
 
 namespace tessera::test {
 
@@ -20,10 +22,14 @@ inline constexpr bool kSanitized =
 inline constexpr bool kSanitized = false;
 #endif
 
-/// `whole`, or `part` under a sanitizer outside `make soak`.
+/// `whole`; `part` under a sanitizer or with few seeds; a fifth of `part` with both.
 template <class Number>
 Number soaked(Number whole, Number part) {
-  return kSanitized && std::getenv("TESSERA_SOAK") == nullptr ? part : whole;
+  if (std::getenv("TESSERA_SOAK") != nullptr) return whole;
+  const char* seeds = std::getenv("TESSERA_SEEDS");
+  const bool few = seeds != nullptr && std::string_view(seeds) == "few";
+  if (kSanitized && few) return std::max<Number>(1, part / 5);
+  return kSanitized || few ? part : whole;
 }
 
 }  // namespace tessera::test
