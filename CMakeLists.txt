@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 cmake_minimum_required(VERSION 3.25)
-project(tessera VERSION 0.1.0 LANGUAGES CXX)
+project(tessera VERSION 0.1.1 LANGUAGES CXX)
 
 option(TESSERA_TESTS "Build the tests" ON)
 option(TESSERA_BENCH "Build the benchmarks" OFF)
@@ -19,6 +19,7 @@ find_package(Threads REQUIRED)
 find_package(TBB REQUIRED)
 find_package(nlohmann_json REQUIRED)
 find_package(tl-expected REQUIRED)
+find_package(tsl-robin-map REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(ZLIB REQUIRED)
 find_package(Boost REQUIRED)  # Boost.Graph is header-only here
@@ -116,7 +117,7 @@ target_compile_options(tessera_solver PRIVATE -falign-functions=64 -falign-loops
 tessera_library(tessera_config FOLDERS config LINK tessera_topology tessera_reader)
 tessera_library(tessera_core FOLDERS ${core_rooms} LINK tessera_topology tessera_solver tessera_config)
 target_link_libraries(tessera_core PRIVATE nlohmann_json::nlohmann_json)
-tessera_library(tessera_ingest FOLDERS ${ingest_rooms} LINK tessera_reader tessera_solver tessera_core)
+tessera_library(tessera_ingest FOLDERS ${ingest_rooms} LINK tessera_reader tessera_solver tessera_core tsl::robin_map)
 target_link_libraries(tessera_ingest PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto PkgConfig::YAML PkgConfig::RE2 PkgConfig::ZSTD Boost::headers)
 # -O2 keeps the build of `make demo` short. No decision is made here.
 target_compile_options(tessera_ingest PRIVATE $<$<CONFIG:Release>:-O2>)

@@ -67,8 +67,9 @@ std::vector<ServerField> listener_fields() {
                    "Open watches. More get 429."),
       number_field("server.limits.watchEvents", kCount, &Server::watch_events,
                    "The last changes that are kept. A watch from before them gets 410."),
-      number_field("server.limits.watchBufferBytes", kBytes, &Server::watch_buffer_bytes,
-                   "Text that one watch holds for its client, and one object more."),
+      number_field(
+          "server.limits.watchBufferBytes", kBytes, &Server::watch_buffer_bytes,
+          "Changes that may wait for a watch. With more, it is cut if it reads nothing for 1 s."),
   };
 }
 

@@ -47,7 +47,7 @@ EngineFeed::EngineFeed(live::LiveObjects& objects, const MakeEngine& make, const
   const std::shared_ptr<core::Inventory> state = definitions();
   state->nodes = live::records_of(objects.cluster().nodes());
   for (const auto& [key, entry] : objects.entries()) {
-    if (entry.pod) state->pods.push_back(*entry.pod);
+    if (entry->pod) state->pods.push_back(*entry->pod);
   }
   std::vector<core::Input> submits;
   state->workloads.reserve(state->workloads.size() + gangs_.all().size());

@@ -44,7 +44,7 @@ class EngineFeed {
   const bool orders_by_eviction_;
   std::unique_ptr<core::Driver> engine_;
   std::shared_ptr<const core::Definitions> known_, told_;  // the second: as of the last decision
-  std::unordered_map<std::string, core::GangId> ids_;
+  live::HashMap<std::string, core::GangId> ids_;
   std::unordered_map<core::GangId, std::string> keys_;
   std::unordered_set<core::GangId> refused_;                // in the present call
   std::unordered_map<std::uint64_t, core::Reason> shapes_;  // their last refusals, by hash

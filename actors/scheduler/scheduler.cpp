@@ -70,10 +70,19 @@ Result<void> Scheduler::start(Setup setup, std::int64_t now) {
   });
 }
 
-api::Answer<api::Written> Scheduler::write(api::Write request, std::int64_t now,
-                                           api::WriteBounds bounds) {
+std::vector<api::Answer<api::Written>> Scheduler::write(std::vector<api::Write> writes,
+                                                        std::int64_t now, api::WriteBounds bounds) {
   now_ = std::max(now_, now);
   bounds.total_bytes -= std::min(bounds.total_bytes, effects_.size() * kEffectBytes);
+  for (std::size_t i = 0; i < writes.size(); ++i) writes[i].uid = live::new_uid(now_, seq_ + 1, i);
+  read_ahead_.read(objects_, writes, bounds, now_);
+  std::vector<api::Answer<api::Written>> answers;
+  answers.reserve(writes.size());
+  for (api::Write& each : writes) answers.push_back(write_one(std::move(each), bounds));
+  return answers;
+}
+
+api::Answer<api::Written> Scheduler::write_one(api::Write request, const api::WriteBounds& bounds) {
   const bool dry_run = request.dry_run;
   api::Answer<api::Checked> checked =
       api::check_write(objects_, std::move(request), bounds, now_, seq_ + 1);
@@ -127,7 +136,7 @@ void Scheduler::expire(std::int64_t now, std::int64_t retain, std::size_t most) 
     request.manifest.kind = kind.kind;
     request.manifest.namespace_name = gang->workload->namespace_name;
     request.manifest.name = gang->workload->name;
-    (void)write(std::move(request), now);
+    (void)write({std::move(request)}, now);
   }
 }
 
@@ -228,7 +237,8 @@ void Scheduler::note_gang(const live::GangPtr& before, const live::GangPtr& afte
 Snapshot Scheduler::snapshot() {
   Snapshot out{{seq_, turns_, now_, "settings", setup_.row_body(*settings_)}};
   out.entries.reserve(objects_.entries().size());
-  for (const auto& [key, entry] : objects_.entries()) out.entries.push_back({entry, entry.ties()});
+  for (const auto& [key, entry] : objects_.entries())
+    out.entries.push_back({*entry, entry->ties()});
   for (const auto& [key, gang] : objects_.gangs().all()) out.gangs.push_back(gang);
   for (const auto& [id, effect] : effects_) out.effects.push_back(effect);
   return out;

@@ -17,6 +17,7 @@
 
 #include "actors/scheduler/commit.h"
 #include "actors/scheduler/engine_feed.h"
+#include "actors/scheduler/read_ahead.h"
 #include "actors/scheduler/snapshot.h"
 #include "ingest/api/write.h"
 
@@ -39,8 +40,9 @@ class Scheduler {
   /// Starts a new engine. At each start before any write, and when the configuration changes.
   Result<void> start(Setup setup, std::int64_t now);
 
-  api::Answer<api::Written> write(api::Write request, std::int64_t now,
-                                  api::WriteBounds bounds = {});
+  /// One answer for each write. Each is judged after those before it.
+  std::vector<api::Answer<api::Written>> write(std::vector<api::Write> writes, std::int64_t now,
+                                               api::WriteBounds bounds = {});
   /// The receiver has that effect.
   void acknowledge(std::uint64_t effect, std::int64_t now);
   /// Deletes Workloads that finished `retain` ago, and the oldest beyond `most`.
@@ -59,6 +61,7 @@ class Scheduler {
   struct ReadRow;
 
   void add_row(std::string_view kind, std::string body);
+  api::Answer<api::Written> write_one(api::Write request, const api::WriteBounds& bounds);
   bool is_new_node(const live::Object& object, api::Written::Result result);
   void end_turn();
   void turn();
@@ -75,6 +78,7 @@ class Scheduler {
   Setup setup_;
   std::shared_ptr<const config::Settings> settings_;
   live::LiveObjects objects_;
+  ReadAhead read_ahead_;
   std::unique_ptr<EngineFeed> feed_;
   std::uint64_t seq_ = 0, turns_ = 0, snapshot_hash_ = 0;
   std::int64_t now_ = 0;

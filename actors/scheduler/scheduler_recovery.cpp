@@ -170,16 +170,19 @@ Commit Scheduler::everything() {
     out.items.push_back({std::move(item), version});
   };
   for (const auto& [key, entry] : objects_.entries()) {
-    const live::Object& object = *entry.object;
+    const live::Object& object = *entry->object;
     show(object.kind->is_workload()
              ? api::find_item(objects_, *object.kind, object.namespace_name, object.name)
-             : api::Item{entry.object});
-    if (entry.pod) out.pods.emplace_back(core::PodUpdate{*entry.pod});
+             : api::Item{entry->object});
+    if (entry->pod) out.pods.emplace_back(core::PodUpdate{*entry->pod});
   }
   for (const auto& [key, gang] : objects_.gangs().all()) {
     if (!gang->stored && gang->shown()) show({nullptr, gang});
     if (gang->runs && !gang->shown()) out.unshown.emplace_back(key, gang);
   }
+  // Neighbours by version are mostly neighbours in memory and in the catalogue.
+  std::sort(out.items.begin(), out.items.end(),
+            [](const ItemChange& a, const ItemChange& b) { return a.version < b.version; });
   out.nodes = objects_.cluster().nodes();
   if (settings_)
     out.basis = std::make_shared<Basis>(Basis{setup_, settings_, objects_.cluster().definitions()});

@@ -26,11 +26,7 @@ void Intake::write(std::vector<api::Write> writes, std::function<void(Results)> 
                    std::int64_t now) {
   const api::WriteBounds bounds{static_cast<std::size_t>(settings_.max_object_bytes),
                                 static_cast<std::size_t>(settings_.max_total_bytes)};
-  Results results;
-  results->reserve(writes.size());
-  for (api::Write& write : writes)
-    results->push_back(scheduler_->write(std::move(write), now, bounds));
-  open_.push_back({std::move(results), std::move(done)});
+  open_.push_back({scheduler_->write(std::move(writes), now, bounds), std::move(done)});
 }
 
 void Intake::take_snapshot(std::function<void(std::shared_ptr<Snapshot>)> done) {

@@ -2,6 +2,8 @@
 #include "actors/store/store.h"
 
 #include <algorithm>
+#include <future>
+#include <iterator>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -33,6 +35,18 @@ std::string rows_from(std::uint64_t seq) {
 
 std::string parts_of(std::uint64_t seq) {
   return "SELECT crc, body, last FROM snapshot WHERE seq = " + to_string(seq) + " ORDER BY rowid";
+}
+
+Result<Rows> unpacked(const std::vector<std::string>& parts) {
+  Rows all;
+  for (const std::string& part : parts) {
+    const std::optional<std::string> text = live::decompress(part);
+    if (!text) return fail(ErrorCode::kInternal, "a snapshot cannot be unpacked");
+    Result<Rows> rows = rows_of_lines(*text);
+    if (!rows) return rows;
+    std::move(rows->begin(), rows->end(), std::back_inserter(all));
+  }
+  return all;
 }
 
 void need(const Result<void>& done) {
@@ -224,16 +238,26 @@ class Store::State {
     if (!chosen && (oldest > 1 || (oldest == 0 && found.damaged_snapshots > 0)))
       throw StoreFault{"no snapshot is whole, and the journal does not begin with row 1"};
     if (found.snapshot == 0) return;
-    std::string lines;
-    for (Sql::Statement query(*sql_, parts_of(found.snapshot)); query.next();) {
-      const std::optional<std::string> text = live::decompress(query.text(1));
-      if (!text) throw StoreFault{"a snapshot cannot be unpacked"};
-      if ((lines += *text).size() < kBytesAtOnce && query.number(2) == 0) continue;
-      need(rows_of_lines(lines).and_then([&](const Rows& rows) { return take(rows, true); }));
-      lines.clear();
-    }
+    read_parts(found.snapshot, take);
     last_ = {found.snapshot,
              sql_->ask("SELECT crc FROM journal WHERE seq = " + to_string(found.snapshot))};
+  }
+
+  /// Another thread unpacks the next parts while these are taken.
+  void read_parts(std::uint64_t seq, const RowSink& take) {
+    constexpr std::size_t kPartsAtOnce = 8;
+    std::future<Result<Rows>> next;
+    const auto hand_over = [&](std::future<Result<Rows>> ready) {
+      if (ready.valid())
+        need(ready.get().and_then([&](const Rows& rows) { return take(rows, true); }));
+    };
+    std::vector<std::string> parts;
+    for (Sql::Statement query(*sql_, parts_of(seq)); query.next();) {
+      parts.emplace_back(query.text(1));
+      if (parts.size() == kPartsAtOnce || query.number(2) != 0)
+        hand_over(std::exchange(next, std::async(unpacked, std::exchange(parts, {}))));
+    }
+    hand_over(std::move(next));
   }
 
   void read_turns(const Link& mark, const RowSink& take) {

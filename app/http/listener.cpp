@@ -13,6 +13,7 @@
 #include <cstring>
 #include <mutex>
 #include <unordered_map>
+#include <unordered_set>
 
 #include "app/console/clocks.h"
 #include "topology/text/wording.h"
@@ -23,6 +24,8 @@ namespace {
 constexpr std::size_t kConnectionBytes = 64 * std::size_t{1024};
 /// The bodies that are being received may together have so many times the size of the largest.
 constexpr std::size_t kBodiesAtOnce = 4;
+/// One batch may overflow a stream, so a client has so many nanoseconds to read on.
+constexpr std::int64_t kLongestStall = 1'000'000'000;
 
 std::string header_of(MHD_Connection* connection, const char* name) {
   const char* value = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, name);
@@ -103,6 +106,7 @@ class Listener::State {
     Stream::State last = Stream::State::kMore;
     std::string piece = {};
     std::size_t sent = 0;
+    std::atomic<std::int64_t> read_at = 0;  // when the library last asked for more
   };
 
  public:
@@ -158,6 +162,7 @@ class Listener::State {
     state.receiving_ -= exchange->received;
     state.await_request(connection);
     const std::lock_guard lock(state.mutex_);
+    state.streams_.erase(exchange.get());
     if (exchange->handled && --state.answering_ == 0) state.idle_.notify_all();
   }
 
@@ -253,7 +258,10 @@ class Listener::State {
   }
 
   static MHD_Result send(Exchange& exchange, Response response) {
-    exchange.stream = std::move(response.stream);
+    if ((exchange.stream = std::move(response.stream))) {
+      const std::lock_guard lock(exchange.state->mutex_);
+      exchange.state->streams_.insert(&exchange);
+    }
     MHD_Response* made =
         exchange.stream ? MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, kConnectionBytes,
                                                             &on_read, &exchange, nullptr)
@@ -271,6 +279,7 @@ class Listener::State {
   static ssize_t on_read(void* of, std::uint64_t, char* buffer, std::size_t room) {
     using enum Stream::State;
     Exchange& exchange = *static_cast<Exchange*>(of);
+    exchange.read_at = app::steady_nanoseconds();
     while (exchange.sent == exchange.piece.size()) {
       if (exchange.last == kFails) return MHD_CONTENT_READER_END_WITH_ERROR;
       if (exchange.last == kEnds) return MHD_CONTENT_READER_END_OF_STREAM;
@@ -319,7 +328,8 @@ class Listener::State {
 
   std::mutex mutex_;
   std::unordered_map<MHD_Connection*, std::int64_t> deadlines_;  // of those that owe a request
-  std::vector<Exchange*> waiting_;                               // suspended streams
+  std::unordered_set<Exchange*> streams_;
+  std::vector<Exchange*> waiting_;  // suspended streams
   std::size_t answering_ = 0;
   std::condition_variable idle_;
   bool stopping_ = false;
@@ -366,6 +376,12 @@ void Listener::sweep() {
   const std::int64_t now = app::steady_nanoseconds();
   for (const auto& [connection, deadline] : state_->deadlines_) {
     if (deadline < now) shutdown(socket_of(connection), SHUT_RDWR);
+  }
+  for (const State::Exchange* each : state_->streams_) {
+    pollfd socket{socket_of(each->connection), POLLOUT, 0};
+    if (now - each->read_at > kLongestStall && poll(&socket, 1, 0) == 0 &&
+        each->stream->overflows())
+      shutdown(socket.fd, SHUT_RDWR);
   }
 }
 

@@ -41,7 +41,7 @@ class Listener {
 
   /// Goes on with the streams that are ready.
   void wake_streams();
-  /// A few times a second: closes the connections of clients that are late or gone.
+  /// A few times a second: closes the connections of clients that are late, stalled or gone.
   void sweep();
 
  private:

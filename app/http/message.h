@@ -40,6 +40,8 @@ class Stream {
   virtual State next(std::string& out) = 0;
   /// After kWaits: whether next() would give something now.
   virtual bool ready() { return true; }
+  /// True if so much waits that a client who does not read is cut. Any thread, at any time.
+  virtual bool overflows() const { return false; }
 };
 
 struct Response {

@@ -2,6 +2,7 @@
 #include "app/server/item_streams.h"
 
 #include <algorithm>
+#include <atomic>
 #include <deque>
 #include <utility>
 
@@ -14,7 +15,7 @@ namespace {
 
 using actors::Catalogue;
 
-constexpr std::size_t kPieceBytes = 64 * std::size_t{1024};
+constexpr std::size_t kPieceBytes = 64 * std::size_t{1024}, kEventsAtOnce = 64;
 
 std::string table_head(const live::ApiKind& kind) {
   return R"({"apiVersion":"meta.k8s.io/v1","kind":"Table","columnDefinitions":)" +
@@ -77,8 +78,7 @@ class WatchStream : public http::Stream {
   }
 
   State next(std::string& out) override {
-    constexpr std::size_t kEventsAtOnce = 64;
-    while (out.size() < std::min(kPieceBytes, options_.piece_bytes)) {
+    while (out.size() < std::min(kPieceBytes, options_.buffer_bytes)) {
       if (!events_.empty()) {
         write(events_.front(), out);
         events_.pop_front();
@@ -90,7 +90,9 @@ class WatchStream : public http::Stream {
         if (options_.bookmarks) out += bookmark("");
         return State::kEnds;
       }
-      const auto more = catalogue_.events(*view_.kind, version_, kEventsAtOnce);
+      std::uint64_t version = version_;
+      const auto more = catalogue_.events(*view_.kind, version, kEventsAtOnce);
+      version_ = version;
       if (!more) {
         out += line("ERROR", expired(version_).value().json());
         return State::kEnds;
@@ -105,6 +107,18 @@ class WatchStream : public http::Stream {
     std::uint64_t version = version_;
     const auto more = catalogue_.events(*view_.kind, version, 1);
     return !more || !more->empty() || app::steady_nanoseconds() >= options_.until;
+  }
+
+  /// Counts the changes of the kind, whatever the selector says.
+  bool overflows() const override {
+    std::uint64_t version = version_;
+    for (std::size_t bytes = 0; bytes <= options_.buffer_bytes;) {
+      const auto more = catalogue_.events(*view_.kind, version, kEventsAtOnce);
+      if (!more || more->empty()) return !more;
+      for (const Catalogue::Event& each : *more)
+        bytes += (each.after ? each.after : each.before).size();
+    }
+    return true;
   }
 
  private:
@@ -133,7 +147,7 @@ class WatchStream : public http::Stream {
   const View view_;
   const Catalogue& catalogue_;
   WatchOptions options_;
-  std::uint64_t version_;  // of the last event that was taken
+  std::atomic<std::uint64_t> version_;  // of the last event that was taken
   std::deque<Catalogue::Event> events_;
 };
 

@@ -34,11 +34,11 @@ std::shared_ptr<http::Stream> list_stream(View view, actors::Catalogue::Page pag
 bool read_continue_token(const std::string& token, actors::Catalogue::Range& range);
 
 struct WatchOptions {
-  actors::Catalogue::Page start;   // its items come first, as ADDED
-  bool marks_start = false;        // a bookmark follows them (sendInitialEvents)
-  bool bookmarks = false;          // one comes before the end
-  std::int64_t until = INT64_MAX;  // of the steady clock
-  std::size_t piece_bytes = 0;
+  actors::Catalogue::Page start;      // its items come first, as ADDED
+  bool marks_start = false;           // a bookmark follows them (sendInitialEvents)
+  bool bookmarks = false;             // one comes before the end
+  std::int64_t until = INT64_MAX;     // of the steady clock
+  std::size_t buffer_bytes = 0;       // of changes that may wait for a client who does not read
   std::shared_ptr<void> ticket = {};  // kept while the watch is open
 };
 /// `catalogue` outlives the stream.

@@ -42,6 +42,7 @@ Routed list(const Call& call, View view, const ListQuery& query, actors::Catalog
   if (query.limit > 0 && !view.selector.filters()) range.most = query.limit + 1;
   auto page = call.service.catalogue().list(*view.kind, range);
   if (!page) return expired(range.version);
+  if (page->version < query.version) return expired(query.version);  // of another journal
   call.answer({.stream = list_stream(std::move(view), *std::move(page), query.limit)});
   return {};
 }
@@ -61,7 +62,7 @@ Routed watch(const Call& call, View view, const ListQuery& query, actors::Catalo
   auto start = catalogue.list(*view.kind, range);
   if (!start) return expired(query.version);
   options.start = *std::move(start);
-  options.piece_bytes = static_cast<std::size_t>(call.settings.watch_buffer_bytes);
+  options.buffer_bytes = static_cast<std::size_t>(call.settings.watch_buffer_bytes);
   if (query.seconds > 0)
     options.until =
         app::steady_nanoseconds() +

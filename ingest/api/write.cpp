@@ -36,9 +36,9 @@ bool is_type_name(std::string_view text) {
 
 class WriteCheck {
  public:
-  WriteCheck(live::LiveObjects& objects, Write write, const WriteBounds& bounds, std::int64_t now,
+  WriteCheck(live::LiveObjects& objects, Write& write, const WriteBounds& bounds, std::int64_t now,
              std::uint64_t seq)
-      : objects_(objects), write_(std::move(write)), bounds_(bounds), now_(now), seq_(seq) {}
+      : objects_(objects), write_(write), bounds_(bounds), now_(now), seq_(seq) {}
 
   Answer<Checked> run() {
     if (auto found = find_kind().and_then([&] { return find_old(); }); !found)
@@ -47,7 +47,26 @@ class WriteCheck {
     return patch().and_then([&] { return check_rights(); }).and_then([&] { return put(); });
   }
 
+  /// Only where put() would take the body as it was sent. A known kind adds no kind.
+  void read_ahead(live::FamilyReader& reader) {
+    if ((write_.verb != Verb::kCreate && write_.verb != Verb::kApply) || write_.only_status ||
+        sent_.name.empty() || sent_.body.size() > bounds_.object_bytes ||
+        live::find_api_kind(ingest::split_api_version(sent_.api_version).group, sent_.kind) ==
+            nullptr)
+      return;
+    if (!find_kind() || !find_old() || old_ || !check_rights()) return;
+    if (kind_->is_workload() && !fact_ && !sent_.body.status.empty()) return;
+    write_.ahead = std::make_shared<ReadObject>(read_with(reader, false, {}));
+  }
+
  private:
+  ReadObject read_with(live::FamilyReader& reader, bool edit, const live::Body& was) const {
+    const auto object = object_with(sent_.body);
+    if (old_.object)
+      object->generation = old_.object->generation + (was.spec == sent_.body.spec ? 0 : 1);
+    return {object, reader.probe(*object, !edit && (!fact_ || write_.strict)), fact_};
+  }
+
   std::string named() const { return kind_->resource() + " \"" + sent_.name + "\""; }
   tl::unexpected<ApiError> wrong(const std::string& field, std::string message) const {
     return invalid(kind_->kind, sent_.name, {field_error(field, std::move(message))});
@@ -82,8 +101,7 @@ class WriteCheck {
     if (sent_.namespace_name.empty()) sent_.namespace_name = "default";
     if (!kind_->reader.namespaced) sent_.namespace_name.clear();
     if (sent_.name.empty() && !sent_.generate_name.empty())
-      sent_.name =
-          ingest::invented_name(sent_.generate_name, {live::new_uid(now_, seq_, 0), 0, 0, "", ""});
+      sent_.name = ingest::invented_name(sent_.generate_name, {write_.uid, 0, 0, "", ""});
     if (sent_.name.empty()) return wrong("metadata.name", "Required value");
     old_ = find_item(objects_, *kind_, sent_.namespace_name, sent_.name);
     const bool creates = write_.verb == Verb::kCreate || write_.verb == Verb::kApply ||
@@ -112,8 +130,8 @@ class WriteCheck {
   }
 
   Answer<void> check_rights() {
-    const bool bound =
-        kind_->is_pod() && (sent_.bound || (old_ && objects_.entries().at(old_.object->key()).pod));
+    const bool bound = kind_->is_pod() &&
+                       (sent_.bound || (old_ && objects_.entries().at(old_.object->key())->pod));
     fact_ = write_.facts || bound || kind_->part == ApiKind::Part::kNode;
     if (!write_.by_operator && (fact_ || kind_->part != ApiKind::Part::kMember))
       return refuse(403, "only an operator may write " + (bound          ? "bound pods"
@@ -141,9 +159,7 @@ class WriteCheck {
     object->api_version = sent_.api_version;
     object->namespace_name = sent_.namespace_name;
     object->name = sent_.name;
-    object->uid = old_                          ? old_.uid()
-                  : fact_ && !sent_.uid.empty() ? sent_.uid
-                                                : live::new_uid(now_, seq_, 0);
+    object->uid = old_ ? old_.uid() : fact_ && !sent_.uid.empty() ? sent_.uid : write_.uid;
     object->created = old_.object ? old_.object->created
                       : old_      ? old_.gang->workload->made
                       : fact_     ? sent_.created.value_or(now_)
@@ -218,12 +234,14 @@ class WriteCheck {
         objects_.bytes() + size > bounds_.total_bytes + was.size())
       return refuse(
           507, "the server holds as much as server.limits.maxTotalBytes allows: delete something");
-    const auto object = object_with(sent_.body);
-    if (old_.object)
-      object->generation = old_.object->generation + (was.spec == sent_.body.spec ? 0 : 1);
+    ReadObject read = write_.ahead && !old_ && write_.ahead->fact == fact_
+                          ? std::move(*write_.ahead)
+                          : read_with(objects_.cluster().reader(), edit, was);
+    const std::shared_ptr<live::Object>& object = read.object;
+    object->version = seq_;
     Checked out{{old_ ? kChanged : kCreated, {object}},
                 {{object, false, fact_, edit}},
-                objects_.cluster().reader().probe(*object, !edit && (!fact_ || write_.strict))};
+                std::move(read.probe)};
     if (!out.probe.unreadable.empty())
       return invalid(kind_->kind, sent_.name, out.probe.unreadable);
     const Answer<void> good = edit ? keep_edits(was, out) : check_content(*object, out);
@@ -256,7 +274,7 @@ class WriteCheck {
   }
 
   live::LiveObjects& objects_;
-  Write write_;
+  Write& write_;
   live::Manifest& sent_ = write_.manifest;
   const WriteBounds& bounds_;
   const std::int64_t now_;
@@ -282,9 +300,17 @@ Item find_item(live::LiveObjects& objects, const ApiKind& kind, const std::strin
 Answer<Checked> check_write(live::LiveObjects& objects, Write write, const WriteBounds& bounds,
                             std::int64_t now, std::uint64_t seq) {
   try {
-    return WriteCheck(objects, std::move(write), bounds, now, seq).run();
+    return WriteCheck(objects, write, bounds, now, seq).run();
   } catch (const Json::exception& error) {  // nothing has changed, so the server goes on
     return refuse(500, std::string("internal error, please report it: ") + error.what());
+  }
+}
+
+void read_ahead(live::LiveObjects& objects, live::FamilyReader& reader, Write& write,
+                const WriteBounds& bounds, std::int64_t now) {
+  try {
+    WriteCheck(objects, write, bounds, now, 0).read_ahead(reader);
+  } catch (const Json::exception&) {  // check_write() meets it again, and tells it
   }
 }
 

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +18,13 @@
 #include "ingest/live/live_objects.h"
 
 namespace tessera::api {
+
+/// A new object, and what it says alone.
+struct ReadObject {
+  std::shared_ptr<live::Object> object;
+  live::Probe probe;
+  bool fact = false;
+};
 
 struct Write {
   /// kApply creates or replaces.
@@ -30,6 +38,10 @@ struct Write {
   bool only_status = false, dry_run = false, facts = false, force = false;
   bool strict = false;  // fieldValidation=Strict
   bool by_operator = true;
+
+  // The server sets these.
+  std::string uid = {};  // for the object, if it is new
+  std::shared_ptr<ReadObject> ahead = {};
 };
 
 /// What a write came to.
@@ -54,6 +66,11 @@ struct Checked {
 
 Answer<Checked> check_write(live::LiveObjects& objects, Write write, const WriteBounds& bounds,
                             std::int64_t now, std::uint64_t seq);
+
+/// Sets `write.ahead` if the write makes a new object, so that check_write() need not read it. That
+/// holds until the next derive(). Threads may call it at once, each with a reader of its own.
+void read_ahead(live::LiveObjects& objects, live::FamilyReader& reader, Write& write,
+                const WriteBounds& bounds, std::int64_t now);
 
 /// Empty: there is none.
 Item find_item(live::LiveObjects& objects, const live::ApiKind& kind,

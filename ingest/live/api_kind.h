@@ -34,7 +34,12 @@ struct ApiKind {
   std::string resource() const { return group.empty() ? plural : plural + "." + group; }
   /// "jobs.batch/ml/train": names an object among all others.
   std::string key(const std::string& namespace_name, const std::string& name) const {
-    return resource() + "/" + namespace_name + "/" + name;
+    std::string text;
+    text.reserve(plural.size() + group.size() + namespace_name.size() + name.size() + 3);
+    text.append(plural).append(group.empty() ? 0 : 1, '.').append(group) += '/';
+    (text += namespace_name) += '/';
+    text += name;
+    return text;
   }
 };
 

@@ -65,7 +65,9 @@ void Families::set_ties(Member& member, Ties ties) {
   }
   member.links_ = std::vector<Link>(ties.size());
   for (std::size_t i = 0; i < ties.size(); ++i) {
-    Name& name = names_[ties[i] >> 1U];
+    std::unique_ptr<Name>& kept = names_[ties[i] >> 1U];
+    if (!kept) kept = std::make_unique<Name>();
+    Name& name = *kept;
     Link*& first = name[(member.is_pod ? 2 : 0) + (ties[i] & 1U)];
     Link& link = member.links_[i] = {ties[i], &member, &name, &first, first};
     if (first != nullptr) first->from = &link.next;

@@ -9,10 +9,11 @@
 
 #include <array>
 #include <cstdint>
-#include <unordered_map>
+#include <memory>
 #include <vector>
 
 #include "ingest/fields/object_header.h"
+#include "ingest/live/hash_map.h"
 
 namespace tessera::live {
 
@@ -57,7 +58,7 @@ class Families {
     std::uint64_t walk = 0;  // the last one that began here
   };
 
-  std::unordered_map<std::uint64_t, Name> names_;  // by the tie without its lowest bit
+  HashMap<std::uint64_t, std::unique_ptr<Name>> names_;  // by the tie without its lowest bit
   std::uint64_t walks_ = 0;
 };
 

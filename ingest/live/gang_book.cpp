@@ -112,12 +112,13 @@ core::ServedGang& GangBook::edit(const std::string& key) {
 }
 
 void GangBook::erase(const std::string& key) {
-  const auto old = gangs_.extract(key);
-  touched_.try_emplace(touched_.end(), key, old ? old.mapped() : nullptr);
-  if (!old) return;
-  const auto at = by_source_.find(old.mapped()->source);
-  at->second.erase(key);
-  if (at->second.empty()) by_source_.erase(at);
+  const auto old = gangs_.find(key);
+  touched_.try_emplace(touched_.end(), key, old == gangs_.end() ? nullptr : old->second);
+  if (old == gangs_.end()) return;
+  auto keys = by_source_.find(old->second->source);
+  keys.value().erase(key);
+  if (keys->second.empty()) by_source_.erase(old->second->source);
+  gangs_.erase(key);
 }
 
 void GangBook::count_pod(const std::string& key, bool ready, int sign) {

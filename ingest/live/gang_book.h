@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "actors/records/served_gang.h"
+#include "ingest/live/hash_map.h"
 
 namespace tessera::live {
 
@@ -66,9 +67,9 @@ class GangBook {
   void index(const std::string& key, const GangPtr& before, const GangPtr& after);
   void index_hosts(const std::string& key, const GangPtr& before, const GangPtr& after);
 
-  std::unordered_map<std::string, std::shared_ptr<core::ServedGang>> gangs_;
-  std::unordered_map<std::string, std::set<std::string>> by_source_;
-  std::unordered_map<std::string, Pods> pods_;
+  HashMap<std::string, std::shared_ptr<core::ServedGang>> gangs_;
+  HashMap<std::string, std::set<std::string>> by_source_;
+  HashMap<std::string, Pods> pods_;
   std::map<std::string, GangPtr> touched_;
   std::set<std::string> due_;
   // As of the last end_turn(). The second is made when it is first needed.

@@ -24,7 +24,7 @@ std::vector<const Object*> objects_of(const std::vector<Entry*>& family) {
 /// Deletions first, so that their names are free; then by arrival.
 bool arrived_before(const Entry* a, const Entry* b) {
   const auto version = [](const Entry* each) { return each->object ? each->object->version : 0; };
-  return version(a) != version(b) ? version(a) < version(b) : *a->key < *b->key;
+  return version(a) != version(b) ? version(a) < version(b) : a->key < b->key;
 }
 
 }  // namespace
@@ -34,7 +34,7 @@ LiveObjects::Family LiveObjects::family_of(Entry& entry, bool pods) {
   for (Families::Member* each : families_.family(entry, pods))
     family.push_back(static_cast<Entry*>(each));
   std::sort(family.begin(), family.end(),
-            [](const Entry* a, const Entry* b) { return *a->key < *b->key; });
+            [](const Entry* a, const Entry* b) { return a->key < b->key; });
   return family;
 }
 
@@ -72,7 +72,7 @@ bool LiveObjects::read_pods_alone(const Family& pods, const Family& owners) {
   std::vector<std::string> keys;
   Names names;
   for (const Entry* owner : owners) {
-    for (std::string& key : gangs_.of_source(*owner->key)) {
+    for (std::string& key : gangs_.of_source(owner->key)) {
       const GangPtr gang = gangs_.find(key);
       if (!gang->admission || gang->of_pods) return false;
       if (gang->stored) names[identity_of(*gang->workload, true)] = key;
@@ -81,7 +81,7 @@ bool LiveObjects::read_pods_alone(const Family& pods, const Family& owners) {
   }
   if (keys.empty()) return false;
   for (const Entry* pod : pods) {
-    if (!gangs_.of_source(*pod->key).empty()) return false;
+    if (!gangs_.of_source(pod->key).empty()) return false;
   }
   Family part = owners;
   part.insert(part.end(), pods.begin(), pods.end());
@@ -141,7 +141,7 @@ LiveObjects::Names LiveObjects::end_gangs(const Family& family, const Linked& li
   Names names;
   for (const Linked::Gang& read : linked.gangs) names[identity_of(read.workload, read.stored)];
   for (const Entry* entry : family) {
-    for (const std::string& key : gangs_.of_source(*entry->key)) {
+    for (const std::string& key : gangs_.of_source(entry->key)) {
       const GangPtr gang = gangs_.find(key);
       if (const auto at = names.find(identity_of(*gang->workload, gang->stored));
           at != names.end()) {
@@ -164,6 +164,9 @@ LiveObjects::Names LiveObjects::end_gangs(const Family& family, const Linked& li
 /// `key`: of the gang so far; empty: it is new. Returns its key.
 std::string LiveObjects::take_gang(Linked::Gang read, const std::string& key) {
   core::Workload& workload = read.workload;
+  Entry& source = *entries_.at(read.source);
+  const auto pending = pending_.find(&source);
+  const Cause cause = pending == pending_.end() ? Cause() : pending->second.cause;
   core::ServedGang gang;
   if (const GangPtr old = gangs_.find(key); old && old->stored == read.stored) {
     gang = *old;
@@ -181,13 +184,13 @@ std::string LiveObjects::take_gang(Linked::Gang read, const std::string& key) {
          ++attempt)
       workload.name =
           ingest::with_hash(base, identity_of(workload, false) + std::to_string(attempt));
-    workload.uid = new_uid(now_, seq_, ++uids_);
+    // A new job stands where it came: before a Workload object that came later in this turn.
+    const bool of_new = pending != pending_.end() && pending->second.is_new;
+    workload.uid = uid_behind(of_new ? source.object->uid : new_uid(now_, seq_ + 1, 0), ++uids_);
     gang.of_pods = workload.origin.api_version == "v1";
     gang.since = now_;
   }
   std::string taken = workload.key();
-  const auto pending = pending_.find(&entries_.at(read.source));
-  const Cause cause = pending == pending_.end() ? Cause() : pending->second.cause;
   if (update_gang(gang, std::move(read), cause, now_)) gangs_.put(std::move(gang));
   return taken;
 }
@@ -243,7 +246,7 @@ void LiveObjects::done(Entry& entry) {
   const auto pending = pending_.extract(&entry);
   if (pending && pending.mapped().ties)
     families_.set_ties(entry, *std::move(pending.mapped().ties));
-  if (!entry.object) entries_.erase(entries_.find(*entry.key));
+  if (!entry.object) forget(entry);
 }
 
 }  // namespace tessera::live

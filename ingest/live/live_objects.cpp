@@ -11,14 +11,18 @@ namespace tessera::live {
 
 ObjectPtr LiveObjects::find(const std::string& key) const {
   const auto at = entries_.find(key);
-  return at == entries_.end() ? nullptr : at->second.object;
+  return at == entries_.end() ? nullptr : at->second->object;
 }
 
 LiveObjects::Entry& LiveObjects::store(const std::string& key, ObjectPtr object) {
   constexpr std::size_t kNameBytes = 200;
-  const auto at = entries_.try_emplace(key).first;
-  Entry& entry = at->second;
-  entry.key = &at->first;
+  auto at = entries_.find(key);
+  if (at == entries_.end()) {
+    auto made = std::make_unique<Entry>();
+    const std::string_view own_key = made->key = key;
+    at = entries_.emplace(own_key, std::move(made)).first;
+  }
+  Entry& entry = *at->second;
   if (entry.object) bytes_ -= entry.object->size() + kNameBytes;
   if (object) {
     bytes_ += object->size() + kNameBytes;
@@ -27,6 +31,8 @@ LiveObjects::Entry& LiveObjects::store(const std::string& key, ObjectPtr object)
   entry.object = std::move(object);
   return entry;
 }
+
+void LiveObjects::forget(const Entry& entry) { entries_.erase(std::string_view(entry.key)); }
 
 void LiveObjects::take(const Change& change, Probe probe) {
   const Object& object = *change.object;
@@ -38,7 +44,7 @@ void LiveObjects::take(const Change& change, Probe probe) {
     if (!change.deleted) {
       gangs_.edit(key).version = object.version;  // a second write in this turn must name it
       gangs_.edit(key).edits = edits_of(object, *gang->workload);
-      pending_[&entries_.at(gang->source)].cause.changed = true;
+      pending_[entries_.at(gang->source).get()].cause.changed = true;
     } else if (gang->finished()) {
       gangs_.edit(key).expired = true;
     } else {
@@ -46,7 +52,9 @@ void LiveObjects::take(const Change& change, Probe probe) {
     }
     return;
   }
-  Entry& entry = store(object.key(), change.deleted ? nullptr : change.object);
+  const std::string own_key = object.key();
+  const bool was_there = find(own_key) != nullptr;
+  Entry& entry = store(own_key, change.deleted ? nullptr : change.object);
   if (object.kind->part != ApiKind::Part::kMember) {
     if (object.kind->part == ApiKind::Part::kNode) {
       entry.node =
@@ -55,7 +63,7 @@ void LiveObjects::take(const Change& change, Probe probe) {
     } else {
       cluster_.set_definition(object, change.deleted);
     }
-    if (change.deleted) entries_.erase(object.key());
+    if (change.deleted) forget(entry);
     return;
   }
   for (const std::string& key : change.anew) {
@@ -66,6 +74,7 @@ void LiveObjects::take(const Change& change, Probe probe) {
   }
   Pending& pending = pending_[&entry];
   pending.cause = {true, change.fact || pending.cause.fact};
+  pending.is_new = !pending.cause.fact && (pending.is_new || !was_there);
   pending.alone = std::move(probe.alone);
   pending.ready = probe.ready;
   pending.ties = probe.ties;
@@ -74,7 +83,8 @@ void LiveObjects::take(const Change& change, Probe probe) {
 }
 
 void LiveObjects::mark(const std::string& key) {
-  if (const auto at = entries_.find(key); at != entries_.end()) pending_[&at->second].whole = true;
+  if (const auto at = entries_.find(key); at != entries_.end())
+    pending_[at->second.get()].whole = true;
 }
 
 void LiveObjects::mark(const Stale& stale) {
@@ -88,9 +98,9 @@ void LiveObjects::mark(const Stale& stale) {
   }
   if (!stale.all) return;
   // An object that made no gang may make one now.
-  for (auto& [key, entry] : entries_) {
-    const bool member = !entry.object || entry.object->kind->part == ApiKind::Part::kMember;
-    if (member && !entry.is_pod && gangs_.of_source(key).empty()) mark(key);
+  for (const auto& [key, entry] : entries_) {
+    const bool member = !entry->object || entry->object->kind->part == ApiKind::Part::kMember;
+    if (member && !entry->is_pod && gangs_.of_source(entry->key).empty()) mark(entry->key);
   }
 }
 
@@ -140,7 +150,7 @@ void LiveObjects::restore(Saved entry) {
 
 std::vector<ObjectPtr> LiveObjects::workloads_of(const Object& owner) {
   std::vector<ObjectPtr> found;
-  for (const Entry* each : family_of(entries_.at(owner.key()), false)) {
+  for (const Entry* each : family_of(*entries_.at(owner.key()), false)) {
     if (!each->object || !each->object->kind->is_workload() || owner.kind->is_workload()) continue;
     for (const Linked::Gang& gang : cluster_.reader().link({each->object.get()}).gangs) {
       const core::Origin& origin = gang.workload.origin;

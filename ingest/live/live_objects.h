@@ -48,7 +48,7 @@ class LiveObjects {
     bool ready = false;
   };
   struct Entry : Kept, Families::Member {
-    const std::string* key = nullptr;
+    std::string key;
   };
   /// An entry as a snapshot has it.
   struct Saved : Kept {
@@ -82,7 +82,8 @@ class LiveObjects {
     std::optional<Ties> ties;  // from the end of derive() on; until then the old ones count too
     std::optional<Linked> alone;
     std::optional<bool> ready;
-    bool whole = false;  // its whole family must be read
+    bool is_new = false;  // the server has just made the object, and its uid
+    bool whole = false;   // its whole family must be read
   };
   struct BoundPods {
     std::vector<core::PodRecord> pods;
@@ -92,6 +93,7 @@ class LiveObjects {
   using Names = std::map<std::string, std::string>;  // keys of gangs by identity_of()
 
   Entry& store(const std::string& key, ObjectPtr object);
+  void forget(const Entry& entry);
   void mark(const std::string& key);
   void mark(const Stale& stale);
   void add_cluster_inputs();
@@ -105,7 +107,7 @@ class LiveObjects {
   void take_pods(const Family& family, const std::vector<core::PodRecord>& pods);
   void done(Entry& entry);
 
-  std::unordered_map<std::string, Entry> entries_;  // by key
+  HashMap<std::string_view, std::unique_ptr<Entry>> entries_;  // by Entry::key
   std::size_t bytes_ = 0;
   ClusterObjects cluster_;
   Families families_;

@@ -172,15 +172,22 @@ Result<void> for_each_value(std::string_view text,
   return sink.result;
 }
 
-std::string new_uid(std::int64_t now, std::uint64_t seq, std::uint64_t number) {
+std::string new_uid(std::int64_t now, std::uint64_t seq, std::uint64_t write) {
   std::array<char, 40> text{};
   const auto bits = [seq](unsigned from, unsigned mask) {
     return static_cast<unsigned>(seq >> from) & mask;
   };
-  std::snprintf(text.data(), text.size(), "%08x-%04x-8%03x-8%03x-%012x",
+  std::snprintf(text.data(), text.size(), "%08x-%04x-8%03x-8%03x-%06x000000",
                 static_cast<unsigned>(now / 1'000'000'000), bits(24, 0xffff), bits(12, 0xfff),
-                bits(0, 0xfff), static_cast<unsigned>(number));
+                bits(0, 0xfff), static_cast<unsigned>(write) & 0xffffffU);
   return text.data();
+}
+
+std::string uid_behind(std::string uid, std::uint64_t number) {
+  constexpr std::size_t kDigits = 6;
+  std::array<char, kDigits + 1> text{};
+  std::snprintf(text.data(), text.size(), "%06x", static_cast<unsigned>(number) & 0xffffffU);
+  return uid.replace(uid.size() - kDigits, kDigits, text.data());
 }
 
 }  // namespace tessera::live

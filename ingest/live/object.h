@@ -77,7 +77,9 @@ void append_json(reader::Value value, std::string& out);
 Result<void> for_each_value(std::string_view text,
                             const std::function<void(const reader::Object&)>& take);
 
-/// A uid that sorts by `seq`, then by `number`. `now` never goes back.
-std::string new_uid(std::int64_t now, std::uint64_t seq, std::uint64_t number);
+/// A uid that sorts by `seq`, then by `write`, the place in a batch. `now` never goes back.
+std::string new_uid(std::int64_t now, std::uint64_t seq, std::uint64_t write);
+/// A uid that sorts behind one of new_uid(), and before the next of these. `number`: from 1.
+std::string uid_behind(std::string uid, std::uint64_t number);
 
 }  // namespace tessera::live

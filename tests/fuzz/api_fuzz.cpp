@@ -23,9 +23,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 
   tessera::live::LiveObjects objects;
   std::uint64_t seq = 0;
-  for (const api::Write& write :
+  for (api::Write& write :
        api::writes_of(text, {.facts = size % 2 == 0}).value_or(std::vector<api::Write>())) {
-    auto checked = api::check_write(objects, write, {}, 0, ++seq);
+    write.uid = tessera::live::new_uid(0, ++seq, 0);
+    if (size % 3 == 0) api::read_ahead(objects, objects.cluster().reader(), write, {}, 0);
+    auto checked = api::check_write(objects, write, {}, 0, seq);
     if (!checked) continue;
     for (const auto& change : checked->changes)
       objects.take(change, std::exchange(checked->probe, {}));

@@ -33,6 +33,35 @@ TEST_F(Changes, OnlyAWaitingGangChangesItsSize) {
   EXPECT_EQ(nodes("job-a"), "n0 n1 n3 ");
 }
 
+TEST_F(Changes, JobsAndWorkloadsOfOneBatchKeepTheirOrder) {
+  const std::string workload =
+      "---\n{apiVersion: kueue.x-k8s.io/v1beta2, kind: Workload, metadata: {name: c}, spec: "
+      "{queueName: q, podSets: [{name: main, count: 2, template: {spec: {containers: [{name: c, "
+      "resources: {limits: {nvidia.com/gpu: 4}}}]}}}]}}\n";
+  write(job_yaml("z", 2) + workload + job_yaml("b", 2));
+  EXPECT_EQ(nodes("job-z"), "n2 n3 ");
+  remove(job_yaml("z", 2));
+  EXPECT_EQ(nodes("c"), "n2 n3 ");
+}
+
+/// Several threads read a large batch before its first write is checked.
+TEST_F(Changes, EachWriteOfALargeBatchIsJudgedAfterThoseBeforeIt) {
+  std::string batch = job_yaml("b", 1) + job_yaml("b", 2) + job_yaml("b", 2) + job_yaml("a", 3) +
+                      job_yaml("wrong", -1) + job_yaml("a", 2) + job_yaml("a", 1);
+  for (int i = 0; i < 64; ++i) batch += job_yaml("j" + std::to_string(i), 1);
+  std::vector<api::Write> writes = api::writes_of(batch, {}).value();
+  writes[5].verb = api::Write::Verb::kDelete;
+  std::string told;
+  for (const auto& each : scheduler->write(writes, now))
+    told += each ? "+~=-"[static_cast<int>(each->result)] : '!';
+  EXPECT_EQ(told, "+~=!!-+" + std::string(64, '+'));
+  settle();
+  EXPECT_EQ(nodes("job-b") + nodes("job-a") + nodes("job-j0") + nodes("job-j1"), "n0 n1 n2 n3 ");
+  const std::uint64_t before = hash();
+  restart();
+  EXPECT_EQ(hash(), before);
+}
+
 TEST_F(Changes, RefusalsAndEqualContentWriteNoRow) {
   const std::size_t rows = tail.size();
   EXPECT_EQ(write(job_yaml("a", 2)), 200);

@@ -80,10 +80,8 @@ int Served::write(const std::string& yaml, const api::Write& like) {
   const auto writes = api::writes_of(yaml, like);
   if (!writes) return writes.error().code;
   int code = 0;
-  for (const api::Write& each : *writes) {
-    const auto answer = scheduler->write(each, now);
+  for (const auto& answer : scheduler->write(*writes, now))
     code = answer ? 200 : answer.error().code;
-  }
   if (settles) settle();
   return code;
 }

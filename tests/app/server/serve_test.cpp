@@ -208,6 +208,30 @@ TEST_F(Serve, ASlowClientIsCutButManyQuietWatchesStayAndEndWithTheServer) {
     EXPECT_THAT(heard(link, "\r\n0\r\n"), HasSubstr("\r\n0\r\n")), close(link);
 }
 
+TEST_F(Serve, AWatchThatDoesNotReadIsCutWhenItsBufferIsFull) {
+  configure(", limits: {maxWatches: 1, requestTimeout: 1h, requestsPerSecond: 1000000}", "");
+  fill();
+  const std::string watch = "GET /api/v1/nodes?watch=1 HTTP/1.1\r\nHost: a\r\n\r\n";
+  const auto status_of_another = [&] {
+    const int link = connection(watch);
+    std::string line = heard(link, "\r\n");
+    close(link);
+    return line;
+  };
+  const int stalled = connection(watch);
+  ASSERT_THAT(heard(stalled, "\r\n"), HasSubstr(" 200 "));
+  EXPECT_THAT(status_of_another(), HasSubstr(" 429 "));
+  for (int i = 0; i < 80; ++i) {  // more than the buffers of both sockets hold
+    const std::string patch = R"({"metadata":{"annotations":{"a":")" + std::to_string(i) +
+                              std::string(200'000, 'x') + "\"}}}";
+    ASSERT_EQ(call({"PATCH", "/api/v1/nodes/n0", {}, patch, "application/merge-patch+json"}).code,
+              200);
+  }
+  while (status_of_another().find(" 200 ") == std::string::npos) continue;
+  close(stalled);
+  EXPECT_EQ(call({"GET", "/api/v1/nodes", {{"resourceVersion", "99999"}}}).code, 410);
+}
+
 /// Takes effects, but refuses the first.
 class Receiver : public http::Handler {
  public:
