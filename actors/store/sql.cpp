@@ -54,6 +54,12 @@ bool Sql::checkpoint() const {
   return sqlite3_wal_checkpoint(db_, nullptr) == SQLITE_OK;
 }
 
+bool Sql::has_moved() const {
+  int moved = 0;
+  sqlite3_file_control(db_, "main", SQLITE_FCNTL_HAS_MOVED, &moved);
+  return moved != 0;
+}
+
 Sql::Statement::Statement(const Sql& sql, const std::string& text) : sql_(sql) {
   sql.check(sqlite3_prepare_v2(sql.db_, text.c_str(), -1, &statement_, nullptr));
 }

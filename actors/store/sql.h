@@ -58,6 +58,8 @@ class Sql {
   void roll_back() const;
   /// Moves the write-ahead log into the file. False: that failed, and nothing is lost.
   bool checkpoint() const;
+  /// True if its path leads to another file now, or to none.
+  bool has_moved() const;
   /// Pages in the write-ahead log, as of the last commit.
   int logged_pages() const { return logged_pages_; }
 

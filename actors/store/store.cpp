@@ -203,6 +203,8 @@ class Store::State {
   void begin() {
     if (!sql_ || (!writes_ && folder_->writable())) connect();
     if (!writes_) throw StoreFault{"the folder is read-only", ErrorCode::kNoRoom};
+    // The next start would not find what is written now.
+    if (sql_->has_moved()) throw StoreFault{"the journal was moved or deleted", ErrorCode::kNoRoom};
     if (format_ == 0) {
       sql_->run(std::string("PRAGMA journal_mode=WAL; BEGIN;") + kTables +
                 "PRAGMA user_version=" + to_string(kStoreFormat) + "; COMMIT");

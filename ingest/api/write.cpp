@@ -126,7 +126,16 @@ class WriteCheck {
       return refuse(400, "a patch cannot change apiVersion, kind, namespace or name");
     const std::string namespace_name = sent_.namespace_name;
     (sent_ = *made).namespace_name = namespace_name;
+    if (old_.object) keep_spelling(*old_.object);
     return {};
+  }
+
+  /// A patch spells numbers anew: 129e6 becomes 129000000.0. That alone is no other spec.
+  void keep_spelling(const live::Object& object) {
+    std::string spec = object.body().spec;
+    if (spec == sent_.body.spec) return;
+    const Answer<live::Manifest> respelled = manifest_from(json_of(object.text()));
+    if (respelled && respelled->body.spec == sent_.body.spec) sent_.body.spec = std::move(spec);
   }
 
   Answer<void> check_rights() {

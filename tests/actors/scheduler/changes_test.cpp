@@ -62,6 +62,17 @@ TEST_F(Changes, EachWriteOfALargeBatchIsJudgedAfterThoseBeforeIt) {
   EXPECT_EQ(hash(), before);
 }
 
+TEST_F(Changes, APatchOfALabelLeavesTheNumbersOfTheSpecAsTheyWereWritten) {
+  std::string job = job_yaml("b", 1);
+  job.insert(job.find("nvidia.com/gpu: 4"), "memory: 129e6, ");
+  write(job);
+  write(job, {.verb = api::Write::Verb::kPatch, .patch = R"({"metadata":{"labels":{"a":"b"}}})"});
+  const live::ObjectPtr object = scheduler->objects().find("jobs.batch/default/b");
+  EXPECT_NE(object->text().find(R"("a":"b")"), std::string::npos);
+  EXPECT_NE(object->text().find(R"("memory":129e6)"), std::string::npos);
+  EXPECT_EQ(object->generation, 1);
+}
+
 TEST_F(Changes, RefusalsAndEqualContentWriteNoRow) {
   const std::size_t rows = tail.size();
   EXPECT_EQ(write(job_yaml("a", 2)), 200);

@@ -142,6 +142,15 @@ TEST_F(StoreFile, GoesOnWhenTheDiskHasRoomAgain) {
   EXPECT_EQ(tail.size(), 6U);
 }
 
+TEST_F(StoreFile, TakesNothingWhileItsFolderIsGone) {
+  std::filesystem::rename(folder, folder + "-away");
+  const Result<void> appended = store->append(turn(3));
+  std::filesystem::rename(folder + "-away", folder);
+  ASSERT_FALSE(appended);
+  EXPECT_EQ(appended.error().message, folder + ": the journal was moved or deleted");
+  EXPECT_TRUE(store->append(turn(3)));
+}
+
 TEST_F(StoreFile, IsReadInAReadOnlyFolderAndWrittenOnceItMayBe) {
   constexpr uid_t kNobody = 65'534;
   const bool root = getuid() == 0;  // who may write anywhere
