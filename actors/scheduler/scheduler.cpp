@@ -238,7 +238,7 @@ Snapshot Scheduler::snapshot() {
   Snapshot out{{seq_, turns_, now_, "settings", setup_.row_body(*settings_)}};
   out.entries.reserve(objects_.entries().size());
   for (const auto& [key, entry] : objects_.entries())
-    out.entries.push_back({*entry, entry->ties()});
+    out.entries.push_back({static_cast<const live::LiveObjects::Kept&>(*entry), entry->ties()});
   for (const auto& [key, gang] : objects_.gangs().all()) out.gangs.push_back(gang);
   for (const auto& [id, effect] : effects_) out.effects.push_back(effect);
   return out;
