@@ -6,7 +6,7 @@ option(TESSERA_TESTS "Build the tests" ON)
 option(TESSERA_BENCH "Build the benchmarks" OFF)
 option(TESSERA_FUZZ "Build the fuzz targets (clang only)" OFF)
 set(TESSERA_SANITIZE "" CACHE STRING "Sanitizers, e.g. address,undefined")
-option(TESSERA_SANITIZE_LIGHTLY "Build for the sanitizers in a third of the time (clang only)" OFF)
+option(TESSERA_SANITIZE_LIGHTLY "Build for the sanitizers in half the time (clang only)" OFF)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -46,7 +46,7 @@ if(TESSERA_SANITIZE_LIGHTLY)
   add_compile_options(-fno-sanitize=null,alignment,vptr,pointer-overflow,object-size,function
     -fsanitize-address-outline-instrumentation)
 endif()
-# gold comes with binutils, and links in a fifth of the time.
+# gold comes with binutils, and links faster.
 add_link_options(-fuse-ld=gold)
 
 add_library(tessera_warnings INTERFACE)
@@ -136,7 +136,7 @@ target_compile_options(tessera_actors PRIVATE $<$<CONFIG:Release>:-O2>)
 if(TESSERA_SANITIZE AND CMAKE_CXX_COMPILER_ID MATCHES Clang)
   target_compile_options(tessera_actors PUBLIC -fsanitize-ignorelist=${CMAKE_SOURCE_DIR}/.ci/sanitizer-ignorelist)
 endif()
-# To optimize these takes longer than their tests run.
+# To optimize these takes longer than the tests that CI runs on them.
 if(TESSERA_SANITIZE_LIGHTLY)
   foreach(library tessera_config tessera_core tessera_ingest tessera_actors)
     target_compile_options(${library} PRIVATE -O0)

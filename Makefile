@@ -20,7 +20,7 @@ DEV_PACKAGES := git clang clang-format clang-tidy libclang-rt-14-dev shellcheck 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-10s %s\n", $$1, $$2}' Makefile
 	@echo "Variables: JOBS=$(JOBS) (parallel jobs), FUZZ_SECONDS=$(FUZZ_SECONDS) (each fuzz target of sanitize),"
-	@echo "  LINT=$(LINT) (quick: only rooms that changed lately), SEEDS=$(SEEDS) (few: the long tests repeat less)"
+	@echo "  LINT=$(LINT) (quick: only rooms that changed lately), SEEDS=$(SEEDS) (few: the long tests repeat less, and sanitize leaves out the longest)"
 
 deps: ## install the Debian packages that are missing (needs root only then)
 	@.ci/install-packages $(PACKAGES)
@@ -79,7 +79,7 @@ lint: dev-deps ## check format, layout, dependencies, scripts and clang-tidy's l
 sanitize: dev-deps ## run the tests and the fuzz targets under ASan and UBSan
 	cmake --preset asan
 	cmake --build --preset asan --parallel $(JOBS)
-	ctest --preset asan --parallel $(JOBS)
+	ctest --preset asan --parallel $(JOBS) $(if $(filter few,$(SEEDS)),-E "$$(grep -v '^#' .ci/long-tests | paste -sd '|')")
 	.ci/fuzz build/asan $(FUZZ_SECONDS) $(JOBS)
 
 soak: dev-deps ## run what sanitize runs, with every check of UBSan, every seed and ten times the fuzzing (hours)

@@ -7,7 +7,6 @@
 // begins with the same seeds as the whole.
 #pragma once
 
-#include <algorithm>
 #include <cstdlib>
 #include <string_view>
 
@@ -22,14 +21,12 @@ inline constexpr bool kSanitized =
 inline constexpr bool kSanitized = false;
 #endif
 
-/// `whole`; `part` under a sanitizer or with few seeds; a fifth of `part` with both.
+/// `whole`, or `part` under a sanitizer or with few seeds.
 template <class Number>
 Number soaked(Number whole, Number part) {
   if (std::getenv("TESSERA_SOAK") != nullptr) return whole;
   const char* seeds = std::getenv("TESSERA_SEEDS");
-  const bool few = seeds != nullptr && std::string_view(seeds) == "few";
-  if (kSanitized && few) return std::max<Number>(1, part / 5);
-  return kSanitized || few ? part : whole;
+  return kSanitized || (seeds != nullptr && std::string_view(seeds) == "few") ? part : whole;
 }
 
 }  // namespace tessera::test

@@ -210,7 +210,7 @@ TEST_P(Cut, ChangesNothingOfATruncatedText) {
 // NUL, line ends, tabs, quotes, brackets, YAML's indicators, parts of UTF-8 characters.
 TEST_P(Cut, ChangesNothingWhateverByteIsWrong) {
   constexpr char kBytes[] = "\0\n\r\t \"'{}[],:-&*#|<%\\x\xC3\xA9\xEF";
-  for (std::size_t at = 0; at < GetParam().text.size(); at += 15 / test::soaked(15U, 5U)) {
+  for (std::size_t at = 0; at < GetParam().text.size(); at += test::soaked(1U, 3U)) {
     for (const char byte : std::string_view(kBytes, sizeof kBytes - 1)) {
       std::string replaced = GetParam().text, inserted = GetParam().text;
       replaced[at] = byte;
