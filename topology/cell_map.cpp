@@ -15,15 +15,16 @@ constexpr std::uint32_t kNoCell = UINT32_MAX;
 }  // namespace
 
 CellMap::CellMap(std::span<const DomainTree* const> trees, std::span<const std::uint32_t> scopes,
-                 std::uint32_t node_count, const CellPolicy& policy) {
+                 std::uint32_t node_count, const CellPolicy& policy, std::uint32_t coming)
+    : node_count_(node_count + coming) {
   std::vector<HostLeaf> hosts = number_cells(trees, scopes, node_count, policy);
-  list_cells_by_node(node_count);
-  if (!policy.own_usage_above_host) add_unions(node_count);
+  list_cells_by_node();
+  if (!policy.own_usage_above_host) add_unions();
   list_observers(std::move(hosts), policy);
   list_bounded();
 }
 
-void CellMap::add_unions(std::uint32_t node_count) {
+void CellMap::add_unions() {
   std::vector<CellId> above;
   std::vector<NodeSet> sets;
   for (std::uint32_t cell = 0; cell < cell_count(); ++cell) {
@@ -33,7 +34,7 @@ void CellMap::add_unions(std::uint32_t node_count) {
     sets.emplace_back(own.begin(), own.end());
   }
   if (above.empty()) return;
-  const auto groups = overlapping_groups(sets, node_count);
+  const auto groups = overlapping_groups(sets, node_count_);
   if (groups.empty()) return;
   std::set<NodeSet> known(sets.begin(), sets.end());
   tangle_.assign(cell_count(), 0);
@@ -52,7 +53,7 @@ void CellMap::add_unions(std::uint32_t node_count) {
     }
   }
   tangle_.resize(cell_count(), 0);
-  list_cells_by_node(node_count);
+  list_cells_by_node();
 }
 
 void CellMap::add_union(std::span<const NodeId> nodes) {
@@ -80,10 +81,10 @@ std::uint32_t CellMap::family_of(const DomainTree& tree, std::uint32_t scope,
 
 std::vector<CellMap::HostLeaf> CellMap::number_cells(std::span<const DomainTree* const> trees,
                                                      std::span<const std::uint32_t> scopes,
-                                                     std::uint32_t node_count,
+                                                     std::uint32_t first_coming,
                                                      const CellPolicy& policy) {
   // Cells with the same first node form a chain. An equal cell of another tree is in that chain.
-  std::vector<std::uint32_t> newest(node_count, kNoCell);
+  std::vector<std::uint32_t> newest(node_count_, kNoCell);
   std::vector<std::uint32_t> older;
   std::vector<HostLeaf> hosts;
   for (std::size_t t = 0; t < trees.size(); ++t) {
@@ -91,9 +92,15 @@ std::vector<CellMap::HostLeaf> CellMap::number_cells(std::span<const DomainTree*
     const std::uint32_t family = family_of(tree, scopes[t], policy);
     std::vector<CellId>& cells = tree_cells_.emplace_back();
     cells.reserve(tree.leaf_count());
-    for (std::uint32_t leaf = 0; leaf < tree.leaf_count(); ++leaf) {
-      const std::span<const NodeId> members = tree.nodes(LeafId{leaf});
-      std::uint32_t no_chain = kNoCell;  // a hole is never shared
+    for (std::uint32_t leaf = 0, next = first_coming; leaf < tree.leaf_count(); ++leaf) {
+      std::span<const NodeId> members = tree.nodes(LeafId{leaf});
+      const bool hole = members.empty();
+      const NodeId coming{next};
+      if (hole && next < node_count_) {
+        members = {&coming, 1};
+        ++next;
+      }
+      std::uint32_t no_chain = kNoCell;  // other holes are never shared
       std::uint32_t& chain = members.empty() ? no_chain : newest[index(members.front())];
       std::uint32_t cell = chain;
       while (cell != kNoCell) {
@@ -111,7 +118,7 @@ std::vector<CellMap::HostLeaf> CellMap::number_cells(std::span<const DomainTree*
         chain = cell;
         nodes_.items.insert(nodes_.items.end(), members.begin(), members.end());
         nodes_.close();
-        if (families_[family].host && !members.empty()) {
+        if (families_[family].host && !hole) {
           const Symbol hostname = tree.value(tree.domain_of(LeafId{leaf}));
           hosts.push_back({(std::uint64_t{family} << 32) | hostname.id(), CellId{cell}});
         }
@@ -122,9 +129,9 @@ std::vector<CellMap::HostLeaf> CellMap::number_cells(std::span<const DomainTree*
   return hosts;
 }
 
-void CellMap::list_cells_by_node(std::uint32_t node_count) {
+void CellMap::list_cells_by_node() {
   std::vector<std::uint32_t>& offsets = node_cells_.offsets;
-  offsets.assign(node_count + std::size_t{1}, 0);
+  offsets.assign(node_count_ + std::size_t{1}, 0);
   for (const NodeId node : nodes_.items) ++offsets[index(node) + 1];
   std::partial_sum(offsets.begin(), offsets.end(), offsets.begin());
   node_cells_.items.resize(nodes_.items.size());

@@ -35,10 +35,13 @@ class CellMap {
   /// `trees[i]` belongs to flavor `scopes[i]`: equal numbers are the same flavor. Cells are
   /// numbered in the leaf order of the first tree, then of the second, and so on. A hole gets a
   /// cell that no other leaf shares; a hidden leaf gets a cell like any other leaf. The trees need
-  /// not outlive the map.
+  /// not outlive the map. `coming`: so many more node numbers get the cells of the first holes of
+  /// each tree, as if these nodes had left them.
   CellMap(std::span<const DomainTree* const> trees, std::span<const std::uint32_t> scopes,
-          std::uint32_t node_count, const CellPolicy& policy);
+          std::uint32_t node_count, const CellPolicy& policy, std::uint32_t coming = 0);
 
+  /// With the nodes that are yet to come.
+  std::uint32_t node_count() const { return node_count_; }
   std::uint32_t cell_count() const { return static_cast<std::uint32_t>(family_.size()); }
   /// The cell of each leaf of tree `tree`, by LeafId, as of the build. A live tree moves its leaves
   /// afterwards; a cell keeps its number and its nodes.
@@ -91,13 +94,14 @@ class CellMap {
   std::uint32_t family_of(const DomainTree& tree, std::uint32_t scope, const CellPolicy& policy);
   std::vector<HostLeaf> number_cells(std::span<const DomainTree* const> trees,
                                      std::span<const std::uint32_t> scopes,
-                                     std::uint32_t node_count, const CellPolicy& policy);
-  void list_cells_by_node(std::uint32_t node_count);
-  void add_unions(std::uint32_t node_count);
+                                     std::uint32_t first_coming, const CellPolicy& policy);
+  void list_cells_by_node();
+  void add_unions();
   void add_union(std::span<const NodeId> nodes);
   void list_observers(std::vector<HostLeaf> hosts, const CellPolicy& policy);
   void list_bounded();
 
+  std::uint32_t node_count_;
   std::vector<Family> families_;
   std::vector<std::uint32_t> family_;  // by cell
   Lists<NodeId> nodes_;                // by cell

@@ -6,8 +6,9 @@
 
 namespace tessera::topology {
 
-DomainRuns::DomainRuns(const TopologySpec& topology, std::span<const NodeRecord> nodes)
-    : levels_(topology.levels.size()), order_(nodes.size()) {
+DomainRuns::DomainRuns(const TopologySpec& topology, std::span<const NodeRecord> nodes,
+                       const std::set<std::uint32_t>& absent)
+    : levels_(topology.levels.size()), order_(nodes.size()), host_count_(nodes.size()) {
   const std::size_t depth = topology.levels.size();
   std::vector<std::optional<Symbol>> values(nodes.size() * depth);
   for (std::size_t host = 0; host < nodes.size(); ++host) {
@@ -17,6 +18,7 @@ DomainRuns::DomainRuns(const TopologySpec& topology, std::span<const NodeRecord>
     }
   }
   std::iota(order_.begin(), order_.end(), 0U);
+  std::erase_if(order_, [&](std::uint32_t host) { return absent.contains(host); });
   std::stable_sort(order_.begin(), order_.end(), [&](std::uint32_t a, std::uint32_t b) {
     for (std::size_t l = 0; l < depth; ++l) {
       const std::optional<Symbol>&x = values[a * depth + l], &y = values[b * depth + l];

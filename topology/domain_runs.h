@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -30,15 +31,15 @@ class DomainRuns {
     std::uint32_t hosts() const { return end - begin; }
   };
 
-  /// `nodes`: the hosts, indexed by host number.
-  DomainRuns(const TopologySpec& topology, std::span<const NodeRecord> nodes);
+  /// `nodes`: the hosts, indexed by host number. Those of `absent` are in no domain and no list.
+  DomainRuns(const TopologySpec& topology, std::span<const NodeRecord> nodes,
+             const std::set<std::uint32_t>& absent = {});
 
   int level_count() const { return static_cast<int>(levels_.size()); }
   /// In path order.
   std::span<const Domain> level(int level) const {
     return levels_[static_cast<std::size_t>(level)];
   }
-  std::uint32_t host_count() const { return static_cast<std::uint32_t>(order_.size()); }
   /// Host numbers in path order; hosts that lack the next label come last in their domain.
   std::span<const std::uint32_t> order() const { return order_; }
   /// The hosts of a domain, in path order.
@@ -56,7 +57,7 @@ class DomainRuns {
   }
   /// The domain of a host at a level, or kNone.
   std::uint32_t domain_of(int level, std::uint32_t host) const {
-    return domain_of_[static_cast<std::size_t>(level) * order_.size() + host];
+    return domain_of_[static_cast<std::size_t>(level) * host_count_ + host];
   }
   /// The domains of `level` inside a domain of `of_level` (of_level <= level): a run of indexes.
   DomainRange inside(int of_level, std::uint32_t domain, int level) const;
@@ -68,6 +69,7 @@ class DomainRuns {
 
   std::vector<std::vector<Domain>> levels_;
   std::vector<std::uint32_t> order_, unlabelled_;
+  std::size_t host_count_;
   int above_host_ = 0;
   std::vector<std::uint32_t> domain_of_;  // level by level
 };

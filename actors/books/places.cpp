@@ -75,7 +75,7 @@ std::optional<CellId> Places::own_leaf(FlavorId flavor, const PodSetAssignment& 
   const std::optional<Symbol> hostname = host_of(assignment, domain);
   if (hostname && topology.host_level()) return leaf_cell(flavor, {&*hostname, 1});
   if (hostname) {
-    const std::optional<NodeId> node = cluster_->by_label().host(*hostname);
+    const std::optional<NodeId> node = cluster_->find_host(*hostname);
     if (node) {
       std::vector<Symbol> path;
       const topology::DomainTree& tree = cluster_->view(flavor, false)->tree();
@@ -124,7 +124,7 @@ Place Places::by_labels(const PodSetAssignment& assignment, const DomainList::Do
   const std::span<const Symbol> labels = std::span(assignment.levels).first(given);
   Place place;
   const auto take = [&](bool of_flavor) {
-    for (const NodeId node : cluster_->by_label().at(labels, domain.values.first(given))) {
+    for (const NodeId node : cluster_->nodes_at(labels, domain.values.first(given))) {
       const topology::NodeRecord& record = cluster_->nodes()[topology::index(node)];
       const bool fits =
           !of_flavor || (flavor && has_labels(record, flavors_[index(*flavor)].record));
@@ -146,7 +146,7 @@ Place Places::find(const PodSetAssignment& assignment, const DomainList::Domain&
   if (depth(assignment, domain) == 0) return {std::nullopt, {}, false, false};
   const std::optional<Symbol> hostname = host_of(assignment, domain);
   if (!hostname) return by_labels(assignment, domain, flavor);
-  const std::optional<NodeId> node = cluster_->by_label().host(*hostname);
+  const std::optional<NodeId> node = cluster_->find_host(*hostname);
   if (!node) return {std::nullopt, {}, false, false};
   if (const auto cell = cell_of(*node)) return {cell, {}, true, false};
   return {std::nullopt, {*node}, false, false};

@@ -5,62 +5,74 @@
 #include "actors/books/worlds.h"
 
 namespace tessera::core {
-namespace {
-
-bool name_before(const topology::NodeRecord& node, Symbol name) {
-  return node.name.view() < name.view();
-}
-
-}  // namespace
 
 WorldState Worlds::take_state() {
   WorldState state = std::move(state_);
   std::vector<topology::NodeRecord>& nodes = state.own_nodes;
   std::erase_if(nodes, [this](const auto& node) { return deleted_.contains(node.name); });
   for (auto& [name, node] : added_) nodes.push_back(std::move(node));
-  std::inplace_merge(nodes.begin(), nodes.end() - std::ssize(added_), nodes.end(),
-                     [](const auto& a, const auto& b) { return name_before(a, b.name); });
+  const auto before = [](const auto& a, const auto& b) { return a.name.view() < b.name.view(); };
+  const auto rest = std::is_sorted_until(nodes.begin(), nodes.end(), before);
+  std::sort(rest, nodes.end(), before);
+  std::inplace_merge(nodes.begin(), rest, nodes.end(), before);
   state.nodes = nodes;
   return state;
 }
 
-Worlds::Followed Worlds::update_node(const topology::NodeRecord& record) {
-  std::vector<topology::NodeRecord>& nodes = state_.own_nodes;
-  const auto at = std::lower_bound(nodes.begin(), nodes.end(), record.name, name_before);
-  if (at == nodes.end() || at->name != record.name) {
-    added_.insert_or_assign(record.name, record);
-    stale_ = true;
-    return {false, std::nullopt};
-  }
-  deleted_.erase(record.name);
-  const topology::NodeRecord before = std::exchange(*at, record);
-  const topology::NodeId node{static_cast<std::uint32_t>(at - nodes.begin())};
-  const bool by_domain = current_->spares().any() || !current_->claims().all().empty();
-  stale_ = stale_ || (by_domain && before.labels != record.labels);
-  if (stale_) return {false, std::nullopt};
+bool Worlds::counts_by_domain() const {
+  return current_->spares().any() || !current_->claims().all().empty();
+}
+
+void Worlds::forget_other_worlds() {
   empty_ = nullptr;
   any_broken_.reset();
   healthy_ = nullptr;
-  if (!cluster_->update_node(node, before, current_->scratch_capacity(), current_->live_index())) {
-    stale_ = true;
+}
+
+Worlds::Followed Worlds::add_node(const topology::NodeRecord& record) {
+  stale_ = stale_ || counts_by_domain() || !cluster_->may_add(record);
+  if (stale_) {
+    added_.insert_or_assign(record.name, record);
     return {false, std::nullopt};
   }
-  current_->spares().follow(node, current_->scratch_capacity());
+  forget_other_worlds();
+  const topology::NodeId node{static_cast<std::uint32_t>(state_.nodes.size())};
+  state_.own_nodes.push_back(record);
+  state_.nodes = state_.own_nodes;
+  stale_ = !cluster_->add_node(state_.nodes, current_->scratch_capacity(), current_->live_index());
+  return stale_ ? Followed{false, std::nullopt} : Followed{true, node};
+}
+
+Worlds::Followed Worlds::update_node(const topology::NodeRecord& record) {
+  const std::optional<topology::NodeId> node = cluster_->number_of(record.name.view());
+  if (!node) return add_node(record);
+  if (deleted_.erase(record.name) > 0) {
+    cluster_->set_deleted(*node, false);
+    stale_ = stale_ || counts_by_domain() || may_claim_deleted_;
+  }
+  const topology::NodeRecord before =
+      std::exchange(state_.own_nodes[topology::index(*node)], record);
+  stale_ = stale_ || (counts_by_domain() && before.labels != record.labels);
+  if (stale_) return {false, std::nullopt};
+  forget_other_worlds();
+  stale_ =
+      !cluster_->update_node(*node, before, current_->scratch_capacity(), current_->live_index());
+  if (stale_) return {false, std::nullopt};
+  current_->spares().follow(*node, current_->scratch_capacity());
   return {true, node};
 }
 
 Worlds::Followed Worlds::delete_node(Symbol name) {
-  std::vector<topology::NodeRecord>& nodes = state_.own_nodes;
-  const auto at = std::lower_bound(nodes.begin(), nodes.end(), name, name_before);
   added_.erase(name);
-  if (at == nodes.end() || at->name != name) return {};
+  const std::optional<topology::NodeId> node = cluster_->number_of(name.view());
+  if (!node || deleted_.contains(name)) return {};
   // These see nodes that take no pods too.
-  stale_ = stale_ || current_->spares().any() || !current_->claims().all().empty() ||
-           cluster_->mixes_leaves();
-  topology::NodeRecord down = *at;
+  stale_ = stale_ || counts_by_domain() || cluster_->mixes_leaves();
+  topology::NodeRecord down = state_.nodes[topology::index(*node)];
   down.ready = false;
   const Followed followed = update_node(down);
   deleted_.insert(name);
+  cluster_->set_deleted(*node, true);
   return followed;
 }
 

@@ -8,6 +8,20 @@
 
 namespace tessera::core {
 
+namespace {
+
+/// Keeps room behind the nodes of live worlds. Returns for how many more.
+std::uint32_t make_room(WorldState& state) {
+  constexpr std::size_t kMost = 1024;
+  if (state.own_nodes.empty()) return 0;
+  const std::size_t coming = std::min(kMost, state.own_nodes.size());
+  state.own_nodes.reserve(state.own_nodes.size() + coming);
+  state.nodes = state.own_nodes;
+  return static_cast<std::uint32_t>(coming);
+}
+
+}  // namespace
+
 WorldState state_of(const std::shared_ptr<const Inventory>& inventory, bool live) {
   WorldState state;
   if (live) state.own_nodes = inventory->nodes;
@@ -34,13 +48,13 @@ Worlds::Worlds(WorldState state, std::span<const Flavor> flavors,
       topologies_(topologies),
       profile_(profile),
       index_(index),
-      idle_(ledger),
-      cluster_(std::make_unique<Cluster>(
-          state_.nodes, flavors, profile,
-          // Pods on cordoned nodes matter to exclusive groups, and only a live tree books them.
-          is_live() || !state_.exclusive.empty() ? topology::TreeUse::kLive
-                                                 : topology::TreeUse::kOnce)),
-      current_(std::make_unique<Books>(*cluster_, flavors, ledger, index, topologies)) {
+      idle_(ledger) {
+  const std::uint32_t coming = make_room(state_);
+  // Pods on cordoned nodes matter to exclusive groups, and only a live tree books them.
+  const auto use =
+      is_live() || !state_.exclusive.empty() ? topology::TreeUse::kLive : topology::TreeUse::kOnce;
+  cluster_ = std::make_unique<Cluster>(state_.nodes, flavors, profile, use, coming);
+  current_ = std::make_unique<Books>(*cluster_, flavors, ledger, index, topologies);
   for (const auto& [key, pod] : state_.pods) index_pod(pod);
   accounting.admitted_workloads = static_cast<std::int64_t>(state_.live.size());
   book_state(*current_, accounting);
@@ -85,6 +99,7 @@ void Worlds::place(const Decision& decision, const Admitted& admitted) {
 }
 
 void Worlds::admit(const Admitted& admitted, Accounting& accounting) {
+  if (!deleted_.empty() && admitted.workload->gang.has_exclusive_group()) may_claim_deleted_ = true;
   current_->admit(admitted.gang, *admitted.workload, *admitted.admission, settling_pods(admitted),
                   accounting);
   note_live(admitted);

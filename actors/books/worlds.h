@@ -98,6 +98,10 @@ class Worlds {
 
  private:
   void book_state(Books& books, Accounting& accounting) const;
+  Followed add_node(const topology::NodeRecord& record);
+  /// Spares and claims know the hosts of their domains.
+  bool counts_by_domain() const;
+  void forget_other_worlds();
   void index_pod(const PodRecord& pod);
   void note_live(const Admitted& admitted);
   void note_growth(const Admitted& added);
@@ -119,10 +123,11 @@ class Worlds {
 
   WorldState state_;
   bool stale_ = false;  // a change was not followed in place
-  /// Until take_state() the list of nodes keeps its positions: a new node waits here, and a deleted
-  /// one stays in the list as a node that is not ready.
+  /// Until take_state() the list of nodes keeps its positions: a new node goes to its end or waits
+  /// here, and a deleted one stays in the list as a node that is not ready.
   std::map<Symbol, topology::NodeRecord, topology::ByText> added_;
   std::set<Symbol, topology::ByText> deleted_;
+  bool may_claim_deleted_ = false;  // an admission with exclusive groups may name such a node
   using ByNode = std::map<std::string, std::set<PodKey>, std::less<>>;
   std::map<std::string, ByNode> pods_of_;  // by workload
   /// What the growths added that these worlds booked, by gang.

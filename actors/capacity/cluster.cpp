@@ -56,11 +56,21 @@ bool is_condition_taint(const topology::Taint& taint) {
          std::end(kConditions);
 }
 
+std::size_t count_sorted(std::span<const NodeRecord> nodes) {
+  const auto before = [](const auto& a, const auto& b) { return a.name.view() < b.name.view(); };
+  return static_cast<std::size_t>(std::is_sorted_until(nodes.begin(), nodes.end(), before) -
+                                  nodes.begin());
+}
+
 }  // namespace
 
 Cluster::Cluster(std::span<const NodeRecord> nodes, std::span<const Flavor> flavors,
-                 const config::Profile& profile, topology::TreeUse use)
-    : nodes_(nodes), views_(flavors.size()), open_views_(flavors.size()) {
+                 const config::Profile& profile, topology::TreeUse use, std::uint32_t coming)
+    : nodes_(nodes),
+      sorted_(count_sorted(nodes)),
+      views_(flavors.size()),
+      open_views_(flavors.size()),
+      coming_(coming) {
   std::map<TreeKey, FlavorTrees> shared;
   std::vector<FlavorTrees> of_flavor(flavors.size());
   for (std::size_t f = 0; f < flavors.size(); ++f) {
@@ -98,8 +108,8 @@ Cluster::Cluster(std::span<const NodeRecord> nodes, std::span<const Flavor> flav
   }
   const topology::CellPolicy policy{.overlapping_flavors = profile.overlapping_flavors,
                                     .own_usage_above_host = !profile.shared_leaves_above_host};
-  cells_ = std::make_shared<topology::CellMap>(trees, scopes,
-                                               static_cast<std::uint32_t>(nodes.size()), policy);
+  cells_ = std::make_shared<topology::CellMap>(
+      trees, scopes, static_cast<std::uint32_t>(nodes.size()), policy, coming);
   std::size_t entry = 0;
   const auto make_view = [&](std::size_t flavor) {
     const std::size_t at = entry++;
@@ -125,14 +135,32 @@ NodesByLabel& Cluster::by_label() const {
   return *by_label_;
 }
 
+std::optional<topology::NodeId> Cluster::find_host(Symbol hostname) const {
+  note_asked(hostname.view());
+  return by_label().host(hostname);
+}
+
+std::span<const topology::NodeId> Cluster::nodes_at(std::span<const Symbol> labels,
+                                                    std::span<const Symbol> values) const {
+  if (coming_ > 0) coming_ = 0;  // any new node may be among them
+  return by_label().at(labels, values);
+}
+
+void Cluster::note_asked(std::string_view name) const {
+  constexpr std::size_t kMostAsked = 4096;
+  if (coming_ > 0 && asked_.emplace(name).second && asked_.size() > kMostAsked) coming_ = 0;
+}
+
 TreeHosts& Cluster::tree_hosts() const {
-  if (!tree_hosts_) tree_hosts_ = std::make_unique<TreeHosts>(nodes_, *cells_);
+  if (!tree_hosts_) tree_hosts_ = std::make_unique<TreeHosts>(nodes_, *cells_, deleted_);
   return *tree_hosts_;
 }
 
 std::unique_ptr<Cluster> Cluster::twin(std::span<const Flavor> flavors) const {
   std::unique_ptr<Cluster> twin(new Cluster());
   twin->nodes_ = nodes_;
+  twin->sorted_ = sorted_;
+  twin->deleted_ = deleted_;
   twin->cells_ = cells_;
   twin->shares_leaves_above_host_ = shares_leaves_above_host_;
   twin->mixes_leaves_ = mixes_leaves_;
@@ -148,12 +176,21 @@ std::unique_ptr<Cluster> Cluster::twin(std::span<const Flavor> flavors) const {
   return twin;
 }
 
-std::optional<topology::NodeId> Cluster::find_node(std::string_view name) const {
-  const auto at = std::lower_bound(
-      nodes_.begin(), nodes_.end(), name,
-      [](const NodeRecord& node, std::string_view text) { return node.name.view() < text; });
-  if (at == nodes_.end() || at->name.view() != name) return std::nullopt;
+std::optional<topology::NodeId> Cluster::number_of(std::string_view name) const {
+  const auto rest = nodes_.begin() + static_cast<std::ptrdiff_t>(sorted_);
+  auto at = std::partition_point(nodes_.begin(), rest,
+                                 [&](const NodeRecord& node) { return node.name.view() < name; });
+  if (at == rest || at->name.view() != name)
+    at = std::find_if(rest, nodes_.end(),
+                      [&](const NodeRecord& node) { return node.name.view() == name; });
+  if (at == nodes_.end()) return std::nullopt;
   return topology::NodeId{static_cast<std::uint32_t>(at - nodes_.begin())};
+}
+
+std::optional<topology::NodeId> Cluster::find_node(std::string_view name) const {
+  const auto found = number_of(name);
+  if (!found) note_asked(name);
+  return found;
 }
 
 const solver::FlavorView* Cluster::view(FlavorId flavor, bool open) const {
@@ -184,6 +221,37 @@ bool Cluster::update_node(topology::NodeId node, const NodeRecord& before,
     if (!solver::update_node(node, *each.tree, each.views, capacity, &index)) return false;
   }
   return true;
+}
+
+void Cluster::set_deleted(topology::NodeId node, bool deleted) {
+  if (deleted) {
+    deleted_.insert(topology::index(node));
+  } else {
+    deleted_.erase(topology::index(node));
+  }
+  tree_hosts_.reset();
+}
+
+bool Cluster::may_add(const NodeRecord& node) const {
+  const Symbol hostname = node.labels.find(topology::hostname_label()).value_or(node.name);
+  const auto is_taken = [&](const Tree& each) {
+    return !each.tree->live() || each.tree->find_host(hostname);
+  };
+  return coming_ > 0 && !asked_.contains(node.name.view()) && !asked_.contains(hostname.view()) &&
+         std::none_of(trees_.begin(), trees_.end(), is_taken);
+}
+
+bool Cluster::add_node(std::span<const NodeRecord> nodes, topology::Capacity& capacity,
+                       solver::Index& index) {
+  const topology::NodeId node{static_cast<std::uint32_t>(nodes_.size())};
+  --coming_;
+  nodes_ = nodes;
+  for (const Tree& each : trees_) {
+    for (solver::FlavorView* view : each.views) view->extend(nodes);
+  }
+  tree_hosts_.reset();
+  by_label_.reset();
+  return update_node(node, {}, capacity, index);
 }
 
 NodeRecord healthy_node(const NodeRecord& node) {

@@ -9,7 +9,9 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "actors/capacity/flavor.h"
@@ -23,9 +25,11 @@ namespace tessera::core {
 
 class Cluster {
  public:
-  /// `nodes` sorted by name; they outlive the cluster.
+  /// `nodes` outlive the cluster. They are sorted by name, but for those of add_node(). `coming`:
+  /// how many add_node() may add.
   Cluster(std::span<const topology::NodeRecord> nodes, std::span<const Flavor> flavors,
-          const config::Profile& profile, topology::TreeUse use = topology::TreeUse::kOnce);
+          const config::Profile& profile, topology::TreeUse use = topology::TreeUse::kOnce,
+          std::uint32_t coming = 0);
 
   /// The same trees and cells with views of its own, for another thread. The twin is valid until a
   /// node of this cluster changes. It has no capacity.
@@ -33,6 +37,8 @@ class Cluster {
 
   std::span<const topology::NodeRecord> nodes() const { return nodes_; }
   std::optional<topology::NodeId> find_node(std::string_view name) const;
+  /// The same for one who books nothing by the answer: see may_add().
+  std::optional<topology::NodeId> number_of(std::string_view name) const;
 
   /// Null for flavors without topology. `open`: the view with unlabelled nodes as leaves; if the
   /// flavor has no such view, the plain view.
@@ -40,13 +46,16 @@ class Cluster {
   /// True if the open tree of the flavor has leaves that the plain tree lacks.
   bool has_open(FlavorId flavor) const { return open_views_[index(flavor)] != nullptr; }
 
+  /// In a live cluster some holes name a node that is yet to come, which nodes() lacks.
   const std::shared_ptr<const topology::CellMap>& cells() const { return cells_; }
   /// Leaves above the host see all bookings on their nodes, also those of other flavors.
   bool shares_leaves_above_host() const { return shares_leaves_above_host_; }
   /// True if some such leaf may hold the node of a host of another flavor.
   bool mixes_leaves() const { return mixes_leaves_; }
-  /// Nodes by what assignments say of them, whatever their flavor.
-  NodesByLabel& by_label() const;
+  /// Nodes by what assignments say of them, whatever their flavor: see NodesByLabel.
+  std::optional<topology::NodeId> find_host(topology::Symbol hostname) const;
+  std::span<const topology::NodeId> nodes_at(std::span<const topology::Symbol> labels,
+                                             std::span<const topology::Symbol> values) const;
   /// The nodes as gang trees see them.
   TreeHosts& tree_hosts() const;
   /// The capacity while nothing runs. Use is booked on copies of it.
@@ -57,9 +66,20 @@ class Cluster {
   /// afterwards. False: the cluster and all books on it must be built anew.
   bool update_node(topology::NodeId node, const topology::NodeRecord& before,
                    topology::Capacity& capacity, solver::Index& index);
+  /// A deleted node keeps its number and its cells, as a node that is not ready. Gang trees do not
+  /// see it.
+  void set_deleted(topology::NodeId node, bool deleted);
+  /// True if add_node() can take this new node: a number is left, and no answer so far would have
+  /// been another with it. So nothing that is booked belongs on it.
+  bool may_add(const topology::NodeRecord& node) const;
+  /// `nodes`: those so far, at the same address, and the new one. Else as update_node().
+  bool add_node(std::span<const topology::NodeRecord> nodes, topology::Capacity& capacity,
+                solver::Index& index);
 
  private:
   Cluster() = default;
+  NodesByLabel& by_label() const;
+  void note_asked(std::string_view name) const;
 
   struct Tree {
     std::unique_ptr<topology::DomainTree> tree;
@@ -68,11 +88,15 @@ class Cluster {
   };
 
   std::span<const topology::NodeRecord> nodes_;
+  std::size_t sorted_ = 0;  // of nodes_
+  std::set<std::uint32_t> deleted_;
   std::vector<Tree> trees_;
   std::shared_ptr<const topology::CellMap> cells_;
   std::vector<std::unique_ptr<solver::FlavorView>> views_, open_views_;  // by FlavorId
   std::unique_ptr<topology::Capacity> empty_;
   bool shares_leaves_above_host_ = true, mixes_leaves_ = false;
+  mutable std::size_t coming_ = 0;                    // nodes that may still be added
+  mutable std::set<std::string, std::less<>> asked_;  // names that may_add() refuses
   // Made on first use.
   mutable std::unique_ptr<NodesByLabel> by_label_;
   mutable std::unique_ptr<TreeHosts> tree_hosts_;

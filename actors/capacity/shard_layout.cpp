@@ -45,9 +45,9 @@ class CellSets {
   std::vector<std::uint32_t> parents_;
 };
 
-CellSets sets_that_see_each_other(const CellMap& cells, std::size_t node_count) {
+CellSets sets_that_see_each_other(const CellMap& cells) {
   CellSets sets(cells.cell_count());
-  for (std::uint32_t node = 0; node < node_count; ++node) {
+  for (std::uint32_t node = 0; node < cells.node_count(); ++node) {
     const std::span<const CellId> own = cells.cells_of_node(NodeId{node});
     for (std::size_t i = 1; i < own.size(); ++i) sets.join(own.front(), own[i]);
   }
@@ -268,7 +268,7 @@ void ShardLayout::name_flat_shards() {
 }
 
 void ShardLayout::place_cells(const CellMap& cells, const std::vector<ShardId>& home_of_node) {
-  CellSets sets = sets_that_see_each_other(cells, home_of_node.size());
+  CellSets sets = sets_that_see_each_other(cells);
   std::vector<std::optional<ShardId>> shard_of_set(cells.cell_count());  // by the root of the set
   for (std::uint32_t node = 0; node < home_of_node.size(); ++node) {
     const std::span<const CellId> own = cells.cells_of_node(NodeId{node});

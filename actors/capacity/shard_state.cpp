@@ -35,8 +35,9 @@ ShardState::ShardState(ShardId shard, const ShardLayout& layout, const topology:
   std::sort(own.begin(), own.end());
   own.erase(std::unique(own.begin(), own.end()), own.end());
   for (const NodeId node : own) {
-    const topology::NodeRecord& record = nodes[topology::index(node)];
     rows_.add_node(node);
+    if (topology::index(node) >= nodes.size()) continue;  // it is yet to come
+    const topology::NodeRecord& record = nodes[topology::index(node)];
     change({node, record.allocatable, {}, record.usable()});
   }
 }

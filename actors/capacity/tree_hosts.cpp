@@ -59,7 +59,7 @@ std::span<const CellId> TreeHosts::cells(const std::vector<const solver::FlavorV
 
 const topology::DomainRuns& TreeHosts::runs(const topology::TopologySpec& topology) {
   std::unique_ptr<topology::DomainRuns>& runs = runs_[topology.name];
-  if (!runs) runs = std::make_unique<topology::DomainRuns>(topology, nodes_);
+  if (!runs) runs = std::make_unique<topology::DomainRuns>(topology, nodes_, *deleted_);
   return *runs;
 }
 

@@ -11,6 +11,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -24,9 +25,12 @@ namespace tessera::core {
 
 class TreeHosts {
  public:
-  /// Both outlive this.
-  TreeHosts(std::span<const topology::NodeRecord> nodes, const topology::CellMap& cells)
-      : nodes_(nodes), map_(&cells) {}
+  /// All outlive this. `deleted`: see Cluster::set_deleted().
+  TreeHosts(std::span<const topology::NodeRecord> nodes, const topology::CellMap& cells,
+            const std::set<std::uint32_t>& deleted)
+      : nodes_(nodes), map_(&cells), deleted_(&deleted) {}
+
+  bool is_deleted(topology::NodeId node) const { return deleted_->contains(topology::index(node)); }
 
   /// The hosts by their domains in a topology; kept by the topology's name.
   const topology::DomainRuns& runs(const topology::TopologySpec& topology);
@@ -73,6 +77,7 @@ class TreeHosts {
 
   std::span<const topology::NodeRecord> nodes_;
   const topology::CellMap* map_;
+  const std::set<std::uint32_t>* deleted_;
   std::map<std::vector<const solver::FlavorView*>, std::vector<topology::CellId>> cells_;
   std::vector<std::pair<Promise, std::int64_t>> promises_;
   std::map<std::string, std::unique_ptr<topology::DomainRuns>> runs_;

@@ -214,6 +214,7 @@ void Cycle::on_plan(std::shared_ptr<PlanReply> reply) {
 
 void Cycle::take_plan(std::shared_ptr<PlanReply> reply) {
   planned_ = plan_is_void_ ? voided(*reply) : std::move(reply);
+  if (planned_->owners) ++counters_.rebuilds;
   counters_.solves += planned_->plan.solves;
   if (!planned_->plan.queues.empty()) {
     const std::size_t waiting = tracks_.waiting();

@@ -111,6 +111,7 @@ std::shared_ptr<Owners> PlannerState::make_owners() {
     node_hashes_.push_back(
         change ? node_hash(NodeId{n}, change->allocatable, change->others, change->usable) : 0);
   }
+  node_hashes_.resize(cells.node_count());
   return made;
 }
 

@@ -69,7 +69,7 @@ void PlannerState::note_stranded(const std::vector<Input>& updates) {
   std::set<topology::CellId> gone;
   for (const Input& update : updates) {
     const auto* deleted = std::get_if<NodeDelete>(&update);
-    const auto node = deleted ? books.cluster().find_node(deleted->name.view()) : std::nullopt;
+    const auto node = deleted ? books.cluster().number_of(deleted->name.view()) : std::nullopt;
     if (!node) continue;
     for (const topology::CellId cell : cells.cells_of_node(*node)) {
       if (cells.is_host(cell) && cells.nodes(cell).front() == *node) gone.insert(cell);
@@ -123,7 +123,9 @@ void PlannerState::move_home(topology::NodeId node, PlanReply& reply) {
   const ShardId to = layout_.home(worlds().nodes()[topology::index(node)]);
   if (from == to || !layout_.move(node, cells, to)) return;
   std::uint64_t moved = node_hashes_[topology::index(node)];
-  for (const auto& [gang, held] : books.held()) {
+  const bool is_new = moved == 0;  // then nothing is held on it
+  for (auto each = books.held().begin(); !is_new && each != books.held().end(); ++each) {
+    const Held& held = each->second;
     for (const Held::Pods& part : held.pods) {
       if (std::find(own.begin(), own.end(), part.cell) == own.end()) continue;
       moved += held_hash(part.cell, held.requests[part.pod_set]->hash, part.pods);

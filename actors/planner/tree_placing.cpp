@@ -102,7 +102,7 @@ bool fits_together(const TreeCase& of, const solver::Placement& placement,
 solver::Answer on_leaves(const TreeCase& of, const PosedTree& tree,
                          const solver::TreeAnswer& answer) {
   const Cluster& cluster = of.books->cluster();
-  const auto by_set = solver::pods_by_set(answer, tree, of.gang->pod_sets.size());
+  const auto by_set = solver::pods_by_set(answer, tree, of.gang->pod_sets.size(), cluster.nodes());
   solver::Placement placement{std::vector<solver::PodSetPlacement>(by_set.size()), answer.steps};
   bool overlap = false;
   for (std::size_t p = 0; p < by_set.size(); ++p) {

@@ -88,7 +88,7 @@ class Poser {
       if (const auto* topology = rules_.topology_of(gang_, group))
         made.topology = add_topology(*topology);
       for (const std::string& name : group.running) {
-        if (const auto node = cluster_.find_node(name))
+        if (const auto node = cluster_.find_node(name); node && !hosts_.is_deleted(*node))
           made.running.push_back(topology::index(*node));
       }
     }
@@ -151,7 +151,8 @@ class Poser {
         const Place place = Places(cluster_, rules_.flavors).find(held, domain);
         const std::span<const topology::NodeId> nodes =
             place.cell ? cluster_.cells()->nodes(*place.cell) : place.nodes;
-        if (nodes.empty() || p >= from_.pod_sets.size()) continue;
+        if (nodes.empty() || hosts_.is_deleted(nodes.front()) || p >= from_.pod_sets.size())
+          continue;
         hosts.push_back(topology::index(nodes.front()));
         from_.pod_sets[p].held.push_back({hosts.back(), domain.pods});
       }

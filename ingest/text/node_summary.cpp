@@ -132,7 +132,8 @@ std::int64_t count_gpus_in_use(const core::ClusterView& cluster,
     const topology::CellId cell{i};
     const auto nodes = cells.nodes(cell);
     const bool skip = std::any_of(nodes.begin(), nodes.end(), [&](topology::NodeId node) {
-      return causes[index(node)].has_value() || counted[index(node)];
+      const bool to_come = index(node) >= causes.size();
+      return to_come || causes[index(node)].has_value() || counted[index(node)];
     });
     if (skip || nodes.empty()) continue;
     std::int64_t gpus = 0;

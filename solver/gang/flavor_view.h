@@ -57,6 +57,8 @@ class FlavorView {
     return index(cell) < leaves_.size() ? leaves_[index(cell)] : UINT32_MAX;
   }
 
+  /// The same nodes, and more behind them.
+  void extend(std::span<const topology::NodeRecord> nodes) { nodes_ = nodes; }
   /// Classes and scores follow a leaf that was shown or hidden, or whose node has a new record.
   void leaf_changed(topology::LeafId leaf);
   /// The tree moved slots, and the node of the vacated leaf `from` is now in slot `shift.at`.

@@ -294,8 +294,11 @@ GangTree tree_of_gang(const TreeOfGang& from) { return Maker(from).make(); }
 
 /// In path order every domain holds whole slices of a run, so consecutive ranks share a domain.
 std::vector<std::vector<HostPods>> pods_by_set(const TreeAnswer& answer, const GangTree& tree,
-                                               std::size_t pod_sets) {
-  std::map<std::array<std::uint32_t, 4>, std::int64_t> sliced;  // by pod set, run, domain and host
+                                               std::size_t pod_sets,
+                                               std::span<const topology::NodeRecord> nodes) {
+  // By pod set, run, domain and the host's name.
+  std::map<std::tuple<std::uint32_t, std::uint32_t, std::uint32_t, std::string_view>, HostPods>
+      sliced;
   std::vector<std::vector<HostPods>> out(pod_sets);
   for (std::size_t leaf = 0; leaf < answer.pods.size(); ++leaf) {
     const auto [pod_set, run] = tree.names.leaves[leaf];
@@ -305,14 +308,15 @@ std::vector<std::vector<HostPods>> pods_by_set(const TreeAnswer& answer, const G
     }
     const TreeLevel level = tree.problem.groups[tree.problem.pods[leaf].group].required;
     for (const HostPods& on : answer.pods[leaf]) {
-      sliced[{pod_set, run, tree.problem.runs_of(level).domain_of(level.level, on.host),
-              on.host}] += on.pods;
+      const std::uint32_t domain = tree.problem.runs_of(level).domain_of(level.level, on.host);
+      HostPods& sum = sliced[{pod_set, run, domain, nodes[on.host].name.view()}];
+      sum = {on.host, sum.pods + on.pods};
     }
   }
-  for (const auto& [key, pods] : sliced) {
-    std::vector<HostPods>& hosts = out[key.front()];
-    if (hosts.empty() || hosts.back().host != key.back()) hosts.push_back({key.back(), 0});
-    hosts.back().pods += pods;
+  for (const auto& [key, on] : sliced) {
+    std::vector<HostPods>& hosts = out[std::get<0>(key)];
+    if (hosts.empty() || hosts.back().host != on.host) hosts.push_back({on.host, 0});
+    hosts.back().pods += on.pods;
   }
   return out;
 }

@@ -64,8 +64,10 @@ std::int64_t slice_count(const TreeOfGang& from);
 /// Slice layers are valid (solver/counting/request.h).
 GangTree tree_of_gang(const TreeOfGang& from);
 
-/// By pod set, the hosts of what an answer adds, in the order of the ranks of the pods.
+/// By pod set, the hosts of what an answer adds, in the order of the ranks of the pods. `nodes`:
+/// by host; ranks follow their names, since their numbers depend on when they came.
 std::vector<std::vector<HostPods>> pods_by_set(const TreeAnswer& answer, const GangTree& tree,
-                                               std::size_t pod_sets);
+                                               std::size_t pod_sets,
+                                               std::span<const topology::NodeRecord> nodes);
 
 }  // namespace tessera::solver

@@ -47,10 +47,12 @@ class Packer {
     order_items();
     if (!still_possible(0) || !place(0)) return std::nullopt;
     std::vector<std::vector<HostPods>> out(items_.size());
+    std::vector<std::int64_t> given(hosts_.size(), 0);
     for (std::size_t i = 0; i < items_.size(); ++i) {
-      for (const auto& [host, pods] : placed_[i]) out[i].push_back({hosts_[host], pods});
-      std::sort(out[i].begin(), out[i].end(),
-                [](const HostPods& a, const HostPods& b) { return a.host < b.host; });
+      for (const auto& [host, pods] : placed_[i]) given[host] += pods;
+      for (const std::uint32_t host : where_[i]) {
+        if (given[host] > 0) out[i].push_back({hosts_[host], std::exchange(given[host], 0)});
+      }
     }
     return out;
   }

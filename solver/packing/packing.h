@@ -24,8 +24,8 @@ struct PackItem {
   std::vector<std::uint32_t> hosts;  // each once
 };
 
-/// By item: where its pods go, hosts ascending. Nothing: impossible, or the steps are over. The
-/// room is only read.
+/// By item: where its pods go, in the order of its hosts: their numbers decide nothing. Nothing:
+/// impossible, or the steps are over. The room is only read.
 std::optional<std::vector<std::vector<HostPods>>> pack(std::span<const PackItem> items,
                                                        PrivateRoom& room, Steps& steps);
 

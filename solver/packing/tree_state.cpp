@@ -18,7 +18,7 @@ std::vector<HostPods> take_last(std::vector<HostPods>& list, std::int64_t pods) 
     list.back().pods -= out.back().pods;
     if (list.back().pods == 0) list.pop_back();
   }
-  std::reverse(out.begin(), out.end());
+  merge_hosts(out);
   return out;
 }
 

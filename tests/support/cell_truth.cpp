@@ -44,6 +44,7 @@ CellTruth::CellTruth(const topology::CellMap& cells, const core::Inventory& defi
     Cell& cell = cells_[c];
     cell.is_host = cells.is_host(CellId{c});
     for (const topology::NodeId node : cells.nodes(CellId{c})) {
+      if (topology::index(node) >= nodes_.size()) continue;  // it is yet to come
       cell.nodes.push_back(topology::index(node));
       const topology::Amounts& gives = nodes_[topology::index(node)].allocatable;
       cell.whole.gpus += gives.get(topology::gpu_resource());

@@ -124,6 +124,7 @@ std::string free_text(const Books& books) {
   for (std::uint32_t c = 0; c < cells.cell_count(); ++c) {
     std::string names;
     for (const topology::NodeId node : cells.nodes(topology::CellId{c})) {
+      if (topology::index(node) >= books.cluster().nodes().size()) continue;  // it is yet to come
       names += (names.empty() ? "" : "+") + name(node);
     }
     if (names.empty()) continue;

@@ -68,7 +68,8 @@ class Life {
     std::int64_t used = 0, of_shards = 0;
     for (std::uint32_t c = 0; c < capacity.cells().cell_count(); ++c) {
       const topology::CellId cell{c};
-      if (capacity.cells().nodes(cell).empty()) continue;  // a hole of a live tree
+      const auto nodes = capacity.cells().nodes(cell);
+      if (nodes.empty() || index(nodes[0]) >= books.cluster().nodes().size()) continue;  // a hole
       used += 4 - capacity.amount(topology::Basis::kFree, topology::gpu_resource(), cell);
       const ShardId shard = engine_->planner().layout().of(cell);
       of_shards += 4 - engine_->owners().shards[index(shard)]->free(cell, topology::gpu_resource());

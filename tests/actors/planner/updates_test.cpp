@@ -235,7 +235,7 @@ void change_node(Running& running, std::mt19937& random, std::string& what) {
       what = "taint";
       break;
     default:
-      node.name = Symbol("h" + std::to_string(20 + below(random, 3)));
+      node.name = Symbol("h" + std::to_string(20 + below(random, 6)));
       node.labels.set(Symbol(test::kHost), node.name);
       what = "new node";
       break;
@@ -252,6 +252,7 @@ void change_pod(Running& running, std::mt19937& random) {
   pod.namespace_name = "ns";
   pod.name = "p" + std::to_string(below(random, 5));
   pod.node = running.nodes()[below(random, running.nodes().size())].name;
+  if (below(random, 6) == 0) pod.node = Symbol("h2" + std::to_string(below(random, 6)));  // to come
   pod.request = {{kGpu, static_cast<std::int64_t>(below(random, 3))}};
   // Some belong to gangs that come and go.
   if (below(random, 2) == 0) pod.workload = "ns/w" + std::to_string(below(random, 40));
@@ -309,7 +310,7 @@ TEST(LiveUpdates, AnyStreamEndsAsIfTheEngineWereStartedOnItsOutcome) {
           what = "pod";
           break;
         case 3:
-          if (below(random, 6) == 0 && running.nodes().size() > 4) {
+          if (below(random, 3) == 0 && running.nodes().size() > 4) {
             running.delete_node(running.nodes()[below(random, running.nodes().size())].name);
             what = "delete node";
           } else if (below(random, 3) == 0) {
@@ -345,6 +346,87 @@ TEST(LiveUpdates, AWaitingGangStartsWhenANodeComesBack) {
   node.ready = true;
   running.update(node);
   EXPECT_EQ(running.live().size(), 1U);
+}
+
+/// A copy of h8, the only node with 8 GPUs.
+NodeRecord large_node(const char* name, const char* rack) {
+  NodeRecord node = base(0).node("h8");
+  node.name = Symbol(name);
+  node.labels.set(Symbol(test::kHost), node.name);
+  node.labels.set(Symbol(test::kRack), Symbol(rack));
+  return node;
+}
+
+TEST(LiveUpdates, OnlyANewRackOrAFullOneNeedsARebuild) {
+  Running running(base(100).build());
+  for (const char* name : {"a", "b", "c", "d", "e"}) running.submit(gang(name, 1, 8));
+  std::string rebuilds;
+  for (const auto& [name, rack] :
+       {std::pair("h0", "r4"), {"h00", "r3"}, {"h9", "r4"}, {"h10", "r5"}}) {
+    running.update(large_node(name, rack));
+    rebuilds += std::to_string(running.engine().counters().rebuilds);
+    EXPECT_EQ(running.live().size(), rebuilds.size() + 1) << name;
+  }
+  EXPECT_EQ(rebuilds, "0012");
+}
+
+TEST(LiveUpdates, APodOnADeletedNodeKeepsNoExclusiveGroupFromItsRack) {
+  Running running(base(100).build());
+  PodRecord pod;
+  pod.name = "p";
+  pod.node = Symbol("h7");
+  pod.request = {{kGpu, 1}};
+  running.update(pod);
+  running.delete_node(Symbol("h7"));
+  Workload owner = gang("w", 1, 1);
+  owner.gang.pod_sets[0].topology.unconstrained = true;
+  owner.gang.pod_sets[0].filter.node_selector.emplace_back(Symbol(test::kRack), Symbol("r3"));
+  solver::GangGroup& group = owner.gang.groups.emplace_back();
+  group.end = group.pods_end = 1;
+  group.min_pods = 1;
+  group.exclusive = {Symbol(test::kRack), solver::ExclusiveScope::kEveryone};
+  running.submit(owner);
+  EXPECT_EQ(running.live().size(), 1U);
+  running.delete_pod("p");
+  running.update(base(0).node("h7"));
+  EXPECT_EQ(running.engine().counters().rebuilds, 1U);  // the rack's claim must hold it too
+}
+
+TEST(LiveUpdates, ANewNodeOfTwoFlavorsIsGivenOnce) {
+  ClusterBuilder builder = base(100);
+  builder.flavor("g").flavor_record("g").node_labels = {{Symbol(test::kBlock), Symbol("b2")}};
+  builder.queue("other", {"g"}, 100);
+  Running running(builder.build());
+  running.submit(gang("a", 1, 8));
+  running.update(large_node("h0", "r4"));
+  running.submit(builder.workload("b", {test::pods("main", 1, 8)}, "other"));
+  running.submit(gang("c", 1, 8));
+  EXPECT_EQ(gangs_of(running.live()), (std::vector{running.gangs()[0], running.gangs()[1]}));
+  EXPECT_EQ(running.engine().counters().rebuilds, 0U);
+}
+
+TEST(LiveUpdates, WhatRunsOnANodeBeforeItComesIsBookedThere) {
+  for (const bool by_pod : {true, false}) {
+    Running running(base(100).build());
+    running.submit(gang("a", 1, 8));
+    if (by_pod) {
+      PodRecord pod;
+      pod.name = "p";
+      pod.node = Symbol("h0");
+      pod.request = {{kGpu, 8}};
+      running.update(pod);
+    } else {
+      Workload held = gang("held", 1, 8);
+      held.status.admission = *running.live().begin()->second.admission;
+      DomainList& domains = held.status.admission->pod_sets[0].domains = {};
+      domains.add(std::array{Symbol("b2"), Symbol("r4"), Symbol("h0")}, 1);
+      running.tell(Submit{std::make_shared<const Workload>(held), kNoGang, true});
+    }
+    const std::size_t before = running.live().size();
+    running.submit(gang("b", 1, 8));
+    running.update(large_node("h0", "r4"));
+    EXPECT_EQ(running.live().size(), before) << by_pod;
+  }
 }
 
 TEST(LiveUpdates, AWaitingGangStartsWhenQuotaIsRaised) {

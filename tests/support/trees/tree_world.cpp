@@ -155,7 +155,7 @@ TreeWorld::Result TreeWorld::run(const TreeVectorGang& gang, const solver::TreeO
   const solver::GangTree tree = parts_->pose(gang.name, made);
   const solver::TreeAnswer answer = solver::place_tree(tree.problem, options);
   Result out{answer.verdict, {}, answer.steps};
-  const auto by_set = solver::pods_by_set(answer, tree, made.pod_sets.size());
+  const auto by_set = solver::pods_by_set(answer, tree, made.pod_sets.size(), parts_->vector.nodes);
   for (std::size_t p = 0; p < by_set.size(); ++p) {
     std::vector<solver::HostPods>& held = parts_->held[gang.name][p];
     auto rank = static_cast<std::size_t>(solver::pods_in(held));
