@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 cmake_minimum_required(VERSION 3.25)
-project(tessera VERSION 0.1.1 LANGUAGES CXX)
+project(tessera VERSION 0.1.2 LANGUAGES CXX)
 
 option(TESSERA_TESTS "Build the tests" ON)
 option(TESSERA_BENCH "Build the benchmarks" OFF)
@@ -28,6 +28,7 @@ pkg_check_modules(JEMALLOC REQUIRED IMPORTED_TARGET jemalloc)
 pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
 find_package(CAF 0.17 REQUIRED)
 find_package(OpenSSL REQUIRED)
+pkg_check_modules(RAPIDJSON REQUIRED IMPORTED_TARGET RapidJSON)
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET sqlite3)
 pkg_check_modules(SPDLOG REQUIRED IMPORTED_TARGET spdlog)
@@ -100,7 +101,7 @@ set(solver_rooms solver/gang solver/counting solver/choice solver/index solver/s
 set(core_rooms actors/records actors/records/text actors/capacity actors/quota actors/queues actors/gangs actors/books actors/flavors actors/planner actors/cycle
   actors/shortage actors/explain actors/engine actors/verify)
 set(ingest_rooms ingest/fields ingest/annotations ingest/rules ingest/objects ingest/workloads ingest/drafts ingest/kinds
-  ingest/kinds/declared ingest/groups ingest/link ingest/slurm ingest/load ingest/text ingest/encode ingest/views ingest/live ingest/api)
+  ingest/kinds/declared ingest/groups ingest/link ingest/live ingest/slurm ingest/load ingest/text ingest/encode ingest/views ingest/api)
 
 # Each kernel is compiled alone: for its own instructions, and since all kernels give their parts the same names.
 file(GLOB kernels CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/solver/counting/*kernel*.cpp)
@@ -118,7 +119,8 @@ tessera_library(tessera_config FOLDERS config LINK tessera_topology tessera_read
 tessera_library(tessera_core FOLDERS ${core_rooms} LINK tessera_topology tessera_solver tessera_config)
 target_link_libraries(tessera_core PRIVATE nlohmann_json::nlohmann_json)
 tessera_library(tessera_ingest FOLDERS ${ingest_rooms} LINK tessera_reader tessera_solver tessera_core tsl::robin_map)
-target_link_libraries(tessera_ingest PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto PkgConfig::YAML PkgConfig::RE2 PkgConfig::ZSTD Boost::headers)
+target_link_libraries(tessera_ingest PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto PkgConfig::YAML PkgConfig::RE2 PkgConfig::ZSTD
+  PkgConfig::RAPIDJSON Boost::headers)
 # -O2 keeps the build of `make demo` short. No decision is made here.
 target_compile_options(tessera_ingest PRIVATE $<$<CONFIG:Release>:-O2>)
 # The registry calls register_NAME() of each other file NAME.cpp of ingest/kinds.

@@ -26,6 +26,7 @@ class EngineFeed {
   /// Hands over `inputs` and the touched gangs, and lets the engine decide.
   void follow(std::vector<core::Input> inputs, std::int64_t now);
   std::int64_t next_deadline() const { return engine_->next_deadline(); }
+  std::uint64_t rebuilds() const { return engine_->counters().rebuilds; }
 
  private:
   std::shared_ptr<core::Inventory> definitions();

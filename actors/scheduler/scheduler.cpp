@@ -14,8 +14,8 @@
 namespace tessera::actors {
 namespace {
 
-/// From so many nodes on, new ones wait. For each node that there is, they wait about six times
-/// what the engine takes for it.
+/// From so many nodes on, new ones wait after a rebuild. For each node that there is, they wait
+/// about six times what the engine takes for it.
 constexpr std::int64_t kManyNodes = 1000, kNanosecondsANode = 30'000;
 /// What an open effect counts in WriteBounds::total_bytes.
 constexpr std::size_t kEffectBytes = 2048;
@@ -74,8 +74,12 @@ std::vector<api::Answer<api::Written>> Scheduler::write(std::vector<api::Write> 
                                                         std::int64_t now, api::WriteBounds bounds) {
   now_ = std::max(now_, now);
   bounds.total_bytes -= std::min(bounds.total_bytes, effects_.size() * kEffectBytes);
-  for (std::size_t i = 0; i < writes.size(); ++i) writes[i].uid = live::new_uid(now_, seq_ + 1, i);
-  read_ahead_.read(objects_, writes, bounds, now_);
+  for (std::size_t i = 0; i < writes.size(); ++i) {
+    now_ = std::max(now_, writes[i].time);
+    if (!writes[i].uid.empty()) continue;
+    writes[i].uid = live::new_uid(now_, seq_ + 1, i);
+    writes[i].time = now_;
+  }
   std::vector<api::Answer<api::Written>> answers;
   answers.reserve(writes.size());
   for (api::Write& each : writes) answers.push_back(write_one(std::move(each), bounds));
@@ -85,7 +89,7 @@ std::vector<api::Answer<api::Written>> Scheduler::write(std::vector<api::Write> 
 api::Answer<api::Written> Scheduler::write_one(api::Write request, const api::WriteBounds& bounds) {
   const bool dry_run = request.dry_run;
   api::Answer<api::Checked> checked =
-      api::check_write(objects_, std::move(request), bounds, now_, seq_ + 1);
+      api::check_write(objects_, std::move(request), bounds, seq_ + 1);
   if (!checked) return tl::unexpected(checked.error());
   if (dry_run) return std::move(checked->written);
   checked->written.stored = !checked->changes.empty() && !checked->changes[0].deleted;
@@ -102,20 +106,12 @@ api::Answer<api::Written> Scheduler::write_one(api::Write request, const api::Wr
     } else {  // its status is known at the end of the turn
       workloads_.insert(object.namespace_name + "/" + object.name);
     }
-    if (!is_new_node(object, checked->written.result)) only_new_nodes_ = false;
+    if (object.kind->part != live::ApiKind::Part::kNode ||
+        checked->written.result != api::Written::Result::kCreated)
+      only_new_nodes_ = false;
     objects_.take(change, std::exchange(checked->probe, {}));
   }
   return std::move(checked->written);
-}
-
-/// An engine keeps the place of a deleted node until it is made anew for another node.
-bool Scheduler::is_new_node(const live::Object& object, api::Written::Result result) {
-  if (object.kind->part != live::ApiKind::Part::kNode) return false;
-  if (result == api::Written::Result::kDeleted) deleted_nodes_.insert(object.name);
-  if (result != api::Written::Result::kCreated || deleted_nodes_.erase(object.name) > 0)
-    return false;
-  deleted_nodes_.clear();
-  return true;
 }
 
 void Scheduler::acknowledge(std::uint64_t effect, std::int64_t now) {
@@ -159,11 +155,8 @@ Commit Scheduler::settle(std::int64_t now, bool all) {
 }
 
 void Scheduler::turn() {
-  const std::int64_t nodes_before = std::ssize(objects_.cluster().nodes());
   live::Derived derived = objects_.derive(now_, seq_);
   add_row("advance", R"({"derived":")" + std::to_string(derived.hash) + "\"}");
-  const std::int64_t nodes = std::ssize(objects_.cluster().nodes());
-  if (nodes > nodes_before && nodes >= kManyNodes) nodes_due_ = now_ + nodes * kNanosecondsANode;
   only_new_nodes_ = true;
   if (derived.restarts) feed_ = nullptr;
   const live::ClusterChanges& cluster = derived.cluster;
@@ -178,7 +171,11 @@ void Scheduler::turn() {
       commit_.pods.push_back(input);
   }
   if (feed_) {
+    const std::uint64_t rebuilds = feed_->rebuilds();
     feed_->follow(std::move(derived.inputs), now_);
+    const std::int64_t nodes = std::ssize(objects_.cluster().nodes());
+    if (feed_->rebuilds() > rebuilds && nodes >= kManyNodes)
+      nodes_due_ = now_ + nodes * kNanosecondsANode;
   } else {
     feed_ = std::make_unique<EngineFeed>(
         objects_, make_, EngineSetup(*settings_, *settings_->find_profile(setup_.profile)), now_);

@@ -17,7 +17,6 @@
 
 #include "actors/scheduler/commit.h"
 #include "actors/scheduler/engine_feed.h"
-#include "actors/scheduler/read_ahead.h"
 #include "actors/scheduler/snapshot.h"
 #include "ingest/api/write.h"
 
@@ -40,19 +39,23 @@ class Scheduler {
   /// Starts a new engine. At each start before any write, and when the configuration changes.
   Result<void> start(Setup setup, std::int64_t now);
 
-  /// One answer for each write. Each is judged after those before it.
+  /// One answer for each write. Each is judged after those before it. One without a uid
+  /// gets its uid and time here.
   std::vector<api::Answer<api::Written>> write(std::vector<api::Write> writes, std::int64_t now,
                                                api::WriteBounds bounds = {});
   /// The receiver has that effect.
   void acknowledge(std::uint64_t effect, std::int64_t now);
   /// Deletes Workloads that finished `retain` ago, and the oldest beyond `most`.
   void expire(std::int64_t now, std::int64_t retain, std::size_t most);
-  /// Decides on the writes so far as one instant, and fires deadlines. A large engine is made anew
-  /// for new nodes, so while nothing else changes it gets them only now and then, unless `all`.
+  /// Decides on the writes so far as one instant, and fires deadlines. A new rack makes an engine
+  /// rebuild its books. For a while after that, new nodes wait for another change, unless `all`.
   Commit settle(std::int64_t now, bool all = false);
 
   /// Only after recover(), or after a settle() that has settled.
   Snapshot snapshot();
+  /// Of the last row.
+  std::uint64_t seq() const { return seq_; }
+  std::int64_t now() const { return now_; }
   const Setup& setup() const { return setup_; }
   /// To look at.
   live::LiveObjects& objects() { return objects_; }
@@ -62,7 +65,6 @@ class Scheduler {
 
   void add_row(std::string_view kind, std::string body);
   api::Answer<api::Written> write_one(api::Write request, const api::WriteBounds& bounds);
-  bool is_new_node(const live::Object& object, api::Written::Result result);
   void end_turn();
   void turn();
   void write_gangs();
@@ -78,7 +80,6 @@ class Scheduler {
   Setup setup_;
   std::shared_ptr<const config::Settings> settings_;
   live::LiveObjects objects_;
-  ReadAhead read_ahead_;
   std::unique_ptr<EngineFeed> feed_;
   std::uint64_t seq_ = 0, turns_ = 0, snapshot_hash_ = 0;
   std::int64_t now_ = 0;
@@ -91,7 +92,6 @@ class Scheduler {
   std::set<std::string> workloads_;     // keys of stored Workloads that this turn has changed
   bool only_new_nodes_ = true;          // nothing else has changed in this turn
   std::int64_t nodes_due_ = 0;
-  std::set<std::string> deleted_nodes_;
 };
 
 }  // namespace tessera::actors

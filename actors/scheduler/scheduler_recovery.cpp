@@ -108,7 +108,7 @@ Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
 Result<void> Scheduler::recover(const Rows& rows, bool of_snapshot) {
   constexpr std::size_t kRowsAtOnce = 400, kThreads = 2;
   struct Part {
-    std::shared_ptr<const core::Inventory> definitions;  // that its objects were read with
+    std::uint64_t edition;  // of the reader of its objects
     std::future<std::vector<ReadRow>> rows;
   };
   const auto read_from = [&](std::size_t first, const std::shared_ptr<live::FamilyReader>& reader) {
@@ -123,12 +123,13 @@ Result<void> Scheduler::recover(const Rows& rows, bool of_snapshot) {
   for (std::size_t applied = 0, begun = 0; applied < rows.size(); parts.pop_front()) {
     for (; begun < rows.size() && parts.size() <= kThreads; begun += kRowsAtOnce) {
       parts.push_back(
-          {cluster.definitions(),
+          {cluster.reader().edition(),
            std::async(begun == 0 ? std::launch::deferred : std::launch::async, read_from, begun,
                       of_snapshot ? nullptr : cluster.reader().twin())});
     }
     for (ReadRow& each : parts.front().rows.get()) {
-      if (parts.front().definitions != cluster.definitions()) each.probe.reset();
+      if (parts.front().edition != cluster.reader().edition() && each.probe && !each.probe->node)
+        each.probe.reset();
       const Row& row = rows[applied++];
       if (const Result<void> done = apply(row, std::move(each), of_snapshot); !done)
         return fault_in(row, done.error());

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <charconv>
 #include <memory>
-#include <tuple>
+#include <utility>
 
 #include "actors/capacity/state_hash.h"
 #include "actors/records/text/record_text.h"
@@ -21,18 +21,18 @@ std::string effect_row_text(const LifeEvent& effect) {
          "}";
 }
 
-/// Equal states then give equal rows, and recovery fills its tables in order.
-void sort_by_name(Snapshot& snapshot) {
-  std::sort(snapshot.entries.begin(), snapshot.entries.end(), [](const auto& a, const auto& b) {
-    const live::Object &x = *a.object, &y = *b.object;
-    return x.kind != y.kind
-               ? std::tie(x.kind->group, x.kind->kind) < std::tie(y.kind->group, y.kind->kind)
-               : std::tie(x.namespace_name, x.name) < std::tie(y.namespace_name, y.name);
-  });
-  std::sort(snapshot.gangs.begin(), snapshot.gangs.end(), [](const auto& a, const auto& b) {
-    return std::tie(a->workload->namespace_name, a->workload->name) <
-           std::tie(b->workload->namespace_name, b->workload->name);
-  });
+/// Equal states then give equal rows, and recovery fills its tables in order. Copies of the keys
+/// lie side by side, so the sort finds them in the cache.
+template <class T, class KeyOf>
+void sort_by(std::vector<T>& list, KeyOf key_of) {
+  std::vector<std::pair<std::string, T*>> keys;
+  keys.reserve(list.size());
+  for (T& each : list) keys.emplace_back(key_of(each), &each);
+  std::sort(keys.begin(), keys.end());
+  std::vector<T> sorted;
+  sorted.reserve(list.size());
+  for (const auto& [key, each] : keys) sorted.push_back(std::move(*each));
+  list = std::move(sorted);
 }
 
 }  // namespace
@@ -44,7 +44,10 @@ std::string snapshot_end(std::uint64_t hash) {
 }
 
 Rows Snapshot::next(std::size_t bytes) {
-  if (given == 0) sort_by_name(*this);
+  if (given == 0) {
+    sort_by(entries, [](const auto& each) { return each.object->key(); });
+    sort_by(gangs, [](const auto& each) { return each->workload->key(); });
+  }
   Rows rows;
   const std::size_t first_gang = 1 + entries.size(), first_effect = first_gang + gangs.size(),
                     end = first_effect + effects.size();

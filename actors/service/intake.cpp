@@ -5,10 +5,21 @@
 #include <utility>
 
 namespace tessera::actors {
+namespace {
+
+/// Recovery reads nothing for such a row.
+bool tells_an_end(const Row& row) { return row.kind == "end" || row.kind == "object-deleted"; }
+
+}  // namespace
 
 tl::unexpected<api::ApiError> outcome_unknown() {
   return api::refuse(503,
                      "the journal cannot be written: the outcome is unknown, and a repeat is safe");
+}
+
+api::WriteBounds bounds_of(const config::ServerSettings& settings) {
+  return {static_cast<std::size_t>(settings.max_object_bytes),
+          static_cast<std::size_t>(settings.max_total_bytes)};
 }
 
 Result<void> Intake::configure(Setup setup, const config::ServerSettings& settings,
@@ -24,9 +35,9 @@ Result<void> Intake::configure(Setup setup, const config::ServerSettings& settin
 
 void Intake::write(std::vector<api::Write> writes, std::function<void(Results)> done,
                    std::int64_t now) {
-  const api::WriteBounds bounds{static_cast<std::size_t>(settings_.max_object_bytes),
-                                static_cast<std::size_t>(settings_.max_total_bytes)};
-  open_.push_back({scheduler_->write(std::move(writes), now, bounds), std::move(done)});
+  if (writes.size() >= Arrivals::kLargeBatch) arrivals_.follow(scheduler_->objects().cluster());
+  open_.push_back(
+      {scheduler_->write(std::move(writes), now, bounds_of(settings_)), std::move(done)});
 }
 
 void Intake::take_snapshot(std::function<void(std::shared_ptr<Snapshot>)> done) {
@@ -44,7 +55,7 @@ bool Intake::is_due(std::int64_t now, Save save) {
   live::LiveObjects& objects = scheduler_->objects();
   return unsaved_ >= kManyRows &&
          (now - saved_at_ >= kLeastPause ||
-          unsaved_ >= objects.entries().size() + objects.gangs().all().size());
+          unsaved_ - ends_ >= objects.entries().size() + objects.gangs().all().size());
 }
 
 Parcel Intake::end_turn(std::int64_t now, Save save) {
@@ -52,11 +63,14 @@ Parcel Intake::end_turn(std::int64_t now, Save save) {
                      static_cast<std::size_t>(settings_.max_finished));
   const bool saves = is_due(now, save);
   Parcel out{scheduler_->settle(now, saves || !want_snapshot_.empty())};
+  arrivals_.follow(scheduler_->seq(), scheduler_->now());
   unsaved_ += out.commit.rows.size();
+  ends_ += static_cast<std::uint64_t>(
+      std::count_if(out.commit.rows.begin(), out.commit.rows.end(), tells_an_end));
   if (!out.commit.rows.empty()) written_at_ = now;
   if (saves) {
     out.snapshot = std::make_shared<Snapshot>(scheduler_->snapshot());
-    unsaved_ = 0;
+    unsaved_ = ends_ = 0;
     saved_at_ = now;
   }
   for (auto& done : std::exchange(want_snapshot_, {})) {

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "actors/scheduler/scheduler.h"
+#include "actors/service/arrivals.h"
 #include "config/server_settings.h"
 
 namespace tessera::actors {
@@ -30,12 +31,13 @@ using Results = api::Answer<std::vector<api::Answer<api::Written>>>;
 
 /// 503
 tl::unexpected<api::ApiError> outcome_unknown();
+api::WriteBounds bounds_of(const config::ServerSettings& settings);
 
 class Intake {
  public:
-  /// `scheduler` has recovered, and `rows` came after its snapshot.
-  Intake(std::unique_ptr<Scheduler> scheduler, std::uint64_t rows)
-      : scheduler_(std::move(scheduler)), unsaved_(rows) {}
+  /// `scheduler` has recovered, and `rows` came after its snapshot. `arrivals` outlives this.
+  Intake(std::unique_ptr<Scheduler> scheduler, std::uint64_t rows, Arrivals& arrivals)
+      : scheduler_(std::move(scheduler)), arrivals_(arrivals), unsaved_(rows) {}
 
   /// At the start and at each reload. The engine starts anew if `setup` is another.
   Result<void> configure(Setup setup, const config::ServerSettings& settings, std::int64_t now);
@@ -58,11 +60,13 @@ class Intake {
   bool is_due(std::int64_t now, Save save);
 
   std::unique_ptr<Scheduler> scheduler_;
+  Arrivals& arrivals_;
   config::ServerSettings settings_;
   bool started_ = false;
   std::vector<Open> open_;
   std::vector<std::function<void(std::shared_ptr<Snapshot>)>> want_snapshot_;
   std::uint64_t unsaved_;        // rows since the last snapshot
+  std::uint64_t ends_ = 0;       // those of them that say that something is gone
   std::int64_t saved_at_ = 0;    // or the start
   std::int64_t written_at_ = 0;  // the last row
 };

@@ -6,6 +6,8 @@
 #include <unistd.h>
 #include <zlib.h>
 
+#include <array>
+#include <charconv>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
@@ -38,8 +40,17 @@ void Link::add(std::string_view bytes) {
 }
 
 void Link::add(const Row& row) {
-  add(std::to_string(row.seq) + " " + std::to_string(row.cycle) + " " + std::to_string(row.time) +
-      " " + row.kind);
+  std::array<char, 64> numbers{};  // three of 20 digits, each with a space
+  char* end = numbers.data();
+  const auto put = [&](auto number) {
+    end = std::to_chars(end, end + 20, number).ptr;
+    *end++ = ' ';
+  };
+  put(row.seq);
+  put(row.cycle);
+  put(row.time);
+  add(std::string_view(numbers.data(), end));
+  add(row.kind);
   add(row.body);
   seq = row.seq;
 }

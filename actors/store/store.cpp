@@ -155,7 +155,7 @@ class Store::State {
   }
 
   void checkpoint(bool now) {
-    constexpr int kPages = 1000;
+    constexpr int kPages = 250;  // the next commit waits meanwhile
     if (sql_ && writes_ && (now || sql_->logged_pages() >= kPages)) sql_->checkpoint();
   }
 

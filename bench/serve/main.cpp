@@ -14,6 +14,7 @@
 
 #include "actors/runtime/server/log.h"
 #include "actors/scheduler/replay.h"
+#include "bench/serve/changes.h"
 #include "bench/serve/rig.h"
 #include "ingest/api/item_table.h"
 
@@ -66,13 +67,14 @@ void replay(const Place& place, actors::Store::From from) {
 
 void throughput(const Place& place) {
   constexpr std::uint64_t kGangs = 200'000;
+  constexpr int kWindow = 16;  // open batches: half of what the server takes
   {
     InProcess rig(place.folder);
     rig.load(kNodes, kLive);
     rig.take_commits();
     const double began = seconds_now();
     for (std::uint64_t next = kLive; next < kLive + kGangs;)
-      rig.send(exchange(rig, next, kBatch, kLive), 6);
+      rig.send(exchange(rig, next, kBatch, kLive), kWindow);
     rig.drain();
     const double took = seconds_now() - began;
     report("in process: submitted, placed, journaled, released", kGangs / took, "gangs/s", 10'000);
@@ -162,51 +164,6 @@ void recovery(const Place& place, std::size_t images) {
   start("SIGTERM");
 }
 
-void changes(const Place& place) {
-  constexpr int kTimes = 21;
-  InProcess rig(place.folder);
-  rig.load(kNodes, kLive);
-  const auto measure = [&](const std::string& what, const std::function<Writes(int)>& writes) {
-    std::vector<double> times;
-    for (int i = 0; i < kTimes; ++i) {
-      Writes each = writes(i);
-      rig.take_commits();
-      const double began = seconds_now();
-      rig.send(std::move(each));
-      while (!rig.service().settled()) rig.service().snapshot([](auto) {}), rig.drain();
-      double took = seconds_now() - began;
-      for (const double commit : rig.take_commits()) took -= commit;
-      times.push_back(took);
-    }
-    report("without its fsync: " + what, kMilli * quantile(times, 0.5), "ms");
-  };
-  std::this_thread::sleep_for(std::chrono::seconds(8));  // the snapshot of the load
-  std::uint64_t job = 0;
-  for (const int count : {1, 1000}) {
-    measure(count == 1 ? "a pod of an admitted gang" : "1,000 of them in a batch", [&](int) {
-      std::string text;
-      for (int i = 0; i < count; ++i, ++job) {
-        const auto gang = rig.service()
-                              .catalogue()
-                              .find(live::workload_kind(), "default", "job-j" + std::to_string(job))
-                              .gang;
-        text += pod_text(job, gang->admission->pod_sets[0].domains[0].values.back().str());
-      }
-      return writes_of(text);
-    });
-  }
-  std::this_thread::sleep_for(std::chrono::seconds(8));  // the snapshot of these pods
-  measure("a heartbeat of a node", [](int i) { return writes_of(node_text(i, 1)); });
-  measure("a LocalQueue", [](int i) {
-    return writes_of(
-        R"({"apiVersion":"kueue.x-k8s.io/v1beta2","kind":"LocalQueue","spec":{"clusterQueue":"q"},"metadata":{"name":"q)" +
-        std::to_string(i) + "\"}}");
-  });
-  measure("a node goes", [](int i) { return writes_of(node_text(1000 * i), Verb::kDelete); });
-  measure("it comes back", [](int i) { return writes_of(node_text(1000 * i)); });
-  measure("a new node", [](int i) { return writes_of(node_text(kNodes + i)); });
-}
-
 /// Each gang has a name, a label value and a bound pod of its own.
 void months(const Place& place, std::uint64_t step) {
   constexpr std::uint64_t kGangs = 4096;
@@ -246,7 +203,7 @@ constexpr Row kRows[] = {{"throughput", throughput},
                          {"http", over_http},
                          {"recovery", [](const Place& place) { recovery(place, 0); }},
                          {"large-nodes", [](const Place& place) { recovery(place, 14'500); }},
-                         {"changes", changes},
+                         {"changes", [](const Place&) { report_changes(kNodes, kLive); }},
                          {"days", [](const Place& place) { months(place, 100'000); }},
                          {"months", [](const Place& place) { months(place, 1'000'000); }}};
 

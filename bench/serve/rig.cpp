@@ -19,11 +19,6 @@ namespace {
 
 using std::to_string;
 
-[[noreturn]] void give_up(const std::string& why) {
-  std::fprintf(stderr, "serve_bench: %s\n", why.c_str());
-  std::_Exit(1);
-}
-
 std::string padded(int number, std::size_t digits) {
   const std::string text = to_string(number);
   return std::string(digits - std::min(digits, text.size()), '0') + text;
@@ -44,6 +39,11 @@ std::string images_text(int node, std::size_t bytes) {
 }
 
 }  // namespace
+
+void give_up(const std::string& why) {
+  std::fprintf(stderr, "serve_bench: %s\n", why.c_str());
+  std::_Exit(1);
+}
 
 std::string node_text(int i, std::size_t images) {
   const std::string name = "gb-r" + padded(i / 18, 5) + "-n" + padded(i % 18, 2);

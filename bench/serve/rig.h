@@ -30,6 +30,7 @@ std::string job_text(std::uint64_t i, int gpus = 1);
 std::string pod_text(std::uint64_t job, const std::string& node);
 Writes writes_of(const std::string& text, api::Write::Verb verb = api::Write::Verb::kApply);
 
+[[noreturn]] void give_up(const std::string& why);
 double seconds_now();
 double quantile(std::vector<double> values, double share);
 /// Bytes of a process; 0: of this one.

@@ -36,9 +36,8 @@ bool is_type_name(std::string_view text) {
 
 class WriteCheck {
  public:
-  WriteCheck(live::LiveObjects& objects, Write& write, const WriteBounds& bounds, std::int64_t now,
-             std::uint64_t seq)
-      : objects_(objects), write_(write), bounds_(bounds), now_(now), seq_(seq) {}
+  WriteCheck(live::LiveObjects& objects, Write& write, const WriteBounds& bounds, std::uint64_t seq)
+      : objects_(objects), write_(write), bounds_(bounds), seq_(seq) {}
 
   Answer<Checked> run() {
     if (auto found = find_kind().and_then([&] { return find_old(); }); !found)
@@ -48,13 +47,15 @@ class WriteCheck {
   }
 
   /// Only where put() would take the body as it was sent. A known kind adds no kind.
-  void read_ahead(live::FamilyReader& reader) {
+  void read_ahead(live::FamilyReader& reader, const IsStored& is_stored) {
     if ((write_.verb != Verb::kCreate && write_.verb != Verb::kApply) || write_.only_status ||
         sent_.name.empty() || sent_.body.size() > bounds_.object_bytes ||
         live::find_api_kind(ingest::split_api_version(sent_.api_version).group, sent_.kind) ==
             nullptr)
       return;
-    if (!find_kind() || !find_old() || old_ || !check_rights()) return;
+    if (!find_kind() || !find_old() || !check_rights() ||
+        (write_.verb == Verb::kApply && is_stored(*kind_, sent_)))
+      return;
     if (kind_->is_workload() && !fact_ && !sent_.body.status.empty()) return;
     write_.ahead = std::make_shared<ReadObject>(read_with(reader, false, {}));
   }
@@ -64,7 +65,8 @@ class WriteCheck {
     const auto object = object_with(sent_.body);
     if (old_.object)
       object->generation = old_.object->generation + (was.spec == sent_.body.spec ? 0 : 1);
-    return {object, reader.probe(*object, !edit && (!fact_ || write_.strict)), fact_};
+    return {object, reader.probe(*object, !edit && (!fact_ || write_.strict)), fact_,
+            reader.edition()};
   }
 
   std::string named() const { return kind_->resource() + " \"" + sent_.name + "\""; }
@@ -171,8 +173,8 @@ class WriteCheck {
     object->uid = old_ ? old_.uid() : fact_ && !sent_.uid.empty() ? sent_.uid : write_.uid;
     object->created = old_.object ? old_.object->created
                       : old_      ? old_.gang->workload->made
-                      : fact_     ? sent_.created.value_or(now_)
-                                  : now_;
+                      : fact_     ? sent_.created.value_or(write_.time)
+                                  : write_.time;
     object->version = seq_;
     object->set_body(body);
     return object;
@@ -243,9 +245,11 @@ class WriteCheck {
         objects_.bytes() + size > bounds_.total_bytes + was.size())
       return refuse(
           507, "the server holds as much as server.limits.maxTotalBytes allows: delete something");
-    ReadObject read = write_.ahead && !old_ && write_.ahead->fact == fact_
-                          ? std::move(*write_.ahead)
-                          : read_with(objects_.cluster().reader(), edit, was);
+    live::FamilyReader& reader = objects_.cluster().reader();
+    const bool was_read =
+        write_.ahead && !old_ && write_.ahead->fact == fact_ &&
+        (write_.ahead->edition == reader.edition() || kind_->part != ApiKind::Part::kMember);
+    ReadObject read = was_read ? std::move(*write_.ahead) : read_with(reader, edit, was);
     const std::shared_ptr<live::Object>& object = read.object;
     object->version = seq_;
     Checked out{{old_ ? kChanged : kCreated, {object}},
@@ -286,7 +290,6 @@ class WriteCheck {
   Write& write_;
   live::Manifest& sent_ = write_.manifest;
   const WriteBounds& bounds_;
-  const std::int64_t now_;
   const std::uint64_t seq_;
   const ApiKind* kind_ = nullptr;
   Item old_;
@@ -307,18 +310,19 @@ Item find_item(live::LiveObjects& objects, const ApiKind& kind, const std::strin
 }
 
 Answer<Checked> check_write(live::LiveObjects& objects, Write write, const WriteBounds& bounds,
-                            std::int64_t now, std::uint64_t seq) {
+                            std::uint64_t seq) {
   try {
-    return WriteCheck(objects, write, bounds, now, seq).run();
+    return WriteCheck(objects, write, bounds, seq).run();
   } catch (const Json::exception& error) {  // nothing has changed, so the server goes on
     return refuse(500, std::string("internal error, please report it: ") + error.what());
   }
 }
 
-void read_ahead(live::LiveObjects& objects, live::FamilyReader& reader, Write& write,
-                const WriteBounds& bounds, std::int64_t now) {
+void read_ahead(live::FamilyReader& reader, Write& write, const WriteBounds& bounds,
+                const IsStored& is_stored) {
+  static live::LiveObjects none;  // never changes
   try {
-    WriteCheck(objects, write, bounds, now, 0).read_ahead(reader);
+    WriteCheck(none, write, bounds, 0).read_ahead(reader, is_stored);
   } catch (const Json::exception&) {  // check_write() meets it again, and tells it
   }
 }

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -24,6 +25,7 @@ struct ReadObject {
   std::shared_ptr<live::Object> object;
   live::Probe probe;
   bool fact = false;
+  std::uint64_t edition = 0;  // of its reader
 };
 
 struct Write {
@@ -40,7 +42,8 @@ struct Write {
   bool by_operator = true;
 
   // The server sets these.
-  std::string uid = {};  // for the object, if it is new
+  std::string uid = {};   // for the object, if it is new
+  std::int64_t time = 0;  // the same; nanoseconds since the epoch
   std::shared_ptr<ReadObject> ahead = {};
 };
 
@@ -65,12 +68,14 @@ struct Checked {
 };
 
 Answer<Checked> check_write(live::LiveObjects& objects, Write write, const WriteBounds& bounds,
-                            std::int64_t now, std::uint64_t seq);
+                            std::uint64_t seq);
 
-/// Sets `write.ahead` if the write makes a new object, so that check_write() need not read it. That
-/// holds until the next derive(). Threads may call it at once, each with a reader of its own.
-void read_ahead(live::LiveObjects& objects, live::FamilyReader& reader, Write& write,
-                const WriteBounds& bounds, std::int64_t now);
+/// Sets `write.ahead` if the write would make a new object, so that check_write() need not read it.
+/// It does not look at the objects: threads may call it at any time, each with a reader of its own.
+/// `is_stored` may be out of date.
+using IsStored = std::function<bool(const live::ApiKind&, const live::Manifest&)>;
+void read_ahead(live::FamilyReader& reader, Write& write, const WriteBounds& bounds,
+                const IsStored& is_stored);
 
 /// Empty: there is none.
 Item find_item(live::LiveObjects& objects, const live::ApiKind& kind,

@@ -2,7 +2,7 @@
 // Settles what workloads ask for once every object is read (queues.md 4): overheads of
 // RuntimeClasses, defaults of LimitRanges, and (for quota only) excluded and transformed resources.
 //
-// Called once by the loader, after linking. Also notes for each workload why Kueue would not
+// Called after linking. Also notes for each workload why Kueue would not
 // evaluate it (queues.md 10.2: requests above limits, LimitRanges).
 #pragma once
 

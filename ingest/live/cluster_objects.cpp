@@ -9,9 +9,8 @@
 #include <utility>
 
 #include "actors/records/text/record_text.h"
-#include "ingest/kinds/declared/resolution.h"
 #include "ingest/link/caps.h"
-#include "ingest/link/settle_definitions.h"
+#include "ingest/live/batch.h"
 #include "topology/derive.h"
 
 namespace tessera::live {
@@ -65,7 +64,7 @@ std::vector<NodeRecord> records_of(const Nodes& nodes) {
 
 ClusterObjects::ClusterObjects() {
   configure(std::make_shared<config::Settings>(config::built_in_settings()));
-  reader_ = std::make_unique<FamilyReader>(read_, settings_);
+  reader_ = std::make_unique<FamilyReader>(read_, settings_, 0);
 }
 
 void ClusterObjects::configure(std::shared_ptr<const config::Settings> settings) {
@@ -139,18 +138,15 @@ bool ClusterObjects::caps_flavors() const {
 void ClusterObjects::redefine(bool labels_nodes, ClusterChanges& changes) {
   ingest::ReadContext context = read_;
   core::Inventory& inventory = context.inventory;
-  inventory.has_queues = inventory.cluster_queues.size() + inventory.local_queues.size() +
-                             inventory.kai_queues.size() >
-                         0;
-  inventory.has_flavors = !inventory.flavors.empty();
+  const bool has_queues = !inventory.cluster_queues.empty() || !inventory.local_queues.empty() ||
+                          !inventory.kai_queues.empty();
   const bool has_topology = inventory.topologies.size() + context.kai_topologies.size() > 0;
   const bool derives = !has_topology && settings_->topologies.empty();
   inventory.nodes = samples_.nodes();
   needs_all_nodes_ =
       labels_nodes || caps_flavors() || (derives && !derives_from_keys(inventory.nodes));
   if (needs_all_nodes_) inventory.nodes = records_of(nodes_);
-  settle_interfaces(context);
-  settle_definitions(context, *settings_, has_topology, false);
+  Batch(context, *settings_).settle_cluster({has_queues, !inventory.flavors.empty(), has_topology});
   labelled_ = labels_nodes ? std::optional(Nodes()) : std::nullopt;
   for (NodeRecord& node : std::exchange(inventory.nodes, {})) {
     const topology::Symbol name = node.name;
@@ -162,7 +158,7 @@ void ClusterObjects::redefine(bool labels_nodes, ClusterChanges& changes) {
   const auto after = texts_of(definitions_);
   stale_.all = stale_.all || before[0] != after[0];
   if (before[2] != after[2]) changes.definitions = {definitions_, before[1] == after[1]};
-  reader_ = std::make_unique<FamilyReader>(std::move(context), settings_);
+  reader_ = std::make_unique<FamilyReader>(std::move(context), settings_, reader_->edition() + 1);
   redefines_ = false;
 }
 

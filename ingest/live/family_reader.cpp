@@ -11,8 +11,7 @@
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/conditions.h"
 #include "ingest/fields/field_tables.h"
-#include "ingest/link/link.h"
-#include "ingest/link/settle_requests.h"
+#include "ingest/live/canonical_text.h"
 #include "ingest/objects/job_parts.h"
 
 namespace tessera::live {
@@ -71,14 +70,20 @@ ObjectRead read_object(ingest::ReadContext& context, const Object& object, bool 
   header.kind = kind.kind;
   header.role = ingest::Role::kRequest;
   header.where.file = object.key();
-  const Result<void> parsed = for_each_value(object.text(), [&](const reader::Object& each) {
-    if (!read_metadata(context, header, each.root, kind.namespaced, kind.parts)) return;
-    if (check)
-      ingest::FieldCheck(context).check(ingest::field_tree_of(kind.table), header, each.root);
-    kind.read(context, header, each.root);
-    out.ready = object.kind->is_pod() && ingest::condition_is_true(each.root["status"], "Ready");
-  });
-  if (!parsed) context.errors.push_back(parsed.error());
+  const auto read = [&](reader::Value root) {
+    if (!read_metadata(context, header, root, kind.namespaced, kind.parts)) return;
+    if (check) ingest::FieldCheck(context).check(ingest::field_tree_of(kind.table), header, root);
+    kind.read(context, header, root);
+    out.ready = object.kind->is_pod() && ingest::condition_is_true(root["status"], "Ready");
+  };
+  thread_local reader::Document document;  // keeps its memory
+  if (read_canonical(object.text(), document)) {
+    read(document.root());
+  } else if (const auto parsed = for_each_value(
+                 object.text(), [&](const reader::Object& each) { read(each.root); });
+             !parsed) {
+    context.errors.push_back(parsed.error());
+  }
   return out;
 }
 
@@ -112,14 +117,14 @@ std::string fixed_field_that_differs(const core::Workload& a, const core::Worklo
 }
 
 FamilyReader::FamilyReader(ingest::ReadContext definitions,
-                           std::shared_ptr<const config::Settings> settings)
-    : settings_(std::move(settings)), context_(std::move(definitions)) {
+                           std::shared_ptr<const config::Settings> settings, std::uint64_t edition)
+    : settings_(std::move(settings)), edition_(edition), context_(std::move(definitions)) {
   for (ingest::LimitRangeObject& each : context_.limit_ranges)
     limits_[each.namespace_name].push_back(each);
 }
 
 std::shared_ptr<FamilyReader> FamilyReader::twin() const {
-  auto twin = std::make_shared<FamilyReader>(context_, settings_);
+  auto twin = std::make_shared<FamilyReader>(context_, settings_, edition_);
   twin->limits_ = limits_;
   return twin;
 }
@@ -139,10 +144,8 @@ void FamilyReader::begin(const std::string& namespace_name) {
 }
 
 Linked FamilyReader::finish() {
-  const std::vector<std::size_t> waiting =
-      link_objects(context_, priorities_, settings_->kinds).to_place;
+  const std::vector<std::size_t> waiting = batch_.link().to_place;
   std::vector<core::Workload> workloads = std::exchange(context_.inventory.workloads, {});
-  settle_requests(context_, settings_->resources, workloads);
   Linked out{{}, std::exchange(context_.inventory.pods, {}), context_.inventory.refused};
   for (std::size_t i = 0; i < workloads.size(); ++i) {
     Linked::Gang& gang = out.gangs.emplace_back();

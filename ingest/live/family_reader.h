@@ -14,7 +14,7 @@
 
 #include "actors/records/served_gang.h"
 #include "config/settings.h"
-#include "ingest/link/priorities.h"
+#include "ingest/live/batch.h"
 #include "ingest/live/families.h"
 #include "ingest/live/object.h"
 
@@ -60,12 +60,14 @@ std::string fixed_field_that_differs(const core::Workload& a, const core::Worklo
 
 class FamilyReader {
  public:
-  /// `definitions`: settled, without nodes.
-  FamilyReader(ingest::ReadContext definitions, std::shared_ptr<const config::Settings> settings);
+  /// `definitions`: settled, without nodes. Readers of one `edition` read alike.
+  FamilyReader(ingest::ReadContext definitions, std::shared_ptr<const config::Settings> settings,
+               std::uint64_t edition);
   FamilyReader(const FamilyReader&) = delete;
   FamilyReader& operator=(const FamilyReader&) = delete;
   /// One that reads alike, for another thread.
   std::shared_ptr<FamilyReader> twin() const;
+  std::uint64_t edition() const { return edition_; }
 
   /// `check`: also finds what only a request is refused for.
   Probe probe(const Object& object, bool check);
@@ -79,8 +81,9 @@ class FamilyReader {
   std::vector<Error> faults_of(const Linked& linked) const;
 
   std::shared_ptr<const config::Settings> settings_;
+  const std::uint64_t edition_;
   ingest::ReadContext context_;
-  ingest::Priorities priorities_{context_};
+  Batch batch_{context_, *settings_};
   std::map<std::string, std::vector<ingest::LimitRangeObject>> limits_;  // by namespace
 };
 

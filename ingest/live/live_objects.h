@@ -2,7 +2,7 @@
 // Start here. LiveObjects: the objects of a server as they were applied, what each was read as, and
 // the gangs that they make.
 //
-// take() stores a change. derive() reads anew what the changes touch, with the loader's functions,
+// take() stores a change. derive() reads anew what the changes touch, as a Batch like the loader's,
 // and says what differs. After any stream of changes, nodes, definitions, pods and waiting gangs
 // are those of a fresh load. It refuses nothing: ingest/api does. No clock, no actors; one owner.
 #pragma once

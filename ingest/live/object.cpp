@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdio>
 #include <functional>
 
 #include "actors/capacity/state_hash.h"
@@ -18,9 +17,14 @@ using reader::Type;
 using reader::Value;
 
 constexpr std::size_t kPackedFrom = 1024;  // bytes; shorter bodies gain little
+constexpr std::string_view kHex = "0123456789abcdef";
+
+/// The last digits of `number` replace text[from, to).
+void put_hex(std::uint64_t number, std::string& text, std::size_t from, std::size_t to) {
+  for (; to > from; number >>= 4U) text[--to] = kHex[number & 15U];
+}
 
 void append_string(std::string_view text, std::string& out) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
   out += '"';
   std::size_t from = 0;
   for (std::size_t i = 0; i < text.size(); ++i) {
@@ -28,7 +32,7 @@ void append_string(std::string_view text, std::string& out) {
     if (c >= 0x20 && c != '"' && c != '\\') continue;
     out.append(text, from, i - from) += '\\';
     from = c >= 0x20 ? i : i + 1;
-    if (c < 0x20) out += {'u', '0', '0', kDigits[c >> 4U], kDigits[c & 15U]};
+    if (c < 0x20) out += {'u', '0', '0', kHex[c >> 4U], kHex[c & 15U]};
   }
   out.append(text, from) += '"';
 }
@@ -173,21 +177,19 @@ Result<void> for_each_value(std::string_view text,
 }
 
 std::string new_uid(std::int64_t now, std::uint64_t seq, std::uint64_t write) {
-  std::array<char, 40> text{};
-  const auto bits = [seq](unsigned from, unsigned mask) {
-    return static_cast<unsigned>(seq >> from) & mask;
-  };
-  std::snprintf(text.data(), text.size(), "%08x-%04x-8%03x-8%03x-%06x000000",
-                static_cast<unsigned>(now / 1'000'000'000), bits(24, 0xffff), bits(12, 0xfff),
-                bits(0, 0xfff), static_cast<unsigned>(write) & 0xffffffU);
-  return text.data();
+  std::string uid = "00000000-0000-8000-8000-000000000000";
+  put_hex(static_cast<std::uint64_t>(now / 1'000'000'000), uid, 0, 8);
+  put_hex(seq >> 24U, uid, 9, 13);
+  put_hex(seq >> 12U, uid, 15, 18);
+  put_hex(seq, uid, 20, 23);
+  put_hex(write, uid, 24, 30);
+  return uid;
 }
 
 std::string uid_behind(std::string uid, std::uint64_t number) {
   constexpr std::size_t kDigits = 6;
-  std::array<char, kDigits + 1> text{};
-  std::snprintf(text.data(), text.size(), "%06x", static_cast<unsigned>(number) & 0xffffffU);
-  return uid.replace(uid.size() - kDigits, kDigits, text.data());
+  put_hex(number, uid, uid.size() - kDigits, uid.size());
+  return uid;
 }
 
 }  // namespace tessera::live

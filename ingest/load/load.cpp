@@ -10,12 +10,10 @@
 #include "ingest/fields/field_tables.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/metadata.h"
-#include "ingest/kinds/declared/resolution.h"
+#include "ingest/kinds/declared/resource_interface.h"
 #include "ingest/kinds/registry.h"
-#include "ingest/link/link.h"
 #include "ingest/link/queue_check.h"
-#include "ingest/link/settle_definitions.h"
-#include "ingest/link/settle_requests.h"
+#include "ingest/live/batch.h"
 #include "ingest/load/object_errors.h"
 #include "ingest/load/object_index.h"
 #include "ingest/load/trace.h"
@@ -85,6 +83,7 @@ class Loader::State : public reader::Sink {
 
   const config::Settings& settings_;
   ReadContext context_;
+  live::Batch batch_{context_, settings_};
   FieldCheck field_check_{context_};
   ObjectIndex index_;
   Trace trace_;
@@ -258,16 +257,13 @@ void Loader::State::read(const KindReader& kind, const ObjectHeader& header, Val
 /// All that comes before workloads are linked.
 void Loader::State::settle_cluster() {
   core::Inventory& inventory = context_.inventory;
-  inventory.has_queues = index_.has(KindRole::kQueue);
-  inventory.has_flavors = index_.has(KindRole::kFlavor);
-  const bool has_topology = index_.has(KindRole::kTopology);
+  const live::Batch::Cluster cluster{index_.has(KindRole::kQueue), index_.has(KindRole::kFlavor),
+                                     index_.has(KindRole::kTopology), true,
+                                     [this] { slurm_.add_cluster(notes_); }};
   inventory.refused = index_.refused();
   index_.sweep(context_);
   field_check_.finish();
-  settle_interfaces(context_);
-  slurm_.add_cluster(notes_);
-  sort_nodes(context_.inventory);
-  settle_definitions(context_, settings_, has_topology, true);
+  batch_.settle_cluster(cluster);
   const auto add_past = [&](slurm::PastJob job) {
     const auto times = trace_.times_of({job.arrived, job.started, job.ended, job.limit});
     if (times)
@@ -276,10 +272,7 @@ void Loader::State::settle_cluster() {
       });
   };
   slurm_.add_jobs(add_past, notes_);
-  if (slurm_.any()) {
-    sort_nodes(inventory);
-    sort_definitions(inventory);
-  }
+  if (slurm_.any()) live::sort_cluster(inventory);
 }
 
 Loaded Loader::State::finish() {
@@ -288,15 +281,12 @@ Loaded Loader::State::finish() {
   loaded.skipped = unknown_.finish(context_);
   loaded.history_fault = slurm_.history_fault();
   core::Inventory& inventory = context_.inventory;
-  Priorities priorities(context_);
-  LinkedWorkloads linked = link_objects(context_, priorities, settings_.kinds, keep);
+  LinkedWorkloads linked = batch_.link(keep);
   std::sort(inventory.refused.begin(), inventory.refused.end(), [](const auto& a, const auto& b) {
     return std::tie(a.kind, a.namespace_name, a.name) < std::tie(b.kind, b.namespace_name, b.name);
   });
-  if (linked.grouping) settle_requests(context_, *linked.grouping);
   loaded.grouping = std::move(linked.grouping);
   check_cluster_queues(context_);
-  if (keep < Keep::kEverything) settle_requests(context_, settings_.resources, inventory.workloads);
   loaded.waiting_state = std::move(linked.waiting_state);
   trace_.finish(context_, settings_, loaded);
   loaded.kept_fields = std::move(kept_fields_);

@@ -26,8 +26,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (api::Write& write :
        api::writes_of(text, {.facts = size % 2 == 0}).value_or(std::vector<api::Write>())) {
     write.uid = tessera::live::new_uid(0, ++seq, 0);
-    if (size % 3 == 0) api::read_ahead(objects, objects.cluster().reader(), write, {}, 0);
-    auto checked = api::check_write(objects, write, {}, 0, seq);
+    if (size % 3 == 0)
+      api::read_ahead(objects.cluster().reader(), write, {},
+                      [](const auto&, const auto&) { return false; });
+    auto checked = api::check_write(objects, write, {}, seq);
     if (!checked) continue;
     for (const auto& change : checked->changes)
       objects.take(change, std::exchange(checked->probe, {}));

@@ -36,6 +36,12 @@ class MeasuredEngine : public core::Driver {
   std::uint64_t avoided_ = 0;
 };
 
+/// The server journals what the engine decided when the turn ends.
+class NoJournal : public Journal {
+ public:
+  Result<Hash> append(const std::shared_ptr<const core::CycleRecord>&) override { return {}; }
+};
+
 template <class Clock>
 std::int64_t nanoseconds_of() {
   return std::chrono::nanoseconds(Clock::now().time_since_epoch()).count();
@@ -50,6 +56,7 @@ std::unique_ptr<core::Driver> engine_behind_actors(std::shared_ptr<const core::I
   options.limits = setup.limits;
   options.actor_threads = setup.actor_threads;
   options.defers = false;
+  options.journal = std::make_unique<NoJournal>();
   return std::make_unique<System>(std::move(state), std::move(options));
 }
 

@@ -12,6 +12,7 @@
 #include "actors/runtime/server/engines.h"
 #include "actors/runtime/server/log.h"
 #include "actors/runtime/server/metrics.h"
+#include "actors/runtime/server/surveys.h"
 #include "actors/runtime/server/worker.h"
 #include "actors/service/committer.h"
 
@@ -31,17 +32,6 @@ std::unique_ptr<caf::actor_system_config> one_pooled_thread() {
   return config;
 }
 
-/// A fault on a copy has broken nothing, so the server goes on.
-template <class T>
-api::Answer<T> surveyed(const std::function<api::Answer<T>()>& survey) {
-  try {
-    return survey();
-  } catch (const std::exception& error) {
-    write_log(LogLevel::kError, std::string("a survey failed: ") + error.what());
-    return api::refuse(500, error.what());
-  }
-}
-
 }  // namespace
 
 class Service::State : public Committer::Listener {
@@ -50,7 +40,8 @@ class Service::State : public Committer::Listener {
  public:
   explicit State(ServiceOptions options) : options_(std::move(options)) {}
   ~State() override {
-    for (Worker* worker : {&intake_actor_, &journal_actor_, &saver_actor_, &survey_actor_})
+    for (Worker* worker :
+         {&reader_actor_, &intake_actor_, &journal_actor_, &saver_actor_, &surveys_.actor()})
       worker->end();
     effects_.end();
     system_.await_all_actors_done();
@@ -67,7 +58,7 @@ class Service::State : public Committer::Listener {
     tell_recovery(*stored);
     Commit found = scheduler->everything();
     std::vector<LifeEvent> open = std::move(found.events);
-    intake_.emplace(std::move(scheduler), stored->last - stored->snapshot);
+    intake_.emplace(std::move(scheduler), stored->last - stored->snapshot, arrivals_);
     committer_.emplace(std::move(store), *this);
     journal_actor_.post([&] { catalogue_.take(found, 0); });  // while the engine starts
     Result<void> started = intake_->configure(setup, settings, wall_time());
@@ -78,7 +69,7 @@ class Service::State : public Committer::Listener {
       committer_->commit();
     });
     if (!started) return started;
-    for (Worker* worker : {&saver_actor_, &survey_actor_}) worker->give_way();
+    for (Worker* worker : {&saver_actor_, &surveys_.actor()}) worker->give_way();
     tick();
     tick_journal();
     return {};
@@ -213,41 +204,16 @@ class Service::State : public Committer::Listener {
                                       effect.gang->workload->key() + " is tried again: " + fault);
   }
 
-  /// Counting takes an engine. So a large cluster is counted at most every 15 s, and a scrape does
-  /// not wait for it.
-  void count_room(const std::function<void()>& done) {
-    constexpr std::size_t kFewNodes = 5000;
-    const Catalogue::Mark mark = catalogue_.mark();
-    const bool small = mark.nodes <= kFewNodes;
-    if (mark.seq == room_seq_ || survey_actor_.depth() > 0 || (!small && steady_time() < room_due_))
-      return done();
-    room_due_ = steady_time() + 15 * kNanosPerSecond;
-    if (!small) done();
-    survey_actor_.post([this, done, small] {
-      const ClusterState state = catalogue_.state(true);
-      auto room =
-          std::make_shared<const std::vector<FreeRoom>>(surveyed<std::vector<FreeRoom>>([&] {
-                                                          return free_room(state);
-                                                        }).value_or(std::vector<FreeRoom>()));
-      room_seq_ = state.seq;
-      {
-        const std::lock_guard lock(mutex_);
-        room_ = std::move(room);
-      }
-      if (small) done();
-    });
-  }
-
   std::string metrics_text() {
     Metrics::Gauges gauges{queue_usage(catalogue_.state(false)),
-                           {},
+                           surveys_.room(),
                            settings()->per_domain == "true",
                            writable_,
                            reloaded_,
-                           {{"intake", intake_actor_.depth()},
+                           {{"reader", reader_actor_.depth()},
+                            {"intake", intake_actor_.depth()},
                             {"journal", journal_actor_.depth()},
-                            {"survey", survey_actor_.depth()}}};
-    if (const std::lock_guard lock(mutex_); room_) gauges.room = *room_;
+                            {"survey", surveys_.actor().depth()}}};
     return metrics_.text(gauges);
   }
 
@@ -255,12 +221,13 @@ class Service::State : public Committer::Listener {
   const ServiceOptions options_;
   Metrics metrics_{options_.version};
   Catalogue catalogue_;
-  std::mutex mutex_;  // of the next two
+  Arrivals arrivals_;
+  std::mutex mutex_;  // of settings_
   std::shared_ptr<const config::ServerSettings> settings_;
-  std::shared_ptr<const std::vector<FreeRoom>> room_;
-  std::atomic<std::uint64_t> room_seq_ = 0, newest_snapshot_ = 0;
-  std::atomic<std::int64_t> room_due_ = 0, effects_quiet_until_ = 0;
+  std::atomic<std::uint64_t> newest_snapshot_ = 0;
+  std::atomic<std::int64_t> effects_quiet_until_ = 0;
   std::atomic<std::int64_t> open_changes_ = 0, open_bytes_ = 0;  // taken, and not answered yet
+  std::atomic<std::int64_t> unread_ = 0;  // requests that the reader has not handed on
   std::atomic<bool> writable_ = true, reloaded_ = true, saves_ = false;
 
   // Of the intake.
@@ -276,8 +243,9 @@ class Service::State : public Committer::Listener {
 
   std::unique_ptr<caf::actor_system_config> config_ = one_pooled_thread();
   caf::actor_system system_{*config_};
-  Worker intake_actor_{system_, "intake"}, journal_actor_{system_, "journal"},
-      saver_actor_{system_, "saver"}, survey_actor_{system_, "survey"};
+  Worker reader_actor_{system_, "reader"}, intake_actor_{system_, "intake"},
+      journal_actor_{system_, "journal"}, saver_actor_{system_, "saver"};
+  Surveys surveys_{system_, catalogue_};
   Effects effects_{system_,
                    {options_.courier, [this](const LifeEvent& effect, const std::string& fault) {
                       hear_of_effect(effect, fault);
@@ -313,9 +281,19 @@ void Service::write(std::vector<api::Write> writes, std::size_t bytes,
   if (changes_before > 0 && (changes_before + changes > settings->max_undurable_changes ||
                              bytes_before + size > settings->max_undurable_bytes))
     return answer(api::refuse(429, "too many changes wait for the disk: try again"));
-  s->in_turn(
-      [s, all = std::make_shared<std::vector<api::Write>>(std::move(writes)),
-       answer = std::move(answer)] { s->intake_->write(std::move(*all), answer, wall_time()); });
+  s->arrivals_.stamp(writes, wall_time());
+  const auto all = std::make_shared<std::vector<api::Write>>(std::move(writes));
+  auto take = [s, all, answer = std::move(answer)] {
+    s->intake_->write(std::move(*all), answer, wall_time());
+  };
+  if (all->size() < Arrivals::kLargeBatch && s->unread_ == 0) return s->in_turn(std::move(take));
+  ++s->unread_;
+  s->reader_actor_.post([=, take = std::move(take)] {
+    if (all->size() >= Arrivals::kLargeBatch)
+      s->arrivals_.read(*all, bounds_of(*settings), s->catalogue_, changes_before == 0);
+    s->in_turn(take);
+    --s->unread_;
+  });
 }
 
 void Service::reload(const Setup& setup, const config::ServerSettings& settings) {
@@ -345,17 +323,11 @@ void Service::rows(std::uint64_t from, std::size_t most, std::function<void(Resu
 
 void Service::explain(const std::string& key, bool json,
                       std::function<void(api::Answer<std::string>)> done) {
-  constexpr std::int64_t kMostWaiting = 16;
-  if (state_->survey_actor_.depth() >= kMostWaiting)
-    return done(api::refuse(429, "too many explanations are asked for: try again"));
-  state_->survey_actor_.post([=, s = state_.get(), done = std::move(done)] {
-    done(surveyed<std::string>(
-        [&] { return explain_gang(s->catalogue_.state(true), key, json, wall_time()); }));
-  });
+  state_->surveys_.explain(key, json, std::move(done));
 }
 
 void Service::metrics(std::function<void(std::function<std::string()>)> done) {
-  state_->count_room(
+  state_->surveys_.count_room(
       [s = state_.get(), done = std::move(done)] { done([s] { return s->metrics_text(); }); });
 }
 
@@ -368,6 +340,7 @@ bool Service::settled() const {
 
 bool Service::stop() {
   State* const s = state_.get();
+  s->reader_actor_.run([] {});
   s->intake_actor_.run([s] {
     s->turn_began_ = steady_time();
     s->end_turn(Intake::Save::kNo);
@@ -382,7 +355,7 @@ bool Service::stop() {
     whole = s->committer_->is_durable();
     s->finished_ = true;
   });
-  s->survey_actor_.run([] {});
+  s->surveys_.actor().run([] {});
   return whole;
 }
 

@@ -44,24 +44,6 @@ TEST_F(Changes, JobsAndWorkloadsOfOneBatchKeepTheirOrder) {
   EXPECT_EQ(nodes("c"), "n2 n3 ");
 }
 
-/// Several threads read a large batch before its first write is checked.
-TEST_F(Changes, EachWriteOfALargeBatchIsJudgedAfterThoseBeforeIt) {
-  std::string batch = job_yaml("b", 1) + job_yaml("b", 2) + job_yaml("b", 2) + job_yaml("a", 3) +
-                      job_yaml("wrong", -1) + job_yaml("a", 2) + job_yaml("a", 1);
-  for (int i = 0; i < 64; ++i) batch += job_yaml("j" + std::to_string(i), 1);
-  std::vector<api::Write> writes = api::writes_of(batch, {}).value();
-  writes[5].verb = api::Write::Verb::kDelete;
-  std::string told;
-  for (const auto& each : scheduler->write(writes, now))
-    told += each ? "+~=-"[static_cast<int>(each->result)] : '!';
-  EXPECT_EQ(told, "+~=!!-+" + std::string(64, '+'));
-  settle();
-  EXPECT_EQ(nodes("job-b") + nodes("job-a") + nodes("job-j0") + nodes("job-j1"), "n0 n1 n2 n3 ");
-  const std::uint64_t before = hash();
-  restart();
-  EXPECT_EQ(hash(), before);
-}
-
 TEST_F(Changes, APatchOfALabelLeavesTheNumbersOfTheSpecAsTheyWereWritten) {
   std::string job = job_yaml("b", 1);
   job.insert(job.find("nvidia.com/gpu: 4"), "memory: 129e6, ");
@@ -295,24 +277,24 @@ TEST_F(Changes, EffectsStayOpenInTheirOrderUntilTheyAreAcknowledged) {
   EXPECT_EQ(open(), "");
 }
 
-TEST_F(Changes, NewNodesOfALargeClusterWaitOnlyWhileNothingElseChanges) {
+TEST_F(Changes, NewNodesOfALargeClusterWaitOnlyAfterARebuildAndWhileNothingElseChanges) {
   std::string many;
-  for (int i = 4; i < 1000; ++i) many += node_yaml(i);
+  for (int i = 4; i < 1002; ++i) many += node_yaml(i);
   write(many);
-  write(node_yaml(1000));
-  EXPECT_FALSE(catalogue->mark().settled);
-  EXPECT_EQ(catalogue->mark().nodes, 1000U);
-  now += 30'000'000;
-  settle();
-  EXPECT_EQ(catalogue->mark().nodes, 1001U);
-  remove(node_yaml(7));
-  write(node_yaml(7));  // the engine has kept its place
-  EXPECT_TRUE(catalogue->mark().settled);
   write(node_yaml(1004));
-  restart();
+  EXPECT_FALSE(catalogue->mark().settled);
+  EXPECT_EQ(catalogue->mark().nodes, 1002U);
+  now += 31'000'000;
+  settle();
+  EXPECT_EQ(catalogue->mark().nodes, 1003U);
+  now += 31'000'000;
+  write(node_yaml(1002));  // its rack is known
   write(node_yaml(1008));
+  EXPECT_TRUE(catalogue->mark().settled);
+  write(node_yaml(1012));
+  EXPECT_FALSE(catalogue->mark().settled);
   write(job_yaml("b", 1) + job_yaml("c", 1) + job_yaml("d", 1));
-  EXPECT_EQ(nodes("job-b") + nodes("job-c") + nodes("job-d"), "n1000 n1004 n1008 ");
+  EXPECT_EQ(nodes("job-b") + nodes("job-c") + nodes("job-d"), "n1004 n1008 n1012 ");
 }
 
 }  // namespace

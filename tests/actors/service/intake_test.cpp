@@ -11,7 +11,8 @@ namespace {
 TEST(Intake, TakesASnapshotOnceABurstOfRowsIsOver) {
   constexpr std::int64_t kTenth = 100'000'000;
   for (const std::uint64_t rows : {100U, 6000U}) {
-    actors::Intake intake(std::make_unique<actors::Scheduler>(), rows);
+    actors::Arrivals arrivals;
+    actors::Intake intake(std::make_unique<actors::Scheduler>(), rows, arrivals);
     std::int64_t now = 0;
     ASSERT_TRUE(intake.configure(Served().setup, {}, now));
     const auto saves = [&] {
