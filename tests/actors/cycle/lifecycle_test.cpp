@@ -66,10 +66,8 @@ class Life {
     const Books& books = engine_->planner().worlds().current();
     const topology::Capacity& capacity = books.capacity();
     std::int64_t used = 0, of_shards = 0;
-    for (std::uint32_t c = 0; c < capacity.cells().cell_count(); ++c) {
-      const topology::CellId cell{c};
-      const auto nodes = capacity.cells().nodes(cell);
-      if (nodes.empty() || index(nodes[0]) >= books.cluster().nodes().size()) continue;  // a hole
+    for (std::uint32_t n = 0; n < books.cluster().nodes().size(); ++n) {
+      const topology::CellId cell = capacity.cells().cells_of_node(topology::NodeId{n}).front();
       used += 4 - capacity.amount(topology::Basis::kFree, topology::gpu_resource(), cell);
       const ShardId shard = engine_->planner().layout().of(cell);
       of_shards += 4 - engine_->owners().shards[index(shard)]->free(cell, topology::gpu_resource());

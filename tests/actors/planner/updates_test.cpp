@@ -6,107 +6,14 @@
 #include <algorithm>
 #include <random>
 
-#include "actors/engine/local_engine.h"
 #include "actors/records/broken_invariant.h"
-#include "tests/support/cluster_builder.h"
+#include "tests/actors/planner/running.h"
 #include "tests/support/random_cluster.h"
 #include "tests/support/soak.h"
 #include "topology/closed_cells.h"
 
 namespace tessera::core {
 namespace {
-
-using test::ClusterBuilder;
-using topology::NodeRecord;
-
-const Symbol kGpu("nvidia.com/gpu");
-
-/// A running engine, and a plain record of all its inputs.
-class Running {
- public:
-  explicit Running(Inventory inventory)
-      : nodes_(inventory.nodes),
-        pods_(inventory.pods),
-        definitions_(std::make_shared<Inventory>(std::move(inventory))) {
-    CycleLimits limits;
-    EngineOptions options;
-    options.live = true;
-    engine_ = std::make_unique<LocalEngine>(std::make_shared<const Definitions>(definitions_),
-                                            options, limits);
-  }
-
-  void submit(const Workload& workload) {
-    tell(Submit{std::make_shared<const Workload>(workload)});
-  }
-  void tell(Input input) {
-    std::vector<Input> instant;
-    instant.push_back(std::move(input));
-    engine_->submit(std::move(instant));
-    for (const auto& record : engine_->settle()) {
-      for (const Submitted& each : record->submitted()) gangs_.push_back(each.gang);
-    }
-  }
-  void update(const NodeRecord& record) {
-    const auto same = std::find_if(nodes_.begin(), nodes_.end(),
-                                   [&](const NodeRecord& n) { return n.name == record.name; });
-    same == nodes_.end() ? nodes_.push_back(record) : void(*same = record);
-    tell(NodeUpdate{record});
-  }
-  void delete_node(Symbol name) {
-    nodes_.erase(std::find_if(nodes_.begin(), nodes_.end(),
-                              [&](const NodeRecord& n) { return n.name == name; }));
-    tell(NodeDelete{name});
-  }
-  void update(const PodRecord& record) {
-    delete_pod_record(record.name);
-    pods_.push_back(record);
-    tell(PodUpdate{record});
-  }
-  void delete_pod(std::string name) {
-    delete_pod_record(name);
-    tell(PodDelete{"ns", std::move(name)});
-  }
-  void redefine(Inventory inventory) {
-    definitions_ = std::make_shared<Inventory>(std::move(inventory));
-    tell(Redefine{definitions_});
-  }
-
-  LocalEngine& engine() { return *engine_; }
-  std::vector<NodeRecord>& nodes() { return nodes_; }
-  const std::vector<PodRecord>& pods() const { return pods_; }
-  const Inventory& definitions() const { return *definitions_; }
-  const std::unordered_map<GangId, Admitted>& live() { return engine_->planner().worlds().live(); }
-  /// All that were submitted.
-  const std::vector<GangId>& gangs() const { return gangs_; }
-
-  /// An engine that is started now.
-  Inventory as_read() {
-    Inventory inventory = *definitions_;
-    inventory.nodes = nodes_;
-    std::sort(inventory.nodes.begin(), inventory.nodes.end(),
-              [](const auto& a, const auto& b) { return a.name.view() < b.name.view(); });
-    inventory.pods = pods_;
-    inventory.workloads.clear();
-    for (const auto& [number, admitted] : live()) {
-      inventory.workloads.push_back(*admitted.workload);
-      inventory.workloads.back().status.admission = *admitted.admission;
-    }
-    return inventory;
-  }
-
- private:
-  void delete_pod_record(const std::string& name) {
-    pods_.erase(std::remove_if(pods_.begin(), pods_.end(),
-                               [&](const PodRecord& pod) { return pod.name == name; }),
-                pods_.end());
-  }
-
-  std::vector<NodeRecord> nodes_;
-  std::vector<PodRecord> pods_;
-  std::shared_ptr<const Inventory> definitions_;
-  std::unique_ptr<LocalEngine> engine_;
-  std::vector<GangId> gangs_;
-};
 
 /// "h1=3 h2=-1": free GPUs of every node that is in the tree of flavor f.
 std::string free_text(const PlannerState& planner) {
@@ -193,17 +100,6 @@ void expect_as_if_started_now(Running& running, std::mt19937& random, const std:
     if (i == 4) workload = tree;
     ASSERT_EQ(probe(planner, workload), probe(fresh, workload)) << what;
   }
-}
-
-ClusterBuilder base(int nominal, bool spares = false) {
-  ClusterBuilder builder;
-  if (spares) builder.hold_spare(test::kRack);
-  builder.hosts(
-      "b1/r1/h1:4 b1/r1/h2:4 b1/r1/h3:4 b1/r2/h4:4 b1/r2/h5:4 b2/r3/h6:4 b2/r3/h7:2 b2/r4/h8:8");
-  builder.flavor("f");
-  builder.queue("q", {"f"}, nominal, "co");
-  builder.queue("p", {"f"}, 6, "co");
-  return builder;
 }
 
 std::size_t below(std::mt19937& random, std::size_t bound) { return random() % bound; }
@@ -331,11 +227,6 @@ TEST(LiveUpdates, AnyStreamEndsAsIfTheEngineWereStartedOnItsOutcome) {
   }
 }
 
-Workload gang(const std::string& name, std::int64_t count, std::int64_t gpus) {
-  ClusterBuilder builder;
-  return builder.workload(name, {test::pods("main", count, gpus)});
-}
-
 TEST(LiveUpdates, AWaitingGangStartsWhenANodeComesBack) {
   ClusterBuilder builder = base(100);
   builder.node("h8").ready = false;
@@ -346,87 +237,6 @@ TEST(LiveUpdates, AWaitingGangStartsWhenANodeComesBack) {
   node.ready = true;
   running.update(node);
   EXPECT_EQ(running.live().size(), 1U);
-}
-
-/// A copy of h8, the only node with 8 GPUs.
-NodeRecord large_node(const char* name, const char* rack) {
-  NodeRecord node = base(0).node("h8");
-  node.name = Symbol(name);
-  node.labels.set(Symbol(test::kHost), node.name);
-  node.labels.set(Symbol(test::kRack), Symbol(rack));
-  return node;
-}
-
-TEST(LiveUpdates, OnlyANewRackOrAFullOneNeedsARebuild) {
-  Running running(base(100).build());
-  for (const char* name : {"a", "b", "c", "d", "e"}) running.submit(gang(name, 1, 8));
-  std::string rebuilds;
-  for (const auto& [name, rack] :
-       {std::pair("h0", "r4"), {"h00", "r3"}, {"h9", "r4"}, {"h10", "r5"}}) {
-    running.update(large_node(name, rack));
-    rebuilds += std::to_string(running.engine().counters().rebuilds);
-    EXPECT_EQ(running.live().size(), rebuilds.size() + 1) << name;
-  }
-  EXPECT_EQ(rebuilds, "0012");
-}
-
-TEST(LiveUpdates, APodOnADeletedNodeKeepsNoExclusiveGroupFromItsRack) {
-  Running running(base(100).build());
-  PodRecord pod;
-  pod.name = "p";
-  pod.node = Symbol("h7");
-  pod.request = {{kGpu, 1}};
-  running.update(pod);
-  running.delete_node(Symbol("h7"));
-  Workload owner = gang("w", 1, 1);
-  owner.gang.pod_sets[0].topology.unconstrained = true;
-  owner.gang.pod_sets[0].filter.node_selector.emplace_back(Symbol(test::kRack), Symbol("r3"));
-  solver::GangGroup& group = owner.gang.groups.emplace_back();
-  group.end = group.pods_end = 1;
-  group.min_pods = 1;
-  group.exclusive = {Symbol(test::kRack), solver::ExclusiveScope::kEveryone};
-  running.submit(owner);
-  EXPECT_EQ(running.live().size(), 1U);
-  running.delete_pod("p");
-  running.update(base(0).node("h7"));
-  EXPECT_EQ(running.engine().counters().rebuilds, 1U);  // the rack's claim must hold it too
-}
-
-TEST(LiveUpdates, ANewNodeOfTwoFlavorsIsGivenOnce) {
-  ClusterBuilder builder = base(100);
-  builder.flavor("g").flavor_record("g").node_labels = {{Symbol(test::kBlock), Symbol("b2")}};
-  builder.queue("other", {"g"}, 100);
-  Running running(builder.build());
-  running.submit(gang("a", 1, 8));
-  running.update(large_node("h0", "r4"));
-  running.submit(builder.workload("b", {test::pods("main", 1, 8)}, "other"));
-  running.submit(gang("c", 1, 8));
-  EXPECT_EQ(gangs_of(running.live()), (std::vector{running.gangs()[0], running.gangs()[1]}));
-  EXPECT_EQ(running.engine().counters().rebuilds, 0U);
-}
-
-TEST(LiveUpdates, WhatRunsOnANodeBeforeItComesIsBookedThere) {
-  for (const bool by_pod : {true, false}) {
-    Running running(base(100).build());
-    running.submit(gang("a", 1, 8));
-    if (by_pod) {
-      PodRecord pod;
-      pod.name = "p";
-      pod.node = Symbol("h0");
-      pod.request = {{kGpu, 8}};
-      running.update(pod);
-    } else {
-      Workload held = gang("held", 1, 8);
-      held.status.admission = *running.live().begin()->second.admission;
-      DomainList& domains = held.status.admission->pod_sets[0].domains = {};
-      domains.add(std::array{Symbol("b2"), Symbol("r4"), Symbol("h0")}, 1);
-      running.tell(Submit{std::make_shared<const Workload>(held), kNoGang, true});
-    }
-    const std::size_t before = running.live().size();
-    running.submit(gang("b", 1, 8));
-    running.update(large_node("h0", "r4"));
-    EXPECT_EQ(running.live().size(), before) << by_pod;
-  }
 }
 
 TEST(LiveUpdates, AWaitingGangStartsWhenQuotaIsRaised) {
