@@ -77,9 +77,18 @@ TEST(DomainRuns, DomainsInsideAnother) {
   EXPECT_EQ(inside(3), std::pair(3U, 4U));
 }
 
+TEST(DomainRuns, AnAbsentHostIsInNoDomainAndNoList) {
+  TopologySpec topology;
+  topology.levels = {{Symbol("block"), "", ""}};
+  const DomainRuns runs(topology, hosts({"b0", "b1", "b0", "b2"}), {0, 1});
+  EXPECT_EQ(text(runs, 0), "b0: 2 | b2: 3");
+  EXPECT_EQ(runs.domain_of(0, 1), DomainRuns::kNone);
+  EXPECT_TRUE(runs.unlabelled().empty());
+}
+
 TEST(DomainRuns, NoLevelsAndNoHosts) {
   EXPECT_EQ(runs_of({}).level(1).size(), 0U);
-  EXPECT_EQ(DomainRuns(TopologySpec{}, hosts({"b0", ""})).host_count(), 2U);
+  EXPECT_EQ(DomainRuns(TopologySpec{}, hosts({"b0", ""})).order().size(), 2U);
 }
 
 }  // namespace
