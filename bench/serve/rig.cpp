@@ -157,16 +157,16 @@ void InProcess::send(Writes writes, int window, std::function<void()> done) {
 }
 
 void InProcess::load(int nodes, int jobs, std::size_t images) {
-  constexpr int kBatch = 1000;
+  constexpr int kAtOnce = 1000;
   for (int i = 0; i < nodes;) {
     std::string text;
-    for (const int end = std::min(nodes, i + kBatch); i < end; ++i) text += node_text(i, images);
+    for (const int end = std::min(nodes, i + kAtOnce); i < end; ++i) text += node_text(i, images);
     send(writes_of(text), 2);
   }
   send(writes_of(queues_text()));
   for (int i = 0; i < jobs;) {
     Writes writes;
-    for (const int end = std::min(jobs, i + kBatch); i < end; ++i)
+    for (const int end = std::min(jobs, i + kAtOnce); i < end; ++i)
       writes.push_back(job(static_cast<std::uint64_t>(i)));
     send(std::move(writes), 2);
   }
