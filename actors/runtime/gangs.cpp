@@ -3,6 +3,7 @@
 
 #include <caf/all.hpp>
 #include <exception>
+#include <utility>
 
 namespace tessera::actors {
 namespace {
@@ -44,12 +45,14 @@ class Gang : public caf::event_based_actor {
 }  // namespace
 
 Gangs::Gangs(caf::actor_config& config, const Hooks* hooks, caf::actor_addr coordinator,
-             const std::vector<core::GangId>& live)
-    : caf::event_based_actor(config), hooks_(hooks), coordinator_(std::move(coordinator)) {
-  for (const core::GangId id : live) start(id);
-}
+             std::vector<core::GangId> live)
+    : caf::event_based_actor(config),
+      hooks_(hooks),
+      coordinator_(std::move(coordinator)),
+      first_(std::move(live)) {}
 
 caf::behavior Gangs::make_behavior() {
+  for (const core::GangId id : std::exchange(first_, {})) start(id);
   return {
       [this](const Committed& message) {
         try {

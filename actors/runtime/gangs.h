@@ -23,7 +23,7 @@ class Gangs : public caf::event_based_actor {
  public:
   /// `live`: the gangs that hold something from the start. `hooks` outlive the actor.
   Gangs(caf::actor_config& config, const Hooks* hooks, caf::actor_addr coordinator,
-        const std::vector<core::GangId>& live);
+        std::vector<core::GangId> live);
 
   caf::behavior make_behavior() override;
   const char* name() const override { return "gangs"; }
@@ -39,6 +39,7 @@ class Gangs : public caf::event_based_actor {
 
   const Hooks* hooks_;
   caf::actor_addr coordinator_;
+  std::vector<core::GangId> first_;                      // until their actors are started
   std::unordered_map<core::GangId, caf::actor> actors_;  // of gangs that hold something
 };
 

@@ -2,6 +2,7 @@
 #include "actors/scheduler/engine_feed.h"
 
 #include <algorithm>
+#include <future>
 #include <memory>
 #include <set>
 
@@ -40,33 +41,47 @@ std::shared_ptr<core::Inventory> EngineFeed::definitions() {
 }
 
 EngineFeed::EngineFeed(live::LiveObjects& objects, const MakeEngine& make, const EngineSetup& setup,
-                       std::int64_t now)
+                       std::int64_t now, bool changed)
     : objects_(objects),
       gangs_(objects.gangs()),
       orders_by_eviction_(setup.limits.pods_ready && setup.limits.pods_ready->orders_by_eviction) {
   const std::shared_ptr<core::Inventory> state = definitions();
-  state->nodes = live::records_of(objects.cluster().nodes());
-  for (const auto& [key, entry] : objects.entries()) {
-    if (entry->pod) state->pods.push_back(*entry->pod);
-  }
+  if (!changed) told_ = known_;
+  std::future<void> copied = std::async([&] {
+    state->nodes = live::records_of(objects.cluster().nodes());
+    for (const auto& [key, entry] : objects.entries()) {
+      if (entry->pod) state->pods.push_back(*entry->pod);
+    }
+  });
+  std::vector<core::Input> submits = add_gangs(*state);
+  copied.get();
+  std::future<void> learnt = std::async([&] {
+    ids_.reserve(gangs_.all().size());
+    keys_.reserve(gangs_.all().size());
+    for (const core::HeldAtStart& held : core::held_at_start(state))
+      learn(held.admitted.gang, *held.admitted.workload);
+  });
+  engine_ = make(state, setup);
+  learnt.get();
+  decide(std::move(submits), now);
+}
+
+/// Adds those that hold something from the start. Returns the submits of the others.
+std::vector<core::Input> EngineFeed::add_gangs(core::Inventory& state) const {
   std::vector<core::Input> submits;
-  state->workloads.reserve(state->workloads.size() + gangs_.all().size());
-  ids_.reserve(gangs_.all().size());
-  keys_.reserve(gangs_.all().size());
-  std::vector<std::pair<std::string, live::GangPtr>> by_key(gangs_.all().begin(),
-                                                            gangs_.all().end());
+  state.workloads.reserve(state.workloads.size() + gangs_.all().size());
+  std::vector<std::pair<std::string, const core::ServedGang*>> by_key;
+  by_key.reserve(gangs_.all().size());
+  for (const auto& [key, gang] : gangs_.all()) by_key.emplace_back(key, gang.get());
   std::sort(by_key.begin(), by_key.end());
   for (const auto& [key, gang] : by_key) {
     const bool held = gang->admission && !gang->evicting;
     if (held || (!gang->admission && gang->workload->gang.has_exclusive_group()))
-      state->workloads.push_back(live::engine_workload(*gang));
-    if (!held && in_engine(gang))
+      state.workloads.push_back(live::engine_workload(*gang));
+    if (!held && (gang->admission || gang->waits()))
       submits.emplace_back(core::Submit{live::engine_form(*gang), core::kNoGang, gang->evicting});
   }
-  for (const core::HeldAtStart& held : core::held_at_start(state))
-    learn(held.admitted.gang, *held.admitted.workload);
-  engine_ = make(state, setup);
-  decide(std::move(submits), now);
+  return submits;
 }
 
 void EngineFeed::learn(core::GangId id, const core::Workload& workload) {

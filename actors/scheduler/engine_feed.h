@@ -21,8 +21,9 @@ namespace tessera::actors {
 class EngineFeed {
  public:
   /// Starts an engine from `objects`, which are derived and outlive the feed, and lets it decide.
+  /// `changed`: definitions or gangs have changed since the gangs got their reasons.
   EngineFeed(live::LiveObjects& objects, const MakeEngine& make, const EngineSetup& setup,
-             std::int64_t now);
+             std::int64_t now, bool changed);
   /// Hands over `inputs` and the touched gangs, and lets the engine decide.
   void follow(std::vector<core::Input> inputs, std::int64_t now);
   std::int64_t next_deadline() const { return engine_->next_deadline(); }
@@ -30,6 +31,7 @@ class EngineFeed {
 
  private:
   std::shared_ptr<core::Inventory> definitions();
+  std::vector<core::Input> add_gangs(core::Inventory& state) const;
   void follow(const std::string& key, const live::GangPtr& before, std::vector<core::Input>& inputs,
               std::vector<core::Input>& submits);
   void decide(std::vector<core::Input> inputs, std::int64_t now);

@@ -178,7 +178,8 @@ void Scheduler::turn() {
       nodes_due_ = now_ + nodes * kNanosecondsANode;
   } else {
     feed_ = std::make_unique<EngineFeed>(
-        objects_, make_, EngineSetup(*settings_, *settings_->find_profile(setup_.profile)), now_);
+        objects_, make_, EngineSetup(*settings_, *settings_->find_profile(setup_.profile)), now_,
+        cluster.definitions || !objects_.gangs().touched().empty());
   }
   write_gangs();
   end_turn();

@@ -60,6 +60,7 @@ void Catalogue::take(Commit& commit, std::size_t most_events) {
   mark_.settled = commit.settled;
   mark_.nodes = nodes_.size();
   if (commit.basis) mark_.basis = commit.basis;
+  if (commit.basis || !commit.nodes.empty()) mark_.cluster_seq = commit.seq;
 }
 
 void Catalogue::take(ItemChange& change, std::uint64_t hash, bool makes_event) {

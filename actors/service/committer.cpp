@@ -38,6 +38,7 @@ void Committer::commit() {
 Result<void> Committer::save(const SnapshotPart& part) {
   Result<void> saved = store_->add_to_snapshot(part);
   listener_.at("snapshot");
+  if (saved && part.last) listener_.at("saved");
   store_->checkpoint();
   return saved;
 }

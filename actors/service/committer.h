@@ -29,7 +29,7 @@ class Committer {
     /// The row of this snapshot is durable, so its parts may go to save().
     virtual void on_snapshot(std::shared_ptr<Snapshot> snapshot) = 0;
     /// A failpoint, where tests kill the process: "append", "durable", "answered", "snapshot",
-    /// "compact".
+    /// "saved" (its last part), "compact".
     virtual void at(const char* point) = 0;
   };
 

@@ -3,8 +3,12 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 
+#include "actors/capacity/state_hash.h"
 #include "actors/engine/engine.h"
+#include "actors/queues/definitions.h"
+#include "actors/queues/shape.h"
 #include "ingest/encode/explanation_json.h"
 #include "ingest/live/gang_update.h"
 #include "ingest/text/explanation.h"
@@ -38,7 +42,61 @@ std::string held_text(const core::Engine& engine, std::size_t position, bool jso
   return encode::explanation_line(engine, position, message);
 }
 
+/// Hashes of queue and shape, of the gangs that are evaluated in their queue.
+std::vector<std::pair<std::uint64_t, live::GangPtr>> shapes_of(
+    const std::vector<live::GangPtr>& waiting, core::Inventory inventory) {
+  std::set<std::string_view> named;  // without queues, each name is one
+  for (const live::GangPtr& gang : waiting) {
+    if (named.insert(gang->workload->queue).second)
+      inventory.workloads.emplace_back().queue = gang->workload->queue;
+  }
+  const core::Definitions definitions(std::move(inventory));
+  std::vector<std::pair<std::uint64_t, live::GangPtr>> shapes;
+  for (const live::GangPtr& gang : waiting) {
+    if (gang->reason == core::Reason::kBackoff || gang->reason == core::Reason::kBehindHead ||
+        !gang->workload->active || gang->deactivated)
+      continue;
+    const core::Directory::Entry entry = definitions.directory.enter(*gang->workload);
+    if (!entry.stands || entry.reason != core::Reason::kNone) continue;
+    shapes.emplace_back(
+        core::text_hash(entry.queue->name + "\n" + shape_of(*gang->workload, *entry.queue)), gang);
+  }
+  return shapes;
+}
+
 }  // namespace
+
+NeverFits::Reasons NeverFits::among(const std::vector<live::GangPtr>& waiting,
+                                    const Catalogue& catalogue) {
+  constexpr std::size_t kMostShapes = 100'000;
+  const Catalogue::Mark mark = catalogue.mark();
+  if (std::exchange(cluster_seq_, mark.cluster_seq) != mark.cluster_seq ||
+      by_shape_.size() > kMostShapes)
+    by_shape_.clear();
+  const auto shapes = shapes_of(waiting, *mark.basis->definitions);
+  std::map<std::uint64_t, live::GangPtr> unknown;
+  for (const auto& each : shapes) {
+    if (!by_shape_.contains(each.first)) unknown.insert(each);
+  }
+  if (!unknown.empty()) {
+    ClusterState empty{mark.seq, mark.basis, {}, catalogue.state(true).nodes};
+    for (const auto& [shape, gang] : unknown) empty.gangs.push_back(gang);
+    core::Engine engine = engine_of(empty, INT64_MAX);
+    std::size_t position = 0;
+    // One by one: in a strict queue only the head is evaluated.
+    for (const auto& [shape, gang] : unknown) {
+      const core::Decision decision = engine.run({position++}).at(0);
+      by_shape_[shape] =
+          decision.outcome == core::Outcome::kNever ? decision.reason : core::Reason::kNone;
+    }
+  }
+  Reasons out;
+  for (const auto& [shape, gang] : shapes) {
+    if (const core::Reason reason = by_shape_.at(shape); reason != core::Reason::kNone)
+      out.emplace(gang->workload->key(), reason);
+  }
+  return out;
+}
 
 api::Answer<std::string> explain_gang(const ClusterState& state, const std::string& key, bool json,
                                       std::int64_t now) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Answers about a ClusterState: why a gang waits, what could start, what each queue holds.
 //
-// Pure; any thread. The first two make an engine of their own, as `tessera explain` does, so the
+// Any thread. All but queue_usage() make an engine of their own, as `tessera explain` does, so the
 // live one never waits for them. That takes about a second on 100,000 nodes.
 #pragma once
 
@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -21,6 +22,19 @@ namespace tessera::actors {
 /// `kind: Explanation`, or the lines of `tessera explain`. `now`: nanoseconds since the epoch.
 api::Answer<std::string> explain_gang(const ClusterState& state, const std::string& key, bool json,
                                       std::int64_t now);
+
+/// Tells Never from Waits, which the live engine does not. That depends on the shape of a gang and
+/// on the empty cluster, so the answers are kept until the cluster changes. One owner.
+class NeverFits {
+ public:
+  using Reasons = std::map<std::string, core::Reason>;  // by the key of the gang
+  /// Those of `waiting` that can never fit.
+  Reasons among(const std::vector<live::GangPtr>& waiting, const Catalogue& catalogue);
+
+ private:
+  std::uint64_t cluster_seq_ = 0;
+  std::unordered_map<std::uint64_t, core::Reason> by_shape_;  // kNone: it may fit
+};
 
 /// Of one domain of the level above the host, for pods that take all GPUs of a host.
 struct FreeRoom {

@@ -28,8 +28,10 @@ std::string list_end(std::uint64_t version, const std::string& more = "") {
 }
 
 std::string row_of(const View& view, const api::Item& item, std::uint64_t version) {
+  const auto never = item.gang ? view.never.find(item.gang->workload->key()) : view.never.end();
   return api::table_row(item, version, app::now_seconds() * config::kNanosPerSecond,
-                        view.whole_rows);
+                        view.whole_rows,
+                        never == view.never.end() ? core::Reason::kNone : never->second);
 }
 
 class ListStream : public http::Stream {

@@ -9,7 +9,7 @@
 #include <memory>
 #include <string>
 
-#include "actors/service/catalogue.h"
+#include "actors/service/survey.h"
 #include "app/http/message.h"
 #include "ingest/api/selector.h"
 
@@ -21,7 +21,8 @@ struct View {
   std::string api_version;
   api::Selector selector = {};
   bool table = false;
-  bool whole_rows = false;  // the rows of a table hold whole objects
+  bool whole_rows = false;                // the rows of a table hold whole objects
+  actors::NeverFits::Reasons never = {};  // for a table of Workloads
 
   /// One item alone. `version`: in place of its own; 0: none.
   std::string text(const api::Item& item, std::uint64_t version = 0) const;

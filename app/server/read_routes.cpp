@@ -2,6 +2,7 @@
 #include "app/server/read_routes.h"
 
 #include <algorithm>
+#include <memory>
 
 #include "app/console/clocks.h"
 #include "app/server/item_streams.h"
@@ -34,6 +35,24 @@ api::Answer<ListQuery> query_of(const Call& call) {
   return out;
 }
 
+/// Answers with what `render` makes of the view. A table first learns which gangs can never fit.
+void show(const Call& call, View view, const std::vector<api::Item>& items,
+          std::function<http::Response(View)> render) {
+  std::vector<live::GangPtr> waiting;
+  for (const api::Item& each : items) {
+    if (view.table && each.gang && each.gang->waits()) waiting.push_back(each.gang);
+  }
+  if (waiting.empty()) return call.answer(render(std::move(view)));
+  call.service.judge(
+      std::move(waiting),
+      [respond = call.respond, view = std::move(view),
+       render = std::move(render)](api::Answer<actors::NeverFits::Reasons> never) mutable {
+        if (!never) return respond([error = never.error()] { return error_response(error); });
+        view.never = *std::move(never);
+        respond([view = std::move(view), render = std::move(render)] { return render(view); });
+      });
+}
+
 Routed list(const Call& call, View view, const ListQuery& query, actors::Catalogue::Range range) {
   if (call.request.parameter("resourceVersionMatch") == "Exact") range.version = query.version;
   const std::string token = call.request.parameter("continue");
@@ -43,7 +62,10 @@ Routed list(const Call& call, View view, const ListQuery& query, actors::Catalog
   auto page = call.service.catalogue().list(*view.kind, range);
   if (!page) return expired(range.version);
   if (page->version < query.version) return expired(query.version);  // of another journal
-  call.answer({.stream = list_stream(std::move(view), *std::move(page), query.limit)});
+  const auto kept = std::make_shared<actors::Catalogue::Page>(*std::move(page));
+  show(call, std::move(view), kept->items, [kept, limit = query.limit](View shown) {
+    return http::Response{.stream = list_stream(std::move(shown), std::move(*kept), limit)};
+  });
   return {};
 }
 
@@ -137,7 +159,9 @@ Routed read_objects(Call& call, const Resource& resource, const std::shared_ptr<
     return gang_of(call, resource, item).and_then([&](const live::GangPtr& gang) {
       return read_part(call, resource, gang);
     });
-  call.answer({200, view.text(item) + "\n"});
+  show(call, std::move(view), {item}, [item](const View& shown) {
+    return http::Response{200, shown.text(item) + "\n"};
+  });
   return {};
 }
 

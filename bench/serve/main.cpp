@@ -25,6 +25,7 @@ using Verb = api::Write::Verb;
 
 constexpr int kNodes = 100'000, kLive = 42'000;  // gangs that use 84 % of the GPUs
 constexpr std::uint64_t kBatch = 256;
+constexpr int kWindow = 16;  // open batches: half of what the server takes
 constexpr const char* kBatchPath = "/apis/tessera.dev/v1alpha1/batch";
 constexpr double kMilli = 1000, kMega = 1e6;
 
@@ -65,22 +66,36 @@ void replay(const Place& place, actors::Store::From from) {
   report("  in", seconds_now() - began, "s");
 }
 
+/// Steady: long enough for snapshots, and for old rows to go.
 void throughput(const Place& place) {
-  constexpr std::uint64_t kGangs = 200'000;
-  constexpr int kWindow = 16;  // open batches: half of what the server takes
+  constexpr double kSeconds = 100;
+  InProcess rig(place.folder);
+  rig.load(kNodes, kLive);
+  rig.take_commits();
+  const int snapshots = rig.snapshots();
+  const double began = seconds_now();
+  std::uint64_t next = kLive;
+  while (seconds_now() < began + kSeconds) rig.send(exchange(rig, next, kBatch, kLive), kWindow);
+  rig.drain();
+  const double took = seconds_now() - began;
+  report("in process for 100 s: submitted, placed, journaled, released",
+         static_cast<double>(next - kLive) / took, "gangs/s", 10'000);
+  report("  commits", static_cast<double>(rig.take_commits().size()) / took, "fsyncs/s");
+  report("  snapshots that were finished meanwhile", rig.snapshots() - snapshots, "", 2);
+  report("  gangs that hold their nodes at the end", static_cast<double>(rig.admitted()), "",
+         kLive);
+}
+
+void replays(const Place& place) {
+  constexpr std::uint64_t kGangs = 60'000;
   {
     InProcess rig(place.folder);
     rig.load(kNodes, kLive);
-    rig.take_commits();
-    const double began = seconds_now();
-    for (std::uint64_t next = kLive; next < kLive + kGangs;)
+    for (std::uint64_t next = kLive; next < kLive + kGangs;) {
       rig.send(exchange(rig, next, kBatch, kLive), kWindow);
+      if (next / kBatch == (kLive + kGangs / 2) / kBatch) rig.await_snapshot();
+    }
     rig.drain();
-    const double took = seconds_now() - began;
-    report("in process: submitted, placed, journaled, released", kGangs / took, "gangs/s", 10'000);
-    report("  commits", static_cast<double>(rig.take_commits().size()) / took, "fsyncs/s");
-    report("  gangs that hold their nodes at the end", static_cast<double>(rig.admitted()), "",
-           kLive);
   }
   replay(place, actors::Store::From::kOldestRow);
   replay(place, actors::Store::From::kLastSnapshot);
@@ -91,7 +106,7 @@ void latency(const Place& place) {
   constexpr int kRate = 1000, kSeconds = 30;
   InProcess rig(place.folder);
   rig.load(kNodes, kLive);
-  std::this_thread::sleep_for(std::chrono::seconds(8));  // the snapshot of the load
+  rig.await_snapshot();
   rig.take_commits();
   std::vector<double> waits;
   const double began = seconds_now();
@@ -199,6 +214,7 @@ struct Row {
   void (*run)(const Place&);
 };
 constexpr Row kRows[] = {{"throughput", throughput},
+                         {"replay", replays},
                          {"latency", latency},
                          {"http", over_http},
                          {"recovery", [](const Place& place) { recovery(place, 0); }},
@@ -214,8 +230,8 @@ int main(int argc, char** argv) {
   const std::vector<std::string> words(argv, argv + argc);
   if (argc < 3) {
     std::fputs(
-        "usage: serve_bench TESSERA FOLDER [throughput latency http recovery large-nodes changes "
-        "days months]\n",
+        "usage: serve_bench TESSERA FOLDER [throughput replay latency http recovery large-nodes "
+        "changes days months]\n",
         stderr);
     return 2;
   }

@@ -125,6 +125,7 @@ InProcess::InProcess(const std::string& folder) {
   actors::ServiceOptions options{"bench"};
   options.failpoint = [this](std::string_view point) {
     const std::lock_guard lock(mutex_);
+    if (point == "saved") ++snapshots_;
     if (point == "append") commit_began_ = seconds_now();
     if (point == "durable") commits_.push_back(seconds_now() - commit_began_);
   };
@@ -186,6 +187,13 @@ std::size_t InProcess::admitted() const {
   const auto gangs = service_->catalogue().state(false).gangs;
   return static_cast<std::size_t>(
       std::count_if(gangs.begin(), gangs.end(), [](const auto& each) { return each->admission; }));
+}
+
+void InProcess::await_snapshot() {
+  constexpr auto kQuiet = std::chrono::seconds(5);  // longer than a snapshot takes
+  drain();
+  for (int seen = -1; std::exchange(seen, snapshots_) != snapshots_;)
+    std::this_thread::sleep_for(kQuiet);
 }
 
 std::vector<double> InProcess::take_commits() {

@@ -7,6 +7,7 @@
 
 #include <sys/types.h>
 
+#include <atomic>
 #include <condition_variable>
 #include <cstdint>
 #include <memory>
@@ -55,11 +56,16 @@ class InProcess {
   std::size_t admitted() const;
   /// Seconds of each commit since the last call.
   std::vector<double> take_commits();
+  /// Those that were finished so far.
+  int snapshots() const { return snapshots_; }
+  /// After a load: until a quiet server has stored all of it.
+  void await_snapshot();
 
  private:
   std::mutex mutex_;
   std::condition_variable answered_;
   int open_ = 0;
+  std::atomic<int> snapshots_ = 0;
   double commit_began_ = 0;
   std::vector<double> commits_;
   api::Write job_ = writes_of(job_text(0))[0];

@@ -120,13 +120,17 @@ std::string table_columns(const live::ApiKind& kind) {
   return text_of(list);
 }
 
-std::string table_row(const Item& item, std::uint64_t version, std::int64_t now, bool whole) {
+std::string table_row(const Item& item, std::uint64_t version, std::int64_t now, bool whole,
+                      core::Reason never) {
   constexpr std::int64_t kSecond = 1'000'000'000;
   const std::string text = item.text({}, version);
   const Json object = json_of(text);
   Json cells = Json::array({item.name()});
   for (const Column& each : columns_of(item.kind())) {
-    const std::string cell = each.cell(item, object);
+    std::string cell = each.cell(item, object);
+    if (never != core::Reason::kNone && each.cell == of_gang<state_of>) cell = "Never";
+    if (never != core::Reason::kNone && each.cell == of_gang<reason_cell>)
+      cell = core::reason_name(never);
     cells.push_back(cell.empty() ? "-" : cell);
   }
   cells.push_back(item.created() == INT64_MIN

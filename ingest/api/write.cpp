@@ -272,6 +272,10 @@ class WriteCheck {
     for (const auto* list : {&probe.invalid, &probe.unknown, &probe.warnings}) {
       for (const Error& each : *list) out.written.warnings.push_back(cause_text(each));
     }
+    if (!sent_.bound && !probe.pod_group.empty()) {
+      if (std::string late = late_pod_warning(objects_, object, probe.pod_group); !late.empty())
+        out.written.warnings.push_back(std::move(late));
+    }
     if (!old_.object) return {};
     Fixed fixed = changes_of_fixed(objects_, *old_.object, object, probe);
     if (!fact_ && !fixed.causes.empty()) return invalid(kind_->kind, sent_.name, fixed.causes);

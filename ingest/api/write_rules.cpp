@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/api/write_rules.h"
 
+#include <algorithm>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <set>
@@ -79,6 +80,25 @@ Fixed changes_of_fixed(live::LiveObjects& objects, const live::Object& before,
                                 " cannot change: delete it, or set active: false first"));
   }
   return out;
+}
+
+/// The gang does not grow by it: the pod may be the first of a larger minimum (cases.md C187).
+std::string late_pod_warning(live::LiveObjects& objects, const live::Object& pod,
+                             const std::string& pod_group) {
+  const live::ApiKind* kind = live::find_api_kind("scheduling.run.ai", "PodGroup");
+  for (const std::string& key :
+       objects.gangs().of_source(kind->key(pod.namespace_name, pod_group))) {
+    const live::GangPtr gang = objects.gangs().find(key);
+    const auto& pod_sets = gang->workload->gang.pod_sets;
+    const bool named = std::any_of(pod_sets.begin(), pod_sets.end(), [&](const auto& each) {
+      return std::find(each.pods.begin(), each.pods.end(), pod.name) != each.pods.end();
+    });
+    if (gang->admission && !gang->evicting && !named)
+      return "workload " + key +
+             " is admitted without this pod, so the pod gets no node. To place all its pods anew, "
+             "suspend and resume it";
+  }
+  return "";
 }
 
 std::string first_user(live::LiveObjects& objects, const Item& item) {

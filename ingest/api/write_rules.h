@@ -22,6 +22,10 @@ struct Fixed {
 Fixed changes_of_fixed(live::LiveObjects& objects, const live::Object& before,
                        const live::Object& after, const live::Probe& probe);
 
+/// A warning if the waiting pod joins a PodGroup that is admitted without it. Else empty.
+std::string late_pod_warning(live::LiveObjects& objects, const live::Object& pod,
+                             const std::string& pod_group);
+
 /// The key of an admitted gang that uses this queue, flavor or topology. Empty: none does.
 std::string first_user(live::LiveObjects& objects, const Item& item);
 

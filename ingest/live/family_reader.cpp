@@ -11,6 +11,7 @@
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/conditions.h"
 #include "ingest/fields/field_tables.h"
+#include "ingest/groups/pod_groups.h"
 #include "ingest/live/canonical_text.h"
 #include "ingest/objects/job_parts.h"
 
@@ -188,6 +189,7 @@ Probe FamilyReader::probe(const Object& object, bool check) {
   take_findings(context_, out);
   out.ties = ties_of(read.header);
   out.ready = read.ready;
+  if (object.kind->is_pod()) out.pod_group = ingest::named_pod_group(read.header);
   out.alone = finish();
   // A pod alone says little: the rest of its group may follow.
   if (object.kind->is_pod() && !read.header.label(ingest::kPodGroupNameLabel).empty()) return out;

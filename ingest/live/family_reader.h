@@ -46,6 +46,7 @@ struct Probe {
   std::optional<topology::NodeRecord> node;
   Ties ties;
   bool ready = false;
+  std::string pod_group;  // that a pod names
   std::optional<Linked> alone;
 };
 

@@ -326,6 +326,11 @@ void Service::explain(const std::string& key, bool json,
   state_->surveys_.explain(key, json, std::move(done));
 }
 
+void Service::judge(std::vector<live::GangPtr> waiting,
+                    std::function<void(api::Answer<NeverFits::Reasons>)> done) {
+  state_->surveys_.judge(std::move(waiting), std::move(done));
+}
+
 void Service::metrics(std::function<void(std::function<std::string()>)> done) {
   state_->surveys_.count_room(
       [s = state_.get(), done = std::move(done)] { done([s] { return s->metrics_text(); }); });

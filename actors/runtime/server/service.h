@@ -17,6 +17,7 @@
 #include "actors/runtime/server/courier.h"
 #include "actors/service/catalogue.h"
 #include "actors/service/intake.h"
+#include "actors/service/survey.h"
 #include "actors/store/store.h"
 
 namespace tessera::actors {
@@ -51,6 +52,9 @@ class Service {
   /// As explain_gang(). 429 if many wait.
   void explain(const std::string& key, bool json,
                std::function<void(api::Answer<std::string>)> done);
+  /// As NeverFits::among(). 429 if many wait.
+  void judge(std::vector<live::GangPtr> waiting,
+             std::function<void(api::Answer<NeverFits::Reasons>)> done);
   /// `done` gets a function that makes the text.
   void metrics(std::function<void(std::function<std::string()>)> done);
 

@@ -22,15 +22,27 @@ api::Answer<T> surveyed(const std::function<api::Answer<T>()>& survey) {
 
 }  // namespace
 
-void Surveys::explain(const std::string& key, bool json,
-                      std::function<void(api::Answer<std::string>)> done) {
+template <class T>
+void Surveys::ask(std::function<api::Answer<T>()> survey,
+                  std::function<void(api::Answer<T>)> done) {
   constexpr std::int64_t kMostWaiting = 16;
   if (actor_.depth() >= kMostWaiting)
     return done(api::refuse(429, "too many explanations are asked for: try again"));
-  actor_.post([this, key, json, done = std::move(done)] {
-    done(surveyed<std::string>(
-        [&] { return explain_gang(catalogue_.state(true), key, json, wall_time()); }));
-  });
+  actor_.post([survey = std::move(survey), done = std::move(done)] { done(surveyed(survey)); });
+}
+
+void Surveys::explain(const std::string& key, bool json,
+                      std::function<void(api::Answer<std::string>)> done) {
+  ask<std::string>(
+      [this, key, json] { return explain_gang(catalogue_.state(true), key, json, wall_time()); },
+      std::move(done));
+}
+
+void Surveys::judge(std::vector<live::GangPtr> waiting,
+                    std::function<void(api::Answer<NeverFits::Reasons>)> done) {
+  ask<NeverFits::Reasons>(
+      [this, waiting = std::move(waiting)] { return never_fits_.among(waiting, catalogue_); },
+      std::move(done));
 }
 
 void Surveys::count_room(const std::function<void()>& done) {

@@ -26,6 +26,9 @@ class Surveys {
   /// As explain_gang(). 429 if many wait.
   void explain(const std::string& key, bool json,
                std::function<void(api::Answer<std::string>)> done);
+  /// As NeverFits::among(). 429 if many wait.
+  void judge(std::vector<live::GangPtr> waiting,
+             std::function<void(api::Answer<NeverFits::Reasons>)> done);
   /// Counting takes an engine. So a large cluster is counted at most every 15 s, and `done` does
   /// not wait for it.
   void count_room(const std::function<void()>& done);
@@ -34,8 +37,12 @@ class Surveys {
   Worker& actor() { return actor_; }
 
  private:
+  template <class T>
+  void ask(std::function<api::Answer<T>()> survey, std::function<void(api::Answer<T>)> done);
+
   const Catalogue& catalogue_;
-  std::mutex mutex_;  // of room_
+  NeverFits never_fits_;  // of the actor
+  std::mutex mutex_;      // of room_
   std::vector<FreeRoom> room_;
   std::atomic<std::uint64_t> room_seq_ = 0;
   std::atomic<std::int64_t> room_due_ = 0;

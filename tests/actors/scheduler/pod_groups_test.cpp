@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // PodGroups of KAI whose pods come and go one by one.
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "ingest/api/holdings.h"
@@ -28,6 +29,23 @@ TEST_F(ServedPodGroups, NewPodsAreNotPlacedByTheOldMinimum) {  // cases.md C187
   EXPECT_EQ(nodes("podgroup-g"), "");  // the two that run keep their nodes, and one node is free
   write(node_yaml(3));
   EXPECT_EQ(nodes("podgroup-g"), "n2 n3 ");
+}
+
+TEST_F(ServedPodGroups, ALatePodIsToldThatItGetsNoNodeAndHowItDoes) {
+  const auto warnings = [&](const std::string& yaml) {
+    const auto answers = scheduler->write(*api::writes_of(yaml, {}), now);
+    settle();
+    return answers.at(0)->warnings;
+  };
+  write(pod_group_yaml("g", 2) + member_yaml("g", 0));
+  EXPECT_THAT(warnings(member_yaml("g", 1)), testing::IsEmpty());
+  EXPECT_THAT(warnings(member_yaml("g", 2)),
+              testing::ElementsAre(testing::HasSubstr("default/podgroup-g is admitted without")));
+  remove(member_yaml("g", 1));
+  EXPECT_THAT(warnings(member_yaml("g", 1)), testing::IsEmpty());
+  edit("podgroup-g", R"({"spec":{"active":false}})");
+  edit("podgroup-g", R"({"spec":{"active":true}})");
+  EXPECT_EQ(nodes("podgroup-g"), "n0 n1 n2 ");
 }
 
 TEST_F(ServedPodGroups, OneWithoutPodsWaitsForItsFirstAlsoInADump) {  // cases.md C187

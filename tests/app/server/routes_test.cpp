@@ -119,6 +119,25 @@ TEST_F(Routes, ThePartsOfAWorkloadAreAlsoReadThroughItsJob) {
             admitted);
 }
 
+TEST_F(Routes, ATableTellsNeverFromWaitsAndFollowsTheNodes) {
+  start();
+  const auto results = [&](const std::string& path) {
+    std::string text;
+    const api::Json table = api::json_of(
+        ask({.method = "GET", .path = path, .accept = "application/json;as=Table"}).body);
+    for (const api::Json& row : table["rows"]) text += row["cells"][4].get<std::string>() + " ";
+    return text;
+  };
+  ask({"POST", kBatch, {}, rack_job("b", 4) + rack_job("c", 4) + rack_job("fat", 1, 5)});
+  EXPECT_EQ(results(kWorkloads), "Placed Placed Never Waits Never ");  // a b big c fat
+  EXPECT_EQ(results(kWorkloads + "/job-big"), "Never ");
+  api::Json fifth = get("/api/v1/nodes/n0");
+  fifth["metadata"] = {{"name", "n8"}, {"labels", fifth["metadata"]["labels"]}};
+  fifth["metadata"]["labels"]["kubernetes.io/hostname"] = "n8";
+  EXPECT_EQ(ask({"POST", "/api/v1/nodes", {}, api::text_of(fifth)}).code, 201);
+  EXPECT_EQ(results(kWorkloads), "Placed Placed Waits Waits Never ");
+}
+
 TEST_F(Routes, SelectorsFollowKubernetes) {
   start();
   const std::pair<const char*, int> cases[] = {
