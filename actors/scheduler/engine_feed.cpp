@@ -23,8 +23,9 @@ bool holds_otherwise(const core::ServedGang& before, const core::ServedGang& aft
   const auto booked = [](const core::ServedGang& gang) {
     return core::text_of_value(*live::engine_form(gang)->status.admission);
   };
-  return after.admission &&
-         (after.admission != before.admission || booked(before) != booked(after));
+  return after.admission && (after.admission != before.admission ||
+                             after.workload->status.evicted != before.workload->status.evicted ||
+                             booked(before) != booked(after));
 }
 
 }  // namespace
@@ -75,11 +76,12 @@ std::vector<core::Input> EngineFeed::add_gangs(core::Inventory& state) const {
   for (const auto& [key, gang] : gangs_.all()) by_key.emplace_back(key, gang.get());
   std::sort(by_key.begin(), by_key.end());
   for (const auto& [key, gang] : by_key) {
-    const bool held = gang->admission && !gang->evicting;
+    const bool held = gang->admission && !gang->evicting && !gang->workload->status.evicted;
     if (held || (!gang->admission && gang->workload->gang.has_exclusive_group()))
       state.workloads.push_back(live::engine_workload(*gang));
     if (!held && (gang->admission || gang->waits()))
-      submits.emplace_back(core::Submit{live::engine_form(*gang), core::kNoGang, gang->evicting});
+      submits.emplace_back(
+          core::Submit{live::engine_form(*gang), core::kNoGang, gang->admission != nullptr});
   }
   return submits;
 }

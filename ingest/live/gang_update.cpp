@@ -69,7 +69,8 @@ bool update_gang(core::ServedGang& gang, Linked::Gang read, Cause cause, std::in
   const bool given = cause.fact && take_given(gang, workload.status, now);
   core::WorkloadStatus& status = workload.status;
   status.admission.reset();
-  status.quota_reserved = status.evicted = false;
+  status.quota_reserved = false;
+  status.evicted = status.evicted && gang.theirs;  // who gave the admission also ends it
   if (gang.admission && !given) workload = as_admitted(gang, workload, cause);
   const std::shared_ptr<const core::Workload> old = gang.workload;
   if (status.finished && (gang.admission || !old || !old->status.finished)) release(gang, now);
@@ -120,7 +121,7 @@ core::Workload engine_workload(const core::ServedGang& gang) {
   status.quota_reserved = true;
   status.admitted_at = gang.since;
   status.pods_ready = gang.started;
-  status.evicted = gang.evicting;
+  status.evicted = status.evicted || gang.evicting;
   // Reclaimable pods use no quota (queues.md 4).
   for (const core::ReclaimablePods& pods : status.reclaimable) {
     const std::int64_t left = std::max<std::int64_t>(0, pods.asked - pods.count);

@@ -80,6 +80,20 @@ TEST_F(ServedPodGroups, AnAdmissionOnAnUnknownNodeNeverGrowsBeyondItsPods) {
   EXPECT_LE(copy.gang("podgroup-g")->admission->pod_sets[0].count, 3);
 }
 
+TEST_F(ServedPodGroups, AFactThatIsBeingEvictedKeepsItsNodesAndDoesNotGrow) {
+  remove(node_yaml(2));
+  write(pod_group_yaml("g", 2) + member_yaml("g", 0) + member_yaml("g", 1) + member_yaml("g", 2));
+  write(member_yaml("g", 0, "n0"));
+  remove(node_yaml(1));
+  ASSERT_TRUE(gang("podgroup-g")->evicting);
+  Served copy;
+  copy.write(dump(), {.facts = true});
+  copy.write(node_yaml(1) + node_yaml(2));
+  EXPECT_EQ(copy.nodes("podgroup-g"), "n0 n1 ");
+  copy.restart();
+  EXPECT_EQ(copy.nodes("podgroup-g"), "n0 n1 ");
+}
+
 TEST_F(ServedPodGroups, ATreeWithoutPodSetsIsNeverAdmitted) {
   EXPECT_EQ(
       write("{apiVersion: kueue.x-k8s.io/v1beta2, kind: Workload, metadata: {name: w, labels: "

@@ -138,8 +138,6 @@ void compare_with_new_server(Served& served) {
   fresh.write(served.dump(), {.facts = true});
   for (const api::Item& item : served.catalogue->all()) {
     if (item.gang && item.gang->runs && fresh.gang(item.name())->admission) return;  // as below
-    // A fact does not begin an eviction, so there the tree may grow.
-    if (item.gang && item.gang->evicting && item.gang->workload->gang.is_tree()) return;
   }
   for (const api::Item& item : served.catalogue->all()) {
     const api::Item other = fresh.catalogue->find(item.kind(), item.namespace_name(), item.name());
