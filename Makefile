@@ -88,12 +88,14 @@ soak: dev-deps ## run what sanitize runs, with every check of UBSan, every seed 
 	TESSERA_SOAK=1 ctest --preset soak --parallel $(JOBS)
 	.ci/fuzz build/soak $$((10 * $(FUZZ_SECONDS))) $(JOBS)
 
-tsan: dev-deps ## run the tests of the engine under ThreadSanitizer; builds a CAF with ThreadSanitizer first
+tsan: export TSAN_OPTIONS = halt_on_error=1 suppressions=$(CURDIR)/.ci/tsan-suppressions
+tsan: dev-deps ## run the tests of the engine and of the server under ThreadSanitizer; builds a CAF with ThreadSanitizer first
 	.ci/tsan-caf build/tsan/caf $(JOBS)
 	cmake --preset tsan
-	cmake --build --preset tsan --parallel $(JOBS) --target core_tests actors_tests
-	TSAN_OPTIONS="suppressions=$(CURDIR)/.ci/tsan-suppressions" build/tsan/tests/core_tests
-	TSAN_OPTIONS="suppressions=$(CURDIR)/.ci/tsan-suppressions" build/tsan/tests/actors_tests
+	cmake --build --preset tsan --parallel $(JOBS) --target core_tests actors_tests app_tests
+	build/tsan/tests/core_tests
+	build/tsan/tests/actors_tests
+	build/tsan/tests/app_tests --gtest_filter='Routes.*:Serve.*'
 
 clean: ## remove every build folder
 	rm -rf build

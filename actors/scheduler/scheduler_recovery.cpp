@@ -106,7 +106,7 @@ Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
 
 /// Other threads read the next rows while this one applies.
 Result<void> Scheduler::recover(const Rows& rows, bool of_snapshot) {
-  constexpr std::size_t kRowsAtOnce = 400, kThreads = 2;
+  constexpr std::size_t kRowsAtOnce = 400, kThreads = 6;
   struct Part {
     std::uint64_t edition;  // of the reader of its objects
     std::future<std::vector<ReadRow>> rows;

@@ -262,24 +262,35 @@ class Store::State {
     hand_over(std::move(next));
   }
 
+  /// Another thread fetches the next turns while these are taken.
   void read_turns(const Link& mark, const RowSink& take) {
+    Sql::Statement query(*sql_, rows_from(last_.seq + 1));
+    bool ended = false;
+    const auto fetch = [&] { return ended ? Rows() : next_turns(query, mark, ended); };
+    for (Rows rows = fetch(); !rows.empty();) {
+      std::future<Rows> next = std::async(fetch);
+      need(take(rows, false));
+      rows = next.get();
+    }
+  }
+
+  /// Whole turns with a good chain. `ended`: none follows them.
+  Rows next_turns(Sql::Statement& query, const Link& mark, bool& ended) {
     constexpr int kCrcColumn = 5;
     Link link = last_;
     Rows rows;
-    std::size_t bytes = 0;
-    for (Sql::Statement query(*sql_, rows_from(link.seq + 1)); query.next();) {
+    for (std::size_t bytes = 0; query.next();) {
       link.add(rows.emplace_back(row_of(query)));
       bytes += rows.back().body.size();
       if (link.crc != query.number(kCrcColumn) || (link.seq == mark.seq && link.crc != mark.crc))
         break;
       if (rows.back().kind != kBoundary) continue;
       last_ = link;
-      if (bytes < kBytesAtOnce) continue;
-      need(take(std::exchange(rows, {}), false));
-      bytes = 0;
+      if (bytes >= kBytesAtOnce) return rows;
     }
+    ended = true;
     while (!rows.empty() && rows.back().seq > last_.seq) rows.pop_back();
-    need(take(rows, false));
+    return rows;
   }
 
   std::string path_;

@@ -138,6 +138,34 @@ TEST_F(Routes, ATableTellsNeverFromWaitsAndFollowsTheNodes) {
   EXPECT_EQ(results(kWorkloads), "Placed Placed Waits Waits Never ");
 }
 
+TEST_F(Routes, LargeBatchesBesideReadersAndNewDefinitionsAreAllKeptOverACrash) {
+  constexpr int kWriters = 3, kBatches = 4, kJobsInBatch = 50;
+  start();
+  const auto write = [&](int writer) {
+    for (int batch = 0; batch < kBatches; ++batch) {
+      const std::string name = "w" + std::to_string(writer) + "-" + std::to_string(batch);
+      std::string text =
+          R"({"apiVersion":"scheduling.k8s.io/v1","kind":"PriorityClass","value":1,"metadata":{"name":")" +
+          name + "\"}}\n";
+      for (int i = 0; i < kJobsInBatch; ++i)
+        text += rack_job(name + "-" + std::to_string(i), 1 + i % 5);
+      EXPECT_EQ(ask({"POST", kBatch, {}, text}).code, 200);
+      for (const std::string& path : {kWorkloads, kJobs + "/big/explain", std::string("/metrics")})
+        EXPECT_EQ(ask({"GET", path, {{"limit", "20"}}, "", "", "application/json;as=Table"}).code,
+                  200);
+    }
+  };
+  std::vector<std::future<void>> writers(kWriters);
+  for (int i = 0; i < kWriters; ++i)
+    writers[static_cast<std::size_t>(i)] = std::async(std::launch::async, write, i);
+  writers.clear();
+  EXPECT_EQ(get(kJobs)["items"].size(), 2U + kWriters * kBatches * kJobsInBatch);
+  const api::Json hash = get("/statez")["hash"];
+  service = nullptr;
+  start();
+  EXPECT_EQ(get("/statez")["hash"], hash);
+}
+
 TEST_F(Routes, SelectorsFollowKubernetes) {
   start();
   const std::pair<const char*, int> cases[] = {
