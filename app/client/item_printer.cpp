@@ -110,9 +110,11 @@ class ItemPrinter::State {
       widths_.clear();
       titles_ = std::move(titles);
     }
-    for (Json& row : table["rows"])
+    for (Json& row : table["rows"]) {
+      if (options_.kinds) row["cells"][0] = kind.shown(cell_of(row["cells"][0]));
       add(row["object"], cells_of(api::text_at(row, "object.metadata.namespace"),
                                   [&](std::size_t i) { return cell_of(row["cells"][i]); }));
+    }
   }
 
   void add_object(const RemoteKind& kind, Json& object) {

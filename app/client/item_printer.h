@@ -16,6 +16,7 @@ struct PrintOptions {
   std::string sort_by = {};      // ".metadata.name"
   bool headers = true, namespaces = false;
   bool alone = false;  // JSON and YAML: each object by itself, not in a List
+  bool kinds = false;  // a table has the kind before each name
 };
 
 class ItemPrinter {

@@ -8,6 +8,7 @@
 #include <cstring>
 #include <fstream>
 #include <nlohmann/json.hpp>
+#include <sstream>
 #include <thread>
 
 #include "app/console/file_writer.h"
@@ -135,7 +136,9 @@ std::vector<RemoteObject> Remote::objects(const std::vector<std::string>& words,
   }
   if (out.empty() && need_names)
     throw CommandError(Exit::kUsage, "a name is missing: " + words[0] + "/NAME");
-  if (out.empty()) out.push_back({kind(words[0]), ""});
+  if (!out.empty()) return out;
+  std::istringstream types(words[0] + ",");
+  for (std::string each; std::getline(types, each, ',');) out.push_back({kind(each), ""});
   return out;
 }
 

@@ -51,7 +51,7 @@ class Remote {
 
   /// `type`: "wl", "jobs", "Job", "jobs.batch.volcano.sh".
   RemoteKind kind(const std::string& type);
-  /// `words`: TYPE, TYPE NAME..., or TYPE/NAME...
+  /// `words`: TYPE[,TYPE...], TYPE NAME..., or TYPE/NAME...
   std::vector<RemoteObject> objects(const std::vector<std::string>& words, bool need_names);
 
  private:

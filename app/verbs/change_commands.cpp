@@ -18,8 +18,8 @@ namespace {
 struct ChangeFlags : VerbFlags {
   std::vector<std::string> paths;
   SendOptions send;
-  std::string dry_run = "none";
-  bool stream = false, keep_running = false;
+  std::string dry_run = "none", labels;
+  bool all = false, stream = false, keep_running = false;
 };
 
 int send_files(const ChangeFlags& flags, bool deletes) {
@@ -46,13 +46,32 @@ int send_files(const ChangeFlags& flags, bool deletes) {
 
 int apply_files(const ChangeFlags& flags) { return send_files(flags, false); }
 
-/// Runs `change` for each named object. A refusal of one does not stop the others.
+/// Those that are named, or those of a type that --all or -l chooses.
+std::vector<RemoteObject> chosen_objects(Remote& remote, const ChangeFlags& flags) {
+  if (flags.words.empty()) throw UsageError("name TYPE/NAME, or a TYPE with -l");
+  const bool selects = flags.all || !flags.labels.empty();
+  std::vector<RemoteObject> named = remote.objects(flags.words, !selects), chosen;
+  if (!selects) return named;
+  for (const RemoteObject& type : named) {
+    if (!type.name.empty()) throw UsageError("a name does not go with --all or -l");
+    remote.list({"GET", type.kind.path(flags.namespace_name), {{"labelSelector", flags.labels}}},
+                [&](api::Json& page) {
+                  for (const api::Json& each : page["items"])
+                    chosen.push_back({type.kind, api::text_at(each, "metadata.name")});
+                });
+  }
+  return chosen;
+}
+
+/// Runs `change` for each chosen object. A refusal of one does not stop the others.
 int change_each(const ChangeFlags& flags, const char* done,
                 const std::function<void(Remote&, const RemoteObject&)>& change) {
   Messages messages = start_messages(flags.run);
   ExitCode exit;
   Remote remote(flags.server);
-  for (const RemoteObject& each : remote.objects(flags.words, true)) {
+  const std::vector<RemoteObject> objects = chosen_objects(remote, flags);
+  if (objects.empty()) messages.note("nothing found");
+  for (const RemoteObject& each : objects) {
     try {
       change(remote, each);
     } catch (const CommandError& error) {
@@ -71,6 +90,8 @@ int change_each(const ChangeFlags& flags, const char* done,
 int delete_objects(const ChangeFlags& flags) {
   if (flags.words.empty() == flags.paths.empty())
     throw UsageError("name either TYPE/NAME or -f PATH");
+  if (flags.words.empty() && (flags.all || !flags.labels.empty()))
+    throw UsageError("-f does not go with --all or -l");
   if (flags.words.empty()) return send_files(flags, true);
   return change_each(flags, "deleted", [&](Remote& remote, const RemoteObject& each) {
     remote.call({"DELETE",
@@ -126,7 +147,9 @@ int set_active(const ChangeFlags& flags) {
 template <bool cordons>
 int set_cordon(const ChangeFlags& flags) {
   ChangeFlags of_nodes = flags;
-  if (flags.words[0].find('/') == std::string::npos)
+  if (flags.words.empty() && flags.labels.empty())
+    throw UsageError("name nodes, or choose them with -l");
+  if (flags.words.empty() || flags.words[0].find('/') == std::string::npos)
     of_nodes.words.insert(of_nodes.words.begin(), "nodes");
   return change_each(
       of_nodes, cordons ? "cordoned" : "uncordoned", [](Remote& remote, const RemoteObject& each) {
@@ -142,6 +165,10 @@ void add_file_flags(CLI::App& command, ChangeFlags& flags) {
   command.add_flag("--dry-run{server}", flags.dry_run, "The server checks it and changes nothing")
       ->check(CLI::IsMember({"none", "server"}));
   add_verb_flags(command, flags);
+}
+
+void add_selector_flag(CLI::App& command, ChangeFlags& flags) {
+  command.add_option("-l,--selector", flags.labels, "In place of names, labels: a=b,c in (d,e)");
 }
 
 }  // namespace
@@ -164,9 +191,13 @@ void add_change_commands(CLI::App& app, Run& run) {
 
   const auto [deletes, of_delete] =
       add_command(app, run, "delete", "Delete objects of a server",
-                  "  tessera delete job/train -n ml\n  tessera delete -f jobs/\n", delete_objects);
+                  "  tessera delete job/train -n ml\n  tessera delete -f jobs/\n  tessera delete "
+                  "jobs -l sweep=7\n",
+                  delete_objects);
   add_object_words(*deletes, *of_delete);
   add_file_flags(*deletes, *of_delete);
+  add_selector_flag(*deletes, *of_delete);
+  deletes->add_flag("--all", of_delete->all, "All of that type in the namespace");
   deletes->add_flag("--force", of_delete->send.force, "Also what admitted workloads use");
   deletes->add_flag("--ignore-not-found", of_delete->send.absent_is_fine,
                     "What is absent is no error");
@@ -174,7 +205,8 @@ void add_change_commands(CLI::App& app, Run& run) {
   const auto add_patch = [&](const char* name, const char* what, const char* examples,
                              int (*verb)(const ChangeFlags&)) {
     const auto made = add_command(app, run, name, what, examples, verb);
-    add_object_words(*made.first, *made.second)->required();
+    add_object_words(*made.first, *made.second);
+    add_selector_flag(*made.first, *made.second);
     add_verb_flags(*made.first, *made.second);
     return made;
   };
@@ -185,7 +217,8 @@ void add_change_commands(CLI::App& app, Run& run) {
   suspends->add_flag("--keep-running", of_suspend->keep_running,
                      "Of a queue: admit nothing new, and evict nothing");
   add_patch("resume", "Undo suspend", "  tessera resume job/train -n ml\n", set_active<true>);
-  add_patch("cordon", "Place no new pods on these nodes", "  tessera cordon gb-r01-n05\n",
+  add_patch("cordon", "Place no new pods on these nodes",
+            "  tessera cordon gb-r01-n05\n  tessera cordon -l nvidia.com/gpu.clique=nvl-1\n",
             set_cordon<true>);
   add_patch("uncordon", "Undo cordon", "  tessera uncordon gb-r01-n05\n", set_cordon<false>);
 }

@@ -64,12 +64,15 @@ int get(const ShowFlags& flags) {
       named && flags.words.size() == (flags.words[0].find('/') == std::string::npos ? 2U : 1U);
   if (named && (flags.all_namespaces || !flags.labels.empty() || !flags.fields.empty()))
     throw UsageError("a name does not go with -A, -l or --field-selector");
-  if (flags.watch && named && !one) throw UsageError("-w follows a type or one object");
+  const bool several = !named && flags.words[0].find(',') != std::string::npos;
+  if (flags.watch && (several || (named && !one)))
+    throw UsageError("-w follows a type or one object");
   ItemPrinter printer({flags.output.format, flags.sort_by, !flags.output.no_headers,
-                       flags.all_namespaces, one || flags.watch});
+                       flags.all_namespaces, one || flags.watch, several});
   Remote remote(flags.server);
   ExitCode exit;
-  for (const RemoteObject& each : remote.objects(flags.words, false)) {
+  const std::vector<RemoteObject> objects = remote.objects(flags.words, false);
+  for (const RemoteObject& each : objects) {
     http::Request request{"GET",
                           each.kind.path(flags.all_namespaces ? "" : flags.namespace_name,
                                          flags.watch ? "" : each.name),
@@ -93,7 +96,7 @@ int get(const ShowFlags& flags) {
   }
   if (printer.flush() == 0 && !named)
     messages.note("nothing found" +
-                  (flags.all_namespaces || !remote.kind(flags.words[0]).namespaced
+                  (flags.all_namespaces || !objects[0].kind.namespaced
                        ? ""
                        : " in namespace " + flags.namespace_name + " (-A: in all)"));
   return exit.value();
@@ -193,6 +196,7 @@ void add_show_commands(CLI::App& app, Run& run) {
   const auto [gets, of_get] = add_command(
       app, run, "get", "List objects of a server",
       "  tessera get wl -A -w                  workloads, and each change\n"
+      "  tessera get cq,lq -n ml\n"
       "  tessera get nodes -l nvidia.com/gpu.clique=nvl-1\n"
       "  tessera get wl -n ml --sort-by .spec.priority -o custom-columns=NAME:.metadata.name\n"
       "  tessera get --raw /statez\n"

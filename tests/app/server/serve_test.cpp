@@ -75,6 +75,25 @@ TEST_F(Serve, TheVerbsChangeAndShowObjects) {
   EXPECT_EQ(run({"get", "wl"}).exit, 9);
 }
 
+TEST_F(Serve, TheVerbsChooseByLabelsAndOfSeveralTypes) {
+  fill();
+  EXPECT_THAT(
+      run({"get", "jobs,wl"}).out,
+      testing::AllOf(HasSubstr("\njob.batch/big "), HasSubstr("\n\nNAME"), HasSubstr("Never")));
+  EXPECT_EQ(run({"cordon", "-l", "nvidia.com/gpu.clique=r1"}).out,
+            "node/n4 cordoned\nnode/n5 cordoned\nnode/n6 cordoned\nnode/n7 cordoned\n");
+  EXPECT_THAT(run({"delete", "jobs", "-l", "mark=1"}).err, HasSubstr("nothing found"));
+  for (const auto& words : std::vector<std::vector<std::string>>{{"delete", "jobs"},
+                                                                 {"delete", "job/a", "--all"},
+                                                                 {"delete", "--all"},
+                                                                 {"cordon"},
+                                                                 {"suspend"},
+                                                                 {"get", "jobs,"},
+                                                                 {"get", "jobs,wl", "-w"}})
+    EXPECT_EQ(run(words).exit, 2) << words.back();
+  EXPECT_EQ(run({"delete", "jobs", "--all"}).out, "job.batch/a deleted\njob.batch/big deleted\n");
+}
+
 TEST_F(Serve, AWatchStreamBringsFactsAndDeletions) {
   fill();
   const std::string node = rack_nodes(1);
