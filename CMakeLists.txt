@@ -65,87 +65,52 @@ if(NOT TESSERA_SANITIZE)
   target_link_options(tessera_malloc INTERFACE LINKER:--no-as-needed)
 endif()
 
-# For rooms that are compiled as one source. g++ 12 inlines more there, and then warns without cause that the value of an
+# For folders that are compiled as one source. g++ 12 inlines more there, and then warns without cause that the value of an
 # empty std::optional is used (its bug 80635).
-add_library(tessera_room_flags INTERFACE)
-target_link_libraries(tessera_room_flags INTERFACE tessera_warnings)
+add_library(tessera_folder_flags INTERFACE)
+target_link_libraries(tessera_folder_flags INTERFACE tessera_warnings)
 if(CMAKE_UNITY_BUILD)
-  target_compile_options(tessera_room_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+  target_compile_options(tessera_folder_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 endif()
 
-# room_sources(OUT folder...): every .cpp of these folders, not of folders below them. Where CMAKE_UNITY_BUILD is on, a
-# folder is compiled as one source, so that its headers are read once (docs/building.md).
-function(room_sources out)
+# folder_sources(OUT folder...): every .cpp of these folders, which are relative to the calling CMakeLists.txt. Where
+# CMAKE_UNITY_BUILD is on, a folder is compiled as one source, so that its headers are read once. Folders that are joined
+# with a plus sign share one source.
+function(folder_sources out)
   set(sources)
-  foreach(folder IN LISTS ARGN)
-    file(GLOB more CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/${folder}/*.cpp)
+  foreach(group IN LISTS ARGN)
+    string(REPLACE + ";" folders ${group})
+    list(TRANSFORM folders APPEND /*.cpp)
+    list(TRANSFORM folders REPLACE "^[.]/" "")
+    file(GLOB more CONFIGURE_DEPENDS ${folders})
     list(APPEND sources ${more})
-    string(REPLACE / _ group ${folder})
-    set_source_files_properties(${more} PROPERTIES UNITY_GROUP ${group})
+    string(MAKE_C_IDENTIFIER ${group} name)
+    set_source_files_properties(${more} PROPERTIES UNITY_GROUP ${name})
   endforeach()
   set(${out} ${sources} PARENT_SCOPE)
 endfunction()
 
-# tessera_library(NAME FOLDERS folder... LINK library...): these folders as one static library. Each library links only
-# the libraries below it (docs/architecture.md), so code that calls a library above it fails to link.
+# tessera_library(NAME FOLDERS folder... LINK library... [OPTIMIZE level]): these folders as one static library. A library
+# links only the libraries below it, so code that calls a library above it fails to link. OPTIMIZE replaces -O3 in a
+# release build, for code that is not hot enough to pay for the longer compilation.
 function(tessera_library name)
-  cmake_parse_arguments(arg "" "" "FOLDERS;LINK" ${ARGN})
-  room_sources(sources ${arg_FOLDERS})
+  cmake_parse_arguments(arg "" "OPTIMIZE" "FOLDERS;LINK" ${ARGN})
+  folder_sources(sources ${arg_FOLDERS})
   add_library(${name} STATIC ${sources})
   set_target_properties(${name} PROPERTIES UNITY_BUILD_MODE GROUP)
-  target_link_libraries(${name} PRIVATE tessera_room_flags PUBLIC ${arg_LINK})
+  target_link_libraries(${name} PRIVATE tessera_folder_flags PUBLIC ${arg_LINK})
+  if(arg_OPTIMIZE)
+    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O${arg_OPTIMIZE}>)
+  endif()
+  # To optimize the other libraries takes longer than to run their tests.
+  if(TESSERA_SANITIZE_LIGHTLY AND NOT name MATCHES "topology|solver")
+    target_compile_options(${name} PRIVATE -O0)
+  endif()
 endfunction()
 
-# The rooms of a library, bottom up, as .ci/check-layout has them.
-set(solver_rooms solver/gang solver/counting solver/choice solver/index solver/search solver/packing solver/trees solver/lowering)
-set(core_rooms actors/records actors/records/text actors/capacity actors/quota actors/queues actors/gangs actors/books actors/flavors actors/planner actors/cycle
-  actors/shortage actors/explain actors/engine actors/verify)
-set(ingest_rooms ingest/fields ingest/annotations ingest/rules ingest/objects ingest/workloads ingest/drafts ingest/kinds
-  ingest/kinds/declared ingest/groups ingest/link ingest/live ingest/slurm ingest/load ingest/text ingest/encode ingest/views ingest/api)
-
-# Each kernel is compiled alone: for its own instructions, and since all kernels give their parts the same names.
-file(GLOB kernels CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/solver/counting/*kernel*.cpp)
-set_source_files_properties(${kernels} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-
-tessera_library(tessera_topology FOLDERS topology/text topology/nodes topology LINK tl::expected)
-target_link_libraries(tessera_topology PRIVATE Boost::headers)
-tessera_library(tessera_reader FOLDERS ingest/values ingest/reader LINK tessera_topology)
-target_link_libraries(tessera_reader PRIVATE PkgConfig::YAML nlohmann_json::nlohmann_json ZLIB::ZLIB)
-tessera_library(tessera_solver FOLDERS ${solver_rooms} LINK tessera_topology)
-target_link_libraries(tessera_solver PRIVATE TBB::tbb)
-# Some loops of the search lose a tenth where they start in the middle of a cache line, and other code moves them there.
-target_compile_options(tessera_solver PRIVATE -falign-functions=64 -falign-loops=32)
-tessera_library(tessera_config FOLDERS config LINK tessera_topology tessera_reader)
-tessera_library(tessera_core FOLDERS ${core_rooms} LINK tessera_topology tessera_solver tessera_config)
-target_link_libraries(tessera_core PRIVATE nlohmann_json::nlohmann_json)
-tessera_library(tessera_ingest FOLDERS ${ingest_rooms} LINK tessera_reader tessera_solver tessera_core tsl::robin_map)
-target_link_libraries(tessera_ingest PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto PkgConfig::YAML PkgConfig::RE2 PkgConfig::ZSTD
-  PkgConfig::RAPIDJSON Boost::headers)
-# -O2 keeps the build of `make demo` short. No decision is made here.
-target_compile_options(tessera_ingest PRIVATE $<$<CONFIG:Release>:-O2>)
-# The registry calls register_NAME() of each other file NAME.cpp of ingest/kinds.
-file(GLOB kinds CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR}/ingest/kinds ingest/kinds/*.cpp)
-list(REMOVE_ITEM kinds registry.cpp)
-list(TRANSFORM kinds REPLACE "(.*)[.]cpp" "TESSERA_KIND(\\1)")
-list(JOIN kinds " " kinds)
-set_source_files_properties(ingest/kinds/registry.cpp PROPERTIES COMPILE_DEFINITIONS "TESSERA_KIND_FILES=${kinds}")
-tessera_library(tessera_actors FOLDERS actors/store actors/scheduler actors/service actors/runtime actors/runtime/server
-  LINK tessera_core tessera_ingest CAF::core)
-target_link_libraries(tessera_actors PRIVATE OpenSSL::Crypto PkgConfig::SQLITE PkgConfig::SPDLOG PkgConfig::PROMETHEUS ZLIB::ZLIB
-  nlohmann_json::nlohmann_json)
-# -O2 keeps the build short. The work is done in the libraries below.
-target_compile_options(tessera_actors PRIVATE $<$<CONFIG:Release>:-O2>)
-if(TESSERA_SANITIZE AND CMAKE_CXX_COMPILER_ID MATCHES Clang)
-  target_compile_options(tessera_actors PUBLIC -fsanitize-ignorelist=${CMAKE_SOURCE_DIR}/.ci/sanitizer-ignorelist)
-endif()
-# To optimize these takes longer than the tests that CI runs on them.
-if(TESSERA_SANITIZE_LIGHTLY)
-  foreach(library tessera_config tessera_core tessera_ingest tessera_actors)
-    target_compile_options(${library} PRIVATE -O0)
-  endforeach()
-endif()
-
-add_subdirectory(app)
+foreach(folder topology solver model config ingest actors output server app)
+  add_subdirectory(${folder})
+endforeach()
 if(TESSERA_TESTS)
   enable_testing()
   add_subdirectory(tests)

@@ -20,7 +20,7 @@ DEV_PACKAGES := git clang clang-format clang-tidy libclang-rt-14-dev shellcheck 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-10s %s\n", $$1, $$2}' Makefile
 	@echo "Variables: JOBS=$(JOBS) (parallel jobs), FUZZ_SECONDS=$(FUZZ_SECONDS) (each fuzz target of sanitize),"
-	@echo "  LINT=$(LINT) (quick: only rooms that changed lately), SEEDS=$(SEEDS) (few: the long tests repeat less, and sanitize leaves out the longest)"
+	@echo "  LINT=$(LINT) (quick: only folders that changed lately), SEEDS=$(SEEDS) (few: the long tests repeat less, and sanitize leaves out the longest)"
 
 deps: ## install the Debian packages that are missing (needs root only then)
 	@.ci/install-packages $(PACKAGES)
@@ -45,9 +45,9 @@ crash: deps ## kill a loaded server 500 times, and cut its power 500 times
 
 streams: deps ## compare 10,000 random streams of changes with a fresh load, in two halves (25 minutes)
 	cmake --preset release
-	cmake --build --preset release --parallel $(JOBS) --target scheduler_tests
+	cmake --build --preset release --parallel $(JOBS) --target server_tests
 	printf '1\n5001\n' | xargs -P $(JOBS) -I FIRST env TESSERA_FIRST_STREAM=FIRST TESSERA_STREAMS=5000 \
-	  build/release/tests/scheduler_tests --gtest_filter=Streams.EndWhereAFreshLoadStands
+	  build/release/tests/server_tests --gtest_filter=Streams.EndWhereAFreshLoadStands
 
 clients: dev-deps ## drive a server with curl, kubectl and promtool
 	cmake --preset release
@@ -64,9 +64,8 @@ bench: deps ## run the benchmarks; their figures go to build/bench/bench.json to
 	cmake --build --preset bench --parallel $(JOBS) --target tessera_bench
 	build/bench/bench/tessera_bench --benchmark_out=build/bench/bench.json --benchmark_out_format=json
 
-format: dev-deps ## lay out the tracked C++ files as .clang-format says, and renew the includes by room in docs/architecture.md
+format: dev-deps ## lay out the tracked C++ files as .clang-format says
 	git ls-files -z -- '*.h' '*.cpp' | xargs -0 clang-format -i
-	.ci/check-layout --write
 
 lint: dev-deps ## check format, layout, dependencies, scripts and clang-tidy's list
 	git ls-files -z -- '*.h' '*.cpp' | xargs -0 clang-format --dry-run -Werror
@@ -92,9 +91,9 @@ tsan: export TSAN_OPTIONS = halt_on_error=1 suppressions=$(CURDIR)/.ci/tsan-supp
 tsan: dev-deps ## run the tests of the engine and of the server under ThreadSanitizer; builds a CAF with ThreadSanitizer first
 	.ci/tsan-caf build/tsan/caf $(JOBS)
 	cmake --preset tsan
-	cmake --build --preset tsan --parallel $(JOBS) --target core_tests actors_tests app_tests
-	build/tsan/tests/core_tests
+	cmake --build --preset tsan --parallel $(JOBS) --target actors_tests runtime_tests app_tests
 	build/tsan/tests/actors_tests
+	build/tsan/tests/runtime_tests
 	build/tsan/tests/app_tests --gtest_filter='Routes.*:Serve.*'
 
 clean: ## remove every build folder

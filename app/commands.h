@@ -20,7 +20,7 @@ void add_topology(CLI::App& app, Run& run);
 void add_rackmap(CLI::App& app, Run& run);
 void add_verify(CLI::App& app, Run& run);
 
-// These are in verbs/.
+// The server and its clients.
 void add_serve(CLI::App& app, Run& run);
 void add_change_commands(CLI::App& app, Run& run);
 void add_show_commands(CLI::App& app, Run& run);

@@ -11,9 +11,9 @@
 #include <set>
 #include <string>
 
-#include "actors/records/assignment.h"
-#include "actors/records/workload.h"
 #include "app/console/messages.h"
+#include "model/assignment.h"
+#include "model/workload.h"
 
 namespace tessera::app {
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <unordered_map>
 
-#include "ingest/text/kueue_text.h"
-#include "ingest/text/refusal_text.h"
+#include "output/text/kueue_text.h"
+#include "output/text/refusal_text.h"
 #include "solver/counting/request.h"
 
 namespace tessera::app {

@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "actors/engine/driver.h"
-#include "actors/records/inventory.h"
 #include "actors/runtime/journal.h"
 #include "config/profile.h"
+#include "model/inventory.h"
 #include "solver/gang/gang.h"
 
 namespace tessera::bench {

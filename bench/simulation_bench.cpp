@@ -8,7 +8,7 @@
 #include <variant>
 #include <vector>
 
-#include "actors/engine/simulation.h"
+#include "app/simulate/simulation.h"
 #include "bench/engine_load.h"
 #include "bench/gangs.h"
 #include "bench/rows.h"

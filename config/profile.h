@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Profile: a named, immutable set of algorithm choices, and the built-in profiles.
 //
-// Made from a configuration file (config/load_settings.h). core reads profiles on any thread and
-// turns them into options of the solver. docs/placement.md explains the choices; the comments here
-// name their rules.
+// Made from a configuration file (ingest/reader/load_settings.h). core reads profiles on any thread
+// and turns them into options of the solver. docs/placement.md explains the choices; the comments
+// here name their rules.
 #pragma once
 
 #include <cstdint>

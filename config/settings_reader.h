@@ -14,7 +14,7 @@
 
 #include "config/schema.h"
 #include "config/settings.h"
-#include "ingest/reader/sink.h"
+#include "model/document/sink.h"
 
 namespace tessera::config {
 

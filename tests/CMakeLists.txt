@@ -2,7 +2,7 @@
 find_package(GTest REQUIRED)
 include(GoogleTest)
 
-# A folder of tests is compiled as one source, as a room is, but for files that give other things the names of a neighbour.
+# A folder of tests is compiled as one source, as a source folder is, but for files that give other things the names of a neighbour.
 foreach(alone support/queue_script support/random_world topology/domain_tree_test topology/nodes/node_filter_test
     topology/topology_graph_test ingest/reader/position_test ingest/objects/queue_objects_test
     ingest/annotations/topology_annotations_test ingest/link/settle_requests_test solver/counting/small_kernel_test
@@ -17,7 +17,7 @@ file(RELATIVE_PATH binary_dir ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
 add_library(tessera_test_flags INTERFACE)
 target_compile_definitions(tessera_test_flags INTERFACE
   TESSERA_TEST_DATA="tests/data" TESSERA_SOURCE_DIR="." TESSERA_BINARY="${binary_dir}/app/tessera")
-target_link_libraries(tessera_test_flags INTERFACE tessera_room_flags GTest::gtest_main GTest::gmock
+target_link_libraries(tessera_test_flags INTERFACE tessera_folder_flags GTest::gtest_main GTest::gmock
   nlohmann_json::nlohmann_json ZLIB::ZLIB)
 
 # Seconds a test may take; the long ones over the index take minutes under a sanitizer.
@@ -30,8 +30,7 @@ endif()
 # test known to ctest.
 function(tessera_tests name)
   cmake_parse_arguments(arg "" "" "FOLDERS;LINK" ${ARGN})
-  list(TRANSFORM arg_FOLDERS PREPEND tests/)
-  room_sources(sources ${arg_FOLDERS})
+  folder_sources(sources ${arg_FOLDERS})
   set_property(GLOBAL APPEND PROPERTY tessera_test_files ${sources})
   add_executable(${name}_tests ${sources})
   set_target_properties(${name}_tests PROPERTIES UNITY_BUILD_MODE GROUP)
@@ -44,51 +43,56 @@ function(tessera_tests name)
     TEST_FILTER "${alone}" TEST_LIST ${name}_tests_alone PROPERTIES TIMEOUT ${test_timeout} RUN_SERIAL ON)
 endfunction()
 
-room_sources(support tests/support tests/support/trees)
+folder_sources(support support support/trees)
 # engine_*: around the engine behind actors; the others do without the actor runtime.
 set(engine_support ${support})
 list(FILTER engine_support INCLUDE REGEX "/engine_[a-z_]+\\.cpp$")
 list(FILTER support EXCLUDE REGEX "/engine_[a-z_]+\\.cpp$")
 add_library(tessera_test_support STATIC ${support})
 set_target_properties(tessera_test_support PROPERTIES UNITY_BUILD_MODE GROUP)
-target_link_libraries(tessera_test_support PUBLIC tessera_test_flags tessera_ingest)
+target_link_libraries(tessera_test_support PUBLIC tessera_test_flags tessera_output)
 
 add_library(tessera_engine_test_support STATIC ${engine_support})
 set_target_properties(tessera_engine_test_support PROPERTIES UNITY_BUILD_MODE GROUP)
-target_link_libraries(tessera_engine_test_support PUBLIC tessera_test_support tessera_actors)
+target_link_libraries(tessera_engine_test_support PUBLIC tessera_test_support tessera_runtime tessera_simulate)
 
 tessera_tests(topology FOLDERS topology/text topology/nodes topology LINK tessera_topology)
-tessera_tests(reader FOLDERS ingest/values ingest/reader LINK tessera_reader)
-tessera_tests(solver FOLDERS ${solver_rooms} LINK tessera_test_support tessera_solver)
-tessera_tests(config FOLDERS config LINK tessera_config)
-tessera_tests(core FOLDERS ${core_rooms} LINK tessera_test_support tessera_core)
-tessera_tests(actors FOLDERS actors/runtime LINK tessera_engine_test_support)
-tessera_tests(scheduler FOLDERS actors/store actors/scheduler actors/service LINK tessera_actors PkgConfig::SQLITE)
-# The rooms that ask for planted bugs, once more with them. They are whole rooms: where a room is one source, the linker
+tessera_tests(solver FOLDERS solver/counting solver/choice solver/index solver/search solver/trees LINK tessera_test_support)
+tessera_tests(model FOLDERS model/document model/codec model/verify LINK tessera_test_support)
+tessera_tests(config FOLDERS config LINK tessera_ingest)
+# The tests of output/ read their input with the helpers of these.
+tessera_tests(ingest LINK tessera_test_support
+  FOLDERS ingest/reader ingest/fields ingest/annotations ingest/rules ingest/objects ingest/workloads ingest/drafts ingest/kinds
+  ingest/kinds/declared ingest/groups ingest/link ingest/slurm ingest/load output/text output/json output/views)
+tessera_tests(actors LINK tessera_test_support tessera_simulate
+  FOLDERS actors/capacity actors/quota actors/queues actors/gangs actors/cache actors/flavors actors/planner actors/cycle
+  actors/explain actors/engine)
+tessera_tests(runtime FOLDERS actors/runtime LINK tessera_engine_test_support)
+tessera_tests(server FOLDERS server/journal server/objects server/scheduler server/service LINK tessera_server PkgConfig::SQLITE)
+# The folders that ask for planted bugs, once more with them. They are whole folders: where a folder is one source, the linker
 # would else take a second copy from the libraries.
-# A sanitizer has nothing to find there that it does not find in the rooms themselves.
+# A sanitizer has nothing to find there that it does not find in the folders themselves.
 if(NOT TESSERA_SANITIZE)
-  room_sources(planted_sources actors/capacity actors/quota actors/planner actors/cycle actors/runtime)
+  folder_sources(planted_sources ../actors/capacity ../actors/quota ../actors/planner ../actors/cycle ../actors/runtime)
   add_library(tessera_planted OBJECT ${planted_sources})
   set_target_properties(tessera_planted PROPERTIES UNITY_BUILD_MODE GROUP)
   target_compile_definitions(tessera_planted PUBLIC TESSERA_PLANTED_BUGS)
-  target_link_libraries(tessera_planted PUBLIC tessera_test_flags tessera_actors)
+  target_link_libraries(tessera_planted PUBLIC tessera_test_flags tessera_runtime)
   tessera_tests(planted FOLDERS planted LINK tessera_planted tessera_engine_test_support)
   target_compile_options(tessera_planted PRIVATE -O1)
   target_compile_options(planted_tests PRIVATE -O0)
 endif()
-tessera_tests(ingest FOLDERS ${ingest_rooms} LINK tessera_test_support tessera_ingest)
-tessera_tests(app FOLDERS app app/console app/trees app/server LINK tessera_test_support tessera_app)
+tessera_tests(app FOLDERS app app/console app/simulate app/trees app/daemon LINK tessera_engine_test_support tessera_app)
 # `tessera serve` with failpoints, on a disk that can lose its power.
-room_sources(crash_sources tests/support/crash)
+folder_sources(crash_sources support/crash)
 add_executable(crash_server ${crash_sources})
 target_compile_options(crash_server PRIVATE -O1)
-target_link_libraries(crash_server PRIVATE tessera_room_flags tessera_app PkgConfig::SQLITE)
+target_link_libraries(crash_server PRIVATE tessera_folder_flags tessera_app PkgConfig::SQLITE)
 target_compile_definitions(app_tests PRIVATE TESSERA_CRASH_SERVER="${binary_dir}/tests/crash_server")
 add_dependencies(app_tests tessera crash_server)
 
 # To optimize tests takes longer than to run them. Only those with loops of their own are optimized, and lightly.
-set(plain reader_tests config_tests core_tests actors_tests scheduler_tests ingest_tests app_tests)
+set(plain model_tests config_tests ingest_tests actors_tests runtime_tests server_tests app_tests)
 set(looping topology_tests solver_tests tessera_test_support tessera_engine_test_support)
 foreach(target IN LISTS plain looping)
   if(target IN_LIST plain OR TESSERA_SANITIZE_LIGHTLY)

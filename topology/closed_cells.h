@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Closed cells: cells that take no new pods, whatever is free on them.
 //
-// The planner's books close spare hosts and exclusive domains (actors/books). A closure withholds
+// The planner's books close spare hosts and exclusive domains (actors/cache). A closure withholds
 // far more pod slots than a cell has. So every search, index and snapshot sees it without knowing
 // of it, and the missing amount tells why the cell is closed. Closures add up.
 #pragma once

@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/records/decision.h"
-#include "actors/records/inventory.h"
+#include "model/decision.h"
+#include "model/inventory.h"
 
 namespace tessera::core {
 

@@ -11,8 +11,8 @@
 #include <optional>
 #include <vector>
 
-#include "actors/records/cycle_number.h"
-#include "actors/records/gang_id.h"
+#include "model/cycle_number.h"
+#include "model/gang_id.h"
 #include "topology/cell_map.h"
 #include "topology/nodes/quantity.h"
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <string>
 
-#include "actors/records/broken_invariant.h"
+#include "model/broken_invariant.h"
 
 namespace tessera::core {
 namespace {

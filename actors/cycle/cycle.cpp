@@ -6,9 +6,9 @@
 #include <type_traits>
 #include <utility>
 
-#include "actors/records/broken_invariant.h"
-#include "actors/records/held_at_start.h"
-#include "actors/records/planted_bug.h"
+#include "actors/capacity/planted_bug.h"
+#include "model/broken_invariant.h"
+#include "model/held_at_start.h"
 
 namespace tessera::core {
 namespace {

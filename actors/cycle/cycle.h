@@ -26,7 +26,7 @@
 #include "actors/cycle/rerun.h"
 #include "actors/cycle/rounds_end.h"
 #include "actors/gangs/gang_table.h"
-#include "actors/records/engine_counters.h"
+#include "model/engine_counters.h"
 
 namespace tessera::core {
 

@@ -5,9 +5,9 @@
 #include <type_traits>
 #include <utility>
 
+#include "actors/capacity/planted_bug.h"
 #include "actors/cycle/cycle.h"
-#include "actors/records/broken_invariant.h"
-#include "actors/records/planted_bug.h"
+#include "model/broken_invariant.h"
 
 namespace tessera::core {
 

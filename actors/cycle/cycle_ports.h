@@ -11,8 +11,8 @@
 
 #include "actors/planner/planner_state.h"
 #include "actors/queues/window.h"
-#include "actors/records/cycle_record.h"
-#include "actors/records/engine_counters.h"
+#include "model/cycle_record.h"
+#include "model/engine_counters.h"
 
 namespace tessera::core {
 

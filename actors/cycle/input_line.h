@@ -11,7 +11,7 @@
 #include <functional>
 #include <vector>
 
-#include "actors/records/input.h"
+#include "model/input.h"
 
 namespace tessera::core {
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "actors/records/planted_bug.h"
+#include "actors/capacity/planted_bug.h"
 
 namespace tessera::core {
 

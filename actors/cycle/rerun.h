@@ -10,7 +10,7 @@
 #include <memory>
 #include <vector>
 
-#include "actors/records/cycle_record.h"
+#include "model/cycle_record.h"
 
 namespace tessera::core {
 

@@ -10,9 +10,9 @@
 #include <memory>
 #include <vector>
 
-#include "actors/records/cycle_record.h"
-#include "actors/records/engine_counters.h"
-#include "actors/records/input.h"
+#include "model/cycle_record.h"
+#include "model/engine_counters.h"
+#include "model/input.h"
 
 namespace tessera::core {
 

@@ -13,10 +13,10 @@
 #include "actors/explain/planner_view.h"
 #include "actors/explain/remedies.h"
 #include "actors/explain/tree_evidence.h"
+#include "actors/feasibility/counted_pods.h"
+#include "actors/feasibility/held_parts.h"
 #include "actors/queues/shape.h"
-#include "actors/records/held_at_start.h"
-#include "actors/shortage/counted_pods.h"
-#include "actors/shortage/held_parts.h"
+#include "model/held_at_start.h"
 
 namespace tessera::core {
 namespace {

@@ -16,12 +16,12 @@
 #include <string>
 #include <vector>
 
-#include "actors/books/accounting.h"
+#include "actors/cache/accounting.h"
 #include "actors/explain/cluster_view.h"
 #include "actors/explain/evidence.h"
 #include "actors/planner/engine_options.h"
-#include "actors/records/decision.h"
-#include "actors/records/inventory.h"
+#include "model/decision.h"
+#include "model/inventory.h"
 
 namespace tessera::core {
 

@@ -2,7 +2,7 @@
 // ClusterView: what may be looked up about a cluster when a decision is printed: workloads, nodes,
 // trees, what is free and which workload holds the rest.
 //
-// Read by ingest/text and ingest/encode, in the thread of its provider: the Engine for `schedule`,
+// Read by output/text and output/json, in the thread of its provider: the Engine for `schedule`,
 // PlannerView for `simulate`. What is returned by reference stays until the provider changes. It
 // does not say why: see Decision and Evidence.
 #pragma once
@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/records/inventory.h"
 #include "config/profile.h"
+#include "model/inventory.h"
 #include "solver/gang/flavor_view.h"
 #include "topology/capacity.h"
 

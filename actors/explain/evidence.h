@@ -3,7 +3,7 @@
 // nodes that were left out, which workloads hold the room, and what would help.
 //
 // Plain values. Explainer and find_remedies() make them on request (`explain`, `-o json`), never on
-// the decision path. ingest/text and ingest/encode write them out: tables, JSON and conditions all
+// the decision path. output/text and output/json write them out: tables, JSON and conditions all
 // read this one record, and none of them computes what binds.
 #pragma once
 
@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/records/gang_id.h"
+#include "model/gang_id.h"
 #include "solver/trees/tree_reasons.h"
 #include "topology/domain_tree.h"
 

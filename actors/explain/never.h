@@ -13,7 +13,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/books/worlds.h"
+#include "actors/cache/worlds.h"
 #include "actors/planner/planner.h"
 
 namespace tessera::core {

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "actors/explain/node_causes.h"
-#include "actors/shortage/counted_pods.h"
-#include "actors/shortage/held_parts.h"
+#include "actors/feasibility/counted_pods.h"
+#include "actors/feasibility/held_parts.h"
 #include "solver/lowering/tree_members.h"
 #include "solver/packing/domain_counts.h"
 

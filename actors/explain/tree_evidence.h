@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "actors/explain/evidence.h"
-#include "actors/shortage/refused_case.h"
+#include "actors/feasibility/refused_case.h"
 
 namespace tessera::core {
 

@@ -3,7 +3,7 @@
 
 #include <array>
 
-#include "actors/records/broken_invariant.h"
+#include "model/broken_invariant.h"
 
 namespace tessera::core {
 namespace {

@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "actors/records/workload.h"
+#include "model/workload.h"
 
 namespace tessera::core {
 

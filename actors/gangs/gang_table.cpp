@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "actors/capacity/state_hash.h"
-#include "actors/records/grown.h"
-#include "actors/records/wants_more.h"
+#include "model/grown.h"
+#include "model/wants_more.h"
 #include "topology/nodes/amounts.h"
 
 namespace tessera::core {

@@ -18,10 +18,10 @@
 #include <vector>
 
 #include "actors/gangs/gang_phase.h"
-#include "actors/records/admitted.h"
-#include "actors/records/input.h"
-#include "actors/records/life_change.h"
 #include "config/pods_ready.h"
+#include "model/admitted.h"
+#include "model/input.h"
+#include "model/life_change.h"
 
 namespace tessera::core {
 

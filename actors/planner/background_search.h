@@ -14,11 +14,11 @@
 #include <memory>
 #include <mutex>
 
-#include "actors/books/books.h"
+#include "actors/cache/books.h"
 #include "actors/flavors/flavors.h"
 #include "actors/planner/engine_options.h"
 #include "actors/queues/definitions.h"
-#include "actors/records/search_result.h"
+#include "model/search_result.h"
 
 namespace tessera::core {
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/planner/outgoing.h"
 
+#include "actors/capacity/planted_bug.h"
 #include "actors/capacity/state_hash.h"
 #include "actors/quota/quota_hash.h"
-#include "actors/records/planted_bug.h"
 
 namespace tessera::core {
 

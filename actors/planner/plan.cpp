@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "actors/queues/admission_checks.h"
-#include "actors/records/wants_more.h"
+#include "model/wants_more.h"
 
 namespace tessera::core {
 namespace {

@@ -14,12 +14,12 @@
 #include <span>
 #include <vector>
 
-#include "actors/books/books.h"
+#include "actors/cache/books.h"
 #include "actors/flavors/flavors.h"
 #include "actors/planner/request_fault.h"
 #include "actors/planner/tree_placing.h"
-#include "actors/records/attempt.h"
 #include "config/profile.h"
+#include "model/attempt.h"
 
 namespace tessera::core {
 
@@ -88,7 +88,7 @@ class Planner {
     return place(workload, counts, choice, books, basis, unlimited);
   }
   /// The same planner, but pod sets on different flavors are placed in spec order too, not flavor
-  /// by flavor: for whoever tries them in other orders (actors/shortage/any_order.h).
+  /// by flavor: for whoever tries them in other orders (actors/feasibility/any_order.h).
   Planner in_spec_order() const;
 
   /// Which counts of its pod sets a workload may get.

@@ -6,7 +6,7 @@
 #include "actors/capacity/state_hash.h"
 #include "actors/planner/rounds.h"
 #include "actors/planner/sequential_plan.h"
-#include "actors/records/wants_more.h"
+#include "model/wants_more.h"
 #include "topology/node_sets.h"
 
 namespace tessera::core {

@@ -4,7 +4,7 @@
 
 #include "actors/capacity/state_hash.h"
 #include "actors/planner/planner_state.h"
-#include "actors/records/broken_invariant.h"
+#include "model/broken_invariant.h"
 
 namespace tessera::core {
 namespace {

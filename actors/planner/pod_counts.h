@@ -13,8 +13,8 @@
 #include <span>
 #include <vector>
 
-#include "actors/records/workload.h"
 #include "config/profile.h"
+#include "model/workload.h"
 
 namespace tessera::core {
 

@@ -6,7 +6,7 @@
 #include <set>
 #include <tuple>
 
-#include "actors/books/found_place.h"
+#include "actors/cache/found_place.h"
 
 namespace tessera::core {
 namespace {

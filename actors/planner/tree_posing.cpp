@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <map>
 
-#include "actors/books/places.h"
+#include "actors/cache/places.h"
 #include "actors/flavors/quota_check.h"
 #include "solver/packing/domain_counts.h"
 

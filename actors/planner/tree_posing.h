@@ -11,7 +11,7 @@
 #include <span>
 #include <vector>
 
-#include "actors/books/books.h"
+#include "actors/cache/books.h"
 #include "actors/flavors/flavors.h"
 #include "config/profile.h"
 #include "solver/lowering/tree_of_gang.h"

@@ -17,7 +17,7 @@
 
 #include "actors/capacity/flavor.h"
 #include "actors/quota/ledger.h"
-#include "actors/records/reason.h"
+#include "model/reason.h"
 
 namespace tessera::core {
 

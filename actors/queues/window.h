@@ -14,9 +14,9 @@
 
 #include "actors/capacity/flavor.h"
 #include "actors/queues/scan_record.h"
-#include "actors/records/cycle_number.h"
-#include "actors/records/gang_id.h"
-#include "actors/records/workload.h"
+#include "model/cycle_number.h"
+#include "model/gang_id.h"
+#include "model/workload.h"
 
 namespace tessera::core {
 

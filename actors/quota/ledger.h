@@ -22,7 +22,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/records/inventory.h"
+#include "model/inventory.h"
 
 namespace tessera::core {
 

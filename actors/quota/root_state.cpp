@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <string>
 
+#include "actors/capacity/planted_bug.h"
 #include "actors/capacity/state_hash.h"
 #include "actors/quota/quota_hash.h"
-#include "actors/records/broken_invariant.h"
-#include "actors/records/planted_bug.h"
+#include "model/broken_invariant.h"
 
 namespace tessera::core {
 namespace {

@@ -13,7 +13,7 @@
 #include <memory>
 #include <string>
 
-#include "actors/records/cycle_record.h"
+#include "model/cycle_record.h"
 #include "topology/text/result.h"
 
 namespace tessera::actors {
@@ -24,7 +24,7 @@ class Journal {
  public:
   virtual ~Journal() = default;
   /// Returns when the record is durable: hash(i) = SHA-256(hash(i-1), body(i)), hash(0) all zero
-  /// (append_decisions_text() in actors/records/text/record_text.h). After an error the journal
+  /// (append_decisions_text() in model/codec/record_text.h). After an error the journal
   /// keeps nothing of the record.
   virtual Result<Hash> append(const std::shared_ptr<const core::CycleRecord>& record) = 0;
 };

@@ -12,7 +12,7 @@
 #include <caf/all.hpp>
 #include <exception>
 
-#include "actors/records/planted_bug.h"
+#include "actors/capacity/planted_bug.h"
 #include "actors/runtime/messages.h"
 
 namespace tessera::actors {

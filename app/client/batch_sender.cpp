@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "ingest/fields/object_header.h"
-#include "ingest/live/object.h"
 #include "ingest/reader/reader.h"
+#include "server/objects/object.h"
 
 namespace tessera::app {
 namespace {

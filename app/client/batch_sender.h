@@ -11,7 +11,7 @@
 
 #include "app/client/remote.h"
 #include "app/console/messages.h"
-#include "ingest/reader/sink.h"
+#include "model/document/sink.h"
 
 namespace tessera::app {
 

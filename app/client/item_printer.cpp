@@ -7,8 +7,8 @@
 #include <sstream>
 
 #include "app/console/usage_error.h"
-#include "ingest/encode/json_text.h"
-#include "ingest/views/list_writer.h"
+#include "output/json/json_text.h"
+#include "output/views/list_writer.h"
 #include "topology/text/printable.h"
 
 namespace tessera::app {

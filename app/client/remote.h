@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "app/console/command_error.h"
-#include "app/http/client.h"
-#include "ingest/api/api_json.h"
+#include "server/api/api_json.h"
+#include "server/http/client.h"
 
 namespace tessera::app {
 

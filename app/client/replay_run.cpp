@@ -3,14 +3,14 @@
 
 #include <nlohmann/json.hpp>
 
-#include "actors/runtime/server/engines.h"
-#include "actors/scheduler/replay.h"
-#include "actors/service/catalogue.h"
 #include "app/client/saved_state.h"
 #include "app/console/file_writer.h"
-#include "ingest/api/item_table.h"
-#include "ingest/encode/decision_log.h"
-#include "ingest/text/table.h"
+#include "output/json/decision_log.h"
+#include "output/text/table.h"
+#include "server/api/item_table.h"
+#include "server/scheduler/replay.h"
+#include "server/service/catalogue.h"
+#include "server/service/engines.h"
 #include "topology/text/wording.h"
 
 namespace tessera::app {

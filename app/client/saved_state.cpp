@@ -4,7 +4,7 @@
 #include <cstring>
 #include <fstream>
 
-#include "app/server/daemon.h"
+#include "app/daemon/daemon.h"
 
 namespace tessera::app {
 

@@ -7,9 +7,9 @@
 #include <memory>
 #include <string>
 
-#include "actors/scheduler/scheduler.h"
-#include "actors/store/store.h"
 #include "app/client/remote.h"
+#include "server/journal/store.h"
+#include "server/scheduler/scheduler.h"
 
 namespace tessera::app {
 

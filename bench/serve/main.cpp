@@ -12,11 +12,11 @@
 #include <filesystem>
 #include <thread>
 
-#include "actors/runtime/server/log.h"
-#include "actors/scheduler/replay.h"
 #include "bench/serve/changes.h"
 #include "bench/serve/rig.h"
-#include "ingest/api/item_table.h"
+#include "server/api/item_table.h"
+#include "server/scheduler/replay.h"
+#include "server/service/log.h"
 
 namespace tessera::bench {
 namespace {

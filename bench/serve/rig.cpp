@@ -11,8 +11,8 @@
 #include <random>
 #include <thread>
 
-#include "actors/runtime/server/engines.h"
 #include "config/settings.h"
+#include "server/service/engines.h"
 
 namespace tessera::bench {
 namespace {

@@ -15,8 +15,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/server/service.h"
-#include "app/http/client.h"
+#include "server/http/client.h"
+#include "server/service/service.h"
 
 namespace tessera::bench {
 

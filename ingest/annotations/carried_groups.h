@@ -3,7 +3,7 @@
 // field for them. With it `schedule -o json` reads back as the same tree, and a trace can hold
 // trees.
 //
-// Written by ingest/encode, read by the reader of Workload objects. One JSON object for the root,
+// Written by output/json, read by the reader of Workload objects. One JSON object for the root,
 // with `children` or `podSets` (docs/pod-groups.md). Input may be hostile: a fault makes the
 // workload Invalid and leaves its gang flat.
 #pragma once
@@ -11,8 +11,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/records/workload.h"
 #include "ingest/fields/field_reader.h"
+#include "model/workload.h"
 
 namespace tessera::ingest {
 

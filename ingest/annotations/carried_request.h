@@ -2,7 +2,7 @@
 // The annotation tessera.dev/request: what a request says that no field of a Kueue Workload can
 // hold, so that `schedule -o json` can be read back as input.
 //
-// Written by ingest/encode, read by the reader of Workload objects. It holds the faults that make
+// Written by output/json, read by the reader of Workload objects. It holds the faults that make
 // the request Invalid, what holds it back, requests that are not honoured, and whether the requests
 // of its pods are final; and a hash of the spec beside it. Absent where there is nothing of that.
 // Input may be hostile: a text that is too long or no such object is a fault of the object.
@@ -11,8 +11,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/records/workload.h"
 #include "ingest/fields/field_reader.h"
+#include "model/workload.h"
 
 namespace tessera::ingest {
 

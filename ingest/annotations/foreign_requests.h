@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "ingest/values/value.h"
+#include "model/document/value.h"
 
 namespace tessera::ingest {
 

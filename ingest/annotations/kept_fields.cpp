@@ -44,7 +44,7 @@ Json json_of(Value value) {
   return nullptr;
 }
 
-/// The entries of a map but for those under `written`, which ingest/encode writes.
+/// The entries of a map but for those under `written`, which output/json writes.
 Json rest_of(Value map, Keys written) {
   Json rest = Json::object();
   if (!map.is(Type::kMap)) return rest;
@@ -72,7 +72,7 @@ Json metadata_of(Value metadata) {
   return out;
 }
 
-/// What ingest/encode writes of a pod's request is its sum, so what it was the sum of is left out.
+/// What output/json writes of a pod's request is its sum, so what it was the sum of is left out.
 Json template_of(Value pod_template) {
   Json out = Json::object();
   const Value spec = pod_template["spec"];
@@ -88,7 +88,7 @@ Json template_of(Value pod_template) {
   return out;
 }
 
-/// What ingest/encode does not write has no effect: a size of slices without a level.
+/// What output/json does not write has no effect: a size of slices without a level.
 Json topology_request_of(Value request) {
   Json out = rest_of(request,
                      {"required", "preferred", "unconstrained", "podSetGroupName", "podIndexLabel",
@@ -117,7 +117,7 @@ Json spec_of(Value spec) {
   return out;
 }
 
-/// In the order in which ingest/encode writes the conditions of a workload that waits: first
+/// In the order in which output/json writes the conditions of a workload that waits: first
 /// QuotaReserved, then the others as they came.
 Json conditions_of(Value conditions) {
   Json list = Json::array({Json::object()});

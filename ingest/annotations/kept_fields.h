@@ -3,17 +3,17 @@
 // it as it came: labels, annotations, owners, spec fields that are not honoured, most of the
 // status.
 //
-// Made by the loader for Workloads of -f, added by ingest/encode. What ingest/encode writes itself
+// Made by the loader for Workloads of -f, added by output/json. What output/json writes itself
 // is left out, and so are containers and volumes: nobody prints environment or arguments of pods.
 #pragma once
 
 #include <string>
 
-#include "ingest/values/value.h"
+#include "model/document/value.h"
 
 namespace tessera::ingest {
 
-/// The key under which a value stands that replaces what ingest/encode writes there.
+/// The key under which a value stands that replaces what output/json writes there.
 inline constexpr const char* kKeptWhole = "";
 
 /// JSON of `metadata`, `spec` and `status` of the object `root`; empty if there is nothing to keep.

@@ -4,14 +4,14 @@
 //
 // Called by the reader of Workload objects. Input is hostile: every limit of placement.md 9 is
 // checked before memory is taken, so a short text never takes much memory.
-// ingest/encode/assignment_json.h writes assignments. Does not know topologies: the engine checks
+// output/json/assignment_json.h writes assignments. Does not know topologies: the engine checks
 // whether the domains exist.
 #pragma once
 
 #include <vector>
 
-#include "actors/records/workload.h"
-#include "ingest/values/value.h"
+#include "model/document/value.h"
+#include "model/workload.h"
 #include "topology/text/result.h"
 
 namespace tessera::ingest {

@@ -6,7 +6,7 @@
 
 #include <string_view>
 
-#include "ingest/values/value.h"
+#include "model/document/value.h"
 
 namespace tessera::ingest {
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "ingest/fields/object_header.h"
-#include "ingest/values/value.h"
+#include "model/document/value.h"
 #include "topology/nodes/amounts.h"
 #include "topology/nodes/quantity.h"
 #include "topology/text/name_budget.h"

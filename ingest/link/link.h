@@ -2,7 +2,7 @@
 // The linking step: turns the jobs, Workload objects and pods that were read one by one into the
 // workloads and pods of the Inventory (ux.md rules 1 and 2).
 //
-// Called by Batch (ingest/live/batch.h). A job, its Workload and its pods are one workload:
+// Called by Batch (ingest/link/batch.h). A job, its Workload and its pods are one workload:
 // the Workload object if there is one, else a gang that the grouping step made. Bound unfinished
 // pods become use of their nodes. An unbound pod becomes a gang of one pod if it belongs to no
 // workload or pod group. Sets names and priorities. The result does not depend on the order of the

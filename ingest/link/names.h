@@ -9,7 +9,7 @@
 #include <unordered_set>
 #include <utility>
 
-#include "actors/records/workload.h"
+#include "model/workload.h"
 
 namespace tessera::ingest {
 

@@ -7,8 +7,8 @@
 
 #include <vector>
 
-#include "actors/records/inventory.h"
 #include "ingest/groups/grouping.h"
+#include "model/inventory.h"
 #include "topology/text/result.h"
 
 namespace tessera::ingest {

@@ -9,8 +9,8 @@
 #include <functional>
 #include <map>
 
-#include "actors/records/workload.h"
 #include "ingest/objects/pod_resources.h"
+#include "model/workload.h"
 
 namespace tessera::ingest {
 

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/records/inventory.h"
+#include "model/inventory.h"
 #include "topology/text/result.h"
 
 namespace tessera::ingest {

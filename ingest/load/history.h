@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "ingest/values/value.h"
+#include "model/document/value.h"
 
 namespace tessera::ingest {
 

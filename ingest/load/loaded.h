@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/records/inventory.h"
 #include "ingest/groups/keep.h"
+#include "model/inventory.h"
 #include "topology/text/result.h"
 
 namespace tessera::ingest {

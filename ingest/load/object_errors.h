@@ -6,7 +6,7 @@
 #include <string>
 
 #include "ingest/kinds/registry.h"
-#include "ingest/reader/sink.h"
+#include "model/document/sink.h"
 
 namespace tessera::ingest {
 

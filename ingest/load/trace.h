@@ -20,7 +20,7 @@
 #include "ingest/load/history.h"
 #include "ingest/load/loaded.h"
 #include "ingest/objects/read_context.h"
-#include "ingest/reader/sink.h"
+#include "model/document/sink.h"
 
 namespace tessera::ingest {
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/records/inventory.h"
+#include "model/inventory.h"
 #include "topology/text/result.h"
 
 namespace tessera::ingest {

@@ -16,10 +16,10 @@
 #include <utility>
 #include <vector>
 
-#include "actors/records/inventory.h"
 #include "ingest/annotations/group_annotations.h"
 #include "ingest/fields/field_reader.h"
 #include "ingest/objects/pod_resources.h"
+#include "model/inventory.h"
 #include "topology/text/nearest.h"
 
 namespace tessera::ingest {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "ingest/reader/sink.h"
+#include "model/document/sink.h"
 
 namespace tessera::reader {
 

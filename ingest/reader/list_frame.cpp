@@ -5,7 +5,7 @@
 
 #include "ingest/reader/json_parser.h"
 #include "ingest/reader/yaml_parser.h"
-#include "ingest/values/source_text.h"
+#include "model/document/source_text.h"
 
 namespace tessera::reader {
 namespace {

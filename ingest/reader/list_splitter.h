@@ -13,7 +13,7 @@
 #include <string_view>
 
 #include "ingest/reader/limits.h"
-#include "ingest/reader/sink.h"
+#include "model/document/sink.h"
 
 namespace tessera::reader {
 

@@ -15,7 +15,7 @@
 #include "ingest/reader/batch.h"
 #include "ingest/reader/section.h"
 #include "ingest/reader/text_reader.h"
-#include "ingest/values/source_text.h"
+#include "model/document/source_text.h"
 
 namespace tessera::reader {
 namespace {

@@ -14,7 +14,7 @@
 
 #include "ingest/reader/cutter.h"
 #include "ingest/reader/limits.h"
-#include "ingest/reader/sink.h"
+#include "model/document/sink.h"
 
 namespace tessera::reader {
 

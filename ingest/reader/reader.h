@@ -19,7 +19,7 @@
 #include <vector>
 
 #include "ingest/reader/limits.h"
-#include "ingest/reader/sink.h"
+#include "model/document/sink.h"
 
 namespace tessera::reader {
 

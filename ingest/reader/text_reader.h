@@ -14,8 +14,8 @@
 #include "ingest/reader/limits.h"
 #include "ingest/reader/list_splitter.h"
 #include "ingest/reader/section.h"
-#include "ingest/reader/sink.h"
-#include "ingest/values/source_text.h"
+#include "model/document/sink.h"
+#include "model/document/source_text.h"
 
 namespace tessera::reader {
 

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "ingest/reader/list_splitter.h"
-#include "ingest/values/scalar.h"
+#include "model/document/scalar.h"
 
 namespace tessera::reader {
 

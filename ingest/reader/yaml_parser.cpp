@@ -7,7 +7,7 @@
 #include <string>
 
 #include "ingest/reader/yaml_composer.h"
-#include "ingest/values/source_text.h"
+#include "model/document/source_text.h"
 
 namespace tessera::reader {
 namespace {

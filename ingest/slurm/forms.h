@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "ingest/reader/sink.h"
 #include "ingest/slurm/site.h"
+#include "model/document/sink.h"
 
 namespace tessera::ingest::slurm {
 

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "ingest/values/value.h"
+#include "model/document/value.h"
 
 namespace tessera::ingest::slurm {
 

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "ingest/objects/read_context.h"
-#include "ingest/reader/sink.h"
+#include "model/document/sink.h"
 
 namespace tessera::ingest::slurm {
 

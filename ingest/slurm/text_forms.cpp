@@ -9,7 +9,7 @@
 #include "ingest/slurm/job_records.h"
 #include "ingest/slurm/node_records.h"
 #include "ingest/slurm/sbatch.h"
-#include "ingest/values/source_text.h"
+#include "model/document/source_text.h"
 #include "topology/text/wording.h"
 
 namespace tessera::ingest::slurm {

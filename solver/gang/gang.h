@@ -4,7 +4,7 @@
 //
 // Filled by ingest/, immutable afterwards, read on any thread. A request is the effective request
 // of one pod WITHOUT the pod slot: the solver adds pods:1 itself (placement.md 2.3). What counts
-// against quota is in actors/records/workload.h (queues.md 4).
+// against quota is in model/workload.h (queues.md 4).
 #pragma once
 
 #include <algorithm>

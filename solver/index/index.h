@@ -2,7 +2,7 @@
 // Index: live counts of the requests that come again, so that a decision costs what it touches and
 // not what the cluster holds (docs/index.md).
 //
-// Belongs to the owner of the Capacity (Books in actors/books) and is copied with it: a copy is a
+// Belongs to the owner of the Capacity (Books in actors/cache) and is copied with it: a copy is a
 // snapshot that shares rows until one side writes. The counts of a request are made in one pass
 // when the request is first asked for. When the request comes again, its counts are brought up to
 // date from the capacity's record of changes; until then they cost nothing. The answers are those

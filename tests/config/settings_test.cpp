@@ -2,9 +2,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "config/load_settings.h"
 #include "config/schema.h"
 #include "config/view.h"
+#include "ingest/reader/load_settings.h"
 
 namespace tessera::config {
 namespace {

@@ -7,17 +7,13 @@ foreach(source IN LISTS targets)
   add_executable(${name} ${source})
   target_compile_options(${name} PRIVATE -fsanitize=fuzzer)
   target_link_options(${name} PRIVATE -fsanitize=fuzzer)
-  target_link_libraries(${name} PRIVATE tessera_warnings tessera_ingest tessera_reader)
+  target_link_libraries(${name} PRIVATE tessera_warnings tessera_server)
 endforeach()
 
 # The fuzzer is guided by the branches of the code under test. AddressSanitizer's runtime has the counters' symbols,
 # which every other program that links these libraries then needs.
 if(TESSERA_SANITIZE MATCHES address)
-  foreach(library tessera_topology tessera_reader tessera_ingest)
+  foreach(library tessera_topology tessera_model tessera_ingest tessera_server)
     target_compile_options(${library} PRIVATE -fsanitize=fuzzer-no-link)
   endforeach()
-  # Of core only the text of records is fuzzed. Counters in the rest would slow the tests of the engine.
-  set(text ${CMAKE_SOURCE_DIR}/actors/records/text)
-  set_source_files_properties(${text}/read_record.cpp ${text}/record_text.cpp TARGET_DIRECTORY tessera_core
-    PROPERTIES COMPILE_OPTIONS -fsanitize=fuzzer-no-link)
 endif()

@@ -7,10 +7,10 @@
 #include <string>
 #include <string_view>
 
-#include "actors/records/text/record_text.h"
-#include "ingest/api/item_table.h"
-#include "ingest/api/selector.h"
-#include "ingest/api/write.h"
+#include "model/codec/record_text.h"
+#include "server/api/item_table.h"
+#include "server/api/selector.h"
+#include "server/api/write.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace api = tessera::api;

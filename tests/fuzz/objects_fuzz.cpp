@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "ingest/load/load.h"
-#include "ingest/views/tree_view.h"
+#include "output/views/tree_view.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace tessera;

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/records/text/record_text.h"
+#include "model/codec/record_text.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace tessera::core;

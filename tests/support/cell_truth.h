@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/records/inventory.h"
+#include "model/inventory.h"
 #include "topology/cell_map.h"
 
 namespace tessera::test {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "actors/engine/engine.h"
-#include "actors/records/inventory.h"
+#include "model/inventory.h"
 
 namespace tessera::test {
 

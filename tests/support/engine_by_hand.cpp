@@ -7,9 +7,9 @@
 #include <stdexcept>
 #include <string_view>
 
-#include "actors/engine/engine_hashes.h"
 #include "actors/runtime/messages.h"
 #include "actors/runtime/system.h"
+#include "tests/support/engine_hashes.h"
 #include "tests/support/random_world.h"
 
 namespace tessera::test {

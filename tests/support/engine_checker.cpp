@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "actors/records/broken_invariant.h"
-#include "actors/records/grown.h"
+#include "model/broken_invariant.h"
+#include "model/grown.h"
 
 namespace tessera::test {
 EngineChecker::EngineChecker(const EngineScript& script, const actors::System& system,

@@ -2,8 +2,8 @@
 // What EngineChecker checks when the script is over.
 #include <algorithm>
 
-#include "actors/records/wants_more.h"
 #include "actors/runtime/gangs.h"
+#include "model/wants_more.h"
 #include "tests/support/engine_checker.h"
 
 namespace tessera::test {

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "actors/engine/local_engine.h"
-#include "actors/records/text/record_text.h"
 #include "actors/runtime/journal.h"
+#include "model/codec/record_text.h"
 #include "tests/support/cluster_builder.h"
 
 namespace tessera::test {

@@ -34,7 +34,7 @@
 
 #include "actors/cycle/cycle.h"
 #include "actors/engine/driver.h"
-#include "actors/records/input.h"
+#include "model/input.h"
 
 namespace tessera::test {
 

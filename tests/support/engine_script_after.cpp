@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "actors/engine/local_engine.h"
-#include "actors/records/grown.h"
+#include "model/grown.h"
 #include "tests/support/engine_script.h"
 
 namespace tessera::test {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/support/flavor_scene.h"
 
-#include "actors/records/held_at_start.h"
+#include "model/held_at_start.h"
 
 namespace tessera::test {
 

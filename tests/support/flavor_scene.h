@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/books/books.h"
+#include "actors/cache/books.h"
 #include "actors/flavors/flavor_problem.h"
 #include "tests/support/cluster_builder.h"
 

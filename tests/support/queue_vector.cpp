@@ -6,12 +6,12 @@
 #include <set>
 
 #include "actors/engine/engine.h"
-#include "config/load_settings.h"
-#include "ingest/encode/placed_assignment.h"
-#include "ingest/encode/pod_set_json.h"
-#include "ingest/encode/workload_json.h"
 #include "ingest/load/load.h"
-#include "ingest/text/decision_text.h"
+#include "ingest/reader/load_settings.h"
+#include "output/json/placed_assignment.h"
+#include "output/json/pod_set_json.h"
+#include "output/json/workload_json.h"
+#include "output/text/decision_text.h"
 
 namespace tessera::test {
 namespace {

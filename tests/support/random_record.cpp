@@ -6,7 +6,7 @@
 #include <string_view>
 #include <type_traits>
 
-#include "actors/records/text/record_fields.h"
+#include "model/codec/record_fields.h"
 
 namespace tessera::test {
 namespace {

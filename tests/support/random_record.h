@@ -6,7 +6,7 @@
 // same dice give the same record.
 #pragma once
 
-#include "actors/records/cycle_record.h"
+#include "model/cycle_record.h"
 #include "tests/support/random_world.h"
 
 namespace tessera::test {

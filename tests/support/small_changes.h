@@ -9,7 +9,7 @@
 #include <string>
 
 #include "actors/explain/evidence.h"
-#include "actors/records/inventory.h"
+#include "model/inventory.h"
 
 namespace tessera::test {
 

@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/records/inventory.h"
+#include "model/inventory.h"
 #include "tests/support/random_world.h"
 
 namespace tessera::test {

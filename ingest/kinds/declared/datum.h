@@ -11,7 +11,7 @@
 #include <string_view>
 
 #include "ingest/fields/object_header.h"
-#include "ingest/values/value.h"
+#include "model/document/value.h"
 
 namespace tessera::ingest {
 

@@ -7,11 +7,11 @@
 #include <map>
 #include <ostream>
 
-#include "actors/engine/engine_hashes.h"
 #include "actors/engine/local_engine.h"
-#include "actors/records/grown.h"
-#include "actors/records/text/record_text.h"
+#include "model/codec/record_text.h"
+#include "model/grown.h"
 #include "tests/support/cluster_builder.h"
+#include "tests/support/engine_hashes.h"
 
 namespace tessera::core {
 namespace {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "actors/verify/verify.h"
+#include "model/verify/verify.h"
 #include "tests/support/gzip_lines.h"
 #include "tests/support/trees/tree_inventory.h"
 #include "tests/support/trees/tree_oracle.h"

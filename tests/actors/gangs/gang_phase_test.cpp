@@ -8,7 +8,7 @@
 #include <set>
 #include <string>
 
-#include "actors/records/broken_invariant.h"
+#include "model/broken_invariant.h"
 
 namespace tessera::core {
 namespace {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <random>
 
-#include "actors/records/broken_invariant.h"
+#include "model/broken_invariant.h"
 #include "tests/actors/planner/running.h"
 #include "tests/support/random_cluster.h"
 #include "tests/support/soak.h"

@@ -7,7 +7,7 @@
 
 #include <ostream>
 
-#include "actors/records/reason.h"
+#include "model/reason.h"
 #include "tests/support/queue_script.h"
 
 namespace tessera::core {

@@ -8,7 +8,7 @@
 
 #include "actors/capacity/state_hash.h"
 #include "actors/quota/quota_hash.h"
-#include "actors/records/broken_invariant.h"
+#include "model/broken_invariant.h"
 #include "tests/support/owner_script.h"
 #include "tests/support/quota_forest.h"
 

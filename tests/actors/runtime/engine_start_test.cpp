@@ -5,8 +5,8 @@
 #include <gtest/gtest.h>
 
 #include "actors/explain/planner_view.h"
-#include "actors/records/held_at_start.h"
 #include "actors/runtime/system.h"
+#include "model/held_at_start.h"
 #include "tests/support/cluster_builder.h"
 
 namespace tessera::actors {

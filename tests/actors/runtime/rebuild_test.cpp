@@ -5,8 +5,8 @@
 
 #include <regex>
 
-#include "actors/engine/engine_hashes.h"
-#include "actors/records/text/record_text.h"
+#include "model/codec/record_text.h"
+#include "tests/support/engine_hashes.h"
 #include "tests/support/engine_script.h"
 #include "tests/support/engine_text.h"
 #include "tests/support/engine_worlds.h"

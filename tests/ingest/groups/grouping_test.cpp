@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/ingest/load/loading.h"
-#include "tests/ingest/views/grouped.h"
+#include "tests/output/views/grouped.h"
 
 namespace tessera::test {
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Each kind under the rules of Kueue and of KAI, its mistakes, and random changes to it.
-// tests/ingest/views/grouped.h has the notation.
+// tests/output/views/grouped.h has the notation.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "ingest/annotations/carried_groups.h"
-#include "ingest/encode/pod_set_json.h"
-#include "ingest/views/kai_view.h"
-#include "tests/ingest/views/grouped.h"
+#include "output/json/pod_set_json.h"
+#include "output/views/kai_view.h"
+#include "tests/output/views/grouped.h"
 
 namespace tessera::test {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/ingest/views/grouped.h"
+#include "tests/output/views/grouped.h"
 
 namespace tessera::test {
 namespace {

@@ -5,8 +5,8 @@
 
 #include <ostream>
 
-#include "config/load_settings.h"
 #include "ingest/load/load.h"
+#include "ingest/reader/load_settings.h"
 #include "tests/ingest/load/loading.h"
 #include "tests/ingest/objects/object_reading.h"
 

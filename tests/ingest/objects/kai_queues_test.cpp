@@ -8,9 +8,9 @@
 #include <ostream>
 
 #include "actors/engine/engine.h"
-#include "ingest/encode/workload_json.h"
 #include "ingest/link/reference_check.h"
-#include "ingest/text/decision_text.h"
+#include "output/json/workload_json.h"
+#include "output/text/decision_text.h"
 #include "tests/ingest/load/loading.h"
 
 namespace tessera::test {

@@ -9,7 +9,7 @@
 #include <ostream>
 #include <string>
 
-#include "ingest/text/kueue_text.h"
+#include "output/text/kueue_text.h"
 #include "solver/search/place.h"
 #include "tests/support/notation.h"
 #include "tests/support/placement_verifier.h"

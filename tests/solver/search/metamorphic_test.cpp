@@ -9,7 +9,7 @@
 #include <string>
 #include <variant>
 
-#include "ingest/text/kueue_text.h"
+#include "output/text/kueue_text.h"
 #include "solver/search/place.h"
 #include "tests/support/random_world.h"
 #include "tests/support/shrink.h"

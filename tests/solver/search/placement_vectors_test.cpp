@@ -10,7 +10,7 @@
 #include <map>
 #include <string>
 
-#include "ingest/text/kueue_text.h"
+#include "output/text/kueue_text.h"
 #include "solver/search/place.h"
 #include "tests/support/gzip_lines.h"
 #include "tests/support/placement_vector.h"

@@ -4,7 +4,7 @@
 #include <csignal>
 #include <string>
 
-#include "app/server/daemon.h"
+#include "app/daemon/daemon.h"
 #include "tests/support/crash/power_cut.h"
 
 int main(int argc, char** argv) {

@@ -9,9 +9,9 @@
 
 #include "ingest/fields/field_errors.h"
 #include "ingest/kinds/declared/path.h"
-#include "ingest/views/tree_view.h"
+#include "output/views/tree_view.h"
 #include "tests/ingest/load/loading.h"
-#include "tests/ingest/views/grouped.h"
+#include "tests/output/views/grouped.h"
 
 namespace tessera::test {
 namespace {

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <CLI/CLI.hpp>
+#include <memory>
+
+#include "app/commands.h"
+#include "app/console/exit_code.h"
+#include "app/console/terminal.h"
+#include "app/console/usage_error.h"
+#include "model/reason.h"
+#include "output/text/reason_meaning.h"
+#include "output/text/table.h"
+#include "topology/text/nearest.h"
+
+namespace tessera::app {
+namespace {
+
+using core::Reason;
+
+/// Kueue's condition reason (queues.md 10.3) and Slurm's code (squeue %r) for each of ours.
+struct ReasonRow {
+  Reason reason;
+  const char *kueue, *slurm;
+};
+constexpr ReasonRow kReasons[] = {
+    {Reason::kTopologyFit, "TopologyPlacementFailed", "Resources"},
+    {Reason::kQuota, "WaitingForQuota, ExceedsMaxQuota", "AssocGrpGRES"},
+    {Reason::kQuotaParent, "WaitingForQuota, ExceedsMaxQuota, Suspended", "AssocGrpGRES"},
+    {Reason::kQueueMissing, "Misconfigured", "PartitionInactive"},
+    {Reason::kQueueStopped, "Suspended", "PartitionDown"},
+    {Reason::kFragmented, "TopologyPlacementFailed", "Resources"},
+    {Reason::kNodeHealth, "TopologyPlacementFailed", "ReqNodeNotAvail"},
+    {Reason::kTaint, "TopologyPlacementFailed", "BadConstraints"},
+    {Reason::kAffinity, "TopologyPlacementFailed", "BadConstraints"},
+    {Reason::kNodeSelector, "TopologyPlacementFailed", "BadConstraints"},
+    {Reason::kFlavor, "NoMatchingFlavor", "BadConstraints"},
+    {Reason::kTopologyMissing, "Suspended", "BadConstraints"},
+    {Reason::kExclusive, "TopologyPlacementFailed", "Resources"},
+    {Reason::kSpread, "TopologyPlacementFailed", "Resources"},
+    {Reason::kMinMembers, "TopologyPlacementFailed", "Resources"},
+    {Reason::kBehindHead, "-", "Priority"},
+    {Reason::kDeferred, "-", "Priority"},
+    {Reason::kBudget, "-", "None"},
+    {Reason::kNamespace, "Misconfigured", "AccountNotAllowed"},
+    {Reason::kInactive, "Deactivated", "JobHeldUser"},
+    {Reason::kGated, "AdmissionGated", "JobHeldUser"},
+    {Reason::kAdmissionCheck, "PendingEvaluation", "Prolog"},
+    {Reason::kBackoff, "-", "BeginTime"},
+    {Reason::kLimitRange, "Misconfigured", "QOSMaxGRESPerJob"},
+    {Reason::kInvalid, "TopologyPlacementFailed, Misconfigured", "BadConstraints"},
+};
+
+struct ExitRow {
+  Exit exit;
+  const char* meaning;
+};
+constexpr ExitRow kExits[] = {
+    {Exit::kDone, "done, everything asked is placed or true"},
+    {Exit::kInternal, "internal error"},
+    {Exit::kUsage, "usage: unknown command, flag or value"},
+    {Exit::kInvalid, "invalid input or configuration (the valid rest was still answered)"},
+    {Exit::kNotFound, "not found"},
+    {Exit::kConflict, "conflict: a stale version, an object in use, a data folder in use"},
+    {Exit::kNever, "something can never fit (0 with --exit-zero)"},
+    {Exit::kWaits, "something waits (0 with --exit-zero)"},
+    {Exit::kDenied, "the server denies it: no token, or another role"},
+    {Exit::kUnreachable, "the server does not answer or is not ready"},
+    {Exit::kTimeout, "the time of --timeout is over"},
+    {Exit::kStoreDamaged, "the store is damaged or has a newer format"},
+    {Exit::kWrong, "verify: the answer breaks a rule; replay, snapshot diff: something differs"},
+    {Exit::kInterrupted, "interrupted"},
+};
+
+std::string reasons() {
+  encode::Table table({{"REASON"}, {"KUEUE"}, {"SLURM"}, {"MEANING"}});
+  for (const ReasonRow& row : kReasons) {
+    table.add({std::string(core::reason_name(row.reason)), row.kueue, row.slurm,
+               std::string(encode::reason_meaning(row.reason))});
+  }
+  return table.text();
+}
+
+std::string exit_codes() {
+  encode::Table table({{"CODE", encode::Table::Align::kRight}, {"MEANING"}});
+  for (const ExitRow& row : kExits) {
+    table.add({std::to_string(static_cast<int>(row.exit)), row.meaning});
+  }
+  return table.text() + "If several apply, the first of 1, 2, 3, 11, 9, 10, 8, 5, 4, 6, 7 wins.\n";
+}
+
+std::string topic_text(const CLI::App& app, const std::string& topic) {
+  if (topic.empty()) return app.help();
+  if (topic == "reasons") return reasons();
+  if (topic == "exit-codes") return exit_codes();
+  std::vector<std::string> known = {"reasons", "exit-codes"};
+  for (const CLI::App* command : app.get_subcommands([](const CLI::App*) { return true; })) {
+    if (command->get_name() == topic) return command->help("tessera");
+    known.push_back(command->get_name());
+  }
+  throw UsageError("no help on \"" + topic + "\"" + did_you_mean(topic, known));
+}
+
+}  // namespace
+
+void add_help(CLI::App& app, Run& run) {
+  CLI::App* command = app.add_subcommand("help", "Help on a command, reasons or exit-codes");
+  const auto topic = std::make_shared<std::string>();
+  command->add_option("TOPIC", *topic, "reasons, exit-codes or a command");
+  command->footer("Examples:\n  tessera help reasons\n  tessera help exit-codes\n");
+  command->callback([topic, &app, &run] {
+    run = [topic, &app] {
+      return static_cast<int>(write_stdout(topic_text(app, *topic)) ? Exit::kDone
+                                                                    : Exit::kInternal);
+    };
+  });
+}
+
+}  // namespace tessera::app

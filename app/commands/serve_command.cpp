@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+// serve, reload and token.
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <CLI/CLI.hpp>
+#include <cstring>
+
+#include "app/commands/verb_flags.h"
+#include "app/console/file_writer.h"
+#include "app/console/usage_error.h"
+#include "app/daemon/daemon.h"
+
+namespace tessera::app {
+namespace {
+
+struct ServeCommand {
+  server::ServeFlags serve;
+  bool check = false;
+};
+
+int serve(const ServeCommand& flags) {
+  Messages messages = start_messages({});
+  server::ServerConfig config = server::read_server_config(flags.serve);
+  for (const Error& each : config.errors) messages.error(each);
+  if (!config.errors.empty()) return static_cast<int>(Exit::kInvalid);
+  if (!flags.check) return static_cast<int>(server::serve(flags.serve, std::move(config)));
+  for (const std::string& each : config.warnings) messages.warning(each);
+  print("the configuration is valid\n");
+  return 0;
+}
+
+int reload(const VerbFlags& flags) {
+  start_messages(flags.run);
+  Remote(flags.server).call({"POST", "/-/reload"});
+  print("the configuration is reloaded\n");
+  return 0;
+}
+
+struct TokenFlags {
+  std::string name, role = "viewer", file;
+};
+
+int create_token(const TokenFlags& flags) {
+  if (flags.name.empty() || flags.name.find_first_of(": \t\r\n") != std::string::npos)
+    throw UsageError("a name must not be empty, and has no colon and no space");
+  const std::string token = server::new_token();
+  const int file = open(flags.file.c_str(), O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC, 0600);
+  char last = '\n';
+  const bool open_line = pread(file, &last, 1, lseek(file, 0, SEEK_END) - 1) == 1 && last != '\n';
+  if (file < 0 ||
+      !write_all(file,
+                 (open_line ? "\n" : "") + server::token_line(flags.role, flags.name, token)) ||
+      close(file) != 0)
+    throw CommandError(Exit::kInternal, flags.file + ": " + std::strerror(errno));
+  print(token + "\n");
+  return 0;
+}
+
+}  // namespace
+
+void add_serve(CLI::App& app, Run& run) {
+  const auto [command, flags] = add_command(
+      app, run, "serve", "Run the scheduler as a service, with an API for curl and kubectl",
+      "  tessera serve --data-dir /tmp/tessera        on 127.0.0.1:7272, without tokens\n"
+      "  tessera serve --check --config config.yaml\n"
+      "SIGTERM stores a snapshot and ends; SIGHUP reloads. `tessera config explain server` lists "
+      "the settings.\n"
+      "Exit: 3 configuration, 5 data folder or address in use, 11 store damaged\n",
+      serve);
+  command->add_option(
+      "--config", flags->serve.config,
+      "Configuration file (default: $TESSERA_CONFIG, /etc/tessera/config.yaml, built-in)");
+  command->add_option("--data-dir", flags->serve.data_dir, "In place of store.dataDir")
+      ->check(named_path());
+  command->add_option("--address", flags->serve.address, "HOST:PORT, in place of server.address");
+  command->add_option("--profile", flags->serve.profile, "Profile of the configuration");
+  command->add_flag("--check", flags->check,
+                    "Check the configuration and the files it names, then exit");
+  command->add_flag("--unsafe-filesystem", flags->serve.unsafe_filesystem,
+                    "Allow a data folder on a network file system");
+
+  const auto [reloads, of_reload] =
+      add_command(app, run, "reload", "Make a server read its configuration again",
+                  "  tessera reload\n", reload);
+  add_verb_flags(*reloads, *of_reload);
+
+  CLI::App* parent =
+      app.add_subcommand("token", "Tokens for a server's clients")->require_subcommand(0, 1);
+  const auto [creates, of_token] = add_command(
+      *parent, run, "create", "Print a new token, and add its hash to the server's file",
+      "  tessera token create alice --role user --tokens-file /etc/tessera/tokens > alice.token\n"
+      "  tessera reload\n",
+      create_token);
+  creates->add_option("NAME", of_token->name, "Who gets it")->required();
+  creates->add_option("--role", of_token->role, "Default: viewer")
+      ->check(CLI::IsMember(
+          std::vector<std::string>(server::kRoleNames.begin(), server::kRoleNames.end())));
+  creates->add_option("--tokens-file", of_token->file, "The file of server.auth.tokensFile")
+      ->required();
+}
+
+}  // namespace tessera::app

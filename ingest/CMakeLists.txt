@@ -1,0 +1,12 @@
+# SPDX-License-Identifier: Apache-2.0
+tessera_library(tessera_ingest OPTIMIZE 2 LINK tessera_config
+  FOLDERS reader fields annotations rules objects workloads drafts kinds kinds/declared groups link slurm load)
+target_link_libraries(tessera_ingest PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto PkgConfig::YAML PkgConfig::RE2
+  ZLIB::ZLIB Boost::headers)
+
+# The registry calls register_NAME() of each other file NAME.cpp of kinds/.
+file(GLOB kinds CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/kinds kinds/*.cpp)
+list(REMOVE_ITEM kinds registry.cpp)
+list(TRANSFORM kinds REPLACE "(.*)[.]cpp" "TESSERA_KIND(\\1)")
+list(JOIN kinds " " kinds)
+set_source_files_properties(kinds/registry.cpp PROPERTIES COMPILE_DEFINITIONS "TESSERA_KIND_FILES=${kinds}")

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+// ServedGang: all that the server keeps of one gang. Clients see it as a Workload.
+//
+// A value; never changed once it is shared. It holds names only, so that a new engine can start
+// from it. While the gang holds something, `workload` keeps the request that was admitted, whatever
+// becomes of its job, of defaults and of classes. Times are nanoseconds since the epoch.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "model/life_change.h"
+#include "model/reason.h"
+#include "model/workload.h"
+
+namespace tessera::core {
+
+/// What clients changed in a Workload that the server made from a job.
+struct GangEdits {
+  std::string text;  // JSON, shaped like a Workload
+  bool active = true;
+  std::optional<std::int64_t> priority;
+  WorkloadStatus status;
+};
+
+struct ServedGang {
+  // What the objects say.
+  std::shared_ptr<const Workload> workload;  // without an admission
+  std::string source;                        // key of the object that it was read from
+  bool stored = false;                       // that object is a Workload
+  bool of_pods = false;  // it lives while pods of it run, also without that object
+  std::shared_ptr<const GangEdits> edits;
+  bool runs = false;     // its pods run without an admission: it is not queued
+  bool expired = false;  // it finished long ago
+
+  // What it holds.
+  std::shared_ptr<const Admission> admission;
+  std::vector<std::string> checks;  // admission checks that the admission needs
+  std::int64_t admissions = 0;      // how often it was admitted or grew
+  std::uint64_t given = 0;          // hash of the last admission that came as a fact
+  bool theirs = false;              // `admission` is that one
+  bool started = false;             // all its pods were ready
+  bool evicting = false;
+  std::optional<EvictionReason> eviction;  // the last one, until it is admitted again
+  bool deactivated = false;                // its pods were late too often
+  std::int64_t requeues = 0, requeue_at = INT64_MIN;
+  std::int64_t queued_at = INT64_MIN;  // its time in the queue order, if an eviction moved it
+  std::int64_t since = 0;              // when it last began to wait, was admitted, or finished
+
+  // Why it waits, as of its last evaluation.
+  std::string cluster_queue;
+  Reason reason = Reason::kNone;
+  std::string message;  // empty: the reason says all that is known without an explanation
+
+  std::int64_t generation = 1;
+  std::uint64_t version = 0;  // number of the row of its last change
+
+  bool finished() const { return workload->status.finished; }
+  bool waits() const { return !admission && !finished() && !runs; }
+  /// True if clients see a Workload for it.
+  bool shown() const { return stored || (!expired && (!runs || edits || finished())); }
+  /// True if it holds something and its checks are ready: its pods may start.
+  bool may_start() const {
+    const std::vector<WorkloadCheck>& states = workload->status.checks;
+    return admission && std::all_of(checks.begin(), checks.end(), [&](const std::string& name) {
+             return std::any_of(states.begin(), states.end(), [&](const WorkloadCheck& each) {
+               return each.name == name && each.state == CheckState::kReady;
+             });
+           });
+  }
+};
+
+}  // namespace tessera::core

@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "output/text/refusal_text.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "output/text/binding_text.h"
+#include "output/text/rejection_text.h"
+#include "topology/text/wording.h"
+
+namespace tessera::encode {
+namespace {
+
+using core::ClusterView;
+using core::Decision;
+using core::Evidence;
+using core::FlavorRejection;
+using core::Outcome;
+using core::Reason;
+using Kind = FlavorRejection::Kind;
+
+/// "taint k=v:NoSchedule" or "node selector": what kept leaves out, as a reason names it.
+std::optional<std::string> filter_of(const solver::CauseCount& cause, Reason reason) {
+  using CauseKind = solver::CauseCount::Kind;
+  switch (cause.kind) {
+    case CauseKind::kTaint:
+      return reason == Reason::kTaint ? std::optional("taint " + cause.detail) : std::nullopt;
+    case CauseKind::kNodeSelector:
+      return reason == Reason::kNodeSelector ? std::optional<std::string>("its node selector")
+                                             : std::nullopt;
+    case CauseKind::kAffinity:
+      return reason == Reason::kAffinity ? std::optional<std::string>("its node affinity")
+                                         : std::nullopt;
+    case CauseKind::kResource:
+      break;
+  }
+  return std::nullopt;
+}
+
+/// The first placement that failed; null: none did.
+const FlavorRejection* failed_placement(const Decision& decision) {
+  const std::vector<FlavorRejection>& all = standing(decision);
+  const auto at = std::find_if(all.begin(), all.end(), [](const FlavorRejection& r) {
+    return r.kind == Kind::kPlacement && r.refusal;
+  });
+  return at == all.end() ? nullptr : &*at;
+}
+
+/// " beside a and b", " beside 2 of its 3 slices"
+std::string beside_text(const core::TreeEvidence& tree) {
+  constexpr std::size_t kNamed = 4;
+  if (tree.beside == 0) return "";
+  if (tree.blocked_by.empty())
+    return " beside " + std::to_string(tree.beside) + " of its " +
+           std::to_string(tree.siblings_needed) + " slices";
+  std::vector<std::string> names = tree.blocked_by;
+  if (names.size() > kNamed) {
+    names.resize(kNamed - 1);
+    names.push_back(std::to_string(tree.blocked_by.size() - names.size()) + " more");
+  }
+  return " beside " + joined_with_and(names);
+}
+
+std::string room_text(const core::TreeEvidence& tree) {
+  using Cause = solver::TreeCause;
+  const std::string where = tree.level.empty() ? "the cluster" : tree.best;
+  if (where.empty()) return "none has room for a pod";
+  if (tree.cause == Cause::kRoom)
+    return (tree.level.empty() ? where : "the best, " + where + ",") + " has room for " +
+           std::to_string(tree.fits);
+  if (tree.cause == Cause::kExclusive)
+    return where + " has room, but the group cannot have it to itself";
+  if (tree.cause == Cause::kSpread) return where + " has room, but they must lie apart";
+  if (tree.several_topologies)
+    return where + " has room for them, but none has that the groups above allow";
+  return "its parts fit one by one in " + where + ", but not together";
+}
+
+}  // namespace
+
+const std::vector<FlavorRejection>& standing(const Decision& decision) {
+  return decision.outcome == Outcome::kNever && !decision.never_rejections.empty()
+             ? decision.never_rejections
+             : decision.rejections;
+}
+
+std::string cause_counts(const std::vector<core::NodeCause>& causes) {
+  std::string out;
+  for (const core::NodeCause& cause : causes) {
+    out += (out.empty() ? "" : ", ") + std::to_string(cause.count) + " " + cause.text;
+  }
+  return out;
+}
+
+std::string filter_text(const ClusterView& cluster, const Decision& decision,
+                        const Evidence& evidence) {
+  const solver::Gang& gang = cluster.workload(decision.workload).gang;
+  const FlavorRejection* failed = failed_placement(decision);
+  if (failed == nullptr) {
+    return standing(decision).empty() ? "does not fit"
+                                      : clear_rejection(cluster, standing(decision).front());
+  }
+  std::string out, room;
+  for (const solver::CauseCount& cause : failed->refusal->causes) {
+    if (const auto filter = filter_of(cause, decision.reason)) {
+      out += (out.empty() ? "" : ", ") + *filter + " on " + std::to_string(cause.leaves) + " of " +
+             counted(failed->refusal->leaves, "node", "nodes");
+    } else if (cause.kind == solver::CauseCount::Kind::kResource) {
+      room += "; " + counted(cause.leaves, "has", "have") + " too little " + cause.detail;
+    }
+  }
+  if (out.empty() && evidence.tree) return tree_text(*evidence.tree);
+  const std::size_t pod_set = evidence.binding ? evidence.binding->pod_set : failed->pod_set;
+  return "pod set " + gang.pod_sets[pod_set].name +
+         (decision.reason == Reason::kTaint ? " does not tolerate " : " is kept out by ") + out +
+         room;
+}
+
+std::string remainder_text(const core::Workload& workload, std::size_t pod_set, std::int64_t size,
+                           std::int64_t pods) {
+  const bool layers = workload.gang.pod_sets[pod_set].topology.layers.size() > 1;
+  const bool object = workload.origin_label.empty();
+  std::string field = object ? "podSetSliceSize" : "kueue.x-k8s.io/podset-slice-size";
+  if (layers) {
+    field = object ? "podsetSliceRequiredTopologyConstraints: slice size"
+                   : "kueue.x-k8s.io/podset-slice-required-topology-constraints: slice size";
+  }
+  return field + " " + std::to_string(size) + " does not divide " + counted(pods, "pod", "pods");
+}
+
+std::string tree_text(const core::TreeEvidence& tree) {
+  using Cause = solver::TreeCause;
+  const std::string group = tree.group == "." ? "the gang" : "group " + tree.group;
+  if (tree.cause == Cause::kFewPods || tree.cause == Cause::kFewGroups) {
+    const bool pods = tree.cause == Cause::kFewPods;
+    return group + " has " + std::to_string(tree.fits) + " of the " +
+           (pods ? counted(tree.need, "pod", "pods")
+                 : counted(tree.need, "child group", "child groups")) +
+           " that it needs";
+  }
+  if (tree.cause == Cause::kQuota) return group + " fits, but its queue has no quota for it";
+  if (tree.cause == Cause::kUnknown)
+    return "no place for " + group + " was found within search.treeSteps";
+  if (tree.most_domains > 1) {
+    return group + " needs " + counted(tree.all_pods, "pod", "pods") + " in at most " +
+           std::to_string(tree.most_domains) + " domains of level " + tree.level +
+           ", and no division fits; for " +
+           (tree.beside > 0 ? "part " + std::to_string(tree.beside + 1) + " with " : "a part of ") +
+           std::to_string(tree.need) + ", " + room_text(tree);
+  }
+  std::string out = group + " needs " + counted(tree.need, "pod", "pods");
+  const bool named = tree.group == "." ? tree.pod_set == "default"
+                                       : ("/" + tree.group).ends_with("/" + tree.pod_set);
+  if (!tree.pod_set.empty() && !named) out += " of " + tree.pod_set;
+  if (!tree.level.empty()) out += " in one " + tree.level;
+  if (tree.cause == Cause::kTorn) return out + ", but its pods run in more than one already";
+  out += beside_text(tree) + ": " + room_text(tree);
+  return tree.exhaustive ? out : out + "; not proved: the search ran out of steps";
+}
+
+std::string failed_placement_text(const ClusterView& cluster, const Decision& decision,
+                                  const Evidence& evidence) {
+  const FlavorRejection* failed = failed_placement(decision);
+  if (failed == nullptr) {
+    return standing(decision).empty() ? "does not fit"
+                                      : clear_rejection(cluster, standing(decision).front());
+  }
+  std::string nodes;
+  if (decision.reason == Reason::kNodeHealth && !evidence.left_out.empty())
+    nodes = "; " + cause_counts(evidence.left_out);
+  if (!evidence.closed.empty()) nodes += "; hosts: " + cause_counts(evidence.closed);
+  if (evidence.tree) return tree_text(*evidence.tree) + nodes;
+  const core::Workload& workload = cluster.workload(decision.workload);
+  const solver::Obstacle obstacle = failed->refusal->obstacle;
+  if (obstacle == solver::Obstacle::kSliceRemainder) {
+    return remainder_text(workload, failed->pod_set, failed->refusal->slice_size,
+                          failed->refusal->need);
+  }
+  const solver::FlavorView* view = cluster.view(evidence.flavor, evidence.open);
+  if (solver::is_invalid(obstacle) || view == nullptr) return kueue_rejection(cluster, *failed);
+  if (obstacle == solver::Obstacle::kNoDomains) return "no usable node in flavor " + failed->flavor;
+  std::string text = binding_text(*view, workload.gang, evidence);
+  if (obstacle == solver::Obstacle::kOverbooked) text += ", less what overlapping flavors hold";
+  return text + nodes;
+}
+
+}  // namespace tessera::encode

@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/api/item.h"
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <map>
+#include <nlohmann/json.hpp>
+
+#include "actors/capacity/state_hash.h"
+#include "ingest/fields/timestamp.h"
+#include "output/json/placed_assignment.h"
+#include "output/json/pod_set_json.h"
+#include "output/json/workload_json.h"
+#include "output/text/reason_meaning.h"
+
+namespace tessera::api {
+namespace {
+
+using core::ServedGang;
+using encode::AssignmentVersion;
+
+Json admission_of(const core::Admission& admission, AssignmentVersion version) {
+  Json list = Json::array();
+  for (const core::PodSetAssignment& pod_set : admission.pod_sets) {
+    Json& out = list.emplace_back();
+    out["name"] = pod_set.name;
+    out["count"] = pod_set.count;
+    out["flavors"] = encode::flavors_json(pod_set.flavors);
+    out["resourceUsage"] = encode::amounts_json(pod_set.usage);
+    if (!pod_set.levels.empty())
+      out["topologyAssignment"] = encode::assignment_json(encode::assignment_of(pod_set), version);
+  }
+  return {{"clusterQueue", admission.cluster_queue}, {"podSetAssignments", std::move(list)}};
+}
+
+std::vector<Json> conditions_of(const ServedGang& gang) {
+  std::vector<Json> list;
+  const auto add = [&](const char* type, bool holds, const std::string& reason,
+                       const std::string& message, std::int64_t since) {
+    Json& out = list.emplace_back();
+    out["type"] = type;
+    out["status"] = holds ? "True" : "False";
+    out["reason"] = reason;
+    out["message"] = message;
+    out["lastTransitionTime"] = ingest::timestamp_text(since);
+  };
+  if (gang.finished()) {
+    add("Finished", true, "JobFinished", "The job has finished", gang.since);
+    return list;
+  }
+  if (gang.admission) {
+    add("QuotaReserved", true, "QuotaReserved",
+        "Quota reserved in ClusterQueue " + gang.admission->cluster_queue, gang.since);
+    const bool ready = gang.may_start();
+    add("Admitted", ready, ready ? "Admitted" : "UnsatisfiedAdmissionChecks",
+        ready ? "The workload is admitted" : "The workload has not all checks ready", gang.since);
+    if (gang.started) add("PodsReady", true, "Started", "All pods were ready", gang.since);
+  } else if (gang.runs) {
+    add("QuotaReserved", false, "Gated", "its job runs already", gang.since);
+  } else {
+    add("QuotaReserved", false, waiting_reason(gang),
+        gang.message.empty() ? std::string(encode::reason_meaning(gang.reason)) : gang.message,
+        gang.since);
+  }
+  if (gang.eviction) {
+    const bool moved =
+        gang.eviction == core::EvictionReason::kPodsReadyTimeout && gang.queued_at != INT64_MIN;
+    add("Evicted", true, eviction_name(*gang.eviction),
+        gang.evicting ? "It keeps its nodes until its pods are gone"
+                      : "It has given its nodes back",
+        moved ? gang.queued_at : gang.since);
+  }
+  return list;
+}
+
+/// Only what the Workload's text says: a host stands without the levels above it.
+void append_holdings(const core::Admission& admission, std::string& text) {
+  text += admission.cluster_queue;
+  for (const core::PodSetAssignment& each : admission.pod_sets) {
+    text += " " + each.name + " " + std::to_string(each.count) + " " +
+            std::to_string(core::amounts_hash(each.usage));
+    for (const auto& [resource, flavor] : each.flavors) text.append(" ").append(flavor.view());
+    const bool hosts = !each.levels.empty() && each.levels.back() == topology::hostname_label();
+    for (const auto domain : each.domains) {
+      for (const topology::Symbol value : hosts ? domain.values.last(1) : domain.values)
+        text.append(" ").append(value.view());
+      text.append(" ").append(std::to_string(domain.pods));
+    }
+  }
+}
+
+bool is_of_admission(const Json& condition) {
+  return at(condition, "type") == "QuotaReserved" || at(condition, "type") == "Admitted";
+}
+
+void drop_conditions(Json& status, const std::function<bool(const Json&)>& such) {
+  if (!at(status, "conditions").is_array()) return;
+  std::erase_if(status["conditions"].get_ref<Json::array_t&>(), such);
+  if (status["conditions"].empty()) status.erase("conditions");
+}
+
+void add_server_status(const ServedGang& gang, AssignmentVersion version, Json& workload) {
+  Json& status = workload["status"];
+  if (!status.is_object()) status = Json::object();
+  if (!gang.finished() && !(gang.theirs && status.contains("admission"))) {
+    status.erase("admission");
+    if (gang.admission) status["admission"] = admission_of(*gang.admission, version);
+    drop_conditions(status, [&](const Json& each) {
+      return is_of_admission(each) || (gang.admissions > 0 && at(each, "type") == "Evicted");
+    });
+  }
+  for (Json& each : conditions_of(gang)) {
+    if (!condition_of(workload, text_at(each, "type")).is_null()) continue;
+    if (!status["conditions"].is_array()) status["conditions"] = Json::array();
+    status["conditions"].push_back(std::move(each));
+  }
+  if (gang.requeues == 0) return;
+  status["requeueState"] = {{"count", gang.requeues}};
+  if (gang.requeue_at != INT64_MIN)
+    status["requeueState"]["requeueAt"] = ingest::timestamp_text(gang.requeue_at);
+}
+
+}  // namespace
+
+std::string waiting_reason(const ServedGang& gang) {
+  return std::string(gang.reason == core::Reason::kNone ? "Pending"
+                                                        : core::reason_name(gang.reason));
+}
+
+std::string eviction_name(core::EvictionReason reason) {
+  constexpr std::array kNames = {"AdmissionCheck", "Deactivated",         "PodsReadyTimeout",
+                                 "NodeFailures",   "ClusterQueueStopped", "LocalQueueStopped"};
+  return kNames.at(static_cast<std::size_t>(reason));
+}
+
+std::size_t Item::size() const {
+  constexpr std::size_t kNames = 300, kPodSet = 600, kDomain = 30;
+  std::size_t bytes = kNames + (object ? object->size() : 0);
+  if (!gang) return bytes;
+  bytes +=
+      kPodSet * gang->workload->gang.pod_sets.size() + (gang->edits ? gang->edits->text.size() : 0);
+  if (!gang->admission) return bytes;
+  for (const core::PodSetAssignment& each : gang->admission->pod_sets)
+    bytes += kDomain * each.domains.size();
+  return bytes;
+}
+
+std::uint64_t Item::hash() const {
+  std::string text = kind().key(namespace_name(), name()) + " " + uid() + " ";
+  if (!gang) return core::text_hash(text + std::to_string(object->body_hash()));
+  const core::Workload& workload = *gang->workload;
+  if (gang->finished()) return core::text_hash(text + "finished");
+  text += workload.queue + (workload.active ? " active" : "");
+  for (const solver::PodSet& each : workload.gang.pod_sets)
+    text +=
+        " " + std::to_string(each.count) + " " + std::to_string(core::amounts_hash(each.request));
+  if (gang->admission) append_holdings(*gang->admission, text);
+  return core::text_hash(text);
+}
+
+Json Item::metadata() const {
+  if (!object) return json_of(text())["metadata"];
+  return json_of(R"({"name":"")" + object->body().metadata + "}");
+}
+
+std::string Item::text(std::string_view api_version, std::uint64_t shown_version) const {
+  if (shown_version == 0) shown_version = version();
+  if (!gang) return object->text(shown_version);
+  if (object) api_version = object->api_version;
+  const AssignmentVersion form =
+      api_version.ends_with("v1beta1") ? AssignmentVersion::kV1Beta1 : AssignmentVersion::kV1Beta2;
+  nlohmann::ordered_json none;
+  Json out =
+      object ? json_of(object->text()) : Json(encode::request_json(*gang->workload, form, none));
+  Json& metadata = out["metadata"];
+  metadata["resourceVersion"] = std::to_string(shown_version);
+  if (!object) metadata["generation"] = gang->generation;
+  if (gang->edits) {
+    Json edits = json_of(gang->edits->text);
+    for (const char* key : {"labels", "annotations"}) {
+      if (edits["metadata"][key].is_object()) metadata[key].update(edits["metadata"][key]);
+    }
+    if (at(edits, "spec.active").is_boolean()) out["spec"]["active"] = edits["spec"]["active"];
+    out["status"] = edits["status"];
+  }
+  add_server_status(*gang, form, out);
+  return text_of(out);
+}
+
+void drop_server_status(const live::GangPtr& gang, Json& workload) {
+  if (!at(workload, "status").is_object()) return;
+  Json& status = workload["status"];
+  const std::vector<Json> ours = gang ? conditions_of(*gang) : std::vector<Json>();
+  status.erase("admission");
+  drop_conditions(status, [&](const Json& each) {
+    return is_of_admission(each) || std::find(ours.begin(), ours.end(), each) != ours.end();
+  });
+  if (gang && gang->requeues > 0) status.erase("requeueState");
+  if (status.empty()) workload.erase("status");
+}
+
+}  // namespace tessera::api

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/api/item_table.h"
+
+#include <nlohmann/json.hpp>
+#include <vector>
+
+#include "output/text/names.h"
+#include "topology/text/hostlist.h"
+
+namespace tessera::api {
+namespace {
+
+struct Column {
+  const char* name;
+  std::string (*cell)(const Item&, const Json&);
+  bool wide = false;
+};
+
+std::string pods_cell(const core::ServedGang& gang) {
+  std::int64_t held = 0;
+  for (std::size_t i = 0; gang.admission && i < gang.admission->pod_sets.size(); ++i)
+    held += gang.admission->pod_sets[i].count;
+  return std::to_string(held) + "/" + std::to_string(gang.workload->total_pods());
+}
+
+std::string reason_cell(const core::ServedGang& gang) {
+  if (gang.evicting) return eviction_name(gang.eviction.value_or(core::EvictionReason::kRequested));
+  if (gang.admission && !gang.may_start()) return "AdmissionCheck";
+  return gang.waits() ? waiting_reason(gang) : "";
+}
+
+template <std::string (*cell)(const core::ServedGang&)>
+std::string of_gang(const Item& item, const Json&) {
+  return item.gang ? cell(*item.gang) : "";
+}
+std::string queue_cell(const core::ServedGang& gang) { return gang.workload->queue; }
+std::string gpus_cell(const core::ServedGang& gang) {
+  return std::to_string(gang.workload->total_gpus());
+}
+std::string priority_cell(const core::ServedGang& gang) {
+  return std::to_string(gang.workload->priority);
+}
+
+std::string entry_of(const Json& object, const char* path, const char* key) {
+  const Json& map = at(object, path);
+  const auto found = map.find(key);
+  return found == map.end() ? "" : found->is_string() ? found->get<std::string>() : text_of(*found);
+}
+
+std::string node_status(const Item&, const Json& node) {
+  const bool ready = text_at(condition_of(node, "Ready"), "status") == "True";
+  return std::string(ready ? "Ready" : "NotReady") +
+         (at(node, "spec.unschedulable") == true ? ",SchedulingDisabled" : "");
+}
+
+/// Between Name and Age.
+std::vector<Column> columns_of(const live::ApiKind& kind) {
+  using Of = const Item&;
+  using In = const Json&;
+  const Column stop{"Stop Policy", [](Of, In o) { return text_at(o, "spec.stopPolicy"); }};
+  if (kind.is_workload())
+    return {{"Queue", of_gang<queue_cell>},      {"Pods", of_gang<pods_cell>},
+            {"GPUs", of_gang<gpus_cell>},        {"Result", of_gang<state_of>},
+            {"Reason", of_gang<reason_cell>},    {"Priority", of_gang<priority_cell>, true},
+            {"Domain", of_gang<places_of>, true}};
+  if (kind.part == live::ApiKind::Part::kNode)
+    return {{"Status", node_status},
+            {"GPUs", [](Of, In o) { return entry_of(o, "status.allocatable", "nvidia.com/gpu"); }},
+            {"CPU", [](Of, In o) { return text_at(o, "status.allocatable.cpu"); }, true},
+            {"Memory", [](Of, In o) { return text_at(o, "status.allocatable.memory"); }, true}};
+  if (kind.is_pod())
+    return {{"Status", [](Of, In o) { return text_at(o, "status.phase"); }},
+            {"Node", [](Of, In o) { return text_at(o, "spec.nodeName"); }}};
+  if (kind.kind == "ClusterQueue")
+    return {{"Cohort",
+             [](Of, In o) { return text_at(o, "spec.cohortName") + text_at(o, "spec.cohort"); }},
+            stop};
+  if (kind.kind == "LocalQueue")
+    return {{"ClusterQueue", [](Of, In o) { return text_at(o, "spec.clusterQueue"); }}, stop};
+  if (kind.kind == "ResourceFlavor")
+    return {{"Topology", [](Of, In o) { return text_at(o, "spec.topologyName"); }}};
+  if (kind.kind.ends_with("PriorityClass"))
+    return {{"Value", [](Of, In o) { return text_at(o, "value"); }}};
+  return {};
+}
+
+}  // namespace
+
+std::string state_of(const core::ServedGang& gang) {
+  if (gang.finished()) return "Finished";
+  if (gang.evicting) return "Evicting";
+  if (gang.started || gang.runs) return "Running";
+  if (gang.admission) return "Placed";
+  return gang.reason == core::Reason::kInvalid ? "Invalid" : "Waits";
+}
+
+std::string places_of(const core::ServedGang& gang) {
+  constexpr std::size_t kLongest = 200;
+  std::vector<std::string> names;
+  for (std::size_t i = 0; gang.admission && i < gang.admission->pod_sets.size(); ++i) {
+    for (const auto domain : gang.admission->pod_sets[i].domains)
+      names.push_back(domain.values.back().str());
+  }
+  const std::string text = encode::fold_hosts(std::move(names));
+  return text.size() > kLongest ? text.substr(0, kLongest) + "..." : text;
+}
+
+std::string table_columns(const live::ApiKind& kind) {
+  Json list;
+  const auto add = [&](const char* name, const char* format, bool wide) {
+    Json& column = list.emplace_back();
+    column["name"] = column["description"] = name;
+    column["type"] = "string";
+    column["format"] = format;
+    column["priority"] = wide ? 1 : 0;
+  };
+  add("Name", "name", false);
+  for (const Column& each : columns_of(kind)) add(each.name, "", each.wide);
+  add("Age", "", false);
+  return text_of(list);
+}
+
+std::string table_row(const Item& item, std::uint64_t version, std::int64_t now, bool whole,
+                      core::Reason never) {
+  constexpr std::int64_t kSecond = 1'000'000'000;
+  const std::string text = item.text({}, version);
+  const Json object = json_of(text);
+  Json cells = Json::array({item.name()});
+  for (const Column& each : columns_of(item.kind())) {
+    std::string cell = each.cell(item, object);
+    if (never != core::Reason::kNone && each.cell == of_gang<state_of>) cell = "Never";
+    if (never != core::Reason::kNone && each.cell == of_gang<reason_cell>)
+      cell = core::reason_name(never);
+    cells.push_back(cell.empty() ? "-" : cell);
+  }
+  cells.push_back(item.created() == INT64_MIN
+                      ? "-"
+                      : encode::age_text(now / kSecond - item.created() / kSecond));
+  return R"({"cells":)" + text_of(cells) + R"(,"object":)" +
+         (whole ? text
+                : R"({"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadata","metadata":)" +
+                      text_of(at(object, "metadata")) + "}") +
+         "}";
+}
+
+}  // namespace tessera::api

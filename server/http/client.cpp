@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/http/client.h"
+
+#include <curl/curl.h>
+
+#include <array>
+#include <memory>
+
+namespace tessera::http {
+namespace {
+
+constexpr std::string_view kUnixScheme = "unix:";
+
+struct Receiver {
+  CURL* curl;
+  const Client::Pieces& pieces;
+  Response response = {};
+  bool stopped = false;
+  std::exception_ptr thrown = {};  // no exception may pass through libcurl
+};
+
+int code_of(CURL* curl) {
+  long code = 0;
+  curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &code);
+  return static_cast<int>(code);
+}
+
+std::size_t receive_piece(char* data, std::size_t, std::size_t size, void* to) {
+  Receiver& receiver = *static_cast<Receiver*>(to);
+  try {
+    if (receiver.pieces && code_of(receiver.curl) < 300) {
+      receiver.stopped = !receiver.pieces({data, size});
+    } else {
+      receiver.response.body.append(data, size);
+    }
+  } catch (...) {
+    receiver.thrown = std::current_exception();
+  }
+  return receiver.stopped || receiver.thrown ? 0 : size;
+}
+
+std::string escaped(std::string_view text, std::string_view kept = {}) {
+  constexpr std::string_view kDigits = "0123456789ABCDEF";
+  std::string out;
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (std::isalnum(byte) != 0 || c == '-' || c == '.' || kept.find(c) != std::string_view::npos) {
+      out += c;
+    } else {
+      out += {'%', kDigits[byte >> 4U], kDigits[byte & 15U]};
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
+void prepare_handle(void* curl, const std::string& url) {
+  curl_easy_setopt(curl, CURLOPT_URL, url.c_str());
+  curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
+  curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
+  curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, 10L);
+  curl_easy_setopt(curl, CURLOPT_TCP_KEEPALIVE, 1L);
+  curl_easy_setopt(curl, CURLOPT_USERAGENT, "tessera/" TESSERA_VERSION);
+  for (const char* host : {"://127.", "://localhost", "://[::1]"}) {
+    if (url.find(host) == url.find("://")) curl_easy_setopt(curl, CURLOPT_PROXY, "");
+  }
+}
+
+Client::Client(Target target) : target_(std::move(target)), curl_(curl_easy_init()) {
+  if (curl_ == nullptr) throw std::bad_alloc();
+}
+
+Client::~Client() { curl_easy_cleanup(curl_); }
+
+std::string Client::url_of(const Request& request) const {
+  std::string url = target_.server.starts_with(kUnixScheme) ? "localhost" : target_.server;
+  if (url.find("://") == std::string::npos)
+    url = (target_.authority_file.empty() ? "http://" : "https://") + url;
+  if (url.ends_with('/')) url.pop_back();
+  url += request.encoded ? request.path : escaped(request.path, "/");
+  char between = '?';
+  for (const auto& [key, value] : request.query) {
+    if (!value.empty()) url += std::exchange(between, '&') + key + "=" + escaped(value);
+  }
+  return url;
+}
+
+Result<Response> Client::call(const Request& request, const Pieces& pieces) {
+  curl_easy_reset(curl_);
+  prepare_handle(curl_, url_of(request));
+  const auto set_text = [&](CURLoption option, const std::string& text) {
+    if (!text.empty()) curl_easy_setopt(curl_, option, text.c_str());
+  };
+  if (target_.server.starts_with(kUnixScheme))
+    set_text(CURLOPT_UNIX_SOCKET_PATH, target_.server.substr(kUnixScheme.size()));
+  set_text(CURLOPT_CAINFO, target_.authority_file);
+  set_text(CURLOPT_SSLCERT, target_.certificate_file);
+  set_text(CURLOPT_SSLKEY, target_.key_file);
+  set_text(CURLOPT_CUSTOMREQUEST, request.method);
+  if (request.method != "GET") {
+    curl_easy_setopt(curl_, CURLOPT_POSTFIELDSIZE_LARGE,
+                     static_cast<curl_off_t>(request.body.size()));
+    curl_easy_setopt(curl_, CURLOPT_POSTFIELDS, request.body.data());
+  }
+  curl_slist* list = nullptr;
+  for (const std::string& line :
+       {"Content-Type: " +
+            (request.content_type.empty() ? "application/json" : request.content_type),
+        "Accept:" + request.accept,
+        "Authorization:" + (target_.token.empty() ? "" : " Bearer " + target_.token)})
+    list = curl_slist_append(list, line.c_str());
+  const std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers(list,
+                                                                            curl_slist_free_all);
+  std::array<char, CURL_ERROR_SIZE> fault{};
+  Receiver receiver{curl_, pieces};
+  curl_easy_setopt(curl_, CURLOPT_HTTPHEADER, list);
+  curl_easy_setopt(curl_, CURLOPT_ERRORBUFFER, fault.data());
+  curl_easy_setopt(curl_, CURLOPT_WRITEFUNCTION, receive_piece);
+  curl_easy_setopt(curl_, CURLOPT_WRITEDATA, &receiver);
+  const CURLcode code = curl_easy_perform(curl_);
+  curl_easy_setopt(curl_, CURLOPT_ERRORBUFFER, nullptr);
+  if (receiver.thrown) std::rethrow_exception(receiver.thrown);
+  if (code != CURLE_OK && !receiver.stopped)
+    return fail(code == CURLE_COULDNT_CONNECT ? ErrorCode::kNotFound : ErrorCode::kInternal,
+                fault[0] != '\0' ? fault.data() : curl_easy_strerror(code));
+  receiver.response.code = code_of(curl_);
+  for (const char* name : {"Warning", "Retry-After"}) {
+    curl_header* header = nullptr;
+    for (std::size_t i = 0;
+         curl_easy_header(curl_, name, i, CURLH_HEADER, -1, &header) == CURLHE_OK; ++i)
+      receiver.response.headers.emplace_back(name, header->value);
+  }
+  return std::move(receiver.response);
+}
+
+}  // namespace tessera::http

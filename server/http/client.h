@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// Client: asks one server, over one connection that is kept. libcurl stays behind this header.
+//
+// One thread at a time.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "server/http/message.h"
+#include "topology/text/result.h"
+
+namespace tessera::http {
+
+struct Target {
+  std::string server;  // HOST:PORT, a URL, or unix:PATH
+  std::string token = {};
+  std::string authority_file = {}, certificate_file = {}, key_file = {};  // PEM
+};
+
+class Client {
+ public:
+  /// Takes the next piece of a body. False: no more is wanted.
+  using Pieces = std::function<bool(std::string_view)>;
+
+  explicit Client(Target target);
+  ~Client();
+  Client(const Client&) = delete;
+  Client& operator=(const Client&) = delete;
+
+  /// With `pieces`, the body of a success goes there.
+  /// Fails if no whole answer comes. Of the headers, the response has Warning and Retry-After.
+  Result<Response> call(const Request& request, const Pieces& pieces = {});
+  const Target& target() const { return target_; }
+
+ private:
+  std::string url_of(const Request& request) const;
+
+  Target target_;
+  void* curl_;
+};
+
+/// Sets what all handles of libcurl share here. Loopback never goes through a proxy.
+void prepare_handle(void* curl, const std::string& url);
+
+}  // namespace tessera::http

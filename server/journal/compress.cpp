@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/journal/compress.h"
+
+#include <zstd.h>
+
+#include <memory>
+
+namespace tessera::live {
+
+std::string compress(std::string_view plain) {
+  thread_local std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context(ZSTD_createCCtx(),
+                                                                            ZSTD_freeCCtx);
+  std::string room(ZSTD_compressBound(plain.size()), '\0');
+  const std::size_t size =
+      ZSTD_compressCCtx(context.get(), room.data(), room.size(), plain.data(), plain.size(), 1);
+  if (ZSTD_isError(size) != 0) throw std::bad_alloc();
+  return room.substr(0, size);
+}
+
+std::optional<std::string> decompress(std::string_view packed) {
+  thread_local std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(ZSTD_createDCtx(),
+                                                                            ZSTD_freeDCtx);
+  const std::size_t size = ZSTD_getFrameContentSize(packed.data(), packed.size());
+  if (size > INT32_MAX) return std::nullopt;  // error codes too
+  std::string plain(size, '\0');
+  if (ZSTD_decompressDCtx(context.get(), plain.data(), size, packed.data(), packed.size()) != size)
+    return std::nullopt;
+  return plain;
+}
+
+}  // namespace tessera::live

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+// Start here. Store: the journal and its snapshots, in one SQLite file (docs/journal.md).
+//
+// One owner and one connection, which also checkpoints: SQLite 3.40 can corrupt a log that another
+// connection checkpoints. SQLite drops damaged frames without a word, so rows carry a CRC chain,
+// and a second file names the last durable row. Does not know what a row means.
+//
+// Errors: kConflict, the folder is in use. kNotFound, there is no store to read. kNoRoom, the disk
+// or a permission stands in the way. kInternal, the store is damaged or has a newer format.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "server/journal/row.h"
+
+namespace tessera::actors {
+
+struct StoreOptions {
+  bool only_reads = false;  // no row changes, and no store is created
+  bool syncs = true;        // false: for the test that shows what a power cut then loses
+};
+
+/// What read() found.
+struct Stored {
+  std::uint64_t snapshot = 0;  // number of the row that the snapshot stands for; 0: none was used
+  std::uint64_t last = 0;      // number of the last row
+  std::int64_t cut = 0;        // rows of a torn tail: the next append removes them
+  std::int64_t damaged_snapshots = 0;  // that were passed over
+};
+
+/// Some rows of a snapshot, compressed. Any thread may make one.
+struct SnapshotPart {
+  /// They are not empty, and all have one number.
+  explicit SnapshotPart(const Rows& rows);
+
+  std::uint64_t seq;
+  std::int64_t time;
+  bool last;  // it ends with the boundary
+  std::string packed;
+};
+
+class Store {
+ public:
+  /// Takes the lock, and creates the folder if need be. A store that may not be written opens too:
+  /// then append() fails until it may.
+  static Result<std::unique_ptr<Store>> open(const std::string& folder,
+                                             const StoreOptions& options = {});
+  ~Store();
+
+  enum class From : std::uint8_t { kLastSnapshot, kOldestRow };
+  /// Hands over a snapshot, if one is needed, and all whole turns after it. Before any write.
+  Result<Stored> read(From from, const RowSink& take);
+  /// At most `most` durable rows, from number `from` or the oldest that is kept. Fewer, if they
+  /// are long.
+  Result<Rows> rows(std::uint64_t from, std::size_t most);
+
+  /// Whole turns, in one transaction. They are durable on return. After an error, append them
+  /// again.
+  Result<void> append(const Rows& rows);
+  /// The next part of a snapshot of a durable row. The snapshot counts once its last part is there.
+  /// Turns may be appended in between.
+  Result<void> add_to_snapshot(const SnapshotPart& part);
+  /// Checkpoints, if the log has grown enough or if `now`. For the time after clients have their
+  /// answers.
+  void checkpoint(bool now = false);
+  /// Removes a few rows that are older than `retain` nanoseconds and that a snapshot stands for,
+  /// or a part of a snapshot that is not needed. True: there is more to remove.
+  Result<bool> compact(std::int64_t now, std::int64_t retain);
+
+ private:
+  class State;
+  Store();
+  std::unique_ptr<State> state_;
+};
+
+}  // namespace tessera::actors

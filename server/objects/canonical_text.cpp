@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/objects/canonical_text.h"
+
+#include <rapidjson/reader.h>
+
+#include "ingest/reader/limits.h"
+
+namespace tessera::live {
+namespace {
+
+// NOLINTBEGIN(readability-identifier-naming): RapidJSON calls these names.
+class Builder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, Builder> {
+ public:
+  explicit Builder(reader::Document& out) : out_(out) {}
+
+  bool Null() { return add(reader::Type::kNull, ""); }
+  bool Bool(bool value) { return add(reader::Type::kBool, value ? "true" : "false"); }
+  bool RawNumber(const char* text, unsigned size, bool) {
+    return add(reader::Type::kNumber, {text, size});
+  }
+  bool String(const char* text, unsigned size, bool) {
+    return add(reader::Type::kString, {text, size});
+  }
+  bool Key(const char* text, unsigned size, bool) {
+    out_.key({text, size}, next());
+    return true;
+  }
+  bool StartObject() { return begin(reader::Type::kMap); }
+  bool StartArray() { return begin(reader::Type::kSequence); }
+  bool EndObject(unsigned) { return end(); }
+  bool EndArray(unsigned) { return end(); }
+
+ private:
+  /// Places only keep the parts in order.
+  reader::Position next() { return {1, ++parts_}; }
+  bool add(reader::Type type, std::string_view text) {
+    out_.scalar(type, text, next());
+    return true;
+  }
+  bool begin(reader::Type type) {
+    out_.begin(type, next());
+    return ++depth_ < reader::Limits().max_depth;
+  }
+  bool end() {
+    out_.end();
+    --depth_;
+    return true;
+  }
+
+  reader::Document& out_;
+  std::uint32_t depth_ = 0, parts_ = 0;
+};
+// NOLINTEND(readability-identifier-naming)
+
+}  // namespace
+
+bool read_canonical(std::string text, reader::Document& out) {
+  constexpr unsigned kFlags = rapidjson::kParseInsituFlag | rapidjson::kParseNumbersAsStringsFlag;
+  out.clear();
+  Builder builder(out);
+  rapidjson::InsituStringStream stream(text.data());
+  return !rapidjson::Reader().Parse<kFlags>(stream, builder).IsError();
+}
+
+}  // namespace tessera::live

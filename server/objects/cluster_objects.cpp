@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/objects/cluster_objects.h"
+
+#include <algorithm>
+#include <array>
+#include <memory>
+#include <tuple>
+#include <unordered_set>
+#include <utility>
+
+#include "ingest/link/batch.h"
+#include "ingest/link/caps.h"
+#include "model/codec/record_text.h"
+#include "topology/derive.h"
+
+namespace tessera::live {
+namespace {
+
+using topology::NodeRecord;
+
+bool same_node(const NodeRecord& a, const NodeRecord& b) {
+  const auto parts = [](const NodeRecord& n) {
+    return std::tie(n.name, n.labels, n.taints, n.ready, n.unschedulable, n.allocatable,
+                    n.capacity);
+  };
+  return parts(a) == parts(b);
+}
+
+Nodes differences(const Nodes& before, const Nodes& after) {
+  Nodes changed;
+  for (const auto& [name, node] : before) {
+    if (!after.contains(name)) changed[name] = nullptr;
+  }
+  for (const auto& [name, node] : after) {
+    const auto was = before.find(name);
+    if (was == before.end() || !same_node(*was->second, *node)) changed[name] = node;
+  }
+  return changed;
+}
+
+/// Texts of the topologies, of all that the books are made of, and of everything.
+std::array<std::string, 3> texts_of(const std::shared_ptr<const core::Inventory>& all) {
+  const auto text = [](std::shared_ptr<const core::Inventory> of) {
+    return core::text_of_value(core::Input(core::Redefine{std::move(of)}));
+  };
+  const auto part = std::make_shared<core::Inventory>();
+  part->topologies = all->topologies;
+  std::string topologies = text(part);
+  part->flavors = all->flavors;
+  part->cluster_queues = all->cluster_queues;
+  part->cohorts = all->cohorts;
+  part->kai_queues = all->kai_queues;
+  return {std::move(topologies), text(part), text(all)};
+}
+
+}  // namespace
+
+std::vector<NodeRecord> records_of(const Nodes& nodes) {
+  std::vector<NodeRecord> records;
+  records.reserve(nodes.size());
+  for (const auto& [name, node] : nodes) records.push_back(*node);
+  return records;
+}
+
+ClusterObjects::ClusterObjects() {
+  configure(std::make_shared<config::Settings>(config::built_in_settings()));
+  reader_ = std::make_unique<FamilyReader>(read_, settings_, 0);
+}
+
+void ClusterObjects::configure(std::shared_ptr<const config::Settings> settings) {
+  settings_ = std::move(settings);
+  redefines_ = stale_.all = true;
+}
+
+void ClusterObjects::set_node(topology::Symbol name, NodePtr record) {
+  if (record) has_room_for(*record);
+  changed_nodes_.insert_or_assign(changed_nodes_.end(), name, std::move(record));
+}
+
+bool ClusterObjects::has_room_for(const NodeRecord& record) {
+  return std::all_of(record.allocatable.begin(), record.allocatable.end(),
+                     [this](const auto& each) { return read_.node_resources.add(each.resource); });
+}
+
+void ClusterObjects::set_definition(const Object& object, bool deleted) {
+  const ingest::KindReader& kind = object.kind->reader;
+  std::vector<std::string>& keys = keys_[kind.shelf.remove];
+  if (const auto at = std::find(keys.begin(), keys.end(), object.key()); at != keys.end()) {
+    std::vector<bool> gone(keys.size());
+    gone[static_cast<std::size_t>(at - keys.begin())] = true;
+    kind.shelf.remove(read_, gone);
+    keys.erase(at);
+  }
+  if (!deleted) read_object(read_, object);
+  if (kind.shelf.size(read_) > keys.size()) keys.push_back(object.key());
+  read_.errors.clear();
+  read_.warnings.clear();
+  read_.name_faults.clear();
+  for (const auto& document : read_.interfaces)
+    add_api_kind(document->group, document->kind, document->version);
+  redefines_ = true;
+  if (kind.kind == "LimitRange") {
+    stale_.namespaces.insert(object.namespace_name);
+  } else if (kind.role != ingest::KindRole::kOther) {
+    stale_.trees = true;
+  } else if (kind.kind != "Namespace" && kind.kind != "Cohort" && kind.kind != "AdmissionCheck") {
+    stale_.all = true;
+  }
+}
+
+void ClusterObjects::move_nodes(ClusterChanges& changes) {
+  changes.nodes = std::exchange(changed_nodes_, {});
+  for (auto each = changes.nodes.begin(); each != changes.nodes.end();) {
+    const auto& [name, record] = *each;
+    const auto at = nodes_.try_emplace(nodes_.end(), name);
+    const NodePtr old = std::exchange(at->second, record);
+    if (!record) nodes_.erase(at);
+    if (old && record ? same_node(*old, *record) : old == record) {
+      each = changes.nodes.erase(each);
+      continue;
+    }
+    if (!record)
+      changes.lost_hosts.insert(old->labels.find(topology::hostname_label()).value_or(name));
+    if (!old || !record || old->labels != record->labels || old->usable() != record->usable()) {
+      const bool first = record && samples_.count(*record, 1);
+      const bool last = old && samples_.count(*old, -1);
+      redefines_ = redefines_ || first || last || needs_all_nodes_;
+    }
+    ++each;
+  }
+  if (!changes.nodes.empty() && (labelled_ || caps_flavors())) redefines_ = true;
+}
+
+bool ClusterObjects::caps_flavors() const {
+  return read_.inventory.flavors.size() * nodes_.size() > ingest::Caps().flavor_nodes;
+}
+
+void ClusterObjects::redefine(bool labels_nodes, ClusterChanges& changes) {
+  ingest::ReadContext context = read_;
+  core::Inventory& inventory = context.inventory;
+  const bool has_queues = !inventory.cluster_queues.empty() || !inventory.local_queues.empty() ||
+                          !inventory.kai_queues.empty();
+  const bool has_topology = inventory.topologies.size() + context.kai_topologies.size() > 0;
+  const bool derives = !has_topology && settings_->topologies.empty();
+  inventory.nodes = samples_.nodes();
+  needs_all_nodes_ =
+      labels_nodes || caps_flavors() || (derives && !derives_from_keys(inventory.nodes));
+  if (needs_all_nodes_) inventory.nodes = records_of(nodes_);
+  Batch(context, *settings_).settle_cluster({has_queues, !inventory.flavors.empty(), has_topology});
+  labelled_ = labels_nodes ? std::optional(Nodes()) : std::nullopt;
+  for (NodeRecord& node : std::exchange(inventory.nodes, {})) {
+    const topology::Symbol name = node.name;
+    if (labelled_) (*labelled_)[name] = std::make_shared<NodeRecord>(std::move(node));
+  }
+  faults_ = context.errors;
+  const auto before = texts_of(definitions_);
+  definitions_ = std::make_shared<core::Inventory>(inventory);
+  const auto after = texts_of(definitions_);
+  stale_.all = stale_.all || before[0] != after[0];
+  if (before[2] != after[2]) changes.definitions = {definitions_, before[1] == after[1]};
+  reader_ = std::make_unique<FamilyReader>(std::move(context), settings_, reader_->edition() + 1);
+  redefines_ = false;
+}
+
+ClusterChanges ClusterObjects::derive() {
+  ClusterChanges changes;
+  if (settled()) return changes;
+  const bool labels_nodes =
+      std::any_of(read_.references.begin(), read_.references.end(),
+                  [](const ingest::JobObject& each) { return each.kind->prepare != nullptr; });
+  if (labels_nodes && !labelled_) labelled_ = nodes_;
+  move_nodes(changes);
+  if (redefines_) {
+    const std::optional<Nodes> told = std::move(labelled_);
+    redefine(labels_nodes, changes);
+    if (told) changes.nodes = differences(*told, nodes());
+  }
+  changes.stale = std::exchange(stale_, {});
+  return changes;
+}
+
+}  // namespace tessera::live

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+// ClusterObjects: the records of nodes and definitions, and what the engine was last told of them.
+//
+// One owner: LiveObjects. A change replaces one record. derive() settles the definitions as the
+// loader does, and only if something that they depend on has changed. A node whose record stays
+// the same (a heartbeat) gives no input.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <unordered_set>
+#include <utility>
+#include <vector>
+
+#include "model/input.h"
+#include "server/objects/family_reader.h"
+#include "server/objects/node_samples.h"
+
+namespace tessera::live {
+
+using NodePtr = std::shared_ptr<const topology::NodeRecord>;
+using Nodes = std::map<topology::Symbol, NodePtr, topology::ByText>;
+/// Copies, by name.
+std::vector<topology::NodeRecord> records_of(const Nodes& nodes);
+
+/// Which waiting gangs must be read anew.
+struct Stale {
+  bool all = false;
+  bool trees = false;  // their queue chooses their topology
+  std::set<std::string> namespaces;
+
+  bool any() const { return all || trees || !namespaces.empty(); }
+};
+
+/// What differs from the last derive().
+struct ClusterChanges {
+  Nodes nodes;                                      // null: it is gone
+  std::unordered_set<topology::Symbol> lost_hosts;  // hostnames of those that are gone
+  std::optional<core::Redefine> definitions;
+  Stale stale;
+};
+
+class ClusterObjects {
+ public:
+  ClusterObjects();
+  void configure(std::shared_ptr<const config::Settings> settings);
+
+  /// Null: the node is gone.
+  void set_node(topology::Symbol name, NodePtr record);
+  /// False if the node would bring one kind of resource too many.
+  bool has_room_for(const topology::NodeRecord& record);
+  void set_definition(const Object& object, bool deleted);
+  ClusterChanges derive();
+  bool settled() const { return changed_nodes_.empty() && !redefines_; }
+
+  // As of the last derive().
+  FamilyReader& reader() { return *reader_; }
+  const Nodes& nodes() const { return labelled_ ? *labelled_ : nodes_; }
+  const std::shared_ptr<const core::Inventory>& definitions() const { return definitions_; }
+  /// What is wrong with the definitions together, such as a circle of queues.
+  const std::vector<Error>& faults() const { return faults_; }
+
+ private:
+  void move_nodes(ClusterChanges& changes);
+  bool caps_flavors() const;
+  void redefine(bool labels_nodes, ClusterChanges& changes);
+
+  std::shared_ptr<const config::Settings> settings_;
+  Nodes nodes_, changed_nodes_;
+  std::optional<Nodes> labelled_;  // by HyperNodes, if there are any
+  NodeSamples samples_;            // of nodes_
+  ingest::ReadContext read_;       // definitions as they were read
+  std::map<decltype(ingest::Shelf::remove), std::vector<std::string>>
+      keys_;  // of each list's records
+  bool redefines_ = false;
+  bool needs_all_nodes_ = false;  // the definitions were not settled on the samples
+  Stale stale_;
+  std::unique_ptr<FamilyReader> reader_;
+  std::shared_ptr<const core::Inventory> definitions_ = std::make_shared<core::Inventory>();
+  std::vector<Error> faults_;
+};
+
+}  // namespace tessera::live

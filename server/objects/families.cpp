@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/objects/families.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/capacity/state_hash.h"
+#include "ingest/groups/pod_groups.h"
+#include "ingest/kinds/registry.h"
+#include "ingest/objects/job_parts.h"
+#include "topology/text/wording.h"
+
+namespace tessera::live {
+
+Ties ties_of(const ingest::ObjectHeader& header) {
+  Ties ties;
+  const std::uint64_t within = core::text_hash(header.namespace_name) * 31;
+  const auto add = [&](std::string_view name, bool offers) {
+    if (!name.empty())
+      ties.push_back(((within + core::text_hash(name)) >> 12U << 1U) | (offers ? 1U : 0U));
+  };
+  add(header.name, true);
+  add(header.uid, true);
+  // These two stand for their owners, also for an owner that is not there.
+  const bool stands_in = header.kind == "Workload" || header.kind == "PodGroup";
+  for (const ingest::ObjectHeader::Owner& owner : header.owners) {
+    add(owner.name, stands_in);
+    add(owner.uid, stands_in);
+  }
+  constexpr std::size_t kUidSize = 36;  // KAI names a group pg-NAME-UID
+  if (stands_in && header.name.starts_with("pg-") && header.name.size() > kUidSize)
+    add(std::string_view(header.name).substr(header.name.size() - kUidSize), false);
+  for (const ingest::WorkloadKind& kind : ingest::workload_kinds()) {
+    if (kind.named_by != nullptr) add(kind.named_by(header), false);
+    if (kind.bundle == nullptr) continue;
+    add(kind.bundle(header, config::Dialect::kKueue), true);
+    add(kind.bundle(header, config::Dialect::kKai), true);
+  }
+  add(header.label(ingest::kPrebuiltLabel), false);
+  add(header.annotation(ingest::kWorkloadAnnotation), false);
+  add(ingest::named_pod_group(header), false);
+  // A pod may name the Workload that the server makes of this object.
+  if (header.kind != "Pod" && !stands_in) add(lower_case(header.kind) + "-" + header.name, true);
+  return ties;
+}
+
+Ties Families::Member::ties() const {
+  Ties ties;
+  ties.reserve(links_.size());
+  for (const Link& link : links_) ties.push_back(link.tie);
+  return ties;
+}
+
+void Families::set_ties(Member& member, Ties ties) {
+  std::sort(ties.begin(), ties.end());
+  ties.erase(std::unique(ties.begin(), ties.end()), ties.end());
+  if (std::equal(ties.begin(), ties.end(), member.links_.begin(), member.links_.end(),
+                 [](std::uint64_t tie, const Link& link) { return tie == link.tie; }))
+    return;
+  for (const Link& link : member.links_) {
+    *link.from = link.next;
+    if (link.next != nullptr) link.next->from = link.from;
+    if (std::count(link.name->begin(), link.name->end(), nullptr) == std::ssize(*link.name))
+      names_.erase(link.tie >> 1U);
+  }
+  member.links_ = std::vector<Link>(ties.size());
+  for (std::size_t i = 0; i < ties.size(); ++i) {
+    std::unique_ptr<Name>& kept = names_[ties[i] >> 1U];
+    if (!kept) kept = std::make_unique<Name>();
+    Name& name = *kept;
+    Link*& first = name[(member.is_pod ? 2 : 0) + (ties[i] & 1U)];
+    Link& link = member.links_[i] = {ties[i], &member, &name, &first, first};
+    if (first != nullptr) first->from = &link.next;
+    first = &link;
+  }
+}
+
+std::vector<Families::Member*> Families::family(Member& start, bool pods) {
+  const std::uint64_t walk = start.walk_ = ++walks_;
+  std::vector<Member*> found{&start};
+  const auto visit = [&](Link* first) {
+    if (first == nullptr || std::exchange(first->walk, walk) == walk) return;
+    for (const Link* each = first; each != nullptr; each = each->next) {
+      if (std::exchange(each->member->walk_, walk) != walk) found.push_back(each->member);
+    }
+  };
+  for (std::size_t next = 0; next < found.size();) {
+    for (const Link& link : found[next++]->links_) {
+      for (std::size_t wanting = 0; wanting < (pods ? 4U : 2U); wanting += 2) {
+        visit((*link.name)[wanting + 1]);
+        if ((link.tie & 1U) != 0) visit((*link.name)[wanting]);
+      }
+    }
+  }
+  return found;
+}
+
+}  // namespace tessera::live

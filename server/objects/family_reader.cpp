@@ -1,0 +1,217 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/objects/family_reader.h"
+
+#include <algorithm>
+#include <memory>
+#include <span>
+#include <utility>
+
+#include "actors/capacity/state_hash.h"
+#include "ingest/annotations/annotation_keys.h"
+#include "ingest/fields/conditions.h"
+#include "ingest/fields/field_tables.h"
+#include "ingest/groups/pod_groups.h"
+#include "ingest/objects/job_parts.h"
+#include "model/codec/record_text.h"
+#include "server/objects/canonical_text.h"
+
+namespace tessera::live {
+namespace {
+
+void take_findings(ingest::ReadContext& context, Probe& out) {
+  out.unreadable = std::exchange(context.errors, {});
+  out.unknown = std::exchange(context.warnings, {});
+  for (Error& fault : std::exchange(context.name_faults, {})) {
+    const bool of_name =
+        fault.where.field == "metadata.name" || fault.where.field == "metadata.namespace";
+    (of_name ? out.unreadable : out.invalid).push_back(std::move(fault));
+  }
+}
+
+std::pair<ingest::ObjectHeader, core::Workload> as_object(const core::ServedGang& gang) {
+  core::Workload workload = *gang.workload;
+  workload.templates.clear();
+  workload.status.quota_reserved = true;
+  const core::Origin& origin = workload.origin;
+  ingest::ObjectHeader header;
+  header.kind = "Workload";
+  header.namespace_name = workload.namespace_name;
+  header.name = workload.name;
+  header.owners = {{origin.api_version, origin.kind, origin.name, origin.uid}};
+  if (!origin.replica.empty())
+    header.annotations.emplace(ingest::annotation::kComponentIndex, origin.replica);
+  return {std::move(header), std::move(workload)};
+}
+
+std::string topology_text(const core::Workload& workload) {
+  core::Workload bare;
+  bare.gang.groups = workload.gang.groups;
+  for (const solver::PodSet& each : workload.gang.pod_sets)
+    bare.gang.pod_sets.emplace_back().topology = each.topology;
+  return core::text_of_value(bare);
+}
+
+/// The count before reclaimable pods are taken off.
+std::int64_t asked_count(const core::Workload& workload, const solver::PodSet& pod_set) {
+  for (const core::ReclaimablePods& pods : workload.status.reclaimable) {
+    if (pods.pod_set == pod_set.name) return pods.asked;
+  }
+  return pod_set.count;
+}
+
+}  // namespace
+
+ObjectRead read_object(ingest::ReadContext& context, const Object& object, bool check) {
+  const ingest::KindReader& kind = object.kind->reader;
+  ObjectRead out;
+  ingest::ObjectHeader& header = out.header;
+  header.api_version = object.api_version;
+  header.group = kind.group;
+  header.version = ingest::split_api_version(object.api_version).version;
+  header.kind = kind.kind;
+  header.role = ingest::Role::kRequest;
+  header.where.file = object.key();
+  const auto read = [&](reader::Value root) {
+    if (!read_metadata(context, header, root, kind.namespaced, kind.parts)) return;
+    if (check) ingest::FieldCheck(context).check(ingest::field_tree_of(kind.table), header, root);
+    kind.read(context, header, root);
+    out.ready = object.kind->is_pod() && ingest::condition_is_true(root["status"], "Ready");
+  };
+  thread_local reader::Document document;  // keeps its memory
+  if (read_canonical(object.text(), document)) {
+    read(document.root());
+  } else if (const auto parsed = for_each_value(
+                 object.text(), [&](const reader::Object& each) { read(each.root); });
+             !parsed) {
+    context.errors.push_back(parsed.error());
+  }
+  return out;
+}
+
+Probe probe_alone(const Object& object, bool check) {
+  Probe out;
+  ingest::ReadContext alone;
+  read_object(alone, object, check);
+  take_findings(alone, out);
+  if (!alone.inventory.nodes.empty()) out.node = std::move(alone.inventory.nodes[0]);
+  return out;
+}
+
+std::string identity_of(const core::Workload& workload, bool stored) {
+  if (stored) return "/" + workload.name + "/" + workload.uid;
+  const core::Origin& origin = workload.origin;
+  return origin.kind + "/" + origin.name + "/" + origin.uid + "/" + origin.replica;
+}
+
+std::string fixed_field_that_differs(const core::Workload& a, const core::Workload& b) {
+  if (a.queue != b.queue || a.queue_is_kai != b.queue_is_kai) return "spec.queueName";
+  if (a.gang.pod_sets.size() != b.gang.pod_sets.size()) return "spec.podSets";
+  for (std::size_t i = 0; i < a.gang.pod_sets.size(); ++i) {
+    const solver::PodSet &x = a.gang.pod_sets[i], &y = b.gang.pod_sets[i];
+    const char* field = x.name != y.name                         ? "name"
+                        : asked_count(a, x) != asked_count(b, y) ? "count"
+                        : x.request != y.request ? "template.spec.containers[].resources"
+                                                 : nullptr;
+    if (field != nullptr) return "spec.podSets[" + std::to_string(i) + "]." + field;
+  }
+  return topology_text(a) == topology_text(b) ? "" : "spec.podSets[].topologyRequest";
+}
+
+FamilyReader::FamilyReader(ingest::ReadContext definitions,
+                           std::shared_ptr<const config::Settings> settings, std::uint64_t edition)
+    : settings_(std::move(settings)), edition_(edition), context_(std::move(definitions)) {
+  for (ingest::LimitRangeObject& each : context_.limit_ranges)
+    limits_[each.namespace_name].push_back(each);
+}
+
+std::shared_ptr<FamilyReader> FamilyReader::twin() const {
+  auto twin = std::make_shared<FamilyReader>(context_, settings_, edition_);
+  twin->limits_ = limits_;
+  return twin;
+}
+
+void FamilyReader::begin(const std::string& namespace_name) {
+  context_.errors.clear();
+  context_.warnings.clear();
+  context_.name_faults.clear();
+  context_.inventory.refused.clear();
+  context_.pod_resources = {};
+  context_.speller = Speller();
+  context_.lacks_object = false;
+  context_.room_for_pod_texts = context_.interfaces.empty() ? 0 : INT64_MAX;
+  context_.limit_ranges.clear();
+  if (const auto at = limits_.find(namespace_name); at != limits_.end())
+    context_.limit_ranges = at->second;
+}
+
+Linked FamilyReader::finish() {
+  const std::vector<std::size_t> waiting = batch_.link().to_place;
+  std::vector<core::Workload> workloads = std::exchange(context_.inventory.workloads, {});
+  Linked out{{}, std::exchange(context_.inventory.pods, {}), context_.inventory.refused};
+  for (std::size_t i = 0; i < workloads.size(); ++i) {
+    Linked::Gang& gang = out.gangs.emplace_back();
+    core::Workload& workload = gang.workload = std::move(workloads[i]);
+    gang.source = std::exchange(workload.where, {}).file;
+    gang.stored = workload.origin_label.empty();
+    gang.runs =
+        !workload.status.quota_reserved && !std::binary_search(waiting.begin(), waiting.end(), i);
+    // Places in a canonical text help nobody, and numbers of templates hold for one reading only.
+    for (Error& fault : workload.invalid)
+      fault.where = {"", 0, 0, fault.where.object, fault.where.field};
+    for (std::uint32_t& number : workload.templates)
+      number = static_cast<std::uint32_t>(core::text_hash(context_.pod_resources.key(number)));
+  }
+  return out;
+}
+
+Linked FamilyReader::link(const std::vector<const Object*>& objects,
+                          const std::vector<const core::ServedGang*>& held) {
+  if (objects.empty()) return {};
+  begin(objects[0]->namespace_name);
+  for (const Object* object : objects) read_object(context_, *object);
+  for (const core::ServedGang* gang : held) context_.workload_objects.push_back(as_object(*gang));
+  return finish();
+}
+
+std::vector<Error> FamilyReader::faults_of(const Linked& linked) const {
+  std::vector<Error> faults = context_.errors;
+  for (const Linked::Gang& gang : linked.gangs) {
+    if (faults.empty()) faults = gang.workload.invalid;
+  }
+  return faults;
+}
+
+Probe FamilyReader::probe(const Object& object, bool check) {
+  if (object.kind->part != ApiKind::Part::kMember) return probe_alone(object, check);
+  Probe out;
+  begin(object.namespace_name);
+  const ObjectRead read = read_object(context_, object, check);
+  take_findings(context_, out);
+  out.ties = ties_of(read.header);
+  out.ready = read.ready;
+  if (object.kind->is_pod()) out.pod_group = ingest::named_pod_group(read.header);
+  out.alone = finish();
+  // A pod alone says little: the rest of its group may follow.
+  if (object.kind->is_pod() && !read.header.label(ingest::kPodGroupNameLabel).empty()) return out;
+  for (Error& each : context_.warnings) {
+    if (!each.where.object.empty())
+      (each.message.starts_with("unknown ") ? out.unknown : out.warnings)
+          .push_back(std::move(each));
+  }
+  for (const Linked::Gang& gang :
+       std::span(out.alone->gangs).first(std::min<std::size_t>(1, out.alone->gangs.size()))) {
+    for (const std::string& phrase : gang.workload.not_honoured)
+      out.warnings.push_back({ErrorCode::kInvalidInput, "not honoured by this version: " + phrase});
+  }
+  const std::vector<Error> faults = faults_of(*out.alone);
+  if (faults.empty()) return out;
+  // Objects come in any order. A fault that another object could mend is only a warning.
+  auto topologies = std::exchange(context_.inventory.topologies, {});
+  const bool own = !faults_of(link({&object})).empty() && !context_.lacks_object;
+  context_.inventory.topologies = std::move(topologies);
+  std::vector<Error>& list = own ? out.invalid : out.warnings;
+  list.insert(list.end(), faults.begin(), faults.end());
+  return out;
+}
+
+}  // namespace tessera::live

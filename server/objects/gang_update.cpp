@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/objects/gang_update.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "actors/capacity/state_hash.h"
+#include "ingest/workloads/workload_status.h"
+#include "model/codec/record_text.h"
+#include "server/objects/gang_book.h"
+
+namespace tessera::live {
+namespace {
+
+void apply_edits(const core::GangEdits& edits, core::Workload& workload) {
+  workload.active = edits.active;
+  workload.priority = edits.priority.value_or(workload.priority);
+  const bool finished = workload.status.finished;
+  workload.status = edits.status;
+  workload.status.finished = workload.status.finished || finished;
+  for (core::ReclaimablePods& pods : workload.status.reclaimable) {
+    for (solver::PodSet& pod_set : workload.gang.pod_sets) {
+      if (pod_set.name != pods.pod_set) continue;
+      pods.asked = pod_set.count;
+      pods.asked_min = pod_set.min_count;
+      pod_set.count = std::max<std::int64_t>(0, pod_set.count - pods.count);
+      if (pod_set.min_count) pod_set.min_count = std::min(*pod_set.min_count, pod_set.count);
+    }
+  }
+}
+
+/// True if the admission of the fact is another than last time.
+bool take_given(core::ServedGang& gang, const core::WorkloadStatus& status, std::int64_t now) {
+  const std::uint64_t given =
+      status.admission ? core::text_hash(core::text_of_value(*status.admission)) : 0;
+  if (std::exchange(gang.given, given) == given || (given == 0 && !gang.theirs)) return false;
+  release(gang, now);
+  if (given == 0) return true;
+  gang.admission = std::make_shared<core::Admission>(*status.admission);
+  gang.cluster_queue = gang.admission->cluster_queue;
+  gang.theirs = true;
+  gang.eviction.reset();
+  ++gang.admissions;
+  if (status.admitted_at != INT64_MIN) gang.since = status.admitted_at;
+  return true;
+}
+
+/// An admitted gang keeps its request, and its priority unless its own object names another.
+core::Workload as_admitted(const core::ServedGang& gang, const core::Workload& read, Cause cause) {
+  core::Workload kept = *gang.workload;
+  kept.active = read.active;
+  kept.status = read.status;
+  const bool named = read.priority_class != kept.priority_class || gang.stored ||
+                     (gang.edits && gang.edits->priority);
+  if (cause.changed && named) {
+    kept.priority = read.priority;
+    kept.priority_class = read.priority_class;
+    kept.pod_priority_class = read.pod_priority_class;
+  }
+  return kept;
+}
+
+}  // namespace
+
+bool update_gang(core::ServedGang& gang, Linked::Gang read, Cause cause, std::int64_t now) {
+  core::Workload& workload = read.workload;
+  if (gang.edits) apply_edits(*gang.edits, workload);
+  const bool given = cause.fact && take_given(gang, workload.status, now);
+  core::WorkloadStatus& status = workload.status;
+  status.admission.reset();
+  status.quota_reserved = false;
+  status.evicted = status.evicted && gang.theirs;  // who gave the admission also ends it
+  if (gang.admission && !given) workload = as_admitted(gang, workload, cause);
+  const std::shared_ptr<const core::Workload> old = gang.workload;
+  if (status.finished && (gang.admission || !old || !old->status.finished)) release(gang, now);
+  gang.expired = gang.expired && status.finished;
+
+  const bool runs = read.runs && !gang.admission && !status.finished;
+  const bool moved = given || runs != gang.runs || read.source != gang.source;
+  gang.runs = runs;
+  gang.source = std::move(read.source);
+  if (old && core::text_of_value(*old) == core::text_of_value(workload))
+    return moved || (gang.stored && cause.changed);
+  const bool asks_anew =
+      old && (old->active != workload.active || !fixed_field_that_differs(*old, workload).empty());
+  if (asks_anew) {
+    gang.deactivated = false;
+    gang.requeues = 0;
+    gang.requeue_at = INT64_MIN;
+  }
+  if (asks_anew || (old && old->priority != workload.priority)) ++gang.generation;
+  gang.workload = std::make_shared<core::Workload>(std::move(workload));
+  return true;
+}
+
+std::shared_ptr<const core::GangEdits> edits_of(const Object& object, const core::Workload& of) {
+  auto edits = std::make_shared<core::GangEdits>();
+  edits->text = object.text();
+  (void)for_each_value(edits->text, [&](const reader::Object& each) {
+    edits->active = each.root["spec"]["active"].text() != "false";
+    edits->priority = each.root["spec"]["priority"].integer();
+    ingest::ReadContext unused;
+    core::Workload read;
+    read.gang = of.gang;
+    ingest::read_workload_status(unused, {}, each.root["status"], read);
+    edits->status = std::move(read.status);
+  });
+  return edits;
+}
+
+core::Workload engine_workload(const core::ServedGang& gang) {
+  core::Workload out = *gang.workload;
+  core::WorkloadStatus& status = out.status;
+  out.active = out.active && !gang.deactivated;
+  out.created = std::max(out.created, gang.queued_at);
+  status.requeues = std::max(status.requeues, gang.requeues);
+  status.requeue_at = std::max(status.requeue_at, gang.requeue_at);
+  if (!gang.admission) return out;
+  status.admission = *gang.admission;
+  status.quota_reserved = true;
+  status.admitted_at = gang.since;
+  status.pods_ready = gang.started;
+  status.evicted = status.evicted || gang.evicting;
+  // Reclaimable pods use no quota (queues.md 4).
+  for (const core::ReclaimablePods& pods : status.reclaimable) {
+    const std::int64_t left = std::max<std::int64_t>(0, pods.asked - pods.count);
+    for (std::size_t i = 0; i < out.quota_requests.size(); ++i) {
+      if (out.gang.pod_sets[i].name != pods.pod_set) continue;
+      for (core::PodSetAssignment& held : status.admission->pod_sets) {
+        if (held.name == pods.pod_set && left < held.count)
+          held.usage = out.quota_requests[i].times(left);
+      }
+    }
+  }
+  return out;
+}
+
+std::shared_ptr<const core::Workload> engine_form(const core::ServedGang& gang) {
+  if (!gang.admission && gang.admissions == 0) return gang.workload;
+  return std::make_shared<core::Workload>(engine_workload(gang));
+}
+
+}  // namespace tessera::live

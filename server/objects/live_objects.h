@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+// Start here. LiveObjects: the objects of a server as they were applied, what each was read as, and
+// the gangs that they make.
+//
+// take() stores a change. derive() reads anew what the changes touch, as a Batch like the loader's,
+// and says what differs. After any stream of changes, nodes, definitions, pods and waiting gangs
+// are those of a fresh load. It refuses nothing: server/api does. No clock, no actors; one owner.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "server/objects/cluster_objects.h"
+#include "server/objects/gang_book.h"
+#include "server/objects/gang_update.h"
+
+namespace tessera::live {
+
+struct Change {
+  ObjectPtr object;  // if `deleted`, only its name counts
+  bool deleted = false;
+  bool fact = false;
+  bool edit = false;  // of a Workload that the server made: the object is not stored
+  std::vector<std::string> anew = {};  // admitted gangs that this fact contradicts
+};
+
+/// What differs, besides GangBook::touched().
+struct Derived {
+  ClusterChanges cluster;
+  std::vector<core::Input> inputs;  // of those changes, and of pods
+  std::uint64_t hash = 0;           // of the inputs and of the gangs
+  bool restarts = false;  // pods of exclusive groups run without an admission: only a new engine
+                          // books their domains
+};
+
+class LiveObjects {
+ public:
+  /// An object and what it was read as.
+  struct Kept {
+    ObjectPtr object;                            // null from its deletion until derive()
+    std::shared_ptr<const core::PodRecord> pod;  // as the engine knows it
+    NodePtr node;
+    bool ready = false;
+  };
+  struct Entry : Kept, Families::Member {
+    std::string key;
+  };
+  /// An entry as a snapshot has it.
+  struct Saved : Kept {
+    Ties ties;
+  };
+
+  /// `probe`: of the change's object, from cluster().reader().
+  void take(const Change& change, Probe probe);
+  /// `seq`: the number of the last row, for new uids.
+  Derived derive(std::int64_t now, std::uint64_t seq);
+  /// True if derive() has nothing to do.
+  bool settled() const { return cluster_.settled() && pending_.empty() && gangs_.settled(); }
+
+  /// Nodes, jobs and pods are not read again.
+  void restore(Saved entry);
+  void end_restore() { cluster_.derive(); }
+
+  /// Null: there is none.
+  ObjectPtr find(const std::string& key) const;
+  /// The stored Workloads that were made for the object.
+  std::vector<ObjectPtr> workloads_of(const Object& owner);
+  const auto& entries() const { return entries_; }
+  /// Of all bodies, uncompressed.
+  std::size_t bytes() const { return bytes_; }
+  ClusterObjects& cluster() { return cluster_; }
+  GangBook& gangs() { return gangs_; }
+
+ private:
+  struct Pending {
+    Cause cause;
+    std::optional<Ties> ties;  // from the end of derive() on; until then the old ones count too
+    std::optional<Linked> alone;
+    std::optional<bool> ready;
+    bool is_new = false;  // the server has just made the object, and its uid
+    bool whole = false;   // its whole family must be read
+  };
+  struct BoundPods {
+    std::vector<core::PodRecord> pods;
+    bool unknown_gangs = false;  // the objects make gangs that are not among the names
+  };
+  using Family = std::vector<Entry*>;
+  using Names = std::map<std::string, std::string>;  // keys of gangs by identity_of()
+
+  Entry& store(const std::string& key, ObjectPtr object);
+  void forget(const Entry& entry);
+  void mark(const std::string& key);
+  void mark(const Stale& stale);
+  void add_cluster_inputs();
+  void read_pending();
+  Family family_of(Entry& entry, bool pods);
+  bool read_pods_alone(const Family& pods, const Family& owners);
+  void read_family(const Family& family);
+  Names end_gangs(const Family& family, const Linked& linked, std::vector<std::string>& unread);
+  std::string take_gang(Linked::Gang read, const std::string& key);
+  BoundPods pods_of(const Family& family, const std::vector<std::string>& keys, const Names& names);
+  void take_pods(const Family& family, const std::vector<core::PodRecord>& pods);
+  void done(Entry& entry);
+
+  HashMap<std::string_view, std::unique_ptr<Entry>> entries_;  // by Entry::key
+  std::size_t bytes_ = 0;
+  ClusterObjects cluster_;
+  Families families_;
+  GangBook gangs_;
+  std::unordered_map<Entry*, Pending> pending_;
+  // Of the derive() in progress.
+  Derived derived_;
+  std::int64_t now_ = 0;
+  std::uint64_t seq_ = 0, uids_ = 0;
+};
+
+}  // namespace tessera::live

@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/objects/object.h"
+
+#include <algorithm>
+#include <array>
+#include <functional>
+
+#include "actors/capacity/state_hash.h"
+#include "ingest/fields/timestamp.h"
+#include "ingest/reader/reader.h"
+#include "server/journal/compress.h"
+
+namespace tessera::live {
+namespace {
+
+using reader::Type;
+using reader::Value;
+
+constexpr std::size_t kPackedFrom = 1024;  // bytes; shorter bodies gain little
+constexpr std::string_view kHex = "0123456789abcdef";
+
+/// The last digits of `number` replace text[from, to).
+void put_hex(std::uint64_t number, std::string& text, std::size_t from, std::size_t to) {
+  for (; to > from; number >>= 4U) text[--to] = kHex[number & 15U];
+}
+
+void append_string(std::string_view text, std::string& out) {
+  out += '"';
+  std::size_t from = 0;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const auto c = static_cast<unsigned char>(text[i]);
+    if (c >= 0x20 && c != '"' && c != '\\') continue;
+    out.append(text, from, i - from) += '\\';
+    from = c >= 0x20 ? i : i + 1;
+    if (c < 0x20) out += {'u', '0', '0', kHex[c >> 4U], kHex[c & 15U]};
+  }
+  out.append(text, from) += '"';
+}
+
+std::vector<Value> sorted_members(Value map) {
+  std::vector<Value> members;
+  members.reserve(map.size());
+  for (Value v = map.first(); v; v = v.next()) members.push_back(v);
+  std::sort(members.begin(), members.end(), [](Value a, Value b) { return a.key() < b.key(); });
+  return members;
+}
+
+void append_member(Value member, std::string& out) {
+  out += ',';
+  append_string(member.key(), out);
+  out += ':';
+  append_json(member, out);
+}
+
+}  // namespace
+
+std::string json_string(std::string_view text) {
+  std::string out;
+  append_string(text, out);
+  return out;
+}
+
+void append_json(Value value, std::string& out) {
+  if (value.is(Type::kString)) return append_string(value.text(), out);
+  const bool is_map = value.is(Type::kMap);
+  if (!is_map && !value.is(Type::kSequence)) {
+    out += value.text().empty() ? "null" : value.text();
+    return;
+  }
+  const std::size_t begin = out.size();
+  if (value.size() == 0) {
+    out += ',';
+  } else if (is_map) {
+    for (const Value member : sorted_members(value)) append_member(member, out);
+  } else {
+    for (Value v = value.first(); v; v = v.next()) append_json(v, out += ',');
+  }
+  out[begin] = is_map ? '{' : '[';  // in place of the first comma
+  out += is_map ? '}' : ']';
+}
+
+Result<Manifest> manifest_of(Value root) {
+  const Value metadata = root["metadata"];
+  if (!root.is(Type::kMap) || (metadata && !metadata.is(Type::kMap)))
+    return fail(ErrorCode::kInvalidInput, "an object and its metadata must be maps");
+  Manifest out;
+  out.api_version = root["apiVersion"].text();
+  out.kind = root["kind"].text();
+  out.bound = !root["spec"]["nodeName"].text().empty();
+  out.generate_name = metadata["generateName"].text();
+  out.created = ingest::parse_timestamp(metadata["creationTimestamp"].text());
+  for (const Value member : sorted_members(metadata)) {
+    const std::string_view key = member.key();
+    std::string* const own = key == "name"              ? &out.name
+                             : key == "namespace"       ? &out.namespace_name
+                             : key == "uid"             ? &out.uid
+                             : key == "resourceVersion" ? &out.version
+                                                        : nullptr;
+    if (own != nullptr) {
+      if (member.is(Type::kMap) || member.is(Type::kSequence))
+        return fail(ErrorCode::kInvalidInput, "metadata." + std::string(key) + " must be a text");
+      *own = member.text();
+    } else if (key != "creationTimestamp" && key != "generation" && key != "managedFields") {
+      append_member(member, out.body.metadata);
+    }
+  }
+  for (const Value member : sorted_members(root)) {
+    const std::string_view key = member.key();
+    if (key != "apiVersion" && key != "kind" && key != "metadata")
+      append_member(member, key == "status" ? out.body.status : out.body.spec);
+  }
+  return out;
+}
+
+void Object::pack(std::string_view plain) {
+  hash_ = core::text_hash(plain);
+  packed_ = size() < kPackedFrom ? std::string(plain) : compress(plain);
+}
+
+void Object::append_plain(std::string& out) const {
+  if (size() < kPackedFrom) {
+    out += packed_;
+  } else {
+    out += decompress(packed_).value();
+  }
+}
+
+void Object::set_body(const Body& body) {
+  sizes_ = {body.metadata.size(), body.spec.size(), body.status.size()};
+  pack(body.metadata + '}' + body.spec + body.status + '}');
+}
+
+bool Object::set_body(std::string_view text, const std::array<std::size_t, 3>& sizes) {
+  sizes_ = sizes;
+  if (*std::max_element(sizes.begin(), sizes.end()) > text.size() || size() + 2 > text.size())
+    return false;
+  pack(text.substr(text.size() - size() - 2));
+  return true;
+}
+
+Body Object::body() const {
+  std::string plain;
+  append_plain(plain);
+  return {plain.substr(0, sizes_[0]), plain.substr(sizes_[0] + 1, sizes_[1]),
+          plain.substr(sizes_[0] + 1 + sizes_[1], sizes_[2])};
+}
+
+std::string Object::text(std::uint64_t shown_version) const {
+  std::string out;
+  out.reserve(size() + 320);
+  append_string(api_version, out += R"({"apiVersion":)");
+  append_string(kind->kind, out += R"(,"kind":)");
+  append_string(name, out += R"(,"metadata":{"name":)");
+  if (!namespace_name.empty()) append_string(namespace_name, out += R"(,"namespace":)");
+  append_string(uid, out += R"(,"uid":)");
+  if (shown_version > 0)
+    append_string(std::to_string(shown_version), out += R"(,"resourceVersion":)");
+  (out += R"(,"generation":)") += std::to_string(generation);
+  append_string(ingest::timestamp_text(created), out += R"(,"creationTimestamp":)");
+  append_plain(out);
+  return out;
+}
+
+Result<void> for_each_value(std::string_view text,
+                            const std::function<void(const reader::Object&)>& take) {
+  struct Each : reader::Sink {
+    void object(const reader::Object& object) override { (*to)(object); }
+    void error(Error error) override {
+      if (result) result = fail(std::move(error));
+    }
+    const std::function<void(const reader::Object&)>* to = nullptr;
+    Result<void> result;
+  } sink;
+  sink.to = &take;
+  reader::read_text(text, "body", {}, sink);
+  return sink.result;
+}
+
+std::string new_uid(std::int64_t now, std::uint64_t seq, std::uint64_t write) {
+  std::string uid = "00000000-0000-8000-8000-000000000000";
+  put_hex(static_cast<std::uint64_t>(now / 1'000'000'000), uid, 0, 8);
+  put_hex(seq >> 24U, uid, 9, 13);
+  put_hex(seq >> 12U, uid, 15, 18);
+  put_hex(seq, uid, 20, 23);
+  put_hex(write, uid, 24, 30);
+  return uid;
+}
+
+std::string uid_behind(std::string uid, std::uint64_t number) {
+  constexpr std::size_t kDigits = 6;
+  put_hex(number, uid, uid.size() - kDigits, uid.size());
+  return uid;
+}
+
+}  // namespace tessera::live

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// Router: finds out who asks, and which route a path names (docs/serve.md lists them).
+//
+// Any thread. It knows no sockets, so tests call it directly. Until it has a Service, and after
+// that is taken away, it answers /livez alone.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <shared_mutex>
+#include <string>
+
+#include "server/routes/call.h"
+
+namespace tessera::server {
+
+class Router : public http::Handler {
+ public:
+  /// Reads the configuration again, on another thread, and calls its argument with the result.
+  using Reload = std::function<void(std::function<void(Result<void>)>)>;
+
+  /// `open`: /metrics needs no token. `only_metrics`: it has that path and health, no others.
+  explicit Router(Reload reload, bool only_metrics = false, bool open = false)
+      : reload_(std::move(reload)), only_metrics_(only_metrics), open_(open) {}
+
+  void configure(config::ServerSettings settings, Tokens tokens);
+  /// Null: none. Returns when no route uses the earlier one any more.
+  void serve(actors::Service* service);
+
+  std::optional<http::Response> screen(const http::Request& head) override;
+  void handle(http::Request request, const http::Respond& respond) override;
+  http::Response refusal(int code, const std::string& message) override;
+  std::size_t most_body_bytes() override;
+
+ private:
+  struct Rules {
+    config::ServerSettings settings;
+    Tokens tokens;
+  };
+  std::shared_ptr<const Rules> rules();
+  api::Answer<Caller> caller_of(const http::Request& request);
+  bool within_rate(const std::string& caller);
+  Routed route(Call& call);
+  Routed reload(Call& call);
+
+  const Reload reload_;
+  const bool only_metrics_, open_;
+  const std::shared_ptr<void> watches_ = std::make_shared<char>();
+
+  std::shared_mutex service_mutex_;
+  actors::Service* service_ = nullptr;
+
+  std::mutex mutex_;
+  std::shared_ptr<const Rules> rules_ = std::make_shared<Rules>();
+  std::map<std::string, std::int64_t> paid_until_;  // by caller: when its requests so far are due
+};
+
+}  // namespace tessera::server

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/routes/server_config.h"
+
+#include <sys/vfs.h>
+
+#include <cstdlib>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <sstream>
+
+#include "config/profile_rules.h"
+#include "ingest/reader/load_settings.h"
+#include "topology/text/nearest.h"
+
+namespace tessera::server {
+namespace {
+
+class ConfigCheck {
+ public:
+  ConfigCheck(ServerConfig& out, std::string file) : out_(out), file_(std::move(file)) {}
+
+  void keep_what_needs_a_restart(const config::ServerSettings& running) {
+    for (const config::ServerField& field : config::server_fields()) {
+      const std::string now = field.written(running);
+      if (!field.needs_restart || field.written(settings_) == now) continue;
+      out_.warnings.push_back(field.path + " changes only with a restart");
+      field.set(settings_, now);
+    }
+  }
+
+  void choose_profile(const config::Settings& all, std::string name) {
+    if (name.empty()) {
+      name = config::profile_by_rules(all.profile_rules, "", "");
+      for (const config::ProfileRule& rule : all.profile_rules) {
+        if (rule.profile != name)
+          out_.warnings.push_back("profileRules name profile " + rule.profile +
+                                  ", but a server has one profile: " + name);
+      }
+    }
+    std::vector<std::string> known;
+    for (const config::Profile& each : all.profiles) known.push_back(each.name);
+    if (all.find_profile(name) == nullptr)
+      report("", "there is no profile \"" + name + "\"" + did_you_mean(name, known));
+    out_.setup = actors::Setup::of(all, name);
+  }
+
+  void read_secrets() {
+    if (Result<Tokens> tokens = Tokens::read(settings_.tokens_file)) {
+      out_.tokens = *std::move(tokens);
+    } else {
+      out_.errors.push_back(tokens.error());
+    }
+    if (settings_.cert_file.empty() && settings_.key_file.empty() &&
+        settings_.client_ca_file.empty())
+      return;
+    if (settings_.cert_file.empty() || settings_.key_file.empty())
+      return report("server.tls", "needs both certFile and keyFile");
+    const std::size_t errors = out_.errors.size();
+    out_.tls = {text_of(settings_.cert_file), text_of(settings_.key_file),
+                text_of(settings_.client_ca_file)};
+    if (const Result<void> good = out_.tls.check(); !good && errors == out_.errors.size())
+      report("server.tls", good.error().message);
+  }
+
+  void read_addresses() {
+    out_.address = address("server.address", http::Address::of_host(settings_.address));
+    if (!settings_.metrics_address.empty())
+      out_.metrics_address =
+          address("server.metricsAddress", http::Address::of_host(settings_.metrics_address));
+    const char* runtime = std::getenv("RUNTIME_DIRECTORY");
+    if (!settings_.socket.empty() || runtime != nullptr)
+      out_.socket = address(
+          "server.socket",
+          http::Address::of_socket(settings_.socket.empty() ? runtime + std::string("/tessera.sock")
+                                                            : settings_.socket));
+  }
+
+  /// Their locks and their fsync do not keep what SQLite needs.
+  void refuse_network_filesystem() {
+    static const std::map<std::uint32_t, const char*> kMagics = {
+        {0x6969, "NFS"},      {0x517b, "SMB"},        {0xff534d42, "CIFS"},
+        {0xfe534d42, "SMB2"}, {0x00c36400, "Ceph"},   {0x0bd00bd0, "Lustre"},
+        {0x47504653, "GPFS"}, {0x19830326, "BeeGFS"}, {0x5346414f, "AFS"}};
+    struct statfs found = {};
+    std::error_code unused;
+    std::filesystem::path path = std::filesystem::absolute(settings_.data_dir, unused);
+    while (statfs(path.c_str(), &found) != 0 && path.has_relative_path()) path = path.parent_path();
+    if (const auto at = kMagics.find(static_cast<std::uint32_t>(found.f_type)); at != kMagics.end())
+      report("store.dataDir",
+             settings_.data_dir + " is on " + at->second +
+                 ", where a crash may lose rows. Use a local disk, or --unsafe-filesystem");
+  }
+
+  void report(const std::string& field, std::string message) {
+    out_.errors.push_back({ErrorCode::kInvalidInput, std::move(message), {file_, 0, 0, "", field}});
+  }
+
+ private:
+  std::string text_of(const std::string& path) {
+    if (path.empty()) return {};
+    const std::ifstream file(path);
+    if (!file) report("server.tls", path + ": " + std::strerror(errno));
+    std::ostringstream text;
+    text << file.rdbuf();
+    return text.str();
+  }
+
+  std::optional<http::Address> address(const char* field, const Result<http::Address>& read) {
+    if (!read) {
+      report(field, read.error().message);
+      return std::nullopt;
+    }
+    if (!read->is_local() && (settings_.cert_file.empty() || settings_.tokens_file.empty()))
+      report(field,
+             "other machines can reach it, so it needs server.tls and server.auth.tokensFile");
+    return *read;
+  }
+
+  ServerConfig& out_;
+  config::ServerSettings& settings_ = out_.settings;
+  std::string file_;
+};
+
+}  // namespace
+
+ServerConfig read_server_config(const ServeFlags& flags, const config::ServerSettings* running) {
+  config::LoadedSettings loaded = config::load_settings(flags.config);
+  ServerConfig out;
+  out.errors = std::move(loaded.errors);
+  out.settings = loaded.settings.server;
+  if (!flags.data_dir.empty()) out.settings.data_dir = flags.data_dir;
+  if (!flags.address.empty()) out.settings.address = flags.address;
+  ConfigCheck check(out, loaded.settings.source);
+  if (running != nullptr) check.keep_what_needs_a_restart(*running);
+  if (out.settings.data_dir.empty()) check.report("store.dataDir", "must name a folder");
+  check.choose_profile(loaded.settings, flags.profile);
+  check.read_secrets();
+  check.read_addresses();
+  if (!flags.unsafe_filesystem) check.refuse_network_filesystem();
+  return out;
+}
+
+}  // namespace tessera::server

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/routes/state_routes.h"
+
+#include <algorithm>
+#include <memory>
+
+#include "ingest/fields/timestamp.h"
+#include "server/api/item_table.h"
+#include "server/scheduler/row_bodies.h"
+#include "server/service/survey.h"
+#include "topology/text/wording.h"
+
+namespace tessera::server {
+namespace {
+
+constexpr const char* kJsonLines = "application/jsonl";
+constexpr std::size_t kLinesAtOnce = 256 * std::size_t{1024};  // bytes
+
+/// Calls a function for each piece, until that gives none.
+class PieceStream : public http::Stream {
+ public:
+  explicit PieceStream(std::function<void(std::string&)> piece) : piece_(std::move(piece)) {}
+  State next(std::string& out) override {
+    piece_(out);
+    return out.empty() ? State::kEnds : State::kMore;
+  }
+
+ private:
+  std::function<void(std::string&)> piece_;
+};
+
+http::Response lines_response(std::function<void(std::string&)> piece) {
+  return {.content_type = kJsonLines, .stream = std::make_shared<PieceStream>(std::move(piece))};
+}
+
+/// `render` gets the rows on the listener's thread.
+void ask_for_rows(const Call& call, std::uint64_t from, std::size_t most,
+                  std::function<http::Response(const actors::Rows&)> render) {
+  call.service.rows(
+      from, most, [respond = call.respond, render = std::move(render)](Result<actors::Rows> rows) {
+        respond([render, rows = std::move(rows)] {
+          return rows ? render(*rows) : error_response({503, rows.error().message});
+        });
+      });
+}
+
+std::string usage_text(const std::string& name, const actors::QueueUsage& usage) {
+  using live::json_string;
+  std::vector<std::string> pending, quotas;
+  for (const auto& [reason, count] : usage.pending)
+    pending.push_back(json_string(reason) + ":" + std::to_string(count));
+  for (const auto& [column, quota] : usage.quotas) {
+    const auto amount = [&resource = column.second](std::int64_t value) {
+      return json_string(topology::amount_text(resource, value));
+    };
+    quotas.push_back(R"({"flavor":)" + json_string(column.first) + R"(,"resource":)" +
+                     json_string(column.second) + R"(,"used":)" + amount(quota.used) +
+                     R"(,"reserved":)" + amount(quota.reserved) +
+                     (quota.nominal ? R"(,"nominal":)" + amount(*quota.nominal) : "") + "}");
+  }
+  return R"({"queue":)" + json_string(name) + R"(,"admitted":)" + std::to_string(usage.admitted) +
+         R"(,"pending":{)" + joined(pending, ",") + R"(},"quotas":[)" + joined(quotas, ",") + "]}";
+}
+
+}  // namespace
+
+Routed read_statez(Call& call) {
+  const bool settled = call.service.settled();  // first: then the mark is at least as new
+  const actors::Catalogue::Mark mark = call.service.catalogue().mark();
+  call.answer({200, R"({"seq":)" + std::to_string(mark.seq) + R"(,"settled":)" +
+                        (settled ? "true" : "false") + R"(,"hash":")" +
+                        actors::hash_text(mark.hash) + "\"}\n"});
+  return {};
+}
+
+Routed read_metrics(Call& call) {
+  call.service.metrics([respond = call.respond](std::function<std::string()> text) {
+    respond([text = std::move(text)] {
+      return http::Response{200, text(), "text/plain; version=0.0.4; charset=utf-8"};
+    });
+  });
+  return {};
+}
+
+Routed read_usage(Call& call) {
+  std::vector<std::string> items;
+  for (const auto& [name, usage] : queue_usage(call.service.catalogue().state(false)))
+    items.push_back(usage_text(name, usage));
+  call.answer({200, R"({"apiVersion":"tessera.dev/v1alpha1","kind":"QueueUsageList","items":[)" +
+                        joined(items, ",") + "]}\n"});
+  return {};
+}
+
+Routed read_dump(Call& call) {
+  call.answer(lines_response(
+      [items = call.service.catalogue().all(), next = std::size_t{0}](std::string& out) mutable {
+        while (next < items.size() && out.size() < kLinesAtOnce) out += items[next++].text() + "\n";
+      }));
+  return {};
+}
+
+Routed read_setup(Call& call) {
+  const auto basis = call.service.catalogue().mark().basis;
+  call.answer({200, basis->setup.row_body(*basis->settings) + "\n"});
+  return {};
+}
+
+Routed read_journal(Call& call) {
+  constexpr std::uint64_t kMostRows = 10'000;
+  const auto from = call.number("from"), limit = call.number("limit");
+  if (!from || !limit) return tl::unexpected(from ? limit.error() : from.error());
+  ask_for_rows(call, *from, *limit == 0 ? kMostRows : std::min(*limit, kMostRows),
+               [](const actors::Rows& rows) {
+                 http::Response out{200, "", kJsonLines};
+                 for (const actors::Row& row : rows) append_line(row, out.body);
+                 return out;
+               });
+  return {};
+}
+
+Routed read_snapshot(Call& call) {
+  call.service.snapshot([respond = call.respond](std::shared_ptr<actors::Snapshot> snapshot) {
+    respond([snapshot = std::move(snapshot)] {
+      if (!snapshot)
+        return error_response({503, "the journal cannot be written, so the state is not durable"});
+      return lines_response([snapshot](std::string& out) {
+        for (const actors::Row& row : snapshot->next(kLinesAtOnce)) append_line(row, out);
+      });
+    });
+  });
+  return {};
+}
+
+Routed read_decision(Call& call, std::string_view seq) {
+  const std::uint64_t number = number_of(seq).value_or(0);
+  if (number == 0)
+    return api::refuse(400, "a decision has a number, from 1: the resourceVersion of its Workload");
+  ask_for_rows(call, number, 1, [number](const actors::Rows& rows) {
+    const std::string named = "row " + std::to_string(number);
+    if (rows.empty()) return error_response({404, "there is no " + named + " yet"});
+    if (rows[0].seq != number)
+      return error_response({410, named + " is older than store.retainJournal"});
+    if (!holds_gang(rows[0]))
+      return error_response({404, named + " is no decision, but " + rows[0].kind});
+    const api::Item item{
+        nullptr, std::make_shared<core::ServedGang>(actors::read_gang_row(rows[0].body).value())};
+    return http::Response{
+        200, R"({"apiVersion":"tessera.dev/v1alpha1","kind":"Decision","seq":)" +
+                 std::to_string(number) + R"(,"cycle":)" + std::to_string(rows[0].cycle) +
+                 R"(,"time":")" + ingest::timestamp_text(rows[0].time) + R"(","result":")" +
+                 api::state_of(*item.gang) + R"(","workload":)" + item.text() + "}\n"};
+  });
+  return {};
+}
+
+}  // namespace tessera::server

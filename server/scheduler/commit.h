@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+// Commit: the rows of some turns, and what clients may see once these rows are durable.
+//
+// Made by Scheduler, then handed to another thread. What it points at never changes.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "model/input.h"
+#include "server/api/item.h"
+#include "server/journal/row.h"
+#include "server/objects/cluster_objects.h"
+#include "server/scheduler/life_event.h"
+#include "server/scheduler/setup.h"
+
+namespace tessera::actors {
+
+struct ItemChange {
+  api::Item item;
+  std::uint64_t version = 0;
+  bool gone = false;  // the item of this name and uid, if clients see one
+};
+
+/// What the decisions rest on besides nodes, pods and gangs.
+struct Basis {
+  Setup setup;
+  std::shared_ptr<const config::Settings> settings;
+  std::shared_ptr<const core::Inventory> definitions;
+};
+
+struct Commit {
+  Rows rows;
+  std::uint64_t seq = 0;          // of the last row so far
+  bool settled = true;            // the engine has heard of every change
+  std::vector<ItemChange> items;  // by version
+  std::vector<LifeEvent> events;  // by id
+  bool tells_events = false;      // they are effects too
+
+  // For explanations.
+  live::Nodes nodes;              // null: it is gone
+  std::vector<core::Input> pods;  // PodUpdate and PodDelete
+  /// Gangs that run without a Workload, by key. Null: it is no such gang any more.
+  std::vector<std::pair<std::string, live::GangPtr>> unshown;
+  std::shared_ptr<const Basis> basis;  // null: as before
+};
+
+/// Of Scheduler::everything(): the hash that /statez tells.
+inline std::uint64_t state_hash(const Commit& everything) {
+  std::uint64_t sum = 0;
+  for (const ItemChange& each : everything.items) sum += each.item.hash();
+  return sum;
+}
+
+}  // namespace tessera::actors

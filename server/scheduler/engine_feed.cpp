@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/scheduler/engine_feed.h"
+
+#include <algorithm>
+#include <future>
+#include <memory>
+#include <set>
+
+#include "actors/capacity/state_hash.h"
+#include "actors/explain/never.h"
+#include "actors/queues/shape.h"
+#include "model/codec/record_text.h"
+#include "model/grown.h"
+#include "model/held_at_start.h"
+
+namespace tessera::actors {
+namespace {
+
+bool in_engine(const live::GangPtr& gang) { return gang && (gang->admission || gang->waits()); }
+
+/// True if the engine must book what `after` holds anew.
+bool holds_otherwise(const core::ServedGang& before, const core::ServedGang& after) {
+  const auto booked = [](const core::ServedGang& gang) {
+    return core::text_of_value(*live::engine_form(gang)->status.admission);
+  };
+  return after.admission && (after.admission != before.admission ||
+                             after.workload->status.evicted != before.workload->status.evicted ||
+                             booked(before) != booked(after));
+}
+
+}  // namespace
+
+/// Without queues, each name that a gang asks for is a queue (ux.md rule 1).
+std::shared_ptr<core::Inventory> EngineFeed::definitions() {
+  auto out = std::make_shared<core::Inventory>(*objects_.cluster().definitions());
+  std::set<std::string_view> names;
+  for (auto each = gangs_.all().begin(); !out->has_queues && each != gangs_.all().end(); ++each)
+    names.insert(each->second->workload->queue);
+  for (const std::string_view name : names) out->workloads.emplace_back().queue = name;
+  known_ = std::make_shared<core::Definitions>(*out);
+  return out;
+}
+
+EngineFeed::EngineFeed(live::LiveObjects& objects, const MakeEngine& make, const EngineSetup& setup,
+                       std::int64_t now, bool changed)
+    : objects_(objects),
+      gangs_(objects.gangs()),
+      orders_by_eviction_(setup.limits.pods_ready && setup.limits.pods_ready->orders_by_eviction) {
+  const std::shared_ptr<core::Inventory> state = definitions();
+  if (!changed) told_ = known_;
+  std::future<void> copied = std::async([&] {
+    state->nodes = live::records_of(objects.cluster().nodes());
+    for (const auto& [key, entry] : objects.entries()) {
+      if (entry->pod) state->pods.push_back(*entry->pod);
+    }
+  });
+  std::vector<core::Input> submits = add_gangs(*state);
+  copied.get();
+  std::future<void> learnt = std::async([&] {
+    ids_.reserve(gangs_.all().size());
+    keys_.reserve(gangs_.all().size());
+    for (const core::HeldAtStart& held : core::held_at_start(state))
+      learn(held.admitted.gang, *held.admitted.workload);
+  });
+  engine_ = make(state, setup);
+  learnt.get();
+  decide(std::move(submits), now);
+}
+
+/// Adds those that hold something from the start. Returns the submits of the others.
+std::vector<core::Input> EngineFeed::add_gangs(core::Inventory& state) const {
+  std::vector<core::Input> submits;
+  state.workloads.reserve(state.workloads.size() + gangs_.all().size());
+  std::vector<std::pair<std::string, const core::ServedGang*>> by_key;
+  by_key.reserve(gangs_.all().size());
+  for (const auto& [key, gang] : gangs_.all()) by_key.emplace_back(key, gang.get());
+  std::sort(by_key.begin(), by_key.end());
+  for (const auto& [key, gang] : by_key) {
+    const bool held = gang->admission && !gang->evicting && !gang->workload->status.evicted;
+    if (held || (!gang->admission && gang->workload->gang.has_exclusive_group()))
+      state.workloads.push_back(live::engine_workload(*gang));
+    if (!held && (gang->admission || gang->waits()))
+      submits.emplace_back(
+          core::Submit{live::engine_form(*gang), core::kNoGang, gang->admission != nullptr});
+  }
+  return submits;
+}
+
+void EngineFeed::learn(core::GangId id, const core::Workload& workload) {
+  ids_[keys_[id] = workload.key()] = id;
+}
+
+void EngineFeed::follow(std::vector<core::Input> inputs, std::int64_t now) {
+  for (core::Input& input : inputs) {
+    if (auto* redefine = std::get_if<core::Redefine>(&input)) redefine->definitions = definitions();
+  }
+  std::vector<core::Input> submits;
+  for (const auto& [key, before] : gangs_.touched()) {
+    const live::GangPtr gang = gangs_.find(key);
+    if (gang && !known_->inventory->has_queues &&
+        !known_->directory.queues().contains(gang->workload->queue))
+      inputs.emplace_back(core::Redefine{definitions(), true});
+    follow(key, before, inputs, submits);
+  }
+  inputs.insert(inputs.end(), submits.begin(), submits.end());
+  if (!inputs.empty() || now >= next_deadline()) decide(std::move(inputs), now);
+}
+
+void EngineFeed::follow(const std::string& key, const live::GangPtr& before,
+                        std::vector<core::Input>& inputs, std::vector<core::Input>& submits) {
+  const live::GangPtr after = gangs_.find(key);
+  const core::GangId id = in_engine(before) ? ids_.at(key) : core::kNoGang;
+  if (id == core::kNoGang || !in_engine(after) || before->workload->uid != after->workload->uid ||
+      holds_otherwise(*before, *after)) {
+    if (id != core::kNoGang) inputs.emplace_back(core::Finish{id});
+    ids_.erase(key);
+    keys_.erase(id);
+    if (in_engine(after))
+      submits.emplace_back(
+          core::Submit{live::engine_form(*after), core::kNoGang, after->admission != nullptr});
+  } else if (after->admission) {
+    // Before the time, which may be that of its deadline.
+    if (after->started && !before->started) inputs.emplace_back(core::Started{id});
+    if (after->evicting && !before->evicting) inputs.emplace_back(core::Evict{id, INT64_MIN, true});
+  } else if (before->admission || before->workload != after->workload) {
+    if (before->admission) inputs.emplace_back(core::Evict{id});
+    inputs.emplace_back(core::Update{id, live::engine_form(*after)});
+    gangs_.edit(key).reason = core::Reason::kNone;
+    gangs_.edit(key).message.clear();
+  }
+}
+
+void EngineFeed::decide(std::vector<core::Input> inputs, std::int64_t now) {
+  const auto submits = std::find_if(inputs.begin(), inputs.end(), [](const core::Input& each) {
+    return std::holds_alternative<core::Submit>(each);
+  });
+  const bool all = known_ != told_;
+  told_ = known_;
+  inputs.emplace(submits, core::Advance{now});
+  engine_->submit(std::move(inputs));
+  for (const auto& record : engine_->settle()) take(*record, now);
+  tell_unevaluated(all, now);
+}
+
+/// The engine evaluates only the first gang of a shape, and none behind a strict head. The others
+/// get a reason when they enter their queue. `all`: all gangs have entered anew.
+void EngineFeed::tell_unevaluated(bool all, std::int64_t now) {
+  constexpr std::size_t kSpareShapes = 1024;
+  const bool sweeps = shapes_.size() > 2 * ids_.size() + kSpareShapes;
+  std::unordered_map<std::uint64_t, core::Reason> in_use;
+  const auto tell = [&](const std::string& key, const live::GangPtr& gang) {
+    if (!gang || !gang->waits()) return;
+    const auto workload = live::engine_form(*gang);
+    const core::Directory::Entry entry = known_->directory.enter(*workload);
+    const auto shape = entry.stands
+                           ? shapes_.find(core::text_hash(shape_of(*workload, *entry.queue)))
+                           : shapes_.end();
+    if (sweeps && shape != shapes_.end()) in_use.insert(*shape);
+    if (refused_.contains(ids_.at(key)) || (!all && gang->reason != core::Reason::kNone)) return;
+    set_reason(key,
+               !entry.stands                       ? entry.reason
+               : workload->status.requeue_at > now ? core::Reason::kBackoff
+               : shape != shapes_.end()            ? shape->second
+                                                   : core::Reason::kBehindHead,
+               entry.stands ? "" : entry.detail, entry.queue != nullptr ? entry.queue->name : "");
+  };
+  if (all || sweeps) {
+    for (const live::GangPtr& gang : gangs_.unadmitted()) tell(gang->workload->key(), gang);
+  } else {
+    for (const auto& [key, before] : gangs_.touched()) tell(key, gangs_.find(key));
+  }
+  if (sweeps) shapes_ = std::move(in_use);
+  refused_.clear();
+}
+
+void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
+  for (const core::Submitted& each : record.submitted()) learn(each.gang, *each.workload);
+  for (const core::RefusedWorkload& refused : record.refused) take(refused);
+  for (const core::Admitted& admitted : record.admitted) {
+    core::ServedGang& gang = gangs_.edit(keys_.at(admitted.gang));
+    ++gang.admissions;
+    gang.theirs = false;
+    gang.admission = admitted.grows ? std::make_shared<const core::Admission>(
+                                          core::merged(*gang.admission, *admitted.admission))
+                                    : admitted.admission;
+    if (admitted.grows) continue;
+    gang.reason = core::Reason::kNone;
+    gang.message.clear();
+    gang.checks = admitted.waits_for_checks;
+    gang.cluster_queue = admitted.admission->cluster_queue;
+    gang.since = now;
+    gang.requeue_at = INT64_MIN;
+    gang.eviction.reset();
+  }
+  for (const core::LifeChange& change : record.changes) {
+    core::ServedGang& gang = gangs_.edit(keys_.at(change.gang));
+    if (change.kind == core::LifeChange::Kind::kSuspended) gang.deactivated = true;
+    if (change.kind != core::LifeChange::Kind::kEvicting || gang.evicting) continue;
+    gang.evicting = true;
+    gang.eviction = change.reason;
+    gang.requeues = change.requeues;
+    gang.requeue_at = change.requeue_at;
+    if (orders_by_eviction_ && change.reason == core::EvictionReason::kPodsReadyTimeout)
+      gang.queued_at = now;
+  }
+}
+
+void EngineFeed::take(const core::RefusedWorkload& refused) {
+  const auto key = keys_.find(refused.gang);
+  if (key == keys_.end()) return;  // it ended in the same instant
+  core::Reason reason = refused.reason;
+  if (reason == core::Reason::kNone) {
+    const core::PlanQueue& queue = known_->directory.queues().at(refused.cluster_queue);
+    reason = core::plain_reason(queue, known_->ledger, refused.attempt);
+    shapes_[core::text_hash(shape_of(*refused.workload, queue))] = reason;
+  }
+  refused_.insert(refused.gang);
+  set_reason(key->second, reason, refused.detail, refused.cluster_queue);
+}
+
+void EngineFeed::set_reason(const std::string& key, core::Reason reason, const std::string& message,
+                            const std::string& queue) {
+  const live::GangPtr old = gangs_.find(key);
+  if (old->reason == reason && old->message == message && old->cluster_queue == queue) return;
+  core::ServedGang& gang = gangs_.edit(key);
+  gang.reason = reason;
+  gang.message = message;
+  gang.cluster_queue = queue;
+}
+
+}  // namespace tessera::actors

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// EngineFeed: tells an engine what changed in LiveObjects, and writes its decisions into the gangs.
+//
+// One owner: Scheduler. The engine has settled before and after each call. It is the only place
+// that knows the engine's ids, so a new engine can start from the gangs at any time.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <unordered_map>
+#include <unordered_set>
+#include <vector>
+
+#include "actors/queues/definitions.h"
+#include "server/objects/live_objects.h"
+#include "server/scheduler/setup.h"
+
+namespace tessera::actors {
+
+class EngineFeed {
+ public:
+  /// Starts an engine from `objects`, which are derived and outlive the feed, and lets it decide.
+  /// `changed`: definitions or gangs have changed since the gangs got their reasons.
+  EngineFeed(live::LiveObjects& objects, const MakeEngine& make, const EngineSetup& setup,
+             std::int64_t now, bool changed);
+  /// Hands over `inputs` and the touched gangs, and lets the engine decide.
+  void follow(std::vector<core::Input> inputs, std::int64_t now);
+  std::int64_t next_deadline() const { return engine_->next_deadline(); }
+  std::uint64_t rebuilds() const { return engine_->counters().rebuilds; }
+
+ private:
+  std::shared_ptr<core::Inventory> definitions();
+  std::vector<core::Input> add_gangs(core::Inventory& state) const;
+  void follow(const std::string& key, const live::GangPtr& before, std::vector<core::Input>& inputs,
+              std::vector<core::Input>& submits);
+  void decide(std::vector<core::Input> inputs, std::int64_t now);
+  void take(const core::CycleRecord& record, std::int64_t now);
+  void take(const core::RefusedWorkload& refused);
+  void tell_unevaluated(bool all, std::int64_t now);
+  void set_reason(const std::string& key, core::Reason reason, const std::string& message,
+                  const std::string& queue);
+  void learn(core::GangId id, const core::Workload& workload);
+
+  live::LiveObjects& objects_;
+  live::GangBook& gangs_;
+  const bool orders_by_eviction_;
+  std::unique_ptr<core::Driver> engine_;
+  std::shared_ptr<const core::Definitions> known_, told_;  // the second: as of the last decision
+  live::HashMap<std::string, core::GangId> ids_;
+  std::unordered_map<core::GangId, std::string> keys_;
+  std::unordered_set<core::GangId> refused_;                // in the present call
+  std::unordered_map<std::uint64_t, core::Reason> shapes_;  // their last refusals, by hash
+};
+
+}  // namespace tessera::actors

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+// LifeEvent: a gang may start its pods, must stop them, or has ended. Effects and metrics tell it.
+//
+// It follows from a gang before and after a row, so recovery finds the same events. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "server/objects/gang_book.h"
+
+namespace tessera::actors {
+
+struct LifeEvent {
+  enum class What : std::uint8_t { kAdmit, kEvict, kEnd };
+
+  std::uint64_t id = 0;  // rises with time: twice the number of its row, plus 1 for kAdmit
+  What what = What::kAdmit;
+  live::GangPtr gang = {};  // as it was then; kEvict: with the admission that it loses
+  bool grows = false;       // kAdmit: it held a part of this already
+  std::int64_t waited = 0;  // kAdmit: nanoseconds, never below 0
+
+  std::string_view name() const;
+};
+
+/// `before` or `after` is null if the gang is new or gone. They have one uid.
+std::vector<LifeEvent> life_events(const live::GangPtr& before, const live::GangPtr& after,
+                                   std::uint64_t seq);
+
+}  // namespace tessera::actors

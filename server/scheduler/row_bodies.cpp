@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/scheduler/row_bodies.h"
+
+#include <memory>
+
+#include "model/codec/record_text.h"
+#include "model/stored_object.h"
+
+namespace tessera::actors {
+namespace {
+
+constexpr std::string_view kHeadKey = R"({"head":)", kObjectKey = R"(,"object":)";
+
+}  // namespace
+
+std::string object_row_text(const live::Change& change, const live::LiveObjects::Saved* entry) {
+  const live::Object& object = *change.object;
+  core::StoredObject head{
+      object.api_version, object.kind->kind, object.namespace_name,
+      object.name,        object.uid,        object.created,
+      object.generation,  object.version,    {object.sizes().begin(), object.sizes().end()},
+      change.deleted,     change.fact,       change.edit,
+      change.anew};
+  if (entry != nullptr) {
+    head.ties = entry->ties;
+    head.node = entry->node;
+    head.pod = entry->pod;
+    head.ready = entry->ready;
+  }
+  const std::string head_text = core::text_of_value(head),
+                    object_text = change.deleted ? "null" : object.text();
+  std::string text;
+  text.reserve(kHeadKey.size() + head_text.size() + kObjectKey.size() + object_text.size() + 1);
+  text.append(kHeadKey).append(head_text).append(kObjectKey).append(object_text) += '}';
+  return text;
+}
+
+Result<ObjectRow> read_object_row(std::string_view text) {
+  const auto fault = [] { return fail(ErrorCode::kInternal, "it holds no object"); };
+  core::StoredObject head;
+  if (!text.starts_with(kHeadKey)) return fault();
+  text.remove_prefix(kHeadKey.size());
+  if (!core::read_value(text, head) || !text.starts_with(kObjectKey) || head.sizes.size() != 3)
+    return fault();
+  const auto object = std::make_shared<live::Object>();
+  object->api_version = std::move(head.api_version);
+  const auto [group, version] = ingest::split_api_version(object->api_version);
+  object->kind = live::add_api_kind(group, head.kind, version);
+  object->namespace_name = std::move(head.namespace_name);
+  object->name = std::move(head.name);
+  object->uid = std::move(head.uid);
+  object->created = head.created;
+  object->generation = head.generation;
+  object->version = head.version;
+  if (object->kind == nullptr ||
+      (!head.deleted && !object->set_body(text.substr(0, text.size() - 1),
+                                          {head.sizes[0], head.sizes[1], head.sizes[2]})))
+    return fault();
+  ObjectRow out{{object, head.deleted, head.fact, head.edit, std::move(head.anew)}};
+  out.entry.object = object;
+  out.entry.ties = std::move(head.ties);
+  out.entry.node = std::move(head.node);
+  out.entry.pod = std::move(head.pod);
+  out.entry.ready = head.ready;
+  return out;
+}
+
+bool holds_object(const Row& row) {
+  return row.kind.starts_with("object-") || row.kind == "pod-event";
+}
+
+bool holds_gang(const Row& row) { return row.kind == "decision" || row.kind == "eviction"; }
+
+Result<core::ServedGang> read_gang_row(std::string_view body) {
+  Result<core::ServedGang> gang;
+  if (!core::read_value(body, *gang) || !body.empty() || !gang->workload)
+    return fail(ErrorCode::kInternal, "it holds no gang");
+  return gang;
+}
+
+std::string only_value(const Row& row) {
+  std::string text;
+  (void)live::for_each_value(row.body,
+                             [&](const reader::Object& each) { text = each.root.first().text(); });
+  return text;
+}
+
+}  // namespace tessera::actors

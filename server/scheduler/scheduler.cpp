@@ -1,0 +1,245 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/scheduler/scheduler.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "ingest/fields/object_header.h"
+#include "ingest/reader/load_settings.h"
+#include "model/codec/record_text.h"
+#include "server/scheduler/evictions.h"
+#include "server/scheduler/row_bodies.h"
+
+namespace tessera::actors {
+namespace {
+
+/// From so many nodes on, new ones wait after a rebuild. For each node that there is, they wait
+/// about six times what the engine takes for it.
+constexpr std::int64_t kManyNodes = 1000, kNanosecondsANode = 30'000;
+/// What an open effect counts in WriteBounds::total_bytes.
+constexpr std::size_t kEffectBytes = 2048;
+
+bool is_shown_finished(const live::GangPtr& gang) {
+  return gang && gang->finished() && gang->shown();
+}
+
+/// Without its Workload, a job would be queued again.
+bool has_job(const live::LiveObjects& objects, const core::Workload& workload) {
+  const core::Origin& origin = workload.origin;
+  const live::ApiKind* kind =
+      live::find_api_kind(ingest::split_api_version(origin.api_version).group, origin.kind);
+  return kind != nullptr && !kind->is_workload() &&
+         objects.find(kind->key(workload.namespace_name, origin.name));
+}
+
+}  // namespace
+
+void Scheduler::add_row(std::string_view kind, std::string body) {
+  commit_.rows.push_back({++seq_, turns_ + 1, now_, std::string(kind), std::move(body)});
+}
+
+void Scheduler::end_turn() {
+  add_row(kBoundary, "{}");
+  ++turns_;
+}
+
+Result<void> Scheduler::configure(Setup setup) {
+  std::shared_ptr<const config::Settings> settings = settings_;
+  if (!settings || setup.configuration != setup_.configuration) {
+    config::LoadedSettings loaded = config::parse_settings(setup.configuration, "configuration");
+    if (!loaded.errors.empty()) return fail(loaded.errors[0]);
+    settings = std::make_shared<config::Settings>(std::move(loaded.settings));
+  }
+  if (settings->find_profile(setup.profile) == nullptr)
+    return fail(ErrorCode::kInvalidInput, "there is no profile \"" + setup.profile + "\"");
+  if (settings != settings_) objects_.cluster().configure(settings_ = settings);
+  setup_ = std::move(setup);
+  if (!setup_.effects) effects_.clear();
+  feed_ = nullptr;
+  basis_ = nullptr;
+  return {};
+}
+
+Result<void> Scheduler::start(Setup setup, std::int64_t now) {
+  setup.writer = version_;
+  return configure(std::move(setup)).map([&] {
+    now_ = std::max(now_, now);
+    add_row("settings", setup_.row_body(*settings_));
+    turn();
+  });
+}
+
+std::vector<api::Answer<api::Written>> Scheduler::write(std::vector<api::Write> writes,
+                                                        std::int64_t now, api::WriteBounds bounds) {
+  now_ = std::max(now_, now);
+  bounds.total_bytes -= std::min(bounds.total_bytes, effects_.size() * kEffectBytes);
+  for (std::size_t i = 0; i < writes.size(); ++i) {
+    now_ = std::max(now_, writes[i].time);
+    if (!writes[i].uid.empty()) continue;
+    writes[i].uid = live::new_uid(now_, seq_ + 1, i);
+    writes[i].time = now_;
+  }
+  std::vector<api::Answer<api::Written>> answers;
+  answers.reserve(writes.size());
+  for (api::Write& each : writes) answers.push_back(write_one(std::move(each), bounds));
+  return answers;
+}
+
+api::Answer<api::Written> Scheduler::write_one(api::Write request, const api::WriteBounds& bounds) {
+  const bool dry_run = request.dry_run;
+  api::Answer<api::Checked> checked =
+      api::check_write(objects_, std::move(request), bounds, seq_ + 1);
+  if (!checked) return tl::unexpected(checked.error());
+  if (dry_run) return std::move(checked->written);
+  checked->written.stored = !checked->changes.empty() && !checked->changes[0].deleted;
+  for (const live::Change& change : checked->changes) {
+    const live::Object& object = *change.object;
+    add_row(object.kind->is_pod() ? "pod-event"
+            : change.deleted      ? "object-deleted"
+                                  : "object-applied",
+            object_row_text(change));
+    if (change.deleted || !object.kind->is_workload()) {
+      const bool named = &change == checked->changes.data();
+      commit_.items.push_back(
+          {named ? checked->written.item : api::Item{change.object}, seq_, change.deleted});
+    } else {  // its status is known at the end of the turn
+      workloads_.insert(object.namespace_name + "/" + object.name);
+    }
+    if (object.kind->part != live::ApiKind::Part::kNode ||
+        checked->written.result != api::Written::Result::kCreated)
+      only_new_nodes_ = false;
+    objects_.take(change, std::exchange(checked->probe, {}));
+  }
+  return std::move(checked->written);
+}
+
+void Scheduler::acknowledge(std::uint64_t effect, std::int64_t now) {
+  now_ = std::max(now_, now);
+  if (effects_.erase(effect) > 0)
+    add_row("effect-acked", R"({"id":)" + std::to_string(effect) + "}");
+}
+
+void Scheduler::expire(std::int64_t now, std::int64_t retain, std::size_t most) {
+  while (!finished_.empty() &&
+         (finished_.size() > most || finished_.begin()->first <= now - retain)) {
+    const live::GangPtr gang =
+        objects_.gangs().find(finished_.extract(finished_.begin()).value().second);
+    if (!is_shown_finished(gang) || (gang->stored && has_job(objects_, *gang->workload))) continue;
+    const live::ApiKind& kind = live::workload_kind();
+    api::Write request{api::Write::Verb::kDelete};
+    request.manifest.api_version = kind.api_version(kind.versions.back());
+    request.manifest.kind = kind.kind;
+    request.manifest.namespace_name = gang->workload->namespace_name;
+    request.manifest.name = gang->workload->name;
+    (void)write({std::move(request)}, now);
+  }
+}
+
+Commit Scheduler::settle(std::int64_t now, bool all) {
+  now_ = std::max(now_, now);
+  if (now_ >= feed_->next_deadline()) turn();
+  while (!objects_.settled() &&
+         (all || !only_new_nodes_ || now_ >= nodes_due_ || !objects_.gangs().settled()))
+    turn();
+  if (!commit_.rows.empty() && commit_.rows.back().kind != kBoundary) end_turn();
+  std::stable_sort(commit_.items.begin(), commit_.items.end(),
+                   [](const ItemChange& a, const ItemChange& b) { return a.version < b.version; });
+  commit_.seq = seq_;
+  commit_.settled = objects_.settled();
+  commit_.tells_events = setup_.effects;
+  const auto& definitions = objects_.cluster().definitions();
+  if (!basis_ || basis_->definitions != definitions)
+    commit_.basis = basis_ = std::make_shared<Basis>(Basis{setup_, settings_, definitions});
+  return std::exchange(commit_, {});
+}
+
+void Scheduler::turn() {
+  live::Derived derived = objects_.derive(now_, seq_);
+  add_row("advance", R"({"derived":")" + std::to_string(derived.hash) + "\"}");
+  only_new_nodes_ = true;
+  if (derived.restarts) feed_ = nullptr;
+  const live::ClusterChanges& cluster = derived.cluster;
+  evict_from_hosts(cluster.lost_hosts, objects_.gangs());
+  if (cluster.definitions)
+    evict_from_drained_queues(*cluster.definitions->definitions, objects_.gangs());
+  for (const auto& [name, node] : cluster.nodes)
+    commit_.nodes.insert_or_assign(commit_.nodes.end(), name, node);
+  for (const core::Input& input : derived.inputs) {
+    if (std::holds_alternative<core::PodUpdate>(input) ||
+        std::holds_alternative<core::PodDelete>(input))
+      commit_.pods.push_back(input);
+  }
+  if (feed_) {
+    const std::uint64_t rebuilds = feed_->rebuilds();
+    feed_->follow(std::move(derived.inputs), now_);
+    const std::int64_t nodes = std::ssize(objects_.cluster().nodes());
+    if (feed_->rebuilds() > rebuilds && nodes >= kManyNodes)
+      nodes_due_ = now_ + nodes * kNanosecondsANode;
+  } else {
+    feed_ = std::make_unique<EngineFeed>(
+        objects_, make_, EngineSetup(*settings_, *settings_->find_profile(setup_.profile)), now_,
+        cluster.definitions || !objects_.gangs().touched().empty());
+  }
+  write_gangs();
+  end_turn();
+}
+
+void Scheduler::write_gangs() {
+  live::GangBook& gangs = objects_.gangs();
+  for (const auto& [key, was] : gangs.touched()) {
+    live::GangPtr before = was;
+    const live::GangPtr after = gangs.find(key);
+    if (before && (!after || after->workload->uid != before->workload->uid)) {
+      // Recovery knows it from the objects. The row gives the end a number.
+      add_row("end", R"({"workload":)" + live::json_string(key) + "}");
+      if (!before->stored) commit_.items.push_back({{nullptr, before}, seq_, true});
+      note_gang(std::exchange(before, nullptr), nullptr, seq_);
+    }
+    if (after) {
+      gangs.edit(key).version = seq_ + 1;
+      add_row(after->evicting ? "eviction" : "decision", core::text_of_value(*after));
+      note_gang(before, after, seq_);
+    }
+    if (after || (was && was->stored)) show_workload(key, seq_);
+    const bool unshown = after && after->runs && !after->shown();
+    if (unshown || (was && was->runs)) commit_.unshown.emplace_back(key, unshown ? after : nullptr);
+  }
+  while (!workloads_.empty()) show_workload(std::string(*workloads_.begin()), 0);
+  gangs.end_turn();
+}
+
+/// `seq`: the last row of its gang; 0: it has none in this turn.
+void Scheduler::show_workload(const std::string& key, std::uint64_t seq) {
+  workloads_.erase(key);
+  const std::size_t slash = key.find('/');
+  if (api::Item item = api::find_item(objects_, live::workload_kind(), key.substr(0, slash),
+                                      key.substr(slash + 1))) {
+    const std::uint64_t version = std::max(item.version(), seq);
+    commit_.items.push_back({std::move(item), version});
+  } else if (live::GangPtr gang = objects_.gangs().find(key); gang && seq > 0) {
+    commit_.items.push_back({{nullptr, std::move(gang)}, seq, true});
+  }
+}
+
+void Scheduler::note_gang(const live::GangPtr& before, const live::GangPtr& after,
+                          std::uint64_t seq) {
+  if (is_shown_finished(before)) finished_.erase({before->since, before->workload->key()});
+  if (is_shown_finished(after)) finished_.emplace(after->since, after->workload->key());
+  for (LifeEvent& event : life_events(before, after, seq)) {
+    if (setup_.effects) effects_.emplace(event.id, event);
+    commit_.events.push_back(std::move(event));
+  }
+}
+
+Snapshot Scheduler::snapshot() {
+  Snapshot out{{seq_, turns_, now_, "settings", setup_.row_body(*settings_)}};
+  out.entries.reserve(objects_.entries().size());
+  for (const auto& [key, entry] : objects_.entries())
+    out.entries.push_back({static_cast<const live::LiveObjects::Kept&>(*entry), entry->ties()});
+  for (const auto& [key, gang] : objects_.gangs().all()) out.gangs.push_back(gang);
+  for (const auto& [id, effect] : effects_) out.effects.push_back(effect);
+  return out;
+}
+
+}  // namespace tessera::actors

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+// Start here. Scheduler: objects that change one by one, an engine, and the rows that say what
+// happened (docs/journal.md).
+//
+// It works in turns: writes are taken, the engine decides until it has settled, and the turn ends
+// with a boundary row. So a write is judged by the admissions as they are. The owner appends the
+// rows to a Store, and answers no client before that. No clock; one owner. Times are nanoseconds
+// since the epoch, and a time that goes back counts as the last one.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "server/api/write.h"
+#include "server/scheduler/commit.h"
+#include "server/scheduler/engine_feed.h"
+#include "server/scheduler/snapshot.h"
+
+namespace tessera::actors {
+
+class Scheduler {
+ public:
+  /// `version`: of this program.
+  explicit Scheduler(MakeEngine make = local_engine, std::string version = "")
+      : make_(std::move(make)), version_(std::move(version)) {}
+
+  /// Before anything else; a RowSink. Applies recorded decisions, and no engine runs. Fails if a
+  /// row cannot be read, or if this version wrote it and the objects now give other inputs.
+  Result<void> recover(const Rows& rows, bool of_snapshot);
+  /// In place of recover(), for one row of the journal: the engine decides again, and recorded
+  /// decisions are passed over. Gives what a turn decided. `other`: see Replay.
+  Result<Commit> repeat(const Row& row, const Setup& other);
+  /// After recover(): everything that there is, without rows. Its events are the open effects.
+  Commit everything();
+  /// Starts a new engine. At each start before any write, and when the configuration changes.
+  Result<void> start(Setup setup, std::int64_t now);
+
+  /// One answer for each write. Each is judged after those before it. One without a uid
+  /// gets its uid and time here.
+  std::vector<api::Answer<api::Written>> write(std::vector<api::Write> writes, std::int64_t now,
+                                               api::WriteBounds bounds = {});
+  /// The receiver has that effect.
+  void acknowledge(std::uint64_t effect, std::int64_t now);
+  /// Deletes Workloads that finished `retain` ago, and the oldest beyond `most`.
+  void expire(std::int64_t now, std::int64_t retain, std::size_t most);
+  /// Decides on the writes so far as one instant, and fires deadlines. A new rack makes an engine
+  /// rebuild its books. For a while after that, new nodes wait for another change, unless `all`.
+  Commit settle(std::int64_t now, bool all = false);
+
+  /// Only after recover(), or after a settle() that has settled.
+  Snapshot snapshot();
+  /// Of the last row.
+  std::uint64_t seq() const { return seq_; }
+  std::int64_t now() const { return now_; }
+  const Setup& setup() const { return setup_; }
+  /// To look at.
+  live::LiveObjects& objects() { return objects_; }
+
+ private:
+  struct ReadRow;
+
+  void add_row(std::string_view kind, std::string body);
+  api::Answer<api::Written> write_one(api::Write request, const api::WriteBounds& bounds);
+  void end_turn();
+  void turn();
+  void write_gangs();
+  void note_gang(const live::GangPtr& before, const live::GangPtr& after, std::uint64_t seq);
+  void show_workload(const std::string& key, std::uint64_t seq);
+  Result<void> configure(Setup setup);
+  static ReadRow read_row(const Row& row, bool of_snapshot, live::FamilyReader* reader);
+  Result<void> apply(const Row& row, ReadRow read, bool of_snapshot);
+  Result<void> apply_boundary(const Row& row, bool of_snapshot);
+
+  MakeEngine make_;
+  std::string version_;
+  Setup setup_;
+  std::shared_ptr<const config::Settings> settings_;
+  live::LiveObjects objects_;
+  std::unique_ptr<EngineFeed> feed_;
+  std::uint64_t seq_ = 0, turns_ = 0, snapshot_hash_ = 0;
+  std::int64_t now_ = 0;
+
+  std::map<std::uint64_t, LifeEvent> effects_;               // not acknowledged, by id
+  std::set<std::pair<std::int64_t, std::string>> finished_;  // shown gangs: since when, key
+
+  Commit commit_;
+  std::shared_ptr<const Basis> basis_;  // as last committed
+  std::set<std::string> workloads_;     // keys of stored Workloads that this turn has changed
+  bool only_new_nodes_ = true;          // nothing else has changed in this turn
+  std::int64_t nodes_due_ = 0;
+};
+
+}  // namespace tessera::actors

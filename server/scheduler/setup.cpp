@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/scheduler/setup.h"
+
+#include "actors/engine/local_engine.h"
+#include "config/view.h"
+#include "server/objects/object.h"
+
+namespace tessera::actors {
+
+Setup Setup::of(config::Settings settings, std::string profile) {
+  const bool effects = !settings.server.effects_url.empty();
+  settings.server = {};
+  return {config::view(settings, {}), std::move(profile), effects};
+}
+
+Setup Setup::of_row(std::string_view body) {
+  Setup out;
+  (void)live::for_each_value(body, [&](const reader::Object& each) {
+    out.configuration = each.root["configuration"].text();
+    out.profile = each.root["profile"].text();
+    out.effects = bool(each.root["effects"]);
+    out.writer = each.root["writer"].text();
+  });
+  return out;
+}
+
+std::string Setup::row_body(const config::Settings& settings) const {
+  return R"({"configuration":)" + live::json_string(configuration) + R"(,"effective":)" +
+         live::json_string(config::view(settings, {.effective = true, .server = false})) +
+         (effects ? R"(,"effects":true)" : "") + R"(,"profile":)" + live::json_string(profile) +
+         R"(,"writer":)" + live::json_string(writer) + "}";
+}
+
+EngineSetup::EngineSetup(const config::Settings& settings, const config::Profile& profile)
+    : actor_threads(settings.actor_threads) {
+  options.profile = profile;
+  options.live = true;
+  options.evicts_stranded = false;  // evict_from_hosts() does
+  options.shard_level = settings.shard_level;
+  options.solver_threads = settings.solver_threads;
+  limits.inputs = SIZE_MAX;
+  limits.batch = static_cast<std::size_t>(profile.batch);
+  limits.pods_ready = settings.pods_ready;
+}
+
+std::unique_ptr<core::Driver> local_engine(std::shared_ptr<const core::Inventory> state,
+                                           const EngineSetup& setup) {
+  return std::make_unique<core::LocalEngine>(std::make_shared<core::Definitions>(std::move(state)),
+                                             setup.options, setup.limits);
+}
+
+}  // namespace tessera::actors

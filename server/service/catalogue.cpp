@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/service/catalogue.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace tessera::actors {
+namespace {
+
+/// An event keeps an old object alive, which may have a megabyte.
+constexpr std::size_t kMostEventBytes = std::size_t{512} << 20U;
+
+std::size_t bytes_of(const Catalogue::Event& event) {
+  return event.before ? event.before.size() : 0;
+}
+
+auto first_after(const std::deque<Catalogue::Event>& events, std::uint64_t version) {
+  return std::partition_point(events.begin(), events.end(),
+                              [&](const auto& each) { return each.version <= version; });
+}
+
+}  // namespace
+
+std::string hash_text(std::uint64_t hash) {
+  std::string text(16, '0');
+  for (auto digit = text.rbegin(); hash != 0; hash >>= 4U)
+    *digit++ = "0123456789abcdef"[hash & 15U];
+  return text;
+}
+
+std::string Catalogue::position(const std::string& namespace_name, const std::string& name) {
+  return namespace_name + '\0' + name;
+}
+
+void Catalogue::take(Commit& commit, std::size_t most_events) {
+  std::vector<std::uint64_t> hashes;
+  for (const ItemChange& each : commit.items) hashes.push_back(each.gone ? 0 : each.item.hash());
+  std::vector<Event> dropped;  // freed without the lock
+  const std::lock_guard lock(mutex_);
+  if (!first_) first_ = commit.seq;
+  for (std::size_t i = 0; i < hashes.size(); ++i)
+    take(commit.items[i], hashes[i], commit.items[i].version > *first_);
+  for (const auto& [name, node] : commit.nodes) {
+    const auto at = nodes_.insert_or_assign(nodes_.end(), name, node);
+    if (!node) nodes_.erase(at);
+  }
+  for (core::Input& input : commit.pods) take(input);
+  for (const auto& [key, gang] : commit.unshown) {
+    unshown_.erase(key);
+    if (gang) unshown_.emplace(key, gang);
+  }
+  for (; order_.size() > most_events || event_bytes_ > kMostEventBytes; order_.pop_front()) {
+    Shelf& oldest = *order_.front();
+    const Event& event = dropped.emplace_back(std::move(oldest.events.front()));
+    oldest.events.pop_front();
+    oldest.dropped = event.version;
+    event_bytes_ -= bytes_of(event);
+  }
+  mark_.seq = commit.seq;
+  mark_.settled = commit.settled;
+  mark_.nodes = nodes_.size();
+  if (commit.basis) mark_.basis = commit.basis;
+  if (commit.basis || !commit.nodes.empty()) mark_.cluster_seq = commit.seq;
+}
+
+void Catalogue::take(ItemChange& change, std::uint64_t hash, bool makes_event) {
+  const api::Item& item = change.item;
+  Shelf& shelf = shelves_[&item.kind()];
+  const auto at = shelf.entries.try_emplace(position(item.namespace_name(), item.name())).first;
+  Entry& entry = at->second;
+  if (change.gone && entry.item && entry.item.uid() != item.uid()) return;
+  Event event{change.version, std::move(entry.item), change.gone ? api::Item() : item};
+  mark_.hash += hash - entry.hash;
+  entry = {event.after, hash};
+  if (change.gone) shelf.entries.erase(at);
+  if (!makes_event || (!event.before && !event.after)) return;
+  event_bytes_ += bytes_of(event);
+  shelf.events.push_back(std::move(event));
+  order_.push_back(&shelf);
+}
+
+void Catalogue::take(core::Input& input) {
+  if (auto* pod = std::get_if<core::PodUpdate>(&input)) {
+    auto& kept = pods_[position(pod->record.namespace_name, pod->record.name)];
+    kept = std::make_shared<core::PodRecord>(std::move(pod->record));
+  } else if (const auto* ended = std::get_if<core::PodDelete>(&input)) {
+    pods_.erase(position(ended->namespace_name, ended->name));
+  }
+}
+
+const Catalogue::Shelf& Catalogue::shelf(const live::ApiKind& kind) const {
+  static const Shelf kEmpty;
+  const auto at = shelves_.find(&kind);
+  return at == shelves_.end() ? kEmpty : at->second;
+}
+
+bool Catalogue::knows(const Shelf& shelf, std::uint64_t version) const {
+  return version >= std::max(first_.value_or(0), shelf.dropped) && version <= mark_.seq;
+}
+
+Catalogue::Mark Catalogue::mark() const {
+  const std::lock_guard lock(mutex_);
+  return mark_;
+}
+
+api::Item Catalogue::find(const live::ApiKind& kind, const std::string& namespace_name,
+                          const std::string& name) const {
+  const std::lock_guard lock(mutex_);
+  const auto& entries = shelf(kind).entries;
+  const auto at = entries.find(position(namespace_name, name));
+  return at == entries.end() ? api::Item() : at->second.item;
+}
+
+std::optional<Catalogue::Page> Catalogue::list(const live::ApiKind& kind,
+                                               const Range& range) const {
+  const std::lock_guard lock(mutex_);
+  const Shelf& of_kind = shelf(kind);
+  Page page{range.version == 0 ? mark_.seq : range.version, {}};
+  if (!knows(of_kind, page.version)) return std::nullopt;
+  std::map<std::string, const api::Item*> then;  // of what has changed since
+  for (auto each = first_after(of_kind.events, page.version); each != of_kind.events.end();
+       ++each) {
+    const api::Item& item = each->after ? each->after : each->before;
+    then.try_emplace(position(item.namespace_name(), item.name()), &each->before);
+  }
+  const std::string prefix = range.namespace_name.empty() ? "" : position(range.namespace_name, "");
+  const std::string& from = std::max(prefix, range.after);
+  auto now = of_kind.entries.upper_bound(from);
+  auto old = then.upper_bound(from);
+  while (page.items.size() < range.most && (now != of_kind.entries.end() || old != then.end())) {
+    const bool changed =
+        now == of_kind.entries.end() || (old != then.end() && old->first <= now->first);
+    if (!(changed ? old->first : now->first).starts_with(prefix)) break;
+    if (const api::Item& item = changed ? *old->second : now->second.item)
+      page.items.push_back(item);
+    if (!changed || (now != of_kind.entries.end() && now->first == old->first)) ++now;
+    if (changed) ++old;
+  }
+  return page;
+}
+
+std::optional<std::vector<Catalogue::Event>> Catalogue::events(const live::ApiKind& kind,
+                                                               std::uint64_t& version,
+                                                               std::size_t most) const {
+  const std::lock_guard lock(mutex_);
+  const Shelf& of_kind = shelf(kind);
+  if (!knows(of_kind, version)) return std::nullopt;
+  std::vector<Event> out;
+  auto next = first_after(of_kind.events, version);
+  for (; next != of_kind.events.end() && out.size() < most; ++next) out.push_back(*next);
+  version = next == of_kind.events.end() ? mark_.seq : out.back().version;
+  return out;
+}
+
+std::vector<api::Item> Catalogue::all() const {
+  const std::vector<const live::ApiKind*> kinds = live::api_kinds();
+  const std::lock_guard lock(mutex_);
+  std::vector<api::Item> items;
+  for (const live::ApiKind* kind : kinds) {
+    for (const auto& [place, entry] : shelf(*kind).entries) items.push_back(entry.item);
+  }
+  return items;
+}
+
+ClusterState Catalogue::state(bool whole) const {
+  const std::lock_guard lock(mutex_);
+  ClusterState out{mark_.seq, mark_.basis, {}};
+  for (const auto& [place, entry] : shelf(live::workload_kind()).entries) {
+    if (entry.item.gang) out.gangs.push_back(entry.item.gang);
+  }
+  if (!whole) return out;
+  for (const auto& [key, gang] : unshown_) out.gangs.push_back(gang);
+  for (const auto& [name, node] : nodes_) out.nodes.push_back(node);
+  for (const auto& [place, pod] : pods_) out.pods.push_back(pod);
+  return out;
+}
+
+}  // namespace tessera::actors

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/service/engines.h"
+
+#include <chrono>
+#include <utility>
+
+#include "actors/runtime/system.h"
+#include "server/service/metrics.h"
+
+namespace tessera::actors {
+namespace {
+
+class MeasuredEngine : public core::Driver {
+ public:
+  MeasuredEngine(std::unique_ptr<core::Driver> engine, Metrics& metrics)
+      : engine_(std::move(engine)), metrics_(metrics) {}
+
+  void submit(std::vector<core::Input> inputs) override {
+    began_ = steady_time();
+    engine_->submit(std::move(inputs));
+  }
+  std::vector<std::shared_ptr<const core::CycleRecord>> settle() override {
+    auto records = engine_->settle();
+    metrics_.time(Metrics::Timed::kPlan, steady_time() - began_);
+    const std::uint64_t avoided = counters().retries_avoided;
+    metrics_.count_retries_avoided(avoided - std::exchange(avoided_, avoided));
+    return records;
+  }
+  std::int64_t next_deadline() const override { return engine_->next_deadline(); }
+  core::EngineCounters counters() const override { return engine_->counters(); }
+
+ private:
+  std::unique_ptr<core::Driver> engine_;
+  Metrics& metrics_;
+  std::int64_t began_ = 0;
+  std::uint64_t avoided_ = 0;
+};
+
+/// The server journals what the engine decided when the turn ends.
+class NoJournal : public Journal {
+ public:
+  Result<Hash> append(const std::shared_ptr<const core::CycleRecord>&) override { return {}; }
+};
+
+template <class Clock>
+std::int64_t nanoseconds_of() {
+  return std::chrono::nanoseconds(Clock::now().time_since_epoch()).count();
+}
+
+}  // namespace
+
+std::unique_ptr<core::Driver> engine_behind_actors(std::shared_ptr<const core::Inventory> state,
+                                                   const EngineSetup& setup) {
+  SystemOptions options;
+  options.engine = setup.options;
+  options.limits = setup.limits;
+  options.actor_threads = setup.actor_threads;
+  options.defers = false;
+  options.journal = std::make_unique<NoJournal>();
+  return std::make_unique<System>(std::move(state), std::move(options));
+}
+
+MakeEngine measured_engines(Metrics& metrics) {
+  return [&metrics](std::shared_ptr<const core::Inventory> state, const EngineSetup& setup) {
+    return std::make_unique<MeasuredEngine>(engine_behind_actors(std::move(state), setup), metrics);
+  };
+}
+
+std::int64_t wall_time() { return nanoseconds_of<std::chrono::system_clock>(); }
+std::int64_t steady_time() { return nanoseconds_of<std::chrono::steady_clock>(); }
+
+}  // namespace tessera::actors

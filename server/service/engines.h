@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// The engines of a server, and its clocks.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+
+#include "server/scheduler/setup.h"
+
+namespace tessera::actors {
+
+class Metrics;
+
+/// A MakeEngine whose engine runs behind actors.
+std::unique_ptr<core::Driver> engine_behind_actors(std::shared_ptr<const core::Inventory> state,
+                                                   const EngineSetup& setup);
+/// The same, and `metrics`, which outlive the engines, hear how long each takes.
+MakeEngine measured_engines(Metrics& metrics);
+
+/// Nanoseconds since the epoch.
+std::int64_t wall_time();
+/// Nanoseconds, for lengths of time.
+std::int64_t steady_time();
+
+}  // namespace tessera::actors

@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/service/metrics.h"
+
+#include <prometheus/counter.h>
+#include <prometheus/gauge.h>
+#include <prometheus/histogram.h>
+#include <prometheus/registry.h>
+#include <prometheus/text_serializer.h>
+
+#include <array>
+#include <mutex>
+
+#include "output/text/topology_census.h"
+
+namespace tessera::actors {
+namespace {
+
+using prometheus::Labels;
+using prometheus::Registry;
+
+double seconds(std::int64_t nanoseconds) { return static_cast<double>(nanoseconds) / 1e9; }
+
+template <class Builder>
+auto& family(Builder builder, Registry& registry, const std::string& name, const char* help) {
+  return builder.Name("tessera_" + name).Help(help).Register(registry);
+}
+
+prometheus::Histogram* short_times(Registry& registry, const char* name, const char* help) {
+  return &family(prometheus::BuildHistogram(), registry, name, help)
+              .Add({}, std::vector<double>{0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01,
+                                           0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10});
+}
+
+/// Sets gauges of one family.
+auto gauges_of(Registry& registry, const char* name, const char* help) {
+  return [gauges = &family(prometheus::BuildGauge(), registry, name, help)](const Labels& labels,
+                                                                            auto value) {
+    gauges->Add(labels).Set(static_cast<double>(value));
+  };
+}
+
+void add_queues(const std::map<std::string, QueueUsage>& queues, Registry& registry) {
+  const auto pending = gauges_of(registry, "pending_workloads", "Workloads that wait.");
+  const auto used = gauges_of(registry, "resource_used", "Quota of workloads that may start.");
+  const auto reserved =
+      gauges_of(registry, "resource_reserved", "Quota of all workloads that hold some.");
+  for (const auto& [queue, usage] : queues) {
+    pending({{"queue", queue}, {"reason", "Pending"}}, 0);
+    for (const auto& [reason, count] : usage.pending)
+      pending({{"queue", queue}, {"reason", reason}}, count);
+    for (const auto& [column, quota] : usage.quotas) {
+      const Labels labels{{"queue", queue}, {"flavor", column.first}, {"resource", column.second}};
+      const double unit = column.second == "cpu" ? 1000 : 1;
+      used(labels, static_cast<double>(quota.used) / unit);
+      reserved(labels, static_cast<double>(quota.reserved) / unit);
+    }
+  }
+}
+
+void add_room(const Metrics::Gauges& gauges, Registry& registry) {
+  const auto slots = gauges_of(registry, "free_slots", "Hosts with all their GPUs free.");
+  const auto startable = gauges_of(registry, "startable_segments",
+                                   "Segments of so many free hosts, each in one domain.");
+  const auto fragmented = gauges_of(registry, "fragmentation_ratio",
+                                    "Share of the free hosts that such segments cannot use.");
+  std::map<Labels, FreeRoom> sums;
+  for (const FreeRoom& each : gauges.room) {
+    Labels labels{{"topology", each.topology}};
+    if (gauges.per_domain) labels["domain"] = each.domain;
+    FreeRoom& sum = sums[labels];
+    sum.slots += each.slots;
+    for (std::size_t i = 0; i < sum.segments.size(); ++i) sum.segments[i] += each.segments[i];
+  }
+  for (const auto& [labels, sum] : sums) {
+    slots(labels, sum.slots);
+    for (std::size_t i = 0; i < sum.segments.size(); ++i) {
+      Labels sized = labels;
+      sized["size"] = std::to_string(encode::kSegments[i]);
+      startable(sized, sum.segments[i]);
+      const auto left = static_cast<double>(sum.slots - sum.segments[i] * encode::kSegments[i]);
+      fragmented(sized, sum.slots == 0 ? 0 : left / static_cast<double>(sum.slots));
+    }
+  }
+}
+
+}  // namespace
+
+struct Metrics::State {
+  struct Queue {
+    std::string label;
+    prometheus::Counter* admitted;
+    prometheus::Histogram* waits;
+  };
+
+  /// Without queues, users choose the names. So only the first ones get series of their own.
+  const Queue& queue(const std::string& name) {
+    constexpr std::size_t kMostQueues = 2000;
+    const std::lock_guard lock(mutex);
+    if (const auto at = queues.find(name); at != queues.end()) return at->second;
+    const std::string label = queues.size() < kMostQueues ? name : "(other)";
+    const std::vector<double> buckets{0.01, 0.1, 1, 10, 60, 300, 900, 3600, 14400, 86400};
+    return queues[label] = {label, &admitted.Add({{"queue", label}}),
+                            &waits.Add({{"queue", label}}, buckets)};
+  }
+
+  std::string version;
+  Registry registry;
+  std::array<prometheus::Histogram*, 3> times{
+      short_times(registry, "cycle_seconds",
+                  "A turn, from its first change until its rows are made."),
+      short_times(registry, "plan_seconds", "The part of a turn in which the engine decides."),
+      short_times(registry, "fsync_seconds", "A commit of the journal: write and fsync.")};
+  prometheus::Family<prometheus::Counter>&admitted =
+      family(prometheus::BuildCounter(), registry, "admitted_workloads_total", "Admissions."),
+  &evicted = family(prometheus::BuildCounter(), registry, "evicted_workloads_total", "Evictions."),
+  &effects =
+      family(prometheus::BuildCounter(), registry, "effect_posts_total", "POSTs of effects.");
+  prometheus::Family<prometheus::Histogram>& waits =
+      family(prometheus::BuildHistogram(), registry, "admission_wait_seconds",
+             "Time in the queue before an admission.");
+  prometheus::Counter& retries =
+      family(prometheus::BuildCounter(), registry, "retries_avoided_total",
+             "Waiting workloads that a cycle did not need to evaluate.")
+          .Add({});
+  std::mutex mutex;
+  std::map<std::string, Queue> queues;
+};
+
+Metrics::Metrics(std::string version) : state_(std::make_unique<State>()) {
+  state_->version = std::move(version);
+}
+Metrics::~Metrics() = default;
+
+void Metrics::time(Timed what, std::int64_t nanoseconds) {
+  state_->times[static_cast<std::size_t>(what)]->Observe(seconds(nanoseconds));
+}
+
+void Metrics::count(const LifeEvent& event) {
+  if (event.what == LifeEvent::What::kEnd || event.grows) return;
+  const State::Queue& queue = state_->queue(event.gang->admission->cluster_queue);
+  if (event.what == LifeEvent::What::kEvict) {
+    state_->evicted
+        .Add({{"queue", queue.label}, {"reason", api::eviction_name(*event.gang->eviction)}})
+        .Increment();
+    return;
+  }
+  queue.admitted->Increment();
+  queue.waits->Observe(seconds(event.waited));
+}
+
+void Metrics::count_retries_avoided(std::uint64_t more) {
+  state_->retries.Increment(static_cast<double>(more));
+}
+
+void Metrics::count_effect(bool acknowledged) {
+  state_->effects.Add({{"result", acknowledged ? "acknowledged" : "failed"}}).Increment();
+}
+
+std::string Metrics::text(const Gauges& gauges) const {
+  // A counter that begins at 0 shows its first step in rate().
+  for (const auto& [name, usage] : gauges.queues) {
+    if (!name.empty()) state_->queue(name);
+  }
+  Registry now;
+  add_queues(gauges.queues, now);
+  add_room(gauges, now);
+  const auto depth = gauges_of(now, "mailbox_depth", "Messages that wait for an actor.");
+  for (const auto& [actor, count] : gauges.mailboxes) depth({{"actor", actor}}, count);
+  gauges_of(now, "store_writable", "0 while the journal cannot be written.")({}, gauges.writable);
+  gauges_of(now, "config_last_reload_successful", "0 if the last reload was refused.")(
+      {}, gauges.reloaded);
+  gauges_of(now, "build_info", "Always 1.")({{"version", state_->version}}, 1);
+  const prometheus::TextSerializer serializer;
+  return serializer.Serialize(state_->registry.Collect()) + serializer.Serialize(now.Collect());
+}
+
+}  // namespace tessera::actors

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Metrics: what a server tells Prometheus (docs/metrics.md). prometheus-cpp stays behind this
+// header.
+//
+// Any thread. Counters move only when their row is durable. Gauges are made anew for each scrape,
+// so a queue that is gone leaves no series.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "server/scheduler/life_event.h"
+#include "server/service/survey.h"
+
+namespace tessera::actors {
+
+class Metrics {
+ public:
+  enum class Timed : std::uint8_t { kCycle, kPlan, kFsync };
+  struct Gauges {
+    std::map<std::string, QueueUsage> queues;
+    std::vector<FreeRoom> room;
+    bool per_domain = false, writable = true, reloaded = true;
+    std::map<std::string, std::int64_t> mailboxes;  // by actor
+  };
+
+  explicit Metrics(std::string version);
+  ~Metrics();
+
+  void time(Timed what, std::int64_t nanoseconds);
+  void count(const LifeEvent& event);
+  void count_retries_avoided(std::uint64_t more);
+  void count_effect(bool acknowledged);
+  /// The text format.
+  std::string text(const Gauges& gauges) const;
+
+ private:
+  struct State;
+  std::unique_ptr<State> state_;
+};
+
+}  // namespace tessera::actors

@@ -1,0 +1,367 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/service/service.h"
+
+#include <atomic>
+#include <caf/actor_system.hpp>
+#include <caf/actor_system_config.hpp>
+#include <mutex>
+#include <optional>
+#include <utility>
+
+#include "server/service/committer.h"
+#include "server/service/effects.h"
+#include "server/service/engines.h"
+#include "server/service/log.h"
+#include "server/service/metrics.h"
+#include "server/service/surveys.h"
+#include "server/service/worker.h"
+
+namespace tessera::actors {
+namespace {
+
+using config::kNanosPerSecond;
+using std::to_string;
+
+constexpr std::int64_t kTick = kNanosPerSecond / 10;  // deadlines fire so exactly
+constexpr std::int64_t kJournalTick = kNanosPerSecond / 2, kTicksToCompact = 60;
+
+std::unique_ptr<caf::actor_system_config> one_pooled_thread() {
+  auto config = std::make_unique<caf::actor_system_config>();
+  config->set("scheduler.max-threads", std::size_t{1});
+  config->set("scheduler.policy", caf::atom("sharing"));
+  return config;
+}
+
+}  // namespace
+
+class Service::State : public Committer::Listener {
+  friend class Service;
+
+ public:
+  explicit State(ServiceOptions options) : options_(std::move(options)) {}
+  ~State() override {
+    for (Worker* worker :
+         {&reader_actor_, &intake_actor_, &journal_actor_, &saver_actor_, &surveys_.actor()})
+      worker->end();
+    effects_.end();
+    system_.await_all_actors_done();
+  }
+
+  Result<void> start(std::unique_ptr<Store> store, const Setup& setup,
+                     const config::ServerSettings& settings) {
+    settings_ = std::make_shared<config::ServerSettings>(settings);
+    auto scheduler = std::make_unique<Scheduler>(measured_engines(metrics_), options_.version);
+    const Result<Stored> stored = store->read(
+        Store::From::kLastSnapshot,
+        [&](const Rows& rows, bool of_snapshot) { return scheduler->recover(rows, of_snapshot); });
+    if (!stored) return fail(stored.error());
+    tell_recovery(*stored);
+    Commit found = scheduler->everything();
+    std::vector<LifeEvent> open = std::move(found.events);
+    intake_.emplace(std::move(scheduler), stored->last - stored->snapshot, arrivals_);
+    committer_.emplace(std::move(store), *this);
+    journal_actor_.post([&] { catalogue_.take(found, 0); });  // while the engine starts
+    Result<void> started = intake_->configure(setup, settings, wall_time());
+    journal_actor_.run([&] {
+      if (!started) return;
+      if (setup.effects) effects_.deliver(std::move(open));
+      committer_->add(intake_->end_turn(wall_time(), Intake::Save::kNo));
+      committer_->commit();
+    });
+    if (!started) return started;
+    for (Worker* worker : {&saver_actor_, &surveys_.actor()}) worker->give_way();
+    tick();
+    tick_journal();
+    return {};
+  }
+
+  void on_append(const Result<void>& appended) override {
+    if (appended) metrics_.time(Metrics::Timed::kFsync, steady_time() - committed_at_);
+    if (writable_.exchange(appended.has_value()) == appended.has_value()) return;
+    appended ? write_log(LogLevel::kInfo, "the journal can be written again")
+             : write_log(LogLevel::kError, appended.error().message + ". New work is refused");
+  }
+
+  void on_durable(Commit& commit) override {
+    catalogue_.take(commit, static_cast<std::size_t>(settings()->watch_events));
+    for (const LifeEvent& event : commit.events) metrics_.count(event);
+    if (commit.tells_events) effects_.deliver(std::move(commit.events));
+    if (commit.basis && !commit.tells_events) effects_.forget();
+    if (options_.on_change) options_.on_change();
+  }
+
+  void on_snapshot(std::shared_ptr<Snapshot> snapshot) override {
+    newest_snapshot_ = snapshot->head.seq;
+    saver_actor_.post([this, snapshot = std::move(snapshot)] { save(*snapshot); });
+  }
+
+  void at(const char* point) override {
+    if (std::string_view(point) == "append") committed_at_ = steady_time();
+    if (options_.failpoint) options_.failpoint(point);
+  }
+
+ private:
+  static void tell_recovery(const Stored& stored) {
+    if (stored.cut > 0)
+      write_log(LogLevel::kWarning, "the journal has a torn tail: " + to_string(stored.cut) +
+                                        " rows after row " + to_string(stored.last) + " are cut");
+    if (stored.damaged_snapshots > 0)
+      write_log(LogLevel::kWarning, "a snapshot is damaged: older rows stand in for it");
+    write_log(LogLevel::kInfo, "recovered up to row " + to_string(stored.last) + ", " +
+                                   to_string(stored.last - stored.snapshot) +
+                                   " rows after the snapshot");
+  }
+
+  std::shared_ptr<const config::ServerSettings> settings() {
+    const std::lock_guard lock(mutex_);
+    return settings_;
+  }
+
+  /// All that reaches the intake before the end of the turn does is one instant.
+  void in_turn(std::function<void()> call) {
+    intake_actor_.post([this, call = std::move(call)] {
+      if (stopped_) return;
+      if (!std::exchange(turn_open_, true)) {
+        turn_began_ = steady_time();
+        intake_actor_.post([this] { end_turn(saves_ ? Intake::Save::kNo : Intake::Save::kIfDue); });
+      }
+      call();
+    });
+  }
+
+  void end_turn(Intake::Save save) {
+    if (stopped_) return;
+    turn_open_ = false;
+    auto parcel = std::make_shared<Parcel>(intake_->end_turn(wall_time(), save));
+    if (!parcel->commit.rows.empty())
+      metrics_.time(Metrics::Timed::kCycle, steady_time() - turn_began_);
+    if (parcel->commit.rows.empty() && parcel->replies.empty() && !parcel->snapshot) return;
+    if (parcel->snapshot) saves_ = true;
+    if (options_.answers_early) {
+      for (const Reply& reply : std::exchange(parcel->replies, {})) reply(true);
+    }
+    journal_actor_.post([this, parcel] {
+      committer_->add(std::move(*parcel));
+      commit_soon();
+    });
+  }
+
+  void tick() {
+    if (writable_) in_turn([] {});
+    intake_actor_.post_after(kTick, [this] { tick(); });
+  }
+
+  /// A few clients gain less from a shared commit than they lose by the wait.
+  void commit_soon() {
+    constexpr std::size_t kCrowd = 5;
+    if (std::exchange(commit_open_, true)) return;
+    const std::int64_t wait = committed_at_ + settings()->group_commit_delay - steady_time();
+    journal_actor_.post_after(crowded_ ? wait : 0, [this] {
+      commit_open_ = false;
+      crowded_ = committer_->waiting() >= kCrowd;
+      committer_->commit();
+    });
+  }
+
+  /// Gives up as soon as a newer snapshot waits.
+  void save(Snapshot& snapshot) {
+    constexpr std::size_t kPartBytes = 512 * std::size_t{1024};
+    Result<void> saved;
+    for (Rows rows; saved && snapshot.head.seq == newest_snapshot_ &&
+                    !(rows = snapshot.next(kPartBytes)).empty();) {
+      const SnapshotPart part(rows);
+      saved = fail(ErrorCode::kConflict, "the server stops");
+      journal_actor_.run([&] { saved = committer_->save(part); });
+    }
+    saves_ = false;
+    journal_actor_.post([this] {
+      if (!compacts_) compact();
+    });
+    if (!saved) write_log(LogLevel::kWarning, "no snapshot: " + saved.error().message);
+  }
+
+  void compact() {
+    compacts_ = !finished_ && committer_->compact(wall_time(), settings()->retain_journal);
+    if (compacts_) journal_actor_.post([this] { compact(); });
+  }
+
+  void tick_journal() {
+    journal_actor_.post_after(kJournalTick, [this] {
+      if (finished_) return;
+      if (!writable_) commit_soon();
+      if (!compacts_ && ++journal_ticks_ % kTicksToCompact == 0) compact();
+      tick_journal();
+    });
+  }
+
+  void hear_of_effect(const LifeEvent& effect, const std::string& fault) {
+    metrics_.count_effect(fault.empty());
+    if (fault.empty()) in_turn([this, id = effect.id] { intake_->acknowledge(id, wall_time()); });
+    // One line a minute: every gang fails while the receiver is down.
+    if (fault.empty() || steady_time() < effects_quiet_until_) return;
+    effects_quiet_until_ = steady_time() + 60 * kNanosPerSecond;
+    write_log(LogLevel::kWarning, "effect " + std::string(effect.name()) + " of " +
+                                      effect.gang->workload->key() + " is tried again: " + fault);
+  }
+
+  std::string metrics_text() {
+    Metrics::Gauges gauges{queue_usage(catalogue_.state(false)),
+                           surveys_.room(),
+                           settings()->per_domain == "true",
+                           writable_,
+                           reloaded_,
+                           {{"reader", reader_actor_.depth()},
+                            {"intake", intake_actor_.depth()},
+                            {"journal", journal_actor_.depth()},
+                            {"survey", surveys_.actor().depth()}}};
+    return metrics_.text(gauges);
+  }
+
+  // Any thread.
+  const ServiceOptions options_;
+  Metrics metrics_{options_.version};
+  Catalogue catalogue_;
+  Arrivals arrivals_;
+  std::mutex mutex_;  // of settings_
+  std::shared_ptr<const config::ServerSettings> settings_;
+  std::atomic<std::uint64_t> newest_snapshot_ = 0;
+  std::atomic<std::int64_t> effects_quiet_until_ = 0;
+  std::atomic<std::int64_t> open_changes_ = 0, open_bytes_ = 0;  // taken, and not answered yet
+  std::atomic<std::int64_t> unread_ = 0;  // requests that the reader has not handed on
+  std::atomic<bool> writable_ = true, reloaded_ = true, saves_ = false;
+
+  // Of the intake.
+  std::optional<Intake> intake_;
+  bool turn_open_ = false, stopped_ = false;
+  std::int64_t turn_began_ = 0;
+
+  // Of the journal.
+  std::optional<Committer> committer_;
+  bool commit_open_ = false, crowded_ = false, compacts_ = false, finished_ = false;
+  std::int64_t committed_at_ = 0;  // when the last commit began
+  std::int64_t journal_ticks_ = 0;
+
+  std::unique_ptr<caf::actor_system_config> config_ = one_pooled_thread();
+  caf::actor_system system_{*config_};
+  Worker reader_actor_{system_, "reader"}, intake_actor_{system_, "intake"},
+      journal_actor_{system_, "journal"}, saver_actor_{system_, "saver"};
+  Surveys surveys_{system_, catalogue_};
+  Effects effects_{system_,
+                   {options_.courier, [this](const LifeEvent& effect, const std::string& fault) {
+                      hear_of_effect(effect, fault);
+                    }}};
+};
+
+Service::Service(std::unique_ptr<State> state) : state_(std::move(state)) {}
+Service::~Service() = default;
+
+Result<std::unique_ptr<Service>> Service::start(std::unique_ptr<Store> store, const Setup& setup,
+                                                const config::ServerSettings& settings,
+                                                ServiceOptions options) {
+  auto state = std::make_unique<State>(std::move(options));
+  if (const Result<void> started = state->start(std::move(store), setup, settings); !started)
+    return fail(started.error());
+  return std::unique_ptr<Service>(new Service(std::move(state)));
+}
+
+void Service::write(std::vector<api::Write> writes, std::size_t bytes,
+                    std::function<void(Results)> done) {
+  State* const s = state_.get();
+  if (!s->writable_)
+    return done(api::refuse(503, "the journal cannot be written: the server is read-only"));
+  const auto settings = s->settings();
+  const std::int64_t changes = std::ssize(writes), size = static_cast<std::int64_t>(bytes);
+  const std::int64_t changes_before = s->open_changes_.fetch_add(changes),
+                     bytes_before = s->open_bytes_.fetch_add(size);
+  auto answer = [=, done = std::move(done)](Results results) {
+    s->open_changes_ -= changes;
+    s->open_bytes_ -= size;
+    done(std::move(results));
+  };
+  if (changes_before > 0 && (changes_before + changes > settings->max_undurable_changes ||
+                             bytes_before + size > settings->max_undurable_bytes))
+    return answer(api::refuse(429, "too many changes wait for the disk: try again"));
+  s->arrivals_.stamp(writes, wall_time());
+  const auto all = std::make_shared<std::vector<api::Write>>(std::move(writes));
+  auto take = [s, all, answer = std::move(answer)] {
+    s->intake_->write(std::move(*all), answer, wall_time());
+  };
+  if (all->size() < Arrivals::kLargeBatch && s->unread_ == 0) return s->in_turn(std::move(take));
+  ++s->unread_;
+  s->reader_actor_.post([=, take = std::move(take)] {
+    if (all->size() >= Arrivals::kLargeBatch)
+      s->arrivals_.read(*all, bounds_of(*settings), s->catalogue_, changes_before == 0);
+    s->in_turn(take);
+    --s->unread_;
+  });
+}
+
+void Service::reload(const Setup& setup, const config::ServerSettings& settings) {
+  State* const s = state_.get();
+  s->intake_actor_.run([&] {
+    s->turn_began_ = steady_time();
+    s->end_turn(Intake::Save::kNo);
+    s->reloaded_ = s->intake_->configure(setup, settings, wall_time()).has_value();
+    s->end_turn(Intake::Save::kNo);
+  });
+  s->journal_actor_.run([&] { s->committer_->commit(); });
+  const std::lock_guard lock(s->mutex_);
+  s->settings_ = std::make_shared<config::ServerSettings>(settings);
+}
+
+void Service::note_refused_reload() { state_->reloaded_ = false; }
+
+void Service::snapshot(std::function<void(std::shared_ptr<Snapshot>)> done) {
+  state_->in_turn([s = state_.get(), done = std::move(done)] { s->intake_->take_snapshot(done); });
+}
+
+void Service::rows(std::uint64_t from, std::size_t most, std::function<void(Result<Rows>)> done) {
+  state_->journal_actor_.post([=, s = state_.get(), done = std::move(done)] {
+    done(s->committer_->store().rows(from, most));
+  });
+}
+
+void Service::explain(const std::string& key, bool json,
+                      std::function<void(api::Answer<std::string>)> done) {
+  state_->surveys_.explain(key, json, std::move(done));
+}
+
+void Service::judge(std::vector<live::GangPtr> waiting,
+                    std::function<void(api::Answer<NeverFits::Reasons>)> done) {
+  state_->surveys_.judge(std::move(waiting), std::move(done));
+}
+
+void Service::metrics(std::function<void(std::function<std::string()>)> done) {
+  state_->surveys_.count_room(
+      [s = state_.get(), done = std::move(done)] { done([s] { return s->metrics_text(); }); });
+}
+
+const Catalogue& Service::catalogue() const { return state_->catalogue_; }
+bool Service::writable() const { return state_->writable_; }
+
+bool Service::settled() const {
+  return state_->open_changes_ == 0 && state_->writable_ && state_->catalogue_.mark().settled;
+}
+
+bool Service::stop() {
+  State* const s = state_.get();
+  s->reader_actor_.run([] {});
+  s->intake_actor_.run([s] {
+    s->turn_began_ = steady_time();
+    s->end_turn(Intake::Save::kNo);
+    s->end_turn(Intake::Save::kIfChanged);
+    s->stopped_ = true;
+  });
+  s->journal_actor_.run([s] { s->committer_->commit(); });
+  s->saver_actor_.run([] {});
+  bool whole = false;
+  s->journal_actor_.run([&] {
+    s->committer_->store().checkpoint(true);
+    whole = s->committer_->is_durable();
+    s->finished_ = true;
+  });
+  s->surveys_.actor().run([] {});
+  return whole;
+}
+
+}  // namespace tessera::actors

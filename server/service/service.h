@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// Start here. Service: the running scheduler without HTTP (docs/serve.md).
+//
+//   write() -> [ intake ] -> parcel -> [ journal ] -> catalogue, effects, answers
+//
+// The actor `intake` owns the objects and feeds the engine. The actor `journal` owns the store. The
+// actor `saver` writes snapshots out, and `survey` explains and counts on copies. Any thread may
+// call. Each `done` is called once, on any thread, and must not wait. Nothing is shown or answered
+// before it is durable.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "server/journal/store.h"
+#include "server/service/catalogue.h"
+#include "server/service/courier.h"
+#include "server/service/intake.h"
+#include "server/service/survey.h"
+
+namespace tessera::actors {
+
+struct ServiceOptions {
+  std::string version;
+  Courier courier = {};                  // needed if there are effects
+  std::function<void()> on_change = {};  // the catalogue has moved on
+  /// For tests: see Committer::Listener::at().
+  std::function<void(const char* point)> failpoint = {};
+  /// A planted bug, which the crash test must find: clients are answered before the commit.
+  bool answers_early = false;
+};
+
+class Service {
+ public:
+  /// Recovers from `store`, which has not been read, and starts the engine. Errors: those of Store.
+  static Result<std::unique_ptr<Service>> start(std::unique_ptr<Store> store, const Setup& setup,
+                                                const config::ServerSettings& settings,
+                                                ServiceOptions options);
+  /// Without stop(), what is not durable is lost, as in a crash. The courier must hold nothing.
+  ~Service();
+
+  /// One instant. `bytes`: of the request. 429 or 503 at once if the journal is behind or fails.
+  void write(std::vector<api::Write> writes, std::size_t bytes, std::function<void(Results)> done);
+  /// Returns when they are in force.
+  void reload(const Setup& setup, const config::ServerSettings& settings);
+  void note_refused_reload();
+  void snapshot(std::function<void(std::shared_ptr<Snapshot>)> done);
+  /// As Store::rows().
+  void rows(std::uint64_t from, std::size_t most, std::function<void(Result<Rows>)> done);
+  /// As explain_gang(). 429 if many wait.
+  void explain(const std::string& key, bool json,
+               std::function<void(api::Answer<std::string>)> done);
+  /// As NeverFits::among(). 429 if many wait.
+  void judge(std::vector<live::GangPtr> waiting,
+             std::function<void(api::Answer<NeverFits::Reasons>)> done);
+  /// `done` gets a function that makes the text.
+  void metrics(std::function<void(std::function<std::string()>)> done);
+
+  const Catalogue& catalogue() const;
+  /// Every change that was taken is decided and durable.
+  bool settled() const;
+  bool writable() const;
+  /// Ends the last turn and stores a snapshot. No call may follow. False: not all is durable.
+  bool stop();
+
+ private:
+  class State;
+  explicit Service(std::unique_ptr<State> state);
+  std::unique_ptr<State> state_;
+};
+
+}  // namespace tessera::actors

@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/service/survey.h"
+
+#include <algorithm>
+#include <memory>
+#include <set>
+
+#include "actors/capacity/state_hash.h"
+#include "actors/engine/engine.h"
+#include "actors/queues/definitions.h"
+#include "actors/queues/shape.h"
+#include "output/json/explanation_json.h"
+#include "output/text/explanation.h"
+#include "output/text/state_text.h"
+#include "output/text/topology_census.h"
+#include "server/objects/gang_update.h"
+
+namespace tessera::actors {
+namespace {
+
+/// Its workloads are the gangs of the state, in their order.
+core::Engine engine_of(const ClusterState& state, std::int64_t now) {
+  core::Inventory inventory = *state.basis->definitions;
+  for (const auto& node : state.nodes) inventory.nodes.push_back(*node);
+  for (const auto& pod : state.pods) inventory.pods.push_back(*pod);
+  for (const live::GangPtr& gang : state.gangs) {
+    core::WorkloadStatus& status =
+        inventory.workloads.emplace_back(live::engine_workload(*gang)).status;
+    status.backs_off = status.backs_off || status.requeue_at > now;  // this engine has no clock
+  }
+  core::EngineOptions options;
+  options.profile = *state.basis->settings->find_profile(state.basis->setup.profile);
+  options.solver_threads = 1;
+  return {std::move(inventory), std::move(options)};
+}
+
+/// Of a gang that is not planned.
+std::string held_text(const core::Engine& engine, std::size_t position, bool json) {
+  const core::Workload& workload = engine.workload(position);
+  const std::string message = encode::state_text(engine.inventory(), position, true);
+  if (!json) return workload.origin.display() + " " + message + "\n";
+  return encode::explanation_line(engine, position, message);
+}
+
+/// Hashes of queue and shape, of the gangs that are evaluated in their queue.
+std::vector<std::pair<std::uint64_t, live::GangPtr>> shapes_of(
+    const std::vector<live::GangPtr>& waiting, core::Inventory inventory) {
+  std::set<std::string_view> named;  // without queues, each name is one
+  for (const live::GangPtr& gang : waiting) {
+    if (named.insert(gang->workload->queue).second)
+      inventory.workloads.emplace_back().queue = gang->workload->queue;
+  }
+  const core::Definitions definitions(std::move(inventory));
+  std::vector<std::pair<std::uint64_t, live::GangPtr>> shapes;
+  for (const live::GangPtr& gang : waiting) {
+    if (gang->reason == core::Reason::kBackoff || gang->reason == core::Reason::kBehindHead ||
+        !gang->workload->active || gang->deactivated)
+      continue;
+    const core::Directory::Entry entry = definitions.directory.enter(*gang->workload);
+    if (!entry.stands || entry.reason != core::Reason::kNone) continue;
+    shapes.emplace_back(
+        core::text_hash(entry.queue->name + "\n" + shape_of(*gang->workload, *entry.queue)), gang);
+  }
+  return shapes;
+}
+
+}  // namespace
+
+NeverFits::Reasons NeverFits::among(const std::vector<live::GangPtr>& waiting,
+                                    const Catalogue& catalogue) {
+  constexpr std::size_t kMostShapes = 100'000;
+  const Catalogue::Mark mark = catalogue.mark();
+  if (std::exchange(cluster_seq_, mark.cluster_seq) != mark.cluster_seq ||
+      by_shape_.size() > kMostShapes)
+    by_shape_.clear();
+  const auto shapes = shapes_of(waiting, *mark.basis->definitions);
+  std::map<std::uint64_t, live::GangPtr> unknown;
+  for (const auto& each : shapes) {
+    if (!by_shape_.contains(each.first)) unknown.insert(each);
+  }
+  if (!unknown.empty()) {
+    ClusterState empty{mark.seq, mark.basis, {}, catalogue.state(true).nodes};
+    for (const auto& [shape, gang] : unknown) empty.gangs.push_back(gang);
+    core::Engine engine = engine_of(empty, INT64_MAX);
+    std::size_t position = 0;
+    // One by one: in a strict queue only the head is evaluated.
+    for (const auto& [shape, gang] : unknown) {
+      const core::Decision decision = engine.run({position++}).at(0);
+      by_shape_[shape] =
+          decision.outcome == core::Outcome::kNever ? decision.reason : core::Reason::kNone;
+    }
+  }
+  Reasons out;
+  for (const auto& [shape, gang] : shapes) {
+    if (const core::Reason reason = by_shape_.at(shape); reason != core::Reason::kNone)
+      out.emplace(gang->workload->key(), reason);
+  }
+  return out;
+}
+
+api::Answer<std::string> explain_gang(const ClusterState& state, const std::string& key, bool json,
+                                      std::int64_t now) {
+  std::vector<std::size_t> waiting;
+  std::size_t asked = SIZE_MAX;
+  for (std::size_t i = 0; i < state.gangs.size(); ++i) {
+    if (state.gangs[i]->waits()) waiting.push_back(i);
+    if (state.gangs[i]->workload->key() == key) asked = i;
+  }
+  if (asked == SIZE_MAX) return api::refuse(404, "workload " + key + " not found");
+  core::Engine engine = engine_of(state, now);
+  if (!state.gangs[asked]->waits()) return held_text(engine, asked, json);
+  for (const core::Decision& decision : engine.run(waiting)) {
+    if (decision.workload != asked) continue;
+    const core::Evidence evidence = engine.explain(decision, core::Depth::kRemedies);
+    return json ? encode::explanation_line(engine, decision, evidence)
+                : encode::explanation_text(engine, decision, evidence,
+                                           {.now_seconds = now / config::kNanosPerSecond});
+  }
+  return api::refuse(404, "workload " + key + " was not evaluated");
+}
+
+std::vector<FreeRoom> free_room(const ClusterState& state) {
+  const core::Engine engine = engine_of(state, 0);
+  std::vector<FreeRoom> out;
+  for (const encode::Census& census :
+       encode::take_census(engine, encode::own_shape(engine.nodes()))) {
+    for (const encode::Domain& domain : census.levels.back().domains)
+      out.push_back({census.topology.name, domain.name, domain.whole, domain.starts});
+  }
+  return out;
+}
+
+std::map<std::string, QueueUsage> queue_usage(const ClusterState& state) {
+  const core::Inventory& definitions = *state.basis->definitions;
+  std::map<std::string, QueueUsage> out;
+  for (const core::ClusterQueueRecord& queue : definitions.cluster_queues) {
+    QueueUsage& usage = out[queue.name];
+    for (const core::ResourceGroup& group : queue.groups) {
+      for (const core::FlavorQuotas& flavor : group.flavors) {
+        for (const core::ResourceQuota& each : flavor.resources)
+          usage.quotas[{flavor.flavor, each.resource.str()}].nominal = each.nominal;
+      }
+    }
+  }
+  for (const live::GangPtr& gang : state.gangs) {
+    if (gang->waits()) ++out[gang->cluster_queue].pending[api::waiting_reason(*gang)];
+    if (!gang->admission) continue;
+    QueueUsage& usage = out[gang->admission->cluster_queue];
+    ++usage.admitted;
+    for (const core::PodSetAssignment& pod_set : gang->admission->pod_sets) {
+      for (const auto& [resource, flavor] : pod_set.flavors) {
+        QueueUsage::Quota& quota = usage.quotas[{flavor.str(), resource.str()}];
+        const std::int64_t amount = pod_set.usage.get(resource);
+        quota.reserved = topology::saturating_add(quota.reserved, amount);
+        if (gang->may_start()) quota.used = topology::saturating_add(quota.used, amount);
+      }
+    }
+  }
+  return out;
+}
+
+}  // namespace tessera::actors

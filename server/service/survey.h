@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// Answers about a ClusterState: why a gang waits, what could start, what each queue holds.
+//
+// Any thread. All but queue_usage() make an engine of their own, as `tessera explain` does, so the
+// live one never waits for them. That takes about a second on 100,000 nodes.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+#include "server/api/api_error.h"
+#include "server/service/catalogue.h"
+
+namespace tessera::actors {
+
+/// `kind: Explanation`, or the lines of `tessera explain`. `now`: nanoseconds since the epoch.
+api::Answer<std::string> explain_gang(const ClusterState& state, const std::string& key, bool json,
+                                      std::int64_t now);
+
+/// Tells Never from Waits, which the live engine does not. That depends on the shape of a gang and
+/// on the empty cluster, so the answers are kept until the cluster changes. One owner.
+class NeverFits {
+ public:
+  using Reasons = std::map<std::string, core::Reason>;  // by the key of the gang
+  /// Those of `waiting` that can never fit.
+  Reasons among(const std::vector<live::GangPtr>& waiting, const Catalogue& catalogue);
+
+ private:
+  std::uint64_t cluster_seq_ = 0;
+  std::unordered_map<std::uint64_t, core::Reason> by_shape_;  // kNone: it may fit
+};
+
+/// Of one domain of the level above the host, for pods that take all GPUs of a host.
+struct FreeRoom {
+  std::string topology, domain;
+  std::int64_t slots = 0;                     // hosts that can take such a pod
+  std::array<std::int64_t, 4> segments = {};  // of encode::kSegments hosts that can start
+};
+std::vector<FreeRoom> free_room(const ClusterState& state);
+
+struct QueueUsage {
+  /// Engine units. `used` leaves out workloads whose admission checks are not ready.
+  struct Quota {
+    std::int64_t used = 0, reserved = 0;
+    std::optional<std::int64_t> nominal;
+  };
+  std::int64_t admitted = 0;
+  std::map<std::string, std::int64_t> pending;                  // by reason
+  std::map<std::pair<std::string, std::string>, Quota> quotas;  // by flavor and resource
+};
+/// By ClusterQueue. Workloads whose queue is missing stand under "". Needs no nodes and no pods.
+std::map<std::string, QueueUsage> queue_usage(const ClusterState& state);
+
+}  // namespace tessera::actors

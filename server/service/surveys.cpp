@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/service/surveys.h"
+
+#include <utility>
+
+#include "server/service/engines.h"
+#include "server/service/log.h"
+
+namespace tessera::actors {
+namespace {
+
+/// A fault on a copy has broken nothing, so the server goes on.
+template <class T>
+api::Answer<T> surveyed(const std::function<api::Answer<T>()>& survey) {
+  try {
+    return survey();
+  } catch (const std::exception& error) {
+    write_log(LogLevel::kError, std::string("a survey failed: ") + error.what());
+    return api::refuse(500, error.what());
+  }
+}
+
+}  // namespace
+
+template <class T>
+void Surveys::ask(std::function<api::Answer<T>()> survey,
+                  std::function<void(api::Answer<T>)> done) {
+  constexpr std::int64_t kMostWaiting = 16;
+  if (actor_.depth() >= kMostWaiting)
+    return done(api::refuse(429, "too many explanations are asked for: try again"));
+  actor_.post([survey = std::move(survey), done = std::move(done)] { done(surveyed(survey)); });
+}
+
+void Surveys::explain(const std::string& key, bool json,
+                      std::function<void(api::Answer<std::string>)> done) {
+  ask<std::string>(
+      [this, key, json] { return explain_gang(catalogue_.state(true), key, json, wall_time()); },
+      std::move(done));
+}
+
+void Surveys::judge(std::vector<live::GangPtr> waiting,
+                    std::function<void(api::Answer<NeverFits::Reasons>)> done) {
+  ask<NeverFits::Reasons>(
+      [this, waiting = std::move(waiting)] { return never_fits_.among(waiting, catalogue_); },
+      std::move(done));
+}
+
+void Surveys::count_room(const std::function<void()>& done) {
+  constexpr std::size_t kFewNodes = 5000;
+  const Catalogue::Mark mark = catalogue_.mark();
+  const bool small = mark.nodes <= kFewNodes;
+  if (mark.seq == room_seq_ || actor_.depth() > 0 || (!small && steady_time() < room_due_))
+    return done();
+  room_due_ = steady_time() + 15 * config::kNanosPerSecond;
+  if (!small) done();
+  actor_.post([this, done, small] {
+    const ClusterState state = catalogue_.state(true);
+    auto counted = surveyed<std::vector<FreeRoom>>([&] { return free_room(state); });
+    {
+      const std::lock_guard lock(mutex_);
+      room_ = std::move(counted).value_or(std::vector<FreeRoom>());
+    }
+    room_seq_ = state.seq;
+    if (small) done();
+  });
+}
+
+std::vector<FreeRoom> Surveys::room() {
+  const std::lock_guard lock(mutex_);
+  return room_;
+}
+
+}  // namespace tessera::actors

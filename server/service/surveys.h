@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+// Surveys: the actor `survey`. It explains and counts on copies of what the catalogue has.
+//
+// Any thread may ask. Answers come on the actor's thread, or at once.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "server/service/survey.h"
+#include "server/service/worker.h"
+
+namespace tessera::actors {
+
+class Surveys {
+ public:
+  /// `catalogue` outlives this.
+  Surveys(caf::actor_system& system, const Catalogue& catalogue)
+      : catalogue_(catalogue), actor_(system, "survey") {}
+
+  /// As explain_gang(). 429 if many wait.
+  void explain(const std::string& key, bool json,
+               std::function<void(api::Answer<std::string>)> done);
+  /// As NeverFits::among(). 429 if many wait.
+  void judge(std::vector<live::GangPtr> waiting,
+             std::function<void(api::Answer<NeverFits::Reasons>)> done);
+  /// Counting takes an engine. So a large cluster is counted at most every 15 s, and `done` does
+  /// not wait for it.
+  void count_room(const std::function<void()>& done);
+  /// As last counted.
+  std::vector<FreeRoom> room();
+  Worker& actor() { return actor_; }
+
+ private:
+  template <class T>
+  void ask(std::function<api::Answer<T>()> survey, std::function<void(api::Answer<T>)> done);
+
+  const Catalogue& catalogue_;
+  NeverFits never_fits_;  // of the actor
+  std::mutex mutex_;      // of room_
+  std::vector<FreeRoom> room_;
+  std::atomic<std::uint64_t> room_seq_ = 0;
+  std::atomic<std::int64_t> room_due_ = 0;
+  Worker actor_;
+};
+
+}  // namespace tessera::actors
