@@ -83,12 +83,12 @@ std::optional<std::string> fault_of(const Workload& workload, std::size_t i,
       fault.reset();
       break;
     }
-    if (!fault) fault = "topology " + topology.name + ": " + encode::kueue_text(*refusal, topology);
+    if (!fault) fault = "topology " + topology.name + ": " + output::kueue_text(*refusal, topology);
   }
   if (fault || pod_set.topology.layers.empty() || workload.gang.is_tree()) return fault;
   const std::int64_t size = pod_set.topology.layers.front().size;
   if (divides(pod_set, size, profile)) return std::nullopt;
-  return encode::remainder_text(workload, i, size, pod_set.count);
+  return output::remainder_text(workload, i, size, pod_set.count);
 }
 
 }  // namespace

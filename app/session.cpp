@@ -110,11 +110,11 @@ void tell_missing_gpus(const ingest::Loaded& input, const std::vector<std::size_
 /// Node names or domains: folded, or the first few.
 std::string places_text(const std::vector<std::string>& places) {
   constexpr std::size_t kLongest = 160, kShown = 5;
-  std::string folded = encode::fold_hosts(places);
+  std::string folded = output::fold_hosts(places);
   if (folded.size() <= kLongest) return folded;
   std::vector<std::string> first = places;
   first.resize(std::min(kShown, places.size()));
-  std::string text = encode::fold_hosts(first);
+  std::string text = output::fold_hosts(first);
   if (places.size() > kShown) text += " and " + std::to_string(places.size() - kShown) + " more";
   return text;
 }
@@ -298,16 +298,16 @@ void tell_accounting(const Session& session, const core::ClusterView& cluster,
                      const core::Accounting& accounting, const std::vector<std::size_t>& planned,
                      const OutputFlags& output, Messages& messages) {
   const auto names =
-      output.format == "wide" ? encode::HostNames::kNodeName : encode::HostNames::kHostnameLabel;
+      output.format == "wide" ? output::HostNames::kNodeName : output::HostNames::kHostnameLabel;
   messages.line("read",
-                encode::node_summary_text(encode::summarize_nodes(cluster, names), output.fold()));
+                output::node_summary_text(output::summarize_nodes(cluster, names), output.fold()));
   std::string topologies;
   std::set<std::string> told;
   for (const std::string& flavor : cluster.topology_flavors()) {
     const topology::TopologySpec& one = cluster.view(flavor)->tree().topology();
     if (one.derived && cluster.nodes().empty()) continue;  // nothing to derive it from
     if (told.insert(one.name).second) {
-      topologies += "    topology " + one.name + ": " + encode::levels_text(one);
+      topologies += "    topology " + one.name + ": " + output::levels_text(one);
     }
   }
   const auto to_place = static_cast<std::int64_t>(session.input->to_place.size());

@@ -3,8 +3,8 @@
 // found.
 //
 // Every command that reads objects starts with a Session. Engines share the objects, so nothing
-// changes them once an Engine was made. Errors are reported and counted, and the valid rest is used
-// (exit code 3).
+// changes them once an OfflineScheduler was made. Errors are reported and counted, and the valid
+// rest is used (exit code 3).
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 #include "app/console/exit_code.h"
 #include "app/console/messages.h"
 #include "app/flags.h"

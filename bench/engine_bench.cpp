@@ -3,9 +3,9 @@
 // 85 %. The rows measure gangs per second, messages per gang, the time of a single submit, retries
 // avoided, and how long the other gangs wait while one gang of a hundred is hard to search for.
 //
-// `--benchmark_filter=Engine` runs these rows, `Engine.*local` the base line alone. An instant
-// hands over 250 gangs and 250 random ends. One timing holds 16 instants one after the other and
-// the settle() after them; making the inputs is not timed.
+// `--benchmark_filter=OfflineScheduler` runs these rows, `OfflineScheduler.*local` the base line
+// alone. An instant hands over 250 gangs and 250 random ends. One timing holds 16 instants one
+// after the other and the settle() after them; making the inputs is not timed.
 #include <chrono>
 #include <deque>
 #include <memory>
@@ -33,11 +33,11 @@ constexpr Runner kRunners[] = {Runner::kLocal, Runner::kActors};
 /// What the counters gained over some instants.
 struct Gain {
   core::EngineCounters from;
-  explicit Gain(const core::Driver& driver) : from(driver.counters()) {}
+  explicit Gain(const core::Engine& driver) : from(driver.counters()) {}
 
   /// `waiting`: gangs that waited all the time. An engine that tries each of them in every cycle
   /// evaluates `waiting` times the cycles.
-  void report(const core::Driver& driver, std::size_t ends, std::size_t waiting,
+  void report(const core::Engine& driver, std::size_t ends, std::size_t waiting,
               benchmark::State& state) const {
     const core::EngineCounters to = driver.counters();
     const auto gained = [&](std::uint64_t core::EngineCounters::*counter) {
@@ -142,7 +142,7 @@ class Stamps {
 };
 
 /// Notes when the admission of each gang became durable.
-class StampedJournal : public actors::Journal {
+class StampedJournal : public actors::CycleSink {
  public:
   explicit StampedJournal(Stamps& stamps) : stamps_(&stamps) {}
   Result<actors::Hash> append(const std::shared_ptr<const core::CycleRecord>& record) override {
@@ -153,7 +153,7 @@ class StampedJournal : public actors::Journal {
 
  private:
   Stamps* stamps_;
-  actors::MemoryJournal memory_;
+  actors::HashingSink memory_;
 };
 
 enum class Adversaries : std::uint8_t { kNone, kSome, kHard, kHardInCycle };

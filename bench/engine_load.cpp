@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "actors/engine/local_engine.h"
-#include "actors/runtime/system.h"
+#include "actors/runtime/actor_engine.h"
 #include "bench/gangs.h"
 #include "bench/world.h"
 
@@ -53,7 +53,7 @@ std::shared_ptr<const core::Inventory> make_inventory(std::uint32_t nodes) {
   return std::make_shared<const core::Inventory>(std::move(inventory));
 }
 
-std::unique_ptr<core::Driver> make_driver(const std::shared_ptr<const core::Inventory>& inventory,
+std::unique_ptr<core::Engine> make_engine(const std::shared_ptr<const core::Inventory>& inventory,
                                           EngineSpec& spec) {
   core::EngineOptions options;
   if (spec.balanced) options.profile.balanced_placement = config::BalancedPlacement::kWhenFewer;
@@ -62,10 +62,10 @@ std::unique_ptr<core::Driver> make_driver(const std::shared_ptr<const core::Inve
     return std::make_unique<core::LocalEngine>(std::make_shared<const core::Definitions>(inventory),
                                                options, core::CycleLimits{});
   }
-  actors::SystemOptions system;
+  actors::ActorEngineOptions system;
   system.engine = options;
   system.journal = std::move(spec.journal);
-  return std::make_unique<actors::System>(inventory, std::move(system));
+  return std::make_unique<actors::ActorEngine>(inventory, std::move(system));
 }
 
 }  // namespace
@@ -77,7 +77,7 @@ EngineLoad::EngineLoad(EngineSpec spec)
   for (const topology::NodeRecord& node : inventory_->nodes) {
     if (node.usable()) gpus_ += node.allocatable.get(topology::gpu_resource());
   }
-  driver_ = make_driver(inventory_, spec);
+  driver_ = make_engine(inventory_, spec);
 }
 
 core::Input EngineLoad::arrival(const solver::Gang& gang) {

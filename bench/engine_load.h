@@ -12,8 +12,8 @@
 #include <random>
 #include <vector>
 
-#include "actors/engine/driver.h"
-#include "actors/runtime/journal.h"
+#include "actors/engine/engine.h"
+#include "actors/runtime/cycle_sink.h"
 #include "config/profile.h"
 #include "model/inventory.h"
 #include "solver/gang/gang.h"
@@ -22,7 +22,7 @@ namespace tessera::bench {
 
 enum class Runner : std::uint8_t {
   kLocal,   // core::LocalEngine: the calling thread, nothing is journaled
-  kActors,  // actors::System with its threads, and the journal in memory
+  kActors,  // actors::ActorEngine with its threads, and the journal in memory
 };
 const char* text(Runner runner);
 
@@ -31,7 +31,7 @@ struct EngineSpec {
   Runner runner = Runner::kActors;
   bool balanced = false;                                        // profile with balanced placement
   std::int64_t max_steps = config::Profile().search_max_steps;  // of a search within its cycle
-  std::unique_ptr<actors::Journal> journal{};                   // kActors; null: a MemoryJournal
+  std::unique_ptr<actors::CycleSink> journal{};                 // kActors; null: a HashingSink
   std::uint32_t seed = 13;
 };
 
@@ -41,7 +41,7 @@ class EngineLoad {
 
   explicit EngineLoad(EngineSpec spec);
 
-  core::Driver& driver() { return *driver_; }
+  core::Engine& driver() { return *driver_; }
   std::int64_t gpus() const { return gpus_; }
   std::size_t live() const { return live_.size(); }
   /// Gangs that came so far.
@@ -67,7 +67,7 @@ class EngineLoad {
  private:
   std::shared_ptr<const core::Inventory> inventory_;
   std::int64_t gpus_ = 0;
-  std::unique_ptr<core::Driver> driver_;
+  std::unique_ptr<core::Engine> driver_;
   solver::Gang shape_;  // 8 pods of 1 GPU, required rack
   std::vector<core::GangId> live_;
   std::size_t arrivals_ = 0;

@@ -168,7 +168,7 @@ class TreeWorld {
   static const core::PlanQueue* queue_of(core::PlannerState& state) {
     return &state.definitions().directory.queues().at("team");
   }
-  core::Books& books() { return state_.worlds().current(); }
+  core::ClusterUsage& books() { return state_.worlds().current(); }
 
   std::int64_t all_gpus_ = 0, used_ = 0;
   core::PlannerState state_;

@@ -67,12 +67,13 @@ struct PodSetDecision {
   std::int64_t count = 0;  // pods placed (partial admission may lower it)
   ResourceFlavors flavors;
   std::string topology_flavor;  // the flavor whose tree `placement` refers to; empty: none
-  bool open = false;            // `placement` refers to the open tree of that flavor (Engine::view)
+  bool open = false;  // `placement` refers to the open tree of that flavor (OfflineScheduler::view)
   solver::PodSetPlacement placement;
   Amounts usage;  // quota side, all pods
 };
 
-/// What was decided for one workload, and why. Trees are looked up in the Engine by flavor name.
+/// What was decided for one workload, and why. Trees are looked up in the OfflineScheduler by
+/// flavor name.
 struct Decision {
   std::size_t workload = 0;  // position in Inventory::workloads
   Outcome outcome = Outcome::kWaits;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Accounting: figures about the state that was read, for the lines that commands print on stderr.
 //
-// Filled by Books and Worlds while they book what was read; a plain value.
+// Filled by ClusterUsage and ClusterCache while they book what was read; a plain value.
 #pragma once
 
 #include <cstdint>

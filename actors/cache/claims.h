@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Claims: the domains that exclusive groups own (kinds.md 0.6).
 //
-// Part of Books. A claim follows from where the pods of a group are, so no record holds it. A claim
-// against everyone closes its hosts in the capacity (topology/closed_cells.h); other claims only
-// keep exclusive groups out. Void when the labels of a node change.
+// Part of ClusterUsage. A claim follows from where the pods of a group are, so no record holds it.
+// A claim against everyone closes its hosts in the capacity (topology/closed_cells.h); other claims
+// only keep exclusive groups out. Void when the labels of a node change.
 #pragma once
 
 #include <memory>

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/cache/books.h"
+#include "actors/cache/cluster_usage.h"
 #include "model/search_result.h"
 
 namespace tessera::core {

@@ -3,23 +3,23 @@
 #include <algorithm>
 #include <iterator>
 
-#include "actors/cache/books.h"
+#include "actors/cache/cluster_usage.h"
 #include "model/broken_invariant.h"
 
 namespace tessera::core {
 
-void Books::grow(GangId gang, const Workload& workload, const Decision& added) {
+void ClusterUsage::grow(GangId gang, const Workload& workload, const Decision& added) {
   add(gang, held_of(workload, added));
 }
 
 /// Which of the workload's pods stand beside the admission depends on all of it, so they are
-/// counted when the whole is known (Worlds).
-void Books::grow(GangId gang, const Workload& workload, const Admission& added,
-                 Accounting& accounting) {
+/// counted when the whole is known (ClusterCache).
+void ClusterUsage::grow(GangId gang, const Workload& workload, const Admission& added,
+                        Accounting& accounting) {
   add(gang, held_of(workload, added, {}, accounting));
 }
 
-void Books::add(GangId gang, Held added) {
+void ClusterUsage::add(GangId gang, Held added) {
   const auto at = held_.find(gang);
   if (at == held_.end()) throw BrokenInvariant("gang " + text(gang) + " grows and holds nothing");
   Held& held = at->second;
@@ -31,12 +31,12 @@ void Books::add(GangId gang, Held added) {
   held.follows_pods = held.follows_pods || added.follows_pods;
 }
 
-std::size_t Books::growths(GangId gang) const {
+std::size_t ClusterUsage::growths(GangId gang) const {
   const auto at = growths_.find(gang);
   return at == growths_.end() ? 0 : at->second.size();
 }
 
-Held Books::part(GangId gang, std::size_t number) const {
+Held ClusterUsage::part(GangId gang, std::size_t number) const {
   const Held& all = held_.at(gang);
   const auto marks = growths_.find(gang);
   if (marks == growths_.end()) return all;
@@ -55,7 +55,7 @@ Held Books::part(GangId gang, std::size_t number) const {
   return part;
 }
 
-Held Books::shrink(GangId gang) {
+Held ClusterUsage::shrink(GangId gang) {
   Held last = part(gang, growths(gang));
   give_back(last);
   Held& rest = held_.at(gang);

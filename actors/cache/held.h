@@ -2,8 +2,8 @@
 // Held: what one workload holds: pods on cells, quota in queues. OthersUse: what pods hold that
 // stand for themselves.
 //
-// Made and kept by Books; owners are told both. Plain values. A part names a cell, whatever flavor
-// or label led there, so that the same amounts can be given back when those are gone.
+// Made and kept by ClusterUsage; owners are told both. Plain values. A part names a cell, whatever
+// flavor or label led there, so that the same amounts can be given back when those are gone.
 #pragma once
 
 #include <cstdint>

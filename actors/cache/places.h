@@ -2,9 +2,9 @@
 // Places: where the domains of an assignment are in a cluster, whatever became of the assignment's
 // flavor, of its topology or of the labels of its nodes.
 //
-// Used by Books when it books an admission by name. In this order: the leaf of the assignment's
-// flavor; the node that the assignment names as host, through any flavor; the nodes that have the
-// values of the assignment as labels. Pure. Does not know use or quota.
+// Used by ClusterUsage when it books an admission by name. In this order: the leaf of the
+// assignment's flavor; the node that the assignment names as host, through any flavor; the nodes
+// that have the values of the assignment as labels. Pure. Does not know use or quota.
 #pragma once
 
 #include <map>

@@ -2,9 +2,9 @@
 // Where the pods of one admission are booked: on the domains that it names, wherever these are now
 // (Places), and on the nodes where its bound pods run if a domain leaves the node open (Seats).
 //
-// Called by Books. Pure: the same admission, pods and nodes give the same answer, whatever else is
-// booked. Bound pods that run where no domain names them are strays: the caller counts them where
-// they run, beside the admission.
+// Called by ClusterUsage. Pure: the same admission, pods and nodes give the same answer, whatever
+// else is booked. Bound pods that run where no domain names them are strays: the caller counts them
+// where they run, beside the admission.
 #pragma once
 
 #include <memory>

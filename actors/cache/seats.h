@@ -2,9 +2,10 @@
 // Seats: the pods that an admission names, as seats on nodes that the bound pods of the workload
 // take. So a pod that runs where it should is counted once, and one that runs elsewhere is seen.
 //
-// Made by Books for one workload at a time. A pod takes a seat of its own request on its node. A
-// pod whose request is that of no pod set (it was changed on its way) takes any seat there. The
-// answer depends on the order of the pods only where requests differ from those of the pod sets.
+// Made by ClusterUsage for one workload at a time. A pod takes a seat of its own request on its
+// node. A pod whose request is that of no pod set (it was changed on its way) takes any seat there.
+// The answer depends on the order of the pods only where requests differ from those of the pod
+// sets.
 #pragma once
 
 #include <cstdint>

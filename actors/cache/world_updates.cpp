@@ -2,11 +2,11 @@
 // Follows changes of nodes and pods in live worlds.
 #include <algorithm>
 
-#include "actors/cache/worlds.h"
+#include "actors/cache/cluster_cache.h"
 
 namespace tessera::core {
 
-WorldState Worlds::take_state() {
+WorldState ClusterCache::take_state() {
   WorldState state = std::move(state_);
   std::vector<topology::NodeRecord>& nodes = state.own_nodes;
   std::erase_if(nodes, [this](const auto& node) { return deleted_.contains(node.name); });
@@ -19,17 +19,17 @@ WorldState Worlds::take_state() {
   return state;
 }
 
-bool Worlds::counts_by_domain() const {
+bool ClusterCache::counts_by_domain() const {
   return current_->spares().any() || !current_->claims().all().empty();
 }
 
-void Worlds::forget_other_worlds() {
+void ClusterCache::forget_other_worlds() {
   empty_ = nullptr;
   any_broken_.reset();
   healthy_ = nullptr;
 }
 
-Worlds::Followed Worlds::add_node(const topology::NodeRecord& record) {
+ClusterCache::Followed ClusterCache::add_node(const topology::NodeRecord& record) {
   stale_ = stale_ || counts_by_domain() || !cluster_->may_add(record);
   if (stale_) {
     added_.insert_or_assign(record.name, record);
@@ -43,7 +43,7 @@ Worlds::Followed Worlds::add_node(const topology::NodeRecord& record) {
   return stale_ ? Followed{false, std::nullopt} : Followed{true, node};
 }
 
-Worlds::Followed Worlds::update_node(const topology::NodeRecord& record) {
+ClusterCache::Followed ClusterCache::update_node(const topology::NodeRecord& record) {
   const std::optional<topology::NodeId> node = cluster_->number_of(record.name.view());
   if (!node) return add_node(record);
   if (deleted_.erase(record.name) > 0) {
@@ -62,7 +62,7 @@ Worlds::Followed Worlds::update_node(const topology::NodeRecord& record) {
   return {true, node};
 }
 
-Worlds::Followed Worlds::delete_node(Symbol name) {
+ClusterCache::Followed ClusterCache::delete_node(Symbol name) {
   added_.erase(name);
   const std::optional<topology::NodeId> node = cluster_->number_of(name.view());
   if (!node || deleted_.contains(name)) return {};
@@ -76,13 +76,13 @@ Worlds::Followed Worlds::delete_node(Symbol name) {
   return followed;
 }
 
-void Worlds::index_pod(const PodRecord& pod) {
+void ClusterCache::index_pod(const PodRecord& pod) {
   if (!pod.workload.empty()) {
     pods_of_[pod.workload][pod.node.str()].emplace(pod.namespace_name, pod.name);
   }
 }
 
-std::vector<const PodRecord*> Worlds::pods_of(const std::string& workload) const {
+std::vector<const PodRecord*> ClusterCache::pods_of(const std::string& workload) const {
   std::vector<const PodRecord*> pods;
   const auto found = pods_of_.find(workload);
   if (found == pods_of_.end()) return pods;
@@ -92,8 +92,8 @@ std::vector<const PodRecord*> Worlds::pods_of(const std::string& workload) const
   return pods;
 }
 
-std::vector<const PodRecord*> Worlds::pods_of(const std::string& workload,
-                                              std::string_view node) const {
+std::vector<const PodRecord*> ClusterCache::pods_of(const std::string& workload,
+                                                    std::string_view node) const {
   std::vector<const PodRecord*> pods;
   const auto found = pods_of_.find(workload);
   if (found == pods_of_.end()) return pods;
@@ -103,12 +103,12 @@ std::vector<const PodRecord*> Worlds::pods_of(const std::string& workload,
   return pods;
 }
 
-std::vector<const PodRecord*> Worlds::settling_pods(const Admitted& admitted) const {
+std::vector<const PodRecord*> ClusterCache::settling_pods(const Admitted& admitted) const {
   if (profile_.pod_usage != config::PodUsage::kAll || !has_domains(*admitted.admission)) return {};
   return pods_to_seat(*admitted.workload, pods_of(admitted.workload->key()));
 }
 
-const Admitted* Worlds::holder(const PodRecord& pod) {
+const Admitted* ClusterCache::holder(const PodRecord& pod) {
   if (pod.workload.empty()) return nullptr;
   if (!gang_of_) {
     gang_of_.emplace();
@@ -118,12 +118,12 @@ const Admitted* Worlds::holder(const PodRecord& pod) {
   return gang == gang_of_->end() ? nullptr : &state_.live.at(gang->second);
 }
 
-const Admitted* Worlds::assigned(const PodRecord& pod) {
+const Admitted* ClusterCache::assigned(const PodRecord& pod) {
   const Admitted* admitted = profile_.pod_usage == config::PodUsage::kAll ? holder(pod) : nullptr;
   return admitted != nullptr && has_domains(*admitted->admission) ? admitted : nullptr;
 }
 
-void Worlds::recount(const std::vector<const PodRecord*>& pods, const Admitted* admitted) {
+void ClusterCache::recount(const std::vector<const PodRecord*>& pods, const Admitted* admitted) {
   std::vector<std::optional<topology::NodeId>> before;
   for (const PodRecord* pod : pods) {
     before.push_back(current_->discount_pod(*pod));
@@ -151,7 +151,7 @@ void Worlds::recount(const std::vector<const PodRecord*>& pods, const Admitted* 
   }
 }
 
-void Worlds::recount_near(const PodRecord& pod, const Admitted& admitted) {
+void ClusterCache::recount_near(const PodRecord& pod, const Admitted& admitted) {
   const std::vector<Held::Pods>& parts = current_->held().at(admitted.gang).pods;
   const bool by_node = std::all_of(parts.begin(), parts.end(), [&](const Held::Pods& part) {
     return cluster_->cells()->nodes(part.cell).size() == 1;
@@ -159,7 +159,7 @@ void Worlds::recount_near(const PodRecord& pod, const Admitted& admitted) {
   recount(by_node ? pods_of(pod.workload, pod.node.view()) : pods_of(pod.workload), &admitted);
 }
 
-Worlds::Followed Worlds::update_pod(const PodRecord& record) {
+ClusterCache::Followed ClusterCache::update_pod(const PodRecord& record) {
   const PodKey key{record.namespace_name, record.name};
   Followed followed = delete_pod(key);
   state_.pods.insert_or_assign(key, record);
@@ -180,7 +180,7 @@ Worlds::Followed Worlds::update_pod(const PodRecord& record) {
   return {true, node ? node : followed.node};
 }
 
-Worlds::Followed Worlds::delete_pod(const PodKey& key) {
+ClusterCache::Followed ClusterCache::delete_pod(const PodKey& key) {
   const auto at = state_.pods.find(key);
   if (at == state_.pods.end()) return {};
   const PodRecord record = at->second;

@@ -4,7 +4,7 @@
 // Built once for each list of nodes (the nodes as read; the same nodes, all healthy) and shared by
 // all plans over that list. A live cluster follows its nodes in place (update_node()); others never
 // change. Flavors with the same topology and node labels share a tree. Views cache the verdicts of
-// filters: one thread at a time. Does not hold use: see Books.
+// filters: one thread at a time. Does not hold use: see ClusterUsage.
 #pragma once
 
 #include <memory>

@@ -12,12 +12,12 @@
 #include <vector>
 
 #include "actors/cycle/cycle.h"
-#include "actors/engine/driver.h"
+#include "actors/engine/engine.h"
 #include "actors/queues/queue_state.h"
 
 namespace tessera::core {
 
-class LocalEngine : public Driver, private CyclePorts {
+class LocalEngine : public Engine, private CyclePorts {
  public:
   LocalEngine(std::shared_ptr<const Definitions> definitions, EngineOptions options,
               const CycleLimits& limits);

@@ -2,8 +2,8 @@
 // Report: all decisions of one run of `schedule`: first the placed workloads in the order of their
 // placement, then the waiting ones, each with the reason of its refusal.
 //
-// Made by Engine::run() when the engine has settled. In sequential order, a workload that was
-// refused before the last placement is evaluated once more, so that its refusal is true now.
+// Made by OfflineScheduler::run() when the engine has settled. In sequential order, a workload that
+// was refused before the last placement is evaluated once more, so that its refusal is true now.
 #pragma once
 
 #include <map>

@@ -180,7 +180,7 @@ class Finder {
   }
 
   const RefusedCase& refused_;
-  const Books& books_;
+  const ClusterUsage& books_;
   const topology::DomainTree& tree_;
   std::unordered_map<std::uint32_t, Place> places_;               // by NodeId
   std::map<std::pair<std::string, std::string>, Blocker> found_;  // by namespace and name

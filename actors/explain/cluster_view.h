@@ -2,9 +2,9 @@
 // ClusterView: what may be looked up about a cluster when a decision is printed: workloads, nodes,
 // trees, what is free and which workload holds the rest.
 //
-// Read by output/text and output/json, in the thread of its provider: the Engine for `schedule`,
-// PlannerView for `simulate`. What is returned by reference stays until the provider changes. It
-// does not say why: see Decision and Evidence.
+// Read by output/text and output/json, in the thread of its provider: the OfflineScheduler for
+// `schedule`, PlannerView for `simulate`. What is returned by reference stays until the provider
+// changes. It does not say why: see Decision and Evidence.
 #pragma once
 
 #include <cstdint>

@@ -8,7 +8,7 @@ void Ending::add(std::optional<GangId> gang, std::span<const std::size_t> pods) 
   pods_.insert(pods_.end(), pods.begin(), pods.end());
 }
 
-Books& Ending::books(const RefusedCase& refused) const {
+ClusterUsage& Ending::books(const RefusedCase& refused) const {
   LastEnding& last = *refused.last_ending;
   if (last.books && last.gangs == gangs_ && last.pods == pods_) return *last.books;
   std::vector<const PodRecord*> pods;

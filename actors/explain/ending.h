@@ -17,7 +17,7 @@ namespace tessera::core {
 struct LastEnding {
   std::vector<GangId> gangs;
   std::vector<std::size_t> pods;
-  std::optional<Books> books;
+  std::optional<ClusterUsage> books;
 };
 
 class Ending {
@@ -25,7 +25,7 @@ class Ending {
   /// `gang`: if any. `pods`: positions in Inventory::pods.
   void add(std::optional<GangId> gang, std::span<const std::size_t> pods);
   /// The current world after they have ended. Valid until the next call for the same run.
-  Books& books(const RefusedCase& refused) const;
+  ClusterUsage& books(const RefusedCase& refused) const;
 
  private:
   std::vector<GangId> gangs_;

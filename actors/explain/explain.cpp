@@ -29,8 +29,8 @@ Explainer::Explainer(const RefusedCase& refused, const Scene& scene)
   const auto resolved = solver::resolve(workers_->topology, view_->tree().topology());
   const auto* request = std::get_if<solver::ResolvedRequest>(&resolved);
   if (request == nullptr) return;
-  Worlds& worlds = *refused.worlds;
-  const auto room = [&](Books& books, QuotaRule rule) {
+  ClusterCache& worlds = *refused.worlds;
+  const auto room = [&](ClusterUsage& books, QuotaRule rule) {
     return std::make_unique<UnitRoom>(refused, scene, unit_, *request, books, rule);
   };
   now_ = room(worlds.current(), refused.now());
@@ -270,7 +270,7 @@ bool Explainer::takes_whole_hosts() const {
 bool Explainer::enough_without(const std::vector<Blocker>& blockers) const {
   Ending all;
   for (const Blocker& blocker : blockers) all.add(blocker.gang, blocker.bound);
-  Books& books = all.books(*refused_);
+  ClusterUsage& books = all.books(*refused_);
   const auto resolved = solver::resolve(workers_->topology, view_->tree().topology());
   const UnitRoom room(*refused_, scene_, unit_, std::get<solver::ResolvedRequest>(resolved), books,
                       refused_->now());

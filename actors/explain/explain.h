@@ -2,9 +2,9 @@
 // Explainer: the evidence of one refusal: what each level needs and has, which of them binds, nodes
 // by cause, and who holds the best domain.
 //
-// Called by Engine::explain(), never on the decision path. Reads worlds; changes nothing. This is
-// the only place that computes what binds: tables, JSON and conditions read its Evidence. Counts as
-// the solver does (unit_room.h). Remedies are in remedies.h.
+// Called by OfflineScheduler::explain(), never on the decision path. Reads worlds; changes nothing.
+// This is the only place that computes what binds: tables, JSON and conditions read its Evidence.
+// Counts as the solver does (unit_room.h). Remedies are in remedies.h.
 #pragma once
 
 #include <memory>

@@ -136,7 +136,7 @@ std::optional<Workload> without_apart(const Workload& workload, Reason reason) {
   return any ? std::optional(std::move(copy)) : std::nullopt;
 }
 
-Judge::Judge(const Planner& planner, std::span<const Flavor> flavors, Worlds& worlds,
+Judge::Judge(const Planner& planner, std::span<const Flavor> flavors, ClusterCache& worlds,
              bool ignore_quota)
     : planner_(&planner), flavors_(flavors), worlds_(&worlds), ignore_quota_(ignore_quota) {}
 
@@ -276,7 +276,7 @@ bool Judge::fits_empty(const Workload& workload, const PlanQueue& queue, BestCas
 }
 
 Reason Judge::dominant_reason(const Workload& workload, const PlanQueue& queue,
-                              const Attempt& attempt, Books& books, QuotaRule rule) const {
+                              const Attempt& attempt, ClusterUsage& books, QuotaRule rule) const {
   if (const solver::Refusal* refusal = attempt.refusal()) {
     return placement_reason(workload, queue, *refusal, books, rule);
   }
@@ -303,9 +303,10 @@ Reason plain_reason(const PlanQueue& queue, const Ledger& ledger, const Attempt&
 }
 
 Reason Judge::placement_reason(const Workload& workload, const PlanQueue& queue,
-                               const solver::Refusal& refusal, Books& books, QuotaRule rule) const {
+                               const solver::Refusal& refusal, ClusterUsage& books,
+                               QuotaRule rule) const {
   if (!books.claims().all().empty()) {
-    Books open = books.without({}, {});
+    ClusterUsage open = books.without({}, {});
     open.drop_claims();
     if (planner_->evaluate(workload, queue, open, rule).placed) return Reason::kExclusive;
   }
@@ -324,7 +325,8 @@ Reason Judge::placement_reason(const Workload& workload, const PlanQueue& queue,
 }
 
 Reason Judge::tree_reason(const Workload& workload, const PlanQueue& queue,
-                          const solver::Refusal& refusal, Books& books, QuotaRule rule) const {
+                          const solver::Refusal& refusal, ClusterUsage& books,
+                          QuotaRule rule) const {
   if (refusal.obstacle == solver::Obstacle::kTreeBounded) return Reason::kBudget;
   if (refusal.obstacle == solver::Obstacle::kTreeShortOfPods) return Reason::kMinMembers;
   for (const Reason reason : {Reason::kExclusive, Reason::kSpread}) {
@@ -347,7 +349,7 @@ bool Judge::fragmented(const Workload& workload, const Attempt& attempt) const {
     const solver::PodSet& pod_set = workload.gang.pod_sets[rejection.pod_set];
     const std::optional<FlavorId> flavor = find_flavor(flavors_, rejection.flavor);
     if (!pod_set.topology.required || !flavor) return false;
-    const Books& books = worlds_->current();
+    const ClusterUsage& books = worlds_->current();
     const solver::FlavorView* view = books.cluster().view(*flavor, false);
     return room_together(*view, books, pod_set) >= pod_set.count;
   }

@@ -13,7 +13,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/cache/worlds.h"
+#include "actors/cache/cluster_cache.h"
 #include "actors/planner/planner.h"
 
 namespace tessera::core {
@@ -28,7 +28,8 @@ Reason plain_reason(const PlanQueue& queue, const Ledger& ledger, const Attempt&
 class Judge {
  public:
   /// All outlive the judge.
-  Judge(const Planner& planner, std::span<const Flavor> flavors, Worlds& worlds, bool ignore_quota);
+  Judge(const Planner& planner, std::span<const Flavor> flavors, ClusterCache& worlds,
+        bool ignore_quota);
 
   /// Fills outcome, reason, evidence and never_rejections of `decision` from the attempt that
   /// refused it.
@@ -54,17 +55,18 @@ class Judge {
   QuotaRule now() const { return ignore_quota_ ? QuotaRule::kIgnore : QuotaRule::kAvailable; }
   QuotaRule ever() const { return ignore_quota_ ? QuotaRule::kIgnore : QuotaRule::kMaximum; }
   Reason dominant_reason(const Workload& workload, const PlanQueue& queue, const Attempt& attempt,
-                         Books& books, QuotaRule rule) const;
+                         ClusterUsage& books, QuotaRule rule) const;
   Reason placement_reason(const Workload& workload, const PlanQueue& queue,
-                          const solver::Refusal& refusal, Books& books, QuotaRule rule) const;
+                          const solver::Refusal& refusal, ClusterUsage& books,
+                          QuotaRule rule) const;
   Reason tree_reason(const Workload& workload, const PlanQueue& queue,
-                     const solver::Refusal& refusal, Books& books, QuotaRule rule) const;
+                     const solver::Refusal& refusal, ClusterUsage& books, QuotaRule rule) const;
   bool cohort_could_help(const PlanQueue& queue, const Decision& decision) const;
   bool fragmented(const Workload& workload, const Attempt& attempt) const;
 
   const Planner* planner_;
   std::span<const Flavor> flavors_;
-  Worlds* worlds_;
+  ClusterCache* worlds_;
   bool ignore_quota_;
   static constexpr std::size_t kMostBestCases = 4'096;  // a user may ask for new shapes for ever
   std::map<std::string, BestCase> best_cases_;          // by shape

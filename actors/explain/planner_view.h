@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // PlannerView: the ClusterView of what a planner knows: its trees, and everything booked on them.
 //
-// Used by the owner of the planner, in its thread: by Engine, and by `simulate` before the engine
-// takes the planner over. Each call shows the planner as it is then; the view keeps no state.
+// Used by the owner of the planner, in its thread: by OfflineScheduler, and by `simulate` before
+// the engine takes the planner over. Each call shows the planner as it is then; the view keeps no
+// state.
 #pragma once
 
 #include <string>
@@ -31,7 +32,7 @@ class PlannerView : public ClusterView {
   std::vector<Holding> holdings() const override;
 
  private:
-  const Books& books() const { return planner_->worlds().current(); }
+  const ClusterUsage& books() const { return planner_->worlds().current(); }
 
   const Inventory* inventory_;
   const PlannerState* planner_;

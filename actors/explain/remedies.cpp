@@ -72,7 +72,7 @@ class Search {
 
   bool spend() { return candidates_++ < kMaxCandidates; }
 
-  Attempt evaluate(const Workload& workload, Books& books, QuotaRule rule) const {
+  Attempt evaluate(const Workload& workload, ClusterUsage& books, QuotaRule rule) const {
     return problem_.planner->evaluate(workload, *problem_.queue, books, rule);
   }
 
@@ -118,7 +118,7 @@ class Search {
     for (std::size_t i = 0; i < std::min(all.size(), kMaxFinishing) && spend(); ++i) {
       Ending one;
       one.add(all[i].gang, all[i].bound);
-      Books& books = one.books(problem_);
+      ClusterUsage& books = one.books(problem_);
       const Attempt attempt = evaluate(workload_, books, rule_);
       enough = enough || attempt.placed;
       keep(Remedy::Kind::kFinish, all[i].name, attempt);
@@ -131,13 +131,13 @@ class Search {
       if (i > 0) subject += i + 1 == all.size() ? " and " : ", ";
       subject += all[i].name;
     }
-    Books& books = together.books(problem_);
+    ClusterUsage& books = together.books(problem_);
     keep(Remedy::Kind::kFinish, subject, evaluate(workload_, books, rule_));
   }
 
   /// Broken nodes whose repair could add room, those of the contested domain first.
   std::vector<topology::NodeId> broken_nodes() const {
-    Books& healthy = problem_.worlds->healthy();
+    ClusterUsage& healthy = problem_.worlds->healthy();
     const solver::FlavorView* view =
         healthy.cluster().view(problem_.scene->flavor, problem_.scene->open);
     const solver::FlavorView* now =
@@ -170,7 +170,7 @@ class Search {
     for (std::size_t i = 0; i < std::min(nodes.size(), kMaxRepairs) && spend(); ++i) {
       const topology::NodeRecord& node = problem_.inventory->nodes[topology::index(nodes[i])];
       const bool only_cordoned = node.ready && node.unschedulable;
-      Worlds::Repaired repaired = problem_.worlds->with_healthy_nodes({nodes[i]});
+      ClusterCache::Repaired repaired = problem_.worlds->with_healthy_nodes({nodes[i]});
       keep(only_cordoned ? Remedy::Kind::kUncordon : Remedy::Kind::kRepair, node.name.str(),
            evaluate(workload_, *repaired.books, rule_));
     }

@@ -2,10 +2,10 @@
 // Remedies: what would let a refused workload start. Each remedy is solved again on a copy before
 // it is reported.
 //
-// Called by Engine::explain() on request. There are at most kMaxCandidates candidates; each costs a
-// placement, and a repaired node also a new tree. What the refusal lacks decides which candidates
-// are tried. A candidate that neither suffices nor brings the workload further is dropped. Changes
-// nothing that it is given.
+// Called by OfflineScheduler::explain() on request. There are at most kMaxCandidates candidates;
+// each costs a placement, and a repaired node also a new tree. What the refusal lacks decides which
+// candidates are tried. A candidate that neither suffices nor brings the workload further is
+// dropped. Changes nothing that it is given.
 #pragma once
 
 #include <vector>

@@ -153,7 +153,7 @@ Evidence explain_left_out(const RefusedCase& placed) {
   const solver::Gang& gang = placed.workload().gang;
   const std::vector<std::uint32_t> groups = unmet_groups(gang, *placed.decision);
   if (groups.empty()) return {};
-  Books& books = placed.worlds->current();
+  ClusterUsage& books = placed.worlds->current();
   const Admission held =
       admission_of(*placed.decision, placed.workload(), books.cluster(), placed.flavors);
   const auto posed =
@@ -194,7 +194,7 @@ Evidence explain_tree(const RefusedCase& refused, Depth depth) {
                                        depth == Depth::kRemedies ? SIZE_MAX : kMostNamedNodes);
   }
   const bool never = refused.decision->outcome == Outcome::kNever;
-  Books& books = never ? refused.worlds->healthy() : refused.worlds->current();
+  ClusterUsage& books = never ? refused.worlds->healthy() : refused.worlds->current();
   TreeEvidence& told = evidence.tree.emplace();
   if (const auto posed = refused.planner->tree_problem(refused.workload(), *refused.queue, books,
                                                        never ? refused.ever() : refused.now())) {

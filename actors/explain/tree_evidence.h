@@ -2,9 +2,9 @@
 // Why a gang tree was refused: which group finds no domain, what it lacks in the best one, which
 // groups and workloads stand in its way.
 //
-// Called by Engine::explain(), off the decision path: it costs further searches. The searches are
-// those of solver/trees/tree_reasons.h; here the groups, domains and pod sets get their names.
-// Changes nothing that it reads.
+// Called by OfflineScheduler::explain(), off the decision path: it costs further searches. The
+// searches are those of solver/trees/tree_reasons.h; here the groups, domains and pod sets get
+// their names. Changes nothing that it reads.
 #pragma once
 
 #include <vector>

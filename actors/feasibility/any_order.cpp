@@ -53,7 +53,7 @@ Workload with_units(const Workload& workload, const std::vector<Unit>& units) {
 class OrderSearch {
  public:
   OrderSearch(const Planner& planner, const Workload& workload, const PlanQueue& queue,
-              Books& books, QuotaRule rule)
+              ClusterUsage& books, QuotaRule rule)
       : planner_(planner.in_spec_order()),
         workload_(workload),
         queue_(queue),
@@ -126,7 +126,7 @@ class OrderSearch {
   Planner planner_;
   const Workload& workload_;
   const PlanQueue& queue_;
-  Books& books_;
+  ClusterUsage& books_;
   QuotaRule rule_;
   std::vector<Unit> units_;
   Allowance allowance_;
@@ -136,7 +136,7 @@ class OrderSearch {
 }  // namespace
 
 OtherOrder another_order(const Planner& planner, std::span<const Flavor> flavors,
-                         const Workload& workload, const PlanQueue& queue, Books& books,
+                         const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                          QuotaRule rule) {
   // The search of a tree does not go by the order of its pod sets.
   if (workload.gang.is_tree()) return OtherOrder::kNone;

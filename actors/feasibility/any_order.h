@@ -27,7 +27,7 @@ enum class OtherOrder : std::uint8_t { kMayFit, kNone, kNoneTried };
 
 /// The order of the spec has been refused.
 OtherOrder another_order(const Planner& planner, std::span<const Flavor> flavors,
-                         const Workload& workload, const PlanQueue& queue, Books& books,
+                         const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                          QuotaRule rule);
 
 }  // namespace tessera::core

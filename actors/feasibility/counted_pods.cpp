@@ -18,7 +18,8 @@ std::string display_name(const Workload& workload) {
   return workload.origin.kind.empty() ? "workload/" + workload.name : workload.origin.display();
 }
 
-CountedPods::CountedPods(const Inventory& inventory, const Books& books) : inventory_(&inventory) {
+CountedPods::CountedPods(const Inventory& inventory, const ClusterUsage& books)
+    : inventory_(&inventory) {
   const std::vector<PodRecord>& pods = inventory.pods;
   const bool named = std::any_of(pods.begin(), pods.end(),
                                  [](const PodRecord& pod) { return !pod.workload.empty(); });

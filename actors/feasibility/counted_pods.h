@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/cache/books.h"
+#include "actors/cache/cluster_usage.h"
 #include "model/inventory.h"
 
 namespace tessera::core {
@@ -25,7 +25,7 @@ std::string display_name(const Workload& workload);
 
 class CountedPods {
  public:
-  CountedPods(const Inventory& inventory, const Books& books);
+  CountedPods(const Inventory& inventory, const ClusterUsage& books);
 
   /// Positions in Inventory::pods, ascending.
   std::span<const std::size_t> on(topology::NodeId node) const;

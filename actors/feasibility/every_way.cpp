@@ -43,7 +43,7 @@ struct Seat {
 class Ways {
  public:
   Ways(const Planner& planner, std::span<const Flavor> flavors, const Workload& workload,
-       const PlanQueue& queue, Books& books, QuotaRule rule)
+       const PlanQueue& queue, ClusterUsage& books, QuotaRule rule)
       : planner_(planner),
         flavors_(flavors),
         workload_(workload),
@@ -343,7 +343,7 @@ class Ways {
   std::span<const Flavor> flavors_;
   const Workload& workload_;
   const PlanQueue& queue_;
-  const Books& books_;
+  const ClusterUsage& books_;
   QuotaRule rule_;
   topology::Capacity& capacity_;
   std::vector<std::int64_t> counts_;
@@ -359,7 +359,7 @@ class Ways {
 }  // namespace
 
 Way some_way_fits(const Planner& planner, std::span<const Flavor> flavors, const Workload& workload,
-                  const PlanQueue& queue, Books& books, QuotaRule rule) {
+                  const PlanQueue& queue, ClusterUsage& books, QuotaRule rule) {
   const auto& pod_sets = workload.gang.pod_sets;
   const bool simple =
       std::all_of(pod_sets.begin(), pod_sets.end(), [&](const solver::PodSet& each) {

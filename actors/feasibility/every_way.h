@@ -23,6 +23,6 @@ enum class Way : std::uint8_t { kFound, kNone, kUnknown };
 /// A way with the fewest pods that are allowed. `books`: nothing is held; they are left as they
 /// were.
 Way some_way_fits(const Planner& planner, std::span<const Flavor> flavors, const Workload& workload,
-                  const PlanQueue& queue, Books& books, QuotaRule rule);
+                  const PlanQueue& queue, ClusterUsage& books, QuotaRule rule);
 
 }  // namespace tessera::core

@@ -3,7 +3,7 @@
 
 namespace tessera::core {
 
-HeldParts::HeldParts(const Books& books) {
+HeldParts::HeldParts(const ClusterUsage& books) {
   for (const auto& [gang, held] : books.held()) {
     for (const Held::Pods& pods : held.pods) {
       const auto position = static_cast<std::uint32_t>(parts_.size());

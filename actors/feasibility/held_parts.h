@@ -12,7 +12,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "actors/cache/books.h"
+#include "actors/cache/cluster_usage.h"
 
 namespace tessera::core {
 
@@ -23,7 +23,7 @@ class HeldParts {
     const Held* held;
     const Held::Pods* pods;
   };
-  explicit HeldParts(const Books& books);
+  explicit HeldParts(const ClusterUsage& books);
 
   std::span<const Part> all() const { return parts_; }
   /// Positions in all(), ascending. A part on a cell of several nodes is on each of them.

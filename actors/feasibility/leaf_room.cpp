@@ -8,7 +8,7 @@
 
 namespace tessera::core {
 
-LeafRoom count_leaf_room(const solver::FlavorView& view, const Books& books,
+LeafRoom count_leaf_room(const solver::FlavorView& view, const ClusterUsage& books,
                          const solver::PodSet& pod_set) {
   solver::CountRequest request;
   request.view = &view;
@@ -37,7 +37,7 @@ LeafRoom count_leaf_room(const solver::FlavorView& view, const Books& books,
   return leaves;
 }
 
-std::int64_t room_together(const solver::FlavorView& view, const Books& books,
+std::int64_t room_together(const solver::FlavorView& view, const ClusterUsage& books,
                            const solver::PodSet& pod_set) {
   solver::CountRequest request;
   request.view = &view;

@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "actors/cache/books.h"
+#include "actors/cache/cluster_usage.h"
 #include "solver/counting/request.h"
 #include "solver/search/place.h"
 
@@ -22,11 +22,11 @@ struct LeafRoom {
 
 /// Counts on a snapshot of the books' index; the index itself does not change. Without an index it
 /// counts leaf by leaf.
-LeafRoom count_leaf_room(const solver::FlavorView& view, const Books& books,
+LeafRoom count_leaf_room(const solver::FlavorView& view, const ClusterUsage& books,
                          const solver::PodSet& pod_set);
 
 /// How many pods all leaves take together, saturating; in no slices.
-std::int64_t room_together(const solver::FlavorView& view, const Books& books,
+std::int64_t room_together(const solver::FlavorView& view, const ClusterUsage& books,
                            const solver::PodSet& pod_set);
 
 }  // namespace tessera::core

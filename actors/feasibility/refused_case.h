@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // RefusedCase: one refusal with everything that an explanation of it may read.
 //
-// Made by Engine::explain() and handed down to Explainer, UnitRoom and find_remedies(). It owns
-// nothing; everything it points to outlives the explanation.
+// Made by OfflineScheduler::explain() and handed down to Explainer, UnitRoom and find_remedies().
+// It owns nothing; everything it points to outlives the explanation.
 #pragma once
 
 #include <optional>
 #include <span>
 #include <unordered_map>
 
-#include "actors/cache/worlds.h"
+#include "actors/cache/cluster_cache.h"
 #include "actors/planner/planner.h"
 #include "actors/queues/directory.h"
 
@@ -37,7 +37,7 @@ struct RefusedCase {
   std::span<const Flavor> flavors;
   const Planner* planner = nullptr;
   const config::Profile* profile = nullptr;
-  Worlds* worlds = nullptr;
+  ClusterCache* worlds = nullptr;
   const Positions* positions = nullptr;
   const CountedPods* counted_pods = nullptr;
   const HeldParts* held_parts = nullptr;

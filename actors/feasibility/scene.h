@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // find_scene(): what a refusal is about: the flavor whose tree is shown, and the pod set.
 //
-// Called by Engine::explain(), off the decision path. Pure.
+// Called by OfflineScheduler::explain(), off the decision path. Pure.
 #pragma once
 
 #include <optional>

@@ -8,7 +8,7 @@
 
 namespace tessera::core {
 std::optional<FlavorChoice> first_choice(const RefusedCase& refused,
-                                         std::span<const std::int64_t> counts, Books& books,
+                                         std::span<const std::int64_t> counts, ClusterUsage& books,
                                          QuotaRule rule) {
   for (const QuotaRule each : {rule, QuotaRule::kIgnore}) {
     auto chosen = choose_flavors(
@@ -28,8 +28,8 @@ constexpr std::uint32_t kFewLeaves = 512;
 /// no place with `counts`.
 std::optional<topology::Capacity> less_earlier(const RefusedCase& refused, const Scene& scene,
                                                const GangUnit& unit,
-                                               std::vector<std::int64_t> counts, Books& books,
-                                               QuotaRule rule) {
+                                               std::vector<std::int64_t> counts,
+                                               ClusterUsage& books, QuotaRule rule) {
   const Workload& workload = refused.workload();
   const std::size_t pod_sets = workload.gang.pod_sets.size();
   const std::optional<FlavorChoice> choice = first_choice(refused, counts, books, rule);
@@ -72,7 +72,8 @@ std::optional<topology::Capacity> less_earlier(const RefusedCase& refused, const
 /// What is free after the earlier units, with the most pods that they may have, else with the
 /// fewest.
 std::optional<topology::Capacity> less_earlier(const RefusedCase& refused, const Scene& scene,
-                                               const GangUnit& unit, Books& books, QuotaRule rule) {
+                                               const GangUnit& unit, ClusterUsage& books,
+                                               QuotaRule rule) {
   if (refused.workload().gang.pod_sets.size() == (unit.leader ? 2U : 1U)) return std::nullopt;
   const PodCounts counts = refused.planner->pod_counts(refused.workload());
   auto left = less_earlier(refused, scene, unit, counts.most(), books, rule);
@@ -95,7 +96,7 @@ GangUnit unit_of(const solver::Gang& gang, std::size_t pod_set) {
 }
 
 UnitRoom::UnitRoom(const RefusedCase& refused, const Scene& scene, const GangUnit& unit,
-                   const solver::ResolvedRequest& resolved, Books& books, QuotaRule rule)
+                   const solver::ResolvedRequest& resolved, ClusterUsage& books, QuotaRule rule)
     : resolved_(resolved),
       whole_(&books.capacity()),
       capacity_(less_earlier(refused, scene, unit, books, rule)) {

@@ -31,7 +31,7 @@ GangUnit unit_of(const solver::Gang& gang, std::size_t pod_set);
 
 /// The flavors that the refused evaluation tried first. Nothing if no flavors can be chosen.
 std::optional<FlavorChoice> first_choice(const RefusedCase& refused,
-                                         std::span<const std::int64_t> counts, Books& books,
+                                         std::span<const std::int64_t> counts, ClusterUsage& books,
                                          QuotaRule rule);
 
 class UnitRoom {
@@ -39,7 +39,7 @@ class UnitRoom {
   /// `books` are a world's, and `rule` is how quota counts there. All outlive the room, but for
   /// `resolved`.
   UnitRoom(const RefusedCase& refused, const Scene& scene, const GangUnit& unit,
-           const solver::ResolvedRequest& resolved, Books& books, QuotaRule rule);
+           const solver::ResolvedRequest& resolved, ClusterUsage& books, QuotaRule rule);
   UnitRoom(const UnitRoom&) = delete;
   UnitRoom& operator=(const UnitRoom&) = delete;
 

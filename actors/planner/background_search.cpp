@@ -56,8 +56,8 @@ std::shared_ptr<const SearchResult> Searcher::search(const SearchRequest& reques
     closed_ = state.version.nodes;
   }
   // The index starts empty: to count anew takes less time than to copy the planner's index.
-  Books books(*twin_, definitions.flavors, state.capacity, state.claims, state.ledger,
-              solver::Index({.threads = 1}));
+  ClusterUsage books(*twin_, definitions.flavors, state.capacity, state.claims, state.ledger,
+                     solver::Index({.threads = 1}));
   const Planner planner(definitions.flavors, definitions.inventory->topologies, options_.profile);
   const QuotaRule rule = options_.ignore_quota ? QuotaRule::kIgnore : QuotaRule::kAvailable;
   Allowance allowance;

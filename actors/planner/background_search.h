@@ -14,7 +14,7 @@
 #include <memory>
 #include <mutex>
 
-#include "actors/cache/books.h"
+#include "actors/cache/cluster_usage.h"
 #include "actors/flavors/flavors.h"
 #include "actors/planner/engine_options.h"
 #include "actors/queues/definitions.h"

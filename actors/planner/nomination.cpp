@@ -67,7 +67,8 @@ Attempt attempt_of(const std::vector<PodSetScan>& pod_sets) {
 /// Places what the scan has chosen (queues.md 7.4).
 class Placing {
  public:
-  Placing(const Planner& planner, const FlavorProblem& problem, FlavorScan& scan, Books& books)
+  Placing(const Planner& planner, const FlavorProblem& problem, FlavorScan& scan,
+          ClusterUsage& books)
       : planner_(planner), problem_(problem), scan_(scan), books_(books) {}
 
   Mode run(Mode mode) {
@@ -119,7 +120,7 @@ class Placing {
   const Planner& planner_;
   const FlavorProblem& problem_;
   FlavorScan& scan_;
-  Books& books_;
+  ClusterUsage& books_;
 };
 
 }  // namespace
@@ -127,21 +128,21 @@ class Placing {
 Nominator::Nominator(const Planner& planner, std::span<const Flavor> flavors, QuotaRule rule)
     : planner_(&planner), flavors_(flavors), rule_(rule) {}
 
-Nomination Nominator::nominate(const Workload& workload, const PlanQueue& queue, Books& books,
-                               const ScanRecord& from) const {
+Nomination Nominator::nominate(const Workload& workload, const PlanQueue& queue,
+                               ClusterUsage& books, const ScanRecord& from) const {
   books.live_index().begin_cycle();
   return search_counts(workload, queue, books, {from, nullptr});
 }
 
-Nomination Nominator::nominate_again(const Workload& workload, const PlanQueue& queue, Books& books,
-                                     const Nomination& lost) const {
+Nomination Nominator::nominate_again(const Workload& workload, const PlanQueue& queue,
+                                     ClusterUsage& books, const Nomination& lost) const {
   const ScanRecord first;
   return search_counts(workload, queue, books, {first, &lost.choice});
 }
 
 /// Kueue has no gang trees: one takes all that fits of it at once, and keeps nobody from room.
 Nomination Nominator::nominate_tree(const Workload& workload, const PlanQueue& queue,
-                                    Books& books) const {
+                                    ClusterUsage& books) const {
   Nomination nomination;
   nomination.attempt = planner_->evaluate_whole(workload, queue, books, rule_);
   if (nomination.attempt.placed) {
@@ -157,8 +158,8 @@ Nomination Nominator::nominate_tree(const Workload& workload, const PlanQueue& q
   return nomination;
 }
 
-Nomination Nominator::search_counts(const Workload& workload, const PlanQueue& queue, Books& books,
-                                    Start start) const {
+Nomination Nominator::search_counts(const Workload& workload, const PlanQueue& queue,
+                                    ClusterUsage& books, Start start) const {
   if (workload.gang.is_tree()) return nominate_tree(workload, queue, books);
   std::vector<std::int64_t> all;
   for (const solver::PodSet& pod_set : workload.gang.pod_sets) all.push_back(pod_set.count);
@@ -175,7 +176,7 @@ Nomination Nominator::search_counts(const Workload& workload, const PlanQueue& q
 }
 
 Nomination Nominator::evaluate(const Workload& workload, std::span<const std::int64_t> counts,
-                               const PlanQueue& queue, Books& books, Start start) const {
+                               const PlanQueue& queue, ClusterUsage& books, Start start) const {
   const FlavorProblem problem{&workload, counts, &queue, flavors_, &books.ledger(), rule_};
   FlavorScan scan = scan_flavors(problem, start.from, start.pinned);
   Placing placing(*planner_, problem, scan, books);

@@ -36,11 +36,11 @@ class Nominator {
   /// The planner and the flavors outlive the nominator.
   Nominator(const Planner& planner, std::span<const Flavor> flavors, QuotaRule rule);
 
-  Nomination nominate(const Workload& workload, const PlanQueue& queue, Books& books,
+  Nomination nominate(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                       const ScanRecord& from) const;
   /// Searches again from the first flavor. Each resource may take only the flavor that it was
   /// nominated with.
-  Nomination nominate_again(const Workload& workload, const PlanQueue& queue, Books& books,
+  Nomination nominate_again(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                             const Nomination& lost) const;
 
  private:
@@ -48,11 +48,12 @@ class Nominator {
     const ScanRecord& from;
     const FlavorChoice* pinned;
   };
-  Nomination nominate_tree(const Workload& workload, const PlanQueue& queue, Books& books) const;
-  Nomination search_counts(const Workload& workload, const PlanQueue& queue, Books& books,
+  Nomination nominate_tree(const Workload& workload, const PlanQueue& queue,
+                           ClusterUsage& books) const;
+  Nomination search_counts(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                            Start start) const;
   Nomination evaluate(const Workload& workload, std::span<const std::int64_t> counts,
-                      const PlanQueue& queue, Books& books, Start start) const;
+                      const PlanQueue& queue, ClusterUsage& books, Start start) const;
 
   const Planner* planner_;
   std::span<const Flavor> flavors_;

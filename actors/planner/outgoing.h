@@ -9,7 +9,7 @@
 #include <memory>
 #include <unordered_map>
 
-#include "actors/cache/books.h"
+#include "actors/cache/cluster_usage.h"
 #include "actors/capacity/owner_step.h"
 #include "actors/capacity/shard_layout.h"
 #include "actors/quota/root_step.h"

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/cache/worlds.h"
+#include "actors/cache/cluster_cache.h"
 #include "actors/planner/background_search.h"
 #include "actors/planner/engine_options.h"
 #include "actors/planner/planner.h"
@@ -50,7 +50,7 @@ struct Plan {
 struct PlanContext {
   const Definitions* definitions;
   const Planner* planner;
-  Worlds* worlds;
+  ClusterCache* worlds;
   const EngineOptions* options;
   BooksVersion version;  // before the plan
 

@@ -45,7 +45,7 @@ Planner Planner::in_spec_order() const {
   return copy;
 }
 
-Attempt Planner::evaluate(const Workload& workload, const PlanQueue& queue, Books& books,
+Attempt Planner::evaluate(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                           QuotaRule rule, Allowance& allowance) const {
   books.live_index().begin_cycle();
   if (workload.gang.is_tree()) {
@@ -68,7 +68,7 @@ Attempt Planner::evaluate(const Workload& workload, const PlanQueue& queue, Book
 
 std::optional<Attempt> Planner::evaluate_partially(const Workload& workload,
                                                    const PodCounts& counts, const PlanQueue& queue,
-                                                   Books& books, QuotaRule rule,
+                                                   ClusterUsage& books, QuotaRule rule,
                                                    Allowance& allowance) const {
   std::optional<Attempt> best;
   const auto fits = [&](std::span<const std::int64_t> tried) {
@@ -95,7 +95,7 @@ void Planner::add_refusal(const FlavorRefusal& refusal, Attempt& attempt) {
 }
 
 Attempt Planner::evaluate_counts(const Workload& workload, std::span<const std::int64_t> counts,
-                                 const PlanQueue& queue, Books& books, QuotaRule rule,
+                                 const PlanQueue& queue, ClusterUsage& books, QuotaRule rule,
                                  Allowance& allowance) const {
   Attempt attempt;
   const FlavorProblem problem{&workload, counts, &queue, flavors_, &books.ledger(), rule};
@@ -152,8 +152,8 @@ std::vector<solver::PodSetTarget> Planner::targets_of(std::span<const std::int64
 }
 
 solver::Answer Planner::place(const Workload& workload, std::span<const std::int64_t> counts,
-                              const FlavorChoice& choice, Books& books, topology::Basis basis,
-                              Allowance& allowance) const {
+                              const FlavorChoice& choice, ClusterUsage& books,
+                              topology::Basis basis, Allowance& allowance) const {
   const std::vector<solver::PodSetTarget> targets = targets_of(counts, choice, books.cluster());
   const solver::SearchOptions options = allowance.limit(options_);
   if (!solver::needs_tree(workload.gang, counts, options)) {

@@ -14,7 +14,7 @@
 #include <span>
 #include <vector>
 
-#include "actors/cache/books.h"
+#include "actors/cache/cluster_usage.h"
 #include "actors/flavors/flavors.h"
 #include "actors/planner/request_fault.h"
 #include "actors/planner/tree_placing.h"
@@ -52,22 +52,22 @@ class Planner {
           const config::Profile& profile);
 
   /// `queue`: the queue of the workload.
-  Attempt evaluate(const Workload& workload, const PlanQueue& queue, Books& books,
+  Attempt evaluate(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                    QuotaRule rule) const {
     Allowance unlimited;
     return evaluate(workload, queue, books, rule, unlimited);
   }
   /// If the allowance is over, the attempt means nothing.
-  Attempt evaluate(const Workload& workload, const PlanQueue& queue, Books& books, QuotaRule rule,
-                   Allowance& allowance) const;
+  Attempt evaluate(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
+                   QuotaRule rule, Allowance& allowance) const;
 
   /// What a gang tree gets beyond its minimum, when it holds `held` (planner_trees.cpp). The pod
   /// sets of the attempt have only what is added. Not placed: nothing more fits.
-  Attempt grow(const Workload& workload, const PlanQueue& queue, Books& books,
+  Attempt grow(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                const Admission& held, QuotaRule rule, Allowance& allowance) const;
 
   /// A gang tree with all that fits of it at once, for orders in which gangs do not grow.
-  Attempt evaluate_whole(const Workload& workload, const PlanQueue& queue, Books& books,
+  Attempt evaluate_whole(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                          QuotaRule rule) const;
 
   /// For explanations: a gang, as a tree if it is flat, and the problem that its search solves.
@@ -78,12 +78,13 @@ class Planner {
   /// On the first flavors that it would get; nothing if there is no search. `held`: what the gang
   /// holds already.
   std::optional<TreeProblem> tree_problem(const Workload& workload, const PlanQueue& queue,
-                                          Books& books, QuotaRule rule,
+                                          ClusterUsage& books, QuotaRule rule,
                                           const Admission* held = nullptr) const;
 
   /// Places all pod sets of a flat gang on the topology flavors of `choice`.
   solver::Answer place(const Workload& workload, std::span<const std::int64_t> counts,
-                       const FlavorChoice& choice, Books& books, topology::Basis basis) const {
+                       const FlavorChoice& choice, ClusterUsage& books,
+                       topology::Basis basis) const {
     Allowance unlimited;
     return place(workload, counts, choice, books, basis, unlimited);
   }
@@ -112,17 +113,17 @@ class Planner {
 
  private:
   solver::Answer place(const Workload& workload, std::span<const std::int64_t> counts,
-                       const FlavorChoice& choice, Books& books, topology::Basis basis,
+                       const FlavorChoice& choice, ClusterUsage& books, topology::Basis basis,
                        Allowance& allowance) const;
   Attempt evaluate_counts(const Workload& workload, std::span<const std::int64_t> counts,
-                          const PlanQueue& queue, Books& books, QuotaRule rule,
+                          const PlanQueue& queue, ClusterUsage& books, QuotaRule rule,
                           Allowance& allowance) const;
   std::optional<Attempt> evaluate_partially(const Workload& workload, const PodCounts& counts,
-                                            const PlanQueue& queue, Books& books, QuotaRule rule,
-                                            Allowance& allowance) const;
+                                            const PlanQueue& queue, ClusterUsage& books,
+                                            QuotaRule rule, Allowance& allowance) const;
 
   /// With `held`: what a gang tree gets beyond that.
-  Attempt evaluate_tree(const Workload& workload, const PlanQueue& queue, Books& books,
+  Attempt evaluate_tree(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                         QuotaRule rule, solver::TreePart part, const Admission* held,
                         Allowance& allowance) const;
   /// A gang tree on one choice of flavors.

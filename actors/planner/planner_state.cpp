@@ -173,7 +173,7 @@ PlanReply PlannerState::step(const PlanRequest& request) {
 
 /// Tells the owners each item of the plan. A gang that grows in it has several items.
 void PlannerState::reserve(const Plan& plan, Outgoing& outgoing) const {
-  const Books& books = worlds().current();
+  const ClusterUsage& books = worlds().current();
   std::map<GangId, std::size_t> later;  // growths of the gang in the rest of the plan
   for (const Admitted& admitted : plan.admitted) {
     if (admitted.grows) ++later[admitted.gang];
@@ -213,7 +213,7 @@ Plan PlannerState::book(const std::vector<Admitted>& recorded) {
 }
 
 std::shared_ptr<const SearchState> PlannerState::snapshot() const {
-  const Books& books = worlds().current();
+  const ClusterUsage& books = worlds().current();
   return std::make_shared<const SearchState>(SearchState{definitions_, gate_, &worlds().cluster(),
                                                          books.capacity(), books.claims(),
                                                          books.ledger(), version_});

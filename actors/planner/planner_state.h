@@ -14,7 +14,7 @@
 #include <span>
 #include <vector>
 
-#include "actors/cache/worlds.h"
+#include "actors/cache/cluster_cache.h"
 #include "actors/capacity/owner_step.h"
 #include "actors/capacity/shard_state.h"
 #include "actors/planner/outgoing.h"
@@ -84,8 +84,8 @@ class PlannerState {
   const EngineOptions& options() const { return options_; }
   const Accounting& accounting() const { return accounting_; }
   const ShardLayout& layout() const { return layout_; }
-  Worlds& worlds() { return model_->worlds; }
-  const Worlds& worlds() const { return model_->worlds; }
+  ClusterCache& worlds() { return model_->worlds; }
+  const ClusterCache& worlds() const { return model_->worlds; }
   const Planner& planner() const { return model_->planner; }
   /// The hashes that the owners should have.
   const OwnerHashes& hashes() const { return hashes_; }
@@ -97,7 +97,7 @@ class PlannerState {
     Model(std::shared_ptr<const Definitions> from, const EngineOptions& options, WorldState state,
           Accounting& accounting);
     std::shared_ptr<const Definitions> definitions;  // the other two point into them
-    Worlds worlds;
+    ClusterCache worlds;
     Planner planner;
   };
 

@@ -158,9 +158,9 @@ Attempt Planner::tree_attempt(const FlavorProblem& problem, TreeCase of, solver:
   return attempt;
 }
 
-Attempt Planner::evaluate_tree(const Workload& workload, const PlanQueue& queue, Books& books,
-                               QuotaRule rule, solver::TreePart part, const Admission* held,
-                               Allowance& allowance) const {
+Attempt Planner::evaluate_tree(const Workload& workload, const PlanQueue& queue,
+                               ClusterUsage& books, QuotaRule rule, solver::TreePart part,
+                               const Admission* held, Allowance& allowance) const {
   const std::vector<std::int64_t> certain = certain_counts(workload.gang, held);
   const FlavorProblem problem{&workload, certain, &queue, flavors_, &books.ledger(), rule};
   Attempt attempt;
@@ -189,8 +189,8 @@ Attempt Planner::evaluate_tree(const Workload& workload, const PlanQueue& queue,
 }
 
 std::optional<Planner::TreeProblem> Planner::tree_problem(const Workload& workload,
-                                                          const PlanQueue& queue, Books& books,
-                                                          QuotaRule rule,
+                                                          const PlanQueue& queue,
+                                                          ClusterUsage& books, QuotaRule rule,
                                                           const Admission* held) const {
   const bool is_tree = workload.gang.is_tree();
   const std::vector<std::int64_t> counts =
@@ -215,14 +215,14 @@ std::optional<Planner::TreeProblem> Planner::tree_problem(const Workload& worklo
   return TreeProblem{std::move(*gang), std::move(tree)};
 }
 
-Attempt Planner::evaluate_whole(const Workload& workload, const PlanQueue& queue, Books& books,
-                                QuotaRule rule) const {
+Attempt Planner::evaluate_whole(const Workload& workload, const PlanQueue& queue,
+                                ClusterUsage& books, QuotaRule rule) const {
   Allowance unlimited;
   return evaluate_tree(workload, queue, books, rule, solver::TreePart::kElastic, nullptr,
                        unlimited);
 }
 
-Attempt Planner::grow(const Workload& workload, const PlanQueue& queue, Books& books,
+Attempt Planner::grow(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                       const Admission& held, QuotaRule rule, Allowance& allowance) const {
   books.live_index().begin_cycle();
   return evaluate_tree(workload, queue, books, rule, solver::TreePart::kElastic, &held, allowance);

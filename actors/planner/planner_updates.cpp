@@ -47,7 +47,7 @@ void PlannerState::end_searches() {
 }
 
 bool PlannerState::follow(const Input& update) {
-  Worlds::Followed followed;
+  ClusterCache::Followed followed;
   if (const auto* node = std::get_if<NodeUpdate>(&update)) {
     followed = worlds().update_node(node->record);
   } else if (const auto* gone = std::get_if<NodeDelete>(&update)) {
@@ -64,7 +64,7 @@ bool PlannerState::follow(const Input& update) {
 /// Notes the workloads with pods on a deleted node. Pods on a leaf above the host are left out:
 /// nobody knows which node they are on.
 void PlannerState::note_stranded(const std::vector<Input>& updates) {
-  const Books& books = worlds().current();
+  const ClusterUsage& books = worlds().current();
   const topology::CellMap& cells = books.capacity().cells();
   std::set<topology::CellId> gone;
   for (const Input& update : updates) {
@@ -84,7 +84,7 @@ void PlannerState::note_stranded(const std::vector<Input>& updates) {
 }
 
 std::optional<NodeChange> PlannerState::change_of(topology::NodeId node) const {
-  const Books& books = worlds().current();
+  const ClusterUsage& books = worlds().current();
   if (books.capacity().cells().cells_of_node(node).empty()) return std::nullopt;
   const topology::NodeRecord& record = worlds().nodes()[topology::index(node)];
   const auto others = books.others().pods.find(node);
@@ -116,7 +116,7 @@ void PlannerState::tell_nodes(Outgoing& outgoing, PlanReply& reply) {
 /// Moves the cells of a node, with what is held on them, to the shard that its labels name, unless
 /// other nodes share the cells.
 void PlannerState::move_home(topology::NodeId node, PlanReply& reply) {
-  const Books& books = worlds().current();
+  const ClusterUsage& books = worlds().current();
   const topology::CellMap& cells = books.capacity().cells();
   const std::span<const topology::CellId> own = cells.cells_of_node(node);
   const ShardId from = layout_.of(own.front());

@@ -42,7 +42,7 @@ class Round {
     std::int64_t since = 0;  // QueueOrder
   };
 
-  Books& books() { return context_->worlds->current(); }
+  ClusterUsage& books() { return context_->worlds->current(); }
 
   static bool sorts_before(const Entry& a, const Entry& b) {
     return std::tie(a.nomination.level, b.workload->priority, a.since) <

@@ -253,7 +253,7 @@ class SequentialPlan {
     return alone || !hope_of(workload, queue, attempt, *context_).placements;
   }
 
-  Books& books() { return context_->worlds->current(); }
+  ClusterUsage& books() { return context_->worlds->current(); }
 
   bool still_stands(const Refused& refused) const {
     return !refused.hope.placements || refused.placed_before == builder_.placed();

@@ -11,7 +11,7 @@
 #include <span>
 #include <vector>
 
-#include "actors/cache/books.h"
+#include "actors/cache/cluster_usage.h"
 #include "actors/flavors/flavors.h"
 #include "config/profile.h"
 #include "solver/lowering/tree_of_gang.h"
@@ -36,7 +36,7 @@ struct TreeCase {
   const Workload* workload = nullptr;
   const solver::Gang* gang = nullptr;  // that of the workload, or its flat gang as a tree
   const FlavorChoice* choice = nullptr;
-  Books* books = nullptr;
+  ClusterUsage* books = nullptr;
   topology::Basis basis = topology::Basis::kFree;
   const Admission* held = nullptr;       // what it holds already; null: nothing
   const FlavorProblem* quota = nullptr;  // whose quota bounds the search; null: none does

@@ -27,12 +27,12 @@ struct CoordinatorOptions {
   bool detached = true;  // planner, searcher and journal have threads of their own
 };
 
-/// What a System is made of. The coordinator passes each object on to the actor that owns it.
+/// What a ActorEngine is made of. The coordinator passes each object on to the actor that owns it.
 struct Beginning {
   std::shared_ptr<const core::Definitions> definitions;
   std::shared_ptr<core::PlannerState> planner;
   std::shared_ptr<core::Searcher> searcher;
-  std::shared_ptr<Journal> journal;
+  std::shared_ptr<CycleSink> journal;
 };
 
 class Coordinator : public caf::event_based_actor, private core::CyclePorts {

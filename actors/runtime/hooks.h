@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Hooks: functions that the owner of a System gives to its actors: the end of the process, the
+// Hooks: functions that the owner of a ActorEngine gives to its actors: the end of the process, the
 // failpoints of tests, and an observer.
 //
 // Set before the first actor is made, then never changed: all actors share them, whatever thread
@@ -32,8 +32,8 @@ enum class Role : std::uint8_t {
 /// Hears of each actor (except gangs) and of the object that it owns, when the actor is made.
 ///
 /// For tests. Called by the thread that runs the coordinator. An object still belongs to its actor.
-/// Look at it only while no actor runs: between two messages of a System that is run by hand. The
-/// planner's object may also be read while the System has settled.
+/// Look at it only while no actor runs: between two messages of a ActorEngine that is run by hand.
+/// The planner's object may also be read while the ActorEngine has settled.
 class ActorObserver {
  public:
   virtual ~ActorObserver() = default;

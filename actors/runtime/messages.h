@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "actors/cycle/cycle.h"
-#include "actors/runtime/journal.h"
+#include "actors/runtime/cycle_sink.h"
 
 namespace tessera::actors {
 

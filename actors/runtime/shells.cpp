@@ -158,7 +158,7 @@ caf::behavior root_shell(caf::event_based_actor* self, const Hooks* hooks,
 }
 
 caf::behavior journal_shell(caf::event_based_actor* self, const Hooks* hooks,
-                            std::shared_ptr<Journal> journal) {
+                            std::shared_ptr<CycleSink> journal) {
   // After a failure only the record that recovers is taken: no gap may become durable.
   const auto failed = std::make_shared<bool>(false);
   // Frees what OpenSSL keeps for this thread when the actor ends: the thread may outlive the

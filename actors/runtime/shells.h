@@ -12,8 +12,8 @@
 #include <caf/event_based_actor.hpp>
 #include <memory>
 
+#include "actors/runtime/cycle_sink.h"
 #include "actors/runtime/hooks.h"
-#include "actors/runtime/journal.h"
 
 namespace tessera::actors {
 
@@ -33,6 +33,6 @@ caf::behavior shard_shell(caf::event_based_actor* self, const Hooks* hooks,
 caf::behavior root_shell(caf::event_based_actor* self, const Hooks* hooks,
                          std::shared_ptr<core::RootState> root);
 caf::behavior journal_shell(caf::event_based_actor* self, const Hooks* hooks,
-                            std::shared_ptr<Journal> journal);
+                            std::shared_ptr<CycleSink> journal);
 
 }  // namespace tessera::actors

@@ -57,7 +57,7 @@ std::string cell_of(const Json& value) {
 
 }  // namespace
 
-std::string yaml_of(const Json& json) { return encode::yaml_text(nlohmann::ordered_json(json)); }
+std::string yaml_of(const Json& json) { return output::yaml_text(nlohmann::ordered_json(json)); }
 
 class ItemPrinter::State {
   friend class ItemPrinter;
@@ -134,11 +134,11 @@ class ItemPrinter::State {
 
   void write_object(const Json& object) {
     if (!options_.alone) return list().add(nlohmann::ordered_json(object));
-    print(options_.format == "json" ? encode::json_text(nlohmann::ordered_json(object))
+    print(options_.format == "json" ? output::json_text(nlohmann::ordered_json(object))
                                     : (written_++ == 0 ? "" : "---\n") + yaml_of(object));
   }
 
-  encode::ListWriter& list() {
+  output::ListWriter& list() {
     if (!list_) list_.emplace(options_.format == "yaml", print).begin("items");
     return *list_;
   }
@@ -171,7 +171,7 @@ class ItemPrinter::State {
   Cells titles_;
   std::vector<std::size_t> widths_;  // empty until a line of these titles is printed
   std::vector<Line> lines_;
-  std::optional<encode::ListWriter> list_;
+  std::optional<output::ListWriter> list_;
   std::size_t count_ = 0, written_ = 0;
 };
 

@@ -9,8 +9,8 @@
 #include "output/text/table.h"
 #include "server/api/item_table.h"
 #include "server/scheduler/replay.h"
-#include "server/service/catalogue.h"
 #include "server/service/engines.h"
+#include "server/service/watch_cache.h"
 #include "topology/text/wording.h"
 
 namespace tessera::app {
@@ -27,7 +27,7 @@ std::string holding_of(const live::GangPtr& gang) {
 
 class ReplayReport {
  public:
-  void add(const actors::Replay::Difference& each) {
+  void add(const server::Replay::Difference& each) {
     if (table_.rows() == kMostListed) return;
     table_.add({std::to_string(each.seq), each.workload, holding_of(each.recorded),
                 holding_of(each.replayed)});
@@ -38,24 +38,24 @@ class ReplayReport {
     item["replayed"] = holding_of(each.replayed);
   }
 
-  std::string json(const actors::Replay::Counts& counts) const {
+  std::string json(const server::Replay::Counts& counts) const {
     api::Json out = api::json_of(R"({"apiVersion":"tessera.dev/v1alpha1","kind":"Replay"})");
     out["turns"] = counts.turns;
     out["decisions"] = counts.decisions;
     out["differences"] = counts.differences;
-    out["recordedHash"] = actors::hash_text(counts.recorded_hash);
-    out["replayedHash"] = actors::hash_text(counts.replayed_hash);
+    out["recordedHash"] = server::hash_text(counts.recorded_hash);
+    out["replayedHash"] = server::hash_text(counts.replayed_hash);
     out["items"] = items_;
     return api::text_of(out) + "\n";
   }
 
-  std::string text(const actors::Replay::Counts& counts, bool headers) const {
+  std::string text(const server::Replay::Counts& counts, bool headers) const {
     const auto number = [](std::uint64_t value) { return static_cast<std::int64_t>(value); };
     return (table_.rows() == 0 ? "" : table_.text(headers)) +
            counted(number(counts.decisions), "decision", "decisions") + " in " +
            counted(number(counts.turns), "turn", "turns") + ": " +
            (counts.differences == 0
-                ? "identical, hash " + actors::hash_text(counts.replayed_hash)
+                ? "identical, hash " + server::hash_text(counts.replayed_hash)
                 : counted(number(counts.differences), "difference", "differences")) +
            (counts.differences > kMostListed
                 ? ", of which the first " + std::to_string(kMostListed) + " are listed\n"
@@ -63,7 +63,7 @@ class ReplayReport {
   }
 
  private:
-  encode::Table table_{{{"ROW"}, {"WORKLOAD"}, {"RECORDED"}, {"REPLAYED"}}};
+  output::Table table_{{{"ROW"}, {"WORKLOAD"}, {"RECORDED"}, {"REPLAYED"}}};
   api::Json items_ = api::Json::array();
 };
 
@@ -74,32 +74,32 @@ void need_written(const Result<void>& done) {
 }  // namespace
 
 Exit run_replay(const ReplayOptions& options) {
-  const std::unique_ptr<actors::Store> store = open_store(options.data_dir, true);
+  const std::unique_ptr<server::Journal> store = open_store(options.data_dir, true);
   ReplayReport report;
   std::optional<FileWriter> log;
   std::uint64_t lines = 0;
   std::unordered_map<std::string, std::uint64_t> gangs;  // numbers, by uid
-  actors::Replay::Listener listener{[&](const auto& each) { report.add(each); }};
+  server::Replay::Listener listener{[&](const auto& each) { report.add(each); }};
   if (!options.decisions_file.empty()) {
     log.emplace(options.decisions_file);
-    listener.happens = [&](std::int64_t time, const actors::LifeEvent& event) {
-      using enum actors::LifeEvent::What;
+    listener.happens = [&](std::int64_t time, const server::LifeEvent& event) {
+      using enum server::LifeEvent::What;
       const core::Workload& workload = *event.gang->workload;
       const std::uint64_t gang = gangs.try_emplace(workload.uid, ++lines).first->second;
-      log->write(encode::decision_line(
+      log->write(output::decision_line(
           {time, lines, gang, workload.key(),
            event.what == kAdmit ? event.gang->admission.get() : nullptr, event.what == kEvict}));
       if (event.what == kEnd) gangs.erase(workload.uid);
     };
   }
-  actors::Replay replay(
-      options.behind_actors ? actors::engine_behind_actors : actors::local_engine,
-      {options.settings ? actors::Setup::of(*options.settings, "").configuration : "",
+  server::Replay replay(
+      options.behind_actors ? server::engine_behind_actors : server::local_engine,
+      {options.settings ? server::Setup::of(*options.settings, "").configuration : "",
        options.profile},
       listener);
   const auto read = store->read(
-      actors::Store::From::kOldestRow,
-      [&](const actors::Rows& rows, bool of_snapshot) { return replay.take(rows, of_snapshot); });
+      server::Journal::From::kOldestRow,
+      [&](const server::Rows& rows, bool of_snapshot) { return replay.take(rows, of_snapshot); });
   if (!read) throw_store_error(read.error());
   if (log) need_written(log->finish());
   if (!options.summary_file.empty())

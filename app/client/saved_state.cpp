@@ -12,8 +12,8 @@ void throw_store_error(const Error& error) {
   throw CommandError(server::exit_of(error), error.text());
 }
 
-std::unique_ptr<actors::Store> open_store(const std::string& folder, bool only_reads) {
-  auto store = actors::Store::open(folder, {only_reads});
+std::unique_ptr<server::Journal> open_store(const std::string& folder, bool only_reads) {
+  auto store = server::Journal::open(folder, {only_reads});
   if (store) return *std::move(store);
   if (store.error().code == ErrorCode::kConflict && only_reads)
     store.error().message +=
@@ -21,24 +21,24 @@ std::unique_ptr<actors::Store> open_store(const std::string& folder, bool only_r
   throw_store_error(store.error());
 }
 
-void read_snapshot_file(const std::string& path, const actors::RowSink& take) {
+void read_snapshot_file(const std::string& path, const server::RowSink& take) {
   constexpr std::size_t kBytesAtOnce = std::size_t{1} << 20U;
   std::ifstream file(path);
   if (!file) throw CommandError(Exit::kNotFound, path + ": " + std::strerror(errno));
   const auto damaged = [&](const std::string& why) {
     return CommandError(Exit::kStoreDamaged, path + ": " + why);
   };
-  actors::Rows rows;
+  server::Rows rows;
   std::size_t bytes = 0, lines = 0;
   std::uint64_t seq = 0;
   bool ended = false;
   for (std::string line; std::getline(file, line);) {
-    Result<actors::Row> row = actors::row_of_line(line);
+    Result<server::Row> row = server::row_of_line(line);
     if (++lines == 1 && row) seq = row->seq;
     if (!row || ended || row->seq != seq)
       throw damaged("line " + std::to_string(lines) + " " +
                     (row ? "is no part of this snapshot" : row.error().message));
-    ended = row->kind == actors::kBoundary;
+    ended = row->kind == server::kBoundary;
     rows.push_back(*std::move(row));
     if ((bytes += line.size()) < kBytesAtOnce && !ended) continue;
     if (const Result<void> taken = take(std::exchange(rows, {}), true); !taken)
@@ -48,23 +48,23 @@ void read_snapshot_file(const std::string& path, const actors::RowSink& take) {
   if (!ended) throw damaged("the snapshot is not whole: its last line is missing");
 }
 
-std::unique_ptr<actors::Scheduler> scheduler_of_snapshot(const std::string& path) {
-  auto scheduler = std::make_unique<actors::Scheduler>();
+std::unique_ptr<server::Scheduler> scheduler_of_snapshot(const std::string& path) {
+  auto scheduler = std::make_unique<server::Scheduler>();
   read_snapshot_file(
-      path, [&](const actors::Rows& rows, bool) { return scheduler->recover(rows, true); });
+      path, [&](const server::Rows& rows, bool) { return scheduler->recover(rows, true); });
   return scheduler;
 }
 
 StateDump dump_of_server(const ServerFlags& flags) {
   Remote remote(flags);
-  return {actors::Setup::of_row(remote.call({"GET", "/-/settings"}).body),
+  return {server::Setup::of_row(remote.call({"GET", "/-/settings"}).body),
           remote.call({"GET", "/-/dump"}).body};
 }
 
 StateDump dump_of_snapshot(const std::string& path) {
-  const std::unique_ptr<actors::Scheduler> scheduler = scheduler_of_snapshot(path);
+  const std::unique_ptr<server::Scheduler> scheduler = scheduler_of_snapshot(path);
   StateDump out{scheduler->setup(), ""};
-  for (const actors::ItemChange& each : scheduler->everything().items)
+  for (const server::ItemChange& each : scheduler->everything().items)
     out.objects += each.item.text() + "\n";
   return out;
 }

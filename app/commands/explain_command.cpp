@@ -43,23 +43,24 @@ void add_result(const Decision& decision, ExitCode& exit) {
   if (decision.outcome == Outcome::kInvalid) exit.add(Exit::kInvalid);
 }
 
-std::string answer_text(core::Engine& engine, const Decision& decision, const OutputFlags& output) {
+std::string answer_text(core::OfflineScheduler& engine, const Decision& decision,
+                        const OutputFlags& output) {
   const core::Evidence evidence = engine.explain(decision, core::Depth::kRemedies);
   if (output.format == "json") {
-    return encode::json_text(encode::explanation_json(engine, decision, evidence));
+    return output::json_text(output::explanation_json(engine, decision, evidence));
   }
-  encode::ExplanationOptions options;
+  output::ExplanationOptions options;
   options.fold_hosts = output.fold();
   options.node_names = output.format == "wide";
   options.now_seconds = now_seconds();
-  return encode::explanation_text(engine, decision, evidence, options);
+  return output::explanation_text(engine, decision, evidence, options);
 }
 
 /// The answer for a workload that is finished, admitted or running: there is nothing to plan.
 std::string settled_text(const core::Inventory& inventory, std::size_t workload,
                          const OutputFlags& output) {
   return printable(ingest::full_name(inventory.workloads[workload])) + " " +
-         encode::state_text(inventory, workload, output.fold()) + "\n";
+         output::state_text(inventory, workload, output.fold()) + "\n";
 }
 
 int explain(const ExplainFlags& flags) {
@@ -72,7 +73,7 @@ int explain(const ExplainFlags& flags) {
 
   core::EngineOptions options = engine_options(session);
   options.ignore_quota = flags.ignore_quota;
-  core::Engine engine(session.state(), options);
+  core::OfflineScheduler engine(session.state(), options);
   tell_accounting(session, engine, engine.accounting(), list, flags.output, messages);
   if (flags.ignore_quota) messages.note("quota is not checked (--ignore-quota)");
 

@@ -32,24 +32,24 @@ struct GroupFlags {
   std::string as = "tree", dialect, namespace_name, only;
   bool pods = false, inject = false, explain = false;
 
-  encode::GroupForm form() const {
-    return as == "tree"  ? encode::GroupForm::kTree
-           : as == "kai" ? encode::GroupForm::kKai
-                         : encode::GroupForm::kKueue;
+  output::GroupForm form() const {
+    return as == "tree"  ? output::GroupForm::kTree
+           : as == "kai" ? output::GroupForm::kKai
+                         : output::GroupForm::kKueue;
   }
 };
 
 void write_group_list(const GroupFlags& flags, const Session& session,
-                      const encode::GroupReport& report, const encode::TextSink& out) {
-  encode::ListWriter list(flags.output.format == "yaml", out);
-  const encode::ItemSink add = [&](const nlohmann::ordered_json& item) { list.add(item); };
+                      const output::GroupReport& report, const output::TextSink& out) {
+  output::ListWriter list(flags.output.format == "yaml", out);
+  const output::ItemSink add = [&](const nlohmann::ordered_json& item) { list.add(item); };
   list.begin("items");
   if (flags.pods) {
     write_expected_pods(report.gangs, flags.inject, add);
   } else if (flags.as == "kai") {
     write_kai_objects(report.gangs, session.settings.kinds, add);
   } else {
-    for (const encode::ShownGang& gang : report.gangs)
+    for (const output::ShownGang& gang : report.gangs)
       add(flags.as == "tree" ? gang_tree_json(gang) : kueue_workload_json(gang));
   }
   write_findings(*session.input->grouping, report, list);
@@ -57,14 +57,14 @@ void write_group_list(const GroupFlags& flags, const Session& session,
 }
 
 void write_groups(const GroupFlags& flags, const Session& session,
-                  const encode::GroupReport& report, const encode::TextSink& out) {
+                  const output::GroupReport& report, const output::TextSink& out) {
   const bool headers = !flags.output.no_headers;
   if (flags.output.format == "dot") return write_tree_graph(report.gangs, out);
   if (flags.output.format != "table") return write_group_list(flags, session, report, out);
   if (report.gangs.empty()) return;
   if (flags.pods) return write_expected_pod_table(report.gangs, flags.inject, headers, out);
   if (flags.as == "tree") return write_tree_table(report.gangs, headers, out);
-  (flags.as == "kai" ? encode::write_kai_table : encode::write_kueue_table)(report.gangs, headers,
+  (flags.as == "kai" ? output::write_kai_table : output::write_kueue_table)(report.gangs, headers,
                                                                             out);
 }
 
@@ -87,17 +87,17 @@ int show_groups(GroupFlags flags) {
   const Session& session = *kept;
   const std::vector<bool> wanted =
       chosen_workloads(session, flags.namespace_name, flags.only, messages, exit);
-  encode::GroupReport report = group_report(*session.input, flags.form(), wanted);
+  output::GroupReport report = group_report(*session.input, flags.form(), wanted);
   if (flags.pods) refuse_long_pod_lists(report);
-  for (const encode::GroupFinding& each : report.errors) {
+  for (const output::GroupFinding& each : report.errors) {
     messages.error(each.error);
     if (each.error.code != ErrorCode::kNotFound) exit.add(Exit::kInvalid);
   }
-  for (const encode::GroupFinding& each : report.warnings) messages.warning(each.error.text());
+  for (const output::GroupFinding& each : report.warnings) messages.warning(each.error.text());
   if (report.gangs.empty() && report.errors.empty())
     messages.note(flags.as == "kueue" ? "no workloads that name a queue of Kueue" : "no workloads");
   bool good = true;
-  const encode::TextSink out = [&good](std::string_view text) {
+  const output::TextSink out = [&good](std::string_view text) {
     good = good && write_stdout(text);
   };
   write_groups(flags, session, report, out);

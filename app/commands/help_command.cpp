@@ -71,16 +71,16 @@ constexpr ExitRow kExits[] = {
 };
 
 std::string reasons() {
-  encode::Table table({{"REASON"}, {"KUEUE"}, {"SLURM"}, {"MEANING"}});
+  output::Table table({{"REASON"}, {"KUEUE"}, {"SLURM"}, {"MEANING"}});
   for (const ReasonRow& row : kReasons) {
     table.add({std::string(core::reason_name(row.reason)), row.kueue, row.slurm,
-               std::string(encode::reason_meaning(row.reason))});
+               std::string(output::reason_meaning(row.reason))});
   }
   return table.text();
 }
 
 std::string exit_codes() {
-  encode::Table table({{"CODE", encode::Table::Align::kRight}, {"MEANING"}});
+  output::Table table({{"CODE", output::Table::Align::kRight}, {"MEANING"}});
   for (const ExitRow& row : kExits) {
     table.add({std::to_string(static_cast<int>(row.exit)), row.meaning});
   }

@@ -11,7 +11,7 @@
 #include "ingest/fields/timestamp.h"
 #include "server/api/item_table.h"
 #include "server/scheduler/row_bodies.h"
-#include "server/service/catalogue.h"
+#include "server/service/watch_cache.h"
 #include "topology/text/printable.h"
 #include "topology/text/wording.h"
 
@@ -34,8 +34,8 @@ class JournalSource {
       return;
     }
     store_ = open_store(flags.data_dir, true);
-    stored_ = store_->read(actors::Store::From::kLastSnapshot,
-                           [](const actors::Rows&, bool) { return Result<void>(); });
+    stored_ = store_->read(server::Journal::From::kLastSnapshot,
+                           [](const server::Rows&, bool) { return Result<void>(); });
   }
 
   std::uint64_t last() {
@@ -44,10 +44,10 @@ class JournalSource {
     return stored_->last;
   }
 
-  actors::Rows rows(std::uint64_t from) {
-    Result<actors::Rows> read =
+  server::Rows rows(std::uint64_t from) {
+    Result<server::Rows> read =
         store_ ? store_->rows(from, SIZE_MAX)
-               : actors::rows_of_lines(
+               : server::rows_of_lines(
                      remote_->call({"GET", "/-/journal", {{"from", std::to_string(from)}}}).body);
     if (!read) throw_store_error(read.error());
     return *std::move(read);
@@ -60,24 +60,24 @@ class JournalSource {
 
  private:
   std::optional<Remote> remote_;
-  std::unique_ptr<actors::Store> store_;
-  Result<actors::Stored> stored_;
+  std::unique_ptr<server::Journal> store_;
+  Result<server::Stored> stored_;
 };
 
-std::string subject_of(const actors::Row& row) {
+std::string subject_of(const server::Row& row) {
   if (holds_object(row)) {
-    const auto read = actors::read_object_row(row.body);
+    const auto read = server::read_object_row(row.body);
     return read ? read->change.object->key() +
                       (row.kind == "pod-event" && read->change.deleted ? " deleted" : "")
                 : "?";
   }
   if (holds_gang(row)) {
-    const auto gang = actors::read_gang_row(row.body);
+    const auto gang = server::read_gang_row(row.body);
     if (!gang) return "?";
     return gang->workload->key() + " " + api::state_of(*gang) + " " +
            (gang->waits() ? std::string(core::reason_name(gang->reason)) : api::places_of(*gang));
   }
-  if (row.kind == "settings") return "profile " + actors::Setup::of_row(row.body).profile;
+  if (row.kind == "settings") return "profile " + server::Setup::of_row(row.body).profile;
   return row.kind == "end" || row.kind == "effect-acked" ? only_value(row) : "";
 }
 
@@ -99,11 +99,11 @@ int print_rows(const LogFlags& flags, JournalSource& source, std::uint64_t from)
   if (table && !flags.output.no_headers) print(log_line("SEQ", "CYCLE", "TIME", "KIND", "WHAT"));
   const std::uint64_t last = flags.watch || !flags.data_dir.empty() ? UINT64_MAX : source.last();
   while (from <= last) {
-    const actors::Rows rows = source.rows(from);
+    const server::Rows rows = source.rows(from);
     if (rows.empty() && !flags.watch) break;
     if (rows.empty()) pause_for(200);
     std::string text;
-    for (const actors::Row& row : rows) {
+    for (const server::Row& row : rows) {
       if (row.seq > last) break;
       if (!table) append_line(row, text);
       if (table)
@@ -135,22 +135,22 @@ int log_export(const LogFlags& flags) {
 /// Recovers twice: from the oldest row, and from the last snapshot. Both must end in one state.
 int log_verify(const LogFlags& flags) {
   Messages messages = start_messages(flags.run);
-  const std::unique_ptr<actors::Store> store = open_store(flags.data_dir, true);
-  const auto recover = [&](actors::Store::From from) {
-    actors::Scheduler scheduler(actors::local_engine, TESSERA_VERSION);
-    const auto stored = store->read(from, [&](const actors::Rows& rows, bool of_snapshot) {
+  const std::unique_ptr<server::Journal> store = open_store(flags.data_dir, true);
+  const auto recover = [&](server::Journal::From from) {
+    server::Scheduler scheduler(server::local_engine, TESSERA_VERSION);
+    const auto stored = store->read(from, [&](const server::Rows& rows, bool of_snapshot) {
       return scheduler.recover(rows, of_snapshot);
     });
     if (!stored) throw_store_error(stored.error());
     return std::pair(*stored, state_hash(scheduler.everything()));
   };
-  const auto [stored, hash] = recover(actors::Store::From::kOldestRow);
+  const auto [stored, hash] = recover(server::Journal::From::kOldestRow);
   if (stored.damaged_snapshots > 0)
     throw CommandError(Exit::kStoreDamaged,
                        flags.data_dir + ": " +
                            counted(stored.damaged_snapshots, "snapshot is", "snapshots are") +
                            " damaged. The journal stands in, so a server can start");
-  if (recover(actors::Store::From::kLastSnapshot).second != hash)
+  if (recover(server::Journal::From::kLastSnapshot).second != hash)
     throw CommandError(
         Exit::kStoreDamaged,
         flags.data_dir + ": the last snapshot and the journal end in different states");
@@ -160,8 +160,8 @@ int log_verify(const LogFlags& flags) {
   const std::string last = std::to_string(stored.last), first = std::to_string(stored.snapshot + 1);
   print(flags.output.format == "json"
             ? R"({"first":)" + first + R"(,"seq":)" + last + R"(,"torn":)" +
-                  std::to_string(stored.cut) + R"(,"hash":")" + actors::hash_text(hash) + "\"}\n"
-            : "the journal is whole up to row " + last + "; state hash " + actors::hash_text(hash) +
+                  std::to_string(stored.cut) + R"(,"hash":")" + server::hash_text(hash) + "\"}\n"
+            : "the journal is whole up to row " + last + "; state hash " + server::hash_text(hash) +
                   "\n");
   return 0;
 }

@@ -31,7 +31,7 @@ struct RackmapFlags {
 
 /// Position of the level with that name or label; the finest level if `level` is empty. Nothing if
 /// the topology has no such level.
-std::optional<std::size_t> find_level(const encode::Census& census, const std::string& level) {
+std::optional<std::size_t> find_level(const output::Census& census, const std::string& level) {
   if (level.empty()) return census.levels.size() - 1;
   const std::optional<int> known = census.topology.find_level(level);
   const std::string label =
@@ -43,12 +43,12 @@ std::optional<std::size_t> find_level(const encode::Census& census, const std::s
 }
 
 /// Refuses a level that no topology has.
-void check_level(const std::vector<encode::Census>& censuses, const std::string& level) {
+void check_level(const std::vector<output::Census>& censuses, const std::string& level) {
   std::vector<std::string> known, lists;
-  for (const encode::Census& census : censuses) {
+  for (const output::Census& census : censuses) {
     if (find_level(census, level)) return;
     std::vector<std::string> names;
-    for (const encode::CensusLevel& each : census.levels) names.push_back(each.name);
+    for (const output::CensusLevel& each : census.levels) names.push_back(each.name);
     known.insert(known.end(), names.begin(), names.end());
     lists.push_back(census.topology.name + " (levels: " + joined(names) + ")");
   }
@@ -57,14 +57,15 @@ void check_level(const std::vector<encode::Census>& censuses, const std::string&
                    did_you_mean(level, known));
 }
 
-void tell_outside(const core::Engine& engine, const encode::Census& census, Messages& messages) {
+void tell_outside(const core::OfflineScheduler& engine, const output::Census& census,
+                  Messages& messages) {
   std::vector<std::string> names;
   for (const std::size_t position : census.outside) {
     const topology::NodeRecord& node = engine.inventory().nodes[index(census.hosts[position].node)];
-    names.push_back(encode::node_name(node, encode::HostNames::kHostnameLabel));
+    names.push_back(output::node_name(node, output::HostNames::kHostnameLabel));
   }
   if (names.empty()) return;
-  messages.note("not on the map, a level's label is missing: " + encode::host_list(names, true));
+  messages.note("not on the map, a level's label is missing: " + output::host_list(names, true));
 }
 
 int rackmap(const RackmapFlags& flags) {
@@ -73,26 +74,26 @@ int rackmap(const RackmapFlags& flags) {
   const Session session = open_session(flags.run, flags.input, messages, exit);
   core::EngineOptions options = engine_options(session);
   options.ignore_quota = flags.ignore_quota;
-  core::Engine engine(session.state(), options);
+  core::OfflineScheduler engine(session.state(), options);
   tell_accounting(session, engine, engine.accounting(), session.input->to_place, {}, messages);
   engine.run(session.input->to_place);
 
-  const encode::MapBy by = flags.by == "gang"     ? encode::MapBy::kGang
-                           : flags.by == "health" ? encode::MapBy::kHealth
-                                                  : encode::MapBy::kGpus;
+  const output::MapBy by = flags.by == "gang"     ? output::MapBy::kGang
+                           : flags.by == "health" ? output::MapBy::kHealth
+                                                  : output::MapBy::kGpus;
   const auto censuses =
-      encode::take_census(engine, encode::own_shape(session.input->inventory.nodes));
+      output::take_census(engine, output::own_shape(session.input->inventory.nodes));
   if (censuses.empty()) messages.note("no topology: no node carries labels of a level");
   check_level(censuses, flags.level);
   std::string text;
-  for (const encode::Census& census : censuses) {
+  for (const output::Census& census : censuses) {
     const std::optional<std::size_t> level = find_level(census, flags.level);
     if (!level) continue;  // another topology has it
     tell_outside(engine, census, messages);
     if (censuses.size() > 1 && !flags.no_headers) {
       text += (text.empty() ? "" : "\n") + printable("topology " + census.topology.name) + "\n";
     }
-    text += encode::rack_map(engine, census, *level, by, !flags.no_headers);
+    text += output::rack_map(engine, census, *level, by, !flags.no_headers);
   }
   if (!write_stdout(text)) exit.add(Exit::kInternal);
   return finish(flags.run, messages, exit);

@@ -108,12 +108,12 @@ void tell_settled(const Session& session, const ScheduleFlags& flags, Messages& 
                            " a place already or " + (left == 1 ? "is" : "are") + " finished");
     }
     messages.note(ingest::full_name(inventory.workloads[i]) + " is not placed: it " +
-                  encode::state_text(inventory, i, flags.output.fold()));
+                  output::state_text(inventory, i, flags.output.fold()));
   }
 }
 
 /// Notes each placed gang that asked for no topology and spans several domains (ux.md rule 4).
-void tell_scattered(const core::Engine& engine, const std::vector<Decision>& decisions,
+void tell_scattered(const core::OfflineScheduler& engine, const std::vector<Decision>& decisions,
                     Messages& messages) {
   for (const Decision& decision : decisions) {
     if (decision.outcome != Outcome::kPlaced) continue;
@@ -123,7 +123,7 @@ void tell_scattered(const core::Engine& engine, const std::vector<Decision>& dec
     for (const auto& group : workload.gang.groups) {
       for (const auto& level : group.levels()) asks = asks || level;
     }
-    const encode::Spread spread = encode::spread_of(engine, decision);
+    const output::Spread spread = output::spread_of(engine, decision);
     if (asks || spread.groups < 2) continue;
     messages.note(ingest::full_name(workload) + " asks for no topology and spans " +
                   std::to_string(spread.groups) + " " + spread.level + "s; try --preferred " +
@@ -132,7 +132,7 @@ void tell_scattered(const core::Engine& engine, const std::vector<Decision>& dec
 }
 
 /// Notes placed gangs whose pods have no topology flavor: nothing says that nodes have the room.
-void tell_only_quota(const core::Engine& engine, const std::vector<Decision>& decisions,
+void tell_only_quota(const core::OfflineScheduler& engine, const std::vector<Decision>& decisions,
                      Messages& messages) {
   OnlyQuota only_quota;
   for (const Decision& decision : decisions) {
@@ -154,12 +154,12 @@ void add_results(const std::vector<Decision>& decisions, ExitCode& exit) {
   }
 }
 
-std::string json_list(core::Engine& engine, const std::vector<Decision>& decisions,
+std::string json_list(core::OfflineScheduler& engine, const std::vector<Decision>& decisions,
                       const Session& session, const ScheduleFlags& flags) {
-  encode::WorkloadJsonOptions options;
-  options.version = flags.version == "v1beta1" ? encode::AssignmentVersion::kV1Beta1
-                                               : encode::AssignmentVersion::kV1Beta2;
-  if (flags.pack) options.form = encode::SliceForm::kPacked;
+  output::WorkloadJsonOptions options;
+  options.version = flags.version == "v1beta1" ? output::AssignmentVersion::kV1Beta1
+                                               : output::AssignmentVersion::kV1Beta2;
+  if (flags.pack) options.form = output::SliceForm::kPacked;
   options.now = now_text();
   options.kept_fields = &session.input->kept_fields;
   Json items = Json::array();
@@ -169,10 +169,10 @@ std::string json_list(core::Engine& engine, const std::vector<Decision>& decisio
     // Waiting workloads of the state are planned but not printed: the list shows the request only.
     if (!requested[decision.workload]) continue;
     const core::Evidence evidence = engine.explain(decision, core::Depth::kFacts);
-    items.push_back(encode::workload_json(engine, decision, evidence, options));
+    items.push_back(output::workload_json(engine, decision, evidence, options));
   }
   const Json list = {{"apiVersion", "v1"}, {"kind", "List"}, {"items", std::move(items)}};
-  return encode::json_text(list);
+  return output::json_text(list);
 }
 
 std::string time_text(std::int64_t nanoseconds) {
@@ -187,26 +187,26 @@ struct Answer {
   std::int64_t nanoseconds = 0;
 };
 
-std::string table(core::Engine& engine, const Answer& answer, const Session& session,
+std::string table(core::OfflineScheduler& engine, const Answer& answer, const Session& session,
                   const OutputFlags& output) {
-  encode::DecisionTableOptions options;
+  output::DecisionTableOptions options;
   options.names =
-      output.format == "wide" ? encode::HostNames::kNodeName : encode::HostNames::kHostnameLabel;
+      output.format == "wide" ? output::HostNames::kNodeName : output::HostNames::kHostnameLabel;
   options.fold = output.fold();
   options.headers = !output.no_headers;
   if (output.format != "wide" && output.fold()) options.width = stdout_width();
   const auto count = static_cast<std::int64_t>(answer.decisions.size());
-  const std::int64_t gpus = encode::summarize_nodes(engine, options.names).gpus;
+  const std::int64_t gpus = output::summarize_nodes(engine, options.names).gpus;
   const auto evidence_of = [&engine](const Decision& refused) {
     return engine.explain(refused, core::Depth::kReason);
   };
-  return encode::decision_table(engine, answer.decisions, evidence_of, options) +
-         encode::totals_text(encode::total(engine, answer.decisions), gpus) + "; " +
+  return output::decision_table(engine, answer.decisions, evidence_of, options) +
+         output::totals_text(output::total(engine, answer.decisions), gpus) + "; " +
          counted(count, "decision in ", "decisions in ") + time_text(answer.nanoseconds) +
          ", input " + time_text(session.read_nanoseconds) + "\n";
 }
 
-std::string names(const core::Engine& engine, const std::vector<Decision>& decisions) {
+std::string names(const core::OfflineScheduler& engine, const std::vector<Decision>& decisions) {
   std::string out;
   for (const Decision& decision : decisions) {
     out += "workload.kueue.x-k8s.io/" +
@@ -216,14 +216,14 @@ std::string names(const core::Engine& engine, const std::vector<Decision>& decis
 }
 
 /// False, and a message, if stdout takes no more.
-bool write_answer(core::Engine& engine, const Answer& answer, const Session& session,
+bool write_answer(core::OfflineScheduler& engine, const Answer& answer, const Session& session,
                   const ScheduleFlags& flags, Messages& messages, ExitCode& exit) {
   const std::string& format = flags.output.format;
   bool good = true;
   const auto out = [&good](std::string_view text) { good = good && write_stdout(text); };
   if (format == "patch") {
     for (const Error& error :
-         encode::write_patches(*session.input, engine, answer.decisions, out)) {
+         output::write_patches(*session.input, engine, answer.decisions, out)) {
       messages.error(error);
       exit.add(Exit::kInvalid);
     }
@@ -235,12 +235,12 @@ bool write_answer(core::Engine& engine, const Answer& answer, const Session& ses
     std::erase_if(own, [&](const Decision& each) {
       return !std::binary_search(asked.begin(), asked.end(), each.workload);
     });
-    for (const std::string& note : encode::write_sbatch_options(engine, own, out))
+    for (const std::string& note : output::write_sbatch_options(engine, own, out))
       messages.note(note);
     return good;
   }
   if (format == "pods") {
-    encode::write_pod_table(engine, answer.decisions, !flags.output.no_headers, out);
+    output::write_pod_table(engine, answer.decisions, !flags.output.no_headers, out);
     return good;
   }
   if (format == "json") {
@@ -250,10 +250,10 @@ bool write_answer(core::Engine& engine, const Answer& answer, const Session& ses
   return answer.decisions.empty() || write_stdout(table(engine, answer, session, flags.output));
 }
 
-std::string summary_json(const core::Engine& engine, const std::vector<Decision>& decisions,
-                         const Messages& messages) {
-  const encode::DecisionTotals totals = encode::total(engine, decisions);
-  const encode::NodeSummary nodes = encode::summarize_nodes(engine, encode::HostNames::kNodeName);
+std::string summary_json(const core::OfflineScheduler& engine,
+                         const std::vector<Decision>& decisions, const Messages& messages) {
+  const output::DecisionTotals totals = output::total(engine, decisions);
+  const output::NodeSummary nodes = output::summarize_nodes(engine, output::HostNames::kNodeName);
   Json results = Json::array();
   for (const Decision& decision : decisions) {
     const core::Workload& workload = engine.inventory().workloads[decision.workload];
@@ -278,7 +278,7 @@ std::string summary_json(const core::Engine& engine, const std::vector<Decision>
                         {"errors", messages.errors()},
                         {"warnings", messages.warnings()},
                         {"results", std::move(results)}};
-  return encode::json_text(summary);
+  return output::json_text(summary);
 }
 
 int schedule(const ScheduleFlags& flags) {
@@ -296,7 +296,7 @@ int schedule(const ScheduleFlags& flags) {
   options.ignore_quota = flags.ignore_quota;
   options.rounds = flags.rounds;
   options.clock = steady_nanoseconds;
-  core::Engine engine(session.state(), options);
+  core::OfflineScheduler engine(session.state(), options);
   std::vector<std::size_t> list = planned(flags, session);
   tell_accounting(session, engine, engine.accounting(), list, flags.output, messages);
   if (flags.ignore_quota) messages.note("quota is not checked (--ignore-quota)");

@@ -153,8 +153,8 @@ int describe(const ShowFlags& flags) {
 }
 
 std::string usage_table(const api::Json& usage, bool headers) {
-  constexpr auto kRight = encode::Table::Align::kRight;
-  encode::Table table({{"QUEUE"},
+  constexpr auto kRight = output::Table::Align::kRight;
+  output::Table table({{"QUEUE"},
                        {"ADMITTED", kRight},
                        {"WAITING", kRight},
                        {"FLAVOR"},

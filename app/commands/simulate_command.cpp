@@ -11,7 +11,7 @@
 #include "app/console/file_writer.h"
 #include "app/console/terminal.h"
 #include "app/console/usage_error.h"
-#include "app/driver.h"
+#include "app/engine.h"
 #include "app/only_quota.h"
 #include "app/output_check.h"
 #include "app/session.h"
@@ -67,8 +67,8 @@ class DecisionLog : public core::SimulationObserver {
   Result<void> finish() { return file_.finish(); }
 
  private:
-  void write(const encode::LoggedDecision& decision) {
-    if (file_.good()) file_.write(encode::decision_line(decision));
+  void write(const output::LoggedDecision& decision) {
+    if (file_.good()) file_.write(output::decision_line(decision));
   }
 
   FileWriter file_;
@@ -208,8 +208,8 @@ core::ClusterGpus survey(const Session& session, const core::EngineStart& start,
   const core::Positions unused;  // the report does not say who holds what
   const core::PlannerView cluster(session.input->inventory, *start.planner, unused);
   tell_accounting(session, cluster, start.planner->accounting(), {}, output, messages);
-  const encode::NodeSummary nodes =
-      encode::summarize_nodes(cluster, encode::HostNames::kHostnameLabel);
+  const output::NodeSummary nodes =
+      output::summarize_nodes(cluster, output::HostNames::kHostnameLabel);
   report.nodes = nodes.usable;
   report.gpus = nodes.gpus;
   return {nodes.gpus, nodes.gpus_in_use};
@@ -253,7 +253,7 @@ int simulate(const SimulateFlags& flags) {
   if (log == nullptr || log->opened()) {
     const Progress progress("simulating", messages.volume() != Volume::kQuiet);
     const std::vector<core::Arrival> trace = arrivals(session);
-    const std::unique_ptr<core::Driver> driver = make_driver(session, start);
+    const std::unique_ptr<core::Engine> driver = make_engine(session, start);
     const std::int64_t began = steady_nanoseconds();
     report.result = core::simulate(*driver, trace, cluster, &listener);
     report.wall_nanoseconds = steady_nanoseconds() - began;

@@ -16,18 +16,18 @@ struct SnapshotFlags : VerbFlags {
 
 void write_snapshot_of(const std::string& data_dir, FileWriter& file) {
   constexpr std::size_t kBytesAtOnce = std::size_t{1} << 20U;
-  actors::Scheduler scheduler(actors::local_engine, TESSERA_VERSION);
+  server::Scheduler scheduler(server::local_engine, TESSERA_VERSION);
   const auto stored = open_store(data_dir, true)
-                          ->read(actors::Store::From::kLastSnapshot,
-                                 [&](const actors::Rows& rows, bool of_snapshot) {
+                          ->read(server::Journal::From::kLastSnapshot,
+                                 [&](const server::Rows& rows, bool of_snapshot) {
                                    return scheduler.recover(rows, of_snapshot);
                                  });
   if (!stored) throw_store_error(stored.error());
   if (stored->last == 0) throw CommandError(Exit::kNotFound, data_dir + ": the journal is empty");
-  actors::Snapshot snapshot = scheduler.snapshot();
-  for (actors::Rows rows; !(rows = snapshot.next(kBytesAtOnce)).empty();) {
+  server::Snapshot snapshot = scheduler.snapshot();
+  for (server::Rows rows; !(rows = snapshot.next(kBytesAtOnce)).empty();) {
     std::string text;
-    for (const actors::Row& row : rows) append_line(row, text);
+    for (const server::Row& row : rows) append_line(row, text);
     file.write(text);
   }
 }
@@ -50,17 +50,17 @@ int save_snapshot(const SnapshotFlags& flags) {
 int load_snapshot(const SnapshotFlags& flags) {
   Messages messages = start_messages(flags.run);
   scheduler_of_snapshot(flags.file);  // nothing is written unless all of it can be read
-  const std::unique_ptr<actors::Store> store = open_store(flags.data_dir, false);
-  const auto stored = store->read(actors::Store::From::kLastSnapshot,
-                                  [](const actors::Rows&, bool) { return Result<void>(); });
+  const std::unique_ptr<server::Journal> store = open_store(flags.data_dir, false);
+  const auto stored = store->read(server::Journal::From::kLastSnapshot,
+                                  [](const server::Rows&, bool) { return Result<void>(); });
   if (!stored || stored->last > 0)
     throw CommandError(
         Exit::kConflict,
         flags.data_dir + " holds a journal already: move it away, or name a new folder");
-  read_snapshot_file(flags.file, [&](const actors::Rows& rows, bool) {
-    if (const Result<void> added = store->add_to_snapshot(actors::SnapshotPart(rows)); !added)
+  read_snapshot_file(flags.file, [&](const server::Rows& rows, bool) {
+    if (const Result<void> added = store->add_to_snapshot(server::SnapshotPart(rows)); !added)
       throw_store_error(added.error());
-    store->checkpoint(rows.back().kind == actors::kBoundary);
+    store->checkpoint(rows.back().kind == server::kBoundary);
     return Result<void>();
   });
   messages.note("loaded; go on with: tessera serve --data-dir " + flags.data_dir);
@@ -73,9 +73,9 @@ int diff_snapshots(const SnapshotFlags& flags) {
   const auto key_of = [](const api::Item& item) {
     return item.kind().key(item.namespace_name(), item.name());
   };
-  for (const actors::ItemChange& each : scheduler_of_snapshot(flags.file)->everything().items)
+  for (const server::ItemChange& each : scheduler_of_snapshot(flags.file)->everything().items)
     items[key_of(each.item)].first = each.item;
-  for (const actors::ItemChange& each : scheduler_of_snapshot(flags.other_file)->everything().items)
+  for (const server::ItemChange& each : scheduler_of_snapshot(flags.other_file)->everything().items)
     items[key_of(each.item)].second = each.item;
   std::string text;
   for (const auto& [key, both] : items) {

@@ -34,7 +34,7 @@ struct TopologyFlags {
 };
 
 /// KIND/NAME or KIND/NAME/PODSET: the first pod set unless one is named.
-encode::Shape shape_of(const core::Inventory& inventory, const std::string& text) {
+output::Shape shape_of(const core::Inventory& inventory, const std::string& text) {
   std::string name = text, pod_set;
   const std::size_t first = text.find('/'), second = text.find('/', first + 1);
   if (first != std::string::npos && second != std::string::npos) {
@@ -52,21 +52,21 @@ encode::Shape shape_of(const core::Inventory& inventory, const std::string& text
                    "\" (pod sets: " + known + ")");
 }
 
-encode::Shape chosen_shape(const TopologyFlags& flags, const core::Inventory& inventory) {
+output::Shape chosen_shape(const TopologyFlags& flags, const core::Inventory& inventory) {
   if (!flags.shape_of.empty()) return shape_of(inventory, flags.shape_of);
-  if (flags.shape.empty()) return encode::own_shape(inventory.nodes);
+  if (flags.shape.empty()) return output::own_shape(inventory.nodes);
   auto request = ingest::parse_shape(flags.shape);
   if (!request) throw UsageError(request.error().message);
-  encode::Shape shape;
+  output::Shape shape;
   shape.request = std::move(*request);
   return shape;
 }
 
 /// The tables. Each has a title if there are several, since they would be mistaken for one another.
-std::string tables(const core::Engine& engine, const std::vector<encode::Census>& censuses,
-                   bool headers) {
+std::string tables(const core::OfflineScheduler& engine,
+                   const std::vector<output::Census>& censuses, bool headers) {
   std::string out;
-  for (const encode::Census& census : censuses) {
+  for (const output::Census& census : censuses) {
     if (censuses.size() > 1 && headers) {
       std::string flavors;
       for (const std::string& flavor : census.flavors) {
@@ -74,10 +74,10 @@ std::string tables(const core::Engine& engine, const std::vector<encode::Census>
       }
       out += (out.empty() ? "" : "\n") +
              printable("topology " + census.topology.name + ": " +
-                       encode::levels_text(census.topology) + "    flavors " + flavors) +
+                       output::levels_text(census.topology) + "    flavors " + flavors) +
              "\n";
     }
-    out += encode::topology_table(engine, census, headers);
+    out += output::topology_table(engine, census, headers);
   }
   return out;
 }
@@ -87,14 +87,14 @@ int show(const TopologyFlags& flags) {
   ExitCode exit;
   const Session session = open_session(flags.run, flags.input, messages, exit);
   core::EngineOptions options = engine_options(session);
-  const core::Engine engine(session.state(), options);
+  const core::OfflineScheduler engine(session.state(), options);
   tell_accounting(session, engine, engine.accounting(), {}, flags.output, messages);
-  const encode::Shape shape = chosen_shape(flags, session.input->inventory);
-  messages.line("shape", encode::shape_text(shape));
-  const std::vector<encode::Census> censuses = encode::take_census(engine, shape);
+  const output::Shape shape = chosen_shape(flags, session.input->inventory);
+  messages.line("shape", output::shape_text(shape));
+  const std::vector<output::Census> censuses = output::take_census(engine, shape);
   if (censuses.empty()) messages.note("no topology: no node carries labels of a level");
   const std::string text = flags.output.format == "json"
-                               ? encode::json_text(encode::topology_json(engine, censuses, shape))
+                               ? output::json_text(output::topology_json(engine, censuses, shape))
                                : tables(engine, censuses, !flags.output.no_headers);
   if (!write_stdout(text)) exit.add(Exit::kInternal);
   return finish(flags.run, messages, exit);

@@ -66,7 +66,7 @@ class PodTable {
       for (std::size_t p = 0; p < workload.gang.pod_sets.size(); ++p) {
         for (std::int64_t rank = 0; rank < workload.gang.pod_sets[p].count; ++rank) {
           known_[{workload.namespace_name, workload.origin.display(),
-                  encode::pod_name(workload, p, rank)}] = {w, p, rank, ""};
+                  output::pod_name(workload, p, rank)}] = {w, p, rank, ""};
         }
       }
     }

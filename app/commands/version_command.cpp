@@ -31,7 +31,7 @@ int version(const OutputFlags& flags) {
         {"version", TESSERA_VERSION},
         {"kueue", {{"version", kKueueVersion}, {"commit", kKueueCommit}}},
         {"profiles", std::move(profiles)},
-        {"storeFormat", actors::kStoreFormat}};
+        {"storeFormat", server::kStoreFormat}};
     text = json.dump(2) + "\n";
   }
   return static_cast<int>(write_stdout(text) ? Exit::kDone : Exit::kInternal);

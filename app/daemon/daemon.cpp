@@ -17,8 +17,8 @@
 namespace tessera::server {
 namespace {
 
-using actors::LogLevel;
-using actors::write_log;
+using LogLevel;
+using write_log;
 
 sigset_t our_signals() {
   sigset_t set;
@@ -42,10 +42,10 @@ class Daemon {
   /// The lock comes first, so that a second server names the first, and not a port.
   Result<void> start(const TestHooks& hooks) {
     take_config();
-    auto store = actors::Store::open(config_.settings.data_dir, hooks.store);
+    auto store = Journal::open(config_.settings.data_dir, hooks.store);
     if (!store) return fail(store.error());
     if (Result<void> listening = listen(); !listening) return listening;
-    actors::ServiceOptions options = hooks.service;
+    ServiceOptions options = hooks.service;
     options.version = TESSERA_VERSION;
     options.courier = [this](auto body, auto done) {
       poster_.post(std::move(body), std::move(done));
@@ -53,8 +53,8 @@ class Daemon {
     options.on_change = [this] {
       for (const auto& each : listeners_) each->wake_streams();
     };
-    auto service = actors::Service::start(*std::move(store), config_.setup, config_.settings,
-                                          std::move(options));
+    auto service =
+        Service::start(*std::move(store), config_.setup, config_.settings, std::move(options));
     if (!service) return fail(service.error());
     service_ = *std::move(service);
     for (Router* each : {&api_, &metrics_}) each->serve(service_.get());
@@ -83,7 +83,7 @@ class Daemon {
       if (watchdog == 0 || app::steady_nanoseconds() < next_ping) continue;
       next_ping = app::steady_nanoseconds() + static_cast<std::int64_t>(watchdog) * 1000 / 4;
       // An empty write passes intake and journal, so it hangs if they do.
-      service_->write({}, 0, [](const actors::Results&) { sd_notify(0, "WATCHDOG=1"); });
+      service_->write({}, 0, [](const Results&) { sd_notify(0, "WATCHDOG=1"); });
     }
   }
 
@@ -101,7 +101,7 @@ class Daemon {
 
  private:
   void take_config() {
-    actors::configure_log(config_.settings.log_level, config_.settings.log_format);
+    configure_log(config_.settings.log_level, config_.settings.log_format);
     for (const std::string& each : config_.warnings) write_log(LogLevel::kWarning, each);
     for (Router* each : {&api_, &metrics_}) each->configure(config_.settings, config_.tokens);
     poster_.aim(config_.settings.effects_url, config_.settings.effects_timeout);
@@ -166,7 +166,7 @@ class Daemon {
   Router metrics_{nullptr, true, metrics_are_local()};
   http::Poster poster_;
   std::vector<std::unique_ptr<http::Listener>> listeners_;
-  std::unique_ptr<actors::Service> service_;
+  std::unique_ptr<Service> service_;
   std::mutex mutex_;
   std::vector<std::function<void(Result<void>)>> reloads_;  // of clients that wait
 };

@@ -12,14 +12,14 @@ namespace tessera::server {
 
 /// What the crash tests change.
 struct TestHooks {
-  actors::StoreOptions store = {};
-  actors::ServiceOptions service = {};
+  JournalOptions store = {};
+  ServiceOptions service = {};
 };
 
 /// Serves until a signal ends it. `config` was read from `flags` and has no errors.
 app::Exit serve(const ServeFlags& flags, ServerConfig config, const TestHooks& hooks = {});
 
-/// Of an error of a Store.
+/// Of an error of a Journal.
 app::Exit exit_of(const Error& error);
 
 }  // namespace tessera::server

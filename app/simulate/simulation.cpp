@@ -31,7 +31,7 @@ std::int64_t gpus_of(const Workload& workload, const Admission& admission) {
 
 class Simulation {
  public:
-  Simulation(Driver& driver, const std::vector<Arrival>& trace, SimulationObserver* observer)
+  Simulation(Engine& driver, const std::vector<Arrival>& trace, SimulationObserver* observer)
       : driver_(driver), trace_(trace), observer_(observer), gangs_(trace.size()) {}
 
   SimulationResult run(const ClusterGpus& cluster);
@@ -75,7 +75,7 @@ class Simulation {
   std::optional<std::size_t> position(GangId gang) const;
   double gpu_use(const ClusterGpus& cluster) const;
 
-  Driver& driver_;
+  Engine& driver_;
   const std::vector<Arrival>& trace_;
   SimulationObserver* observer_;
   std::vector<Gang> gangs_;  // parallel to trace_
@@ -263,7 +263,7 @@ SizeClass size_class(std::int64_t gpus) {
   return gpus <= kMostOfMedium ? SizeClass::kMedium : SizeClass::kLarge;
 }
 
-SimulationResult simulate(Driver& driver, const std::vector<Arrival>& trace,
+SimulationResult simulate(Engine& driver, const std::vector<Arrival>& trace,
                           const ClusterGpus& cluster, SimulationObserver* observer) {
   return Simulation(driver, trace, observer).run(cluster);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A simulation in virtual time: runs a trace of gangs through a Driver and sums up the outcome.
+// A simulation in virtual time: runs a trace of gangs through a Engine and sums up the outcome.
 //
 // Called by `simulate` and later `tune`. Hands over whole each instant at which gangs arrive or
 // end, or at which the driver has a deadline. The driver settles before time goes on, so the
@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/engine/driver.h"
+#include "actors/engine/engine.h"
 
 namespace tessera::core {
 
@@ -76,7 +76,7 @@ class SimulationObserver {
 
 /// `trace` is sorted by time; gangs of one instant arrive in the order of the trace. `observer` may
 /// be null.
-SimulationResult simulate(Driver& driver, const std::vector<Arrival>& trace,
+SimulationResult simulate(Engine& driver, const std::vector<Arrival>& trace,
                           const ClusterGpus& cluster, SimulationObserver* observer = nullptr);
 
 }  // namespace tessera::core

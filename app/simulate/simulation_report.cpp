@@ -47,7 +47,7 @@ Json counters_json(const core::EngineCounters& counters) {
               {"deferred", counters.deferred}};
 }
 
-std::string age(std::int64_t nanoseconds) { return encode::age_text(nanoseconds / kNano); }
+std::string age(std::int64_t nanoseconds) { return output::age_text(nanoseconds / kNano); }
 
 /// "10,008"
 std::string grouped(std::int64_t number) {
@@ -132,15 +132,15 @@ std::string simulation_json(const SimulationReport& report) {
            {"errors", report.errors},
            {"warnings", report.warnings}};
   if (report.comparison) out["history"] = comparison_json(*report.comparison);
-  return encode::json_text(out);
+  return output::json_text(out);
 }
 
 std::string simulation_table(const SimulationReport& report, bool headers) {
-  using Align = encode::Table::Align;
+  using Align = output::Table::Align;
   constexpr std::size_t kHashShown = 12;
   const core::SimulationResult& result = report.result;
   const auto& by_size = result.waits_by_size;
-  encode::Table table({{"PROFILE"},
+  output::Table table({{"PROFILE"},
                        {"GPU USE", Align::kRight},
                        {"WAIT p50/p95 <=8", Align::kRight},
                        {"WAIT p95 9-64", Align::kRight},

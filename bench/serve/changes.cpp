@@ -8,9 +8,9 @@ namespace {
 
 using std::to_string;
 
-class TimedEngine : public core::Driver {
+class TimedEngine : public core::Engine {
  public:
-  TimedEngine(std::unique_ptr<core::Driver> engine, double& seconds)
+  TimedEngine(std::unique_ptr<core::Engine> engine, double& seconds)
       : engine_(std::move(engine)), seconds_(seconds) {}
 
   void submit(std::vector<core::Input> inputs) override {
@@ -26,14 +26,14 @@ class TimedEngine : public core::Driver {
   core::EngineCounters counters() const override { return engine_->counters(); }
 
  private:
-  std::unique_ptr<core::Driver> engine_;
+  std::unique_ptr<core::Engine> engine_;
   double& seconds_;
 };
 
 class Turns {
  public:
   Turns() {
-    if (!scheduler_.start(actors::Setup::of(config::built_in_settings(), "default"), 0))
+    if (!scheduler_.start(server::Setup::of(config::built_in_settings(), "default"), 0))
       give_up("no engine starts");
   }
 
@@ -73,8 +73,8 @@ class Turns {
  private:
   double in_engine_ = 0;
   std::uint64_t job_ = 0;
-  actors::Scheduler scheduler_{[this](auto state, const actors::EngineSetup& setup) {
-    return std::make_unique<TimedEngine>(actors::local_engine(std::move(state), setup), in_engine_);
+  server::Scheduler scheduler_{[this](auto state, const server::EngineSetup& setup) {
+    return std::make_unique<TimedEngine>(server::local_engine(std::move(state), setup), in_engine_);
   }};
 };
 

@@ -44,22 +44,22 @@ Writes exchange(const InProcess& rig, std::uint64_t& next, std::uint64_t gangs,
   return writes;
 }
 
-void tell_difference(const actors::Replay::Difference& each) {
+void tell_difference(const server::Replay::Difference& each) {
   std::fprintf(stderr, "row %ju: %s was on %s, and is on %s\n", each.seq, each.workload.c_str(),
                each.recorded ? api::places_of(*each.recorded).c_str() : "-",
                each.replayed ? api::places_of(*each.replayed).c_str() : "-");
 }
 
 /// From a snapshot, a new engine must decide as the one that ran all the time.
-void replay(const Place& place, actors::Store::From from) {
-  actors::Replay again(actors::local_engine, {}, {tell_difference});
+void replay(const Place& place, server::Journal::From from) {
+  server::Replay again(server::local_engine, {}, {tell_difference});
   const double began = seconds_now();
-  (void)actors::Store::open(place.folder, {true})
+  (void)server::Journal::open(place.folder, {true})
       .value()
-      ->read(from, [&](const actors::Rows& rows,
+      ->read(from, [&](const server::Rows& rows,
                        bool of_snapshot) { return again.take(rows, of_snapshot); })
       .value();
-  const bool whole = from == actors::Store::From::kOldestRow;
+  const bool whole = from == server::Journal::From::kOldestRow;
   report(whole ? "replay of that journal" : "replay from its last snapshot",
          static_cast<double>(again.counts().decisions), "decisions", whole ? 100'000 : 0);
   report("  that differ", static_cast<double>(again.counts().differences), "");
@@ -97,8 +97,8 @@ void replays(const Place& place) {
     }
     rig.drain();
   }
-  replay(place, actors::Store::From::kOldestRow);
-  replay(place, actors::Store::From::kLastSnapshot);
+  replay(place, server::Journal::From::kOldestRow);
+  replay(place, server::Journal::From::kLastSnapshot);
 }
 
 /// Open loop: a request is late from the time when it was due.
@@ -236,7 +236,7 @@ int main(int argc, char** argv) {
     return 2;
   }
   const tessera::bench::Place place{words[1], words[2] + "/serve-bench-data"};
-  tessera::actors::configure_log("warning", "text");
+  tessera::server::configure_log("warning", "text");
   for (const auto& row : tessera::bench::kRows) {
     if (argc == 3 ? row.name == "months"
                   : std::count(words.begin() + 3, words.end(), row.name) == 0)

@@ -98,7 +98,7 @@ Writes writes_of(const std::string& text, api::Write::Verb verb) {
   return api::writes_of(text, {verb}).value();
 }
 
-double seconds_now() { return static_cast<double>(actors::steady_time()) / 1e9; }
+double seconds_now() { return static_cast<double>(server::steady_time()) / 1e9; }
 
 double quantile(std::vector<double> values, double share) {
   std::sort(values.begin(), values.end());
@@ -122,7 +122,7 @@ void report(const std::string& what, double value, const std::string& unit, doub
 }
 
 InProcess::InProcess(const std::string& folder) {
-  actors::ServiceOptions options{"bench"};
+  server::ServiceOptions options{"bench"};
   options.failpoint = [this](std::string_view point) {
     const std::lock_guard lock(mutex_);
     if (point == "saved") ++snapshots_;
@@ -131,8 +131,8 @@ InProcess::InProcess(const std::string& folder) {
   };
   config::ServerSettings settings;
   settings.retain_journal = 60 * config::kNanosPerSecond;  // a long run would fill the disk
-  auto started = actors::Service::start(actors::Store::open(folder).value(),
-                                        actors::Setup::of(config::built_in_settings(), "default"),
+  auto started = server::Service::start(server::Journal::open(folder).value(),
+                                        server::Setup::of(config::built_in_settings(), "default"),
                                         settings, options);
   if (!started) give_up(started.error().text());
   service_ = *std::move(started);
@@ -143,7 +143,7 @@ void InProcess::send(Writes writes, int window, std::function<void()> done) {
   ++open_;
   lock.unlock();
   service_->write(std::move(writes), 0,
-                  [this, done = std::move(done)](const actors::Results& results) {
+                  [this, done = std::move(done)](const server::Results& results) {
                     if (!results) give_up(results.error().message);
                     for (const auto& each : *results) {
                       if (!each) give_up(each.error().message);

@@ -52,7 +52,7 @@ class InProcess {
   void load(int nodes, int jobs, std::size_t images = 0);
   /// The same Job as job_text(), without parsing.
   api::Write job(std::uint64_t i, bool deletes = false) const;
-  actors::Service& service() { return *service_; }
+  server::Service& service() { return *service_; }
   std::size_t admitted() const;
   /// Seconds of each commit since the last call.
   std::vector<double> take_commits();
@@ -69,7 +69,7 @@ class InProcess {
   double commit_began_ = 0;
   std::vector<double> commits_;
   api::Write job_ = writes_of(job_text(0))[0];
-  std::unique_ptr<actors::Service> service_;
+  std::unique_ptr<server::Service> service_;
 };
 
 class Program {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Batch: the one way from objects that were read to the inputs of an engine.
 //
-// The loader has one batch, of all objects. LiveObjects settles the cluster anew when a definition
+// The loader has one batch, of all objects. ObjectStore settles the cluster anew when a definition
 // changes, and links only the families that a change touches. One thread at a time.
 #pragma once
 

@@ -57,7 +57,7 @@ Hosts Site::hosts(const Field& list) {
   constexpr std::int64_t kLongestList = 1'000'000;
   const std::int64_t most = std::min(names_left, kLongestList);
   const auto names =
-      encode::expand_hosts(joined(split(list.text, " \t\n"), ","), static_cast<std::size_t>(most));
+      output::expand_hosts(joined(split(list.text, " \t\n"), ","), static_cast<std::size_t>(most));
   if (!names) {
     // It may have been expanded nearly to its end.
     if (list.text.find('[') != std::string::npos) names_left -= most / 10;
@@ -153,7 +153,7 @@ WrittenLayout& Site::layout(const std::string& name, WrittenLayout::Kind kind, b
 std::string folded(const Hosts& hosts) {
   std::vector<std::string> names;
   for (const Symbol host : hosts) names.push_back(host.str());
-  return encode::shown_hosts(std::move(names), true, encode::kMostHostText);
+  return output::shown_hosts(std::move(names), true, output::kMostHostText);
 }
 
 std::string label_key(const std::string& prefix, std::string_view name) {

@@ -154,6 +154,6 @@ bool read_value(std::string_view& text, T& out) {
   return CanonicalReader(text).read(out);
 }
 template bool read_value(std::string_view&, StoredObject&);
-template bool read_value(std::string_view&, ServedGang&);
+template bool read_value(std::string_view&, WorkloadState&);
 
 }  // namespace tessera::core

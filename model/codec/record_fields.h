@@ -3,8 +3,8 @@
 #pragma once
 
 #include "model/codec/input_fields.h"
-#include "model/served_gang.h"
 #include "model/stored_object.h"
+#include "model/workload_state.h"
 
 namespace tessera::core {
 
@@ -22,20 +22,22 @@ inline constexpr auto kFields<GangEdits> = fields<GangEdits>(
     field("active", &GangEdits::active, true), field("priority", &GangEdits::priority),
     field("status", &GangEdits::status), field("text", &GangEdits::text));
 template <>
-inline constexpr auto kFields<ServedGang> = fields<ServedGang>(
-    field("admission", &ServedGang::admission), field("admissions", &ServedGang::admissions),
-    field("checks", &ServedGang::checks), field("clusterQueue", &ServedGang::cluster_queue),
-    field("deactivated", &ServedGang::deactivated), field("edits", &ServedGang::edits),
-    field("evicting", &ServedGang::evicting), field("eviction", &ServedGang::eviction),
-    field("expired", &ServedGang::expired), field("generation", &ServedGang::generation, 1),
-    field("given", &ServedGang::given), field("message", &ServedGang::message),
-    field("ofPods", &ServedGang::of_pods), field("queuedAt", &ServedGang::queued_at, INT64_MIN),
-    field("reason", &ServedGang::reason), field("requeueAt", &ServedGang::requeue_at, INT64_MIN),
-    field("requeues", &ServedGang::requeues), field("runs", &ServedGang::runs),
-    field("since", &ServedGang::since), field("source", &ServedGang::source),
-    field("started", &ServedGang::started), field("stored", &ServedGang::stored),
-    field("theirs", &ServedGang::theirs), field("version", &ServedGang::version),
-    field("workload", &ServedGang::workload));
+inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
+    field("admission", &WorkloadState::admission), field("admissions", &WorkloadState::admissions),
+    field("checks", &WorkloadState::checks), field("clusterQueue", &WorkloadState::cluster_queue),
+    field("deactivated", &WorkloadState::deactivated), field("edits", &WorkloadState::edits),
+    field("evicting", &WorkloadState::evicting), field("eviction", &WorkloadState::eviction),
+    field("expired", &WorkloadState::expired), field("generation", &WorkloadState::generation, 1),
+    field("given", &WorkloadState::given), field("message", &WorkloadState::message),
+    field("ofPods", &WorkloadState::of_pods),
+    field("queuedAt", &WorkloadState::queued_at, INT64_MIN),
+    field("reason", &WorkloadState::reason),
+    field("requeueAt", &WorkloadState::requeue_at, INT64_MIN),
+    field("requeues", &WorkloadState::requeues), field("runs", &WorkloadState::runs),
+    field("since", &WorkloadState::since), field("source", &WorkloadState::source),
+    field("started", &WorkloadState::started), field("stored", &WorkloadState::stored),
+    field("theirs", &WorkloadState::theirs), field("version", &WorkloadState::version),
+    field("workload", &WorkloadState::workload));
 template <>
 inline constexpr auto kFields<StoredObject> = fields<StoredObject>(
     field("anew", &StoredObject::anew), field("apiVersion", &StoredObject::api_version),

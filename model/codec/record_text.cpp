@@ -39,7 +39,7 @@ template std::string text_of_value(const Input&);
 template std::string text_of_value(const Workload&);
 template std::string text_of_value(const Admission&);
 template std::string text_of_value(const PodRecord&);
-template std::string text_of_value(const ServedGang&);
+template std::string text_of_value(const WorkloadState&);
 template std::string text_of_value(const StoredObject&);
 
 std::vector<Submitted> CycleRecord::submitted() const {

@@ -13,7 +13,7 @@
 #include <string_view>
 
 #include "model/cycle_record.h"
-#include "model/served_gang.h"
+#include "model/workload_state.h"
 #include "topology/text/result.h"
 
 namespace tessera::core {
@@ -34,11 +34,11 @@ void append_decisions_text(const CycleRecord& record, std::string& text);
 Result<CycleRecord> read_record(std::string_view text);
 
 /// The same for single values, without a version: Input, Workload, Admission, PodRecord,
-/// ServedGang, StoredObject.
+/// WorkloadState, StoredObject.
 template <class T>
 std::string text_of_value(const T& value);
-/// Takes a ServedGang or a StoredObject off the front of a text that this program wrote. False: it
-/// is none.
+/// Takes a WorkloadState or a StoredObject off the front of a text that this program wrote. False:
+/// it is none.
 template <class T>
 bool read_value(std::string_view& text, T& out);
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace tessera::encode {
+namespace tessera::output {
 
 struct AssignedDomain {
   std::vector<std::string> values;  // one per level
@@ -19,4 +19,4 @@ struct Assignment {
   std::vector<AssignedDomain> domains;
 };
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -8,7 +8,7 @@
 #include "output/json/packed_runs.h"
 #include "output/json/prefix_runs.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -102,4 +102,4 @@ Json assignment_json(const Assignment& assignment, AssignmentVersion version, Sl
   return Json{{"levels", assignment.levels}, {"domains", std::move(domains)}};
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

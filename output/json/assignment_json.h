@@ -10,7 +10,7 @@
 
 #include "output/json/assignment.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 enum class AssignmentVersion { kV1Beta1, kV1Beta2 };
 
@@ -22,4 +22,4 @@ enum class SliceForm { kSingle, kByHostnamePrefix, kPacked };
 nlohmann::ordered_json assignment_json(const Assignment& assignment, AssignmentVersion version,
                                        SliceForm form = SliceForm::kByHostnamePrefix);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -8,7 +8,7 @@
 #include "output/json/json_text.h"
 #include "output/json/placed_assignment.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -46,4 +46,4 @@ std::string decision_line(const LoggedDecision& decision) {
   return "{\"time\":" + seconds_text(decision.time) + "," + json_line(rest).substr(1);
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -9,7 +9,7 @@
 
 #include "model/workload.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 struct LoggedDecision {
   std::int64_t time = 0;                       // nanoseconds
@@ -29,4 +29,4 @@ std::string decision_line(const LoggedDecision& decision);
 /// "12", "0.25": seconds, exact.
 std::string seconds_text(std::int64_t nanoseconds);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

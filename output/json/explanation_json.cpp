@@ -14,7 +14,7 @@
 #include "output/text/explanation.h"
 #include "output/text/rejection_text.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -208,4 +208,4 @@ std::string explanation_line(const ClusterView& cluster, std::size_t workload,
   return json_line(out);
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

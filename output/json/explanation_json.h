@@ -12,7 +12,7 @@
 #include "actors/explain/evidence.h"
 #include "model/decision.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// {"apiVersion": "tessera.dev/v1alpha1", "kind": "Explanation", ...}; fields are added, never
 /// renamed. Lists at most `most_listed` nodes for each cause and so many of what holds the room,
@@ -29,4 +29,4 @@ std::string explanation_line(const core::ClusterView& cluster, const core::Decis
 std::string explanation_line(const core::ClusterView& cluster, std::size_t workload,
                              const std::string& message);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -5,7 +5,7 @@
 
 #include "topology/text/printable.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 std::string text_of(const nlohmann::ordered_json& json, int indent) {
@@ -19,4 +19,4 @@ std::string json_text(const nlohmann::ordered_json& json) { return text_of(json,
 
 std::string json_line(const nlohmann::ordered_json& json) { return text_of(json, -1); }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

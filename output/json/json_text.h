@@ -6,11 +6,11 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
-namespace tessera::encode {
+namespace tessera::output {
 
 std::string json_text(const nlohmann::ordered_json& json);
 
 /// The same on one line.
 std::string json_line(const nlohmann::ordered_json& json);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -6,7 +6,7 @@
 
 #include "output/json/prefix_runs.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 // Bytes of JSON around the values.
@@ -145,4 +145,4 @@ std::vector<std::size_t> packed_runs(const Assignment& assignment) {
   return best;
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -10,10 +10,10 @@
 
 #include "output/json/assignment.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// End positions of the runs, ascending; the last is the number of domains. At most kMostSlices
 /// runs of at most kMostDomainsInSlice domains (prefix_runs.h).
 std::vector<std::size_t> packed_runs(const Assignment& assignment);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "output/json/placed_assignment.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 Assignment assignment_of(const core::ClusterView& cluster, const core::PodSetDecision& pod_set) {
   Assignment out;
@@ -46,4 +46,4 @@ Assignment assignment_of(const core::PodSetAssignment& pod_set) {
   return out;
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -7,11 +7,11 @@
 #include "model/decision.h"
 #include "output/json/assignment.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// The assignment of one placed pod set as domains: hostnames, or whole paths above the host level.
 Assignment assignment_of(const core::ClusterView& cluster, const core::PodSetDecision& pod_set);
 /// The same of an admission. The pod set has levels.
 Assignment assignment_of(const core::PodSetAssignment& pod_set);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -5,7 +5,7 @@
 
 #include "ingest/annotations/annotation_keys.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -129,4 +129,4 @@ Json pod_set_json(const solver::PodSet& pod_set, bool layer_list) {
   return out;
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -12,7 +12,7 @@
 #include "model/workload.h"
 #include "solver/gang/gang.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// `layer_list`: also a single layer of slices is written as a list.
 nlohmann::ordered_json pod_set_json(const solver::PodSet& pod_set, bool layer_list = false);
@@ -26,4 +26,4 @@ nlohmann::ordered_json flavors_json(const core::ResourceFlavors& flavors);
 /// {"cpu": "1500m", ...}
 nlohmann::ordered_json amounts_json(const topology::Amounts& amounts);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

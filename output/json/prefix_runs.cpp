@@ -7,7 +7,7 @@
 
 #include "topology/nodes/node_record.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 /// Lengths of the prefixes that end right after a '-' which is not the last character, shortest
@@ -75,4 +75,4 @@ std::vector<std::size_t> prefix_runs(const Assignment& assignment) {
   return runs_of_equal(std::vector<std::string_view>(count));
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

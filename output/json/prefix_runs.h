@@ -8,7 +8,7 @@
 
 #include "output/json/assignment.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 inline constexpr std::size_t kMostDomainsInSlice = 100'000;
 inline constexpr std::size_t kMostSlices = 1'000;
@@ -21,4 +21,4 @@ std::size_t common_suffix(std::string_view a, std::string_view b);
 /// the host is the only level.
 std::vector<std::size_t> prefix_runs(const Assignment& assignment);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -5,7 +5,7 @@
 
 #include "output/text/topology_report.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -61,4 +61,4 @@ Json topology_json(const core::ClusterView& cluster, const std::vector<Census>& 
           {"topologies", std::move(topologies)}};
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

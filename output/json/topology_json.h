@@ -7,11 +7,11 @@
 
 #include "output/text/topology_census.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// {"apiVersion": "tessera.dev/v1alpha1", "kind": "TopologyReport", ...}; fields are added, never
 /// renamed.
 nlohmann::ordered_json topology_json(const core::ClusterView& cluster,
                                      const std::vector<Census>& censuses, const Shape& shape);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

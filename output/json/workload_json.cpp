@@ -14,7 +14,7 @@
 #include "output/json/pod_set_json.h"
 #include "output/text/decision_text.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -258,4 +258,4 @@ Json workload_json(const ClusterView& cluster, const Decision& decision,
   return out;
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

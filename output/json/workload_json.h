@@ -12,7 +12,7 @@
 #include "model/decision.h"
 #include "output/json/assignment_json.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 struct WorkloadJsonOptions {
   AssignmentVersion version = AssignmentVersion::kV1Beta2;
@@ -34,4 +34,4 @@ nlohmann::ordered_json workload_json(const core::ClusterView& cluster,
                                      const core::Decision& decision, const core::Evidence& evidence,
                                      const WorkloadJsonOptions& options);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -5,7 +5,7 @@
 #include "topology/nodes/quantity.h"
 #include "topology/text/wording.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using core::Binding;
@@ -65,4 +65,4 @@ std::string binding_text(const solver::FlavorView& view, const solver::Gang& gan
   return out + resource_text(binding, evidence);
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

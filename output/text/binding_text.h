@@ -12,7 +12,7 @@
 #include "solver/gang/flavor_view.h"
 #include "solver/gang/gang.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// "cluster", or the name of the level.
 std::string row_name(const solver::FlavorView& view, const core::LevelEvidence& level);
@@ -25,4 +25,4 @@ std::string binding_text(const solver::FlavorView& view, const solver::Gang& gan
 /// "3 hosts", "1 pod"
 std::string amount_of_pods(std::int64_t pods, const core::Evidence& evidence);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -10,7 +10,7 @@
 #include "output/text/pod_names.h"
 #include "topology/text/wording.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using core::ClusterView;
@@ -242,4 +242,4 @@ std::string totals_text(const DecisionTotals& totals, std::int64_t gpus_of_clust
          " of " + std::to_string(gpus_of_cluster) + " GPUs";
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -16,7 +16,7 @@
 #include "output/text/names.h"
 #include "output/text/table.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 struct DecisionTableOptions {
   HostNames names = HostNames::kHostnameLabel;
@@ -56,4 +56,4 @@ struct Spread {
 };
 Spread spread_of(const core::ClusterView& cluster, const core::Decision& decision);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -10,7 +10,7 @@
 #include "output/text/rejection_text.h"
 #include "topology/text/wording.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using core::ClusterView;
@@ -316,4 +316,4 @@ std::string kueue_reason(const ClusterView& cluster, const Decision& decision) {
   return kNames[std::min(least, 3)];
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

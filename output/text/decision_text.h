@@ -2,7 +2,7 @@
 // Decisions in words: the short reason of tables, the clear message, and Kueue's whole message
 // (queues.md 10.1, 10.2).
 //
-// Pure functions over decisions. Evidence is what Engine::explain() gave for the
+// Pure functions over decisions. Evidence is what OfflineScheduler::explain() gave for the
 // decision; the short reason needs it.
 #pragma once
 
@@ -12,7 +12,7 @@
 #include "actors/explain/evidence.h"
 #include "model/decision.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// "rack needs 4 pods, best nvl-1 has 0"; without the reason's name. Empty for placed workloads.
 std::string short_reason(const core::ClusterView& cluster, const core::Decision& decision,
@@ -29,4 +29,4 @@ std::string kueue_message(const core::ClusterView& cluster, const core::Decision
 /// Kueue's condition reason (queues.md 10.3): "TopologyPlacementFailed", "WaitingForQuota", ...
 std::string kueue_reason(const core::ClusterView& cluster, const core::Decision& decision);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

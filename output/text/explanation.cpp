@@ -15,7 +15,7 @@
 #include "topology/text/printable.h"
 #include "topology/text/wording.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using core::ClusterView;
@@ -302,4 +302,4 @@ std::string explanation_text(const ClusterView& cluster, const Decision& decisio
   return out + refused_text(cluster, decision, evidence, options);
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -10,7 +10,7 @@
 #include "actors/explain/evidence.h"
 #include "model/decision.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 struct ExplanationOptions {
   bool fold_hosts = true;
@@ -25,4 +25,4 @@ std::string explanation_text(const core::ClusterView& cluster, const core::Decis
 /// "4 pods of 4 nvidia.com/gpu, 32 cpu, 200Gi memory; required rack; slices of 16 at rack"
 std::string asks_text(const solver::PodSet& pod_set, const topology::TopologySpec* topology);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

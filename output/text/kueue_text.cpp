@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <vector>
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using solver::CauseCount;
@@ -109,4 +109,4 @@ std::string kueue_text(const Refusal& refusal, const TopologySpec& topology) {
   return body(refusal, topology) + statistics(refusal);
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

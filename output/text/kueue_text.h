@@ -10,11 +10,11 @@
 #include "solver/gang/answer.h"
 #include "topology/domain_tree.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// The reason without Kueue's wrapping ("couldn't assign flavors to pod set ..."). For obstacles
 /// that Kueue does not know (a slice size that does not divide the count, a group of another shape)
 /// the text is ours.
 std::string kueue_text(const solver::Refusal& refusal, const topology::TopologySpec& topology);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -9,7 +9,7 @@
 #include "topology/text/hostlist.h"
 #include "topology/text/wording.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using topology::DomainId;
@@ -218,4 +218,4 @@ std::string age_text(std::int64_t seconds) {
   return std::to_string(seconds) + "s";
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -14,7 +14,7 @@
 #include "solver/gang/answer.h"
 #include "solver/gang/flavor_view.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// Alias of a level, or its label.
 std::string level_name(const topology::TopologySpec& topology, int level);
@@ -54,4 +54,4 @@ std::int64_t domains_used(const solver::FlavorView& view, std::span<const solver
 /// "5m12s", "2h05m", "3d4h": an age in kubectl's manner.
 std::string age_text(std::int64_t seconds);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

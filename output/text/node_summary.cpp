@@ -7,7 +7,7 @@
 #include "topology/text/hostlist.h"
 #include "topology/text/wording.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using topology::DomainTree;
@@ -200,4 +200,4 @@ std::string node_summary_text(const NodeSummary& summary, bool fold) {
   return why.empty() ? out : out + " (" + why + ")";
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

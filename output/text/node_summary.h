@@ -12,7 +12,7 @@
 #include "actors/explain/cluster_view.h"
 #include "output/text/names.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 struct NodeGroup {
   std::string text;                // "cordoned", "no nvidia.com/gpu.clique"
@@ -43,4 +43,4 @@ std::string node_summary_text(const NodeSummary& summary, bool fold);
 /// Host names as one list, folded or not.
 std::string host_list(const std::vector<std::string>& names, bool fold);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -6,7 +6,7 @@
 #include "ingest/drafts/shapes.h"
 #include "ingest/kinds/registry.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 std::string pod_name(const core::Workload& workload, std::size_t pod_set, std::int64_t rank) {
   const core::Origin& origin = workload.origin;
@@ -27,4 +27,4 @@ std::string group_name(const core::Workload& workload, std::size_t pod_set) {
   return group.name.empty() ? pod_sets[group.pods_begin].name : group.name;
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -8,7 +8,7 @@
 
 #include "model/workload.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// A pod that was read has its own name. Others: see WorkloadKind::pod_name.
 std::string pod_name(const core::Workload& workload, std::size_t pod_set, std::int64_t rank);
@@ -17,4 +17,4 @@ std::string pod_name(const core::Workload& workload, std::size_t pod_set, std::i
 /// root has the name of its first pod set.
 std::string group_name(const core::Workload& workload, std::size_t pod_set);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -12,7 +12,7 @@
 #include "topology/closed_cells.h"
 #include "topology/text/printable.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using topology::NodeId;
@@ -178,4 +178,4 @@ std::string rack_map(const core::ClusterView& cluster, const Census& census, std
   return RackMap(cluster, census, by).text(level, headers);
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

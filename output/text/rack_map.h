@@ -6,7 +6,7 @@
 
 #include "output/text/topology_census.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 enum class MapBy {
   kGpus,    // digit: devices in use
@@ -18,4 +18,4 @@ enum class MapBy {
 std::string rack_map(const core::ClusterView& cluster, const Census& census, std::size_t level,
                      MapBy by, bool headers);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

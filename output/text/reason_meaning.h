@@ -6,7 +6,7 @@
 
 #include "model/reason.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 constexpr std::string_view reason_meaning(core::Reason reason) {
   using core::Reason;
@@ -67,4 +67,4 @@ constexpr std::string_view reason_meaning(core::Reason reason) {
   return {};
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -8,7 +8,7 @@
 #include "output/text/rejection_text.h"
 #include "topology/text/wording.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using core::ClusterView;
@@ -184,4 +184,4 @@ std::string failed_placement_text(const ClusterView& cluster, const Decision& de
   return text + nodes;
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

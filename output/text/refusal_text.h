@@ -12,7 +12,7 @@
 #include "actors/explain/evidence.h"
 #include "model/decision.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// The rejections that stand in the way. For Never: those that a healthy, empty cluster gives too.
 const std::vector<core::FlavorRejection>& standing(const core::Decision& decision);
@@ -35,4 +35,4 @@ std::string tree_text(const core::TreeEvidence& tree);
 std::string remainder_text(const core::Workload& workload, std::size_t pod_set, std::int64_t size,
                            std::int64_t pods);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

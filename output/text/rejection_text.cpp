@@ -8,7 +8,7 @@
 #include "output/text/names.h"
 #include "topology/text/nearest.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using core::FlavorRejection;
@@ -156,4 +156,4 @@ std::string clear_rejection(const core::ClusterView& cluster, const FlavorReject
   return {};
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -7,7 +7,7 @@
 #include "actors/explain/cluster_view.h"
 #include "model/decision.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// Byte for byte as Kueue says it, without the wrapping that names the pod set.
 std::string kueue_rejection(const core::ClusterView& cluster,
@@ -28,4 +28,4 @@ std::string absent_text(const core::ClusterView& cluster, const std::string& kin
                         const std::string& namespace_name, const std::string& name,
                         const std::string& said);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

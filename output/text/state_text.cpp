@@ -8,7 +8,7 @@
 #include "topology/text/printable.h"
 #include "topology/text/wording.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 /// The nodes of the workload's bound pods; without such pods the domains that its admission names.
@@ -52,4 +52,4 @@ std::string state_text(const core::Inventory& inventory, std::size_t workload, b
   return printable(out);
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

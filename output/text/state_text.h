@@ -11,10 +11,10 @@
 
 #include "model/inventory.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// "is finished", "is admitted in ClusterQueue q, on n1", "runs already, on n[1-2]". `fold`: host
 /// lists as Slurm writes them.
 std::string state_text(const core::Inventory& inventory, std::size_t workload, bool fold);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

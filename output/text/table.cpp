@@ -5,7 +5,7 @@
 
 #include "topology/text/printable.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 std::size_t width(const std::string& text) {
@@ -132,4 +132,4 @@ void stream_table(
   out(piece);
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-namespace tessera::encode {
+namespace tessera::output {
 
 class Table {
  public:
@@ -47,4 +47,4 @@ void stream_table(
     const std::function<void(const std::function<void(std::vector<std::string>)>&)>& rows,
     const TextSink& out);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -10,7 +10,7 @@
 #include "output/text/node_summary.h"
 #include "solver/search/place.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using topology::NodeRecord;
@@ -258,4 +258,4 @@ std::vector<Census> take_census(const core::ClusterView& cluster, const Shape& s
   return censuses;
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

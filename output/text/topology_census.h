@@ -14,7 +14,7 @@
 
 #include "actors/explain/cluster_view.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// What one pod asks. Whether a host is free depends on it.
 struct Shape {
@@ -69,4 +69,4 @@ struct Census {
 /// By topology name, then by flavor.
 std::vector<Census> take_census(const core::ClusterView& cluster, const Shape& shape);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

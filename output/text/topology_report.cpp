@@ -7,7 +7,7 @@
 #include "output/text/table.h"
 #include "topology/text/printable.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 /// "gb-r02-n18: no nvidia.com/gpu.clique", causes in text order.
@@ -65,4 +65,4 @@ std::string topology_table(const core::ClusterView& cluster, const Census& censu
   return text;
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -6,7 +6,7 @@
 
 #include "output/text/topology_census.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// One row for each domain, and a last row for hosts that are in no domain of some level.
 std::string topology_table(const core::ClusterView& cluster, const Census& census, bool headers);
@@ -14,4 +14,4 @@ std::string topology_table(const core::ClusterView& cluster, const Census& censu
 /// Why a node of Census::outside is in no domain of some level: "no nvidia.com/gpu.clique".
 std::string cause_outside(const Census& census, const topology::NodeRecord& node);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -14,7 +14,7 @@
 #include "ingest/objects/job_parts.h"
 #include "topology/text/wording.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 /// Replicas of one object repeat its findings.
@@ -196,4 +196,4 @@ nlohmann::ordered_json owner_json(const core::Origin& owner) {
   return out;
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -12,7 +12,7 @@
 #include "ingest/load/loaded.h"
 #include "output/views/list_writer.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 enum class GroupForm : std::uint8_t { kTree, kKueue, kKai };
 
@@ -42,4 +42,4 @@ void write_findings(const ingest::Grouping& grouping, const GroupReport& report,
 nlohmann::ordered_json owner_json(const ingest::ObjectHeader& owner);
 nlohmann::ordered_json owner_json(const core::Origin& owner);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -6,7 +6,7 @@
 
 #include "ingest/drafts/shapes.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 bool has_sub_groups(const ingest::GangShape& shape) {
@@ -129,4 +129,4 @@ void write_kai_table(const std::vector<ShownGang>& gangs, bool headers, const Te
                headers, rows, out);
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -7,7 +7,7 @@
 
 #include "output/views/group_report.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// All groups, then all pods.
 void write_kai_objects(const std::vector<ShownGang>& gangs, const config::KindSettings& settings,
@@ -16,4 +16,4 @@ void write_kai_objects(const std::vector<ShownGang>& gangs, const config::KindSe
 /// NAMESPACE PODGROUP QUEUE CLASS MINIMUM SUBGROUPS PODS: a row for each gang.
 void write_kai_table(const std::vector<ShownGang>& gangs, bool headers, const TextSink& out);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

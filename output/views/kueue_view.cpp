@@ -10,7 +10,7 @@
 #include "output/json/pod_set_json.h"
 #include "topology/text/wording.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 std::string kueue_name(const ingest::GangDraft& gang) {
@@ -99,4 +99,4 @@ void write_kueue_table(const std::vector<ShownGang>& gangs, bool headers, const 
                headers, rows, out);
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -6,11 +6,11 @@
 
 #include "output/views/group_report.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 nlohmann::ordered_json kueue_workload_json(const ShownGang& gang);
 
 /// NAMESPACE WORKLOAD QUEUE PRIORITY PODSET COUNT MINIMUM: a row for each pod set.
 void write_kueue_table(const std::vector<ShownGang>& gangs, bool headers, const TextSink& out);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

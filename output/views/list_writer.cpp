@@ -9,7 +9,7 @@
 #include "output/json/json_text.h"
 #include "topology/text/wording.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 /// Writes a JSON value as YAML: alone, or as the only item of a list.
@@ -122,4 +122,4 @@ void ListWriter::finish() {
   out_(text_ + (yaml_ ? "" : "}\n"));
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

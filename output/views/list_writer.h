@@ -10,7 +10,7 @@
 
 #include "output/text/table.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 using ItemSink = std::function<void(const nlohmann::ordered_json&)>;
 
@@ -38,4 +38,4 @@ class ListWriter {
   std::optional<std::size_t> items_;  // of the open list
 };
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

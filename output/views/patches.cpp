@@ -14,7 +14,7 @@
 #include "output/json/placed_assignment.h"
 #include "output/views/ungating.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 struct AdmittedPodSet {
@@ -143,4 +143,4 @@ std::vector<Error> write_patches(const ingest::Loaded& input, const core::Cluste
   return errors;
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

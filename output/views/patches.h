@@ -11,7 +11,7 @@
 #include "model/decision.h"
 #include "output/text/table.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// `input`: loaded with Keep::kGangs. Admitted are the workloads of the input that say so, and
 /// those that `decisions` place. A JSON line a pod, in the order of the input. Returns what is
@@ -19,4 +19,4 @@ namespace tessera::encode {
 std::vector<Error> write_patches(const ingest::Loaded& input, const core::ClusterView& cluster,
                                  std::span<const core::Decision> decisions, const TextSink& out);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

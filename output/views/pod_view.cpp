@@ -9,7 +9,7 @@
 #include "ingest/drafts/shapes.h"
 #include "output/views/tree_view.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using ingest::ExpectedPod;
@@ -147,4 +147,4 @@ void write_expected_pod_table(const std::vector<ShownGang>& gangs, bool inject, 
                headers, rows, out);
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -9,7 +9,7 @@
 
 #include "output/views/group_report.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// Moves the gangs with too many pods to list to the errors.
 void refuse_long_pod_lists(GroupReport& report);
@@ -20,4 +20,4 @@ void write_expected_pods(const std::vector<ShownGang>& gangs, bool inject, const
 void write_expected_pod_table(const std::vector<ShownGang>& gangs, bool inject, bool headers,
                               const TextSink& out);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -9,7 +9,7 @@
 #include "ingest/slurm/machines.h"
 #include "topology/text/hostlist.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 bool is_shell_word(std::string_view text) {
@@ -78,4 +78,4 @@ std::vector<std::string> write_sbatch_options(const core::ClusterView& cluster,
   return left_out;
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

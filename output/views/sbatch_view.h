@@ -10,11 +10,11 @@
 
 #include "output/text/decision_table.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// A line for each placed workload. Returns a sentence for each workload that gets none.
 std::vector<std::string> write_sbatch_options(const core::ClusterView& cluster,
                                               std::span<const core::Decision> decisions,
                                               const TextSink& out);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -11,7 +11,7 @@
 #include "topology/text/printable.h"
 #include "topology/text/wording.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using ingest::GroupDraft;
@@ -239,4 +239,4 @@ void write_tree_graph(const std::vector<ShownGang>& gangs, const TextSink& out) 
   out("}\n");
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

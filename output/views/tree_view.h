@@ -8,7 +8,7 @@
 
 #include "output/views/group_report.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 nlohmann::ordered_json gang_tree_json(const ShownGang& gang);
 
@@ -25,4 +25,4 @@ void for_each_path(const ingest::GroupDraft& group,
                    const std::function<void(const ingest::GroupDraft&, const std::string&)>& visit,
                    const std::string& path = ".");
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

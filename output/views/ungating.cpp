@@ -10,7 +10,7 @@
 #include "ingest/fields/field_text.h"
 #include "topology/nodes/integer.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using ingest::PodObject;
@@ -156,4 +156,4 @@ Result<Ungating> ungate(const solver::Gang& gang, std::size_t pod_set, std::int6
   return out;
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -11,7 +11,7 @@
 #include "ingest/drafts/owner_forest.h"
 #include "output/json/assignment.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 inline constexpr std::string_view kTopologyGate = "kueue.x-k8s.io/topology";
 
@@ -27,4 +27,4 @@ Result<Ungating> ungate(const solver::Gang& gang, std::size_t pod_set, std::int6
                         const Assignment& assignment, ingest::PodSpan pods,
                         const std::vector<std::string>& unhealthy);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -10,7 +10,7 @@
 namespace tessera::api {
 namespace {
 
-std::string head_of(const char* kind, const core::ServedGang& gang) {
+std::string head_of(const char* kind, const core::WorkloadState& gang) {
   return R"({"apiVersion":"tessera.dev/v1alpha1","kind":")" + std::string(kind) +
          R"(","workload":)" + live::json_string(gang.workload->key());
 }
@@ -33,7 +33,7 @@ std::string assignment_text(const live::GangPtr& gang, std::string_view api_vers
          text_of(at(workload, "status.admission")) + "}";
 }
 
-Answer<std::string> pods_text(const core::ServedGang& gang) {
+Answer<std::string> pods_text(const core::WorkloadState& gang) {
   constexpr std::int64_t kMostPods = 1'000'000;
   const core::Workload& workload = *gang.workload;
   const auto& asked = workload.gang.pod_sets;
@@ -47,7 +47,7 @@ Answer<std::string> pods_text(const core::ServedGang& gang) {
                                           [&](const auto& each) { return each.name == held.name; });
     if (named == asked.end()) continue;
     const auto pod_set = static_cast<std::size_t>(named - asked.begin());
-    const std::string group = live::json_string(encode::group_name(workload, pod_set));
+    const std::string group = live::json_string(output::group_name(workload, pod_set));
     std::int64_t rank = 0;
     for (const auto domain : held.domains) {
       if (domain.pods > kMostPods - pods)
@@ -56,7 +56,7 @@ Answer<std::string> pods_text(const core::ServedGang& gang) {
       const std::string place = place_text(held, domain);
       for (const std::int64_t end = rank + domain.pods; rank < end; ++rank)
         items += (items.empty() ? R"({"name":)" : R"(,{"name":)") +
-                 live::json_string(encode::pod_name(workload, pod_set, rank)) + R"(,"group":)" +
+                 live::json_string(output::pod_name(workload, pod_set, rank)) + R"(,"group":)" +
                  group + R"(,"rank":)" + std::to_string(rank) + place;
     }
   }

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "server/api/api_error.h"
-#include "server/objects/gang_book.h"
+#include "server/objects/workload_store.h"
 
 namespace tessera::api {
 
@@ -14,6 +14,6 @@ namespace tessera::api {
 std::string assignment_text(const live::GangPtr& gang, std::string_view api_version);
 /// `kind: PodPlacementList`: name, group, rank and domain of each pod that has a place, and the
 /// `node` where hosts are the leaves. 413 for more than a million pods.
-Answer<std::string> pods_text(const core::ServedGang& gang);
+Answer<std::string> pods_text(const core::WorkloadState& gang);
 
 }  // namespace tessera::api

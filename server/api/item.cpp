@@ -17,8 +17,8 @@
 namespace tessera::api {
 namespace {
 
-using core::ServedGang;
-using encode::AssignmentVersion;
+using core::WorkloadState;
+using output::AssignmentVersion;
 
 Json admission_of(const core::Admission& admission, AssignmentVersion version) {
   Json list = Json::array();
@@ -26,15 +26,15 @@ Json admission_of(const core::Admission& admission, AssignmentVersion version) {
     Json& out = list.emplace_back();
     out["name"] = pod_set.name;
     out["count"] = pod_set.count;
-    out["flavors"] = encode::flavors_json(pod_set.flavors);
-    out["resourceUsage"] = encode::amounts_json(pod_set.usage);
+    out["flavors"] = output::flavors_json(pod_set.flavors);
+    out["resourceUsage"] = output::amounts_json(pod_set.usage);
     if (!pod_set.levels.empty())
-      out["topologyAssignment"] = encode::assignment_json(encode::assignment_of(pod_set), version);
+      out["topologyAssignment"] = output::assignment_json(output::assignment_of(pod_set), version);
   }
   return {{"clusterQueue", admission.cluster_queue}, {"podSetAssignments", std::move(list)}};
 }
 
-std::vector<Json> conditions_of(const ServedGang& gang) {
+std::vector<Json> conditions_of(const WorkloadState& gang) {
   std::vector<Json> list;
   const auto add = [&](const char* type, bool holds, const std::string& reason,
                        const std::string& message, std::int64_t since) {
@@ -60,7 +60,7 @@ std::vector<Json> conditions_of(const ServedGang& gang) {
     add("QuotaReserved", false, "Gated", "its job runs already", gang.since);
   } else {
     add("QuotaReserved", false, waiting_reason(gang),
-        gang.message.empty() ? std::string(encode::reason_meaning(gang.reason)) : gang.message,
+        gang.message.empty() ? std::string(output::reason_meaning(gang.reason)) : gang.message,
         gang.since);
   }
   if (gang.eviction) {
@@ -100,7 +100,7 @@ void drop_conditions(Json& status, const std::function<bool(const Json&)>& such)
   if (status["conditions"].empty()) status.erase("conditions");
 }
 
-void add_server_status(const ServedGang& gang, AssignmentVersion version, Json& workload) {
+void add_server_status(const WorkloadState& gang, AssignmentVersion version, Json& workload) {
   Json& status = workload["status"];
   if (!status.is_object()) status = Json::object();
   if (!gang.finished() && !(gang.theirs && status.contains("admission"))) {
@@ -123,7 +123,7 @@ void add_server_status(const ServedGang& gang, AssignmentVersion version, Json& 
 
 }  // namespace
 
-std::string waiting_reason(const ServedGang& gang) {
+std::string waiting_reason(const WorkloadState& gang) {
   return std::string(gang.reason == core::Reason::kNone ? "Pending"
                                                         : core::reason_name(gang.reason));
 }
@@ -172,7 +172,7 @@ std::string Item::text(std::string_view api_version, std::uint64_t shown_version
       api_version.ends_with("v1beta1") ? AssignmentVersion::kV1Beta1 : AssignmentVersion::kV1Beta2;
   nlohmann::ordered_json none;
   Json out =
-      object ? json_of(object->text()) : Json(encode::request_json(*gang->workload, form, none));
+      object ? json_of(object->text()) : Json(output::request_json(*gang->workload, form, none));
   Json& metadata = out["metadata"];
   metadata["resourceVersion"] = std::to_string(shown_version);
   if (!object) metadata["generation"] = gang->generation;

@@ -11,8 +11,8 @@
 #include <string_view>
 
 #include "server/api/api_json.h"
-#include "server/objects/gang_book.h"
 #include "server/objects/object.h"
+#include "server/objects/workload_store.h"
 
 namespace tessera::api {
 
@@ -49,7 +49,7 @@ struct Item {
 /// Takes what the server wrote out of the status of a Workload that a client sends back.
 void drop_server_status(const live::GangPtr& gang, Json& workload);
 /// As in the condition QuotaReserved.
-std::string waiting_reason(const core::ServedGang& gang);
+std::string waiting_reason(const core::WorkloadState& gang);
 /// As in the condition Evicted.
 std::string eviction_name(core::EvictionReason reason);
 

@@ -16,28 +16,28 @@ struct Column {
   bool wide = false;
 };
 
-std::string pods_cell(const core::ServedGang& gang) {
+std::string pods_cell(const core::WorkloadState& gang) {
   std::int64_t held = 0;
   for (std::size_t i = 0; gang.admission && i < gang.admission->pod_sets.size(); ++i)
     held += gang.admission->pod_sets[i].count;
   return std::to_string(held) + "/" + std::to_string(gang.workload->total_pods());
 }
 
-std::string reason_cell(const core::ServedGang& gang) {
+std::string reason_cell(const core::WorkloadState& gang) {
   if (gang.evicting) return eviction_name(gang.eviction.value_or(core::EvictionReason::kRequested));
   if (gang.admission && !gang.may_start()) return "AdmissionCheck";
   return gang.waits() ? waiting_reason(gang) : "";
 }
 
-template <std::string (*cell)(const core::ServedGang&)>
+template <std::string (*cell)(const core::WorkloadState&)>
 std::string of_gang(const Item& item, const Json&) {
   return item.gang ? cell(*item.gang) : "";
 }
-std::string queue_cell(const core::ServedGang& gang) { return gang.workload->queue; }
-std::string gpus_cell(const core::ServedGang& gang) {
+std::string queue_cell(const core::WorkloadState& gang) { return gang.workload->queue; }
+std::string gpus_cell(const core::WorkloadState& gang) {
   return std::to_string(gang.workload->total_gpus());
 }
-std::string priority_cell(const core::ServedGang& gang) {
+std::string priority_cell(const core::WorkloadState& gang) {
   return std::to_string(gang.workload->priority);
 }
 
@@ -86,7 +86,7 @@ std::vector<Column> columns_of(const live::ApiKind& kind) {
 
 }  // namespace
 
-std::string state_of(const core::ServedGang& gang) {
+std::string state_of(const core::WorkloadState& gang) {
   if (gang.finished()) return "Finished";
   if (gang.evicting) return "Evicting";
   if (gang.started || gang.runs) return "Running";
@@ -94,14 +94,14 @@ std::string state_of(const core::ServedGang& gang) {
   return gang.reason == core::Reason::kInvalid ? "Invalid" : "Waits";
 }
 
-std::string places_of(const core::ServedGang& gang) {
+std::string places_of(const core::WorkloadState& gang) {
   constexpr std::size_t kLongest = 200;
   std::vector<std::string> names;
   for (std::size_t i = 0; gang.admission && i < gang.admission->pod_sets.size(); ++i) {
     for (const auto domain : gang.admission->pod_sets[i].domains)
       names.push_back(domain.values.back().str());
   }
-  const std::string text = encode::fold_hosts(std::move(names));
+  const std::string text = output::fold_hosts(std::move(names));
   return text.size() > kLongest ? text.substr(0, kLongest) + "..." : text;
 }
 
@@ -135,7 +135,7 @@ std::string table_row(const Item& item, std::uint64_t version, std::int64_t now,
   }
   cells.push_back(item.created() == INT64_MIN
                       ? "-"
-                      : encode::age_text(now / kSecond - item.created() / kSecond));
+                      : output::age_text(now / kSecond - item.created() / kSecond));
   return R"({"cells":)" + text_of(cells) + R"(,"object":)" +
          (whole ? text
                 : R"({"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadata","metadata":)" +

@@ -17,8 +17,8 @@ std::string table_row(const Item& item, std::uint64_t version, std::int64_t now,
                       core::Reason never = core::Reason::kNone);
 
 /// Waits, Placed, Running, Evicting, Finished or Invalid.
-std::string state_of(const core::ServedGang& gang);
+std::string state_of(const core::WorkloadState& gang);
 /// Its hosts or other leaves, folded, and cut after 200 characters.
-std::string places_of(const core::ServedGang& gang);
+std::string places_of(const core::WorkloadState& gang);
 
 }  // namespace tessera::api

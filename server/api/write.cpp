@@ -36,7 +36,7 @@ bool is_type_name(std::string_view text) {
 
 class WriteCheck {
  public:
-  WriteCheck(live::LiveObjects& objects, Write& write, const WriteBounds& bounds, std::uint64_t seq)
+  WriteCheck(live::ObjectStore& objects, Write& write, const WriteBounds& bounds, std::uint64_t seq)
       : objects_(objects), write_(write), bounds_(bounds), seq_(seq) {}
 
   Answer<Checked> run() {
@@ -290,7 +290,7 @@ class WriteCheck {
         .map([&](const live::Manifest& edits) { out.changes[0].object = object_with(edits.body); });
   }
 
-  live::LiveObjects& objects_;
+  live::ObjectStore& objects_;
   Write& write_;
   live::Manifest& sent_ = write_.manifest;
   const WriteBounds& bounds_;
@@ -302,7 +302,7 @@ class WriteCheck {
 
 }  // namespace
 
-Item find_item(live::LiveObjects& objects, const ApiKind& kind, const std::string& namespace_name,
+Item find_item(live::ObjectStore& objects, const ApiKind& kind, const std::string& namespace_name,
                const std::string& name) {
   Item item{objects.find(kind.key(namespace_name, name))};
   const live::GangPtr gang =
@@ -313,7 +313,7 @@ Item find_item(live::LiveObjects& objects, const ApiKind& kind, const std::strin
   return item;
 }
 
-Answer<Checked> check_write(live::LiveObjects& objects, Write write, const WriteBounds& bounds,
+Answer<Checked> check_write(live::ObjectStore& objects, Write write, const WriteBounds& bounds,
                             std::uint64_t seq) {
   try {
     return WriteCheck(objects, write, bounds, seq).run();
@@ -324,7 +324,7 @@ Answer<Checked> check_write(live::LiveObjects& objects, Write write, const Write
 
 void read_ahead(live::FamilyReader& reader, Write& write, const WriteBounds& bounds,
                 const IsStored& is_stored) {
-  static live::LiveObjects none;  // never changes
+  static live::ObjectStore none;  // never changes
   try {
     WriteCheck(none, write, bounds, 0).read_ahead(reader, is_stored);
   } catch (const Json::exception&) {  // check_write() meets it again, and tells it

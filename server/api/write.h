@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Start here. Write: one request to change an object. check_write() decides whether it may be done,
-// and turns it into changes for LiveObjects.
+// and turns it into changes for ObjectStore.
 //
 // Requests may be refused, facts only if they cannot be read (docs/journal.md). Called by the owner
 // of the objects, while the engine stands still. Changes no object and no gang.
@@ -16,7 +16,7 @@
 #include "server/api/api_error.h"
 #include "server/api/item.h"
 #include "server/api/patch.h"
-#include "server/objects/live_objects.h"
+#include "server/objects/object_store.h"
 
 namespace tessera::api {
 
@@ -67,7 +67,7 @@ struct Checked {
   live::Probe probe = {};
 };
 
-Answer<Checked> check_write(live::LiveObjects& objects, Write write, const WriteBounds& bounds,
+Answer<Checked> check_write(live::ObjectStore& objects, Write write, const WriteBounds& bounds,
                             std::uint64_t seq);
 
 /// Sets `write.ahead` if the write would make a new object, so that check_write() need not read it.
@@ -78,7 +78,7 @@ void read_ahead(live::FamilyReader& reader, Write& write, const WriteBounds& bou
                 const IsStored& is_stored);
 
 /// Empty: there is none.
-Item find_item(live::LiveObjects& objects, const live::ApiKind& kind,
+Item find_item(live::ObjectStore& objects, const live::ApiKind& kind,
                const std::string& namespace_name, const std::string& name);
 
 /// The writes of a text of objects: YAML or JSON, lists and watch events too. Each is `like` with

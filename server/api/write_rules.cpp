@@ -39,7 +39,7 @@ Error field_error(const std::string& field, std::string message) {
   return {ErrorCode::kInvalidInput, std::move(message), {"", 0, 0, "", field}};
 }
 
-Fixed changes_of_fixed(live::LiveObjects& objects, const live::Object& before,
+Fixed changes_of_fixed(live::ObjectStore& objects, const live::Object& before,
                        const live::Object& after, const live::Probe& probe) {
   Fixed out;
   const auto changed = [&](const std::string& path) {
@@ -83,7 +83,7 @@ Fixed changes_of_fixed(live::LiveObjects& objects, const live::Object& before,
 }
 
 /// The gang does not grow by it: the pod may be the first of a larger minimum (cases.md C187).
-std::string late_pod_warning(live::LiveObjects& objects, const live::Object& pod,
+std::string late_pod_warning(live::ObjectStore& objects, const live::Object& pod,
                              const std::string& pod_group) {
   const live::ApiKind* kind = live::find_api_kind("scheduling.run.ai", "PodGroup");
   for (const std::string& key :
@@ -101,7 +101,7 @@ std::string late_pod_warning(live::LiveObjects& objects, const live::Object& pod
   return "";
 }
 
-std::string first_user(live::LiveObjects& objects, const Item& item) {
+std::string first_user(live::ObjectStore& objects, const Item& item) {
   const ingest::KindRole role = item.kind().reader.role;
   const bool is_queue = role == ingest::KindRole::kQueue && item.namespace_name().empty();
   std::set<std::string_view> flavors;
@@ -127,7 +127,7 @@ std::string first_user(live::LiveObjects& objects, const Item& item) {
   return first;
 }
 
-Answer<Json> edits_between(const core::ServedGang& gang, const Json& before, const Json& after) {
+Answer<Json> edits_between(const core::WorkloadState& gang, const Json& before, const Json& after) {
   const core::Workload& workload = *gang.workload;
   const Json earlier = json_of(gang.edits ? gang.edits->text : "{}");
   Json edits = Json::object();

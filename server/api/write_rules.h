@@ -8,7 +8,7 @@
 
 #include "server/api/api_error.h"
 #include "server/api/item.h"
-#include "server/objects/live_objects.h"
+#include "server/objects/object_store.h"
 
 namespace tessera::api {
 
@@ -19,17 +19,17 @@ struct Fixed {
   std::vector<std::string> gangs;  // the admitted ones that would differ
 };
 /// `probe`: of `after`.
-Fixed changes_of_fixed(live::LiveObjects& objects, const live::Object& before,
+Fixed changes_of_fixed(live::ObjectStore& objects, const live::Object& before,
                        const live::Object& after, const live::Probe& probe);
 
 /// A warning if the waiting pod joins a PodGroup that is admitted without it. Else empty.
-std::string late_pod_warning(live::LiveObjects& objects, const live::Object& pod,
+std::string late_pod_warning(live::ObjectStore& objects, const live::Object& pod,
                              const std::string& pod_group);
 
 /// The key of an admitted gang that uses this queue, flavor or topology. Empty: none does.
-std::string first_user(live::LiveObjects& objects, const Item& item);
+std::string first_user(live::ObjectStore& objects, const Item& item);
 
 /// What clients own in a Workload that the server made. 422 if anything else differs.
-Answer<Json> edits_between(const core::ServedGang& gang, const Json& before, const Json& after);
+Answer<Json> edits_between(const core::WorkloadState& gang, const Json& before, const Json& after);
 
 }  // namespace tessera::api

@@ -14,7 +14,7 @@
 
 #include "server/journal/sql.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 constexpr int kFileMode = 0640;
@@ -100,4 +100,4 @@ void DataFolder::set_watermark(const Link& link) {
   [[maybe_unused]] const ssize_t written = pwrite(watermark_, text.data(), text.size(), 0);
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// DataFolder: the two small files beside the journal: `lock` and `watermark`. For Store alone.
+// DataFolder: the two small files beside the journal: `lock` and `watermark`. For Journal alone.
 //
 // It holds the lock as long as it lives. Failures are thrown as StoreFault.
 #pragma once
@@ -9,7 +9,7 @@
 
 #include "server/journal/row.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 /// A place in a chain of CRCs.
 struct Link {
@@ -38,4 +38,4 @@ class DataFolder {
   int lock_ = -1, watermark_ = -1;
 };
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <charconv>
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 bool skip(std::string_view& line, std::string_view words) {
@@ -62,4 +62,4 @@ Result<Rows> rows_of_lines(std::string_view text) {
   return rows;
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

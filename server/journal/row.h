@@ -10,7 +10,7 @@
 
 #include "topology/text/result.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 /// Of the file and of the bodies of its rows.
 inline constexpr int kStoreFormat = 1;
@@ -36,4 +36,4 @@ void append_line(const Row& row, std::string& text);
 Result<Row> row_of_line(std::string_view line);
 Result<Rows> rows_of_lines(std::string_view text);
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -3,7 +3,7 @@
 
 #include <sqlite3.h>
 
-namespace tessera::actors {
+namespace tessera::server {
 
 Sql::Sql(const std::string& file, bool writes) {
   const int flags = writes ? SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE : SQLITE_OPEN_READONLY;
@@ -92,4 +92,4 @@ std::string_view Sql::Statement::text(int column) const {
   return {bytes, static_cast<std::size_t>(sqlite3_column_bytes(statement_, column))};
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

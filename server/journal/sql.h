@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sql: one connection to SQLite, and its statements. For Store alone.
+// Sql: one connection to SQLite, and its statements. For Journal alone.
 //
-// Every failure is thrown as a StoreFault, which Store turns into an Error. Not thread-safe.
+// Every failure is thrown as a StoreFault, which Journal turns into an Error. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 struct sqlite3;
 struct sqlite3_stmt;
 
-namespace tessera::actors {
+namespace tessera::server {
 
 struct StoreFault {
   std::string message;
@@ -70,4 +70,4 @@ class Sql {
   mutable int logged_pages_ = 0;
 };
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

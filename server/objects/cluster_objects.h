@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // ClusterObjects: the records of nodes and definitions, and what the engine was last told of them.
 //
-// One owner: LiveObjects. A change replaces one record. derive() settles the definitions as the
+// One owner: ObjectStore. A change replaces one record. derive() settles the definitions as the
 // loader does, and only if something that they depend on has changed. A node whose record stays
 // the same (a heartbeat) gives no input.
 #pragma once

@@ -4,7 +4,7 @@
 // An object offers names (its own) and wants names (its owners', its group's). Two objects are tied
 // if one offers what the other offers or wants. A family is all that is tied together; linking a
 // family alone gives what linking everything gives. A family may be too large, never too small.
-// One owner: LiveObjects.
+// One owner: ObjectStore.
 #pragma once
 
 #include <array>

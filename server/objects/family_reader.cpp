@@ -28,7 +28,7 @@ void take_findings(ingest::ReadContext& context, Probe& out) {
   }
 }
 
-std::pair<ingest::ObjectHeader, core::Workload> as_object(const core::ServedGang& gang) {
+std::pair<ingest::ObjectHeader, core::Workload> as_object(const core::WorkloadState& gang) {
   core::Workload workload = *gang.workload;
   workload.templates.clear();
   workload.status.quota_reserved = true;
@@ -165,11 +165,12 @@ Linked FamilyReader::finish() {
 }
 
 Linked FamilyReader::link(const std::vector<const Object*>& objects,
-                          const std::vector<const core::ServedGang*>& held) {
+                          const std::vector<const core::WorkloadState*>& held) {
   if (objects.empty()) return {};
   begin(objects[0]->namespace_name);
   for (const Object* object : objects) read_object(context_, *object);
-  for (const core::ServedGang* gang : held) context_.workload_objects.push_back(as_object(*gang));
+  for (const core::WorkloadState* gang : held)
+    context_.workload_objects.push_back(as_object(*gang));
   return finish();
 }
 

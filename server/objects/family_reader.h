@@ -14,7 +14,7 @@
 
 #include "config/settings.h"
 #include "ingest/link/batch.h"
-#include "model/served_gang.h"
+#include "model/workload_state.h"
 #include "server/objects/families.h"
 #include "server/objects/object.h"
 
@@ -32,7 +32,7 @@ struct Linked {
   struct Gang {
     core::Workload workload;
     std::string source;  // key of its object; empty: one of the held gangs that were handed in
-    bool stored = false, runs = false;  // as of core::ServedGang
+    bool stored = false, runs = false;  // as of core::WorkloadState
   };
   std::vector<Gang> gangs;
   std::vector<core::PodRecord> pods;  // bound
@@ -74,7 +74,7 @@ class FamilyReader {
   Probe probe(const Object& object, bool check);
   /// `objects` have one namespace. `held` take part as Workload objects, as they would in a dump.
   Linked link(const std::vector<const Object*>& objects,
-              const std::vector<const core::ServedGang*>& held = {});
+              const std::vector<const core::WorkloadState*>& held = {});
 
  private:
   void begin(const std::string& namespace_name);

@@ -8,7 +8,7 @@
 #include "actors/capacity/state_hash.h"
 #include "ingest/workloads/workload_status.h"
 #include "model/codec/record_text.h"
-#include "server/objects/gang_book.h"
+#include "server/objects/workload_store.h"
 
 namespace tessera::live {
 namespace {
@@ -31,7 +31,7 @@ void apply_edits(const core::GangEdits& edits, core::Workload& workload) {
 }
 
 /// True if the admission of the fact is another than last time.
-bool take_given(core::ServedGang& gang, const core::WorkloadStatus& status, std::int64_t now) {
+bool take_given(core::WorkloadState& gang, const core::WorkloadStatus& status, std::int64_t now) {
   const std::uint64_t given =
       status.admission ? core::text_hash(core::text_of_value(*status.admission)) : 0;
   if (std::exchange(gang.given, given) == given || (given == 0 && !gang.theirs)) return false;
@@ -47,7 +47,8 @@ bool take_given(core::ServedGang& gang, const core::WorkloadStatus& status, std:
 }
 
 /// An admitted gang keeps its request, and its priority unless its own object names another.
-core::Workload as_admitted(const core::ServedGang& gang, const core::Workload& read, Cause cause) {
+core::Workload as_admitted(const core::WorkloadState& gang, const core::Workload& read,
+                           Cause cause) {
   core::Workload kept = *gang.workload;
   kept.active = read.active;
   kept.status = read.status;
@@ -63,7 +64,7 @@ core::Workload as_admitted(const core::ServedGang& gang, const core::Workload& r
 
 }  // namespace
 
-bool update_gang(core::ServedGang& gang, Linked::Gang read, Cause cause, std::int64_t now) {
+bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std::int64_t now) {
   core::Workload& workload = read.workload;
   if (gang.edits) apply_edits(*gang.edits, workload);
   const bool given = cause.fact && take_given(gang, workload.status, now);
@@ -109,7 +110,7 @@ std::shared_ptr<const core::GangEdits> edits_of(const Object& object, const core
   return edits;
 }
 
-core::Workload engine_workload(const core::ServedGang& gang) {
+core::Workload engine_workload(const core::WorkloadState& gang) {
   core::Workload out = *gang.workload;
   core::WorkloadStatus& status = out.status;
   out.active = out.active && !gang.deactivated;
@@ -136,7 +137,7 @@ core::Workload engine_workload(const core::ServedGang& gang) {
   return out;
 }
 
-std::shared_ptr<const core::Workload> engine_form(const core::ServedGang& gang) {
+std::shared_ptr<const core::Workload> engine_form(const core::WorkloadState& gang) {
   if (!gang.admission && gang.admissions == 0) return gang.workload;
   return std::make_shared<core::Workload>(engine_workload(gang));
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a new reading of its objects does to one gang: the table "What a change does" of
-// docs/journal.md. Pure; called by LiveObjects.
+// docs/journal.md. Pure; called by ObjectStore.
 #pragma once
 
 #include <cstdint>
@@ -18,14 +18,14 @@ struct Cause {
 
 /// `read` has the name and the uid of the gang. `gang.workload` is null for a new gang. False:
 /// nothing changed.
-bool update_gang(core::ServedGang& gang, Linked::Gang read, Cause cause, std::int64_t now);
+bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std::int64_t now);
 
 /// `object`: a Workload that holds nothing but what clients changed.
 std::shared_ptr<const core::GangEdits> edits_of(const Object& object, const core::Workload& of);
 
 /// The gang as an engine takes it: with its admission, its back-off and its place in the queue.
-core::Workload engine_workload(const core::ServedGang& gang);
+core::Workload engine_workload(const core::WorkloadState& gang);
 /// The same, without a copy where nothing differs.
-std::shared_ptr<const core::Workload> engine_form(const core::ServedGang& gang);
+std::shared_ptr<const core::Workload> engine_form(const core::WorkloadState& gang);
 
 }  // namespace tessera::live

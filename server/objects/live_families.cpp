@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// How LiveObjects reads the families that changed, and brings gangs and pods up to date.
+// How ObjectStore reads the families that changed, and brings gangs and pods up to date.
 #include <algorithm>
 #include <map>
 #include <memory>
 
 #include "ingest/fields/api_names.h"
 #include "model/codec/record_text.h"
-#include "server/objects/live_objects.h"
+#include "server/objects/object_store.h"
 
 namespace tessera::live {
 namespace {
 
-using Entry = LiveObjects::Entry;
+using Entry = ObjectStore::Entry;
 
 std::vector<const Object*> objects_of(const std::vector<Entry*>& family) {
   std::vector<const Object*> objects;
@@ -29,7 +29,7 @@ bool arrived_before(const Entry* a, const Entry* b) {
 
 }  // namespace
 
-LiveObjects::Family LiveObjects::family_of(Entry& entry, bool pods) {
+ObjectStore::Family ObjectStore::family_of(Entry& entry, bool pods) {
   Family family;
   for (Families::Member* each : families_.family(entry, pods))
     family.push_back(static_cast<Entry*>(each));
@@ -38,7 +38,7 @@ LiveObjects::Family LiveObjects::family_of(Entry& entry, bool pods) {
   return family;
 }
 
-void LiveObjects::read_pending() {
+void ObjectStore::read_pending() {
   Family order;
   for (const auto& [entry, pending] : pending_) order.push_back(entry);
   std::sort(order.begin(), order.end(), arrived_before);
@@ -68,7 +68,7 @@ void LiveObjects::read_pending() {
 
 /// A pod of an admitted gang changes nothing but itself, so the other pods need not be read. False:
 /// these are no such pods.
-bool LiveObjects::read_pods_alone(const Family& pods, const Family& owners) {
+bool ObjectStore::read_pods_alone(const Family& pods, const Family& owners) {
   std::vector<std::string> keys;
   Names names;
   for (const Entry* owner : owners) {
@@ -95,7 +95,7 @@ bool LiveObjects::read_pods_alone(const Family& pods, const Family& owners) {
   return true;
 }
 
-void LiveObjects::read_family(const Family& family) {
+void ObjectStore::read_family(const Family& family) {
   std::optional<Linked> linked;
   if (family.size() == 1) linked = std::move(pending_.at(family[0]).alone);
   if (!linked) linked = cluster_.reader().link(objects_of(family));
@@ -136,7 +136,7 @@ void LiveObjects::read_family(const Family& family) {
 /// Ends the gangs of the family that its objects no longer make, and returns the others. `unread`
 /// gets those that stay though nothing was read for them: their pods run, or their job cannot be
 /// read now.
-LiveObjects::Names LiveObjects::end_gangs(const Family& family, const Linked& linked,
+ObjectStore::Names ObjectStore::end_gangs(const Family& family, const Linked& linked,
                                           std::vector<std::string>& unread) {
   Names names;
   for (const Linked::Gang& read : linked.gangs) names[identity_of(read.workload, read.stored)];
@@ -162,12 +162,12 @@ LiveObjects::Names LiveObjects::end_gangs(const Family& family, const Linked& li
 }
 
 /// `key`: of the gang so far; empty: it is new. Returns its key.
-std::string LiveObjects::take_gang(Linked::Gang read, const std::string& key) {
+std::string ObjectStore::take_gang(Linked::Gang read, const std::string& key) {
   core::Workload& workload = read.workload;
   Entry& source = *entries_.at(read.source);
   const auto pending = pending_.find(&source);
   const Cause cause = pending == pending_.end() ? Cause() : pending->second.cause;
-  core::ServedGang gang;
+  core::WorkloadState gang;
   if (const GangPtr old = gangs_.find(key); old && old->stored == read.stored) {
     gang = *old;
     workload.name = old->workload->name;
@@ -196,10 +196,10 @@ std::string LiveObjects::take_gang(Linked::Gang read, const std::string& key) {
 }
 
 /// The bound pods, linked as a dump with the admitted ones of these gangs would link them.
-LiveObjects::BoundPods LiveObjects::pods_of(const Family& family,
+ObjectStore::BoundPods ObjectStore::pods_of(const Family& family,
                                             const std::vector<std::string>& keys,
                                             const Names& names) {
-  std::vector<const core::ServedGang*> held;
+  std::vector<const core::WorkloadState*> held;
   for (const std::string& key : keys) {
     const GangPtr gang = gangs_.find(key);
     if (gang && gang->admission && !gang->stored) held.push_back(gang.get());
@@ -220,7 +220,7 @@ LiveObjects::BoundPods LiveObjects::pods_of(const Family& family,
 }
 
 /// `pods`: by name.
-void LiveObjects::take_pods(const Family& family, const std::vector<core::PodRecord>& pods) {
+void ObjectStore::take_pods(const Family& family, const std::vector<core::PodRecord>& pods) {
   for (Entry* entry : family) {
     if (!entry->is_pod) continue;
     const std::string_view name = entry->object ? std::string_view(entry->object->name) : "";
@@ -242,7 +242,7 @@ void LiveObjects::take_pods(const Family& family, const std::vector<core::PodRec
   }
 }
 
-void LiveObjects::done(Entry& entry) {
+void ObjectStore::done(Entry& entry) {
   const auto pending = pending_.extract(&entry);
   if (pending && pending.mapped().ties)
     families_.set_ties(entry, *std::move(pending.mapped().ties));

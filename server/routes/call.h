@@ -24,7 +24,7 @@ struct Call {
   http::Request request;
   const http::Respond& respond;
   Caller caller;
-  actors::Service& service;
+  Service& service;
   const config::ServerSettings& settings;
 
   void answer(http::Response response) const;

@@ -13,7 +13,7 @@
 namespace tessera::server {
 namespace {
 
-using actors::Catalogue;
+using WatchCache;
 
 constexpr std::size_t kPieceBytes = 64 * std::size_t{1024}, kEventsAtOnce = 64;
 
@@ -36,7 +36,7 @@ std::string row_of(const View& view, const api::Item& item, std::uint64_t versio
 
 class ListStream : public http::Stream {
  public:
-  ListStream(View view, Catalogue::Page page, std::uint64_t limit)
+  ListStream(View view, WatchCache::Page page, std::uint64_t limit)
       : view_(std::move(view)), page_(std::move(page)), limit_(limit == 0 ? UINT64_MAX : limit) {}
 
   State next(std::string& out) override {
@@ -63,14 +63,14 @@ class ListStream : public http::Stream {
 
  private:
   const View view_;
-  const Catalogue::Page page_;
+  const WatchCache::Page page_;
   const std::uint64_t limit_;
   std::size_t next_ = 0, shown_ = 0;
 };
 
 class WatchStream : public http::Stream {
  public:
-  WatchStream(View view, const Catalogue& catalogue, WatchOptions options)
+  WatchStream(View view, const WatchCache& catalogue, WatchOptions options)
       : view_(std::move(view)),
         catalogue_(catalogue),
         options_(std::move(options)),
@@ -117,7 +117,7 @@ class WatchStream : public http::Stream {
     for (std::size_t bytes = 0; bytes <= options_.buffer_bytes;) {
       const auto more = catalogue_.events(*view_.kind, version, kEventsAtOnce);
       if (!more || more->empty()) return !more;
-      for (const Catalogue::Event& each : *more)
+      for (const WatchCache::Event& each : *more)
         bytes += (each.after ? each.after : each.before).size();
     }
     return true;
@@ -136,7 +136,7 @@ class WatchStream : public http::Stream {
   }
 
   /// An item that begins or ceases to match comes or goes.
-  void write(const Catalogue::Event& event, std::string& out) const {
+  void write(const WatchCache::Event& event, std::string& out) const {
     const bool was = event.before && view_.selector.matches(event.before);
     const bool is = event.after && view_.selector.matches(event.after);
     if (was || is)
@@ -147,10 +147,10 @@ class WatchStream : public http::Stream {
   }
 
   const View view_;
-  const Catalogue& catalogue_;
+  const WatchCache& catalogue_;
   WatchOptions options_;
   std::atomic<std::uint64_t> version_;  // of the last event that was taken
-  std::deque<Catalogue::Event> events_;
+  std::deque<WatchCache::Event> events_;
 };
 
 }  // namespace
@@ -161,20 +161,20 @@ std::string View::text(const api::Item& item, std::uint64_t version) const {
          list_end(std::max(version, item.version()));
 }
 
-std::shared_ptr<http::Stream> list_stream(View view, Catalogue::Page page, std::uint64_t limit) {
+std::shared_ptr<http::Stream> list_stream(View view, WatchCache::Page page, std::uint64_t limit) {
   return std::make_shared<ListStream>(std::move(view), std::move(page), limit);
 }
 
-bool read_continue_token(const std::string& token, Catalogue::Range& range) {
+bool read_continue_token(const std::string& token, WatchCache::Range& range) {
   const std::size_t first = token.find('_'), second = token.find('_', first + 1);
   range.version = number_of(token.substr(0, first)).value_or(0);
   if (range.version == 0 || second == std::string::npos) return false;
   range.after =
-      Catalogue::position(token.substr(first + 1, second - first - 1), token.substr(second + 1));
+      WatchCache::position(token.substr(first + 1, second - first - 1), token.substr(second + 1));
   return true;
 }
 
-std::shared_ptr<http::Stream> watch_stream(View view, const Catalogue& catalogue,
+std::shared_ptr<http::Stream> watch_stream(View view, const WatchCache& catalogue,
                                            WatchOptions options) {
   return std::make_shared<WatchStream>(std::move(view), catalogue, std::move(options));
 }

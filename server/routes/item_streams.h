@@ -21,21 +21,20 @@ struct View {
   std::string api_version;
   api::Selector selector = {};
   bool table = false;
-  bool whole_rows = false;                // the rows of a table hold whole objects
-  actors::NeverFits::Reasons never = {};  // for a table of Workloads
+  bool whole_rows = false;        // the rows of a table hold whole objects
+  NeverFits::Reasons never = {};  // for a table of Workloads
 
   /// One item alone. `version`: in place of its own; 0: none.
   std::string text(const api::Item& item, std::uint64_t version = 0) const;
 };
 
 /// At most `limit` of the items that match; 0: all. If more may follow, it ends with a token.
-std::shared_ptr<http::Stream> list_stream(View view, actors::Catalogue::Page page,
-                                          std::uint64_t limit);
+std::shared_ptr<http::Stream> list_stream(View view, WatchCache::Page page, std::uint64_t limit);
 /// Reads a token into `after` and `version`. False: it is none.
-bool read_continue_token(const std::string& token, actors::Catalogue::Range& range);
+bool read_continue_token(const std::string& token, WatchCache::Range& range);
 
 struct WatchOptions {
-  actors::Catalogue::Page start;      // its items come first, as ADDED
+  WatchCache::Page start;             // its items come first, as ADDED
   bool marks_start = false;           // a bookmark follows them (sendInitialEvents)
   bool bookmarks = false;             // one comes before the end
   std::int64_t until = INT64_MAX;     // of the steady clock
@@ -43,7 +42,7 @@ struct WatchOptions {
   std::shared_ptr<void> ticket = {};  // kept while the watch is open
 };
 /// `catalogue` outlives the stream.
-std::shared_ptr<http::Stream> watch_stream(View view, const actors::Catalogue& catalogue,
+std::shared_ptr<http::Stream> watch_stream(View view, const WatchCache& catalogue,
                                            WatchOptions options);
 
 /// 410

@@ -43,17 +43,16 @@ void show(const Call& call, View view, const std::vector<api::Item>& items,
     if (view.table && each.gang && each.gang->waits()) waiting.push_back(each.gang);
   }
   if (waiting.empty()) return call.answer(render(std::move(view)));
-  call.service.judge(
-      std::move(waiting),
-      [respond = call.respond, view = std::move(view),
-       render = std::move(render)](api::Answer<actors::NeverFits::Reasons> never) mutable {
-        if (!never) return respond([error = never.error()] { return error_response(error); });
-        view.never = *std::move(never);
-        respond([view = std::move(view), render = std::move(render)] { return render(view); });
-      });
+  call.service.judge(std::move(waiting), [respond = call.respond, view = std::move(view),
+                                          render = std::move(render)](
+                                             api::Answer<NeverFits::Reasons> never) mutable {
+    if (!never) return respond([error = never.error()] { return error_response(error); });
+    view.never = *std::move(never);
+    respond([view = std::move(view), render = std::move(render)] { return render(view); });
+  });
 }
 
-Routed list(const Call& call, View view, const ListQuery& query, actors::Catalogue::Range range) {
+Routed list(const Call& call, View view, const ListQuery& query, WatchCache::Range range) {
   if (call.request.parameter("resourceVersionMatch") == "Exact") range.version = query.version;
   const std::string token = call.request.parameter("continue");
   if (!token.empty() && !read_continue_token(token, range))
@@ -62,14 +61,14 @@ Routed list(const Call& call, View view, const ListQuery& query, actors::Catalog
   auto page = call.service.catalogue().list(*view.kind, range);
   if (!page) return expired(range.version);
   if (page->version < query.version) return expired(query.version);  // of another journal
-  const auto kept = std::make_shared<actors::Catalogue::Page>(*std::move(page));
+  const auto kept = std::make_shared<WatchCache::Page>(*std::move(page));
   show(call, std::move(view), kept->items, [kept, limit = query.limit](View shown) {
     return http::Response{.stream = list_stream(std::move(shown), std::move(*kept), limit)};
   });
   return {};
 }
 
-Routed watch(const Call& call, View view, const ListQuery& query, actors::Catalogue::Range range,
+Routed watch(const Call& call, View view, const ListQuery& query, WatchCache::Range range,
              const std::shared_ptr<void>& watches) {
   constexpr std::uint64_t kLongest = 1'000'000'000;  // seconds
   WatchOptions options{{}, query.initial_events, query.bookmarks && !view.table};
@@ -80,7 +79,7 @@ Routed watch(const Call& call, View view, const ListQuery& query, actors::Catalo
     range.version = query.version;
     range.most = 0;
   }
-  const actors::Catalogue& catalogue = call.service.catalogue();
+  const WatchCache& catalogue = call.service.catalogue();
   auto start = catalogue.list(*view.kind, range);
   if (!start) return expired(query.version);
   options.start = *std::move(start);

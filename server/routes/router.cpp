@@ -102,7 +102,7 @@ void Router::configure(config::ServerSettings settings, Tokens tokens) {
   paid_until_.clear();
 }
 
-void Router::serve(actors::Service* service) {
+void Router::serve(Service* service) {
   const std::unique_lock lock(service_mutex_);
   service_ = service;
 }
@@ -117,7 +117,7 @@ std::size_t Router::most_body_bytes() {
 }
 
 http::Response Router::refusal(int code, const std::string& message) {
-  if (code == 500) actors::write_log(actors::LogLevel::kError, "a request failed: " + message);
+  if (code == 500) write_log(LogLevel::kError, "a request failed: " + message);
   return error_response({code, message});
 }
 
@@ -160,8 +160,7 @@ void Router::handle(http::Request request, const http::Respond& respond) {
   const std::shared_ptr<const Rules> now = rules();
   const std::string asked = request.method + " " + request.path;
   const Routed routed = caller_of(request).and_then([&](Caller caller) {
-    actors::write_log(actors::LogLevel::kDebug,
-                      asked + (caller.name.empty() ? "" : " by " + caller.name));
+    write_log(LogLevel::kDebug, asked + (caller.name.empty() ? "" : " by " + caller.name));
     Call call{std::move(request), respond, std::move(caller), *service_, now->settings};
     return route(call);
   });

@@ -27,7 +27,7 @@ class Router : public http::Handler {
 
   void configure(config::ServerSettings settings, Tokens tokens);
   /// Null: none. Returns when no route uses the earlier one any more.
-  void serve(actors::Service* service);
+  void serve(Service* service);
 
   std::optional<http::Response> screen(const http::Request& head) override;
   void handle(http::Request request, const http::Respond& respond) override;
@@ -50,7 +50,7 @@ class Router : public http::Handler {
   const std::shared_ptr<void> watches_ = std::make_shared<char>();
 
   std::shared_mutex service_mutex_;
-  actors::Service* service_ = nullptr;
+  Service* service_ = nullptr;
 
   std::mutex mutex_;
   std::shared_ptr<const Rules> rules_ = std::make_shared<Rules>();

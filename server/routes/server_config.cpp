@@ -43,7 +43,7 @@ class ConfigCheck {
     for (const config::Profile& each : all.profiles) known.push_back(each.name);
     if (all.find_profile(name) == nullptr)
       report("", "there is no profile \"" + name + "\"" + did_you_mean(name, known));
-    out_.setup = actors::Setup::of(all, name);
+    out_.setup = Setup::of(all, name);
   }
 
   void read_secrets() {

@@ -21,7 +21,7 @@ struct ServeFlags {
 
 struct ServerConfig {
   config::ServerSettings settings;
-  actors::Setup setup;
+  Setup setup;
   Tokens tokens;
   http::Tls tls;
   std::optional<http::Address> address, metrics_address, socket;

@@ -35,16 +35,16 @@ http::Response lines_response(std::function<void(std::string&)> piece) {
 
 /// `render` gets the rows on the listener's thread.
 void ask_for_rows(const Call& call, std::uint64_t from, std::size_t most,
-                  std::function<http::Response(const actors::Rows&)> render) {
-  call.service.rows(
-      from, most, [respond = call.respond, render = std::move(render)](Result<actors::Rows> rows) {
-        respond([render, rows = std::move(rows)] {
-          return rows ? render(*rows) : error_response({503, rows.error().message});
-        });
-      });
+                  std::function<http::Response(const Rows&)> render) {
+  call.service.rows(from, most,
+                    [respond = call.respond, render = std::move(render)](Result<Rows> rows) {
+                      respond([render, rows = std::move(rows)] {
+                        return rows ? render(*rows) : error_response({503, rows.error().message});
+                      });
+                    });
 }
 
-std::string usage_text(const std::string& name, const actors::QueueUsage& usage) {
+std::string usage_text(const std::string& name, const QueueUsage& usage) {
   using live::json_string;
   std::vector<std::string> pending, quotas;
   for (const auto& [reason, count] : usage.pending)
@@ -66,10 +66,10 @@ std::string usage_text(const std::string& name, const actors::QueueUsage& usage)
 
 Routed read_statez(Call& call) {
   const bool settled = call.service.settled();  // first: then the mark is at least as new
-  const actors::Catalogue::Mark mark = call.service.catalogue().mark();
+  const WatchCache::Mark mark = call.service.catalogue().mark();
   call.answer({200, R"({"seq":)" + std::to_string(mark.seq) + R"(,"settled":)" +
-                        (settled ? "true" : "false") + R"(,"hash":")" +
-                        actors::hash_text(mark.hash) + "\"}\n"});
+                        (settled ? "true" : "false") + R"(,"hash":")" + hash_text(mark.hash) +
+                        "\"}\n"});
   return {};
 }
 
@@ -110,21 +110,21 @@ Routed read_journal(Call& call) {
   const auto from = call.number("from"), limit = call.number("limit");
   if (!from || !limit) return tl::unexpected(from ? limit.error() : from.error());
   ask_for_rows(call, *from, *limit == 0 ? kMostRows : std::min(*limit, kMostRows),
-               [](const actors::Rows& rows) {
+               [](const Rows& rows) {
                  http::Response out{200, "", kJsonLines};
-                 for (const actors::Row& row : rows) append_line(row, out.body);
+                 for (const Row& row : rows) append_line(row, out.body);
                  return out;
                });
   return {};
 }
 
 Routed read_snapshot(Call& call) {
-  call.service.snapshot([respond = call.respond](std::shared_ptr<actors::Snapshot> snapshot) {
+  call.service.snapshot([respond = call.respond](std::shared_ptr<Snapshot> snapshot) {
     respond([snapshot = std::move(snapshot)] {
       if (!snapshot)
         return error_response({503, "the journal cannot be written, so the state is not durable"});
       return lines_response([snapshot](std::string& out) {
-        for (const actors::Row& row : snapshot->next(kLinesAtOnce)) append_line(row, out);
+        for (const Row& row : snapshot->next(kLinesAtOnce)) append_line(row, out);
       });
     });
   });
@@ -135,7 +135,7 @@ Routed read_decision(Call& call, std::string_view seq) {
   const std::uint64_t number = number_of(seq).value_or(0);
   if (number == 0)
     return api::refuse(400, "a decision has a number, from 1: the resourceVersion of its Workload");
-  ask_for_rows(call, number, 1, [number](const actors::Rows& rows) {
+  ask_for_rows(call, number, 1, [number](const Rows& rows) {
     const std::string named = "row " + std::to_string(number);
     if (rows.empty()) return error_response({404, "there is no " + named + " yet"});
     if (rows[0].seq != number)
@@ -143,7 +143,7 @@ Routed read_decision(Call& call, std::string_view seq) {
     if (!holds_gang(rows[0]))
       return error_response({404, named + " is no decision, but " + rows[0].kind});
     const api::Item item{
-        nullptr, std::make_shared<core::ServedGang>(actors::read_gang_row(rows[0].body).value())};
+        nullptr, std::make_shared<core::WorkloadState>(read_gang_row(rows[0].body).value())};
     return http::Response{
         200, R"({"apiVersion":"tessera.dev/v1alpha1","kind":"Decision","seq":)" +
                  std::to_string(number) + R"(,"cycle":)" + std::to_string(rows[0].cycle) +

@@ -123,7 +123,7 @@ std::string warning_header(std::string text) {
   return "299 - " + json_string(text);
 }
 
-http::Response written_response(const actors::Results& results, const std::string& api_version,
+http::Response written_response(const Results& results, const std::string& api_version,
                                 bool warns) {
   if (!results) return error_response(results.error());
   const Answer<api::Written>& written = results->front();
@@ -136,8 +136,7 @@ http::Response written_response(const actors::Results& results, const std::strin
 }
 
 /// `names`: for each item, its keys before the result.
-http::Response batch_response(const actors::Results& results,
-                              const std::vector<std::string>& names) {
+http::Response batch_response(const Results& results, const std::vector<std::string>& names) {
   constexpr std::array kResults = {"created", "changed", "unchanged", "deleted"};
   if (!results) return error_response(results.error());
   http::Response out{200, R"({"apiVersion":"tessera.dev/v1alpha1","kind":"BatchResult","items":[)"};
@@ -164,12 +163,12 @@ http::Response batch_response(const actors::Results& results,
 
 template <class Render>
 void submit(Call& call, std::vector<Write>&& writes, Render render) {
-  call.service.write(
-      std::move(writes), call.request.body.size(),
-      [respond = call.respond, render = std::move(render)](actors::Results results) mutable {
-        respond(
-            [render = std::move(render), results = std::move(results)] { return render(results); });
-      });
+  call.service.write(std::move(writes), call.request.body.size(),
+                     [respond = call.respond, render = std::move(render)](Results results) mutable {
+                       respond([render = std::move(render), results = std::move(results)] {
+                         return render(results);
+                       });
+                     });
 }
 
 }  // namespace
@@ -205,8 +204,8 @@ Routed write_object(Call& call, const Resource& resource) {
   std::vector<Write> writes;
   writes.push_back(*std::move(write));
   submit(call, std::move(writes),
-         [version = resource.api_version, warns = call.request.parameter("fieldValidation") !=
-                                                  "Ignore"](const actors::Results& results) {
+         [version = resource.api_version,
+          warns = call.request.parameter("fieldValidation") != "Ignore"](const Results& results) {
            return written_response(results, version, warns);
          });
   return {};
@@ -233,7 +232,7 @@ Routed write_batch(Call& call) {
         (sent.namespace_name.empty() ? "" : R"(,"namespace":)" + json_string(sent.namespace_name)));
     if (sent.namespace_name.empty()) sent.namespace_name = request.parameter("defaultNamespace");
   }
-  submit(call, *std::move(writes), [names = std::move(names)](const actors::Results& results) {
+  submit(call, *std::move(writes), [names = std::move(names)](const Results& results) {
     return batch_response(results, names);
   });
   return {};

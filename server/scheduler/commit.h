@@ -17,7 +17,7 @@
 #include "server/scheduler/life_event.h"
 #include "server/scheduler/setup.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 struct ItemChange {
   api::Item item;
@@ -55,4 +55,4 @@ inline std::uint64_t state_hash(const Commit& everything) {
   return sum;
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -13,14 +13,14 @@
 #include "model/grown.h"
 #include "model/held_at_start.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 bool in_engine(const live::GangPtr& gang) { return gang && (gang->admission || gang->waits()); }
 
 /// True if the engine must book what `after` holds anew.
-bool holds_otherwise(const core::ServedGang& before, const core::ServedGang& after) {
-  const auto booked = [](const core::ServedGang& gang) {
+bool holds_otherwise(const core::WorkloadState& before, const core::WorkloadState& after) {
+  const auto booked = [](const core::WorkloadState& gang) {
     return core::text_of_value(*live::engine_form(gang)->status.admission);
   };
   return after.admission && (after.admission != before.admission ||
@@ -41,7 +41,7 @@ std::shared_ptr<core::Inventory> EngineFeed::definitions() {
   return out;
 }
 
-EngineFeed::EngineFeed(live::LiveObjects& objects, const MakeEngine& make, const EngineSetup& setup,
+EngineFeed::EngineFeed(live::ObjectStore& objects, const MakeEngine& make, const EngineSetup& setup,
                        std::int64_t now, bool changed)
     : objects_(objects),
       gangs_(objects.gangs()),
@@ -71,7 +71,7 @@ EngineFeed::EngineFeed(live::LiveObjects& objects, const MakeEngine& make, const
 std::vector<core::Input> EngineFeed::add_gangs(core::Inventory& state) const {
   std::vector<core::Input> submits;
   state.workloads.reserve(state.workloads.size() + gangs_.all().size());
-  std::vector<std::pair<std::string, const core::ServedGang*>> by_key;
+  std::vector<std::pair<std::string, const core::WorkloadState*>> by_key;
   by_key.reserve(gangs_.all().size());
   for (const auto& [key, gang] : gangs_.all()) by_key.emplace_back(key, gang.get());
   std::sort(by_key.begin(), by_key.end());
@@ -177,7 +177,7 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
   for (const core::Submitted& each : record.submitted()) learn(each.gang, *each.workload);
   for (const core::RefusedWorkload& refused : record.refused) take(refused);
   for (const core::Admitted& admitted : record.admitted) {
-    core::ServedGang& gang = gangs_.edit(keys_.at(admitted.gang));
+    core::WorkloadState& gang = gangs_.edit(keys_.at(admitted.gang));
     ++gang.admissions;
     gang.theirs = false;
     gang.admission = admitted.grows ? std::make_shared<const core::Admission>(
@@ -193,7 +193,7 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
     gang.eviction.reset();
   }
   for (const core::LifeChange& change : record.changes) {
-    core::ServedGang& gang = gangs_.edit(keys_.at(change.gang));
+    core::WorkloadState& gang = gangs_.edit(keys_.at(change.gang));
     if (change.kind == core::LifeChange::Kind::kSuspended) gang.deactivated = true;
     if (change.kind != core::LifeChange::Kind::kEvicting || gang.evicting) continue;
     gang.evicting = true;
@@ -222,10 +222,10 @@ void EngineFeed::set_reason(const std::string& key, core::Reason reason, const s
                             const std::string& queue) {
   const live::GangPtr old = gangs_.find(key);
   if (old->reason == reason && old->message == message && old->cluster_queue == queue) return;
-  core::ServedGang& gang = gangs_.edit(key);
+  core::WorkloadState& gang = gangs_.edit(key);
   gang.reason = reason;
   gang.message = message;
   gang.cluster_queue = queue;
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

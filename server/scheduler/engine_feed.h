@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// EngineFeed: tells an engine what changed in LiveObjects, and writes its decisions into the gangs.
+// EngineFeed: tells an engine what changed in ObjectStore, and writes its decisions into the gangs.
 //
 // One owner: Scheduler. The engine has settled before and after each call. It is the only place
 // that knows the engine's ids, so a new engine can start from the gangs at any time.
@@ -13,16 +13,16 @@
 #include <vector>
 
 #include "actors/queues/definitions.h"
-#include "server/objects/live_objects.h"
+#include "server/objects/object_store.h"
 #include "server/scheduler/setup.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 class EngineFeed {
  public:
   /// Starts an engine from `objects`, which are derived and outlive the feed, and lets it decide.
   /// `changed`: definitions or gangs have changed since the gangs got their reasons.
-  EngineFeed(live::LiveObjects& objects, const MakeEngine& make, const EngineSetup& setup,
+  EngineFeed(live::ObjectStore& objects, const MakeEngine& make, const EngineSetup& setup,
              std::int64_t now, bool changed);
   /// Hands over `inputs` and the touched gangs, and lets the engine decide.
   void follow(std::vector<core::Input> inputs, std::int64_t now);
@@ -42,10 +42,10 @@ class EngineFeed {
                   const std::string& queue);
   void learn(core::GangId id, const core::Workload& workload);
 
-  live::LiveObjects& objects_;
-  live::GangBook& gangs_;
+  live::ObjectStore& objects_;
+  live::WorkloadStore& gangs_;
   const bool orders_by_eviction_;
-  std::unique_ptr<core::Driver> engine_;
+  std::unique_ptr<core::Engine> engine_;
   std::shared_ptr<const core::Definitions> known_, told_;  // the second: as of the last decision
   live::HashMap<std::string, core::GangId> ids_;
   std::unordered_map<core::GangId, std::string> keys_;
@@ -53,4 +53,4 @@ class EngineFeed {
   std::unordered_map<std::uint64_t, core::Reason> shapes_;  // their last refusals, by hash
 };
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -5,13 +5,14 @@
 #include <unordered_set>
 
 #include "model/inventory.h"
-#include "server/objects/gang_book.h"
+#include "server/objects/workload_store.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 /// By the names in the admissions: an engine knows only the nodes of its flavors.
-void evict_from_hosts(const std::unordered_set<topology::Symbol>& hosts, live::GangBook& gangs);
+void evict_from_hosts(const std::unordered_set<topology::Symbol>& hosts,
+                      live::WorkloadStore& gangs);
 /// stopPolicy HoldAndDrain, of a ClusterQueue or a LocalQueue.
-void evict_from_drained_queues(const core::Inventory& definitions, live::GangBook& gangs);
+void evict_from_drained_queues(const core::Inventory& definitions, live::WorkloadStore& gangs);
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <memory>
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 bool may_run(const live::GangPtr& gang) { return gang && gang->may_start() && !gang->evicting; }
@@ -28,7 +28,7 @@ std::vector<LifeEvent> life_events(const live::GangPtr& before, const live::Gang
   const bool keeps = may_run(before) && may_run(after) &&
                      (!admitted || (after->since == before->since && !after->theirs));
   if (may_run(before) && !keeps) {
-    auto evicted = std::make_shared<core::ServedGang>(*before);
+    auto evicted = std::make_shared<core::WorkloadState>(*before);
     evicted->evicting = true;
     evicted->eviction = after->eviction.value_or(core::EvictionReason::kRequested);
     evicted->version = seq;
@@ -41,4 +41,4 @@ std::vector<LifeEvent> life_events(const live::GangPtr& before, const live::Gang
   return events;
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

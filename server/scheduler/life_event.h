@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
-#include "server/objects/gang_book.h"
+#include "server/objects/workload_store.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 struct LifeEvent {
   enum class What : std::uint8_t { kAdmit, kEvict, kEnd };
@@ -28,4 +28,4 @@ struct LifeEvent {
 std::vector<LifeEvent> life_events(const live::GangPtr& before, const live::GangPtr& after,
                                    std::uint64_t seq);
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

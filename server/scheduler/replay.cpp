@@ -7,7 +7,7 @@
 #include "model/codec/record_text.h"
 #include "server/scheduler/row_bodies.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 std::string holding_text(const live::GangPtr& gang) {
@@ -27,10 +27,10 @@ Result<void> Replay::Side::take(const Row& row) {
   if (row.kind == "end") {
     key = only_value(row);
   } else if (holds_gang(row)) {
-    Result<core::ServedGang> read = read_gang_row(row.body);
+    Result<core::WorkloadState> read = read_gang_row(row.body);
     if (!read) return fail(read.error());
     key = read->workload->key();
-    if (read->admission) gang = std::make_shared<core::ServedGang>(*std::move(read));
+    if (read->admission) gang = std::make_shared<core::WorkloadState>(*std::move(read));
   } else {
     return {};
   }
@@ -89,4 +89,4 @@ Result<void> Replay::take(const Rows& rows, bool of_snapshot) {
   return repeat(scheduler_.snapshot().head);
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

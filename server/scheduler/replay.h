@@ -13,7 +13,7 @@
 
 #include "server/scheduler/scheduler.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 class Replay {
  public:
@@ -58,4 +58,4 @@ class Replay {
   Counts counts_;
 };
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

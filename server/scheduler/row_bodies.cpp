@@ -6,14 +6,14 @@
 #include "model/codec/record_text.h"
 #include "model/stored_object.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 constexpr std::string_view kHeadKey = R"({"head":)", kObjectKey = R"(,"object":)";
 
 }  // namespace
 
-std::string object_row_text(const live::Change& change, const live::LiveObjects::Saved* entry) {
+std::string object_row_text(const live::Change& change, const live::ObjectStore::Saved* entry) {
   const live::Object& object = *change.object;
   core::StoredObject head{
       object.api_version, object.kind->kind, object.namespace_name,
@@ -71,8 +71,8 @@ bool holds_object(const Row& row) {
 
 bool holds_gang(const Row& row) { return row.kind == "decision" || row.kind == "eviction"; }
 
-Result<core::ServedGang> read_gang_row(std::string_view body) {
-  Result<core::ServedGang> gang;
+Result<core::WorkloadState> read_gang_row(std::string_view body) {
+  Result<core::WorkloadState> gang;
   if (!core::read_value(body, *gang) || !body.empty() || !gang->workload)
     return fail(ErrorCode::kInternal, "it holds no gang");
   return gang;
@@ -85,4 +85,4 @@ std::string only_value(const Row& row) {
   return text;
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

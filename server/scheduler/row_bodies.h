@@ -9,24 +9,24 @@
 #include <string_view>
 
 #include "server/journal/row.h"
-#include "server/objects/live_objects.h"
+#include "server/objects/object_store.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 struct ObjectRow {
   live::Change change;
-  live::LiveObjects::Saved entry = {};  // in a snapshot: what the object was read as
+  live::ObjectStore::Saved entry = {};  // in a snapshot: what the object was read as
 };
 
 /// `entry`: for a snapshot.
 std::string object_row_text(const live::Change& change,
-                            const live::LiveObjects::Saved* entry = nullptr);
+                            const live::ObjectStore::Saved* entry = nullptr);
 Result<ObjectRow> read_object_row(std::string_view text);
 
 bool holds_object(const Row& row);
 bool holds_gang(const Row& row);
-Result<core::ServedGang> read_gang_row(std::string_view body);
+Result<core::WorkloadState> read_gang_row(std::string_view body);
 /// Of a body with one key.
 std::string only_value(const Row& row);
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

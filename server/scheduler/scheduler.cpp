@@ -11,7 +11,7 @@
 #include "server/scheduler/evictions.h"
 #include "server/scheduler/row_bodies.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 /// From so many nodes on, new ones wait after a rebuild. For each node that there is, they wait
@@ -25,7 +25,7 @@ bool is_shown_finished(const live::GangPtr& gang) {
 }
 
 /// Without its Workload, a job would be queued again.
-bool has_job(const live::LiveObjects& objects, const core::Workload& workload) {
+bool has_job(const live::ObjectStore& objects, const core::Workload& workload) {
   const core::Origin& origin = workload.origin;
   const live::ApiKind* kind =
       live::find_api_kind(ingest::split_api_version(origin.api_version).group, origin.kind);
@@ -186,7 +186,7 @@ void Scheduler::turn() {
 }
 
 void Scheduler::write_gangs() {
-  live::GangBook& gangs = objects_.gangs();
+  live::WorkloadStore& gangs = objects_.gangs();
   for (const auto& [key, was] : gangs.touched()) {
     live::GangPtr before = was;
     const live::GangPtr after = gangs.find(key);
@@ -236,10 +236,10 @@ Snapshot Scheduler::snapshot() {
   Snapshot out{{seq_, turns_, now_, "settings", setup_.row_body(*settings_)}};
   out.entries.reserve(objects_.entries().size());
   for (const auto& [key, entry] : objects_.entries())
-    out.entries.push_back({static_cast<const live::LiveObjects::Kept&>(*entry), entry->ties()});
+    out.entries.push_back({static_cast<const live::ObjectStore::Kept&>(*entry), entry->ties()});
   for (const auto& [key, gang] : objects_.gangs().all()) out.gangs.push_back(gang);
   for (const auto& [id, effect] : effects_) out.effects.push_back(effect);
   return out;
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

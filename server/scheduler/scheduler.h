@@ -4,7 +4,7 @@
 //
 // It works in turns: writes are taken, the engine decides until it has settled, and the turn ends
 // with a boundary row. So a write is judged by the admissions as they are. The owner appends the
-// rows to a Store, and answers no client before that. No clock; one owner. Times are nanoseconds
+// rows to a Journal, and answers no client before that. No clock; one owner. Times are nanoseconds
 // since the epoch, and a time that goes back counts as the last one.
 #pragma once
 
@@ -20,7 +20,7 @@
 #include "server/scheduler/engine_feed.h"
 #include "server/scheduler/snapshot.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 class Scheduler {
  public:
@@ -58,7 +58,7 @@ class Scheduler {
   std::int64_t now() const { return now_; }
   const Setup& setup() const { return setup_; }
   /// To look at.
-  live::LiveObjects& objects() { return objects_; }
+  live::ObjectStore& objects() { return objects_; }
 
  private:
   struct ReadRow;
@@ -79,7 +79,7 @@ class Scheduler {
   std::string version_;
   Setup setup_;
   std::shared_ptr<const config::Settings> settings_;
-  live::LiveObjects objects_;
+  live::ObjectStore objects_;
   std::unique_ptr<EngineFeed> feed_;
   std::uint64_t seq_ = 0, turns_ = 0, snapshot_hash_ = 0;
   std::int64_t now_ = 0;
@@ -94,4 +94,4 @@ class Scheduler {
   std::int64_t nodes_due_ = 0;
 };
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

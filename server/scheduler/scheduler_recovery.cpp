@@ -9,7 +9,7 @@
 #include "server/scheduler/row_bodies.h"
 #include "server/scheduler/scheduler.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 tl::unexpected<Error> fault_in(const Row& row, const Error& error) {
@@ -29,7 +29,7 @@ live::Probe probe_of(const live::Change& change, live::FamilyReader& reader) {
 /// The part of a row's work that needs no other row.
 struct Scheduler::ReadRow {
   Result<ObjectRow> object;
-  Result<core::ServedGang> gang;
+  Result<core::WorkloadState> gang;
   std::optional<live::Probe> probe;
   std::uint64_t hash = 0;
 };
@@ -62,7 +62,7 @@ Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
   seq_ = row.seq;
   turns_ = row.cycle;
   now_ = row.time;
-  live::GangBook& gangs = objects_.gangs();
+  live::WorkloadStore& gangs = objects_.gangs();
   if (row.kind == kBoundary) return apply_boundary(row, of_snapshot);
   snapshot_hash_ += read.hash;
   if (row.kind == "settings") return configure(Setup::of_row(row.body));
@@ -190,4 +190,4 @@ Commit Scheduler::everything() {
   return out;
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -5,7 +5,7 @@
 #include "config/view.h"
 #include "server/objects/object.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 Setup Setup::of(config::Settings settings, std::string profile) {
   const bool effects = !settings.server.effects_url.empty();
@@ -43,10 +43,10 @@ EngineSetup::EngineSetup(const config::Settings& settings, const config::Profile
   limits.pods_ready = settings.pods_ready;
 }
 
-std::unique_ptr<core::Driver> local_engine(std::shared_ptr<const core::Inventory> state,
+std::unique_ptr<core::Engine> local_engine(std::shared_ptr<const core::Inventory> state,
                                            const EngineSetup& setup) {
   return std::make_unique<core::LocalEngine>(std::make_shared<core::Definitions>(std::move(state)),
                                              setup.options, setup.limits);
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

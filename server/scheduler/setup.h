@@ -10,11 +10,11 @@
 #include <string_view>
 
 #include "actors/cycle/cycle.h"
-#include "actors/engine/driver.h"
+#include "actors/engine/engine.h"
 #include "actors/planner/engine_options.h"
 #include "config/settings.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 struct Setup {
   std::string configuration;  // the text of a file, without the server's parts
@@ -40,11 +40,11 @@ struct EngineSetup {
   int actor_threads = 0;
 };
 
-using MakeEngine = std::function<std::unique_ptr<core::Driver>(
+using MakeEngine = std::function<std::unique_ptr<core::Engine>(
     std::shared_ptr<const core::Inventory>, const EngineSetup&)>;
 
 /// A MakeEngine whose engine runs in the calling thread.
-std::unique_ptr<core::Driver> local_engine(std::shared_ptr<const core::Inventory> state,
+std::unique_ptr<core::Engine> local_engine(std::shared_ptr<const core::Inventory> state,
                                            const EngineSetup& setup);
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

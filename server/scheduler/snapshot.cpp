@@ -10,7 +10,7 @@
 #include "model/codec/record_text.h"
 #include "server/scheduler/row_bodies.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 constexpr std::string_view kIdKey = R"({"id":)", kGangKey = R"(","workload":)";
@@ -84,10 +84,10 @@ Result<LifeEvent> read_effect_row(std::string_view body) {
     if (body.substr(0, at).ends_with(LifeEvent{0, what}.name())) out.what = what;
   }
   body.remove_prefix(at + kGangKey.size());
-  Result<core::ServedGang> gang = read_gang_row(body.substr(0, body.size() - 1));
+  Result<core::WorkloadState> gang = read_gang_row(body.substr(0, body.size() - 1));
   if (!gang) return fail(gang.error());
-  out.gang = std::make_shared<core::ServedGang>(*std::move(gang));
+  out.gang = std::make_shared<core::WorkloadState>(*std::move(gang));
   return out;
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -10,14 +10,14 @@
 #include <vector>
 
 #include "server/journal/row.h"
-#include "server/objects/live_objects.h"
+#include "server/objects/object_store.h"
 #include "server/scheduler/life_event.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 struct Snapshot {
   Row head;  // the row `settings`; all rows get its number, turn and time
-  std::vector<live::LiveObjects::Saved> entries = {};
+  std::vector<live::ObjectStore::Saved> entries = {};
   std::vector<live::GangPtr> gangs = {};
   std::vector<LifeEvent> effects = {};  // not acknowledged
   std::size_t given = 0;                // rows so far
@@ -33,4 +33,4 @@ std::string snapshot_end(std::uint64_t hash);
 /// Of a row `effect`.
 Result<LifeEvent> read_effect_row(std::string_view body);
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -7,7 +7,7 @@
 #include <thread>
 #include <utility>
 
-namespace tessera::actors {
+namespace tessera::server {
 
 void Arrivals::follow(std::uint64_t seq, std::int64_t now) {
   const std::lock_guard lock(mutex_);
@@ -31,7 +31,7 @@ void Arrivals::stamp(std::vector<api::Write>& writes, std::int64_t now) {
 }
 
 void Arrivals::read(std::vector<api::Write>& writes, const api::WriteBounds& bounds,
-                    const Catalogue& stored, bool alone) {
+                    const WatchCache& stored, bool alone) {
   constexpr std::size_t kMostThreads = 4;
   static const std::size_t kCores = std::max(1U, std::thread::hardware_concurrency());
   if (const std::lock_guard lock(mutex_); newest_ && (readers_.empty() || readers_[0] != newest_))
@@ -54,4 +54,4 @@ void Arrivals::read(std::vector<api::Write>& writes, const api::WriteBounds& bou
   for (std::future<void>& each : others) each.get();
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

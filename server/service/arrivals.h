@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "server/api/write.h"
-#include "server/service/catalogue.h"
+#include "server/service/watch_cache.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 class Arrivals {
  public:
@@ -30,7 +30,7 @@ class Arrivals {
   /// One thread at a time. Passes over what `stored` has. `alone`: the intake has nothing to do, so
   /// more threads may help.
   void read(std::vector<api::Write>& writes, const api::WriteBounds& bounds,
-            const Catalogue& stored, bool alone);
+            const WatchCache& stored, bool alone);
 
  private:
   using Reader = std::shared_ptr<live::FamilyReader>;
@@ -43,4 +43,4 @@ class Arrivals {
   std::vector<Reader> readers_;  // of read(): one for each thread
 };
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

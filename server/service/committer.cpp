@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-namespace tessera::actors {
+namespace tessera::server {
 
 void Committer::add(Parcel parcel) {
   Rows rows = std::exchange(parcel.commit.rows, {});
@@ -50,4 +50,4 @@ bool Committer::compact(std::int64_t now, std::int64_t retain) {
   return true;
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

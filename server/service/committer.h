@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Committer: owns the Store of a server. It makes parcels durable, several in one transaction, and
-// only then lets clients see them.
+// Committer: owns the Journal of a server. It makes parcels durable, several in one transaction,
+// and only then lets clients see them.
 //
 // One owner: the actor `journal`. If the journal cannot be written, the parcels stay and are the
 // first that is written later; their clients hear that the outcome is unknown.
@@ -11,10 +11,10 @@
 #include <string>
 #include <vector>
 
-#include "server/journal/store.h"
+#include "server/journal/journal.h"
 #include "server/service/intake.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 class Committer {
  public:
@@ -34,7 +34,7 @@ class Committer {
   };
 
   /// `store` has been read.
-  Committer(std::unique_ptr<Store> store, Listener& listener)
+  Committer(std::unique_ptr<Journal> store, Listener& listener)
       : store_(std::move(store)), listener_(listener) {}
 
   void add(Parcel parcel);
@@ -44,12 +44,12 @@ class Committer {
   /// Everything that was added is durable.
   bool is_durable() const { return rows_.empty(); }
   Result<void> save(const SnapshotPart& part);
-  /// As Store::compact(). It takes a few milliseconds.
+  /// As Journal::compact(). It takes a few milliseconds.
   bool compact(std::int64_t now, std::int64_t retain);
-  Store& store() { return *store_; }
+  Journal& store() { return *store_; }
 
  private:
-  std::unique_ptr<Store> store_;
+  std::unique_ptr<Journal> store_;
   Listener& listener_;
   Rows rows_;
   std::vector<Commit> commits_;  // without their rows
@@ -57,4 +57,4 @@ class Committer {
   std::shared_ptr<Snapshot> snapshot_;
 };
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -5,11 +5,11 @@
 #include <functional>
 #include <string>
 
-namespace tessera::actors {
+namespace tessera::server {
 
 /// Returns at once. Later, on any thread, it makes the body, sends it, and calls `done` with what
 /// went wrong; empty: the receiver has it.
 using Courier = std::function<void(std::function<std::string()> body,
                                    std::function<void(std::string fault)> done)>;
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -13,7 +13,7 @@
 
 #include "server/api/item.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 // To the parent.
 struct EffectsDue {
@@ -31,15 +31,15 @@ struct EffectTried {
 };
 struct TryAgain {};
 
-}  // namespace tessera::actors
+}  // namespace tessera::server
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::EffectsDue)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::EffectDone)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::EffectDue)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::EffectTried)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::TryAgain)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::server::EffectsDue)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::server::EffectDone)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::server::EffectDue)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::server::EffectTried)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::server::TryAgain)
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 constexpr std::chrono::seconds kFirstPause{1}, kLongestPause{300};
@@ -145,4 +145,4 @@ void Effects::forget() { caf::anon_send(parent_, EffectsDue{}); }
 
 void Effects::end() { caf::anon_send_exit(parent_, caf::exit_reason::user_shutdown); }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

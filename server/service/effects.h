@@ -16,7 +16,7 @@
 #include "server/scheduler/life_event.h"
 #include "server/service/courier.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 class Effects {
  public:
@@ -39,4 +39,4 @@ class Effects {
   caf::actor parent_;
 };
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -4,15 +4,15 @@
 #include <chrono>
 #include <utility>
 
-#include "actors/runtime/system.h"
+#include "actors/runtime/actor_engine.h"
 #include "server/service/metrics.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
-class MeasuredEngine : public core::Driver {
+class MeasuredEngine : public core::Engine {
  public:
-  MeasuredEngine(std::unique_ptr<core::Driver> engine, Metrics& metrics)
+  MeasuredEngine(std::unique_ptr<core::Engine> engine, Metrics& metrics)
       : engine_(std::move(engine)), metrics_(metrics) {}
 
   void submit(std::vector<core::Input> inputs) override {
@@ -30,16 +30,18 @@ class MeasuredEngine : public core::Driver {
   core::EngineCounters counters() const override { return engine_->counters(); }
 
  private:
-  std::unique_ptr<core::Driver> engine_;
+  std::unique_ptr<core::Engine> engine_;
   Metrics& metrics_;
   std::int64_t began_ = 0;
   std::uint64_t avoided_ = 0;
 };
 
 /// The server journals what the engine decided when the turn ends.
-class NoJournal : public Journal {
+class NullSink : public actors::CycleSink {
  public:
-  Result<Hash> append(const std::shared_ptr<const core::CycleRecord>&) override { return {}; }
+  Result<actors::Hash> append(const std::shared_ptr<const core::CycleRecord>&) override {
+    return {};
+  }
 };
 
 template <class Clock>
@@ -49,15 +51,15 @@ std::int64_t nanoseconds_of() {
 
 }  // namespace
 
-std::unique_ptr<core::Driver> engine_behind_actors(std::shared_ptr<const core::Inventory> state,
+std::unique_ptr<core::Engine> engine_behind_actors(std::shared_ptr<const core::Inventory> state,
                                                    const EngineSetup& setup) {
-  SystemOptions options;
+  actors::ActorEngineOptions options;
   options.engine = setup.options;
   options.limits = setup.limits;
   options.actor_threads = setup.actor_threads;
   options.defers = false;
-  options.journal = std::make_unique<NoJournal>();
-  return std::make_unique<System>(std::move(state), std::move(options));
+  options.journal = std::make_unique<NullSink>();
+  return std::make_unique<actors::ActorEngine>(std::move(state), std::move(options));
 }
 
 MakeEngine measured_engines(Metrics& metrics) {
@@ -69,4 +71,4 @@ MakeEngine measured_engines(Metrics& metrics) {
 std::int64_t wall_time() { return nanoseconds_of<std::chrono::system_clock>(); }
 std::int64_t steady_time() { return nanoseconds_of<std::chrono::steady_clock>(); }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -7,12 +7,12 @@
 
 #include "server/scheduler/setup.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 class Metrics;
 
 /// A MakeEngine whose engine runs behind actors.
-std::unique_ptr<core::Driver> engine_behind_actors(std::shared_ptr<const core::Inventory> state,
+std::unique_ptr<core::Engine> engine_behind_actors(std::shared_ptr<const core::Inventory> state,
                                                    const EngineSetup& setup);
 /// The same, and `metrics`, which outlive the engines, hear how long each takes.
 MakeEngine measured_engines(Metrics& metrics);
@@ -22,4 +22,4 @@ std::int64_t wall_time();
 /// Nanoseconds, for lengths of time.
 std::int64_t steady_time();
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

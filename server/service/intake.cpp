@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 /// Recovery reads nothing for such a row.
@@ -52,7 +52,7 @@ bool Intake::is_due(std::int64_t now, Save save) {
   if (save == Save::kNo || unsaved_ == 0) return false;
   if (save == Save::kIfChanged || now - saved_at_ >= settings_.snapshot_interval) return true;
   if (unsaved_ >= kSomeRows && open_.empty() && now - written_at_ >= kQuiet) return true;
-  live::LiveObjects& objects = scheduler_->objects();
+  live::ObjectStore& objects = scheduler_->objects();
   return unsaved_ >= kManyRows &&
          (now - saved_at_ >= kLeastPause ||
           unsaved_ - ends_ >= objects.entries().size() + objects.gangs().all().size());
@@ -94,4 +94,4 @@ Parcel Intake::end_turn(std::int64_t now, Save save) {
   return out;
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

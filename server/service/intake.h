@@ -15,7 +15,7 @@
 #include "server/scheduler/scheduler.h"
 #include "server/service/arrivals.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 /// Is called once, on the journal's thread. False: the journal could not be written.
 using Reply = std::function<void(bool durable)>;
@@ -71,4 +71,4 @@ class Intake {
   std::int64_t written_at_ = 0;  // the last row
 };
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

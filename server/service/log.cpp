@@ -14,7 +14,7 @@
 #include "server/objects/object.h"
 #include "topology/text/printable.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 struct Log {
@@ -63,4 +63,4 @@ void write_log(LogLevel level, const std::string& text) {
   log.logger.log(kLevels[at], spdlog::string_view_t(line));
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

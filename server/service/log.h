@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-namespace tessera::actors {
+namespace tessera::server {
 
 enum class LogLevel : std::uint8_t { kDebug, kInfo, kWarning, kError };
 
@@ -14,4 +14,4 @@ void configure_log(const std::string& level, const std::string& format);
 /// One line: control characters of `text` are escaped.
 void write_log(LogLevel level, const std::string& text);
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -12,7 +12,7 @@
 
 #include "output/text/topology_census.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 using prometheus::Labels;
@@ -75,9 +75,9 @@ void add_room(const Metrics::Gauges& gauges, Registry& registry) {
     slots(labels, sum.slots);
     for (std::size_t i = 0; i < sum.segments.size(); ++i) {
       Labels sized = labels;
-      sized["size"] = std::to_string(encode::kSegments[i]);
+      sized["size"] = std::to_string(output::kSegments[i]);
       startable(sized, sum.segments[i]);
-      const auto left = static_cast<double>(sum.slots - sum.segments[i] * encode::kSegments[i]);
+      const auto left = static_cast<double>(sum.slots - sum.segments[i] * output::kSegments[i]);
       fragmented(sized, sum.slots == 0 ? 0 : left / static_cast<double>(sum.slots));
     }
   }
@@ -174,4 +174,4 @@ std::string Metrics::text(const Gauges& gauges) const {
   return serializer.Serialize(state_->registry.Collect()) + serializer.Serialize(now.Collect());
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

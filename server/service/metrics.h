@@ -15,7 +15,7 @@
 #include "server/scheduler/life_event.h"
 #include "server/service/survey.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 class Metrics {
  public:
@@ -42,4 +42,4 @@ class Metrics {
   std::unique_ptr<State> state_;
 };
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -9,14 +9,14 @@
 #include <utility>
 
 #include "server/service/committer.h"
+#include "server/service/diagnostics.h"
 #include "server/service/effects.h"
 #include "server/service/engines.h"
 #include "server/service/log.h"
 #include "server/service/metrics.h"
-#include "server/service/surveys.h"
 #include "server/service/worker.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 using config::kNanosPerSecond;
@@ -47,12 +47,12 @@ class Service::State : public Committer::Listener {
     system_.await_all_actors_done();
   }
 
-  Result<void> start(std::unique_ptr<Store> store, const Setup& setup,
+  Result<void> start(std::unique_ptr<Journal> store, const Setup& setup,
                      const config::ServerSettings& settings) {
     settings_ = std::make_shared<config::ServerSettings>(settings);
     auto scheduler = std::make_unique<Scheduler>(measured_engines(metrics_), options_.version);
     const Result<Stored> stored = store->read(
-        Store::From::kLastSnapshot,
+        Journal::From::kLastSnapshot,
         [&](const Rows& rows, bool of_snapshot) { return scheduler->recover(rows, of_snapshot); });
     if (!stored) return fail(stored.error());
     tell_recovery(*stored);
@@ -220,7 +220,7 @@ class Service::State : public Committer::Listener {
   // Any thread.
   const ServiceOptions options_;
   Metrics metrics_{options_.version};
-  Catalogue catalogue_;
+  WatchCache catalogue_;
   Arrivals arrivals_;
   std::mutex mutex_;  // of settings_
   std::shared_ptr<const config::ServerSettings> settings_;
@@ -245,7 +245,7 @@ class Service::State : public Committer::Listener {
   caf::actor_system system_{*config_};
   Worker reader_actor_{system_, "reader"}, intake_actor_{system_, "intake"},
       journal_actor_{system_, "journal"}, saver_actor_{system_, "saver"};
-  Surveys surveys_{system_, catalogue_};
+  Diagnostics surveys_{system_, catalogue_};
   Effects effects_{system_,
                    {options_.courier, [this](const LifeEvent& effect, const std::string& fault) {
                       hear_of_effect(effect, fault);
@@ -255,7 +255,7 @@ class Service::State : public Committer::Listener {
 Service::Service(std::unique_ptr<State> state) : state_(std::move(state)) {}
 Service::~Service() = default;
 
-Result<std::unique_ptr<Service>> Service::start(std::unique_ptr<Store> store, const Setup& setup,
+Result<std::unique_ptr<Service>> Service::start(std::unique_ptr<Journal> store, const Setup& setup,
                                                 const config::ServerSettings& settings,
                                                 ServiceOptions options) {
   auto state = std::make_unique<State>(std::move(options));
@@ -336,7 +336,7 @@ void Service::metrics(std::function<void(std::function<std::string()>)> done) {
       [s = state_.get(), done = std::move(done)] { done([s] { return s->metrics_text(); }); });
 }
 
-const Catalogue& Service::catalogue() const { return state_->catalogue_; }
+const WatchCache& Service::catalogue() const { return state_->catalogue_; }
 bool Service::writable() const { return state_->writable_; }
 
 bool Service::settled() const {
@@ -364,4 +364,4 @@ bool Service::stop() {
   return whole;
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

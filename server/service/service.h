@@ -14,13 +14,13 @@
 #include <string>
 #include <vector>
 
-#include "server/journal/store.h"
-#include "server/service/catalogue.h"
+#include "server/journal/journal.h"
 #include "server/service/courier.h"
 #include "server/service/intake.h"
 #include "server/service/survey.h"
+#include "server/service/watch_cache.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 struct ServiceOptions {
   std::string version;
@@ -34,8 +34,9 @@ struct ServiceOptions {
 
 class Service {
  public:
-  /// Recovers from `store`, which has not been read, and starts the engine. Errors: those of Store.
-  static Result<std::unique_ptr<Service>> start(std::unique_ptr<Store> store, const Setup& setup,
+  /// Recovers from `store`, which has not been read, and starts the engine. Errors: those of
+  /// Journal.
+  static Result<std::unique_ptr<Service>> start(std::unique_ptr<Journal> store, const Setup& setup,
                                                 const config::ServerSettings& settings,
                                                 ServiceOptions options);
   /// Without stop(), what is not durable is lost, as in a crash. The courier must hold nothing.
@@ -47,7 +48,7 @@ class Service {
   void reload(const Setup& setup, const config::ServerSettings& settings);
   void note_refused_reload();
   void snapshot(std::function<void(std::shared_ptr<Snapshot>)> done);
-  /// As Store::rows().
+  /// As Journal::rows().
   void rows(std::uint64_t from, std::size_t most, std::function<void(Result<Rows>)> done);
   /// As explain_gang(). 429 if many wait.
   void explain(const std::string& key, bool json,
@@ -58,7 +59,7 @@ class Service {
   /// `done` gets a function that makes the text.
   void metrics(std::function<void(std::function<std::string()>)> done);
 
-  const Catalogue& catalogue() const;
+  const WatchCache& catalogue() const;
   /// Every change that was taken is decided and durable.
   bool settled() const;
   bool writable() const;
@@ -71,4 +72,4 @@ class Service {
   std::unique_ptr<State> state_;
 };
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "actors/capacity/state_hash.h"
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 #include "actors/queues/definitions.h"
 #include "actors/queues/shape.h"
 #include "output/json/explanation_json.h"
@@ -15,11 +15,11 @@
 #include "output/text/topology_census.h"
 #include "server/objects/gang_update.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 /// Its workloads are the gangs of the state, in their order.
-core::Engine engine_of(const ClusterState& state, std::int64_t now) {
+core::OfflineScheduler engine_of(const ClusterState& state, std::int64_t now) {
   core::Inventory inventory = *state.basis->definitions;
   for (const auto& node : state.nodes) inventory.nodes.push_back(*node);
   for (const auto& pod : state.pods) inventory.pods.push_back(*pod);
@@ -35,11 +35,11 @@ core::Engine engine_of(const ClusterState& state, std::int64_t now) {
 }
 
 /// Of a gang that is not planned.
-std::string held_text(const core::Engine& engine, std::size_t position, bool json) {
+std::string held_text(const core::OfflineScheduler& engine, std::size_t position, bool json) {
   const core::Workload& workload = engine.workload(position);
-  const std::string message = encode::state_text(engine.inventory(), position, true);
+  const std::string message = output::state_text(engine.inventory(), position, true);
   if (!json) return workload.origin.display() + " " + message + "\n";
-  return encode::explanation_line(engine, position, message);
+  return output::explanation_line(engine, position, message);
 }
 
 /// Hashes of queue and shape, of the gangs that are evaluated in their queue.
@@ -67,9 +67,9 @@ std::vector<std::pair<std::uint64_t, live::GangPtr>> shapes_of(
 }  // namespace
 
 NeverFits::Reasons NeverFits::among(const std::vector<live::GangPtr>& waiting,
-                                    const Catalogue& catalogue) {
+                                    const WatchCache& catalogue) {
   constexpr std::size_t kMostShapes = 100'000;
-  const Catalogue::Mark mark = catalogue.mark();
+  const WatchCache::Mark mark = catalogue.mark();
   if (std::exchange(cluster_seq_, mark.cluster_seq) != mark.cluster_seq ||
       by_shape_.size() > kMostShapes)
     by_shape_.clear();
@@ -81,7 +81,7 @@ NeverFits::Reasons NeverFits::among(const std::vector<live::GangPtr>& waiting,
   if (!unknown.empty()) {
     ClusterState empty{mark.seq, mark.basis, {}, catalogue.state(true).nodes};
     for (const auto& [shape, gang] : unknown) empty.gangs.push_back(gang);
-    core::Engine engine = engine_of(empty, INT64_MAX);
+    core::OfflineScheduler engine = engine_of(empty, INT64_MAX);
     std::size_t position = 0;
     // One by one: in a strict queue only the head is evaluated.
     for (const auto& [shape, gang] : unknown) {
@@ -107,24 +107,24 @@ api::Answer<std::string> explain_gang(const ClusterState& state, const std::stri
     if (state.gangs[i]->workload->key() == key) asked = i;
   }
   if (asked == SIZE_MAX) return api::refuse(404, "workload " + key + " not found");
-  core::Engine engine = engine_of(state, now);
+  core::OfflineScheduler engine = engine_of(state, now);
   if (!state.gangs[asked]->waits()) return held_text(engine, asked, json);
   for (const core::Decision& decision : engine.run(waiting)) {
     if (decision.workload != asked) continue;
     const core::Evidence evidence = engine.explain(decision, core::Depth::kRemedies);
-    return json ? encode::explanation_line(engine, decision, evidence)
-                : encode::explanation_text(engine, decision, evidence,
+    return json ? output::explanation_line(engine, decision, evidence)
+                : output::explanation_text(engine, decision, evidence,
                                            {.now_seconds = now / config::kNanosPerSecond});
   }
   return api::refuse(404, "workload " + key + " was not evaluated");
 }
 
 std::vector<FreeRoom> free_room(const ClusterState& state) {
-  const core::Engine engine = engine_of(state, 0);
+  const core::OfflineScheduler engine = engine_of(state, 0);
   std::vector<FreeRoom> out;
-  for (const encode::Census& census :
-       encode::take_census(engine, encode::own_shape(engine.nodes()))) {
-    for (const encode::Domain& domain : census.levels.back().domains)
+  for (const output::Census& census :
+       output::take_census(engine, output::own_shape(engine.nodes()))) {
+    for (const output::Domain& domain : census.levels.back().domains)
       out.push_back({census.topology.name, domain.name, domain.whole, domain.starts});
   }
   return out;
@@ -159,4 +159,4 @@ std::map<std::string, QueueUsage> queue_usage(const ClusterState& state) {
   return out;
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -15,9 +15,9 @@
 #include <vector>
 
 #include "server/api/api_error.h"
-#include "server/service/catalogue.h"
+#include "server/service/watch_cache.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 /// `kind: Explanation`, or the lines of `tessera explain`. `now`: nanoseconds since the epoch.
 api::Answer<std::string> explain_gang(const ClusterState& state, const std::string& key, bool json,
@@ -29,7 +29,7 @@ class NeverFits {
  public:
   using Reasons = std::map<std::string, core::Reason>;  // by the key of the gang
   /// Those of `waiting` that can never fit.
-  Reasons among(const std::vector<live::GangPtr>& waiting, const Catalogue& catalogue);
+  Reasons among(const std::vector<live::GangPtr>& waiting, const WatchCache& catalogue);
 
  private:
   std::uint64_t cluster_seq_ = 0;
@@ -40,7 +40,7 @@ class NeverFits {
 struct FreeRoom {
   std::string topology, domain;
   std::int64_t slots = 0;                     // hosts that can take such a pod
-  std::array<std::int64_t, 4> segments = {};  // of encode::kSegments hosts that can start
+  std::array<std::int64_t, 4> segments = {};  // of output::kSegments hosts that can start
 };
 std::vector<FreeRoom> free_room(const ClusterState& state);
 
@@ -57,4 +57,4 @@ struct QueueUsage {
 /// By ClusterQueue. Workloads whose queue is missing stand under "". Needs no nodes and no pods.
 std::map<std::string, QueueUsage> queue_usage(const ClusterState& state);
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -15,28 +15,28 @@
 
 #include "server/service/log.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
-struct Call {
+struct Task {
   std::shared_ptr<std::function<void()>> call;
   std::int64_t delay = 0;  // nanoseconds
   bool counted = true;     // in Worker::depth()
 };
 
-}  // namespace tessera::actors
+}  // namespace tessera::server
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::Call)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::server::Task)
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 caf::behavior worker_shell(caf::event_based_actor* self, const char* name,
                            std::atomic<std::int64_t>* depth) {
-  return {[=](const Call& message) {
+  return {[=](const Task& message) {
     if (message.counted) --*depth;
     if (message.delay > 0)
       return self->delayed_send(self, std::chrono::microseconds(message.delay / 1000),
-                                Call{message.call, 0, false});
+                                Task{message.call, 0, false});
     try {
       (*message.call)();
     } catch (const std::exception& error) {
@@ -56,7 +56,7 @@ void Worker::post(std::function<void()> call) { post_after(0, std::move(call)); 
 void Worker::post_after(std::int64_t nanoseconds, std::function<void()> call) {
   ++depth_;
   caf::anon_send(actor_,
-                 Call{std::make_shared<std::function<void()>>(std::move(call)), nanoseconds});
+                 Task{std::make_shared<std::function<void()>>(std::move(call)), nanoseconds});
 }
 
 void Worker::run(const std::function<void()>& call) {
@@ -76,4 +76,4 @@ void Worker::give_way() {
 
 void Worker::end() { caf::anon_send_exit(actor_, caf::exit_reason::user_shutdown); }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

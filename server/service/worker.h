@@ -11,7 +11,7 @@
 #include <cstdint>
 #include <functional>
 
-namespace tessera::actors {
+namespace tessera::server {
 
 class Worker {
  public:
@@ -34,4 +34,4 @@ class Worker {
   caf::actor actor_;
 };
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

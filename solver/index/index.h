@@ -2,13 +2,13 @@
 // Index: live counts of the requests that come again, so that a decision costs what it touches and
 // not what the cluster holds (docs/index.md).
 //
-// Belongs to the owner of the Capacity (Books in actors/cache) and is copied with it: a copy is a
-// snapshot that shares rows until one side writes. The counts of a request are made in one pass
-// when the request is first asked for. When the request comes again, its counts are brought up to
-// date from the capacity's record of changes; until then they cost nothing. The answers are those
-// of the plain count. The number of keys is bounded: the least recently used key is dropped first,
-// and so is a key that no cycle has used for long; keys of the decision in progress stay. One
-// thread at a time calls it; a cold count may use several threads inside.
+// Belongs to the owner of the Capacity (ClusterUsage in actors/cache) and is copied with it: a copy
+// is a snapshot that shares rows until one side writes. The counts of a request are made in one
+// pass when the request is first asked for. When the request comes again, its counts are brought up
+// to date from the capacity's record of changes; until then they cost nothing. The answers are
+// those of the plain count. The number of keys is bounded: the least recently used key is dropped
+// first, and so is a key that no cycle has used for long; keys of the decision in progress stay.
+// One thread at a time calls it; a cold count may use several threads inside.
 #pragma once
 
 #include <cstdint>

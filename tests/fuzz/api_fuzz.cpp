@@ -18,10 +18,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   (void)api::Selector::parse("", text, "");
   std::string_view row = text;
-  core::ServedGang unused;
+  core::WorkloadState unused;
   core::read_value(row, unused);
 
-  tessera::live::LiveObjects objects;
+  tessera::live::ObjectStore objects;
   std::uint64_t seq = 0;
   for (api::Write& write :
        api::writes_of(text, {.facts = size % 2 == 0}).value_or(std::vector<api::Write>())) {
@@ -39,7 +39,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const auto& [key, gang] : objects.gangs().all()) {
     api::table_row({nullptr, gang}, 0, 0, false);
     const std::string written = core::text_of_value(*gang);
-    core::ServedGang read;
+    core::WorkloadState read;
     if (!core::read_value(row = written, read) || core::text_of_value(read) != written)
       std::abort();
   }

@@ -29,7 +29,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   if (!loaded.grouping) return 0;
   const auto report =
-      encode::group_report(loaded, encode::GroupForm::kTree, std::vector<bool>(keys.size(), true));
-  encode::write_tree_table(report.gangs, true, [](std::string_view) {});
+      output::group_report(loaded, output::GroupForm::kTree, std::vector<bool>(keys.size(), true));
+  output::write_tree_table(report.gangs, true, [](std::string_view) {});
   return 0;
 }

@@ -252,7 +252,8 @@ std::vector<std::size_t> waiting(const core::Inventory& inventory) {
   return waiting;
 }
 
-std::string text(const core::Engine& engine, const std::vector<core::Decision>& decisions) {
+std::string text(const core::OfflineScheduler& engine,
+                 const std::vector<core::Decision>& decisions) {
   std::string text;
   for (const core::Decision& decision : decisions) {
     const core::Workload& workload = engine.inventory().workloads[decision.workload];
@@ -277,7 +278,7 @@ std::string text(const core::Engine& engine, const std::vector<core::Decision>& 
 }
 
 std::string schedule(const core::Inventory& inventory, core::EngineOptions options) {
-  core::Engine engine(inventory, std::move(options));
+  core::OfflineScheduler engine(inventory, std::move(options));
   const std::vector<core::Decision> decisions = engine.run(waiting(inventory));
   return text(engine, decisions);
 }

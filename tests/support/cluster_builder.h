@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 #include "model/inventory.h"
 
 namespace tessera::test {
@@ -81,7 +81,8 @@ std::size_t find(const core::Inventory& inventory, const std::string& name);
 std::vector<std::size_t> waiting(const core::Inventory& inventory);
 
 /// "x Placed main[a:2 b:1]" or "x Waits TopologyFit": a line for each decision, in order.
-std::string text(const core::Engine& engine, const std::vector<core::Decision>& decisions);
+std::string text(const core::OfflineScheduler& engine,
+                 const std::vector<core::Decision>& decisions);
 /// The decisions of a new engine over `inventory` that plans everything that waits.
 std::string schedule(const core::Inventory& inventory, core::EngineOptions options = {});
 

@@ -7,8 +7,8 @@
 #include <stdexcept>
 #include <string_view>
 
+#include "actors/runtime/actor_engine.h"
 #include "actors/runtime/messages.h"
-#include "actors/runtime/system.h"
 #include "tests/support/engine_hashes.h"
 #include "tests/support/random_world.h"
 
@@ -34,7 +34,7 @@ class EngineByHand {
 
  private:
   core::EngineOptions engine_options() const;
-  actors::SystemOptions system_options();
+  actors::ActorEngineOptions system_options();
   actors::Hooks hooks();
   /// Whether a failure happens now: with a chance of `percent`, and at most `most` times. Counts
   /// it.
@@ -60,11 +60,11 @@ class EngineByHand {
   bool append_failed_ = false;  // the last one
   std::optional<std::int64_t> last_shell_failure_;
   bool may_fail_ = true;
-  const actors::MemoryJournal* journal_ = nullptr;
+  const actors::HashingSink* journal_ = nullptr;
   ByHandRun out_;
   std::size_t next_instant_ = 0;
   EngineObjects objects_;
-  actors::System system_;
+  actors::ActorEngine system_;
   caf::scheduler::test_coordinator& scheduler_;
   EngineChecker checker_;
 };
@@ -78,13 +78,13 @@ core::EngineOptions EngineByHand::engine_options() const {
   return options;
 }
 
-actors::SystemOptions EngineByHand::system_options() {
-  actors::SystemOptions options;
+actors::ActorEngineOptions EngineByHand::system_options() {
+  actors::ActorEngineOptions options;
   options.engine = engine_options();
   options.limits = options_.limits;
   options.by_hand = true;
   options.actor_threads = 1;
-  auto journal = std::make_unique<actors::MemoryJournal>(
+  auto journal = std::make_unique<actors::HashingSink>(
       SIZE_MAX, [this](core::CycleNumber) { return append_fails(); });
   journal_ = journal.get();
   options.journal = std::move(journal);

@@ -7,8 +7,8 @@
 #include "model/grown.h"
 
 namespace tessera::test {
-EngineChecker::EngineChecker(const EngineScript& script, const actors::System& system,
-                             const EngineObjects& objects, const actors::MemoryJournal& journal)
+EngineChecker::EngineChecker(const EngineScript& script, const actors::ActorEngine& system,
+                             const EngineObjects& objects, const actors::HashingSink& journal)
     : script_(&script), system_(&system), objects_(&objects), journal_(&journal) {
   for (const auto& [id, workload] : script.gangs) {
     Gang& gang = gangs_[id];
@@ -265,7 +265,7 @@ void EngineChecker::check_gangs(bool calm) {
 
 void EngineChecker::check_copy() {
   const core::PlannerState& planner = objects_->planner();
-  const core::Books& books = planner.worlds().current();
+  const core::ClusterUsage& books = planner.worlds().current();
   for (const topology::CellId cell : cells_.cells()) {
     const std::uint32_t s = shard_of_[topology::index(cell)];
     const core::ShardState& shard = *objects_->shards()[s];

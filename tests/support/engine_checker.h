@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/system.h"
+#include "actors/runtime/actor_engine.h"
 #include "tests/support/cell_truth.h"
 #include "tests/support/engine_objects.h"
 #include "tests/support/engine_script.h"
@@ -24,8 +24,8 @@ class EngineChecker {
  public:
   /// All arguments outlive the checker. `journal`: the journal of the system; it keeps all records.
   /// `objects`: the objects of its actors.
-  EngineChecker(const EngineScript& script, const actors::System& system,
-                const EngineObjects& objects, const actors::MemoryJournal& journal);
+  EngineChecker(const EngineScript& script, const actors::ActorEngine& system,
+                const EngineObjects& objects, const actors::HashingSink& journal);
 
   /// The coordinator is about to take this plan: until the next calm its gangs may be partly
   /// booked.
@@ -107,9 +107,9 @@ class EngineChecker {
   std::string name(core::GangId id) const;
 
   const EngineScript* script_;
-  const actors::System* system_;
+  const actors::ActorEngine* system_;
   const EngineObjects* objects_;
-  const actors::MemoryJournal* journal_;
+  const actors::HashingSink* journal_;
   std::size_t generation_ = 0;  // of the owners that the members below describe
   std::shared_ptr<const core::Definitions> definitions_;
   bool owners_are_new_ = false;  // not checked yet

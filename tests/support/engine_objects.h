@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// EngineObjects: what the actors of one System own, noted as the actors are made.
+// EngineObjects: what the actors of one ActorEngine own, noted as the actors are made.
 //
-// Set as Hooks::observer; outlives the System. Look at the objects between two messages of a System
-// that is run by hand. In a System with threads, look at the planner's object only, and only while
-// the System has settled.
+// Set as Hooks::observer; outlives the ActorEngine. Look at the objects between two messages of a
+// ActorEngine that is run by hand. In a ActorEngine with threads, look at the planner's object
+// only, and only while the ActorEngine has settled.
 #pragma once
 
 #include <map>

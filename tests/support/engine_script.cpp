@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "actors/engine/local_engine.h"
-#include "actors/runtime/journal.h"
+#include "actors/runtime/cycle_sink.h"
 #include "model/codec/record_text.h"
 #include "tests/support/cluster_builder.h"
 
@@ -339,7 +339,7 @@ std::string decision_hash(const std::vector<std::shared_ptr<const core::CycleRec
   return core::hash_text(hash);
 }
 
-std::vector<std::shared_ptr<const core::CycleRecord>> records_of(core::Driver& driver,
+std::vector<std::shared_ptr<const core::CycleRecord>> records_of(core::Engine& driver,
                                                                  const EngineScript& script) {
   std::vector<std::shared_ptr<const core::CycleRecord>> all;
   const auto hand_over = [&](std::vector<core::Input> inputs) {

@@ -33,7 +33,7 @@
 #include <vector>
 
 #include "actors/cycle/cycle.h"
-#include "actors/engine/driver.h"
+#include "actors/engine/engine.h"
 #include "model/input.h"
 
 namespace tessera::test {
@@ -58,7 +58,7 @@ std::string decision_hash(const std::vector<std::shared_ptr<const core::CycleRec
 std::string admissions_text(const std::vector<std::shared_ptr<const core::CycleRecord>>& records);
 
 /// The records that a driver publishes over the script. It settles after each instant and deadline.
-std::vector<std::shared_ptr<const core::CycleRecord>> records_of(core::Driver& driver,
+std::vector<std::shared_ptr<const core::CycleRecord>> records_of(core::Engine& driver,
                                                                  const EngineScript& script);
 
 /// The gangs that are suspended after the records.

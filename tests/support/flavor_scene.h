@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/cache/books.h"
+#include "actors/cache/cluster_usage.h"
 #include "actors/flavors/flavor_problem.h"
 #include "tests/support/cluster_builder.h"
 
@@ -24,7 +24,7 @@ class FlavorScene {
   const core::Workload& workload() const { return *workload_; }
   const core::PlanQueue& queue() const { return directory_.queues().at("q"); }
   const std::vector<core::Flavor>& flavors() const { return flavors_; }
-  core::Books& books() { return books_; }
+  core::ClusterUsage& books() { return books_; }
   /// All pods of the workload in its queue.
   core::FlavorProblem problem(core::QuotaRule rule = core::QuotaRule::kAvailable) const;
   /// "gpu=f1 cpu=f2 | gpu=f2": the flavors of each pod set.
@@ -36,7 +36,7 @@ class FlavorScene {
   core::Ledger ledger_;
   core::Directory directory_;
   core::Cluster cluster_;
-  core::Books books_;
+  core::ClusterUsage books_;
   const core::Workload* workload_;
   std::vector<std::int64_t> counts_;
 };

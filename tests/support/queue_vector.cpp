@@ -5,7 +5,7 @@
 #include <map>
 #include <set>
 
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 #include "ingest/load/load.h"
 #include "ingest/reader/load_settings.h"
 #include "output/json/placed_assignment.h"
@@ -72,17 +72,17 @@ std::set<std::string> expected_admissions(const QueueVector& vector) {
   return texts;
 }
 
-std::string admission_of(const core::Engine& engine, const Decision& decision) {
+std::string admission_of(const core::OfflineScheduler& engine, const Decision& decision) {
   const core::Workload& workload = engine.inventory().workloads[decision.workload];
   std::string text = admission_text(workload.key(), decision.round, decision.cluster_queue);
   for (std::size_t i = 0; i < decision.pod_sets.size(); ++i) {
     const core::PodSetDecision& pod_set = decision.pod_sets[i];
     text += pod_set_text(workload.gang.pod_sets[i].name, pod_set.count,
-                         encode::flavors_json(pod_set.flavors));
+                         output::flavors_json(pod_set.flavors));
     if (pod_set.placement.empty()) continue;
-    const encode::Assignment assignment = encode::assignment_of(engine, pod_set);
+    const output::Assignment assignment = output::assignment_of(engine, pod_set);
     text += " " + joined(json(assignment.levels)) + ":";
-    for (const encode::AssignedDomain& domain : assignment.domains) {
+    for (const output::AssignedDomain& domain : assignment.domains) {
       text += " " + joined(json(domain.values)) + "=" + std::to_string(domain.pods);
     }
   }
@@ -91,7 +91,7 @@ std::string admission_of(const core::Engine& engine, const Decision& decision) {
 
 class Comparison {
  public:
-  Comparison(const QueueVector& vector, const core::Engine& engine)
+  Comparison(const QueueVector& vector, const core::OfflineScheduler& engine)
       : vector_(vector), engine_(engine) {}
 
   QueueAnswer run(const std::vector<Decision>& decisions) {
@@ -143,8 +143,8 @@ class Comparison {
       return;
     }
     const json& want = pending[key];
-    const std::string message = encode::kueue_message(engine_, decision);
-    const std::string reason = encode::kueue_reason(engine_, decision);
+    const std::string message = output::kueue_message(engine_, decision);
+    const std::string reason = output::kueue_reason(engine_, decision);
     if (!want.contains("message")) {
       if (decision.waits_in_rounds && !message.empty()) {
         answer_.differences.push_back(key + ": unevaluated, got " + message);
@@ -165,7 +165,7 @@ class Comparison {
   }
 
   const QueueVector& vector_;
-  const core::Engine& engine_;
+  const core::OfflineScheduler& engine_;
   QueueAnswer answer_;
 };
 
@@ -195,7 +195,7 @@ QueueAnswer answer(const QueueVector& vector) {
   core::EngineOptions options;
   options.profile = *loaded.settings.find_profile("vector");
   options.rounds = vector.one_cycle ? 1 : 0;
-  core::Engine engine(input.inventory, options);
+  core::OfflineScheduler engine(input.inventory, options);
   return Comparison(vector, engine).run(engine.run(input.to_place));
 }
 

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/engine/driver.h"
+#include "actors/engine/engine.h"
 #include "tests/support/cluster_builder.h"
 #include "tests/support/random_world.h"
 

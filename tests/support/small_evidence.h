@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 #include "tests/support/small_oracle.h"
 
 namespace tessera::test {
@@ -17,7 +17,7 @@ namespace tessera::test {
 struct SmallRefusal {
   const SmallCluster* cluster = nullptr;
   const SmallCluster::Work* work = nullptr;
-  const core::Engine* engine = nullptr;
+  const core::OfflineScheduler* engine = nullptr;
   const core::Decision* decision = nullptr;
   const core::Evidence* evidence = nullptr;
   SmallOracle::World now;

@@ -8,7 +8,7 @@
 
 #include "topology/text/wording.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 constexpr std::size_t kMostDigits = 18;  // fits int64
@@ -117,4 +117,4 @@ std::string shown_hosts(std::vector<std::string> names, bool fold, std::size_t m
   return text(fits) + " and " + std::to_string(names.size() - fits) + " more";
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -14,7 +14,7 @@
 
 #include "topology/text/result.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 
 /// Folds names; the result lists them in natural order of (prefix, number), each name once.
 std::string fold_hosts(std::vector<std::string> names);
@@ -30,4 +30,4 @@ std::string shown_hosts(std::vector<std::string> names, bool fold, std::size_t m
 /// (Where::column) when it is malformed, kLimit above `most` names.
 Result<std::vector<std::string>> expand_hosts(std::string_view list, std::size_t most = 1'000'000);
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

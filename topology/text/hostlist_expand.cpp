@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "topology/text/hostlist.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 constexpr std::size_t kLongestNumber = 18;  // fits int64
@@ -133,4 +133,4 @@ Result<std::vector<std::string>> expand_hosts(std::string_view list, std::size_t
   return Expander(list, most).run();
 }
 
-}  // namespace tessera::encode
+}  // namespace tessera::output

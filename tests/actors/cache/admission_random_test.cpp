@@ -132,7 +132,7 @@ TEST(RandomAdmissions, HoldWhatTheyNameAndWherePodsRun) {
     const PlannerState planner(std::make_shared<const Definitions>(
                                    std::make_shared<const Inventory>(std::move(world.inventory))),
                                {});
-    const Books& books = planner.worlds().current();
+    const ClusterUsage& books = planner.worlds().current();
     const topology::CellMap& cells = books.capacity().cells();
     for (std::uint32_t n = 0; n < books.cluster().nodes().size(); ++n) {
       for (const topology::CellId cell : cells.cells_of_node(topology::NodeId{n})) {

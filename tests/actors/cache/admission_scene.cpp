@@ -11,7 +11,7 @@ namespace tessera::test {
 namespace {
 
 using core::Accounting;
-using core::Books;
+using core::ClusterUsage;
 using core::Inventory;
 using core::Mismatch;
 using core::PodSetAssignment;
@@ -115,7 +115,7 @@ Inventory inventory_of(const AdmissionScene& scene) {
   return inventory;
 }
 
-std::string free_text(const Books& books) {
+std::string free_text(const ClusterUsage& books) {
   std::map<std::string, std::int64_t> free;
   const topology::CellMap& cells = books.capacity().cells();
   const auto name = [&](topology::NodeId node) {

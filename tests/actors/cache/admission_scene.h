@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/cache/books.h"
+#include "actors/cache/cluster_usage.h"
 #include "model/inventory.h"
 
 namespace tessera::test {
@@ -33,7 +33,7 @@ core::Inventory inventory_of(const AdmissionScene& scene);
 
 /// "a=4 a+b=12": the free GPUs of each leaf, by the names of its nodes. Of leaves of the same
 /// nodes: the fewest.
-std::string free_text(const core::Books& books);
+std::string free_text(const core::ClusterUsage& books);
 /// "Kind(flavor) places pods", joined by "; ".
 std::string told_text(const core::Accounting& accounting);
 

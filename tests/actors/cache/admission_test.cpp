@@ -298,7 +298,7 @@ TEST(AdmissionsOfALostQueue, HoldTheirNodesAndNoQuota) {
   inventory.workloads.front().status.admission->cluster_queue = "lost";
   const PlannerState planner(
       std::make_shared<const Definitions>(std::make_shared<const Inventory>(inventory)), {});
-  const Books& books = planner.worlds().current();
+  const ClusterUsage& books = planner.worlds().current();
   EXPECT_EQ(free_text(books), "a=0 b=8");
   EXPECT_TRUE(books.held().begin()->second.quota.empty());
 }

@@ -63,7 +63,7 @@ class Life {
   }
   /// GPUs in use for planner, shards, ledger and quota root, which must agree.
   std::int64_t gpus() const {
-    const Books& books = engine_->planner().worlds().current();
+    const ClusterUsage& books = engine_->planner().worlds().current();
     const topology::Capacity& capacity = books.capacity();
     std::int64_t used = 0, of_shards = 0;
     for (std::uint32_t n = 0; n < books.cluster().nodes().size(); ++n) {

@@ -6,7 +6,7 @@
 #include <map>
 #include <random>
 
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 #include "tests/support/cluster_builder.h"
 
 namespace tessera::core {
@@ -104,7 +104,7 @@ TEST_P(Orders, InputOrderNeverChangesADecision) {
 TEST(Determinism, StateBooksTheSameInAnyOrder) {  // cases.md C177
   for (std::uint32_t seed = 0; seed < 50; ++seed) {
     Inventory inventory = random_world(seed).build();
-    Engine engine(inventory, {});
+    OfflineScheduler engine(inventory, {});
     const std::vector<Decision> decisions = engine.run(test::waiting(inventory));
     // Half of what was placed becomes state, as a reader of the output would see it.
     for (std::size_t d = 0; d < decisions.size(); d += 2) {
@@ -139,7 +139,7 @@ TEST_P(Orders, NeverOversubscribeANodeOrPlaceAPart) {
   for (std::uint32_t seed = 0; seed < 300; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     const Inventory inventory = random_world(seed).build();
-    Engine engine(inventory, in_order_of(GetParam()));
+    OfflineScheduler engine(inventory, in_order_of(GetParam()));
     std::map<std::string, std::int64_t> gpus;  // by host
     for (const Decision& decision : engine.run(test::waiting(inventory))) {
       if (decision.outcome != Outcome::kPlaced) continue;

@@ -4,7 +4,7 @@
 
 #include <ostream>
 
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 #include "tests/support/cluster_builder.h"
 
 namespace tessera::core {
@@ -40,7 +40,7 @@ TEST(Flavors, FlavorWhosePlacementFailsIsPassedOver) {  // cases.md C081
   builder.queue("q", {"f1", "f2"}, 100);
   builder.workload("w", {required(pods("main", 6, 1), kRack)});
   const Inventory inventory = builder.build();
-  Engine engine(inventory, {});
+  OfflineScheduler engine(inventory, {});
   const std::vector<Decision> decisions = engine.run(test::waiting(inventory));
   EXPECT_EQ(test::text(engine, decisions), "w Placed main[c:6]");
   EXPECT_EQ(decisions[0].pod_sets[0].topology_flavor, "f2");
@@ -51,7 +51,7 @@ TEST(Flavors, RefusalTellsTheFirstFailingPlacementThenTheOthers) {
   builder.queue("q", {"f1", "f2"}, 100);
   builder.workload("w", {required(pods("main", 9, 1), kRack)});
   const Inventory inventory = builder.build();
-  Engine engine(inventory, {});
+  OfflineScheduler engine(inventory, {});
   const std::vector<Decision> decisions = engine.run(test::waiting(inventory));
   ASSERT_EQ(decisions[0].rejections.size(), 2U);
   EXPECT_EQ(decisions[0].rejections[0].flavor, "f1");
@@ -68,7 +68,7 @@ TEST(Flavors, FailedPlacementTakesNoQuota) {  // cases.md C085
                    {required(pods("main", 5, 1), kRack), required(pods("more", 1, 0), "no/level")});
   builder.workload("small", {pods("main", 5, 1)});
   const Inventory inventory = builder.build();
-  Engine engine(inventory, {});
+  OfflineScheduler engine(inventory, {});
   const std::vector<Decision> decisions = engine.run(test::waiting(inventory));
   EXPECT_EQ(test::text(engine, decisions), "small Placed main[c:5]\nbig Never Flavor");
 }
@@ -325,11 +325,11 @@ TEST(Checks, PlacedWorkloadTellsWhichItWaitsFor) {
   builder.queue("q", {"f2"}, 100).checks = {{"all", {}}, {"of-f1", {"f1"}}, {"of-f2", {"f2"}}};
   builder.workload("w", {pods("main", 1, 1)}).status.checks = {{"all", CheckState::kReady}};
   Inventory inventory = builder.build();
-  Engine trusting(inventory, {});
+  OfflineScheduler trusting(inventory, {});
   EXPECT_TRUE(trusting.run({0})[0].waits_for_checks.empty()) << "no check in the input: all ready";
   EXPECT_EQ(trusting.accounting().queue_warnings.size(), 1U);
   inventory.checks = {{"all", "", true}, {"of-f1", "", true}, {"of-f2", "", true}};
-  Engine engine(inventory, {});
+  OfflineScheduler engine(inventory, {});
   EXPECT_EQ(engine.run({0})[0].waits_for_checks, std::vector<std::string>{"of-f2"});
 }
 
@@ -339,7 +339,7 @@ TEST(Warnings, OneAQueueThatAsksForWhatIsNotEvaluated) {
   queue.preempts = true;
   builder.queue("other", {"f2"}, 1);
   const Inventory inventory = builder.build();
-  const Engine engine(inventory, {});
+  const OfflineScheduler engine(inventory, {});
   EXPECT_EQ(
       engine.accounting().queue_warnings,
       std::vector<std::string>{"ClusterQueue train: preemption is not evaluated by this version"});
@@ -355,7 +355,7 @@ TEST(Clock, MeasuresEachDecisionAndDecidesNothing) {
     static std::int64_t now = 0;
     return now += 7;
   };
-  Engine engine(inventory, options);
+  OfflineScheduler engine(inventory, options);
   EXPECT_EQ(engine.run({0})[0].solver_nanoseconds, 7);
 }
 

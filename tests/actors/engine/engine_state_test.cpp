@@ -4,7 +4,7 @@
 
 #include <ostream>
 
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 #include "tests/support/cluster_builder.h"
 
 namespace tessera::core {
@@ -25,7 +25,7 @@ EngineOptions with(const config::Profile& profile) {
   return options;
 }
 
-std::int64_t free_gpus(const Engine& engine, const std::string& host) {
+std::int64_t free_gpus(const OfflineScheduler& engine, const std::string& host) {
   const solver::FlavorView* view = engine.view(engine.topology_flavors().front());
   const Symbol value(host);
   const auto leaf = view->tree().find_leaf({&value, 1});
@@ -40,7 +40,7 @@ TEST(NoQueues, OneFlavorDefaultTakesEveryNode) {
   builder.hosts("b/r1/a:4 b/r1/b:4");
   builder.workload("w", {required(pods("main", 6, 1), kRack)}, "anything");
   const Inventory inventory = builder.build();
-  Engine engine(inventory, {});
+  OfflineScheduler engine(inventory, {});
   const std::vector<Decision> decisions = engine.run(test::waiting(inventory));
   EXPECT_EQ(test::text(engine, decisions), "w Placed main[a:4 b:2]");
   EXPECT_EQ(decisions[0].cluster_queue, "anything");
@@ -80,7 +80,7 @@ TEST(State, AdmittedUseIsCountedOnceForEachResource) {  // cases.md C003
   builder.admitted("holder", shape, "a:4");
   builder.workload("w", {required(shape, kHost)});
   const Inventory inventory = builder.build();
-  Engine engine(inventory, {});
+  OfflineScheduler engine(inventory, {});
   EXPECT_EQ(test::text(engine, engine.run(test::waiting(inventory))), "w Placed main[a:4]");
   EXPECT_EQ(free_gpus(engine, "a"), 0);
   EXPECT_EQ(engine.holdings().size(), 2U);
@@ -122,7 +122,7 @@ TEST(State, DomainThatNoNodeMakesUpIsTold) {
   builder.hosts("b/r1/a:4");
   builder.admitted("j", pods("main", 1, 1), "a:1 gone:2");
   const Inventory inventory = builder.build();
-  const Engine engine(inventory, {});
+  const OfflineScheduler engine(inventory, {});
   ASSERT_EQ(engine.accounting().mismatches.size(), 1U);
   const Mismatch& told = engine.accounting().mismatches[0];
   EXPECT_EQ(told.kind, Mismatch::Kind::kNoNode);
@@ -159,7 +159,7 @@ TEST_P(BoundPods, AreUseByTheRuleOfTheProfile) {
   config::Profile profile;
   profile.pod_usage = GetParam().rule;
   const Inventory inventory = builder.build();
-  const Engine engine(inventory, with(profile));
+  const OfflineScheduler engine(inventory, with(profile));
   EXPECT_EQ(free_gpus(engine, "a"), GetParam().free);
   const Accounting& accounting = engine.accounting();
   EXPECT_EQ(accounting.bound_pods + accounting.pods_of_known + accounting.not_counted, 1);
@@ -173,7 +173,7 @@ TEST(State, OwnersThatAreNotInTheInputAreNamedOnce) {
   builder.bound_pod("p1", "a", 1).owner = "job/x";
   builder.bound_pod("p2", "a", 1).owner = "job/x";
   const Inventory inventory = builder.build();
-  const Engine engine(inventory, {});
+  const OfflineScheduler engine(inventory, {});
   EXPECT_EQ(engine.accounting().unknown_owners, std::vector<std::string>{"ns job/x"});
   EXPECT_EQ(engine.accounting().bound_pods, 2);
 }

@@ -22,7 +22,7 @@ std::string words(const std::vector<std::string>& all) {
 
 /// Plans the gangs of a line and checks: placed exactly if a placement exists, by the rules.
 void check_line(const TreeVector& vector) {
-  core::Engine engine(inventory_of(vector), {});
+  core::OfflineScheduler engine(inventory_of(vector), {});
   std::vector<std::size_t> all(engine.inventory().workloads.size());
   for (std::size_t i = 0; i < all.size(); ++i) all[i] = i;
   const std::map<std::string, TreePlaces> placed = places_of(engine, engine.run(all));
@@ -70,7 +70,7 @@ TEST(EngineTreeWorlds, PlacedExactlyIfSomeWayExistsWithAndWithoutTheIndex) {
     core::EngineOptions options;
     options.profile.tree_domains = vector.choice;
     if (seed % 4 == 0) options.profile.rounds = config::Rounds::kKueue;
-    core::Engine engine(inventory_of(vector), options);
+    core::OfflineScheduler engine(inventory_of(vector), options);
     if (engine.inventory().workloads[0].gang.pod_sets.empty()) continue;
     const std::vector<core::Decision> decisions = engine.run({0});
     ASSERT_EQ(decisions.at(0).outcome == core::Outcome::kPlaced,
@@ -87,7 +87,7 @@ TEST(EngineTreeWorlds, PlacedExactlyIfSomeWayExistsWithAndWithoutTheIndex) {
     for (const core::TreeEvidence& each : evidence.groups_left_out)
       ASSERT_NE(each.cause, solver::TreeCause::kUnknown) << each.left_out;
     options.profile.index_max_keys = 0;
-    core::Engine plain(inventory_of(vector), options);
+    core::OfflineScheduler plain(inventory_of(vector), options);
     ASSERT_EQ(places_of(plain, plain.run({0})), placed);
   }
 }

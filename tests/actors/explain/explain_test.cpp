@@ -4,7 +4,7 @@
 
 #include <ostream>
 
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 #include "tests/support/cluster_builder.h"
 
 namespace tessera::core {
@@ -77,7 +77,7 @@ struct Explained {
   }
 
   Inventory inventory;
-  Engine engine;
+  OfflineScheduler engine;
   Decision decision;
   Evidence evidence;
 };

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 #include "tests/support/cluster_builder.h"
 
 namespace tessera::core {
@@ -17,7 +17,7 @@ using test::required;
 
 Decision decided(const ClusterBuilder& builder) {
   const Inventory inventory = builder.build();
-  Engine engine(inventory, {});
+  OfflineScheduler engine(inventory, {});
   return engine.run({test::find(inventory, "w")}).front();
 }
 

@@ -38,7 +38,7 @@ ClusterBuilder racks_and_hosts(const char* hosts) {
 }
 
 Evidence evidence_of(const ClusterBuilder& builder) {
-  Engine engine(builder.build(), {});
+  OfflineScheduler engine(builder.build(), {});
   const auto decisions = engine.run({test::find(engine.inventory(), "w")});
   return engine.explain(decisions.front(), Depth::kRemedies);
 }
@@ -129,7 +129,7 @@ TEST(SharedRoom, ThatOverlapsInTooManyWaysIsNamedInAWarning) {
     builder.topology(name, {label.c_str()}).flavor(name, name).queue(name, {name}, 1000);
   }
   builder.workload("w", {test::pods("main", 1, 1)}, "f0");
-  const Engine engine(builder.build(), {});
+  const OfflineScheduler engine(builder.build(), {});
   const auto& warnings = engine.accounting().queue_warnings;
   ASSERT_EQ(warnings.size(), 1U);
   EXPECT_NE(warnings[0].find("overlap in more than 256 ways"), std::string::npos) << warnings[0];

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 #include "tests/support/cluster_builder.h"
 #include "tests/support/small_changes.h"
 #include "tests/support/small_evidence.h"
@@ -35,7 +35,7 @@ int clusters_of_part() {
   return (soak ? kSoakedClusters : test::soaked(600, 200)) / kParts;
 }
 
-std::vector<std::string> path_of(const Engine& engine, const PodSetDecision& pod_set,
+std::vector<std::string> path_of(const OfflineScheduler& engine, const PodSetDecision& pod_set,
                                  topology::LeafId leaf) {
   const topology::DomainTree& tree = engine.view(pod_set.topology_flavor, pod_set.open)->tree();
   std::vector<std::string> path;
@@ -44,7 +44,7 @@ std::vector<std::string> path_of(const Engine& engine, const PodSetDecision& pod
 }
 
 /// A placed decision as the admission of a Workload in the input.
-Admission admission_in_input(const Engine& engine, const Decision& decision,
+Admission admission_in_input(const OfflineScheduler& engine, const Decision& decision,
                              const Workload& workload) {
   Admission admission{decision.cluster_queue, {}};
   for (std::size_t i = 0; i < decision.pod_sets.size(); ++i) {
@@ -95,7 +95,7 @@ class SmallWorld {
 
   void plan(std::size_t begin, std::size_t end) {
     if (begin == end) return;
-    Engine engine(inventory_, {});
+    OfflineScheduler engine(inventory_, {});
     std::vector<std::size_t> to_place;
     for (std::size_t w = begin; w < end; ++w) {
       to_place.push_back(test::find(inventory_, cluster_.works[w].name));
@@ -123,7 +123,7 @@ class SmallWorld {
                       std::string(reason_name(decision.reason)) + ": " + text);
   }
 
-  void check_placed(const Engine& engine, const Decision& decision) {
+  void check_placed(const OfflineScheduler& engine, const Decision& decision) {
     const SmallCluster::Work& of = work(decision.workload);
     SmallOracle::World now = world_;
     for (std::size_t i = 0; i < of.pods.size(); ++i) {
@@ -175,8 +175,8 @@ class SmallWorld {
     return flavor;
   }
 
-  void check_pod_set(const Engine& engine, const Decision& decision, const SmallCluster::Work& of,
-                     std::size_t i, SmallOracle::World& now) {
+  void check_pod_set(const OfflineScheduler& engine, const Decision& decision,
+                     const SmallCluster::Work& of, std::size_t i, SmallOracle::World& now) {
     const PodSetDecision& placed = decision.pod_sets[i];
     const SmallCluster::Pods& pods = of.pods[i];
     const std::vector<std::int64_t> allowed = SmallOracle::counts(pods);
@@ -218,7 +218,8 @@ class SmallWorld {
   }
 
   /// A required level holds for the leader and the workers together.
-  void check_group(const Engine& engine, const Decision& decision, const SmallCluster::Work& of) {
+  void check_group(const OfflineScheduler& engine, const Decision& decision,
+                   const SmallCluster::Work& of) {
     if (!of.grouped || !of.pods[0].required) return;
     const std::size_t level = *of.pods[0].required;
     std::set<std::string> domains;
@@ -256,7 +257,7 @@ class SmallWorld {
     }
   }
 
-  void check_evidence(Engine& engine, const Decision& decision) {
+  void check_evidence(OfflineScheduler& engine, const Decision& decision) {
     const Evidence evidence = engine.explain(decision, Depth::kRemedies);
     if (decision.outcome != Outcome::kInvalid) {
       const test::SmallRefusal refusal{
@@ -270,7 +271,7 @@ class SmallWorld {
           evidence.binding ? evidence.binding->pod_set : decision.failed_pod_set;
       const std::string wrong = test::apply(remedy, decision.workload, pod_set, changed);
       if (!wrong.empty()) fault(decision, wrong);
-      Engine again(changed, {});
+      OfflineScheduler again(changed, {});
       if (again.run({decision.workload}).front().outcome != Outcome::kPlaced) {
         fault(decision, "the remedy does not hold: " + remedy.subject);
       }

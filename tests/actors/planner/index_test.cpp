@@ -83,7 +83,7 @@ std::string told(const Inventory& inventory, std::int64_t max_keys) {
   EngineOptions options;
   options.profile.index_max_keys = max_keys;
   options.profile.index_max_age_cycles = 20;
-  Engine engine(inventory, options);
+  OfflineScheduler engine(inventory, options);
   const std::vector<Decision> decisions = engine.run(test::waiting(inventory));
   std::string out = test::text(engine, decisions);
   for (const Decision& decision : decisions) {

@@ -5,7 +5,7 @@
 
 #include <ostream>
 
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 #include "tests/support/cluster_builder.h"
 
 namespace tessera::core {
@@ -27,7 +27,7 @@ EngineOptions kueue_rounds() {
 /// "2 w f1": w was placed in round 2 on f1; "w active 3 lost": it waits, last evaluated in round 3,
 /// where it lost the place that it was to get. There is one entry for each decision.
 std::string rounds_text(const Inventory& inventory, EngineOptions options = kueue_rounds()) {
-  Engine engine(inventory, std::move(options));
+  OfflineScheduler engine(inventory, std::move(options));
   std::string text;
   for (const Decision& decision : engine.run(test::waiting(inventory))) {
     const std::string& name = inventory.workloads[decision.workload].name;
@@ -197,7 +197,7 @@ TEST_P(ResourceGroups, AreSearchedInTurnAndTold) {
   asked.request.set(topology::cpu_resource(), GetParam().cpus);
   builder.workload("w", {asked});
   const Inventory inventory = builder.build();
-  Engine engine(inventory, kueue_rounds());
+  OfflineScheduler engine(inventory, kueue_rounds());
   std::string told;
   const std::vector<Decision> decisions = engine.run(test::waiting(inventory));
   for (const FlavorRejection& each : decisions[0].rejections) {
@@ -256,7 +256,7 @@ TEST(Recompute, BlockedHeadIsToldWhatTheRoundLeft) {
     EngineOptions options = kueue_rounds();
     options.profile.recompute_in_cycle = again;
     options.rounds = 1;
-    Engine engine(inventory, options);
+    OfflineScheduler engine(inventory, options);
     const std::vector<Decision> decisions = engine.run(test::waiting(inventory));
     ASSERT_EQ(decisions[1].rejections.size(), 1U);
     EXPECT_EQ(decisions[1].rejections[0].refusal->fits, again ? 0 : 1);
@@ -274,7 +274,7 @@ TEST(Recompute, MayLowerThePods) {
   elastic.min_count = 1;
   builder.workload("y", {elastic}, "q");
   const Inventory inventory = builder.build();
-  Engine engine(inventory, kueue_rounds());
+  OfflineScheduler engine(inventory, kueue_rounds());
   const std::vector<Decision> decisions = engine.run(test::waiting(inventory));
   EXPECT_EQ(test::text(engine, decisions), "x Placed main[a:4]\ny Placed main[a:2]");
   EXPECT_EQ(decisions[1].round, 1);
@@ -361,7 +361,7 @@ TEST(Rounds, PartialAdmissionTakesTheMostThatFitsQuota) {
   elastic.min_count = 2;
   builder.workload("w", {elastic});
   const Inventory inventory = builder.build();
-  Engine engine(inventory, kueue_rounds());
+  OfflineScheduler engine(inventory, kueue_rounds());
   EXPECT_EQ(engine.run({0})[0].pod_sets[0].count, 4);
   EngineOptions whole = kueue_rounds();
   whole.profile.partial_admission = false;

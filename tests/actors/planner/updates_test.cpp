@@ -18,7 +18,7 @@ namespace {
 /// "h1=3 h2=-1": free GPUs of every node that is in the tree of flavor f.
 std::string free_text(const PlannerState& planner) {
   std::string text;
-  const Books& books = planner.worlds().current();
+  const ClusterUsage& books = planner.worlds().current();
   const solver::FlavorView& view = *books.cluster().view(FlavorId{0}, false);
   std::vector<std::string> parts;
   for (std::uint32_t leaf = 0; leaf < view.tree().leaf_count(); ++leaf) {
@@ -49,7 +49,7 @@ std::string free_text(const PlannerState& planner) {
 std::string probe(PlannerState& planner, const Workload& workload) {
   const Directory::Entry entry = planner.definitions().directory.enter(workload);
   if (!entry.stands) return "outside";
-  Books& books = planner.worlds().current();
+  ClusterUsage& books = planner.worlds().current();
   const Attempt attempt =
       planner.planner().evaluate(workload, *entry.queue, books, QuotaRule::kAvailable);
   if (!attempt.placed) return "refused " + std::to_string(attempt.rejections.size());
@@ -78,7 +78,7 @@ void expect_as_if_started_now(Running& running, std::mt19937& random, const std:
   PlannerState fresh(std::make_shared<const Definitions>(inventory), {});
   ASSERT_EQ(free_text(planner), free_text(fresh)) << what;
 
-  const Books& books = planner.worlds().current();
+  const ClusterUsage& books = planner.worlds().current();
   const topology::CellMap& cells = books.capacity().cells();
   const Owners& owners = running.engine().owners();
   for (std::uint32_t c = 0; c < cells.cell_count(); ++c) {

@@ -186,7 +186,7 @@ TEST(KaiQueues, RefusalNamesTheQueueWhoseLimitStandsInTheWay) {
   builder.bound_pod("p", "a", 7).kai_queue = Symbol("team-a");
   builder.kai_workload("x", {pods("main", 6, 1)}, "team-b");
   const Inventory inventory = builder.build();
-  Engine engine(inventory, {});
+  OfflineScheduler engine(inventory, {});
   const Decision decision = engine.run(test::waiting(inventory)).at(0);
   ASSERT_EQ(decision.rejections.size(), 1U) << "told once, not for each flavor";
   const FlavorRejection& told = decision.rejections[0];
@@ -199,10 +199,10 @@ TEST(KaiQueues, RefusalNamesTheQueueWhoseLimitStandsInTheWay) {
 
 TEST(KaiQueues, WarnsThatSharesAreNotEvaluated) {
   ClusterBuilder builder = org();
-  EXPECT_TRUE(Engine(builder.build(), {}).accounting().queue_warnings.empty());
+  EXPECT_TRUE(OfflineScheduler(builder.build(), {}).accounting().queue_warnings.empty());
   builder.kai_queue("team-c", 8, "org").gpu.deserved = 4;
   const Inventory inventory = builder.build();
-  EXPECT_EQ(Engine(inventory, {}).accounting().queue_warnings.size(), 1U);
+  EXPECT_EQ(OfflineScheduler(inventory, {}).accounting().queue_warnings.size(), 1U);
 }
 
 // In quadratic time this would take minutes.

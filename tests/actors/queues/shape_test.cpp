@@ -5,7 +5,7 @@
 
 #include <ostream>
 
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 #include "tests/support/cluster_builder.h"
 
 namespace tessera::core {

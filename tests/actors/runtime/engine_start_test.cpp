@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/explain/planner_view.h"
-#include "actors/runtime/system.h"
+#include "actors/runtime/actor_engine.h"
 #include "model/held_at_start.h"
 #include "tests/support/cluster_builder.h"
 
@@ -25,7 +25,7 @@ TEST(EngineStart, ShowsTheClusterBeforeAnEngineTakesItOver) {
   builder.hosts("b1/r1/a:4 b1/r1/b:4").flavor("f").queue("q", {"f"}, 8);
   builder.admitted("held", pods("main", 2, 1), "a:2", "f");
   const auto state = std::make_shared<const core::Inventory>(builder.build());
-  const core::EngineStart start = System::make_start(state, {});
+  const core::EngineStart start = ActorEngine::make_start(state, {});
   core::Positions positions;
   for (const core::HeldAtStart& held : core::held_at_start(state)) {
     positions.emplace(held.admitted.gang, held.position);
@@ -56,9 +56,9 @@ TEST(EngineStart, TellsNeverFromWaitsWhenTheEngineIsGone) {
   core::Inventory empty = inventory;
   empty.workloads.clear();
   const core::EngineStart start =
-      System::make_start(std::make_shared<const core::Inventory>(std::move(empty)), {});
+      ActorEngine::make_start(std::make_shared<const core::Inventory>(std::move(empty)), {});
   {
-    System system(start, {});
+    ActorEngine system(start, {});
     std::vector<core::Input> inputs;
     inputs.emplace_back(core::Submit{gang(inventory, "first")});
     for (const auto& workload : waiting) inputs.emplace_back(core::Submit{workload});

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <thread>
 
-#include "actors/runtime/system.h"
+#include "actors/runtime/actor_engine.h"
 #include "tests/support/cluster_builder.h"
 #include "tests/support/engine_objects.h"
 #include "tests/support/engine_script.h"
@@ -25,8 +25,8 @@ using test::EngineScript;
 constexpr std::uint64_t kWorlds = 50;
 constexpr int kThreads[] = {1, 2, 4};
 
-SystemOptions with_threads(config::Rounds rounds, int solver, int actors) {
-  SystemOptions options;
+ActorEngineOptions with_threads(config::Rounds rounds, int solver, int actors) {
+  ActorEngineOptions options;
   options.engine.profile.rounds = rounds;
   options.engine.live = true;
   options.engine.solver_threads = solver;
@@ -53,7 +53,7 @@ TEST_P(SameDecisions, ForAnyNumberOfThreads) {
     const std::string expected = test::decision_hash(local);
     for (const int solver : kThreads) {
       for (const int actors : kThreads) {
-        System system(script.inventory, with_threads(GetParam(), solver, actors));
+        ActorEngine system(script.inventory, with_threads(GetParam(), solver, actors));
         const auto records = test::records_of(system, script);
         ASSERT_EQ(core::hash_text(records.back()->hash), expected)
             << solver << " solver threads, " << actors << " actor threads, seed " << seed << ":\n"
@@ -80,7 +80,7 @@ TEST(SameDecisionsInVirtualTime, OfSearchesInTheBackground) {
     const test::EngineText text = test::random_engine_text(seed);
     const EngineScript script = test::engine_script(text.hosts, text.queues, text.instants);
     const auto options = [&](int threads) {
-      SystemOptions made = with_threads(config::Rounds::kSequential, threads, threads);
+      ActorEngineOptions made = with_threads(config::Rounds::kSequential, threads, threads);
       made.engine.defers = true;
       made.engine.profile.search_max_steps = static_cast<std::int64_t>(1 + seed % 10);
       made.limits = limits;
@@ -89,7 +89,7 @@ TEST(SameDecisionsInVirtualTime, OfSearchesInTheBackground) {
     const std::string expected =
         test::decision_hash(test::local_records(script, options(1).engine, limits));
     for (const int threads : kThreads) {
-      System system(script.inventory, options(threads));
+      ActorEngine system(script.inventory, options(threads));
       const auto records = test::records_of(system, script);
       ASSERT_EQ(core::hash_text(records.back()->hash), expected)
           << threads << " threads, seed " << seed;
@@ -106,16 +106,16 @@ TEST_P(SameDecisions, ForAnyShardLevel) {
   for (std::uint64_t seed = 0; seed < kWorlds; ++seed) {
     const test::EngineText text = test::random_engine_text(seed);
     const EngineScript script = test::engine_script(text.hosts, text.queues, text.instants);
-    const SystemOptions chosen = with_threads(GetParam(), 1, 1);
+    const ActorEngineOptions chosen = with_threads(GetParam(), 1, 1);
     const std::string expected =
         test::decision_hash(test::local_records(script, chosen.engine, {}));
     std::set<std::size_t> shards;
     for (const char* level : kShardLevels) {
-      SystemOptions options = with_threads(GetParam(), 1, 2);
+      ActorEngineOptions options = with_threads(GetParam(), 1, 2);
       options.engine.shard_level = level;
       test::EngineObjects objects;
       options.hooks.observer = &objects;
-      System system(script.inventory, std::move(options));
+      ActorEngine system(script.inventory, std::move(options));
       const auto records = test::records_of(system, script);
       ASSERT_EQ(core::hash_text(records.back()->hash), expected) << level << ", seed " << seed;
       shards.insert(objects.shards().size());
@@ -161,12 +161,12 @@ TEST_P(AllThreads, ThatWereAskedForTakePart) {
   }
   const EngineScript script = test::engine_script(hosts, "q:80000", "");
   Seen seen;
-  SystemOptions options = with_threads(config::Rounds::kSequential, GetParam(), GetParam());
+  ActorEngineOptions options = with_threads(config::Rounds::kSequential, GetParam(), GetParam());
   options.engine.profile.index_max_keys = 2;
   options.hooks.enter = [&](const char* actor) { seen.note(actor); };
   test::EngineObjects objects;
   options.hooks.observer = &objects;
-  System system(script.inventory, std::move(options));
+  ActorEngine system(script.inventory, std::move(options));
   const auto threads = static_cast<std::size_t>(GetParam());
   const auto solver_threads = [&] {
     return objects.planner().worlds().current().live_index().workers().threads_seen();

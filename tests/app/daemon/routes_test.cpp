@@ -24,12 +24,12 @@ const std::string kWorkloads = "/apis/kueue.x-k8s.io/v1beta2/namespaces/default/
 /// Two racks; job a holds the first, and job big fits nowhere.
 struct Routes : testing::Test {
   void start() {
-    actors::configure_log("error", "text");
+    server::configure_log("error", "text");
     options.failpoint = [this](std::string_view point) {
       if (point == "append") const std::lock_guard wait(disk);
     };
-    service = actors::Service::start(actors::Store::open(scratch.path("data")).value(),
-                                     actors::Setup::of(config::built_in_settings(), "default"),
+    service = server::Service::start(server::Journal::open(scratch.path("data")).value(),
+                                     server::Setup::of(config::built_in_settings(), "default"),
                                      settings, options)
                   .value();
     settings.requests_per_second = 1'000'000;
@@ -69,9 +69,9 @@ struct Routes : testing::Test {
 
   Scratch scratch;
   config::ServerSettings settings;
-  actors::ServiceOptions options{"test"};
+  server::ServiceOptions options{"test"};
   std::mutex disk;  // while a test holds it, nothing becomes durable
-  std::unique_ptr<actors::Service> service;
+  std::unique_ptr<server::Service> service;
   server::Router router{[](const auto& done) { done({}); }};
 };
 
@@ -326,8 +326,8 @@ TEST_F(Routes, RandomRequestsOfTheOpenApiDocumentGiveNo500AndAnErrorChangesNothi
   for (const int code : {200, 400, 404, 405, 422}) EXPECT_GT(codes[code], 0) << code;
   const api::Json hash = get("/statez")["hash"];
   service = nullptr;
-  service = actors::Service::start(actors::Store::open(scratch.path("data")).value(),
-                                   actors::Setup::of(config::built_in_settings(), "default"),
+  service = server::Service::start(server::Journal::open(scratch.path("data")).value(),
+                                   server::Setup::of(config::built_in_settings(), "default"),
                                    settings, options)
                 .value();
   router.serve(service.get());

@@ -22,7 +22,7 @@ constexpr std::int64_t kSecond = 1'000'000'000;
 
 /// A driver with a number of GPUs. A gang waits for all gangs before it; each settle() decides once
 /// more about the first gang that waits. Writes down what it is handed.
-class Slots : public Driver {
+class Slots : public Engine {
  public:
   explicit Slots(std::int64_t gpus) : free_(gpus) {}
 

@@ -42,7 +42,7 @@ struct BlockSite {
     EXPECT_EQ(checked.exit, 0) << checked.out << checked.err;
     std::map<std::string, RackCounts> placed;
     for (const std::string& line : lines_of(tessera({"schedule", "-f", file, "-o", "slurm"}).out)) {
-      const auto names = encode::expand_hosts(line.substr(line.rfind('=') + 1));
+      const auto names = output::expand_hosts(line.substr(line.rfind('=') + 1));
       for (const std::string& host : names.value())
         ++placed[line.substr(11, line.find(' ') - 11)][std::stoi(host.substr(1))];
     }

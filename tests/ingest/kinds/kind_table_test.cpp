@@ -192,7 +192,7 @@ TEST(Kinds, SamplesGiveTheirStatedReadings) {
 
 TEST(Kinds, AddWhatTheirOperatorsAddToRequests) {
   const auto request = [](const std::string& text, std::size_t role) {
-    return encode::amounts_json(
+    return output::amounts_json(
                Grouped(text).report.gangs.at(0).draft.shape->roles.at(role).pods.request)
         .dump();
   };
@@ -270,7 +270,7 @@ TEST(Kinds, RandomManifestsGiveErrorsOrTreesThatOurReadersAccept) {
       object["metadata"]["annotations"][ingest::kCarriedGroups] =
           ingest::carried_groups_text(workload.gang);
       for (const solver::PodSet& pods : workload.gang.pod_sets)
-        object["spec"]["podSets"].push_back(encode::pod_set_json(pods));
+        object["spec"]["podSets"].push_back(output::pod_set_json(pods));
       written += object.dump() + "\n";
       ++trees;
     }

@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <ostream>
 
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 #include "ingest/link/reference_check.h"
 #include "output/json/workload_json.h"
 #include "output/text/decision_text.h"
@@ -277,12 +277,12 @@ class KaiTexts : public ::testing::TestWithParam<TextCase> {};
 TEST_P(KaiTexts, NameTheQueueAndItsNumbers) {
   const ingest::Loaded loaded = load(org() + GetParam().more_state, GetParam().request);
   EXPECT_EQ(texts(loaded.errors), "");
-  core::Engine engine(loaded.inventory, {});
+  core::OfflineScheduler engine(loaded.inventory, {});
   const core::Decision decision = engine.run(loaded.to_place).at(0);
   EXPECT_EQ(
       std::string(core::outcome_name(decision.outcome)) + " " +
           std::string(core::reason_name(decision.reason)) + ": " +
-          encode::short_reason(engine, decision, engine.explain(decision, core::Depth::kRemedies)),
+          output::short_reason(engine, decision, engine.explain(decision, core::Depth::kRemedies)),
       GetParam().expected);
 }
 
@@ -301,16 +301,16 @@ TEST(KaiQueues, RunningPodIsInTheQueueOfItsJobBeforeThatOfItsOwnLabel) {
 TEST(KaiQueues, OutputHoldsItsLimitWhenItIsReadAgain) {
   const std::string state = org();
   const ingest::Loaded first = load(state, job("kai.scheduler/queue: team-a", "", 6));
-  core::Engine engine(first.inventory, {});
+  core::OfflineScheduler engine(first.inventory, {});
   const core::Decision decision = engine.run(first.to_place).at(0);
-  const std::string written = encode::workload_json(engine, decision, {}, {}).dump();
+  const std::string written = output::workload_json(engine, decision, {}, {}).dump();
   // Another job.
   std::string next = job("kai.scheduler/queue: team-a", "", 3);
   next.replace(next.find("name: j"), 7, "name: k");
   const ingest::Loaded second = load(state + written, next);
-  core::Engine again(second.inventory, {});
+  core::OfflineScheduler again(second.inventory, {});
   const core::Decision refused = again.run(second.to_place).at(0);
-  EXPECT_EQ(encode::short_reason(again, refused, {}),
+  EXPECT_EQ(output::short_reason(again, refused, {}),
             "nvidia.com/gpu in Queue team-a: asks 3, 6 of at most 8 are used");
 }
 

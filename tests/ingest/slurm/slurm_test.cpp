@@ -45,7 +45,7 @@ std::string by_hosts(const ingest::Loaded& loaded,
     hosts[describe(node)].push_back(node.name.str());
   hosts.erase("");
   std::set<std::string> parts;
-  for (const auto& [what, names] : hosts) parts.insert(encode::fold_hosts(names) + " " + what);
+  for (const auto& [what, names] : hosts) parts.insert(output::fold_hosts(names) + " " + what);
   return joined(parts, "; ");
 }
 

@@ -115,7 +115,7 @@ TEST(VerifyAnswers, OfTheEngineAreRight) {
   for (const char* file : {"trees-directed.jsonl.gz", "trees-random.jsonl.gz"}) {
     for (const std::string& line : read_gzip_lines(std::string(TESSERA_TEST_DATA "/") + file)) {
       const TreeVector vector = read_tree_vector(line);
-      core::Engine engine(inventory_of(vector), {});
+      core::OfflineScheduler engine(inventory_of(vector), {});
       std::vector<std::size_t> all(engine.inventory().workloads.size());
       for (std::size_t i = 0; i < all.size(); ++i) all[i] = i;
       std::vector<AnsweredPod> placed;

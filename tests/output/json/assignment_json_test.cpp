@@ -7,7 +7,7 @@
 
 #include "tests/support/gzip_lines.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using nlohmann::json;
@@ -62,4 +62,4 @@ TEST(AssignmentJson, V1Beta1ListsDomains) {
 }
 
 }  // namespace
-}  // namespace tessera::encode
+}  // namespace tessera::output

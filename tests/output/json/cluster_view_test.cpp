@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decisions are told from a ClusterView that no Engine fills, as a server's will be.
+// Decisions are told from a ClusterView that no OfflineScheduler fills, as a server's will be.
 #include "actors/explain/cluster_view.h"
 
 #include <gmock/gmock.h>
@@ -16,7 +16,7 @@
 #include "output/text/node_summary.h"
 #include "output/text/rack_map.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 using ::testing::HasSubstr;
@@ -200,4 +200,4 @@ TEST(ClusterView, IsAllThatNodesAndRacksNeed) {
 }
 
 }  // namespace
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 TEST(DecisionLog, AdmissionHasTheAssignmentOfEachPodSetWithATopology) {
@@ -81,4 +81,4 @@ TEST(DecisionLog, SecondsAreExact) {
 }
 
 }  // namespace
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 #include "ingest/fields/field_tables.h"
 #include "output/json/workload_json.h"
 #include "tests/ingest/load/loading.h"
@@ -151,14 +151,14 @@ Json written(const Json& request, bool old) {
   const ingest::Loaded loaded = loader.finish();
   EXPECT_EQ(texts(loaded.errors), "");
   EXPECT_EQ(loaded.to_place.size(), 1u);
-  core::Engine engine(loaded.inventory, {});
+  core::OfflineScheduler engine(loaded.inventory, {});
   const core::Decision decision = engine.run(loaded.to_place).at(0);
   EXPECT_NE(decision.outcome, core::Outcome::kPlaced);
-  encode::WorkloadJsonOptions options;
-  options.version = old ? encode::AssignmentVersion::kV1Beta1 : encode::AssignmentVersion::kV1Beta2;
+  output::WorkloadJsonOptions options;
+  options.version = old ? output::AssignmentVersion::kV1Beta1 : output::AssignmentVersion::kV1Beta2;
   options.now = kTime;
   options.kept_fields = &loaded.kept_fields;
-  return encode::workload_json(engine, decision, engine.explain(decision, core::Depth::kFacts),
+  return output::workload_json(engine, decision, engine.explain(decision, core::Depth::kFacts),
                                options);
 }
 

@@ -10,7 +10,7 @@
 #include "ingest/reader/reader.h"
 #include "output/json/assignment_json.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 /// The decoder refuses what is beyond the limits of the format, so they are checked too.
@@ -166,4 +166,4 @@ TEST_P(PackedSize, IsHeldAgainstTheLimitOfEtcd) {
 INSTANTIATE_TEST_SUITE_P(Namings, PackedSize, testing::ValuesIn(kNamingCases));
 
 }  // namespace
-}  // namespace tessera::encode
+}  // namespace tessera::output

@@ -7,13 +7,13 @@
 
 #include <nlohmann/json.hpp>
 
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 #include "config/settings.h"
 #include "ingest/load/load.h"
 #include "output/json/workload_json.h"
 #include "output/text/explanation.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 /// Two racks of two hosts with 4 devices each; host b1 is cordoned; host a2 has a taint.
@@ -120,7 +120,7 @@ class Decided {
     for (const Error& error : loaded_.errors) ADD_FAILURE() << error.text();
     core::EngineOptions options;
     options.profile = profile;
-    engine = std::make_unique<core::Engine>(loaded_.inventory, options);
+    engine = std::make_unique<core::OfflineScheduler>(loaded_.inventory, options);
     decision = engine->run(loaded_.to_place).at(0);
     evidence = engine->explain(decision, core::Depth::kFacts);
   }
@@ -129,7 +129,7 @@ class Decided {
            std::string(core::reason_name(decision.reason));
   }
 
-  std::unique_ptr<core::Engine> engine;
+  std::unique_ptr<core::OfflineScheduler> engine;
   core::Decision decision;
   core::Evidence evidence;
 
@@ -378,4 +378,4 @@ TEST(TextsOfRounds, SayWhatAWorkloadWaitsFor) {
 }
 
 }  // namespace
-}  // namespace tessera::encode
+}  // namespace tessera::output

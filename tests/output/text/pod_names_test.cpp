@@ -17,8 +17,8 @@ std::string names(const core::Workload& workload) {
   std::string text;
   for (std::size_t i = 0; i < workload.gang.pod_sets.size(); ++i) {
     for (std::int64_t rank = 0; rank < workload.gang.pod_sets[i].count; ++rank) {
-      text += (text.empty() ? "" : " ") + encode::group_name(workload, i) + "/" +
-              encode::pod_name(workload, i, rank);
+      text += (text.empty() ? "" : " ") + output::group_name(workload, i) + "/" +
+              output::pod_name(workload, i, rank);
     }
   }
   return text;

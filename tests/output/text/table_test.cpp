@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 const std::vector<Table::Column> kColumns = {{"NAME"}, {"PODS", Table::Align::kRight}, {"NODE"}};
@@ -67,4 +67,4 @@ TEST(Table, ATextBelowARowIsWrappedBetweenWordsAndLeavesTheColumnsAlone) {
 }
 
 }  // namespace
-}  // namespace tessera::encode
+}  // namespace tessera::output

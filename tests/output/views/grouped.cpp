@@ -46,7 +46,7 @@ std::string tree_line(nlohmann::ordered_json group) {
              : line + "[" + joined(group["pods"].get<std::vector<std::string>>(), " ") + "]";
 }
 
-std::string finding_lines(const std::vector<encode::GroupFinding>& list) {
+std::string finding_lines(const std::vector<output::GroupFinding>& list) {
   std::string lines;
   for (const auto& each : list) lines += each.error.where.field + ": " + each.error.message + "\n";
   return lines;
@@ -54,14 +54,14 @@ std::string finding_lines(const std::vector<encode::GroupFinding>& list) {
 
 }  // namespace
 
-Grouped::Grouped(const std::string& text, const config::KindSettings& kinds, encode::GroupForm form)
+Grouped::Grouped(const std::string& text, const config::KindSettings& kinds, output::GroupForm form)
     : loaded(load_to_show(text, kinds)),
       report(
           group_report(loaded, form, std::vector<bool>(loaded.inventory.workloads.size(), true))) {}
 
 std::string Grouped::trees() const {
   std::vector<std::string> lines;
-  for (const encode::ShownGang& gang : report.gangs)
+  for (const output::ShownGang& gang : report.gangs)
     lines.push_back(tree_line(gang_tree_json(gang)["tree"]));
   return joined(lines, "; ");
 }

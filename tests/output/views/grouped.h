@@ -13,7 +13,7 @@ namespace tessera::test {
 
 struct Grouped {
   explicit Grouped(const std::string& text, const config::KindSettings& kinds = {},
-                   encode::GroupForm form = encode::GroupForm::kTree);
+                   output::GroupForm form = output::GroupForm::kTree);
 
   /// Gangs are joined by "; ". A leaf: "name needed/count". A group: "name needed(children)", with
   /// "3p" for a minimum in pods. Then "!required", "~preferred", "=exclusive", "[pods]".
@@ -25,7 +25,7 @@ struct Grouped {
   nlohmann::json pods() const;
 
   ingest::Loaded loaded;
-  encode::GroupReport report;
+  output::GroupReport report;
 };
 
 config::KindSettings in_dialect(config::Dialect dialect);

@@ -18,7 +18,7 @@ using nlohmann::json;
 struct KaiAnswer {
   explicit KaiAnswer(json& vector, config::SegmentMinimum rule = config::SegmentMinimum::kWhole)
       : kinds(settings_of(vector["config"], rule)),
-        grouped(classes() + objects_of(vector), kinds, encode::GroupForm::kKai) {
+        grouped(classes() + objects_of(vector), kinds, output::GroupForm::kKai) {
     write_kai_objects(grouped.report.gangs, kinds, [&](const nlohmann::ordered_json& item) {
       (item["kind"] == "Pod" ? pods : groups)[item["metadata"]["name"]] = json(item);
     });

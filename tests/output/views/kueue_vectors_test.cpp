@@ -93,7 +93,7 @@ TEST(KueueVectors, ManifestsGiveKueuesWorkloads) {
   ASSERT_EQ(vectors.size(), 988U);
   for (json& vector : vectors) {
     const Grouped grouped(objects_of(vector), in_dialect(config::Dialect::kKueue),
-                          encode::GroupForm::kKueue);
+                          output::GroupForm::kKueue);
     const bool complains = vector["expect"].size() > vector["expect"].count("workloads");
     std::multiset<std::string> found, right;
     for (const auto& gang : grouped.report.gangs)
@@ -154,7 +154,7 @@ std::deque<ingest::PodObject> live_pods(const json& vector, const std::string& p
     pod.header.annotations = each.value("annotations", ingest::TextMap());
     for (const auto& pair : each.value("nodeSelector", ingest::TextMap()))
       pod.node_selector.emplace_back(pair);
-    if (each.value("gated", false)) pod.gates.emplace_back(encode::kTopologyGate);
+    if (each.value("gated", false)) pod.gates.emplace_back(output::kTopologyGate);
   }
   return pods;
 }
@@ -176,7 +176,7 @@ json ungated_pods(json& vector) {
     const json& set = vector["podSets"][p];
     const auto pods = live_pods(vector, set["name"]);
     if (pods.empty() || !set.contains("levels")) continue;
-    encode::Assignment assignment{set["levels"], {}};
+    output::Assignment assignment{set["levels"], {}};
     for (const json& domain : set["domains"])
       assignment.domains.push_back({domain["values"], domain["count"]});
     ingest::PodList list;

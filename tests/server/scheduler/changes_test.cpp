@@ -163,18 +163,18 @@ TEST_F(Changes, AStrategicPatchMergesListsByKeyAndAJsonPatchCannotAbort) {
 }
 
 TEST_F(Changes, RecoveryRefusesObjectsThatGiveOtherInputs) {
-  for (actors::Row& row : tail) {
+  for (server::Row& row : tail) {
     if (const std::size_t at = row.body.find("ism\":2"); at != std::string::npos)
       row.body[at + 5] = '3';
   }
-  EXPECT_FALSE(actors::Scheduler(make).recover(tail, false));
-  EXPECT_TRUE(actors::Scheduler(make, "another version").recover(tail, false));
+  EXPECT_FALSE(server::Scheduler(make).recover(tail, false));
+  EXPECT_TRUE(server::Scheduler(make, "another version").recover(tail, false));
 }
 
 TEST_F(Changes, RecoveryRefusesASnapshotThatLacksARow) {
   take_snapshot();
   snapshot.erase(snapshot.begin() + 1);
-  EXPECT_FALSE(actors::Scheduler(make).recover(snapshot, true));
+  EXPECT_FALSE(server::Scheduler(make).recover(snapshot, true));
 }
 
 TEST_F(Changes, TwoEditsOfOneVersionInOneTurnConflict) {
@@ -258,7 +258,7 @@ TEST_F(Changes, EffectsStayOpenInTheirOrderUntilTheyAreAcknowledged) {
   const auto open = [&] {
     restart();
     std::string text;
-    for (const actors::LifeEvent& each : events) text += std::string(each.name()) + " ";
+    for (const server::LifeEvent& each : events) text += std::string(each.name()) + " ";
     return text;
   };
   now -= 3'000'000'000;  // cases.md C189: the clock goes back

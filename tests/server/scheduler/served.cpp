@@ -69,7 +69,7 @@ std::vector<std::string> queue_yamls(int quota) {
 }
 
 Served::Served(bool behind_actors, const std::string& settings)
-    : make(behind_actors ? actors::engine_behind_actors : actors::local_engine),
+    : make(behind_actors ? server::engine_behind_actors : server::local_engine),
       setup{"apiVersion: tessera.dev/v1alpha1\nkind: Configuration\nthreads: {solver: 1}\n" +
                 settings,
             "default", true} {
@@ -93,8 +93,8 @@ int Served::edit(const std::string& workload, const std::string& patch, bool by_
 }
 
 void Served::settle() {
-  actors::Commit commit = scheduler->settle(now);
-  for (actors::Rows* rows : {&tail, &journal})
+  server::Commit commit = scheduler->settle(now);
+  for (server::Rows* rows : {&tail, &journal})
     rows->insert(rows->end(), commit.rows.begin(), commit.rows.end());
   events.insert(events.end(), commit.events.begin(), commit.events.end());
   catalogue->take(commit, 1000);
@@ -106,13 +106,13 @@ void Served::take_snapshot() {
 }
 
 void Served::restart() {
-  scheduler = std::make_unique<actors::Scheduler>(make);
+  scheduler = std::make_unique<server::Scheduler>(make);
   const Result<void> recovered =
       scheduler->recover(snapshot, true).and_then([&] { return scheduler->recover(tail, false); });
   EXPECT_TRUE(recovered) << recovered.error().text();
-  actors::Commit found = scheduler->everything();
+  server::Commit found = scheduler->everything();
   events = found.events;
-  (catalogue = std::make_unique<actors::Catalogue>())->take(found, 0);
+  (catalogue = std::make_unique<server::WatchCache>())->take(found, 0);
   EXPECT_TRUE(scheduler->start(setup, now));
   settle();
 }

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "server/scheduler/scheduler.h"
-#include "server/service/catalogue.h"
+#include "server/service/watch_cache.h"
 
 namespace tessera::test {
 
@@ -46,12 +46,12 @@ struct Served {
   std::string dump() const;
   std::uint64_t hash() const { return catalogue->mark().hash; }
 
-  actors::MakeEngine make;
-  actors::Setup setup;
-  std::unique_ptr<actors::Scheduler> scheduler;
-  std::unique_ptr<actors::Catalogue> catalogue;  // fed as a server feeds it
-  actors::Rows snapshot, tail, journal;
-  std::vector<actors::LifeEvent>
+  server::MakeEngine make;
+  server::Setup setup;
+  std::unique_ptr<server::Scheduler> scheduler;
+  std::unique_ptr<server::WatchCache> catalogue;  // fed as a server feeds it
+  server::Rows snapshot, tail, journal;
+  std::vector<server::LifeEvent>
       events;  // since the last start, which begins with the open effects
   std::int64_t now = 1'800'000'000'000'000'000;
   bool settles = true;  // after each write

@@ -4,7 +4,7 @@
 
 #include <random>
 
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 #include "ingest/load/load.h"
 #include "output/json/placed_assignment.h"
 #include "server/scheduler/replay.h"
@@ -110,15 +110,15 @@ int compare_with_fresh_load(Served& served) {
   loader.read_text(served.dump(), "dump", ingest::Role::kRequest);
   loader.read_text(probes, "probes", ingest::Role::kRequest);
   const ingest::Loaded loaded = loader.finish();
-  core::Engine engine(loaded.inventory,
-                      {.profile = *settings.find_profile("default"), .solver_threads = 1});
+  core::OfflineScheduler engine(
+      loaded.inventory, {.profile = *settings.find_profile("default"), .solver_threads = 1});
   served.write(probes);
   served.settle();
   int placed = 0;
   for (const core::Decision& decision : engine.run(loaded.to_place)) {
     std::string nodes;
     for (const auto& pod_set : decision.pod_sets) {
-      for (const auto& domain : encode::assignment_of(engine, pod_set).domains)
+      for (const auto& domain : output::assignment_of(engine, pod_set).domains)
         nodes += domain.values.back() + " ";
     }
     const core::Workload& workload = engine.workload(decision.workload);
@@ -195,9 +195,9 @@ void run_streams(bool behind_actors, unsigned streams) {
   EXPECT_GT(placed, 0);
 }
 
-actors::Replay::Counts replayed(const actors::Rows& snapshot, const actors::Rows& rows,
+server::Replay::Counts replayed(const server::Rows& snapshot, const server::Rows& rows,
                                 const std::string& profile = "") {
-  actors::Replay replay(actors::local_engine, {"", profile}, {});
+  server::Replay replay(server::local_engine, {"", profile}, {});
   EXPECT_TRUE(snapshot.empty() || replay.take(snapshot, true));
   EXPECT_TRUE(replay.take(rows, false));
   return replay.counts();
@@ -210,7 +210,7 @@ TEST(Streams, AreDecidedAlikeInAReplayButNotByAnotherProfile) {
                   "waitForPodsReady: {timeout: 9s}\nprofiles: [{name: other, algorithm: {required: "
                   "MostFreeCapacity}}]");
     run_stream(served, std::mt19937(seed));
-    const actors::Replay::Counts counts = replayed({}, served.journal);
+    const server::Replay::Counts counts = replayed({}, served.journal);
     EXPECT_EQ(counts.differences + replayed(served.snapshot, served.tail).differences, 0U) << seed;
     EXPECT_EQ(counts.recorded_hash, counts.replayed_hash);
     decisions += counts.decisions;

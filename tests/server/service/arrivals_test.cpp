@@ -33,7 +33,7 @@ struct Arriving : testing::Test, Served {
     return told;
   }
 
-  actors::Arrivals arrivals;
+  server::Arrivals arrivals;
 };
 
 TEST_F(Arriving, EachWriteOfALargeBatchIsJudgedAfterThoseBeforeIt) {

@@ -40,7 +40,7 @@ solver::SearchOptions options_of(Setting setting) {
 
 std::string answer_text(const World& world, const solver::Answer& answer) {
   if (const auto* refusal = std::get_if<solver::Refusal>(&answer)) {
-    return encode::kueue_text(*refusal, world.spec().topology);
+    return output::kueue_text(*refusal, world.spec().topology);
   }
   std::string out;
   bool first = true;

@@ -42,7 +42,7 @@ std::string family_name(const testing::TestParamInfo<Family>& info) { return inf
 /// Leaves and counts of each pod set, or the refusal's text.
 std::string answer_text(const World& world, const solver::Answer& answer) {
   if (const auto* refusal = std::get_if<solver::Refusal>(&answer)) {
-    return encode::kueue_text(*refusal, world.spec().topology);
+    return output::kueue_text(*refusal, world.spec().topology);
   }
   std::string out;
   for (const solver::PodSetPlacement& pod_set : std::get<solver::Placement>(answer).pod_sets) {

@@ -141,7 +141,7 @@ core::Inventory inventory_of(const TreeVector& vector) {
   return out;
 }
 
-std::map<std::string, TreePlaces> places_of(const core::Engine& engine,
+std::map<std::string, TreePlaces> places_of(const core::OfflineScheduler& engine,
                                             const std::vector<core::Decision>& decisions) {
   std::map<std::string, TreePlaces> out;
   for (const core::Decision& decision : decisions) {

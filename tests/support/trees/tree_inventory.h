@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 #include "tests/support/trees/tree_vector.h"
 
 namespace tessera::test {
@@ -18,7 +18,7 @@ solver::Gang gang_of(const TreeVector& vector, const TreeVectorGang& gang);
 core::Inventory inventory_of(const TreeVector& vector);
 
 /// Where the engine put the pods of each gang.
-std::map<std::string, TreePlaces> places_of(const core::Engine& engine,
+std::map<std::string, TreePlaces> places_of(const core::OfflineScheduler& engine,
                                             const std::vector<core::Decision>& decisions);
 
 }  // namespace tessera::test

@@ -9,7 +9,7 @@
 
 #include "tests/support/soak.h"
 
-namespace tessera::encode {
+namespace tessera::output {
 namespace {
 
 struct FoldCase {
@@ -134,4 +134,4 @@ TEST(ExpandHosts, NamesThePositionOfAMistake) {
 }
 
 }  // namespace
-}  // namespace tessera::encode
+}  // namespace tessera::output

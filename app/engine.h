@@ -5,7 +5,7 @@
 
 #include <memory>
 
-#include "actors/engine/driver.h"
+#include "actors/engine/engine.h"
 #include "actors/engine/engine_start.h"
 #include "app/session.h"
 
@@ -15,6 +15,6 @@ namespace tessera::app {
 core::EngineStart make_start(const Session& session);
 /// Makes an engine, which takes over `start`. Until the engine is destroyed nobody else may touch
 /// the planner.
-std::unique_ptr<core::Driver> make_driver(const Session& session, core::EngineStart start);
+std::unique_ptr<core::Engine> make_engine(const Session& session, core::EngineStart start);
 
 }  // namespace tessera::app

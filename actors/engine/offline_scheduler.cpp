@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "actors/engine/engine.h"
+#include "actors/engine/offline_scheduler.h"
 
 #include <algorithm>
 #include <map>
@@ -33,7 +33,7 @@ CycleLimits limits_of(const EngineOptions& options) {
 
 }  // namespace
 
-class Engine::State {
+class OfflineScheduler::State {
  public:
   State(std::shared_ptr<const Inventory> inventory, EngineOptions options)
       : inventory_(std::move(inventory)),
@@ -110,7 +110,7 @@ class Engine::State {
 
  private:
   struct Holders {
-    Holders(const Inventory& inventory, const Books& books)
+    Holders(const Inventory& inventory, const ClusterUsage& books)
         : pods(inventory, books), gangs(books) {}
     CountedPods pods;
     HeldParts gangs;
@@ -123,7 +123,7 @@ class Engine::State {
 
   /// Names closed hosts, and who owns them.
   void add_closed(const RefusedCase& refused, Depth depth, Evidence& evidence) const {
-    Books& books = refused.worlds->current();
+    ClusterUsage& books = refused.worlds->current();
     const solver::FlavorView* of_flavor = view_.view(evidence.flavor, evidence.open);
     if (of_flavor == nullptr || (!books.spares().any() && books.claims().all().empty())) return;
     evidence.closed = nodes_closed(*of_flavor, books.capacity(),
@@ -187,36 +187,44 @@ class Engine::State {
   PlannerView view_;
 };
 
-Engine::Engine(std::shared_ptr<const Inventory> inventory, EngineOptions options)
+OfflineScheduler::OfflineScheduler(std::shared_ptr<const Inventory> inventory,
+                                   EngineOptions options)
     : state_(std::make_unique<State>(std::move(inventory), std::move(options))) {}
-Engine::Engine(Inventory inventory, EngineOptions options)
-    : Engine(std::make_shared<const Inventory>(std::move(inventory)), std::move(options)) {}
-Engine::~Engine() = default;
+OfflineScheduler::OfflineScheduler(Inventory inventory, EngineOptions options)
+    : OfflineScheduler(std::make_shared<const Inventory>(std::move(inventory)),
+                       std::move(options)) {}
+OfflineScheduler::~OfflineScheduler() = default;
 
-const Inventory& Engine::inventory() const { return state_->inventory(); }
-const EngineOptions& Engine::options() const { return state_->options(); }
-const Accounting& Engine::accounting() const { return state_->accounting(); }
+const Inventory& OfflineScheduler::inventory() const { return state_->inventory(); }
+const EngineOptions& OfflineScheduler::options() const { return state_->options(); }
+const Accounting& OfflineScheduler::accounting() const { return state_->accounting(); }
 
-std::vector<Decision> Engine::run(const std::vector<std::size_t>& to_place) {
+std::vector<Decision> OfflineScheduler::run(const std::vector<std::size_t>& to_place) {
   return state_->run(to_place);
 }
 
-Evidence Engine::explain(const Decision& decision, Depth depth) {
+Evidence OfflineScheduler::explain(const Decision& decision, Depth depth) {
   return state_->explain(decision, depth);
 }
 
-const Workload& Engine::workload(std::size_t id) const { return state_->view().workload(id); }
-const config::Profile& Engine::profile() const { return state_->view().profile(); }
-std::span<const topology::NodeRecord> Engine::nodes() const { return state_->view().nodes(); }
-std::span<const FlavorRecord> Engine::flavors() const { return state_->view().flavors(); }
-std::span<const RefusedObject> Engine::refused() const { return state_->view().refused(); }
-const solver::FlavorView* Engine::view(const std::string& flavor, bool open) const {
+const Workload& OfflineScheduler::workload(std::size_t id) const {
+  return state_->view().workload(id);
+}
+const config::Profile& OfflineScheduler::profile() const { return state_->view().profile(); }
+std::span<const topology::NodeRecord> OfflineScheduler::nodes() const {
+  return state_->view().nodes();
+}
+std::span<const FlavorRecord> OfflineScheduler::flavors() const { return state_->view().flavors(); }
+std::span<const RefusedObject> OfflineScheduler::refused() const {
+  return state_->view().refused();
+}
+const solver::FlavorView* OfflineScheduler::view(const std::string& flavor, bool open) const {
   return state_->view().view(flavor, open);
 }
-std::vector<std::string> Engine::topology_flavors() const {
+std::vector<std::string> OfflineScheduler::topology_flavors() const {
   return state_->view().topology_flavors();
 }
-const topology::Capacity& Engine::capacity() const { return state_->view().capacity(); }
-std::vector<Holding> Engine::holdings() const { return state_->view().holdings(); }
+const topology::Capacity& OfflineScheduler::capacity() const { return state_->view().capacity(); }
+std::vector<Holding> OfflineScheduler::holdings() const { return state_->view().holdings(); }
 
 }  // namespace tessera::core

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "actors/cache/books.h"
+#include "actors/cache/cluster_usage.h"
 
 #include <algorithm>
 #include <iterator>
@@ -35,15 +35,17 @@ bool stands_for(const std::map<std::string, const Workload*>& holders, const Pod
 
 }  // namespace
 
-Books::Books(const Cluster& cluster, std::span<const Flavor> flavors, Ledger ledger,
-             const solver::IndexLimits& index, std::span<const topology::TopologySpec> topologies)
-    : Books(cluster, flavors, cluster.empty(), Claims(topologies), std::move(ledger),
-            solver::Index(index)) {
+ClusterUsage::ClusterUsage(const Cluster& cluster, std::span<const Flavor> flavors, Ledger ledger,
+                           const solver::IndexLimits& index,
+                           std::span<const topology::TopologySpec> topologies)
+    : ClusterUsage(cluster, flavors, cluster.empty(), Claims(topologies), std::move(ledger),
+                   solver::Index(index)) {
   spares_ = Spares(cluster, topologies, capacity_);
 }
 
-Books::Books(const Cluster& cluster, std::span<const Flavor> flavors, topology::Capacity capacity,
-             Claims claims, Ledger ledger, const solver::Index& index)
+ClusterUsage::ClusterUsage(const Cluster& cluster, std::span<const Flavor> flavors,
+                           topology::Capacity capacity, Claims claims, Ledger ledger,
+                           const solver::Index& index)
     : cluster_(&cluster),
       flavors_(flavors),
       capacity_(std::move(capacity)),
@@ -61,9 +63,9 @@ bool has_domains(const Admission& admission) {
                      [](const PodSetAssignment& each) { return !each.domains.empty(); });
 }
 
-void Books::count_pods(const std::map<std::pair<std::string, std::string>, PodRecord>& pods,
-                       const std::unordered_map<GangId, Admitted>& live, config::PodUsage rule,
-                       Accounting& accounting) {
+void ClusterUsage::count_pods(const std::map<std::pair<std::string, std::string>, PodRecord>& pods,
+                              const std::unordered_map<GangId, Admitted>& live,
+                              config::PodUsage rule, Accounting& accounting) {
   if (pods.empty()) return;
   HoldersByKey assigned, holders;
   for (const auto& [gang, admitted] : live) {
@@ -97,7 +99,8 @@ void Books::count_pods(const std::map<std::pair<std::string, std::string>, PodRe
 
 /// Under Kueue's rule it is the annotations that decide: pods with TAS annotations never count, and
 /// all others do.
-std::optional<topology::NodeId> Books::count_pod(const PodRecord& pod, config::PodUsage rule) {
+std::optional<topology::NodeId> ClusterUsage::count_pod(const PodRecord& pod,
+                                                        config::PodUsage rule) {
   if (rule != config::PodUsage::kAll && pod.tas_annotated) return std::nullopt;
   const std::optional<topology::NodeId> node = cluster_->find_node(pod.node.view());
   if (!node || !others_.counted.emplace(pod.namespace_name, pod.name).second) return node;
@@ -108,7 +111,7 @@ std::optional<topology::NodeId> Books::count_pod(const PodRecord& pod, config::P
   return node;
 }
 
-std::optional<topology::NodeId> Books::discount_pod(const PodRecord& pod) {
+std::optional<topology::NodeId> ClusterUsage::discount_pod(const PodRecord& pod) {
   if (others_.counted.erase({pod.namespace_name, pod.name}) == 0) return std::nullopt;
   const std::optional<topology::NodeId> node = cluster_->find_node(pod.node.view());
   const Amounts amounts = solver::pod_amounts(pod.request);
@@ -118,7 +121,7 @@ std::optional<topology::NodeId> Books::discount_pod(const PodRecord& pod) {
   return node;
 }
 
-void Books::count_quota(const PodRecord& pod, bool counts) {
+void ClusterUsage::count_quota(const PodRecord& pod, bool counts) {
   const std::optional<QuotaNode> queue = ledger_.queue(pod.kai_queue.str());
   const std::pair key(pod.namespace_name, pod.name);
   if (!queue || counts == others_.quota.contains(key)) return;
@@ -134,7 +137,7 @@ void Books::count_quota(const PodRecord& pod, bool counts) {
   }
 }
 
-Held Books::empty_hands(const Workload& workload) {
+Held ClusterUsage::empty_hands(const Workload& workload) {
   Held held;
   held.requests.reserve(workload.gang.pod_sets.size());
   for (const solver::PodSet& pod_set : workload.gang.pod_sets) {
@@ -143,7 +146,7 @@ Held Books::empty_hands(const Workload& workload) {
   return held;
 }
 
-std::shared_ptr<const PodRequest> Books::intern(const Amounts& request) {
+std::shared_ptr<const PodRequest> ClusterUsage::intern(const Amounts& request) {
   std::uint64_t key = 0;
   for (const topology::Amount& amount : request) {
     key = (key ^ amount.resource.id()) * 0x9e3779b97f4a7c15 +
@@ -165,7 +168,7 @@ std::shared_ptr<const PodRequest> Books::intern(const Amounts& request) {
   return requests_.emplace(key, std::move(made))->second;
 }
 
-void Books::take(const Held& held) {
+void ClusterUsage::take(const Held& held) {
   for (const Held::Quota& quota : held.quota) ledger_.add(quota.queue, quota.column, quota.amount);
   for (const Held::Pods& part : held.pods) {
     capacity_.book(part.cell, held.requests[part.pod_set]->rows, part.pods);
@@ -176,7 +179,7 @@ void Books::take(const Held& held) {
 
 /// Goes in reverse order, so that each step undoes the latest one. Then a cohort gives back to its
 /// parent exactly what it took from it.
-void Books::give_back(const Held& held) {
+void ClusterUsage::give_back(const Held& held) {
   for (auto it = held.quota.rbegin(); it != held.quota.rend(); ++it) {
     ledger_.remove(it->queue, it->column, it->amount);
   }
@@ -187,15 +190,15 @@ void Books::give_back(const Held& held) {
   spares_.follow(held.pods, capacity_);
 }
 
-void Books::admit(GangId gang, const Workload& workload, const Admission& admission,
-                  std::span<const PodRecord* const> pods, Accounting& accounting) {
+void ClusterUsage::admit(GangId gang, const Workload& workload, const Admission& admission,
+                         std::span<const PodRecord* const> pods, Accounting& accounting) {
   Held held = held_of(workload, admission, pods, accounting);
   take(held);
   held_[gang] = std::move(held);
 }
 
-Held Books::held_of(const Workload& workload, const Admission& admission,
-                    std::span<const PodRecord* const> pods, Accounting& accounting) {
+Held ClusterUsage::held_of(const Workload& workload, const Admission& admission,
+                           std::span<const PodRecord* const> pods, Accounting& accounting) {
   Held held = empty_hands(workload);
   const std::optional<QuotaNode> queue = ledger_.queue(admission.cluster_queue);
   for (std::size_t i = 0; queue && i < admission.pod_sets.size(); ++i) {
@@ -220,8 +223,8 @@ Held Books::held_of(const Workload& workload, const Admission& admission,
   return held;
 }
 
-void Books::add_quota(QuotaNode queue, const ResourceFlavors& flavors, const Amounts& usage,
-                      Held& held) const {
+void ClusterUsage::add_quota(QuotaNode queue, const ResourceFlavors& flavors, const Amounts& usage,
+                             Held& held) const {
   for (const auto& [resource, flavor] : flavors) {
     const std::optional<QuotaColumn> column = ledger_.column(queue, flavor, resource);
     const std::int64_t amount = usage.get(resource);
@@ -229,7 +232,8 @@ void Books::add_quota(QuotaNode queue, const ResourceFlavors& flavors, const Amo
   }
 }
 
-void Books::add_pods(const PodSetDecision& pod_set, std::uint32_t position, Held& held) const {
+void ClusterUsage::add_pods(const PodSetDecision& pod_set, std::uint32_t position,
+                            Held& held) const {
   if (pod_set.placement.empty()) return;
   const std::optional<FlavorId> flavor = find_flavor(flavors_, pod_set.topology_flavor);
   const solver::FlavorView& view = *cluster_->view(*flavor, pod_set.open);
@@ -238,13 +242,13 @@ void Books::add_pods(const PodSetDecision& pod_set, std::uint32_t position, Held
   }
 }
 
-const Held& Books::place(GangId gang, const Workload& workload, const Decision& decision) {
+const Held& ClusterUsage::place(GangId gang, const Workload& workload, const Decision& decision) {
   Held held = held_of(workload, decision);
   take(held);
   return held_[gang] = std::move(held);
 }
 
-Held Books::held_of(const Workload& workload, const Decision& decision) {
+Held ClusterUsage::held_of(const Workload& workload, const Decision& decision) {
   Held held = empty_hands(workload);
   std::size_t parts = 0;
   for (const PodSetDecision& pod_set : decision.pod_sets) parts += pod_set.placement.size();
@@ -269,14 +273,15 @@ Held Books::held_of(const Workload& workload, const Decision& decision) {
   return held;
 }
 
-void Books::reserve_quota(QuotaNode queue, QuotaColumn column, std::int64_t amount) {
+void ClusterUsage::reserve_quota(QuotaNode queue, QuotaColumn column, std::int64_t amount) {
   Held held;
   held.quota.push_back({queue, column, amount});
   take(held);
   reserved_.push_back(std::move(held));
 }
 
-void Books::reserve_room(const Workload& workload, std::span<const PodSetDecision> pod_sets) {
+void ClusterUsage::reserve_room(const Workload& workload,
+                                std::span<const PodSetDecision> pod_sets) {
   Held held = empty_hands(workload);
   for (std::size_t i = 0; i < pod_sets.size(); ++i) {
     add_pods(pod_sets[i], static_cast<std::uint32_t>(i), held);
@@ -285,13 +290,14 @@ void Books::reserve_room(const Workload& workload, std::span<const PodSetDecisio
   reserved_.push_back(std::move(held));
 }
 
-void Books::end_reservations() {
+void ClusterUsage::end_reservations() {
   for (auto it = reserved_.rbegin(); it != reserved_.rend(); ++it) give_back(*it);
   reserved_.clear();
 }
 
 /// False if another gang has come to a domain that the placement would own.
-bool Books::may_claim(const Workload& workload, const Held& wanted, const Claims::List& own) const {
+bool ClusterUsage::may_claim(const Workload& workload, const Held& wanted,
+                             const Claims::List& own) const {
   std::map<solver::ExclusiveScope, solver::HostTest> foreign;
   for (const auto& claim : claims_.of(workload, wanted.pods, *cluster_)) {
     if (std::any_of(own.begin(), own.end(),
@@ -304,7 +310,7 @@ bool Books::may_claim(const Workload& workload, const Held& wanted, const Claims
   return true;
 }
 
-bool Books::room_for(const Workload& workload, std::span<const PodSetDecision> pod_sets) {
+bool ClusterUsage::room_for(const Workload& workload, std::span<const PodSetDecision> pod_sets) {
   Held wanted = empty_hands(workload);
   for (std::size_t i = 0; i < pod_sets.size(); ++i) {
     add_pods(pod_sets[i], static_cast<std::uint32_t>(i), wanted);
@@ -327,7 +333,7 @@ bool Books::room_for(const Workload& workload, std::span<const PodSetDecision> p
   return fits;
 }
 
-Held Books::release(GangId gang) {
+Held ClusterUsage::release(GangId gang) {
   const auto at = held_.find(gang);
   if (at == held_.end()) return {};
   Held held = std::move(at->second);
@@ -337,8 +343,9 @@ Held Books::release(GangId gang) {
   return held;
 }
 
-Books Books::without(std::span<const GangId> gangs, std::span<const PodRecord* const> pods) const {
-  Books books(*cluster_, flavors_, capacity_, claims_, ledger_, index_);
+ClusterUsage ClusterUsage::without(std::span<const GangId> gangs,
+                                   std::span<const PodRecord* const> pods) const {
+  ClusterUsage books(*cluster_, flavors_, capacity_, claims_, ledger_, index_);
   books.spares_ = spares_;
   std::set<GangId> ended;
   for (const GangId gang : gangs) {
@@ -362,7 +369,7 @@ Books Books::without(std::span<const GangId> gangs, std::span<const PodRecord* c
   return books;
 }
 
-std::map<GangId, std::int64_t> Books::quota_holders(QuotaColumn column) const {
+std::map<GangId, std::int64_t> ClusterUsage::quota_holders(QuotaColumn column) const {
   std::map<GangId, std::int64_t> held;
   for (const auto& [gang, all] : held_) {
     for (const Held::Quota& quota : all.quota) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Journal: makes cycles durable, and keeps the rolling hash of all decisions.
+// CycleSink: makes cycles durable, and keeps the rolling hash of all decisions.
 //
 // One owner: the journal's actor. Records come in the order of their cycles. A failed append leaves
-// the journal as it was; the next one may succeed. MemoryJournal keeps the last records only: good
+// the journal as it was; the next one may succeed. HashingSink keeps the last records only: good
 // until the process ends, for simulation and tests.
 #pragma once
 
@@ -20,9 +20,9 @@ namespace tessera::actors {
 
 using Hash = std::array<std::uint8_t, 32>;  // SHA-256
 
-class Journal {
+class CycleSink {
  public:
-  virtual ~Journal() = default;
+  virtual ~CycleSink() = default;
   /// Returns when the record is durable: hash(i) = SHA-256(hash(i-1), body(i)), hash(0) all zero
   /// (append_decisions_text() in model/codec/record_text.h). After an error the journal
   /// keeps nothing of the record.
@@ -32,11 +32,10 @@ class Journal {
 /// SHA-256 of the hash before and one more body.
 Hash roll(const Hash& before, std::string_view body);
 
-class MemoryJournal : public Journal {
+class HashingSink : public CycleSink {
  public:
   /// `kept`: how many of the last records can be read again. `fails`: a failpoint of tests.
-  explicit MemoryJournal(std::size_t kept = 0,
-                         std::function<bool(core::CycleNumber)> fails = nullptr)
+  explicit HashingSink(std::size_t kept = 0, std::function<bool(core::CycleNumber)> fails = nullptr)
       : kept_(kept), fails_(std::move(fails)) {}
 
   Result<Hash> append(const std::shared_ptr<const core::CycleRecord>& record) override;

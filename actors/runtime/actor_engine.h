@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// System: the engine behind actors: coordinator, queues, quota roots, shards, gangs, planner,
+// ActorEngine: the engine behind actors: coordinator, queues, quota roots, shards, gangs, planner,
 // searcher and journal (docs/engine.md). `simulate` and `serve` run it.
 //
 // The same inputs, handed over in the same instants, give the same records as in core::LocalEngine,
@@ -10,13 +10,13 @@
 
 #include <memory>
 
-#include "actors/engine/driver.h"
+#include "actors/engine/engine.h"
 #include "actors/engine/engine_start.h"
 #include "actors/runtime/coordinator.h"
 
 namespace tessera::actors {
 
-struct SystemOptions {
+struct ActorEngineOptions {
   core::EngineOptions engine;
   core::CycleLimits limits;
   /// Threads of the pool that runs all actors except planner, searcher and journal. 0: chosen by
@@ -26,23 +26,23 @@ struct SystemOptions {
   bool by_hand = false;
   /// False: a long search stays in its cycle, as in `schedule`.
   bool defers = true;
-  std::unique_ptr<Journal> journal;  // null: a MemoryJournal
+  std::unique_ptr<CycleSink> journal;  // null: a HashingSink
   Hooks hooks;
 };
 
-class System : public core::Driver {
+class ActorEngine : public core::Engine {
  public:
-  /// What a System of these options starts from.
+  /// What a ActorEngine of these options starts from.
   static core::EngineStart make_start(std::shared_ptr<const core::Inventory> state,
-                                      const SystemOptions& options);
-  /// Takes over what `start` holds. Its engine options replace SystemOptions::engine.
-  System(core::EngineStart start, SystemOptions options);
-  System(std::shared_ptr<const core::Inventory> state, SystemOptions options);
+                                      const ActorEngineOptions& options);
+  /// Takes over what `start` holds. Its engine options replace ActorEngineOptions::engine.
+  ActorEngine(core::EngineStart start, ActorEngineOptions options);
+  ActorEngine(std::shared_ptr<const core::Inventory> state, ActorEngineOptions options);
   /// The same, with a state that nobody else keeps.
-  System(core::Inventory state, SystemOptions options);
-  ~System() override;
-  System(const System&) = delete;
-  System& operator=(const System&) = delete;
+  ActorEngine(core::Inventory state, ActorEngineOptions options);
+  ~ActorEngine() override;
+  ActorEngine(const ActorEngine&) = delete;
+  ActorEngine& operator=(const ActorEngine&) = delete;
 
   void submit(std::vector<core::Input> inputs) override;
   std::vector<std::shared_ptr<const core::CycleRecord>> settle() override;

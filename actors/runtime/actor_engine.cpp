@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "actors/runtime/system.h"
+#include "actors/runtime/actor_engine.h"
 
 #include <algorithm>
 #include <caf/all.hpp>
@@ -24,7 +24,7 @@ void share_out_threads(int& actors, int& solver) {
   if (solver == 0) solver = std::max(1, all - actors);
 }
 
-std::unique_ptr<caf::actor_system_config> make_config(const SystemOptions& options) {
+std::unique_ptr<caf::actor_system_config> make_config(const ActorEngineOptions& options) {
   auto config = std::make_unique<caf::actor_system_config>();
   config->set("scheduler.max-threads", static_cast<std::size_t>(options.actor_threads));
   // Few workers wait often. A shared queue wakes a worker at once; a stealing worker would sleep
@@ -39,16 +39,16 @@ std::unique_ptr<caf::actor_system_config> make_config(const SystemOptions& optio
 }
 
 /// Fills in everything that may be left open. `engine`: the options that the planner was made with.
-SystemOptions complete(SystemOptions options, const core::EngineOptions& engine) {
+ActorEngineOptions complete(ActorEngineOptions options, const core::EngineOptions& engine) {
   options.engine = engine;
   share_out_threads(options.actor_threads, options.engine.solver_threads);
-  if (!options.journal) options.journal = std::make_unique<MemoryJournal>();
+  if (!options.journal) options.journal = std::make_unique<HashingSink>();
   if (!options.hooks.fatal) options.hooks.fatal = abort_with;
   return options;
 }
 
 /// CAF can neither end nor go on if it gets only some of its threads.
-SystemOptions with_threads(SystemOptions options) {
+ActorEngineOptions with_threads(ActorEngineOptions options) {
   if (options.by_hand) return options;
   // Beside the workers: planner, searcher, journal, and CAF's clock. The memory is for their first
   // allocations.
@@ -62,7 +62,7 @@ SystemOptions with_threads(SystemOptions options) {
   return options;
 }
 
-Beginning begin(core::EngineStart start, SystemOptions& options) {
+Beginning begin(core::EngineStart start, ActorEngineOptions& options) {
   Beginning beginning;
   beginning.definitions = std::move(start.definitions);
   beginning.planner = std::move(start.planner);
@@ -73,9 +73,9 @@ Beginning begin(core::EngineStart start, SystemOptions& options) {
 
 }  // namespace
 
-class System::State {
+class ActorEngine::State {
  public:
-  State(core::EngineStart start, SystemOptions options)
+  State(core::EngineStart start, ActorEngineOptions options)
       : options_(with_threads(complete(std::move(options), start.planner->options()))),
         config_(make_config(options_)),
         caf_(*config_),
@@ -121,7 +121,7 @@ class System::State {
 
  private:
   // Declared in this order: the actor system waits for its actors before the hooks go.
-  SystemOptions options_;
+  ActorEngineOptions options_;
   std::unique_ptr<caf::actor_system_config> config_;
   caf::actor_system caf_;
   caf::scoped_actor outside_;
@@ -130,8 +130,8 @@ class System::State {
   core::EngineCounters counters_;
 };
 
-core::EngineStart System::make_start(std::shared_ptr<const core::Inventory> state,
-                                     const SystemOptions& options) {
+core::EngineStart ActorEngine::make_start(std::shared_ptr<const core::Inventory> state,
+                                          const ActorEngineOptions& options) {
   core::EngineOptions engine = options.engine;
   int actors = options.actor_threads;
   share_out_threads(actors, engine.solver_threads);
@@ -140,21 +140,23 @@ core::EngineStart System::make_start(std::shared_ptr<const core::Inventory> stat
   return core::make_start(std::move(state), std::move(engine));
 }
 
-System::System(core::EngineStart start, SystemOptions options)
+ActorEngine::ActorEngine(core::EngineStart start, ActorEngineOptions options)
     : state_(std::make_unique<State>(std::move(start), std::move(options))) {}
-System::System(std::shared_ptr<const core::Inventory> state, SystemOptions options) {
+ActorEngine::ActorEngine(std::shared_ptr<const core::Inventory> state, ActorEngineOptions options) {
   core::EngineStart start = make_start(std::move(state), options);
   state_ = std::make_unique<State>(std::move(start), std::move(options));
 }
-System::System(core::Inventory state, SystemOptions options)
-    : System(std::make_shared<const core::Inventory>(std::move(state)), std::move(options)) {}
-System::~System() = default;
+ActorEngine::ActorEngine(core::Inventory state, ActorEngineOptions options)
+    : ActorEngine(std::make_shared<const core::Inventory>(std::move(state)), std::move(options)) {}
+ActorEngine::~ActorEngine() = default;
 
-void System::submit(std::vector<core::Input> inputs) { state_->submit(std::move(inputs)); }
-std::vector<std::shared_ptr<const core::CycleRecord>> System::settle() { return state_->settle(); }
-std::int64_t System::next_deadline() const { return state_->next_deadline(); }
-core::EngineCounters System::counters() const { return state_->counters(); }
-const Coordinator& System::coordinator() const { return state_->coordinator(); }
-caf::actor_system& System::caf_system() { return state_->caf_system(); }
+void ActorEngine::submit(std::vector<core::Input> inputs) { state_->submit(std::move(inputs)); }
+std::vector<std::shared_ptr<const core::CycleRecord>> ActorEngine::settle() {
+  return state_->settle();
+}
+std::int64_t ActorEngine::next_deadline() const { return state_->next_deadline(); }
+core::EngineCounters ActorEngine::counters() const { return state_->counters(); }
+const Coordinator& ActorEngine::coordinator() const { return state_->coordinator(); }
+caf::actor_system& ActorEngine::caf_system() { return state_->caf_system(); }
 
 }  // namespace tessera::actors

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// ServedGang: all that the server keeps of one gang. Clients see it as a Workload.
+// WorkloadState: all that the server keeps of one gang. Clients see it as a Workload.
 //
 // A value; never changed once it is shared. It holds names only, so that a new engine can start
 // from it. While the gang holds something, `workload` keeps the request that was admitted, whatever
@@ -27,7 +27,7 @@ struct GangEdits {
   WorkloadStatus status;
 };
 
-struct ServedGang {
+struct WorkloadState {
   // What the objects say.
   std::shared_ptr<const Workload> workload;  // without an admission
   std::string source;                        // key of the object that it was read from

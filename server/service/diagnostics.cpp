@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "server/service/surveys.h"
+#include "server/service/diagnostics.h"
 
 #include <utility>
 
 #include "server/service/engines.h"
 #include "server/service/log.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 /// A fault on a copy has broken nothing, so the server goes on.
@@ -23,31 +23,31 @@ api::Answer<T> surveyed(const std::function<api::Answer<T>()>& survey) {
 }  // namespace
 
 template <class T>
-void Surveys::ask(std::function<api::Answer<T>()> survey,
-                  std::function<void(api::Answer<T>)> done) {
+void Diagnostics::ask(std::function<api::Answer<T>()> survey,
+                      std::function<void(api::Answer<T>)> done) {
   constexpr std::int64_t kMostWaiting = 16;
   if (actor_.depth() >= kMostWaiting)
     return done(api::refuse(429, "too many explanations are asked for: try again"));
   actor_.post([survey = std::move(survey), done = std::move(done)] { done(surveyed(survey)); });
 }
 
-void Surveys::explain(const std::string& key, bool json,
-                      std::function<void(api::Answer<std::string>)> done) {
+void Diagnostics::explain(const std::string& key, bool json,
+                          std::function<void(api::Answer<std::string>)> done) {
   ask<std::string>(
       [this, key, json] { return explain_gang(catalogue_.state(true), key, json, wall_time()); },
       std::move(done));
 }
 
-void Surveys::judge(std::vector<live::GangPtr> waiting,
-                    std::function<void(api::Answer<NeverFits::Reasons>)> done) {
+void Diagnostics::judge(std::vector<live::GangPtr> waiting,
+                        std::function<void(api::Answer<NeverFits::Reasons>)> done) {
   ask<NeverFits::Reasons>(
       [this, waiting = std::move(waiting)] { return never_fits_.among(waiting, catalogue_); },
       std::move(done));
 }
 
-void Surveys::count_room(const std::function<void()>& done) {
+void Diagnostics::count_room(const std::function<void()>& done) {
   constexpr std::size_t kFewNodes = 5000;
-  const Catalogue::Mark mark = catalogue_.mark();
+  const WatchCache::Mark mark = catalogue_.mark();
   const bool small = mark.nodes <= kFewNodes;
   if (mark.seq == room_seq_ || actor_.depth() > 0 || (!small && steady_time() < room_due_))
     return done();
@@ -65,9 +65,9 @@ void Surveys::count_room(const std::function<void()>& done) {
   });
 }
 
-std::vector<FreeRoom> Surveys::room() {
+std::vector<FreeRoom> Diagnostics::room() {
   const std::lock_guard lock(mutex_);
   return room_;
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "actors/runtime/journal.h"
+#include "actors/runtime/cycle_sink.h"
 
 #include <openssl/evp.h>
 
@@ -18,7 +18,7 @@ Hash roll(const Hash& before, std::string_view body) {
   return hash;
 }
 
-Result<Hash> MemoryJournal::append(const std::shared_ptr<const core::CycleRecord>& record) {
+Result<Hash> HashingSink::append(const std::shared_ptr<const core::CycleRecord>& record) {
   if (fails_ && fails_(record->cycle)) {
     return fail(ErrorCode::kInternal, "the journal cannot be written");
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "server/objects/gang_book.h"
+#include "server/objects/workload_store.h"
 
 #include <algorithm>
 #include <memory>
@@ -22,25 +22,25 @@ std::vector<topology::Symbol> hosts_of(const GangPtr& gang) {
 
 }  // namespace
 
-void release(core::ServedGang& gang, std::int64_t now) {
+void release(core::WorkloadState& gang, std::int64_t now) {
   gang.admission = nullptr;
   gang.checks.clear();
   gang.theirs = gang.started = gang.evicting = false;
   gang.since = now;
 }
 
-GangPtr GangBook::find(const std::string& key) const {
+GangPtr WorkloadStore::find(const std::string& key) const {
   const auto at = gangs_.find(key);
   return at == gangs_.end() ? nullptr : at->second;
 }
 
-std::vector<std::string> GangBook::of_source(const std::string& source) const {
+std::vector<std::string> WorkloadStore::of_source(const std::string& source) const {
   const auto at = by_source_.find(source);
   if (at == by_source_.end()) return {};
   return {at->second.begin(), at->second.end()};
 }
 
-std::vector<GangPtr> GangBook::unadmitted() const {
+std::vector<GangPtr> WorkloadStore::unadmitted() const {
   std::vector<GangPtr> found;
   for (const std::string& key : unadmitted_) {
     if (!touched_.contains(key)) found.push_back(find(key));
@@ -51,7 +51,7 @@ std::vector<GangPtr> GangBook::unadmitted() const {
   return found;
 }
 
-std::set<std::string> GangBook::on_hosts(const std::unordered_set<topology::Symbol>& hosts) {
+std::set<std::string> WorkloadStore::on_hosts(const std::unordered_set<topology::Symbol>& hosts) {
   if (!by_host_) {
     by_host_.emplace();
     for (const auto& [key, gang] : gangs_) {
@@ -73,7 +73,8 @@ std::set<std::string> GangBook::on_hosts(const std::unordered_set<topology::Symb
   return keys;
 }
 
-void GangBook::index_hosts(const std::string& key, const GangPtr& before, const GangPtr& after) {
+void WorkloadStore::index_hosts(const std::string& key, const GangPtr& before,
+                                const GangPtr& after) {
   for (const topology::Symbol host : hosts_of(before)) {
     std::set<std::string>& keys = (*by_host_)[host];
     keys.erase(key);
@@ -82,7 +83,7 @@ void GangBook::index_hosts(const std::string& key, const GangPtr& before, const 
   for (const topology::Symbol host : hosts_of(after)) (*by_host_)[host].insert(key);
 }
 
-void GangBook::index(const std::string& key, const GangPtr& before, const GangPtr& after) {
+void WorkloadStore::index(const std::string& key, const GangPtr& before, const GangPtr& after) {
   if (is_unadmitted(before)) unadmitted_.erase(key);
   if (is_unadmitted(after)) unadmitted_.insert(key);
   if (by_host_ && !(before && after && before->admission == after->admission))
@@ -90,28 +91,28 @@ void GangBook::index(const std::string& key, const GangPtr& before, const GangPt
   if (after && after->admission && next_move(key) != Move::kNone) due_.insert(key);
 }
 
-GangPtr GangBook::restore(core::ServedGang gang) {
+GangPtr WorkloadStore::restore(core::WorkloadState gang) {
   const std::string key = gang.workload->key();
   by_source_[gang.source].insert(key);
-  GangPtr kept = gangs_[key] = std::make_shared<core::ServedGang>(std::move(gang));
+  GangPtr kept = gangs_[key] = std::make_shared<core::WorkloadState>(std::move(gang));
   index(key, nullptr, kept);
   return kept;
 }
 
-void GangBook::put(core::ServedGang gang) {
+void WorkloadStore::put(core::WorkloadState gang) {
   const std::string key = gang.workload->key();
   erase(key);
   by_source_[gang.source].insert(key);
-  gangs_[key] = std::make_shared<core::ServedGang>(std::move(gang));
+  gangs_[key] = std::make_shared<core::WorkloadState>(std::move(gang));
 }
 
-core::ServedGang& GangBook::edit(const std::string& key) {
-  std::shared_ptr<core::ServedGang>& gang = gangs_.at(key);
-  if (touched_.try_emplace(key, gang).second) gang = std::make_shared<core::ServedGang>(*gang);
+core::WorkloadState& WorkloadStore::edit(const std::string& key) {
+  std::shared_ptr<core::WorkloadState>& gang = gangs_.at(key);
+  if (touched_.try_emplace(key, gang).second) gang = std::make_shared<core::WorkloadState>(*gang);
   return *gang;
 }
 
-void GangBook::erase(const std::string& key) {
+void WorkloadStore::erase(const std::string& key) {
   const auto old = gangs_.find(key);
   touched_.try_emplace(touched_.end(), key, old == gangs_.end() ? nullptr : old->second);
   if (old == gangs_.end()) return;
@@ -121,7 +122,7 @@ void GangBook::erase(const std::string& key) {
   gangs_.erase(key);
 }
 
-void GangBook::count_pod(const std::string& key, bool ready, int sign) {
+void WorkloadStore::count_pod(const std::string& key, bool ready, int sign) {
   if (key.empty()) return;
   Pods& pods = pods_[key];
   if (ready) pods.ready += sign;
@@ -129,7 +130,7 @@ void GangBook::count_pod(const std::string& key, bool ready, int sign) {
   if (next_move(key) != Move::kNone) due_.insert(key);
 }
 
-GangBook::Move GangBook::next_move(const std::string& key) const {
+WorkloadStore::Move WorkloadStore::next_move(const std::string& key) const {
   const GangPtr gang = find(key);
   if (!gang || !gang->admission) return Move::kNone;
   const auto pods = pods_.find(key);
@@ -146,14 +147,14 @@ GangBook::Move GangBook::next_move(const std::string& key) const {
                                                                                       : Move::kNone;
 }
 
-std::vector<std::string> GangBook::move_on(std::int64_t now) {
+std::vector<std::string> WorkloadStore::move_on(std::int64_t now) {
   for (const auto& [key, before] : touched_) {
     if (next_move(key) != Move::kNone) due_.insert(key);
   }
   std::vector<std::string> sources;
   for (const std::string& key : std::exchange(due_, {})) {
     for (Move move = next_move(key); move != Move::kNone; move = next_move(key)) {
-      core::ServedGang& gang = edit(key);
+      core::WorkloadState& gang = edit(key);
       if (move == Move::kStart) {
         gang.started = true;
       } else if (move == Move::kEvict) {
@@ -169,7 +170,7 @@ std::vector<std::string> GangBook::move_on(std::int64_t now) {
   return sources;
 }
 
-void GangBook::end_turn() {
+void WorkloadStore::end_turn() {
   for (const auto& [key, before] : std::exchange(touched_, {})) index(key, before, find(key));
 }
 

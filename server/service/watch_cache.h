@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Catalogue: what clients see: the items as of the last durable row, and the last changes.
+// WatchCache: what clients see: the items as of the last durable row, and the last changes.
 //
 // Only the journal's thread feeds it, with commits that are durable. Any thread reads it. A reader
 // holds the lock only while it copies pointers; texts are made afterwards.
@@ -16,7 +16,7 @@
 
 #include "server/scheduler/commit.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
 /// All that an engine needs to stand where the server stands.
 struct ClusterState {
@@ -30,7 +30,7 @@ struct ClusterState {
 /// 16 hex digits.
 std::string hash_text(std::uint64_t hash);
 
-class Catalogue {
+class WatchCache {
  public:
   struct Event {
     std::uint64_t version = 0;
@@ -101,4 +101,4 @@ class Catalogue {
   std::map<std::string, live::GangPtr> unshown_;
 };
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

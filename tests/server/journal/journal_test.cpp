@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "server/journal/store.h"
+#include "server/journal/journal.h"
 
 #include <gtest/gtest.h>
 #include <sqlite3.h>
@@ -13,7 +13,7 @@
 namespace tessera::test {
 namespace {
 
-using From = actors::Store::From;
+using From = server::Journal::From;
 
 /// A store with two turns of two rows. Turn n has the time 100 n.
 struct StoreFile : testing::Test {
@@ -25,19 +25,19 @@ struct StoreFile : testing::Test {
   }
   ~StoreFile() override { std::filesystem::remove_all(folder); }
 
-  static actors::Rows turn(std::uint64_t n) {
+  static server::Rows turn(std::uint64_t n) {
     const auto time = static_cast<std::int64_t>(100 * n);
     return {{2 * n - 1, n, time, "decision", std::string(50'000, 'x')},
             {2 * n, n, time, "boundary", "{}"}};
   }
   /// Of the state after turn n.
-  static actors::Rows snapshot_of(std::uint64_t n) {
-    actors::Rows rows = turn(n);
+  static server::Rows snapshot_of(std::uint64_t n) {
+    server::Rows rows = turn(n);
     rows[0].seq = rows[1].seq;
     return rows;
   }
-  bool save(const actors::Rows& rows) const {
-    return store->add_to_snapshot(actors::SnapshotPart(rows)).has_value();
+  bool save(const server::Rows& rows) const {
+    return store->add_to_snapshot(server::SnapshotPart(rows)).has_value();
   }
 
   /// Runs `sql` on the closed file first. Returns the error.
@@ -50,10 +50,10 @@ struct StoreFile : testing::Test {
       sqlite3_close(db);
     }
     snapshot = tail = {};
-    const auto read = actors::Store::open(folder).and_then([&](auto opened) {
+    const auto read = server::Journal::open(folder).and_then([&](auto opened) {
       store = std::move(opened);
-      return store->read(from, [&](const actors::Rows& rows, bool of_snapshot) {
-        actors::Rows& all = of_snapshot ? snapshot : tail;
+      return store->read(from, [&](const server::Rows& rows, bool of_snapshot) {
+        server::Rows& all = of_snapshot ? snapshot : tail;
         all.insert(all.end(), rows.begin(), rows.end());
         return Result<void>();
       });
@@ -64,9 +64,9 @@ struct StoreFile : testing::Test {
   }
 
   std::string folder = testing::TempDir() + "tessera-store-" + std::to_string(getpid());
-  actors::Stored stored;
-  actors::Rows snapshot, tail;
-  std::unique_ptr<actors::Store> store;
+  server::Stored stored;
+  server::Rows snapshot, tail;
+  std::unique_ptr<server::Journal> store;
 };
 
 TEST_F(StoreFile, GivesTheSnapshotAndTheTurnsAfterIt) {
@@ -124,7 +124,7 @@ TEST_F(StoreFile, RefusesANewerFormat) {
 }
 
 TEST_F(StoreFile, NamesTheProcessThatUsesIt) {
-  EXPECT_EQ(actors::Store::open(folder).error().message,
+  EXPECT_EQ(server::Journal::open(folder).error().message,
             folder + ": is in use by process " + std::to_string(getpid()));
 }
 

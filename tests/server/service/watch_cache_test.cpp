@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "server/service/catalogue.h"
+#include "server/service/watch_cache.h"
 
 #include <gtest/gtest.h>
 
@@ -16,16 +16,16 @@ using Texts = std::map<std::string, std::string>;
 /// In pages of two.
 Texts workloads_at(const Served& served, std::uint64_t version) {
   Texts texts;
-  for (actors::Catalogue::Range range{.version = version, .most = 2};;) {
+  for (server::WatchCache::Range range{.version = version, .most = 2};;) {
     const auto page = served.catalogue->list(live::workload_kind(), range).value();
     if (page.items.empty()) return texts;
     for (const api::Item& item : page.items)
       EXPECT_TRUE(texts.emplace(item.name(), item.text()).second);
-    range.after = actors::Catalogue::position("default", page.items.back().name());
+    range.after = server::WatchCache::position("default", page.items.back().name());
   }
 }
 
-TEST(Catalogue, EventsLeadFromEachListToTheNextAndOldListsCanBeReadInPages) {
+TEST(WatchCache, EventsLeadFromEachListToTheNextAndOldListsCanBeReadInPages) {
   Served served;
   served.settles = false;
   for (const std::string& each : queue_yamls(99)) served.write(each);
@@ -54,7 +54,7 @@ TEST(Catalogue, EventsLeadFromEachListToTheNextAndOldListsCanBeReadInPages) {
   for (const auto& [then, list] : lists) EXPECT_EQ(workloads_at(served, then), list);
 }
 
-TEST(Catalogue, OnlyTheKindWhoseEventsAreGoneMustListAgain) {
+TEST(WatchCache, OnlyTheKindWhoseEventsAreGoneMustListAgain) {
   Served served;
   std::uint64_t version = served.catalogue->mark().seq, future = version + 9999;
   std::string nodes;

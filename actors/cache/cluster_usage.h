@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Books: what is held, in capacity and in quota, by pods without a workload, by admitted workloads
-// and by what a run has placed.
+// ClusterUsage: what is held, in capacity and in quota, by pods without a workload, by admitted
+// workloads and by what a run has placed.
 //
 // A what-if works on without() or on a copy: capacity and index are copy-on-write, the lists of
 // what is held are not. The same calls in any order give the same books. Booking is by name
@@ -31,14 +31,15 @@
 
 namespace tessera::core {
 
-class Books {
+class ClusterUsage {
  public:
   /// The cluster, the flavors and the topologies outlive the books.
-  Books(const Cluster& cluster, std::span<const Flavor> flavors, Ledger ledger,
-        const solver::IndexLimits& index, std::span<const topology::TopologySpec> topologies = {});
+  ClusterUsage(const Cluster& cluster, std::span<const Flavor> flavors, Ledger ledger,
+               const solver::IndexLimits& index,
+               std::span<const topology::TopologySpec> topologies = {});
   /// A snapshot for searches: a given capacity with its claims, and no holdings.
-  Books(const Cluster& cluster, std::span<const Flavor> flavors, topology::Capacity capacity,
-        Claims claims, Ledger ledger, const solver::Index& index);
+  ClusterUsage(const Cluster& cluster, std::span<const Flavor> flavors, topology::Capacity capacity,
+               Claims claims, Ledger ledger, const solver::Index& index);
 
   const Cluster& cluster() const { return *cluster_; }
   const topology::Capacity& capacity() const { return capacity_; }
@@ -103,7 +104,7 @@ class Books {
   Held release(GangId gang);
   /// A what-if: what would be free if these gangs and these counted pods ended. Has no holdings, so
   /// it costs what it touches, and not what is held.
-  Books without(std::span<const GangId> gangs, std::span<const PodRecord* const> pods) const;
+  ClusterUsage without(std::span<const GangId> gangs, std::span<const PodRecord* const> pods) const;
 
  private:
   using HoldersByKey = std::map<std::string, const Workload*>;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "actors/cache/worlds.h"
+#include "actors/cache/cluster_cache.h"
 
 #include <algorithm>
 
@@ -39,10 +39,10 @@ WorldState state_of(const std::shared_ptr<const Inventory>& inventory, bool live
   return state;
 }
 
-Worlds::Worlds(WorldState state, std::span<const Flavor> flavors,
-               std::span<const topology::TopologySpec> topologies, const Ledger& ledger,
-               const config::Profile& profile, const solver::IndexLimits& index,
-               Accounting& accounting)
+ClusterCache::ClusterCache(WorldState state, std::span<const Flavor> flavors,
+                           std::span<const topology::TopologySpec> topologies, const Ledger& ledger,
+                           const config::Profile& profile, const solver::IndexLimits& index,
+                           Accounting& accounting)
     : state_(std::move(state)),
       flavors_(flavors),
       topologies_(topologies),
@@ -54,13 +54,13 @@ Worlds::Worlds(WorldState state, std::span<const Flavor> flavors,
   const auto use =
       is_live() || !state_.exclusive.empty() ? topology::TreeUse::kLive : topology::TreeUse::kOnce;
   cluster_ = std::make_unique<Cluster>(state_.nodes, flavors, profile, use, coming);
-  current_ = std::make_unique<Books>(*cluster_, flavors, ledger, index, topologies);
+  current_ = std::make_unique<ClusterUsage>(*cluster_, flavors, ledger, index, topologies);
   for (const auto& [key, pod] : state_.pods) index_pod(pod);
   accounting.admitted_workloads = static_cast<std::int64_t>(state_.live.size());
   book_state(*current_, accounting);
 }
 
-void Worlds::book_state(Books& books, Accounting& accounting) const {
+void ClusterCache::book_state(ClusterUsage& books, Accounting& accounting) const {
   for (const GangId gang : gangs_of(state_.live)) {
     const Admitted& admitted = state_.live.at(gang);
     books.admit(gang, *admitted.workload, *admitted.admission, settling_pods(admitted), accounting);
@@ -71,58 +71,60 @@ void Worlds::book_state(Books& books, Accounting& accounting) const {
   }
 }
 
-Books& Worlds::empty() {
-  if (!empty_) empty_ = std::make_unique<Books>(*cluster_, flavors_, idle_, index_, topologies_);
+ClusterUsage& ClusterCache::empty() {
+  if (!empty_)
+    empty_ = std::make_unique<ClusterUsage>(*cluster_, flavors_, idle_, index_, topologies_);
   return *empty_;
 }
 
-bool Worlds::any_node_broken() const {
+bool ClusterCache::any_node_broken() const {
   if (!any_broken_) {
     any_broken_ = !std::all_of(state_.nodes.begin(), state_.nodes.end(), is_healthy);
   }
   return *any_broken_;
 }
 
-Books& Worlds::healthy() {
+ClusterUsage& ClusterCache::healthy() {
   if (!any_node_broken()) return empty();
   if (!healthy_) {
     healthy_nodes_ = healthy_nodes(state_.nodes);
     healthy_cluster_ = std::make_unique<Cluster>(healthy_nodes_, flavors_, profile_);
-    healthy_ = std::make_unique<Books>(*healthy_cluster_, flavors_, idle_, index_, topologies_);
+    healthy_ =
+        std::make_unique<ClusterUsage>(*healthy_cluster_, flavors_, idle_, index_, topologies_);
   }
   return *healthy_;
 }
 
-void Worlds::place(const Decision& decision, const Admitted& admitted) {
+void ClusterCache::place(const Decision& decision, const Admitted& admitted) {
   current_->place(admitted.gang, *admitted.workload, decision);
   note_live(admitted);
 }
 
-void Worlds::admit(const Admitted& admitted, Accounting& accounting) {
+void ClusterCache::admit(const Admitted& admitted, Accounting& accounting) {
   if (!deleted_.empty() && admitted.workload->gang.has_exclusive_group()) may_claim_deleted_ = true;
   current_->admit(admitted.gang, *admitted.workload, *admitted.admission, settling_pods(admitted),
                   accounting);
   note_live(admitted);
 }
 
-void Worlds::grow(const Decision& decision, const Admitted& added) {
+void ClusterCache::grow(const Decision& decision, const Admitted& added) {
   current_->grow(added.gang, *added.workload, decision);
   note_growth(added);
 }
 
-void Worlds::grow(const Admitted& added, Accounting& accounting) {
+void ClusterCache::grow(const Admitted& added, Accounting& accounting) {
   current_->grow(added.gang, *added.workload, *added.admission, accounting);
   note_growth(added);
 }
 
-void Worlds::note_growth(const Admitted& added) {
+void ClusterCache::note_growth(const Admitted& added) {
   Admitted all = state_.live.at(added.gang);
   all.admission = std::make_shared<const Admission>(merged(*all.admission, *added.admission));
   growths_[added.gang].push_back(added.admission);
   note_live(all);
 }
 
-Held Worlds::retract(GangId gang) {
+Held ClusterCache::retract(GangId gang) {
   const auto growths = growths_.find(gang);
   if (growths == growths_.end()) return release(gang);
   const std::shared_ptr<const Admission> added = std::move(growths->second.back());
@@ -135,13 +137,13 @@ Held Worlds::retract(GangId gang) {
   return held;
 }
 
-void Worlds::note_live(const Admitted& admitted) {
+void ClusterCache::note_live(const Admitted& admitted) {
   state_.live.insert_or_assign(admitted.gang, admitted);
   if (gang_of_) (*gang_of_)[admitted.workload->key()] = admitted.gang;
   if (!pods_of_.empty()) recount(pods_of(admitted.workload->key()), &admitted);
 }
 
-Held Worlds::release(GangId gang) {
+Held ClusterCache::release(GangId gang) {
   const auto at = state_.live.find(gang);
   if (at == state_.live.end()) return {};
   if (!pods_of_.empty()) recount(pods_of(at->second.workload->key()), nullptr);
@@ -154,7 +156,8 @@ Held Worlds::release(GangId gang) {
   return current_->release(gang);
 }
 
-Worlds::Repaired Worlds::with_healthy_nodes(const std::vector<topology::NodeId>& nodes) const {
+ClusterCache::Repaired ClusterCache::with_healthy_nodes(
+    const std::vector<topology::NodeId>& nodes) const {
   Repaired repaired;
   repaired.nodes.assign(state_.nodes.begin(), state_.nodes.end());
   for (const topology::NodeId node : nodes) {
@@ -162,7 +165,8 @@ Worlds::Repaired Worlds::with_healthy_nodes(const std::vector<topology::NodeId>&
     record = healthy_node(record);
   }
   repaired.cluster = std::make_unique<Cluster>(repaired.nodes, flavors_, profile_);
-  repaired.books = std::make_unique<Books>(*repaired.cluster, flavors_, idle_, index_, topologies_);
+  repaired.books =
+      std::make_unique<ClusterUsage>(*repaired.cluster, flavors_, idle_, index_, topologies_);
   Accounting unused;  // lost domains were reported when the state was read
   book_state(*repaired.books, unused);
   return repaired;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "server/journal/store.h"
+#include "server/journal/journal.h"
 
 #include <algorithm>
 #include <future>
@@ -12,7 +12,7 @@
 #include "server/journal/data_folder.h"
 #include "server/journal/sql.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 using std::to_string;
@@ -55,7 +55,7 @@ void need(const Result<void>& done) {
 
 }  // namespace
 
-class Store::State {
+class Journal::State {
  public:
   template <class Task>
   auto guarded(Task task) -> Result<decltype(task())> {
@@ -73,7 +73,7 @@ class Store::State {
     }
   }
 
-  void open(const std::string& path, const StoreOptions& options) {
+  void open(const std::string& path, const JournalOptions& options) {
     path_ = path;
     options_ = options;
     folder_.emplace(path, !options.only_reads);
@@ -294,7 +294,7 @@ class Store::State {
   }
 
   std::string path_;
-  StoreOptions options_;
+  JournalOptions options_;
   std::optional<DataFolder> folder_;
   std::optional<Sql> sql_;
   std::optional<Sql::Statement> insert_;
@@ -310,36 +310,37 @@ SnapshotPart::SnapshotPart(const Rows& rows)
   packed = live::compress(packed);
 }
 
-Store::Store() : state_(std::make_unique<State>()) {}
-Store::~Store() = default;
+Journal::Journal() : state_(std::make_unique<State>()) {}
+Journal::~Journal() = default;
 
-Result<std::unique_ptr<Store>> Store::open(const std::string& folder, const StoreOptions& options) {
-  std::unique_ptr<Store> store(new Store);
+Result<std::unique_ptr<Journal>> Journal::open(const std::string& folder,
+                                               const JournalOptions& options) {
+  std::unique_ptr<Journal> store(new Journal);
   const Result<void> opened = store->state_->guarded([&] { store->state_->open(folder, options); });
   if (!opened) return fail(opened.error());
   return store;
 }
 
-Result<Stored> Store::read(From from, const RowSink& take) {
+Result<Stored> Journal::read(From from, const RowSink& take) {
   return state_->guarded([&] { return state_->read(from, take); });
 }
 
-Result<Rows> Store::rows(std::uint64_t from, std::size_t most) {
+Result<Rows> Journal::rows(std::uint64_t from, std::size_t most) {
   return state_->guarded([&] { return state_->rows(from, most); });
 }
 
-Result<void> Store::append(const Rows& rows) {
+Result<void> Journal::append(const Rows& rows) {
   return state_->guarded([&] { state_->append(rows); });
 }
 
-Result<void> Store::add_to_snapshot(const SnapshotPart& part) {
+Result<void> Journal::add_to_snapshot(const SnapshotPart& part) {
   return state_->guarded([&] { state_->add_to_snapshot(part); });
 }
 
-void Store::checkpoint(bool now) { state_->checkpoint(now); }
+void Journal::checkpoint(bool now) { state_->checkpoint(now); }
 
-Result<bool> Store::compact(std::int64_t now, std::int64_t retain) {
+Result<bool> Journal::compact(std::int64_t now, std::int64_t retain) {
   return state_->guarded([&] { return state_->compact(now, retain); });
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "server/objects/live_objects.h"
+#include "server/objects/object_store.h"
 
 #include <algorithm>
 #include <utility>
@@ -9,12 +9,12 @@
 
 namespace tessera::live {
 
-ObjectPtr LiveObjects::find(const std::string& key) const {
+ObjectPtr ObjectStore::find(const std::string& key) const {
   const auto at = entries_.find(key);
   return at == entries_.end() ? nullptr : at->second->object;
 }
 
-LiveObjects::Entry& LiveObjects::store(const std::string& key, ObjectPtr object) {
+ObjectStore::Entry& ObjectStore::store(const std::string& key, ObjectPtr object) {
   constexpr std::size_t kNameBytes = 200;
   auto at = entries_.find(key);
   if (at == entries_.end()) {
@@ -32,9 +32,9 @@ LiveObjects::Entry& LiveObjects::store(const std::string& key, ObjectPtr object)
   return entry;
 }
 
-void LiveObjects::forget(const Entry& entry) { entries_.erase(std::string_view(entry.key)); }
+void ObjectStore::forget(const Entry& entry) { entries_.erase(std::string_view(entry.key)); }
 
-void LiveObjects::take(const Change& change, Probe probe) {
+void ObjectStore::take(const Change& change, Probe probe) {
   const Object& object = *change.object;
   if (change.edit) {
     const std::string key = object.namespace_name + "/" + object.name;
@@ -68,7 +68,7 @@ void LiveObjects::take(const Change& change, Probe probe) {
   }
   for (const std::string& key : change.anew) {
     if (!gangs_.find(key)) continue;
-    core::ServedGang& gang = gangs_.edit(key);
+    core::WorkloadState& gang = gangs_.edit(key);
     release(gang, gang.since);
     gang.given = 0;
   }
@@ -82,12 +82,12 @@ void LiveObjects::take(const Change& change, Probe probe) {
   families_.set_ties(entry, std::move(probe.ties));
 }
 
-void LiveObjects::mark(const std::string& key) {
+void ObjectStore::mark(const std::string& key) {
   if (const auto at = entries_.find(key); at != entries_.end())
     pending_[at->second.get()].whole = true;
 }
 
-void LiveObjects::mark(const Stale& stale) {
+void ObjectStore::mark(const Stale& stale) {
   if (!stale.any()) return;
   for (auto& [entry, pending] : pending_) pending.alone.reset();
   for (const GangPtr& gang : gangs_.unadmitted()) {
@@ -104,7 +104,7 @@ void LiveObjects::mark(const Stale& stale) {
   }
 }
 
-void LiveObjects::add_cluster_inputs() {
+void ObjectStore::add_cluster_inputs() {
   for (const auto& [name, node] : derived_.cluster.nodes) {
     derived_.inputs.push_back(node ? core::Input(core::NodeUpdate{*node})
                                    : core::Input(core::NodeDelete{name}));
@@ -112,7 +112,7 @@ void LiveObjects::add_cluster_inputs() {
   if (derived_.cluster.definitions) derived_.inputs.emplace_back(*derived_.cluster.definitions);
 }
 
-Derived LiveObjects::derive(std::int64_t now, std::uint64_t seq) {
+Derived ObjectStore::derive(std::int64_t now, std::uint64_t seq) {
   now_ = now;
   seq_ = seq;
   uids_ = 0;
@@ -139,7 +139,7 @@ Derived LiveObjects::derive(std::int64_t now, std::uint64_t seq) {
   return std::exchange(derived_, {});
 }
 
-void LiveObjects::restore(Saved entry) {
+void ObjectStore::restore(Saved entry) {
   if (entry.object->kind->part == ApiKind::Part::kDefinition) return take({entry.object}, {});
   Entry& stored = store(entry.object->key(), entry.object);
   if (entry.node) cluster_.set_node(entry.node->name, entry.node);
@@ -148,7 +148,7 @@ void LiveObjects::restore(Saved entry) {
   static_cast<Kept&>(stored) = std::move(static_cast<Kept&>(entry));
 }
 
-std::vector<ObjectPtr> LiveObjects::workloads_of(const Object& owner) {
+std::vector<ObjectPtr> ObjectStore::workloads_of(const Object& owner) {
   std::vector<ObjectPtr> found;
   for (const Entry* each : family_of(*entries_.at(owner.key()), false)) {
     if (!each->object || !each->object->kind->is_workload() || owner.kind->is_workload()) continue;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// GangBook: the gangs of a server by "namespace/name", their bound pods, and which of them changed
-// in this turn.
+// WorkloadStore: the gangs of a server by "namespace/name", their bound pods, and which of them
+// changed in this turn.
 //
-// One owner: LiveObjects. The first change of a gang in a turn makes a copy, so what was handed out
+// One owner: ObjectStore. The first change of a gang in a turn makes a copy, so what was handed out
 // never changes. It moves a gang where pods or objects decide: all pods are ready, the last one is
 // gone, the gang is deactivated. Admissions and timeouts come from the engine.
 #pragma once
@@ -17,17 +17,17 @@
 #include <unordered_set>
 #include <vector>
 
-#include "model/served_gang.h"
+#include "model/workload_state.h"
 #include "server/objects/hash_map.h"
 
 namespace tessera::live {
 
-using GangPtr = std::shared_ptr<const core::ServedGang>;
+using GangPtr = std::shared_ptr<const core::WorkloadState>;
 
 /// The gang gives back what it holds.
-void release(core::ServedGang& gang, std::int64_t now);
+void release(core::WorkloadState& gang, std::int64_t now);
 
-class GangBook {
+class WorkloadStore {
  public:
   /// Null: there is none.
   GangPtr find(const std::string& key) const;
@@ -40,11 +40,11 @@ class GangBook {
   std::set<std::string> on_hosts(const std::unordered_set<topology::Symbol>& hosts);
 
   /// A gang of a snapshot. It does not count as touched.
-  GangPtr restore(core::ServedGang gang);
+  GangPtr restore(core::WorkloadState gang);
   /// Adds or replaces a gang.
-  void put(core::ServedGang gang);
+  void put(core::WorkloadState gang);
   /// To change anything but its name and its source.
-  core::ServedGang& edit(const std::string& key);
+  core::WorkloadState& edit(const std::string& key);
   void erase(const std::string& key);
   /// A bound pod of that gang came (1) or went (-1). The gang need not be known.
   void count_pod(const std::string& key, bool ready, int sign);
@@ -67,7 +67,7 @@ class GangBook {
   void index(const std::string& key, const GangPtr& before, const GangPtr& after);
   void index_hosts(const std::string& key, const GangPtr& before, const GangPtr& after);
 
-  HashMap<std::string, std::shared_ptr<core::ServedGang>> gangs_;
+  HashMap<std::string, std::shared_ptr<core::WorkloadState>> gangs_;
   HashMap<std::string, std::set<std::string>> by_source_;
   HashMap<std::string, Pods> pods_;
   std::map<std::string, GangPtr> touched_;

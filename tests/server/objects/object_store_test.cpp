@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Every kind of the conformance vectors gives the same gangs in the server as in the loader.
-#include "server/objects/live_objects.h"
+#include "server/objects/object_store.h"
 
 #include <gtest/gtest.h>
 
@@ -26,7 +26,7 @@ std::string request_text(core::Workload workload) {
   return core::text_of_value(workload);
 }
 
-std::multiset<std::string> as_served(LiveObjects& objects) {
+std::multiset<std::string> as_served(ObjectStore& objects) {
   std::multiset<std::string> texts;
   for (const auto& [key, gang] : objects.gangs().all()) texts.insert(request_text(*gang->workload));
   for (const auto& [key, entry] : objects.entries()) {
@@ -35,7 +35,7 @@ std::multiset<std::string> as_served(LiveObjects& objects) {
   return texts;
 }
 
-std::multiset<std::string> as_loaded(const LiveObjects& objects) {
+std::multiset<std::string> as_loaded(const ObjectStore& objects) {
   std::string dump;
   for (const auto& [key, entry] : objects.entries()) dump += entry->object->text() + "\n";
   static const config::Settings kSettings = config::built_in_settings();
@@ -49,7 +49,7 @@ std::multiset<std::string> as_loaded(const LiveObjects& objects) {
 }
 
 /// In any order, and in about three batches.
-void take_all(LiveObjects& objects, std::vector<api::Write> writes, std::mt19937& random) {
+void take_all(ObjectStore& objects, std::vector<api::Write> writes, std::mt19937& random) {
   std::shuffle(writes.begin(), writes.end(), random);
   std::uint64_t seq = 0;
   for (api::Write& write : writes) {
@@ -79,7 +79,7 @@ TEST_P(EveryKind, MakesTheGangsOfAFreshLoad) {
       for (const auto& object : vector.value(list, nlohmann::json::array()))
         text += object.dump() + "\n";
     }
-    LiveObjects objects;
+    ObjectStore objects;
     take_all(objects, api::writes_of(text, {.facts = true}).value(), random);
     EXPECT_EQ(as_served(objects), as_loaded(objects)) << vector["id"];
     gangs += objects.gangs().all().size();

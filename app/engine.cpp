@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "app/driver.h"
+#include "app/engine.h"
 
-#include "actors/runtime/system.h"
+#include "actors/runtime/actor_engine.h"
 
 namespace tessera::app {
 namespace {
 
-actors::SystemOptions system_options(const Session& session) {
-  actors::SystemOptions options;
+actors::ActorEngineOptions system_options(const Session& session) {
+  actors::ActorEngineOptions options;
   options.engine = engine_options(session);
   options.limits.batch = static_cast<std::size_t>(session.profile.batch);
   options.limits.step_time = session.profile.search_step_nanoseconds;
@@ -19,11 +19,11 @@ actors::SystemOptions system_options(const Session& session) {
 }  // namespace
 
 core::EngineStart make_start(const Session& session) {
-  return actors::System::make_start(session.state(), system_options(session));
+  return actors::ActorEngine::make_start(session.state(), system_options(session));
 }
 
-std::unique_ptr<core::Driver> make_driver(const Session& session, core::EngineStart start) {
-  return std::make_unique<actors::System>(std::move(start), system_options(session));
+std::unique_ptr<core::Engine> make_engine(const Session& session, core::EngineStart start) {
+  return std::make_unique<actors::ActorEngine>(std::move(start), system_options(session));
 }
 
 }  // namespace tessera::app

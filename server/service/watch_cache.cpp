@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "server/service/catalogue.h"
+#include "server/service/watch_cache.h"
 
 #include <algorithm>
 #include <utility>
 
-namespace tessera::actors {
+namespace tessera::server {
 namespace {
 
 /// An event keeps an old object alive, which may have a megabyte.
 constexpr std::size_t kMostEventBytes = std::size_t{512} << 20U;
 
-std::size_t bytes_of(const Catalogue::Event& event) {
+std::size_t bytes_of(const WatchCache::Event& event) {
   return event.before ? event.before.size() : 0;
 }
 
-auto first_after(const std::deque<Catalogue::Event>& events, std::uint64_t version) {
+auto first_after(const std::deque<WatchCache::Event>& events, std::uint64_t version) {
   return std::partition_point(events.begin(), events.end(),
                               [&](const auto& each) { return each.version <= version; });
 }
@@ -28,11 +28,11 @@ std::string hash_text(std::uint64_t hash) {
   return text;
 }
 
-std::string Catalogue::position(const std::string& namespace_name, const std::string& name) {
+std::string WatchCache::position(const std::string& namespace_name, const std::string& name) {
   return namespace_name + '\0' + name;
 }
 
-void Catalogue::take(Commit& commit, std::size_t most_events) {
+void WatchCache::take(Commit& commit, std::size_t most_events) {
   std::vector<std::uint64_t> hashes;
   for (const ItemChange& each : commit.items) hashes.push_back(each.gone ? 0 : each.item.hash());
   std::vector<Event> dropped;  // freed without the lock
@@ -63,7 +63,7 @@ void Catalogue::take(Commit& commit, std::size_t most_events) {
   if (commit.basis || !commit.nodes.empty()) mark_.cluster_seq = commit.seq;
 }
 
-void Catalogue::take(ItemChange& change, std::uint64_t hash, bool makes_event) {
+void WatchCache::take(ItemChange& change, std::uint64_t hash, bool makes_event) {
   const api::Item& item = change.item;
   Shelf& shelf = shelves_[&item.kind()];
   const auto at = shelf.entries.try_emplace(position(item.namespace_name(), item.name())).first;
@@ -79,7 +79,7 @@ void Catalogue::take(ItemChange& change, std::uint64_t hash, bool makes_event) {
   order_.push_back(&shelf);
 }
 
-void Catalogue::take(core::Input& input) {
+void WatchCache::take(core::Input& input) {
   if (auto* pod = std::get_if<core::PodUpdate>(&input)) {
     auto& kept = pods_[position(pod->record.namespace_name, pod->record.name)];
     kept = std::make_shared<core::PodRecord>(std::move(pod->record));
@@ -88,31 +88,31 @@ void Catalogue::take(core::Input& input) {
   }
 }
 
-const Catalogue::Shelf& Catalogue::shelf(const live::ApiKind& kind) const {
+const WatchCache::Shelf& WatchCache::shelf(const live::ApiKind& kind) const {
   static const Shelf kEmpty;
   const auto at = shelves_.find(&kind);
   return at == shelves_.end() ? kEmpty : at->second;
 }
 
-bool Catalogue::knows(const Shelf& shelf, std::uint64_t version) const {
+bool WatchCache::knows(const Shelf& shelf, std::uint64_t version) const {
   return version >= std::max(first_.value_or(0), shelf.dropped) && version <= mark_.seq;
 }
 
-Catalogue::Mark Catalogue::mark() const {
+WatchCache::Mark WatchCache::mark() const {
   const std::lock_guard lock(mutex_);
   return mark_;
 }
 
-api::Item Catalogue::find(const live::ApiKind& kind, const std::string& namespace_name,
-                          const std::string& name) const {
+api::Item WatchCache::find(const live::ApiKind& kind, const std::string& namespace_name,
+                           const std::string& name) const {
   const std::lock_guard lock(mutex_);
   const auto& entries = shelf(kind).entries;
   const auto at = entries.find(position(namespace_name, name));
   return at == entries.end() ? api::Item() : at->second.item;
 }
 
-std::optional<Catalogue::Page> Catalogue::list(const live::ApiKind& kind,
-                                               const Range& range) const {
+std::optional<WatchCache::Page> WatchCache::list(const live::ApiKind& kind,
+                                                 const Range& range) const {
   const std::lock_guard lock(mutex_);
   const Shelf& of_kind = shelf(kind);
   Page page{range.version == 0 ? mark_.seq : range.version, {}};
@@ -139,9 +139,9 @@ std::optional<Catalogue::Page> Catalogue::list(const live::ApiKind& kind,
   return page;
 }
 
-std::optional<std::vector<Catalogue::Event>> Catalogue::events(const live::ApiKind& kind,
-                                                               std::uint64_t& version,
-                                                               std::size_t most) const {
+std::optional<std::vector<WatchCache::Event>> WatchCache::events(const live::ApiKind& kind,
+                                                                 std::uint64_t& version,
+                                                                 std::size_t most) const {
   const std::lock_guard lock(mutex_);
   const Shelf& of_kind = shelf(kind);
   if (!knows(of_kind, version)) return std::nullopt;
@@ -152,7 +152,7 @@ std::optional<std::vector<Catalogue::Event>> Catalogue::events(const live::ApiKi
   return out;
 }
 
-std::vector<api::Item> Catalogue::all() const {
+std::vector<api::Item> WatchCache::all() const {
   const std::vector<const live::ApiKind*> kinds = live::api_kinds();
   const std::lock_guard lock(mutex_);
   std::vector<api::Item> items;
@@ -162,7 +162,7 @@ std::vector<api::Item> Catalogue::all() const {
   return items;
 }
 
-ClusterState Catalogue::state(bool whole) const {
+ClusterState WatchCache::state(bool whole) const {
   const std::lock_guard lock(mutex_);
   ClusterState out{mark_.seq, mark_.basis, {}};
   for (const auto& [place, entry] : shelf(live::workload_kind()).entries) {
@@ -175,4 +175,4 @@ ClusterState Catalogue::state(bool whole) const {
   return out;
 }
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Worlds: the books of three clusters. Current: what was read, and what was placed since. Empty: no
-// workload and no pod holds anything. Healthy: empty, and every node is ready, schedulable and has
-// all the devices that it was built with.
+// ClusterCache: the books of three clusters. Current: what was read, and what was placed since.
+// Empty: no workload and no pod holds anything. Healthy: empty, and every node is ready,
+// schedulable and has all the devices that it was built with.
 //
 // One owner: the planner. The healthy world is built when it is first asked for; if no node is
 // broken, it is the empty world. The empty and the healthy books use no quota either: there a
@@ -21,7 +21,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/cache/books.h"
+#include "actors/cache/cluster_usage.h"
 #include "config/profile.h"
 
 namespace tessera::core {
@@ -42,17 +42,18 @@ struct WorldState {
 /// may change.
 WorldState state_of(const std::shared_ptr<const Inventory>& inventory, bool live);
 
-class Worlds {
+class ClusterCache {
  public:
   /// `flavors`, `topologies` and the nodes of `state` outlive the worlds.
-  Worlds(WorldState state, std::span<const Flavor> flavors,
-         std::span<const topology::TopologySpec> topologies, const Ledger& ledger,
-         const config::Profile& profile, const solver::IndexLimits& index, Accounting& accounting);
+  ClusterCache(WorldState state, std::span<const Flavor> flavors,
+               std::span<const topology::TopologySpec> topologies, const Ledger& ledger,
+               const config::Profile& profile, const solver::IndexLimits& index,
+               Accounting& accounting);
 
-  Books& current() { return *current_; }
-  const Books& current() const { return *current_; }
-  Books& empty();
-  Books& healthy();
+  ClusterUsage& current() { return *current_; }
+  const ClusterUsage& current() const { return *current_; }
+  ClusterUsage& empty();
+  ClusterUsage& healthy();
   bool any_node_broken() const;
   const Cluster& cluster() const { return *cluster_; }
   std::span<const topology::NodeRecord> nodes() const { return state_.nodes; }
@@ -92,12 +93,12 @@ class Worlds {
   struct Repaired {
     std::vector<topology::NodeRecord> nodes;
     std::unique_ptr<Cluster> cluster;
-    std::unique_ptr<Books> books;
+    std::unique_ptr<ClusterUsage> books;
   };
   Repaired with_healthy_nodes(const std::vector<topology::NodeId>& nodes) const;
 
  private:
-  void book_state(Books& books, Accounting& accounting) const;
+  void book_state(ClusterUsage& books, Accounting& accounting) const;
   Followed add_node(const topology::NodeRecord& record);
   /// Spares and claims know the hosts of their domains.
   bool counts_by_domain() const;
@@ -141,13 +142,13 @@ class Worlds {
   solver::IndexLimits index_;
   Ledger idle_;  // no quota is in use
   std::unique_ptr<Cluster> cluster_;
-  std::unique_ptr<Books> current_;
+  std::unique_ptr<ClusterUsage> current_;
   // Made on first use.
-  std::unique_ptr<Books> empty_;
+  std::unique_ptr<ClusterUsage> empty_;
   mutable std::optional<bool> any_broken_;
   std::vector<topology::NodeRecord> healthy_nodes_;
   std::unique_ptr<Cluster> healthy_cluster_;
-  std::unique_ptr<Books> healthy_;
+  std::unique_ptr<ClusterUsage> healthy_;
 };
 
 }  // namespace tessera::core

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Surveys: the actor `survey`. It explains and counts on copies of what the catalogue has.
+// Diagnostics: the actor `survey`. It explains and counts on copies of what the catalogue has.
 //
 // Any thread may ask. Answers come on the actor's thread, or at once.
 #pragma once
@@ -15,12 +15,12 @@
 #include "server/service/survey.h"
 #include "server/service/worker.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
-class Surveys {
+class Diagnostics {
  public:
   /// `catalogue` outlives this.
-  Surveys(caf::actor_system& system, const Catalogue& catalogue)
+  Diagnostics(caf::actor_system& system, const WatchCache& catalogue)
       : catalogue_(catalogue), actor_(system, "survey") {}
 
   /// As explain_gang(). 429 if many wait.
@@ -40,7 +40,7 @@ class Surveys {
   template <class T>
   void ask(std::function<api::Answer<T>()> survey, std::function<void(api::Answer<T>)> done);
 
-  const Catalogue& catalogue_;
+  const WatchCache& catalogue_;
   NeverFits never_fits_;  // of the actor
   std::mutex mutex_;      // of room_
   std::vector<FreeRoom> room_;
@@ -49,4 +49,4 @@ class Surveys {
   Worker actor_;
 };
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

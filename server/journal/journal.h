@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Start here. Store: the journal and its snapshots, in one SQLite file (docs/journal.md).
+// Start here. Journal: the journal and its snapshots, in one SQLite file (docs/journal.md).
 //
 // One owner and one connection, which also checkpoints: SQLite 3.40 can corrupt a log that another
 // connection checkpoints. SQLite drops damaged frames without a word, so rows carry a CRC chain,
@@ -15,9 +15,9 @@
 
 #include "server/journal/row.h"
 
-namespace tessera::actors {
+namespace tessera::server {
 
-struct StoreOptions {
+struct JournalOptions {
   bool only_reads = false;  // no row changes, and no store is created
   bool syncs = true;        // false: for the test that shows what a power cut then loses
 };
@@ -41,13 +41,13 @@ struct SnapshotPart {
   std::string packed;
 };
 
-class Store {
+class Journal {
  public:
   /// Takes the lock, and creates the folder if need be. A store that may not be written opens too:
   /// then append() fails until it may.
-  static Result<std::unique_ptr<Store>> open(const std::string& folder,
-                                             const StoreOptions& options = {});
-  ~Store();
+  static Result<std::unique_ptr<Journal>> open(const std::string& folder,
+                                               const JournalOptions& options = {});
+  ~Journal();
 
   enum class From : std::uint8_t { kLastSnapshot, kOldestRow };
   /// Hands over a snapshot, if one is needed, and all whole turns after it. Before any write.
@@ -71,8 +71,8 @@ class Store {
 
  private:
   class State;
-  Store();
+  Journal();
   std::unique_ptr<State> state_;
 };
 
-}  // namespace tessera::actors
+}  // namespace tessera::server

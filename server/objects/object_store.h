@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Start here. LiveObjects: the objects of a server as they were applied, what each was read as, and
+// Start here. ObjectStore: the objects of a server as they were applied, what each was read as, and
 // the gangs that they make.
 //
 // take() stores a change. derive() reads anew what the changes touch, as a Batch like the loader's,
@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "server/objects/cluster_objects.h"
-#include "server/objects/gang_book.h"
 #include "server/objects/gang_update.h"
+#include "server/objects/workload_store.h"
 
 namespace tessera::live {
 
@@ -29,7 +29,7 @@ struct Change {
   std::vector<std::string> anew = {};  // admitted gangs that this fact contradicts
 };
 
-/// What differs, besides GangBook::touched().
+/// What differs, besides WorkloadStore::touched().
 struct Derived {
   ClusterChanges cluster;
   std::vector<core::Input> inputs;  // of those changes, and of pods
@@ -38,7 +38,7 @@ struct Derived {
                           // books their domains
 };
 
-class LiveObjects {
+class ObjectStore {
  public:
   /// An object and what it was read as.
   struct Kept {
@@ -74,7 +74,7 @@ class LiveObjects {
   /// Of all bodies, uncompressed.
   std::size_t bytes() const { return bytes_; }
   ClusterObjects& cluster() { return cluster_; }
-  GangBook& gangs() { return gangs_; }
+  WorkloadStore& gangs() { return gangs_; }
 
  private:
   struct Pending {
@@ -111,7 +111,7 @@ class LiveObjects {
   std::size_t bytes_ = 0;
   ClusterObjects cluster_;
   Families families_;
-  GangBook gangs_;
+  WorkloadStore gangs_;
   std::unordered_map<Entry*, Pending> pending_;
   // Of the derive() in progress.
   Derived derived_;
