@@ -58,7 +58,7 @@ target_include_directories(tessera_warnings INTERFACE ${CMAKE_SOURCE_DIR})
 
 # Programs use jemalloc in place of the C library's allocator. The thread that frees a message is not the thread that made
 # it: with the C library's allocator that takes a part of the engine's time, and oneTBB's allocator keeps 10 bytes a gang
-# for ever (docs/performance.md, BM_EngineMonths). Not under a sanitizer, which brings an allocator of its own.
+# for ever (docs/reference/performance.md, BM_EngineMonths). Not under a sanitizer, which brings an allocator of its own.
 add_library(tessera_malloc INTERFACE)
 if(NOT TESSERA_SANITIZE)
   target_link_libraries(tessera_malloc INTERFACE PkgConfig::JEMALLOC)

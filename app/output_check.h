@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps a command from writing over what it reads (ux.md rule 6).
+// Keeps a command from writing over what it reads.
 //
 // Called by commands that write files, before they write. Compares files, not names: links and
 // other spellings of a path are seen through. Devices and pipes may be named several times.

@@ -28,7 +28,7 @@ bool knows_levels(const TopologySpec& topology, const solver::TopologyRequest& r
                      [&](const solver::SliceLayer& layer) { return knows(layer.level); });
 }
 
-/// True if some count that may be placed is whole slices of `size` (placement.md 7).
+/// True if some count that may be placed is whole slices of `size`.
 bool divides(const PodSet& pod_set, std::int64_t size, const config::Profile& profile) {
   if (size <= 1 || profile.slice_remainder != topology::SliceRemainder::kReject) return true;
   if (pod_set.count % size == 0) return true;

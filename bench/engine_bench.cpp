@@ -3,7 +3,7 @@
 // 85 %. The rows measure gangs per second, messages per gang, the time of a single submit, retries
 // avoided, and how long the other gangs wait while one gang of a hundred is hard to search for.
 //
-// `--benchmark_filter=OfflineScheduler` runs these rows, `OfflineScheduler.*local` the base line
+// `--benchmark_filter=Engine` runs these rows, `Engine.*local` the base line
 // alone. An instant hands over 250 gangs and 250 random ends. One timing holds 16 instants one
 // after the other and the settle() after them; making the inputs is not timed.
 #include <chrono>

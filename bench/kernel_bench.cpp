@@ -3,8 +3,8 @@
 // hot, and with the caches emptied before each count. Median and 99th percentile of single counts.
 // BM_FullCount reads CPU and memory in 32 bits and GPUs and pods in 16, as the index does for this
 // request. BM_FullCountWide reads all in 32 bits, as the index does for requests that the small
-// kernel cannot serve. Limits (docs/performance.md): 0.22-0.28 ns per node hot, 0.5-0.6 ns cold.
-// Target: 35 us at 100,000 nodes hot.
+// kernel cannot serve. Limits (docs/reference/performance.md): 0.22-0.28 ns per node hot, 0.5-0.6
+// ns cold. Target: 35 us at 100,000 nodes hot.
 #include <benchmark/benchmark.h>
 
 #include <algorithm>

@@ -23,8 +23,8 @@ struct Target {
 };
 
 std::optional<Target> target_of(std::string_view name, std::uint32_t nodes, std::string_view state);
-/// The physical limit of one decision or full count on the machine of docs/performance.md, in
-/// microseconds; 0: unknown.
+/// The physical limit of one decision or full count on the machine of
+/// docs/reference/performance.md, in microseconds; 0: unknown.
 double limit_of(std::string_view name, std::uint32_t nodes, std::string_view state);
 
 }  // namespace tessera::bench

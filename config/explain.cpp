@@ -41,7 +41,7 @@ std::vector<Explained> described_by_hand() {
       {"topologies.unlabelledNodes",
        "Whether nodes without a level's label take pods that ask for no level.",
        "default Exclude; one of Exclude, UnconstrainedOnly"},
-      {"kinds", "How manifests become gangs (docs/kinds.md)."},
+      {"kinds", "How manifests become gangs (docs/reference/workload-kinds.md)."},
       {"kinds.dialect", "Whose rules read every workload. Auto: its annotations decide.",
        "default Auto"},
       {"kinds.defaultDialect", "For a workload whose annotations do not decide."},

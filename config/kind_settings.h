@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // KindSettings: the part `kinds` of the configuration: by whose rules manifests become gangs
-// (docs/kinds.md). Plain values.
+// (docs/reference/workload-kinds.md). Plain values.
 #pragma once
 
 #include <array>
@@ -14,7 +14,7 @@ namespace tessera::config {
 enum class Dialect : std::uint8_t { kKueue, kKai };
 inline constexpr std::array<const char*, 2> kDialectNames = {"Kueue", "KAI"};
 
-/// What the segments of an elastic role need (gangs.md 3.3).
+/// What the segments of an elastic role need.
 enum class SegmentMinimum : std::uint8_t {
   kWhole,  // each all its pods; the role needs the segments that its minimum touches
   kExact,  // the same, but the last needed segment only the rest of the minimum

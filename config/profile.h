@@ -2,8 +2,8 @@
 // Profile: a named, immutable set of algorithm choices, and the built-in profiles.
 //
 // Made from a configuration file (ingest/reader/load_settings.h). core reads profiles on any thread
-// and turns them into options of the solver. docs/placement.md explains the choices; the comments
-// here name their rules.
+// and turns them into options of the solver. docs/reference/kueue-compatibility.md explains the
+// choices; the comments here name their rules.
 #pragma once
 
 #include <cstdint>
@@ -19,9 +19,9 @@ using topology::DomainChoice;
 using topology::LeaderFilters;
 using topology::SliceRemainder;
 
-enum class PodUsage { kAll, kKueueNonTas };  // placement.md 2.4
-enum class Rounds { kSequential, kKueue };   // design.md 3.2, queues.md 2
-enum class Messages { kClear, kKueue };      // placement.md 10
+enum class PodUsage { kAll, kKueueNonTas };
+enum class Rounds { kSequential, kKueue };
+enum class Messages { kClear, kKueue };
 
 struct Profile {
   std::string name = "default";
@@ -36,24 +36,24 @@ struct Profile {
   LeaderFilters leader_filters = LeaderFilters::kOwn;
   PodUsage pod_usage = PodUsage::kAll;
   bool overlapping_flavors = true;
-  /// Leaves above the host level see other flavors' bookings too (design.md section 1, "cell"). In
+  /// Leaves above the host level see other flavors' bookings too. In
   /// Kueue a flavor sees its own bookings only.
   bool shared_leaves_above_host = true;
   Rounds rounds = Rounds::kSequential;
-  /// A placement lost within its round is made again on its flavors (queues.md 2, step 4.1).
+  /// A placement lost within its round is made again on its flavors.
   bool recompute_in_cycle = true;
-  bool partial_admission = true;  // queues.md 8
+  bool partial_admission = true;
   Messages messages = Messages::kClear;
-  /// Workloads planned in one cycle of sequential order (design.md 3.1).
+  /// Workloads planned in one cycle of sequential order.
   std::int64_t batch = 256;
   /// Steps (solver/choice/steps.h) after which a search leaves its cycle and goes on in the
-  /// background (design.md 3.2).
+  /// background.
   std::int64_t search_max_steps = 200'000;
   /// Steps that the search for a gang tree may take in all. A refusal after so many is no proof.
   std::int64_t search_tree_steps = 800'000;
   /// Virtual time that a step of a background search takes.
   std::int64_t search_step_nanoseconds = 50;
-  /// Live keys of the solver's index (design.md 4); 0: no index, every leaf is counted each time.
+  /// Live keys of the solver's index; 0: no index, every leaf is counted each time.
   std::int64_t index_max_keys = 32;
   /// A key ends when no cycle has used it for so many cycles.
   std::int64_t index_max_age_cycles = 10'000;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which profile the rules of the configuration file choose (ux.md rule 19).
+// Which profile the rules of the configuration file choose.
 //
 // Called by commands that decide before the engine is made. Pure. Looks at queue and kind only.
 #pragma once

@@ -9,7 +9,7 @@ namespace tessera::config {
 void SettingsReader::read_server(reader::Value value, const std::string& path) {
   if (value.is(reader::Type::kNull)) return;
   if (!value.is(reader::Type::kMap)) return report(value, path, "expected a map");
-  // ux.md 4 writes `effects` under `server`. Both places count.
+  // `effects` may stand at the top level or under `server`.
   const std::string prefix = (path == "server.effects" ? "effects" : path) + ".";
   std::vector<std::string> names;
   if (path == "server") names.emplace_back("effects");

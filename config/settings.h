@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Settings: the configuration file of ux.md section 4, read, validated and immutable.
+// Settings: the configuration file, read, validated and immutable.
 //
 // Made by load_settings() (load_settings.h). Errors carry file, line, column, field and the nearest
 // known name. A key that this version does not honour is an error. May be read on any thread.

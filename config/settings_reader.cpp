@@ -14,7 +14,7 @@ using reader::Type;
 using reader::Value;
 using topology::Symbol;
 
-constexpr std::size_t kMostLevels = 16;  // placement.md 1.1
+constexpr std::size_t kMostLevels = 16;
 
 /// "12" or "-12", of any length.
 bool is_integer(std::string_view text) {

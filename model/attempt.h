@@ -18,7 +18,7 @@ struct Attempt {
 
   /// Why the first placement failed; null: no placement was tried.
   const solver::Refusal* refusal() const;
-  /// The request itself is at fault (placement.md 7 [D]).
+  /// The request itself is at fault.
   bool invalid() const;
 };
 

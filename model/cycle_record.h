@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// CycleRecord: what one cycle took in and decided (design.md 2.2).
+// CycleRecord: what one cycle took in and decided.
 //
 // Made by the coordinator, durable when it is handed out, never changed afterwards. The rolling
 // hash is made over the canonical text of what all cycles decided (record_text.h).

@@ -17,7 +17,7 @@
 
 namespace tessera::core {
 
-/// Why one flavor of a resource group was not taken (queues.md 7.2), in the words of its parts.
+/// Why one flavor of a resource group was not taken, in the words of its parts.
 struct FlavorRejection {
   enum class Kind {
     kMissing,
@@ -30,18 +30,18 @@ struct FlavorRejection {
     kOverMaximum,
     kNoUnusedQuota,
     kPlacement,
-    kNoTopologyFlavor,        // the pod set needs a topology flavor and its resources lead to none
-                              // (placement.md M7); no flavor
-    kSeveralTopologyFlavors,  // ... or to several: `flavor` is "a, b" (M7)
+    kNoTopologyFlavor,  // the pod set needs a topology flavor and its resources lead to none; no
+                        // flavor
+    kSeveralTopologyFlavors,  // ... or to several: `flavor` is "a, b"
     kUncovered,               // no resource group covers `resource`; no flavor
-    kNotNominated,  // not the flavor that `resource` had when the round began (queues.md 2)
+    kNotNominated,            // not the flavor that `resource` had when the round began
   } kind = Kind::kMissing;
   std::size_t pod_set = 0;  // in a pod-set group, quota kinds: its first member
   std::string flavor;
   Symbol level;                                                    // kUnknownLevel
   Symbol resource;                                                 // quota kinds
   topology::Taint taint;                                           // kTaint
-  std::int64_t previous = 0, request = 0, limit = 0, missing = 0;  // quota kinds; queues.md 10.1
+  std::int64_t previous = 0, request = 0, limit = 0, missing = 0;  // quota kinds
   /// Quota kinds in a KAI tree: the queue whose `limit` stands in the way, and how much of that
   /// limit is used. The limit counts all flavors together. Empty: the quota of one flavor stands in
   /// the way.
@@ -50,7 +50,7 @@ struct FlavorRejection {
   std::optional<solver::Refusal> refusal;  // kPlacement
 };
 
-/// Kueue's reasons of a refusal, the least severe first (queues.md 10.3).
+/// Kueue's reasons of a refusal, the least severe first.
 enum class Severity : std::uint8_t { kTopologyPlacement, kQuota, kMaximum, kFlavor };
 
 /// How Kueue's rounds ended for a workload that waits (`rounds: Kueue`).
@@ -58,7 +58,7 @@ struct RoundOutcome {
   int round = 0;              // of the last evaluation, from 1; 0: never evaluated
   bool inadmissible = false;  // it waits for an event, not for its turn
   bool lost = false;          // an earlier workload of the round took its room or quota
-  /// Of the last evaluation. Nothing: Kueue gives no reason either (queues.md 10.3).
+  /// Of the last evaluation. Nothing: Kueue gives no reason either.
   std::optional<Severity> severity;
 };
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a gang holds after a growth, and what it held before (docs/engine.md, "Growing").
+// What a gang holds after a growth, and what it held before (docs/internals/engine.md).
 //
 // Used by everybody who keeps admissions: planner, GangTable, the server. Pure. Pods that are added
 // come behind those that are there, so that no pod gets another rank. A domain may therefore stand

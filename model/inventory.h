@@ -25,7 +25,7 @@ struct FlavorRecord {
   std::string topology;  // topologyName; empty: not a topology flavor
 };
 
-/// Quota of one flavor for one resource (queues.md 5), engine units.
+/// Quota of one flavor for one resource, engine units.
 struct ResourceQuota {
   Symbol resource;
   std::int64_t nominal = 0;
@@ -74,7 +74,7 @@ struct LocalQueueRecord {
   StopPolicy stop = StopPolicy::kNone;
 };
 
-/// What a KAI Queue says of one resource (gangs.md 1.4), engine units: whole devices, fractions
+/// What a KAI Queue says of one resource, engine units: whole devices, fractions
 /// rounded down. kUnlimited: as much as there is.
 struct KaiQuota {
   std::int64_t deserved = 0;
@@ -100,13 +100,12 @@ struct NamespaceRecord {
   topology::Labels labels;
 };
 
-/// A bound, unfinished pod: use of its node unless its workload's assignment is in the input (ux.md
-/// rule 2).
+/// A bound, unfinished pod: use of its node unless its workload's assignment is in the input.
 struct PodRecord {
   std::string namespace_name, name;
   topology::AskedText node;
   Amounts request;                // effective, without the pod slot
-  bool tas_annotated = false;     // carries one of the five TAS annotations (placement.md 2.4)
+  bool tas_annotated = false;     // carries one of the five TAS annotations
   std::string workload;           // key() of the workload it belongs to, if that is in the input
   std::string owner;              // "job/x" of a workload that is not in the input; empty: none
   topology::AskedText kai_queue;  // KAI Queue that its workload names; empty: none

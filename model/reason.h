@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reason: why a workload is not placed; the closed list of ux.md rule 3, the same in tables,
+// Reason: why a workload is not placed; a closed list, the same in tables,
 // conditions, metrics and JSON.
 #pragma once
 
@@ -39,7 +39,7 @@ enum class Reason {
 /// "TopologyFit", "Quota", ...; kNone is "-".
 std::string_view reason_name(Reason reason);
 
-/// The four words of a result (ux.md rule 3).
+/// The four words of a result.
 enum class Outcome { kPlaced, kWaits, kNever, kInvalid };
 std::string_view outcome_name(Outcome outcome);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// SearchResult: what a background search found (design.md 2.2, 3.2). Places are given by names, so
+// SearchResult: what a background search found. Places are given by names, so
 // that they can be looked up on any tree of the same nodes and stand in the record of the cycle
 // that takes the result.
 //

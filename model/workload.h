@@ -36,10 +36,10 @@ struct Workload {
   std::string priority_class;
   bool pod_priority_class = false;  // it is a PriorityClass, not a WorkloadPriorityClass
   std::int64_t priority = 0;
-  std::int64_t created = INT64_MIN;  // queue-order time (queues.md 1.1); missing = earliest
+  std::int64_t created = INT64_MIN;  // queue-order time; missing = earliest
   std::int64_t made = INT64_MIN;     // metadata.creationTimestamp; INT64_MIN: absent
   solver::Gang gang;
-  std::vector<Amounts> quota_requests;  // per pod set, one pod, quota side (queues.md 4)
+  std::vector<Amounts> quota_requests;  // per pod set, one pod, quota side
   /// Per pod set, a number for its containers: equal numbers mean equal containers. Empty: unknown.
   std::vector<std::uint32_t> templates;
 
@@ -51,13 +51,13 @@ struct Workload {
 
   /// LimitRanges have been applied to the requests: they are not applied again.
   bool settled = false;
-  /// Requests above limits, or outside a LimitRange of the namespace, in Kueue's words
-  /// (queues.md 10.2): the workload is not evaluated.
+  /// Requests above limits, or outside a LimitRange of the namespace, in Kueue's words: the
+  /// workload is not evaluated.
   std::string resources_fault;
   /// Requests that this version does not honour, each one phrase for a warning ("topology spread
   /// constraints").
   std::vector<std::string> not_honoured;
-  /// The request breaks a rule of validation (placement.md 7): the workload is Invalid, is never
+  /// The request breaks a rule of validation: the workload is Invalid, is never
   /// planned, and this says why.
   std::vector<Error> invalid;
   Where where;  // where it was read

@@ -145,8 +145,7 @@ void CellMap::list_cells_by_node() {
 
 void CellMap::list_observers(std::vector<HostLeaf> hosts, const CellPolicy& policy) {
   // Hosts of one family that share a hostname lie side by side in `hosts`. A node has one hostname,
-  // so hosts that share a node are neighbours too. Kueue merges usage by hostname as well
-  // (placement.md 2.4).
+  // so hosts that share a node are neighbours too. Kueue merges usage by hostname as well.
   std::sort(hosts.begin(), hosts.end(), [](const HostLeaf& a, const HostLeaf& b) {
     return std::pair(a.family_and_hostname, a.cell) < std::pair(b.family_and_hostname, b.cell);
   });

@@ -20,7 +20,7 @@ namespace tessera::topology {
 enum class CellId : std::uint32_t {};
 inline std::uint32_t index(CellId id) { return static_cast<std::uint32_t>(id); }
 
-/// Which cells see which bookings (settings of the profile; placement.md 2.4).
+/// Which cells see which bookings (settings of the profile).
 struct CellPolicy {
   /// Host-level flavors over the same host share one cell. False: each flavor has its own cell, as
   /// in Kueue with the feature gate off.

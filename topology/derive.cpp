@@ -16,7 +16,7 @@ constexpr std::string_view kClique = "nvidia.com/gpu.clique";
 constexpr std::string_view kAccelerator = "network.topology.nvidia.com/accelerator";
 constexpr std::size_t kNamesInNote = 10;
 
-/// The labels of one source (kinds.md C2). Labels of two sources are never mixed.
+/// The labels of one source. Labels of two sources are never mixed.
 struct Family {
   std::string_view name;
   std::vector<std::string_view> fabric;  // coarsest first

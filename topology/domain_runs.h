@@ -3,7 +3,7 @@
 //
 // What the search of a gang tree reads (solver/trees). Unlike DomainTree it keeps a host that lacks
 // labels: such a host is in the domains of the levels above the first label that it lacks, and in
-// none below (spec/gangs.md 6.1 [D]). A domain is its whole path. Immutable; read on any thread.
+// none below. A domain is its whole path. Immutable; read on any thread.
 // Does not know amounts, use or whether a host is usable.
 #pragma once
 

@@ -4,7 +4,7 @@
 // Domains are numbered level by level, coarsest first, and inside a level in path order (values
 // compared one by one as bytes). So "smaller path" is "smaller DomainId", the children of a domain
 // are one run of the next level, and a level is one dense run for the counting kernels. A domain is
-// its whole path: two racks named r1 in different blocks are two domains (placement.md 2.1). Only
+// its whole path: two racks named r1 in different blocks are two domains. Only
 // domains with at least one eligible node exist. Built by actors/capacity/cluster.h; read from any
 // thread. A tree made for TreeUse::kLive follows its nodes in place (see live()); its owner keeps
 // readers out while it changes. Does not know capacity or use.
@@ -24,7 +24,7 @@
 
 namespace tessera::topology {
 
-/// What becomes of the spare hosts of a domain (kinds.md C4).
+/// What becomes of the spare hosts of a domain.
 enum class SparePolicy : std::uint8_t {
   kSoft,  // balanced groups are sized without them; any pod may use them
   kHold,  // the same, and they stay idle until another host of the domain breaks
@@ -43,24 +43,23 @@ enum class UnlabelledNodes : std::uint8_t {
   kExclude,            // out (Kueue)
   kUnconstrainedOnly,  // a leaf for pod sets without a topology request
   kKept,  // the same whatever labels it has, and its name stands for a hostname label that it lacks
-          // (KAI, gangs.md 6.1 [D])
+          // (KAI)
 };
 
-/// Labels that Tessera makes of Slurm's topologies begin with this (kinds.md D8).
+/// Labels that Tessera makes of Slurm's topologies begin with this.
 inline constexpr std::string_view kSlurmLevel = "slurm.topology/";
 
 struct TopologySpec {
   std::string name;
   std::vector<TopologyLevel> levels;  // coarsest first; 1..16
   UnlabelledNodes unlabelled = UnlabelledNodes::kExclude;
-  bool derived = false;  // made from node labels because the input names none (spec/kinds.md C2)
+  bool derived = false;  // made from node labels because the input names none
 
   bool host_level() const { return !levels.empty() && levels.back().label == hostname_label(); }
   /// By label, alias or display label, in this order, or by Slurm's word for it; nothing if
   /// unknown.
   std::optional<int> find_level(std::string_view text) const;
-  /// The first level whose label is missing, or -1. An empty value counts as present
-  /// (placement.md 2.1).
+  /// The first level whose label is missing, or -1. An empty value counts as present.
   int first_missing(const NodeRecord& node) const;
   /// The value of a level on a node; nothing if the node lacks it.
   std::optional<Symbol> value(const NodeRecord& node, std::size_t level) const;
@@ -120,7 +119,7 @@ class DomainTree {
   /// then a leaf too, with an empty value for each missing level. It needs a topology that allows
   /// it and ends at the host. Under kUnconstrainedOnly the node needs a hostname label and must
   /// have none of the labels between the zone and the host: if half of its fabric is known, it
-  /// stays out (kinds.md C2).
+  /// stays out.
   DomainTree(const TopologySpec& topology, std::span<const NodeRecord> nodes,
              const std::vector<std::pair<Symbol, Symbol>>& flavor_labels, bool open,
              TreeUse use = TreeUse::kOnce);

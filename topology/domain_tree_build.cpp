@@ -81,8 +81,7 @@ void stable_sort_by_rank(const Ranks& ranks, std::vector<std::uint32_t>& order) 
   order = std::move(sorted);
 }
 
-/// At host level, nodes with one hostname are one leaf. It has the path of the first node
-/// (placement.md 2.1).
+/// At host level, nodes with one hostname are one leaf. It has the path of the first node.
 void adopt_first_path(const Ranks& hosts, std::vector<std::vector<Symbol>>& columns) {
   if (hosts.distinct == hosts.rank.size()) return;
   std::vector<std::uint32_t> first(hosts.distinct, kNoIndex);

@@ -9,15 +9,15 @@
 
 namespace tessera::topology {
 
-// placement.md 4.1, 4.2
 enum class Algorithm : std::uint8_t { kBestFit, kLeastFreeCapacity, kMostFreeCapacity };
-enum class BalancedPlacement : std::uint8_t { kOff, kWhenFewer, kKueue };  // placement.md 5
-enum class LeaderFilters : std::uint8_t { kOwn, kWorkers };  // placement.md 2.2, Kueue issue 15373
-enum class SliceRemainder : std::uint8_t { kReject, kKueue, kSmallerLast };  // placement.md 7 [D]
-/// How a slice beyond the minimum of a gang tree is placed (gangs.md 3.3).
+enum class BalancedPlacement : std::uint8_t { kOff, kWhenFewer, kKueue };
+enum class LeaderFilters : std::uint8_t { kOwn, kWorkers };  // Kueue issue 15373
+enum class SliceRemainder : std::uint8_t { kReject, kKueue, kSmallerLast };
+/// How a slice beyond the minimum of a gang tree is placed.
 enum class ElasticSlices : std::uint8_t { kWhole, kPartial };
 
-/// Which of the domains that could take a group of a gang tree is tried first (docs/gang-trees.md).
+/// Which of the domains that could take a group of a gang tree is tried first
+/// (docs/internals/solver.md).
 enum class DomainChoice : std::uint8_t {
   kTightest,       // the one that the group fills most
   kLoosest,        // the one that it fills least

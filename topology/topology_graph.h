@@ -16,7 +16,7 @@
 namespace tessera::topology {
 
 /// A value of one level that occurs under more than one parent path: rack r1 under blocks b1 and
-/// b2. These are different domains (placement.md 2.1), which is right for "leaf 1" under two spines
+/// b2. These are different domains, which is right for "leaf 1" under two spines
 /// and a mistake for a rack that moved.
 struct SharedValue {
   struct Parent {
@@ -34,7 +34,7 @@ std::vector<SharedValue> shared_values(const TopologySpec& topology,
                                        std::span<const NodeRecord> nodes);
 
 /// The labels from coarse to fine: L2 is finer than L1 if every value of L2 occurs under a single
-/// value of L1 on the usable nodes that have both (kinds.md C2). Labels that say the same keep the
+/// value of L1 on the usable nodes that have both. Labels that say the same keep the
 /// given order. kConflict, with nodes named, if two labels cross.
 Result<std::vector<Symbol>> order_by_refinement(const std::vector<Symbol>& labels,
                                                 std::span<const NodeRecord> nodes);

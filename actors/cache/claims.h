@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Claims: the domains that exclusive groups own (kinds.md 0.6).
+// Claims: the domains that exclusive groups own.
 //
 // Part of ClusterUsage. A claim follows from where the pods of a group are, so no record holds it.
 // A claim against everyone closes its hosts in the capacity (topology/closed_cells.h); other claims

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Spares: the hosts that stay idle under `sparePolicy: Hold` (kinds.md C4).
+// Spares: the hosts that stay idle under `sparePolicy: Hold`.
 //
 // Part of ClusterUsage, which tells it of every change. Always: a domain holds its last idle,
 // healthy hosts, as many as it has spares less its broken hosts. That follows from the state alone,

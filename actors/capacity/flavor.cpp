@@ -50,7 +50,7 @@ std::optional<Symbol> flavor_value(const FlavorRecord& flavor, const topology::A
   return std::nullopt;
 }
 
-/// Selector and affinity are tested only on keys that are labels of the flavor (queues.md 7.2).
+/// Selector and affinity are tested only on keys that are labels of the flavor.
 bool matches_labels(const FlavorRecord& flavor, const topology::NodeFilter& filter) {
   for (const auto& [key, value] : filter.node_selector) {
     const std::optional<Symbol> have = flavor_value(flavor, key);

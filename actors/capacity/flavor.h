@@ -37,9 +37,9 @@ std::vector<Flavor> resolve_flavors(const Inventory& inventory);
 /// The flavor of that name, if any.
 std::optional<FlavorId> find_flavor(std::span<const Flavor> flavors, std::string_view name);
 
-/// Why a flavor cannot serve a pod set, in the order of queues.md 7.2 step 2; nothing if it can.
+/// Why a flavor cannot serve a pod set (the first cause in Kueue's order); nothing if it can.
 /// `flavor` and `pod_set` of the answer are not filled. `implied`: the queue has topology flavors
-/// only (placement.md 1.6). `own_resources`: some requested resource of the group is requested by
+/// only. `own_resources`: some requested resource of the group is requested by
 /// the pods themselves, not made by a transformation.
 std::optional<FlavorRejection> mismatch(const Flavor& flavor, const solver::PodSet& pod_set,
                                         bool implied, bool own_resources);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the coordinator tells a shard in a cycle, and what every owner (shard, quota root) answers
-// (design.md 3.1 steps 1, 3, 4, 6). quota/root_step.h has what it tells a quota root.
+// (docs/internals/engine.md). quota/root_step.h has what it tells a quota root.
 //
 // Plain values. One message for each owner and batch: first what changed, then what to reserve.
 // Items are in plan order. An owner that cannot reserve an item stops there and names the item.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// ShardLayout: which shard owns which cell (docs/engine.md, "Shards").
+// ShardLayout: which shard owns which cell (docs/internals/engine.md).
 //
 // Made from the nodes and the cell map when the engine starts. The coordinator and the planner each
 // keep a copy; the same stream of inputs moves a node's cells in both. Cells that see each other's

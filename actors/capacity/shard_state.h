@@ -29,7 +29,7 @@ class ShardState {
   ShardState(ShardId shard, const ShardLayout& layout, const topology::CellMap& cells,
              std::span<const topology::NodeRecord> nodes);
 
-  /// ClusterUsage, as committed, what a gang held before the engine started or brings from another
+  /// Books, as committed, what a gang held before the engine started or brings from another
   /// shard. Never refuses: the free amount of an over-full cell is negative, as in Capacity.
   void adopt(GangId gang, CellId cell, const topology::Amounts& pod_amounts, std::int64_t pods);
 

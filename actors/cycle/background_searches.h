@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // BackgroundSearches: which gangs wait for a search in the background, which searches may begin,
-// and when their results count (docs/engine.md, "A search that takes long").
+// and when their results count (docs/internals/engine.md).
 //
 // One owner: Cycle. A gang waits for the search of its ticket; a result with another ticket comes
 // too late. Where time is virtual a result counts after its steps, and time and nodes stand still

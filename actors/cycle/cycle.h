@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Cycle: the coordinator. Takes inputs in order and runs one cycle after the other over queues,
-// planner and owners: close, plan, reserve, settle, journal, commit (docs/engine.md, "A cycle").
+// planner and owners: close, plan, reserve, settle, journal, commit (docs/internals/engine.md).
 //
 // A state machine without a runtime: it sends messages through CyclePorts, and replies come in by
 // the on_...() members. LocalEngine runs it in the calling thread, Coordinator behind actors. It
@@ -52,7 +52,7 @@ class Cycle {
   /// Takes all inputs of one instant.
   void submit(std::vector<Input> inputs);
 
-  /// Recovery (design.md 2.2): takes the inputs of the record and books what it admitted; nothing
+  /// Recovery: takes the inputs of the record and books what it admitted; nothing
   /// is planned. The workload of an admission may be null: the gang's own is taken. Only for a new
   /// Cycle. It must be settled before the next record and before end_rerun().
   void recover(std::shared_ptr<const CycleRecord> record);

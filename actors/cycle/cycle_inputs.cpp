@@ -155,7 +155,7 @@ void Cycle::enter(GangId id, CycleRecord& record) {
     entry = {nullptr, false, Reason::kInactive, {}};
   }
   // The gang table ends a back-off whose end is known. Without a clock, or without that time, only
-  // a new version of the workload ends it (queues.md 3).
+  // a new version of the workload ends it.
   const WorkloadStatus& status = gang.workload->status;
   const bool end_unknown = gangs_.now() == INT64_MIN || status.requeue_at == INT64_MIN;
   if (entry.stands && status.backs_off && end_unknown) {

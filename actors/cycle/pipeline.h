@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pipeline: takes a plan through steps 3 to 6 of a cycle (docs/engine.md). Owners reserve the plan,
-// and its accepted prefix goes to the journal. When that is durable, owners commit, and gangs
-// and clients hear of it.
+// Pipeline: takes a plan through steps 3 to 6 of a cycle (docs/internals/engine.md). Owners reserve
+// the plan, and its accepted prefix goes to the journal. When that is durable, owners commit, and
+// gangs and clients hear of it.
 //
 // One owner: Cycle. At most one plan is with the owners; several cycles may wait for the journal.
 // After a failed append, every cycle from that one on is aborted. The inputs of the aborted cycles

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Rerun: the records that an engine goes through again, and how (design.md 2.2).
+// Rerun: the records that an engine goes through again, and how.
 //
 // One owner: Cycle. Recovery applies what a record decided and solves nothing; replay takes the
 // inputs of each record in the cycle that they had, and decides again. Both keep the numbers of

@@ -6,7 +6,7 @@
 namespace tessera::core {
 namespace {
 
-constexpr int kMostIdleRounds = 30;  // queues.md 11.5
+constexpr int kMostIdleRounds = 30;
 
 }  // namespace
 
@@ -17,7 +17,7 @@ void RoundsEnd::resume() {
 }
 
 /// Without releases, inadmissible sets only grow. So a state can return only between moves, and
-/// then only the scan records differ (queues.md 11.5).
+/// then only the scan records differ.
 bool RoundsEnd::are_over(const std::map<std::uint32_t, Window>& windows) {
   if (over_) return true;
   if (round_ == 0) return false;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// RoundsEnd: when the rounds of `rounds: Kueue` are over (queues.md 11.5): nothing moves any more
+// RoundsEnd: when the rounds of `rounds: Kueue` are over: nothing moves any more
 // between rounds, or the rounds repeat themselves.
 //
 // One owner: Cycle. Does nothing in sequential order.

@@ -24,7 +24,7 @@ class LocalEngine : public Engine, private CyclePorts {
 
   void submit(std::vector<Input> inputs) override;
   std::vector<std::shared_ptr<const CycleRecord>> settle() override;
-  /// Recovery and replay (design.md 2.2), in a new engine. recover() applies one record after the
+  /// Recovery and replay, in a new engine. recover() applies one record after the
   /// other and solves nothing; settle() does not hand these records out again. replay() decides
   /// again, and settle() hands out the new records.
   void recover(const std::vector<std::shared_ptr<const CycleRecord>>& records);

@@ -27,7 +27,7 @@ CycleLimits limits_of(const EngineOptions& options) {
   CycleLimits limits;
   limits.inputs = limits.batch = SIZE_MAX;
   limits.plans = options.rounds;
-  limits.state_grows = false;  // only the request is planned (ux.md rule 1)
+  limits.state_grows = false;  // only the request is planned
   return limits;
 }
 

@@ -54,7 +54,6 @@ struct FilterCause {
 };
 
 /// Filters that exclude leaves: the one with the most leaves first, equals in the order of
-/// placement.md 2.2.
 std::vector<FilterCause> filter_causes(const solver::Refusal& refusal) {
   std::vector<FilterCause> causes = {{CauseKind::kTaint, Reason::kTaint},
                                      {CauseKind::kNodeSelector, Reason::kNodeSelector},

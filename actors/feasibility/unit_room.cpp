@@ -24,7 +24,7 @@ namespace {
 constexpr std::uint32_t kFewLeaves = 512;
 
 /// Where the units that are placed before `unit` go: those of flavors with smaller names, then
-/// those that come first in the spec (placement.md 2.4). Nothing if there are none, or if they find
+/// those that come first in the spec. Nothing if there are none, or if they find
 /// no place with `counts`.
 std::optional<topology::Capacity> less_earlier(const RefusedCase& refused, const Scene& scene,
                                                const GangUnit& unit,

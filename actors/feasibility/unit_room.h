@@ -95,7 +95,7 @@ class UnitRoom {
 topology::DomainRange leaves_in(const topology::DomainTree& tree,
                                 std::optional<topology::DomainId> domain);
 
-/// The resource that runs out first on a cell (placement.md 2.3). The rows of the request are
+/// The resource that runs out first on a cell. The rows of the request are
 /// looked up once, for many cells. The capacity outlives it.
 class LimitingResource {
  public:

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Flavor problem: a workload that looks for flavors in its queue, and what does not depend on the
-// search: its units, what they ask, which flavors can serve them at all (queues.md 7.1, 7.2).
+// search: its units, what they ask, which flavors can serve them at all.
 //
 // Pure functions of their arguments, called by FlavorWalk and by the readers of its result. Do not
 // know what else is in use (quota_check.h) or in which order flavors are tried (flavor_walk.h).
@@ -53,21 +53,21 @@ struct FlavorChoice {
 std::size_t first_of_unit(const solver::Gang& gang, std::size_t i);
 
 /// Sorts resources by the 64-bit FNV-1a hash of their names, ascending. A unit's resources look for
-/// flavors in this order (queues.md 7.1).
+/// flavors in this order.
 std::vector<Symbol> search_order(std::vector<Symbol> resources);
 
 /// The resource group that a resource selects: the first that covers it; null if none does.
 const PlanGroup* group_of(const PlanQueue& queue, Symbol resource);
 
 /// What pod set `i` asks of quota with `count` pods. The resource `pods` is in it only if a group
-/// covers it (queues.md 4).
+/// covers it.
 Amounts quota_request(const Workload& workload, const PlanQueue& queue, std::size_t i,
                       std::int64_t count);
 
 /// The part of `request` that `group` covers.
 Amounts part_of_group(const PlanQueue& queue, const PlanGroup& group, const Amounts& request);
 
-/// Why a flavor cannot serve a unit (queues.md 7.2 step 2). The rejection names the first member
+/// Why a flavor cannot serve a unit. The rejection names the first member
 /// that the flavor cannot serve. `request`: what the unit asks of the flavor's group.
 std::optional<FlavorRejection> unit_mismatch(const FlavorProblem& problem,
                                              const std::vector<std::size_t>& unit, FlavorId flavor,
@@ -79,7 +79,7 @@ bool topology_wanted(const PlanQueue& queue, const solver::PodSet& pod_set);
 std::vector<FlavorId> topology_flavors_of(const FlavorProblem& problem,
                                           const PodSetFlavors& flavors);
 
-/// Why a pod set that needs a topology flavor has none or several (placement.md M7).
+/// Why a pod set that needs a topology flavor has none or several.
 FlavorRejection topology_flavor_fault(const FlavorProblem& problem, std::size_t pod_set,
                                       const std::vector<FlavorId>& found);
 

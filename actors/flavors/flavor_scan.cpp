@@ -6,7 +6,7 @@
 namespace tessera::core {
 namespace {
 
-/// Kueue would look for victims and find none: the flavor has no candidates (queues.md 6).
+/// Kueue would look for victims and find none: the flavor has no candidates.
 class NoVictims final : public ShortagePolicy {
  public:
   FlavorRank rank(const FlavorProblem& problem, const QuotaCheck& check) const override {

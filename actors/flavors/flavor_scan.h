@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Flavor scan: which flavors a workload takes in Kueue's rounds (queues.md 6, 7). For each pod set
+// Flavor scan: which flavors a workload takes in Kueue's rounds. For each pod set
 // it says whether the flavors fit now, fit only if others release quota, or do not fit; why flavors
 // were not taken; and where each search stopped.
 //
@@ -17,7 +17,7 @@ namespace tessera::core {
 struct PodSetScan {
   std::vector<FlavorRejection> reasons;  // why flavors were not taken; none: the pod set fits
   bool has_flavors = false;
-  bool error = false;                  // its flavors and topology request clash (placement.md M7)
+  bool error = false;                  // its flavors and topology request clash
   FlavorFit worst = FlavorFit::kFits;  // of the flavors that it takes
   UnfitFlavors unfit;                  // of its unit
   bool tried = false;                  // at least one flavor was tried
@@ -35,8 +35,7 @@ struct FlavorScan {
   ScanRecord record;
 };
 
-/// `from`: where to start. `pinned`: only these flavors (recomputation within a round, queues.md 2
-/// step 4.1); null: all.
+/// `from`: where to start. `pinned`: only these flavors (recomputation within a round); null: all.
 FlavorScan scan_flavors(const FlavorProblem& problem, const ScanRecord& from,
                         const FlavorChoice* pinned);
 

@@ -77,8 +77,8 @@ bool FlavorWalk::search_resources(const Amounts& request) {
   return true;
 }
 
-/// The search of queues.md 7.2. `resource`: the one that selected the group. `request`: all that
-/// the unit asks of the group.
+/// Tries the flavors of a resource group in order. `resource`: the one that selected the group.
+/// `request`: all that the unit asks of the group.
 bool FlavorWalk::search_group(const PlanGroup& group, Symbol resource, const Amounts& request) {
   std::vector<FlavorRejection> reasons;
   std::optional<FlavorRank> best;
@@ -122,7 +122,6 @@ bool FlavorWalk::search_group(const PlanGroup& group, Symbol resource, const Amo
   return best.has_value();
 }
 
-/// queues.md 7.2 step 4.
 bool FlavorWalk::tries_next(const FlavorRank& rank) const {
   if (rank.fit != FlavorFit::kFits) return true;
   return rank.level > 0 && problem_->queue->borrow_tries_next_flavor;
@@ -171,7 +170,7 @@ FlavorRank FlavorWalk::rank_flavor(const PlanGroup& group, FlavorId flavor, cons
   return worst;
 }
 
-/// queues.md 6. A refusal raises `severity`.
+/// A refusal raises `severity`.
 FlavorRank FlavorWalk::rank_resource(FlavorId flavor, const topology::Amount& amount,
                                      std::vector<FlavorRejection>& reasons,
                                      std::optional<Severity>& severity) const {
@@ -207,7 +206,7 @@ void FlavorWalk::take_quota(const Amounts& request) {
   }
 }
 
-/// Hands the flavors of the unit to its members (placement.md 1.6): a member gets the flavors of
+/// Hands the flavors of the unit to its members: a member gets the flavors of
 /// the resources that it asks for itself. A member that asks for none gets the topology flavors of
 /// the unit.
 void FlavorWalk::hand_out() {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // FlavorWalk: the one search for flavors: over the units of a workload, the resource groups of each
-// unit and the flavors of each group (queues.md 7.1-7.3).
+// unit and the flavors of each group.
 //
 // Both orders of planning use it: choose_flavors() (flavors.h) and scan_flavors() (flavor_scan.h).
 // They differ in one thing: how they rank a flavor whose quota is in use now. A ShortagePolicy says
@@ -21,7 +21,7 @@
 
 namespace tessera::core {
 
-/// How well a flavor serves, worst first (queues.md 6).
+/// How well a flavor serves, worst first.
 enum class FlavorFit : std::uint8_t { kNone, kNoCandidates, kFits };
 
 /// One resource, or the least preferred of several, in one flavor.
@@ -29,7 +29,7 @@ struct FlavorRank {
   FlavorFit fit = FlavorFit::kFits;
   int level = 0;  // Ledger::borrowing_level()
 
-  /// The order of queues.md 7.3. The other criteria there matter only with preemption.
+  /// Kueue's order of preference. Its other criteria matter only with preemption.
   bool worse_than(const FlavorRank& other) const {
     return fit != other.fit ? fit < other.fit : level > other.level;
   }
@@ -53,7 +53,7 @@ struct WalkBounds {
   const PassedOver* passed_over = nullptr;
   const ScanRecord* from = nullptr;  // where each search starts
   /// Each resource may take only the flavor that it has here; other flavors are rejected
-  /// (recomputation within a round, queues.md 2 step 4.1).
+  /// (recomputation within a round).
   const FlavorChoice* pinned = nullptr;
 };
 

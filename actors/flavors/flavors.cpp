@@ -30,7 +30,7 @@ std::optional<FlavorId> any_topology_flavor(const FlavorProblem& problem,
   return std::nullopt;
 }
 
-/// Finds the one topology flavor of pod set `i` (placement.md M7).
+/// Finds the one topology flavor of pod set `i`.
 std::optional<FlavorRefusal> find_topology_flavor(const FlavorProblem& problem,
                                                   const PassedOver& passed_over, const Unit& unit,
                                                   std::size_t i, PodSetFlavors& result) {

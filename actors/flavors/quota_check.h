@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Quota check: what one workload asks of one (flavor, resource), against the quota of its queue
-// (queues.md 6).
+// Quota check: what one workload asks of one (flavor, resource), against the quota of its queue.
 //
 // Pure functions of their arguments, called by FlavorWalk. What the earlier pod sets of the
 // workload take counts as well. Says how much there is and how much is missing; whether quota can

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// GangPhase: where one gang is in its life, and which phase may follow which (docs/engine.md).
+// GangPhase: where one gang is in its life, and which phase may follow which
+// (docs/internals/engine.md).
 //
 // Values and pure functions. Only GangTable moves phases. Nothing leads to Replacing and Preempting
 // yet.

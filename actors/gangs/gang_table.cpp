@@ -149,8 +149,8 @@ void GangTable::suspend(Entry& entry, LifeStep& out) {
   }
 }
 
-/// Kueue replaces the pods of a deleted node, and evicts where it finds no place for them
-/// (placement.md 6). There is no replacement yet.
+/// Kueue replaces the pods of a deleted node, and evicts where it finds no place for them. There is
+/// no replacement yet.
 LifeStep GangTable::step(const Stranded&, Entry& entry) {
   LifeStep out{entry.first};
   if (!entry.second.live() || entry.second.phase == GangPhase::kEvicting) return out;
@@ -309,7 +309,7 @@ LifeStep GangTable::fall_due(GangId id) {
   return {id};
 }
 
-/// The pods were not ready in time (queues.md 3.2).
+/// The pods were not ready in time.
 LifeStep GangTable::time_out(Entry& entry) {
   LifeStep out{entry.first};
   Gang& gang = entry.second;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Background searches, for workloads whose search takes more steps than a cycle allows (design.md
-// 3.2). The planner hands out a snapshot, a Searcher searches it to the end while cycles go on, and
-// the result comes back as an input.
+// Background searches, for workloads whose search takes more steps than a cycle allows. The planner
+// hands out a snapshot, a Searcher searches it to the end while cycles go on, and the result comes
+// back as an input.
 //
 // Requests and results are values. A snapshot shares trees and nodes with the planner, which
 // changes them in place: SearchGate keeps the two apart. Does not know whether a result still

@@ -17,7 +17,7 @@ Mode mode_of(const std::vector<PodSetScan>& pod_sets) {
   return mode;
 }
 
-/// Finds the one topology flavor of every pod set that needs one (placement.md 1.6, M7).
+/// Finds the one topology flavor of every pod set that needs one.
 void find_topology_flavors(const FlavorProblem& problem, FlavorScan& scan) {
   for (std::size_t i = 0; i < scan.pod_sets.size(); ++i) {
     const solver::PodSet& pod_set = problem.workload->gang.pod_sets[i];
@@ -31,7 +31,7 @@ void find_topology_flavors(const FlavorProblem& problem, FlavorScan& scan) {
 }
 
 /// Within a group of resources the least severe reason counts; of all groups and pod sets, the most
-/// severe (queues.md 10.3).
+/// severe.
 std::optional<Severity> severity_of(const std::vector<PodSetScan>& pod_sets) {
   std::optional<Severity> most;
   for (const PodSetScan& pod_set : pod_sets) {
@@ -64,7 +64,7 @@ Attempt attempt_of(const std::vector<PodSetScan>& pod_sets) {
   return attempt;
 }
 
-/// Places what the scan has chosen (queues.md 7.4).
+/// Places what the scan has chosen.
 class Placing {
  public:
   Placing(const Planner& planner, const FlavorProblem& problem, FlavorScan& scan,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Nominator: one evaluation of a head in Kueue's rounds (queues.md 2 step 2, 7, 8): what it would
+// Nominator: one evaluation of a head in Kueue's rounds: what it would
 // take, or what it waits for.
 //
 // Called by Rounds for every head on the books at the start of the round, and again for an entry

@@ -35,7 +35,7 @@ std::variant<FlavorChoice, FlavorRefusal> choose_for_tree(const FlavorProblem& p
     }
     break;
   }
-  // Nodes that lack labels serve groups without a level (gangs.md 6.1).
+  // Nodes that lack labels serve groups without a level.
   for (PodSetFlavors& each : choice->pod_sets) each.open = true;
   return chosen;
 }

@@ -18,8 +18,7 @@
 
 namespace tessera::core {
 
-/// Of two members of a group the one with fewer pods is the leader; of equals, the second
-/// (placement.md 4.9).
+/// Of two members of a group the one with fewer pods is the leader; of equals, the second.
 bool is_leader(const solver::Gang& gang, std::size_t i);
 
 /// The size of the slices in which pods of pod set `i` are placed; 1: no slices. A leader goes with
@@ -38,7 +37,7 @@ class PodCounts {
   /// How many candidates there are besides the largest one.
   std::int64_t fewer() const { return steps_; }
   /// Candidate `k` of 0..fewer(): 0 is the largest, and no pod set gets more pods from one to the
-  /// next (queues.md 8).
+  /// next.
   std::vector<std::int64_t> candidate(std::int64_t k) const;
 
   /// Searches for the most pods that `fits` accepts, by halving. The last call that `fits` accepted

@@ -35,7 +35,7 @@ std::string first_name(const PlanQueue& queue, std::span<const Flavor> flavors) 
   return found.empty() ? std::string() : flavors[index(found.front())].record.name;
 }
 
-/// A group is one leader and its workers (placement.md 4.9). Nothing: it is, or there is no group.
+/// A group is one leader and its workers. Nothing: it is, or there is no group.
 bool group_is_wrong(const solver::Gang& gang, std::size_t i) {
   const std::string& group = gang.pod_sets[i].unit;
   if (group.empty()) return false;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// RequestFault: whether a request is at fault itself, so that it is Invalid whatever is free
-// (placement.md 7 [D]): slices that divide no allowed count, a group of the wrong shape, levels and
-// layers that contradict each other on every flavor that would serve.
+// RequestFault: whether a request is at fault itself, so that it is Invalid whatever is free:
+// slices that divide no allowed count, a group of the wrong shape, levels and layers that
+// contradict each other on every flavor that would serve.
 //
 // Pure; asked by Planner before a search and by Judge after a refusal. Looks at the workload, its
 // queue and the topologies only: never at quota, nodes or what is in use.

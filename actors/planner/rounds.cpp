@@ -96,8 +96,7 @@ class Round {
     return core::has_quota(*context_, *entry.queue, entry.nomination.pod_sets);
   }
 
-  /// Keeps what a blocked head may take, so that later entries of the round do not get it
-  /// (queues.md 2.1).
+  /// Keeps what a blocked head may take, so that later entries of the round do not get it.
   void reserve(const Entry& entry) {
     const std::optional<QuotaNode>& queue = entry.queue->quota;
     const Nomination& nomination = entry.nomination;

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Rounds: plans one round as Kueue does: one head of every ClusterQueue (queues.md 2, 11;
-// `rounds: Kueue`).
+// Rounds: plans one round as Kueue does: one head of every ClusterQueue (`rounds: Kueue`).
 //
 // All heads are nominated on the books at the start of the round, then sorted, then decided one
 // after the other on the running books. The outcomes say how each head returns to its queue. Runs

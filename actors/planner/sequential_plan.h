@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sequential planning: one global order over all queues (design.md 3.2).
+// Sequential planning: one global order over all queues.
 //
 // The next workload is always the best head of all windows by plans_before(); each sees what was
 // placed before it. A gang that is placed and wants more is a head again, behind all of its

@@ -11,7 +11,7 @@
 namespace tessera::core {
 
 /// The admission checks that a placed workload still waits for: one of its flavors requires the
-/// check, and the check is not ready (queues.md 9).
+/// check, and the check is not ready.
 std::vector<std::string> open_checks(const Workload& workload, const PlanQueue& queue,
                                      const std::vector<PodSetDecision>& pod_sets);
 

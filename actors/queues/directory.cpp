@@ -145,8 +145,7 @@ PlanQueue Directory::resolve(const ClusterQueueRecord& record, const Ledger& led
     }
     queue.groups.push_back(std::move(resolved));
   }
-  // Without any AdmissionCheck in the input the named ones count as active and ready (ux.md rule
-  // 1).
+  // Without any AdmissionCheck in the input the named ones count as active and ready.
   if (!inventory_->checks.empty()) queue.checks = record.checks;
   find_inactive(record, ledger, queue);
   return queue;
@@ -154,7 +153,7 @@ PlanQueue Directory::resolve(const ClusterQueueRecord& record, const Ledger& led
 
 void Directory::find_inactive(const ClusterQueueRecord& record, const Ledger& ledger,
                               PlanQueue& queue) const {
-  // The first reason that applies counts, in the order of queues.md 1.2.
+  // The first reason that applies counts, in Kueue's order.
   const auto because = [&queue](Reason reason, std::string detail) {
     if (queue.inactive != Reason::kNone) return;
     queue.inactive = reason;
@@ -296,7 +295,7 @@ Directory::Entry Directory::enter(const Workload& workload) const {
   const auto record = records_.find(entry.queue->name);
   if (record != records_.end()) {
     std::string fault = namespace_fault(*record->second, workload.namespace_name);
-    // Such a workload does not block a StrictFIFO queue (queues.md 3), so it need not stand in the
+    // Such a workload does not block a StrictFIFO queue, so it need not stand in the
     // queue.
     if (!fault.empty()) return {entry.queue, false, Reason::kNamespace, std::move(fault)};
   }

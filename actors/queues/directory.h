@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Directory: the queues of an Inventory, and which of them a workload enters (queues.md 1).
+// Directory: the queues of an Inventory, and which of them a workload enters.
 //
 // Built once for each set of definitions; immutable. A workload enters a KAI Queue by the queue's
 // name alone, and all flavors serve that queue. If the input has no queue at all, each queue name
@@ -37,8 +37,7 @@ struct PlanQueue {
   QueueStrategy strategy = QueueStrategy::kBestEffortFifo;
   std::vector<PlanGroup> groups;
   std::optional<QuotaNode> quota;  // absent: no quota applies
-  bool topology_only =
-      false;  // every flavor is a topology flavor: requests are implied (placement.md 1.6)
+  bool topology_only = false;      // every flavor is a topology flavor: requests are implied
   bool borrow_tries_next_flavor = false;
   bool reclaims_any = false, preempts_while_borrowing = false;  // see ClusterQueueRecord
   std::map<std::string, std::vector<std::string>>
@@ -55,7 +54,7 @@ class Directory {
 
   struct Entry {
     const PlanQueue* queue = nullptr;  // its ClusterQueue or KAI Queue, if there is one
-    bool stands = false;               // it waits in that queue and may be a head (queues.md 1)
+    bool stands = false;               // it waits in that queue and may be a head
     Reason reason = Reason::kNone;     // why it is not evaluated: a head with a reason is refused
     std::string detail;
   };

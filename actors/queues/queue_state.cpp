@@ -190,7 +190,7 @@ void QueueState::take_found(const Found& found) {
   open(shape);
 }
 
-/// Kueue's rules of requeueing (queues.md 3).
+/// Kueue's rules of requeueing.
 void QueueState::take_turn_in_round(Row& row, const TurnOutcome& outcome) {
   row.record = outcome.record;
   row.record_cycle = last_cycle_;
@@ -281,8 +281,7 @@ std::int64_t QueueState::next_deadline() const {
   return back_offs_.empty() ? INT64_MAX : back_offs_.begin()->first;
 }
 
-/// A record is void if it is older than the last release, unless the last cycle made it (queues.md
-/// 7.5).
+/// A record is void if it is older than the last release, unless the last cycle made it.
 ScanRecord QueueState::record_of(const Row& row) const {
   const bool old = row.record_generation != generation_ && row.record_cycle < last_cycle_;
   return old ? ScanRecord{} : row.record;

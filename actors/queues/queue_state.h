@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // QueueState: the waiting workloads of one ClusterQueue: which may be tried next, and which wait
-// for a change that could help (queues.md 1.1, 3).
+// for a change that could help.
 //
 // One owner: the queue's actor, or the calling thread of `schedule`. Workloads of one shape stand
 // together: when one is refused, all are, until something that could help them changes. In

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // ScanRecord: where the flavor searches of a workload stopped in Kueue's rounds, and so where its
-// next attempt starts (queues.md 7.5).
+// next attempt starts.
 //
 // A plain value. The flavor scan makes it, the queue keeps it and offers it with the workload.
 #pragma once

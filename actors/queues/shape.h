@@ -15,7 +15,7 @@ namespace tessera::core {
 
 std::string shape_of(const Workload& workload, const PlanQueue& queue);
 
-/// The shape by which Kueue treats workloads of a queue as equivalent (queues.md 3, bulk move). The
+/// The shape by which Kueue treats workloads of a queue as equivalent (bulk move). The
 /// priority and the names of the pod sets count too.
 std::string bulk_shape_of(const Workload& workload, const PlanQueue& queue);
 

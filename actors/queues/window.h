@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What queues and planner tell each other in a cycle, through the coordinator: a queue offers a
-// window of waiting workloads, and the planner says what became of each (docs/engine.md).
+// window of waiting workloads, and the planner says what became of each (docs/internals/engine.md).
 //
 // Plain values. Workload records are shared and never change.
 #pragma once
@@ -22,7 +22,7 @@ namespace tessera::core {
 
 struct SearchResult;
 
-/// The order of planning (design.md 3.2): priority descending, those that hold nothing yet before
+/// The order of planning: priority descending, those that hold nothing yet before
 /// those that grow, time, uid, namespace, name. `since`: queue-order time, which an eviction may
 /// move behind Workload::created.
 struct QueueOrder {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Ledger: quota and use of a forest of ClusterQueues and Cohorts, by flavor and resource (queues.md
-// 5), and of KAI Queues, by resource over all flavors (gangs.md 1.4, 7.4).
+// Ledger: quota and use of a forest of ClusterQueues and Cohorts, by flavor and resource, and of
+// KAI Queues, by resource over all flavors.
 //
 // One owner at a time: the planner or a quota root; copies are independent (what-if). Queues are
 // leaves, cohorts inner nodes; a cohort exists as soon as something names it. A KAI tree is written
@@ -72,7 +72,7 @@ class Ledger {
   /// it, 0 within nominal quota.
   int borrowing_level(QuotaNode queue, QuotaColumn column, std::int64_t amount) const;
   /// True if some node below the root of the tree can carry a request of `amount`. Then what is
-  /// short may be reclaimed from others ("may reclaim", queues.md 5).
+  /// short may be reclaimed from others ("may reclaim").
   bool stays_below_root(QuotaNode queue, QuotaColumn column, std::int64_t amount) const;
   const std::optional<std::int64_t>& borrowing_limit(QuotaNode node, QuotaColumn column) const;
   /// KAI Queues only: the limit of one queue.

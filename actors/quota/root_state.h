@@ -6,7 +6,7 @@
 // ShardState does: it refuses what is not available, gives a repeated step the former answer, and
 // checks the hash. It throws BrokenInvariant for a queue of another tree. Usage does not depend on
 // the order in which workloads give back: add() and remove() both keep a cohort's usage at the sum
-// of what its children show (queues.md 5).
+// of what its children show.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the coordinator tells a quota root in a cycle (design.md 3.1 steps 1, 3); it answers as
+// What the coordinator tells a quota root in a cycle; it answers as
 // shards do (capacity/owner_step.h).
 //
 // Plain values. Items are in plan order.

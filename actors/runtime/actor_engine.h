@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // ActorEngine: the engine behind actors: coordinator, queues, quota roots, shards, gangs, planner,
-// searcher and journal (docs/engine.md). `simulate` and `serve` run it.
+// searcher and journal (docs/internals/engine.md). `simulate` and `serve` run it.
 //
 // The same inputs, handed over in the same instants, give the same records as in core::LocalEngine,
 // for any number of threads. Without virtual time (CycleLimits::step_time), results of background
@@ -32,7 +32,7 @@ struct ActorEngineOptions {
 
 class ActorEngine : public core::Engine {
  public:
-  /// What a ActorEngine of these options starts from.
+  /// What an ActorEngine of these options starts from.
   static core::EngineStart make_start(std::shared_ptr<const core::Inventory> state,
                                       const ActorEngineOptions& options);
   /// Takes over what `start` holds. Its engine options replace ActorEngineOptions::engine.

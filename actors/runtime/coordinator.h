@@ -27,7 +27,7 @@ struct CoordinatorOptions {
   bool detached = true;  // planner, searcher and journal have threads of their own
 };
 
-/// What a ActorEngine is made of. The coordinator passes each object on to the actor that owns it.
+/// What an ActorEngine is made of. The coordinator passes each object on to the actor that owns it.
 struct Beginning {
   std::shared_ptr<const core::Definitions> definitions;
   std::shared_ptr<core::PlannerState> planner;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Gangs: the parent of the gangs' actors. It starts an actor for each admitted gang, tells the
-// actor what happened to the gang, and ends the actor (design.md 3).
+// actor what happened to the gang, and ends the actor.
 //
 // GangTable alone keeps and moves phases (actors/gangs/). The parent hears of committed cycles
 // only, in their order. It runs beside the coordinator, so that nobody waits while actors are made.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Hooks: functions that the owner of a ActorEngine gives to its actors: the end of the process, the
-// failpoints of tests, and an observer.
+// Hooks: functions that the owner of an ActorEngine gives to its actors: the end of the process,
+// the failpoints of tests, and an observer.
 //
 // Set before the first actor is made, then never changed: all actors share them, whatever thread
 // they run on. They outlive the actors.
@@ -32,7 +32,7 @@ enum class Role : std::uint8_t {
 /// Hears of each actor (except gangs) and of the object that it owns, when the actor is made.
 ///
 /// For tests. Called by the thread that runs the coordinator. An object still belongs to its actor.
-/// Look at it only while no actor runs: between two messages of a ActorEngine that is run by hand.
+/// Look at it only while no actor runs: between two messages of an ActorEngine that is run by hand.
 /// The planner's object may also be read while the ActorEngine has settled.
 class ActorObserver {
  public:

@@ -4,8 +4,8 @@
 //
 // Each is handed the object that it owns when it is made, and looks nothing up: nobody else uses
 // the object until the actor has ended. A shell catches what its object throws. The shell of a
-// queue then tells the coordinator and ends; any other ends the process through Hooks::fatal
-// (design.md 3.2). `hooks` outlive the actors. Gangs are in gangs.h.
+// queue then tells the coordinator and ends; any other ends the process through Hooks::fatal.
+// `hooks` outlive the actors. Gangs are in gangs.h.
 #pragma once
 
 #include <caf/actor.hpp>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Start here. Remote: the server as a command sees it: its kinds, its answers, and its refusals as
-// exit codes (ux.md section 2).
+// exit codes.
 //
 // Main thread only. Every failure is thrown as a CommandError.
 #pragma once

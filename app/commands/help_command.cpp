@@ -16,7 +16,7 @@ namespace {
 
 using core::Reason;
 
-/// Kueue's condition reason (queues.md 10.3) and Slurm's code (squeue %r) for each of ours.
+/// Kueue's condition reason and Slurm's code (squeue %r) for each of ours.
 struct ReasonRow {
   Reason reason;
   const char *kueue, *slurm;

@@ -95,7 +95,7 @@ void tell_waiting(std::size_t waiting, Messages& messages) {
 }
 
 /// Names the workloads of -f that are not placed since they are state already: they hold a place,
-/// run or are finished (ux.md rule 1). A whole dump may come with -f, so the list is cut.
+/// run or are finished. A whole dump may come with -f, so the list is cut.
 void tell_settled(const Session& session, const ScheduleFlags& flags, Messages& messages) {
   constexpr std::size_t kMostTold = 10;
   const core::Inventory& inventory = session.input->inventory;
@@ -112,7 +112,7 @@ void tell_settled(const Session& session, const ScheduleFlags& flags, Messages& 
   }
 }
 
-/// Notes each placed gang that asked for no topology and spans several domains (ux.md rule 4).
+/// Notes each placed gang that asked for no topology and spans several domains.
 void tell_scattered(const core::OfflineScheduler& engine, const std::vector<Decision>& decisions,
                     Messages& messages) {
   for (const Decision& decision : decisions) {

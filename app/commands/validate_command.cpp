@@ -25,7 +25,7 @@ struct ValidateFlags {
   InputFlags input;
 };
 
-/// Every error of a field has a type, as those of an API server have (ux.md 7).
+/// Every error of a field has a type, as those of an API server have.
 std::string typed_error_text(const Error& error) {
   if (error.where.field.empty()) return error.text();
   return Error{error.code, ingest::with_fault_type(error.message), error.where}.text();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Exit codes, and which of them wins if several apply (ux.md section 2).
+// Exit codes, and which of them wins if several apply.
 //
 // Used by every command on the main thread. `tessera help exit-codes` prints those that this
 // version gives.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a cluster did with a trace, beside what a simulation did with it (ux.md rule 16).
+// What a cluster did with a trace, beside what a simulation did with it.
 //
 // Pure. Times are nanoseconds of the trace. Waits and order are those of the gangs that started in
 // both. Use is taken over the same time for both: from the first arrival to the last observed

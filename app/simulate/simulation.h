@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A simulation in virtual time: runs a trace of gangs through a Engine and sums up the outcome.
+// A simulation in virtual time: runs a trace of gangs through an Engine and sums up the outcome.
 //
 // Called by `simulate` and later `tune`. Hands over whole each instant at which gangs arrive or
 // end, or at which the driver has a deadline. The driver settles before time goes on, so the

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// What `simulate` prints of a run: a JSON object for programs, a table for people (ux.md D5).
+// What `simulate` prints of a run: a JSON object for programs, a table for people.
 //
-// Pure functions. docs/simulate.md defines the figures.
+// Pure functions. docs/guide/simulation.md defines the figures.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The keys of the annotations by which users ask for topology (placement.md 1.4), warnings about
+// The keys of the annotations by which users ask for topology, warnings about
 // keys in the wrong place or misspelt, and values as Kueue parses them.
 //
 // Called by the readers of jobs and pods. What the annotations mean is topology_annotations.h.
@@ -35,12 +35,12 @@ inline constexpr std::string_view kComponentIndex = "kueue.x-k8s.io/component-wo
 inline constexpr std::string_view kBalance = "tessera.dev/balance";
 }  // namespace annotation
 
-/// True if the pod with these annotations was placed by topology: one of the five keys of
-/// placement.md 2.4 is there.
+/// True if the pod with these annotations was placed by topology: it has one of the five
+/// annotations by which Kueue knows such a pod.
 bool is_topology_annotated(const TextMap& annotations);
 
 /// Warns of topology annotations that have no effect in `metadata` (at `path`), and says where they
-/// belong: `template_path` ("spec.template.metadata"). ux.md rule 4.
+/// belong: `template_path` ("spec.template.metadata").
 void warn_misplaced_annotations(FieldReader& context, const ObjectHeader& header,
                                 reader::Value metadata, const std::string& path,
                                 const std::string& template_path);

@@ -4,7 +4,7 @@
 // trees.
 //
 // Written by output/json, read by the reader of Workload objects. One JSON object for the root,
-// with `children` or `podSets` (docs/pod-groups.md). Input may be hostile: a fault makes the
+// with `children` or `podSets` (docs/guide/gang-trees.md). Input may be hostile: a fault makes the
 // workload Invalid and leaves its gang flat.
 #pragma once
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What pods ask of other systems, by marks that this version does not honour: KAI's annotations and
-// labels (kinds.md 0.A), and pod groups of other schedulers (kinds.md 0.10).
+// labels, and pod groups of other schedulers.
 //
 // Called by the readers of jobs and pods, so that such a request is named in a warning and never
 // dropped in silence. Looks at marks only; it reads no PodGroup object.

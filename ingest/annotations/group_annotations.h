@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The annotations by which a gang tree asks for what KAI has no field for: exclusive domains,
-// spread, balance, and a minimum in pods at a group of groups (docs/pod-groups.md).
+// spread, balance, and a minimum in pods at a group of groups (docs/guide/gang-trees.md).
 //
 // `tessera.dev/exclusive: rack` is about the whole gang, `exclusive.tessera.dev/decode: rack` about
 // one group. Called by the reader of PodGroups. A fault makes the workload Invalid. Levels are not

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Turns the annotations of a pod template into a TopologyRequest: placement.md 1.4, 1.5 and V1..V8
-// of 7.
+// Turns the annotations of a pod template into a TopologyRequest, and validates them as Kueue's
+// webhook does.
 #include "ingest/annotations/topology_annotations.h"
 
 #include <algorithm>
@@ -83,7 +83,7 @@ std::optional<Symbol> AnnotationReader::level_name(const Found& found) {
   return context_.asked_name(header_, found.at, found.field, found.text);
 }
 
-/// Refuses `key` beside `other` (V3, V7).
+/// Refuses `key` beside `other`.
 void AnnotationReader::forbid_beside(std::string_view key, std::string_view other) {
   const std::optional<Found> found = find(key);
   if (!found || !find(other)) return;
@@ -91,7 +91,7 @@ void AnnotationReader::forbid_beside(std::string_view key, std::string_view othe
                     "may not be set when '" + std::string(other) + "' is specified");
 }
 
-/// V1, V2, V4. Required wins over preferred, preferred over unconstrained (kinds.md 0.11).
+/// Required wins over preferred, preferred over unconstrained.
 void AnnotationReader::read_main() {
   const std::optional<Found> required = find(annotation::kRequired);
   const std::optional<Found> preferred = find(annotation::kPreferred);
@@ -123,7 +123,7 @@ void AnnotationReader::read_main() {
   }
 }
 
-/// V5 and the upper bound of V8.
+/// A slice size must be positive, and no larger than the pod set.
 std::optional<std::int64_t> AnnotationReader::slice_size(const Found& found) {
   const std::optional<std::int64_t> size = parse_go_int32(found.text);
   if (!size) {
@@ -141,7 +141,7 @@ std::optional<std::int64_t> AnnotationReader::slice_size(const Found& found) {
   return std::nullopt;
 }
 
-/// V5, V6. `default_size`: pods of a child job, for kinds that have them (kinds.md A2).
+/// A slice needs a level and a size. `default_size`: pods of a child job, for kinds that have them.
 void AnnotationReader::read_slice_pair(std::optional<std::int64_t> default_size) {
   const std::optional<Found> level = find(annotation::kSliceRequired);
   const std::optional<Found> size_text = find(annotation::kSliceSize);
@@ -195,8 +195,7 @@ std::optional<SliceLayer> AnnotationReader::layer(const Found& found, const nloh
   const nlohmann::json* const size = layer_field(found, entry, "size");
   const bool named = topology != nullptr && topology->is_string();
   std::optional<std::int64_t> number;
-  // Kueue's design document writes sizes as texts, its code expects integers: both are read
-  // (kinds.md 0.13).
+  // Kueue's design document writes sizes as texts, its code expects integers: both are read.
   if (size != nullptr && size->is_string()) {
     number = parse_go_int32(size->get_ref<const std::string&>());
   } else if (size != nullptr && size->is_number_integer()) {
@@ -223,7 +222,7 @@ std::optional<SliceLayer> AnnotationReader::layer(const Found& found, const nloh
 }
 
 /// Checks that no level comes twice, that each size divides the size before it, and that the first
-/// size is no larger than the pod set (V7, V8).
+/// size is no larger than the pod set.
 void AnnotationReader::check_sizes(const Found& found, const std::vector<SliceLayer>& layers) {
   for (std::size_t i = 0; i < layers.size(); ++i) {
     const std::string field = item(found.field, i);
@@ -285,7 +284,7 @@ void AnnotationReader::read_constraints() {
   }
 }
 
-/// V3. The group counts only beside required or preferred (placement.md 1.5).
+/// The group counts only beside required or preferred.
 void AnnotationReader::read_group() {
   const std::optional<Found> found = find(annotation::kGroupName);
   if (!found) return;

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads a topologyAssignment in either encoding: v1beta1 `domains` and v1beta2 `slices`
-// (placement.md 9).
+// Reads a topologyAssignment in either encoding: v1beta1 `domains` and v1beta2 `slices`.
 //
-// Called by the reader of Workload objects. Input is hostile: every limit of placement.md 9 is
+// Called by the reader of Workload objects. Input is hostile: every limit on its size is
 // checked before memory is taken, so a short text never takes much memory.
 // output/json/assignment_json.h writes assignments. Does not know topologies: the engine checks
 // whether the domains exist.

@@ -33,7 +33,7 @@ SharedTopology constraint_of(Reading& in, const Cursor& name, const Cursor& requ
                              const Cursor& preferred);
 
 /// The same under KAI's rules. Without `name`: the topology that the object names, else the only
-/// one, else a warning and no constraint (kinds-kai.md).
+/// one, else a warning and no constraint.
 SharedTopology kai_constraint(Reading& in, const Cursor& name, const Cursor& required,
                               const Cursor& preferred);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // GangDraft: what the rule of a kind makes of an object: roles, a tree of groups over their pods,
-// and the given pods that are members (the normal form of kinds.md 0).
+// and the given pods that are members.
 //
 // Made by the rules in ingest/kinds. ingest/groups turns a draft into a workload; `tessera group`
 // prints it. Plain values that point into the objects of the ReadContext, which must outlive them.
@@ -80,7 +80,7 @@ struct GroupDraft {
   std::int64_t segment_size = 0;        // of the segments below it
   bool topology_of_pod_sets =
       false;                  // `topology` repeats what Kueue's annotations of its roles say
-  bool prefers_near = false;  // the finest level above the host is preferred (kinds.md B10)
+  bool prefers_near = false;  // the finest level above the host is preferred
   bool later_phase = false;   // its pods are made when other pods of the gang have ended
   std::vector<GroupDraft> children;
 
@@ -126,7 +126,7 @@ struct GangMember {
   std::int64_t rank = -1;            // in its role; -1: it has none
 };
 
-/// The PodGroup that KAI would keep for a gang, but for its tree (gangs.md 2.2).
+/// The PodGroup that KAI would keep for a gang, but for its tree.
 struct KaiTerms {
   std::string name;
   const ObjectHeader* owner = nullptr;

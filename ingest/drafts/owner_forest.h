@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// OwnerForest: who owns whom among the jobs and pods of the input (ux.md rule 1).
+// OwnerForest: who owns whom among the jobs and pods of the input.
 //
 // Built once when everything is read; the lists of the context must not change meanwhile. An owner
 // is matched by uid, else by kind, namespace and name; two uids that differ are two objects. Labels

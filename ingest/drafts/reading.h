@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reading: what the rule of a kind gets: one object, its dialect, the objects and pods below it.
-// The rule answers with add_gang() or hand_off(). Start here to write a kind; docs/kinds.md has an
-// example.
+// The rule answers with add_gang() or hand_off(). Start here to write a kind;
+// docs/reference/workload-kinds.md has an example.
 //
 // Made by ingest/groups/grouping.h for each object that heads a workload. One thread.
 #pragma once

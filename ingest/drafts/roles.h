@@ -22,7 +22,7 @@ struct TemplateParts {
 /// Of a v1 PodTemplateSpec. A missing spec is an error.
 TemplateParts template_parts(Reading& in, const Cursor& pod_template);
 
-/// `slice`: the slice size if only a level is given (kinds.md A2).
+/// `slice`: the slice size if only a level is given.
 PodRole& add_role(Reading& in, GangShape& shape, const std::string& name, std::int64_t count,
                   const TemplateParts& parts, std::optional<std::int64_t> slice = {});
 
@@ -49,7 +49,7 @@ std::int64_t pod_count(Reading& in, const Cursor& field, std::int64_t replicas, 
 /// is from another file, so its positions are dropped.
 reader::Value merged(Reading& in, reader::Value base, reader::Value patch, bool foreign = false);
 
-/// V9 of placement.md 7, under Kueue's rules: a group has two pod sets, one of a single pod, that
+/// Under Kueue's rules, a group has two pod sets, one of a single pod, that
 /// ask for the same topology.
 void check_pod_set_groups(Reading& in, const GangShape& shape);
 

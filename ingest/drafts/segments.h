@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Segments: runs of consecutive ranks of a role, each a group of its own (gangs.md 3.3).
+// Segments: runs of consecutive ranks of a role, each a group of its own.
 //
 // KAI's annotations ask for them on any kind with an index. Kinds with runs of their own (child
 // jobs, subgroups, partitions) cut their leaves with cut_leaf().

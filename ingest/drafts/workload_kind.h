@@ -31,7 +31,7 @@ struct WorkloadKind {
   std::string_view fields = {};                 // a table for FieldTree::parse(); empty: not judged
   bool namespaced = true;
   Owns owns = Owns::kGangs;
-  /// The rule: adds gangs, or hands off to the objects below (gangs.md 11.7).
+  /// The rule: adds gangs, or hands off to the objects below.
   void (*read)(Reading&) = nullptr;
   std::string_view index_label = {};  // of its pods, for segments of a ResourceInterface
   JobProgress (*progress)(reader::Value status) = nullptr;
@@ -44,7 +44,7 @@ struct WorkloadKind {
   /// Of a kind that describes the cluster: runs once, before topologies are settled.
   void (*prepare)(ReadContext&, const WorkloadKind&) = nullptr;
   std::string_view kai_class = "train";  // the priority class if none is named
-  bool elastic = false;                  // Kueue takes it as an elastic job (V10)
+  bool elastic = false;                  // Kueue takes it as an elastic job
   bool serving = false;         // it never ends: Kueue does not check a limit of its run time
   bool building_block = false;  // under KAI's rules an unknown owner above it is the workload
 };

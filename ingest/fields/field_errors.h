@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Errors of validation (placement.md 7), worded as the API server words them: `Invalid value: "0":
+// Errors of validation, worded as the API server words them: `Invalid value: "0":
 // must be ...`.
 //
 // Called by the readers of jobs and Workloads. Such an error does not stop reading: it goes into
@@ -33,7 +33,7 @@ std::string fault_text(FaultType type, std::string_view detail);
 /// "9: must have at most 8 items".
 std::string too_many_detail(std::size_t items, std::size_t most);
 
-/// The message of any error of a field, with a type in front if it has none (ux.md 7).
+/// The message of any error of a field, with a type in front if it has none.
 std::string with_fault_type(const std::string& message);
 
 /// "message [TypeMismatch]": a code that says more than the type, and that the docs list.

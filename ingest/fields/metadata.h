@@ -21,7 +21,7 @@ enum class HeaderParts : std::uint8_t { kIdentity, kAll };
 bool read_metadata(FieldReader& context, ObjectHeader& header, reader::Value root, bool namespaced,
                    HeaderParts parts);
 
-/// ObjectHeader::member_of, from the spec of a pod or of a pod group (kinds.md A12).
+/// ObjectHeader::member_of, from the spec of a pod or of a pod group.
 std::string core_pod_group(reader::Value spec);
 
 /// `prefix` with eight characters, as an API server would add five to a generateName. They come

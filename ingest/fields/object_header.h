@@ -15,7 +15,7 @@
 namespace tessera::ingest {
 
 /// Whether an object came with -C (kState), or with -f or a trace (kRequest): that decides what the
-/// object means (ux.md rule 1).
+/// object means.
 enum class Role : std::uint8_t { kState, kRequest };
 
 using TextMap = std::map<std::string, std::string, std::less<>>;
@@ -38,7 +38,7 @@ struct ObjectHeader {
   std::string kind, namespace_name, name, uid;
   std::int64_t created = INT64_MIN;  // nanoseconds since the epoch; INT64_MIN: absent
   TextMap labels,
-      annotations;  // scalars of any type, as text (cases.md C155)
+      annotations;  // scalars of any type, as text
   std::int64_t generation = 0;
   struct Owner {
     std::string api_version, kind, name, uid;

@@ -13,7 +13,7 @@ namespace tessera::ingest {
 /// True if the owner makes gangs of what it owns.
 bool is_job_kind(const ObjectHeader::Owner& owner);
 
-/// True if the owner's pods are placed each on its own, as Kueue and KAI do (kinds.md A10). Pods of
+/// True if the owner's pods are placed each on its own, as Kueue and KAI do. Pods of
 /// any other kind may be a gang, so they wait for their owner.
 bool places_pods_alone(const ObjectHeader::Owner& owner);
 

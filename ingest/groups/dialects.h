@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// By whose rules a workload is read: Kueue's or KAI's (docs/kinds.md). Pure.
+// By whose rules a workload is read: Kueue's or KAI's (docs/reference/workload-kinds.md). Pure.
 #pragma once
 
 #include "ingest/drafts/owner_forest.h"

@@ -27,7 +27,7 @@ void add_flat_pod_sets(const GangShape& shape, core::Workload& workload) {
     solver::PodSet pods = role.pods;
     if (role.given) pods.pods.clear();
     pods.name = dns_label(pods.name);
-    // In a group the offset follows from the counts (placement.md 8.1).
+    // In a group the offset follows from the counts.
     if (pods.index && !pods.unit.empty())
       pods.index->offset = parse_go_int32(role.kueue.offset).value_or(0);
     append_pod_set(std::move(pods), role, workload);
@@ -195,7 +195,7 @@ DraftedWorkload workload_of_draft(ReadContext& context, GangDraft& gang) {
     workload.invalid = gang.invalid;
     add_flat_pod_sets(shape, workload);
   } else {
-    // Pods that run count towards the minima, and hold the domains of their groups (kinds.md F17).
+    // Pods that run count towards the minima, and hold the domains of their groups.
     const auto runs = [](const GangMember& each) {
       return each.leaf != nullptr && !each.pod->record.node.empty();
     };

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Fills the leaves of a gang tree with pods: equal pods that wait become a pod set, pods that run
-// are noted by their nodes (gangs.md 1.3).
+// are noted by their nodes.
 //
-// Called by the linking step for each pod group. Pods of a leaf go by task priority, time and name
-// (gangs.md 4.2), so that the order of the input does not matter.
+// Called by the linking step for each pod group. Pods of a leaf go by task priority, time and name,
+// so that the order of the input does not matter.
 #pragma once
 
 #include <cstdint>

@@ -159,7 +159,7 @@ std::string GroupLevels::nearest_topology(std::size_t i) const {
   return {};
 }
 
-/// gangs.md 6.2 and 9: a level that is coarser than one that holds already is legal and adds
+/// A level that is coarser than one that holds already is legal and adds
 /// nothing.
 void GroupLevels::tell_useless(std::size_t i) {
   const Ranks& own = ranks_[i];

@@ -3,7 +3,7 @@
 //
 // Called by the linking step, when all topologies are known. A level may be named by its label, its
 // alias or its display label; afterwards it is the label. A name that does not exist makes the
-// workload Invalid (gangs.md 9). Levels that add nothing are told in warnings.
+// workload Invalid. Levels that add nothing are told in warnings.
 #pragma once
 
 #include "ingest/objects/read_context.h"

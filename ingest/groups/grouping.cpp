@@ -85,7 +85,7 @@ class Grouper {
   std::vector<std::string> classes_;
 
   // Of the top owner that is being read.
-  bool has_documents_ = false;  // for it or an object below: the order of gangs.md 11.7 holds
+  bool has_documents_ = false;  // a ResourceInterface exists for it or an object below
   PodList default_pods_;
 };
 
@@ -111,7 +111,6 @@ void Grouper::run() {
   read_bundles();
 }
 
-/// gangs.md 2.1, step 1.
 void Grouper::mark_left_alone(Node root) {
   for (const Node node : owners_.below(root)) {
     const ObjectHeader& header = owners_.header(node);

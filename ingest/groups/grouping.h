@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Start here: the grouping step. Finds the objects that head workloads, runs the rule of each one's
-// kind, and gives each pod its gang and leaf (gangs.md 2.1, 11.7).
+// kind, and gives each pod its gang and leaf.
 //
 // Called by the linking step when all objects and topologies are known. It goes down from each
 // object without an owner, so a workload counts once, however many objects stand for it. Errors of

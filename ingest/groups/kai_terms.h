@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The queue, priority class and eviction terms of a gang under KAI's rules (gangs.md 2.2).
+// The queue, priority class and eviction terms of a gang under KAI's rules.
 //
 // Called by the grouping step. The object decides first, then its pods in the order of their roles
 // and ranks, or its templates: the order of the input does not matter. A wrong value gets a

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// PodGroups: which pods belong to which KAI PodGroup, and the gang that they make together
-// (gangs.md 1.2, 1.3).
+// PodGroups: which pods belong to which KAI PodGroup, and the gang that they make together.
 //
 // Used by the linking step, which keeps the lists of the context meanwhile. A pod is a member if
 // its annotation names a PodGroup of its namespace and KAI's scheduler places it. The result does

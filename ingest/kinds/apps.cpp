@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// StatefulSet, Deployment and ReplicaSet of apps/v1 (kinds.md A9, A10), and the owners whose pods
+// StatefulSet, Deployment and ReplicaSet of apps/v1, and the owners whose pods
 // run beside workloads.
 #include <algorithm>
 
@@ -22,7 +22,7 @@ void read_stateful_set(Reading& in) {
   GangShape shape;
   PodRole& role = add_role(in, shape, "main", spec.count("replicas").value_or(1),
                            template_parts(in, spec.map("template")));
-  role.segmented_by_index = false;  // gangs.md 3.3 lists no label for it
+  role.segmented_by_index = false;  // KAI knows no index label for it
   set_index(role, "apps.kubernetes.io/pod-index");
   if (const auto start = spec.map("ordinals").count("start"); start > 0)
     set_first_index(in, role, *start, true);

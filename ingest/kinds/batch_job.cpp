@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Job and CronJob of batch/v1: one role "main" (kinds.md A1; V10 of placement.md 7).
+// Job and CronJob of batch/v1: one role "main".
 #include "ingest/kinds/batch_job.h"
 
 #include "ingest/annotations/annotation_keys.h"
@@ -77,7 +77,7 @@ void read_job_spec(Reading& in, const Cursor& spec) {
   }
   GroupDraft& all = make_root_leaf(shape);
   if (in.kai()) {
-    // To KAI a Job is no gang. That holds only where KAI is said to schedule (kinds.md A1).
+    // To KAI a Job is no gang. That holds only where KAI is said to schedule.
     if (in.input.settings.kai_cluster()) all.min_pods = 1;
     const Cursor asked = in.annotation(kBatchMinMember);
     const std::size_t faults = in.findings.invalid.size();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The batch/v1 JobSpec, for the kinds that hold one (kinds.md A1).
+// The batch/v1 JobSpec, for the kinds that hold one.
 #pragma once
 
 #include <algorithm>

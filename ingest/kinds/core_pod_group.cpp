@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The pod groups of Kubernetes (scheduling.k8s.io, kinds.md A12) and of its coscheduling plugin
-// (A11). Their pods are those of the input; a CompositePodGroup is a group of groups.
+// The pod groups of Kubernetes (scheduling.k8s.io) and of its coscheduling plugin. Their pods are
+// those of the input; a CompositePodGroup is a group of groups.
 #include <algorithm>
 #include <map>
 

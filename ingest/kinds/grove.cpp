@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Grove: a PodCliqueSet makes a base gang for each replica and a gang for each replica of a scaling
-// group beyond its minimum. Where its PodGangs are in the input, they are the gangs (kinds.md A8).
+// group beyond its minimum. Where its PodGangs are in the input, they are the gangs.
 #include <algorithm>
 #include <array>
 #include <map>

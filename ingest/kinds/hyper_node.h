@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The topology that Volcano's HyperNodes make: a level for each tier (kinds.md A15).
+// The topology that Volcano's HyperNodes make: a level for each tier.
 #pragma once
 
 #include <cstdint>

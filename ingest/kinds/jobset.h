@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The replicated jobs of a JobSet, for the kinds that make one (kinds.md A2).
+// The replicated jobs of a JobSet, for the kinds that make one.
 #pragma once
 
 #include <cstdint>

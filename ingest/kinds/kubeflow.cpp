@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The Kubeflow jobs with replica specs: PyTorchJob, TFJob, XGBoostJob, JAXJob, PaddleJob, MPIJob
-// (kinds.md A4, A5). A role for each replica type.
+// The Kubeflow jobs with replica specs: PyTorchJob, TFJob, XGBoostJob, JAXJob, PaddleJob, MPIJob. A
+// role for each replica type.
 #include <algorithm>
 #include <map>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // LeaderWorkerSet: a gang for each replica, always of its whole size; subgroups, exclusive domains,
-// and the labels and environment of its pods (kinds.md A3, B).
+// and the labels and environment of its pods.
 #include <algorithm>
 #include <map>
 
@@ -20,7 +20,7 @@ constexpr const char* kGroupIndex = "leaderworkerset.sigs.k8s.io/group-index";
 /// Each pod lists all the others.
 constexpr std::int64_t kMostTpuHosts = 4096;
 
-/// Which subgroup a pod is in, by its worker index (kinds.md B3).
+/// Which subgroup a pod is in, by its worker index.
 struct Subgroups {
   std::int64_t pods = 1, size = 0;  // size 0: there are none
   bool without_leader = false;
@@ -32,7 +32,6 @@ struct Subgroups {
   }
 };
 
-/// kinds.md B2.
 Subgroups read_subgroups(const Cursor& group) {
   const Cursor policy = group.map("subGroupPolicy"), size = policy["subGroupSize"];
   Subgroups read;
@@ -67,7 +66,7 @@ GroupDraft lws_leaf(const GangShape& shape, std::string name, std::int64_t begin
   return leaf;
 }
 
-/// What each subgroup asks of the topology, in the order of kinds.md B10.
+/// What each subgroup asks of the topology. The first source that names a level counts.
 SharedTopology subgroup_levels(Reading& in, const PodRole& workers, std::int64_t size) {
   for (const solver::SliceLayer& layer : workers.pods.topology.layers) {
     if (layer.size != size) continue;
@@ -107,7 +106,7 @@ void add_leader_and_workers(Reading& in, std::int64_t pods, GangShape& shape) {
     return;
   }
   leaves.push_back(lws_leaf(shape, "leader", 0, 1));
-  // KAI itself refuses this. Elsewhere it is one short segment (gangs.md 3.3).
+  // KAI itself refuses this. Elsewhere it is one short segment.
   if (const Cursor size = role_annotation(in, shape.roles.back(), kSegmentSize);
       in.kai() && in.input.settings.kai_cluster() &&
       topology::parse_integer(size.scalar()) > pods) {
@@ -128,7 +127,7 @@ bool asks_tpu(reader::Value container) {
   return asks("limits") || asks("requests");
 }
 
-/// What the webhook of LWS adds to a pod (kinds.md B1, B6, B7).
+/// What the webhook of LWS adds to a pod.
 struct LwsPods {
   Subgroups subgroups;
   std::string namespace_name;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Owners whose templates are not read: wrappers that hand off to what they made, and kinds whose
-// pods KAI groups by a rule of their own (gangs.md 2.3).
+// pods KAI groups by a rule of their own.
 #include <map>
 
 #include "ingest/annotations/annotation_keys.h"

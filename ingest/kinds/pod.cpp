@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pods that no workload owns: each alone, in a pod group of Kueue (kinds.md A11), or as the pods of
+// Pods that no workload owns: each alone, in a pod group of Kueue, or as the pods of
 // one Spark application under KAI's rules.
 #include <algorithm>
 #include <map>

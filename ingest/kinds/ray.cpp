@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // RayCluster, RayJob and RayService: the head and a role for each worker group, counted as KubeRay
-// does (kinds.md A7).
+// does.
 #include <algorithm>
 
 #include "ingest/annotations/annotation_keys.h"

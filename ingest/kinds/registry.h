@@ -27,7 +27,7 @@ struct Shelf {
 
 enum class KindRole : std::uint8_t {
   kOther,
-  kQueue,     // its presence means that the input has queues (ux.md rule 1)
+  kQueue,     // its presence means that the input has queues
   kFlavor,    // its presence means that the input has flavors
   kTopology,  // its presence means that no topology is derived
   kJob,       // a workload kind

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// SparkApplication: a driver and its executors, with the requests that Spark gives their pods
-// (kinds-kueue.md 5). KAI has no rule for it: its pods are one group.
+// SparkApplication: a driver and its executors, with the requests that Spark gives their pods. KAI
+// has no rule for it: its pods are one group.
 #include <algorithm>
 
 #include "ingest/drafts/shapes.h"

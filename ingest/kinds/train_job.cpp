@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // TrainJob of Kubeflow Trainer v2: the JobSet of its runtime, with its patches and its number of
-// nodes (kinds.md A6).
+// nodes.
 #include <algorithm>
 #include <set>
 

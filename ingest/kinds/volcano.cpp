@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Volcano's Job, with a role for each task and a segment for each partition, and its PodGroup
-// (kinds.md A14, A15).
+// Volcano's Job, with a role for each task and a segment for each partition, and its PodGroup.
 #include <algorithm>
 #include <map>
 #include <set>

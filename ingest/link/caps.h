@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Caps on lists of objects that the engine compares with each other, so that their product costs
-// time or memory (docs/placement.md, "What is read at most").
+// time or memory (docs/reference/kueue-compatibility.md).
 //
 // Called by the Loader when all objects are read and sorted by name, before they are linked. What
 // is above a cap is left out, the last names first, with one error a kind.

@@ -281,8 +281,8 @@ void Linker::name_pods() {
   });
 }
 
-/// A new object of -f without a creation time was made now: it is the newest of the run (queues.md
-/// 1.1). Its time is just behind the latest that is known, since no clock is looked at here.
+/// A new object of -f without a creation time was made now: it is the newest of the run. Its time
+/// is just behind the latest that is known, since no clock is looked at here.
 std::int64_t Linker::time_of_new_objects() const {
   std::int64_t latest = INT64_MIN;
   for (const Linked& linked : linked_) latest = std::max(latest, linked.workload.created);

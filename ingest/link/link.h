@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The linking step: turns the jobs, Workload objects and pods that were read one by one into the
-// workloads and pods of the Inventory (ux.md rules 1 and 2).
+// workloads and pods of the Inventory.
 //
 // Called by Batch (ingest/link/batch.h). A job, its Workload and its pods are one workload:
 // the Workload object if there is one, else a gang that the grouping step made. Bound unfinished

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Names of workloads that are made from other objects (ux.md rule 1): `<k>-<n>`, cut at 63 with a
+// Names of workloads that are made from other objects: `<k>-<n>`, cut at 63 with a
 // 5-hex hash when longer or taken.
 //
 // Called by the linking step, in an order that does not depend on the input's.

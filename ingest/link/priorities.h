@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The priority of a workload (queues.md 1.1): from the WorkloadPriorityClass that its label names,
+// The priority of a workload: from the WorkloadPriorityClass that its label names,
 // else from the PriorityClass of its pods, else from the global default, else 0.
 //
 // Called by the linking step once all classes are read. A class that is not in the input gives 0
@@ -29,8 +29,8 @@ class Priorities {
   /// For Workload objects: spec.priority decides; without it, the class that the object names.
   void resolve_object(const ObjectHeader& header, core::Workload& workload);
 
-  /// For PodGroups of KAI: the PriorityClass that the group names, else the global default, else 50
-  /// (gangs.md 2.2). KAI's own classes have a value without an object.
+  /// For PodGroups of KAI: the PriorityClass that the group names, else the global default,
+  /// else 50. KAI's own classes have a value without an object.
   void resolve_pod_group(const ObjectHeader& header, core::Workload& workload);
 
  private:

@@ -133,7 +133,7 @@ class Checker {
   }
 
   /// Reports an error if no topology of the input has the level. The error names the field that the
-  /// user wrote (cases.md C167).
+  /// user wrote.
   void check_level(const Workload& workload, std::size_t pod_set, const std::string& what,
                    Symbol level) {
     if (inventory_.topologies.empty() || levels_.count(level.str()) > 0) return;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Settles what workloads ask for once every object is read (queues.md 4): overheads of
+// Settles what workloads ask for once every object is read: overheads of
 // RuntimeClasses, defaults of LimitRanges, and (for quota only) excluded and transformed resources.
 //
 // Called after linking. Also notes for each workload why Kueue would not
-// evaluate it (queues.md 10.2: requests above limits, LimitRanges).
+// evaluate it (requests above limits, LimitRanges).
 #pragma once
 
 #include <vector>

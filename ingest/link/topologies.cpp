@@ -22,7 +22,7 @@ bool same_levels(const TopologySpec& a, const TopologySpec& b) {
 }
 
 /// KAI places pods on nodes, whatever the last level of a topology is, and keeps nodes that lack
-/// its labels for groups without a level (gangs.md 6.1).
+/// its labels for groups without a level.
 void end_at_nodes(TopologySpec& kai) {
   if (!kai.host_level()) kai.levels.push_back({topology::hostname_label(), {}, {}});
   kai.unlabelled = topology::UnlabelledNodes::kKept;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// WorkloadIndex: which Workload object stands for a gang or a pod, by the links of ux.md rule 1.
+// WorkloadIndex: which Workload object stands for a gang or a pod.
 //
 // Built by the linking step; positions are those of ReadContext::workload_objects. An owner is
 // matched by uid, else by kind, namespace and name. Owners need not be in the input.

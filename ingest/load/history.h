@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What happened to a job on a real cluster, as the times of a line of a trace (ux.md rule 16).
+// What happened to a job on a real cluster, as the times of a line of a trace.
 //
 // Used by the loader for Kueue's Workloads and for the jobs of sacct. Pure.
 #pragma once

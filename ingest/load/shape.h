@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A shape as people type it: "cpu=120,memory=800Gi,nvidia.com/gpu=4" (ux.md rule 11).
+// A shape as people type it: "cpu=120,memory=800Gi,nvidia.com/gpu=4".
 //
 // Called by commands that count free slots. Pure.
 #pragma once

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// WhatIf: overrides of a request: another level, other slices, more or fewer replicas (ux.md rule
-// 4).
+// WhatIf: overrides of a request: another level, other slices, more or fewer replicas.
 //
 // Called by `schedule` between reading and planning, for each workload of the request. Changes only
 // the request, never the state.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads v1 Node: labels, taints, readiness, allocatable and capacity (placement.md 2.1).
+// Reads v1 Node: labels, taints, readiness, allocatable and capacity.
 //
 // Called through the registry. A node with any fault is left out, since a node that is read in part
 // would count wrong. Does not decide whether a node is usable.

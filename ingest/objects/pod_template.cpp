@@ -36,7 +36,7 @@ bool any_binds_host_port(reader::Value spec) {
   return false;
 }
 
-/// What placement does not look at (placement.md 2.2), as phrases for a warning.
+/// What placement does not look at, as phrases for a warning.
 std::vector<std::string> not_honoured(reader::Value spec) {
   std::vector<std::string> phrases;
   const reader::Value affinity = spec["affinity"];

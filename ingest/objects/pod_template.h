@@ -4,7 +4,6 @@
 //
 // Called by the readers of every kind that carries pods (Job, JobSet, Workload, Pod). Sources:
 // Kubernetes' effective pod request (init containers, sidecars, overhead, pod-level resources),
-// placement.md 1.4, 1.5, 2.2, 2.3 and 7, kinds.md A20 and F.
 #pragma once
 
 #include <string>
@@ -28,7 +27,7 @@ struct PodSpecReading {
   std::vector<std::string> not_honoured;  // phrases for a warning, e.g. "resource claims"
 };
 
-/// Labels that name a KAI Queue: today's, then that of older versions (kinds.md 0.A).
+/// Labels that name a KAI Queue: today's, then that of older versions.
 inline constexpr std::string_view kKaiQueueLabels[] = {"kai.scheduler/queue", "runai/queue"};
 
 /// Reads a v1 PodSpec (`spec` of a Pod or of a template). `path`: its field path. Faults are

@@ -34,7 +34,7 @@ constexpr Word<TryNext> kCanPreempt[] = {{"MayStopSearch", TryNext::kStop},
                                          {"Preempt", TryNext::kStop}};
 constexpr Word<bool> kPreferences[] = {{"BorrowingOverPreemption", false},
                                        {"PreemptionOverBorrowing", true}};
-// Words of preemption policies (queues.md 12.1): the value says whether anything may be preempted.
+// Words of preemption policies: the value says whether anything may be preempted.
 constexpr Word<bool> kWithinQueue[] = {
     {"Never", false}, {"LowerPriority", true}, {"LowerOrNewerEqualPriority", true}};
 enum class Reclaim { kNever, kSome, kAny };

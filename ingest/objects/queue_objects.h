@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads ClusterQueue, Cohort, LocalQueue and AdmissionCheck (queues.md 1, 5, 7, 9; placement.md
-// 1.3), in every version of Kueue's API: a renamed field is accepted under both names.
+// Reads ClusterQueue, Cohort, LocalQueue and AdmissionCheck, in every version of Kueue's API: a
+// renamed field is accepted under both names.
 //
 // Called through the registry. An object with any fault is left out. Does not check references
 // between objects: the engine says which queues are inactive and why.

@@ -81,7 +81,7 @@ struct WrittenLevels {
   AnnotationPlaces annotated = {};
 };
 
-/// A KAI PodGroup (gangs.md 1.1), before it is linked with its pods: its gang has groups and no pod
+/// A KAI PodGroup, before it is linked with its pods: its gang has groups and no pod
 /// sets. Levels are as written until then.
 struct PodGroupObject {
   ObjectHeader header;

@@ -18,7 +18,7 @@ namespace {
 using reader::Value;
 using topology::Symbol;
 
-// Limits of the API (placement.md 1.1, 1.2).
+// Limits of the API.
 constexpr std::size_t kMaxLevelsOfTopology = 16;
 constexpr std::size_t kMaxFlavorEntries = 8;
 constexpr std::size_t kLongestLevelLabel = 316;

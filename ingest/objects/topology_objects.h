@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads Topology (Kueue's and KAI's, which have the same shape) and ResourceFlavor
-// (placement.md 1.1, 1.2).
+// Reads Topology (Kueue's and KAI's, which have the same shape) and ResourceFlavor.
 //
 // Called through the registry. An object with any fault is left out. Does not check whether the
 // topology of a flavor exists.

@@ -15,7 +15,7 @@ namespace tessera::config {
 LoadedSettings parse_settings(std::string_view text, std::string_view file);
 
 /// Reads the first of these: `path` if it is not empty, $TESSERA_CONFIG, /etc/tessera/config.yaml
-/// if it exists, the built-in settings (ux.md rule 6).
+/// if it exists, the built-in settings.
 LoadedSettings load_settings(const std::string& path);
 
 }  // namespace tessera::config

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What an API server with Kueue asks of a new queue, cohort or flavor, beyond what their readers
-// ask (conformance/kinds-kueue.md 2).
+// ask.
 //
 // Each function is for RuleCheck::run(). Looks at one object, never at those that it names.
 #pragma once

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Texts of KEY=VALUE: slurm.conf, topology.conf, and what `scontrol show` prints of nodes,
-// partitions and the topology (kinds.md D2).
+// partitions and the topology.
 #pragma once
 
 #include <cstdint>

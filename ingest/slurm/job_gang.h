@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The gang of a job: one pod for each node, held together as Slurm's topology plugin would hold
-// them (kinds.md D3 to D5, docs/slurm.md).
+// them (docs/guide/slurm.md).
 //
 // What sbatch would refuse throws Fault. What is not honoured is added to the job.
 #pragma once

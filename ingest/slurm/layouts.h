@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Layout: one of Slurm's topologies as levels that nest (kinds.md D3, D8).
+// Layout: one of Slurm's topologies as levels that nest.
 //
 // A base block is a rack. Where a tree holds all nodes of the blocks, its switches above the racks
 // become levels of the block topology too.

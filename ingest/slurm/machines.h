@@ -2,8 +2,8 @@
 // Machines: the nodes of a Site as nodes of the inventory, with partitions, features and
 // topologies as their labels.
 //
-// A node of Kubernetes with the same hostname label, name or instance id is the same machine
-// (kinds.md D8): it keeps its sizes and gets Slurm's labels and state.
+// A node of Kubernetes with the same hostname label, name or instance id is the same machine: it
+// keeps its sizes and gets Slurm's labels and state.
 #pragma once
 
 #include <optional>

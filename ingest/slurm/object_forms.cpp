@@ -36,7 +36,6 @@ void read_yaml_unit(Site& site, Value entry, WrittenLayout& layout) {
   }
 }
 
-/// kinds.md D1.
 void read_yaml_topology(Site& site, Value entry) {
   constexpr const char* kLists[] = {"blocks", "switches", "rings", "toruses"};
   const Record record(entry);

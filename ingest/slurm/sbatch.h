@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The options of sbatch, in a script or on a command line, and the Job that they ask for
-// (kinds.md D5).
+// The options of sbatch, in a script or on a command line, and the Job that they ask for.
 //
 // An option that could change where or when a job runs is honoured or named. What sbatch would
 // refuse makes the job Invalid. Nothing of a script is run.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Start here: the files of Slurm and topograph among the input (docs/slurm.md).
+// Start here: the files of Slurm and topograph among the input (docs/guide/slurm.md).
 //
 // The loader offers each text and object, then calls add_cluster() and add_jobs() once. Both do
 // nothing if no such file was read. Errors and warnings go to the context. One thread.

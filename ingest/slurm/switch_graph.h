@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// From the links of a fabric to paths that nest (kinds.md D8).
+// From the links of a fabric to paths that nest.
 //
 // Switches over the same children are one domain, as in a fat tree. Any other second way up is
 // reported with both paths, and the first counts. Links in a circle, and links to a switch that no

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What is in use on Slurm's nodes, as bound pods (ux.md rule 2), and the sizes that no file tells.
+// What is in use on Slurm's nodes, as bound pods, and the sizes that no file tells.
 //
 // A running job is a pod on each of its nodes. What a node reports beyond its jobs is one more pod.
 // Where a busy node does not say how much is in use, all of it is, with a warning.

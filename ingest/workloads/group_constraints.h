@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads what the groups of a PodGroup ask of the topology: a constraint of one group, and the
-// `topologyConstraints` of KAI's design with its global constraint and its sets (gangs.md 12).
+// `topologyConstraints` of KAI's design with its global constraint and its sets.
 //
 // Called by the reader of PodGroups. A constraint without a level is none. Broken rules go into
 // Workload::invalid through FieldErrors.

@@ -240,7 +240,7 @@ bool PodGroupReader::choose_api() {
   return true;
 }
 
-/// gangs.md 9. `inner`: the group has child groups.
+/// Validates a group's minimum. `inner`: the group has child groups.
 void PodGroupReader::check_minimum(const WrittenGroup& group, bool inner) {
   const std::string pods = group.path + ".minMember", groups = group.path + ".minSubGroup";
   const bool is_spec = group.name.empty();

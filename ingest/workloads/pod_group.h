@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads a KAI PodGroup (scheduling.run.ai/v2alpha2, gangs.md 1.1) into the groups of a gang tree.
+// Reads a KAI PodGroup (scheduling.run.ai/v2alpha2) into the groups of a gang tree.
 //
 // Called through ingest/kinds/registry.cpp. Takes the API that KAI has and that of its design
-// (`topologyConstraints`), never both in one object. What breaks a rule of gangs.md 9 goes into
+// (`topologyConstraints`), never both in one object. What breaks a rule of validation goes into
 // Workload::invalid. Pods and level names come when objects are linked
 // (ingest/groups/pod_groups.h).
 #pragma once

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the admission of a Workload: what it holds, pod set by pod set (placement.md 1.5).
+// Reads the admission of a Workload: what it holds, pod set by pod set.
 //
 // Called by the reader of the status. An admission is read by what it carries, whatever else is
 // wrong with its object. A pod set that the spec lacks is added to the workload, so that the pods

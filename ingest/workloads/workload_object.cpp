@@ -24,7 +24,7 @@ constexpr std::size_t kMaxTopologyText = 63;
 constexpr std::size_t kMostTreePodSets = 20'000;  // each segment of a tree is a pod set
 constexpr std::string_view kPodPrioritySource = "scheduling.k8s.io/priorityclass";
 
-/// Reads podSets[].topologyRequest (placement.md 1.5).
+/// Reads podSets[].topologyRequest.
 class RequestReader {
  public:
   RequestReader(ReadContext& context, const ObjectHeader& header, reader::Value request,
@@ -103,8 +103,8 @@ std::vector<SliceLayer> RequestReader::read_constraints(reader::Value list,
   return layers;
 }
 
-/// Reads the slices (placement.md 1.5): the list of constraints if it has entries, else the single
-/// pair of level and size. An incomplete pair (V11) is left to ingest/rules. Where the pair
+/// Reads the slices: the list of constraints if it has entries, else the single
+/// pair of level and size. An incomplete pair is left to ingest/rules. Where the pair
 /// matters, the search refuses it with the text of 3.4. A size without a level has no effect, and a
 /// leader's pair has none.
 void RequestReader::read_slices(solver::TopologyRequest& topology) {
@@ -209,7 +209,7 @@ void WorkloadReader::read_pod_set(reader::Value value, const std::string& path) 
   add_pod_set(workload_, std::move(pods));
 }
 
-/// At most one pod set may have a minimum (queues.md 8).
+/// At most one pod set may have a minimum.
 void WorkloadReader::check_minimums() {
   int with_minimum = 0;
   for (const solver::PodSet& pod_set : workload_.gang.pod_sets) {

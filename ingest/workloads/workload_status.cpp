@@ -81,7 +81,7 @@ void StatusReader::check_conditions() {
 }
 
 /// If an eviction sends the workload to the back of its queue, the time of the eviction is its time
-/// in the queue order (queues.md 1.1).
+/// in the queue order.
 void StatusReader::read_conditions() {
   check_conditions();
   workload_.status.quota_reserved = condition_is_true(status_, "QuotaReserved");
@@ -201,7 +201,7 @@ void StatusReader::read_admission() {
   }
 }
 
-/// A waiting workload asks for the pods that are left (queues.md 4).
+/// A waiting workload asks for the pods that are left.
 void StatusReader::apply_reclaimable() {
   for (solver::PodSet& pod_set : workload_.gang.pod_sets) {
     const auto reclaimed = reclaimable_.find(pod_set.name);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The canonical text of a cycle's record, in both directions (design.md 2.2): one line of JSON with
+// The canonical text of a cycle's record, in both directions: one line of JSON with
 // sorted keys, whole numbers and no white space. Values equal to their default are left out. Names
 // and explicit domains only: no interned ids, no positions in trees. "v" is the version.
 //

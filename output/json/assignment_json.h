@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// topologyAssignment as JSON: the v1beta1 list of domains and the compact v1beta2 slices
-// (placement.md section 9).
+// topologyAssignment as JSON: the v1beta1 list of domains and the compact v1beta2 slices.
 //
 // Pure functions. The order of the domains is kept: it gives the ranks of the pods. Decoding is
 // decode_assignment() in ingest/annotations/topology_assignment.h.

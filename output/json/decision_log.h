@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Admissions, evictions and ends as JSON lines: what `simulate --decisions` writes (ux.md rule 7).
+// Admissions, evictions and ends as JSON lines: what `simulate --decisions` writes.
 //
 // Pure functions; the caller numbers and writes.
 #pragma once

@@ -29,7 +29,7 @@ Assignment assignment_of(const core::ClusterView& cluster, const core::PodSetDec
 }
 
 Assignment assignment_of(const core::PodSetAssignment& pod_set) {
-  // Of a topology that ends at the host the hostname alone is written (placement.md 4.7).
+  // Of a topology that ends at the host the hostname alone is written.
   const bool hosts = pod_set.levels.back() == topology::hostname_label();
   const std::size_t from = hosts ? pod_set.levels.size() - 1 : 0;
   Assignment out;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes decisions as Kueue Workload objects: `schedule -o json` prints them, and every command
-// reads them back (ux.md rule 7).
+// reads them back.
 #pragma once
 
 #include <map>

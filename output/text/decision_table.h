@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decisions as the table, the pod list and the summary line of `schedule` (ux.md D1). Pure, except
+// Decisions as the table, the pod list and the summary line of `schedule`. Pure, except
 // that the evidence of a refusal is asked for row by row: the evidence of all refusals at once
 // would fill the memory.
 #pragma once

@@ -104,7 +104,7 @@ bool lacks_nodes(const Decision& decision) {
          decision.outcome != Outcome::kInvalid;
 }
 
-/// Kueue's text for workloads that it does not nominate (queues.md 10.2).
+/// Kueue's text for workloads that it does not nominate.
 std::string not_nominated(const ClusterView& cluster, const Decision& decision) {
   const std::string& detail = decision.detail;
   switch (decision.reason) {
@@ -137,7 +137,7 @@ std::string not_nominated(const ClusterView& cluster, const Decision& decision) 
   }
 }
 
-/// How severe one rejection is for its flavor (queues.md 10.3).
+/// How severe one rejection is for its flavor.
 int severity(const FlavorRejection& r) {
   switch (r.kind) {
     case Kind::kPlacement:

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decisions in words: the short reason of tables, the clear message, and Kueue's whole message
-// (queues.md 10.1, 10.2).
+// Decisions in words: the short reason of tables, the clear message, and Kueue's whole message.
 //
 // Pure functions over decisions. Evidence is what OfflineScheduler::explain() gave for the
 // decision; the short reason needs it.
@@ -26,7 +25,7 @@ std::string clear_message(const core::ClusterView& cluster, const core::Decision
 /// the workload.
 std::string kueue_message(const core::ClusterView& cluster, const core::Decision& decision);
 
-/// Kueue's condition reason (queues.md 10.3): "TopologyPlacementFailed", "WaitingForQuota", ...
+/// Kueue's condition reason: "TopologyPlacementFailed", "WaitingForQuota", ...
 std::string kueue_reason(const core::ClusterView& cluster, const core::Decision& decision);
 
 }  // namespace tessera::output

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Says why a workload is placed where it is, or why it is not placed: the text of `explain` (ux.md
-// D2). output/json/explanation_json.h says the same as JSON.
+// Says why a workload is placed where it is, or why it is not placed: the text of `explain`.
+// output/json/explanation_json.h says the same as JSON.
 #pragma once
 
 #include <cstdint>

@@ -27,7 +27,7 @@ std::string cause_text(const CauseCount& cause) {
   return {};
 }
 
-/// M4: the formatted causes in byte order, so that taints of one key stand together.
+/// The formatted causes in byte order, so that taints of one key stand together.
 std::string statistics(const Refusal& refusal) {
   std::vector<std::string> texts;
   for (const CauseCount& cause : refusal.causes) {

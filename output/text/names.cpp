@@ -210,7 +210,7 @@ std::int64_t domains_used(const solver::FlavorView& view, std::span<const solver
 }
 
 std::string age_text(std::int64_t seconds) {
-  if (seconds < 0) seconds = 0;  // cases.md C189: clocks differ, an age is never negative
+  if (seconds < 0) seconds = 0;  // Clocks differ, an age is never negative
   const std::int64_t minutes = seconds / 60, hours = minutes / 60, days = hours / 24;
   if (days > 0) return std::to_string(days) + "d" + std::to_string(hours % 24) + "h";
   if (hours > 0) return std::to_string(hours) + "h" + std::to_string(minutes % 60) + "m";

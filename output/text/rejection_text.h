@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The rejection of one flavor in words: in Kueue's (queues.md 10.1, placement.md M6) and in ours.
+// The rejection of one flavor in words: in Kueue's and in ours.
 #pragma once
 
 #include <string>

@@ -2,7 +2,7 @@
 // What became of a workload that is not planned: finished, admitted, or running, and on which
 // nodes.
 //
-// Called for a workload of -f that is state already (ux.md rule 1), and by `explain` for one that
+// Called for a workload of -f that is state already, and by `explain` for one that
 // is not planned. Pure.
 #pragma once
 

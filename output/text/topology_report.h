@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A census as the table of `topology show` (ux.md D3). Pure.
+// A census as the table of `topology show`. Pure.
 #pragma once
 
 #include <string>

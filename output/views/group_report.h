@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Start here: what `tessera group` shows of an input, and what it finds wrong (ux.md 7).
+// Start here: what `tessera group` shows of an input, and what it finds wrong.
 //
 // Made from what was loaded with Keep::kEverything, which must outlive it. Pure.
 #pragma once

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gangs as the PodGroups that KAI would keep, and the marks that it would give their pods (ux.md
-// 7). A PodGroup of the input is updated as KAI does it (gangs.md 2.1). Pure.
+// Gangs as the PodGroups that KAI would keep, and the marks that it would give their pods. A
+// PodGroup of the input is updated as KAI does it. Pure.
 #pragma once
 
 #include <vector>

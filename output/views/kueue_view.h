@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A gang as the Workload that Kueue would create, under Kueue's name (ux.md 7). Pure.
+// A gang as the Workload that Kueue would create, under Kueue's name. Pure.
 #pragma once
 
 #include <vector>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `schedule -o patch`: a merge patch for each gated pod of an admitted workload whose gate goes
-// away (ux.md 7). Pure.
+// away. Pure.
 #pragma once
 
 #include <span>

@@ -29,7 +29,7 @@ std::vector<std::string> selected_values(const PodObject& pod, const Assignment&
   return values;
 }
 
-/// placement.md 8.1: in a group, the larger pod set is numbered behind the smaller.
+/// In a group, the larger pod set is numbered behind the smaller.
 std::int64_t group_offset(const solver::Gang& gang, std::size_t own) {
   const solver::PodSet& pods = gang.pod_sets[own];
   for (std::size_t i = 0; !pods.unit.empty() && i < gang.pod_sets.size(); ++i) {
@@ -52,7 +52,6 @@ Rank label_below(const PodObject& pod, const std::string& label, std::int64_t bo
   return *value;
 }
 
-/// placement.md 8.2.
 Rank rank_by_labels(const PodObject& pod, const solver::IndexRule& rule, std::int64_t count) {
   if (rule.label.empty()) return tl::make_unexpected("noIndexLabel");
   if (!rule.sub_label.empty() && rule.sub_count <= 0)
@@ -94,7 +93,6 @@ Ungating by_rank(const Assignment& assignment, ingest::PodSpan pods,
   return out;
 }
 
-/// placement.md 8.3.
 void greedy(const Assignment& assignment, ingest::PodSpan pods, Ungating& out) {
   std::map<std::vector<std::string>, std::int64_t> running;
   ingest::PodList gated;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Ungating: which gated pod of a pod set goes to which domain of its assignment (placement.md 8).
+// Ungating: which gated pod of a pod set goes to which domain of its assignment.
 //
 // Pure. By rank where all ranks are valid; else greedy for the whole pod set, with the reason.
 #pragma once
@@ -16,7 +16,7 @@ namespace tessera::output {
 inline constexpr std::string_view kTopologyGate = "kueue.x-k8s.io/topology";
 
 struct Ungating {
-  std::string_view order;  // "rank", or why ranks do not hold (ux.md 7)
+  std::string_view order;  // "rank", or why ranks do not hold
   std::vector<std::pair<const ingest::PodObject*, const AssignedDomain*>> pods;
 };
 

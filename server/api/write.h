@@ -2,8 +2,8 @@
 // Start here. Write: one request to change an object. check_write() decides whether it may be done,
 // and turns it into changes for ObjectStore.
 //
-// Requests may be refused, facts only if they cannot be read (docs/journal.md). Called by the owner
-// of the objects, while the engine stands still. Changes no object and no gang.
+// Requests may be refused, facts only if they cannot be read (docs/internals/journal.md). Called by
+// the owner of the objects, while the engine stands still. Changes no object and no gang.
 #pragma once
 
 #include <cstdint>

@@ -82,7 +82,7 @@ Fixed changes_of_fixed(live::ObjectStore& objects, const live::Object& before,
   return out;
 }
 
-/// The gang does not grow by it: the pod may be the first of a larger minimum (cases.md C187).
+/// The gang does not grow by it: the pod may be the first of a larger minimum.
 std::string late_pod_warning(live::ObjectStore& objects, const live::Object& pod,
                              const std::string& pod_group) {
   const live::ApiKind* kind = live::find_api_kind("scheduling.run.ai", "PodGroup");

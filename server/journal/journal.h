@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Start here. Journal: the journal and its snapshots, in one SQLite file (docs/journal.md).
+// Start here. Journal: the journal and its snapshots, in one SQLite file
+// (docs/internals/journal.md).
 //
 // One owner and one connection, which also checkpoints: SQLite 3.40 can corrupt a log that another
 // connection checkpoints. SQLite drops damaged frames without a word, so rows carry a CRC chain,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Row: one entry of the journal or of a snapshot (docs/journal.md). A plain value.
+// Row: one entry of the journal or of a snapshot (docs/internals/journal.md). A plain value.
 #pragma once
 
 #include <cstdint>

@@ -123,7 +123,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.admitted_at = gang.since;
   status.pods_ready = gang.started;
   status.evicted = status.evicted || gang.evicting;
-  // Reclaimable pods use no quota (queues.md 4).
+  // Reclaimable pods use no quota.
   for (const core::ReclaimablePods& pods : status.reclaimable) {
     const std::int64_t left = std::max<std::int64_t>(0, pods.asked - pods.count);
     for (std::size_t i = 0; i < out.quota_requests.size(); ++i) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a new reading of its objects does to one gang: the table "What a change does" of
-// docs/journal.md. Pure; called by ObjectStore.
+// docs/internals/journal.md. Pure; called by ObjectStore.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Router: finds out who asks, and which route a path names (docs/serve.md lists them).
+// Router: finds out who asks, and which route a path names (docs/guide/server.md lists them).
 //
 // Any thread. It knows no sockets, so tests call it directly. Until it has a Service, and after
 // that is taken away, it answers /livez alone.

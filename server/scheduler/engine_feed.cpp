@@ -30,7 +30,7 @@ bool holds_otherwise(const core::WorkloadState& before, const core::WorkloadStat
 
 }  // namespace
 
-/// Without queues, each name that a gang asks for is a queue (ux.md rule 1).
+/// Without queues, each name that a gang asks for is a queue.
 std::shared_ptr<core::Inventory> EngineFeed::definitions() {
   auto out = std::make_shared<core::Inventory>(*objects_.cluster().definitions());
   std::set<std::string_view> names;

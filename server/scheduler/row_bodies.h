@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The bodies of rows, in both directions (docs/journal.md). Pure.
+// The bodies of rows, in both directions (docs/internals/journal.md). Pure.
 //
 // An object comes last in its row, as its canonical text. So reading the row parses only the few
 // fields before it.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Start here. Scheduler: objects that change one by one, an engine, and the rows that say what
-// happened (docs/journal.md).
+// happened (docs/internals/journal.md).
 //
 // It works in turns: writes are taken, the engine decides until it has settled, and the turn ends
 // with a boundary row. So a write is judged by the admissions as they are. The owner appends the

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Effects: tells the outside that a gang was admitted, is evicted or has ended (docs/serve.md).
+// Effects: tells the outside that a gang was admitted, is evicted or has ended
+// (docs/guide/server.md).
 //
 // Each gang with an open effect has an actor. It delivers one effect at a time, in order, and tries
 // again after 1 s, then twice as long each time, up to 5 minutes. So an effect comes at least once,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Metrics: what a server tells Prometheus (docs/metrics.md). prometheus-cpp stays behind this
-// header.
+// Metrics: what a server tells Prometheus (docs/reference/metrics.md). prometheus-cpp stays behind
+// this header.
 //
 // Any thread. Counters move only when their row is durable. Gauges are made anew for each scrape,
 // so a queue that is gone leaves no series.

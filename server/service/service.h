@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Start here. Service: the running scheduler without HTTP (docs/serve.md).
+// Start here. Service: the running scheduler without HTTP (docs/guide/server.md).
 //
 //   write() -> [ intake ] -> parcel -> [ journal ] -> catalogue, effects, answers
 //

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Deals pods to a list of domains: the orders of the list, the best-fit pick, and consume()
-// (placement.md 4.2, 4.3, 4.6).
+// Deals pods to a list of domains: the orders of the list, the best-fit pick, and consume().
 //
 // Pure functions on small lists of candidates. Used by the search at every level, and by balanced
 // placement.

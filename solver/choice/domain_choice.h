@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Chooses exactly n domains with the least total room that takes a load: the dynamic programme of
-// placement.md 5.5.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The order in which balanced placement looks at domains: leader ability, slices beside the leader,
-// evenness of the children (Shannon entropy), path (placement.md 5.5). Integers only, so that the
+// evenness of the children (Shannon entropy), path. Integers only, so that the
 // order is the same on every machine.
 #pragma once
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // HostGroup: the hosts below one candidate group of balanced placement, as bare numbers, so that
-// hundreds of groups are looked at without making a candidate of every host
-// (placement.md 5.2, 5.3).
+// hundreds of groups are looked at without making a candidate of every host.
 //
 // Balanced placement makes one where hosts get the even shares and a slice is one pod. The answers
 // are those that lists of candidates would give. The buffers serve the next group too. One thread.
@@ -18,7 +17,7 @@
 
 namespace tessera::solver {
 
-/// Domains taken largest first until the load is covered (5.2).
+/// Domains taken largest first until the load is covered.
 struct Greedy {
   bool fits = false;
   std::int64_t used = 0;
@@ -35,7 +34,7 @@ class HostGroup {
   std::int64_t candidates() const { return candidates_; }
   /// `leaders`: 0 or 1.
   Greedy greedy(std::int64_t slices, std::int64_t leaders) const;
-  /// True if pruning by `threshold` clears nothing (5.4).
+  /// True if pruning by `threshold` clears nothing.
   bool keeps_all(std::int64_t threshold) const;
 
  private:

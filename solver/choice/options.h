@@ -20,7 +20,7 @@ using topology::DomainChoice;
 using topology::LeaderFilters;
 using topology::SliceRemainder;
 
-/// Choices of a profile that the search knows (ux.md section 4).
+/// Choices of a profile that the search knows.
 struct SearchOptions {
   Algorithm required = Algorithm::kBestFit;
   Algorithm preferred = Algorithm::kBestFit;
@@ -29,7 +29,7 @@ struct SearchOptions {
   bool preferred_affinity = true;
   LeaderFilters leader_filters = LeaderFilters::kOwn;
   SliceRemainder slice_remainder = SliceRemainder::kReject;
-  /// Pod sets are placed flavor by flavor, in byte order of the flavors' names (placement.md 2.4);
+  /// Pod sets are placed flavor by flavor, in byte order of the flavors' names;
   /// false: in spec order whatever their flavors.
   bool by_flavor = true;
   /// Of one place_gang(), all pod sets together (solver/choice/steps.h).

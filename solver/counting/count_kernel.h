@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counting kernel: how many pods of one request fit into each of a run of cells (placement.md 2.3),
+// Counting kernel: how many pods of one request fit into each of a run of cells,
 // a chunk at a time.
 //
 // Called by the index for a cold key (whole chunks) and for touched cells (short runs), on any

@@ -17,14 +17,14 @@
 
 namespace tessera::solver {
 
-/// The numbers of one domain. Short names of placement.md in brackets.
+/// The numbers of one domain.
 struct Counts {
-  std::int64_t pods = 0;                // [P]
-  std::int64_t slices = 0;              // [S]
-  std::int64_t pods_with_leader = 0;    // [PL] pods that still fit beside the leader
-  std::int64_t slices_with_leader = 0;  // [SL]
-  std::int64_t leaders = 0;             // [LD] 0 or 1
-  std::int64_t score = 0;               // [A]
+  std::int64_t pods = 0;
+  std::int64_t slices = 0;
+  std::int64_t pods_with_leader = 0;  // pods that still fit beside the leader
+  std::int64_t slices_with_leader = 0;
+  std::int64_t leaders = 0;  // 0 or 1
+  std::int64_t score = 0;
   friend bool operator==(const Counts&, const Counts&) = default;
 };
 
@@ -99,7 +99,7 @@ class CountTable {
   std::int64_t leaf_slice_;
 };
 
-/// The numbers of an inner domain from those of its children (placement.md 3.2). `unit`: children
+/// The numbers of an inner domain from those of its children. `unit`: children
 /// give pods in multiples of it. `slice_size`: 0, or, at the slice level, the size that replaces
 /// the sums of slices.
 class Sum {

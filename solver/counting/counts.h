@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The plain count: how many pods and slices every domain of a tree can take for one request
-// (placement.md section 3), from nothing.
+// The plain count: how many pods and slices every domain of a tree can take for one request, from
+// nothing.
 //
 // Phase 1 of a placement without an index; the oracle of the index. Divides what is free on every
 // leaf by the request, sums to the levels above. Pure.
@@ -27,7 +27,7 @@ struct CountRequest {
   std::shared_ptr<const ScoreTable> scores;  // null: affinity is off, or nothing is preferred
 };
 
-/// Why leaves take no pod: the evidence of a refusal (placement.md M4).
+/// Why leaves take no pod: the evidence of a refusal.
 struct Exclusions {
   std::int64_t leaves = 0;         // examined
   std::vector<CauseCount> causes;  // causes that exclude some leaf
@@ -46,7 +46,7 @@ struct CountRows {
 CountRows count(const CountRequest& request, const ResolvedRequest& resolved,
                 const topology::Capacity& capacity, topology::Basis basis, Exclusions& exclusions);
 
-/// Pods of `request` that fit into what is free on `cell`: placement.md 2.3. At most INT32_MAX.
+/// Pods of `request` that fit into what is free on `cell`. At most INT32_MAX.
 std::int64_t pods_that_fit(const topology::Capacity& capacity, topology::Basis basis,
                            topology::CellId cell, const Amounts& request);
 

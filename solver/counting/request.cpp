@@ -15,8 +15,8 @@ Refusal broken(Obstacle obstacle, Symbol a = {}, Symbol b = {}, std::int64_t siz
   return refusal;
 }
 
-/// Further layers of placement.md 3.3: known, strictly lower, dividing. Fills `unit` for the levels
-/// between two layers.
+/// Each further slice layer must be at a known, strictly lower level, and divide the layer above.
+/// Fills `unit` for the levels between two layers.
 std::optional<Refusal> resolve_inner_layers(const TopologyRequest& request,
                                             const topology::TopologySpec& topology,
                                             ResolvedRequest& out) {

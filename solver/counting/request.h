@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A topology request resolved against the levels of one topology: level indexes instead of labels,
-// and the rules of placement.md 3.3 and 3.4 checked. Pure; used by solver/search/place.cpp and by
+// and its levels and slice layers checked. Pure; used by solver/search/place.cpp and by
 // actors/explain.
 #pragma once
 
@@ -21,8 +21,8 @@ struct Layer {
   std::int64_t size = 1;
 };
 
-/// By level: the pods that a domain of the level gets are a multiple of this (M of
-/// placement.md 3.3); 1 = any number. Without heap memory, since every decision makes one.
+/// By level: the pods that a domain of the level gets are a multiple of this; 1 = any number.
+/// Without heap memory, since every decision makes one.
 class Units {
  public:
   Units() = default;
@@ -56,7 +56,7 @@ struct ResolvedRequest {
   bool has_inner_layers() const { return layers.size() > 1; }
 };
 
-/// The resolved request, or the first rule of placement.md 3.4 that it breaks (obstacle and its
+/// The resolved request, or the first rule that it breaks (obstacle and its
 /// labels only).
 std::variant<ResolvedRequest, Refusal> resolve(const TopologyRequest& request,
                                                const topology::TopologySpec& topology);

@@ -3,7 +3,7 @@
 // are plain values and say how many steps the search took (solver/choice/steps.h).
 //
 // A refusal is not an error and carries no text: output/text writes the text for people, and the
-// text in Kueue's words (placement.md 10).
+// text in Kueue's words.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,7 @@ struct LeafPods {
 };
 
 /// Where the pods of one pod set go: leaves in path order, each once, none with 0 pods. The order
-/// of the leaves decides the ranks of the pods (placement.md 4.7). Slices that the search of
+/// of the leaves decides the ranks of the pods. Slices that the search of
 /// trees placed come in the order of their ranks instead, so a leaf may come again.
 using PodSetPlacement = std::vector<LeafPods>;
 
@@ -35,21 +35,21 @@ struct Placement {
   std::int64_t steps = 0;
 };
 
-/// What exactly stands in the way. M1..M5: the texts of placement.md 10.
+/// What exactly stands in the way. Each value has one of Kueue's messages.
 enum class Obstacle : std::uint8_t {
-  kNoneFits,           // M1
-  kSomeFit,            // M2
-  kLayersShort,        // M3
-  kNoDomains,          // M5 no topology domains at level
-  kUnknownLevel,       // M5 no requested topology level
-  kUnknownSliceLevel,  // M5 ... for slices
-  kSliceAboveRequest,  // M5 podset slice topology is above the podset topology
-  kSliceSizeMissing,   // M5 slice topology requested, but slice size not provided
-  kNoLevel,            // M5 topology level not specified
-  kUnknownLayerLevel,  // M5 additional slice layer: unknown level
-  kLayerNotLower,      // M5 additional slice layer must be at a lower level
-  kLayerNotDividing,   // M5 additional slice layer size must evenly divide
-  kSliceRemainder,     // slice size does not divide the count (placement.md 7 [D])
+  kNoneFits,
+  kSomeFit,
+  kLayersShort,
+  kNoDomains,          // no topology domains at level
+  kUnknownLevel,       // no requested topology level
+  kUnknownSliceLevel,  // ... for slices
+  kSliceAboveRequest,  // podset slice topology is above the podset topology
+  kSliceSizeMissing,   // slice topology requested, but slice size not provided
+  kNoLevel,            // topology level not specified
+  kUnknownLayerLevel,  // additional slice layer: unknown level
+  kLayerNotLower,      // additional slice layer must be at a lower level
+  kLayerNotDividing,   // additional slice layer size must evenly divide
+  kSliceRemainder,     // slice size does not divide the count
   kLeaderDoesNotFit,   // workers fit, the leader beside them does not
   kGroupShape,         // a group that is not one leader and its workers
   kOverbooked,         // it fits by count, but overlapping cells do not have the room together
@@ -59,7 +59,7 @@ enum class Obstacle : std::uint8_t {
   kTreeUnknownLevel,   // a group asks for a level that its topology, or no topology, has
 };
 
-/// True if the request itself is wrong: the result is Invalid (placement.md 7 [D]).
+/// True if the request itself is wrong: the result is Invalid.
 bool is_invalid(Obstacle obstacle);
 /// True if the search of trees refused.
 inline bool is_of_tree(Obstacle obstacle) { return obstacle >= Obstacle::kTreeDoesNotFit; }
@@ -81,10 +81,10 @@ struct Refusal {
   Obstacle obstacle = Obstacle::kNoneFits;
   std::int64_t need = 0, fits = 0;  // units: slices if slice_size > 1, else pods
   std::int64_t slice_size = 1;
-  int level = -1;           // index of the searched level (M3: of the failing find)
-  Symbol level_a, level_b;  // labels named by M5 texts
+  int level = -1;           // index of the searched level (kLayersShort: of the failing find)
+  Symbol level_a, level_b;  // labels that the message of an invalid request names
   std::int64_t size_a = 0, size_b = 0;
-  std::vector<LayerCount> layers;  // M3
+  std::vector<LayerCount> layers;  // kLayersShort
   std::int64_t leaves = 0;         // leaves examined
   std::vector<CauseCount> causes;  // only those with leaves > 0
   std::uint32_t group = 0;         // kTreeShortOfPods, kTreeUnknownLevel: of the gang

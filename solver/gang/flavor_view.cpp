@@ -131,7 +131,7 @@ void FlavorView::test_leaf(FilterClass& passing, LeafId leaf, CausePositions* po
     ++passing.excluded;
     return;
   }
-  // Kueue tests no filter above the host level: a leaf there is many nodes (placement.md 2.2).
+  // Kueue tests no filter above the host level: a leaf there is many nodes.
   if (!tree_->topology().host_level()) return;
   const topology::NodeId node = tree_->nodes(leaf).front();
   const FilterVerdict tested =

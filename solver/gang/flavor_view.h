@@ -34,7 +34,7 @@ struct FilterClass {
   std::int64_t excluded = 0;           // leaves that do not pass
 };
 
-/// Affinity scores under a filter (placement.md 4.8). A leaf has the score of its node, or 0 if it
+/// Affinity scores under a filter. A leaf has the score of its node, or 0 if it
 /// does not pass the filter; a domain above has the sum.
 struct ScoreTable {
   topology::NodeFilter filter;

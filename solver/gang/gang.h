@@ -3,8 +3,8 @@
 // topology requests, and, if it is a gang tree, the groups that hold them.
 //
 // Filled by ingest/, immutable afterwards, read on any thread. A request is the effective request
-// of one pod WITHOUT the pod slot: the solver adds pods:1 itself (placement.md 2.3). What counts
-// against quota is in model/workload.h (queues.md 4).
+// of one pod WITHOUT the pod slot: the solver adds pods:1 itself. What counts
+// against quota is in model/workload.h.
 #pragma once
 
 #include <algorithm>
@@ -26,7 +26,7 @@ using topology::Symbol;
 /// fine.
 struct SliceLayer {
   Symbol level;           // node label
-  std::int64_t size = 0;  // 0: a slice level was given without a size (refused, M5)
+  std::int64_t size = 0;  // 0: a slice level was given without a size (refused)
   friend bool operator==(const SliceLayer&, const SliceLayer&) = default;
 };
 
@@ -34,14 +34,13 @@ struct SliceLayer {
 struct TopologyRequest {
   std::optional<Symbol> required;  // node label of a level
   std::optional<Symbol> preferred;
-  std::optional<bool>
-      unconstrained;  // `false` alone is explicit and can never be placed (placement.md 11.1 10)
-  std::vector<SliceLayer> layers;  // the constraint list C of placement.md 1.5
-  /// The pods are divided evenly over the fewest domains of this level (kinds.md C4). Not beside
+  std::optional<bool> unconstrained;  // `false` alone is explicit and can never be placed
+  std::vector<SliceLayer> layers;     // slice constraints, the highest level first
+  /// The pods are divided evenly over the fewest domains of this level. Not beside
   /// `layers`.
   std::optional<Symbol> balance = {};
 
-  /// placement.md 1.6: an index label alone is no explicit request.
+  /// An index label alone is no explicit request.
   bool explicit_request() const {
     return required.has_value() || preferred.has_value() || unconstrained.has_value() ||
            !layers.empty() || balance.has_value();
@@ -49,7 +48,7 @@ struct TopologyRequest {
   friend bool operator==(const TopologyRequest&, const TopologyRequest&) = default;
 };
 
-/// How a pod's labels give its rank (spec/kinds.md 0.2). Only handed on: placement does not use it.
+/// How a pod's labels give its rank. Only handed on: placement does not use it.
 struct IndexRule {
   std::string label;
   std::string sub_label;  // empty: none
@@ -73,14 +72,14 @@ struct PodSet {
 };
 
 /// Levels of one topology that the pods of a group share. With both levels the preferred one is
-/// tried inside a domain of the required one (gangs.md 6.2).
+/// tried inside a domain of the required one.
 struct GroupTopology {
   std::string topology;                       // its name; empty: the only topology there is
   std::optional<Symbol> required, preferred;  // node label of a level, or its alias
   friend bool operator==(const GroupTopology&, const GroupTopology&) = default;
 };
 
-/// Who is kept out of an exclusive domain (kinds.md 0.6).
+/// Who is kept out of an exclusive domain.
 enum class ExclusiveScope : std::uint8_t {
   kNamespace,      // other exclusive groups of the gang's namespace
   kAllNamespaces,  // all other exclusive groups
@@ -103,7 +102,7 @@ struct GroupSpread {
   friend bool operator==(const GroupSpread&, const GroupSpread&) = default;
 };
 
-/// The pods touch at most `most` domains of a level (kinds.md D4, D5). Only for a gang of one pod
+/// The pods touch at most `most` domains of a level. Only for a gang of one pod
 /// set without slices, of which all pods are needed and none runs.
 struct GroupMaxDomains {
   std::optional<Symbol> level;  // nothing: any number
@@ -111,7 +110,7 @@ struct GroupMaxDomains {
   friend bool operator==(const GroupMaxDomains&, const GroupMaxDomains&) = default;
 };
 
-/// An inner node of a gang tree (spec/gangs.md 4.2). It has pod sets or child groups, never both.
+/// An inner node of a gang tree. It has pod sets or child groups, never both.
 /// It is met if `min_pods` pods at or below it run and `min_children` of its child groups are met.
 /// A group that is not met gets no pods. All its levels are of its topology.
 struct GangGroup {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Index: live counts of the requests that come again, so that a decision costs what it touches and
-// not what the cluster holds (docs/index.md).
+// not what the cluster holds (docs/internals/count-index.md).
 //
 // Belongs to the owner of the Capacity (ClusterUsage in actors/cache) and is copied with it: a copy
 // is a snapshot that shares rows until one side writes. The counts of a request are made in one

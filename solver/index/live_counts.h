@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// LiveCounts: the counts of one leaf key (docs/index.md). They move when cells change.
+// LiveCounts: the counts of one leaf key (docs/internals/count-index.md). They move when cells
+// change.
 //
 // Owned by the index. Holds the numbers of every leaf, a tally of the resources that leaves without
 // room lack, and the roll-ups of the slice levels that were asked for. The 64-bit rows of the

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // RollUp: the sums of one request over the domains above the leaves. They move when leaves change
-// (docs/index.md, "roll-up key"; placement.md 3.2).
+// (docs/internals/count-index.md).
 //
 // Belongs to the LiveCounts of its leaves, in the index. build() makes all numbers from the leaves.
 // move() takes over changed leaves and touches only the domains above them. Sums move by the

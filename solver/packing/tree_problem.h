@@ -5,7 +5,7 @@
 // Made once for a decision; read by every part of the search, on any thread. Hosts are numbers into
 // the list that the DomainRuns were made from. Amounts are exact units of the rows of `capacity`.
 // A group is met when its leaves have the pods that they must have, `min_children` of its child
-// groups are met, and `min_pods` pods are placed at or below it (spec/gangs.md 4.2).
+// groups are met, and `min_pods` pods are placed at or below it.
 #pragma once
 
 #include <cstdint>
@@ -87,7 +87,7 @@ struct TreePods {
 /// Called with a host, on any thread.
 using HostTest = std::function<bool(std::uint32_t)>;
 
-/// The group has a domain to itself (kinds.md 0.6).
+/// The group has a domain to itself.
 struct TreeExclusive {
   TreeLevel level;  // in the topology of the group's own level, which is as fine or finer
   /// Who may not be there: every other pod; else only other exclusive groups.

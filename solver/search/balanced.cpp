@@ -100,7 +100,7 @@ class Balancer {
       const DomainRange members = tree.children(DomainId{d});
       if (inner.rows.get(inner.slices, d) >= problem_.slices()) {
         consider(members);
-      } else {  // too few slices for even shares (5.2): the look at each member still costs
+      } else {  // too few slices for even shares: the look at each member still costs
         problem_.steps->spend(count_candidates(*problem_.table, members));
       }
     }
@@ -136,7 +136,7 @@ class Balancer {
     }
   }
 
-  /// False if the members have too few slices in all: then there are no even shares (5.2).
+  /// False if the members have too few slices in all: then there are no even shares.
   bool read_members(DomainRange range) {
     group_.members.clear();
     add_candidates(problem_, range, group_.members);
@@ -173,7 +173,7 @@ class Balancer {
             problem_.tree->children(DomainId{range.end - 1}).end};
   }
 
-  /// Clears what cannot be given `threshold` slices (5.4). True if the domain lost all its numbers.
+  /// Clears what cannot be given `threshold` slices. True if the domain lost all its numbers.
   bool prune_one(Counts& counts, std::int64_t threshold) const {
     if (counts.slices < threshold) {
       counts = Counts{0, 0, 0, 0, 0, counts.score};

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Balanced placement: a preferred request spread evenly over the fewest domains (placement.md
-// section 5).
+// Balanced placement: a preferred request spread evenly over the fewest domains.
 //
 // Tried before the ordinary search. If anything does not work out, lost pods included, the ordinary
 // search decides.

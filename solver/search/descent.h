@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The descent: from domains of one level, each with its share, down to the leaves (placement.md
-// 4.5).
+// The descent: from domains of one level, each with its share, down to the leaves.
 //
 // Used by the ordinary search and by balanced placement, which starts below the level that it
 // balanced. Changes nothing but the steps spent.

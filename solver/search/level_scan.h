@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Level scan: finds the one domain of a level that takes a whole load, in one pass over the level's
-// numbers, without sorting the level (placement.md 4.3, 4.4).
+// numbers, without sorting the level.
 //
 // Pure; used by find() at every level that it looks at.
 #pragma once

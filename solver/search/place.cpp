@@ -156,7 +156,7 @@ class GangPlacer {
     return refusal || steps_.over() ? refusal : place_again({*unit.leader, {}, unit.first, true});
   }
 
-  /// Searches again with the room divided that leaves share (docs/placement.md,
+  /// Searches again with the room divided that leaves share (docs/reference/kueue-compatibility.md,
   /// `sharedLeavesAboveHost`).
   [[gnu::cold, gnu::noinline]] std::optional<Refusal> place_in_shared_room(
       const SearchUnit& unit, const CountRequest& to_count, const ResolvedRequest& request,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The solver's entry point: place_gang() decides where the pods of a gang go under the rules of
-// Kueue's Topology Aware Scheduling (spec/placement.md 2-5), or says why they do not fit, or that
+// Kueue's Topology Aware Scheduling, or says why they do not fit, or that
 // its steps are used up.
 //
 // A pure function of its arguments: the Capacity is changed only by assumed bookings that are

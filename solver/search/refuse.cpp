@@ -19,7 +19,7 @@ DomainRange descendants(const topology::DomainTree& tree, DomainId domain, int l
   return range;
 }
 
-/// M3: what fits at each layer inside the best domain of the searched level.
+/// What fits at each layer inside the best domain of the searched level.
 std::vector<LayerCount> layer_counts(const SearchProblem& problem, int level) {
   const topology::DomainTree& tree = *problem.tree;
   if (!problem.steps->spend(steps_of_pass(tree.existing(level)))) return {};

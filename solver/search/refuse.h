@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Turns the end of a search into a Refusal with its evidence (placement.md section 10, M1-M4).
+// Turns the end of a search into a Refusal with its evidence.
 #pragma once
 
 #include "solver/counting/counts.h"

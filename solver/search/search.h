@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Phase 2 of a placement: which domains, from the requested level down to the leaves
-// (placement.md 4.4, 4.5).
+// Phase 2 of a placement: which domains, from the requested level down to the leaves.
 //
 // Called by place_gang() when everything is counted. Chooses between the balanced placement and the
 // ordinary one, and finds the level and the domains at which the ordinary descent starts. Changes

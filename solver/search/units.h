@@ -25,8 +25,8 @@ struct SearchUnit {
   bool well_formed = true;  // false: a group that is not one leader and its workers
 };
 
-/// The units to place: pod sets, and groups of pod sets (placement.md 4.9). Flavor by flavor, in
-/// byte order of the flavors' names (2.4), or in spec order (SearchOptions::by_flavor). With
+/// The units to place: pod sets, and groups of pod sets. Flavor by flavor, in
+/// byte order of the flavors' names, or in spec order (SearchOptions::by_flavor). With
 /// LeaderFilters::kWorkers (Kueue) the members of a group on two flavors are units of their own.
 std::vector<SearchUnit> units_of(const Gang& gang, std::span<const std::int64_t> counts,
                                  std::span<const PodSetTarget> targets,

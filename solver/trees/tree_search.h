@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // TreeSearch: finds a domain for every group of a gang tree and a host for every pod that the
-// minimum needs; a refusal is a proof that there is no way (spec/gangs.md 4, 5).
+// minimum needs; a refusal is a proof that there is no way.
 //
 // Makes one choice of the agenda after the other, and goes back to earlier choices when a later one
 // fails. Equal groups and domains that look alike are tried once. The choices stand on a stack of

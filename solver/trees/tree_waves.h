@@ -5,7 +5,7 @@
 //
 // The first domain in order that leads to a placement within its allowance wins. Answer and steps
 // never depend on the threads: a wave has the same tasks on one thread, allowances and memo come
-// from earlier waves only, and only the steps up to the winner count (design.md 4).
+// from earlier waves only, and only the steps up to the winner count.
 #pragma once
 
 #include "solver/trees/tree_options.h"

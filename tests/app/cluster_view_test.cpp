@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `topology show` and `rackmap`: figures of the mock-ups D3 and D4 on the two racks of cases.md.
+// `topology show` and `rackmap`: their figures on two racks.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

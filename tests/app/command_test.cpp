@@ -123,7 +123,7 @@ TEST(Explain, PlansTheWaitingWorkloadsOfTheState) {
   EXPECT_EQ(run.exit, 0) << run.err;
 }
 
-TEST(Validate, UnknownLevelIsNamedWithTheUsersField) {  // cases.md C167
+TEST(Validate, UnknownLevelIsNamedWithTheUsersField) {
   const Scratch scratch;
   const auto replicated = [](const std::string& name, const std::string& level) {
     return "  - name: " + name +

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a refusal names, and what a first user meets: small worlds, and the words and numbers that
-// must be on the screen (ux.md rules 3, 4, 5, 9, 11; found faults C13-C22 and H37-H45).
+// must be on the screen.
 #include <gtest/gtest.h>
 
 #include <ostream>

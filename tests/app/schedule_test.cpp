@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `schedule` on posted files (cases.md): what it prints where, and with which exit code.
+// `schedule` on posted files: what it prints where, and with which exit code.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -58,7 +58,7 @@ const BackoffCase kBackoffs[] = {
     {1, 1'000'000'000, 60, 1'000'000'000},
 };
 
-TEST(PodsReady, BackOffDoublesUpToItsMost) {  // queues.md 3.2
+TEST(PodsReady, BackOffDoublesUpToItsMost) {
   for (const BackoffCase& c : kBackoffs) {
     PodsReady rule;
     rule.backoff_base_seconds = c.base;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Any bytes as a topologyAssignment. What is accepted obeys the limits of placement.md 9, and its
+// Any bytes as a topologyAssignment. What is accepted obeys the limits of Kueue's API, and its
 // size is bounded by the size of the text.
 #include <cstddef>
 #include <cstdint>

@@ -2,7 +2,7 @@
 // EngineObjects: what the actors of one ActorEngine own, noted as the actors are made.
 //
 // Set as Hooks::observer; outlives the ActorEngine. Look at the objects between two messages of a
-// ActorEngine that is run by hand. In a ActorEngine with threads, look at the planner's object
+// ActorEngine that is run by hand. In an ActorEngine with threads, look at the planner's object
 // only, and only while the ActorEngine has settled.
 #pragma once
 

@@ -12,7 +12,7 @@ using config::Rounds;
 constexpr const char* kTwoFlavors =
     "$hosts=block,rack,host $racks=block,rack "
     "left:racks=8,hosts=10/pool right:hosts=8,racks=12/pool solo:hosts=8,racks=8 ^pool/all:4";
-/// In rounds a release wakes its own tree only (queues.md 3.1).
+/// In rounds a release wakes its own tree only.
 constexpr const char* kTwoFlavorsOneTree =
     "$hosts=block,rack,host $racks=block,rack left:racks=8,hosts=10/pool "
     "right:hosts=8,racks=12/pool solo:hosts=8,racks=8/pool ^pool/all:4";

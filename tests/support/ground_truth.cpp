@@ -25,7 +25,7 @@ std::optional<Path> path_of(const NodeRecord& node, const WorldSpec& spec) {
   return path;
 }
 
-/// Whether a booking of the sibling flavor lowers what the own flavor sees (placement.md 2.4).
+/// Whether a booking of the sibling flavor lowers what the own flavor sees.
 bool sees_sibling(const WorldSpec& spec) {
   return spec.topology.host_level() ? spec.policy.overlapping_flavors
                                     : !spec.policy.own_usage_above_host;

@@ -33,7 +33,7 @@ class GroundTruth {
   const std::map<Path, GroundLeaf>& leaves() const { return leaves_; }  // in path order
   const GroundLeaf* find(const Path& path) const;
 
-  /// Whether the pods accept the leaf. Pods accept every leaf above the host (placement.md 2.2).
+  /// Whether the pods accept the leaf. Pods accept every leaf above the host.
   bool accepts(const GroundLeaf& leaf, const topology::NodeFilter& filter) const;
 
  private:

@@ -69,7 +69,7 @@ topology::NodeRecord read_node(const json& object) {
   return node;
 }
 
-/// placement.md 2.4: pods that carry one of the five placement annotations are counted with their
+/// Pods that carry one of the five placement annotations are counted with their
 /// workload.
 bool counts_as_foreign(const json& pod) {
   const std::string phase = text_of(pod, "phase");

@@ -92,7 +92,7 @@ class Check {
     return std::nullopt;
   }
 
-  /// placement.md 4.9: the smaller of the two; of equal ones the second.
+  /// The smaller of the two; of equal ones the second.
   bool is_leader(std::size_t p) const {
     const auto mate = group_mate(p);
     if (!mate) return false;

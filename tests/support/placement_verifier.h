@@ -19,8 +19,8 @@ namespace tessera::test {
 
 struct Verdict {
   std::vector<std::string> faults;  // empty: the placement is right
-  /// Leaders on nodes that only the filters of the workers accept. Kueue places them so
-  /// (placement.md 2.2): right under LeaderFilters::kWorkers, a fault otherwise.
+  /// Leaders on nodes that only the filters of the workers accept. Kueue places them so: right
+  /// under LeaderFilters::kWorkers, a fault otherwise.
   int leaders_on_workers_filter = 0;
 };
 

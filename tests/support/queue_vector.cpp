@@ -138,7 +138,7 @@ class Comparison {
   void compare_refusal(const std::string& key, const Decision& decision) {
     const json& pending = vector_.expected["pending"];
     if (!pending.contains(key)) {
-      // Such a workload is in no queue (queues.md 1).
+      // Such a workload is in no queue.
       if (decision.waits_in_rounds) answer_.differences.push_back("has pending " + key);
       return;
     }

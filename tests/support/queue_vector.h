@@ -23,7 +23,7 @@ QueueVector parse_queue_vector(const std::string& line);
 /// the answer is exact.
 struct QueueAnswer {
   std::vector<std::string> differences;
-  int own_reasons = 0;  // texts to which Kueue gives no reason (queues.md 10.3)
+  int own_reasons = 0;  // texts to which Kueue gives no reason
 };
 QueueAnswer answer(const QueueVector& vector);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// QuotaForest: queues and cohorts with random or given quotas, and Kueue's formulas as they are
-// written in queues.md 5. For tests of ledgers and quota roots. Two columns: flavor "f" with "cpu"
-// and "gpu". Shares no code with the Ledger; made for a handful of nodes.
+// QuotaForest: queues and cohorts with random or given quotas, and the quota formulas as Kueue
+// defines them. For tests of ledgers and quota roots. Two columns: flavor "f" with "cpu" and "gpu".
+// Shares no code with the Ledger; made for a handful of nodes.
 #pragma once
 
 #include <cstdint>

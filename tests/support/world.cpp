@@ -42,7 +42,7 @@ void World::apply_use() {
   }
   for (const Holding& holding : spec_.holdings) {
     const auto leaf = own_->find_leaf(holding.domain);
-    if (!leaf) continue;  // use on a domain without a leaf is dropped: placement.md 2.4
+    if (!leaf) continue;  // use on a domain without a leaf is dropped, as in Kueue
     capacity_->book(cells_->cells_of_tree(holding.sibling ? 1 : 0)[index(*leaf)], holding.total);
   }
 }

@@ -43,7 +43,7 @@ struct WorldSpec {
   topology::CellPolicy policy;
 };
 
-/// A pod takes its request and one pod slot (placement.md 2.3).
+/// A pod takes its request and one pod slot.
 topology::Amounts with_pod_slot(topology::Amounts request);
 
 class World {

@@ -65,7 +65,7 @@ class OverlappingTrees {
 };
 
 /// Everything that was done to a Capacity, as plain records. Counts the free amounts again from the
-/// records, leaf by leaf and without cells (placement.md 2.4).
+/// records, leaf by leaf and without cells.
 class PlainSums {
  public:
   PlainSums(const OverlappingTrees& cluster, const CellPolicy& policy)

@@ -3,8 +3,7 @@
 // units (bytes, devices, pods). Sorted by resource name, each resource at most once; 0 is a value
 // of its own ("asks for none").
 //
-// Values, usable on any thread. Arithmetic saturates at the ends of int64 and never wraps
-// (placement.md 2.3).
+// Values, usable on any thread. Arithmetic saturates at the ends of int64 and never wraps.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// NodeFilter: which nodes a pod accepts: tolerations, nodeSelector, node affinity
-// (placement.md 2.2).
+// NodeFilter: which nodes a pod accepts: tolerations, nodeSelector, node affinity.
 //
 // Values, usable on any thread. A filter adds no symbols (asked_text.h). Not looked at: pod
 // (anti-)affinity, topology spread, host ports, volumes.
@@ -62,16 +61,15 @@ struct NodeFilter {
   /// AskedText::adopt_symbol() of every text: worth it before many nodes are tested.
   void adopt_symbols();
 
-  /// Sum of the weights of the preferred terms that match (placement.md 4.8).
+  /// Sum of the weights of the preferred terms that match.
   std::int64_t score(const NodeRecord& node) const;
 };
 
 enum class FilterCause : std::uint8_t { kNone, kTaint, kNodeSelector, kAffinity };
 
 struct FilterVerdict {
-  FilterCause cause =
-      FilterCause::kNone;  // the first filter that fails, in the order of placement.md 2.2
-  Taint taint;             // for kTaint
+  FilterCause cause = FilterCause::kNone;  // the first filter that fails, in Kueue's order
+  Taint taint;                             // for kTaint
 };
 
 /// Tests one node. `flavor_tolerations` count as well as the pod's own.

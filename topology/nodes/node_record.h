@@ -25,7 +25,7 @@ struct Taint {
   TaintEffect effect = TaintEffect::kNoSchedule;
   friend bool operator==(const Taint&, const Taint&) = default;
 
-  /// "key=value:Effect", without "=" when the value is empty (placement.md M4).
+  /// "key=value:Effect", without "=" when the value is empty.
   std::string text() const;
 };
 
@@ -38,7 +38,7 @@ struct NodeRecord {
   bool unschedulable = false;
   Amounts allocatable, capacity;
 
-  /// False: the node is not ready or is cordoned, so no pod may go there (placement.md 2.1).
+  /// False: the node is not ready or is cordoned, so no pod may go there.
   bool usable() const { return ready && !unschedulable; }
 };
 

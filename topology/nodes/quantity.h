@@ -48,7 +48,7 @@ class Quantity {
 };
 
 /// The canonical text of an engine amount: cpu from milli, memory, storage and hugepages binary,
-/// others decimal (queues.md 10.1).
+/// others decimal.
 std::string amount_text(std::string_view resource, std::int64_t amount);
 
 }  // namespace tessera::topology

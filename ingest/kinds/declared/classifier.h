@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which leaves a pod matches (gangs.md 11.6): classifiers with the values of one owner filled in.
+// Which leaves a pod matches: classifiers with the values of one owner filled in.
 //
 // Each leaf is filed under its rarest label value, so that a pod is tested against few leaves.
 #pragma once

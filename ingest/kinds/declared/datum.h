@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Datum: what a path gives, and how it reads as text, number or flag (gangs.md 11.4, 11.10).
+// Datum: what a path gives, and how it reads as text, number or flag.
 //
 // A view: the text that it came from must outlive it.
 #pragma once

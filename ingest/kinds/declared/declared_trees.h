@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The trees that a document gives for one owner, before any pod is looked at (gangs.md 11.4, 11.5).
+// The trees that a document gives for one owner, before any pod is looked at.
 //
 // Each leaf of the document becomes a role. Throws DeclaredFault.
 #pragma once

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The paths of a ResourceInterface, compiled: `.spec.groups[0].name`, `$g.replicas`, templates and
-// foreach (gangs.md 11.3).
+// foreach.
 //
 // Pure. A variable becomes a position in the list of bindings. An error has no place yet, and its
 // message ends in its code (field_errors.h).

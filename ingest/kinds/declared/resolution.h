@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which documents speak for a kind, and in which order (gangs.md 11.7).
+// Which documents speak for a kind, and in which order.
 //
 // settle_interfaces() runs once, when everything is read; the other functions need its order.
 #pragma once

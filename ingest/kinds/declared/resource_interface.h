@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Start here: ResourceInterface, a document that teaches Tessera a kind (gangs.md 11,
-// docs/resource-interface.md).
+// Start here: ResourceInterface, a document that teaches Tessera a kind
+// (docs/guide/custom-kinds.md).
 //
 // It is compiled once, when it is read, and is immutable afterwards. A document with a fault is
 // left out; the error names its first fault. declared_gangs.h applies a document to an owner.

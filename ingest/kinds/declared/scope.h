@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Scope: evaluates the paths of one document on one owner (gangs.md 11.4).
+// Scope: evaluates the paths of one document on one owner.
 //
 // A wrong value throws DeclaredFault, which names the owner, the value's field and the document's
 // line. The work for one owner has a bound, since nested foreach multiplies.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Gang trees that grow, through the engine in one thread: who comes first, and what becomes of a
-// growth when gangs end (docs/engine.md, "Growing"). Over random orders of delivery, failures,
+// growth when gangs end. Over random orders of delivery, failures,
 // recovery and replay: tests/actors/runtime.
 #include <gtest/gtest.h>
 

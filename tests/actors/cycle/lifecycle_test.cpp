@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The life of a gang through the engine: inputs, phases, holdings, back-off (queues.md 3.2).
+// The life of a gang through the engine: inputs, phases, holdings, back-off.
 #include <gtest/gtest.h>
 
 #include <map>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// When the rounds of `rounds: Kueue` are over (queues.md 11.5).
+// When the rounds of `rounds: Kueue` are over.
 #include "actors/cycle/rounds_end.h"
 
 #include <gtest/gtest.h>

@@ -101,7 +101,7 @@ TEST_P(Orders, InputOrderNeverChangesADecision) {
   }
 }
 
-TEST(Determinism, StateBooksTheSameInAnyOrder) {  // cases.md C177
+TEST(Determinism, StateBooksTheSameInAnyOrder) {
   for (std::uint32_t seed = 0; seed < 50; ++seed) {
     Inventory inventory = random_world(seed).build();
     OfflineScheduler engine(inventory, {});

@@ -35,7 +35,7 @@ ClusterBuilder two_pools() {
   return builder;
 }
 
-TEST(Flavors, FlavorWhosePlacementFailsIsPassedOver) {  // cases.md C081
+TEST(Flavors, FlavorWhosePlacementFailsIsPassedOver) {
   ClusterBuilder builder = two_pools();
   builder.queue("q", {"f1", "f2"}, 100);
   builder.workload("w", {required(pods("main", 6, 1), kRack)});
@@ -60,7 +60,7 @@ TEST(Flavors, RefusalTellsTheFirstFailingPlacementThenTheOthers) {
   EXPECT_EQ(decisions[0].rejections[1].refusal->fits, 8);
 }
 
-TEST(Flavors, FailedPlacementTakesNoQuota) {  // cases.md C085
+TEST(Flavors, FailedPlacementTakesNoQuota) {
   ClusterBuilder builder = two_pools();
   builder.queue("q", {"f2"}, 8);
   builder.admitted("j", pods("main", 3, 1), "c:3", "f2");
@@ -73,7 +73,7 @@ TEST(Flavors, FailedPlacementTakesNoQuota) {  // cases.md C085
   EXPECT_EQ(test::text(engine, decisions), "small Placed main[c:5]\nbig Never Flavor");
 }
 
-TEST(Quota, ZeroOfAFullResourceIsAdmitted) {  // cases.md C087
+TEST(Quota, ZeroOfAFullResourceIsAdmitted) {
   ClusterBuilder builder = two_pools();
   builder.queue("q", {"f2"}, 4);
   builder.admitted("j", pods("main", 4, 1), "c:4", "f2");
@@ -83,7 +83,7 @@ TEST(Quota, ZeroOfAFullResourceIsAdmitted) {  // cases.md C087
   EXPECT_EQ(schedule(builder.build()), "w Placed main[c:1]");
 }
 
-TEST(Quota, PodSetWithoutPodsIsAdmittedEmpty) {  // cases.md C027
+TEST(Quota, PodSetWithoutPodsIsAdmittedEmpty) {
   ClusterBuilder builder;
   builder.hosts("b/r1/a:4");
   solver::PodSet workers = required(pods("workers", 0, 1), kRack);
@@ -92,7 +92,7 @@ TEST(Quota, PodSetWithoutPodsIsAdmittedEmpty) {  // cases.md C027
   EXPECT_EQ(schedule(builder.build()), "w Placed leader[a:1] workers[]");
 }
 
-TEST(Quota, GroupWhoseWorkersHaveNoPodsPlacesItsLeader) {  // cases.md C027
+TEST(Quota, GroupWhoseWorkersHaveNoPodsPlacesItsLeader) {
   ClusterBuilder builder;
   builder.hosts("b/r1/a:4");
   solver::PodSet leader = required(pods("leader", 1, 1), kRack);

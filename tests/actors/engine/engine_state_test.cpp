@@ -33,7 +33,7 @@ std::int64_t free_gpus(const OfflineScheduler& engine, const std::string& host) 
                                   view->cells()[topology::index(*leaf)]);
 }
 
-// --- inputs without queues and flavors (ux.md rule 1)
+// --- inputs without queues and flavors
 
 TEST(NoQueues, OneFlavorDefaultTakesEveryNode) {
   ClusterBuilder builder;
@@ -59,7 +59,7 @@ TEST(NoQueues, NodesWithoutAnyTopologyAreAFlatCluster) {
   EXPECT_EQ(schedule(inventory), "w Placed main[a:4]");
 }
 
-TEST(NoQueues, PodWithoutRequestsTakesASlot) {  // cases.md C001
+TEST(NoQueues, PodWithoutRequestsTakesASlot) {
   ClusterBuilder builder;
   builder.hosts("b/r1/a:8 b/r1/b:8");
   builder.node("a").allocatable.set(topology::pods_resource(), 3);
@@ -72,7 +72,7 @@ TEST(NoQueues, PodWithoutRequestsTakesASlot) {  // cases.md C001
 
 // --- state
 
-TEST(State, AdmittedUseIsCountedOnceForEachResource) {  // cases.md C003
+TEST(State, AdmittedUseIsCountedOnceForEachResource) {
   ClusterBuilder builder;
   builder.hosts("b/r1/a:8");
   solver::PodSet shape = pods("main", 4, 1);
@@ -86,7 +86,7 @@ TEST(State, AdmittedUseIsCountedOnceForEachResource) {  // cases.md C003
   EXPECT_EQ(engine.holdings().size(), 2U);
 }
 
-TEST(State, PodSetsOfOneWorkloadSeeEachOther) {  // cases.md C007
+TEST(State, PodSetsOfOneWorkloadSeeEachOther) {
   for (const std::int64_t workers : {3, 4}) {
     ClusterBuilder builder;
     builder.hosts("b/r1/a:4 b/r1/b:4");
@@ -97,7 +97,7 @@ TEST(State, PodSetsOfOneWorkloadSeeEachOther) {  // cases.md C007
   }
 }
 
-TEST(State, JobThatHoldsTheOnlyNodeKeepsOthersWaiting) {  // cases.md C177
+TEST(State, JobThatHoldsTheOnlyNodeKeepsOthersWaiting) {
   ClusterBuilder builder;
   builder.hosts("b/r1/n1:8");
   builder.admitted("j", pods("main", 1, 8), "n1:1");
@@ -105,7 +105,7 @@ TEST(State, JobThatHoldsTheOnlyNodeKeepsOthersWaiting) {  // cases.md C177
   EXPECT_EQ(schedule(builder.build()), "w Waits TopologyFit");
 }
 
-TEST(State, AssignmentOfFewerLevelsStillHoldsItsHost) {  // cases.md C179
+TEST(State, AssignmentOfFewerLevelsStillHoldsItsHost) {
   ClusterBuilder builder;
   builder.hosts("b/r1/n1:8");
   Workload& holder = builder.admitted("j", pods("main", 1, 8), "n1:1");
@@ -178,7 +178,7 @@ TEST(State, OwnersThatAreNotInTheInputAreNamedOnce) {
   EXPECT_EQ(engine.accounting().bound_pods, 2);
 }
 
-TEST(State, FinishedWorkloadHoldsNothing) {  // cases.md C181
+TEST(State, FinishedWorkloadHoldsNothing) {
   ClusterBuilder builder;
   builder.hosts("b/r1/a:8");
   builder.admitted("j", pods("main", 1, 8), "a:1").status.finished = true;

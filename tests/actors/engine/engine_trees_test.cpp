@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gang trees through the whole engine: the reference vectors (tests/data/README.md), one engine a
+// Gang trees through the whole engine: the reference vectors of tests/data, one engine a
 // line.
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Gangs that the queues do not try again could not have been placed: LocalEngine and an engine that
 // tries every waiting gang in every cycle admit the same gangs, at the same instants, in the same
-// order, on the same nodes (design.md 3.2, sequential order).
+// order, on the same nodes (sequential order).
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a refusal is called, and the evidence and remedies that go with it (ux.md rule 3).
+// What a refusal is called, and the evidence and remedies that go with it.
 #include <gtest/gtest.h>
 
 #include <ostream>
@@ -150,7 +150,7 @@ TEST(Verdict, TaintOfEveryNodeIsTheReason) {
   EXPECT_EQ(schedule(builder.build()), "w Never Taint");
 }
 
-TEST(Verdict, TaintOfOneNodeIsTheReasonIfItWouldFitWithout) {  // cases.md C073
+TEST(Verdict, TaintOfOneNodeIsTheReasonIfItWouldFitWithout) {
   for (const std::int64_t count : {2, 3}) {
     ClusterBuilder builder;
     builder.hosts("b/r1/a:4 b/r1/b:4");
@@ -176,7 +176,7 @@ TEST(Verdict, SelectorAndAffinityHaveTheirOwnReasons) {
   EXPECT_EQ(schedule(affinity.build()), "w Never Affinity");
 }
 
-TEST(Verdict, SliceSizeThatDoesNotDivideIsInvalid) {  // cases.md C025
+TEST(Verdict, SliceSizeThatDoesNotDivideIsInvalid) {
   ClusterBuilder builder = two_racks();
   solver::PodSet pod_set = required(pods("main", 3, 1), kBlock);
   pod_set.topology.layers = {{Symbol(kRack), 2}};

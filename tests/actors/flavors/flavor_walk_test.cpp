@@ -21,7 +21,7 @@ using test::FlavorScene;
 using test::pods;
 
 /// Queue q owns 4 of each resource, its cohort 8, the cohort above 28. GPUs are of one resource
-/// group, cpu of another; the search comes to the GPUs first (queues.md 7.1).
+/// group, cpu of another; the search comes to the GPUs first.
 ClusterBuilder two_groups() {
   ClusterBuilder builder;
   builder.flavor("gpus", "").flavor("cpus", "");

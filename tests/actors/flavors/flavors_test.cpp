@@ -119,7 +119,7 @@ TEST(FlavorChoice, PassesOverWithoutAWord) {
   EXPECT_EQ(choosing.text(QuotaRule::kAvailable, {{0, FlavorId{0}}, {0, FlavorId{1}}}), "refused");
 }
 
-TEST(FlavorChoice, ZeroOfAFullResourceFits) {  // cases.md C087
+TEST(FlavorChoice, ZeroOfAFullResourceFits) {
   ClusterBuilder builder = two_flavors(4);
   builder.admitted("x", pods("main", 0, 1), "a:4", "f2");
   builder.workload("w", {pods("main", 1, 0)});
@@ -235,7 +235,7 @@ TEST(Groups, TakeOneFlavorWithRequestsSummed) {
   EXPECT_EQ(Choosing(builder).text(), "nvidia.com/gpu=f1 | nvidia.com/gpu=f2 | nvidia.com/gpu=f1");
 }
 
-TEST(Groups, MemberWithoutRequestsInheritsTheTopologyFlavor) {  // cases.md C041
+TEST(Groups, MemberWithoutRequestsInheritsTheTopologyFlavor) {
   ClusterBuilder builder = two_flavors();
   solver::PodSet leader = required(pods("leader", 1, 0), test::kRack);
   leader.request = {};
@@ -268,7 +268,7 @@ TEST(Covering, CoveredPodsAreAskedByCount) {
   EXPECT_EQ(Choosing(builder).text(), refused({{"f", Kind::kOverMaximum}}));
 }
 
-TEST(Covering, ResourcesInTwoGroupsOnTwoTopologyFlavorsAreAnError) {  // placement.md M7
+TEST(Covering, ResourcesInTwoGroupsOnTwoTopologyFlavorsAreAnError) {
   ClusterBuilder builder;
   builder.hosts("b/r1/a:8").flavor("f1").flavor("f2");
   ClusterQueueRecord& queue = builder.queue("q", {"f1"}, 8);
@@ -285,7 +285,7 @@ TEST(Covering, ResourcesInTwoGroupsOnTwoTopologyFlavorsAreAnError) {  // placeme
   EXPECT_EQ(refusal.rejections[0].flavor, "f1, f2");
 }
 
-TEST(SearchOrder, IsThatOfTheHashedNames) {  // queues.md 7.1
+TEST(SearchOrder, IsThatOfTheHashedNames) {
   const char* const in_order[] = {"ephemeral-storage", "amd.com/gpu", "memory",
                                   "nvidia.com/gpu",    "pods",        "cpu"};
   std::vector<Symbol> expected;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The life of a gang (design.md 3): every pair of phases is either in the table or refused.
+// The life of a gang: every pair of phases is either in the table or refused.
 #include "actors/gangs/gang_phase.h"
 
 #include <gtest/gtest.h>

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One evaluation of a head in Kueue's rounds, without the round around it (queues.md 2 step 2, 7.4,
-// 8, 10.3).
+// One evaluation of a head in Kueue's rounds, without the round around it.
 #include "actors/planner/nomination.h"
 
 #include <gtest/gtest.h>

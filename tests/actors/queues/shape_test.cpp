@@ -64,7 +64,7 @@ TEST_P(Shape, ChangesWithWhatTheAnswerDependsOn) {
 INSTANTIATE_TEST_SUITE_P(Changes, Shape, testing::ValuesIn(kChanges),
                          [](const auto& test_case) { return test_case.param.name; });
 
-TEST(ShapeInACycle, EqualWorkloadsAreRefusedAlikeAndPlacedAfterEachOther) {  // cases.md C171
+TEST(ShapeInACycle, EqualWorkloadsAreRefusedAlikeAndPlacedAfterEachOther) {
   test::ClusterBuilder builder;
   builder.hosts("b/r1/a:4 b/r2/b:4");
   for (const char* name : {"w1", "w2", "w3", "w4"}) {

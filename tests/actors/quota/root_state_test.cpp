@@ -21,7 +21,7 @@ using test::QuotaForest;
 using test::QuotaNodeSpec;
 using test::QuotaSpec;
 
-// Example E4 of queues.md 5.1, and a queue T that is a tree of its own.
+// A tree of cohorts with limits, and a queue T that is a tree of its own.
 QuotaForest example_four() {
   const auto both = [](std::int64_t nominal, std::optional<std::int64_t> borrow,
                        std::optional<std::int64_t> lend, QuotaNodeSpec node) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Random streams to all quota roots of a small forest, against the formulas of queues.md 5 over a
+// Random streams to all quota roots of a small forest, against Kueue's quota formulas over a
 // plain list of what is held.
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Searches that leave their cycle (design.md 3.2): who waits for them, when their results count,
+// Searches that leave their cycle: who waits for them, when their results count,
 // and what becomes of those that come too late.
 #include "actors/planner/background_search.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the records of an engine are good for (design.md 2.2): recovery applies them without solving
+// What the records of an engine are good for: recovery applies them without solving
 // and ends in the same state; replay takes their inputs alone and decides the same again.
 #include <gtest/gtest.h>
 

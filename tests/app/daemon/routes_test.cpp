@@ -210,7 +210,7 @@ TEST_F(Routes, AWatchTellsWhatBeginsAndCeasesToMatchAndWatchesAreCounted) {
   EXPECT_EQ(ask(request).code, 200);
 }
 
-TEST_F(Routes, MetricsCountEachEvictionOnceWithItsReason) {  // cases.md C191
+TEST_F(Routes, MetricsCountEachEvictionOnceWithItsReason) {
   start();
   ask({"POST", kJobs, {}, rack_job("b", 3)});
   for (int i = 0; i < 2; ++i) patch(kWorkloads + "/job-a", R"({"spec":{"active":false}})");

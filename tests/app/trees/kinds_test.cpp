@@ -38,7 +38,7 @@ std::string torch_of(int workers, int least) {
                      ", template: {" + kTraySpec + "}}}");
 }
 
-TEST(KindsPlaced, EachReplicaIsAGangWithItsOwnName) {  // C117
+TEST(KindsPlaced, EachReplicaIsAGangWithItsOwnName) {
   const TreeScene scene{{9}, lws_of(3, "size: 4")};
   EXPECT_EQ(scene.placed(), "x-0/main r1:4; x-1/main r1:4");
   EXPECT_THAT(scene.run({"explain", "leaderworkerset/x-2"}).out,
@@ -78,7 +78,7 @@ TEST(KindsPlaced, AReplicaThatRunsKeepsItsDomainAndItsPodsJoinIt) {
   scene.state = pod("0", "r1-n01") + pod("1", "");
   EXPECT_EQ(scene.placed(), "x-0/default r1:1; x-1/main r2:2");
   scene.state = pod("0", "gone") + pod("1", "");
-  EXPECT_EQ(scene.placed(), "x-1/main r2:2");  // C153
+  EXPECT_EQ(scene.placed(), "x-1/main r2:2");
 }
 
 TEST(KindsPlaced, RolesOfOneNameGetTwoPodSets) {
@@ -90,7 +90,7 @@ TEST(KindsPlaced, RolesOfOneNameGetTwoPodSets) {
               testing::MatchesRegex("x/head r1:1; x/head-..... r1:1"));
 }
 
-TEST(KindsPlaced, SubgroupsStayInARackAndAnExcludedLeaderGoesAnywhere) {  // C149
+TEST(KindsPlaced, SubgroupsStayInARackAndAnExcludedLeaderGoesAnywhere) {
   EXPECT_EQ(
       (TreeScene{{2, 1, 2},
                  lws_of(1, "size: 5, subGroupPolicy: {subGroupSize: 2, type: LeaderExcluded}")}
@@ -100,13 +100,13 @@ TEST(KindsPlaced, SubgroupsStayInARackAndAnExcludedLeaderGoesAnywhere) {  // C14
 
 TEST(KindsPlaced, SegmentsAreWholeAndTheLowestComeFirst) {
   EXPECT_EQ((TreeScene{{4, 4, 2}, torch_of(10, 10)}.placed()),
-            "x/worker-0 r1:4; x/worker-1 r2:4; x/worker-2 r3:2");  // C137
+            "x/worker-0 r1:4; x/worker-1 r2:4; x/worker-2 r3:2");
   EXPECT_EQ((TreeScene{{4, 4, 3}, torch_of(16, 4)}.placed()), "x/worker-0 r1:4; x/worker-1 r2:4");
   EXPECT_EQ((TreeScene{{4, 3}, torch_of(10, 8)}.placed()), "");
   EXPECT_EQ((TreeScene{{4}, torch_of(10, 2)}.placed()), "x/worker-0 r1:4");
 }
 
-TEST(KindsPlaced, AJobSmallerThanASegmentStaysInOneRack) {  // C141
+TEST(KindsPlaced, AJobSmallerThanASegmentStaysInOneRack) {
   const std::string job =
       indexed_job("x", 3,
                   {{"kai.scheduler/segment-size", "4"},
@@ -125,7 +125,7 @@ TEST(KindsPlaced, AThousandSegmentsReadBackAndKeepTheirNodes) {
   EXPECT_THAT(next.out, HasSubstr("0 placed, 1 waits")) << next.err;
 }
 
-TEST(KindsPlaced, NoPartStartsBeforeThePodsOfAllPartsAreThere) {  // C123
+TEST(KindsPlaced, NoPartStartsBeforeThePodsOfAllPartsAreThere) {
   const ScenePods a{"a", 2};
   EXPECT_EQ((TreeScene{{5}, pod_group("g", {a, {"b", 0, 4, R"({"minMember": 3})"}})}.placed()), "");
   EXPECT_EQ((TreeScene{{2}, pod_group("g", {a, {"b", 3}})}.placed()), "");
@@ -141,7 +141,7 @@ TEST(KindsPlaced, OtherReplicasMoveTheMinimaOrAreRefused) {
               HasSubstr("--replicas cannot resize segments"));
 }
 
-TEST(KindsPlaced, EachRayGroupNeedsItsMinimum) {  // C115
+TEST(KindsPlaced, EachRayGroupNeedsItsMinimum) {
   const std::string group = ", replicas: 3, minReplicas: 1, template: {" + kTraySpec + "}}";
   const std::string ray = kind_of("ray.io/v1", "RayCluster", "x",
                                   "enableInTreeAutoscaling: true, autoscalerOptions: {resources: "
@@ -169,7 +169,7 @@ TEST(KindsPlaced, HyperNodesAreATopologyBesideTheOthers) {
   EXPECT_EQ(scene.placed(), "x-0/main r1:2; x-1/main r2:2");
 }
 
-TEST(KindsPlaced, PatchesSendPodsToTheNodesOfTheirRanks) {  // C051
+TEST(KindsPlaced, PatchesSendPodsToTheNodesOfTheirRanks) {
   TreeScene scene{{4, 2}, torch_of(6, 6)};
   for (const std::string index : {"5", "0", "3"}) {
     scene.gangs += kind_of(

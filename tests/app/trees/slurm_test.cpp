@@ -106,8 +106,8 @@ TEST(SlurmBlocks, EighteenRacksGiveExactlyWhatTheBlockPluginAllows) {
 
 TEST(SlurmBlocks, KeepTheKnownCases) {
   EXPECT_EQ((BlockSite{{17, 17, 17}, "17", 17}.one("-N36 --segment=12")),
-            (RackCounts{{0, 12}, {1, 12}, {2, 12}}));                                       // C139
-  EXPECT_EQ((BlockSite{{4, 4, 3, 3}, "4,8", 4}.one("-N6")), (RackCounts{{2, 3}, {3, 3}}));  // C143
+            (RackCounts{{0, 12}, {1, 12}, {2, 12}}));
+  EXPECT_EQ((BlockSite{{4, 4, 3, 3}, "4,8", 4}.one("-N6")), (RackCounts{{2, 3}, {3, 3}}));
   EXPECT_EQ((BlockSite{{18, 5}, "16,32"}.one("-N18")), (RackCounts{{0, 18}}));  // spares are soft
   const BlockSite site{{8, 3, 18, 9}, "18,36"};
   EXPECT_EQ(site.one("-N12 --segment=4 --spread-segments"), (RackCounts{{0, 4}, {2, 4}, {3, 4}}));

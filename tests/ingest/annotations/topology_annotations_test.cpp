@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Annotations of pod templates: what they ask for, and V1..V10 of placement.md 7 with the field of
+// Annotations of pod templates: what they ask for, and each rule of validation with the field of
 // the user's file.
 #include <gtest/gtest.h>
 
@@ -45,7 +45,7 @@ const RequestCase kRequests[] = {
      "podset-slice-required-topology-constraints: "
      "'[{\"topology\":\"block\",\"size\":4},{\"topology\":\"rack\",\"size\":2}]'",
      "slice=block:4 slice=rack:2"},
-    {"sizes in quotes (kinds.md 0.13)",
+    {"sizes in quotes",
      "podset-slice-required-topology-constraints: '[{\"topology\":\"rack\",\"size\":\"2\"}]'",
      "slice=rack:2"},
     {"group with required", "podset-required-topology: rack; podset-group-name: g",

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Topology assignments of both versions as lists of domains, and the limits of placement.md 9.
+// Topology assignments of both versions as lists of domains, and the limits of Kueue's API.
 #include "ingest/annotations/topology_assignment.h"
 
 #include <gtest/gtest.h>
@@ -55,7 +55,7 @@ std::string domains_text(const json& domains) {
   return text;
 }
 
-TEST(AssignmentDecode, GivesBackWhatTheReferenceEncoded) {  // cases.md C107
+TEST(AssignmentDecode, GivesBackWhatTheReferenceEncoded) {
   int exact = 0;
   for (const std::string& line : test::read_gzip_lines(TESSERA_TEST_DATA "/encoding.jsonl.gz")) {
     const json vector = json::parse(line);

@@ -120,7 +120,7 @@ TEST(Grouping, PodsAreMembersOfTheGroupThatTheyName) {
   for (const auto& [text, trees] : cases) EXPECT_EQ(Grouped(text).trees(), trees) << text;
 }
 
-TEST(Grouping, SegmentsGoByIndexAndAPodWithoutOneIsRefusedAlone) {  // C145
+TEST(Grouping, SegmentsGoByIndexAndAPodWithoutOneIsRefusedAlone) {
   std::string text = manifest(
       "batch/v1 Job", "parallelism: 4, completions: 4, completionMode: Indexed, template: POD",
       "name: x, annotations: {kai.scheduler/segment-size: '2'}");

@@ -221,7 +221,7 @@ std::string jobset(const std::string& a, const std::string& b) {
          b + "}}, spec: {containers: []}}}}\n";
 }
 
-TEST(JobSet, ErrorsNameThePathInTheUsersFile) {  // cases.md C167
+TEST(JobSet, ErrorsNameThePathInTheUsersFile) {
   const ReadObjects context =
       read_objects(jobset("", "kueue.x-k8s.io/podset-required-topology: \"r k\""));
   ASSERT_EQ(context.gangs.size(), 1u);
@@ -233,7 +233,7 @@ TEST(JobSet, ErrorsNameThePathInTheUsersFile) {  // cases.md C167
   EXPECT_EQ(invalid[0].where.line, 10);
 }
 
-TEST(JobSet, SliceLevelWithoutSizeTakesOneChildJob) {  // kinds.md A2
+TEST(JobSet, SliceLevelWithoutSizeTakesOneChildJob) {
   const ReadObjects context =
       read_objects(jobset("", "kueue.x-k8s.io/podset-slice-required-topology: rack"));
   ASSERT_EQ(context.gangs.size(), 1u);

@@ -73,7 +73,7 @@ const KindCase kKindCases[] = {
      "rayClusterConfig: {enableInTreeAutoscaling: true, headGroupSpec: {template: POD}, "
      "workerGroupSpecs: [{groupName: w, replicas: 3, minReplicas: 1, template: POD}]}",
      "2(headgroup 1/1, w 1/3)"},
-    {"grove.io/v1alpha1 PodCliqueSet",  // C121
+    {"grove.io/v1alpha1 PodCliqueSet",
      "replicas: 1, template: {topologyConstraint: {pack: {required: block}}, cliques: [{name: a, "
      "spec: {replicas: 2, minAvailable: 1, podSpec: SPEC}}], podCliqueScalingGroups: [{name: g, "
      "replicas: 2, cliqueNames: [a], topologyConstraint: {packDomain: rack}}]}",
@@ -138,7 +138,7 @@ TEST(Kinds, MistakesAreNamedAndTheRestGoesOn) {
        "replicas: Invalid value: \"1000000\": makes 1000000 groups"},
       {3, "replicas: 2", "replicas: 1000000", "spec.replicas: Too many: 1000000 gangs"},
       {3, "LeaderReady", "LeaderRedy", "did you mean \"LeaderReady\""},
-      {4, "Size: 2", "Size: 3", "must divide the size 5 or the 4 workers"},  // C151
+      {4, "Size: 2", "Size: 3", "must divide the size 5 or the 4 workers"},
       {4, "Size: 2", "Size: 8", "is more than the size 5"},
       {4, "Size: 2", "Size: 0", "must be at least 1"},
       {4, "Size: 2", "Size: 5, type: LeaderExcluded", "since the leader is excluded"},

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The labels and the environment of the pods of a LeaderWorkerSet (kinds.md B).
+// The labels and the environment of the pods of a LeaderWorkerSet.
 
 #include <gtest/gtest.h>
 

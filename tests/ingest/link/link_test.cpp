@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A job, its Workload and its pods are one workload (ux.md rule 1), whatever part of them the input
-// holds; bound pods are use of their nodes (rule 2).
+// A job, its Workload and its pods are one workload, whatever part of them the input
+// holds; bound pods are use of their nodes.
 #include "ingest/link/link.h"
 
 #include <gmock/gmock.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Names of workloads made from other objects: ux.md rule 1.
+// Names of workloads made from other objects.
 #include "ingest/link/names.h"
 
 #include <gmock/gmock.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a workload asks for once LimitRanges, RuntimeClasses and the configuration are known
-// (queues.md 4), in every order of the input.
+// What a workload asks for once LimitRanges, RuntimeClasses and the configuration are known, in
+// every order of the input.
 #include <gtest/gtest.h>
 
 #include <ostream>

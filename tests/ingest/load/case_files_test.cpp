@@ -147,7 +147,6 @@ TEST(CaseFiles, SampleOfNodesInFiveDialects) {
             "backend.coreweave.cloud/superpod > nvidia.com/gpu.clique > kubernetes.io/hostname");
 }
 
-// cases.md C163.
 TEST(CaseFiles, CliquesThatDifferBeforeTheDotStayApart) {
   std::string text;
   const char* const cliques[] = {"3183419e-0000-4f0e-86e8-d895a9fb06be.17044",
@@ -165,7 +164,6 @@ TEST(CaseFiles, CliquesThatDifferBeforeTheDotStayApart) {
   EXPECT_EQ(values.size(), 4u);
 }
 
-// cases.md C161.
 TEST(CaseFiles, UnusualQuantitiesOfNodesAreExact) {
   const ingest::Loaded loaded = load(
       "apiVersion: v1\nkind: Node\nmetadata: {name: a}\nstatus:\n"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Kueue's own objects get Kueue's errors (conformance/kinds-kueue.md 2), and stay usable.
+// Kueue's own objects get Kueue's errors, and stay usable.
 #include <gtest/gtest.h>
 
 #include <algorithm>

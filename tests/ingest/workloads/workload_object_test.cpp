@@ -176,7 +176,7 @@ const EvictionCase kEvictions[] = {
     {"PodsReadyTimeout", "False", 1795767300000000000},
 };
 
-TEST(WorkloadObject, QueueOrderTimeIsThatOfAnEvictionOnlyWhereKueueSaysSo) {  // queues.md 1.1
+TEST(WorkloadObject, QueueOrderTimeIsThatOfAnEvictionOnlyWhereKueueSaysSo) {
   for (const EvictionCase& c : kEvictions) {
     SCOPED_TRACE(std::string(c.reason) + " " + c.status);
     const core::Workload workload = read_one(with_status(
@@ -231,7 +231,7 @@ TEST(WorkloadObject, TheTimeOfTheAdmissionIsThatOfItsCondition) {
   }
 }
 
-TEST(WorkloadObject, ReclaimablePodsFreeQuotaButNoDomains) {  // queues.md 4, placement.md 2.4
+TEST(WorkloadObject, ReclaimablePodsFreeQuotaButNoDomains) {
   const core::Workload held = read_one(with_status(
       "  conditions: [{type: QuotaReserved, status: 'True'}]\n  reclaimablePods: [{name: a, "
       "count: 3}]\n" +
@@ -251,7 +251,7 @@ TEST(WorkloadObject, WithoutTheConditionNothingIsHeld) {
   EXPECT_FALSE(workload.status.admission.has_value());
 }
 
-TEST(WorkloadObject, ItsBackOffIsRead) {  // queues.md 3.2
+TEST(WorkloadObject, ItsBackOffIsRead) {
   const core::Workload workload =
       read_one(with_status("  requeueState: {count: 3, requeueAt: \"2026-11-27T09:15:00Z\"}\n"));
   EXPECT_EQ(workload.status.requeues, 3);

@@ -42,7 +42,7 @@ TEST(AssignmentJson, EqualsTheReferenceInBothForms) {
   std::printf("encoding: %d exact, 0 listed deviations, %d other\n", cases - other, other);
 }
 
-TEST(AssignmentJson, StaysSmallForTensOfThousandsOfHosts) {  // cases.md C175
+TEST(AssignmentJson, StaysSmallForTensOfThousandsOfHosts) {
   Assignment assignment{{"kubernetes.io/hostname"}, {}};
   for (int i = 0; i < 60'000; ++i) {
     const int spread = i * 7919;

@@ -22,7 +22,7 @@ TEST(DecisionLog, AdmissionHasTheAssignmentOfEachPodSetWithATopology) {
             "\n");
 }
 
-TEST(DecisionLog, OnlyTheHostnameIsWrittenOfATopologyThatEndsAtTheHost) {  // placement.md 4.7
+TEST(DecisionLog, OnlyTheHostnameIsWrittenOfATopologyThatEndsAtTheHost) {
   struct Case {
     std::vector<topology::Symbol> levels;
     const char* written;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The packed form reads back as it was written, and is small (docs/placement.md).
+// The packed form reads back as it was written, and is small
+// (docs/reference/kueue-compatibility.md).
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -121,8 +121,7 @@ TEST(KueueVectors, JobsGiveKueuesFieldErrors) {
     std::vector<Error> found = grouped.loaded.name_faults;
     for (const auto& each : grouped.report.errors) found.push_back(each.error);
     const json& right = vector["expect"]["errors"];
-    if (right.dump().find("cannot unmarshal string") != std::string::npos)
-      continue;  // kinds.md 0.13
+    if (right.dump().find("cannot unmarshal string") != std::string::npos) continue;
     std::set<std::string> fields;
     for (const json& error : right) {
       const std::string field = *fields.insert(plain_field(error.value("field", ""))).first;

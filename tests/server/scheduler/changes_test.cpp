@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What each change does to waiting and to admitted gangs (docs/journal.md).
+// What each change does to waiting and to admitted gangs (docs/internals/journal.md).
 
 #include <gtest/gtest.h>
 
@@ -138,7 +138,7 @@ TEST_F(Changes, AnAdmissionThatIsAFactIsBookedAboveCapacity) {
   EXPECT_EQ(nodes("job-c"), "n3 ");
 }
 
-TEST_F(Changes, AFinishedWorkloadStaysFinishedAfterARestart) {  // cases.md C181
+TEST_F(Changes, AFinishedWorkloadStaysFinishedAfterARestart) {
   EXPECT_EQ(edit("job-a", R"({"status":{"conditions":[{"type":"Finished","status":"True"}]}})"),
             200);
   restart();
@@ -216,16 +216,16 @@ TEST_F(Changes, HoldKeepsGangsAndHoldAndDrainEvictsThem) {
   }
 }
 
-TEST_F(Changes, ANodeStaysFullWhenItsTopologyIsReplaced) {  // cases.md C179
+TEST_F(Changes, ANodeStaysFullWhenItsTopologyIsReplaced) {
   std::string other = queue_yamls(99)[0];
   write(other, {.verb = api::Write::Verb::kDelete, .force = true});
   write(other.insert(other.find("{nodeLabel"), "{nodeLabel: os}, "));
-  restart();  // C177: the gang is recovered whatever comes first
+  restart();  // the gang is recovered whatever comes first
   write(job_yaml("b", 2) + job_yaml("c", 1));
   EXPECT_EQ(nodes("job-b") + nodes("job-c"), "n2 n3 ");
 }
 
-TEST_F(Changes, AGangPastItsTimeHoldsItsNodesWhileAPodRuns) {  // cases.md C185
+TEST_F(Changes, AGangPastItsTimeHoldsItsNodesWhileAPodRuns) {
   write(pod_yaml("p", "a", "n0"));
   now += 301'000'000'000;
   write(job_yaml("b", 4));
@@ -261,7 +261,7 @@ TEST_F(Changes, EffectsStayOpenInTheirOrderUntilTheyAreAcknowledged) {
     for (const server::LifeEvent& each : events) text += std::string(each.name()) + " ";
     return text;
   };
-  now -= 3'000'000'000;  // cases.md C189: the clock goes back
+  now -= 3'000'000'000;  // The clock goes back
   edit("job-a", R"({"spec":{"active":false}})");
   take_snapshot();
   edit("job-a", R"({"spec":{"active":true}})");

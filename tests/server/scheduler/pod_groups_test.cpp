@@ -19,7 +19,7 @@ struct ServedPodGroups : testing::Test, Served {
   std::string pods() const { return api::pods_text(*gang("podgroup-g")).value(); }
 };
 
-TEST_F(ServedPodGroups, NewPodsAreNotPlacedByTheOldMinimum) {  // cases.md C187
+TEST_F(ServedPodGroups, NewPodsAreNotPlacedByTheOldMinimum) {
   write(pod_group_yaml("g", 2) + member_yaml("g", 0) + member_yaml("g", 1));
   write(member_yaml("g", 0, "n0") + member_yaml("g", 1, "n1"));
   write(member_yaml("g", 2) + member_yaml("g", 3));
@@ -48,7 +48,7 @@ TEST_F(ServedPodGroups, ALatePodIsToldThatItGetsNoNodeAndHowItDoes) {
   EXPECT_EQ(nodes("podgroup-g"), "n0 n1 n2 ");
 }
 
-TEST_F(ServedPodGroups, OneWithoutPodsWaitsForItsFirstAlsoInADump) {  // cases.md C187
+TEST_F(ServedPodGroups, OneWithoutPodsWaitsForItsFirstAlsoInADump) {
   write(pod_group_yaml("g", 1));
   Served copy;
   EXPECT_EQ(copy.write(api::Item{nullptr, gang("podgroup-g")}.text(), {.facts = true}), 200);
@@ -103,7 +103,7 @@ TEST_F(ServedPodGroups, ATreeWithoutPodSetsIsNeverAdmitted) {
   EXPECT_TRUE(gang("w")->waits());
 }
 
-TEST_F(ServedPodGroups, APodThatComesBackAfterARestartGetsItsRack) {  // cases.md C183
+TEST_F(ServedPodGroups, APodThatComesBackAfterARestartGetsItsRack) {
   write(pod_group_yaml("g", 3) + member_yaml("g", 0) + member_yaml("g", 1) + member_yaml("g", 2));
   write(member_yaml("g", 0, "n0") + member_yaml("g", 1, "n1") + member_yaml("g", 2, "n2"));
   write(node_yaml(4));  // of another rack

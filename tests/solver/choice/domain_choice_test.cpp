@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The choice of exactly n domains with the least room (placement.md 5.5): cases by hand, and
+// The choice of exactly n domains with the least room: cases by hand, and
 // against the programme as 5.5 tells it, steps included.
 #include "solver/choice/domain_choice.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Evenness of children and the order of members that follows from it (placement.md 5.5), by hand.
+// Evenness of children and the order of members that follows from it, by hand.
 #include "solver/choice/entropy.h"
 
 #include <gtest/gtest.h>

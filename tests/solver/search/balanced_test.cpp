@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Balanced placement alone (placement.md 5): what it places, by hand, and when it leaves the gang
+// Balanced placement alone: what it places, by hand, and when it leaves the gang
 // to the ordinary search. Worlds in the notation of tests/support/notation.h.
 #include "solver/search/balanced.h"
 

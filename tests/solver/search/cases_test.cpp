@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Faults that people met in schedulers of this kind, and the worked examples of placement.md, as
+// Faults that people met in schedulers of this kind, and worked examples, as
 // one-line cases.
 //
 // Worlds and gangs in the notation of tests/support/notation.h. Expected: the pods of each pod set
@@ -244,7 +244,7 @@ INSTANTIATE_TEST_SUITE_P(Filters, KnownCase, testing::ValuesIn(kFilters), case_n
 
 constexpr const char* kSixHosts = "b1/r1/a4 b1/r1/b3 b1/r2/c5 b2/r3/d6 b2/r4/e5 b2/r4/f2";
 
-// Numbers are those of placement.md 4.10; 3a, 3b and 4a of 3.4 and 4.5.
+// Worked examples of Kueue's algorithm.
 const PlacementCase kExamples[] = {
     {"E3a_leader_in_a_gap", "r1/a{cpu=9} r1/b{cpu=5} r1/c{cpu=6}",
      "1 pods of cpu=1, required rack, group g; 9 pods of cpu=2, required rack, group g",
@@ -292,7 +292,7 @@ const PlacementCase kExamples[] = {
 };
 INSTANTIATE_TEST_SUITE_P(Examples, KnownCase, testing::ValuesIn(kExamples), case_name);
 
-// placement.md 3.4, in the order in which they are tested.
+// Invalid requests, in the order in which they are tested.
 const PlacementCase kSanity[] = {
     {"slice_size_missing", "r/a4", "4 pods, required rack, slices of 0 at host",
      "slice topology requested, but slice size not provided"},

@@ -149,7 +149,7 @@ class Report {
       std::cout << theme << std::string(theme.size() < 12 ? 13 - theme.size() : 1, ' ')
                 << tally.exact << " / " << tally.deviation << " / " << tally.other << "\n";
     }
-    std::cout << "deviations (Kueue loses pods there: placement.md 5.6, 7):\n"
+    std::cout << "deviations (Kueue loses pods there):\n"
               << deviations_
               << "leaders on nodes that only the workers' filters accept: " << leaders_ << "\n"
               << others_;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // TreeVector: one line of trees-*.jsonl: a small cluster and one or two gang trees, with the answer
-// that is right (tests/data/README.md).
+// that is right.
 //
 // Plain data, read by the runner, by the brute force and by the checker of the rules, which shares
 // no code with the solver. TreeWorld turns a vector into what place_tree() takes.

@@ -85,7 +85,7 @@ const TolerationCase kTolerationCases[] = {
 INSTANTIATE_TEST_SUITE_P(NodeFilter, Tolerations, testing::ValuesIn(kTolerationCases),
                          [](const auto& tested) { return tested.param.name; });
 
-TEST(FirstUntolerated, IsTheFirstInNodeOrderThatKeepsPodsAway) {  // cases.md C073
+TEST(FirstUntolerated, IsTheFirstInNodeOrderThatKeepsPodsAway) {
   const std::vector<Taint> taints = {taint("soft", "", kPreferNoSchedule), taint("z", "1"),
                                      taint("a", "1", kNoExecute)};
   const Toleration z = toleration("z", kExists, ""), a = toleration("a", kExists, "");
@@ -95,7 +95,7 @@ TEST(FirstUntolerated, IsTheFirstInNodeOrderThatKeepsPodsAway) {  // cases.md C0
   EXPECT_EQ(first_untolerated(taints, {a}, {z}), nullptr);
 }
 
-TEST(Taint, IsWrittenWithoutAnEmptyValue) {  // placement.md M4
+TEST(Taint, IsWrittenWithoutAnEmptyValue) {
   EXPECT_EQ(taint("maint", "yes").text(), "maint=yes:NoSchedule");
   EXPECT_EQ(taint("maint", "", kNoExecute).text(), "maint:NoExecute");
   EXPECT_EQ(taint("maint", "", kPreferNoSchedule).text(), "maint:PreferNoSchedule");
@@ -114,7 +114,7 @@ TEST(NodeFilter, NamesTheFirstFilterThatFails) {
   EXPECT_EQ(cause(node("n", {{"gen", "gb200"}, {"zone", "z1"}})), FilterCause::kNone);
 }
 
-TEST(NodeFilter, TakesTermsAsAlternatives) {  // cases.md C079
+TEST(NodeFilter, TakesTermsAsAlternatives) {
   NodeFilter filter;
   filter.required = {{{requirement("gen", LabelOperator::kIn, {"gb200"}),
                        requirement("zone", LabelOperator::kIn, {"z1"})},
@@ -166,7 +166,7 @@ const FieldCase kFieldCases[] = {
 INSTANTIATE_TEST_SUITE_P(NodeFilter, Fields, testing::ValuesIn(kFieldCases),
                          [](const auto& tested) { return tested.param.name; });
 
-TEST(NodeFilter, AddsTheWeightsOfMatchingTerms) {  // placement.md 4.8
+TEST(NodeFilter, AddsTheWeightsOfMatchingTerms) {
   NodeFilter filter;
   filter.preferred = {{40, {{requirement("zone", LabelOperator::kIn, {"z1"})}, {}}},
                       {7, {{requirement("gen", LabelOperator::kExists, {})}, {}}},

@@ -72,7 +72,7 @@ struct AmountCase {
   const char* text;
 };
 
-TEST(EngineAmount, CountsCpuInThousandthsAndTheRestInUnits) {  // cases.md C161
+TEST(EngineAmount, CountsCpuInThousandthsAndTheRestInUnits) {
   const AmountCase cases[] = {
       {"cpu", "143900m", 143'900, "143900m"},
       {"cpu", "1500m", 1500, "1500m"},

@@ -45,7 +45,7 @@ TEST(FoldHosts, ExpandsBackToTheSameNames) {
   EXPECT_THAT(*back, testing::UnorderedElementsAreArray(hosts));
 }
 
-/// Appends a random item to `list`, and returns its names by the rules of kinds.md D2.
+/// Appends a random item to `list`, and returns its names by Slurm's rules.
 std::vector<std::string> add_random_item(std::mt19937& random, std::string& list) {
   std::vector<std::string> names{""};
   for (auto brackets = random() % 3 == 0 ? 2 : 1; brackets > 0; --brackets) {
@@ -91,7 +91,6 @@ struct ExpandCase {
   std::vector<std::string> hosts;
 };
 
-// cases.md C157
 TEST(ExpandHosts, FollowsSlurm) {
   const ExpandCase cases[] = {
       {"node[01-03,07]", {"node01", "node02", "node03", "node07"}},
