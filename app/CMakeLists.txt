@@ -9,7 +9,6 @@ get_target_property(sources tessera_app SOURCES)
 list(FILTER sources EXCLUDE REGEX "/main[.]cpp$")
 set_target_properties(tessera_app PROPERTIES SOURCES "${sources}")
 target_link_libraries(tessera_app PRIVATE PkgConfig::SYSTEMD)
-target_compile_definitions(tessera_app PRIVATE TESSERA_VERSION="${PROJECT_VERSION}")
 
 add_executable(tessera main.cpp)
 target_link_libraries(tessera PRIVATE tessera_warnings tessera_app tessera_malloc)

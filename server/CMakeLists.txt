@@ -4,3 +4,4 @@ tessera_library(tessera_server OPTIMIZE 2 FOLDERS journal objects api scheduler 
 target_link_libraries(tessera_server PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto PkgConfig::RE2 PkgConfig::ZSTD
   PkgConfig::RAPIDJSON PkgConfig::SQLITE PkgConfig::SPDLOG PkgConfig::PROMETHEUS PkgConfig::MICROHTTPD PkgConfig::GNUTLS
   PkgConfig::CURL ZLIB::ZLIB)
+target_compile_definitions(tessera_server PUBLIC TESSERA_VERSION="${PROJECT_VERSION}")

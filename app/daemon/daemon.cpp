@@ -17,9 +17,6 @@
 namespace tessera::server {
 namespace {
 
-using LogLevel;
-using write_log;
-
 sigset_t our_signals() {
   sigset_t set;
   sigemptyset(&set);

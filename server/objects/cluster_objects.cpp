@@ -8,6 +8,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "ingest/kinds/declared/resource_interface.h"
 #include "ingest/link/batch.h"
 #include "ingest/link/caps.h"
 #include "model/codec/record_text.h"

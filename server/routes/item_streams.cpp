@@ -13,8 +13,6 @@
 namespace tessera::server {
 namespace {
 
-using WatchCache;
-
 constexpr std::size_t kPieceBytes = 64 * std::size_t{1024}, kEventsAtOnce = 64;
 
 std::string table_head(const live::ApiKind& kind) {

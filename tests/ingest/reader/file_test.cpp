@@ -90,7 +90,7 @@ TEST_F(Files, OfAFolderComeInByteOrderOfTheirPaths) {
   write("a-b.yml", "n: a-b");
   write("a/B.jsonl", "{\"n\":\"a/B\"}\n{\"n\":\"a/B2\"}");
   write("a/deep/er/x.yaml.gz", packed("n: packed"));
-  write("a/readme.md", "n: no");
+  write("a/readme.txt", "n: no");
   write("noyaml", "n: no");
   write("a/x.yaml.bak", "n: no");
   const Collected got = read_all(root_.string());
