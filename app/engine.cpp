@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "app/engine.h"
 
+#include "actors/engine/engine_setup.h"
 #include "actors/runtime/actor_engine.h"
 
 namespace tessera::app {
 namespace {
 
 actors::ActorEngineOptions system_options(const Session& session) {
+  const core::EngineSetup setup(session.settings, session.profile);
   actors::ActorEngineOptions options;
-  options.engine = engine_options(session);
-  options.limits.batch = static_cast<std::size_t>(session.profile.batch);
-  options.limits.step_time = session.profile.search_step_nanoseconds;
-  options.limits.pods_ready = session.settings.pods_ready;
-  options.actor_threads = session.settings.actor_threads;
+  options.engine = setup.options;
+  options.limits = setup.limits;
+  options.actor_threads = setup.actor_threads;
   return options;
 }
 

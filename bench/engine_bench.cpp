@@ -113,40 +113,40 @@ constexpr std::chrono::microseconds kPace{1'000};
 
 using Clock = std::chrono::steady_clock;
 
-/// What the records say of each workload. The journal's thread writes it, and the thread of the
+/// What the records say of each workload. The sink's thread writes it, and the thread of the
 /// benchmark reads it.
 class Stamps {
  public:
   void take(const core::CycleRecord& record, Clock::time_point now) {
     const std::lock_guard lock(mutex_);
     for (const core::Submitted& each : record.submitted())
-      ids_.emplace(each.workload.get(), each.gang);
-    for (const core::Admitted& each : record.admitted) placed_.emplace(each.workload.get(), now);
+      ids_.emplace(each.workload->name, each.gang);
+    for (const core::Admitted& each : record.admitted) placed_.emplace(each.workload->name, now);
   }
   /// Nothing: no durable record names the workload yet.
   std::optional<core::GangId> id(const core::Workload* workload) const {
     const std::lock_guard lock(mutex_);
-    const auto at = ids_.find(workload);
+    const auto at = ids_.find(workload->name);
     return at == ids_.end() ? std::nullopt : std::optional(at->second);
   }
   std::optional<Clock::time_point> placed(const core::Workload* workload) const {
     const std::lock_guard lock(mutex_);
-    const auto at = placed_.find(workload);
+    const auto at = placed_.find(workload->name);
     return at == placed_.end() ? std::nullopt : std::optional(at->second);
   }
 
  private:
   mutable std::mutex mutex_;
-  std::unordered_map<const core::Workload*, core::GangId> ids_;
-  std::unordered_map<const core::Workload*, Clock::time_point> placed_;
+  std::unordered_map<std::string, core::GangId> ids_;
+  std::unordered_map<std::string, Clock::time_point> placed_;
 };
 
 /// Notes when the admission of each gang became durable.
-class StampedJournal : public actors::CycleSink {
+class StampedSink : public actors::CycleSink {
  public:
-  explicit StampedJournal(Stamps& stamps) : stamps_(&stamps) {}
-  Result<actors::Hash> append(const std::shared_ptr<const core::CycleRecord>& record) override {
-    Result<actors::Hash> hash = memory_.append(record);
+  explicit StampedSink(Stamps& stamps) : stamps_(&stamps) {}
+  actors::Hash append(const std::shared_ptr<const core::CycleRecord>& record) override {
+    actors::Hash hash = memory_.append(record);
     stamps_->take(*record, Clock::now());
     return hash;
   }
@@ -156,26 +156,21 @@ class StampedJournal : public actors::CycleSink {
   actors::HashingSink memory_;
 };
 
-enum class Adversaries : std::uint8_t { kNone, kSome, kHard, kHardInCycle };
+enum class Adversaries : std::uint8_t { kNone, kSome, kHard };
 struct OthersRow {
   const char* name;
   Adversaries adversaries;
 };
-constexpr OthersRow kOthersRows[] = {{"calm", Adversaries::kNone},
-                                     {"disturbed", Adversaries::kSome},
-                                     {"hard", Adversaries::kHard},
-                                     {"hard, in the cycle", Adversaries::kHardInCycle}};
+constexpr OthersRow kOthersRows[] = {
+    {"calm", Adversaries::kNone}, {"disturbed", Adversaries::kSome}, {"hard", Adversaries::kHard}};
 
 /// How long each gang waits, from its submission until its admission is durable. Gangs come at a
 /// fixed pace, whether or not the engine keeps up. Every hundredth gang is an adversary; it ends
 /// when four more adversaries have come.
-std::vector<Clock::duration> waits_of_others(std::uint32_t nodes, Adversaries kind,
-                                             std::uint64_t& deferred) {
+std::vector<Clock::duration> waits_of_others(std::uint32_t nodes, Adversaries kind) {
   const bool disturbed = kind != Adversaries::kNone;
   Stamps stamps;
-  EngineSpec spec{
-      .nodes = nodes, .balanced = true, .journal = std::make_unique<StampedJournal>(stamps)};
-  if (kind == Adversaries::kHardInCycle) spec.max_steps = INT64_MAX;
+  EngineSpec spec{.nodes = nodes, .balanced = true, .sink = std::make_unique<StampedSink>(stamps)};
   EngineLoad load(std::move(spec));
   load.fill(kUsedPercent);
   using Gang = std::shared_ptr<const core::Workload>;
@@ -203,7 +198,6 @@ std::vector<Clock::duration> waits_of_others(std::uint32_t nodes, Adversaries ki
     load.driver().submit(std::move(inputs));
   }
   load.take(load.driver().settle());
-  deferred = load.driver().counters().deferred;
   std::vector<Clock::duration> waits;
   for (const auto& [gang, since] : sent) {
     const auto placed = stamps.placed(gang.get());
@@ -213,14 +207,12 @@ std::vector<Clock::duration> waits_of_others(std::uint32_t nodes, Adversaries ki
 }
 
 void run_others(benchmark::State& state, std::uint32_t nodes, Adversaries kind) {
-  std::uint64_t deferred = 0;
-  const std::vector<Clock::duration> waits = waits_of_others(nodes, kind, deferred);
+  const std::vector<Clock::duration> waits = waits_of_others(nodes, kind);
   Timings timings(state);
   std::size_t next = 0;
   for (auto _ : state) timings.add(next < waits.size() ? waits[next++] : Clock::duration{});
   timings.report();
   state.counters["placed_share"] = static_cast<double>(waits.size()) / static_cast<double>(kOthers);
-  state.counters["searches_in_background"] = static_cast<double>(deferred);
 }
 
 }  // namespace

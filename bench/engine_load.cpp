@@ -57,14 +57,13 @@ std::unique_ptr<core::Engine> make_engine(const std::shared_ptr<const core::Inve
                                           EngineSpec& spec) {
   core::EngineOptions options;
   if (spec.balanced) options.profile.balanced_placement = config::BalancedPlacement::kWhenFewer;
-  options.profile.search_max_steps = spec.max_steps;
   if (spec.runner == Runner::kLocal) {
     return std::make_unique<core::LocalEngine>(std::make_shared<const core::Definitions>(inventory),
                                                options, core::CycleLimits{});
   }
   actors::ActorEngineOptions system;
   system.engine = options;
-  system.journal = std::move(spec.journal);
+  system.sink = std::move(spec.sink);
   return std::make_unique<actors::ActorEngine>(inventory, std::move(system));
 }
 

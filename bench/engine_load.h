@@ -21,17 +21,16 @@
 namespace tessera::bench {
 
 enum class Runner : std::uint8_t {
-  kLocal,   // core::LocalEngine: the calling thread, nothing is journaled
-  kActors,  // actors::ActorEngine with its threads, and the journal in memory
+  kLocal,   // core::LocalEngine: the calling thread, without a sink
+  kActors,  // actors::ActorEngine with its threads, and the decision hash
 };
 const char* text(Runner runner);
 
 struct EngineSpec {
   std::uint32_t nodes = 0;
   Runner runner = Runner::kActors;
-  bool balanced = false;                                        // profile with balanced placement
-  std::int64_t max_steps = config::Profile().search_max_steps;  // of a search within its cycle
-  std::unique_ptr<actors::CycleSink> journal{};                 // kActors; null: a HashingSink
+  bool balanced = false;                      // profile with balanced placement
+  std::unique_ptr<actors::CycleSink> sink{};  // kActors; null: a HashingSink
   std::uint32_t seed = 13;
 };
 

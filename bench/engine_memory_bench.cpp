@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The engine's memory for gangs. Three rows: a live gang with its actor, without the API object;
+// The engine's memory for gangs. Three rows: a live gang without the API object;
 // the whole process with a million gangs submitted; the whole process after up to ten million gangs
 // that came and went, which must not grow with their number.
 //

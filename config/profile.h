@@ -46,12 +46,10 @@ struct Profile {
   Messages messages = Messages::kClear;
   /// Workloads planned in one cycle of sequential order.
   std::int64_t batch = 256;
-  /// Steps (solver/choice/steps.h) after which a search leaves its cycle and goes on in the
-  /// background.
-  std::int64_t search_max_steps = 200'000;
   /// Steps that the search for a gang tree may take in all. A refusal after so many is no proof.
   std::int64_t search_tree_steps = 800'000;
-  /// Virtual time that a step of a background search takes.
+  /// These two have no effect. Configuration files may still set them.
+  std::int64_t search_max_steps = 200'000;
   std::int64_t search_step_nanoseconds = 50;
   /// Live keys of the solver's index; 0: no index, every leaf is counted each time.
   std::int64_t index_max_keys = 32;

@@ -84,13 +84,12 @@ std::vector<ProfileField> engine_fields() {
             "Workloads planned in one cycle of rounds: Sequential while time goes on; schedule "
             "plans all in one."),
       about(number("search.maxSteps", &Profile::search_max_steps, {1, 1'000'000'000'000}),
-            "Steps of about 50 ns after which the search for a workload no longer delays others: "
-            "it goes on in the background (rounds: Sequential, while time goes on)."),
+            "Accepted, and has no effect: every search ends in its cycle."),
       about(number("search.treeSteps", &Profile::search_tree_steps, {1, 1'000'000'000'000}),
             "Steps of about 50 ns that the search for a gang tree may take in all; a refusal after "
             "so many is no proof."),
       about(number("search.stepNanoseconds", &Profile::search_step_nanoseconds, {1, 1'000'000}),
-            "Virtual nanoseconds that a step in the background takes in a simulation."),
+            "Accepted, and has no effect: a search takes no virtual time."),
       about(number("index.maxKeys", &Profile::index_max_keys, {0, 4096}),
             "Shapes of requests whose counts are kept between decisions; 0 counts every leaf each "
             "time, with the same answers."),

@@ -42,10 +42,7 @@ struct Submitted {
 /// What one cycle decided; durable when it is handed out.
 struct CycleRecord {
   CycleNumber cycle = 0;
-  std::int64_t now = INT64_MIN;  // of the last Advance
-  /// The first after an abort: it holds the inputs of the cycles that did not become durable, which
-  /// stay applied, and decides nothing.
-  bool recovers = false;
+  std::int64_t now = INT64_MIN;           // of the last Advance
   std::uint64_t first_input = 0;          // the number of the first of `inputs`, from 1
   std::vector<Input> inputs;              // whole, in the order in which they were taken
   std::vector<GangId> finished, evicted;  // in the order in which they happened

@@ -18,8 +18,6 @@
 
 namespace tessera::core {
 
-struct SearchResult;
-
 /// Asks for a new workload.
 struct Submit {
   std::shared_ptr<const Workload> workload;
@@ -87,15 +85,7 @@ struct Redefine {
   bool same_books = false;
 };
 
-/// A background search has ended. The engine itself makes this input.
-struct SearchEnded {
-  GangId gang{};
-  std::uint64_t ticket = 0;  // SearchRequest::ticket
-  std::shared_ptr<const SearchResult> result;
-};
-
-using Input =
-    std::variant<Submit, Started, Finish, Evict, PodsGone, Suspend, Resume, Advance, NodeUpdate,
-                 NodeDelete, PodUpdate, PodDelete, Redefine, SearchEnded, Update>;
+using Input = std::variant<Submit, Started, Finish, Evict, PodsGone, Suspend, Resume, Advance,
+                           NodeUpdate, NodeDelete, PodUpdate, PodDelete, Redefine, Update>;
 
 }  // namespace tessera::core

@@ -25,7 +25,7 @@ enum class Reason {
   kSpread,
   kMinMembers,
   kBehindHead,
-  kDeferred,
+  kDeferred,  // never given; the name stays in the API
   kBudget,
   kNamespace,
   kInactive,

@@ -37,7 +37,7 @@ class ClusterUsage {
   ClusterUsage(const Cluster& cluster, std::span<const Flavor> flavors, Ledger ledger,
                const solver::IndexLimits& index,
                std::span<const topology::TopologySpec> topologies = {});
-  /// A snapshot for searches: a given capacity with its claims, and no holdings.
+  /// A given capacity with its claims, and no holdings.
   ClusterUsage(const Cluster& cluster, std::span<const Flavor> flavors, topology::Capacity capacity,
                Claims claims, Ledger ledger, const solver::Index& index);
 

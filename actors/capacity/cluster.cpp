@@ -156,26 +156,6 @@ TreeHosts& Cluster::tree_hosts() const {
   return *tree_hosts_;
 }
 
-std::unique_ptr<Cluster> Cluster::twin(std::span<const Flavor> flavors) const {
-  std::unique_ptr<Cluster> twin(new Cluster());
-  twin->nodes_ = nodes_;
-  twin->sorted_ = sorted_;
-  twin->deleted_ = deleted_;
-  twin->cells_ = cells_;
-  twin->shares_leaves_above_host_ = shares_leaves_above_host_;
-  twin->mixes_leaves_ = mixes_leaves_;
-  const auto copy_of = [&](const std::unique_ptr<solver::FlavorView>& view, std::size_t flavor) {
-    return view ? std::make_unique<solver::FlavorView>(view->tree(), view->cells(), nodes_,
-                                                       flavors[flavor].record.tolerations)
-                : nullptr;
-  };
-  for (std::size_t f = 0; f < views_.size(); ++f) {
-    twin->views_.push_back(copy_of(views_[f], f));
-    twin->open_views_.push_back(copy_of(open_views_[f], f));
-  }
-  return twin;
-}
-
 std::optional<topology::NodeId> Cluster::number_of(std::string_view name) const {
   const auto rest = nodes_.begin() + static_cast<std::ptrdiff_t>(sorted_);
   auto at = std::partition_point(nodes_.begin(), rest,

@@ -31,10 +31,6 @@ class Cluster {
           const config::Profile& profile, topology::TreeUse use = topology::TreeUse::kOnce,
           std::uint32_t coming = 0);
 
-  /// The same trees and cells with views of its own, for another thread. The twin is valid until a
-  /// node of this cluster changes. It has no capacity.
-  std::unique_ptr<Cluster> twin(std::span<const Flavor> flavors) const;
-
   std::span<const topology::NodeRecord> nodes() const { return nodes_; }
   std::optional<topology::NodeId> find_node(std::string_view name) const;
   /// The same for one who books nothing by the answer: see may_add().
@@ -77,7 +73,6 @@ class Cluster {
                 solver::Index& index);
 
  private:
-  Cluster() = default;
   NodesByLabel& by_label() const;
   void note_asked(std::string_view name) const;
 

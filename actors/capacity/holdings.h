@@ -102,14 +102,6 @@ class Holdings {
     }
   }
 
-  template <class GiveBack>
-  void abort(CycleNumber cycle, GiveBack give_back) {
-    while (!cycles_.empty() && cycles_.back().number >= cycle) {
-      give_back_from(cycles_.back(), 0, give_back);
-      cycles_.pop_back();
-    }
-  }
-
   void commit(CycleNumber cycle) {
     auto end = cycles_.begin();
     for (; end != cycles_.end() && end->number <= cycle; ++end) {

@@ -172,10 +172,6 @@ void ShardState::settle(CycleNumber cycle, std::uint32_t from) {
 
 void ShardState::commit(CycleNumber cycle) { holdings_.commit(cycle); }
 
-void ShardState::abort(CycleNumber cycle) {
-  holdings_.abort(cycle, [this](const Part& part) { give_back(part); });
-}
-
 std::vector<ShardState::Held> ShardState::held(GangId gang) const {
   std::vector<Held> out;
   for (const auto& entry : holdings_.of(gang)) {

@@ -6,7 +6,7 @@
 // even if the planner planned it. Counts in rows of its own (shard_rows.h) by the rules of
 // topology/capacity.h, so that the two check each other through state_hash.h. Every call may come
 // again: a step that was answered already changes nothing and gets the former answer. Cycle numbers
-// only rise, also after abort(). Throws BrokenInvariant if the planner's hash differs or a cell
+// only rise. Throws BrokenInvariant if the planner's hash differs or a cell
 // belongs to another shard. Does not know topologies, gangs or time.
 #pragma once
 
@@ -42,8 +42,6 @@ class ShardState {
   void settle(CycleNumber cycle, std::uint32_t from);
   /// Turns the reservations of all cycles up to `cycle` into use. Cannot fail, changes no amount.
   void commit(CycleNumber cycle);
-  /// Gives back all reservations of cycles from `cycle` on.
-  void abort(CycleNumber cycle);
 
   /// A gang's pods here, oldest first.
   struct Held {
@@ -71,7 +69,7 @@ class ShardState {
   };
   /// Takes the node out of this shard. ShardLayout::move() must have returned true for the node:
   /// its cells belong to it alone; else throws BrokenInvariant. If reservations of a cycle leave
-  /// with the node, later settle, commit and abort calls of that cycle go to the new shard too.
+  /// with the node, later settle and commit calls of that cycle go to the new shard too.
   /// Looks at everything that is held here.
   Moved take_out(NodeId node);
   void put_in(const Moved& moved);

@@ -2,12 +2,10 @@
 #include "actors/cycle/cycle.h"
 
 #include <algorithm>
-#include <string>
 #include <type_traits>
 #include <utility>
 
 #include "actors/capacity/planted_bug.h"
-#include "model/broken_invariant.h"
 #include "model/held_at_start.h"
 
 namespace tessera::core {
@@ -18,12 +16,11 @@ std::size_t enough_inputs(const CycleLimits& limits) {
   return limits.batch < limits.inputs / 2 ? 2 * limits.batch : limits.inputs;
 }
 
-/// The part of a plan that still counts if the cycle before it was aborted: releases and changes.
-/// Owners have given back the aborted cycle by then, so the hashes of the plan do not count.
+/// The part of a plan that still counts if owners refused the plan before it: releases and changes.
+/// Owners have given back the refused items by then, so the hashes of the plan do not count.
 std::shared_ptr<PlanReply> voided(const PlanReply& reply) {
   auto out = std::make_shared<PlanReply>(reply);
   out->plan.refused.clear();
-  out->plan.deferred.clear();
   for (QueueOutcomes& queue : out->plan.queues) {
     for (TurnOutcome& outcome : queue.outcomes) {
       outcome.turn = Turn::kNotReached;
@@ -52,21 +49,6 @@ void drop_void_starts(CycleRecord& record, const GangTable& gangs) {
   });
 }
 
-/// What the record admitted, with the workloads that the gangs have now.
-std::shared_ptr<const std::vector<Admitted>> recorded_of(const CycleRecord& record,
-                                                         const GangTable& gangs) {
-  auto out = std::make_shared<std::vector<Admitted>>(record.admitted);
-  for (Admitted& admitted : *out) {
-    const Gang* gang = gangs.find(admitted.gang);
-    if (gang == nullptr) {
-      throw BrokenInvariant("the record of cycle " + std::to_string(record.cycle) +
-                            " admits gang " + text(admitted.gang) + ", which is unknown");
-    }
-    admitted.workload = gang->workload;
-  }
-  return out;
-}
-
 /// True if an input may give owners other cells, or replace owners.
 bool changes_owners(const Input& input) {
   return std::holds_alternative<NodeUpdate>(input) || std::holds_alternative<NodeDelete>(input) ||
@@ -84,7 +66,6 @@ Cycle::Cycle(std::shared_ptr<const Definitions> definitions, config::Rounds orde
       ports_(&ports),
       inputs_(limits.inputs, enough_inputs(limits)),
       gangs_(limits.pods_ready),
-      searches_(limits.searches, limits.step_time),
       pipeline_(ports, limits.in_flight, counters_) {
   tracks_.reset(definitions_);
   for (const HeldAtStart& held : held_at_start(definitions_->inventory)) {
@@ -95,43 +76,31 @@ Cycle::Cycle(std::shared_ptr<const Definitions> definitions, config::Rounds orde
 }
 
 void Cycle::submit(std::vector<Input> inputs) {
-  if (rerun_.is_on()) {
-    rerun_.end();
-    tracks_.wake_all();
-  }
   inputs_.add(std::move(inputs));
-  pipeline_.allow_retry();
   advance();
 }
 
 void Cycle::advance() {
-  retry_append();
   while (begin()) {
   }
 }
 
 bool Cycle::may_begin() const {
-  if (phase_ != Phase::kIdle || pipeline_.is_full() || pipeline_.read_only()) return false;
-  if (rerun_.mode() == Rerun::Mode::kRecovery) return may_recover();
-  if (rerun_.mode() == Rerun::Mode::kReplay && rerun_.next() == nullptr) return false;
-  const bool search_may_begin = searches_.any_waits() && searches_.may_begin();
-  if (inputs_.empty() && tracks_.touched().empty() && !search_may_begin) return false;
+  if (phase_ != Phase::kIdle || pipeline_.is_full()) return false;
+  if (inputs_.empty() && tracks_.touched().empty()) return false;
   // The next cycle may be planned while this one is reserved. An owner refuses only by a fault,
   // which voids the plan made meanwhile. In rounds, the end of one decides whether there is
   // another.
   const bool overlaps = order_ == config::Rounds::kSequential && !pipeline_.changes_owners();
   if (!pipeline_.is_free() && !overlaps) return false;
-  if (searches_.holds_time() && (!searches_.may_begin() || inputs_.comes(waits_for_searches))) {
-    return false;
-  }
   if (pipeline_.on_their_way() == 0) return true;
-  // New owners know nothing of reservations that may still be aborted.
+  // New owners know nothing of reservations that are not committed yet.
   return !inputs_.comes(changes_owners) && !may_be_late();
 }
 
 /// True if the next inputs end the time for the pods of a gang whose admission may still become
 /// void. Then the timeout would be void too, but no record would say so. So these inputs wait until
-/// the admission is durable.
+/// the owners have accepted the admission.
 bool Cycle::may_be_late() const {
   if (!limits_.pods_ready) return false;
   std::int64_t first = INT64_MAX;
@@ -147,7 +116,6 @@ bool Cycle::may_be_late() const {
 
 /// Step 1. False: nothing to do, or not now.
 bool Cycle::begin() {
-  if (rerun_.is_on()) prepare_rerun();
   if (!may_begin()) return false;
   record_ = std::make_shared<CycleRecord>();
   record_->cycle = ++cycle_;
@@ -157,22 +125,232 @@ bool Cycle::begin() {
   return true;
 }
 
+void Cycle::take_inputs() {
+  record_->first_input = inputs_.taken() + 1;
+  record_->inputs = inputs_.take();
+  counters_.inputs = inputs_.taken();
+  for (Input& input : record_->inputs) take(input);
+  tracks_.wake_for_freed();
+  if (record_->inputs.empty()) return;
+  rounds_.resume();
+  // A round takes the heads of all queues. Blocked heads take part too, since they may hold back
+  // others.
+  if (tracks_.touched().empty()) return;
+  for (const std::uint32_t queue : rounds_.take_blocked()) tracks_.touch(queue);
+}
+
+/// Takes one input, whole. The state afterwards depends on nothing else.
+void Cycle::take(Input& input) {
+  std::visit(
+      [&](auto& each) {
+        using Kind = std::decay_t<decltype(each)>;
+        if constexpr (std::is_same_v<Kind, Submit>) {
+          take_submit(each);
+        } else if constexpr (std::is_constructible_v<LifeInput, Kind>) {
+          apply(gangs_.take(each), *record_);
+        } else if constexpr (std::is_same_v<Kind, Advance>) {
+          take_time(each);
+        } else if constexpr (std::is_same_v<Kind, Redefine>) {
+          redefine(each);
+        } else {
+          next_.updates.emplace_back(each);  // of a node or pod: the planner follows it
+          tracks_.wake_sleepers();
+        }
+      },
+      input);
+}
+
+void Cycle::take_submit(Submit& input) {
+  LifeStep step;
+  if (input.holds) {
+    const Admitted& held = next_.adopted.emplace_back(gangs_.adopt(input.workload));
+    gangs_.put_in_queue(held.gang, queue_of(*held.admission));
+    tracks_.wake_sleepers();
+    step.gang = held.gang;
+    step.next = LifeStep::Next::kGrows;
+  } else {
+    step = gangs_.submit(input.workload);
+  }
+  input.gang = step.gang;
+  apply(step, *record_);
+}
+
+void Cycle::take_time(const Advance& input) {
+  gangs_.advance(input.now);
+  while (const std::optional<GangId> id = gangs_.pop_due()) apply(gangs_.fall_due(*id), *record_);
+  tracks_.wake_due(gangs_.now());
+}
+
+/// All waiting gangs enter the new queues. All gangs that hold something keep it.
+void Cycle::redefine(const Redefine& input) {
+  const auto old =
+      std::exchange(definitions_, std::make_shared<const Definitions>(input.definitions));
+  const bool same_queues = std::equal(
+      old->queues.begin(), old->queues.end(), definitions_->queues.begin(),
+      definitions_->queues.end(), [](const auto* a, const auto* b) { return a->name == b->name; });
+  next_.definitions = definitions_;
+  next_.new_books = next_.new_books || !input.same_books;
+  tracks_.reset(definitions_);
+  rounds_.take_blocked();
+  outside_.clear();
+  ports_->replace_queues(definitions_);
+  for (const GangId id : same_queues ? gangs_.unsatisfied() : gangs_.ids()) {
+    const Gang& gang = *gangs_.find(id);
+    if (gang.live()) {
+      gangs_.put_in_queue(id, queue_of(*gang.admission));
+      offer_growth(id);
+    } else {
+      apply(gangs_.enter_again(id), *record_);
+    }
+  }
+}
+
+std::uint32_t Cycle::queue_of(const Admission& admission) const {
+  const auto& queues = definitions_->directory.queues();
+  const auto queue = queues.find(admission.cluster_queue);
+  return queue == queues.end() ? Gang::kNoQueue : definitions_->position(queue->second);
+}
+
+/// Tells the record, the planner and the queues what a step of a gang's life means for them.
+void Cycle::apply(const LifeStep& step, CycleRecord& record) {
+  record.changes.insert(record.changes.end(), step.changes.begin(), step.changes.end());
+  if (step.evicted) record.evicted.push_back(step.gang);
+  if (step.stopped_growing && step.queue != Gang::kNoQueue) tracks_.remove(step.queue, step.gang);
+  if (step.left != LifeStep::Left::kNothing) leave(step);
+  switch (step.next) {
+    case LifeStep::Next::kStays:
+      return;
+    case LifeStep::Next::kWaits:
+      return enter(step.gang, record);
+    case LifeStep::Next::kGrows:
+      return offer_growth(step.gang);
+    case LifeStep::Next::kStandsAside:
+      outside_[step.gang] = {nullptr, false, Reason::kInactive, {}};
+      return;
+    case LifeStep::Next::kEnds:
+      record.finished.push_back(step.gang);
+  }
+}
+
+void Cycle::leave(const LifeStep& step) {
+  outside_.erase(step.gang);
+  if (step.left == LifeStep::Left::kHoldings) {
+    std::erase_if(next_.adopted, [&](const Admitted& each) { return each.gang == step.gang; });
+    if (!planted(PlantedBug::kSkippedRelease)) next_.released.push_back(step.gang);
+    // An exclusive domain may hold hosts of flavors that the gang did not use.
+    if (step.owned_domains) tracks_.wake_sleepers();
+    return tracks_.note_freed(step.queue, step.admission.get());
+  }
+  if (step.queue != Gang::kNoQueue) tracks_.remove(step.queue, step.gang);
+}
+
+/// The gang enters the queue that takes it now, or stays outside, and the record says why.
+void Cycle::enter(GangId id, CycleRecord& record) {
+  const Gang& gang = *gangs_.find(id);
+  Directory::Entry entry = definitions_->directory.enter(*gang.workload);
+  if (!gang.active && entry.reason != Reason::kInvalid) {
+    entry = {nullptr, false, Reason::kInactive, {}};
+  }
+  // The gang table ends a back-off whose end is known. Without a clock, or without that time, only
+  // a new version of the workload ends it.
+  const WorkloadStatus& status = gang.workload->status;
+  const bool end_unknown = gangs_.now() == INT64_MIN || status.requeue_at == INT64_MIN;
+  if (entry.stands && status.backs_off && end_unknown) {
+    entry = {entry.queue, false, Reason::kBackoff, "condition Requeued is False"};
+  }
+  // In rounds a namespace that does not match is found only when the workload is the head.
+  const bool in_rounds = order_ == config::Rounds::kKueue;
+  if (entry.stands || (in_rounds && entry.reason == Reason::kNamespace)) {
+    const std::uint32_t queue = definitions_->position(*entry.queue);
+    gangs_.put_in_queue(id, queue);
+    return tracks_.submit(queue, {id, gang.workload, gang.not_before, gang.evicted_at});
+  }
+  outside_[id] = entry;
+  RefusedWorkload refused;
+  refused.gang = id;
+  refused.workload = gang.workload;
+  if (entry.queue) refused.cluster_queue = entry.queue->name;
+  refused.reason = entry.reason;
+  refused.detail = entry.detail;
+  record.refused.push_back(std::move(refused));
+}
+
+/// The queue whose quota the gang holds offers it again. In rounds, gangs do not grow.
+void Cycle::offer_growth(GangId id) {
+  const Gang& gang = *gangs_.find(id);
+  if (!gang.grows || gang.queue == Gang::kNoQueue || order_ == config::Rounds::kKueue) return;
+  tracks_.submit(gang.queue, {id, gang.workload, INT64_MIN, gang.evicted_at, true});
+}
+
+/// How many items each queue shows. A plan takes `batch` workloads from all windows together. If
+/// there are many queues, each shows its share and some more. A plan stops where the next workload
+/// in order may be one that is not shown.
+std::size_t Cycle::items_wanted(std::size_t queues) const {
+  if (order_ == config::Rounds::kKueue) return 1;
+  constexpr std::size_t kLeast = 16;
+  const std::size_t share = limits_.batch / std::max<std::size_t>(1, queues);
+  if (share >= limits_.batch / 2) return limits_.batch;
+  return std::max(kLeast, 2 * share);
+}
+
+void Cycle::send_steps() {
+  phase_ = Phase::kWindows;
+  windows_.clear();
+  asked_ = tracks_.take_touched();
+  // While a port runs, the set must not change: a port may call back with the next step.
+  const std::size_t most = items_wanted(asked_.size());
+  for (const std::uint32_t queue : asked_) send_step(queue, most);
+  if (asked_.empty()) plan();
+}
+
+void Cycle::send_step(std::uint32_t queue, std::size_t most) {
+  auto step = std::make_shared<QueueStep>(tracks_.take_step(queue));
+  step->cycle = cycle_;
+  step->now = gangs_.now();
+  step->most = most;
+  ++counters_.messages;
+  ports_->to_queue(queue, std::move(step));
+}
+
+void Cycle::on_window(CycleNumber cycle, Window window) {
+  // A queue that was restored answers twice.
+  if (cycle != cycle_ || phase_ != Phase::kWindows || windows_.count(window.queue) > 0) return;
+  tracks_.note(window);
+  if (window.moved) rounds_.note_move();
+  const std::uint32_t queue = window.queue;
+  windows_[queue] = std::move(window);
+  if (windows_.size() == asked_.size()) plan();
+  advance();
+}
+
+void Cycle::on_queue_lost(std::uint32_t queue) {
+  std::vector<Waiting> waiting;
+  for (const GangId id : gangs_.ids()) {
+    const Gang& gang = *gangs_.find(id);
+    if (gang.queue != queue) continue;
+    if (gang.live()) {
+      const bool offered = gang.grows && order_ == config::Rounds::kSequential;
+      if (offered) waiting.push_back({id, gang.workload, INT64_MIN, gang.evicted_at, true});
+      continue;
+    }
+    waiting.push_back({id, gang.workload, gang.not_before, gang.evicted_at});
+  }
+  tracks_.restore(queue, std::move(waiting));
+  if (phase_ == Phase::kWindows && asked_.count(queue) > 0 && windows_.count(queue) == 0) {
+    return send_step(queue, items_wanted(asked_.size()));
+  }
+  tracks_.touch(queue);
+  advance();
+}
+
 /// Step 2.
 void Cycle::plan() {
   auto request = std::make_shared<PlanRequest>(std::exchange(next_, {}));
   request->cycle = cycle_;
   request->most = limits_.batch;
-  request->may_search = searches_.may_begin();
-  request->searches_wait = searches_.any_waits();
   choose_windows(*request);
-  const CycleRecord* again = rerun_.at(cycle_);
-  if (again != nullptr && rerun_.mode() == Rerun::Mode::kRecovery) {
-    request->recorded = recorded_of(*again, gangs_);
-  }
-  if (again != nullptr) rerun_.pop();
-  if (request->windows.empty() && !request->recorded && request->released.empty() &&
-      request->updates.empty() && request->adopted.empty() && !request->definitions &&
-      !(request->may_search && request->searches_wait)) {
+  if (request->windows.empty() && request->released.empty() && request->updates.empty() &&
+      request->adopted.empty() && !request->definitions) {
     return take_plan(std::make_shared<PlanReply>());
   }
   if (!request->windows.empty()) {
@@ -187,10 +365,7 @@ void Cycle::plan() {
 
 /// Takes the windows that came, unless this cycle must not plan.
 void Cycle::choose_windows(PlanRequest& request) {
-  if (rerun_.mode() == Rerun::Mode::kRecovery) return;
-  const CycleRecord* again = rerun_.at(cycle_);
-  const bool decided_nothing = again != nullptr && again->recovers;
-  const bool not_now = pipeline_.read_only() || plan_is_void_ || decided_nothing;
+  const bool not_now = plan_is_void_;
   const bool spent = limits_.plans > 0 && plans_ >= limits_.plans;
   if (!not_now && spent) return;
   const bool over = !not_now && order_ == config::Rounds::kKueue && rounds_.are_over(windows_);
@@ -237,29 +412,13 @@ void Cycle::reserve() {
   settle(pipeline_.to_owners());
 }
 
-/// Hands a plan on to gangs, queues and searches, as if all of it were accepted.
+/// Hands a plan on to gangs and queues, as if all of it were accepted.
 void Cycle::hand_over(PlanReply& reply, CycleRecord& record) {
   Plan& plan = reply.plan;
-  admit(plan.admitted);
+  for (const Admitted& each : plan.admitted) gangs_.admit(each);
   record.planned = static_cast<std::uint32_t>(plan.admitted.size());
   tracks_.hand_over(std::move(plan.queues), plan.admitted.size());
-  for (const Deferred& deferred : plan.deferred) searches_.defer(deferred);
-  counters_.deferred += plan.deferred.size();
-  if (reply.snapshot) {
-    for (SearchRequest& request : searches_.begin(reply.snapshot)) {
-      counters_.messages += 2;  // the request and its reply
-      if (rerun_.is_on()) {
-        searches_.end(request);  // the records have what the search found
-      } else {
-        ports_->search(std::move(request));
-      }
-    }
-  }
   for (const GangId id : reply.stranded) apply(gangs_.take(Stranded{id}), record);
-}
-
-void Cycle::admit(const std::vector<Admitted>& admitted) {
-  for (const Admitted& each : admitted) gangs_.admit(each);
 }
 
 void Cycle::on_moved() {
@@ -282,7 +441,7 @@ void Cycle::settle(std::optional<Settlement> done) {
     drop_void_starts(record, gangs_);
   }
   record_decisions(*done);
-  pipeline_.close(*done, outside_);
+  pipeline_.close(*done);
   reserve();
 }
 
@@ -293,8 +452,8 @@ void Cycle::record_decisions(Settlement& done) {
   counters_.admitted += done.accepted;
   done.record->admitted = std::move(plan.admitted);
   for (RefusedWorkload& refused : plan.refused) {
-    if (done.is_void || refused.placed_before > done.accepted) continue;
-    if (refused.reason != Reason::kDeferred) ++counters_.refused;
+    if (refused.placed_before > done.accepted) continue;
+    ++counters_.refused;
     done.record->refused.push_back(std::move(refused));
   }
 }
@@ -303,24 +462,6 @@ void Cycle::record_decisions(Settlement& done) {
 void Cycle::on_durable(CycleNumber cycle, const std::array<std::uint8_t, 32>& hash) {
   pipeline_.on_durable(cycle, hash);
   advance();
-}
-
-void Cycle::on_append_failed(CycleNumber cycle) {
-  const std::optional<std::vector<Admitted>> admitted = pipeline_.abort(cycle, outside_);
-  if (!admitted) return;
-  void_plan();
-  // Done even if nothing was admitted: refusals that the journal lacks are decided and recorded
-  // again.
-  retract(*admitted);
-  return_to_queues(*admitted, pipeline_.carried());
-  advance();
-}
-
-void Cycle::retry_append() {
-  CycleRecord* carried = phase_ == Phase::kIdle ? pipeline_.ready_to_retry() : nullptr;
-  if (carried == nullptr) return;
-  drop_void_starts(*carried, gangs_);
-  pipeline_.retry(++cycle_);
 }
 
 /// Marks the plan that is being made as void: it counts on room that was given back.
@@ -336,19 +477,13 @@ std::vector<Admitted> Cycle::retract_from(Plan& plan, std::size_t accepted) {
   for (; plan.admitted.size() > accepted; plan.admitted.pop_back()) {
     admitted.push_back(std::move(plan.admitted.back()));
   }
-  retract(admitted);
-  return admitted;
-}
-
-/// Takes back the latest placement first. In rounds, the gangs have their turn in another round.
-void Cycle::retract(const std::vector<Admitted>& admitted) {
-  if (admitted.empty()) return;
-  rounds_.note_move();
+  if (admitted.empty()) return admitted;
+  rounds_.note_move();  // in rounds, the gangs have their turn in another round
   counters_.retracted += admitted.size();
-  if (planted(PlantedBug::kLostRetract)) return;
   std::vector<GangId> gangs;
   for (const Admitted& each : admitted) gangs.push_back(each.gang);
-  ports_->retract(std::move(gangs));
+  if (!planted(PlantedBug::kLostRetract)) ports_->retract(std::move(gangs));
+  return admitted;
 }
 
 /// Room is free again, so every gang that was refused since may fit. `record`: the record of what
@@ -360,16 +495,12 @@ void Cycle::return_to_queues(const std::vector<Admitted>& admitted, CycleRecord&
 }
 
 bool Cycle::settled() const {
-  if (phase_ != Phase::kIdle || pipeline_.on_their_way() > 0 || searches_.running() > 0) {
-    return false;
-  }
-  if (pipeline_.read_only()) return !pipeline_.may_retry();
-  return inputs_.empty() && tracks_.touched().empty() && !searches_.any_waits();
+  return phase_ == Phase::kIdle && pipeline_.on_their_way() == 0 && inputs_.empty() &&
+         tracks_.touched().empty();
 }
 
 std::int64_t Cycle::next_deadline() const {
-  return std::min(
-      {gangs_.next_deadline(), tracks_.next_deadline(), searches_.next_due(gangs_.now())});
+  return std::min(gangs_.next_deadline(), tracks_.next_deadline());
 }
 
 }  // namespace tessera::core

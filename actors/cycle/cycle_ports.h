@@ -28,8 +28,6 @@ class CyclePorts {
   virtual void to_queue(std::uint32_t queue, std::shared_ptr<const QueueStep> step) = 0;
   virtual void to_planner(std::shared_ptr<const PlanRequest> request) = 0;
   virtual void retract(std::vector<GangId> gangs) = 0;  // to the planner; no reply
-  /// To the searcher, which answers with on_found().
-  virtual void search(SearchRequest request) = 0;
   /// New owners or queues, for new definitions or nodes. The old ones end. No reply.
   virtual void replace_owners(std::shared_ptr<Owners> owners) = 0;
   virtual void replace_queues(std::shared_ptr<const Definitions> definitions) = 0;
@@ -37,12 +35,11 @@ class CyclePorts {
   virtual void move_node(const NodeMove& move) = 0;
   virtual void to_shard(ShardId shard, std::shared_ptr<const ShardStep> step) = 0;
   virtual void to_root(QuotaNode root, std::shared_ptr<const RootStep> step) = 0;
-  /// Owners give back the items from `from` on. No reply, like the next two.
+  /// Owners give back the items from `from` on. No reply, like the next.
   virtual void settle(const TouchedOwners& owners, CycleNumber cycle, std::uint32_t from) = 0;
   virtual void commit(const TouchedOwners& owners, CycleNumber cycle) = 0;
-  virtual void abort(const TouchedOwners& owners, CycleNumber cycle) = 0;
   virtual void append(std::shared_ptr<const CycleRecord> record) = 0;
-  /// Tells gangs and clients of a record that is durable.
+  /// Hands out a record that the sink has.
   virtual void publish(std::shared_ptr<const CycleRecord> record) = 0;
 };
 

@@ -21,11 +21,6 @@ class InputLine {
   InputLine(std::size_t most, std::size_t enough) : most_(most), enough_(enough) {}
 
   void add(std::vector<Input> instant);
-  /// Puts an instant before all others.
-  void add_first(std::vector<Input> instant);
-  /// The inputs of a record, numbered from `first` as they were then; nothing else may wait. The
-  /// next cycle takes all of them.
-  void add_again(std::uint64_t first, std::vector<Input> inputs);
   bool empty() const { return instants_.empty(); }
   /// The inputs of the next cycle, in order; empty if there are none.
   std::vector<Input> take();
@@ -38,12 +33,6 @@ class InputLine {
   std::size_t most_, enough_;
   std::deque<std::vector<Input>> instants_;
   std::uint64_t taken_ = 0;
-  bool whole_ = false;  // the next cycle takes the first instant, whatever its size
 };
-
-/// True for an input that moves time, changes nodes or replaces definitions. In virtual time such
-/// an input waits until the results of all searches are known; else the results would depend on how
-/// long a search really takes.
-bool waits_for_searches(const Input& input);
 
 }  // namespace tessera::core

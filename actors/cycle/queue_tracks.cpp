@@ -37,11 +37,6 @@ void QueueTracks::remove(std::uint32_t queue, GangId gang) {
   }
 }
 
-void QueueTracks::hand_over(std::uint32_t queue, Found found) {
-  tracks_[queue].next.found.push_back(std::move(found));
-  touched_.insert(queue);
-}
-
 void QueueTracks::hand_over(std::vector<QueueOutcomes> outcomes, std::size_t placed) {
   for (QueueOutcomes& queue : outcomes) {
     QueueStep& next = tracks_[queue.queue].next;

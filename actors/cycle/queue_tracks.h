@@ -28,7 +28,6 @@ class QueueTracks {
   void submit(std::uint32_t queue, Waiting waiting);
   /// The gang waits no longer. If the queue knows the gang, it will hear that the gang has gone.
   void remove(std::uint32_t queue, GangId gang);
-  void hand_over(std::uint32_t queue, Found found);
   /// Hands each queue the outcomes of its last window. `placed`: how many workloads were placed.
   void hand_over(std::vector<QueueOutcomes> outcomes, std::size_t placed);
   /// The queue will get all its waiting gangs again. Any other news for it is forgotten.

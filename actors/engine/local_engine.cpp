@@ -9,7 +9,6 @@ LocalEngine::LocalEngine(std::shared_ptr<const Definitions> definitions, EngineO
                          const CycleLimits& limits)
     : definitions_(std::move(definitions)),
       planner_(definitions_, std::move(options)),
-      searcher_(planner_.options()),
       queues_(make_queues(*definitions_, planner_.options().profile.rounds)),
       owners_(planner_.make_owners()),
       cycle_(definitions_, planner_.options().profile.rounds, limits, *this) {}
@@ -18,31 +17,12 @@ void LocalEngine::submit(std::vector<Input> inputs) { cycle_.submit(std::move(in
 
 std::vector<std::shared_ptr<const CycleRecord>> LocalEngine::settle() {
   placed_.clear();
-  run_line();
-  return std::exchange(published_, {});
-}
-
-void LocalEngine::run_line() {
   while (!line_.empty()) {
     const std::function<void()> next = std::move(line_.front());
     line_.pop_front();
     next();
   }
-}
-
-void LocalEngine::recover(const std::vector<std::shared_ptr<const CycleRecord>>& records) {
-  recovering_ = true;
-  for (const auto& record : records) {
-    cycle_.recover(record);
-    run_line();
-  }
-  cycle_.end_rerun();
-  run_line();
-  recovering_ = false;
-}
-
-void LocalEngine::replay(std::vector<std::shared_ptr<const CycleRecord>> records) {
-  cycle_.replay(std::move(records));
+  return std::exchange(published_, {});
 }
 
 std::vector<LocalEngine::Placed> LocalEngine::take_placed() { return std::exchange(placed_, {}); }
@@ -68,12 +48,6 @@ void LocalEngine::to_planner(std::shared_ptr<const PlanRequest> request) {
 void LocalEngine::retract(std::vector<GangId> gangs) {
   planner_.retract(gangs);
   placed_.resize(placed_.size() - std::min(placed_.size(), gangs.size()));
-}
-
-void LocalEngine::search(SearchRequest request) {
-  line_.emplace_back([this, request = std::move(request)] {
-    cycle_.on_found(request, searcher_.search(request));
-  });
 }
 
 void LocalEngine::replace_owners(std::shared_ptr<Owners> owners) { owners_ = std::move(owners); }
@@ -112,17 +86,12 @@ void LocalEngine::commit(const TouchedOwners& owners, CycleNumber cycle) {
   for (const QuotaNode root : owners.roots) owners_->roots.at(root)->commit(cycle);
 }
 
-void LocalEngine::abort(const TouchedOwners& owners, CycleNumber cycle) {
-  for (const ShardId shard : owners.shards) owners_->shards[index(shard)]->abort(cycle);
-  for (const QuotaNode root : owners.roots) owners_->roots.at(root)->abort(cycle);
-}
-
 void LocalEngine::append(std::shared_ptr<const CycleRecord> record) {
   line_.emplace_back([this, cycle = record->cycle] { cycle_.on_durable(cycle, {}); });
 }
 
 void LocalEngine::publish(std::shared_ptr<const CycleRecord> record) {
-  if (!recovering_) published_.push_back(std::move(record));
+  published_.push_back(std::move(record));
 }
 
 }  // namespace tessera::core

@@ -2,8 +2,8 @@
 // LocalEngine: the whole cycle in the calling thread, with its parts as plain objects. `schedule`
 // and `explain` run it, and tests compare the engine behind actors with it.
 //
-// Messages between the parts wait in one line, first in, first out. There is no journal: a cycle
-// counts as durable at once. Not thread-safe.
+// Messages between the parts wait in one line, first in, first out. There is no sink: a cycle is
+// committed at once. Not thread-safe.
 #pragma once
 
 #include <deque>
@@ -24,11 +24,6 @@ class LocalEngine : public Engine, private CyclePorts {
 
   void submit(std::vector<Input> inputs) override;
   std::vector<std::shared_ptr<const CycleRecord>> settle() override;
-  /// Recovery and replay, in a new engine. recover() applies one record after the
-  /// other and solves nothing; settle() does not hand these records out again. replay() decides
-  /// again, and settle() hands out the new records.
-  void recover(const std::vector<std::shared_ptr<const CycleRecord>>& records);
-  void replay(std::vector<std::shared_ptr<const CycleRecord>> records);
   std::int64_t next_deadline() const override { return cycle_.next_deadline(); }
   EngineCounters counters() const override { return cycle_.counters(); }
 
@@ -48,11 +43,9 @@ class LocalEngine : public Engine, private CyclePorts {
   std::vector<Placed> take_placed();
 
  private:
-  void run_line();
   void to_queue(std::uint32_t queue, std::shared_ptr<const QueueStep> step) override;
   void to_planner(std::shared_ptr<const PlanRequest> request) override;
   void retract(std::vector<GangId> gangs) override;
-  void search(SearchRequest request) override;
   void replace_owners(std::shared_ptr<Owners> owners) override;
   void replace_queues(std::shared_ptr<const Definitions> definitions) override;
   void move_node(const NodeMove& move) override;
@@ -60,18 +53,15 @@ class LocalEngine : public Engine, private CyclePorts {
   void to_root(QuotaNode root, std::shared_ptr<const RootStep> step) override;
   void settle(const TouchedOwners& owners, CycleNumber cycle, std::uint32_t from) override;
   void commit(const TouchedOwners& owners, CycleNumber cycle) override;
-  void abort(const TouchedOwners& owners, CycleNumber cycle) override;
   void append(std::shared_ptr<const CycleRecord> record) override;
   void publish(std::shared_ptr<const CycleRecord> record) override;
 
   std::shared_ptr<const Definitions> definitions_;  // of the queues
   PlannerState planner_;
-  Searcher searcher_;
   std::vector<std::shared_ptr<QueueState>> queues_;  // by position
   std::shared_ptr<Owners> owners_;
   Cycle cycle_;
   std::deque<std::function<void()>> line_;
-  bool recovering_ = false;
   std::vector<std::shared_ptr<const CycleRecord>> published_;
   std::vector<Placed> placed_;
 };

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "actors/capacity/state_hash.h"
 #include "model/grown.h"
 #include "model/wants_more.h"
 #include "topology/nodes/amounts.h"
@@ -296,7 +295,7 @@ void GangTable::advance(std::int64_t now) {
 std::optional<GangId> GangTable::pop_due() {
   if (deadlines_.empty() || deadlines_.begin()->first > now_) return std::nullopt;
   const GangId id = deadlines_.begin()->second;
-  set_deadline(id, INT64_MAX);
+  set_deadline(*gangs_.find(id), INT64_MAX);
   return id;
 }
 
@@ -323,8 +322,6 @@ LifeStep GangTable::time_out(Entry& entry) {
                  topology::saturating_add(now_, rule_->backoff(gang.requeues)), out);
   return out;
 }
-
-void GangTable::set_deadline(GangId id, std::int64_t at) { set_deadline(*gangs_.find(id), at); }
 
 void GangTable::set_deadline(Entry& entry, std::int64_t at) {
   Gang& gang = entry.second;
@@ -360,20 +357,6 @@ std::vector<GangId> GangTable::unsatisfied() const {
   }
   std::sort(ids.begin(), ids.end());
   return ids;
-}
-
-std::uint64_t GangTable::hash() const {
-  std::uint64_t sum = text_hash(std::to_string(now_));
-  for (const auto& [id, gang] : gangs_) {
-    const bool waits_for_time = gang.phase == GangPhase::kEvicted || holds(gang.phase);
-    const std::int64_t numbers[] = {
-        gang.not_before, gang.requeues, gang.evicted_at.value_or(gang.workload->created),
-        waits_for_time ? gang.deadline : INT64_MAX, gang.active ? 1 : 0};
-    std::string row = text(id) + ' ' + std::string(phase_name(gang.phase));
-    for (const std::int64_t number : numbers) row += ' ' + std::to_string(number);
-    sum += text_hash(row);
-  }
-  return sum;
 }
 
 }  // namespace tessera::core

@@ -3,7 +3,7 @@
 //
 // One owner: Cycle, which passes on each numbered input and each admission. Phases move only here,
 // along the table of gang_phase.h. Deadlines (the end of a back-off, the last moment for pods to be
-// ready, the end of a search in virtual time) are one ordered set of (time, gang). The table
+// ready) are one ordered set of (time, gang). The table
 // returns what an input means for queues, owners and the record as a value, LifeStep; it sends no
 // messages. Does not know capacity, quota or the order in a queue. Not thread-safe.
 #pragma once
@@ -108,7 +108,6 @@ class GangTable {
   /// get ready.
   LifeStep fall_due(GangId id);
   /// INT64_MAX: none.
-  void set_deadline(GangId id, std::int64_t at);
   std::int64_t next_deadline() const;
 
   /// Null: unknown, or it ended.
@@ -118,8 +117,6 @@ class GangTable {
   std::vector<GangId> ids() const;
   /// The same for those that hold nothing, or grow.
   std::vector<GangId> unsatisfied() const;
-  /// A hash of the phase and the times of all gangs. Background searches do not count.
-  std::uint64_t hash() const;
 
  private:
   using Entry = std::pair<const GangId, Gang>;

@@ -150,21 +150,6 @@ void PlanBuilder::refuse(std::size_t window, std::size_t item, RefusedWorkload r
   ++plan_.solves;
 }
 
-void PlanBuilder::defer(std::size_t window, std::size_t item, int stale) {
-  const WindowItem& waiting = (*windows_)[window].items[item];
-  plan_.deferred.push_back({waiting.gang, (*windows_)[window].queue, waiting.workload, stale});
-  RefusedWorkload refused;
-  refused.reason = Reason::kDeferred;
-  refused.detail = "its search takes more than " + std::to_string(context_->max_steps()) +
-                   " steps and goes on in the background";
-  add_refused(window, item, std::move(refused));
-  TurnOutcome outcome;
-  outcome.turn = Turn::kDeferred;
-  outcome.is_long = true;
-  outcome.evaluated = waiting.gang;
-  turn(window, item, std::move(outcome));
-}
-
 void PlanBuilder::add_refused(std::size_t window, std::size_t item, RefusedWorkload refused) {
   const WindowItem& waiting = (*windows_)[window].items[item];
   refused.gang = waiting.gang;

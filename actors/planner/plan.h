@@ -14,7 +14,6 @@
 #include <vector>
 
 #include "actors/cache/cluster_cache.h"
-#include "actors/planner/background_search.h"
 #include "actors/planner/engine_options.h"
 #include "actors/planner/planner.h"
 #include "actors/queues/definitions.h"
@@ -28,21 +27,12 @@ struct QueueOutcomes {
   std::vector<TurnOutcome> outcomes;  // one for every item of its window
 };
 
-/// A workload whose search goes on in the background.
-struct Deferred {
-  GangId gang{};
-  std::uint32_t queue = 0;
-  std::shared_ptr<const Workload> workload;
-  int stale = 0;  // late placements and stopped searches for it so far
-};
-
 struct Plan {
   CycleNumber cycle = 0;
   std::vector<Decision> placed;          // by item; of a growth only what is added
   std::vector<Admitted> admitted;        // the same by names
-  std::vector<RefusedWorkload> refused;  // evaluated, deferred or unplanned; in plan order
+  std::vector<RefusedWorkload> refused;  // evaluated or unplanned; in plan order
   std::vector<QueueOutcomes> queues;     // by queue
-  std::vector<Deferred> deferred;        // in plan order
   std::uint64_t solves = 0;
 };
 
@@ -52,11 +42,7 @@ struct PlanContext {
   const Planner* planner;
   ClusterCache* worlds;
   const EngineOptions* options;
-  BooksVersion version;  // before the plan
 
-  std::int64_t max_steps() const {
-    return options->defers ? options->profile.search_max_steps : INT64_MAX;
-  }
   QuotaRule rule() const {
     return options->ignore_quota ? QuotaRule::kIgnore : QuotaRule::kAvailable;
   }
@@ -81,8 +67,6 @@ class PlanBuilder {
   const Admission* held_by(const WindowItem& item) const;
   /// An evaluation refused the workload.
   void refuse(std::size_t window, std::size_t item, RefusedWorkload refused, TurnOutcome outcome);
-  /// The search for the workload goes on in the background.
-  void defer(std::size_t window, std::size_t item, int stale);
   /// The workload had its turn without an evaluation.
   void turn(std::size_t window, std::size_t item, TurnOutcome outcome);
   /// The workload is refused without evaluation: something other than room and quota stands in the

@@ -8,7 +8,6 @@
 // left, the first placement that failed is the first cause of the refusal.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -27,14 +26,12 @@ namespace tessera::core {
 /// many they took.
 struct Allowance {
   std::int64_t most = INT64_MAX;
-  const std::atomic<bool>* stop = nullptr;  // SearchOptions::stop
   std::int64_t spent = 0;
   bool over = false;  // a search ended without an answer
 
   /// The options of the next search.
   solver::SearchOptions limit(solver::SearchOptions options) const {
     options.max_steps = most - spent;
-    options.stop = stop;
     return options;
   }
   /// Counts the steps of an answer, and hands it on.

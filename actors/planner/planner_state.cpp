@@ -6,7 +6,6 @@
 #include "actors/capacity/state_hash.h"
 #include "actors/planner/rounds.h"
 #include "actors/planner/sequential_plan.h"
-#include "model/wants_more.h"
 #include "topology/node_sets.h"
 
 namespace tessera::core {
@@ -134,7 +133,6 @@ void PlannerState::hand_over_others(Owners& owners) const {
 PlanReply PlannerState::step(const PlanRequest& request) {
   PlanReply reply;
   const bool anew = !follow(request);
-  if (!request.released.empty() || !request.updates.empty()) ++version_.freed;
   Outgoing outgoing(request.cycle, layout_, definitions_->ledger, !options_.ignore_quota, hashes_);
   // A node moves first, with all that is held on it. So workloads release to its new shard.
   if (!anew) tell_nodes(outgoing, reply);
@@ -152,17 +150,12 @@ PlanReply PlannerState::step(const PlanRequest& request) {
     reply.owners = make_owners();
   }
   reply.stranded.assign(stranded_.begin(), stranded_.end());
-  if (request.recorded) reply.plan = book(*request.recorded);
   if (!request.windows.empty()) {
     reply.plan = request.round > 0
                      ? plan_round(context(), request.cycle, request.round, request.windows)
                      : plan_in_sequence(context(), request.cycle, request.windows, request.most);
   }
   reply.plan.cycle = request.cycle;
-  version_.placed += reply.plan.admitted.size();
-  if (request.may_search && (request.searches_wait || !reply.plan.deferred.empty())) {
-    reply.snapshot = snapshot();
-  }
   tell_nodes(outgoing, reply);
   outgoing.end_releases();
   reserve(reply.plan, outgoing);
@@ -190,37 +183,7 @@ void PlannerState::reserve(const Plan& plan, Outgoing& outgoing) const {
   }
 }
 
-/// The plan that a record describes: its admissions, and the outcome of each for its queue.
-Plan PlannerState::book(const std::vector<Admitted>& recorded) {
-  Plan plan;
-  std::map<std::uint32_t, QueueOutcomes> queues;
-  for (const Admitted& admitted : recorded) {
-    admitted.grows ? worlds().grow(admitted, accounting_) : worlds().admit(admitted, accounting_);
-    plan.admitted.push_back(admitted);
-    const auto queue = definitions_->directory.queues().find(admitted.admission->cluster_queue);
-    if (queue == definitions_->directory.queues().end()) continue;
-    const std::uint32_t position = definitions_->position(queue->second);
-    TurnOutcome outcome;
-    outcome.gang = admitted.gang;
-    outcome.turn = Turn::kAdmitted;
-    outcome.grows = options_.profile.rounds == config::Rounds::kSequential &&
-                    wants_more(*admitted.workload, *worlds().live().at(admitted.gang).admission);
-    queues.try_emplace(position, QueueOutcomes{position, {}})
-        .first->second.outcomes.push_back(std::move(outcome));
-  }
-  for (auto& [position, outcomes] : queues) plan.queues.push_back(std::move(outcomes));
-  return plan;
-}
-
-std::shared_ptr<const SearchState> PlannerState::snapshot() const {
-  const ClusterUsage& books = worlds().current();
-  return std::make_shared<const SearchState>(SearchState{definitions_, gate_, &worlds().cluster(),
-                                                         books.capacity(), books.claims(),
-                                                         books.ledger(), version_});
-}
-
 void PlannerState::retract(std::span<const GangId> gangs) {
-  if (!gangs.empty()) ++version_.freed;
   for (const GangId gang : gangs) {
     const Held held = worlds().retract(gang);
     move_hashes(held, -1, layout_, definitions_->ledger, hashes_);

@@ -33,13 +33,8 @@ struct PlanRequest {
   bool new_books = false;                          // they have other flavors, topologies or quota
   std::vector<Admitted> adopted;  // booked after the releases, whether they fit or not
   std::vector<Window> windows;    // by queue; none: only the rest is applied
-  /// Recovery: books these in place of a plan; no windows.
-  std::shared_ptr<const std::vector<Admitted>> recorded;
-  int round = 0;                // `rounds: Kueue`: its number
-  std::size_t most = SIZE_MAX;  // workloads planned at most
-  // `may_search`: a search may begin. `searches_wait`: some wait from before. With the first, a
-  // snapshot is wanted if searches wait or the plan defers some.
-  bool may_search = false, searches_wait = false;
+  int round = 0;                  // `rounds: Kueue`: its number
+  std::size_t most = SIZE_MAX;    // workloads planned at most
 };
 
 /// A node whose cells belong to another shard from now on.
@@ -59,7 +54,6 @@ struct PlanReply {
   std::vector<NodeMove> moves;   // before the steps
   std::map<ShardId, std::shared_ptr<const ShardStep>> shards;  // those that are touched
   std::map<QuotaNode, std::shared_ptr<const RootStep>> roots;
-  std::shared_ptr<const SearchState> snapshot;  // of the books after the plan, if wanted
 };
 
 /// The owners of capacity and quota, holding what the planner's copy says is held.
@@ -102,18 +96,15 @@ class PlannerState {
   };
 
   PlanContext context() {
-    return {definitions_.get(), &model_->planner, &model_->worlds, &options_, version_};
+    return {definitions_.get(), &model_->planner, &model_->worlds, &options_};
   }
-  Plan book(const std::vector<Admitted>& recorded);
   void reserve(const Plan& plan, Outgoing& outgoing) const;
-  std::shared_ptr<const SearchState> snapshot() const;
   void warn_of_tangles();
   void lay_out_shards();
   void hand_over_others(Owners& owners) const;
   /// Applies the updates of a request. False: everything was made anew.
   bool follow(const PlanRequest& request);
   bool follow(const Input& update);
-  void end_searches();
   void note_stranded(const std::vector<Input>& updates);
   void tell_nodes(Outgoing& outgoing, PlanReply& reply);
   std::optional<NodeChange> change_of(topology::NodeId node) const;
@@ -123,8 +114,6 @@ class PlannerState {
   EngineOptions options_;
   Accounting accounting_;
   std::unique_ptr<Model> model_;
-  BooksVersion version_;
-  std::shared_ptr<SearchGate> gate_ = std::make_shared<SearchGate>();
   std::set<topology::NodeId> touched_;  // nodes that changed in this step
   std::set<GangId> stranded_;           // workloads with pods on nodes deleted in this step
   // The layout and the hashes that the owners of capacity and quota should have.

@@ -7,16 +7,6 @@
 #include "model/broken_invariant.h"
 
 namespace tessera::core {
-namespace {
-
-/// True if an update may change the trees, which background searches read.
-bool changes_nodes(const std::vector<Input>& updates) {
-  return std::any_of(updates.begin(), updates.end(), [](const Input& update) {
-    return std::holds_alternative<NodeUpdate>(update) || std::holds_alternative<NodeDelete>(update);
-  });
-}
-
-}  // namespace
 
 bool PlannerState::follow(const PlanRequest& request) {
   bool in_place = !request.new_books;
@@ -25,12 +15,10 @@ bool PlannerState::follow(const PlanRequest& request) {
   }
   touched_.clear();
   stranded_.clear();
-  if (changes_nodes(request.updates) || (request.definitions && in_place)) end_searches();
   if (request.definitions) definitions_ = request.definitions;
   if (options_.evicts_stranded) note_stranded(request.updates);
   for (const Input& update : request.updates) in_place = follow(update) && in_place;
   if (!in_place) {
-    end_searches();
     WorldState state = worlds().take_state();
     touched_.clear();
     accounting_ = {};
@@ -38,12 +26,6 @@ bool PlannerState::follow(const PlanRequest& request) {
     model_ = std::make_unique<Model>(definitions_, options_, std::move(state), accounting_);
   }
   return in_place;
-}
-
-/// Ends the searches before anything changes that they read.
-void PlannerState::end_searches() {
-  gate_->close();
-  version_.nodes = gate_->closed();
 }
 
 bool PlannerState::follow(const Input& update) {

@@ -3,24 +3,16 @@
 
 #include <algorithm>
 #include <queue>
-#include <set>
 #include <tuple>
-
-#include "actors/cache/found_place.h"
 
 namespace tessera::core {
 namespace {
-
-/// After so many placements that came too late, or searches that were stopped, the workload is
-/// searched for to the end within its cycle. Late refusals are not counted: they kept nobody from a
-/// place.
-constexpr int kMostStale = 3;
 
 class SequentialPlan {
  public:
   SequentialPlan(const PlanContext& context, const std::vector<Window>& windows)
       : context_(&context), windows_(&windows), builder_(context, windows) {
-    for (const Window& window : windows) standing_.push_back({queue_of(context, window), {}, {}});
+    for (const Window& window : windows) standing_.push_back({queue_of(context, window), {}});
   }
 
   Plan run(CycleNumber cycle, std::size_t most) {
@@ -45,12 +37,10 @@ class SequentialPlan {
     GangId gang{};
     std::size_t placed_before = 0;  // how many workloads were placed when it was refused
     Hope hope;
-    bool is_long = false;
   };
   struct Standing {
     const PlanQueue* queue;
     std::map<std::uint32_t, Refused> refused;  // by shape
-    std::set<std::uint32_t> deferred;          // shapes
     bool blocked = false;                      // StrictFIFO: its head was refused
   };
   /// The next item of a window, or one that this plan has placed and that may grow.
@@ -158,38 +148,21 @@ class SequentialPlan {
       builder_.refuse_unplanned(window, at, entry, std::nullopt);
       return false;
     }
-    if (standing.deferred.count(item.shape) > 0) return false;  // its turn comes with the result
-    if (item.found) return plan_found(window, at);
     const auto alike = standing.refused.find(item.shape);
     if (alike != standing.refused.end() && still_stands(alike->second)) {
       builder_.turn(window, at, refusal(alike->second));
       return false;
     }
-    if (!item.is_long) return evaluate(window, at, context_->max_steps(), 0);
-    defer(window, at, 0);  // its search is known to take too many steps
-    return false;
+    return evaluate(window, at);
   }
 
-  /// `stale`: late placements and stopped searches for it so far.
-  bool evaluate(std::size_t window, std::size_t at, std::int64_t most_steps, int stale) {
-    const WindowItem& item = (*windows_)[window].items[at];
-    Allowance allowance;
-    allowance.most = most_steps;
-    const std::int64_t start = context_->clock();
-    Attempt attempt = context_->planner->evaluate(*item.workload, *standing_[window].queue, books(),
-                                                  context_->rule(), allowance);
-    const std::int64_t spent = context_->clock() - start;
-    if (allowance.over) {
-      defer(window, at, stale);
-      return false;
-    }
-    return decide(window, at, std::move(attempt), allowance.spent, spent);
-  }
-
-  bool decide(std::size_t window, std::size_t at, Attempt attempt, std::int64_t steps,
-              std::int64_t nanoseconds) {
+  bool evaluate(std::size_t window, std::size_t at) {
     Standing& standing = standing_[window];
     const WindowItem& item = (*windows_)[window].items[at];
+    const std::int64_t start = context_->clock();
+    Attempt attempt =
+        context_->planner->evaluate(*item.workload, *standing.queue, books(), context_->rule());
+    const std::int64_t nanoseconds = context_->clock() - start;
     if (attempt.placed) {
       builder_.admit(window, at, std::move(attempt.pod_sets), 0, nanoseconds);
       offer_growth(window, at);
@@ -197,60 +170,12 @@ class SequentialPlan {
     }
     Refused& refused = standing.refused[item.shape];
     refused = {item.gang, builder_.placed(),
-               hope_of(*item.workload, *standing.queue, attempt, *context_),
-               steps > context_->max_steps()};
+               hope_of(*item.workload, *standing.queue, attempt, *context_)};
     RefusedWorkload told;
     told.attempt = std::move(attempt);
     told.nanoseconds = nanoseconds;
     builder_.refuse(window, at, std::move(told), refusal(refused));
     return false;
-  }
-
-  void defer(std::size_t window, std::size_t at, int stale) {
-    standing_[window].deferred.insert((*windows_)[window].items[at].shape);
-    builder_.defer(window, at, stale);
-  }
-
-  /// A placement found on earlier books counts if it still fits. A refusal counts if nothing that
-  /// could help has happened since.
-  bool plan_found(std::size_t window, std::size_t at) {
-    const SearchResult& found = *(*windows_)[window].items[at].found;
-    std::optional<Attempt> attempt = attempt_of(found);
-    if (attempt && still_counts(window, at, found, *attempt)) {
-      return decide(window, at, *std::move(attempt), found.steps, 0);
-    }
-    const bool lost = found.is_void || found.place;
-    const int stale = found.stale + (lost ? 1 : 0);
-    if (stale >= kMostStale) return evaluate(window, at, INT64_MAX, stale);
-    defer(window, at, stale);
-    return false;
-  }
-
-  /// The result as an attempt on the planner's trees; nothing if the nodes have changed since.
-  std::optional<Attempt> attempt_of(const SearchResult& found) {
-    if (found.is_void || found.version.nodes != context_->version.nodes) return std::nullopt;
-    if (!found.place) return found.refused;
-    auto pod_sets =
-        pod_sets_of(*found.place, context_->worlds->cluster(), context_->definitions->flavors);
-    if (!pod_sets) return std::nullopt;
-    Attempt attempt;
-    attempt.placed = true;
-    attempt.pod_sets = *std::move(pod_sets);
-    return attempt;
-  }
-
-  bool still_counts(std::size_t window, std::size_t at, const SearchResult& found,
-                    const Attempt& attempt) {
-    const BooksVersion& now = context_->version;
-    const Workload& workload = *(*windows_)[window].items[at].workload;
-    const PlanQueue& queue = *standing_[window].queue;
-    if (attempt.placed) {
-      return has_quota(*context_, queue, attempt.pod_sets) &&
-             books().room_for(workload, attempt.pod_sets);
-    }
-    if (found.version.freed != now.freed) return false;
-    const bool alone = found.version.placed == now.placed + builder_.placed();
-    return alone || !hope_of(workload, queue, attempt, *context_).placements;
   }
 
   ClusterUsage& books() { return context_->worlds->current(); }
@@ -264,7 +189,6 @@ class SequentialPlan {
     outcome.turn = Turn::kRefused;
     outcome.evaluated = refused.gang;
     outcome.hope = refused.hope;
-    outcome.is_long = refused.is_long;
     return outcome;
   }
 

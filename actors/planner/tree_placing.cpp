@@ -139,11 +139,8 @@ solver::Answer place_case(const TreeRules& rules, const TreeCase& of, solver::Tr
   solver::TreeOptions search;
   search.part = part;
   search.max_steps = std::min(options.max_steps, rules.max_steps);
-  search.stop = options.stop;
   search.workers = &of.books->live_index().workers();
   const solver::TreeAnswer answer = solver::place_tree(tree.problem, search);
-  if (options.stop != nullptr && options.stop->load(std::memory_order_relaxed))
-    return solver::OutOfSteps{answer.steps};
   if (answer.verdict == solver::TreeVerdict::kPlaced && tree.with_slices)
     return on_leaves(of, tree, answer);
   const bool proved = answer.verdict == solver::TreeVerdict::kRefused;

@@ -10,7 +10,7 @@
 
 namespace tessera::core {
 
-/// OutOfSteps: the search took more than `options.max_steps`, or was stopped. A search that takes
+/// OutOfSteps: the search took more than `options.max_steps`. A search that takes
 /// more than the steps of `rules` is a refusal.
 solver::Answer place_case(const TreeRules& rules, const TreeCase& of, solver::TreePart part,
                           const solver::SearchOptions& options);

@@ -5,7 +5,6 @@
 #include <iterator>
 #include <tuple>
 
-#include "actors/capacity/state_hash.h"
 #include "actors/queues/shape.h"
 
 namespace tessera::core {
@@ -67,7 +66,6 @@ Window QueueState::step(const QueueStep& step) {
     if (step.placed) wake_hoping_for_placements();
     for (const TurnOutcome& outcome : step.outcomes) take_turn(outcome);
     for (const GangId gang : step.removed) remove(gang);
-    for (const Found& found : step.found) take_found(found);
     if (step.wake.any()) wake(step.wake);
     end_back_offs(step.now);
     for (const Waiting& waiting : step.submitted) submit(waiting, step.now);
@@ -131,10 +129,6 @@ void QueueState::remove(GangId gang) {
     shape.active.erase(&row);
     lift_head(shape);
   }
-  if (shape.searched == gang) {  // nobody waits for that result any more
-    shape.searched.reset();
-    open(shape);
-  }
   back_offs_.erase({row.waiting.not_before, gang});
   unfinished_.erase(gang);
   blocked_.erase(gang);
@@ -149,13 +143,11 @@ void QueueState::take_turn(const TurnOutcome& outcome) {
   if (outcome.turn == Turn::kNotReached) return;
   const auto at = rows_.find(outcome.gang);
   if (at == rows_.end()) return;
-  at->second.shape->found = nullptr;  // the result has been used
   if (outcome.turn == Turn::kAdmitted && !outcome.grows) return remove(outcome.gang);
   if (in_rounds()) return take_turn_in_round(at->second, outcome);
   Row& row = outcome.grows ? begin_to_grow(at->second) : at->second;
   if (outcome.turn == Turn::kAdmitted) return;  // it may grow again
   row.evaluated = outcome.evaluated;
-  row.shape->is_long = outcome.is_long;
   if (outcome.turn == Turn::kNotNominated) {
     // A head that cannot be planned blocks a StrictFIFO queue, unless it is placed already.
     if (!strict() || row.grows) return set_aside(row);
@@ -165,7 +157,6 @@ void QueueState::take_turn(const TurnOutcome& outcome) {
   }
   if (outcome.stale) return;
   row.shape->hope = outcome.hope;
-  if (outcome.turn == Turn::kDeferred) row.shape->searched = outcome.gang;
   close(*row.shape, outcome.evaluated);
 }
 
@@ -178,16 +169,6 @@ QueueState::Row& QueueState::begin_to_grow(Row& row) {
   remove(waiting.gang);
   submit(waiting, INT64_MIN);
   return rows_.at(waiting.gang);
-}
-
-/// Drops the result if its workload has left the queue, or if the queue was restored meanwhile.
-void QueueState::take_found(const Found& found) {
-  const auto at = rows_.find(found.gang);
-  if (at == rows_.end() || at->second.shape->searched != found.gang) return;
-  Shape& shape = *at->second.shape;
-  shape.searched.reset();
-  shape.found = found.result;
-  open(shape);
 }
 
 /// Kueue's rules of requeueing.
@@ -256,7 +237,6 @@ void QueueState::wake(const Wake& wake) {
   }
   std::vector<Shape*> helped;
   for (Shape* shape : closed_) {
-    if (shape->searched) continue;
     if (in_rounds() ? wake.all || wake.quota : wake.helps(shape->hope)) helped.push_back(shape);
   }
   for (Shape* shape : helped) open(*shape);
@@ -315,9 +295,7 @@ Window QueueState::window(std::size_t most) const {
     }
     from_heads ? void(++head) : void(behind.erase(behind.begin()));
     window.items.push_back({row->waiting.gang, row->waiting.workload, row->shape->id,
-                            record_of(*row), row->shape->is_long, nullptr, row->waiting.evicted_at,
-                            row->grows});
-    if (row == *row->shape->active.begin()) window.items.back().found = row->shape->found;
+                            record_of(*row), row->waiting.evicted_at, row->grows});
     const auto next = row->shape->active.upper_bound(row);
     if (next != row->shape->active.end()) behind.insert(*next);
   }
@@ -338,20 +316,6 @@ std::vector<QueueState::Standing> QueueState::standing() const {
     standing.push_back(each);
   }
   return standing;
-}
-
-std::uint64_t QueueState::hash() const {
-  std::uint64_t sum = 0;
-  for (const auto& [gang, row] : rows_) {
-    const bool backs_off = back_offs_.count({row.waiting.not_before, gang}) > 0;
-    const std::int64_t numbers[] = {row.priority, row.since,
-                                    backs_off ? row.waiting.not_before : INT64_MIN};
-    std::string text = core::text(gang) + ' ' + row.waiting.workload->key();
-    for (const std::int64_t number : numbers) text += ' ' + std::to_string(number);
-    if (row.grows) text += " grows";
-    sum += text_hash(text);
-  }
-  return sum;
 }
 
 std::shared_ptr<const Workload> QueueState::find(GangId gang) const {

@@ -49,9 +49,6 @@ class QueueState {
   /// All waiting workloads, in the order of the queue.
   std::vector<Standing> standing() const;
   std::shared_ptr<const Workload> find(GangId gang) const;
-  /// A hash of all waiting workloads and what orders them. The order in which they came does not
-  /// count. Which of them were tried already does not count either, since a restart forgets it.
-  std::uint64_t hash() const;
 
  private:
   struct Shape;
@@ -76,11 +73,8 @@ class QueueState {
     const std::string* text = nullptr;
     Rows active;  // rows that are not aside
     std::size_t rows = 0;
-    bool grows = false;                         // of one row that grows
-    bool closed = false;                        // refused or searched for: no row is offered
-    std::optional<GangId> searched;             // closed until the search for this gang ends
-    std::shared_ptr<const SearchResult> found;  // of that search, for the first row offered
-    bool is_long = false;                       // WindowItem::is_long
+    bool grows = false;   // of one row that grows
+    bool closed = false;  // refused: no row is offered
     GangId evaluated{};
     Hope hope;
   };
@@ -91,7 +85,6 @@ class QueueState {
   void submit(const Waiting& waiting, std::int64_t now);
   void remove(GangId gang);
   void take_turn(const TurnOutcome& outcome);
-  void take_found(const Found& found);
   Row& begin_to_grow(Row& row);
   void take_turn_in_round(Row& row, const TurnOutcome& outcome);
   void wake(const Wake& wake);

@@ -20,8 +20,6 @@
 
 namespace tessera::core {
 
-struct SearchResult;
-
 /// The order of planning: priority descending, those that hold nothing yet before
 /// those that grow, time, uid, namespace, name. `since`: queue-order time, which an eviction may
 /// move behind Workload::created.
@@ -72,9 +70,6 @@ struct WindowItem {
   std::shared_ptr<const Workload> workload;
   std::uint32_t shape = 0;  // in one queue: equal numbers get equal answers on equal books
   ScanRecord record;        // `rounds: Kueue`
-  bool is_long = false;     // the last search for its shape took more steps than a cycle allows
-  /// The result of a background search for this workload, or for another of its shape.
-  std::shared_ptr<const SearchResult> found = {};
   std::optional<std::int64_t> evicted_at = {};  // as of Waiting
   bool grows = false;                           // as of Waiting
 
@@ -103,7 +98,6 @@ enum class Turn : std::uint8_t {
   kSkipped,       // rounds: another one of the round took its room or quota
   kNamespace,     // rounds: its namespace does not match
   kNotNominated,  // something other than room and quota forbids an evaluation
-  kDeferred,      // its search goes on in the background
 };
 
 struct TurnOutcome {
@@ -113,17 +107,10 @@ struct TurnOutcome {
   Hope hope;                        // kRefused
   std::uint32_t placed_before = 0;  // in its cycle; if fewer were accepted, the refusal is void
   bool stale = false;               // it hopes for placements, and one came afterwards
-  bool is_long = false;             // kRefused, kDeferred: as of WindowItem
   /// It holds something and wants more. `turn` is the last turn that it had, so kRefused says that
   /// it could not grow.
   bool grows = false;
   ScanRecord record;  // rounds
-};
-
-/// The result of the background search for a workload of the queue.
-struct Found {
-  GangId gang{};
-  std::shared_ptr<const SearchResult> result;
 };
 
 /// One message to a queue: what happened, in this order. The queue answers with a Window.
@@ -132,7 +119,6 @@ struct QueueStep {
   bool placed = false;                // a workload of some queue was placed since the last step
   std::vector<TurnOutcome> outcomes;  // of its last window
   std::vector<GangId> removed;        // finished or deleted while they waited
-  std::vector<Found> found;           // in the order in which they came
   Wake wake;
   std::int64_t now = INT64_MIN;  // ends back-offs
   std::vector<Waiting> submitted;

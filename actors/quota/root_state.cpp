@@ -105,10 +105,6 @@ void RootState::settle(CycleNumber cycle, std::uint32_t from) {
 
 void RootState::commit(CycleNumber cycle) { holdings_.commit(cycle); }
 
-void RootState::abort(CycleNumber cycle) {
-  holdings_.abort(cycle, [this](const Part& part) { give_back(part); });
-}
-
 std::vector<RootState::Held> RootState::held(GangId gang) const {
   std::vector<Held> out;
   for (const auto& [holder, cycle, item, part] : holdings_.of(gang)) {

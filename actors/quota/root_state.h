@@ -31,7 +31,6 @@ class RootState {
   OwnerReply step(const RootStep& step);
   void settle(CycleNumber cycle, std::uint32_t from);
   void commit(CycleNumber cycle);
-  void abort(CycleNumber cycle);
 
   struct Held {
     QuotaNode queue;

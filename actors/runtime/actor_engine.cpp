@@ -42,7 +42,7 @@ std::unique_ptr<caf::actor_system_config> make_config(const ActorEngineOptions& 
 ActorEngineOptions complete(ActorEngineOptions options, const core::EngineOptions& engine) {
   options.engine = engine;
   share_out_threads(options.actor_threads, options.engine.solver_threads);
-  if (!options.journal) options.journal = std::make_unique<HashingSink>();
+  if (!options.sink) options.sink = std::make_unique<HashingSink>();
   if (!options.hooks.fatal) options.hooks.fatal = abort_with;
   return options;
 }
@@ -50,9 +50,9 @@ ActorEngineOptions complete(ActorEngineOptions options, const core::EngineOption
 /// CAF can neither end nor go on if it gets only some of its threads.
 ActorEngineOptions with_threads(ActorEngineOptions options) {
   if (options.by_hand) return options;
-  // Beside the workers: planner, searcher, journal, and CAF's clock. The memory is for their first
+  // Beside the workers: planner, sink, and CAF's clock. The memory is for their first
   // allocations.
-  constexpr int kOwnThreads = 4;
+  constexpr int kOwnThreads = 3;
   constexpr std::size_t kFirstBytes = std::size_t{24} << 20;
   const int threads = options.actor_threads + kOwnThreads + options.engine.solver_threads - 1;
   if (const std::error_code refused = topology::try_threads(threads, kFirstBytes)) {
@@ -66,8 +66,7 @@ Beginning begin(core::EngineStart start, ActorEngineOptions& options) {
   Beginning beginning;
   beginning.definitions = std::move(start.definitions);
   beginning.planner = std::move(start.planner);
-  beginning.searcher = std::make_shared<core::Searcher>(options.engine);
-  beginning.journal = std::move(options.journal);
+  beginning.sink = std::move(options.sink);
   return beginning;
 }
 
@@ -136,7 +135,6 @@ core::EngineStart ActorEngine::make_start(std::shared_ptr<const core::Inventory>
   int actors = options.actor_threads;
   share_out_threads(actors, engine.solver_threads);
   engine.live = true;
-  engine.defers = options.defers;
   return core::make_start(std::move(state), std::move(engine));
 }
 

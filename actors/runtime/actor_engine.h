@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// ActorEngine: the engine behind actors: coordinator, queues, quota roots, shards, gangs, planner,
-// searcher and journal (docs/internals/engine.md). `simulate` and `serve` run it.
+// ActorEngine: the engine behind actors: coordinator, queues, quota roots, shards, planner and sink
+// (docs/internals/engine.md). `simulate` and `serve` run it.
 //
 // The same inputs, handed over in the same instants, give the same records as in core::LocalEngine,
-// for any number of threads. Without virtual time (CycleLimits::step_time), results of background
-// searches are inputs of their own. One caller at a time. The destructor ends all actors and waits
-// for them. A broken invariant aborts the process.
+// for any number of threads. One caller at a time. The destructor ends all actors and waits for
+// them. A broken invariant aborts the process.
 #pragma once
 
 #include <memory>
@@ -19,14 +18,12 @@ namespace tessera::actors {
 struct ActorEngineOptions {
   core::EngineOptions engine;
   core::CycleLimits limits;
-  /// Threads of the pool that runs all actors except planner, searcher and journal. 0: chosen by
+  /// Threads of the pool that runs all actors except planner and sink. 0: chosen by
   /// the number of cores, as engine.solver_threads is.
   int actor_threads = 0;
   /// Actors run only when the owner of the CAF system runs them, in one thread (tests).
   bool by_hand = false;
-  /// False: a long search stays in its cycle, as in `schedule`.
-  bool defers = true;
-  std::unique_ptr<CycleSink> journal;  // null: a HashingSink
+  std::unique_ptr<CycleSink> sink;  // null: a HashingSink
   Hooks hooks;
 };
 

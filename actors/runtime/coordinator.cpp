@@ -4,7 +4,6 @@
 #include <caf/all.hpp>
 #include <exception>
 
-#include "actors/runtime/gangs.h"
 #include "actors/runtime/shells.h"
 
 namespace tessera::actors {
@@ -26,13 +25,9 @@ Coordinator::Coordinator(caf::actor_config& config, const Beginning& beginning, 
   if (hooks_->observer != nullptr) hooks_->observer->on_actor(id(), Role::kCoordinator);
   // Done before the planner belongs to another actor.
   const std::shared_ptr<core::Owners> owners = beginning.planner->make_owners();
-  std::vector<core::GangId> live;
-  for (const auto& [id, admitted] : beginning.planner->worlds().live()) live.push_back(id);
   spawn_alone(beginning);
   spawn_queues();
   spawn_owners(*owners);
-  gangs_ = spawn<Gangs>(hooks_, address(), live);
-  note(gangs_, Role::kGangs);
 }
 
 void Coordinator::note(const caf::actor& actor, Role role) const {
@@ -43,16 +38,13 @@ void Coordinator::note(const caf::actor& actor, Role role) const {
 void Coordinator::spawn_alone(const Beginning& beginning) {
   if (options_.detached) {
     planner_ = spawn<caf::detached>(planner_shell, hooks_, beginning.planner);
-    searcher_ = spawn<caf::detached>(searcher_shell, hooks_, beginning.searcher, true);
-    journal_ = spawn<caf::detached>(journal_shell, hooks_, beginning.journal);
+    sink_ = spawn<caf::detached>(sink_shell, hooks_, beginning.sink);
   } else {
     planner_ = spawn(planner_shell, hooks_, beginning.planner);
-    searcher_ = spawn(searcher_shell, hooks_, beginning.searcher, false);
-    journal_ = spawn(journal_shell, hooks_, beginning.journal);
+    sink_ = spawn(sink_shell, hooks_, beginning.sink);
   }
   note(planner_, Role::kPlanner);
-  note(searcher_, Role::kSearcher);
-  note(journal_, Role::kJournal);
+  note(sink_, Role::kSink);
   if (hooks_->observer != nullptr) hooks_->observer->on_planner(beginning.planner);
 }
 
@@ -104,11 +96,11 @@ void Coordinator::end_owners() {
 void Coordinator::on_exit() {
   for (const caf::actor& actor : queues_) send_exit(actor, caf::exit_reason::user_shutdown);
   end_owners();
-  for (const caf::actor& actor : {planner_, searcher_, journal_, gangs_}) {
+  for (const caf::actor& actor : {planner_, sink_}) {
     send_exit(actor, caf::exit_reason::user_shutdown);
   }
   queues_.clear();
-  planner_ = searcher_ = journal_ = gangs_ = nullptr;
+  planner_ = sink_ = nullptr;
 }
 
 template <class Task>
@@ -138,15 +130,9 @@ caf::behavior Coordinator::make_behavior() {
           cycle_.on_moved();
         });
       },
-      [this](const SearchFound& message) {
-        guarded([&] { cycle_.on_found(*message.request, message.result); });
-      },
       [this](const OwnerAnswered& message) { guarded([&] { cycle_.on_owner(message.reply); }); },
       [this](const Durable& message) {
         guarded([&] { cycle_.on_durable(message.cycle, message.hash); });
-      },
-      [this](const AppendFailed& message) {
-        guarded([&] { cycle_.on_append_failed(message.cycle); });
       },
       [this](const SettleRequest&) {
         caf::response_promise promise = make_response_promise();
@@ -155,7 +141,6 @@ caf::behavior Coordinator::make_behavior() {
         return promise;
       },
       [this](const QueueLost& message) { guarded([&] { restore_queue(message.queue); }); },
-      [this](const GangLost&) { guarded([&] { note_failure(); }); },
   };
 }
 
@@ -190,9 +175,6 @@ void Coordinator::to_planner(std::shared_ptr<const core::PlanRequest> request) {
 }
 void Coordinator::retract(std::vector<core::GangId> gangs) {
   send(planner_, Retract{std::make_shared<const std::vector<core::GangId>>(std::move(gangs))});
-}
-void Coordinator::search(core::SearchRequest request) {
-  send(searcher_, Search{std::make_shared<const core::SearchRequest>(std::move(request))});
 }
 void Coordinator::replace_owners(std::shared_ptr<core::Owners> owners) {
   send_held_back();
@@ -231,21 +213,14 @@ void Coordinator::settle(const core::TouchedOwners& owners, core::CycleNumber cy
 void Coordinator::commit(const core::TouchedOwners& owners, core::CycleNumber cycle) {
   tell(owners, CommitOwner{cycle});
 }
-void Coordinator::abort(const core::TouchedOwners& owners, core::CycleNumber cycle) {
-  tell(owners, AbortOwner{cycle});
-}
 void Coordinator::append(std::shared_ptr<const core::CycleRecord> record) {
   const core::CycleNumber cycle = record->cycle;
-  send(journal_, Append{cycle, std::move(record)});
+  send(sink_, Append{cycle, std::move(record)});
 }
 
 void Coordinator::publish(std::shared_ptr<const core::CycleRecord> record) {
-  messages_ += 1 + record->changes.size();
-  tell_after_windows(gangs_, Committed{record->cycle, record});
   records_.push_back(std::move(record));
 }
-
-const Gangs& Coordinator::gangs() const { return *caf::actor_cast<const Gangs*>(gangs_); }
 
 void Coordinator::note_failure() {
   ++restored_;

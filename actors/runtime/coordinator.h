@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Coordinator: the actor around core::Cycle, parent of all others.
 //
-// Sends the cycle's messages, hands it the replies, restores queues and gangs whose actors failed,
+// Sends the cycle's messages, hands it the replies, restores queues whose actors failed,
 // and answers a SettleRequest when the engine has settled. While the planner waits for windows, it
 // holds back messages to the others; each of them still gets all its messages in order. Three
 // failures within a minute of the engine's time end the process.
@@ -20,19 +20,16 @@
 
 namespace tessera::actors {
 
-class Gangs;
-
 struct CoordinatorOptions {
   core::CycleLimits limits;
-  bool detached = true;  // planner, searcher and journal have threads of their own
+  bool detached = true;  // planner and sink have threads of their own
 };
 
 /// What an ActorEngine is made of. The coordinator passes each object on to the actor that owns it.
 struct Beginning {
   std::shared_ptr<const core::Definitions> definitions;
   std::shared_ptr<core::PlannerState> planner;
-  std::shared_ptr<core::Searcher> searcher;
-  std::shared_ptr<CycleSink> journal;
+  std::shared_ptr<CycleSink> sink;
 };
 
 class Coordinator : public caf::event_based_actor, private core::CyclePorts {
@@ -45,7 +42,6 @@ class Coordinator : public caf::event_based_actor, private core::CyclePorts {
   const char* name() const override { return "coordinator"; }
   void on_exit() override;
   const core::Cycle& cycle() const { return cycle_; }
-  const Gangs& gangs() const;
   /// Actors that failed and were restored.
   std::size_t restored() const { return restored_; }
   /// Published since the last Settled.
@@ -57,7 +53,6 @@ class Coordinator : public caf::event_based_actor, private core::CyclePorts {
   void to_queue(std::uint32_t queue, std::shared_ptr<const core::QueueStep> step) override;
   void to_planner(std::shared_ptr<const core::PlanRequest> request) override;
   void retract(std::vector<core::GangId> gangs) override;
-  void search(core::SearchRequest request) override;
   void replace_owners(std::shared_ptr<core::Owners> owners) override;
   void replace_queues(std::shared_ptr<const core::Definitions> definitions) override;
   void move_node(const core::NodeMove& move) override;
@@ -66,7 +61,6 @@ class Coordinator : public caf::event_based_actor, private core::CyclePorts {
   void settle(const core::TouchedOwners& owners, core::CycleNumber cycle,
               std::uint32_t from) override;
   void commit(const core::TouchedOwners& owners, core::CycleNumber cycle) override;
-  void abort(const core::TouchedOwners& owners, core::CycleNumber cycle) override;
   void append(std::shared_ptr<const core::CycleRecord> record) override;
   void publish(std::shared_ptr<const core::CycleRecord> record) override;
 
@@ -94,7 +88,7 @@ class Coordinator : public caf::event_based_actor, private core::CyclePorts {
   core::Cycle cycle_;
   std::vector<caf::actor> queues_, shards_;
   std::unordered_map<std::uint32_t, caf::actor> roots_;
-  caf::actor planner_, searcher_, journal_, gangs_;
+  caf::actor planner_, sink_;
   std::vector<std::pair<caf::actor, caf::message>> held_back_;     // in the order of the calls
   std::vector<std::shared_ptr<const core::CycleRecord>> records_;  // since the last Settled
   std::optional<caf::response_promise> settle_waits_;

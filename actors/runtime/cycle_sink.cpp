@@ -18,18 +18,10 @@ Hash roll(const Hash& before, std::string_view body) {
   return hash;
 }
 
-Result<Hash> HashingSink::append(const std::shared_ptr<const core::CycleRecord>& record) {
-  if (fails_ && fails_(record->cycle)) {
-    return fail(ErrorCode::kInternal, "the journal cannot be written");
-  }
+Hash HashingSink::append(const std::shared_ptr<const core::CycleRecord>& record) {
   body_.clear();
   core::append_decisions_text(*record, body_);
-  hash_ = roll(hash_, body_);
-  if (kept_ > 0) {
-    records_.push_back(record);
-    if (records_.size() > kept_) records_.pop_front();
-  }
-  return hash_;
+  return hash_ = roll(hash_, body_);
 }
 
 }  // namespace tessera::actors

@@ -17,19 +17,9 @@
 
 namespace tessera::actors {
 
-enum class Role : std::uint8_t {
-  kCoordinator,
-  kPlanner,
-  kSearcher,
-  kJournal,
-  kGangs,
-  kQueue,
-  kShard,
-  kRoot,
-  kGang
-};
+enum class Role : std::uint8_t { kCoordinator, kPlanner, kSink, kQueue, kShard, kRoot };
 
-/// Hears of each actor (except gangs) and of the object that it owns, when the actor is made.
+/// Hears of each actor and of the object that it owns, when the actor is made.
 ///
 /// For tests. Called by the thread that runs the coordinator. An object still belongs to its actor.
 /// Look at it only while no actor runs: between two messages of an ActorEngine that is run by hand.
@@ -50,7 +40,7 @@ class ActorObserver {
 };
 
 struct Hooks {
-  /// Called when an actor finds a broken invariant; the failure of a queue or a gang is restored
+  /// Called when an actor finds a broken invariant; the failure of a queue is restored
   /// instead. Must not return in a process that goes on. The default writes to stderr and aborts.
   std::function<void(const std::string& what)> fatal;
   /// Called by each actor before it does anything about a message, with the actor's kind: a

@@ -40,13 +40,6 @@ struct Durable {
   core::CycleNumber cycle;
   Hash hash;
 };
-struct AppendFailed {
-  core::CycleNumber cycle;
-};
-struct SearchFound {
-  std::shared_ptr<const core::SearchRequest> request;
-  std::shared_ptr<const core::SearchResult> result;
-};
 /// Asks for a Settled when there is nothing left to do.
 struct SettleRequest {};
 struct Settled {
@@ -54,13 +47,9 @@ struct Settled {
   std::int64_t next_deadline;
   core::EngineCounters counters;
 };
-/// A queue's or gang's actor ended by an exception.
+/// A queue's actor ended by an exception.
 struct QueueLost {
   std::uint32_t queue;
-  std::string what;
-};
-struct GangLost {
-  core::GangId gang;
   std::string what;
 };
 
@@ -73,9 +62,6 @@ struct StepPlanner {
 };
 struct Retract {
   std::shared_ptr<const std::vector<core::GangId>> gangs;
-};
-struct Search {
-  std::shared_ptr<const core::SearchRequest> request;
 };
 struct StepShard {
   std::shared_ptr<const core::ShardStep> step;
@@ -99,22 +85,9 @@ struct SettleOwner {
 struct CommitOwner {
   core::CycleNumber cycle;
 };
-struct AbortOwner {
-  core::CycleNumber cycle;
-};
 struct Append {
   core::CycleNumber cycle;
   std::shared_ptr<const core::CycleRecord> record;
-};
-/// To the parent of gangs.
-struct Committed {
-  core::CycleNumber cycle;
-  std::shared_ptr<const core::CycleRecord> record;
-};
-/// To a gang: what a committed record says of its life.
-struct GangChanged {
-  core::CycleNumber cycle;
-  core::LifeChange change;
 };
 
 }  // namespace tessera::actors
@@ -124,16 +97,12 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::WindowOffered)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::Planned)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::OwnerAnswered)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::Durable)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::AppendFailed)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::SearchFound)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::SettleRequest)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::Settled)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::QueueLost)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::GangLost)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::StepQueue)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::StepPlanner)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::Retract)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::Search)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::StepShard)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::StepRoot)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::TakeNode)
@@ -141,7 +110,4 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::PutNode)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::NodeTaken)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::SettleOwner)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::CommitOwner)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::AbortOwner)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::Append)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::Committed)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::GangChanged)

@@ -2,11 +2,6 @@
 #include "actors/runtime/shells.h"
 
 #include <openssl/crypto.h>
-#ifdef __linux__
-#include <sys/resource.h>
-#include <sys/syscall.h>
-#include <unistd.h>
-#endif
 
 #include <algorithm>
 #include <caf/all.hpp>
@@ -35,16 +30,6 @@ void answer(caf::event_based_actor* self, Message message) {
   self->send(caf::actor_cast<caf::actor>(self->current_sender()), std::move(message));
 }
 
-/// Lowers the priority of the thread, since a background search must take no core from a cycle. If
-/// the system refuses that, the search runs at the usual priority.
-void stand_behind_others() {
-#ifdef __linux__
-  constexpr int kNice = 10;
-  const auto thread = static_cast<id_t>(syscall(SYS_gettid));
-  (void)setpriority(PRIO_PROCESS, thread, kNice);
-#endif
-}
-
 }  // namespace
 
 caf::behavior planner_shell(caf::event_based_actor* self, const Hooks* hooks,
@@ -59,18 +44,6 @@ caf::behavior planner_shell(caf::event_based_actor* self, const Hooks* hooks,
       },
       [=](const Retract& message) {
         guarded(hooks, "planner", [&] { planner->retract(*message.gangs); });
-      },
-  };
-}
-
-caf::behavior searcher_shell(caf::event_based_actor* self, const Hooks* hooks,
-                             std::shared_ptr<core::Searcher> searcher, bool own_thread) {
-  if (own_thread) stand_behind_others();
-  return {
-      [=](const Search& message) {
-        guarded(hooks, "searcher", [&] {
-          answer(self, SearchFound{message.request, searcher->search(*message.request)});
-        });
       },
   };
 }
@@ -126,9 +99,6 @@ caf::message_handler owner_shell(caf::event_based_actor* self, const Hooks* hook
       [=](const CommitOwner& message) {
         guarded(hooks, actor, [&] { state->commit(message.cycle); });
       },
-      [=](const AbortOwner& message) {
-        guarded(hooks, actor, [&] { state->abort(message.cycle); });
-      },
   };
 }
 
@@ -157,24 +127,15 @@ caf::behavior root_shell(caf::event_based_actor* self, const Hooks* hooks,
   return owner_shell<StepRoot>(self, hooks, "root", std::move(root));
 }
 
-caf::behavior journal_shell(caf::event_based_actor* self, const Hooks* hooks,
-                            std::shared_ptr<CycleSink> journal) {
-  // After a failure only the record that recovers is taken: no gap may become durable.
-  const auto failed = std::make_shared<bool>(false);
+caf::behavior sink_shell(caf::event_based_actor* self, const Hooks* hooks,
+                         std::shared_ptr<CycleSink> sink) {
   // Frees what OpenSSL keeps for this thread when the actor ends: the thread may outlive the
   // system.
   self->attach_functor([] { OPENSSL_thread_stop(); });
   return {
       [=](const Append& message) {
-        guarded(hooks, "journal", [&] {
-          if (*failed && !message.record->recovers) return;
-          const Result<Hash> hash = journal->append(message.record);
-          *failed = !hash;
-          if (hash) {
-            answer(self, Durable{message.cycle, *hash});
-          } else {
-            answer(self, AppendFailed{message.cycle});
-          }
+        guarded(hooks, "sink", [&] {
+          answer(self, Durable{message.cycle, sink->append(message.record)});
         });
       },
   };

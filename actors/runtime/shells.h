@@ -5,7 +5,7 @@
 // Each is handed the object that it owns when it is made, and looks nothing up: nobody else uses
 // the object until the actor has ended. A shell catches what its object throws. The shell of a
 // queue then tells the coordinator and ends; any other ends the process through Hooks::fatal.
-// `hooks` outlive the actors. Gangs are in gangs.h.
+// `hooks` outlive the actors.
 #pragma once
 
 #include <caf/actor.hpp>
@@ -19,9 +19,6 @@ namespace tessera::actors {
 
 caf::behavior planner_shell(caf::event_based_actor* self, const Hooks* hooks,
                             std::shared_ptr<core::PlannerState> planner);
-/// `own_thread`: the actor has a thread of its own, and the thread gets a lower priority.
-caf::behavior searcher_shell(caf::event_based_actor* self, const Hooks* hooks,
-                             std::shared_ptr<core::Searcher> searcher, bool own_thread);
 /// `definitions`: kept, since the queue points into them.
 caf::behavior queue_shell(caf::event_based_actor* self, const Hooks* hooks, std::uint32_t position,
                           std::shared_ptr<core::QueueState> queue,
@@ -32,7 +29,7 @@ caf::behavior shard_shell(caf::event_based_actor* self, const Hooks* hooks,
                           std::shared_ptr<const topology::CellMap> cells);
 caf::behavior root_shell(caf::event_based_actor* self, const Hooks* hooks,
                          std::shared_ptr<core::RootState> root);
-caf::behavior journal_shell(caf::event_based_actor* self, const Hooks* hooks,
-                            std::shared_ptr<CycleSink> journal);
+caf::behavior sink_shell(caf::event_based_actor* self, const Hooks* hooks,
+                         std::shared_ptr<CycleSink> sink);
 
 }  // namespace tessera::actors

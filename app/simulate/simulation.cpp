@@ -178,9 +178,7 @@ void Simulation::take(const CycleRecord& record) {
     if (observer_ != nullptr) observer_->finished(now_, finished, *trace_[*at].workload);
   }
   for (const Admitted& admitted : record.admitted) admit(admitted);
-  result_.decisions +=
-      std::count_if(record.refused.begin(), record.refused.end(),
-                    [](const auto& refused) { return refused.reason != Reason::kDeferred; });
+  result_.decisions += std::ssize(record.refused);
   result_.hash = record.hash;
 }
 

@@ -44,7 +44,7 @@ Json counters_json(const core::EngineCounters& counters) {
               {"admitted", counters.admitted},
               {"refused", counters.refused},
               {"retracted", counters.retracted},
-              {"deferred", counters.deferred}};
+              {"deferred", 0}};
 }
 
 std::string age(std::int64_t nanoseconds) { return output::age_text(nanoseconds / kNano); }

@@ -23,9 +23,7 @@ profiles:
   messages: Clear                   # Clear | Kueue: words of refusals
   batch: 256                        # 1..4096 workloads planned in one cycle of rounds: Sequential
   search:                           # long searches, with rounds: Sequential and while time goes on
-    maxSteps: 200000                # after so many steps (of 50 ns or less) a search goes on in the background
     treeSteps: 800000               # steps for a gang tree in all; a refusal after so many is no proof
-    stepNanoseconds: 50             # virtual time that such a step takes in a simulation
   index:                            # counts kept between decisions; the answers do not depend on them
     maxKeys: 32                     # 0..4096 shapes of requests; 0 counts every leaf each time
     maxAgeCycles: 10000             # cycles without use after which the counts of a shape are dropped

@@ -36,11 +36,10 @@ template <class M>
 using DefaultOf =
     std::conditional_t<std::is_arithmetic_v<M> || std::is_enum_v<M>, M, std::monostate>;
 
-/// A member under a key. `N`: length of the key. `Decided`: part of what a cycle decided.
-template <class T, class M, std::size_t N, bool Decided>
+/// A member under a key. `N`: length of the key.
+template <class T, class M, std::size_t N>
 struct Field {
   static constexpr bool kWritten = true;
-  static constexpr bool kDecided = Decided;
 
   char quoted[N + 3];  // "key":
   M T::*member;
@@ -82,28 +81,17 @@ constexpr std::size_t member_count() {
   }
 }
 
-template <bool Decided, class T, class M, std::size_t N>
-consteval auto make_field(const char (&key)[N], M T::*member, DefaultOf<M> otherwise) {
-  Field<T, M, N - 1, Decided> field{{}, member, otherwise};
-  char* at = field.quoted;
-  *at++ = '"';
-  for (std::size_t i = 0; i + 1 < N; ++i) *at++ = key[i];
-  *at++ = '"';
-  *at++ = ':';
-  return field;
-}
-
 }  // namespace internal
 
 template <class T, class M, std::size_t N>
 consteval auto field(const char (&key)[N], M T::*member, DefaultOf<M> otherwise = {}) {
-  return internal::make_field<true>(key, member, otherwise);
-}
-
-/// A field that is no decision: it stands in the whole text, not in the text of the decisions.
-template <class T, class M, std::size_t N>
-consteval auto undecided(const char (&key)[N], M T::*member, DefaultOf<M> otherwise = {}) {
-  return internal::make_field<false>(key, member, otherwise);
+  Field<T, M, N - 1> made{{}, member, otherwise};
+  char* at = made.quoted;
+  *at++ = '"';
+  for (std::size_t i = 0; i + 1 < N; ++i) *at++ = key[i];
+  *at++ = '"';
+  *at++ = ':';
+  return made;
 }
 
 template <class T, class M>

@@ -5,7 +5,6 @@
 
 #include "model/codec/decision_fields.h"
 #include "model/input.h"
-#include "model/search_result.h"
 
 namespace tessera::core {
 
@@ -39,29 +38,7 @@ inline constexpr std::string_view kInputName<PodDelete> = "podDelete";
 template <>
 inline constexpr std::string_view kInputName<Redefine> = "redefine";
 template <>
-inline constexpr std::string_view kInputName<SearchEnded> = "searchEnded";
-template <>
 inline constexpr std::string_view kInputName<Update> = "update";
-
-template <>
-inline constexpr auto kFields<BooksVersion> =
-    fields<BooksVersion>(field("freed", &BooksVersion::freed), field("nodes", &BooksVersion::nodes),
-                         field("placed", &BooksVersion::placed));
-
-template <>
-inline constexpr auto kFields<TreeName> = fields<TreeName>(field("flavor", &TreeName::flavor),
-                                                           field("open", &TreeName::open));
-
-template <>
-inline constexpr auto kFields<FoundPlace> = fields<FoundPlace>(field("admission",
-                                                                     &FoundPlace::admission),
-                                                               field("trees", &FoundPlace::trees));
-
-template <>
-inline constexpr auto kFields<SearchResult> = fields<SearchResult>(
-    field("place", &SearchResult::place), field("refused", &SearchResult::refused),
-    field("stale", &SearchResult::stale), field("steps", &SearchResult::steps),
-    field("version", &SearchResult::version), field("void", &SearchResult::is_void));
 
 template <>
 inline constexpr auto kFields<Submit> = fields<Submit>(field("gang", &Submit::gang),
@@ -112,10 +89,5 @@ inline constexpr auto kFields<PodDelete> = fields<PodDelete>(field("name", &PodD
 template <>
 inline constexpr auto kFields<Redefine> = fields<Redefine>(
     field("definitions", &Redefine::definitions), field("sameBooks", &Redefine::same_books));
-
-template <>
-inline constexpr auto kFields<SearchEnded> =
-    fields<SearchEnded>(field("gang", &SearchEnded::gang), field("result", &SearchEnded::result),
-                        field("ticket", &SearchEnded::ticket));
 
 }  // namespace tessera::core

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// read_value(): undoes TextWriter in one pass. A general JSON parser took two thirds of a recovery.
+// read_value(): undoes TextWriter in one pass. A general JSON parser is too slow for recovery.
 #include <charconv>
 #include <concepts>
 #include <memory>

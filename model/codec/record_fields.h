@@ -13,9 +13,9 @@ inline constexpr auto kFields<CycleRecord> = fields<CycleRecord>(
     field("admitted", &CycleRecord::admitted), field("changes", &CycleRecord::changes),
     field("cycle", &CycleRecord::cycle), field("evicted", &CycleRecord::evicted),
     field("finished", &CycleRecord::finished), field("firstInput", &CycleRecord::first_input),
-    undecided("hash", &CycleRecord::hash), undecided("inputs", &CycleRecord::inputs),
+    left_out(&CycleRecord::hash), left_out(&CycleRecord::inputs),
     field("now", &CycleRecord::now, INT64_MIN), field("planned", &CycleRecord::planned),
-    field("recovers", &CycleRecord::recovers), field("refused", &CycleRecord::refused));
+    field("refused", &CycleRecord::refused));
 
 template <>
 inline constexpr auto kFields<GangEdits> = fields<GangEdits>(

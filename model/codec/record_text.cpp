@@ -5,25 +5,13 @@
 #include "model/codec/text_writer.h"
 
 namespace tessera::core {
-namespace {
 
 /// The version has the last key in byte order, so it ends the text.
-template <TextPart part>
-void append(const CycleRecord& record, std::string& text) {
+void append_decisions_text(const CycleRecord& record, std::string& text) {
   JsonText out(text);
   out.put('{');
-  TextWriter<part>(out).write_fields(record);
+  TextWriter(out).write_fields(record);
   out.put("\"v\":1}");
-}
-
-}  // namespace
-
-void append_text(const CycleRecord& record, std::string& text) {
-  append<TextPart::kWhole>(record, text);
-}
-
-void append_decisions_text(const CycleRecord& record, std::string& text) {
-  append<TextPart::kDecisions>(record, text);
 }
 
 template <class T>
@@ -31,7 +19,7 @@ std::string text_of_value(const T& value) {
   std::string text;
   {
     JsonText out(text);
-    TextWriter<TextPart::kWhole>(out).write_value(value);
+    TextWriter(out).write_value(value);
   }
   return {text.data(), text.size()};  // without the room that the writer left
 }

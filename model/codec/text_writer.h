@@ -22,10 +22,6 @@
 
 namespace tessera::core {
 
-/// Which fields are written: all, or those that a cycle decided.
-enum class TextPart { kWhole, kDecisions };
-
-template <TextPart part>
 class TextWriter {
  public:
   explicit TextWriter(JsonText& out) : out_(&out) {}
@@ -40,8 +36,6 @@ class TextWriter {
   template <HasFields T>
   void write_fields(const T& value) {
     for_each_field<T>([&](const auto& field) {
-      using F = std::remove_cvref_t<decltype(field)>;
-      if constexpr (part == TextPart::kDecisions && !F::kDecided) return;
       write_field(field.quoted_key(), value.*field.member, field.otherwise);
     });
   }
@@ -80,9 +74,6 @@ class TextWriter {
     }
   }
 
-  static bool is_absent(const std::array<std::uint8_t, 32>& hash) {
-    return hash == std::array<std::uint8_t, 32>{};
-  }
   template <class M>
   static bool is_absent(const std::optional<M>& value) {
     return !value;
@@ -189,7 +180,6 @@ class TextWriter {
     }
     out_->close(']');
   }
-  void write(const std::array<std::uint8_t, 32>& hash) { out_->text(hash_text(hash)); }
   /// An object with one key, the kind of the input.
   void write(const Input& input) {
     std::visit(

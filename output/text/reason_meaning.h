@@ -46,7 +46,7 @@ constexpr std::string_view reason_meaning(core::Reason reason) {
     case Reason::kBehindHead:
       return "the head of a StrictFIFO queue is refused";
     case Reason::kDeferred:
-      return "its search goes on in the background";
+      return "not used: every search ends in its cycle";
     case Reason::kBudget:
       return "the search ended at its limit";
     case Reason::kNamespace:

@@ -31,18 +31,6 @@ std::string Setup::row_body(const config::Settings& settings) const {
          R"(,"writer":)" + live::json_string(writer) + "}";
 }
 
-EngineSetup::EngineSetup(const config::Settings& settings, const config::Profile& profile)
-    : actor_threads(settings.actor_threads) {
-  options.profile = profile;
-  options.live = true;
-  options.evicts_stranded = false;  // evict_from_hosts() does
-  options.shard_level = settings.shard_level;
-  options.solver_threads = settings.solver_threads;
-  limits.inputs = SIZE_MAX;
-  limits.batch = static_cast<std::size_t>(profile.batch);
-  limits.pods_ready = settings.pods_ready;
-}
-
 std::unique_ptr<core::Engine> local_engine(std::shared_ptr<const core::Inventory> state,
                                            const EngineSetup& setup) {
   return std::make_unique<core::LocalEngine>(std::make_shared<core::Definitions>(std::move(state)),

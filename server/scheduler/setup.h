@@ -9,9 +9,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/cycle/cycle.h"
 #include "actors/engine/engine.h"
-#include "actors/planner/engine_options.h"
+#include "actors/engine/engine_setup.h"
 #include "config/settings.h"
 
 namespace tessera::server {
@@ -30,16 +29,7 @@ struct Setup {
   friend bool operator==(const Setup&, const Setup&) = default;
 };
 
-/// An engine for nodes that change. It never cuts an instant, and defers no search: a turn waits
-/// for the engine anyway, and the decisions are then those of `schedule`.
-struct EngineSetup {
-  EngineSetup(const config::Settings& settings, const config::Profile& profile);
-
-  core::EngineOptions options;
-  core::CycleLimits limits;
-  int actor_threads = 0;
-};
-
+using core::EngineSetup;
 using MakeEngine = std::function<std::unique_ptr<core::Engine>(
     std::shared_ptr<const core::Inventory>, const EngineSetup&)>;
 

@@ -39,9 +39,7 @@ class MeasuredEngine : public core::Engine {
 /// The server journals what the engine decided when the turn ends.
 class NullSink : public actors::CycleSink {
  public:
-  Result<actors::Hash> append(const std::shared_ptr<const core::CycleRecord>&) override {
-    return {};
-  }
+  actors::Hash append(const std::shared_ptr<const core::CycleRecord>&) override { return {}; }
 };
 
 template <class Clock>
@@ -57,8 +55,7 @@ std::unique_ptr<core::Engine> engine_behind_actors(std::shared_ptr<const core::I
   options.engine = setup.options;
   options.limits = setup.limits;
   options.actor_threads = setup.actor_threads;
-  options.defers = false;
-  options.journal = std::make_unique<NullSink>();
+  options.sink = std::make_unique<NullSink>();
   return std::make_unique<actors::ActorEngine>(std::move(state), std::move(options));
 }
 

@@ -7,7 +7,6 @@
 // balanced.h.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 
 #include "topology/placement_choices.h"
@@ -34,8 +33,6 @@ struct SearchOptions {
   bool by_flavor = true;
   /// Of one place_gang(), all pod sets together (solver/choice/steps.h).
   std::int64_t max_steps = INT64_MAX;
-  /// When it is true the search ends as if it had no steps left; null: never.
-  const std::atomic<bool>* stop = nullptr;
 };
 
 }  // namespace tessera::solver

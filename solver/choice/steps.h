@@ -8,30 +8,25 @@
 // problem always costs the same. A step takes about 50 ns at most. Counting costs no steps.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 
 namespace tessera::solver {
 
 class Steps {
  public:
-  /// `stop`: when a thread sets it to true, there are no more steps. Null: never.
-  explicit Steps(std::int64_t most, const std::atomic<bool>* stop = nullptr)
-      : most_(most), stop_(stop) {}
+  explicit Steps(std::int64_t most) : most_(most) {}
 
   /// False once more than the budget is spent: then the search ends at once, and what it has made
   /// is void.
   bool spend(std::int64_t steps) {
     if (over()) return false;
     spent_ += steps;
-    if (stop_ != nullptr && stop_->load(std::memory_order_relaxed)) most_ = -1;
     return spent_ <= most_;
   }
   /// The same as `times` calls of spend(each): ends with the same number spent.
   bool spend_times(std::int64_t times, std::int64_t each) {
     if (over()) return false;
     if (times == 0) return true;
-    if (stop_ != nullptr && stop_->load(std::memory_order_relaxed)) return spend(each);
     const std::int64_t affordable = (most_ - spent_) / each;
     spent_ += each * (times <= affordable ? times : affordable + 1);
     return spent_ <= most_;
@@ -44,11 +39,10 @@ class Steps {
   std::int64_t spent() const { return spent_; }
   std::int64_t left() const { return over() ? 0 : most_ - spent_; }
   /// A budget of its own out of what is left. The caller spends here what it spent there.
-  Steps part(std::int64_t most) const { return Steps(most < left() ? most : left(), stop_); }
+  Steps part(std::int64_t most) const { return Steps(most < left() ? most : left()); }
 
  private:
   std::int64_t most_;
-  const std::atomic<bool>* stop_;
   std::int64_t spent_ = 0;
 };
 

@@ -91,7 +91,7 @@ struct Refusal {
   std::int64_t steps = 0;
 };
 
-/// The search took more steps than SearchOptions::max_steps, or was stopped. Nothing is known.
+/// The search took more steps than SearchOptions::max_steps. Nothing is known.
 struct OutOfSteps {
   std::int64_t steps = 0;
 };

@@ -38,7 +38,7 @@ class GangPlacer {
         basis_(basis),
         options_(options),
         live_(live),
-        steps_(options.max_steps, options.stop),
+        steps_(options.max_steps),
         assumed_(capacity) {
     placement_.pod_sets.resize(gang.pod_sets.size());
     if (live_ != nullptr) live_->begin_decision();

@@ -53,7 +53,7 @@ class TreePlacer {
   TreePlacer(const TreeProblem& problem, const TreeOptions& options)
       : problem_(problem),
         options_(options),
-        steps_(options.max_steps, options.stop),
+        steps_(options.max_steps),
         finest_(finest_wish(problem)) {}
 
   TreeAnswer run() {

@@ -5,7 +5,6 @@
 // Filled by the planner; read by place_tree() and its parts. Threads never change an answer.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <functional>
 
@@ -21,7 +20,6 @@ enum class TreePart : std::uint8_t {
 struct TreeOptions {
   TreePart part = TreePart::kMinimum;
   std::int64_t max_steps = INT64_MAX;
-  const std::atomic<bool>* stop = nullptr;
   /// A search that gets no further for so many steps goes on in waves (tree_waves.h).
   std::int64_t patience = 2'000;
   Workers* workers = nullptr;  // run the tasks of a wave; null: the calling thread does

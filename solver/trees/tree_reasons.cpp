@@ -116,7 +116,7 @@ class ReasonFinder {
       : problem_(problem),
         options_(options),
         shapes_(shapes_of(problem)),
-        steps_(topology::saturating_mul(options.max_steps, kBudgets), options.stop) {}
+        steps_(topology::saturating_mul(options.max_steps, kBudgets)) {}
 
   /// The group does not fit even alone.
   TreeReasons blame(std::uint32_t group) {
@@ -228,7 +228,7 @@ class ReasonFinder {
     }
     if (most >= children.size()) return std::nullopt;
     const TreeProblem before = with_children(group, children.first(most));
-    TreeSearch search(before, Steps(options_.max_steps, options_.stop));
+    TreeSearch search(before, Steps(options_.max_steps));
     if (place_minimum(before, search, options_) != TreeVerdict::kPlaced) return std::nullopt;
     TreeReasons out =
         Shortage(problem_, shapes_[children[most]], children[most], search.state()).run();

@@ -9,7 +9,6 @@
 
 #include "actors/runtime/actor_engine.h"
 #include "actors/runtime/messages.h"
-#include "tests/support/engine_hashes.h"
 #include "tests/support/random_world.h"
 
 namespace tessera::test {
@@ -28,7 +27,7 @@ class EngineByHand {
         system_(script.inventory, system_options()),
         scheduler_(
             dynamic_cast<caf::scheduler::test_coordinator&>(system_.caf_system().scheduler())),
-        checker_(script, system_, objects_, *journal_) {}
+        checker_(script, system_, objects_, *sink_) {}
 
   ByHandRun run();
 
@@ -39,7 +38,6 @@ class EngineByHand {
   /// Whether a failure happens now: with a chance of `percent`, and at most `most` times. Counts
   /// it.
   bool fails(int percent, std::size_t& count, int most);
-  bool append_fails();
   void enter(std::string_view actor);
 
   const core::Cycle& cycle() const { return system_.coordinator().cycle(); }
@@ -52,15 +50,13 @@ class EngineByHand {
   void look_at(caf::scheduled_actor& coordinator);
   bool is_calm() const;
   std::string not_woken() const;
-  std::string not_rebuilt() const;
 
   const EngineScript* script_;
   ByHandOptions options_;
   Dice dice_;
-  bool append_failed_ = false;  // the last one
   std::optional<std::int64_t> last_shell_failure_;
   bool may_fail_ = true;
-  const actors::HashingSink* journal_ = nullptr;
+  const KeepingSink* sink_ = nullptr;
   ByHandRun out_;
   std::size_t next_instant_ = 0;
   EngineObjects objects_;
@@ -73,7 +69,6 @@ core::EngineOptions EngineByHand::engine_options() const {
   core::EngineOptions options;
   options.profile.rounds = options_.rounds;
   options.shard_level = options_.shard_level;
-  options.profile.search_max_steps = options_.max_steps;
   options.solver_threads = 1;
   return options;
 }
@@ -84,10 +79,9 @@ actors::ActorEngineOptions EngineByHand::system_options() {
   options.limits = options_.limits;
   options.by_hand = true;
   options.actor_threads = 1;
-  auto journal = std::make_unique<actors::HashingSink>(
-      SIZE_MAX, [this](core::CycleNumber) { return append_fails(); });
-  journal_ = journal.get();
-  options.journal = std::move(journal);
+  auto sink = std::make_unique<KeepingSink>();
+  sink_ = sink.get();
+  options.sink = std::move(sink);
   options.hooks = hooks();
   return options;
 }
@@ -115,14 +109,8 @@ bool EngineByHand::fails(int percent, std::size_t& count, int most) {
   return true;
 }
 
-bool EngineByHand::append_fails() {
-  if (append_failed_ && !options_.append_fails_in_a_row) return append_failed_ = false;
-  return append_failed_ = fails(options_.append_fails, out_.failures, options_.most_failures);
-}
-
 void EngineByHand::enter(std::string_view actor) {
   const int percent = actor == "queue"     ? options_.queue_fails
-                      : actor == "gang"    ? options_.gang_fails
                       : actor == "shard"   ? options_.shard_fails
                       : actor == "planner" ? options_.planner_fails
                                            : 0;
@@ -148,8 +136,6 @@ bool EngineByHand::feed() {
   }
   if (next_instant_ < script_->instants.size()) {
     submit(script_->instants[next_instant_++]);
-  } else if (idle && cycle().look().pipeline.read_only()) {
-    submit({core::Advance{cycle().look().gangs.now()}});
   } else if (idle && cycle().next_deadline() != INT64_MAX) {
     submit({core::Advance{cycle().next_deadline()}});
   } else {
@@ -166,7 +152,7 @@ std::size_t EngineByHand::pick() {
   constexpr int kRarely = 2;
   const auto any = static_cast<std::int64_t>(scheduler_.jobs.size());
   auto at = static_cast<std::size_t>(dice_.below(any));
-  while (options_.slow_journal && any > 1 && role(scheduler_.jobs[at]) == Role::kJournal &&
+  while (options_.slow_sink && any > 1 && role(scheduler_.jobs[at]) == Role::kSink &&
          !dice_.percent(kRarely)) {
     at = static_cast<std::size_t>(dice_.below(any));
   }
@@ -180,8 +166,6 @@ void EngineByHand::look_at(caf::scheduled_actor& coordinator) {
   const caf::type_erased_tuple& content = next->content();
   if (content.match_elements<actors::Planned>()) {
     checker_.planned(*content.get_as<actors::Planned>(0).reply);
-  } else if (content.match_elements<actors::AppendFailed>()) {
-    checker_.aborting();
   }
 }
 
@@ -209,7 +193,6 @@ void EngineByHand::step() {
   if (role(job) == Role::kCoordinator) look_at(actor);
   scheduler_.run_once();
   out_.most_in_flight = std::max(out_.most_in_flight, cycle().look().pipeline.in_flight());
-  out_.most_searching = std::max(out_.most_searching, cycle().look().searches.running());
 }
 
 /// Gangs that a new engine places at once if it starts from the end of the script: this engine
@@ -218,28 +201,6 @@ std::string EngineByHand::not_woken() const {
   const std::string placed =
       admissions_text(records_after(*script_, out_.records, engine_options()));
   return placed.empty() ? "" : "room for " + placed + ", and nobody woke it";
-}
-
-/// Where an engine that recovers from the records alone differs from this one.
-std::string EngineByHand::not_rebuilt() const {
-  core::EngineOptions options = engine_options();
-  options.live = options.defers = true;
-  core::LocalEngine rebuilt(std::make_shared<const core::Definitions>(script_->inventory),
-                            std::move(options), options_.limits);
-  rebuilt.recover(out_.records);
-  core::EngineHashes held;
-  for (const auto& shard : objects_.shards()) held.shards.push_back(shard->hash());
-  for (const auto& [root, state] : objects_.roots()) held.roots[root] = state->hash();
-  for (const auto& queue : objects_.queues()) held.queues.push_back(queue->hash());
-  held.gangs = cycle().look().gangs.hash();
-  const core::EngineHashes now = core::hashes_of(rebuilt);
-  std::string other;
-  if (now.shards != held.shards) other += " shards";
-  if (now.roots != held.roots) other += " roots";
-  if (now.queues != held.queues) other += " queues";
-  if (now.gangs != held.gangs) other += " gangs";
-  if (rebuilt.counters().solves > 0) other += " solved";
-  return other.empty() ? "" : "not as the records say:" + other;
 }
 
 ByHandRun EngineByHand::run() {
@@ -254,7 +215,6 @@ ByHandRun EngineByHand::run() {
   out_.seen = checker_.seen();
   if (out_.wrong.empty() && out_.fatal.empty()) out_.wrong = checker_.check_end();
   if (out_.wrong.empty() && out_.fatal.empty()) out_.wrong = not_woken();
-  if (out_.wrong.empty() && out_.fatal.empty()) out_.wrong = not_rebuilt();
   if (system_.coordinator().restored() > out_.shell_failures) out_.wrong = "an actor failed";
   may_fail_ = false;  // no failures while the actors end
   return out_;

@@ -8,8 +8,8 @@
 
 namespace tessera::test {
 EngineChecker::EngineChecker(const EngineScript& script, const actors::ActorEngine& system,
-                             const EngineObjects& objects, const actors::HashingSink& journal)
-    : script_(&script), system_(&system), objects_(&objects), journal_(&journal) {
+                             const EngineObjects& objects, const KeepingSink& sink)
+    : script_(&script), system_(&system), objects_(&objects), sink_(&sink) {
   for (const auto& [id, workload] : script.gangs) {
     Gang& gang = gangs_[id];
     gang.name = workload->name;
@@ -74,7 +74,7 @@ void EngineChecker::take_records() {
   const auto& records = system_->coordinator().records();
   for (; records_taken_ < records.size(); ++records_taken_) {
     const core::CycleRecord& record = *records[records_taken_];
-    const auto& durable = journal_->records();
+    const auto& durable = sink_->records();
     if (records_taken_ >= durable.size() || durable[records_taken_].get() != &record) {
       find("cycle " + std::to_string(record.cycle) + " was published and is not durable");
     }
@@ -243,11 +243,11 @@ void EngineChecker::check_places(const Gang& gang) {
 void EngineChecker::check_gangs(bool calm) {
   const auto& live = objects_->planner().worlds().live();
   for (const auto& [id, gang] : gangs_) {
-    const bool moves = !calm && (all_move_ || moving_.count(id) > 0);
+    const bool moves = !calm && moving_.count(id) > 0;
     if (!moves && !gang.is_whole() && !gang.is_absent()) {
       find(gang.name + " is neither whole nor absent");
     }
-    // A reservation that was cut off or aborted is given back by a message. That message may still
+    // A reservation that was cut off is given back by a message. That message may still
     // be on its way to an owner when the end of the gang is published.
     if (!gang.is_absent() && finished_.count(id) > 0 && !moves) {
       find(gang.name + " ended and still holds something");
@@ -310,7 +310,6 @@ std::string EngineChecker::check(bool calm) {
   take_owners();
   if (calm) {
     moving_.clear();
-    all_move_ = false;
   }
   take_records();
   find_shards(calm);

@@ -20,25 +20,36 @@
 
 namespace tessera::test {
 
+/// A HashingSink that also keeps every record.
+class KeepingSink : public actors::HashingSink {
+ public:
+  actors::Hash append(const std::shared_ptr<const core::CycleRecord>& record) override {
+    records_.push_back(record);
+    return HashingSink::append(record);
+  }
+  const auto& records() const { return records_; }
+
+ private:
+  std::vector<std::shared_ptr<const core::CycleRecord>> records_;
+};
+
 class EngineChecker {
  public:
   /// All arguments outlive the checker. `journal`: the journal of the system; it keeps all records.
   /// `objects`: the objects of its actors.
   EngineChecker(const EngineScript& script, const actors::ActorEngine& system,
-                const EngineObjects& objects, const actors::HashingSink& journal);
+                const EngineObjects& objects, const KeepingSink& sink);
 
   /// The coordinator is about to take this plan: until the next calm its gangs may be partly
   /// booked.
   void planned(const core::PlanReply& reply);
-  /// The same for all gangs: the coordinator is about to abort cycles.
-  void aborting() { all_move_ = true; }
 
   /// Says what is wrong; empty if nothing is. `calm`: no message waits for coordinator, planner or
   /// any owner.
   std::string check(bool calm);
   /// The same when the script is over, the engine has settled and no message is left. Then exactly
   /// the gangs that the records say hold something. Each other gang waits in one queue or has
-  /// ended. Records, coordinator and the gangs' actors agree on the phase of each gang.
+  /// ended. Records and coordinator agree on the phase of each gang.
   std::string check_end();
 
   /// How often something that a script is about was seen.
@@ -109,7 +120,7 @@ class EngineChecker {
   const EngineScript* script_;
   const actors::ActorEngine* system_;
   const EngineObjects* objects_;
-  const actors::HashingSink* journal_;
+  const KeepingSink* sink_;
   std::size_t generation_ = 0;  // of the owners that the members below describe
   std::shared_ptr<const core::Definitions> definitions_;
   bool owners_are_new_ = false;  // not checked yet
@@ -127,7 +138,6 @@ class EngineChecker {
   std::set<core::GangId> admitted_, published_, finished_;  // published: ever admitted
   std::map<core::GangId, core::GangPhase> phases_;          // of those admitted, by the records
   std::set<core::GangId> moving_;
-  bool all_move_ = false;
   std::string found_;
 };
 

@@ -2,7 +2,6 @@
 // What EngineChecker checks when the script is over.
 #include <algorithm>
 
-#include "actors/runtime/gangs.h"
 #include "model/wants_more.h"
 #include "tests/support/engine_checker.h"
 
@@ -16,9 +15,6 @@ void EngineChecker::check_phase(core::GangId id) {
   const bool live = gang != nullptr && gang->live();
   const std::string phase(live ? core::phase_name(gang->phase) : "nothing held");
   if (phase != told) find(name(id) + " is " + phase + ", and " + told + " by the records");
-  if (coordinator.gangs().has(id) != live) {
-    find(name(id) + " is " + phase + ", and has an actor only in another phase");
-  }
 }
 
 /// True if the queue of a gang that holds something keeps it, to let it grow.
@@ -61,9 +57,6 @@ std::string EngineChecker::check_end() {
     if (waits != (should_wait || should_grow(id) ? 1 : 0)) {
       find(gang.name + " waits in " + std::to_string(waits) + " queues");
     }
-  }
-  if (system_->coordinator().gangs().size() != admitted_.size()) {
-    find("there are more or fewer actors of gangs than admitted gangs");
   }
   return found_;
 }

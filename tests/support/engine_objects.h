@@ -18,10 +18,7 @@ namespace tessera::test {
 class EngineObjects : public actors::ActorObserver {
  public:
   /// The role of an actor. An actor that was not noted is a gang.
-  actors::Role role(caf::actor_id actor) const {
-    const auto at = roles_.find(actor);
-    return at == roles_.end() ? actors::Role::kGang : at->second;
-  }
+  actors::Role role(caf::actor_id actor) const { return roles_.at(actor); }
   const core::PlannerState& planner() const { return *planner_; }
   const std::shared_ptr<const core::Definitions>& definitions() const { return definitions_; }
   /// By position.

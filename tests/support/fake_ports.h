@@ -36,7 +36,6 @@ class FakePorts : public core::CyclePorts {
     for (const core::GangId gang : gangs) tell("retract " + core::text(gang));
     retracted_ = std::move(gangs);
   }
-  void search(core::SearchRequest request) override { tell("search " + core::text(request.gang)); }
   void replace_owners(std::shared_ptr<core::Owners>) override { tell("owners"); }
   void replace_queues(std::shared_ptr<const core::Definitions>) override { tell("queues"); }
   void move_node(const core::NodeMove&) override { tell("move"); }
@@ -51,9 +50,6 @@ class FakePorts : public core::CyclePorts {
   }
   void commit(const core::TouchedOwners&, core::CycleNumber cycle) override {
     tell("commit " + std::to_string(cycle));
-  }
-  void abort(const core::TouchedOwners&, core::CycleNumber cycle) override {
-    tell("abort " + std::to_string(cycle));
   }
   void append(std::shared_ptr<const core::CycleRecord> record) override {
     tell("append " + std::to_string(record->cycle));

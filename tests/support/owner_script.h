@@ -2,7 +2,7 @@
 // OwnerScript: the messages to an owner of capacity or quota, in a few words, for tests of shards
 // and quota roots.
 //
-// "step 1 x=A2B1 y=A9; settle 1 1; step 2 -x down:A; commit 1; abort 2": one command after another.
+// "step 1 x=A2B1 y=A9; settle 1 1; step 2 -x down:A; commit 1": one command after another.
 // A small letter is a workload, a capital letter a cell or a queue. Items are numbered as written.
 // In a step, `-x` releases, `down:A` and `up:A` change a node's health, `size:A7` changes its GPUs.
 #pragma once
@@ -24,7 +24,7 @@ struct OwnerCommand {
     std::string what;        // "down", "up", "size"
     std::int64_t value = 0;  // of "size"
   };
-  std::string verb;  // "step", "settle", "commit", "abort"
+  std::string verb;  // "step", "settle", "commit"
   std::uint64_t cycle = 0;
   std::uint32_t from = 0;  // of "settle"
   std::vector<char> released;

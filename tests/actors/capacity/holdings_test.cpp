@@ -13,7 +13,7 @@ namespace {
 /// Holdings whose parts are letters, driven by a text. One word a call:
 ///   +7=ab       workload 7 is adopted with parts a and b
 ///   r2.1:7=ab   cycle 2 reserves item 1, of workload 7
-///   c2 s2.1 a2  commit through cycle 2, settle cycle 2 from item 1, abort from cycle 2
+///   c2 s2.1     commit through cycle 2, settle cycle 2 from item 1
 ///   x7          workload 7 releases all that it holds
 ///   t=ab        parts a and b are taken out
 ///   ?7 ?        what workload 7 holds; who holds anything
@@ -62,10 +62,6 @@ class Script {
         in >> first >> mark >> second;
         holdings_.settle(first, static_cast<std::uint32_t>(second), give_back);
         break;
-      case 'a':
-        in >> first;
-        holdings_.abort(first, give_back);
-        break;
       case 'x':
         in >> first;
         holdings_.release(GangId{first}, give_back);
@@ -110,11 +106,9 @@ const HoldingsCase kHoldingsCases[] = {
     {"SettleFromBehindTheLastItemKeepsAll", "r1.0:7=a r1.1:8=b s1.2 ?", "7 8"},
     {"SettleTouchesItsOwnCycleOnly", "r1.0:7=a r2.0:8=b r3.0:9=c s2.0 ?", "b 7 9"},
     {"SettleKeepsThePartsThatWereCommitted", "+7=a r1.0:7=b s1.0 ?7 ?", "b a 7"},
-    {"AbortTakesLaterCyclesTooLatestFirst", "r1.0:7=a r2.0:8=b r3.0:9=c a2 ?", "cb 7"},
-    {"AbortedCyclesAreNotCommittedLater", "r1.0:7=a r2.0:8=b a2 c2 ?", "b 7"},
-    {"CommitTakesEarlierCyclesToo", "r1.0:7=a r2.0:8=b r3.0:9=c c2 a1 ?", "c 7 8"},
+    {"CommitTakesEarlierCyclesToo", "r1.0:7=a r2.0:8=b r3.0:9=c c2 s1.0 s2.0 s3.0 ?", "c 7 8"},
     {"CommittedPartsAreReleasedNewestFirst", "r1.0:7=ab r1.1:7=c c1 x7", "cba"},
-    {"AHolderGoesWithItsLastPart", "r1.0:7=a r2.0:7=b a2 s1.0 ?", "b a"},
+    {"AHolderGoesWithItsLastPart", "r1.0:7=a r2.0:7=b s2.0 s1.0 ?", "b a"},
     {"AnItemThatComesLateKeepsItsPlace", "r1.2:9=c r1.0:7=a r1.1:8=b s1.1 ?", "cb 7"},
     {"ACycleThatComesLateKeepsItsPlace", "r2.0:8=b r1.0:7=a a2 ?", "b 7"},
     {"PartsAreToldOldestFirst", "+7=ab r2.1:7=d r1.0:7=c ?7", "a b c@1.0 d@2.1"},

@@ -92,7 +92,6 @@ class RackWorld {
       }
       if (command.verb == "settle") shard_->settle(command.cycle, command.from);
       if (command.verb == "commit") shard_->commit(command.cycle);
-      if (command.verb == "abort") shard_->abort(command.cycle);
     }
     text += "|";
     for (const char letter : {'A', 'B', 'R'}) {
@@ -147,18 +146,11 @@ const ShardCase kShardCases[] = {
      "all | A3 B2 R5 | x=A1"},
     {"commit takes all cycles up to its own", "step 1 x=A1; step 2 y=A1; step 3 z=A1; commit 2",
      "all all all | A1 B2 R3 | x=A1 y=A1 z=A1?"},
-    {"abort takes all cycles from its own",
-     "step 1 x=A1; step 2 y=A1; step 3 z=A1; abort 2; abort 2", "all all all | A3 B2 R5 | x=A1?"},
-    {"abort leaves what is committed", "step 1 x=A1; commit 1; abort 1", "all | A3 B2 R5 | x=A1"},
-    {"an aborted cycle does not come again", "step 1 x=A1; abort 1; step 1 x=A1",
-     "all all | A4 B2 R6 |"},
-    {"what changed in an aborted cycle stays", "step 1 x=A1; commit 1; step 2 -x size:B7; abort 2",
-     "all all | A4 B7 R11 |"},
     {"a release frees what is used", "step 1 x=A2B1; commit 1; step 2 -x", "all all | A4 B2 R6 |"},
     {"a release frees what is reserved", "step 1 x=A2; step 2 -x y=A4; commit 2",
      "all all | A0 B2 R2 | y=A4"},
     {"a release frees what is used and what is reserved",
-     "step 1 x=A1; commit 1; step 2 x=B1; step 3 -x; abort 1", "all all all | A4 B2 R6 |"},
+     "step 1 x=A1; commit 1; step 2 x=B1; step 3 -x", "all all all | A4 B2 R6 |"},
     {"a release comes before reservations", "step 1 x=A4; commit 1; step 2 y=A4 -x",
      "all all | A0 B2 R2 | y=A4?"},
     {"a workload unknown here releases nothing", "step 1 -x", "all | A4 B2 R6 |"},

@@ -105,7 +105,6 @@ class Stream {
     }
     settle(cycle, prefix);
     if (dice_.percent(40)) commit(earlier(cycle));
-    if (dice_.percent(10)) abort(earlier(cycle));
   }
 
  private:
@@ -270,13 +269,6 @@ class Stream {
     }
     for (Use& use : uses_) use.cycle = use.cycle <= cycle ? 0 : use.cycle;
     check("commit");
-  }
-  void abort(CycleNumber cycle) {
-    for (int twice = 0; twice < 2; ++twice) {
-      for (ShardState& shard : shards_) shard.abort(cycle);
-    }
-    forget([&](const Use& use) { return use.cycle >= cycle; });
-    check("abort");
   }
   void move() {
     const NodeId node{static_cast<std::uint32_t>(dice_.below(node_count()))};

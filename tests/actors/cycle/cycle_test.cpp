@@ -108,22 +108,5 @@ TEST(Cycle, RefusalsBehindTheAcceptedPrefixAreNeitherCountedNorRecorded) {
   EXPECT_EQ(hand.phase(2), GangPhase::kPending);
 }
 
-TEST(Cycle, NothingIsPlannedAfterAFailedAppendUntilTheInputsAreDurable) {
-  Hand hand;
-  hand.cycle->submit({Hand::submit("a")});
-  hand.answer_window();
-  hand.answer_plan(1, {});
-  hand.answer_window();  // the window of the next cycle
-  hand.cycle->on_owner({1, UINT32_MAX});
-  hand.ports.take_told();
-  hand.cycle->on_append_failed(1);
-  EXPECT_EQ(hand.phase(1), GangPhase::kPending);
-  EXPECT_EQ(hand.ports.take_told(), "abort 1, retract 1, append 3");
-  EXPECT_FALSE(hand.cycle->settled());
-  hand.cycle->on_durable(3, {});
-  EXPECT_EQ(hand.ports.take_told(), "commit 3, publish 3, queue 0")
-      << "and the gang is tried again";
-}
-
 }  // namespace
 }  // namespace tessera::core

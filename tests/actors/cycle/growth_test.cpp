@@ -8,10 +8,8 @@
 #include <ostream>
 
 #include "actors/engine/local_engine.h"
-#include "model/codec/record_text.h"
 #include "model/grown.h"
 #include "tests/support/cluster_builder.h"
-#include "tests/support/engine_hashes.h"
 
 namespace tessera::core {
 namespace {
@@ -150,26 +148,6 @@ TEST(Growth, EndsWithTheGang) {
   EXPECT_EQ(run.engine().queues()[0]->size(), 1U);
   EXPECT_EQ(run.tell({Finish{run.id("a")}}), "");
   EXPECT_EQ(run.engine().queues()[0]->size(), 0U);
-}
-
-TEST(Growth, GoesOnAfterARecovery) {
-  Growing run(8);
-  run.submit({{"a", 2, 8, 0}, {"b", 4, 4, 0}});
-  std::vector<std::shared_ptr<const CycleRecord>> read;
-  for (const auto& record : run.records()) {
-    std::string text;
-    append_text(*record, text);
-    read.push_back(std::make_shared<const CycleRecord>(read_record(text).value()));
-  }
-  const auto again = run.make();
-  again->recover(read);
-  EXPECT_EQ(hashes_of(*again).queues, hashes_of(run.engine()).queues);
-  again->submit({Finish{run.id("b")}});
-  const auto records = again->settle();
-  ASSERT_EQ(records.size(), 1U);
-  ASSERT_EQ(records[0]->admitted.size(), 1U);
-  EXPECT_TRUE(records[0]->admitted[0].grows);
-  EXPECT_EQ(records[0]->admitted[0].admission->pod_sets[0].count, 4);
 }
 
 TEST(Growth, OfAGangThatHoldsSomethingAtTheStart) {

@@ -23,8 +23,6 @@ constexpr std::size_t kTogether = 12;  // gangs that are known at once
 struct BoundedCase {
   const char* name;
   config::Rounds rounds = config::Rounds::kSequential;
-  std::int64_t max_steps = config::Profile().search_max_steps;
-  std::int64_t step_time = 0;
 
   friend std::ostream& operator<<(std::ostream& out, const BoundedCase& each) {
     return out << each.name;
@@ -34,8 +32,6 @@ struct BoundedCase {
 const BoundedCase kCases[] = {
     {"Sequential"},
     {"KueueRounds", config::Rounds::kKueue},
-    {"BackgroundSearches", config::Rounds::kSequential, 2},
-    {"BackgroundSearchesInVirtualTime", config::Rounds::kSequential, 2, 4'000'000},
 };
 
 /// Asks nodes for texts that no other gang asks for, and that no node has.
@@ -63,10 +59,8 @@ class Process {
     builder.queue("small", {"f"}, 2);
     EngineOptions options;
     options.profile.rounds = of.rounds;
-    options.profile.search_max_steps = of.max_steps;
-    options.live = options.defers = true;
+    options.live = true;
     CycleLimits limits;
-    limits.step_time = of.step_time;
     limits.pods_ready.emplace();
     limits.pods_ready->timeout = 5 * kOneSecond;
     engine_ = std::make_unique<LocalEngine>(
@@ -93,8 +87,6 @@ class Process {
     std::map<std::string, std::size_t> out = {
         {"gangs", look.gangs.ids().size()},
         {"outside", look.outside.size()},
-        {"searches", look.searches.awaited() + look.searches.running()},
-        {"results held", look.searches.any_held() ? 1U : 0U},
         {"on their way", look.pipeline.on_their_way()},
         {"live", engine_->planner().worlds().live().size()},
         {"booked", engine_->planner().worlds().current().held().size()},
@@ -189,8 +181,6 @@ TEST_P(BoundedMemory, NoTableKeepsGangsThatEnded) {
     for (const auto& [table, size] : most(process)) EXPECT_LE(size, kTogether + 1) << table;
   }
   EXPECT_GT(process.counters().admitted, 1'000U);
-  EXPECT_EQ(process.counters().deferred > 1'000U, GetParam().max_steps < 100)
-      << process.counters().deferred;
   process.end_all();
   for (const auto& [table, size] : process.sizes()) EXPECT_EQ(size, 0U) << table;
   EXPECT_EQ(topology::Symbol::count(), symbols);

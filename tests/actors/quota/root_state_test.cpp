@@ -63,7 +63,6 @@ std::string run(const std::string& script) {
     }
     if (command.verb == "settle") root.settle(command.cycle, command.from);
     if (command.verb == "commit") root.commit(command.cycle);
-    if (command.verb == "abort") root.abort(command.cycle);
   }
   text += "|";
   for (const char* name : {"P", "Q", "C", "R"}) {
@@ -95,11 +94,6 @@ const RootCase kRootCases[] = {
     {"a step that comes twice counts once", "step 1 x=P2; step 1 x=P2", "all all | P2 Q0 C1 R0"},
     {"settle gives back from an item on", "step 1 x=P2 y=P1; settle 1 1; settle 1 1",
      "all | P2 Q0 C1 R0"},
-    {"abort takes all cycles from its own", "step 1 x=P2; step 2 y=P4; step 3 z=Q1; abort 2",
-     "all all all | P2 Q0 C1 R0"},
-    {"abort leaves what is committed", "step 1 x=P2; commit 1; abort 1", "all | P2 Q0 C1 R0"},
-    {"an aborted cycle does not come again", "step 1 x=P2; abort 1; step 1 x=P2",
-     "all all | P0 Q0 C0 R0"},
 };
 
 class RootRules : public testing::TestWithParam<RootCase> {};

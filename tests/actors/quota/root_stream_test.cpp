@@ -91,9 +91,6 @@ class RandomRun {
     if (pick(0, 2) == 0)
       commit(cycle -
              static_cast<CycleNumber>(std::min<int>(pick(0, 3), static_cast<int>(cycle) - 1)));
-    if (pick(0, 9) == 0)
-      abort(cycle -
-            static_cast<CycleNumber>(std::min<int>(pick(0, 2), static_cast<int>(cycle) - 1)));
     check();
   }
 
@@ -147,13 +144,6 @@ class RandomRun {
       EXPECT_EQ(root.hash(), before);
     }
     for (QuotaUse& use : uses_) use.cycle = use.cycle <= cycle ? 0 : use.cycle;
-  }
-  void abort(CycleNumber cycle) {
-    for (auto& [name, root] : roots_) {
-      root.abort(cycle);
-      root.abort(cycle);
-    }
-    forget([&](const QuotaUse& use) { return use.cycle >= cycle; });
   }
   std::uint64_t hash(const std::string& root) const {
     std::uint64_t sum = 0;

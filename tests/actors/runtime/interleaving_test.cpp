@@ -34,8 +34,8 @@ constexpr const char* kOneRack =
     "+d/left:1x4@rack +e/right:3x2@rack;"
     "-a; +f/solo:4x2@rack!2 -b; ~c -d; -e +g/left:2x4@rack";
 
-/// The last input ends a. If the cycle of a's admission was aborted, a is not admitted again before
-/// it ends. Then only the abort can wake the gangs that a stood in the way of.
+/// The last input ends a. If an owner refused a's admission, a is not admitted again before
+/// it ends. Then only the retraction can wake the gangs that a stood in the way of.
 constexpr const char* kLastEnds = "+a/left:2x4@rack +c/solo:2x4!1; +b/right:2x4@rack -c; -a";
 
 /// In rounds a StrictFIFO queue offers its head for ever. The rounds end when nothing moves any
@@ -57,7 +57,7 @@ constexpr const char* kLives =
     "@10 ^f _e /a %b *h; ^e ^g /b -c;"
     "%h@20 +j/solo:8x1; -h _j";
 
-/// Each admission but the first is void if the cycle in which the one before it ended is aborted.
+/// Gangs start in admissions that an owner may refuse.
 constexpr const char* kStartsAgain =
     "+a/left:2x4@rack; *a +b/left:2x4@rack; %a; /a; *b; %b; /b *a; *a; %a _b; /a ^b; *b";
 
@@ -73,44 +73,26 @@ constexpr const char* kTimeouts =
 constexpr const char* kOneRackHosts = "b1/r1/a:4 b1/r1/b:4";
 
 const InterleavingCase kCases[] = {
-    {"borrowing", kHosts, kQueues, kComeAndGo, {.slow_journal = true}},
+    {"borrowing", kHosts, kQueues, kComeAndGo, {.slow_sink = true}},
     {"small_batches",
      kHosts,
      kQueues,
      kComeAndGo,
      {.limits = {.inputs = 2, .batch = 1, .in_flight = 2}}},
     {"a_shard_a_host", kHosts, kQueues, kComeAndGo, {.shard_level = "kubernetes.io/hostname"}},
-    {"rounds", kHosts, kQueues, kComeAndGo, {.rounds = Rounds::kKueue, .slow_journal = true}},
+    {"rounds", kHosts, kQueues, kComeAndGo, {.rounds = Rounds::kKueue, .slow_sink = true}},
     {"strict_rounds", kHosts, kStrict, kComeAndGo, {.rounds = Rounds::kKueue}},
     {"blocked_heads_in_rounds",
      kOneRackHosts,
      "=left:8/pool =right:8/pool",
      kUnblocked,
-     {.rounds = Rounds::kKueue, .slow_journal = true}},
-    {"one_rack", kOneRackHosts, kQueues, kOneRack, {.slow_journal = true}},
-    {"journal_fails",
-     kHosts,
-     kQueues,
-     kComeAndGo,
-     {.slow_journal = true, .append_fails = 20},
-     Same::kAdmissions},
-    {"journal_fails_again",
-     kHosts,
-     kQueues,
-     kComeAndGo,
-     {.slow_journal = true, .append_fails = 40, .append_fails_in_a_row = true},
-     Same::kNothing},
-    {"journal_fails_in_one_rack",
+     {.rounds = Rounds::kKueue, .slow_sink = true}},
+    {"one_rack", kOneRackHosts, kQueues, kOneRack, {.slow_sink = true}},
+    {"owners_refuse_in_one_rack",
      kOneRackHosts,
      kQueues,
      kLastEnds,
-     {.append_fails = 50, .append_fails_in_a_row = true},
-     Same::kNothing},
-    {"journal_fails_in_rounds",
-     kHosts,
-     kStrict,
-     kComeAndGo,
-     {.rounds = Rounds::kKueue, .append_fails = 20},
+     {.refuses = 30},
      Same::kNothing},
     {"owners_refuse", kHosts, kQueues, kComeAndGo, {.refuses = 15}, Same::kAdmissions},
     {"owners_refuse_in_rounds",
@@ -119,128 +101,55 @@ const InterleavingCase kCases[] = {
      kComeAndGo,
      {.rounds = Rounds::kKueue, .refuses = 15},
      Same::kNothing},
-    {"journal_fails_behind_a_blocked_head",
-     kOneRackHosts,
-     kStrict,
-     kBlockedHead,
-     {.rounds = Rounds::kKueue, .slow_journal = true, .append_fails = 60},
-     Same::kNothing},
     {"owners_refuse_behind_a_blocked_head",
      kOneRackHosts,
      kStrict,
      kBlockedHead,
      {.rounds = Rounds::kKueue, .refuses = 70},
      Same::kNothing},
-    {"shells_fail",
-     kHosts,
-     kQueues,
-     kComeAndGo,
-     {.queue_fails = 15, .gang_fails = 20},
-     Same::kAdmissions},
-    {"lives", kHosts, kQueues, kLives, {.slow_journal = true}},
-    {"lives_in_rounds", kHosts, kStrict, kLives, {.rounds = Rounds::kKueue, .slow_journal = true}},
+    {"shells_fail", kHosts, kQueues, kComeAndGo, {.queue_fails = 15}, Same::kAdmissions},
+    {"lives", kHosts, kQueues, kLives, {.slow_sink = true}},
+    {"lives_in_rounds", kHosts, kStrict, kLives, {.rounds = Rounds::kKueue, .slow_sink = true}},
     {"lives_in_small_cycles",
      kHosts,
      kQueues,
      kLives,
-     {.limits = {.inputs = 1, .batch = 1, .in_flight = 8}, .slow_journal = true}},
-    {"lives_and_the_journal_fails",
+     {.limits = {.inputs = 1, .batch = 1, .in_flight = 8}, .slow_sink = true}},
+    {"lives_and_owners_refuse",
      kHosts,
      kQueues,
      kLives,
-     {.slow_journal = true, .append_fails = 30, .append_fails_in_a_row = true},
+     {.slow_sink = true, .refuses = 30},
      Same::kNothing},
-    {"starts_again_and_the_journal_fails",
+    {"starts_again_and_owners_refuse",
      kOneRackHosts,
      kQueues,
      kStartsAgain,
-     {.slow_journal = true, .append_fails = 50, .append_fails_in_a_row = true},
+     {.slow_sink = true, .refuses = 30},
      Same::kNothing},
-    {"lives_and_shells_fail",
-     kHosts,
-     kQueues,
-     kLives,
-     {.queue_fails = 10, .gang_fails = 20},
-     Same::kAdmissions},
+    {"lives_and_shells_fail", kHosts, kQueues, kLives, {.queue_fails = 10}, Same::kAdmissions},
     {"timeouts", kHosts, kQueues, kTimeouts, {.limits = {.pods_ready = kFourSeconds}}},
-    {"timeouts_and_the_journal_fails",
+    {"timeouts_and_owners_refuse",
      kHosts,
      kQueues,
      kTimeouts,
-     {.limits = {.pods_ready = kFourSeconds}, .slow_journal = true, .append_fails = 30},
+     {.limits = {.pods_ready = kFourSeconds}, .slow_sink = true, .refuses = 30},
      Same::kNothing},
-    {"searches_in_the_background",
-     kHosts,
-     kQueues,
-     kComeAndGo,
-     {.limits = {.step_time = 50}, .max_steps = 1, .slow_journal = true}},
-    {"some_searches_in_the_background",
-     kHosts,
-     kStrict,
-     kComeAndGo,
-     {.limits = {.batch = 2, .step_time = 50}, .max_steps = 6, .slow_journal = true}},
-    {"lives_and_searches",
-     kHosts,
-     kQueues,
-     kLives,
-     {.limits = {.inputs = 2, .batch = 2, .step_time = 50}, .max_steps = 1}},
-    {"searches_that_end_when_they_end",
-     kHosts,
-     kStrict,
-     kLives,
-     {.max_steps = 1, .slow_journal = true},
-     Same::kNothing},
-    {"one_search_at_a_time",
-     kHosts,
-     kQueues,
-     kLives,
-     {.limits = {.searches = 1}, .max_steps = 1, .append_fails = 10},
-     Same::kNothing},
-    {"one_search_at_a_time_in_virtual_time",
-     kHosts,
-     kQueues,
-     kComeAndGo,
-     {.limits = {.batch = 1, .searches = 1, .step_time = 50}, .max_steps = 1}},
-    {"searches_and_the_journal_fails",
-     kHosts,
-     kQueues,
-     kComeAndGo,
-     {.max_steps = 6, .append_fails = 20},
-     Same::kNothing},
-    {"searches_and_owners_refuse",
-     kHosts,
-     kQueues,
-     kComeAndGo,
-     {.limits = {.step_time = 50}, .max_steps = 6, .refuses = 15},
-     Same::kNothing},
-    {"searches_and_shells_fail",
-     kHosts,
-     kQueues,
-     kComeAndGo,
-     {.max_steps = 1, .queue_fails = 15, .gang_fails = 20},
-     Same::kNothing},
-    {"trees", kHosts, kQueues, kTrees, {.slow_journal = true}, Same::kHash, &Seen::grown},
+    {"trees", kHosts, kQueues, kTrees, {.slow_sink = true}, Same::kHash, &Seen::grown},
     {"trees_in_small_cycles",
      kHosts,
      kStrict,
      kTrees,
-     {.limits = {.inputs = 1, .batch = 1, .in_flight = 8}, .slow_journal = true},
+     {.limits = {.inputs = 1, .batch = 1, .in_flight = 8}, .slow_sink = true},
      Same::kHash,
      &Seen::grown},
-    {"trees_in_rounds", kHosts, kStrict, kTrees, {.rounds = Rounds::kKueue, .slow_journal = true}},
+    {"trees_in_rounds", kHosts, kStrict, kTrees, {.rounds = Rounds::kKueue, .slow_sink = true}},
     {"trees_move",
      kHosts,
      kQueues,
      kTreesMove,
      {.limits = {.batch = 2}},
      Same::kHash,
-     &Seen::grown},
-    {"trees_and_the_journal_fails",
-     kHosts,
-     kQueues,
-     kTrees,
-     {.slow_journal = true, .append_fails = 30, .append_fails_in_a_row = true},
-     Same::kNothing,
      &Seen::grown},
     {"trees_and_owners_refuse",
      kHosts,
@@ -253,21 +162,14 @@ const InterleavingCase kCases[] = {
      kHosts,
      kQueues,
      kTrees,
-     {.queue_fails = 15, .gang_fails = 20},
+     {.queue_fails = 15},
      Same::kAdmissions,
-     &Seen::grown},
-    {"trees_and_searches",
-     kHosts,
-     kQueues,
-     kTrees,
-     {.limits = {.batch = 2, .step_time = 50}, .max_steps = 1},
-     Same::kHash,
      &Seen::grown},
     {"all_fails",
      kHosts,
      kQueues,
      kComeAndGo,
-     {.append_fails = 10, .refuses = 10, .queue_fails = 2, .most_failures = 6},
+     {.refuses = 10, .queue_fails = 2, .most_failures = 6},
      Same::kNothing},
 };
 
@@ -278,13 +180,11 @@ TEST_P(Interleaving, EveryOrderOfDeliveryKeepsTheInvariantsAndTheDecisions) {
   const EngineScript script = test::engine_script(each.hosts, each.queues, each.instants);
   core::EngineOptions engine;
   engine.profile.rounds = each.options.rounds;
-  engine.profile.search_max_steps = each.options.max_steps;
-  engine.defers = true;
   engine.solver_threads = 1;
   const auto local = test::local_records(script, engine, each.options.limits);
   std::set<std::uint64_t> schedules;
   std::size_t most_in_flight = 0, failures = 0, steps = 0, about = 0;
-  std::uint64_t retracted = 0, deferred = 0;
+  std::uint64_t retracted = 0;
   for (std::uint64_t seed = 0; seed < kSeeds; ++seed) {
     ByHandOptions options = each.options;
     options.settle_between = seed % 4 == 0;
@@ -294,8 +194,6 @@ TEST_P(Interleaving, EveryOrderOfDeliveryKeepsTheInvariantsAndTheDecisions) {
     most_in_flight = std::max(most_in_flight, run.most_in_flight);
     failures += run.failures + run.shell_failures;
     retracted += run.counters.retracted;
-    deferred += run.counters.deferred;
-    ASSERT_LE(run.most_searching, options.limits.searches) << "seed " << seed;
     if (each.about != nullptr && run.seen.*each.about > 0) ++about;
     steps += run.steps;
     if (!options.settle_between) continue;
@@ -310,21 +208,17 @@ TEST_P(Interleaving, EveryOrderOfDeliveryKeepsTheInvariantsAndTheDecisions) {
   }
   std::printf(
       "%s: %zu distinct schedules of %zu, %zu steps, %zu cycles in flight, %zu failures, "
-      "%zu retracted, %zu deferred, %zu about it\n",
+      "%zu retracted, %zu about it\n",
       each.name, schedules.size(), std::size_t{kSeeds}, steps, most_in_flight, failures,
-      std::size_t{retracted}, std::size_t{deferred}, about);
+      std::size_t{retracted}, about);
   EXPECT_GE(schedules.size(), kSeeds - kMostAlike);
   EXPECT_GE(most_in_flight, 2u);
   if (each.about != nullptr) {
     EXPECT_GE(about, kSeeds / 2);
   }
-  const bool may_fail = each.options.append_fails + each.options.refuses +
-                            each.options.queue_fails + each.options.gang_fails >
-                        0;
+  const bool may_fail = each.options.refuses + each.options.queue_fails > 0;
   EXPECT_EQ(failures > kSeeds / 2, may_fail);
-  const bool may_defer = each.options.max_steps != config::Profile().search_max_steps;
-  EXPECT_EQ(deferred > kSeeds, may_defer);
-  if (each.options.append_fails + each.options.refuses > 0) {
+  if (each.options.refuses > 0) {
     EXPECT_GE(retracted, kSeeds / 2);
   }
 }

@@ -107,7 +107,6 @@ const Edit kDecided[] = {
     {"Now", [](CycleRecord& r) { r.now = 101; }},
     {"FirstInput", [](CycleRecord& r) { r.first_input = 9; }},
     {"Planned", [](CycleRecord& r) { r.planned = 3; }},
-    {"Recovers", [](CycleRecord& r) { r.recovers = true; }},
     {"Finished", [](CycleRecord& r) { r.finished = {GangId{1}}; }},
     {"EvictedInsteadOfFinished",
      [](CycleRecord& r) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tests/support/random_record.h"
+#include "tests/support/random_value.h"
 
-#include <array>
 #include <limits>
 #include <string_view>
 #include <type_traits>
@@ -46,22 +45,8 @@ class Filler {
       if (dice_->percent(filled_)) fill(value.*field.member);
     });
   }
-  void fill_inputs(std::vector<Input>& inputs) {
-    inputs.clear();
-    fill_each(inputs, std::make_index_sequence<std::variant_size_v<Input>>{});
-  }
 
  private:
-  template <std::size_t... I>
-  void fill_each(std::vector<Input>& inputs, std::index_sequence<I...>) {
-    const auto add = [&]<class T>(T input) {
-      if (!dice_->percent(std::max(filled_, 20))) return;
-      fill(input);
-      inputs.emplace_back(std::move(input));
-    };
-    (add(std::variant_alternative_t<I, Input>{}), ...);
-  }
-
   void fill(bool& value) { value = !value; }
   template <class M>
   requires std::is_integral_v<M>
@@ -101,7 +86,6 @@ class Filler {
   void fill(std::vector<M>& list) {
     for (std::int64_t n = length(); n > 0; --n) fill(list.emplace_back());
   }
-  void fill(std::vector<Input>& inputs) { fill_inputs(inputs); }
   template <class M>
   void fill(std::pair<M, M>& pair) {
     fill(pair.first);
@@ -130,9 +114,6 @@ class Filler {
       domains.add(values, dice_->between(1, 100));
     }
   }
-  void fill(std::array<std::uint8_t, 32>& hash) {
-    for (std::uint8_t& byte : hash) byte = static_cast<std::uint8_t>(dice_->below(256));
-  }
 
   /// The length of a list. Never 0: an empty list leaves its field out.
   std::int64_t length() { return dice_->between(1, filled_ == 100 ? 2 : 3); }
@@ -146,11 +127,13 @@ class Filler {
 
 }  // namespace
 
-core::CycleRecord random_record(Dice& dice, int filled) {
-  core::CycleRecord record;
-  Filler filler(dice, filled);
-  filler.fill(record);
-  return record;
+template <class T>
+T random_value(Dice& dice, int filled) {
+  T value;
+  Filler(dice, filled).fill(value);
+  return value;
 }
+template WorkloadState random_value(Dice&, int);
+template StoredObject random_value(Dice&, int);
 
 }  // namespace tessera::test
