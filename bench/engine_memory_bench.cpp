@@ -75,7 +75,7 @@ void run_months(benchmark::State& state) {
   for (auto _ : state) {
     EngineLoad load({.nodes = kTrays});
     load.fill(kFilled);
-    for (const std::size_t millions : {1, 2, 5, 10}) {
+    for (const std::size_t millions : {1U, 2U, 5U, 10U}) {
       while (load.arrivals() < millions * kMillion) {
         std::vector<core::Input> inputs = load.instant(kArrivals);
         for (std::size_t i = 0; i < kOdd; ++i) {

@@ -15,6 +15,7 @@
 
 #include "model/gang_id.h"
 #include "model/inventory.h"
+#include "model/life_change.h"
 
 namespace tessera::core {
 
@@ -46,6 +47,7 @@ struct Evict {
   GangId gang{};
   std::int64_t requeue_at = INT64_MIN;
   bool pods_run = false;  // true: it keeps what it holds until PodsGone
+  EvictionReason reason = EvictionReason::kRequested;
 };
 /// The last pod of a workload that is being evicted ended: it gives back what it holds.
 struct PodsGone {
@@ -63,10 +65,14 @@ struct Resume {
 struct Advance {
   std::int64_t now = 0;
 };
+/// Nothing is planned until an instant without this input. In the meantime the caller can act on
+/// the changes of phase, before the room that they freed is given away.
+struct Hold {};
 /// A node is new, or its record changed.
 struct NodeUpdate {
   topology::NodeRecord record;
 };
+/// The engine does not evict the gangs on the node: the caller sends an Evict for each.
 struct NodeDelete {
   Symbol name;
 };
@@ -86,6 +92,6 @@ struct Redefine {
 };
 
 using Input = std::variant<Submit, Started, Finish, Evict, PodsGone, Suspend, Resume, Advance,
-                           NodeUpdate, NodeDelete, PodUpdate, PodDelete, Redefine, Update>;
+                           NodeUpdate, NodeDelete, PodUpdate, PodDelete, Redefine, Update, Hold>;
 
 }  // namespace tessera::core

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // WorkloadState: all that the server keeps of one gang. Clients see it as a Workload.
 //
-// A value; never changed once it is shared. It holds names only, so that a new engine can start
-// from it. While the gang holds something, `workload` keeps the request that was admitted, whatever
-// becomes of its job, of defaults and of classes. Times are nanoseconds since the epoch.
+// A value; never changed once it is shared. Its phase is the result of the engine's GangTable. It
+// holds names only, so that a new engine can start from it. While the gang holds something,
+// `workload` keeps the request that was admitted, whatever becomes of its job, of defaults and of
+// classes. Times are nanoseconds since the epoch.
 #pragma once
 
 #include <algorithm>
@@ -43,10 +44,11 @@ struct WorkloadState {
   std::int64_t admissions = 0;      // how often it was admitted or grew
   std::uint64_t given = 0;          // hash of the last admission that came as a fact
   bool theirs = false;              // `admission` is that one
-  bool started = false;             // all its pods were ready
+  // The engine's phase of a gang that holds something: Admitted, Running or Evicting.
+  bool started = false;  // all its pods were ready
   bool evicting = false;
   std::optional<EvictionReason> eviction;  // the last one, until it is admitted again
-  bool deactivated = false;                // its pods were late too often
+  bool deactivated = false;  // its pods were late too often, or its admission was rejected
   std::int64_t requeues = 0, requeue_at = INT64_MIN;
   std::int64_t queued_at = INT64_MIN;  // its time in the queue order, if an eviction moved it
   std::int64_t since = 0;              // when it last began to wait, was admitted, or finished

@@ -85,9 +85,11 @@ void Cycle::advance() {
   }
 }
 
+bool Cycle::has_work() const { return !inputs_.empty() || (!held_ && !tracks_.touched().empty()); }
+
 bool Cycle::may_begin() const {
   if (phase_ != Phase::kIdle || pipeline_.is_full()) return false;
-  if (inputs_.empty() && tracks_.touched().empty()) return false;
+  if (!has_work()) return false;
   // The next cycle may be planned while this one is reserved. An owner refuses only by a fault,
   // which voids the plan made meanwhile. In rounds, the end of one decides whether there is
   // another.
@@ -121,7 +123,11 @@ bool Cycle::begin() {
   record_->cycle = ++cycle_;
   take_inputs();
   record_->now = gangs_.now();
-  send_steps();
+  if (held_) {
+    take_plan(std::make_shared<PlanReply>());  // queues and planner hear of the inputs later
+  } else {
+    send_steps();
+  }
   return true;
 }
 
@@ -129,6 +135,7 @@ void Cycle::take_inputs() {
   record_->first_input = inputs_.taken() + 1;
   record_->inputs = inputs_.take();
   counters_.inputs = inputs_.taken();
+  held_ = false;
   for (Input& input : record_->inputs) take(input);
   tracks_.wake_for_freed();
   if (record_->inputs.empty()) return;
@@ -152,6 +159,8 @@ void Cycle::take(Input& input) {
           take_time(each);
         } else if constexpr (std::is_same_v<Kind, Redefine>) {
           redefine(each);
+        } else if constexpr (std::is_same_v<Kind, Hold>) {
+          held_ = true;
         } else {
           next_.updates.emplace_back(each);  // of a node or pod: the planner follows it
           tracks_.wake_sleepers();
@@ -406,19 +415,17 @@ void Cycle::reserve() {
   const std::shared_ptr<CycleRecord> record = std::move(record_);
   const std::shared_ptr<PlanReply> reply = std::move(planned_);
   if (std::exchange(plan_is_void_, false)) retract_from(reply->plan, 0);
-  hand_over(*reply, *record);
+  hand_over(reply->plan, *record);
   if (pipeline_.begin(cycle_, record, reply)) return;
   begin();  // the next plan comes first: everything else waits for it
   settle(pipeline_.to_owners());
 }
 
 /// Hands a plan on to gangs and queues, as if all of it were accepted.
-void Cycle::hand_over(PlanReply& reply, CycleRecord& record) {
-  Plan& plan = reply.plan;
+void Cycle::hand_over(Plan& plan, CycleRecord& record) {
   for (const Admitted& each : plan.admitted) gangs_.admit(each);
   record.planned = static_cast<std::uint32_t>(plan.admitted.size());
   tracks_.hand_over(std::move(plan.queues), plan.admitted.size());
-  for (const GangId id : reply.stranded) apply(gangs_.take(Stranded{id}), record);
 }
 
 void Cycle::on_moved() {
@@ -495,8 +502,7 @@ void Cycle::return_to_queues(const std::vector<Admitted>& admitted, CycleRecord&
 }
 
 bool Cycle::settled() const {
-  return phase_ == Phase::kIdle && pipeline_.on_their_way() == 0 && inputs_.empty() &&
-         tracks_.touched().empty();
+  return phase_ == Phase::kIdle && pipeline_.on_their_way() == 0 && !has_work();
 }
 
 std::int64_t Cycle::next_deadline() const {

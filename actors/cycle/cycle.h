@@ -83,6 +83,7 @@ class Cycle {
   enum class Phase : std::uint8_t { kIdle, kWindows, kPlanning, kPlanned };
 
   void advance();
+  bool has_work() const;
   bool may_begin() const;
   bool may_be_late() const;
   bool begin();
@@ -107,7 +108,7 @@ class Cycle {
   void choose_windows(PlanRequest& request);
   void take_plan(std::shared_ptr<PlanReply> reply);
   void reserve();
-  void hand_over(PlanReply& reply, CycleRecord& record);
+  void hand_over(Plan& plan, CycleRecord& record);
   void settle(std::optional<Settlement> done);
   void record_decisions(Settlement& done);
 
@@ -138,6 +139,7 @@ class Cycle {
   std::set<std::uint32_t> asked_;
   std::map<std::uint32_t, Window> windows_;
   std::shared_ptr<PlanReply> planned_;
+  bool held_ = false;          // the last instant had a Hold
   bool plan_is_void_ = false;  // the plan counts on room that was given back
 };
 

@@ -29,10 +29,11 @@ Admitted GangTable::adopt(const std::shared_ptr<const Workload>& workload) {
   Admitted held{
       GangId{index(last_id_) + 1}, workload, {workload, &workload->status.admission.value()}, {}};
   adopt(held);
+  if (!workload->status.evicted) return held;
+  Entry& entry = *gangs_.find(held.gang);
   LifeStep known;  // to the caller
-  if (workload->status.evicted)
-    begin_eviction(*gangs_.find(held.gang), EvictionReason::kRequested, workload->status.requeue_at,
-                   known);
+  begin_eviction(entry, EvictionReason::kRequested, workload->status.requeue_at, known);
+  entry.second.evicted_elsewhere = true;
   return held;
 }
 
@@ -85,7 +86,7 @@ LifeStep GangTable::step(const Evict& input, Entry& entry) {
   const bool goes_on = gang.phase == GangPhase::kEvicting;
   if (gang.live() && input.pods_run) {
     // The first reason stands.
-    if (!goes_on) begin_eviction(entry, EvictionReason::kRequested, input.requeue_at, out);
+    if (gang.evictable()) begin_eviction(entry, input.reason, input.requeue_at, out);
     return out;
   }
   gang.not_before = goes_on ? std::max(gang.not_before, input.requeue_at) : input.requeue_at;
@@ -115,7 +116,7 @@ LifeStep GangTable::step(const PodsGone&, Entry& entry) {
 
 LifeStep GangTable::step(const Suspend&, Entry& entry) {
   LifeStep out{entry.first};
-  if (entry.second.active) suspend(entry, out);
+  if (entry.second.active || entry.second.evictable()) suspend(entry, out);
   return out;
 }
 
@@ -138,23 +139,14 @@ void GangTable::suspend(Entry& entry, LifeStep& out) {
   out.changes.push_back({LifeChange::Kind::kSuspended, entry.first});
   gang.active = false;
   gang.requeues = 0;
-  if (gang.phase == GangPhase::kEvicting) {
-    gang.not_before = INT64_MIN;
-  } else if (gang.live()) {
+  if (gang.evictable()) {
     begin_eviction(entry, EvictionReason::kDeactivated, INT64_MIN, out);
+  } else if (gang.live()) {
+    gang.not_before = INT64_MIN;
   } else {
     leave(entry, out);
     stand_aside(entry, out);
   }
-}
-
-/// Kueue replaces the pods of a deleted node, and evicts where it finds no place for them. There is
-/// no replacement yet.
-LifeStep GangTable::step(const Stranded&, Entry& entry) {
-  LifeStep out{entry.first};
-  if (!entry.second.live() || entry.second.phase == GangPhase::kEvicting) return out;
-  begin_eviction(entry, EvictionReason::kNodeFailures, INT64_MIN, out);
-  return out;
 }
 
 void GangTable::admit(const Admitted& admitted) {
@@ -224,6 +216,7 @@ void GangTable::begin_eviction(Entry& entry, EvictionReason reason, std::int64_t
   Gang& gang = entry.second;
   move_phase(gang.phase, GangPhase::kEvicting, *gang.workload);
   stop_growing(gang, out);
+  gang.evicted_elsewhere = false;
   gang.not_before = requeue_at;
   set_deadline(entry, INT64_MAX);
   out.changes.push_back(
@@ -234,6 +227,7 @@ void GangTable::begin_eviction(Entry& entry, EvictionReason reason, std::int64_t
 void GangTable::end_eviction(Entry& entry, LifeStep& out) {
   Gang& gang = entry.second;
   out.evicted = true;
+  gang.evicted_elsewhere = false;
   leave(entry, out);
   if (gang.live()) move_phase(gang.phase, GangPhase::kEvicting, *gang.workload);
   move_phase(gang.phase, GangPhase::kEvicted, *gang.workload);

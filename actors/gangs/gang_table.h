@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// GangTable: every gang of the engine, and where it is in its life: the one truth about phases.
+// GangTable: every gang of the engine, and where it is in its life: the only state machine of a
+// gang's lifecycle. The server stores what it decides.
 //
 // One owner: Cycle, which passes on each numbered input and each admission. Phases move only here,
 // along the table of gang_phase.h. Deadlines (the end of a back-off, the last moment for pods to be
@@ -38,8 +39,11 @@ struct Gang {
   std::int64_t not_before = INT64_MIN;         // end of its back-off, while it has one
   std::int64_t deadline = INT64_MAX;           // its next deadline; INT64_MAX: none
   std::int64_t requeues = 0;                   // times that its pods were not ready in time
+  bool evicted_elsewhere = false;              // it came as Evicting, and no record has said so yet
 
   bool live() const { return holds(phase); }
+  /// True if a request to evict it would begin an eviction.
+  bool evictable() const { return live() && (phase != GangPhase::kEvicting || evicted_elsewhere); }
 };
 
 /// What happened to a gang's life, and what follows from it, in this order.
@@ -68,12 +72,8 @@ struct LifeStep {
   Next next = Next::kStays;
 };
 
-/// A node with pods of the gang was deleted: follows from a NodeDelete.
-struct Stranded {
-  GangId gang{};
-};
 /// The inputs about the life of a known gang.
-using LifeInput = std::variant<Started, Finish, Evict, PodsGone, Suspend, Resume, Stranded, Update>;
+using LifeInput = std::variant<Started, Finish, Evict, PodsGone, Suspend, Resume, Update>;
 
 class GangTable {
  public:
@@ -127,7 +127,6 @@ class GangTable {
   LifeStep step(const PodsGone& input, Entry& entry);
   LifeStep step(const Suspend& input, Entry& entry);
   LifeStep step(const Resume& input, Entry& entry);
-  LifeStep step(const Stranded& input, Entry& entry);
   LifeStep step(const Update& input, Entry& entry);
   void suspend(Entry& entry, LifeStep& out);
   LifeStep time_out(Entry& entry);

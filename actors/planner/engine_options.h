@@ -18,7 +18,6 @@ struct EngineOptions {
   bool ignore_quota = false;
   int rounds = 0;                // --rounds N; 0: until quiescent
   bool live = false;             // nodes, pods and definitions may change while it runs
-  bool evicts_stranded = true;   // it looks for the gangs on a deleted node itself
   std::string shard_level = {};  // empty: chosen by ShardLayout; no answer depends on it
   int solver_threads = 0;        // 0: as many as there are cores; no answer depends on it
   /// solver::IndexLimits::parallel_leaves; nothing: the default there. No answer depends on it

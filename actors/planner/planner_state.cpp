@@ -149,7 +149,6 @@ PlanReply PlannerState::step(const PlanRequest& request) {
     lay_out_shards();
     reply.owners = make_owners();
   }
-  reply.stranded.assign(stranded_.begin(), stranded_.end());
   if (!request.windows.empty()) {
     reply.plan = request.round > 0
                      ? plan_round(context(), request.cycle, request.round, request.windows)

@@ -50,8 +50,7 @@ struct PlanReply {
   /// Set when definitions changed, or nodes or pods changed so that the worlds could not follow.
   /// These owners replace the old ones before the steps.
   std::shared_ptr<Owners> owners;
-  std::vector<GangId> stranded;  // workloads with pods on nodes that were deleted, ascending
-  std::vector<NodeMove> moves;   // before the steps
+  std::vector<NodeMove> moves;                                 // before the steps
   std::map<ShardId, std::shared_ptr<const ShardStep>> shards;  // those that are touched
   std::map<QuotaNode, std::shared_ptr<const RootStep>> roots;
 };
@@ -105,7 +104,6 @@ class PlannerState {
   /// Applies the updates of a request. False: everything was made anew.
   bool follow(const PlanRequest& request);
   bool follow(const Input& update);
-  void note_stranded(const std::vector<Input>& updates);
   void tell_nodes(Outgoing& outgoing, PlanReply& reply);
   std::optional<NodeChange> change_of(topology::NodeId node) const;
   void move_home(topology::NodeId node, PlanReply& reply);
@@ -115,7 +113,6 @@ class PlannerState {
   Accounting accounting_;
   std::unique_ptr<Model> model_;
   std::set<topology::NodeId> touched_;  // nodes that changed in this step
-  std::set<GangId> stranded_;           // workloads with pods on nodes deleted in this step
   // The layout and the hashes that the owners of capacity and quota should have.
   ShardLayout layout_;
   OwnerHashes hashes_;

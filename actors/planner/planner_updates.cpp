@@ -14,9 +14,7 @@ bool PlannerState::follow(const PlanRequest& request) {
     throw BrokenInvariant("nodes, pods or definitions change in an engine that is not live");
   }
   touched_.clear();
-  stranded_.clear();
   if (request.definitions) definitions_ = request.definitions;
-  if (options_.evicts_stranded) note_stranded(request.updates);
   for (const Input& update : request.updates) in_place = follow(update) && in_place;
   if (!in_place) {
     WorldState state = worlds().take_state();
@@ -41,28 +39,6 @@ bool PlannerState::follow(const Input& update) {
   }
   if (followed.node) touched_.insert(*followed.node);
   return followed.in_place;
-}
-
-/// Notes the workloads with pods on a deleted node. Pods on a leaf above the host are left out:
-/// nobody knows which node they are on.
-void PlannerState::note_stranded(const std::vector<Input>& updates) {
-  const ClusterUsage& books = worlds().current();
-  const topology::CellMap& cells = books.capacity().cells();
-  std::set<topology::CellId> gone;
-  for (const Input& update : updates) {
-    const auto* deleted = std::get_if<NodeDelete>(&update);
-    const auto node = deleted ? books.cluster().number_of(deleted->name.view()) : std::nullopt;
-    if (!node) continue;
-    for (const topology::CellId cell : cells.cells_of_node(*node)) {
-      if (cells.is_host(cell) && cells.nodes(cell).front() == *node) gone.insert(cell);
-    }
-  }
-  if (gone.empty()) return;
-  for (const auto& [gang, held] : books.held()) {
-    for (const Held::Pods& part : held.pods) {
-      if (gone.contains(part.cell)) stranded_.insert(gang);
-    }
-  }
 }
 
 std::optional<NodeChange> PlannerState::change_of(topology::NodeId node) const {

@@ -106,7 +106,7 @@ consteval auto fields(Entries... entries) {
   static_assert(sizeof...(Entries) == internal::member_count<T>(),
                 "a table names every member of its struct: field() or left_out()");
   std::string_view last;
-  const auto check = [&last](const auto& entry) {
+  [[maybe_unused]] const auto check = [&last](const auto& entry) {
     if constexpr (std::remove_cvref_t<decltype(entry)>::kWritten) {
       if (entry.key() <= last) throw "keys come in byte order";
       last = entry.key();
@@ -121,7 +121,7 @@ template <class T, class Visit>
 constexpr void for_each_field(Visit&& visit) {
   std::apply(
       [&visit](const auto&... entries) {
-        const auto one = [&visit](const auto& entry) {
+        [[maybe_unused]] const auto one = [&visit](const auto& entry) {
           if constexpr (std::remove_cvref_t<decltype(entry)>::kWritten) visit(entry);
         };
         (one(entries), ...);

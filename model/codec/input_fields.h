@@ -39,6 +39,8 @@ template <>
 inline constexpr std::string_view kInputName<Redefine> = "redefine";
 template <>
 inline constexpr std::string_view kInputName<Update> = "update";
+template <>
+inline constexpr std::string_view kInputName<Hold> = "hold";
 
 template <>
 inline constexpr auto kFields<Submit> = fields<Submit>(field("gang", &Submit::gang),
@@ -49,16 +51,18 @@ inline constexpr auto kFields<Update> = fields<Update>(field("gang", &Update::ga
                                                        field("workload", &Update::workload));
 
 template <>
+inline constexpr auto kFields<Hold> = fields<Hold>();
+
+template <>
 inline constexpr auto kFields<Started> = fields<Started>(field("gang", &Started::gang));
 
 template <>
 inline constexpr auto kFields<Finish> = fields<Finish>(field("gang", &Finish::gang));
 
 template <>
-inline constexpr auto kFields<Evict> = fields<Evict>(field("gang", &Evict::gang),
-                                                     field("podsRun", &Evict::pods_run),
-                                                     field("requeueAt", &Evict::requeue_at,
-                                                           INT64_MIN));
+inline constexpr auto kFields<Evict> = fields<Evict>(
+    field("gang", &Evict::gang), field("podsRun", &Evict::pods_run),
+    field("reason", &Evict::reason), field("requeueAt", &Evict::requeue_at, INT64_MIN));
 
 template <>
 inline constexpr auto kFields<PodsGone> = fields<PodsGone>(field("gang", &PodsGone::gang));

@@ -3,8 +3,10 @@
 
 #include <curl/curl.h>
 
+#include <exception>
 #include <map>
 #include <optional>
+#include <string_view>
 
 #include "server/http/client.h"
 
@@ -18,6 +20,12 @@ std::string fault_of(const CURLMsg& message) {
   long code = 0;
   curl_easy_getinfo(message.easy_handle, CURLINFO_RESPONSE_CODE, &code);
   return code / 100 == 2 ? "" : "the answer was " + std::to_string(code);
+}
+
+bool forbids_retry(CURL* curl) {
+  curl_header* header = nullptr;
+  return curl_easy_header(curl, "Tessera-Retry", 0, CURLH_HEADER, -1, &header) == CURLHE_OK &&
+         std::string_view(header->value) == "never";
 }
 
 }  // namespace
@@ -35,7 +43,7 @@ void Poster::aim(std::string url, std::int64_t timeout) {
   timeout_ = timeout;
 }
 
-void Poster::post(std::function<std::string()> body, std::function<void(std::string)> done) {
+void Poster::post(std::function<std::string()> body, Done done) {
   const std::lock_guard lock(mutex_);
   if (stopped_) return;
   waiting_.push_back({std::move(body), std::move(done)});
@@ -53,8 +61,15 @@ void Poster::stop() {
 }
 
 void* Poster::begin(const Post& post, void* headers) {
+  std::string body;
+  try {
+    body = post.body();
+  } catch (const std::exception& error) {
+    post.done(std::string("its body cannot be made: ") + error.what(), false);
+    return nullptr;
+  }
   CURL* curl = curl_easy_init();
-  curl_easy_setopt(curl, CURLOPT_COPYPOSTFIELDS, post.body().c_str());
+  curl_easy_setopt(curl, CURLOPT_COPYPOSTFIELDS, body.c_str());
   curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
   curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, drop_piece);
   const std::lock_guard lock(mutex_);
@@ -83,12 +98,12 @@ void Poster::run() {
       next = std::move(waiting_.front());
       waiting_.pop_front();
     }
-    if (next) open[begin(*next, headers)].done = next->done;
+    if (CURL* curl = next ? begin(*next, headers) : nullptr) open[curl].done = next->done;
     int count = 0;
     bool busy = next.has_value();
     curl_multi_perform(multi_, &count);
     for (; const CURLMsg* message = curl_multi_info_read(multi_, &count); busy = true) {
-      open.at(message->easy_handle).done(fault_of(*message));
+      open.at(message->easy_handle).done(fault_of(*message), forbids_retry(message->easy_handle));
       end(message->easy_handle);
     }
     if (!busy) curl_multi_poll(multi_, nullptr, 0, kIdleMilliseconds, nullptr);

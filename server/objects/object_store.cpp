@@ -119,10 +119,7 @@ Derived ObjectStore::derive(std::int64_t now, std::uint64_t seq) {
   derived_.cluster = cluster_.derive();
   add_cluster_inputs();
   mark(derived_.cluster.stale);
-  do {
-    read_pending();
-    for (const std::string& source : gangs_.move_on(now)) mark(source);
-  } while (!pending_.empty());
+  while (!pending_.empty()) read_pending();
   for (const core::Input& input : derived_.inputs)
     derived_.hash += core::text_hash(core::text_of_value(input));
   for (const auto& [key, before] : gangs_.touched()) {
@@ -137,6 +134,12 @@ Derived ObjectStore::derive(std::int64_t now, std::uint64_t seq) {
     }
   }
   return std::exchange(derived_, {});
+}
+
+std::vector<core::Input> ObjectStore::read_again(const std::vector<std::string>& released) {
+  for (const std::string& key : released) mark(gangs_.find(key)->source);
+  while (!pending_.empty()) read_pending();
+  return std::exchange(derived_, {}).inputs;
 }
 
 void ObjectStore::restore(Saved entry) {

@@ -59,6 +59,9 @@ class ObjectStore {
   void take(const Change& change, Probe probe);
   /// `seq`: the number of the last row, for new uids.
   Derived derive(std::int64_t now, std::uint64_t seq);
+  /// After derive(), in the same turn: these gangs have given back what they held, so their objects
+  /// count again as they are now. Returns the inputs for pods that differ by that.
+  std::vector<core::Input> read_again(const std::vector<std::string>& released);
   /// True if derive() has nothing to do.
   bool settled() const { return cluster_.settled() && pending_.empty() && gangs_.settled(); }
 

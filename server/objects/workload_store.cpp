@@ -29,6 +29,8 @@ void release(core::WorkloadState& gang, std::int64_t now) {
   gang.since = now;
 }
 
+bool may_run(const GangPtr& gang) { return gang && gang->may_start() && !gang->evicting; }
+
 GangPtr WorkloadStore::find(const std::string& key) const {
   const auto at = gangs_.find(key);
   return at == gangs_.end() ? nullptr : at->second;
@@ -88,7 +90,7 @@ void WorkloadStore::index(const std::string& key, const GangPtr& before, const G
   if (is_unadmitted(after)) unadmitted_.insert(key);
   if (by_host_ && !(before && after && before->admission == after->admission))
     index_hosts(key, before, after);
-  if (after && after->admission && next_move(key) != Move::kNone) due_.insert(key);
+  if (after && after->admission) look_at(key);
 }
 
 GangPtr WorkloadStore::restore(core::WorkloadState gang) {
@@ -127,47 +129,69 @@ void WorkloadStore::count_pod(const std::string& key, bool ready, int sign) {
   Pods& pods = pods_[key];
   if (ready) pods.ready += sign;
   if ((pods.bound += sign) == 0) pods_.erase(key);
-  if (next_move(key) != Move::kNone) due_.insert(key);
+  look_at(key);
 }
 
-WorkloadStore::Move WorkloadStore::next_move(const std::string& key) const {
+void WorkloadStore::await_acknowledgements(bool awaits) {
+  awaits_acknowledgements_ = awaits;
+  if (awaits) return;
+  for (const auto& [key, count] : std::exchange(open_evicts_, {})) look_at(key);
+}
+
+void WorkloadStore::count_evict(const std::string& key, int sign) {
+  if ((open_evicts_[key] += sign) > 0) return;
+  open_evicts_.erase(key);
+  look_at(key);
+}
+
+void WorkloadStore::reject(const std::string& key) {
+  rejected_.insert(key);
+  due_.insert(key);
+}
+
+void WorkloadStore::look_at(const std::string& key) {
+  if (observe(key) != Observation::kNone) due_.insert(key);
+}
+
+/// An eviction that began in this turn gets its effect only when the turn ends.
+bool WorkloadStore::awaits_acknowledgement(const std::string& key) const {
+  if (!awaits_acknowledgements_) return false;
+  const auto before = touched_.find(key);
+  return open_evicts_.contains(key) || (before != touched_.end() && may_run(before->second));
+}
+
+Observation WorkloadStore::observe(const std::string& key) const {
+  using enum Observation;
   const GangPtr gang = find(key);
-  if (!gang || !gang->admission) return Move::kNone;
+  if (!gang || !gang->admission) return kNone;
   const auto pods = pods_.find(key);
-  if (gang->evicting) return pods == pods_.end() ? Move::kRelease : Move::kNone;
+  if (gang->evicting) return pods != pods_.end() || awaits_acknowledgement(key) ? kNone : kPodsGone;
+  if (!gang->workload->active || rejected_.contains(key)) return kDeactivated;
   const core::WorkloadStatus& status = gang->workload->status;
   const bool failed = std::any_of(status.checks.begin(), status.checks.end(), [](const auto& each) {
     return each.state == core::CheckState::kRetry || each.state == core::CheckState::kRejected;
   });
-  if (!gang->workload->active || failed) return Move::kEvict;
-  if (gang->started) return Move::kNone;
+  if (failed) return kCheckFailed;
+  if (gang->started || status.evicted) return kNone;
   std::int64_t admitted = 0;
   for (const core::PodSetAssignment& each : gang->admission->pod_sets) admitted += each.count;
-  return status.pods_ready || (pods != pods_.end() && pods->second.ready >= admitted) ? Move::kStart
-                                                                                      : Move::kNone;
+  return status.pods_ready || (pods != pods_.end() && pods->second.ready >= admitted) ? kPodsReady
+                                                                                      : kNone;
 }
 
-std::vector<std::string> WorkloadStore::move_on(std::int64_t now) {
-  for (const auto& [key, before] : touched_) {
-    if (next_move(key) != Move::kNone) due_.insert(key);
-  }
-  std::vector<std::string> sources;
-  for (const std::string& key : std::exchange(due_, {})) {
-    for (Move move = next_move(key); move != Move::kNone; move = next_move(key)) {
-      core::WorkloadState& gang = edit(key);
-      if (move == Move::kStart) {
-        gang.started = true;
-      } else if (move == Move::kEvict) {
-        gang.evicting = true;
-        gang.eviction = gang.workload->active ? core::EvictionReason::kRequested
-                                              : core::EvictionReason::kDeactivated;
-      } else {
-        release(gang, now);
-        sources.push_back(gang.source);
-      }
-    }
-  }
-  return sources;
+std::map<std::string, Observation> WorkloadStore::observations() const {
+  std::map<std::string, Observation> found;
+  const auto add = [&](const std::string& key) {
+    if (const Observation seen = observe(key); seen != Observation::kNone) found[key] = seen;
+  };
+  for (const std::string& key : due_) add(key);
+  for (const auto& [key, before] : touched_) add(key);
+  return found;
+}
+
+void WorkloadStore::end_observations() {
+  due_.clear();
+  rejected_.clear();
 }
 
 void WorkloadStore::end_turn() {

@@ -3,8 +3,8 @@
 // changed in this turn.
 //
 // One owner: ObjectStore. The first change of a gang in a turn makes a copy, so what was handed out
-// never changes. It moves a gang where pods or objects decide: all pods are ready, the last one is
-// gone, the gang is deactivated. Admissions and timeouts come from the engine.
+// never changes. It observes what the engine must hear of an admitted gang, and changes no phase
+// itself.
 #pragma once
 
 #include <cstdint>
@@ -26,6 +26,18 @@ using GangPtr = std::shared_ptr<const core::WorkloadState>;
 
 /// The gang gives back what it holds.
 void release(core::WorkloadState& gang, std::int64_t now);
+
+/// True if the receiver of effects has been told, or will be, to run the gang's pods.
+bool may_run(const GangPtr& gang);
+
+/// What pods, objects or the receiver of effects say about a gang that holds something.
+enum class Observation : std::uint8_t {
+  kNone,
+  kPodsReady,
+  kDeactivated,  // spec.active is false, or its admission was rejected
+  kCheckFailed,
+  kPodsGone,  // it is being evicted, has no bound pod, and the eviction is acknowledged
+};
 
 class WorkloadStore {
  public:
@@ -50,8 +62,17 @@ class WorkloadStore {
   void count_pod(const std::string& key, bool ready, int sign);
   bool has_pods(const std::string& key) const { return pods_.contains(key); }
 
-  /// Makes the moves that are due. Returns the sources of the gangs that wait again.
-  std::vector<std::string> move_on(std::int64_t now);
+  /// Whether an eviction ends only when its effect is acknowledged. False forgets the open ones.
+  void await_acknowledgements(bool awaits);
+  /// An `evict` effect of that gang was opened (1) or acknowledged (-1).
+  void count_evict(const std::string& key, int sign);
+  /// The receiver of effects will not run the gang's admission.
+  void reject(const std::string& key);
+
+  /// What the engine has not acted on yet, by key.
+  std::map<std::string, Observation> observations() const;
+  /// The engine has heard all observations.
+  void end_observations();
   bool settled() const { return due_.empty(); }
 
   /// Each gang that changed in this turn, as it was before; null: it is new.
@@ -59,11 +80,12 @@ class WorkloadStore {
   void end_turn();
 
  private:
-  enum class Move : std::uint8_t { kNone, kStart, kEvict, kRelease };
   struct Pods {
     std::int64_t bound = 0, ready = 0;
   };
-  Move next_move(const std::string& key) const;
+  Observation observe(const std::string& key) const;
+  bool awaits_acknowledgement(const std::string& key) const;
+  void look_at(const std::string& key);
   void index(const std::string& key, const GangPtr& before, const GangPtr& after);
   void index_hosts(const std::string& key, const GangPtr& before, const GangPtr& after);
 
@@ -71,7 +93,10 @@ class WorkloadStore {
   HashMap<std::string, std::set<std::string>> by_source_;
   HashMap<std::string, Pods> pods_;
   std::map<std::string, GangPtr> touched_;
-  std::set<std::string> due_;
+  std::set<std::string> due_;  // gangs that may have an observation
+  std::set<std::string> rejected_;
+  std::unordered_map<std::string, int> open_evicts_;
+  bool awaits_acknowledgements_ = false;
   // As of the last end_turn(). The second is made when it is first needed.
   std::unordered_set<std::string> unadmitted_;
   std::optional<std::unordered_map<topology::Symbol, std::set<std::string>>> by_host_;

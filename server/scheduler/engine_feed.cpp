@@ -28,6 +28,14 @@ bool holds_otherwise(const core::WorkloadState& before, const core::WorkloadStat
                              booked(before) != booked(after));
 }
 
+core::Input input_of(live::Observation seen, core::GangId id) {
+  using enum live::Observation;
+  if (seen == kPodsReady) return core::Started{id};
+  if (seen == kDeactivated) return core::Suspend{id};
+  if (seen == kCheckFailed) return core::Evict{id, INT64_MIN, true};
+  return core::PodsGone{id};
+}
+
 }  // namespace
 
 /// Without queues, each name that a gang asks for is a queue.
@@ -42,7 +50,7 @@ std::shared_ptr<core::Inventory> EngineFeed::definitions() {
 }
 
 EngineFeed::EngineFeed(live::ObjectStore& objects, const MakeEngine& make, const EngineSetup& setup,
-                       std::int64_t now, bool changed)
+                       const Turn& turn, bool changed)
     : objects_(objects),
       gangs_(objects.gangs()),
       orders_by_eviction_(setup.limits.pods_ready && setup.limits.pods_ready->orders_by_eviction) {
@@ -64,7 +72,7 @@ EngineFeed::EngineFeed(live::ObjectStore& objects, const MakeEngine& make, const
   });
   engine_ = make(state, setup);
   learnt.get();
-  decide(std::move(submits), now);
+  decide({{}, std::move(submits)}, turn);
 }
 
 /// Adds those that hold something from the start. Returns the submits of the others.
@@ -90,56 +98,107 @@ void EngineFeed::learn(core::GangId id, const core::Workload& workload) {
   ids_[keys_[id] = workload.key()] = id;
 }
 
-void EngineFeed::follow(std::vector<core::Input> inputs, std::int64_t now) {
+void EngineFeed::follow(std::vector<core::Input> inputs, const Turn& turn) {
   for (core::Input& input : inputs) {
     if (auto* redefine = std::get_if<core::Redefine>(&input)) redefine->definitions = definitions();
   }
-  std::vector<core::Input> submits;
+  Instant instant{std::move(inputs), {}};
+  add_touched({}, instant);
+  decide(std::move(instant), turn);
+}
+
+/// `told`: gangs as the engine knows them, if it has heard of them in this turn.
+void EngineFeed::add_touched(const Gangs& told, Instant& instant) {
   for (const auto& [key, before] : gangs_.touched()) {
     const live::GangPtr gang = gangs_.find(key);
     if (gang && !known_->inventory->has_queues &&
         !known_->directory.queues().contains(gang->workload->queue))
-      inputs.emplace_back(core::Redefine{definitions(), true});
-    follow(key, before, inputs, submits);
+      instant.inputs.emplace_back(core::Redefine{definitions(), true});
+    const auto known = told.find(key);
+    add_change(key, known == told.end() ? before : known->second, instant);
   }
-  inputs.insert(inputs.end(), submits.begin(), submits.end());
-  if (!inputs.empty() || now >= next_deadline()) decide(std::move(inputs), now);
 }
 
-void EngineFeed::follow(const std::string& key, const live::GangPtr& before,
-                        std::vector<core::Input>& inputs, std::vector<core::Input>& submits) {
+void EngineFeed::add_change(const std::string& key, const live::GangPtr& before, Instant& instant) {
   const live::GangPtr after = gangs_.find(key);
   const core::GangId id = in_engine(before) ? ids_.at(key) : core::kNoGang;
   if (id == core::kNoGang || !in_engine(after) || before->workload->uid != after->workload->uid ||
       holds_otherwise(*before, *after)) {
-    if (id != core::kNoGang) inputs.emplace_back(core::Finish{id});
+    if (id != core::kNoGang) instant.inputs.emplace_back(core::Finish{id});
     ids_.erase(key);
     keys_.erase(id);
     if (in_engine(after))
-      submits.emplace_back(
+      instant.submits.emplace_back(
           core::Submit{live::engine_form(*after), core::kNoGang, after->admission != nullptr});
-  } else if (after->admission) {
-    // Before the time, which may be that of its deadline.
-    if (after->started && !before->started) inputs.emplace_back(core::Started{id});
-    if (after->evicting && !before->evicting) inputs.emplace_back(core::Evict{id, INT64_MIN, true});
-  } else if (before->admission || before->workload != after->workload) {
-    if (before->admission) inputs.emplace_back(core::Evict{id});
-    inputs.emplace_back(core::Update{id, live::engine_form(*after)});
+  } else if (!after->admission && (before->admission || before->workload != after->workload ||
+                                   released_.contains(key))) {
+    if (before->admission) instant.inputs.emplace_back(core::Evict{id});  // a fact withdrew it
+    instant.inputs.emplace_back(core::Update{id, live::engine_form(*after)});
+    refused_.erase(id);
     gangs_.edit(key).reason = core::Reason::kNone;
     gangs_.edit(key).message.clear();
   }
 }
 
-void EngineFeed::decide(std::vector<core::Input> inputs, std::int64_t now) {
-  const auto submits = std::find_if(inputs.begin(), inputs.end(), [](const core::Input& each) {
-    return std::holds_alternative<core::Submit>(each);
-  });
-  const bool all = known_ != told_;
-  told_ = known_;
-  inputs.emplace(submits, core::Advance{now});
+/// True if further observations may follow from these, or a gang has no id yet.
+bool EngineFeed::add_observations(std::vector<core::Input>& inputs) const {
+  bool more = false;
+  for (const auto& [key, seen] : gangs_.observations()) {
+    const auto id = ids_.find(key);
+    if (id != ids_.end()) inputs.push_back(input_of(seen, id->second));
+    more = more || id == ids_.end() || seen != live::Observation::kPodsReady;
+  }
+  return more;
+}
+
+void EngineFeed::decide(Instant instant, const Turn& turn) {
+  // Observations go before the time, which may be that of a gang's deadline.
+  const bool evicts = add_observations(instant.inputs) || !turn.evictions.empty();
+  const bool is_new = !std::exchange(decided_, true);
+  if (is_new || evicts || !instant.inputs.empty() || !instant.submits.empty() ||
+      turn.now >= next_deadline()) {
+    run(evicts ? end_evictions(std::move(instant), turn) : std::move(instant), turn.now);
+    tell_unevaluated(std::exchange(told_, known_) != known_, turn.now);
+  }
+  gangs_.end_observations();
+}
+
+/// Lets the engine move gangs as far as they go, while it plans nothing. A gang that gave its nodes
+/// back must compete for them with the request that its objects have now. Returns the instant in
+/// which to plan.
+EngineFeed::Instant EngineFeed::end_evictions(Instant instant, const Turn& turn) {
+  constexpr int kMostSteps = 3;  // a gang gets its id, begins its eviction, and ends it
+  for (int step = 0; step < kMostSteps && (step == 0 || !instant.inputs.empty()); ++step) {
+    instant.inputs.emplace_back(core::Hold{});
+    run(std::exchange(instant, {}), turn.now);
+    add_observations(instant.inputs);
+  }
+  instant = {};
+  if (!released_.empty()) {
+    Gangs told;
+    for (const auto& [key, before] : gangs_.touched()) {
+      const live::GangPtr gang = gangs_.find(key);
+      told[key] = gang ? std::make_shared<core::WorkloadState>(*gang) : nullptr;
+    }
+    instant.inputs = turn.read_again({released_.begin(), released_.end()});
+    add_touched(told, instant);
+    released_.clear();
+  }
+  for (const auto& [key, reason] : turn.evictions) {
+    const live::GangPtr gang = gangs_.find(key);
+    if (gang && gang->admission && !gang->evicting && ids_.contains(key))
+      instant.inputs.emplace_back(core::Evict{ids_.at(key), INT64_MIN, true, reason});
+  }
+  return instant;
+}
+
+void EngineFeed::run(Instant instant, std::int64_t now) {
+  std::vector<core::Input>& inputs = instant.inputs;
+  inputs.emplace_back(core::Advance{now});
+  inputs.insert(inputs.end(), std::move_iterator(instant.submits.begin()),
+                std::move_iterator(instant.submits.end()));
   engine_->submit(std::move(inputs));
   for (const auto& record : engine_->settle()) take(*record, now);
-  tell_unevaluated(all, now);
 }
 
 /// The engine evaluates only the first gang of a shape, and none behind a strict head. The others
@@ -175,6 +234,13 @@ void EngineFeed::tell_unevaluated(bool all, std::int64_t now) {
 
 void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
   for (const core::Submitted& each : record.submitted()) learn(each.gang, *each.workload);
+  for (const core::LifeChange& change : record.changes) take(change, now);
+  for (const core::GangId id : record.evicted) {
+    const std::string& key = keys_.at(id);
+    if (!gangs_.find(key)->admission) continue;  // a fact withdrew it
+    live::release(gangs_.edit(key), now);
+    released_.insert(key);
+  }
   for (const core::RefusedWorkload& refused : record.refused) take(refused);
   for (const core::Admitted& admitted : record.admitted) {
     core::WorkloadState& gang = gangs_.edit(keys_.at(admitted.gang));
@@ -192,17 +258,20 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
     gang.requeue_at = INT64_MIN;
     gang.eviction.reset();
   }
-  for (const core::LifeChange& change : record.changes) {
-    core::WorkloadState& gang = gangs_.edit(keys_.at(change.gang));
-    if (change.kind == core::LifeChange::Kind::kSuspended) gang.deactivated = true;
-    if (change.kind != core::LifeChange::Kind::kEvicting || gang.evicting) continue;
-    gang.evicting = true;
-    gang.eviction = change.reason;
-    gang.requeues = change.requeues;
-    gang.requeue_at = change.requeue_at;
-    if (orders_by_eviction_ && change.reason == core::EvictionReason::kPodsReadyTimeout)
-      gang.queued_at = now;
-  }
+}
+
+void EngineFeed::take(const core::LifeChange& change, std::int64_t now) {
+  using enum core::LifeChange::Kind;
+  core::WorkloadState& gang = gangs_.edit(keys_.at(change.gang));
+  if (change.kind == kStarted) gang.started = true;
+  if (change.kind == kSuspended && gang.workload->active) gang.deactivated = true;
+  if (change.kind != kEvicting) return;
+  gang.evicting = true;
+  gang.eviction = change.reason;
+  gang.requeues = change.requeues;
+  gang.requeue_at = change.requeue_at;
+  if (orders_by_eviction_ && change.reason == core::EvictionReason::kPodsReadyTimeout)
+    gang.queued_at = now;
 }
 
 void EngineFeed::take(const core::RefusedWorkload& refused) {

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// EngineFeed: tells an engine what changed in ObjectStore, and writes its decisions into the gangs.
+// EngineFeed: tells an engine what changed in ObjectStore, and stores its decisions in the gangs.
+// Each change of a gang's phase is such a decision.
 //
 // One owner: Scheduler. The engine has settled before and after each call. It is the only place
 // that knows the engine's ids, so a new engine can start from the gangs at any time.
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
@@ -14,27 +18,46 @@
 
 #include "actors/queues/definitions.h"
 #include "server/objects/object_store.h"
+#include "server/scheduler/evictions.h"
 #include "server/scheduler/setup.h"
 
 namespace tessera::server {
 
 class EngineFeed {
  public:
+  /// What a turn brings besides the changes of objects.
+  struct Turn {
+    std::int64_t now = 0;
+    Evictions evictions;
+    /// As ObjectStore::read_again(). Called at most once.
+    std::function<std::vector<core::Input>(const std::vector<std::string>& released)> read_again;
+  };
+
   /// Starts an engine from `objects`, which are derived and outlive the feed, and lets it decide.
   /// `changed`: definitions or gangs have changed since the gangs got their reasons.
   EngineFeed(live::ObjectStore& objects, const MakeEngine& make, const EngineSetup& setup,
-             std::int64_t now, bool changed);
+             const Turn& turn, bool changed);
   /// Hands over `inputs` and the touched gangs, and lets the engine decide.
-  void follow(std::vector<core::Input> inputs, std::int64_t now);
+  void follow(std::vector<core::Input> inputs, const Turn& turn);
   std::int64_t next_deadline() const { return engine_->next_deadline(); }
   std::uint64_t rebuilds() const { return engine_->counters().rebuilds; }
 
  private:
+  /// The inputs of one instant. Its time goes between the two parts.
+  struct Instant {
+    std::vector<core::Input> inputs, submits;
+  };
+  using Gangs = std::map<std::string, live::GangPtr>;
+
   std::shared_ptr<core::Inventory> definitions();
   std::vector<core::Input> add_gangs(core::Inventory& state) const;
-  void follow(const std::string& key, const live::GangPtr& before, std::vector<core::Input>& inputs,
-              std::vector<core::Input>& submits);
-  void decide(std::vector<core::Input> inputs, std::int64_t now);
+  void add_touched(const Gangs& told, Instant& instant);
+  void add_change(const std::string& key, const live::GangPtr& before, Instant& instant);
+  bool add_observations(std::vector<core::Input>& inputs) const;
+  void decide(Instant instant, const Turn& turn);
+  Instant end_evictions(Instant instant, const Turn& turn);
+  void run(Instant instant, std::int64_t now);
+  void take(const core::LifeChange& change, std::int64_t now);
   void take(const core::CycleRecord& record, std::int64_t now);
   void take(const core::RefusedWorkload& refused);
   void tell_unevaluated(bool all, std::int64_t now);
@@ -46,9 +69,11 @@ class EngineFeed {
   live::WorkloadStore& gangs_;
   const bool orders_by_eviction_;
   std::unique_ptr<core::Engine> engine_;
+  bool decided_ = false;                                   // the engine has had an instant
   std::shared_ptr<const core::Definitions> known_, told_;  // the second: as of the last decision
   live::HashMap<std::string, core::GangId> ids_;
   std::unordered_map<core::GangId, std::string> keys_;
+  std::set<std::string> released_;                          // in the present call
   std::unordered_set<core::GangId> refused_;                // in the present call
   std::unordered_map<std::uint64_t, core::Reason> shapes_;  // their last refusals, by hash
 };

@@ -6,30 +6,8 @@
 namespace tessera::server {
 namespace {
 
-void evict(live::WorkloadStore& gangs, const std::string& key, core::EvictionReason reason) {
-  if (gangs.find(key)->evicting) return;
-  core::WorkloadState& evicted = gangs.edit(key);
-  evicted.evicting = true;
-  evicted.eviction = reason;
-}
-
-template <class Test>
-void evict_if(live::WorkloadStore& gangs, core::EvictionReason reason, Test test) {
-  for (const auto& [key, gang] : gangs.all()) {
-    if (gang->admission && test(*gang)) evict(gangs, key, reason);
-  }
-}
-
-}  // namespace
-
-void evict_from_hosts(const std::unordered_set<topology::Symbol>& hosts,
-                      live::WorkloadStore& gangs) {
-  if (hosts.empty()) return;
-  for (const std::string& key : gangs.on_hosts(hosts))
-    evict(gangs, key, core::EvictionReason::kNodeFailures);
-}
-
-void evict_from_drained_queues(const core::Inventory& definitions, live::WorkloadStore& gangs) {
+void add_drained(const core::Inventory& definitions, const live::WorkloadStore& gangs,
+                 Evictions& out) {
   std::set<std::string> cluster, local;
   for (const core::ClusterQueueRecord& each : definitions.cluster_queues) {
     if (each.stop == core::StopPolicy::kHoldAndDrain) cluster.insert(each.name);
@@ -38,17 +16,29 @@ void evict_from_drained_queues(const core::Inventory& definitions, live::Workloa
     if (each.stop == core::StopPolicy::kHoldAndDrain)
       local.insert(each.namespace_name + "/" + each.name);
   }
-  if (!cluster.empty())
-    evict_if(gangs, core::EvictionReason::kClusterQueueStopped,
-             [&](const core::WorkloadState& gang) {
-               return cluster.contains(gang.admission->cluster_queue);
-             });
-  if (!local.empty())
-    evict_if(gangs, core::EvictionReason::kLocalQueueStopped, [&](const core::WorkloadState& gang) {
-      const core::Workload& workload = *gang.workload;
-      return !workload.queue_is_kai &&
-             local.contains(workload.namespace_name + "/" + workload.queue);
-    });
+  if (cluster.empty() && local.empty()) return;
+  for (const auto& [key, gang] : gangs.all()) {
+    if (!gang->admission) continue;
+    const core::Workload& workload = *gang->workload;
+    if (cluster.contains(gang->admission->cluster_queue)) {
+      out.emplace(key, core::EvictionReason::kClusterQueueStopped);
+    } else if (!workload.queue_is_kai &&
+               local.contains(workload.namespace_name + "/" + workload.queue)) {
+      out.emplace(key, core::EvictionReason::kLocalQueueStopped);
+    }
+  }
+}
+
+}  // namespace
+
+Evictions evictions_for(const live::ClusterChanges& changes, live::WorkloadStore& gangs) {
+  Evictions out;
+  if (!changes.lost_hosts.empty()) {
+    for (const std::string& key : gangs.on_hosts(changes.lost_hosts))
+      out.emplace(key, core::EvictionReason::kNodeFailures);
+  }
+  if (changes.definitions) add_drained(*changes.definitions->definitions, gangs, out);
+  return out;
 }
 
 }  // namespace tessera::server

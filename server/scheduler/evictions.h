@@ -1,18 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-// Evictions that follow from objects, not from the engine. Called by Scheduler within a turn.
+// The gangs that a change of nodes or queues evicts. Called by Scheduler within a turn; the engine
+// carries the evictions out.
 #pragma once
 
-#include <unordered_set>
+#include <map>
+#include <string>
 
-#include "model/inventory.h"
+#include "server/objects/cluster_objects.h"
 #include "server/objects/workload_store.h"
 
 namespace tessera::server {
 
-/// By the names in the admissions: an engine knows only the nodes of its flavors.
-void evict_from_hosts(const std::unordered_set<topology::Symbol>& hosts,
-                      live::WorkloadStore& gangs);
-/// stopPolicy HoldAndDrain, of a ClusterQueue or a LocalQueue.
-void evict_from_drained_queues(const core::Inventory& definitions, live::WorkloadStore& gangs);
+/// By the key of the gang.
+using Evictions = std::map<std::string, core::EvictionReason>;
+
+/// Gangs on deleted nodes, found by the host names in their admissions, since an engine knows only
+/// the nodes of its flavors; and gangs of queues with stopPolicy HoldAndDrain.
+Evictions evictions_for(const live::ClusterChanges& changes, live::WorkloadStore& gangs);
 
 }  // namespace tessera::server

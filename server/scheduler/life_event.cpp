@@ -5,11 +5,8 @@
 #include <memory>
 
 namespace tessera::server {
-namespace {
 
-bool may_run(const live::GangPtr& gang) { return gang && gang->may_start() && !gang->evicting; }
-
-}  // namespace
+using live::may_run;
 
 std::string_view LifeEvent::name() const {
   return what == What::kAdmit ? "admit" : what == What::kEvict ? "evict" : "end";

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/scheduler/row_bodies.h"
 
+#include <cstdlib>
 #include <memory>
 
 #include "model/codec/record_text.h"
@@ -10,6 +11,10 @@ namespace tessera::server {
 namespace {
 
 constexpr std::string_view kHeadKey = R"({"head":)", kObjectKey = R"(,"object":)";
+
+std::uint64_t number_of(std::string_view text) {
+  return std::strtoull(std::string(text).c_str(), nullptr, 10);
+}
 
 }  // namespace
 
@@ -83,6 +88,36 @@ std::string only_value(const Row& row) {
   (void)live::for_each_value(row.body,
                              [&](const reader::Object& each) { text = each.root.first().text(); });
   return text;
+}
+
+AdvanceRow AdvanceRow::of(const Row& row) {
+  AdvanceRow out;
+  (void)live::for_each_value(row.body, [&](const reader::Object& each) {
+    out.derived = number_of(each.root["derived"].text());
+    for (reader::Value key = each.root["released"].first(); key; key = key.next())
+      out.released.emplace_back(key.text());
+  });
+  return out;
+}
+
+std::string AdvanceRow::text() const {
+  std::string keys;
+  for (const std::string& key : released)
+    keys += (keys.empty() ? "" : ",") + live::json_string(key);
+  return R"({"derived":")" + std::to_string(derived) + "\"" +
+         (keys.empty() ? "" : R"(,"released":[)" + keys + "]") + "}";
+}
+
+Acknowledgement Acknowledgement::of(const Row& row) {
+  Acknowledgement out;
+  (void)live::for_each_value(row.body, [&](const reader::Object& each) {
+    out = {number_of(each.root["id"].text()), bool(each.root["rejected"])};
+  });
+  return out;
+}
+
+std::string Acknowledgement::text() const {
+  return R"({"id":)" + std::to_string(effect) + (rejected ? R"(,"rejected":true})" : "}");
 }
 
 }  // namespace tessera::server

@@ -5,8 +5,10 @@
 // fields before it.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "server/journal/row.h"
 #include "server/objects/object_store.h"
@@ -28,5 +30,23 @@ bool holds_gang(const Row& row);
 Result<core::WorkloadState> read_gang_row(std::string_view body);
 /// Of a body with one key.
 std::string only_value(const Row& row);
+
+/// The body of a row `advance`.
+struct AdvanceRow {
+  std::uint64_t derived = 0;               // Derived::hash
+  std::vector<std::string> released = {};  // gangs whose objects were read again in this turn
+
+  static AdvanceRow of(const Row& row);
+  std::string text() const;
+};
+
+/// The body of a row `effect-acked`.
+struct Acknowledgement {
+  std::uint64_t effect = 0;
+  bool rejected = false;
+
+  static Acknowledgement of(const Row& row);
+  std::string text() const;
+};
 
 }  // namespace tessera::server

@@ -20,6 +20,10 @@ constexpr std::int64_t kManyNodes = 1000, kNanosecondsANode = 30'000;
 /// What an open effect counts in WriteBounds::total_bytes.
 constexpr std::size_t kEffectBytes = 2048;
 
+bool is_same_gang(const live::GangPtr& a, const live::GangPtr& b) {
+  return a && b && a->workload->uid == b->workload->uid;
+}
+
 bool is_shown_finished(const live::GangPtr& gang) {
   return gang && gang->finished() && gang->shown();
 }
@@ -56,6 +60,7 @@ Result<void> Scheduler::configure(Setup setup) {
   if (settings != settings_) objects_.cluster().configure(settings_ = settings);
   setup_ = std::move(setup);
   if (!setup_.effects) effects_.clear();
+  objects_.gangs().await_acknowledgements(setup_.effects);
   feed_ = nullptr;
   basis_ = nullptr;
   return {};
@@ -114,10 +119,30 @@ api::Answer<api::Written> Scheduler::write_one(api::Write request, const api::Wr
   return std::move(checked->written);
 }
 
-void Scheduler::acknowledge(std::uint64_t effect, std::int64_t now) {
+void Scheduler::acknowledge(std::uint64_t effect, std::int64_t now, bool rejected) {
   now_ = std::max(now_, now);
-  if (effects_.erase(effect) > 0)
-    add_row("effect-acked", R"({"id":)" + std::to_string(effect) + "}");
+  if (close_effect(effect, rejected))
+    add_row("effect-acked", Acknowledgement{effect, rejected}.text());
+}
+
+void Scheduler::open_effect(const LifeEvent& effect) {
+  if (effects_.emplace(effect.id, effect).second && effect.what == LifeEvent::What::kEvict)
+    objects_.gangs().count_evict(effect.gang->workload->key(), 1);
+}
+
+/// False: the effect is not open.
+bool Scheduler::close_effect(std::uint64_t id, bool rejected) {
+  const auto closed = effects_.extract(id);
+  if (!closed) return false;
+  const core::WorkloadState& told = *closed.mapped().gang;
+  const std::string key = told.workload->key();
+  live::WorkloadStore& gangs = objects_.gangs();
+  if (closed.mapped().what == LifeEvent::What::kEvict) gangs.count_evict(key, -1);
+  // The rejection of an earlier admission says nothing about the present one.
+  const live::GangPtr gang = rejected ? gangs.find(key) : nullptr;
+  if (live::may_run(gang) && gang->workload->uid == told.workload->uid && gang->since == told.since)
+    gangs.reject(key);
+  return true;
 }
 
 void Scheduler::expire(std::int64_t now, std::int64_t retain, std::size_t most) {
@@ -156,57 +181,80 @@ Commit Scheduler::settle(std::int64_t now, bool all) {
 
 void Scheduler::turn() {
   live::Derived derived = objects_.derive(now_, seq_);
-  add_row("advance", R"({"derived":")" + std::to_string(derived.hash) + "\"}");
+  add_row("advance", AdvanceRow{derived.hash}.text());
   only_new_nodes_ = true;
   if (derived.restarts) feed_ = nullptr;
   const live::ClusterChanges& cluster = derived.cluster;
-  evict_from_hosts(cluster.lost_hosts, objects_.gangs());
-  if (cluster.definitions)
-    evict_from_drained_queues(*cluster.definitions->definitions, objects_.gangs());
   for (const auto& [name, node] : cluster.nodes)
     commit_.nodes.insert_or_assign(commit_.nodes.end(), name, node);
-  for (const core::Input& input : derived.inputs) {
-    if (std::holds_alternative<core::PodUpdate>(input) ||
-        std::holds_alternative<core::PodDelete>(input))
-      commit_.pods.push_back(input);
-  }
+  note_pods(derived.inputs);
+  const auto read_again = [&](const std::vector<std::string>& released) {
+    commit_.rows.back().body = AdvanceRow{derived.hash, released}.text();
+    std::vector<core::Input> inputs = objects_.read_again(released);
+    note_pods(inputs);
+    return inputs;
+  };
+  const EngineFeed::Turn turn{now_, evictions_for(cluster, objects_.gangs()), read_again};
   if (feed_) {
     const std::uint64_t rebuilds = feed_->rebuilds();
-    feed_->follow(std::move(derived.inputs), now_);
+    feed_->follow(std::move(derived.inputs), turn);
     const std::int64_t nodes = std::ssize(objects_.cluster().nodes());
     if (feed_->rebuilds() > rebuilds && nodes >= kManyNodes)
       nodes_due_ = now_ + nodes * kNanosecondsANode;
   } else {
     feed_ = std::make_unique<EngineFeed>(
-        objects_, make_, EngineSetup(*settings_, *settings_->find_profile(setup_.profile)), now_,
+        objects_, make_, EngineSetup(*settings_, *settings_->find_profile(setup_.profile)), turn,
         cluster.definitions || !objects_.gangs().touched().empty());
   }
   write_gangs();
   end_turn();
 }
 
+void Scheduler::note_pods(const std::vector<core::Input>& inputs) {
+  for (const core::Input& input : inputs) {
+    if (std::holds_alternative<core::PodUpdate>(input) ||
+        std::holds_alternative<core::PodDelete>(input))
+      commit_.pods.push_back(input);
+  }
+}
+
+/// Admissions come last, so that an effect that frees nodes has a lower id than one that uses them.
 void Scheduler::write_gangs() {
   live::WorkloadStore& gangs = objects_.gangs();
-  for (const auto& [key, was] : gangs.touched()) {
-    live::GangPtr before = was;
+  std::vector<const std::pair<const std::string, live::GangPtr>*> admitted;
+  for (const auto& touched : gangs.touched()) {
+    const auto& [key, was] = touched;
     const live::GangPtr after = gangs.find(key);
-    if (before && (!after || after->workload->uid != before->workload->uid)) {
+    const bool same = is_same_gang(was, after);
+    if (was && !same) {
       // Recovery knows it from the objects. The row gives the end a number.
       add_row("end", R"({"workload":)" + live::json_string(key) + "}");
-      if (!before->stored) commit_.items.push_back({{nullptr, before}, seq_, true});
-      note_gang(std::exchange(before, nullptr), nullptr, seq_);
+      if (!was->stored) commit_.items.push_back({{nullptr, was}, seq_, true});
+      note_gang(was, nullptr, seq_);
     }
-    if (after) {
-      gangs.edit(key).version = seq_ + 1;
-      add_row(after->evicting ? "eviction" : "decision", core::text_of_value(*after));
-      note_gang(before, after, seq_);
+    if (live::may_run(after) &&
+        (!same || !live::may_run(was) || after->admissions != was->admissions)) {
+      admitted.push_back(&touched);
+    } else {
+      write_gang(key, was);
     }
-    if (after || (was && was->stored)) show_workload(key, seq_);
-    const bool unshown = after && after->runs && !after->shown();
-    if (unshown || (was && was->runs)) commit_.unshown.emplace_back(key, unshown ? after : nullptr);
   }
+  for (const auto* each : admitted) write_gang(each->first, each->second);
   while (!workloads_.empty()) show_workload(std::string(*workloads_.begin()), 0);
   gangs.end_turn();
+}
+
+/// `was`: the gang of that key before this turn.
+void Scheduler::write_gang(const std::string& key, const live::GangPtr& was) {
+  const live::GangPtr after = objects_.gangs().find(key);
+  if (after) {
+    objects_.gangs().edit(key).version = seq_ + 1;
+    add_row(after->evicting ? "eviction" : "decision", core::text_of_value(*after));
+    note_gang(is_same_gang(was, after) ? was : nullptr, after, seq_);
+  }
+  if (after || (was && was->stored)) show_workload(key, seq_);
+  const bool unshown = after && after->runs && !after->shown();
+  if (unshown || (was && was->runs)) commit_.unshown.emplace_back(key, unshown ? after : nullptr);
 }
 
 /// `seq`: the last row of its gang; 0: it has none in this turn.
@@ -227,7 +275,7 @@ void Scheduler::note_gang(const live::GangPtr& before, const live::GangPtr& afte
   if (is_shown_finished(before)) finished_.erase({before->since, before->workload->key()});
   if (is_shown_finished(after)) finished_.emplace(after->since, after->workload->key());
   for (LifeEvent& event : life_events(before, after, seq)) {
-    if (setup_.effects) effects_.emplace(event.id, event);
+    if (setup_.effects) open_effect(event);
     commit_.events.push_back(std::move(event));
   }
 }

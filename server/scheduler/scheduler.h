@@ -43,8 +43,9 @@ class Scheduler {
   /// gets its uid and time here.
   std::vector<api::Answer<api::Written>> write(std::vector<api::Write> writes, std::int64_t now,
                                                api::WriteBounds bounds = {});
-  /// The receiver has that effect.
-  void acknowledge(std::uint64_t effect, std::int64_t now);
+  /// The receiver has that effect. `rejected`: it will never carry out this `admit`, so the gang is
+  /// deactivated.
+  void acknowledge(std::uint64_t effect, std::int64_t now, bool rejected = false);
   /// Deletes Workloads that finished `retain` ago, and the oldest beyond `most`.
   void expire(std::int64_t now, std::int64_t retain, std::size_t most);
   /// Decides on the writes so far as one instant, and fires deadlines. A new rack makes an engine
@@ -67,12 +68,17 @@ class Scheduler {
   api::Answer<api::Written> write_one(api::Write request, const api::WriteBounds& bounds);
   void end_turn();
   void turn();
+  void note_pods(const std::vector<core::Input>& inputs);
   void write_gangs();
+  void write_gang(const std::string& key, const live::GangPtr& was);
+  void open_effect(const LifeEvent& effect);
+  bool close_effect(std::uint64_t id, bool rejected);
   void note_gang(const live::GangPtr& before, const live::GangPtr& after, std::uint64_t seq);
   void show_workload(const std::string& key, std::uint64_t seq);
   Result<void> configure(Setup setup);
   static ReadRow read_row(const Row& row, bool of_snapshot, live::FamilyReader* reader);
   Result<void> apply(const Row& row, ReadRow read, bool of_snapshot);
+  Result<void> apply_advance(const Row& row);
   Result<void> apply_boundary(const Row& row, bool of_snapshot);
 
   MakeEngine make_;

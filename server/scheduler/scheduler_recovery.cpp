@@ -58,6 +58,18 @@ Result<void> Scheduler::apply_boundary(const Row& row, bool of_snapshot) {
   return {};
 }
 
+Result<void> Scheduler::apply_advance(const Row& row) {
+  const AdvanceRow read = AdvanceRow::of(row);
+  if (objects_.derive(now_, seq_ - 1).hash != read.derived && setup_.writer == version_)
+    return fail(ErrorCode::kInternal,
+                "the objects give other inputs than when the row was written");
+  std::vector<std::string> released = read.released;
+  std::erase_if(released, [&](const std::string& key) { return !objects_.gangs().find(key); });
+  for (const std::string& key : released) live::release(objects_.gangs().edit(key), now_);
+  objects_.read_again(released);
+  return {};
+}
+
 Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
   seq_ = row.seq;
   turns_ = row.cycle;
@@ -68,7 +80,7 @@ Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
   if (row.kind == "settings") return configure(Setup::of_row(row.body));
   if (!settings_) return fail(ErrorCode::kInternal, "no settings come before it");
   if (row.kind == "effect")
-    return read_effect_row(row.body).map([&](const LifeEvent& each) { effects_[each.id] = each; });
+    return read_effect_row(row.body).map([&](const LifeEvent& each) { open_effect(each); });
   if (holds_gang(row)) {
     if (!read.gang) return fail(read.gang.error());
     if (of_snapshot) {  // nothing has happened to it
@@ -86,12 +98,10 @@ Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
     gangs.erase(key);
     note_gang(gangs.touched().at(key), nullptr, seq_);
   } else if (row.kind == "effect-acked") {
-    effects_.erase(std::strtoull(only_value(row).c_str(), nullptr, 10));
+    close_effect(Acknowledgement::of(row).effect,
+                 false);  // the next rows have what follows from it
   } else if (row.kind == "advance") {
-    if (std::to_string(objects_.derive(now_, seq_ - 1).hash) != only_value(row) &&
-        setup_.writer == version_)
-      return fail(ErrorCode::kInternal,
-                  "the objects give other inputs than when the row was written");
+    return apply_advance(row);
   } else if (!holds_object(row) || !read.object) {
     return fail(ErrorCode::kInternal, "it holds no object");
   } else if (of_snapshot) {
@@ -144,6 +154,10 @@ Result<Commit> Scheduler::repeat(const Row& row, const Setup& other) {
     Setup setup = Setup::of_row(row.body);
     if (!other.configuration.empty()) setup.configuration = other.configuration;
     if (!other.profile.empty()) setup.profile = other.profile;
+    // Evictions wait for the recorded acknowledgements only if they would be the same evictions.
+    // Version 0.1 did not wait.
+    if (!other.configuration.empty() || !other.profile.empty() || setup.writer.starts_with("0.1."))
+      setup.effects = false;
     done = configure(std::move(setup));
     if (!done) return fail(done.error());
   } else if (holds_object(row)) {
@@ -153,7 +167,9 @@ Result<Commit> Scheduler::repeat(const Row& row, const Setup& other) {
     turns_ = row.cycle - 1;
     now_ = row.time;
     turn();
-    effects_.clear();
+  } else if (row.kind == "effect-acked") {
+    const Acknowledgement read = Acknowledgement::of(row);
+    close_effect(read.effect, read.rejected);
   }
   if (!done) return fault_in(row, done.error());
   return std::exchange(commit_, {});

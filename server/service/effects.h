@@ -2,9 +2,10 @@
 // Effects: tells the outside that a gang was admitted, is evicted or has ended
 // (docs/guide/server.md).
 //
-// Each gang with an open effect has an actor. It delivers one effect at a time, in order, and tries
-// again after 1 s, then twice as long each time, up to 5 minutes. So an effect comes at least once,
-// and a gang whose effect fails delays no other. Any thread.
+// Each gang with an open effect has an actor, the only kind of per-gang actor. It delivers one
+// effect at a time, in order, and tries again after 1 s, then twice as long each time, up to 5
+// minutes. It reports each outcome, which becomes an input of the gang's lifecycle. An effect comes
+// at least once. A failing effect delays only admissions to the nodes of its gang. Any thread.
 #pragma once
 
 #include <caf/actor.hpp>
@@ -21,10 +22,15 @@ namespace tessera::server {
 
 class Effects {
  public:
+  enum class Outcome : std::uint8_t {
+    kAcknowledged,
+    kFailed,    // it is tried again
+    kRejected,  // for good. Only an `admit` can be: nodes are not free before their pods stop
+  };
   struct Ports {
     Courier courier;
-    /// After each try. `fault` is empty if the receiver has the effect.
-    std::function<void(const LifeEvent& effect, const std::string& fault)> tried;
+    /// After each try.
+    std::function<void(const LifeEvent& effect, Outcome outcome, const std::string& fault)> tried;
   };
 
   Effects(caf::actor_system& system, Ports ports);

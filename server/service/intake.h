@@ -43,7 +43,9 @@ class Intake {
   Result<void> configure(Setup setup, const config::ServerSettings& settings, std::int64_t now);
   /// These belong to one instant.
   void write(std::vector<api::Write> writes, std::function<void(Results)> done, std::int64_t now);
-  void acknowledge(std::uint64_t effect, std::int64_t now) { scheduler_->acknowledge(effect, now); }
+  void acknowledge(std::uint64_t effect, std::int64_t now, bool rejected) {
+    scheduler_->acknowledge(effect, now, rejected);
+  }
   /// `done` gets the state at the end of this turn; null if that is not durable.
   void take_snapshot(std::function<void(std::shared_ptr<Snapshot>)> done);
 

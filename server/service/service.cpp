@@ -194,11 +194,18 @@ class Service::State : public Committer::Listener {
     });
   }
 
-  void hear_of_effect(const LifeEvent& effect, const std::string& fault) {
-    metrics_.count_effect(fault.empty());
-    if (fault.empty()) in_turn([this, id = effect.id] { intake_->acknowledge(id, wall_time()); });
+  void hear_of_effect(const LifeEvent& effect, Effects::Outcome outcome, const std::string& fault) {
+    metrics_.count_effect(outcome == Effects::Outcome::kAcknowledged);
+    if (outcome != Effects::Outcome::kFailed) {
+      const bool rejected = outcome == Effects::Outcome::kRejected;
+      if (rejected)
+        write_log(LogLevel::kWarning, "the admission of " + effect.gang->workload->key() +
+                                          " is rejected, so the workload is deactivated: " + fault);
+      return in_turn(
+          [this, id = effect.id, rejected] { intake_->acknowledge(id, wall_time(), rejected); });
+    }
     // One line a minute: every gang fails while the receiver is down.
-    if (fault.empty() || steady_time() < effects_quiet_until_) return;
+    if (steady_time() < effects_quiet_until_) return;
     effects_quiet_until_ = steady_time() + 60 * kNanosPerSecond;
     write_log(LogLevel::kWarning, "effect " + std::string(effect.name()) + " of " +
                                       effect.gang->workload->key() + " is tried again: " + fault);
@@ -246,10 +253,7 @@ class Service::State : public Committer::Listener {
   Worker reader_actor_{system_, "reader"}, intake_actor_{system_, "intake"},
       journal_actor_{system_, "journal"}, saver_actor_{system_, "saver"};
   Diagnostics surveys_{system_, catalogue_};
-  Effects effects_{system_,
-                   {options_.courier, [this](const LifeEvent& effect, const std::string& fault) {
-                      hear_of_effect(effect, fault);
-                    }}};
+  Effects effects_{system_, {options_.courier, std::bind_front(&State::hear_of_effect, this)}};
 };
 
 Service::Service(std::unique_ptr<State> state) : state_(std::move(state)) {}

@@ -2,6 +2,7 @@
 #include "solver/trees/tree_waves.h"
 
 #include <algorithm>
+#include <atomic>
 #include <deque>
 
 namespace tessera::solver {

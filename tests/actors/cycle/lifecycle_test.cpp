@@ -244,7 +244,8 @@ TEST(NodeFailures, AGangOnADeletedNodeIsEvictedAndKeepsTheRestUntilItsPodsAreGon
   Life life;
   bring_to(life, "Running");
   life.tell(Life::submit(kOther, 1, 2));
-  life.tell(NodeDelete{Symbol("h1")});
+  life.tell(
+      {NodeDelete{Symbol("h1")}, Evict{kGang, INT64_MIN, true, EvictionReason::kNodeFailures}});
   EXPECT_EQ(life.phase(kGang), "Evicting");
   EXPECT_EQ(life.changes().back().reason, EvictionReason::kNodeFailures);
   EXPECT_EQ(life.phase(kOther), "Pending");
@@ -254,17 +255,15 @@ TEST(NodeFailures, AGangOnADeletedNodeIsEvictedAndKeepsTheRestUntilItsPodsAreGon
   EXPECT_EQ(life.gpus(), 4);
 }
 
-TEST(NodeFailures, OthersStay) {
+TEST(Lifecycle, NothingIsPlannedFromAHoldUntilTheNextInstant) {
   Life life;
-  life.tell(Life::submit(kGang, 1));
-  life.tell(Life::submit(kOther, 1, 2));
-  life.tell(NodeDelete{Symbol("unknown")});
-  EXPECT_TRUE(life.changes().empty());
-  life.tell(NodeDelete{Symbol("h1")});
-  ASSERT_EQ(life.changes().size(), 1U);
-  const GangId evicted = life.changes()[0].gang;
-  EXPECT_EQ(life.phase(evicted), "Evicting");
-  EXPECT_EQ(life.phase(evicted == kGang ? kOther : kGang), "Admitted");
+  bring_to(life, "Running");
+  life.tell(Life::submit(kOther, 2, 2));
+  life.tell({Suspend{kGang}, PodsGone{kGang}, Hold{}});
+  EXPECT_EQ(life.phase(kGang), "Suspended");
+  EXPECT_EQ(life.phase(kOther), "Pending");
+  life.tell(Advance{0});
+  EXPECT_EQ(life.phase(kOther), "Admitted");
 }
 
 /// The first reason stands, and so does its back-off.
@@ -277,19 +276,6 @@ TEST(Lifecycle, ASecondEvictOfAGangThatIsBeingEvictedChangesNothing) {
   EXPECT_EQ(life.ended(kGang), 0);
   life.tell(PodsGone{kGang});
   EXPECT_EQ(life.next_deadline(), 50 * kSecond);
-}
-
-TEST(NodeFailures, WhatIsEvictedOrEndsAnywayIsNotEvictedForIt) {
-  Life life;
-  bring_to(life, "Evicting");
-  life.tell(NodeDelete{Symbol("h1")});
-  EXPECT_EQ(life.changes().size(), 1U) << "the first reason stands";
-  Life other;
-  bring_to(other, "Running");
-  other.tell({Finish{kGang}, NodeDelete{Symbol("h1")}});
-  EXPECT_EQ(other.changes().size(), 1U) << "its start";
-  EXPECT_EQ(other.phase(), "Finished");
-  EXPECT_EQ(other.gpus(), 0);
 }
 
 config::PodsReady rule(std::optional<std::int64_t> limit = {}) {

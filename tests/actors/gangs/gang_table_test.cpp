@@ -90,7 +90,6 @@ const StepCase kSteps[] = {
     {"Pending", "pods gone", "stays", "Pending"},
     {"Pending", "suspend", "suspended; left its queue; aside", "Suspended"},
     {"Pending", "resume", "stays", "Pending"},
-    {"Pending", "stranded", "stays", "Pending"},
     {"Pending", "finish", "left its queue; ends", "Finished"},
     {"Suspended", "evict", "stays", "Suspended"},
     {"Suspended", "suspend", "stays", "Suspended"},
@@ -100,7 +99,7 @@ const StepCase kSteps[] = {
     {"Admitted", "evict", "evicted; gives back; waits", "Pending"},
     {"Admitted", "evict, pods run", "evicting; stays", "Evicting"},
     {"Admitted", "suspend", "suspended; evicting deactivated; stays", "Evicting"},
-    {"Admitted", "stranded", "evicting node; stays", "Evicting"},
+    {"Admitted", "node lost", "evicting node; stays", "Evicting"},
     {"Admitted", "finish", "gives back; ends", "Finished"},
     {"Running", "started", "stays", "Running"},
     {"Running", "evict until 60", "evicted; gives back; waits", "Evicted"},
@@ -109,7 +108,7 @@ const StepCase kSteps[] = {
     {"Evicting", "evict", "evicted; gives back; waits", "Evicted"},
     {"Evicting", "pods gone", "evicted; gives back; waits", "Evicted"},
     {"Evicting", "suspend", "suspended; stays", "Evicting"},
-    {"Evicting", "stranded", "stays", "Evicting"},
+    {"Evicting", "node lost", "stays", "Evicting"},
     {"Evicting", "finish", "gives back; ends", "Finished"},
     {"Evicted", "evict until 60", "evicted; left its queue; waits", "Evicted"},
     {"Evicted", "suspend", "suspended; left its queue; aside", "Suspended"},
@@ -125,7 +124,7 @@ LifeInput input_of(const std::string& text, GangId id) {
   if (text == "pods gone") return PodsGone{id};
   if (text == "suspend") return Suspend{id};
   if (text == "resume") return Resume{id};
-  return Stranded{id};
+  return Evict{id, INT64_MIN, true, EvictionReason::kNodeFailures};
 }
 
 class GangTableSteps : public testing::TestWithParam<StepCase> {};
@@ -169,7 +168,8 @@ TEST(GangTable, ASecondEvictionLeavesTheFirstReasonAndBackOff) {
   EXPECT_EQ(text_of(one.table.fall_due(one.id)), "evicting late; stays");
   const std::int64_t until = one.table.find(one.id)->not_before;
   EXPECT_EQ(text_of(one.table.take(Evict{one.id, 9'000 * kSecond, true})), "stays");
-  EXPECT_EQ(text_of(one.table.take(Stranded{one.id})), "stays");
+  EXPECT_EQ(text_of(one.table.take(Evict{one.id, INT64_MIN, true, EvictionReason::kNodeFailures})),
+            "stays");
   EXPECT_EQ(one.table.find(one.id)->not_before, until);
   one.table.take(PodsGone{one.id});
   EXPECT_EQ(one.table.next_deadline(), until);
@@ -179,11 +179,11 @@ TEST(GangTable, DeadlinesComeByTimeThenByGang) {
   GangTable table(std::nullopt);
   table.advance(0);
   for (int i = 0; i < 4; ++i) table.submit(named("a"));
-  table.set_deadline(GangId{3}, 5);
-  table.set_deadline(GangId{2}, 5);
-  table.set_deadline(GangId{4}, 4);
-  table.set_deadline(GangId{1}, 9);
-  table.set_deadline(GangId{1}, 6);
+  table.take(Evict{GangId{3}, 5});
+  table.take(Evict{GangId{2}, 5});
+  table.take(Evict{GangId{4}, 4});
+  table.take(Evict{GangId{1}, 9});
+  table.take(Evict{GangId{1}, 6});
   table.advance(5);
   EXPECT_EQ(table.pop_due(), GangId{4});
   EXPECT_EQ(table.pop_due(), GangId{2});

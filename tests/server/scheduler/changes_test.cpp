@@ -261,20 +261,79 @@ TEST_F(Changes, EffectsStayOpenInTheirOrderUntilTheyAreAcknowledged) {
     for (const server::LifeEvent& each : events) text += std::string(each.name()) + " ";
     return text;
   };
+  acknowledges_evicts = false;
   now -= 3'000'000'000;  // The clock goes back
   edit("job-a", R"({"spec":{"active":false}})");
   take_snapshot();
   edit("job-a", R"({"spec":{"active":true}})");
-  EXPECT_EQ(events.back().waited, 0);
-  remove(job_yaml("a", 2));
-  EXPECT_EQ(open(), "admit evict admit end ");
+  EXPECT_EQ(open(), "admit evict ");
   EXPECT_EQ(events[1].gang->eviction, core::EvictionReason::kDeactivated);
   for (const std::size_t i : {0U, 1U}) scheduler->acknowledge(events[i].id, now);
   settle();
+  EXPECT_EQ(events.back().waited, 0);
+  remove(job_yaml("a", 2));
   EXPECT_EQ(open(), "admit end ");
   setup.effects = false;
   restart();
   EXPECT_EQ(open(), "");
+}
+
+TEST_F(Changes, AnEvictedGangKeepsItsNodesUntilTheEvictIsAcknowledged) {
+  acknowledges_evicts = false;
+  write(job_yaml("b", 4));
+  edit("job-a", R"({"spec":{"active":false}})");
+  const std::uint64_t evict = events.back().id;
+  for (int start = 0; start < 2; ++start) {
+    restart();
+    EXPECT_EQ(nodes("job-a") + "| " + nodes("job-b"), "n0 n1 | ");
+    take_snapshot();
+  }
+  scheduler->acknowledge(evict, now);
+  settle();
+  restart();
+  EXPECT_EQ(nodes("job-a") + "| " + nodes("job-b"), "| n0 n1 n2 n3 ");
+}
+
+TEST_F(Changes, AnEvictionWaitsForNobodyOnceEffectsAreTurnedOff) {
+  acknowledges_evicts = false;
+  edit("job-a", R"({"spec":{"active":false}})");
+  setup.effects = false;
+  restart();
+  EXPECT_EQ(nodes("job-a"), "");
+}
+
+TEST_F(Changes, AnEvictedGangCompetesForItsNodesWithItsPlaceInTheQueue) {
+  write(job_yaml("b", 3));
+  write(pod_yaml("p", "a", "n0"));
+  edit("job-a", R"({"spec":{"active":false}})");
+  edit("job-a", R"({"spec":{"active":true}})");
+  remove(pod_yaml("p", "a", "n0"));
+  EXPECT_EQ(gang("job-a")->admissions, 2);
+  EXPECT_EQ(nodes("job-b"), "");
+}
+
+TEST_F(Changes, ARejectedAdmissionDeactivatesItsGangUntilItIsResumed) {
+  write(job_yaml("b", 3));
+  const std::uint64_t first = events.front().id;
+  scheduler->acknowledge(first, now, true);
+  settle();
+  restart();
+  EXPECT_EQ(gang("job-a")->eviction, core::EvictionReason::kDeactivated);
+  EXPECT_EQ(nodes("job-b"), "n0 n1 n2 ");
+  remove(job_yaml("b", 3));
+  EXPECT_EQ(nodes("job-a"), "");
+  edit("job-a", R"({"spec":{"active":false}})");
+  edit("job-a", R"({"spec":{"active":true}})");
+  EXPECT_EQ(nodes("job-a"), "n0 n1 ");
+}
+
+TEST_F(Changes, TheRejectionOfAnEarlierAdmissionChangesNothing) {
+  const std::uint64_t first = events.front().id;
+  now += 1;
+  remove(node_yaml(0));
+  scheduler->acknowledge(first, now, true);
+  settle();
+  EXPECT_EQ(nodes("job-a"), "n1 n2 ");
 }
 
 TEST_F(Changes, NewNodesOfALargeClusterWaitOnlyAfterARebuildAndWhileNothingElseChanges) {

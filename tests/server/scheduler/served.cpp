@@ -98,6 +98,15 @@ void Served::settle() {
     rows->insert(rows->end(), commit.rows.begin(), commit.rows.end());
   events.insert(events.end(), commit.events.begin(), commit.events.end());
   catalogue->take(commit, 1000);
+  bool again = false;
+  for (const server::LifeEvent& event : commit.events) again = acknowledge_evict(event) || again;
+  if (again) settle();
+}
+
+bool Served::acknowledge_evict(const server::LifeEvent& event) {
+  if (!acknowledges_evicts || event.what != server::LifeEvent::What::kEvict) return false;
+  scheduler->acknowledge(event.id, now);
+  return true;
 }
 
 void Served::take_snapshot() {
@@ -114,6 +123,7 @@ void Served::restart() {
   events = found.events;
   (catalogue = std::make_unique<server::WatchCache>())->take(found, 0);
   EXPECT_TRUE(scheduler->start(setup, now));
+  for (const server::LifeEvent& event : found.events) acknowledge_evict(event);
   settle();
 }
 

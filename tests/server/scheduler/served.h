@@ -34,6 +34,7 @@ struct Served {
   int remove(const std::string& yaml) { return write(yaml, {api::Write::Verb::kDelete}); }
   int edit(const std::string& workload, const std::string& patch, bool by_operator = true);
   void settle();
+  bool acknowledge_evict(const server::LifeEvent& event);
   void take_snapshot();
   /// Forgets all but `snapshot` and `tail`, and recovers.
   void restart();
@@ -54,7 +55,8 @@ struct Served {
   std::vector<server::LifeEvent>
       events;  // since the last start, which begins with the open effects
   std::int64_t now = 1'800'000'000'000'000'000;
-  bool settles = true;  // after each write
+  bool acknowledges_evicts = true;  // at once
+  bool settles = true;              // after each write
 };
 
 }  // namespace tessera::test

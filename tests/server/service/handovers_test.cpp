@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// An admit waits for the stop effects of the gangs that ran on its nodes, and for no others.
+#include "server/service/handovers.h"
+
+#include <gtest/gtest.h>
+
+#include "tests/server/scheduler/served.h"
+
+namespace tessera::test {
+namespace {
+
+TEST(Handovers, HoldAnAdmitUntilEveryEndOnItsNodesIsAcknowledged) {
+  Served served;
+  served.write(node_yaml(0) + node_yaml(1) + node_yaml(2) + node_yaml(4));
+  served.write(job_yaml("x", 1) + job_yaml("y", 1) + job_yaml("z", 2) + job_yaml("a", 3));
+  ASSERT_EQ(served.nodes("job-x") + served.nodes("job-y") + served.nodes("job-z"), "n4 n0 n1 n2 ");
+  served.events.clear();
+  served.remove(job_yaml("x", 1) + job_yaml("y", 1) + job_yaml("z", 2));
+
+  server::Handovers handovers;
+  std::string told;
+  for (const server::LifeEvent& each : served.events)
+    told += each.gang->workload->name + (handovers.open(each) ? " goes, " : " waits");
+  ASSERT_EQ(told, "job-x goes, job-y goes, job-z goes, job-a waits");
+  EXPECT_TRUE(handovers.close(served.events[2].id).empty());
+  const auto due = handovers.close(served.events[1].id);
+  ASSERT_EQ(due.size(), 1U) << "job-x ran on another node";
+  EXPECT_EQ(due[0].id, served.events[3].id);
+  EXPECT_EQ(due[0].gang, "default/job-a");
+  EXPECT_TRUE(handovers.open(served.events[3])) << "nothing is open on its nodes any more";
+}
+
+}  // namespace
+}  // namespace tessera::test
