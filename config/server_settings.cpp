@@ -40,6 +40,11 @@ std::vector<ServerField> listener_fields() {
       at_start(text_field("server.socket", &Server::socket,
                           "Unix socket of the API. Empty: $RUNTIME_DIRECTORY/tessera.sock, if that "
                           "variable is set.")),
+      text_field(
+          "server.allowedHosts", &Server::allowed_hosts,
+          "Further names, separated by spaces, under which a listener without tokens answers."),
+      number_field("server.livenessTimeout", kTime, &Server::liveness_timeout,
+                   "/livez fails while one scheduling turn has taken longer than this."),
       at_start(text_field("server.tls.certFile", &Server::cert_file,
                           "The server's certificate, as PEM. It turns TLS on.")),
       at_start(text_field("server.tls.keyFile", &Server::key_file, "Its key, as PEM.")),

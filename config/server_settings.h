@@ -17,6 +17,8 @@ inline constexpr std::int64_t kNanosPerSecond = 1'000'000'000, kMebibyte = 1 << 
 struct ServerSettings {
   std::string address = "127.0.0.1:7272", metrics_address = "127.0.0.1:9272", socket;
   std::string cert_file, key_file, client_ca_file, tokens_file;
+  std::string allowed_hosts;
+  std::int64_t liveness_timeout = 120 * kNanosPerSecond;
 
   std::int64_t max_body_bytes = 64 * kMebibyte, max_object_bytes = kMebibyte;
   std::int64_t max_total_bytes = 4096 * kMebibyte;

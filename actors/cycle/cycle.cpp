@@ -139,6 +139,7 @@ void Cycle::take_inputs() {
   for (Input& input : record_->inputs) take(input);
   tracks_.wake_for_freed();
   if (record_->inputs.empty()) return;
+  vetoes_.clear();
   rounds_.resume();
   // A round takes the heads of all queues. Blocked heads take part too, since they may hold back
   // others.
@@ -267,6 +268,11 @@ void Cycle::enter(GangId id, CycleRecord& record) {
   if (entry.stands && status.backs_off && end_unknown) {
     entry = {entry.queue, false, Reason::kBackoff, "condition Requeued is False"};
   }
+  if (is_vetoed(id)) {
+    entry = {
+        entry.queue, false, Reason::kGated,
+        "the capacity check refuses each placement that the planner finds (an internal error)"};
+  }
   // In rounds a namespace that does not match is found only when the workload is the head.
   const bool in_rounds = order_ == config::Rounds::kKueue;
   if (entry.stands || (in_rounds && entry.reason == Reason::kNamespace)) {
@@ -288,7 +294,15 @@ void Cycle::enter(GangId id, CycleRecord& record) {
 void Cycle::offer_growth(GangId id) {
   const Gang& gang = *gangs_.find(id);
   if (!gang.grows || gang.queue == Gang::kNoQueue || order_ == config::Rounds::kKueue) return;
+  if (is_vetoed(id)) return;
   tracks_.submit(gang.queue, {id, gang.workload, INT64_MIN, gang.evicted_at, true});
+}
+
+/// If planner and owners disagree by a fault, the same plan would be made and refused for ever.
+bool Cycle::is_vetoed(GangId id) const {
+  constexpr int kMostVetoes = 8;
+  const auto at = vetoes_.find(id);
+  return at != vetoes_.end() && at->second >= kMostVetoes;
 }
 
 /// How many items each queue shows. A plan takes `batch` workloads from all windows together. If
@@ -443,6 +457,7 @@ void Cycle::settle(std::optional<Settlement> done) {
   if (!done) return;
   if (done->accepted < done->reply->plan.admitted.size()) {
     void_plan();
+    ++vetoes_[done->reply->plan.admitted[done->accepted].gang];
     CycleRecord& record = record_ ? *record_ : *done->record;
     return_to_queues(retract_from(done->reply->plan, done->accepted), record);
     drop_void_starts(record, gangs_);

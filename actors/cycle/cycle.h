@@ -98,6 +98,7 @@ class Cycle {
   void leave(const LifeStep& step);
   void enter(GangId id, CycleRecord& record);
   void offer_growth(GangId id);
+  bool is_vetoed(GangId id) const;
   std::uint32_t queue_of(const Admission& admission) const;
   std::size_t items_wanted(std::size_t queues) const;
   void send_step(std::uint32_t queue, std::size_t most);
@@ -139,8 +140,9 @@ class Cycle {
   std::set<std::uint32_t> asked_;
   std::map<std::uint32_t, Window> windows_;
   std::shared_ptr<PlanReply> planned_;
-  bool held_ = false;          // the last instant had a Hold
-  bool plan_is_void_ = false;  // the plan counts on room that was given back
+  std::map<GangId, int> vetoes_;  // placements that an owner refused since the last input
+  bool held_ = false;             // the last instant had a Hold
+  bool plan_is_void_ = false;     // the plan counts on room that was given back
 };
 
 }  // namespace tessera::core

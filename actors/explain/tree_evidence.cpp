@@ -188,9 +188,11 @@ Evidence explain_tree(const RefusedCase& refused, Depth depth) {
         too_few(refused.workload().gang, solver::short_of_pods(refused.workload().gang).value());
     return evidence;
   }
-  if (const auto flavor = find_flavor(refused.flavors, rejection->flavor)) {
-    evidence.left_out = nodes_left_out(*refused.worlds->cluster().view(*flavor, true),
-                                       refused.flavors[index(*flavor)],
+  const std::optional<FlavorId> flavor = find_flavor(refused.flavors, rejection->flavor);
+  // A flavor whose Topology is absent has no view.
+  if (const solver::FlavorView* view =
+          flavor ? refused.worlds->cluster().view(*flavor, true) : nullptr) {
+    evidence.left_out = nodes_left_out(*view, refused.flavors[index(*flavor)],
                                        depth == Depth::kRemedies ? SIZE_MAX : kMostNamedNodes);
   }
   const bool never = refused.decision->outcome == Outcome::kNever;

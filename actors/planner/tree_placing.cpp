@@ -98,7 +98,8 @@ bool fits_together(const TreeCase& of, const solver::Placement& placement,
   return true;
 }
 
-/// The search reads one cell for each host. Where cells overlap, what it found is checked again.
+/// The search reads one cell for each host. Where cells overlap or share a hostname, what it found
+/// is checked again.
 solver::Answer on_leaves(const TreeCase& of, const PosedTree& tree,
                          const solver::TreeAnswer& answer) {
   const Cluster& cluster = of.books->cluster();
@@ -109,7 +110,8 @@ solver::Answer on_leaves(const TreeCase& of, const PosedTree& tree,
     for (const solver::HostPods& on : by_set[p]) {
       placement.pod_sets[p].push_back(
           {*cluster.tree_hosts().leaf_of(*of.view(p), on.host), on.pods});
-      overlap = overlap || cluster.cells()->cells_of_node(topology::NodeId{on.host}).size() > 1;
+      const auto cells = cluster.cells()->cells_of_node(topology::NodeId{on.host});
+      overlap = overlap || cells.size() > 1 || !cluster.cells()->observers(cells.front()).empty();
     }
   }
   for (const solver::TreeNames::Leaf& leaf : tree.names.leaves) {

@@ -34,7 +34,7 @@ void write_snapshot_of(const std::string& data_dir, FileWriter& file) {
 
 int save_snapshot(const SnapshotFlags& flags) {
   start_messages(flags.run);
-  FileWriter file(flags.file);
+  FileWriter file(flags.file, true);
   if (flags.data_dir.empty()) {
     Remote(flags.server).call({"GET", "/-/snapshot"}, [&](std::string_view piece) {
       return file.write(piece), file.good();

@@ -183,7 +183,7 @@ std::string json_text(const GivenAnswer& answer, const std::vector<core::BrokenR
     out["broken"].push_back(
         {{"rule", each.rule}, {"subject", each.subject}, {"message", each.message}});
   }
-  return out.dump(2) + "\n";
+  return out.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
 }
 
 int verify(const VerifyFlags& flags) {

@@ -31,7 +31,7 @@ bool write_all(int file, std::string_view text) {
   return true;
 }
 
-FileWriter::FileWriter(std::string path) : path_(std::move(path)) {
+FileWriter::FileWriter(std::string path, bool secret) : path_(std::move(path)) {
   struct stat there {};
   const bool exists = stat(path_.c_str(), &there) == 0;
   if (exists && (!S_ISREG(there.st_mode) || access(path_.c_str(), W_OK) != 0)) {
@@ -47,8 +47,8 @@ FileWriter::FileWriter(std::string path) : path_(std::move(path)) {
     error_ = Error{ErrorCode::kUsage, path_ + ": the path is too long"};
     return;
   }
-  constexpr mode_t kMode = 0644;
-  file_ = open(temporary_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, kMode);
+  const mode_t mode = secret ? 0600 : 0644;
+  file_ = open(temporary_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
   if (file_ < 0) {
     fault(ErrorCode::kNotFound);
     return;

@@ -18,7 +18,8 @@ namespace tessera::app {
 /// that may not be written is not replaced either. One FileWriter at a time.
 class FileWriter {
  public:
-  explicit FileWriter(std::string path);
+  /// `secret`: a new file is for its owner alone.
+  explicit FileWriter(std::string path, bool secret = false);
   ~FileWriter();  // without finish() nothing is left
   FileWriter(const FileWriter&) = delete;
   FileWriter& operator=(const FileWriter&) = delete;

@@ -5,7 +5,10 @@
 #include <systemd/sd-daemon.h>
 #include <unistd.h>
 
+#include <chrono>
 #include <csignal>
+#include <cstdlib>
+#include <future>
 #include <mutex>
 #include <utility>
 
@@ -38,6 +41,8 @@ class Daemon {
 
   /// The lock comes first, so that a second server names the first, and not a port.
   Result<void> start(const TestHooks& hooks) {
+    liveness_ = hooks.service.liveness;
+    for (Router* each : {&api_, &metrics_}) each->watch(liveness_);
     take_config();
     auto store = Journal::open(config_.settings.data_dir, hooks.store);
     if (!store) return fail(store.error());
@@ -89,7 +94,7 @@ class Daemon {
     sd_notify(0, "STOPPING=1");
     for (Router* each : {&api_, &metrics_}) each->serve(nullptr);
     poster_.stop();
-    const bool whole = !service_ || service_->stop();
+    const bool whole = !service_ || stop_service();
     for (const auto& done : reloads_) done(fail(ErrorCode::kConflict, "the server stops"));
     listeners_.clear();
     service_ = nullptr;
@@ -97,6 +102,17 @@ class Daemon {
   }
 
  private:
+  /// A stalled engine never ends its turn. Ending the process then loses nothing that was answered.
+  bool stop_service() {
+    std::future<bool> stopped = std::async(std::launch::async, [this] { return service_->stop(); });
+    while (stopped.wait_for(std::chrono::milliseconds(200)) != std::future_status::ready) {
+      if (!liveness_->stalled(config_.settings.liveness_timeout)) continue;
+      write_log(LogLevel::kError, "stopped without a snapshot: the engine makes no progress");
+      std::_Exit(static_cast<int>(app::Exit::kInternal));
+    }
+    return stopped.get();
+  }
+
   void take_config() {
     configure_log(config_.settings.log_level, config_.settings.log_format);
     for (const std::string& each : config_.warnings) write_log(LogLevel::kWarning, each);
@@ -164,6 +180,7 @@ class Daemon {
   http::Poster poster_;
   std::vector<std::unique_ptr<http::Listener>> listeners_;
   std::unique_ptr<Service> service_;
+  std::shared_ptr<const Liveness> liveness_;
   std::mutex mutex_;
   std::vector<std::function<void(Result<void>)>> reloads_;  // of clients that wait
 };

@@ -28,7 +28,11 @@ Json level_values(Run run, std::size_t level) {
     longest = std::max(longest, value.size());
   }
   if (prefix == longest) return Json{{"universal", first}};
+  // JSON cannot hold a part of a UTF-8 character.
+  const auto inside_letter = [&](std::size_t at) { return (first[at] & 0xc0) == 0x80; };
+  while (suffix > 0 && inside_letter(first.size() - suffix)) --suffix;
   if (prefix + suffix > shortest) prefix = shortest - suffix;
+  while (prefix > 0 && inside_letter(prefix)) --prefix;
 
   Json roots = Json::array();
   for (const AssignedDomain& domain : run) {

@@ -235,7 +235,8 @@ Json workload_json(const ClusterView& cluster, const Decision& decision,
     if (!evidence.groups_left_out.empty()) {
       Json explanation = explanation_json(cluster, decision, evidence);
       explanation.erase("podSets");  // the admission says that
-      out["metadata"]["annotations"][kExplanationKey] = explanation.dump();
+      out["metadata"]["annotations"][kExplanationKey] =
+          explanation.dump(-1, ' ', false, Json::error_handler_t::replace);
     }
     out["status"] = placed_status(cluster, decision, options);
     add_kept_status(workload, options.now, out["status"]);
@@ -245,7 +246,8 @@ Json workload_json(const ClusterView& cluster, const Decision& decision,
   }
   const Json explanation = explanation_json(cluster, decision, evidence, core::kMostNamedNodes);
   const bool kueue = cluster.profile().messages == config::Messages::kKueue;
-  out["metadata"]["annotations"][kExplanationKey] = explanation.dump();
+  out["metadata"]["annotations"][kExplanationKey] =
+      explanation.dump(-1, ' ', false, Json::error_handler_t::replace);
   const std::string reason =
       kueue ? kueue_reason(cluster, decision) : std::string(core::reason_name(decision.reason));
   const std::string message =

@@ -49,6 +49,13 @@ Request head_of(MHD_Connection* connection, const char* method, const char* path
   const std::string type = header_of(connection, "Content-Type");
   out.content_type = lower_case(type.substr(0, type.find_first_of("; ")));
   out.accept = header_of(connection, "Accept");
+  out.host = lower_case(header_of(connection, "Host"));
+  out.origin = lower_case(header_of(connection, "Origin"));
+  out.fetch_site = header_of(connection, "Sec-Fetch-Site");
+  int family = AF_UNSPEC;
+  socklen_t size = sizeof family;
+  getsockopt(socket_of(connection), SOL_SOCKET, SO_DOMAIN, &family, &size);
+  out.over_unix_socket = family == AF_UNIX;
   const std::string authorization = header_of(connection, "Authorization");
   if (lower_case(authorization).starts_with(kBearer))
     out.token = authorization.substr(kBearer.size());

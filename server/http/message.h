@@ -21,6 +21,9 @@ struct Request {
   std::string accept = {};
   std::string token = {};  // of "Authorization: Bearer"
   bool encoded = false;    // for a client: the path goes out as it is, and may hold a query
+  // Of a request that came in: the headers Host, Origin and Sec-Fetch-Site.
+  std::string host = {}, origin = {}, fetch_site = {};
+  bool over_unix_socket = false;
 
   /// Empty if it is absent.
   std::string parameter(const std::string& name) const {

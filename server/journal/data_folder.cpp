@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 #include <zlib.h>
 
@@ -17,19 +18,27 @@
 namespace tessera::server {
 namespace {
 
-constexpr int kFileMode = 0640;
+// The journal holds every object as it was applied, with the environment of each pod.
+constexpr mode_t kFileMode = 0600, kFolderMode = 0700;
 
 /// A new folder must outlive a power cut too.
-void make_folder(const std::filesystem::path& path) {
+void make_folder(const std::filesystem::path& path, mode_t mode) {
   std::error_code fault;
   if (std::filesystem::exists(path, fault)) return;
-  make_folder(path.parent_path());
-  std::filesystem::create_directory(path, fault);
-  if (fault) throw StoreFault{"cannot be created: " + fault.message(), ErrorCode::kNoRoom};
+  make_folder(path.parent_path(), ACCESSPERMS);
+  if (mkdir(path.c_str(), mode) != 0 && errno != EEXIST)
+    throw StoreFault{std::string("cannot be created: ") + std::strerror(errno), ErrorCode::kNoRoom};
   const int parent = open(path.parent_path().c_str(), O_RDONLY | O_CLOEXEC);
   if (parent < 0) return;
   fsync(parent);
   close(parent);
+}
+
+/// Closes a file that is open to everybody. One that only a group shares stays as it is.
+void make_private(const std::string& file) {
+  struct stat found = {};
+  if (stat(file.c_str(), &found) == 0 && (found.st_mode & S_IRWXO) != 0)
+    chmod(file.c_str(), found.st_mode & S_IRWXU);
 }
 
 }  // namespace
@@ -56,7 +65,7 @@ void Link::add(const Row& row) {
 }
 
 DataFolder::DataFolder(std::string path, bool creates) : path_(std::move(path)) {
-  if (creates) make_folder(std::filesystem::absolute(path_));
+  if (creates) make_folder((std::filesystem::absolute(path_) / "").parent_path(), kFolderMode);
   if (!creates && access(journal().c_str(), F_OK) != 0)
     throw StoreFault{"holds no journal", ErrorCode::kNotFound};
   // The lock is on the folder itself, so it needs no right to write. The file only names the pid.
@@ -69,6 +78,9 @@ DataFolder::DataFolder(std::string path, bool creates) : path_(std::move(path)) 
     throw StoreFault{"is in use by process " + pid, ErrorCode::kConflict};
   }
   std::ofstream(path_ + "/lock") << getpid() << "\n";
+  if (!creates) return;
+  for (const char* name : {"/journal.db", "/journal.db-wal", "/watermark"})
+    make_private(path_ + name);
 }
 
 DataFolder::~DataFolder() {

@@ -1,11 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/journal/sql.h"
 
+#include <fcntl.h>
 #include <sqlite3.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 namespace tessera::server {
 
 Sql::Sql(const std::string& file, bool writes) {
+  // SQLite would create the file for everybody to read. It gives the log the mode of this file.
+  if (const int made =
+          writes ? open(file.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, S_IRUSR | S_IWUSR)
+                 : -1;
+      made >= 0)
+    close(made);
   const int flags = writes ? SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE : SQLITE_OPEN_READONLY;
   const int code = sqlite3_open_v2(file.c_str(), &db_, flags | SQLITE_OPEN_NOMUTEX,
                                    writes ? nullptr : "unix-none");

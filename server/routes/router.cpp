@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/routes/router.h"
 
+#include <unistd.h>
+
 #include <algorithm>
+#include <array>
+#include <climits>
 #include <span>
 #include <vector>
 
 #include "server/api/discovery.h"
 #include "server/http/clocks.h"
+#include "server/routes/browser_guard.h"
 #include "server/routes/read_routes.h"
 #include "server/routes/state_routes.h"
 #include "server/routes/write_routes.h"
@@ -98,7 +103,11 @@ std::optional<Resource> resource_of(const std::string& group, const std::string&
 
 void Router::configure(config::ServerSettings settings, Tokens tokens) {
   const std::lock_guard lock(mutex_);
-  rules_ = std::make_shared<Rules>(Rules{std::move(settings), std::move(tokens)});
+  std::array<char, HOST_NAME_MAX + 1> machine{};
+  gethostname(machine.data(), HOST_NAME_MAX);
+  std::string names = settings.address + " " + settings.metrics_address + " " +
+                      settings.allowed_hosts + " " + machine.data();
+  rules_ = std::make_shared<Rules>(Rules{std::move(settings), std::move(tokens), std::move(names)});
   paid_until_.clear();
 }
 
@@ -122,8 +131,13 @@ http::Response Router::refusal(int code, const std::string& message) {
 }
 
 api::Answer<Caller> Router::caller_of(const http::Request& request) {
+  const std::shared_ptr<const Rules> now = rules();
+  if ((open_ || now->settings.tokens_file.empty()) && !names_this_machine(request, now->own_names))
+    return api::refuse(403,
+                       "without a token the Host must be an IP address, a name of this machine, or "
+                       "one of server.allowedHosts");
   if (open_) return Caller{Role::kViewer, ""};
-  if (std::optional<Caller> caller = rules()->tokens.find(request.token)) return *std::move(caller);
+  if (std::optional<Caller> caller = now->tokens.find(request.token)) return *std::move(caller);
   return api::refuse(401, request.token.empty() ? "a token is needed: Authorization: Bearer TOKEN"
                                                 : "the token is not known");
 }
@@ -139,6 +153,8 @@ bool Router::within_rate(const std::string& caller) {
 }
 
 std::optional<http::Response> Router::screen(const http::Request& head) {
+  if (is_cross_origin(head))
+    return refusal(403, "a web page of another origin may not use this server");
   if (is_health(head.path)) return std::nullopt;
   const api::Answer<Caller> caller = caller_of(head);
   if (!caller) return error_response(caller.error());
@@ -151,6 +167,9 @@ void Router::handle(http::Request request, const http::Respond& respond) {
     respond([response] { return response; });
   };
   const std::shared_lock lock(service_mutex_);
+  if (is_health(request.path) && liveness_ &&
+      liveness_->stalled(rules()->settings.liveness_timeout))
+    return answer(refusal(503, "the engine makes no progress (server.livenessTimeout)"));
   if (service_ == nullptr && request.path != "/livez")
     return answer(refusal(503, "the server starts or stops"));
   if (is_health(request.path))

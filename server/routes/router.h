@@ -13,6 +13,7 @@
 #include <string>
 
 #include "server/routes/call.h"
+#include "server/service/liveness.h"
 
 namespace tessera::server {
 
@@ -26,6 +27,8 @@ class Router : public http::Handler {
       : reload_(std::move(reload)), only_metrics_(only_metrics), open_(open) {}
 
   void configure(config::ServerSettings settings, Tokens tokens);
+  /// Before the first request. Health fails while `liveness` says that the engine has stalled.
+  void watch(std::shared_ptr<const Liveness> liveness) { liveness_ = std::move(liveness); }
   /// Null: none. Returns when no route uses the earlier one any more.
   void serve(Service* service);
 
@@ -38,6 +41,7 @@ class Router : public http::Handler {
   struct Rules {
     config::ServerSettings settings;
     Tokens tokens;
+    std::string own_names;  // for names_this_machine()
   };
   std::shared_ptr<const Rules> rules();
   api::Answer<Caller> caller_of(const http::Request& request);
@@ -48,6 +52,7 @@ class Router : public http::Handler {
   const Reload reload_;
   const bool only_metrics_, open_;
   const std::shared_ptr<void> watches_ = std::make_shared<char>();
+  std::shared_ptr<const Liveness> liveness_;
 
   std::shared_mutex service_mutex_;
   Service* service_ = nullptr;

@@ -61,7 +61,7 @@ class Service::State : public Committer::Listener {
     intake_.emplace(std::move(scheduler), stored->last - stored->snapshot, arrivals_);
     committer_.emplace(std::move(store), *this);
     journal_actor_.post([&] { catalogue_.take(found, 0); });  // while the engine starts
-    Result<void> started = intake_->configure(setup, settings, wall_time());
+    Result<void> started = configure(setup, settings);
     journal_actor_.run([&] {
       if (!started) return;
       if (setup.effects) effects_.deliver(std::move(open));
@@ -117,6 +117,11 @@ class Service::State : public Committer::Listener {
     return settings_;
   }
 
+  Result<void> configure(const Setup& setup, const config::ServerSettings& settings) {
+    const Liveness::Turn turn(*options_.liveness);
+    return intake_->configure(setup, settings, wall_time());
+  }
+
   /// All that reaches the intake before the end of the turn does is one instant.
   void in_turn(std::function<void()> call) {
     intake_actor_.post([this, call = std::move(call)] {
@@ -125,12 +130,14 @@ class Service::State : public Committer::Listener {
         turn_began_ = steady_time();
         intake_actor_.post([this] { end_turn(saves_ ? Intake::Save::kNo : Intake::Save::kIfDue); });
       }
+      const Liveness::Turn turn(*options_.liveness);
       call();
     });
   }
 
   void end_turn(Intake::Save save) {
     if (stopped_) return;
+    const Liveness::Turn turn(*options_.liveness);
     turn_open_ = false;
     auto parcel = std::make_shared<Parcel>(intake_->end_turn(wall_time(), save));
     if (!parcel->commit.rows.empty())
@@ -305,7 +312,7 @@ void Service::reload(const Setup& setup, const config::ServerSettings& settings)
   s->intake_actor_.run([&] {
     s->turn_began_ = steady_time();
     s->end_turn(Intake::Save::kNo);
-    s->reloaded_ = s->intake_->configure(setup, settings, wall_time()).has_value();
+    s->reloaded_ = s->configure(setup, settings).has_value();
     s->end_turn(Intake::Save::kNo);
   });
   s->journal_actor_.run([&] { s->committer_->commit(); });

@@ -17,6 +17,7 @@
 #include "server/journal/journal.h"
 #include "server/service/courier.h"
 #include "server/service/intake.h"
+#include "server/service/liveness.h"
 #include "server/service/survey.h"
 #include "server/service/watch_cache.h"
 
@@ -26,6 +27,7 @@ struct ServiceOptions {
   std::string version;
   Courier courier = {};                  // needed if there are effects
   std::function<void()> on_change = {};  // the catalogue has moved on
+  std::shared_ptr<Liveness> liveness = std::make_shared<Liveness>();
   /// For tests: see Committer::Listener::at().
   std::function<void(const char* point)> failpoint = {};
   /// A planted bug, which the crash test must find: clients are answered before the commit.
