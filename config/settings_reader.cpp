@@ -288,9 +288,11 @@ void SettingsReader::read_profile(Value value, const std::string& path) {
   if (Value extends = value["extends"]) draft.extends = text(extends, path + ".extends");
   read_fields(value, path, "", draft);
   if (draft.name.empty()) return report(value, path + ".name", "a profile needs a name");
-  const bool built_in = built_in_settings().find_profile(draft.name) != nullptr;
-  if (built_in && draft.values.empty() && !value["extends"])
-    return;  // the file may name a built-in profile
+  const Settings defaults = built_in_settings();
+  const Profile* const built_in = defaults.find_profile(draft.name);
+  const auto as_built_in = [&](const auto& each) { return each.first->get(*built_in) == each.second; };
+  // The file may spell out a built-in profile, as `config view --effective` does.
+  if (built_in && !value["extends"] && std::all_of(draft.values.begin(), draft.values.end(), as_built_in)) return;
   if (built_in)
     return report(value, path + ".name",
                   "profile \"" + draft.name +
