@@ -4,6 +4,7 @@ project(tessera VERSION 0.2.0 LANGUAGES CXX)
 
 option(TESSERA_TESTS "Build the tests" ON)
 option(TESSERA_BENCH "Build the benchmarks" OFF)
+option(TESSERA_WERROR "Treat warnings as errors; on in the presets for developers" OFF)
 option(TESSERA_FUZZ "Build the fuzz targets (clang only)" OFF)
 set(TESSERA_SANITIZE "" CACHE STRING "Sanitizers, e.g. address,undefined")
 option(TESSERA_SANITIZE_LIGHTLY "Build for the sanitizers in half the time (clang only)" OFF)
@@ -51,7 +52,7 @@ endif()
 add_link_options(-fuse-ld=gold)
 
 add_library(tessera_warnings INTERFACE)
-target_compile_options(tessera_warnings INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror
+target_compile_options(tessera_warnings INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion $<$<BOOL:${TESSERA_WERROR}>:-Werror>
   # g++ 12 warns of overlapping copies in `"x" + std::string` without cause (its bug 105651).
   $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
 target_include_directories(tessera_warnings INTERFACE ${CMAKE_SOURCE_DIR})
@@ -90,11 +91,12 @@ function(folder_sources out)
   set(${out} ${sources} PARENT_SCOPE)
 endfunction()
 
-# tessera_library(NAME FOLDERS folder... LINK library... [OPTIMIZE level]): these folders as one static library. A library
+# tessera_library(NAME FOLDERS folder... LINK library... [OPTIMIZE level] [COLD folder...]): these folders as one static library. A library
 # links only the libraries below it, so code that calls a library above it fails to link. OPTIMIZE replaces -O3 in a
-# release build, for code that is not hot enough to pay for the longer compilation.
+# release build, for code that is not hot enough to pay for the longer compilation. COLD folders run once in a command, or
+# on request, and get -O1.
 function(tessera_library name)
-  cmake_parse_arguments(arg "" "OPTIMIZE" "FOLDERS;LINK" ${ARGN})
+  cmake_parse_arguments(arg "" "OPTIMIZE" "FOLDERS;COLD;LINK" ${ARGN})
   folder_sources(sources ${arg_FOLDERS})
   add_library(${name} STATIC ${sources})
   set_target_properties(${name} PROPERTIES UNITY_BUILD_MODE GROUP)
@@ -105,6 +107,15 @@ function(tessera_library name)
   # To optimize the other libraries takes longer than to run their tests.
   if(TESSERA_SANITIZE_LIGHTLY AND NOT name MATCHES "topology|solver")
     target_compile_options(${name} PRIVATE -O0)
+  endif()
+  if(arg_COLD)
+    folder_sources(sources ${arg_COLD})
+    add_library(${name}_cold OBJECT ${sources})
+    set_target_properties(${name}_cold PROPERTIES UNITY_BUILD_MODE GROUP
+      INCLUDE_DIRECTORIES $<TARGET_PROPERTY:${name},INCLUDE_DIRECTORIES>
+      COMPILE_DEFINITIONS $<TARGET_PROPERTY:${name},COMPILE_DEFINITIONS>
+      COMPILE_OPTIONS "$<TARGET_PROPERTY:${name},COMPILE_OPTIONS>;$<$<CONFIG:Release>:-O1>")
+    target_sources(${name} PRIVATE $<TARGET_OBJECTS:${name}_cold>)
   endif()
 endfunction()
 

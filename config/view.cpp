@@ -24,7 +24,7 @@ class Writer {
            threads_chosen);
     }
     if (!settings_.shard_level.empty() || options_.effective) {
-      line("shards: {level: " + quoted(settings_.shard_level) + "}",
+      line("shards: {level: " + in_quotes(settings_.shard_level) + "}",
            !settings_.shard_level.empty());
     }
     if (options_.server) write(settings_.server);
@@ -68,7 +68,8 @@ class Writer {
         from = dot + 1;
         indent += "  ";
       }
-      line(indent + field.path.substr(from) + ": " + (field.text ? quoted(value) : value), chosen);
+      line(indent + field.path.substr(from) + ": " + (field.text ? in_quotes(value) : value),
+           chosen);
       last = field.path;
     }
   }
@@ -86,22 +87,22 @@ class Writer {
     line("  segmentMinimum: " + name(kSegmentMinimumNames, kinds.segment_minimum),
          kinds.segment_minimum != built_in.segment_minimum);
     line("  kai:");
-    line("    queueLabelKey: " + quoted(kinds.queue_label),
+    line("    queueLabelKey: " + in_quotes(kinds.queue_label),
          kinds.queue_label != built_in.queue_label);
-    line("    nodePoolLabelKey: " + quoted(kinds.node_pool_label),
+    line("    nodePoolLabelKey: " + in_quotes(kinds.node_pool_label),
          kinds.node_pool_label != built_in.node_pool_label);
     line(kinds.gang_knative ? "    gangKnative: true" : "    gangKnative: false",
          !kinds.gang_knative);
     if (!kinds.defaults.empty()) line("    defaultsPerType:");
     for (const KindDefaults& each : kinds.defaults) {
-      line("    - {typeName: " + quoted(each.kind) + ", group: " + quoted(each.group) +
-               ", priorityName: " + quoted(each.priority_class) +
-               ", preemptibility: " + quoted(each.preemptibility) + "}",
+      line("    - {typeName: " + in_quotes(each.kind) + ", group: " + in_quotes(each.group) +
+               ", priorityName: " + in_quotes(each.priority_class) +
+               ", preemptibility: " + in_quotes(each.preemptibility) + "}",
            true);
     }
   }
 
-  static std::string quoted(const std::string& text) {
+  static std::string in_quotes(const std::string& text) {
     const bool plain = !text.empty() &&
                        text.find_first_not_of(
                            "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-./_") ==
@@ -114,12 +115,12 @@ class Writer {
   }
 
   void write(const topology::TopologySpec& topology) {
-    line("- name: " + quoted(topology.name), true);
+    line("- name: " + in_quotes(topology.name), true);
     line("  levels:", true);
     for (const topology::TopologyLevel& level : topology.levels) {
-      std::string text = "  - {label: " + quoted(level.label.str());
-      if (!level.alias.empty()) text += ", alias: " + quoted(level.alias);
-      if (!level.display.empty()) text += ", display: " + quoted(level.display);
+      std::string text = "  - {label: " + in_quotes(level.label.str());
+      if (!level.alias.empty()) text += ", alias: " + in_quotes(level.alias);
+      if (!level.display.empty()) text += ", display: " + in_quotes(level.display);
       if (level.spares > 0) {
         const bool hold = level.spare_policy == topology::SparePolicy::kHold;
         text += ", spares: " + std::to_string(level.spares) +
@@ -134,15 +135,16 @@ class Writer {
   void write(const ResourceRules& rules) {
     line("resources:", true);
     if (!rules.excluded_prefixes.empty()) line("  excludeResourcePrefixes:", true);
-    for (const std::string& prefix : rules.excluded_prefixes) line("  - " + quoted(prefix), true);
+    for (const std::string& prefix : rules.excluded_prefixes)
+      line("  - " + in_quotes(prefix), true);
     if (!rules.transformations.empty()) line("  transformations:", true);
     for (const ResourceTransformation& rule : rules.transformations) {
-      line("  - input: " + quoted(rule.input), true);
+      line("  - input: " + in_quotes(rule.input), true);
       line(std::string("    strategy: ") + (rule.replaces ? "Replace" : "Retain"), true);
-      if (!rule.multiply_by.empty()) line("    multiplyBy: " + quoted(rule.multiply_by), true);
+      if (!rule.multiply_by.empty()) line("    multiplyBy: " + in_quotes(rule.multiply_by), true);
       if (!rule.outputs.empty()) line("    outputs:", true);
       for (const auto& [resource, factor] : rule.outputs) {
-        line("      " + quoted(resource) + ": " + quoted(factor.canonical()), true);
+        line("      " + in_quotes(resource) + ": " + in_quotes(factor.canonical()), true);
       }
     }
   }
@@ -162,7 +164,7 @@ class Writer {
   }
 
   void write(const Profile& profile, bool from_file) {
-    line("- name: " + quoted(profile.name), from_file);
+    line("- name: " + in_quotes(profile.name), from_file);
     std::string parent;
     for (const ProfileField& field : profile_fields()) {
       const std::size_t dot = field.path.find('.');
@@ -176,9 +178,9 @@ class Writer {
 
   void write(const ProfileRule& rule) {
     std::string text = "- {";
-    if (!rule.queue.empty()) text += "queue: " + quoted(rule.queue) + ", ";
-    if (!rule.kind.empty()) text += "kind: " + quoted(rule.kind) + ", ";
-    line(text + "profile: " + quoted(rule.profile) + "}", true);
+    if (!rule.queue.empty()) text += "queue: " + in_quotes(rule.queue) + ", ";
+    if (!rule.kind.empty()) text += "kind: " + in_quotes(rule.kind) + ", ";
+    line(text + "profile: " + in_quotes(rule.profile) + "}", true);
   }
 
   static constexpr std::size_t kSourceColumn = 48;

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 tessera_library(tessera_ingest OPTIMIZE 2 LINK tessera_config
-  FOLDERS reader fields annotations rules objects workloads drafts kinds kinds/declared groups link slurm load)
+  FOLDERS reader fields+annotations+rules+objects+workloads drafts+kinds+kinds/declared+groups link+load COLD slurm)
 target_link_libraries(tessera_ingest PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto PkgConfig::YAML PkgConfig::RE2
   ZLIB::ZLIB Boost::headers)
 

@@ -89,12 +89,12 @@ std::optional<Crossing> find_crossing(Symbol fine, Symbol coarse,
   return std::nullopt;
 }
 
-std::string quoted(std::string_view text) { return '"' + std::string(text) + '"'; }
+std::string in_quotes(std::string_view text) { return '"' + std::string(text) + '"'; }
 
 /// `nodes a and b share X "v" but have Y "p" and "q"`
 std::string crossing_text(const Crossing& crossing, Symbol fine, Symbol coarse) {
   const auto value = [](const NodeRecord* node, Symbol label) {
-    return quoted(node->labels.find(label)->view());
+    return in_quotes(node->labels.find(label)->view());
   };
   return "nodes " + crossing.first->name.str() + " and " + crossing.second->name.str() + " share " +
          fine.str() + " " + value(crossing.first, fine) + " but have " + coarse.str() + " " +

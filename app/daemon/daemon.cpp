@@ -82,8 +82,8 @@ class Daemon {
       if (signal == SIGTERM || signal == SIGINT) return;
       if (signal == SIGHUP) reload();
       for (const auto& each : listeners_) each->sweep();
-      if (watchdog == 0 || app::steady_nanoseconds() < next_ping) continue;
-      next_ping = app::steady_nanoseconds() + static_cast<std::int64_t>(watchdog) * 1000 / 4;
+      if (watchdog == 0 || steady_nanoseconds() < next_ping) continue;
+      next_ping = steady_nanoseconds() + static_cast<std::int64_t>(watchdog) * 1000 / 4;
       // An empty write passes intake and journal, so it hangs if they do.
       service_->write({}, 0, [](const Results&) { sd_notify(0, "WATCHDOG=1"); });
     }
@@ -154,8 +154,8 @@ class Daemon {
       const std::lock_guard lock(mutex_);
       asked.swap(reloads_);
     }
-    sd_notify(0, ("RELOADING=1\nMONOTONIC_USEC=" + std::to_string(app::steady_nanoseconds() / 1000))
-                     .c_str());
+    sd_notify(
+        0, ("RELOADING=1\nMONOTONIC_USEC=" + std::to_string(steady_nanoseconds() / 1000)).c_str());
     ServerConfig next = read_server_config(flags_, &config_.settings);
     Result<void> result;
     for (const Error& each : next.errors) write_log(LogLevel::kError, each.text());

@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "config/settings.h"
+#include "server/http/clocks.h"
 #include "server/service/engines.h"
 
 namespace tessera::bench {
@@ -98,7 +99,7 @@ Writes writes_of(const std::string& text, api::Write::Verb verb) {
   return api::writes_of(text, {verb}).value();
 }
 
-double seconds_now() { return static_cast<double>(server::steady_time()) / 1e9; }
+double seconds_now() { return static_cast<double>(steady_nanoseconds()) / 1e9; }
 
 double quantile(std::vector<double> values, double share) {
   std::sort(values.begin(), values.end());

@@ -18,7 +18,7 @@ using Keys = std::initializer_list<std::string_view>;
 
 // Holds the whole object once more, with the environment of its pods.
 constexpr std::string_view kLastApplied = "kubectl.kubernetes.io/last-applied-configuration";
-constexpr std::size_t kMostPodSets = 64;  // whose templates are kept; the API server takes 8
+constexpr std::size_t kMostKeptPodSets = 64;  // whose templates are kept; the API server takes 8
 
 Json json_of(Value value) {
   switch (value.type()) {
@@ -103,7 +103,7 @@ Json spec_of(Value spec) {
   Json out = rest_of(spec, {"queueName", "active", "priority", "priorityClassName",
                             "priorityClassRef", "priorityClassSource", "podSets"});
   const Value pod_sets = spec["podSets"];
-  if (!pod_sets.is(Type::kSequence) || pod_sets.size() > kMostPodSets) return out;
+  if (!pod_sets.is(Type::kSequence) || pod_sets.size() > kMostKeptPodSets) return out;
   Json list = Json::array();
   bool any = false;
   for (Value v = pod_sets.first(); v; v = v.next()) {

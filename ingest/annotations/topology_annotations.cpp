@@ -109,9 +109,9 @@ void AnnotationReader::read_main() {
   if (required.has_value() + preferred.has_value() + unconstrained.has_value() > 1) {
     errors_.invalid(annotations_, path_,
                     "must not contain more than one topology annotation: [" +
-                        ingest::quoted(annotation::kRequired) + ", " +
-                        ingest::quoted(annotation::kPreferred) + ", " +
-                        ingest::quoted(annotation::kUnconstrained) + "]");
+                        ingest::in_quotes(annotation::kRequired) + ", " +
+                        ingest::in_quotes(annotation::kPreferred) + ", " +
+                        ingest::in_quotes(annotation::kUnconstrained) + "]");
   }
   solver::TopologyRequest& request = reading_.request;
   if (required) {
@@ -182,9 +182,9 @@ const nlohmann::json* AnnotationReader::layer_field(const Found& found, const nl
     if (!same) continue;
     value = &member_value;
     if (name == key) continue;
-    context_.warning(
-        header_, found.at, found.field,
-        "unknown key " + ingest::quoted(name) + " (did you mean " + ingest::quoted(key) + "?)");
+    context_.warning(header_, found.at, found.field,
+                     "unknown key " + ingest::in_quotes(name) + " (did you mean " +
+                         ingest::in_quotes(key) + "?)");
   }
   return value;
 }
@@ -312,7 +312,7 @@ void AnnotationReader::check_offset() {
   if (!found) return;
   if (!parse_go_int32(found->text)) {
     context_.warning(header_, found->at, found->field,
-                     ingest::quoted(found->text) + " is not an integer: no offset is taken");
+                     ingest::in_quotes(found->text) + " is not an integer: no offset is taken");
   }
 }
 

@@ -76,7 +76,7 @@ Error Cursor::fault(std::string message) const {
 void Cursor::invalid(const std::string& detail) const {
   if (!*this) return refuse("Required value: " + detail);
   const bool is_scalar = !value.is(reader::Type::kMap) && !value.is(reader::Type::kSequence);
-  refuse("Invalid value: " + (is_scalar ? quoted(scalar()) + ": " : "") + detail);
+  refuse("Invalid value: " + (is_scalar ? in_quotes(scalar()) + ": " : "") + detail);
 }
 
 }  // namespace tessera::ingest

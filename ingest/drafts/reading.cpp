@@ -194,7 +194,7 @@ GangDraft& Reading::add_gang(const SharedShape& shape, PodSpan members, std::str
 void Reading::refuse(const PodObject& pod, std::string_view label, const std::string& detail) {
   const std::string type = label.empty() ? "Not found: "
                            : pod.header.labels.contains(label)
-                               ? "Invalid value: " + quoted(pod.header.label(label)) + ": "
+                               ? "Invalid value: " + in_quotes(pod.header.label(label)) + ": "
                                : "Required value: ";
   refused.push_back(
       {&pod,

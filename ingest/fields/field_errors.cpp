@@ -65,7 +65,7 @@ void FieldErrors::add(reader::Value at, const std::string& field, std::string me
 
 void FieldErrors::invalid(reader::Value at, const std::string& field, std::string_view value,
                           std::string_view detail) {
-  add(at, field, "Invalid value: " + quoted(value) + ": " + std::string(detail));
+  add(at, field, "Invalid value: " + in_quotes(value) + ": " + std::string(detail));
 }
 
 void FieldErrors::invalid(reader::Value at, const std::string& field, std::string_view detail) {
@@ -81,7 +81,7 @@ void FieldErrors::forbidden(reader::Value at, const std::string& field, std::str
 }
 
 void FieldErrors::duplicate(reader::Value at, const std::string& field, std::string_view value) {
-  add(at, field, "Duplicate value: " + quoted(value));
+  add(at, field, "Duplicate value: " + in_quotes(value));
 }
 
 void FieldErrors::too_long(reader::Value at, const std::string& field, std::string_view detail) {

@@ -37,7 +37,7 @@ bool is_container(Value value) { return value.is(Type::kMap) || value.is(Type::k
 
 /// A value as messages show it.
 std::string shown(Value value) {
-  return is_container(value) ? std::string(type_name(value)) : quoted(value.text());
+  return is_container(value) ? std::string(type_name(value)) : in_quotes(value.text());
 }
 
 }  // namespace
@@ -146,7 +146,7 @@ std::optional<topology::Symbol> FieldReader::asked_name(const ObjectHeader& h, V
   std::optional<topology::Symbol> symbol = names->take(name);
   if (!symbol) {
     error(h, at, field,
-          "nothing in the cluster has the name " + quoted(name) + ", and the " +
+          "nothing in the cluster has the name " + in_quotes(name) + ", and the " +
               std::to_string(names->most()) +
               " such names of resources and levels that this process takes have been asked for");
   }
@@ -189,7 +189,7 @@ std::optional<topology::Quantity> FieldReader::quantity(const ObjectHeader& h, V
     return std::nullopt;
   }
   if (parsed->sign() < 0) {
-    error(h, value, path, quoted(value.text()) + " is negative");
+    error(h, value, path, in_quotes(value.text()) + " is negative");
     return std::nullopt;
   }
   return *parsed;

@@ -10,7 +10,7 @@ constexpr std::size_t kMaxQuoted = 256;
 
 }  // namespace
 
-std::string quoted(std::string_view text) {
+std::string in_quotes(std::string_view text) {
   std::string_view shown = text.substr(0, kMaxQuoted);
   // Never within a character of UTF-8.
   while (shown.size() < text.size() && (text[shown.size()] & 0xc0) == 0x80) shown.remove_suffix(1);

@@ -12,7 +12,7 @@ namespace tessera::ingest {
 
 /// `"text"`, with quotes and control characters escaped and long texts cut, so that hostile values
 /// stay on one line.
-std::string quoted(std::string_view text);
+std::string in_quotes(std::string_view text);
 
 /// `path["key"]`.
 std::string member(const std::string& path, std::string_view key);

@@ -204,7 +204,7 @@ void FieldCheck::tell_names(const Object& object, Value at, const Step* path,
     // Which values of Kueue's labels are errors is said by the rules of its webhooks.
     const bool judged = !of_kueue && name != at.key() && at.key().starts_with("kueue.x-k8s.io/");
     (judged ? context_.warnings : context_.name_faults)
-        .push_back({ErrorCode::kInvalidInput, "Invalid value: " + quoted(name) + ": " + fault,
+        .push_back({ErrorCode::kInvalidInput, "Invalid value: " + in_quotes(name) + ": " + fault,
                     context_.where(object.header, at, field)});
   }
 }

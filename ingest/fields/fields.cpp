@@ -47,16 +47,16 @@ std::optional<LabelRequirement> read_expression(FieldReader& context, const Obje
 }  // namespace
 
 std::string unknown_word(std::string_view word, const std::vector<std::string>& right) {
-  std::string message = quoted(word) + " is unknown (right:";
+  std::string message = in_quotes(word) + " is unknown (right:";
   for (std::size_t i = 0; i < right.size(); ++i) message += (i == 0 ? " " : ", ") + right[i];
   const std::string near = nearest(word, right);
-  if (!near.empty()) message += "; did you mean " + quoted(near) + "?";
+  if (!near.empty()) message += "; did you mean " + in_quotes(near) + "?";
   return message + ")";
 }
 
 std::string unknown_key(std::string_view near) {
   std::string message = "unknown key";
-  if (!near.empty()) message += " (did you mean " + quoted(near) + "?)";
+  if (!near.empty()) message += " (did you mean " + in_quotes(near) + "?)";
   return message;
 }
 
@@ -67,7 +67,7 @@ std::optional<std::string> read_renamed(FieldReader& context, const ObjectHeader
   std::optional<std::string> before = context.text(header, in, old_name, path);
   if (now && before && *now != *before) {
     context.error(header, in[old_name], path + "." + std::string(old_name),
-                  quoted(*before) + " contradicts " + std::string(name) + " " + quoted(*now) +
+                  in_quotes(*before) + " contradicts " + std::string(name) + " " + in_quotes(*now) +
                       " (the same field under its old name)");
   }
   return now ? now : before;

@@ -51,7 +51,7 @@ void read_created(FieldReader& context, ObjectHeader& header, Value metadata) {
     header.created = *time;
   } else {
     context.error(header, metadata["creationTimestamp"], "metadata.creationTimestamp",
-                  quoted(*text) + " is not a time of the form 2026-11-27T08:15:00Z");
+                  in_quotes(*text) + " is not a time of the form 2026-11-27T08:15:00Z");
   }
 }
 
@@ -62,7 +62,7 @@ void check_names(FieldReader& context, const ObjectHeader& header, Value metadat
     for (const std::string& fault : faults) {
       const Value at = metadata[key];
       context.name_faults.push_back(
-          {ErrorCode::kInvalidInput, "Invalid value: " + quoted(name) + ": " + fault,
+          {ErrorCode::kInvalidInput, "Invalid value: " + in_quotes(name) + ": " + fault,
            context.where(header, at ? at : metadata, "metadata." + std::string(key))});
     }
   };

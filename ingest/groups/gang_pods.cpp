@@ -43,7 +43,7 @@ PodRank rank_of(ReadContext& context, const ObjectHeader& header) {
     rank.below = -*priority;
   } else {
     context.warning(header, {}, member("metadata.labels", kTaskPriority),
-                    quoted(label->second) + " is no number of 32 bits and does not count");
+                    in_quotes(label->second) + " is no number of 32 bits and does not count");
   }
   return rank;
 }

@@ -96,9 +96,11 @@ const TopologySpec* GroupLevels::find(std::size_t i) {
   if (name.empty()) {
     invalid(where, "Required value: the input has several topologies: " + shown_names(names_));
   } else if (was_refused(name)) {
-    invalid(where, "Invalid value: " + quoted(name) + ": this Topology was refused with an error");
+    invalid(where,
+            "Invalid value: " + in_quotes(name) + ": this Topology was refused with an error");
   } else {
-    invalid(where, "Invalid value: " + quoted(name) + ": no Topology of the input has this name" +
+    invalid(where, "Invalid value: " + in_quotes(name) +
+                       ": no Topology of the input has this name" +
                        context_.speller.did_you_mean(name, names_));
   }
   return nullptr;
@@ -118,7 +120,7 @@ std::optional<int> GroupLevels::level(const TopologySpec& topology, std::optiona
     known.push_back(one.label.str());
     if (!one.alias.empty()) known.push_back(one.alias);
   }
-  invalid(where, "Invalid value: " + quoted(name->view()) + ": topology " + topology.name +
+  invalid(where, "Invalid value: " + in_quotes(name->view()) + ": topology " + topology.name +
                      " has no such level (levels: " + shown_names(shown) + ")" +
                      context_.speller.did_you_mean(name->view(), known));
   return std::nullopt;
@@ -178,7 +180,7 @@ void GroupLevels::tell_useless(std::size_t i) {
     if (*own.required < *above.required) {
       tell(written_.places[i].required,
            "is coarser than the required level of " +
-               (at == 0 ? std::string("the whole gang") : "group " + quoted(groups_[at].name)) +
+               (at == 0 ? std::string("the whole gang") : "group " + in_quotes(groups_[at].name)) +
                " and adds nothing");
     }
     return;

@@ -85,8 +85,8 @@ class TermReader {
     for (std::size_t r = 0; gang_.members.empty() && r < gang_.shape->roles.size(); ++r)
       see(of_role(gang_.shape->roles[r]));
     if (!other.empty())
-      in_.root.warn("its pods differ in " + std::string(what) + ": " + quoted(first) +
-                    " comes before " + quoted(other));
+      in_.root.warn("its pods differ in " + std::string(what) + ": " + in_quotes(first) +
+                    " comes before " + in_quotes(other));
     return first;
   }
 
@@ -170,7 +170,7 @@ class TermReader {
     for (const Said& each : said) {
       if (each.text.empty()) continue;
       if (!valid(each.text)) {
-        in_.root.warn(std::string(each.what) + " " + ingest::quoted(each.text) + " is not " +
+        in_.root.warn(std::string(each.what) + " " + ingest::in_quotes(each.text) + " is not " +
                       right + ": it does not count");
       } else if (first.empty()) {
         first = each.text;

@@ -71,21 +71,21 @@ std::optional<std::uint32_t> Leaves::leaf_of(const PodObject& pod) {
 /// Why a name is not that of a leaf. `name`: empty: there is no label.
 std::string Leaves::fault_of(const std::string& name) const {
   const std::string group = group_.header.display();
-  if (is_flat()) return quoted(name) + " is no group of " + group + ", which has no subGroups";
+  if (is_flat()) return in_quotes(name) + " is no group of " + group + ", which has no subGroups";
   if (name.empty()) {
     return "is missing: " + group + " has subGroups, and each pod is in one of " +
            shown_names(names_);
   }
   const auto inner = inner_.find(name);
   if (inner == inner_.end()) {
-    return quoted(name) + " is no subGroup of " + group +
+    return in_quotes(name) + " is no subGroup of " + group +
            context_.speller.did_you_mean(name, names_);
   }
   std::vector<std::string> below;
   for (std::uint32_t i = inner->second + 1; i < groups_[inner->second].end; ++i) {
     if (is_leaf(i)) below.push_back(groups_[i].name);
   }
-  return quoted(name) + " is a group of groups in " + group + ": a pod is in one of " +
+  return in_quotes(name) + " is a group of groups in " + group + ": a pod is in one of " +
          shown_names(below);
 }
 

@@ -124,7 +124,7 @@ JobSize read_job_size(Reading& in, const Cursor& spec, bool indexed) {
   size.indexed = mode == "Indexed";
   if (!size.indexed && mode != "NonIndexed") {
     in.context.errors.push_back(spec["completionMode"].fault(
-        ingest::quoted(mode) + " is unknown (right: NonIndexed, Indexed)"));
+        ingest::in_quotes(mode) + " is unknown (right: NonIndexed, Indexed)"));
   }
   return size;
 }

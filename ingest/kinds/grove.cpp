@@ -60,8 +60,8 @@ void read_pod_gang(Reading& in) {
     const auto [known, is_new] = origins.try_emplace(at.text("name"), at.path);
     if (known->first.empty()) at["name"].invalid("a group needs a name");
     if (!is_new)
-      at["name"].refuse("Duplicate value: " + ingest::quoted(known->first) + ": also the name of " +
-                        known->second);
+      at["name"].refuse("Duplicate value: " + ingest::in_quotes(known->first) +
+                        ": also the name of " + known->second);
   };
   for (const Cursor& group : spec.list("podgroups")) {
     check_name(group);
@@ -76,7 +76,7 @@ void read_pod_gang(Reading& in) {
         return each.is_leaf() && each.name == name.scalar();
       });
       if (leaf == top.end()) {
-        name.warn(ingest::quoted(name.scalar()) +
+        name.warn(ingest::in_quotes(name.scalar()) +
                   " is no pod group, or is in another config: it does not count here");
         continue;
       }
@@ -187,7 +187,7 @@ class CliqueSetReader {
     const Cursor spec = clique.map("spec"), pod = spec.map("podSpec");
     if (name.empty()) clique["name"].invalid("a clique needs a name");
     if (std::find(names_.begin(), names_.end(), name) != names_.end())
-      clique["name"].refuse("Duplicate value: " + ingest::quoted(name));
+      clique["name"].refuse("Duplicate value: " + ingest::in_quotes(name));
     if (!pod) pod.invalid("the pods of the clique");
     set_index(add_role(in_, cliques_, name, spec.count("replicas").value_or(1), {clique, pod}),
               kCliqueIndex);
@@ -207,7 +207,7 @@ class CliqueSetReader {
         constraint(at, &set_)};
     for (const ScalingGroup& other : groups_) {
       if (other.name == group.name)
-        at["name"].refuse("Duplicate value: " + ingest::quoted(group.name));
+        at["name"].refuse("Duplicate value: " + ingest::in_quotes(group.name));
     }
     for (const Cursor& name : at.list("cliqueNames")) {
       const auto c = static_cast<std::size_t>(

@@ -111,7 +111,7 @@ std::vector<ReplicatedJob> read_replicated_jobs(Reading& in, const Cursor& spec)
         lower_case(read_required(in.context, *in.header, at.value, "name", at.path));
     if (!name.empty() && !names.insert(name).second) {
       in.context.errors.push_back(
-          at["name"].fault(ingest::quoted(name) + " is the name of another replicated job"));
+          at["name"].fault(ingest::in_quotes(name) + " is the name of another replicated job"));
     }
     const Cursor job = at.map("template"), job_spec = job.map("spec");
     jobs.push_back({at, name, at.count("replicas").value_or(1), read_job_size(in, job_spec, true),

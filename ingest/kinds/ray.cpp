@@ -60,7 +60,7 @@ void add_ray_workers(Reading& in, const Cursor& group, bool autoscaling, GangSha
   for (const PodRole& other : shape.roles) {
     taken = taken || dns_label(other.pods.name) == dns_label(name);
     if (other.label == name)
-      group["groupName"].refuse("Duplicate value: " + ingest::quoted(name) +
+      group["groupName"].refuse("Duplicate value: " + ingest::in_quotes(name) +
                                 ": also the group of " + other.metadata_path);
   }
   const std::int64_t most =
@@ -101,7 +101,7 @@ GangShape ray_shape(Reading& in, const Cursor& cluster) {
                      "Invalid value: true: a kueue-managed " + in.header->kind +
                          " can use autoscaling only as an elastic job: enable the "
                          "ElasticJobsViaWorkloadSlices feature gate and set the " +
-                         ingest::quoted(annotation::kElastic) + ": \"true\" annotation");
+                         ingest::in_quotes(annotation::kElastic) + ": \"true\" annotation");
   }
   if (shape.roles.size() > kMostKueuePodSets) {
     in.kueue_refuses(

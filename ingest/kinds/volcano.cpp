@@ -80,7 +80,8 @@ void read_volcano_job(Reading& in) {
   for (const Cursor& task : spec.list("tasks")) {
     std::string name = task.text("name");
     if (name.empty()) name = "default" + std::to_string(shape.roles.size());
-    if (!names.insert(name).second) task["name"].refuse("Duplicate value: " + ingest::quoted(name));
+    if (!names.insert(name).second)
+      task["name"].refuse("Duplicate value: " + ingest::in_quotes(name));
     PodRole& role = add_role(in, shape, name, task.count("replicas").value_or(0),
                              template_parts(in, task.map("template")));
     set_index(role, "volcano.sh/task-index");

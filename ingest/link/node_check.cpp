@@ -42,7 +42,7 @@ void warn_of_shared_hostnames(ReadContext& context) {
     const NodeRecord& node = nodes[position];
     const std::string hostname = node.labels.find(topology::hostname_label())->str();
     warn(context, "nodes " + node.name.str() + " and " + shown_names(others) +
-                      " have the same kubernetes.io/hostname " + quoted(hostname) +
+                      " have the same kubernetes.io/hostname " + in_quotes(hostname) +
                       ": they count as one host, with the labels and taints of " + node.name.str());
   }
 }

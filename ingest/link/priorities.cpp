@@ -49,7 +49,7 @@ void Priorities::take(const ObjectHeader& header, core::Workload& workload, Clas
     for (const auto& [name, value] : classes.values) classes.names.push_back(name);
   }
   context_.warning(header, {}, "",
-                   kind + " " + quoted(workload.priority_class) +
+                   kind + " " + in_quotes(workload.priority_class) +
                        " is not in the input: its priority counts as 0" +
                        speller_.did_you_mean(workload.priority_class, classes.names));
 }
@@ -110,9 +110,9 @@ void Priorities::resolve_pod_group(const ObjectHeader& header, core::Workload& w
   for (const auto& [name, value] : of_pods_.values) names.push_back(name);
   for (const auto& each : kKaiClasses) names.emplace_back(each.first);
   context_.warning(header, {}, "spec.priorityClassName",
-                   "PriorityClass " + quoted(asked) + " is not in the input: its priority counts " +
-                       "as " + std::to_string(workload.priority) +
-                       speller_.did_you_mean(asked, names));
+                   "PriorityClass " + in_quotes(asked) +
+                       " is not in the input: its priority counts " + "as " +
+                       std::to_string(workload.priority) + speller_.did_you_mean(asked, names));
 }
 
 }  // namespace tessera::ingest

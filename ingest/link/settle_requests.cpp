@@ -16,7 +16,7 @@ using topology::Amounts;
 using topology::Symbol;
 __extension__ using Wide = __int128;
 
-constexpr Wide kNano = 1'000'000'000, kMilli = 1000;
+constexpr Wide kNanoUnits = 1'000'000'000, kMilli = 1000;
 
 Wide saturating_mul(Wide a, Wide b) {
   Wide product = 0;
@@ -51,7 +51,7 @@ void add_outputs(const config::ResourceTransformation& rule, const Amounts& kept
 
 std::int64_t rounded_up(Symbol resource, Wide sum) {
   if (sum <= 0) return 0;
-  const Wide unit = kNano * kMilli * (resource == topology::cpu_resource() ? 1 : kMilli);
+  const Wide unit = kNanoUnits * kMilli * (resource == topology::cpu_resource() ? 1 : kMilli);
   const Wide units = sum / unit + (sum % unit > 0 ? 1 : 0);
   return units > INT64_MAX ? INT64_MAX : static_cast<std::int64_t>(units);
 }

@@ -121,11 +121,12 @@ void Loader::State::watch_event(const reader::Object& event) {
     action = Action::kDelete;
   } else if (type.text() == "ERROR") {
     const Value message = event.root["object"]["message"];
-    refuse(event, type, "type", "the watch ended with an error: " + ingest::quoted(message.text()));
+    refuse(event, type, "type",
+           "the watch ended with an error: " + ingest::in_quotes(message.text()));
     return;
   } else if (type.text() != "BOOKMARK") {
     refuse(event, type, "type",
-           ingest::quoted(type.text()) +
+           ingest::in_quotes(type.text()) +
                " is no watch event (right: ADDED, MODIFIED, DELETED, BOOKMARK)");
     return;
   }
@@ -180,8 +181,8 @@ void Loader::State::trace_line(const reader::Object& line) {
     const std::string near =
         kind == nullptr ? nearest_kind(header->group, header->kind) : std::string();
     refuse(object, object.root["kind"], "kind",
-           ingest::quoted(header->kind) + " makes no workloads" +
-               (near.empty() ? "" : " (did you mean " + ingest::quoted(near) + "?)"));
+           ingest::in_quotes(header->kind) + " makes no workloads" +
+               (near.empty() ? "" : " (did you mean " + ingest::in_quotes(near) + "?)"));
     return;
   }
   if (auto wrong = wrong_version(object, kind, *header)) return error(*std::move(wrong));

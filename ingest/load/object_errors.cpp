@@ -37,8 +37,8 @@ std::optional<Error> wrong_version(const reader::Object& object, const KindReade
           kind->versions.end())
     return std::nullopt;
   return error_at(object, object.root["apiVersion"], "apiVersion",
-                  ingest::quoted(header.api_version) + " is not a known version of " + header.kind +
-                      " (right: " + known_versions(*kind) + ")");
+                  ingest::in_quotes(header.api_version) + " is not a known version of " +
+                      header.kind + " (right: " + known_versions(*kind) + ")");
 }
 
 }  // namespace tessera::ingest

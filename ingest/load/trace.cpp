@@ -43,7 +43,7 @@ std::optional<std::int64_t> read_seconds(ReadContext& context, const reader::Obj
   }
   const bool scalar = !value.is(Type::kMap) && !value.is(Type::kSequence);
   report(context, where_of(line, value.position(), std::string(key)),
-         (scalar ? quoted(value.text()) + " is not a number of seconds" : "must be a number") +
+         (scalar ? in_quotes(value.text()) + " is not a number of seconds" : "must be a number") +
              " from 0 to " + std::to_string(kMostSeconds) + " (100 years)");
   return std::nullopt;
 }

@@ -81,7 +81,7 @@ std::vector<KindCount> UnknownKinds::finish(ReadContext& context) const {
     const std::string near = nearest_kind(split_api_version(api_version).group, kind);
     if (!list.empty()) list += ", ";
     list += std::to_string(count) + " " + api_version + " " + kind;
-    if (!near.empty()) list += " (did you mean " + ingest::quoted(near) + "?)";
+    if (!near.empty()) list += " (did you mean " + ingest::in_quotes(near) + "?)";
   }
   if (total == 0) return kinds;
   if (kinds.size() > kKindsNamed) {

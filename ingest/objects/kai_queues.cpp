@@ -59,7 +59,7 @@ class QuotaReader {
     const bool is_text = value.is(reader::Type::kString);
     context_.error(
         header_, value, path,
-        (is_text ? quoted(value.text()) + " is not" : std::string("must be")) + " a number");
+        (is_text ? in_quotes(value.text()) + " is not" : std::string("must be")) + " a number");
     return std::nullopt;
   }
 
@@ -68,8 +68,9 @@ class QuotaReader {
     if (!read) return 0;
     if (read->sign() >= 0) return scaled_down(*read, unit);
     if (read->nano_value() == -kNanosPerUnit) return kUnlimited;
-    context_.error(header_, value, path,
-                   quoted(value.text()) + " is negative (right: -1 for unlimited, or from 0 on)");
+    context_.error(
+        header_, value, path,
+        in_quotes(value.text()) + " is negative (right: -1 for unlimited, or from 0 on)");
     return 0;
   }
 
@@ -78,7 +79,7 @@ class QuotaReader {
     const std::optional<Quantity> read = number(value, path);
     if (!read) return 0;
     if (read->sign() >= 0) return scaled_down(*read, kThousandths);
-    context_.error(header_, value, path, quoted(value.text()) + " is negative");
+    context_.error(header_, value, path, in_quotes(value.text()) + " is negative");
     return 0;
   }
 
@@ -140,14 +141,15 @@ void check_kai_queues(ReadContext& context) {
   for (std::uint32_t i = 0; i < queues.size(); ++i) {
     const KaiQueueRecord& queue = queues[i];
     if (cluster_queues.count(queue.name) > 0) {
-      context.errors.push_back(fault(
-          queue.where, queue, "metadata.name",
-          quoted(queue.name) + " is the name of a ClusterQueue too: no workload enters this one"));
+      context.errors.push_back(
+          fault(queue.where, queue, "metadata.name",
+                in_quotes(queue.name) +
+                    " is the name of a ClusterQueue too: no workload enters this one"));
     }
     if (unknown != forest.unknown_parents().end() && *unknown == i) {
       ++unknown;
       context.errors.push_back(fault(queue.parent_where, queue, "spec.parentQueue",
-                                     "Queue " + quoted(queue.parent) + " is not in the input" +
+                                     "Queue " + in_quotes(queue.parent) + " is not in the input" +
                                          speller.did_you_mean(queue.parent, names)));
     }
     if (circle == forest.circles().end() || circle->front() != i) continue;

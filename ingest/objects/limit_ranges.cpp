@@ -49,7 +49,7 @@ std::string above(const Amounts& a, const Amounts& b) {
   for (const Amount& amount : a) {
     const std::int64_t* bound = b.find(amount.resource);
     if (!bound || amount.value <= *bound) continue;
-    names += (names.empty() ? "" : " ") + quoted(amount.resource.view());
+    names += (names.empty() ? "" : " ") + in_quotes(amount.resource.view());
   }
   return names.empty() ? names : "[" + names + "]";
 }

@@ -93,7 +93,7 @@ std::optional<Toleration> FilterReader::toleration(reader::Value value, const st
                    "must be empty when operator is Exists");
   } else if (numeric && !is_integer(text)) {
     context_.error(header_, value, path + ".value",
-                   quoted(text) + " is not an integer, which operators Lt and Gt need");
+                   in_quotes(text) + " is not an integer, which operators Lt and Gt need");
   }
   if (context_.error_count() != errors_before) return std::nullopt;
   return read;

@@ -36,7 +36,7 @@ bool is_sidecar(FieldReader& context, const ObjectHeader& header, reader::Value 
   if (!policy || *policy == "Always") return policy.has_value();
   if (*policy == "Never" || *policy == "OnFailure") return false;
   context.error(header, container["restartPolicy"], path + ".restartPolicy",
-                quoted(*policy) + " is unknown (right: Always, for a sidecar)");
+                in_quotes(*policy) + " is unknown (right: Always, for a sidecar)");
   return false;
 }
 

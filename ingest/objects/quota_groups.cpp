@@ -87,12 +87,12 @@ void GroupReader::check_covered(Value in, const std::string& path, const FlavorQ
   for (const std::string_view resource : expected) {
     if (quotas.count(resource) > 0) continue;
     context_.error(header_, in, path + ".resources",
-                   "lacks " + quoted(resource) + ", which coveredResources names");
+                   "lacks " + in_quotes(resource) + ", which coveredResources names");
   }
   for (const std::string_view resource : quotas) {
     if (resource.empty() || expected.count(resource) > 0) continue;
     context_.error(header_, in["resources"], path + ".resources",
-                   "names " + quoted(resource) + ", which coveredResources lacks");
+                   "names " + in_quotes(resource) + ", which coveredResources lacks");
   }
 }
 
@@ -102,7 +102,7 @@ FlavorQuotas GroupReader::flavor(Value in, const std::string& path,
   read.flavor = read_required(context_, header_, in, "name", path);
   if (!read.flavor.empty() && !flavors_.insert(read.flavor).second) {
     context_.error(header_, in["name"], path + ".name",
-                   quoted(read.flavor) + " stands in resourceGroups twice");
+                   in_quotes(read.flavor) + " stands in resourceGroups twice");
   }
   const Value list = context_.sequence(header_, in, "resources", path);
   for (Value one = list.first(); one; one = one.next()) {

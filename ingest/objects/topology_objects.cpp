@@ -30,7 +30,7 @@ void check_level_label(ReadContext& context, const ObjectHeader& header, Value a
     return errors.too_long(at, path, "may not be more than 316 bytes");
   }
   for (const std::string& fault : label_key_faults(at.text())) {
-    const std::string message = ingest::quoted(at.text()) + " is not a label key: " + fault;
+    const std::string message = ingest::in_quotes(at.text()) + " is not a label key: " + fault;
     // The schema limits the length of the whole only. No node can have such a label.
     if (fault.ends_with(" bytes")) {
       context.warning(header, at, path, message);
@@ -68,7 +68,7 @@ void check_aliases(ReadContext& context, const ObjectHeader& header, Value level
     const std::string path = item("spec.levels", index++) + ".alias";
     if (alias.empty() || names.insert(alias).second) continue;
     context.error(header, level["alias"], path,
-                  ingest::quoted(alias) + " is the name of another level");
+                  ingest::in_quotes(alias) + " is the name of another level");
   }
 }
 

@@ -59,7 +59,7 @@ void QuotaRules::check_group(const RuleField& group) {
     if (name.text().empty()) continue;
     check_.reference(name);
     if (flavors_.insert(name.text()).second) continue;
-    check_.refuse(name, FaultType::kDuplicate, quoted(name.text()));
+    check_.refuse(name, FaultType::kDuplicate, in_quotes(name.text()));
   }
 }
 
@@ -71,7 +71,7 @@ void QuotaRules::check_resources(const RuleField& group, const RuleField& flavor
   if (!covered.empty() && !quotas.empty() && quotas.size() != covered.size()) {
     check_
         .relation(group,
-                  quoted(flavor["name"].text()) +
+                  in_quotes(flavor["name"].text()) +
                       ": flavors must have the same number of resources as the coveredResources")
         .instead_of(list);
   }
@@ -124,7 +124,7 @@ void check_fungibility(RuleCheck& check, const RuleField& fungibility) {
     return;
   }
   check.refuse(preference, FaultType::kInvalid,
-               "preference " + quoted(preference.text()) +
+               "preference " + in_quotes(preference.text()) +
                    " requires both whenCanBorrow and whenCanPreempt to be TryNextFlavor");
   check.relation(
       fungibility,
@@ -170,7 +170,7 @@ void cluster_queue_rules(RuleCheck& check, const RuleField& root) {
     for (const RuleField& flavor : rule["onFlavors"].items()) {
       if (quotas.has_flavor(flavor.text())) continue;
       check.refuse(flavor, FaultType::kUnsupported,
-                   quoted(flavor.text()) + ": must be a flavor of spec.resourceGroups");
+                   in_quotes(flavor.text()) + ": must be a flavor of spec.resourceGroups");
     }
   }
 }

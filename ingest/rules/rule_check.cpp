@@ -119,7 +119,7 @@ RuleCheck::Finding& RuleCheck::refuse(const RuleField& field, FaultType type,
 
 RuleCheck::Finding& RuleCheck::invalid(const RuleField& field, std::string_view value,
                                        std::string_view detail) {
-  return refuse(field, FaultType::kInvalid, quoted(value) + ": " + std::string(detail));
+  return refuse(field, FaultType::kInvalid, in_quotes(value) + ": " + std::string(detail));
 }
 
 RuleCheck::Finding& RuleCheck::misshapen(const RuleField& field, FaultType type,
@@ -142,8 +142,9 @@ void RuleCheck::at_most_items(const RuleField& list, std::size_t most) {
 
 void RuleCheck::at_least(const RuleField& number, std::int64_t least) {
   if (number.integer().value_or(least) >= least) return;
-  misshapen(number, FaultType::kInvalid,
-            quoted(number.text()) + ": must be greater than or equal to " + std::to_string(least));
+  misshapen(
+      number, FaultType::kInvalid,
+      in_quotes(number.text()) + ": must be greater than or equal to " + std::to_string(least));
 }
 
 void RuleCheck::one_of(const RuleField& word, std::initializer_list<std::string_view> right) {
@@ -160,7 +161,7 @@ void RuleCheck::reference(const RuleField& name) {
     return;
   }
   for (const std::string& fault : object_name_faults(name.text())) {
-    misshapen(name, FaultType::kInvalid, quoted(name.text()) + ": " + fault);
+    misshapen(name, FaultType::kInvalid, in_quotes(name.text()) + ": " + fault);
   }
 }
 
@@ -170,7 +171,7 @@ void RuleCheck::unique_names(const RuleField& list, std::string_view unnamed) {
   for (const RuleField& one : list.items()) {
     const std::string_view name = one["name"].text_or(unnamed);
     if (name.empty() || seen.insert(name).second) continue;
-    misshapen(one, FaultType::kDuplicate, quoted(name)).instead_of(one["name"]);
+    misshapen(one, FaultType::kDuplicate, in_quotes(name)).instead_of(one["name"]);
   }
 }
 

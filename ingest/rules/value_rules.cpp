@@ -18,7 +18,7 @@ void check_effect(RuleCheck& check, const RuleField& list, const RuleField& effe
   check
       .relation(
           list,
-          quoted(word) +
+          in_quotes(word) +
               ": supported taint effect values: 'NoSchedule', 'PreferNoSchedule', 'NoExecute'")
       .instead_of(effect);
 }
@@ -34,7 +34,8 @@ void check_toleration(RuleCheck& check, const RuleField& list, const RuleField& 
   if (op.empty() || op == "Equal") {
     check_label_value(check, value, value.text());
   } else if (op != "Exists") {
-    check.relation(list, quoted(op) + ": supported toleration values: 'Equal'(default), 'Exists'")
+    check
+        .relation(list, in_quotes(op) + ": supported toleration values: 'Equal'(default), 'Exists'")
         .instead_of(one["operator"]);
   } else if (!value.text().empty()) {
     check.relation(list, "a value must be empty when 'operator' is 'Exists'").instead_of(value);
@@ -73,7 +74,7 @@ void check_taint_list(RuleCheck& check, const RuleField& taints) {
     check_effect(check, taints, effect);
     if (seen.emplace(key.text(), effect.text()).second) continue;
     check.refuse(taint, FaultType::kDuplicate,
-                 quoted(key.text()) + ": taints must be unique by key and effect pair");
+                 in_quotes(key.text()) + ": taints must be unique by key and effect pair");
   }
 }
 

@@ -50,7 +50,7 @@ void check_pod_set(RuleCheck& check, const RuleField& pod_set) {
     check.misshapen(name, FaultType::kTooLong, "may not be more than 63 bytes");
   } else if (name.value().is(reader::Type::kString)) {
     for (const std::string& fault : namespace_name_faults(name.text())) {
-      check.misshapen(name, FaultType::kInvalid, quoted(name.text()) + ": " + fault);
+      check.misshapen(name, FaultType::kInvalid, in_quotes(name.text()) + ": " + fault);
     }
   }
   const RuleField pod = pod_set["template"]["spec"];
@@ -88,7 +88,7 @@ void check_pod_set_assignment(RuleCheck& check, const RuleField& assigned,
   const std::string_view name = assigned["name"].text_or(kUnnamedPodSet);
   const bool readable = !assigned["name"] || assigned["name"].value().is(reader::Type::kString);
   if (readable && counts.count(name) == 0) {
-    check.refuse(assigned["name"], FaultType::kNotFound, quoted(name));
+    check.refuse(assigned["name"], FaultType::kNotFound, in_quotes(name));
   }
   const std::int64_t pods = assigned["count"].integer().value_or(0);
   if (pods < 1) return;
@@ -116,7 +116,7 @@ void check_reclaimable(RuleCheck& check, const RuleField& list, const PodSetCoun
     if (found == counts.end()) {
       check
           .refuse(name, FaultType::kUnsupported,
-                  quoted(name.text()) + " is no pod set of this workload")
+                  in_quotes(name.text()) + " is no pod set of this workload")
           .error.where.field = by_name(".name");
     } else if (count.integer().value_or(found->second) > found->second) {
       check
@@ -135,7 +135,7 @@ void check_admission_checks(RuleCheck& check, const RuleField& list, const PodSe
       const RuleField name = update["name"];
       if (counts.count(name.text()) == 0) {
         check.refuse(name, FaultType::kUnsupported,
-                     quoted(name.text()) + " is no pod set of this workload");
+                     in_quotes(name.text()) + " is no pod set of this workload");
       }
       check_label_map(check, update["labels"]);
       check_label_map(check, update["nodeSelector"]);

@@ -69,7 +69,7 @@ class ConstraintParser {
     rest_.remove_prefix(name.size());
     if (name.empty()) malformed();
     if (!std::binary_search(known_.begin(), known_.end(), name))
-      field_.refuse("no node has the feature " + quoted(name) +
+      field_.refuse("no node has the feature " + in_quotes(name) +
                     speller_.did_you_mean(name, known_));
     Terms one(1);
     one[0].expressions.push_back({AskedText(label_key(kFeatureLabel, name)), op, {}});

@@ -38,7 +38,7 @@ void join_units(const Site& site, WrittenLayout& layout, std::size_t written) {
       known = std::move(unit);
     } else if (known.hosts != unit.hosts || known.children != unit.children) {
       site.context.errors.push_back({ErrorCode::kInvalidInput,
-                                     "Duplicate value: " + quoted(unit.name.view()) + ": " +
+                                     "Duplicate value: " + in_quotes(unit.name.view()) + ": " +
                                          place_of(known.where) + " has this name too, and counts",
                                      unit.where});
     }

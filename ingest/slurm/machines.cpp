@@ -198,7 +198,7 @@ void Machines::fill_flat_layouts() {
   for (const auto& [name, partition] : site_.partitions) {
     if (!partition.topology.empty() && partition.topology != "default" &&
         std::find(names.begin(), names.end(), partition.topology) == names.end())
-      site_.warn("partition " + name + " names topology " + ingest::quoted(partition.topology) +
+      site_.warn("partition " + name + " names topology " + ingest::in_quotes(partition.topology) +
                  ", which is not in the input" + did_you_mean(partition.topology, names));
   }
   Hosts outside;

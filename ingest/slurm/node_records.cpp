@@ -56,9 +56,9 @@ void read_use(const Site& site, const Record& record, NodeFacts& facts) {
   std::string unknown;
   facts.state = parse_state(state.text + "," + record["stateflags"].text, unknown);
   if (!unknown.empty())
-    site.warn(
-        "state " + ingest::quoted(unknown) + " is not known: no job goes to " + folded(facts.hosts),
-        site.at(state.line));
+    site.warn("state " + ingest::in_quotes(unknown) + " is not known: no job goes to " +
+                  folded(facts.hosts),
+              site.at(state.line));
 }
 
 void join_partitions(Site& site, const Record& record, const Hosts& hosts) {

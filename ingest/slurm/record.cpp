@@ -20,7 +20,7 @@ Field::operator bool() const {
 
 void Field::refuse(const std::string& detail) const {
   const std::string type =
-      text.empty() ? "Required value: " : "Invalid value: " + ingest::quoted(text) + ": ";
+      text.empty() ? "Required value: " : "Invalid value: " + ingest::in_quotes(text) + ": ";
   throw Fault({ErrorCode::kInvalidInput, type + detail, {"", line, 0, "", key}});
 }
 

@@ -178,7 +178,7 @@ void SbatchOptions::add_script(const Site& site, Lines script) {
     }
     if (!other.empty())
       fault_ = {ErrorCode::kInvalidInput,
-                "Invalid value: " + ingest::quoted(other) + ": is no option",
+                "Invalid value: " + ingest::in_quotes(other) + ": is no option",
                 {"", script.number, 0, "", "#SBATCH"}};
   }
 }

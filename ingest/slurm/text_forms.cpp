@@ -187,7 +187,7 @@ class SessionReader {
       read_inner_objects(site_, output.rest,
                          site_.file + " (below line " + std::to_string(line) + ")");
     } else {
-      site_.warn("what " + ingest::quoted(words[0]) + " did or printed is not read",
+      site_.warn("what " + ingest::in_quotes(words[0]) + " did or printed is not read",
                  site_.at(line));
     }
   }
@@ -198,7 +198,7 @@ class SessionReader {
     if (const auto shown = scripts_.find(base_name(script)); shown != scripts_.end()) {
       options.add_defaults(shown->second);
     } else if (!script.empty()) {
-      site_.warn("the log does not show " + ingest::quoted(script) +
+      site_.warn("the log does not show " + ingest::in_quotes(script) +
                      ": only the options of this line count",
                  site_.at(output.number));
     }

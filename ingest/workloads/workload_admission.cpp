@@ -145,7 +145,7 @@ void AdmissionReader::warn_of_missing(reader::Value value, const std::string& pa
   constexpr std::size_t kMostCompared = 64;  // a tree has thousands of pod sets
   for (std::size_t i = 0; i < std::min(asked_, kMostCompared); ++i)
     known.push_back(workload_.gang.pod_sets[i].name);
-  std::string message = quoted(assignment.name) + " is no pod set of this workload" +
+  std::string message = in_quotes(assignment.name) + " is no pod set of this workload" +
                         did_you_mean(assignment.name, known);
   if (holds_) {
     message += assignment.usage.empty() ? "; the assignment does not say what its pods use"
@@ -223,7 +223,7 @@ void AdmissionReader::warn_of_unassigned(reader::Value written, const core::Admi
     if (assigned || pod_set.count == 0) continue;
     context_.warning(
         header_, written, "status.admission.podSetAssignments",
-        "has none for pod set " + quoted(pod_set.name) + ": its pods count only where they run");
+        "has none for pod set " + in_quotes(pod_set.name) + ": its pods count only where they run");
   }
 }
 

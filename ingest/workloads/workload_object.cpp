@@ -19,7 +19,7 @@ namespace {
 using solver::SliceLayer;
 using topology::Symbol;
 
-constexpr std::size_t kMaxLayers = 3;
+constexpr std::size_t kMostSliceLayers = 3;
 constexpr std::size_t kMaxTopologyText = 63;
 constexpr std::size_t kMostTreePodSets = 20'000;  // each segment of a tree is a pod set
 constexpr std::string_view kPodPrioritySource = "scheduling.k8s.io/priorityclass";
@@ -80,8 +80,8 @@ class RequestReader {
 std::vector<SliceLayer> RequestReader::read_constraints(reader::Value list,
                                                         const std::string& path) {
   std::vector<SliceLayer> layers;
-  if (list.size() > kMaxLayers) {
-    errors_.too_many(list, path, too_many_detail(list.size(), kMaxLayers));
+  if (list.size() > kMostSliceLayers) {
+    errors_.too_many(list, path, too_many_detail(list.size(), kMostSliceLayers));
     return layers;
   }
   for (reader::Value v = list.first(); v; v = v.next()) {
@@ -175,7 +175,7 @@ void WorkloadReader::read_pod_set(reader::Value value, const std::string& path) 
   const std::string name = context_.text(header_, value, "name", path).value_or("main");
   if (!pod_set_names_.insert(name).second) {
     context_.error(header_, value, path + ".name",
-                   quoted(name) + " is the name of another pod set");
+                   in_quotes(name) + " is the name of another pod set");
   }
   // Absent: 1, the default of v1beta1's schema.
   const std::int64_t count =

@@ -76,7 +76,7 @@ void StatusReader::check_conditions() {
   conditions_are_broken_ = true;
   context_.error(header_, state ? state : reserved, "status.conditions",
                  "the status of QuotaReserved is " +
-                     (state ? quoted(state.text()) : std::string("missing")) +
+                     (state ? in_quotes(state.text()) : std::string("missing")) +
                      " (right: True, False, Unknown)");
 }
 
@@ -131,7 +131,7 @@ std::optional<std::int64_t> StatusReader::time(reader::Value value, const std::s
   const std::optional<std::int64_t> time = parse_timestamp(value.text());
   if (!time) {
     context_.error(header_, value, field,
-                   quoted(value.text()) + " is not a time (right: 2026-11-27T08:15:00Z)");
+                   in_quotes(value.text()) + " is not a time (right: 2026-11-27T08:15:00Z)");
   }
   return time;
 }
@@ -173,7 +173,8 @@ void StatusReader::read_reclaimable() {
     const auto count = context_.integer(header_, v, "count", path, 0, INT32_MAX);
     if (!name || !count) continue;
     if (find_pod_set(workload_, *name) == nullptr) {
-      context_.error(header_, v, path + ".name", quoted(*name) + " is no pod set of this workload");
+      context_.error(header_, v, path + ".name",
+                     in_quotes(*name) + " is no pod set of this workload");
       continue;
     }
     reclaimable_[*name] = *count;

@@ -47,7 +47,7 @@ std::vector<Error> kueue_faults(const ShownGang& gang) {
   const auto add = [&](const std::string& message) { faults.push_back(about(draft, message)); };
   if (draft.kueue.lacks_class)
     add("Not found: Kueue makes no Workload without the priority class " +
-        ingest::quoted(gang.workload.priority_class));
+        ingest::in_quotes(gang.workload.priority_class));
   if (!draft.held_by.empty() && !draft.held_by.starts_with("scheduling gate"))
     add("Not found: Kueue waits for " + draft.held_by);
   if (draft.shape->roles.size() > ingest::kMostKueuePodSets)
@@ -56,9 +56,9 @@ std::vector<Error> kueue_faults(const ShownGang& gang) {
   for (const ingest::PodRole& role : draft.shape->roles) {
     const std::string& name = role.kueue.name.empty() ? role.pods.name : role.kueue.name;
     if (!names.insert(name).second)
-      add("Duplicate value: " + ingest::quoted(name) + ": two pod sets would have this name");
+      add("Duplicate value: " + ingest::in_quotes(name) + ": two pod sets would have this name");
     if (!ingest::namespace_name_faults(name).empty())
-      add("Invalid value: " + ingest::quoted(name) +
+      add("Invalid value: " + ingest::in_quotes(name) +
           ": Kueue's name for the pod set is no DNS label");
   }
   return faults;

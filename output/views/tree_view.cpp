@@ -215,7 +215,7 @@ void write_tree_table(const std::vector<ShownGang>& gangs, bool headers, const T
 
 void write_tree_graph(const std::vector<ShownGang>& gangs, const TextSink& out) {
   const auto line = [](const std::string& text) {
-    const std::string escaped = ingest::quoted(text);
+    const std::string escaped = ingest::in_quotes(text);
     return text.empty() ? text : escaped.substr(1, escaped.size() - 2) + "\\n";
   };
   out("digraph gangs {\n  rankdir=LR;\n  node [shape=box];\n");

@@ -127,7 +127,7 @@ Result<Ungating> ungate(const solver::Gang& gang, std::size_t pod_set, std::int6
     const std::optional<std::int64_t> offset = ingest::parse_go_int32(text);
     if (!offset) {
       return fail(ErrorCode::kInvalidInput,
-                  "Invalid value: " + ingest::quoted(text) +
+                  "Invalid value: " + ingest::in_quotes(text) +
                       ": must be an integer; no pod of its workload is ungated",
                   {first.where.file, first.where.line, first.where.column, first.display(),
                    ingest::member("metadata.annotations", ingest::annotation::kIndexOffset)});

@@ -5,12 +5,14 @@
 #include <cstdint>
 #include <string>
 
-namespace tessera::app {
+namespace tessera {
 
 /// Nanoseconds of a steady clock, for figures.
 std::int64_t steady_nanoseconds();
+/// Nanoseconds since the epoch.
+std::int64_t wall_time();
 std::int64_t now_seconds();
 /// RFC 3339, UTC.
 std::string now_text();
 
-}  // namespace tessera::app
+}  // namespace tessera

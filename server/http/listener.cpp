@@ -158,7 +158,7 @@ class Listener::State {
 
   void await_request(MHD_Connection* connection) {
     const std::lock_guard lock(mutex_);
-    deadlines_[connection] = app::steady_nanoseconds() + options_.timeout;
+    deadlines_[connection] = steady_nanoseconds() + options_.timeout;
   }
 
   static void on_completed(void* self, MHD_Connection* connection, void** slot,
@@ -286,7 +286,7 @@ class Listener::State {
   static ssize_t on_read(void* of, std::uint64_t, char* buffer, std::size_t room) {
     using enum Stream::State;
     Exchange& exchange = *static_cast<Exchange*>(of);
-    exchange.read_at = app::steady_nanoseconds();
+    exchange.read_at = steady_nanoseconds();
     while (exchange.sent == exchange.piece.size()) {
       if (exchange.last == kFails) return MHD_CONTENT_READER_END_WITH_ERROR;
       if (exchange.last == kEnds) return MHD_CONTENT_READER_END_OF_STREAM;
@@ -380,7 +380,7 @@ void Listener::sweep() {
     each.gone = poll(&socket, 1, 0) > 0;
     return each.gone || each.stream->ready();
   });
-  const std::int64_t now = app::steady_nanoseconds();
+  const std::int64_t now = steady_nanoseconds();
   for (const auto& [connection, deadline] : state_->deadlines_) {
     if (deadline < now) shutdown(socket_of(connection), SHUT_RDWR);
   }

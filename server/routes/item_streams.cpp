@@ -27,8 +27,7 @@ std::string list_end(std::uint64_t version, const std::string& more = "") {
 
 std::string row_of(const View& view, const api::Item& item, std::uint64_t version) {
   const auto never = item.gang ? view.never.find(item.gang->workload->key()) : view.never.end();
-  return api::table_row(item, version, app::now_seconds() * config::kNanosPerSecond,
-                        view.whole_rows,
+  return api::table_row(item, version, now_seconds() * config::kNanosPerSecond, view.whole_rows,
                         never == view.never.end() ? core::Reason::kNone : never->second);
 }
 
@@ -86,7 +85,7 @@ class WatchStream : public http::Stream {
       }
       if (std::exchange(options_.marks_start, false))
         out += bookmark(R"(,"annotations":{"k8s.io/initial-events-end":"true"})");
-      if (app::steady_nanoseconds() >= options_.until) {
+      if (steady_nanoseconds() >= options_.until) {
         if (options_.bookmarks) out += bookmark("");
         return State::kEnds;
       }
@@ -106,7 +105,7 @@ class WatchStream : public http::Stream {
   bool ready() override {
     std::uint64_t version = version_;
     const auto more = catalogue_.events(*view_.kind, version, 1);
-    return !more || !more->empty() || app::steady_nanoseconds() >= options_.until;
+    return !more || !more->empty() || steady_nanoseconds() >= options_.until;
   }
 
   /// Counts the changes of the kind, whatever the selector says.

@@ -86,7 +86,7 @@ Routed watch(const Call& call, View view, const ListQuery& query, WatchCache::Ra
   options.buffer_bytes = static_cast<std::size_t>(call.settings.watch_buffer_bytes);
   if (query.seconds > 0)
     options.until =
-        app::steady_nanoseconds() +
+        steady_nanoseconds() +
         static_cast<std::int64_t>(std::min(query.seconds, kLongest)) * config::kNanosPerSecond;
   call.answer({.stream = watch_stream(std::move(view), catalogue, std::move(options))});
   return {};

@@ -144,7 +144,7 @@ api::Answer<Caller> Router::caller_of(const http::Request& request) {
 
 /// A caller may be two seconds' worth of requests ahead.
 bool Router::within_rate(const std::string& caller) {
-  const std::int64_t now = app::steady_nanoseconds();
+  const std::int64_t now = steady_nanoseconds();
   const std::lock_guard lock(mutex_);
   std::int64_t& paid = paid_until_[caller];
   if (paid >= now + 2 * config::kNanosPerSecond) return false;

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "server/http/clocks.h"
 #include "server/service/engines.h"
 #include "server/service/log.h"
 
@@ -49,9 +50,9 @@ void Diagnostics::count_room(const std::function<void()>& done) {
   constexpr std::size_t kFewNodes = 5000;
   const WatchCache::Mark mark = catalogue_.mark();
   const bool small = mark.nodes <= kFewNodes;
-  if (mark.seq == room_seq_ || actor_.depth() > 0 || (!small && steady_time() < room_due_))
+  if (mark.seq == room_seq_ || actor_.depth() > 0 || (!small && steady_nanoseconds() < room_due_))
     return done();
-  room_due_ = steady_time() + 15 * config::kNanosPerSecond;
+  room_due_ = steady_nanoseconds() + 15 * config::kNanosPerSecond;
   if (!small) done();
   actor_.post([this, done, small] {
     const ClusterState state = catalogue_.state(true);

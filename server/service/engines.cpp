@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/service/engines.h"
 
-#include <chrono>
 #include <utility>
 
 #include "actors/runtime/actor_engine.h"
+#include "server/http/clocks.h"
 #include "server/service/metrics.h"
 
 namespace tessera::server {
@@ -16,12 +16,12 @@ class MeasuredEngine : public core::Engine {
       : engine_(std::move(engine)), metrics_(metrics) {}
 
   void submit(std::vector<core::Input> inputs) override {
-    began_ = steady_time();
+    began_ = steady_nanoseconds();
     engine_->submit(std::move(inputs));
   }
   std::vector<std::shared_ptr<const core::CycleRecord>> settle() override {
     auto records = engine_->settle();
-    metrics_.time(Metrics::Timed::kPlan, steady_time() - began_);
+    metrics_.time(Metrics::Timed::kPlan, steady_nanoseconds() - began_);
     const std::uint64_t avoided = counters().retries_avoided;
     metrics_.count_retries_avoided(avoided - std::exchange(avoided_, avoided));
     return records;
@@ -42,11 +42,6 @@ class NullSink : public actors::CycleSink {
   actors::Hash append(const std::shared_ptr<const core::CycleRecord>&) override { return {}; }
 };
 
-template <class Clock>
-std::int64_t nanoseconds_of() {
-  return std::chrono::nanoseconds(Clock::now().time_since_epoch()).count();
-}
-
 }  // namespace
 
 std::unique_ptr<core::Engine> engine_behind_actors(std::shared_ptr<const core::Inventory> state,
@@ -64,8 +59,5 @@ MakeEngine measured_engines(Metrics& metrics) {
     return std::make_unique<MeasuredEngine>(engine_behind_actors(std::move(state), setup), metrics);
   };
 }
-
-std::int64_t wall_time() { return nanoseconds_of<std::chrono::system_clock>(); }
-std::int64_t steady_time() { return nanoseconds_of<std::chrono::steady_clock>(); }
 
 }  // namespace tessera::server

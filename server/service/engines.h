@@ -17,9 +17,4 @@ std::unique_ptr<core::Engine> engine_behind_actors(std::shared_ptr<const core::I
 /// The same, and `metrics`, which outlive the engines, hear how long each takes.
 MakeEngine measured_engines(Metrics& metrics);
 
-/// Nanoseconds since the epoch.
-std::int64_t wall_time();
-/// Nanoseconds, for lengths of time.
-std::int64_t steady_time();
-
 }  // namespace tessera::server

@@ -16,7 +16,7 @@ class Liveness {
   /// Marks a turn for as long as it lives.
   class Turn {
    public:
-    explicit Turn(Liveness& of) : of_(of) { of_.began_ = app::steady_nanoseconds(); }
+    explicit Turn(Liveness& of) : of_(of) { of_.began_ = steady_nanoseconds(); }
     Turn(const Turn&) = delete;
     Turn& operator=(const Turn&) = delete;
     ~Turn() { of_.began_ = kIdle; }
@@ -28,7 +28,7 @@ class Liveness {
   /// `timeout`: nanoseconds.
   bool stalled(std::int64_t timeout) const {
     const std::int64_t began = began_;
-    return began != kIdle && app::steady_nanoseconds() - began >= timeout;
+    return began != kIdle && steady_nanoseconds() - began >= timeout;
   }
 
  private:

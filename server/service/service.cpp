@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "server/http/clocks.h"
 #include "server/service/committer.h"
 #include "server/service/diagnostics.h"
 #include "server/service/effects.h"
@@ -76,7 +77,7 @@ class Service::State : public Committer::Listener {
   }
 
   void on_append(const Result<void>& appended) override {
-    if (appended) metrics_.time(Metrics::Timed::kFsync, steady_time() - committed_at_);
+    if (appended) metrics_.time(Metrics::Timed::kFsync, steady_nanoseconds() - committed_at_);
     if (writable_.exchange(appended.has_value()) == appended.has_value()) return;
     appended ? write_log(LogLevel::kInfo, "the journal can be written again")
              : write_log(LogLevel::kError, appended.error().message + ". New work is refused");
@@ -96,7 +97,7 @@ class Service::State : public Committer::Listener {
   }
 
   void at(const char* point) override {
-    if (std::string_view(point) == "append") committed_at_ = steady_time();
+    if (std::string_view(point) == "append") committed_at_ = steady_nanoseconds();
     if (options_.failpoint) options_.failpoint(point);
   }
 
@@ -127,7 +128,7 @@ class Service::State : public Committer::Listener {
     intake_actor_.post([this, call = std::move(call)] {
       if (stopped_) return;
       if (!std::exchange(turn_open_, true)) {
-        turn_began_ = steady_time();
+        turn_began_ = steady_nanoseconds();
         intake_actor_.post([this] { end_turn(saves_ ? Intake::Save::kNo : Intake::Save::kIfDue); });
       }
       const Liveness::Turn turn(*options_.liveness);
@@ -141,7 +142,7 @@ class Service::State : public Committer::Listener {
     turn_open_ = false;
     auto parcel = std::make_shared<Parcel>(intake_->end_turn(wall_time(), save));
     if (!parcel->commit.rows.empty())
-      metrics_.time(Metrics::Timed::kCycle, steady_time() - turn_began_);
+      metrics_.time(Metrics::Timed::kCycle, steady_nanoseconds() - turn_began_);
     if (parcel->commit.rows.empty() && parcel->replies.empty() && !parcel->snapshot) return;
     if (parcel->snapshot) saves_ = true;
     if (options_.answers_early) {
@@ -162,7 +163,7 @@ class Service::State : public Committer::Listener {
   void commit_soon() {
     constexpr std::size_t kCrowd = 5;
     if (std::exchange(commit_open_, true)) return;
-    const std::int64_t wait = committed_at_ + settings()->group_commit_delay - steady_time();
+    const std::int64_t wait = committed_at_ + settings()->group_commit_delay - steady_nanoseconds();
     journal_actor_.post_after(crowded_ ? wait : 0, [this] {
       commit_open_ = false;
       crowded_ = committer_->waiting() >= kCrowd;
@@ -212,8 +213,8 @@ class Service::State : public Committer::Listener {
           [this, id = effect.id, rejected] { intake_->acknowledge(id, wall_time(), rejected); });
     }
     // One line a minute: every gang fails while the receiver is down.
-    if (steady_time() < effects_quiet_until_) return;
-    effects_quiet_until_ = steady_time() + 60 * kNanosPerSecond;
+    if (steady_nanoseconds() < effects_quiet_until_) return;
+    effects_quiet_until_ = steady_nanoseconds() + 60 * kNanosPerSecond;
     write_log(LogLevel::kWarning, "effect " + std::string(effect.name()) + " of " +
                                       effect.gang->workload->key() + " is tried again: " + fault);
   }
@@ -310,7 +311,7 @@ void Service::write(std::vector<api::Write> writes, std::size_t bytes,
 void Service::reload(const Setup& setup, const config::ServerSettings& settings) {
   State* const s = state_.get();
   s->intake_actor_.run([&] {
-    s->turn_began_ = steady_time();
+    s->turn_began_ = steady_nanoseconds();
     s->end_turn(Intake::Save::kNo);
     s->reloaded_ = s->configure(setup, settings).has_value();
     s->end_turn(Intake::Save::kNo);
@@ -358,7 +359,7 @@ bool Service::stop() {
   State* const s = state_.get();
   s->reader_actor_.run([] {});
   s->intake_actor_.run([s] {
-    s->turn_began_ = steady_time();
+    s->turn_began_ = steady_nanoseconds();
     s->end_turn(Intake::Save::kNo);
     s->end_turn(Intake::Save::kIfChanged);
     s->stopped_ = true;

@@ -111,7 +111,7 @@ std::vector<std::size_t> LeafMatcher::matches(const ObjectHeader& pod) const {
 std::string LeafMatcher::tested_labels(const ObjectHeader& pod) const {
   std::vector<std::string> parts;
   for (const std::string_view key : keys_)
-    parts.push_back(pod.labels.contains(key) ? std::string(key) + "=" + quoted(pod.label(key))
+    parts.push_back(pod.labels.contains(key) ? std::string(key) + "=" + in_quotes(pod.label(key))
                                              : "no label " + std::string(key));
   return shown_names(parts);
 }

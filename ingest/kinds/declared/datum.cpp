@@ -31,7 +31,7 @@ std::optional<bool> Datum::as_flag() const {
 
 std::string Datum::shown() const {
   if (is_container()) return type == reader::Type::kMap ? "an object" : "a list";
-  return is_null() ? "null" : quoted(text);
+  return is_null() ? "null" : in_quotes(text);
 }
 
 void write_header(const ObjectHeader& header, reader::Document& out) {

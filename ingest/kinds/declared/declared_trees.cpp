@@ -110,7 +110,7 @@ class TreeBuilder {
     std::string name = cleaned_name(written);
     if (name.empty() || name == "default")
       scope_.refuse(rule.name, {}, "ReservedName",
-                    "Invalid value: " + ingest::quoted(written) +
+                    "Invalid value: " + ingest::in_quotes(written) +
                         ": a name needs a letter or digit, and must not be \"default\"");
     return name;
   }
@@ -124,7 +124,7 @@ class TreeBuilder {
     const auto [first, is_new] = names.try_emplace(name, source);
     if (is_new) return;
     scope_.refuse(rule.name, {}, &names == &group_names_ ? "DuplicateGroup" : "DuplicateSubGroup",
-                  "Duplicate value: " + ingest::quoted(name) + ": " + first->second.text() +
+                  "Duplicate value: " + ingest::in_quotes(name) + ": " + first->second.text() +
                       " and " + source.text() + " both give this name");
   }
 

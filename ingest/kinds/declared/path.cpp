@@ -81,7 +81,7 @@ class PathParser {
   char next() const { return ended() ? '\0' : text_[at_]; }
   Error fault(const char* code, const std::string& detail) const {
     return {ErrorCode::kInvalidInput,
-            with_code(code, "Invalid value: " + quoted(text_) + ": " + detail)};
+            with_code(code, "Invalid value: " + in_quotes(text_) + ": " + detail)};
   }
   void wants(const char* what) {
     if (!syntax_)

@@ -95,7 +95,7 @@ const QuotedCase kQuoted[] = {
 };
 
 TEST(FieldText, KeepsHostileValuesOnOneShortLine) {
-  for (const QuotedCase& c : kQuoted) EXPECT_EQ(ingest::quoted(c.text), c.shown);
+  for (const QuotedCase& c : kQuoted) EXPECT_EQ(ingest::in_quotes(c.text), c.shown);
   EXPECT_EQ(member("a.b", "c/d"), "a.b[\"c/d\"]");
   EXPECT_EQ(item("a", 3), "a[3]");
 }
