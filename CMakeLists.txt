@@ -4,7 +4,7 @@ project(tessera VERSION 0.2.0 LANGUAGES CXX)
 
 option(TESSERA_TESTS "Build the tests" ON)
 option(TESSERA_BENCH "Build the benchmarks" OFF)
-option(TESSERA_WERROR "Treat warnings as errors; on in the presets for developers" OFF)
+option(TESSERA_WERROR "Treat warnings as errors; on in every preset but release" OFF)
 option(TESSERA_FUZZ "Build the fuzz targets (clang only)" OFF)
 set(TESSERA_SANITIZE "" CACHE STRING "Sanitizers, e.g. address,undefined")
 option(TESSERA_SANITIZE_LIGHTLY "Build for the sanitizers in half the time (clang only)" OFF)
