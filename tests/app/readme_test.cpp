@@ -1,29 +1,57 @@
 // SPDX-License-Identifier: Apache-2.0
-// The README's blocks that begin with "$ tessera" are what the command prints today, and the files
-// and functions that README and docs name exist.
+// Keeps the manual true: its examples show what the commands print, the files, functions and pages
+// that it names exist, and its index is complete.
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <cctype>
 #include <filesystem>
 #include <regex>
 #include <sstream>
+#include <string>
+#include <vector>
 
 #include "tests/app/run_tessera.h"
 
 namespace tessera::app_test {
 namespace {
 
+/// The files below a top-level folder that have one of these extensions, as sorted paths from the
+/// repository root. Test data is left out.
+std::vector<std::string> files_below(const std::string& folder,
+                                     const std::vector<std::string>& extensions) {
+  const std::filesystem::path top = source_file(folder);
+  std::vector<std::string> files;
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(top)) {
+    const std::string extension = entry.path().extension().string();
+    if (std::count(extensions.begin(), extensions.end(), extension) == 0) continue;
+    const std::string file = folder + "/" + entry.path().lexically_relative(top).string();
+    if (!file.starts_with("tests/data/")) files.push_back(file);
+  }
+  std::sort(files.begin(), files.end());
+  return files;
+}
+
+std::vector<std::string> manual_pages() {
+  std::vector<std::string> pages = files_below("docs", {".md"});
+  pages.emplace_back("README.md");
+  pages.emplace_back("CONTRIBUTING.md");
+  return pages;
+}
+
+/// A line "$ tessera COMMAND", and the lines up to the next such line or the end of the block.
 struct Block {
   std::string command;
   std::string output;
 };
 
-std::vector<Block> blocks(const std::string& readme) {
+std::vector<Block> blocks(const std::string& page) {
   std::vector<Block> out;
   bool inside = false;
-  for (const std::string& line : lines_of(readme)) {
-    if (line.rfind("```", 0) == 0) {
+  for (const std::string& line : lines_of(page)) {
+    if (line.starts_with("```")) {
       inside = false;
-    } else if (line.rfind("$ tessera ", 0) == 0) {
+    } else if (line.starts_with("$ tessera ")) {
       out.push_back({line.substr(10), ""});
       inside = true;
     } else if (inside) {
@@ -33,43 +61,47 @@ std::vector<Block> blocks(const std::string& readme) {
   return out;
 }
 
-/// Times, and the decisions a second of `simulate`, differ from run to run.
+/// Durations, and the decisions per second of `simulate`, differ from run to run.
 std::string without_times(const std::string& text) {
   return std::regex_replace(text, std::regex("[0-9.]+ (ns|us|ms|s)\\b|m +[0-9,]+\n"), "TIME");
 }
 
-void expect_true_blocks(const std::string& page, const std::string& folder) {
-  const std::vector<Block> shown = blocks(read_file(source_file(page)));
-  EXPECT_GE(shown.size(), 3u);
-  for (const Block& block : shown) {
-    std::vector<std::string> arguments{"-c", "cd \"$1\" && shift && exec \"$@\"", "sh",
-                                       source_file(folder),
-                                       std::filesystem::absolute(TESSERA_BINARY).string()};
-    std::istringstream words(block.command);
-    for (std::string word; words >> word;) arguments.push_back(word);
-    arguments.insert(arguments.begin(), "/bin/sh");
-    const Answer answer = execute(arguments);
-    EXPECT_EQ(without_times(answer.out), without_times(block.output)) << block.command << "\n"
-                                                                      << answer.err;
-  }
+/// The command is split at spaces; it cannot use quotes, pipes or redirections.
+Answer run_in_repository_root(const std::string& command) {
+  std::vector<std::string> arguments{"/bin/sh", "-c", R"(cd "$1" && shift && exec "$@")", "sh"};
+  arguments.push_back(source_file("."));
+  arguments.push_back(std::filesystem::absolute(TESSERA_BINARY).string());
+  std::istringstream words(command);
+  for (std::string word; words >> word;) arguments.push_back(word);
+  return execute(arguments);
 }
-
-TEST(Readme, ShowsWhatTheCommandsPrint) { expect_true_blocks("README.md", "examples/gb200"); }
 
 TEST(Docs, ShowWhatTheCommandsPrint) {
-  expect_true_blocks("docs/slurm.md", "examples/slurm");
-  expect_true_blocks("docs/resource-interface.md", "examples");
+  std::size_t compared = 0;
+  for (const std::string& page : manual_pages()) {
+    for (const Block& block : blocks(read_file(source_file(page)))) {
+      const Answer answer = run_in_repository_root(block.command);
+      EXPECT_EQ(without_times(answer.out), without_times(block.output))
+          << page << ": tessera " << block.command << "\n"
+          << answer.err;
+      ++compared;
+    }
+  }
+  EXPECT_GE(compared, 10u);
 }
 
-/// "app/main.cpp: main()" in a page: the file, and the name behind it; empty if there is none.
+/// "app/main.cpp: main()" in a page: a file or folder, and the name after it, if there is one.
 struct Mention {
   std::string file, name;
 };
 
 std::vector<Mention> mentions(const std::string& page) {
   static const std::regex kMention(
-      "((?:topology|solver|actors|ingest|config|app|tests|bench|docs|examples)/[A-Za-z0-9_./-]+"
-      "\\.(?:h|cpp|md|yaml|sh))(?:: ([A-Za-z_]+))?");
+      "(?:^|[^A-Za-z0-9_./-])"
+      "((?:topology|solver|model|config|ingest|actors|output|server|app|tests|bench|deploy|docs|"
+      "examples)/[A-Za-z0-9_./-]*"
+      "(?:\\.(?:h|cpp|md|yaml|yml|json|sh|sbatch|conf|txt|service)\\b|/(?=`)))"
+      "(?:: ([A-Za-z_]+))?");
   std::vector<Mention> out;
   for (std::sregex_iterator at(page.begin(), page.end(), kMention), end; at != end; ++at) {
     out.push_back({(*at)[1], (*at)[2]});
@@ -77,37 +109,84 @@ std::vector<Mention> mentions(const std::string& page) {
   return out;
 }
 
-/// A header and the .cpp beside it are one: a function that one declares may be found in the other.
+/// A header and the .cpp beside it count as one file.
 std::string text_of(const std::filesystem::path& file) {
   std::string text;
   for (const char* const ending : {".h", ".cpp"}) {
     std::filesystem::path half = file;
     if (half.extension() == ".h" || half.extension() == ".cpp") half.replace_extension(ending);
-    if (std::filesystem::exists(half)) text += read_file(half.string());
+    if (std::filesystem::is_regular_file(half)) text += read_file(half.string());
   }
   return text;
 }
 
 TEST(Docs, NameFilesAndFunctionsThatExist) {
-  std::vector<std::filesystem::path> pages{source_file("README.md")};
-  for (const auto& entry : std::filesystem::directory_iterator(source_file("docs"))) {
-    pages.push_back(entry.path());
-  }
   std::size_t named = 0;
-  for (const std::filesystem::path& page : pages) {
-    for (const Mention& mention : mentions(read_file(page.string()))) {
+  for (const std::string& page : manual_pages()) {
+    for (const Mention& mention : mentions(read_file(source_file(page)))) {
       const std::filesystem::path file = source_file(mention.file);
-      EXPECT_TRUE(std::filesystem::exists(file)) << page.filename() << " names " << mention.file;
+      EXPECT_TRUE(std::filesystem::exists(file)) << page << " names " << mention.file;
       if (mention.name.empty()) continue;
       ++named;
       EXPECT_NE(text_of(file).find(mention.name), std::string::npos)
-          << page.filename() << " names " << mention.name << " in " << mention.file;
+          << page << " names " << mention.name << " in " << mention.file;
     }
   }
   EXPECT_GE(named, 20u);
 }
 
-TEST(Readme, IsShort) { EXPECT_LE(lines_of(read_file(source_file("README.md"))).size(), 250u); }
+bool is_word_character(char c) {
+  return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_';
+}
+
+bool is_path_character(char c) { return is_word_character(c) || c == '/' || c == '.' || c == '-'; }
+
+/// The relative paths of Markdown files in a text. std::regex is too slow for all the sources.
+std::vector<std::string> cited_pages(const std::string& text) {
+  const std::string ending = ".md";
+  std::vector<std::string> cited;
+  for (std::size_t at = text.find(ending); at != std::string::npos;
+       at = text.find(ending, at + 1)) {
+    const std::size_t end = at + ending.size();
+    if (end < text.size() && is_word_character(text[end])) continue;
+    std::size_t begin = at;
+    while (begin > 0 && is_path_character(text[begin - 1])) --begin;
+    // What starts with a slash is an absolute path or the rest of a URL.
+    if (begin < at && text[begin] != '/') cited.push_back(text.substr(begin, end - begin));
+  }
+  return cited;
+}
+
+TEST(Docs, EveryCitedPageExists) {
+  std::vector<std::string> files = manual_pages();
+  for (const char* const folder : {"topology", "solver", "model", "config", "ingest", "actors",
+                                   "output", "server", "app", "tests", "bench", "examples"}) {
+    const std::vector<std::string> more = files_below(folder, {".h", ".cpp", ".yaml", ".txt"});
+    files.insert(files.end(), more.begin(), more.end());
+  }
+  std::size_t citations = 0;
+  for (const std::string& file : files) {
+    const std::filesystem::path path = source_file(file);
+    for (const std::string& page : cited_pages(read_file(path.string()))) {
+      ++citations;
+      EXPECT_TRUE(std::filesystem::exists(path.parent_path() / page) ||
+                  (!page.starts_with("../") && std::filesystem::exists(source_file(page))))
+          << file << " cites " << page;
+    }
+  }
+  EXPECT_GE(citations, 50u);
+}
+
+TEST(Docs, IndexListsEveryPage) {
+  const std::string index_page = read_file(source_file("docs/README.md"));
+  for (const std::string& page : files_below("docs", {".md"})) {
+    if (page == "docs/README.md") continue;
+    const std::string target = "(" + page.substr(page.find('/') + 1) + ")";
+    EXPECT_NE(index_page.find(target), std::string::npos) << "no link to " << page;
+  }
+}
+
+TEST(Readme, IsShort) { EXPECT_LE(read_file(source_file("README.md")).size(), 10'000u); }
 
 }  // namespace
 }  // namespace tessera::app_test
