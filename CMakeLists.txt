@@ -119,7 +119,7 @@ function(tessera_library name)
   endif()
 endfunction()
 
-foreach(folder topology solver model config ingest actors output server app)
+foreach(folder topology solver model config ingest actors output server app deploy)
   add_subdirectory(${folder})
 endforeach()
 if(TESSERA_TESTS)

@@ -3,6 +3,7 @@
 
 JOBS ?= $(shell nproc)
 FUZZ_SECONDS ?= 60
+PREFIX ?= /usr/local
 LINT ?= whole
 SEEDS ?= usual
 export TESSERA_SEEDS = $(SEEDS)
@@ -15,11 +16,11 @@ PACKAGES := g++ cmake ninja-build ccache pkgconf libtbb-dev libjemalloc-dev nloh
 DEV_PACKAGES := git clang clang-format clang-tidy libclang-rt-14-dev shellcheck curl
 
 .DEFAULT_GOAL := help
-.PHONY: help deps dev-deps demo test crash streams clients bench bench-serve format lint sanitize soak tsan clean
+.PHONY: help deps dev-deps program demo install package docs test crash streams clients bench bench-serve format lint sanitize soak tsan clean
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-10s %s\n", $$1, $$2}' Makefile
-	@echo "Variables: JOBS=$(JOBS) (parallel jobs), FUZZ_SECONDS=$(FUZZ_SECONDS) (each fuzz target of sanitize),"
+	@echo "Variables: PREFIX=$(PREFIX), JOBS=$(JOBS) (parallel jobs), FUZZ_SECONDS=$(FUZZ_SECONDS) (each fuzz target of sanitize),"
 	@echo "  LINT=$(LINT) (quick: only folders that changed lately), SEEDS=$(SEEDS) (few: the long tests repeat less, and sanitize leaves out the longest)"
 
 deps: ## install the Debian packages that are missing (needs root only then)
@@ -28,10 +29,23 @@ deps: ## install the Debian packages that are missing (needs root only then)
 dev-deps:
 	@.ci/install-packages $(PACKAGES) $(DEV_PACKAGES)
 
-demo: deps ## build the command and schedule the sample cluster of examples/gb200
+program: deps
 	cmake --preset release
-	cmake --build --preset release --parallel $(JOBS) --target tessera
+	cmake --build --preset release --parallel $(JOBS) --target tessera tessera_generated
+
+demo: program ## build the command and schedule the sample cluster of examples/gb200
 	@examples/gb200/demo.sh build/release/app/tessera
+
+install: program ## install the program, examples, manual, man page and shell completions below PREFIX
+	cmake --install build/release --component program --prefix "$(PREFIX)"
+
+package: program ## build the Debian package build/tessera_VERSION_ARCH.deb
+	@.ci/install-packages dpkg-dev file
+	cpack --config build/release/CPackConfig.cmake -B build
+
+docs: program ## generate the references of the command line and of the configuration
+	env -i build/release/app/tessera help -o markdown >docs/reference/cli.md
+	build/release/app/tessera config explain -o markdown >docs/reference/configuration.md
 
 test: deps ## build everything and run every test
 	cmake --preset release
@@ -49,9 +63,7 @@ streams: deps ## compare 10,000 random streams of changes with a fresh load, in 
 	printf '1\n5001\n' | xargs -P $(JOBS) -I FIRST env TESSERA_FIRST_STREAM=FIRST TESSERA_STREAMS=5000 \
 	  build/release/tests/server_tests --gtest_filter=Streams.EndWhereAFreshLoadStands
 
-clients: dev-deps ## drive a server with curl, kubectl and promtool
-	cmake --preset release
-	cmake --build --preset release --parallel $(JOBS) --target tessera
+clients: dev-deps program ## drive a server with curl, kubectl and promtool
 	.ci/clients build/release/app/tessera build/clients
 
 bench-serve: deps ## measure the server on 100,000 nodes; ROWS="latency http" names some rows

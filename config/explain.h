@@ -13,4 +13,7 @@ namespace tessera::config {
 /// path lists the top level. kNotFound names the nearest field.
 Result<std::string> explain(std::string_view path);
 
+/// Every field, as the page docs/reference/configuration.md.
+std::string reference_markdown();
+
 }  // namespace tessera::config

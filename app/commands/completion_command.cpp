@@ -36,6 +36,18 @@ std::string bash_script(const Followers& followers) {
          "complete -o default -F _tessera tessera\n";
 }
 
+/// Works both as the file _tessera in $fpath and when it is sourced.
+std::string zsh_script(const Followers& followers) {
+  std::string cases;
+  for (auto each = followers.rbegin(); each != followers.rend(); ++each)
+    cases += "    '" + each->first + " '*) next=(" + joined(each->second, " ") + ") ;;\n";
+  return "#compdef tessera\n_tessera() {\n  local -a next\n  case \"tessera ${words[2,CURRENT-1]} "
+         "\" in\n" +
+         cases +
+         "  esac\n  compadd -a next || _files\n}\n"
+         "if [[ $funcstack[1] == _tessera ]]; then _tessera; else compdef _tessera tessera; fi\n";
+}
+
 std::string fish_script(const Followers& followers) {
   std::string cases;
   for (auto each = followers.rbegin(); each != followers.rend(); ++each)
@@ -60,10 +72,9 @@ void add_completion(CLI::App& app, Run& run) {
     run = [shell, &app] {
       Followers followers;
       collect(app, "tessera", followers);
-      print(*shell == "fish"
-                ? fish_script(followers)
-                : (*shell == "zsh" ? "autoload -U +X bashcompinit && bashcompinit\n" : "") +
-                      bash_script(followers));
+      print(*shell == "fish"  ? fish_script(followers)
+            : *shell == "zsh" ? zsh_script(followers)
+                              : bash_script(followers));
       return 0;
     };
   });

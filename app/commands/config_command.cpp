@@ -14,7 +14,7 @@ namespace {
 struct ConfigFlags {
   RunFlags run;
   config::ViewOptions view;
-  std::string file, field;
+  std::string file, field, format;
 };
 
 int view(const ConfigFlags& flags) {
@@ -34,7 +34,8 @@ int check(const ConfigFlags& flags) {
 }
 
 int explain_field(const ConfigFlags& flags) {
-  const Result<std::string> text = config::explain(flags.field);
+  const Result<std::string> text =
+      flags.format.empty() ? config::explain(flags.field) : config::reference_markdown();
   if (!text) throw CommandError(Exit::kNotFound, text.error().message);
   print(*text);
   return 0;
@@ -60,6 +61,10 @@ void add_config(CLI::App& app, Run& run) {
   CLI::App* explained =
       parent->add_subcommand("explain", "What a field of the configuration means");
   explained->add_option("FIELD", flags->field, "Its path; without one, the top level");
+  explained
+      ->add_option("-o,--output", flags->format, "Print the reference of all fields in this format")
+      ->check(CLI::IsMember({"markdown"}))
+      ->excludes("FIELD");
   explained->footer(
       "Examples:\n  tessera config explain server.limits\n  tessera config explain "
       "profiles.algorithm.required\n");

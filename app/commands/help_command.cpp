@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "app/commands.h"
+#include "app/commands/reference_text.h"
 #include "app/console/exit_code.h"
 #include "app/console/terminal.h"
 #include "app/console/usage_error.h"
@@ -105,11 +106,17 @@ void add_help(CLI::App& app, Run& run) {
   CLI::App* command = app.add_subcommand("help", "Help on a command, reasons or exit-codes");
   const auto topic = std::make_shared<std::string>();
   command->add_option("TOPIC", *topic, "reasons, exit-codes or a command");
+  const auto format = std::make_shared<std::string>();
+  command->add_option("-o,--output", *format, "Print the reference of all commands in this format")
+      ->check(CLI::IsMember({"markdown", "man"}))
+      ->excludes("TOPIC");
   command->footer("Examples:\n  tessera help reasons\n  tessera help exit-codes\n");
-  command->callback([topic, &app, &run] {
-    run = [topic, &app] {
-      return static_cast<int>(write_stdout(topic_text(app, *topic)) ? Exit::kDone
-                                                                    : Exit::kInternal);
+  command->callback([topic, format, &app, &run] {
+    run = [topic, format, &app] {
+      const std::string text = format->empty()    ? topic_text(app, *topic)
+                               : *format == "man" ? man_page(app, exit_codes())
+                                                  : commands_markdown(app);
+      return static_cast<int>(write_stdout(text) ? Exit::kDone : Exit::kInternal);
     };
   });
 }

@@ -188,5 +188,14 @@ TEST(Docs, IndexListsEveryPage) {
 
 TEST(Readme, IsShort) { EXPECT_LE(read_file(source_file("README.md")).size(), 10'000u); }
 
+TEST(Docs, TheGeneratedReferencesAreCurrent) {
+  EXPECT_EQ(tessera({"help", "-o", "markdown"}).out,
+            read_file(source_file("docs/reference/cli.md")))
+      << "run make docs";
+  EXPECT_EQ(tessera({"config", "explain", "-o", "markdown"}).out,
+            read_file(source_file("docs/reference/configuration.md")))
+      << "run make docs";
+}
+
 }  // namespace
 }  // namespace tessera::app_test

@@ -108,5 +108,21 @@ TEST(Cycle, RefusalsBehindTheAcceptedPrefixAreNeitherCountedNorRecorded) {
   EXPECT_EQ(hand.phase(2), GangPhase::kPending);
 }
 
+TEST(Cycle, AGangWhosePlacementIsAlwaysRefusedIsSetAside) {
+  Hand hand;
+  hand.cycle->submit({Hand::submit("a")});
+  int plans = 0;
+  for (; plans < 20 && hand.cycle->look().outside.empty(); ++plans) {
+    while (hand.ports.steps().back()->submitted.empty()) hand.answer_window();
+    hand.answer_window();
+    hand.answer_plan(1, {});
+    const CycleNumber cycle = hand.ports.requests().back()->cycle;
+    hand.cycle->on_owner({cycle, 0});
+    for (const auto& record : hand.ports.appended()) hand.cycle->on_durable(record->cycle, {});
+  }
+  EXPECT_EQ(plans, 8);
+  EXPECT_EQ(hand.phase(1), GangPhase::kPending);
+}
+
 }  // namespace
 }  // namespace tessera::core

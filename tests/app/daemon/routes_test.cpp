@@ -92,6 +92,21 @@ TEST_F(Routes, NothingIsShownOrAnsweredBeforeItIsDurableAndTooMuchOfItGets429) {
   EXPECT_EQ(ask({"GET", kJobs + "/b"}).code, 200);
 }
 
+TEST_F(Routes, HealthFailsWhileATurnTakesLongerThanTheTimeout) {
+  const auto liveness = std::make_shared<server::Liveness>();
+  router.watch(liveness);
+  settings.liveness_timeout = 0;
+  router.configure(settings, {});
+  EXPECT_EQ(ask({"GET", "/livez"}).code, 200);
+  {
+    const server::Liveness::Turn turn(*liveness);
+    EXPECT_EQ(ask({"GET", "/livez"}).code, 503);
+    settings.liveness_timeout = 3600 * config::kNanosPerSecond;
+    router.configure(settings, {});
+    EXPECT_EQ(ask({"GET", "/livez"}).code, 200);
+  }
+}
+
 TEST_F(Routes, BeyondTheTotalSizeOnlyGrowthIsRefused) {
   settings.max_total_bytes = 8192;
   start();

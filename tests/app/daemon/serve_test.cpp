@@ -151,6 +151,66 @@ TEST_F(Serve, TheFilesOfFormat1AreReadAndDecidedAlike) {
   EXPECT_EQ(tessera({"snapshot", "diff", scratch.path("now"), golden + "/snapshot.jsonl"}).exit, 0);
 }
 
+/// Both folders hold waiting, admitted, running and evicted workloads, and open effects.
+TEST_F(Serve, FoldersOfVersion013OpenWithEveryObjectAndAdmission) {
+  const std::string golden = source_file("tests/data/journal/format-1/");
+  configure("", "effects: {url: 'http://" + host + ":7273/'}\n");
+  for (const std::string how : {"stopped", "killed"}) {
+    std::filesystem::remove_all(data);
+    std::filesystem::copy(golden + how, data);
+    EXPECT_EQ(tessera({"replay", "--data-dir", data}).exit, 0) << how;
+    for (const int last_signal : {SIGKILL, SIGTERM, SIGTERM}) {
+      ASSERT_TRUE(start()) << log;
+      const std::string dump = call({"GET", "/-/dump"}).body;
+      EXPECT_THAT(lines_of(dump),
+                  testing::UnorderedElementsAreArray(lines_of(read_file(golden + how + ".jsonl"))))
+          << how;
+      end(last_signal);
+    }
+  }
+}
+
+TEST_F(Serve, TheStoredStateIsClosedToOtherUsers) {
+  namespace fs = std::filesystem;
+  const auto open_ones = [](const std::vector<std::string>& paths) {
+    return std::count_if(paths.begin(), paths.end(), [](const std::string& path) {
+      return (fs::status(path).permissions() & (fs::perms::group_all | fs::perms::others_all)) !=
+             fs::perms::none;
+    });
+  };
+  const std::vector<std::string> files = {data + "/journal.db", data + "/journal.db-wal"};
+  fill();
+  ASSERT_EQ(run({"snapshot", "save", scratch.path("backup")}).exit, 0);
+  EXPECT_EQ(open_ones(files) + open_ones({data, scratch.path("backup")}), 0);
+  end(SIGKILL);
+  for (const std::string& file : files) fs::permissions(file, fs::perms(0644));
+  ASSERT_TRUE(start()) << log;
+  EXPECT_EQ(open_ones(files), 0) << "files of an earlier version";
+}
+
+TEST_F(Serve, WebPagesAndForeignHostNamesAreRefused) {
+  configure(", allowedHosts: 'proxy.example'", "");
+  fill();
+  const std::pair<const char*, const char*> cases[] = {
+      {"Host: localhost:7272", "200"},
+      {"Host: LOCALHOST.", "200"},
+      {"Host: [::1]:7272", "200"},
+      {"Host: proxy.example:80", "200"},
+      {"Host: localhost:7272\r\nOrigin: http://localhost:7272", "200"},
+      {"Host: site.example", "403"},
+      {"Host: localhost.site.example", "403"},
+      {"Host: 127.0.0.1.site.example", "403"},
+      {"Host: localhost:7272\r\nOrigin: https://site.example", "403"},
+      {"Host: localhost:7272\r\nOrigin: http://localhost:8080", "403"},
+      {"Host: localhost:7272\r\nOrigin: null", "403"},
+      {"Host: localhost:7272\r\nSec-Fetch-Site: cross-site", "403"}};
+  for (const auto& [headers, code] : cases) {
+    const int link = connection(std::string("GET /statez HTTP/1.1\r\n") + headers + "\r\n\r\n");
+    EXPECT_THAT(heard(link, "\r\n"), HasSubstr(code)) << headers;
+    close(link);
+  }
+}
+
 TEST_F(Serve, AReloadTakesAllOrNothing) {
   fill();
   const std::string other =
@@ -260,7 +320,7 @@ class Receiver : public http::Handler {
   void handle(http::Request request, const http::Respond& respond) override {
     const std::lock_guard lock(mutex_);
     const api::Json effect = api::json_of(request.body);
-    respond([code = told_.empty() ? 503 : 204] { return http::Response{code}; });
+    respond([answer = told_.empty() ? first : http::Response{204}] { return answer; });
     if (api::text_at(effect, "workload.metadata.name") == "job-a")
       told_ += api::text_at(effect, "what") + " ";
     changed_.notify_all();
@@ -270,6 +330,8 @@ class Receiver : public http::Handler {
     changed_.wait(lock, [&] { return told_.ends_with(what); });
     return told_;
   }
+
+  http::Response first{503};
 
  private:
   std::mutex mutex_;
@@ -288,6 +350,31 @@ TEST_F(Serve, AFailedEffectIsRepeatedBeforeTheNextOfItsGang) {
   run({"delete", "job/a"});
   EXPECT_EQ(receiver.until("end "), "admit admit evict end ");
   EXPECT_EQ(end(SIGTERM), 0) << log;
+}
+
+TEST_F(Serve, AnAdmitThatIsRejectedForGoodIsNotRepeatedAndEvictsItsGang) {
+  Receiver receiver;
+  receiver.first = {422, "", "text/plain", {{"Tessera-Retry", "never"}}};
+  const auto listener = http::Listener::start(http::Address::of_host(host + ":7273").value(),
+                                              {.timeout = 30'000'000'000}, receiver)
+                            .value();
+  configure("", "effects: {url: 'http://" + host + ":7273/'}\n");
+  fill();
+  EXPECT_EQ(receiver.until("evict "), "admit evict ");
+  EXPECT_EQ(end(SIGTERM), 0) << log;
+  EXPECT_THAT(log, HasSubstr("default/job-a is rejected"));
+  EXPECT_EQ(tessera({"replay", "--data-dir", data}).exit, 0);
+}
+
+TEST(ConfigView, PrintsAnEffectiveFileThatMeansTheSame) {
+  const Scratch scratch;
+  const std::string effective = tessera({"config", "view", "--effective", "--config",
+                                         source_file("examples/profiles/kueue-0.19.yaml")})
+                                    .out;
+  const Answer again =
+      tessera({"config", "view", "--effective", "--config", scratch.file("c.yaml", effective)});
+  EXPECT_EQ(again.exit, 0) << again.err;
+  EXPECT_EQ(again.out, effective);
 }
 
 TEST(ConfigExplain, SaysWhatAFieldMeansOrNamesTheNearest) {

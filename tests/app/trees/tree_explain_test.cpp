@@ -93,5 +93,44 @@ TEST(ExplainTree, SaysThatPodsRunApart) {
   EXPECT_NE(out.find("but its pods run in more than one already"), std::string::npos) << out;
 }
 
+std::string pool_flavor(const std::string& pool, const std::string& topology_name) {
+  return "---\n{apiVersion: kueue.x-k8s.io/v1beta2, kind: ResourceFlavor, metadata: {name: " +
+         pool + "}, spec: {nodeLabels: {pool: " + pool + "}, topologyName: " + topology_name +
+         "}}\n";
+}
+
+/// Explains a gang of two pods of 4 GPUs. All three nodes have one hostname, and two are in pool a.
+Answer explain_on_twins(const std::string& flavors) {
+  std::string state =
+      flavors +
+      "---\n{apiVersion: kueue.x-k8s.io/v1beta2, kind: Topology, metadata: {name: t}, spec: "
+      "{levels: [{nodeLabel: rack}, {nodeLabel: kubernetes.io/hostname}]}}\n";
+  for (const std::string name : {"a1", "a2", "b1"})
+    state += "---\n{apiVersion: v1, kind: Node, metadata: {name: " + name +
+             ", labels: {rack: r, kubernetes.io/hostname: h, pool: " + name[0] +
+             "}}, status: {allocatable: {nvidia.com/gpu: 4, pods: 9}, conditions: [{type: Ready, "
+             "status: 'True'}]}}\n";
+  const std::string group =
+      R"({"apiVersion":"scheduling.run.ai/v2alpha2","kind":"PodGroup","metadata":{"name":"g"},)"
+      R"("spec":{"queue":"q","subGroups":[{"name":"w","minMember":2,"topologyConstraint":)"
+      R"({"topology":"t","requiredTopologyLevel":"rack"}}]}})"
+      "\n";
+  const Scratch scratch;
+  return tessera({"explain", "podgroup/g", "--exit-zero", "-C", scratch.file("state.yaml", state),
+                  "-f", scratch.file("g.jsonl", group + pod("p0", "w", 4) + pod("p1", "w", 4))});
+}
+
+TEST(TreeExplain, AGangThatOverfillsASharedHostnameIsRefusedByThePlanner) {
+  const Answer answer = explain_on_twins(pool_flavor("a", "t") + pool_flavor("b", "t"));
+  EXPECT_EQ(answer.exit, 0) << answer.err;
+  EXPECT_NE(answer.out.find("reason TopologyFit"), std::string::npos) << answer.out;
+}
+
+TEST(TreeExplain, AFlavorWhoseTopologyIsAbsentIsExplained) {
+  const Answer answer = explain_on_twins(pool_flavor("a", "misspelt"));
+  EXPECT_EQ(answer.exit, 0) << answer.err;
+  EXPECT_NE(answer.out.find("podgroup/g "), std::string::npos) << answer.out;
+}
+
 }  // namespace
 }  // namespace tessera::app_test

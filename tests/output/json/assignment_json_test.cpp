@@ -54,6 +54,22 @@ TEST(AssignmentJson, StaysSmallForTensOfThousandsOfHosts) {
   EXPECT_LT(assignment_json(assignment, AssignmentVersion::kV1Beta2).dump().size(), 1'500'000u);
 }
 
+TEST(AssignmentJson, CutsPrefixesAndSuffixesBetweenCharacters) {
+  // The names share bytes of characters that differ.
+  const std::pair<std::vector<std::string>, const char*> cases[] = {
+      {{"r1-丁", "r1-丂"}, R"({"prefix":"r1-","roots":["丁","丂"]})"},
+      {{"丁-r1", "企-r1", "丁2-r1"}, R"({"roots":["丁","企","丁2"],"suffix":"-r1"})"},
+      {{"a\u4e01", "b\u5e01"}, R"({"roots":["a丁","b币"]})"}};
+  for (const auto& [names, expected] : cases) {
+    Assignment assignment;
+    assignment.levels = {"rack"};
+    for (const std::string& name : names) assignment.domains.push_back({{name}, 1});
+    EXPECT_EQ(
+        encoded(assignment, SliceForm::kSingle)["slices"][0]["valuesPerLevel"][0]["individual"],
+        json::parse(expected));
+  }
+}
+
 TEST(AssignmentJson, V1Beta1ListsDomains) {
   const Assignment assignment{{"block", "rack"}, {{{"b1", "r1"}, 2}, {{"b1", "r2"}, 1}}};
   EXPECT_EQ(
