@@ -123,7 +123,7 @@ class Stamps {
       ids_.emplace(each.workload->name, each.gang);
     for (const core::Admitted& each : record.admitted) placed_.emplace(each.workload->name, now);
   }
-  /// Nothing: no durable record names the workload yet.
+  /// Nothing: no recorded record names the workload yet.
   std::optional<core::GangId> id(const core::Workload* workload) const {
     const std::lock_guard lock(mutex_);
     const auto at = ids_.find(workload->name);
@@ -141,7 +141,7 @@ class Stamps {
   std::unordered_map<std::string, Clock::time_point> placed_;
 };
 
-/// Notes when the admission of each gang became durable.
+/// Notes when the admission of each gang became recorded.
 class StampedSink : public actors::CycleSink {
  public:
   explicit StampedSink(Stamps& stamps) : stamps_(&stamps) {}
@@ -164,7 +164,7 @@ struct OthersRow {
 constexpr OthersRow kOthersRows[] = {
     {"calm", Adversaries::kNone}, {"disturbed", Adversaries::kSome}, {"hard", Adversaries::kHard}};
 
-/// How long each gang waits, from its submission until its admission is durable. Gangs come at a
+/// How long each gang waits, from its submission until its admission is recorded. Gangs come at a
 /// fixed pace, whether or not the engine keeps up. Every hundredth gang is an adversary; it ends
 /// when four more adversaries have come.
 std::vector<Clock::duration> waits_of_others(std::uint32_t nodes, Adversaries kind) {

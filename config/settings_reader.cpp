@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "config/duration.h"
 #include "topology/parent_forest.h"
 #include "topology/text/nearest.h"
 #include "topology/text/wording.h"
@@ -290,9 +291,13 @@ void SettingsReader::read_profile(Value value, const std::string& path) {
   if (draft.name.empty()) return report(value, path + ".name", "a profile needs a name");
   const Settings defaults = built_in_settings();
   const Profile* const built_in = defaults.find_profile(draft.name);
-  const auto as_built_in = [&](const auto& each) { return each.first->get(*built_in) == each.second; };
+  const auto as_built_in = [&](const auto& each) {
+    return each.first->get(*built_in) == each.second;
+  };
   // The file may spell out a built-in profile, as `config view --effective` does.
-  if (built_in && !value["extends"] && std::all_of(draft.values.begin(), draft.values.end(), as_built_in)) return;
+  if (built_in && !value["extends"] &&
+      std::all_of(draft.values.begin(), draft.values.end(), as_built_in))
+    return;
   if (built_in)
     return report(value, path + ".name",
                   "profile \"" + draft.name +
@@ -377,6 +382,214 @@ LoadedSettings SettingsReader::finish() && {
              "no profile \"" + name + "\"" + speller.did_you_mean(name, names), where});
   }
   return std::move(loaded_);
+}
+
+void SettingsReader::read_kinds(reader::Value value, const std::string& path) {
+  if (!value.is(reader::Type::kMap)) return report(value, path, "expected a map");
+  KindSettings& kinds = loaded_.settings.kinds;
+  for (reader::Value v = value.first(); v; v = v.next()) {
+    const std::string field = path + "." + std::string(v.key());
+    if (v.key() == "dialect") {
+      const std::int64_t chosen =
+          choice(v, field, {"Auto", kDialectNames[0], kDialectNames[1]}).value_or(0);
+      if (chosen > 0) kinds.dialect = static_cast<Dialect>(chosen - 1);
+    } else if (v.key() == "defaultDialect") {
+      kinds.default_dialect = static_cast<Dialect>(
+          choice(v, field, {kDialectNames.begin(), kDialectNames.end()}).value_or(0));
+    } else if (v.key() == "segmentMinimum") {
+      kinds.segment_minimum = static_cast<SegmentMinimum>(
+          choice(v, field, {kSegmentMinimumNames.begin(), kSegmentMinimumNames.end()}).value_or(0));
+    } else if (v.key() == "kai") {
+      read_kai(v, field);
+    } else {
+      unknown(v, path, {"dialect", "defaultDialect", "segmentMinimum", "kai"});
+    }
+  }
+}
+
+void SettingsReader::read_kai(reader::Value value, const std::string& path) {
+  if (!value.is(reader::Type::kMap)) return report(value, path, "expected a map");
+  KindSettings& kinds = loaded_.settings.kinds;
+  for (reader::Value v = value.first(); v; v = v.next()) {
+    const std::string field = path + "." + std::string(v.key());
+    if (v.key() == "queueLabelKey" || v.key() == "nodePoolLabelKey") {
+      const std::string key = text(v, field);
+      if (!key.empty())
+        (v.key() == "queueLabelKey" ? kinds.queue_label : kinds.node_pool_label) = key;
+    } else if (v.key() == "gangKnative") {
+      kinds.gang_knative = choice(v, field, {"false", "true"}) != 0;
+    } else if (v.key() == "defaultsPerType") {
+      std::size_t i = 0;
+      for (const reader::Value each : entries(v, field))
+        read_kind_defaults(each, numbered(field, i++));
+    } else {
+      unknown(v, path, {"queueLabelKey", "nodePoolLabelKey", "gangKnative", "defaultsPerType"});
+    }
+  }
+}
+
+void SettingsReader::read_kind_defaults(reader::Value value, const std::string& path) {
+  if (!value.is(reader::Type::kMap)) return report(value, path, "expected a map");
+  KindDefaults read;
+  const std::vector<std::string> keys = {"typeName", "group", "priorityName", "preemptibility"};
+  std::string* const fields[] = {&read.kind, &read.group, &read.priority_class,
+                                 &read.preemptibility};
+  for (reader::Value v = value.first(); v; v = v.next()) {
+    const auto key = std::find(keys.begin(), keys.end(), v.key());
+    if (key == keys.end()) {
+      unknown(v, path, keys);
+    } else if (!v.is(reader::Type::kString) || !v.text().empty()) {
+      *fields[key - keys.begin()] = text(v, path + "." + *key);
+    }
+  }
+  if (read.kind.empty()) return report(value, path + ".typeName", "is missing");
+  loaded_.settings.kinds.defaults.push_back(std::move(read));
+}
+
+using reader::Type;
+using reader::Value;
+
+void SettingsReader::read_pods_ready(Value value, const std::string& path) {
+  if (value.is(Type::kNull)) return;
+  if (!value.is(Type::kMap)) return report(value, path, "expected a map");
+  PodsReady rule;
+  bool valid = true;
+  for (Value v = value.first(); v; v = v.next()) {
+    const std::string field = path + "." + std::string(v.key());
+    if (v.key() == "timeout") {
+      const std::string written = text(v, field);
+      rule.timeout = parse_duration(written).value_or(0);
+      if (written.empty() || rule.timeout > 0) continue;
+      report(v, field, "\"" + written + "\" is not a time to wait (right: 5m, 1h30m, 90s)");
+      valid = false;
+    } else if (v.key() == "requeuingStrategy") {
+      read_requeuing(v, field, rule);
+    } else {
+      unknown(v, path, {"timeout", "requeuingStrategy"});
+    }
+  }
+  if (valid && rule.timeout == 0) {
+    return report(value, path + ".timeout", "says how long pods may take (right: 5m)");
+  }
+  if (valid) loaded_.settings.pods_ready = rule;
+}
+
+void SettingsReader::read_requeuing(Value value, const std::string& path, PodsReady& rule) {
+  if (!value.is(Type::kMap)) return report(value, path, "expected a map");
+  constexpr Range kCount{0, 1'000'000}, kSeconds{0, 1'000'000'000};
+  for (Value v = value.first(); v; v = v.next()) {
+    const std::string field = path + "." + std::string(v.key());
+    if (v.key() == "timestamp") {
+      const auto chosen = choice(v, field, {"Eviction", "Creation"});
+      if (chosen) rule.orders_by_eviction = *chosen == 0;
+    } else if (v.key() == "backoffLimitCount") {
+      if (!v.is(Type::kNull)) rule.backoff_limit_count = number(v, field, kCount);
+    } else if (v.key() == "backoffBaseSeconds") {
+      rule.backoff_base_seconds = number(v, field, kSeconds).value_or(rule.backoff_base_seconds);
+    } else if (v.key() == "backoffMaxSeconds") {
+      rule.backoff_max_seconds = number(v, field, kSeconds).value_or(rule.backoff_max_seconds);
+    } else {
+      unknown(v, path,
+              {"timestamp", "backoffLimitCount", "backoffBaseSeconds", "backoffMaxSeconds"});
+    }
+  }
+}
+
+using reader::Type;
+using reader::Value;
+
+void SettingsReader::read_resources(Value value, const std::string& path) {
+  if (!value.is(Type::kMap)) return report(value, path, "expected a map");
+  for (Value v = value.first(); v; v = v.next()) {
+    const std::string field = path + "." + std::string(v.key());
+    std::size_t i = 0;
+    if (v.key() == "excludeResourcePrefixes") {
+      for (Value prefix : entries(v, field)) {
+        const std::string written = text(prefix, numbered(field, i++));
+        if (!written.empty()) loaded_.settings.resources.excluded_prefixes.push_back(written);
+      }
+    } else if (v.key() == "transformations") {
+      for (Value rule : entries(v, field)) read_transformation(rule, numbered(field, i++));
+    } else {
+      unknown(v, path, {"excludeResourcePrefixes", "transformations"});
+    }
+  }
+}
+
+void SettingsReader::read_transformation(Value value, const std::string& path) {
+  if (!value.is(Type::kMap)) return report(value, path, "expected a map");
+  ResourceTransformation rule;
+  for (Value v = value.first(); v; v = v.next()) {
+    const std::string field = path + "." + std::string(v.key());
+    if (v.key() == "input") {
+      rule.input = text(v, field);
+    } else if (v.key() == "strategy") {
+      const std::string strategy = text(v, field);
+      rule.replaces = strategy == "Replace";
+      if (!rule.replaces && strategy != "Retain") {
+        report(v, field,
+               "\"" + strategy + "\" is not one of Retain, Replace" +
+                   did_you_mean(strategy, {"Retain", "Replace"}));
+      }
+    } else if (v.key() == "multiplyBy") {
+      rule.multiply_by = text(v, field);
+    } else if (v.key() == "outputs") {
+      read_outputs(v, field, rule);
+    } else {
+      unknown(v, path, {"input", "strategy", "multiplyBy", "outputs"});
+    }
+  }
+  if (rule.input.empty()) return report(value, path + ".input", "names the resource to transform");
+  for (const ResourceTransformation& other : loaded_.settings.resources.transformations) {
+    if (other.input == rule.input)
+      return report(value, path + ".input", "\"" + rule.input + "\" is transformed twice");
+  }
+  loaded_.settings.resources.transformations.push_back(std::move(rule));
+}
+
+void SettingsReader::read_outputs(Value value, const std::string& path,
+                                  ResourceTransformation& rule) {
+  if (!value.is(Type::kMap)) return report(value, path, "expected a map");
+  for (Value v = value.first(); v; v = v.next()) {
+    const std::string field = path + "[\"" + std::string(v.key()) + "\"]";
+    const auto factor = topology::Quantity::parse(text(v, field));
+    if (!factor) {
+      report(v, field, factor.error().message);
+    } else if (!factor->nano_value()) {
+      report(v, field, "\"" + factor->canonical() + "\" is too large for a factor");
+    } else {
+      rule.outputs.emplace_back(std::string(v.key()), *factor);
+    }
+  }
+}
+
+void SettingsReader::read_server(reader::Value value, const std::string& path) {
+  if (value.is(reader::Type::kNull)) return;
+  if (!value.is(reader::Type::kMap)) return report(value, path, "expected a map");
+  // `effects` may stand at the top level or under `server`.
+  const std::string prefix = (path == "server.effects" ? "effects" : path) + ".";
+  std::vector<std::string> names;
+  if (path == "server") names.emplace_back("effects");
+  for (const ServerField& each : server_fields()) {
+    if (!each.path.starts_with(prefix)) continue;
+    const std::string rest = each.path.substr(prefix.size());
+    names.push_back(rest.substr(0, rest.find('.')));
+  }
+  for (reader::Value v = value.first(); v; v = v.next()) {
+    const std::string key(v.key()), field = path + "." + key;
+    const auto known = std::find_if(server_fields().begin(), server_fields().end(),
+                                    [&](const auto& each) { return each.path == prefix + key; });
+    if (std::find(names.begin(), names.end(), key) == names.end()) {
+      unknown(v, path, names);
+    } else if (known == server_fields().end()) {
+      read_server(v, field);
+    } else if (v.is(reader::Type::kMap) || v.is(reader::Type::kSequence)) {
+      report(v, field, "expected one value");
+    } else if (!v.is(reader::Type::kNull)) {
+      std::string fault = known->set(loaded_.settings.server, v.text());
+      if (!fault.empty()) report(v, field, std::move(fault));
+    }
+  }
 }
 
 }  // namespace tessera::config

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // CycleRecord: what one cycle took in and decided.
 //
-// Made by the coordinator, durable when it is handed out, never changed afterwards. The rolling
+// Made by the coordinator, and never changed once it is handed out. The rolling
 // hash is made over the canonical text of what all cycles decided (record_text.h).
 #pragma once
 
@@ -39,7 +39,7 @@ struct Submitted {
   std::shared_ptr<const Workload> workload;
 };
 
-/// What one cycle decided; durable when it is handed out.
+/// What one cycle decided.
 struct CycleRecord {
   CycleNumber cycle = 0;
   std::int64_t now = INT64_MIN;           // of the last Advance

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // LifeChange: what a cycle did to the life of a workload beside admitting, ending and refusing it.
 //
-// A value, part of CycleRecord: durable when it is handed out. Names follow the conditions of
+// A value, part of CycleRecord. Names follow the conditions of
 // Kueue's Workload.
 #pragma once
 

@@ -6,7 +6,7 @@
 // One owner: the planner. The healthy world is built when it is first asked for; if no node is
 // broken, it is the empty world. The empty and the healthy books use no quota either: there a
 // workload is compared with the most that its queue can get. Live worlds follow nodes and pods in
-// place where they can (world_updates.cpp). For other changes, new worlds are made from their
+// place where they can. For other changes, new worlds are made from their
 // state.
 #pragma once
 

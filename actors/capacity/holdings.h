@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Holdings: which gang holds what of one owner (a shard, a quota root), and which holdings
-// still wait for their cycle to be durable.
+// still wait for their cycle to be recorded.
 //
 // A part is one booking, a small plain value. The reservations of a cycle lie side by side until
 // the cycle is committed. Then the parts of a gang are a chain in one pool, newest first: a part of
@@ -216,7 +216,7 @@ class Holdings {
   std::unordered_map<GangId, Holder> holders_;
   std::deque<Link> pool_;  // a deque grows without copies and without slack
   std::uint32_t free_ = kNone;
-  std::vector<Cycle> cycles_;  // by number; only cycles that are not durable yet
+  std::vector<Cycle> cycles_;  // by number; only cycles that are not recorded yet
   CycleNumber last_cycle_ = 0;
   static constexpr std::size_t kMostRefusals = 64;  // more than cycles can be on their way
   std::vector<OwnerReply> refusals_;                // the latest; few: only a wrong plan is refused

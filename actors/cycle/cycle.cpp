@@ -481,8 +481,8 @@ void Cycle::record_decisions(Settlement& done) {
 }
 
 /// Steps 5 and 6.
-void Cycle::on_durable(CycleNumber cycle, const std::array<std::uint8_t, 32>& hash) {
-  pipeline_.on_durable(cycle, hash);
+void Cycle::on_recorded(CycleNumber cycle, const std::array<std::uint8_t, 32>& hash) {
+  pipeline_.on_recorded(cycle, hash);
   advance();
 }
 

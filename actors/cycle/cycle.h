@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Cycle: the coordinator. Takes inputs in order and runs one cycle after the other over queues,
-// planner and owners: close, plan, reserve, settle, journal, commit (docs/internals/engine.md).
+// planner and owners: close, plan, reserve, settle, record, commit (docs/internals/engine.md).
 //
 // A state machine without a runtime: it sends messages through CyclePorts, and replies come in by
 // the on_...() members. LocalEngine runs it in the calling thread, Coordinator behind actors. It
@@ -53,12 +53,12 @@ class Cycle {
   void on_plan(std::shared_ptr<PlanReply> reply);
   void on_moved();
   void on_owner(const OwnerReply& reply);
-  void on_durable(CycleNumber cycle, const std::array<std::uint8_t, 32>& hash);
+  void on_recorded(CycleNumber cycle, const std::array<std::uint8_t, 32>& hash);
   /// A queue lost its state: it gets all its waiting gangs again, and tries them all.
   void on_queue_lost(std::uint32_t queue);
 
-  /// True if everything that was handed over is applied and durable, and nothing more can be placed
-  /// before another input or deadline.
+  /// True if everything that was handed over is applied and recorded, and nothing more can be
+  /// placed before another input or deadline.
   bool settled() const;
   std::int64_t next_deadline() const;
   CycleNumber number() const { return cycle_; }

@@ -72,16 +72,16 @@ void Pipeline::close(const Settlement& done) {
   ++counters_->messages;
   flights_.push_back({done.record, done.owners});
   ports_->append(flights_.back().record);
-  if (planted(PlantedBug::kCommitBeforeDurable)) {
-    flights_.back().durable = true;
+  if (planted(PlantedBug::kCommitBeforeRecorded)) {
+    flights_.back().recorded = true;
     publish();
   }
 }
 
-void Pipeline::on_durable(CycleNumber cycle, const std::array<std::uint8_t, 32>& hash) {
+void Pipeline::on_recorded(CycleNumber cycle, const std::array<std::uint8_t, 32>& hash) {
   for (Flight& flight : flights_) {
     if (flight.record->cycle != cycle) continue;
-    flight.durable = true;
+    flight.recorded = true;
     flight.record->hash = hash;
   }
   publish();
@@ -89,7 +89,7 @@ void Pipeline::on_durable(CycleNumber cycle, const std::array<std::uint8_t, 32>&
 
 /// Step 6.
 void Pipeline::publish() {
-  while (!flights_.empty() && flights_.front().durable) {
+  while (!flights_.empty() && flights_.front().recorded) {
     const Flight& flight = flights_.front();
     counters_->messages += flight.owners.shards.size() + flight.owners.roots.size();
     ports_->commit(flight.owners, flight.record->cycle);

@@ -56,7 +56,7 @@ class Pipeline {
   std::optional<Settlement> on_owner(const OwnerReply& reply);
   /// Sends the complete record of a settled plan to the sink.
   void close(const Settlement& done);
-  void on_durable(CycleNumber cycle, const std::array<std::uint8_t, 32>& hash);
+  void on_recorded(CycleNumber cycle, const std::array<std::uint8_t, 32>& hash);
 
  private:
   /// A cycle whose plan the owners reserve.
@@ -68,11 +68,11 @@ class Pipeline {
     std::size_t awaited = 0;  // replies
     std::uint32_t accepted = UINT32_MAX;
   };
-  /// A cycle on its way to being durable.
+  /// A cycle on its way to being recorded.
   struct Flight {
     std::shared_ptr<CycleRecord> record;
     TouchedOwners owners = {};
-    bool durable = false;
+    bool recorded = false;
   };
 
   Settlement settle();

@@ -22,7 +22,7 @@ class Engine {
   /// Takes all inputs of one instant.
   virtual void submit(std::vector<Input> inputs) = 0;
   /// Waits until everything handed over is applied, nothing more can be placed before another input
-  /// or deadline, and all cycles are durable. Returns the cycles committed since the last call.
+  /// or deadline, and all cycles are recorded. Returns the cycles committed since the last call.
   virtual std::vector<std::shared_ptr<const CycleRecord>> settle() = 0;
   /// The next deadline of the engine; INT64_MAX: none. Call it after settle().
   virtual std::int64_t next_deadline() const = 0;

@@ -87,7 +87,7 @@ void LocalEngine::commit(const TouchedOwners& owners, CycleNumber cycle) {
 }
 
 void LocalEngine::append(std::shared_ptr<const CycleRecord> record) {
-  line_.emplace_back([this, cycle = record->cycle] { cycle_.on_durable(cycle, {}); });
+  line_.emplace_back([this, cycle = record->cycle] { cycle_.on_recorded(cycle, {}); });
 }
 
 void LocalEngine::publish(std::shared_ptr<const CycleRecord> record) {

@@ -4,9 +4,9 @@
 //
 // One owner: Cycle, which passes on each numbered input and each admission. Phases move only here,
 // along the table of gang_phase.h. Deadlines (the end of a back-off, the last moment for pods to be
-// ready) are one ordered set of (time, gang). The table
-// returns what an input means for queues, owners and the record as a value, LifeStep; it sends no
-// messages. Does not know capacity, quota or the order in a queue. Not thread-safe.
+// ready) are one ordered set of (time, gang). The table returns what an input means for queues,
+// owners and the record as a value, LifeStep; it sends no messages. Does not know capacity, quota
+// or the order in a queue. Not thread-safe.
 #pragma once
 
 #include <cstdint>

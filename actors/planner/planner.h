@@ -58,7 +58,7 @@ class Planner {
   Attempt evaluate(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                    QuotaRule rule, Allowance& allowance) const;
 
-  /// What a gang tree gets beyond its minimum, when it holds `held` (planner_trees.cpp). The pod
+  /// What a gang tree gets beyond its minimum, when it holds `held`. The pod
   /// sets of the attempt have only what is added. Not placed: nothing more fits.
   Attempt grow(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                const Admission& held, QuotaRule rule, Allowance& allowance) const;

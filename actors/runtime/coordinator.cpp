@@ -131,8 +131,8 @@ caf::behavior Coordinator::make_behavior() {
         });
       },
       [this](const OwnerAnswered& message) { guarded([&] { cycle_.on_owner(message.reply); }); },
-      [this](const Durable& message) {
-        guarded([&] { cycle_.on_durable(message.cycle, message.hash); });
+      [this](const Recorded& message) {
+        guarded([&] { cycle_.on_recorded(message.cycle, message.hash); });
       },
       [this](const SettleRequest&) {
         caf::response_promise promise = make_response_promise();

@@ -36,7 +36,7 @@ struct NodeTaken {
   core::NodeMove move;
   std::shared_ptr<const core::ShardState::Moved> moved;
 };
-struct Durable {
+struct Recorded {
   core::CycleNumber cycle;
   Hash hash;
 };
@@ -96,7 +96,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::Instant)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::WindowOffered)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::Planned)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::OwnerAnswered)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::Durable)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::Recorded)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::SettleRequest)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::Settled)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::QueueLost)

@@ -135,7 +135,7 @@ caf::behavior sink_shell(caf::event_based_actor* self, const Hooks* hooks,
   return {
       [=](const Append& message) {
         guarded(hooks, "sink", [&] {
-          answer(self, Durable{message.cycle, sink->append(message.record)});
+          answer(self, Recorded{message.cycle, sink->append(message.record)});
         });
       },
   };

@@ -139,10 +139,10 @@ class EffectsParent : public caf::event_based_actor {
     if (child.open++ == 0) child.actor = spawn<GangActor>(ports_, address());
     send(child.actor, EffectDue{effect, !handovers_.open(effect)});
   }
-  void take(const EffectDone& done) {
-    const auto at = gangs_.find(done.gang);
+  void take(const EffectDone& message) {
+    const auto at = gangs_.find(message.gang);
     if (at == gangs_.end() || at->second.actor != current_sender()) return;
-    for (const Handovers::Admit& admit : handovers_.close(done.id))
+    for (const Handovers::Admit& admit : handovers_.close(message.id))
       send(gangs_.at(admit.gang).actor, NodesFree{admit.id});
     if (--at->second.open == 0) gangs_.erase(at);
   }

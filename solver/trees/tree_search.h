@@ -102,7 +102,6 @@ class TreeSearch {
   void begin_pods(Frame& frame);
   TreeVerdict try_pods(const Frame& frame, std::size_t alternative);
 
-  // tree_search_domains.cpp
   void leave_if_stuck(std::size_t floor, Progress& progress);
   void begin_domain(Frame& frame);
   std::optional<RankedDomain> candidate_at(const Frame& frame, std::size_t position);

@@ -5,8 +5,31 @@
 
 #include "model/broken_invariant.h"
 #include "model/grown.h"
+#include "model/wants_more.h"
 
 namespace tessera::test {
+namespace {
+
+/// The top of the cohorts above a queue or cohort. A queue without a cohort is its own top.
+std::string tree_of(const core::Inventory& inventory, std::string name, std::string parent) {
+  while (!parent.empty()) {
+    name = parent;
+    parent.clear();
+    for (const core::CohortRecord& cohort : inventory.cohorts) {
+      if (cohort.name == name) parent = cohort.parent;
+    }
+  }
+  return name;
+}
+
+const core::ResourceQuota* gpus_of(const core::FlavorQuotas& flavor) {
+  for (const core::ResourceQuota& quota : flavor.resources) {
+    if (quota.resource == topology::gpu_resource()) return &quota;
+  }
+  return nullptr;
+}
+
+}  // namespace
 EngineChecker::EngineChecker(const EngineScript& script, const actors::ActorEngine& system,
                              const EngineObjects& objects, const KeepingSink& sink)
     : script_(&script), system_(&system), objects_(&objects), sink_(&sink) {
@@ -69,14 +92,14 @@ void EngineChecker::planned(const core::PlanReply& reply) {
   }
 }
 
-/// What was published must be durable, all of it and in its order.
+/// What was published must be recorded, all of it and in its order.
 void EngineChecker::take_records() {
   const auto& records = system_->coordinator().records();
   for (; records_taken_ < records.size(); ++records_taken_) {
     const core::CycleRecord& record = *records[records_taken_];
-    const auto& durable = sink_->records();
-    if (records_taken_ >= durable.size() || durable[records_taken_].get() != &record) {
-      find("cycle " + std::to_string(record.cycle) + " was published and is not durable");
+    const auto& recorded = sink_->records();
+    if (records_taken_ >= recorded.size() || recorded[records_taken_].get() != &record) {
+      find("cycle " + std::to_string(record.cycle) + " was published and is not recorded");
     }
     for (const core::LifeChange& change : record.changes) {
       if (change.kind == core::LifeChange::Kind::kStarted) {
@@ -320,6 +343,145 @@ std::string EngineChecker::check(bool calm) {
   check_quota();
   check_gangs(calm);
   if (calm) check_copy();
+  return found_;
+}
+
+EngineChecker::Tree& EngineChecker::tree(const core::Inventory& definitions,
+                                         const std::string& name, const std::string& parent,
+                                         const std::string& flavor) {
+  const std::string tree = tree_of(definitions, name, parent) + " in " + flavor;
+  const auto at = std::find_if(trees_.begin(), trees_.end(),
+                               [&](const Tree& each) { return each.name == tree; });
+  return at != trees_.end() ? *at : trees_.emplace_back(Tree{tree});
+}
+
+void EngineChecker::set_up_quota(const core::Inventory& definitions) {
+  queues_.clear();
+  trees_.clear();
+  for (const core::CohortRecord& cohort : definitions.cohorts) {
+    for (const core::FlavorQuotas& flavor : cohort.groups[0].flavors) {
+      tree(definitions, cohort.name, cohort.parent, flavor.flavor).quota +=
+          gpus_of(flavor)->nominal;
+    }
+  }
+  for (const core::ClusterQueueRecord& record : definitions.cluster_queues) {
+    add_queue(definitions, record);
+  }
+}
+
+void EngineChecker::add_queue(const core::Inventory& definitions,
+                              const core::ClusterQueueRecord& record) {
+  const core::Ledger& forest = definitions_->ledger;
+  for (const core::FlavorQuotas& flavor : record.groups[0].flavors) {
+    const core::ResourceQuota& quota = *gpus_of(flavor);
+    Queue queue{*forest.queue(record.name), {}, INT64_MAX, {}};
+    queue.column =
+        *forest.column(queue.node, topology::Symbol(flavor.flavor), topology::gpu_resource());
+    if (record.cohort.empty()) queue.most = quota.nominal;
+    if (quota.borrowing_limit) queue.most = quota.nominal + *quota.borrowing_limit;
+    Tree& its_tree = tree(definitions, record.name, record.cohort, flavor.flavor);
+    its_tree.quota += quota.nominal;
+    queue.tree = static_cast<std::uint32_t>(&its_tree - trees_.data());
+    queues_.push_back(queue);
+  }
+}
+
+void EngineChecker::sum_up_roots() {
+  used_.clear();
+  for (const auto& [node, root] : objects_->roots()) {
+    for (const core::GangId id : root->holders()) {
+      const auto at = gangs_.find(id);
+      if (at == gangs_.end()) {
+        find("a quota root holds for " + name(id));
+        continue;
+      }
+      for (const core::RootState::Held& held : root->held(id)) {
+        at->second.quota_held += held.amount;
+        at->second.committed |= held.committed;
+        used_[{held.queue, held.column}] += held.amount;
+      }
+    }
+  }
+}
+
+/// A use that is above its quota since the quota changed may only go down.
+void EngineChecker::note_use(std::int64_t now, std::int64_t quota, std::int64_t& used,
+                             const char* what, const std::string& name) {
+  if (now > quota) ++seen_.overdrawn;
+  if (now > std::max(quota, used) && !owners_are_new_) {
+    find(what + name + " is above its quota");
+  }
+  used = now;
+}
+
+void EngineChecker::check_quota() {
+  const core::Ledger& forest = definitions_->ledger;
+  std::vector<std::int64_t> of_tree(trees_.size());
+  for (Queue& queue : queues_) {
+    const std::int64_t used = used_[{queue.node, queue.column}];
+    of_tree[queue.tree] += used;
+    note_use(used, queue.most, queue.used, "queue ", forest.name(queue.node));
+    const core::RootState& root = *objects_->roots().at(forest.root(queue.node));
+    if (used != root.ledger().usage(root.own(queue.node), queue.column)) {
+      find("the use of queue " + forest.name(queue.node) + " is not the sum of what is held");
+    }
+  }
+  for (std::size_t t = 0; t < trees_.size(); ++t) {
+    note_use(of_tree[t], trees_[t].quota, trees_[t].used, "tree ", trees_[t].name);
+  }
+}
+
+void EngineChecker::check_phase(core::GangId id) {
+  const actors::Coordinator& coordinator = system_->coordinator();
+  const core::Gang* gang = coordinator.cycle().look().gangs.find(id);
+  const auto at = phases_.find(id);
+  const std::string told(at == phases_.end() ? "nothing held" : core::phase_name(at->second));
+  const bool live = gang != nullptr && gang->live();
+  const std::string phase(live ? core::phase_name(gang->phase) : "nothing held");
+  if (phase != told) find(name(id) + " is " + phase + ", and " + told + " by the records");
+}
+
+/// True if the queue of a gang that holds something keeps it, to let it grow.
+bool EngineChecker::should_grow(core::GangId id) const {
+  const auto phase = phases_.find(id);
+  if (phase == phases_.end() || phase->second == core::GangPhase::kEvicting) return false;
+  const core::Admission& held = *gangs_.at(id).admission;
+  return objects_->planner().options().profile.rounds == config::Rounds::kSequential &&
+         objects_->definitions()->directory.queues().count(held.cluster_queue) > 0 &&
+         core::wants_more(*script_->gangs.at(id), held);
+}
+
+std::string EngineChecker::check_end() {
+  check(true);
+  const std::set<core::GangId> suspended = suspended_after(system_->coordinator().records());
+  for (const auto& each : gangs_) {
+    const core::GangId id = each.first;
+    const Gang& gang = each.second;
+    const bool empty = gang.may_be_empty() && gang.is_absent();
+    if (admitted_.count(id) > 0 && !empty && (!gang.is_whole() || !gang.committed)) {
+      find(gang.name + " was admitted and does not hold all of it");
+    }
+    if (admitted_.count(id) == 0 && !gang.is_absent()) {
+      find(gang.name + " holds something, and no record says so");
+    }
+    check_phase(id);
+    const auto& queues = objects_->queues();
+    const auto waits = std::count_if(queues.begin(), queues.end(), [id](const auto& queue) {
+      return queue->find(id) != nullptr;
+    });
+    const bool should_wait = admitted_.count(id) + finished_.count(id) +
+                                 system_->coordinator().cycle().look().outside.count(id) ==
+                             0;
+    const bool has_queue =
+        objects_->definitions()->directory.queues().count(script_->gangs.at(id)->queue) > 0;
+    if (should_wait !=
+        (has_queue && admitted_.count(id) + finished_.count(id) + suspended.count(id) == 0)) {
+      find(gang.name + " is in no queue, and has one");
+    }
+    if (waits != (should_wait || should_grow(id) ? 1 : 0)) {
+      find(gang.name + " waits in " + std::to_string(waits) + " queues");
+    }
+  }
   return found_;
 }
 

@@ -81,7 +81,7 @@ TEST(Cycle, GoesThroughItsStepsInOrder) {
   EXPECT_EQ(hand.ports.take_told(), "queue 0, shard 1");
   hand.cycle->on_owner({1, UINT32_MAX});
   EXPECT_EQ(hand.ports.take_told(), "append 1");
-  hand.cycle->on_durable(1, {});
+  hand.cycle->on_recorded(1, {});
   EXPECT_EQ(hand.ports.take_told(), "commit 1, publish 1");
   EXPECT_EQ(hand.ports.appended()[0]->submitted().at(0).gang, GangId{1});
 }
@@ -118,7 +118,7 @@ TEST(Cycle, AGangWhosePlacementIsAlwaysRefusedIsSetAside) {
     hand.answer_plan(1, {});
     const CycleNumber cycle = hand.ports.requests().back()->cycle;
     hand.cycle->on_owner({cycle, 0});
-    for (const auto& record : hand.ports.appended()) hand.cycle->on_durable(record->cycle, {});
+    for (const auto& record : hand.ports.appended()) hand.cycle->on_recorded(record->cycle, {});
   }
   EXPECT_EQ(plans, 8);
   EXPECT_EQ(hand.phase(1), GangPhase::kPending);

@@ -83,9 +83,9 @@ TEST(Pipeline, CyclesArePublishedInTheirOrder) {
   line.send(1, {});
   line.send(2, {});
   EXPECT_EQ(line.ports.take_told(), "append 1, append 2");
-  line.pipeline.on_durable(2, {});
+  line.pipeline.on_recorded(2, {});
   EXPECT_EQ(line.ports.take_told(), "");
-  line.pipeline.on_durable(1, {});
+  line.pipeline.on_recorded(1, {});
   EXPECT_EQ(line.ports.take_told(), "commit 1, publish 1, commit 2, publish 2");
   EXPECT_EQ(line.pipeline.on_their_way(), 0u);
 }
