@@ -3,8 +3,8 @@
 tessera_library(tessera_simulate OPTIMIZE 2 FOLDERS simulate LINK tessera_output)
 target_link_libraries(tessera_simulate PRIVATE nlohmann_json::nlohmann_json)
 
-# The commands are a library, so that tests reach their parts. The program is main.cpp and that library.
-tessera_library(tessera_app OPTIMIZE g FOLDERS console+daemon+client .+commands LINK tessera_server tessera_simulate CLI11::CLI11)
+# -Og, since the commands leave the work to the libraries. They are a library, so that tests reach their parts. The program is main.cpp and that library.
+tessera_library(tessera_app OPTIMIZE g FOLDERS console+daemon+client+.+commands LINK tessera_server tessera_simulate CLI11::CLI11)
 get_target_property(sources tessera_app SOURCES)
 list(FILTER sources EXCLUDE REGEX "/main[.]cpp$")
 set_target_properties(tessera_app PROPERTIES SOURCES "${sources}")

@@ -31,7 +31,7 @@ namespace {
 
 using core::Decision;
 using core::Outcome;
-using Json = nlohmann::ordered_json;
+using OrderedJson = nlohmann::ordered_json;
 
 constexpr const char* kScheduleExamples =
     "Examples:\n"
@@ -162,7 +162,7 @@ std::string json_list(core::OfflineScheduler& engine, const std::vector<Decision
   if (flags.pack) options.form = output::SliceForm::kPacked;
   options.now = now_text();
   options.kept_fields = &session.input->kept_fields;
-  Json items = Json::array();
+  OrderedJson items = OrderedJson::array();
   std::vector<bool> requested(session.input->inventory.workloads.size());
   for (const std::size_t i : session.input->to_place) requested[i] = true;
   for (const Decision& decision : decisions) {
@@ -171,7 +171,7 @@ std::string json_list(core::OfflineScheduler& engine, const std::vector<Decision
     const core::Evidence evidence = engine.explain(decision, core::Depth::kFacts);
     items.push_back(output::workload_json(engine, decision, evidence, options));
   }
-  const Json list = {{"apiVersion", "v1"}, {"kind", "List"}, {"items", std::move(items)}};
+  const OrderedJson list = {{"apiVersion", "v1"}, {"kind", "List"}, {"items", std::move(items)}};
   return output::json_text(list);
 }
 
@@ -254,7 +254,7 @@ std::string summary_json(const core::OfflineScheduler& engine,
                          const std::vector<Decision>& decisions, const Messages& messages) {
   const output::DecisionTotals totals = output::total(engine, decisions);
   const output::NodeSummary nodes = output::summarize_nodes(engine, output::HostNames::kNodeName);
-  Json results = Json::array();
+  OrderedJson results = OrderedJson::array();
   for (const Decision& decision : decisions) {
     const core::Workload& workload = engine.inventory().workloads[decision.workload];
     results.push_back({{"namespace", workload.namespace_name},
@@ -263,21 +263,21 @@ std::string summary_json(const core::OfflineScheduler& engine,
                        {"result", core::outcome_name(decision.outcome)},
                        {"reason", core::reason_name(decision.reason)}});
   }
-  const Json summary = {{"apiVersion", "tessera.dev/v1alpha1"},
-                        {"kind", "Summary"},
-                        {"profile", engine.options().profile.name},
-                        {"nodes", nodes.nodes},
-                        {"usable", nodes.usable},
-                        {"gpus", nodes.gpus},
-                        {"placed", totals.placed},
-                        {"waits", totals.waits},
-                        {"never", totals.never},
-                        {"invalid", totals.invalid},
-                        {"placedPods", totals.pods},
-                        {"placedGpus", totals.gpus},
-                        {"errors", messages.errors()},
-                        {"warnings", messages.warnings()},
-                        {"results", std::move(results)}};
+  const OrderedJson summary = {{"apiVersion", "tessera.dev/v1alpha1"},
+                               {"kind", "Summary"},
+                               {"profile", engine.options().profile.name},
+                               {"nodes", nodes.nodes},
+                               {"usable", nodes.usable},
+                               {"gpus", nodes.gpus},
+                               {"placed", totals.placed},
+                               {"waits", totals.waits},
+                               {"never", totals.never},
+                               {"invalid", totals.invalid},
+                               {"placedPods", totals.pods},
+                               {"placedGpus", totals.gpus},
+                               {"errors", messages.errors()},
+                               {"warnings", messages.warnings()},
+                               {"results", std::move(results)}};
   return output::json_text(summary);
 }
 
