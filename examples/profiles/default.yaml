@@ -24,6 +24,8 @@ profiles:
   batch: 256                        # 1..4096 workloads planned in one cycle of rounds: Sequential
   search:                           # long searches, with rounds: Sequential and while time goes on
     treeSteps: 800000               # steps for a gang tree in all; a refusal after so many is no proof
+    maxSteps: 200000                # accepted, and has no effect
+    stepNanoseconds: 50             # accepted, and has no effect
   index:                            # counts kept between decisions; the answers do not depend on them
     maxKeys: 32                     # 0..4096 shapes of requests; 0 counts every leaf each time
     maxAgeCycles: 10000             # cycles without use after which the counts of a shape are dropped

@@ -110,7 +110,7 @@ const HoldingsCase kHoldingsCases[] = {
     {"CommittedPartsAreReleasedNewestFirst", "r1.0:7=ab r1.1:7=c c1 x7", "cba"},
     {"AHolderGoesWithItsLastPart", "r1.0:7=a r2.0:7=b s2.0 s1.0 ?", "b a"},
     {"AnItemThatComesLateKeepsItsPlace", "r1.2:9=c r1.0:7=a r1.1:8=b s1.1 ?", "cb 7"},
-    {"ACycleThatComesLateKeepsItsPlace", "r2.0:8=b r1.0:7=a a2 ?", "b 7"},
+    {"ACycleThatComesLateKeepsItsPlace", "r2.0:8=b r1.0:7=a c1 s2.0 ?", "b 7"},
     {"PartsAreToldOldestFirst", "+7=ab r2.1:7=d r1.0:7=c ?7", "a b c@1.0 d@2.1"},
     {"HoldersAreAscending", "+9=a +7=b r1.0:8=c ?", "7 8 9"},
     {"FreedPlacesServeOthers", "+7=abc x7 +8=de +9=f ?8 x9 ?8", "cba d e f d e"},

@@ -102,7 +102,7 @@ class Seen {
  public:
   void note(const char* actor) {
     const std::lock_guard lock(mutex_);
-    const bool alone = std::string_view(actor) == "planner" || std::string_view(actor) == "journal";
+    const bool alone = std::string_view(actor) == "planner" || std::string_view(actor) == "sink";
     threads_[alone ? actor : "pool"].insert(std::this_thread::get_id());
   }
   std::set<std::thread::id> of(const std::string& actor) {
@@ -159,7 +159,7 @@ TEST_P(AllThreads, ThatWereAskedForTakePart) {
   std::printf("%d threads: %zu gangs\n", GetParam(), number);
   EXPECT_EQ(solver_threads(), GetParam());
   EXPECT_EQ(seen.of("pool").size(), threads);
-  for (const char* alone : {"planner", "journal"}) {
+  for (const char* alone : {"planner", "sink"}) {
     const std::set<std::thread::id> own = seen.of(alone);
     ASSERT_EQ(own.size(), 1u) << alone;
     EXPECT_EQ(seen.of("pool").count(*own.begin()), 0u) << alone << " shares its thread";

@@ -273,8 +273,9 @@ TEST_F(Serve, ASlowClientIsCutButManyQuietWatchesStayAndEndWithTheServer) {
   fill();
   std::vector<int> watches;
   for (int i = 0; i < 250; ++i)
-    watches.push_back(connection(
-        "GET /apis/batch/v1/jobs?watch=1&labelSelector=mark%3D1 HTTP/1.1\r\nHost: a\r\n\r\n"));
+    watches.push_back(
+        connection("GET /apis/batch/v1/jobs?watch=1&labelSelector=mark%3D1 HTTP/1.1\r\nHost: "
+                   "localhost\r\n\r\n"));
   for (const int link : watches) ASSERT_THAT(heard(link, "\r\n\r\n"), HasSubstr(" 200 "));
   const int slow = connection("GET /livez HTTP/1.1\r\nX: ");
   EXPECT_EQ(heard(slow, "HTTP"), "");
@@ -290,7 +291,7 @@ TEST_F(Serve, ASlowClientIsCutButManyQuietWatchesStayAndEndWithTheServer) {
 TEST_F(Serve, AWatchThatDoesNotReadIsCutWhenItsBufferIsFull) {
   configure(", limits: {maxWatches: 1, requestTimeout: 1h, requestsPerSecond: 1000000}", "");
   fill();
-  const std::string watch = "GET /api/v1/nodes?watch=1 HTTP/1.1\r\nHost: a\r\n\r\n";
+  const std::string watch = "GET /api/v1/nodes?watch=1 HTTP/1.1\r\nHost: localhost\r\n\r\n";
   const auto status_of_another = [&] {
     const int link = connection(watch);
     std::string line = heard(link, "\r\n");

@@ -123,7 +123,7 @@ Answer explain_on_twins(const std::string& flavors) {
 TEST(TreeExplain, AGangThatOverfillsASharedHostnameIsRefusedByThePlanner) {
   const Answer answer = explain_on_twins(pool_flavor("a", "t") + pool_flavor("b", "t"));
   EXPECT_EQ(answer.exit, 0) << answer.err;
-  EXPECT_NE(answer.out.find("reason TopologyFit"), std::string::npos) << answer.out;
+  EXPECT_NE(answer.out.find("no place for the gang"), std::string::npos) << answer.out;
 }
 
 TEST(TreeExplain, AFlavorWhoseTopologyIsAbsentIsExplained) {

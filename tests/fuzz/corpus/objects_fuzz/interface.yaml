@@ -1,4 +1,4 @@
-# A kind that Tessera does not know: see docs/resource-interface.md and examples/kinds/modelserver.yaml.
+# A kind that Tessera does not know: see docs/guide/custom-kinds.md and examples/kinds/modelserver.yaml.
 apiVersion: kai.scheduler/v1
 kind: ResourceInterface
 metadata:
