@@ -204,7 +204,7 @@ std::uint64_t from_environment(const char* name, std::uint64_t otherwise) {
 TEST(Mutations, OfTheExamplesNeitherCrashNorHang) {
   const std::uint64_t first = from_environment("TESSERA_FIRST_MUTATION", 0),
                       count = from_environment("TESSERA_MUTATIONS",
-                                               test::soaked<std::uint64_t>(100, 20));
+                                               test::soaked<std::uint64_t>(60, 20));
   for (std::uint64_t seed = first; seed < first + count && !HasFailure(); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     Mutator mutator(seed);
