@@ -308,7 +308,7 @@ class RandomRequests {
   api::Json document_;
   std::vector<api::Json> objects_;
   std::vector<std::string> paths_;
-  std::mt19937 random_{static_cast<unsigned>(testing::UnitTest::GetInstance()->random_seed()) *
+  std::mt19937 random_{static_cast<std::uint64_t>(testing::UnitTest::GetInstance()->random_seed()) *
                        static_cast<unsigned>(GTEST_FLAG_GET(shuffle))};
 };
 

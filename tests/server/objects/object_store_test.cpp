@@ -69,7 +69,7 @@ INSTANTIATE_TEST_SUITE_P(Vectors, EveryKind,
                          testing::Values("kinds-kueue", "kinds-kai", "segments"));
 
 TEST_P(EveryKind, MakesTheGangsOfAFreshLoad) {
-  std::mt19937 random(1);
+  std::mt19937 random(1);  // NOLINT(cert-msc51-cpp): the test must be repeatable
   std::size_t gangs = 0, vectors = 0;
   for (const std::string& line :
        test::read_gzip_lines(std::string(TESSERA_TEST_DATA "/") + GetParam() + ".jsonl.gz")) {

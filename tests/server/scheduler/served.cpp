@@ -103,7 +103,7 @@ void Served::settle() {
   if (again) settle();
 }
 
-bool Served::acknowledge_evict(const server::LifeEvent& event) {
+bool Served::acknowledge_evict(const server::LifeEvent& event) const {
   if (!acknowledges_evicts || event.what != server::LifeEvent::What::kEvict) return false;
   scheduler->acknowledge(event.id, now);
   return true;

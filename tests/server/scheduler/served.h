@@ -34,7 +34,7 @@ struct Served {
   int remove(const std::string& yaml) { return write(yaml, {api::Write::Verb::kDelete}); }
   int edit(const std::string& workload, const std::string& patch, bool by_operator = true);
   void settle();
-  bool acknowledge_evict(const server::LifeEvent& event);
+  bool acknowledge_evict(const server::LifeEvent& event) const;
   void take_snapshot();
   /// Forgets all but `snapshot` and `tail`, and recovers.
   void restart();
