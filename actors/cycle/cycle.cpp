@@ -151,16 +151,16 @@ void Cycle::take_inputs() {
 void Cycle::take(Input& input) {
   std::visit(
       [&](auto& each) {
-        using Kind = std::decay_t<decltype(each)>;
-        if constexpr (std::is_same_v<Kind, Submit>) {
+        using Each = std::decay_t<decltype(each)>;
+        if constexpr (std::is_same_v<Each, Submit>) {
           take_submit(each);
-        } else if constexpr (std::is_constructible_v<LifeInput, Kind>) {
+        } else if constexpr (std::is_constructible_v<LifeInput, Each>) {
           apply(gangs_.take(each), *record_);
-        } else if constexpr (std::is_same_v<Kind, Advance>) {
+        } else if constexpr (std::is_same_v<Each, Advance>) {
           take_time(each);
-        } else if constexpr (std::is_same_v<Kind, Redefine>) {
+        } else if constexpr (std::is_same_v<Each, Redefine>) {
           redefine(each);
-        } else if constexpr (std::is_same_v<Kind, Hold>) {
+        } else if constexpr (std::is_same_v<Each, Hold>) {
           held_ = true;
         } else {
           next_.updates.emplace_back(each);  // of a node or pod: the planner follows it

@@ -139,7 +139,10 @@ void WorkloadStore::await_acknowledgements(bool awaits) {
 }
 
 void WorkloadStore::count_evict(const std::string& key, int sign) {
-  if ((open_evicts_[key] += sign) > 0) return;
+  if ((open_evicts_[key] += sign) <= 0) forget_evicts(key);
+}
+
+void WorkloadStore::forget_evicts(const std::string& key) {
   open_evicts_.erase(key);
   look_at(key);
 }

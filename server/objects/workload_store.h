@@ -66,6 +66,8 @@ class WorkloadStore {
   void await_acknowledgements(bool awaits);
   /// An `evict` effect of that gang was opened (1) or acknowledged (-1).
   void count_evict(const std::string& key, int sign);
+  /// The gang's eviction waits for no acknowledgement any more.
+  void forget_evicts(const std::string& key);
   /// The receiver of effects will not run the gang's admission.
   void reject(const std::string& key);
 

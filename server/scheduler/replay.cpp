@@ -62,6 +62,9 @@ void Replay::compare(std::uint64_t seq) {
   for (const std::string& key : changed) {
     const Difference difference{seq, key, recorded_.find(key), replayed_.find(key)};
     if (holding_text(difference.recorded) == holding_text(difference.replayed)) continue;
+    // Nobody acknowledged an eviction that happens only in the replay.
+    if (!difference.recorded || !difference.recorded->evicting)
+      scheduler_.objects().gangs().forget_evicts(key);
     ++counts_.differences;
     if (listener_.differs) listener_.differs(difference);
   }

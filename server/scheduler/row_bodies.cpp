@@ -111,13 +111,17 @@ std::string AdvanceRow::text() const {
 Acknowledgement Acknowledgement::of(const Row& row) {
   Acknowledgement out;
   (void)live::for_each_value(row.body, [&](const reader::Object& each) {
-    out = {number_of(each.root["id"].text()), bool(each.root["rejected"])};
+    out = {number_of(each.root["id"].text()), std::string(each.root["stopped"].text()),
+           std::string(each.root["rejected"].text())};
   });
   return out;
 }
 
 std::string Acknowledgement::text() const {
-  return R"({"id":)" + std::to_string(effect) + (rejected ? R"(,"rejected":true})" : "}");
+  std::string out = R"({"id":)" + std::to_string(effect);
+  if (!rejected.empty()) out += R"(,"rejected":)" + live::json_string(rejected);
+  if (!stopped.empty()) out += R"(,"stopped":)" + live::json_string(stopped);
+  return out + "}";
 }
 
 }  // namespace tessera::server

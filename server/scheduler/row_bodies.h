@@ -43,7 +43,8 @@ struct AdvanceRow {
 /// The body of a row `effect-acked`.
 struct Acknowledgement {
   std::uint64_t effect = 0;
-  bool rejected = false;
+  // What it means for a gang, by key, since a replay gives effects other ids. At most one is set.
+  std::string stopped = {}, rejected = {};
 
   static Acknowledgement of(const Row& row);
   std::string text() const;

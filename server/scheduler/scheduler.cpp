@@ -135,8 +135,7 @@ api::Answer<api::Written> Scheduler::write_one(api::Write request, const api::Wr
 
 void Scheduler::acknowledge(std::uint64_t effect, std::int64_t now, bool rejected) {
   now_ = std::max(now_, now);
-  if (close_effect(effect, rejected))
-    add_row("effect-acked", Acknowledgement{effect, rejected}.text());
+  if (const auto done = close_effect(effect, rejected)) add_row("effect-acked", done->text());
 }
 
 void Scheduler::open_effect(const LifeEvent& effect) {
@@ -144,19 +143,25 @@ void Scheduler::open_effect(const LifeEvent& effect) {
     objects_.gangs().count_evict(effect.gang->workload->key(), 1);
 }
 
-/// False: the effect is not open.
-bool Scheduler::close_effect(std::uint64_t id, bool rejected) {
+/// Nothing: the effect is not open.
+std::optional<Acknowledgement> Scheduler::close_effect(std::uint64_t id, bool rejected) {
   const auto closed = effects_.extract(id);
-  if (!closed) return false;
+  if (!closed) return std::nullopt;
   const core::WorkloadState& told = *closed.mapped().gang;
   const std::string key = told.workload->key();
-  live::WorkloadStore& gangs = objects_.gangs();
-  if (closed.mapped().what == LifeEvent::What::kEvict) gangs.count_evict(key, -1);
+  Acknowledgement done{id};
+  if (closed.mapped().what == LifeEvent::What::kEvict) done.stopped = key;
   // The rejection of an earlier admission says nothing about the present one.
-  const live::GangPtr gang = rejected ? gangs.find(key) : nullptr;
+  const live::GangPtr gang = rejected ? objects_.gangs().find(key) : nullptr;
   if (live::may_run(gang) && gang->workload->uid == told.workload->uid && gang->since == told.since)
-    gangs.reject(key);
-  return true;
+    done.rejected = key;
+  follow(done);
+  return done;
+}
+
+void Scheduler::follow(const Acknowledgement& done) {
+  if (!done.stopped.empty()) objects_.gangs().count_evict(done.stopped, -1);
+  if (!done.rejected.empty()) objects_.gangs().reject(done.rejected);
 }
 
 void Scheduler::expire(std::int64_t now, std::int64_t retain, std::size_t most) {
@@ -432,10 +437,7 @@ Result<Commit> Scheduler::repeat(const Row& row, const Setup& other) {
     Setup setup = Setup::of_row(row.body);
     if (!other.configuration.empty()) setup.configuration = other.configuration;
     if (!other.profile.empty()) setup.profile = other.profile;
-    // Evictions wait for the recorded acknowledgements only if they would be the same evictions.
-    // Version 0.1 did not wait.
-    if (!other.configuration.empty() || !other.profile.empty() || setup.writer.starts_with("0.1."))
-      setup.effects = false;
+    if (setup.writer.starts_with("0.1.")) setup.effects = false;  // its evictions did not wait
     done = configure(std::move(setup));
     if (!done) return fail(done.error());
   } else if (holds_object(row)) {
@@ -445,9 +447,9 @@ Result<Commit> Scheduler::repeat(const Row& row, const Setup& other) {
     turns_ = row.cycle - 1;
     now_ = row.time;
     turn();
+    effects_.clear();
   } else if (row.kind == "effect-acked") {
-    const Acknowledgement read = Acknowledgement::of(row);
-    close_effect(read.effect, read.rejected);
+    follow(Acknowledgement::of(row));
   }
   if (!done) return fault_in(row, done.error());
   return std::exchange(commit_, {});

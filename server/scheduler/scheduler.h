@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -18,6 +19,7 @@
 #include "server/api/write.h"
 #include "server/scheduler/commit.h"
 #include "server/scheduler/engine_feed.h"
+#include "server/scheduler/row_bodies.h"
 #include "server/scheduler/snapshot.h"
 
 namespace tessera::server {
@@ -72,7 +74,8 @@ class Scheduler {
   void write_gangs();
   void write_gang(const std::string& key, const live::GangPtr& was);
   void open_effect(const LifeEvent& effect);
-  bool close_effect(std::uint64_t id, bool rejected);
+  std::optional<Acknowledgement> close_effect(std::uint64_t id, bool rejected);
+  void follow(const Acknowledgement& done);
   void note_gang(const live::GangPtr& before, const live::GangPtr& after, std::uint64_t seq);
   void show_workload(const std::string& key, std::uint64_t seq);
   Result<void> configure(Setup setup);

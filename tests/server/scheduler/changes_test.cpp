@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "server/scheduler/replay.h"
 #include "tests/server/scheduler/served.h"
 
 namespace tessera::test {
@@ -292,6 +293,24 @@ TEST_F(Changes, AnEvictedGangKeepsItsNodesUntilTheEvictIsAcknowledged) {
   settle();
   restart();
   EXPECT_EQ(nodes("job-a") + "| " + nodes("job-b"), "| n0 n1 n2 n3 ");
+}
+
+TEST_F(Changes, AReplayFollowsRecordedAcknowledgementsAndRejectionsUnderAnyProfile) {
+  acknowledges_evicts = false;
+  write(job_yaml("b", 4));
+  scheduler->acknowledge(events.front().id, now, true);
+  settle();
+  const std::uint64_t evict = events.back().id;
+  write(job_yaml("c", 5));
+  scheduler->acknowledge(evict, now);
+  settle();
+  ASSERT_EQ(nodes("job-b"), "n0 n1 n2 n3 ");
+  for (const char* profile : {"", "default", "kueue-0.19"}) {
+    server::Replay replay(make, {"", profile}, {});
+    ASSERT_TRUE(replay.take(journal, false));
+    EXPECT_EQ(replay.counts().decisions, 4U) << profile;
+    EXPECT_EQ(replay.counts().differences, 0U) << profile;
+  }
 }
 
 TEST_F(Changes, AnEvictionWaitsForNobodyOnceEffectsAreTurnedOff) {
