@@ -3,6 +3,7 @@
 
 #include <zstd.h>
 
+#include <cstdint>
 #include <memory>
 
 namespace tessera::live {
