@@ -1,0 +1,68 @@
+# SPDX-License-Identifier: Apache-2.0
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: gangs.tessera.dev
+spec:
+  group: tessera.dev
+  scope: Namespaced
+  names: {kind: Gang, listKind: GangList, plural: gangs, singular: gang}
+  versions:
+  # There is no status subresource, so that one request creates a Gang with its admission.
+  - name: v1alpha1
+    served: true
+    storage: true
+    additionalPrinterColumns:
+    - {name: Phase, type: string, jsonPath: .status.phase}
+    - {name: Queue, type: string, jsonPath: .status.queue}
+    - {name: Pods, type: integer, jsonPath: .status.pods}
+    - {name: Racks, type: integer, jsonPath: .status.racks}
+    - {name: Reason, type: string, jsonPath: .status.reason}
+    - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
+    - {name: Message, type: string, jsonPath: .status.message, priority: 1}
+    schema:
+      openAPIV3Schema:
+        description: Tessera's record of pods that start together.
+        type: object
+        properties:
+          spec:
+            type: object
+            default: {}
+            properties:
+              active:
+                description: Set it to false to evict the gang and keep it waiting.
+                type: boolean
+                default: true
+          status:
+            description: Only Tessera writes the status.
+            type: object
+            properties:
+              phase:
+                description: Waiting, Admitted, Evicting or Finished.
+                type: string
+              reason:
+                description: Why the gang waits or is evicted, in one word.
+                type: string
+              message:
+                description: The reason in full.
+                type: string
+              queue:
+                description: The queue that the workload names.
+                type: string
+              pods:
+                description: The number of pods in the gang.
+                type: integer
+              racks:
+                description: The number of racks that the admission uses.
+                type: integer
+              term:
+                description: The leaseTransitions of the Lease when this status was written.
+                type: integer
+              admission:
+                description: The booked quota and nodes. It is absent while the gang waits.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
+              requeueState:
+                description: The back-off after an eviction, and the nodes to avoid.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true

@@ -1,0 +1,37 @@
+{{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
+
+{{- define "tessera.selector" -}}
+app.kubernetes.io/name: tessera
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "tessera.labels" -}}
+{{ include "tessera.selector" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end }}
+
+{{- /* The metadata of a namespaced object. */}}
+{{- define "tessera.metadata" -}}
+name: {{ .Release.Name }}
+namespace: {{ .Release.Namespace }}
+labels: {{- include "tessera.labels" . | nindent 2 }}
+{{- end }}
+
+{{- /* The configuration file: the user's values over what the chart derives. */}}
+{{- define "tessera.config" -}}
+{{- if not (has .Values.mode (list "schedule" "observe")) }}
+{{- fail "mode must be schedule or observe" }}
+{{- end }}
+{{- if .Values.config.kubernetes.mode }}
+{{- fail "set mode instead of config.kubernetes.mode, because the permissions depend on it" }}
+{{- end }}
+{{- $files := list }}
+{{- range $name, $_ := .Values.queueFiles }}
+{{- $files = append $files (printf "/etc/tessera/queue-%s" $name) }}
+{{- end }}
+{{- $lease := dict "namespace" .Release.Namespace "name" .Release.Name }}
+{{- $derived := dict "apiVersion" "tessera.dev/v1alpha1" "kind" "Configuration" }}
+{{- $_ := set $derived "kubernetes" (dict "leaderElection" $lease "queueFiles" $files) }}
+{{- mergeOverwrite $derived (deepCopy .Values.config) | toYaml }}
+{{- end }}

@@ -1,0 +1,78 @@
+{{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
+{{- $kinds := .Files.Get "kinds.yaml" | fromYaml -}}
+{{- $schedules := eq .Values.mode "schedule" -}}
+apiVersion: v1
+kind: ServiceAccount
+metadata: {{- include "tessera.metadata" . | nindent 2 }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- include "tessera.labels" . | nindent 4 }}
+rules:
+{{- range $group, $resources := $kinds.read }}
+- apiGroups: [{{ quote $group }}]
+  resources: {{ toJson $resources }}
+  verbs: [get, list, watch]
+{{- end }}
+{{- if $schedules }}
+{{- range $group, $resources := $kinds.suspend }}
+- apiGroups: [{{ quote $group }}]
+  resources: {{ toJson $resources }}
+  verbs: [patch]
+{{- end }}
+- {apiGroups: [""], resources: [pods, pods/status], verbs: [patch]}
+- {apiGroups: [""], resources: [pods/binding, pods/eviction], verbs: [create]}
+- {apiGroups: [events.k8s.io], resources: [events], verbs: [create, patch]}
+- {apiGroups: [tessera.dev], resources: [gangs], verbs: [create, update, delete]}
+{{- end }}
+{{- range .Values.rbac.extraRules }}
+- {{ toJson . }}
+{{- end }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- include "tessera.labels" . | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: {{ .Release.Name }}
+subjects:
+- kind: ServiceAccount
+  name: {{ .Release.Name }}
+  namespace: {{ .Release.Namespace }}
+{{- if $schedules }}
+{{- $lease := (include "tessera.config" . | fromYaml).kubernetes.leaderElection }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ .Release.Name }}
+  namespace: {{ $lease.namespace }}
+  labels: {{- include "tessera.labels" . | nindent 4 }}
+rules:
+# RBAC cannot restrict a create to one name.
+- {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  resourceNames: [{{ quote $lease.name }}]
+  verbs: [get, update]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ .Release.Name }}
+  namespace: {{ $lease.namespace }}
+  labels: {{- include "tessera.labels" . | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: {{ .Release.Name }}
+subjects:
+- kind: ServiceAccount
+  name: {{ .Release.Name }}
+  namespace: {{ .Release.Namespace }}
+{{- end }}
