@@ -1,0 +1,146 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The Helm chart: its permissions, its policies, and the command that it renders."""
+
+import json
+
+from cluster_case import GANGS, ClusterCase
+from harness import chart, manifests
+from harness.api import MERGE_PATCH, Api, collection_of, path_of
+from harness.control_plane import SYSTEM
+from harness.manifests import GATE, manifest
+from harness.programs import ROOT
+from harness.replica import fetch
+
+RBAC = "rbac.authorization.k8s.io"
+
+
+class Chart(ClusterCase):
+    def client_of(self, account):
+        api = Api(self.plane.port, self.plane.authority, self.plane.token(account))
+        self.addCleanup(api.close)
+        return api
+
+    def granted(self, account):
+        """Returns (verb, group, resource) for everything in the account's ClusterRole."""
+        return {
+            (verb, group, resource)
+            for rule in self.api.get(f"/apis/{RBAC}/v1/clusterroles/{account}")["rules"]
+            for verb in rule["verbs"]
+            for group in rule["apiGroups"]
+            for resource in rule["resources"]
+        }
+
+    def test_chart_passes_lint(self):
+        self.plane.client("helm", "lint", "--strict", chart.CHART)
+
+    def test_roles_grant_nothing_dangerous(self):
+        self.assertEqual(
+            {verb for verb, _, _ in self.granted("observer")}, {"get", "list", "watch"}
+        )
+        granted = {(verb, resource) for verb, _, resource in self.granted("tessera")}
+        self.assertFalse(granted & {("create", "pods"), ("delete", "pods"), ("patch", "nodes")})
+        self.assertFalse({word for pair in granted for word in pair} & {"*", "secrets"})
+
+    def test_role_covers_every_kind_that_the_program_reads(self):
+        kinds = json.loads(fetch(self.serve().api_port, "/-/kinds")[1])["resources"]
+        wanted = {("watch", kind["group"], kind["name"]) for kind in kinds}
+        missing = {resource for _, _, resource in wanted - self.granted("tessera")}
+        self.assertLessEqual(missing, {"daemonsets", "replicationcontrollers"})
+
+    def test_pod_meets_the_restricted_security_standard(self):
+        namespace = f"{self.namespace}-restricted"
+        self.plane.add_namespace(namespace, {"pod-security.kubernetes.io/enforce": "restricted"})
+        [deployment] = chart.render(self.plane, "deployment.yaml")
+        self.assertEqual(deployment["spec"]["replicas"], 2)
+        spec = deployment["spec"]["template"]["spec"] | {"serviceAccountName": "default"}
+        pod = manifest("v1", "Pod", "tessera", namespace, spec=spec)
+        self.api.call("POST", collection_of(pod) + "?dryRun=All", pod)
+
+    def test_editors_may_change_a_gang_but_not_its_status(self):
+        self.create(manifest("v1", "ServiceAccount", "editor", SYSTEM))
+        subject = {"kind": "ServiceAccount", "name": "editor", "namespace": SYSTEM}
+        role = {"apiGroup": RBAC, "kind": "ClusterRole", "name": "edit"}
+        self.add(f"{RBAC}/v1", "RoleBinding", "editor", subjects=[subject], roleRef=role)
+        editor = self.client_of("editor")
+        owner = self.add("v1", "ConfigMap", "owner")
+        status = {"phase": "Admitted", "admission": {"podSetAssignments": [{"count": 1}]}}
+        gang = manifests.child(owner, GANGS, "Gang", "g", {"spec": {}}, {}) | {"status": status}
+        dry_run = collection_of(gang) + "?dryRun=All"
+        self.until("the policy", lambda: self.api.code("POST", dry_run, gang) == 403)
+        gang = self.client_of("tessera").create(gang)
+        self.assertEqual((gang["spec"], gang["status"]), ({"active": True}, status))
+
+        def patch(change):
+            return editor.code("PATCH", path_of(gang), change, MERGE_PATCH)
+
+        self.until("the right to patch", lambda: patch({"spec": {"active": False}}) == 200)
+        self.assertEqual(patch({"status": {"admission": {"podSetAssignments": []}}}), 403)
+        self.assertEqual(patch({"status": None}), 403)
+
+        # To orphan the Gang, the garbage collector has to update it.
+        self.api.call("DELETE", path_of(owner), {"propagationPolicy": "Orphan"})
+        self.until("an orphan", lambda: "ownerReferences" not in self.fresh(gang)["metadata"])
+        self.api.delete(path_of(gang))
+
+    def test_optional_policy_gates_the_pods_of_managed_namespaces(self):
+        for item in chart.render(self.plane, "add-gate.yaml", admissionPolicies={"addGate": True}):
+            self.create(item)
+        managed = f"{self.namespace}-managed"
+        self.plane.add_namespace(managed, {"tessera.dev/managed": "true"})
+
+        def gates(namespace, owners=(), **spec):
+            spec = manifests.template("p", "plain", **spec)["spec"]
+            pod = manifest("v1", "Pod", "p", namespace, spec=spec)
+            pod["metadata"]["ownerReferences"] = owners
+            path = collection_of(pod) + "?dryRun=All"
+            if self.api.code("POST", path, pod) == 503:  # The policy is still being loaded.
+                return None
+            return self.api.call("POST", path, pod)["spec"].get("schedulingGates", [])
+
+        self.until("the policy", lambda: gates(managed) == [GATE])
+        other = {"name": "example.com/other"}
+        daemons = {"apiVersion": "apps/v1", "kind": "DaemonSet", "name": "d", "uid": "1"}
+        self.assertCountEqual(gates(managed, schedulingGates=[other]), [other, GATE])
+        self.assertEqual(gates(managed, schedulingGates=[GATE]), [GATE])
+        self.assertEqual(gates(managed, nodeName="somewhere"), [])
+        self.assertEqual(gates(managed, [daemons]), [])
+        self.assertEqual(gates(self.namespace), [])
+
+    def test_program_runs_as_the_deployment_starts_it(self):
+        self.add_rack("a", 2)
+        replica = self.replica()
+        queues = (ROOT / "examples/kubernetes/queues.yaml").read_text()
+        values = {
+            "config": {"server": replica.addresses},
+            "queueFiles": {
+                "q.yaml": queues.replace("namespace: ml", f"namespace: {self.namespace}")
+            },
+        }
+        [deployment] = chart.render(self.plane, "deployment.yaml", **values)
+        [config_map] = chart.render(self.plane, "configmap.yaml", **values)
+        pod = deployment["spec"]["template"]["spec"]
+        [container] = pod["containers"]
+
+        def outside(text):
+            """Moves the container's mounts into the replica's folder."""
+            for mount in ("/etc/tessera", "/var/lib/tessera"):
+                self.assertIn(mount, [each["mountPath"] for each in container["volumeMounts"]])
+                (replica.folder / mount[1:]).mkdir(parents=True, exist_ok=True)
+                text = text.replace(mount, f"{replica.folder}{mount}")
+            return text
+
+        arguments = list(map(outside, container["args"]))
+        for name, text in config_map["data"].items():
+            (replica.folder / "etc/tessera" / name).write_text(outside(text))
+        account = replica.mount_account(self.plane.token(pod["serviceAccountName"]))
+        replica.launch(arguments, account).wait_until_ready()
+
+        port = container["ports"][0]["containerPort"]
+        probes = [container[f"{kind}Probe"] for kind in ("startup", "liveness", "readiness")]
+        for path in ["/metrics", *(probe["httpGet"]["path"] for probe in probes)]:
+            self.assertEqual(fetch(port, path, host="tessera.example:9272")[0], 200, path)
+        job = self.add_job("train", 2, "suspend", queue="gpu")
+        self.running(job, 2)
+        self.assertEqual(
+            self.gang(job, "Admitted")["status"]["admission"]["clusterQueue"], "research"
+        )

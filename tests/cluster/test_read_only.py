@@ -1,0 +1,75 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The commands that read a live cluster, and observe mode."""
+
+import subprocess
+
+from cluster_case import GANGS, ClusterCase
+from harness import manifests
+from harness.programs import environment, find, tessera_binary
+from harness.replica import LEASE
+
+
+class ReadOnly(ClusterCase):
+    def setUp(self):
+        super().setUp()
+        self.rack = self.add_rack("a", 3)
+        self.kubeconfig = str(
+            self.plane.kubeconfig("observer", {"token": self.plane.token("observer")})
+        )
+        self.requests = self.requests_from_now("observer")
+
+    def assert_only_reads(self):
+        verbs = {request["verb"] for request in self.requests()}
+        self.assertIn("list", verbs)
+        self.assertLessEqual(verbs, {"get", "list", "watch"})
+
+    def output(self, *command, code=0, **env):
+        env = environment({"HOME": str(self.plane.folder), **env})
+        done = subprocess.run(command, env=env, capture_output=True, text=True, timeout=60)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout
+
+    def test_commands_read_the_cluster_of_a_kubeconfig(self):
+        self.add_job("giant", 4, "suspend")
+        request = self.queue_file(manifests.job(self.namespace, "new", 2, "suspend"))
+
+        def tessera(*arguments, code=0):
+            source = ["--kubeconfig", self.kubeconfig, "--context", "local"]
+            return self.output(tessera_binary(), *arguments, *source, code=code)
+
+        self.assertIn(self.rack, tessera("rackmap"))
+        self.assertIn(self.rack, tessera("topology", "show"))
+        self.assertIn("giant", tessera("explain", "job/giant", "-n", self.namespace, code=6))
+        self.assertIn(f"{self.rack}-n0", tessera("schedule", "-f", request, "-o", "pods"))
+        self.assert_only_reads()
+
+    def test_live_and_the_kubectl_plugin_use_the_current_context(self):
+        env = {"KUBECONFIG": self.kubeconfig}
+        self.assertIn(self.rack, self.output(tessera_binary(), "rackmap", "--live", **env))
+        plugins = self.plane.folder / "plugins"
+        plugins.mkdir()
+        (plugins / "kubectl-tessera").symlink_to(tessera_binary())
+        shown = self.output(find("kubectl"), "tessera", "rackmap", PATH=str(plugins), **env)
+        self.assertIn(self.rack, shown)
+        self.assert_only_reads()
+
+    def test_observer_books_only_bound_pods_and_writes_nothing(self):
+        replica = self.serve("--kubeconfig", self.kubeconfig, "--mode", "observe")
+
+        def free_nodes():
+            samples = replica.metrics().items()
+            return sum(value for name, value in samples if name.startswith("tessera_free_slots"))
+
+        self.until("three free nodes", lambda: free_nodes() == 3)
+        gated = self.add_job("gated", 1, "gate")
+        suspended = self.add_job("suspended", 1, "suspend")
+        self.until("the gated pod", lambda: self.pods(gated))
+        self.running(self.add_job("plain", 2, "plain"), 2)
+        self.until("one free node", lambda: free_nodes() == 1)
+        self.assertEqual(replica.stop(), 0)
+
+        self.assert_only_reads()
+        self.assert_none_released(gated)
+        self.assertTrue(self.fresh(suspended)["spec"]["suspend"])
+        self.assertEqual(self.api.items(self.path(GANGS, "Gang")), [])
+        self.assertEqual(self.api.code("GET", LEASE), 404)
