@@ -1,0 +1,165 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs random Jobs while the leader is killed and paused and the API server restarts."""
+
+import argparse
+import random
+import signal
+import sys
+import time
+from collections import Counter
+from dataclasses import dataclass
+
+from harness import chart, manifests
+from harness.api import path_of
+from harness.control_plane import ControlPlane, control_plane
+from harness.kubelets import Kubelets
+from harness.polling import pause
+from harness.programs import tessera_binary
+from harness.replica import Replica
+
+NAMESPACE = "soak"
+RACKS, RACK_SIZE = 4, 8
+MOST_JOBS = 14  # These ask for more than the cluster has, so some always wait.
+# Kubernetes' own controllers can take a minute to recover from a restart of the API server.
+STALL_SECONDS = 180
+DEPOSED = 5
+COUNTS = ["gangs", "pods", "kills", "pauses", "restarts"]
+FAULTS = ["overbooked nodes", "half-released gangs", "gangs that fit but never started"]
+
+
+@dataclass
+class Gang:
+    path: str
+    size: int
+    seconds: float  # how long it runs
+    started: float | None = None
+
+
+class Soak:
+    def __init__(self, plane: ControlPlane, kubelets: Kubelets, seed: int) -> None:
+        self.plane = plane
+        self.kubelets = kubelets
+        self.random = random.Random(seed)
+        self.counts: Counter[str] = Counter()
+        self.gangs: dict[str, Gang] = {}
+        self.replicas: list[Replica] = []
+        self.paused: dict[Replica, float] = {}  # when each continues
+
+    def submit(self) -> None:
+        """Every Job fits an empty rack, so every Job must start in the end."""
+        name, size = f"job-{self.counts['gangs']}", self.random.randint(1, RACK_SIZE)
+        way = self.random.choice(["gate", "bind", "suspend"])
+        job = manifests.job(NAMESPACE, name, size, way, gpus=self.random.choice([1, 2, 4, 4]))
+        job["spec"]["ttlSecondsAfterFinished"] = 10
+        self.plane.api.create(job)
+        self.gangs[name] = Gang(path_of(job), size, self.random.uniform(2, 20))
+        self.counts.update(gangs=1, pods=size)
+
+    def cancel(self) -> None:
+        self.plane.api.delete(self.gangs.pop(self.random.choice(list(self.gangs))).path)
+
+    def finish_due_gangs(self) -> bool:
+        """Only a gang that runs whole can finish. Returns whether one did."""
+        before = len(self.gangs)
+        for name, gang in list(self.gangs.items()):
+            pods = list(filter(manifests.is_running, self.kubelets.pods(NAMESPACE, name)))
+            if len(pods) == gang.size:
+                gang.started = gang.started or time.monotonic()
+                if time.monotonic() > gang.started + gang.seconds:
+                    self.kubelets.finish(pods)
+                    del self.gangs[name]
+        return len(self.gangs) < before
+
+    def keep_two_replicas(self) -> None:
+        """A new replica has an empty data folder, like a new pod."""
+        for replica in list(self.replicas):
+            if replica in self.paused and time.monotonic() > self.paused[replica]:
+                replica.process.child.send_signal(signal.SIGCONT)
+                del self.paused[replica]
+            if replica.process.child.poll() in (DEPOSED, -signal.SIGKILL):
+                self.replicas.remove(replica)
+            else:
+                replica.process.require_alive()
+        while len(self.replicas) < 2:
+            self.replicas.append(Replica(self.plane).serve())
+
+    def disturb(self) -> None:
+        """Submits a Job first, so that the fault tends to hit a gang that is being released."""
+        [fault] = self.random.choices(["kills", "pauses", "restarts"], [5, 5, 1])
+        leaders = [each for each in self.replicas if each not in self.paused and each.leads()]
+        if not leaders:
+            return
+        self.submit()
+        pause(self.random.uniform(0, 0.2))
+        if fault == "kills":
+            leaders[0].process.kill()
+        elif fault == "pauses":
+            leaders[0].process.child.send_signal(signal.SIGSTOP)
+            self.paused[leaders[0]] = time.monotonic() + self.random.uniform(1, 8)
+        else:
+            self.plane.stop("kube-apiserver")
+            self.plane.start_apiserver()
+        self.counts[fault] += 1
+
+    def run(self, seconds: float) -> None:
+        end, next_fault = time.monotonic() + seconds, time.monotonic() + 10
+        while time.monotonic() < end:
+            self.keep_two_replicas()
+            self.finish_due_gangs()
+            if len(self.gangs) < MOST_JOBS:
+                self.submit()
+            elif self.random.random() < 0.03:
+                self.cancel()
+            if time.monotonic() > next_fault:
+                self.disturb()
+                next_fault = time.monotonic() + self.random.uniform(5, 25)
+            pause(0.5)
+
+    def settle(self) -> None:
+        """Lets the remaining gangs finish, and counts those that do not."""
+        progress = time.monotonic()
+        while self.gangs and time.monotonic() < progress + STALL_SECONDS:
+            self.keep_two_replicas()
+            if self.finish_due_gangs():
+                progress = time.monotonic()
+            pause(0.5)
+        for name, gang in self.gangs.items():
+            released = sum(map(manifests.is_released, self.kubelets.pods(NAMESPACE, name)))
+            print(f"{name} is stuck with {released} of {gang.size} pods released")
+            self.counts[FAULTS[1] if 0 < released < gang.size else FAULTS[2]] += 1
+        if self.gangs:
+            print(self.plane.client("kubectl", "get", "gangs", "-owide", "-n", NAMESPACE))
+        for node, pod in self.kubelets.overbooked.items():
+            print(f"{pod} overbooked {node}")
+        self.counts[FAULTS[0]] = len(self.kubelets.overbooked)
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--minutes", type=float, default=20)
+    parser.add_argument("--seed", type=int, default=random.randrange(10**6))
+    options = parser.parse_args()
+    tessera_binary()
+    print(f"Soaking for {options.minutes:g} minutes with seed {options.seed}.", flush=True)
+    with control_plane() as plane, Kubelets(plane.api) as kubelets:
+        chart.install(plane)
+        plane.start_controllers()
+        plane.start_scheduler()
+        plane.add_namespace(NAMESPACE)
+        for number in range(RACKS):
+            for node in manifests.rack(f"rack-{number}", RACK_SIZE):
+                plane.api.create(node)
+        soak = Soak(plane, kubelets, options.seed)
+        try:
+            soak.run(60 * options.minutes)
+            soak.settle()
+        finally:
+            for replica in soak.replicas:
+                replica.stop()
+    for name in COUNTS + FAULTS:
+        print(f"{soak.counts[name]:6}  {name}")
+    return int(any(soak.counts[name] for name in FAULTS))
+
+
+if __name__ == "__main__":
+    sys.exit(main())
