@@ -6,6 +6,7 @@ FUZZ_SECONDS ?= 60
 PREFIX ?= /usr/local
 LINT ?= whole
 SEEDS ?= usual
+MINUTES ?= 20
 export TESSERA_SEEDS = $(SEEDS)
 
 # The Debian packages that building and testing need. .ci/check-deps compares this list with the CMake files.
@@ -13,13 +14,14 @@ PACKAGES := g++ cmake ninja-build ccache pkgconf libtbb-dev libjemalloc-dev nloh
   libexpected-dev robin-map-dev rapidjson-dev libcli11-dev zlib1g-dev libre2-dev libzstd-dev libsqlite3-dev libcaf-dev libssl-dev openssl libspdlog-dev \
   prometheus-cpp-dev libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev libsystemd-dev libgtest-dev libgmock-dev libbenchmark-dev
 # The packages that `clients`, `format`, `lint`, `sanitize`, `soak` and `tsan` need besides.
-DEV_PACKAGES := git clang clang-format clang-tidy libclang-rt-14-dev shellcheck curl
+DEV_PACKAGES := git clang clang-format clang-tidy libclang-rt-14-dev shellcheck curl python3 mypy
 
 .DEFAULT_GOAL := help
 .PHONY: help deps dev-deps program demo install package docs test crash streams clients bench bench-serve format lint sanitize soak tsan clean
+.PHONY: cluster-program cluster-demo cluster-test cluster-soak bench-cluster
 
 help: ## this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-10s %s\n", $$1, $$2}' Makefile
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-13s %s\n", $$1, $$2}' Makefile
 	@echo "Variables: PREFIX=$(PREFIX), JOBS=$(JOBS) (parallel jobs), FUZZ_SECONDS=$(FUZZ_SECONDS) (each fuzz target of sanitize),"
 	@echo "  LINT=$(LINT) (quick: only folders that changed lately), SEEDS=$(SEEDS) (few: the long tests repeat less, and sanitize leaves out the longest)"
 
@@ -66,6 +68,25 @@ streams: deps ## compare 10,000 random streams of changes with a fresh load, in 
 clients: dev-deps program ## drive a server with curl, kubectl and promtool
 	.ci/clients build/release/app/tessera build/clients
 
+# These targets run a Kubernetes control plane on loopback. Its programs come from KUBE_BIN or PATH, or are installed into
+# build/kube. TESSERA_BINARY names a program to use in place of the one that they would build.
+CLUSTER_PYTHON := PYTHONPATH=tests/cluster python3 -B -u
+
+cluster-program: $(if $(TESSERA_BINARY),,program)
+	@.ci/install-packages python3 openssl
+
+cluster-demo: cluster-program ## schedule examples/kubernetes on a local control plane; KEEP=1 leaves it running
+	@$(CLUSTER_PYTHON) tests/cluster/demo.py $(if $(filter 1,$(KEEP)),--keep)
+
+cluster-test: cluster-program ## test against a local control plane; TESTS="failover budget" names parts of test names
+	$(CLUSTER_PYTHON) -m unittest discover -v -s tests/cluster $(addprefix -k ,$(TESTS))
+
+cluster-soak: cluster-program ## run random Jobs for MINUTES while the leader and the API server fail; SEED=7 fixes the choices
+	$(CLUSTER_PYTHON) tests/cluster/soak.py --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))
+
+bench-cluster: cluster-program ## measure beside kube-scheduler; ROWS="bind gate latency start" and NODES="1008 5004" select
+	$(CLUSTER_PYTHON) bench/cluster/main.py $(if $(ROWS),--rows $(ROWS)) $(if $(NODES),--nodes $(NODES))
+
 bench-serve: deps ## measure the server on 100,000 nodes; ROWS="latency http" names some rows
 	cmake --preset bench
 	cmake --build --preset bench --parallel $(JOBS) --target tessera serve_bench
@@ -76,14 +97,16 @@ bench: deps ## run the benchmarks; their figures go to build/bench/bench.json to
 	cmake --build --preset bench --parallel $(JOBS) --target tessera_bench
 	build/bench/bench/tessera_bench --benchmark_out=build/bench/bench.json --benchmark_out_format=json
 
-format: dev-deps ## lay out the tracked C++ files as .clang-format says
+format: dev-deps ## lay out the tracked C++ files as .clang-format says, and the Python files with ruff
 	git ls-files -z -- '*.h' '*.cpp' | xargs -0 clang-format -i
+	.ci/check-python --format
 
-lint: dev-deps ## check format, layout, dependencies, scripts and clang-tidy's list
+lint: dev-deps ## check format, layout, dependencies, scripts, Python and clang-tidy's list
 	git ls-files -z -- '*.h' '*.cpp' | xargs -0 clang-format --dry-run -Werror
 	.ci/check-layout
 	.ci/check-deps "$(PACKAGES) $(DEV_PACKAGES)"
 	.ci/check-scripts
+	.ci/check-python
 	cmake --preset release
 	LINT=$(LINT) .ci/tidy build/release $(JOBS)
 
