@@ -11,6 +11,7 @@
 #include <thread>
 
 #include "actors/runtime/messages.h"
+#include "topology/cores.h"
 #include "topology/thread_probe.h"
 
 namespace tessera::actors {
@@ -19,7 +20,7 @@ namespace {
 /// CAF workers and solver slots together are one more than the cores; the planner's thread is one
 /// of the slots. The actors get the larger half, since between two plans everything waits for them.
 void share_out_threads(int& actors, int& solver) {
-  const int all = std::max(2, static_cast<int>(std::thread::hardware_concurrency())) + 1;
+  const int all = topology::usable_cores() + 1;
   if (actors == 0) actors = std::max(1, solver == 0 ? (all + 1) / 2 : all - solver);
   if (solver == 0) solver = std::max(1, all - actors);
 }

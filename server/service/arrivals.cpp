@@ -4,8 +4,9 @@
 #include <algorithm>
 #include <atomic>
 #include <future>
-#include <thread>
 #include <utility>
+
+#include "topology/cores.h"
 
 namespace tessera::server {
 
@@ -33,11 +34,11 @@ void Arrivals::stamp(std::vector<api::Write>& writes, std::int64_t now) {
 void Arrivals::read(std::vector<api::Write>& writes, const api::WriteBounds& bounds,
                     const WatchCache& stored, bool alone) {
   constexpr std::size_t kMostThreads = 4;
-  static const std::size_t kCores = std::max(1U, std::thread::hardware_concurrency());
+  const auto cores = static_cast<std::size_t>(topology::usable_cores());
   if (const std::lock_guard lock(mutex_); newest_ && (readers_.empty() || readers_[0] != newest_))
     readers_ = {newest_};
   if (readers_.empty()) return;
-  const std::size_t threads = alone ? std::min(kCores, kMostThreads) : 1;
+  const std::size_t threads = alone ? std::min(cores, kMostThreads) : 1;
   while (readers_.size() < threads) readers_.push_back(readers_[0]->twin());
 
   const api::IsStored is_stored = [&](const live::ApiKind& kind, const live::Manifest& sent) {

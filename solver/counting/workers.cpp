@@ -10,6 +10,7 @@
 
 #include <optional>
 
+#include "topology/cores.h"
 #include "topology/thread_probe.h"
 
 namespace tessera::solver {
@@ -17,8 +18,7 @@ namespace tessera::solver {
 class Workers::Arena {
  public:
   explicit Arena(int threads)
-      : threads_(threads > 0 ? threads : oneapi::tbb::info::default_concurrency()),
-        arena_(threads_) {
+      : threads_(threads > 0 ? threads : topology::usable_cores()), arena_(threads_) {
     // Without this limit, an arena never has more threads than there are cores. The lowest such
     // limit counts for the whole process, so we set none that is not above the cores.
     if (threads_ > oneapi::tbb::info::default_concurrency()) {
