@@ -32,13 +32,25 @@ void write_snapshot_of(const std::string& data_dir, FileWriter& file) {
   }
 }
 
+/// An answer without a length ends well wherever a proxy cuts it, so its last row is checked.
+void download_snapshot(const ServerFlags& flags, FileWriter& file) {
+  std::string last;  // line
+  Remote(flags).call({"GET", "/-/snapshot"}, [&](std::string_view piece) {
+    last += piece;
+    if (last.size() > 1) last.erase(0, last.rfind('\n', last.size() - 2) + 1);
+    return file.write(piece), file.good();
+  });
+  const Result<server::Row> row = server::row_of_line(last.substr(0, last.find('\n')));
+  if (file.good() && (!row || row->kind != server::kBoundary))
+    throw CommandError(Exit::kUnreachable,
+                       "the server's snapshot came incomplete: nothing is saved");
+}
+
 int save_snapshot(const SnapshotFlags& flags) {
   start_messages(flags.run);
   FileWriter file(flags.file, true);
   if (flags.data_dir.empty()) {
-    Remote(flags.server).call({"GET", "/-/snapshot"}, [&](std::string_view piece) {
-      return file.write(piece), file.good();
-    });
+    download_snapshot(flags.server, file);
   } else {
     write_snapshot_of(flags.data_dir, file);
   }

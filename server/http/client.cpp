@@ -6,6 +6,8 @@
 #include <array>
 #include <memory>
 
+#include "server/http/curl_setup.h"
+
 namespace tessera::http {
 namespace {
 
@@ -18,12 +20,6 @@ struct Receiver {
   bool stopped = false;
   std::exception_ptr thrown = {};  // no exception may pass through libcurl
 };
-
-int code_of(CURL* curl) {
-  long code = 0;
-  curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &code);
-  return static_cast<int>(code);
-}
 
 std::size_t receive_piece(char* data, std::size_t, std::size_t size, void* to) {
   Receiver& receiver = *static_cast<Receiver*>(to);
@@ -39,33 +35,7 @@ std::size_t receive_piece(char* data, std::size_t, std::size_t size, void* to) {
   return receiver.stopped || receiver.thrown ? 0 : size;
 }
 
-std::string escaped(std::string_view text, std::string_view kept = {}) {
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
-  std::string out;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (std::isalnum(byte) != 0 || c == '-' || c == '.' || kept.find(c) != std::string_view::npos) {
-      out += c;
-    } else {
-      out += {'%', kDigits[byte >> 4U], kDigits[byte & 15U]};
-    }
-  }
-  return out;
-}
-
 }  // namespace
-
-void prepare_handle(void* curl, const std::string& url) {
-  curl_easy_setopt(curl, CURLOPT_URL, url.c_str());
-  curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-  curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
-  curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, 10L);
-  curl_easy_setopt(curl, CURLOPT_TCP_KEEPALIVE, 1L);
-  curl_easy_setopt(curl, CURLOPT_USERAGENT, "tessera/" TESSERA_VERSION);
-  for (const char* host : {"://127.", "://localhost", "://[::1]"}) {
-    if (url.find(host) == url.find("://")) curl_easy_setopt(curl, CURLOPT_PROXY, "");
-  }
-}
 
 Client::Client(Target target) : target_(std::move(target)), curl_(curl_easy_init()) {
   if (curl_ == nullptr) throw std::bad_alloc();
@@ -95,10 +65,17 @@ Result<Response> Client::call(const Request& request, const Pieces& pieces) {
   if (target_.server.starts_with(kUnixScheme))
     set_text(CURLOPT_UNIX_SOCKET_PATH, target_.server.substr(kUnixScheme.size()));
   set_text(CURLOPT_CAINFO, target_.authority_file);
+  if (!target_.authority_file.empty()) curl_easy_setopt(curl_, CURLOPT_CAPATH, nullptr);
   set_text(CURLOPT_SSLCERT, target_.certificate_file);
   set_text(CURLOPT_SSLKEY, target_.key_file);
   set_text(CURLOPT_CUSTOMREQUEST, request.method);
+  if (request.parameter("watch").empty() && request.path.find("watch=") == std::string::npos) {
+    curl_easy_setopt(curl_, CURLOPT_LOW_SPEED_LIMIT, 1L);
+    curl_easy_setopt(curl_, CURLOPT_LOW_SPEED_TIME, target_.silence_seconds);
+  }
   if (request.method != "GET") {
+    // libcurl repeats a request if a reused connection ends before the answer.
+    curl_easy_setopt(curl_, CURLOPT_FRESH_CONNECT, 1L);
     curl_easy_setopt(curl_, CURLOPT_POSTFIELDSIZE_LARGE,
                      static_cast<curl_off_t>(request.body.size()));
     curl_easy_setopt(curl_, CURLOPT_POSTFIELDS, request.body.data());
@@ -121,16 +98,14 @@ Result<Response> Client::call(const Request& request, const Pieces& pieces) {
   const CURLcode code = curl_easy_perform(curl_);
   curl_easy_setopt(curl_, CURLOPT_ERRORBUFFER, nullptr);
   if (receiver.thrown) std::rethrow_exception(receiver.thrown);
-  if (code != CURLE_OK && !receiver.stopped)
+  if (code != CURLE_OK && !receiver.stopped) {
+    long sent = 0;
+    curl_easy_getinfo(curl_, CURLINFO_REQUEST_SIZE, &sent);
     return fail(code == CURLE_COULDNT_CONNECT ? ErrorCode::kNotFound : ErrorCode::kInternal,
-                fault[0] != '\0' ? fault.data() : curl_easy_strerror(code));
-  receiver.response.code = code_of(curl_);
-  for (const char* name : {"Warning", "Retry-After"}) {
-    curl_header* header = nullptr;
-    for (std::size_t i = 0;
-         curl_easy_header(curl_, name, i, CURLH_HEADER, -1, &header) == CURLHE_OK; ++i)
-      receiver.response.headers.emplace_back(name, header->value);
+                std::string(fault[0] != '\0' ? fault.data() : curl_easy_strerror(code)) +
+                    (request.method != "GET" && sent > 0 ? "; the outcome is unknown" : ""));
   }
+  read_head(curl_, receiver.response);
   return std::move(receiver.response);
 }
 

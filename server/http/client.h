@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Client: asks one server, over one connection that is kept. libcurl stays behind this header.
+// Client: asks one server, and waits for each answer. libcurl stays behind this header.
 //
 // One thread at a time.
 #pragma once
@@ -17,6 +17,7 @@ struct Target {
   std::string server;  // HOST:PORT, a URL, or unix:PATH
   std::string token = {};
   std::string authority_file = {}, certificate_file = {}, key_file = {};  // PEM
+  long silence_seconds = 60;  // a call fails after so long without a byte, unless it is a watch
 };
 
 class Client {
@@ -40,8 +41,5 @@ class Client {
   Target target_;
   void* curl_;
 };
-
-/// Sets what all handles of libcurl share here. Loopback never goes through a proxy.
-void prepare_handle(void* curl, const std::string& url);
 
 }  // namespace tessera::http

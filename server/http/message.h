@@ -53,6 +53,14 @@ struct Response {
   std::string content_type = "application/json";
   std::vector<std::pair<std::string, std::string>> headers = {};
   std::shared_ptr<Stream> stream = {};  // in place of `body`
+
+  /// Empty if it is absent.
+  std::string header(const std::string& name) const {
+    for (const auto& [key, value] : headers) {
+      if (key == name) return value;
+    }
+    return {};
+  }
 };
 
 /// Is called once, on any thread. The listener's thread then calls the function, so an actor that

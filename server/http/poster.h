@@ -6,11 +6,11 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <mutex>
 #include <string>
-#include <thread>
+
+#include "server/http/transport.h"
 
 namespace tessera::http {
 
@@ -19,31 +19,18 @@ class Poster {
   /// `fault` is empty after a success.
   using Done = std::function<void(std::string fault, bool permanent)>;
 
-  Poster();
-  ~Poster();
-
   /// `timeout`: nanoseconds.
   void aim(std::string url, std::int64_t timeout);
   /// Both are called on the poster's thread.
   void post(std::function<std::string()> body, Done done);
   /// Drops all posts, also later ones, without a call.
-  void stop();
+  void stop() { transport_.stop(); }
 
  private:
-  struct Post {
-    std::function<std::string()> body;
-    Done done;
-  };
-  void run();
-  void* begin(const Post& post, void* headers);  // null: the post has failed
-
-  void* multi_;
   std::mutex mutex_;
   std::string url_;
   std::int64_t timeout_ = 0;
-  std::deque<Post> waiting_;
-  bool stopped_ = false;
-  std::thread thread_;
+  Transport transport_{64};
 };
 
 }  // namespace tessera::http
