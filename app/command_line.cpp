@@ -6,6 +6,7 @@
 #include "app/commands.h"
 #include "app/console/exit_code.h"
 #include "app/console/usage_error.h"
+#include "app/flags.h"
 #include "topology/text/nearest.h"
 
 namespace tessera::app {
@@ -89,6 +90,7 @@ int run_command_line(int argc, char** argv) {
   CLI::App app("Places gangs of pods on GPU clusters, and says why it cannot.", "tessera");
   app.footer("Start with: tessera schedule -C DUMP -f JOB    (tessera help reasons, exit-codes)");
   app.set_version_flag("--version", std::string("tessera ") + TESSERA_VERSION);
+  if (argc > 0 && std::string_view(argv[0]).ends_with("kubectl-tessera")) run_as_kubectl_plugin();
   Run run;
   add_schedule(app, run);
   add_explain(app, run);

@@ -43,7 +43,20 @@ void add_paths_flag(CLI::App& command, const char* name, std::vector<std::string
       ->type_name("PATH");
 }
 
+namespace {
+bool is_kubectl_plugin = false;
+}  // namespace
+
+void run_as_kubectl_plugin() { is_kubectl_plugin = true; }
+
+bool InputFlags::reads_kubernetes() const {
+  return live.live || !live.kubeconfig.empty() || !live.context.empty() ||
+         (is_kubectl_plugin && cluster.empty() && snapshot.empty() && server.server.empty() &&
+          !watch && may_be_live);
+}
+
 bool InputFlags::reads_server() const {
+  if (reads_kubernetes()) return false;
   const char* named = std::getenv("TESSERA_SERVER");
   return !server.server.empty() || watch ||
          (cluster.empty() && request.empty() && snapshot.empty() && named != nullptr &&
@@ -67,7 +80,10 @@ void add_server_flags(CLI::App& command, ServerFlags& flags) {
 void add_watch_flag(CLI::App& command, InputFlags& flags) {
   command.add_flag("-w,--watch", flags.watch, "Again after each change of the server")
       ->excludes("--cluster")
-      ->excludes("--snapshot");
+      ->excludes("--snapshot")
+      ->excludes("--live")
+      ->excludes("--kubeconfig")
+      ->excludes("--context");
 }
 
 void add_cluster_flag(CLI::App& command, InputFlags& flags) {
@@ -76,6 +92,17 @@ void add_cluster_flag(CLI::App& command, InputFlags& flags) {
   command.add_option("--snapshot", flags.snapshot, "State: a file of `tessera snapshot save`")
       ->check(named_path())
       ->excludes("--server");
+  flags.may_be_live = true;
+  for (CLI::Option* option :
+       {command.add_flag(
+            "--live", flags.live.live,
+            "State: the Kubernetes cluster of your current context, which is only read"),
+        command
+            .add_option("--kubeconfig", flags.live.kubeconfig,
+                        "The same, by this file (default: $KUBECONFIG, ~/.kube/config)")
+            ->check(named_path()),
+        command.add_option("--context", flags.live.context, "The same, in this context")})
+    option->group("Kubernetes")->excludes("--server")->excludes("--snapshot");
 }
 
 void add_request_flag(CLI::App& command, InputFlags& flags) {

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "app/client/live_cluster.h"
 #include "app/client/remote.h"
 #include "app/console/messages.h"
 #include "config/kind_settings.h"
@@ -25,12 +26,16 @@ struct RunFlags {
   std::string color = "auto", timeout, config;
 };
 
+/// From now on --live is the default where no other state is named.
+void run_as_kubectl_plugin();
+
 /// The paths to read, and the profile that decides.
 struct InputFlags {
   std::vector<std::string> interfaces, cluster, request, trace;
-  ServerFlags server;    // the state, in place of -C
-  std::string snapshot;  // the same
-  bool watch = false;
+  ServerFlags server;                       // the state, in place of -C
+  std::string snapshot;                     // the same
+  LiveFlags live;                           // the same
+  bool watch = false, may_be_live = false;  // the second: the command has --live
   std::string profile;
   bool keep_fields = false;  // see Loader::keep_fields()
   ingest::Keep keep = ingest::Keep::kNothing;
@@ -38,7 +43,10 @@ struct InputFlags {
 
   /// By --server, or by $TESSERA_SERVER if no other input is named.
   bool reads_server() const;
-  bool has_state() const { return !cluster.empty() || !snapshot.empty() || reads_server(); }
+  bool reads_kubernetes() const;
+  bool has_state() const {
+    return !cluster.empty() || !snapshot.empty() || reads_server() || reads_kubernetes();
+  }
 };
 
 struct OutputFlags {
@@ -56,7 +64,7 @@ void add_paths_flag(CLI::App& command, const char* name, std::vector<std::string
 void add_server_flags(CLI::App& command, ServerFlags& flags);
 /// -w, for show_and_watch().
 void add_watch_flag(CLI::App& command, InputFlags& flags);
-/// -C, --server and --snapshot.
+/// -C, --server, --snapshot, --live and --kubeconfig.
 void add_cluster_flag(CLI::App& command, InputFlags& flags);
 void add_request_flag(CLI::App& command, InputFlags& flags);
 void add_trace_flag(CLI::App& command, InputFlags& flags);

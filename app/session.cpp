@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "app/client/live_cluster.h"
 #include "app/client/saved_state.h"
 #include "app/console/terminal.h"
 #include "app/console/usage_error.h"
@@ -177,8 +178,9 @@ void tell_mismatches(const core::Inventory& inventory,
   }
 }
 
-void tell_pods(const core::Inventory& inventory, const core::Accounting& accounting,
+void tell_pods(const ingest::Loaded& input, const core::Accounting& accounting,
                Messages& messages) {
+  const core::Inventory& inventory = input.inventory;
   if (!accounting.unknown_owners.empty()) {
     const auto pods = std::count_if(
         inventory.pods.begin(), inventory.pods.end(),
@@ -191,7 +193,8 @@ void tell_pods(const core::Inventory& inventory, const core::Accounting& account
   tell_mismatches(inventory, accounting.mismatches, messages);
   const bool empty = inventory.pods.empty() && accounting.admitted_workloads == 0;
   if (empty && !inventory.nodes.empty()) {
-    messages.warning("no pods in the input: every node is taken as empty");
+    messages.warning(std::string(input.has_pods ? "no running pods" : "no pods") +
+                     " in the input: every node is taken as empty");
   }
 }
 
@@ -220,13 +223,14 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
   const std::int64_t start = steady_nanoseconds();
   {
     check_streams(input);
-    const Progress progress("reading", messages.volume() != Volume::kQuiet);
+    Progress progress("reading", messages.volume() != Volume::kQuiet);
     ingest::Loader loader(session.settings);
     if (input.keep_fields) loader.keep_fields();
     loader.keep(input.keep);
     if (dump)
       loader.read_text(dump->objects, input.snapshot.empty() ? "server" : input.snapshot,
                        ingest::Role::kState);
+    if (input.reads_kubernetes()) read_live(input.live, loader, progress, messages);
     read_paths(input, loader);
     session.input = std::make_shared<ingest::Loaded>(loader.finish());
   }
@@ -321,7 +325,7 @@ void tell_accounting(const Session& session, const core::ClusterView& cluster,
                         asked + topologies);
   for (const Error& fault : session.input->name_faults) messages.warning(fault.text());
   for (const Error& warning : session.input->warnings) messages.warning(warning.text());
-  tell_pods(session.input->inventory, accounting, messages);
+  tell_pods(*session.input, accounting, messages);
   tell_missing_gpus(*session.input, planned, messages);
   tell_not_honoured(*session.input, planned, messages);
   for (const std::string& warning : accounting.queue_warnings) messages.warning(warning);

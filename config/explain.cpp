@@ -24,6 +24,8 @@ std::vector<Explained> described_by_hand() {
       {"effects", "Who is told of admissions, evictions and ends."},
       {"log", "The server's log on stderr."},
       {"metrics", "What /metrics tells."},
+      {"kubernetes", "How `tessera serve` works in a cluster, with --kubeconfig or --in-cluster."},
+      {"kubernetes.leaderElection", "The Lease by which the replicas choose their leader."},
       {"threads", "No decision depends on these numbers."},
       {"threads.solver", "Threads of the solver. 0: by the number of cores.", "default 0"},
       {"threads.actors", "Threads of the actors. 0: by the number of cores.", "default 0"},

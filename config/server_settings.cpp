@@ -108,6 +108,40 @@ std::vector<ServerField> store_fields() {
   };
 }
 
+std::vector<ServerField> kubernetes_fields() {
+  using enum ServerField::Type;
+  std::vector<ServerField> fields = {
+      text_field("kubernetes.mode", &Server::mode,
+                 "Observe only reads the cluster. The flag --mode replaces this value.",
+                 {"Schedule", "Observe"}),
+      text_field("kubernetes.schedulerName", &Server::scheduler_name,
+                 "Tessera binds the pods that name this scheduler."),
+      text_field(
+          "kubernetes.suspendedJobs", &Server::suspended_jobs,
+          "Whether Tessera resumes suspended jobs that have a queue label. With Auto it does "
+          "so unless the cluster serves Kueue's Workloads.",
+          {"Auto", "Manage", "Ignore"}),
+      {.path = "kubernetes.queueFiles",
+       .about = "Files or folders with queues, flavors, topologies, priority classes and "
+                "ResourceInterfaces. An object in the cluster wins over one of the same name here.",
+       .type = kList,
+       .list = &Server::queue_files},
+      number_field("kubernetes.bindTimeout", kTime, &Server::bind_timeout,
+                   "A gang is evicted if one of its pods cannot reach its node for this long."),
+      number_field(
+          "kubernetes.maxRequestsInFlight", kCount, &Server::max_requests_in_flight,
+          "The most requests to the API server at once, not counting watches and the Lease."),
+      text_field("kubernetes.leaderElection.namespace", &Server::lease_namespace,
+                 "The namespace of the Lease."),
+      text_field("kubernetes.leaderElection.name", &Server::lease_name, "The name of the Lease."),
+      number_field("kubernetes.leaderElection.leaseDuration", kTime, &Server::lease_duration,
+                   "A standby takes over when the Lease has not changed for this long."),
+      number_field("kubernetes.leaderElection.retryPeriod", kTime, &Server::retry_period,
+                   "How often the leader renews the Lease, and a standby reads it.")};
+  for (ServerField& each : fields) each.needs_restart = true;
+  return fields;
+}
+
 /// Also days: "30d".
 std::optional<std::int64_t> time_of(std::string_view text) {
   if (text == "0") return 0;
@@ -124,6 +158,7 @@ const std::vector<ServerField>& server_fields() {
   static const std::vector<ServerField> kFields = [] {
     std::vector<ServerField> all = listener_fields();
     for (ServerField& each : store_fields()) all.push_back(std::move(each));
+    for (ServerField& each : kubernetes_fields()) all.push_back(std::move(each));
     return all;
   }();
   return kFields;
@@ -131,6 +166,7 @@ const std::vector<ServerField>& server_fields() {
 
 std::string ServerField::written(const ServerSettings& settings) const {
   if (text != nullptr) return settings.*text;
+  if (list != nullptr) return joined(settings.*list);
   if (type == Type::kTime) return duration_text(settings.*number);
   return type == Type::kBytes ? topology::amount_text("memory", settings.*number)
                               : std::to_string(settings.*number);
@@ -138,6 +174,10 @@ std::string ServerField::written(const ServerSettings& settings) const {
 
 std::string ServerField::set(ServerSettings& settings, std::string_view value) const {
   const std::string shown = "\"" + std::string(value) + "\"";
+  if (list != nullptr) {
+    (settings.*list).emplace_back(value);
+    return value.empty() ? "must not be empty" : "";
+  }
   if (text != nullptr) {
     if (type == Type::kChoice && std::find(choices.begin(), choices.end(), value) == choices.end())
       return shown + " is not one of " + joined(choices) + did_you_mean(value, choices);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// ServerSettings: the parts `server`, `store`, `effects`, `log` and `metrics` of the configuration.
+// ServerSettings: the parts `server`, `store`, `effects`, `log`, `metrics` and `kubernetes` of the
+// configuration.
 //
 // A plain value. No decision depends on it, so the journal does not hold it. server_fields() says
 // what each member means. Times are nanoseconds, sizes are bytes.
@@ -36,12 +37,17 @@ struct ServerSettings {
   std::int64_t effects_timeout = 10 * kNanosPerSecond;
   std::string log_level = "info", log_format = "auto", per_domain = "false";
 
+  std::string mode = "Schedule", scheduler_name = "tessera", suspended_jobs = "Auto";
+  std::vector<std::string> queue_files;
+  std::int64_t bind_timeout = 120 * kNanosPerSecond, max_requests_in_flight = 32;
+  std::string lease_namespace = "tessera-system", lease_name = "tessera";
+  std::int64_t lease_duration = 15 * kNanosPerSecond, retry_period = 2 * kNanosPerSecond;
   friend bool operator==(const ServerSettings&, const ServerSettings&) = default;
 };
 
 /// One field of the file.
 struct ServerField {
-  enum class Type : std::uint8_t { kText, kChoice, kCount, kBytes, kTime };
+  enum class Type : std::uint8_t { kText, kChoice, kCount, kBytes, kTime, kList };
 
   std::string path, about;
   Type type = Type::kText;
@@ -49,10 +55,11 @@ struct ServerField {
   std::int64_t ServerSettings::*number = nullptr;  // the others
   std::vector<std::string> choices = {};
   bool needs_restart = false;
+  std::vector<std::string> ServerSettings::*list = nullptr;  // kList
 
   /// The value as users write it.
   std::string written(const ServerSettings& settings) const;
-  /// Returns what is wrong with `value`; empty: it is set.
+  /// Returns what is wrong with `value`; empty: it is set, or added to the list.
   std::string set(ServerSettings& settings, std::string_view value) const;
 };
 

@@ -118,10 +118,10 @@ void SettingsReader::object(const reader::Object& object) {
                   "expected apiVersion: tessera.dev/v1alpha1 and kind: Configuration, found \"" +
                       version + "\" and \"" + kind + "\"");
   }
-  const std::vector<std::string> known{"apiVersion",   "kind",       "threads",          "shards",
-                                       "resources",    "topologies", "waitForPodsReady", "profiles",
-                                       "profileRules", "kinds",      "server",           "store",
-                                       "effects",      "log",        "metrics"};
+  const std::vector<std::string> known{
+      "apiVersion",       "kind",     "threads",      "shards",    "resources", "topologies",
+      "waitForPodsReady", "profiles", "profileRules", "kinds",     "server",    "store",
+      "effects",          "log",      "metrics",      "kubernetes"};
   for (Value v = root.first(); v; v = v.next()) {
     const std::string key(v.key());
     std::size_t i = 0;
@@ -583,6 +583,11 @@ void SettingsReader::read_server(reader::Value value, const std::string& path) {
       unknown(v, path, names);
     } else if (known == server_fields().end()) {
       read_server(v, field);
+    } else if (known->list != nullptr) {
+      for (const reader::Value entry : entries(v, field)) {
+        std::string fault = known->set(loaded_.settings.server, entry.text());
+        if (!fault.empty()) report(entry, field, std::move(fault));
+      }
     } else if (v.is(reader::Type::kMap) || v.is(reader::Type::kSequence)) {
       report(v, field, "expected one value");
     } else if (!v.is(reader::Type::kNull)) {

@@ -68,8 +68,13 @@ class Writer {
         from = dot + 1;
         indent += "  ";
       }
-      line(indent + field.path.substr(from) + ": " + (field.text ? in_quotes(value) : value),
-           chosen);
+      std::string shown = field.text ? in_quotes(value) : value;
+      if (field.list != nullptr) {
+        std::vector<std::string> entries;
+        for (const std::string& entry : server.*field.list) entries.push_back(in_quotes(entry));
+        shown = "[" + joined(entries) + "]";
+      }
+      line(indent + field.path.substr(from) + ": " + shown, chosen);
       last = field.path;
     }
   }

@@ -16,6 +16,10 @@ generated(tessera.fish ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d comple
 generated(tessera.bash ${CMAKE_INSTALL_DATADIR}/bash-completion/completions completion bash)
 
 install(TARGETS tessera COMPONENT program)
+# Under this name kubectl finds the program as a plugin.
+file(CREATE_LINK tessera ${CMAKE_CURRENT_BINARY_DIR}/kubectl-tessera SYMBOLIC)
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/kubectl-tessera DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT program)
+install(DIRECTORY chart DESTINATION ${CMAKE_INSTALL_DATADIR}/tessera COMPONENT program)
 install(DIRECTORY ../examples DESTINATION ${CMAKE_INSTALL_DATADIR}/tessera USE_SOURCE_PERMISSIONS COMPONENT program)
 install(DIRECTORY ../docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT program)
 install(FILES ../LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright COMPONENT program)

@@ -18,6 +18,8 @@ enum class EvictionReason : std::uint8_t {
   kNodeFailures,
   kClusterQueueStopped,  // by stopPolicy HoldAndDrain, as the next
   kLocalQueueStopped,
+  kBindTimeout,  // a released pod did not reach its node in time
+  kWithdrawn,    // the admission cannot be carried out in the cluster
 };
 
 struct LifeChange {

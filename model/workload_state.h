@@ -35,8 +35,10 @@ struct WorkloadState {
   bool stored = false;                       // that object is a Workload
   bool of_pods = false;  // it lives while pods of it run, also without that object
   std::shared_ptr<const GangEdits> edits;
-  bool runs = false;     // its pods run without an admission: it is not queued
-  bool expired = false;  // it finished long ago
+  bool runs = false;       // its pods run without an admission: it is not queued
+  bool expired = false;    // it finished long ago
+  bool suspended = false;  // its job is
+  bool managed = false;    // Tessera schedules its pods in a Kubernetes cluster
 
   // What it holds.
   std::shared_ptr<const Admission> admission;
@@ -47,9 +49,11 @@ struct WorkloadState {
   // The engine's phase of a gang that holds something: Admitted, Running or Evicting.
   bool started = false;  // all its pods were ready
   bool evicting = false;
+  bool stopped = false;  // of a managed gang that is being evicted: GangOrder::What::kStopped
   std::optional<EvictionReason> eviction;  // the last one, until it is admitted again
-  bool deactivated = false;  // its pods were late too often, or its admission was rejected
+  bool deactivated = false;  // its pods were late too often, or somebody else holds it back
   std::int64_t requeues = 0, requeue_at = INT64_MIN;
+  std::vector<std::string> avoid;      // nodes that its next placement leaves out
   std::int64_t queued_at = INT64_MIN;  // its time in the queue order, if an eviction moved it
   std::int64_t since = 0;              // when it last began to wait, was admitted, or finished
 

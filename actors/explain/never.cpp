@@ -316,7 +316,9 @@ Reason Judge::placement_reason(const Workload& workload, const PlanQueue& queue,
   for (const FilterCause& cause : causes) filtered += cause.leaves;
   if (filtered > 0 && filtered == refusal.leaves) return causes.front().reason;
   for (const FilterCause& cause : causes) {
-    if (planner_->evaluate(lifted(workload, cause.kind), queue, books, rule).placed) {
+    // A gang that is too large for the nodes that it selects lacks room among those.
+    if (cause.kind == CauseKind::kTaint &&
+        planner_->evaluate(lifted(workload, cause.kind), queue, books, rule).placed) {
       return cause.reason;
     }
   }

@@ -20,6 +20,8 @@ struct ServeCommand {
 };
 
 int serve(const ServeCommand& flags) {
+  if (!flags.serve.mode.empty() && !flags.serve.uses_cluster())
+    throw UsageError("--mode needs --kubeconfig or --in-cluster");
   Messages messages = start_messages({});
   server::ServerConfig config = server::read_server_config(flags.serve);
   for (const Error& each : config.errors) messages.error(each);
@@ -63,10 +65,11 @@ void add_serve(CLI::App& app, Run& run) {
   const auto [command, flags] = add_command(
       app, run, "serve", "Run the scheduler as a service, with an API for curl and kubectl",
       "  tessera serve --data-dir /tmp/tessera        on 127.0.0.1:7272, without tokens\n"
+      "  tessera serve --kubeconfig ~/.kube/config --mode observe --data-dir /tmp/tessera\n"
       "  tessera serve --check --config config.yaml\n"
       "SIGTERM stores a snapshot and ends; SIGHUP reloads. `tessera config explain server` lists "
       "the settings.\n"
-      "Exit: 3 configuration, 5 data folder or address in use, 11 store damaged\n",
+      "Exit: 3 configuration, 5 data folder or address in use, or Lease lost, 11 store damaged\n",
       serve);
   command->add_option(
       "--config", flags->serve.config,
@@ -75,6 +78,22 @@ void add_serve(CLI::App& app, Run& run) {
       ->check(named_path());
   command->add_option("--address", flags->serve.address, "HOST:PORT, in place of server.address");
   command->add_option("--profile", flags->serve.profile, "Profile of the configuration");
+  CLI::Option* kubeconfig = command
+                                ->add_option("--kubeconfig", flags->serve.kubeconfig,
+                                             "Schedule the Kubernetes cluster that this file names")
+                                ->check(named_path());
+  command
+      ->add_option("--context", flags->serve.context,
+                   "Context of the kubeconfig (default: its current one)")
+      ->needs(kubeconfig);
+  command
+      ->add_flag("--in-cluster", flags->serve.in_cluster,
+                 "Schedule the cluster in which this process runs, with the pod's service account")
+      ->excludes(kubeconfig);
+  command
+      ->add_option("--mode", flags->serve.mode,
+                   "In place of kubernetes.mode; observe only reads the cluster")
+      ->check(CLI::IsMember({"schedule", "observe"}));
   command->add_flag("--check", flags->check,
                     "Check the configuration and the files it names, then exit");
   command->add_flag("--unsafe-filesystem", flags->serve.unsafe_filesystem,

@@ -49,11 +49,16 @@ class Progress::Ticker {
   Ticker(const Ticker&) = delete;
   Ticker& operator=(const Ticker&) = delete;
 
+  void say(std::string what) {
+    const std::lock_guard<std::mutex> lock(mutex_);
+    what_ = std::move(what);
+  }
+
  private:
   void run() {
     std::unique_lock<std::mutex> lock(mutex_);
     while (!changed_.wait_for(lock, std::chrono::seconds(1), [this] { return done_; })) {
-      std::fprintf(stderr, "\r%s ... %d s", what_.c_str(), ++seconds_);
+      std::fprintf(stderr, "\r\033[K%s ... %d s", what_.c_str(), ++seconds_);
     }
   }
 
@@ -74,5 +79,9 @@ Progress::Progress(std::string what, bool wanted) {
   }
 }
 Progress::~Progress() = default;
+
+void Progress::say(std::string what) {
+  if (ticker_) ticker_->say(std::move(what));
+}
 
 }  // namespace tessera::app

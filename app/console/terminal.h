@@ -28,6 +28,9 @@ class Progress {
   Progress(const Progress&) = delete;
   Progress& operator=(const Progress&) = delete;
 
+  /// From now on this is what is being done.
+  void say(std::string what);
+
  private:
   class Ticker;
   std::unique_ptr<Ticker> ticker_;

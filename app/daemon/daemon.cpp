@@ -43,6 +43,11 @@ class Daemon {
   Result<void> start(const TestHooks& hooks) {
     liveness_ = hooks.service.liveness;
     for (Router* each : {&api_, &metrics_}) each->watch(liveness_);
+    if (config_.cluster) {
+      connector_.emplace(*config_.cluster, config_.settings);
+      for (Router* each : {&api_, &metrics_})
+        each->follow_cluster([this] { return connector_->ready(); });
+    }
     take_config();
     auto store = Journal::open(config_.settings.data_dir, hooks.store);
     if (!store) return fail(store.error());
@@ -55,10 +60,12 @@ class Daemon {
     options.on_change = [this] {
       for (const auto& each : listeners_) each->wake_streams();
     };
+    if (connector_) options.on_commit = [this](Commit& commit) { connector_->take(commit); };
     auto service =
         Service::start(*std::move(store), config_.setup, config_.settings, std::move(options));
     if (!service) return fail(service.error());
     service_ = *std::move(service);
+    if (connector_) connector_->start(*service_);
     for (Router* each : {&api_, &metrics_}) each->serve(service_.get());
     write_log(
         LogLevel::kInfo,
@@ -70,14 +77,16 @@ class Daemon {
     return {};
   }
 
-  /// Until a signal comes, or the disk is full and the configuration says Exit.
+  bool deposed() const { return connector_ && connector_->deposed(); }
+
+  /// Until a signal comes, the Lease is lost, or the disk is full and the configuration says Exit.
   void run() {
     const sigset_t signals = our_signals();
     const timespec pause{0, 200'000'000};
     std::uint64_t watchdog = 0;  // microseconds
     sd_watchdog_enabled(0, &watchdog);
     std::int64_t next_ping = 0;
-    while (service_->writable() || config_.settings.on_disk_full != "Exit") {
+    while (!deposed() && (service_->writable() || config_.settings.on_disk_full != "Exit")) {
       const int signal = sigtimedwait(&signals, nullptr, &pause);
       if (signal == SIGTERM || signal == SIGINT) return;
       if (signal == SIGHUP) reload();
@@ -94,6 +103,7 @@ class Daemon {
     sd_notify(0, "STOPPING=1");
     for (Router* each : {&api_, &metrics_}) each->serve(nullptr);
     poster_.stop();
+    if (connector_) connector_->stop();
     const bool whole = !service_ || stop_service();
     for (const auto& done : reloads_) done(fail(ErrorCode::kConflict, "the server stops"));
     listeners_.clear();
@@ -135,11 +145,11 @@ class Daemon {
     };
     return add(config_.address, true, api_)
         .and_then([&] { return add(config_.socket, false, api_); })
-        .and_then([&] { return add(config_.metrics_address, !metrics_are_local(), metrics_); });
+        .and_then([&] { return add(config_.metrics_address, !metrics_are_open(), metrics_); });
   }
 
-  bool metrics_are_local() const {
-    return !config_.metrics_address || config_.metrics_address->is_local();
+  bool metrics_are_open() const {
+    return flags_.uses_cluster() || !config_.metrics_address || config_.metrics_address->is_local();
   }
 
   void ask_for_reload(std::function<void(Result<void>)> done) {
@@ -176,8 +186,9 @@ class Daemon {
   const ServeFlags flags_;
   ServerConfig config_;
   Router api_{[this](auto done) { ask_for_reload(std::move(done)); }};
-  Router metrics_{nullptr, true, metrics_are_local()};
+  Router metrics_{nullptr, true, metrics_are_open()};
   http::Poster poster_;
+  std::optional<kubernetes::Connector> connector_;
   std::vector<std::unique_ptr<http::Listener>> listeners_;
   std::unique_ptr<Service> service_;
   std::shared_ptr<const Liveness> liveness_;
@@ -218,6 +229,7 @@ app::Exit serve(const ServeFlags& flags, ServerConfig config, const TestHooks& h
             whole ? "stopped"
                   : "stopped; the last changes are not in the journal, and no client was told that "
                     "they are");
+  if (daemon.deposed()) return app::Exit::kConflict;
   return whole ? app::Exit::kDone : app::Exit::kInternal;
 }
 

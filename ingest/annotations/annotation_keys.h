@@ -33,7 +33,15 @@ inline constexpr std::string_view kCompletionsEqual =
 inline constexpr std::string_view kAdmissionGatedBy = "kueue.x-k8s.io/admission-gated-by";
 inline constexpr std::string_view kComponentIndex = "kueue.x-k8s.io/component-workload-index";
 inline constexpr std::string_view kBalance = "tessera.dev/balance";
+/// The Kubernetes connector adds these two to its copies of objects. The first is "true" on a pod
+/// or job that Tessera schedules, and "false" on a suspended job that it may not resume. The second
+/// says why the object cannot start.
+inline constexpr std::string_view kScheduled = "tessera.dev/scheduled";
+inline constexpr std::string_view kRefused = "tessera.dev/refused";
 }  // namespace annotation
+
+/// Tessera's own scheduling gate, which holds back no gang.
+inline constexpr std::string_view kSchedulingGate = "tessera.dev/gang";
 
 /// True if the pod with these annotations was placed by topology: it has one of the five
 /// annotations by which Kueue knows such a pod.

@@ -149,6 +149,8 @@ struct KueueTerms {
 /// What the status of an object says.
 struct JobProgress {
   bool running = false, finished = false;
+  bool active = false;  // it has pods, which may all be pending
+  bool suspended = false;
 };
 
 /// Where a value of a tree came from, for `group --explain`.

@@ -43,10 +43,17 @@ struct WorkloadKind {
   std::string_view (*bundle)(const ObjectHeader& pod, Dialect) = nullptr;
   /// Of a kind that describes the cluster: runs once, before topologies are settled.
   void (*prepare)(ReadContext&, const WorkloadKind&) = nullptr;
+  /// The path of the field that suspends such an object. Empty: it cannot be suspended.
+  std::vector<std::string_view> suspend = {};
   std::string_view kai_class = "train";  // the priority class if none is named
   bool elastic = false;                  // Kueue takes it as an elastic job
   bool serving = false;         // it never ends: Kueue does not check a limit of its run time
   bool building_block = false;  // under KAI's rules an unknown owner above it is the workload
+
+  bool is_suspended(reader::Value object) const {
+    for (const std::string_view key : suspend) object = object[key];
+    return object.text() == "true";
+  }
 };
 using WorkloadKinds = std::vector<WorkloadKind>;
 

@@ -64,8 +64,11 @@ JobProgress progress_of(const OwnerForest& owners, OwnerForest::Node node) {
     if (job == nullptr || job->kind == nullptr || job->kind->progress == nullptr) continue;
     const JobProgress own = job->kind->progress(job->root()["status"]);
     all.running = all.running || (own.running && !own.finished);
+    all.active = all.active || (own.active && !own.finished);
     if (each == node) all.finished = own.finished;
   }
+  if (const JobObject* job = owners.job(node); job != nullptr && job->kind != nullptr)
+    all.suspended = job->kind->is_suspended(job->root());
   return all;
 }
 

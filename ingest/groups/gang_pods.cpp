@@ -162,7 +162,7 @@ bool add_gang_pods(ReadContext& context, const ObjectHeader& group, std::vector<
   std::erase_if(pods, [&](const GangPod& each) {
     const bool bound = !each.pod->record.node.empty();
     // A bound pod that is being deleted uses its node, but counts for no minimum.
-    const bool out = each.pod->header.deleted || (!bound && !each.pod->gates.empty());
+    const bool out = each.pod->header.deleted || (!bound && each.pod->has_other_gate());
     if (!bound) ++(out ? held : waiting);
     return out;
   });

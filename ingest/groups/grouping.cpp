@@ -117,7 +117,8 @@ void Grouper::mark_left_alone(Node root) {
     const bool is_pod = owners_.job(node) == nullptr;
     left_alone_[node] = header.annotation(kSkipGrouper) == "true" ||
                         (node != root && left_alone_[owners_.trees().parent(node)]) ||
-                        (is_pod && input_.settings.kai_cluster() && !owners_.pod(node).of_kai);
+                        (is_pod && input_.settings.kai_cluster() && !owners_.pod(node).of_kai &&
+                         !owners_.pod(node).managed);
   }
 }
 
@@ -332,7 +333,6 @@ void Grouper::take_gangs(const Head& head, Reading& in) {
     gang.kueue.refusals = in.kueue_refusals;
     if (gang.subject->kind != "Pod") {
       if (gang.is_whole_object()) gang.progress = progress_of(owners_, head.node);
-      // A Job is active as soon as it has pods. The pods say whether they wait.
       if ((gang.declared || gang.members_only) && !gang.members.empty())
         gang.progress.running = false;
       if (gang.held_by.empty()) gang.held_by = missing_owner(head);

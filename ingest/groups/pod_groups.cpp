@@ -17,7 +17,6 @@ namespace tessera::ingest {
 namespace {
 
 constexpr const char* kGroupAnnotation = "pod-group-name";
-constexpr const char* kLeafLabel = "kai.scheduler/subgroup-name";
 constexpr const char* kDefaultLeaf = "default";
 
 std::string key_of(const std::string& namespace_name, const std::string& name) {
@@ -114,7 +113,7 @@ PodGroups::PodGroups(ReadContext& context) : context_(context) {
   if (by_key_.empty()) return;
   for (std::size_t i = 0; i < context.pods.size(); ++i) {
     const PodObject& pod = context.pods[i];
-    if (!pod.of_kai) continue;
+    if (!pod.of_kai && !pod.managed) continue;
     group_of_[i] = find(pod.header);
     if (group_of_[i]) members_[*group_of_[i]].push_back(i);
   }

@@ -16,6 +16,9 @@
 
 namespace tessera::ingest {
 
+/// The label by which a pod names its leaf.
+inline constexpr const char* kLeafLabel = "kai.scheduler/subgroup-name";
+
 /// The PodGroup that the annotation of a pod names, or an empty text.
 std::string named_pod_group(const ObjectHeader& pod);
 

@@ -147,7 +147,8 @@ void register_app_wrapper(WorkloadKinds& kinds) {
              return below.label("workload.codeflare.dev/appwrapper");
            },
        .pod_name = [](const core::Origin&, const solver::PodSet& pods,
-                      std::int64_t rank) { return pods.name + "-" + std::to_string(rank); }});
+                      std::int64_t rank) { return pods.name + "-" + std::to_string(rank); },
+       .suspend = {"spec", "suspend"}});
 }
 
 }  // namespace tessera::ingest

@@ -102,8 +102,8 @@ void read_cron_job(Reading& in) {
 }
 
 JobProgress job_progress(reader::Value status) {
-  return {status["active"].integer() > 0,
-          condition_is_true(status, "Complete") || condition_is_true(status, "Failed")};
+  return {.finished = condition_is_true(status, "Complete") || condition_is_true(status, "Failed"),
+          .active = status["active"].integer() > 0};
 }
 
 std::string_view job_of_labels(const ObjectHeader& below) {
@@ -139,6 +139,7 @@ void register_batch_job(WorkloadKinds& kinds) {
                    .progress = job_progress,
                    .named_by = job_of_labels,
                    .pod_name = job_pod_name,
+                   .suspend = {"spec", "suspend"},
                    .elastic = true,
                    .building_block = true});
   kinds.push_back({.group = "batch",

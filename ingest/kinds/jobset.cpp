@@ -95,7 +95,7 @@ JobProgress jobset_progress(reader::Value status) {
                       condition_is_true(status, "Failed") ||
                       !status["terminalState"].text().empty();
   for (reader::Value v = status["replicatedJobsStatus"].first(); v; v = v.next()) {
-    progress.running = progress.running || v["active"].integer() > 0;
+    progress.active = progress.active || v["active"].integer() > 0;
   }
   return progress;
 }
@@ -177,7 +177,8 @@ void register_jobset(WorkloadKinds& kinds) {
                    .read = read_jobset,
                    .progress = jobset_progress,
                    .named_by = [](const ObjectHeader& below) { return below.label(kJobSetLabel); },
-                   .pod_name = jobset_pod_name});
+                   .pod_name = jobset_pod_name,
+                   .suspend = {"spec", "suspend"}});
 }
 
 }  // namespace tessera::ingest

@@ -171,7 +171,8 @@ void register_kubeflow(WorkloadKinds& kinds) {
                      .fields = each.fields,
                      .read = read_kubeflow_job,
                      .index_label = kReplicaIndex,
-                     .progress = kubeflow_progress});
+                     .progress = kubeflow_progress,
+                     .suspend = {"spec", "runPolicy", "suspend"}});
     if (each.kind != "MPIJob") continue;
     kinds.back().versions.emplace_back("v2beta1");
     kinds.back().named_by = mpi_job_of_labels;

@@ -242,12 +242,14 @@ void register_ray(WorkloadKinds& kinds) {
                      .read = read,
                      .progress = ray_progress,
                      .named_by = kind == "RayCluster" ? nullptr : maker_of_ray_cluster,
+                     .suspend = {"spec", "suspend"},
                      .elastic = true});
   };
   add("RayCluster", kFields[0],
       [](Reading& in) { add_ray_gang(in, ray_shape(in, in.root.map("spec")), in.pods); });
   add("RayJob", kFields[1], read_ray_job);
   add("RayService", kFields[2], read_ray_service);
+  kinds.back().suspend = {"spec", "rayClusterConfig", "suspend"};
 }
 
 }  // namespace tessera::ingest

@@ -104,7 +104,8 @@ void register_spark(WorkloadKinds& kinds) {
                    .kind = "SparkApplication",
                    .versions = {"v1beta2"},
                    .read = read_spark_application,
-                   .progress = spark_progress});
+                   .progress = spark_progress,
+                   .suspend = {"spec", "suspend"}});
 }
 
 }  // namespace tessera::ingest

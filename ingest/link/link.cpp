@@ -27,11 +27,38 @@ struct Linked {
   core::Workload workload;
   const ObjectHeader* header = nullptr;
   Role role = Role::kState;
-  bool running = false;      // its job has active pods or is finished: not to be placed
+  bool running = false;      // its job runs or is finished: not to be placed
   bool from_object = false;  // a Workload object: it has a name
   bool of_pods = false;      // its pod sets are the given pods that wait
   std::size_t position = 0;  // in the result
+  JobMarks marks = {};
+  bool released = false;    // a managed pod of it has a node
+  bool left_alone = false;  // it is suspended, and not for Tessera to resume
 };
+
+void take_refusal(const ObjectHeader& header, core::Workload& workload) {
+  const std::string_view why = header.annotation(annotation::kRefused);
+  if (!why.empty() && workload.invalid.empty())
+    workload.invalid.push_back({ErrorCode::kInvalidInput, std::string(why)});
+}
+
+void take_marks(const GangDraft& gang, Linked& linked) {
+  const std::string_view scheduled = gang.header->annotation(annotation::kScheduled);
+  linked.marks.active = linked.marks.active || gang.progress.active;
+  linked.marks.suspended = gang.progress.suspended;
+  linked.marks.managed = linked.marks.managed || scheduled == "true";
+  linked.left_alone = scheduled == "false";
+  take_refusal(*gang.header, linked.workload);
+}
+
+/// The pod set of a member, and its rank there.
+std::pair<std::string, std::int64_t> seat_of(const GangShape& shape, const GangMember& member,
+                                             const core::Workload& workload) {
+  const GroupDraft& leaf = *member.leaf;
+  const std::string& role = shape.roles[leaf.role].pods.name;
+  if (!workload.gang.is_tree()) return {dns_label(role), member.rank};
+  return {leaf.name.empty() ? role : leaf.name, member.rank < 0 ? -1 : member.rank - leaf.first};
+}
 
 class Linker {
  public:
@@ -54,6 +81,7 @@ class Linker {
   void join(Linked& into, const GangDraft& gang);
   void join(Linked& into, PodGroups::Gang gang);
   void add_pod(std::size_t at);
+  void add_managed_pod(std::size_t at, std::size_t owner);
   std::optional<std::size_t> workload_of(std::size_t pod) const;
   void name_all();
   void name_pods();
@@ -76,9 +104,12 @@ class Linker {
   struct Member {
     std::optional<std::size_t> of;  // in linked_
     bool in_leaf = false;
+    std::string pod_set = {};  // of a managed pod, as the next
+    std::int64_t rank = -1;
   };
-  std::vector<Member> members_;                         // parallel to the pods
-  std::vector<std::optional<std::size_t>> pod_owners_;  // parallel to inventory.pods
+  std::vector<Member> members_;                               // parallel to the pods
+  std::vector<std::optional<std::size_t>> pod_owners_;        // parallel to inventory.pods
+  std::vector<std::pair<std::size_t, std::size_t>> managed_;  // pods, and their workloads
   UnsizedPodSets unsized_{context_.pod_resources};
   std::set<std::string> running_pods_, ended_pods_;  // of -f, that belong to no workload
   UnplacedPods unplaced_;
@@ -191,6 +222,7 @@ void Linker::add_gang(GangDraft& gang) {
         {std::move(made.workload), gang.subject, Role::kState, made.settled, false, made.of_pods});
   }
   Linked& linked = linked_[gang.workload = *at];
+  take_marks(gang, linked);
   if (gang.header->role == Role::kRequest && (own || gang.subject->kind != "Pod"))
     linked.role = Role::kRequest;
   for (const OwnerForest::Node node : gang.subject == gang.header && gang.is_whole_object()
@@ -201,6 +233,10 @@ void Linker::add_gang(GangDraft& gang) {
   }
   for (const GangMember& each : gang.members) {
     members_[position(*each.pod)] = {at, own && each.leaf != nullptr};
+    if (each.pod->managed && each.leaf != nullptr) {
+      Member& member = members_[position(*each.pod)];
+      std::tie(member.pod_set, member.rank) = seat_of(*gang.shape, each, linked.workload);
+    }
     const bool counts = own && (linked.of_pods || gang.subject->kind == "Pod");
     if (counts && each.pod->header.role == Role::kRequest) linked.role = Role::kRequest;
   }
@@ -214,6 +250,18 @@ std::optional<std::size_t> Linker::workload_of(std::size_t pod) const {
                           : workloads_.at_or_above(owners_.node_of(context_.pods[pod]));
 }
 
+void Linker::add_managed_pod(std::size_t at, std::size_t owner) {
+  const PodObject& pod = context_.pods[at];
+  Linked& linked = linked_[owner];
+  managed_.emplace_back(at, owner);
+  linked.marks.managed = true;
+  linked.released = linked.released || !pod.record.node.empty();
+  if (pod.header.deleted) return;
+  take_refusal(pod.header, linked.workload);
+  if (pod.has_other_gate() && linked.workload.held_by.empty())
+    linked.workload.held_by = "scheduling gate " + joined(pod.gates) + " of pod " + pod.header.name;
+}
+
 void Linker::add_pod(std::size_t at) {
   PodObject& pod = context_.pods[at];
   const bool asked = pod.header.role == Role::kRequest;
@@ -225,6 +273,7 @@ void Linker::add_pod(std::size_t at) {
     return;
   }
   const std::optional<std::size_t> owner = workload_of(at);
+  if (owner && pod.managed) add_managed_pod(at, *owner);
   if (pod.record.node.empty()) {
     if (!owner) unplaced_.add(pod, owned, pod_groups_.knows(pod.header));
     return;
@@ -320,6 +369,11 @@ LinkedWorkloads Linker::store() {
     linked.position = context_.inventory.workloads.size();
     core::Workload& workload = linked.workload;
     const bool held = workload.status.quota_reserved || workload.status.admission.has_value();
+    // Only where no pod is known does a job's count of active pods show that it runs.
+    const bool active = linked.marks.active && context_.pods.empty() && !context_.has_some_pods;
+    linked.running = linked.marks.managed ? linked.released : linked.running || active;
+    linked.marks.managed = linked.marks.managed && !linked.left_alone;
+    result.marks.push_back(linked.marks);
     const bool waits = !held && !workload.status.finished && !linked.running;
     const bool asked = linked.role == Role::kRequest;
     if (waits || asked) {
@@ -355,6 +409,11 @@ void Linker::keep_grouping(Grouping& grouping) {
 }
 
 LinkedWorkloads Linker::link(const config::KindSettings& settings) {
+  // A managed gang is read alike however many of its pods have been released.
+  std::vector<std::pair<PodObject*, topology::AskedText>> released;
+  for (PodObject& pod : context_.pods) {
+    if (pod.managed) released.emplace_back(&pod, std::exchange(pod.record.node, {}));
+  }
   auto grouping = std::make_shared<Grouping>();
   group_objects(context_, owners_, settings, keep_, *grouping);
   linked_.reserve(context_.workload_objects.size() + context_.pod_groups.size() +
@@ -365,12 +424,22 @@ LinkedWorkloads Linker::link(const config::KindSettings& settings) {
     add_gang(gang);
     if (keep_ == Keep::kNothing) gang.shape.reset();
   }
+  for (auto& [pod, node] : released) pod->record.node = std::move(node);
   for (std::size_t i = 0; i < context_.pods.size(); ++i) add_pod(i);
   unsized_.settle([&](std::size_t owner) -> core::Workload& { return linked_[owner].workload; });
   unplaced_.warn(context_.warnings);
   name_all();
   name_pods();
   LinkedWorkloads result = store();
+  result.has_pods = !context_.pods.empty();
+  for (const auto& [at, owner] : managed_) {
+    const ObjectHeader& pod = context_.pods[at].header;
+    const Member& member = members_[at];
+    result.seats.push_back({pod.namespace_name, pod.name, pod.uid,
+                            context_.inventory.workloads[linked_[owner].position].key(),
+                            member.of ? member.pod_set : std::string(pod.label(kLeafLabel)),
+                            member.rank});
+  }
   if (keep_ != Keep::kNothing) keep_grouping(*(result.grouping = grouping));
   context_.jobs.clear();
   context_.workload_objects.clear();

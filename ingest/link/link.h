@@ -15,8 +15,15 @@
 #include "ingest/groups/grouping.h"
 #include "ingest/link/priorities.h"
 #include "ingest/objects/read_context.h"
+#include "model/gang_seat.h"
 
 namespace tessera::ingest {
+
+/// What its objects say of a workload besides its request.
+struct JobMarks {
+  bool active = false, suspended = false;  // as of JobProgress
+  bool managed = false;                    // Tessera schedules it in a Kubernetes cluster
+};
 
 /// Positions in inventory.workloads, ascending.
 struct LinkedWorkloads {
@@ -26,6 +33,9 @@ struct LinkedWorkloads {
   std::vector<std::string> notes;            // what a user should know and no warning says
   std::vector<std::size_t> settled_request;  // the other workloads of -f
   std::shared_ptr<Grouping> grouping;        // null with Keep::kNothing
+  std::vector<JobMarks> marks;               // of each workload
+  std::vector<core::GangSeat> seats;         // of the pods that are managed
+  bool has_pods = false;                     // in any phase
 };
 
 /// Fills inventory.workloads and inventory.pods, sorted; empties jobs, workload_objects and pods.

@@ -83,6 +83,23 @@ void derive(ReadContext& context) {
 
 }  // namespace
 
+void assign_every_pod_a_node(core::Inventory& inventory) {
+  for (TopologySpec& each : inventory.topologies) {
+    if (!each.host_level()) each.levels.push_back({topology::hostname_label(), "host", {}});
+  }
+  TopologySpec hosts;
+  hosts.name = "tessera.dev/hosts";
+  hosts.levels = {{topology::hostname_label(), "host", {}}};
+  hosts.unlabelled = topology::UnlabelledNodes::kKept;
+  bool needed = false;
+  for (core::FlavorRecord& flavor : inventory.flavors) {
+    if (!flavor.topology.empty()) continue;
+    flavor.topology = hosts.name;
+    needed = true;
+  }
+  if (needed) inventory.topologies.push_back(std::move(hosts));
+}
+
 void settle_topologies(ReadContext& context, const config::Settings& settings,
                        bool named_by_input) {
   std::vector<TopologySpec>& all = context.inventory.topologies;

@@ -14,4 +14,8 @@ namespace tessera::ingest {
 /// `named_by_input`: the input holds a Topology, readable or not, so that none is derived.
 void settle_topologies(ReadContext& context, const config::Settings& settings, bool named_by_input);
 
+/// After settle_topologies(): lets every topology end at the host, and gives a flavor without a
+/// topology one of hosts alone. Then each admission names a node for each pod.
+void assign_every_pod_a_node(core::Inventory& inventory);
+
 }  // namespace tessera::ingest

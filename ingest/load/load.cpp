@@ -301,6 +301,7 @@ Loaded Loader::State::finish() {
   loaded.errors = std::move(context_.errors);
   loaded.warnings = std::move(context_.warnings);
   loaded.name_faults = std::move(context_.name_faults);
+  loaded.has_pods = linked.has_pods;
   loaded.objects = objects_;
   loaded.bytes = bytes;
   return loaded;

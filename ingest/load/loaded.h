@@ -52,6 +52,7 @@ struct Loaded {
   /// By workload key, if Loader::keep_fields() asked for it (ingest/annotations/kept_fields.h).
   std::map<std::string, std::string> kept_fields;
   std::shared_ptr<const Grouping> grouping;  // if Loader::keep() asked for it
+  bool has_pods = false;                     // in any phase
   std::int64_t objects = 0;
   std::uint64_t bytes = 0;
 };

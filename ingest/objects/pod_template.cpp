@@ -25,17 +25,6 @@ bool binds_host_port(reader::Value container, bool host_network) {
   return false;
 }
 
-bool any_binds_host_port(reader::Value spec) {
-  const reader::Value network = spec["hostNetwork"];
-  const bool host_network = network.is(reader::Type::kBool) && network.boolean();
-  for (const char* list : {"containers", "initContainers"}) {
-    for (reader::Value c = spec[list].first(); c; c = c.next()) {
-      if (binds_host_port(c, host_network)) return true;
-    }
-  }
-  return false;
-}
-
 /// What placement does not look at, as phrases for a warning.
 std::vector<std::string> not_honoured(reader::Value spec) {
   std::vector<std::string> phrases;
@@ -60,12 +49,23 @@ std::vector<std::string> foreign_gates(reader::Value spec) {
   std::vector<std::string> gates;
   for (reader::Value gate = spec["schedulingGates"].first(); gate; gate = gate.next()) {
     const std::string_view name = gate["name"].text();
-    if (!name.starts_with(kKueuePrefix)) gates.emplace_back(name);
+    if (!name.starts_with(kKueuePrefix) && name != kSchedulingGate) gates.emplace_back(name);
   }
   return gates;
 }
 
 }  // namespace
+
+bool any_binds_host_port(reader::Value spec) {
+  const reader::Value network = spec["hostNetwork"];
+  const bool host_network = network.is(reader::Type::kBool) && network.boolean();
+  for (const char* list : {"containers", "initContainers"}) {
+    for (reader::Value c = spec[list].first(); c; c = c.next()) {
+      if (binds_host_port(c, host_network)) return true;
+    }
+  }
+  return false;
+}
 
 PodSpecReading read_pod_spec(ReadContext& context, const ObjectHeader& header, reader::Value spec,
                              const std::string& path) {

@@ -58,4 +58,7 @@ PodSetReading read_pod_template(ReadContext& context, const ObjectHeader& header
                                 const WrittenPod& pod, std::int64_t count,
                                 std::optional<std::int64_t> default_slice_size = {});
 
+/// True if a container of that pod spec binds a port of its host.
+bool any_binds_host_port(reader::Value spec);
+
 }  // namespace tessera::ingest

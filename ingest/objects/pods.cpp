@@ -38,6 +38,7 @@ void read_pod(ReadContext& context, const ObjectHeader& header, reader::Value ro
       topology::AskedText(context.text(header, spec, "nodeName", "spec").value_or(""));
   pod.record.tas_annotated = is_topology_annotated(header.annotations);
   pod.of_kai = spec["schedulerName"].text() == "kai-scheduler";
+  pod.managed = header.annotation(annotation::kScheduled) == "true";
   pod.priority_class = spec["priorityClassName"].text();
   for (auto v = spec["schedulingGates"].first(); v; v = v.next())
     pod.gates.emplace_back(v["name"].text());
@@ -47,7 +48,7 @@ void read_pod(ReadContext& context, const ObjectHeader& header, reader::Value ro
   pod.failed = phase.text() == "Failed";
   pod.ended = pod.failed || phase.text() == "Succeeded";
   const bool waits = !pod.ended && pod.record.node.empty();
-  if (!header.faulty && (waits || header.labels.contains(kPodGroupNameLabel)))
+  if (!header.faulty && (waits || pod.managed || header.labels.contains(kPodGroupNameLabel)))
     pod.asked = read_asked(context, header, root, spec);
   if (!pod.record.node.empty()) {
     // A pod with an unreadable amount is kept: to count a part of its use is nearer to the truth

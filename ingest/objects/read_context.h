@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "ingest/annotations/annotation_keys.h"
 #include "ingest/annotations/group_annotations.h"
 #include "ingest/fields/field_reader.h"
 #include "ingest/objects/pod_resources.h"
@@ -43,12 +44,18 @@ struct PodObject {
   std::string pod_group;   // of another scheduler, if not bound: "ring (label x)"
   bool of_kai = false;     // KAI's scheduler places it
   bool failed = false;
+  bool managed = false;  // Tessera schedules it in a Kubernetes cluster
   std::string priority_class;
   std::vector<std::string> gates;
   std::vector<std::pair<std::string, std::string>> node_selector;
   /// Of a pod that waits, or is of a pod group of Kueue: all that it asks for.
   std::shared_ptr<const PodSetReading> asked;
   std::shared_ptr<const reader::Document> text;  // see ReadContext::room_for_pod_texts
+
+  bool has_other_gate() const {
+    return std::any_of(gates.begin(), gates.end(),
+                       [](const std::string& gate) { return gate != kSchedulingGate; });
+  }
 };
 
 /// The kind of a job of Slurm. Such jobs stand among the Workload objects, without names.
@@ -147,6 +154,8 @@ class ReadContext : public FieldReader {
   /// So many more values of pods are kept for a ResourceInterface that may come later and read
   /// more than their metadata. Such a document lifts the bound.
   std::int64_t room_for_pod_texts = 200'000;
+  /// The pods of this context may be only some of those that exist.
+  bool has_some_pods = false;
   /// A rule looked for an object that is not there. Its faults may end when that object comes.
   mutable bool lacks_object = false;
   PodResourcesBook pod_resources;

@@ -232,7 +232,9 @@ core::Admission AdmissionReader::read(reader::Value written) {
   core::Admission admission;
   std::size_t errors_before = context_.error_count();
   admission.cluster_queue = context_.text(header_, written, "clusterQueue", path).value_or("");
-  if (holds_ && admission.cluster_queue.empty() && context_.error_count() == errors_before) {
+  // An empty name is what Tessera writes where there are no queues.
+  if (holds_ && !written["clusterQueue"].is(reader::Type::kString) &&
+      context_.error_count() == errors_before) {
     context_.warning(header_, written, path + ".clusterQueue",
                      "is missing: the quota that the workload holds counts nowhere");
   }

@@ -52,10 +52,10 @@ inline constexpr std::array<std::string_view, 4> kNames<LifeChange::Kind> = {"St
 static_assert(kNames<LifeChange::Kind>.size() == values_up_to(LifeChange::Kind::kEvicting));
 
 template <>
-inline constexpr std::array<std::string_view, 6> kNames<EvictionReason> = {
-    "Requested",    "Deactivated",         "PodsReadyTimeout",
-    "NodeFailures", "ClusterQueueStopped", "LocalQueueStopped"};
-static_assert(kNames<EvictionReason>.size() == values_up_to(EvictionReason::kLocalQueueStopped));
+inline constexpr std::array<std::string_view, 8> kNames<EvictionReason> = {
+    "Requested",           "Deactivated",       "PodsReadyTimeout", "NodeFailures",
+    "ClusterQueueStopped", "LocalQueueStopped", "BindTimeout",      "Withdrawn"};
+static_assert(kNames<EvictionReason>.size() == values_up_to(EvictionReason::kWithdrawn));
 
 template <>
 inline constexpr auto kFields<solver::CauseCount> = fields<solver::CauseCount>(

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "model/codec/input_fields.h"
+#include "model/gang_order.h"
 #include "model/stored_object.h"
 #include "model/workload_state.h"
 
@@ -24,20 +25,34 @@ inline constexpr auto kFields<GangEdits> = fields<GangEdits>(
 template <>
 inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
     field("admission", &WorkloadState::admission), field("admissions", &WorkloadState::admissions),
-    field("checks", &WorkloadState::checks), field("clusterQueue", &WorkloadState::cluster_queue),
+    field("avoid", &WorkloadState::avoid), field("checks", &WorkloadState::checks),
+    field("clusterQueue", &WorkloadState::cluster_queue),
     field("deactivated", &WorkloadState::deactivated), field("edits", &WorkloadState::edits),
     field("evicting", &WorkloadState::evicting), field("eviction", &WorkloadState::eviction),
     field("expired", &WorkloadState::expired), field("generation", &WorkloadState::generation, 1),
-    field("given", &WorkloadState::given), field("message", &WorkloadState::message),
-    field("ofPods", &WorkloadState::of_pods),
+    field("given", &WorkloadState::given), field("managed", &WorkloadState::managed),
+    field("message", &WorkloadState::message), field("ofPods", &WorkloadState::of_pods),
     field("queuedAt", &WorkloadState::queued_at, INT64_MIN),
     field("reason", &WorkloadState::reason),
     field("requeueAt", &WorkloadState::requeue_at, INT64_MIN),
     field("requeues", &WorkloadState::requeues), field("runs", &WorkloadState::runs),
     field("since", &WorkloadState::since), field("source", &WorkloadState::source),
-    field("started", &WorkloadState::started), field("stored", &WorkloadState::stored),
+    field("started", &WorkloadState::started), field("stopped", &WorkloadState::stopped),
+    field("stored", &WorkloadState::stored), field("suspended", &WorkloadState::suspended),
     field("theirs", &WorkloadState::theirs), field("version", &WorkloadState::version),
     field("workload", &WorkloadState::workload));
+template <>
+inline constexpr std::array<std::string_view, 6> kNames<GangOrder::What> = {
+    "Adopt", "Evict", "Stopped", "Activate", "Deactivate", "AvoidNothing"};
+static_assert(kNames<GangOrder::What>.size() == values_up_to(GangOrder::What::kAvoidNothing));
+template <>
+inline constexpr auto kFields<GangOrder> = fields<GangOrder>(
+    field("active", &GangOrder::active, true), field("admission", &GangOrder::admission),
+    field("admissions", &GangOrder::admissions), field("avoid", &GangOrder::avoid),
+    field("evicting", &GangOrder::evicting), field("reason", &GangOrder::reason),
+    field("requeueAt", &GangOrder::requeue_at, INT64_MIN), field("requeues", &GangOrder::requeues),
+    field("started", &GangOrder::started), field("uid", &GangOrder::uid),
+    field("what", &GangOrder::what), field("workload", &GangOrder::workload));
 template <>
 inline constexpr auto kFields<StoredObject> = fields<StoredObject>(
     field("anew", &StoredObject::anew), field("apiVersion", &StoredObject::api_version),

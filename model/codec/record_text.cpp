@@ -29,6 +29,7 @@ template std::string text_of_value(const Admission&);
 template std::string text_of_value(const PodRecord&);
 template std::string text_of_value(const WorkloadState&);
 template std::string text_of_value(const StoredObject&);
+template std::string text_of_value(const GangOrder&);
 
 std::vector<Submitted> CycleRecord::submitted() const {
   std::vector<Submitted> out;

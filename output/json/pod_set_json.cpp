@@ -27,18 +27,6 @@ Json term_json(const topology::NodeSelectorTerm& term) {
   return out;
 }
 
-Json toleration_json(const topology::Toleration& toleration) {
-  static constexpr const char* kOperators[] = {"Equal", "Exists", "Lt", "Gt"};
-  static constexpr const char* kEffects[] = {"NoSchedule", "PreferNoSchedule", "NoExecute"};
-  Json out = Json::object();
-  if (!toleration.key.empty()) out["key"] = toleration.key.str();
-  out["operator"] = kOperators[static_cast<std::size_t>(toleration.op)];
-  if (!toleration.value.empty()) out["value"] = toleration.value.str();
-  if (toleration.effect) out["effect"] = kEffects[static_cast<std::size_t>(*toleration.effect)];
-  if (toleration.seconds) out["tolerationSeconds"] = *toleration.seconds;
-  return out;
-}
-
 void add_filter(const topology::NodeFilter& filter, Json& spec) {
   for (const topology::Toleration& t : filter.tolerations)
     spec["tolerations"].push_back(toleration_json(t));
@@ -86,6 +74,18 @@ Json topology_request_json(const solver::PodSet& pod_set, bool layer_list) {
 }
 
 }  // namespace
+
+Json toleration_json(const topology::Toleration& toleration) {
+  static constexpr const char* kOperators[] = {"Equal", "Exists", "Lt", "Gt"};
+  static constexpr const char* kEffects[] = {"NoSchedule", "PreferNoSchedule", "NoExecute"};
+  Json out = Json::object();
+  if (!toleration.key.empty()) out["key"] = toleration.key.str();
+  out["operator"] = kOperators[static_cast<std::size_t>(toleration.op)];
+  if (!toleration.value.empty()) out["value"] = toleration.value.str();
+  if (toleration.effect) out["effect"] = kEffects[static_cast<std::size_t>(*toleration.effect)];
+  if (toleration.seconds) out["tolerationSeconds"] = *toleration.seconds;
+  return out;
+}
 
 Json flavors_json(const core::ResourceFlavors& flavors) {
   Json out = Json::object();

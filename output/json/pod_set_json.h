@@ -17,6 +17,8 @@ namespace tessera::output {
 /// `layer_list`: also a single layer of slices is written as a list.
 nlohmann::ordered_json pod_set_json(const solver::PodSet& pod_set, bool layer_list = false);
 
+nlohmann::ordered_json toleration_json(const topology::Toleration& toleration);
+
 /// spec.priorityClassRef
 nlohmann::ordered_json priority_class_json(const core::Workload& workload);
 

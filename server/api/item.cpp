@@ -13,6 +13,7 @@
 #include "output/json/pod_set_json.h"
 #include "output/json/workload_json.h"
 #include "output/text/reason_meaning.h"
+#include "server/objects/gang_update.h"
 
 namespace tessera::api {
 namespace {
@@ -74,22 +75,6 @@ std::vector<Json> conditions_of(const WorkloadState& gang) {
   return list;
 }
 
-/// Only what the Workload's text says: a host stands without the levels above it.
-void append_holdings(const core::Admission& admission, std::string& text) {
-  text += admission.cluster_queue;
-  for (const core::PodSetAssignment& each : admission.pod_sets) {
-    text += " " + each.name + " " + std::to_string(each.count) + " " +
-            std::to_string(core::amounts_hash(each.usage));
-    for (const auto& [resource, flavor] : each.flavors) text.append(" ").append(flavor.view());
-    const bool hosts = !each.levels.empty() && each.levels.back() == topology::hostname_label();
-    for (const auto domain : each.domains) {
-      for (const topology::Symbol value : hosts ? domain.values.last(1) : domain.values)
-        text.append(" ").append(value.view());
-      text.append(" ").append(std::to_string(domain.pods));
-    }
-  }
-}
-
 bool is_of_admission(const Json& condition) {
   return at(condition, "type") == "QuotaReserved" || at(condition, "type") == "Admitted";
 }
@@ -129,8 +114,9 @@ std::string waiting_reason(const WorkloadState& gang) {
 }
 
 std::string eviction_name(core::EvictionReason reason) {
-  constexpr std::array kNames = {"AdmissionCheck", "Deactivated",         "PodsReadyTimeout",
-                                 "NodeFailures",   "ClusterQueueStopped", "LocalQueueStopped"};
+  constexpr std::array kNames = {
+      "AdmissionCheck",      "Deactivated",       "PodsReadyTimeout", "NodeFailures",
+      "ClusterQueueStopped", "LocalQueueStopped", "BindTimeout",      "Withdrawn"};
   return kNames.at(static_cast<std::size_t>(reason));
 }
 
@@ -155,7 +141,7 @@ std::uint64_t Item::hash() const {
   for (const solver::PodSet& each : workload.gang.pod_sets)
     text +=
         " " + std::to_string(each.count) + " " + std::to_string(core::amounts_hash(each.request));
-  if (gang->admission) append_holdings(*gang->admission, text);
+  if (gang->admission) text += live::holdings_text(*gang->admission);
   return core::text_hash(text);
 }
 

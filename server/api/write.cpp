@@ -272,6 +272,9 @@ class WriteCheck {
     for (const auto* list : {&probe.invalid, &probe.unknown, &probe.warnings}) {
       for (const Error& each : *list) out.written.warnings.push_back(cause_text(each));
     }
+    const std::vector<Error>& faults = probe.invalid.empty() ? probe.warnings : probe.invalid;
+    if (!faults.empty() && (!probe.alone || probe.alone->gangs.empty()))
+      out.written.fault = cause_text(faults[0]);
     if (!sent_.bound && !probe.pod_group.empty()) {
       if (std::string late = late_pod_warning(objects_, object, probe.pod_group); !late.empty())
         out.written.warnings.push_back(std::move(late));

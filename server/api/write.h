@@ -53,7 +53,8 @@ struct Written {
   Result result = Result::kUnchanged;
   Item item = {};
   std::vector<std::string> warnings = {};
-  bool stored = false;  // the item was created or changed, and it was no dry run
+  std::string fault = {};  // of a fact that is kept but makes no gang: why
+  bool stored = false;     // the item was created or changed, and it was no dry run
 };
 
 struct WriteBounds {

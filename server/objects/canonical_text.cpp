@@ -11,7 +11,7 @@ namespace {
 // NOLINTBEGIN(readability-identifier-naming): RapidJSON calls these names.
 class Builder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, Builder> {
  public:
-  explicit Builder(reader::Document& out) : out_(out) {}
+  Builder(reader::Document& out, std::uint32_t kept_depth) : out_(out), kept_depth_(kept_depth) {}
 
   bool Null() { return add(reader::Type::kNull, ""); }
   bool Bool(bool value) { return add(reader::Type::kBool, value ? "true" : "false"); }
@@ -22,7 +22,7 @@ class Builder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, Builder> 
     return add(reader::Type::kString, {text, size});
   }
   bool Key(const char* text, unsigned size, bool) {
-    out_.key({text, size}, next());
+    if (depth_ <= kept_depth_) out_.key({text, size}, next());
     return true;
   }
   bool StartObject() { return begin(reader::Type::kMap); }
@@ -34,32 +34,42 @@ class Builder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, Builder> 
   /// Places only keep the parts in order.
   reader::Position next() { return {1, ++parts_}; }
   bool add(reader::Type type, std::string_view text) {
-    out_.scalar(type, text, next());
+    if (depth_ <= kept_depth_) out_.scalar(type, text, next());
     return true;
   }
   bool begin(reader::Type type) {
+    if (depth_ >= kept_depth_) return add(reader::Type::kNull, ""), ++depth_, true;
     out_.begin(type, next());
     return ++depth_ < reader::Limits().max_depth;
   }
   bool end() {
-    out_.end();
-    --depth_;
+    if (depth_-- <= kept_depth_) out_.end();
     return true;
   }
 
   reader::Document& out_;
+  const std::uint32_t kept_depth_;
   std::uint32_t depth_ = 0, parts_ = 0;
 };
 // NOLINTEND(readability-identifier-naming)
 
+template <unsigned kMoreFlags>
+bool parse_in_place(std::string& text, reader::Document& out, std::uint32_t kept_depth) {
+  constexpr unsigned kFlags = rapidjson::kParseInsituFlag | rapidjson::kParseNumbersAsStringsFlag;
+  out.clear();
+  Builder builder(out, kept_depth);
+  rapidjson::InsituStringStream stream(text.data());
+  return !rapidjson::Reader().Parse<kFlags | kMoreFlags>(stream, builder).IsError();
+}
+
 }  // namespace
 
 bool read_canonical(std::string text, reader::Document& out) {
-  constexpr unsigned kFlags = rapidjson::kParseInsituFlag | rapidjson::kParseNumbersAsStringsFlag;
-  out.clear();
-  Builder builder(out);
-  rapidjson::InsituStringStream stream(text.data());
-  return !rapidjson::Reader().Parse<kFlags>(stream, builder).IsError();
+  return parse_in_place<0>(text, out, UINT32_MAX);
+}
+
+bool read_shallow(std::string text, reader::Document& out) {
+  return parse_in_place<rapidjson::kParseIterativeFlag>(text, out, reader::Limits().max_depth / 2);
 }
 
 }  // namespace tessera::live

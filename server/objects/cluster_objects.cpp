@@ -11,6 +11,7 @@
 #include "ingest/kinds/declared/resource_interface.h"
 #include "ingest/link/batch.h"
 #include "ingest/link/caps.h"
+#include "ingest/link/topologies.h"
 #include "model/codec/record_text.h"
 #include "topology/derive.h"
 
@@ -68,8 +69,10 @@ ClusterObjects::ClusterObjects() {
   reader_ = std::make_unique<FamilyReader>(read_, settings_, 0);
 }
 
-void ClusterObjects::configure(std::shared_ptr<const config::Settings> settings) {
+void ClusterObjects::configure(std::shared_ptr<const config::Settings> settings,
+                               bool assigns_nodes) {
   settings_ = std::move(settings);
+  assigns_nodes_ = assigns_nodes;
   redefines_ = stale_.all = true;
 }
 
@@ -148,6 +151,7 @@ void ClusterObjects::redefine(bool labels_nodes, ClusterChanges& changes) {
       labels_nodes || caps_flavors() || (derives && !derives_from_keys(inventory.nodes));
   if (needs_all_nodes_) inventory.nodes = records_of(nodes_);
   Batch(context, *settings_).settle_cluster({has_queues, !inventory.flavors.empty(), has_topology});
+  if (assigns_nodes_) ingest::assign_every_pod_a_node(inventory);
   labelled_ = labels_nodes ? std::optional(Nodes()) : std::nullopt;
   for (NodeRecord& node : std::exchange(inventory.nodes, {})) {
     const topology::Symbol name = node.name;

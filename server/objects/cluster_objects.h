@@ -46,7 +46,8 @@ struct ClusterChanges {
 class ClusterObjects {
  public:
   ClusterObjects();
-  void configure(std::shared_ptr<const config::Settings> settings);
+  /// `assigns_nodes`: see assign_every_pod_a_node().
+  void configure(std::shared_ptr<const config::Settings> settings, bool assigns_nodes = false);
 
   /// Null: the node is gone.
   void set_node(topology::Symbol name, NodePtr record);
@@ -75,7 +76,7 @@ class ClusterObjects {
   ingest::ReadContext read_;       // definitions as they were read
   std::map<decltype(ingest::Shelf::remove), std::vector<std::string>>
       keys_;  // of each list's records
-  bool redefines_ = false;
+  bool assigns_nodes_ = false, redefines_ = false;
   bool needs_all_nodes_ = false;  // the definitions were not settled on the samples
   Stale stale_;
   std::unique_ptr<FamilyReader> reader_;

@@ -120,6 +120,7 @@ std::string fixed_field_that_differs(const core::Workload& a, const core::Worklo
 FamilyReader::FamilyReader(ingest::ReadContext definitions,
                            std::shared_ptr<const config::Settings> settings, std::uint64_t edition)
     : settings_(std::move(settings)), edition_(edition), context_(std::move(definitions)) {
+  context_.has_some_pods = true;
   for (ingest::LimitRangeObject& each : context_.limit_ranges)
     limits_[each.namespace_name].push_back(each);
 }
@@ -145,13 +146,18 @@ void FamilyReader::begin(const std::string& namespace_name) {
 }
 
 Linked FamilyReader::finish() {
-  const std::vector<std::size_t> waiting = batch_.link().to_place;
+  ingest::LinkedWorkloads linked = batch_.link();
+  const std::vector<std::size_t>& waiting = linked.to_place;
   std::vector<core::Workload> workloads = std::exchange(context_.inventory.workloads, {});
-  Linked out{{}, std::exchange(context_.inventory.pods, {}), context_.inventory.refused};
+  Linked out{{},
+             std::exchange(context_.inventory.pods, {}),
+             context_.inventory.refused,
+             std::move(linked.seats)};
   for (std::size_t i = 0; i < workloads.size(); ++i) {
     Linked::Gang& gang = out.gangs.emplace_back();
     core::Workload& workload = gang.workload = std::move(workloads[i]);
     gang.source = std::exchange(workload.where, {}).file;
+    gang.marks = linked.marks[i];
     gang.stored = workload.origin_label.empty();
     gang.runs =
         !workload.status.quota_reserved && !std::binary_search(waiting.begin(), waiting.end(), i);

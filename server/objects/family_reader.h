@@ -33,10 +33,12 @@ struct Linked {
     core::Workload workload;
     std::string source;  // key of its object; empty: one of the held gangs that were handed in
     bool stored = false, runs = false;  // as of core::WorkloadState
+    ingest::JobMarks marks = {};
   };
   std::vector<Gang> gangs;
   std::vector<core::PodRecord> pods;  // bound
   std::vector<core::RefusedObject> refused;
+  std::vector<core::GangSeat> seats = {};
 };
 
 /// What one object says alone.

@@ -30,11 +30,30 @@ void apply_edits(const core::GangEdits& edits, core::Workload& workload) {
   }
 }
 
+/// Levels above the host do not count, since a Workload's text leaves them out.
+bool same_places(const core::Admission& a, const core::Admission& b) {
+  return holdings_text(a) == holdings_text(b);
+}
+
+/// A job that runs, and that a fact shows suspended, is held back until a fact shows it resumed.
+/// True if that has changed.
+bool follow_suspension(core::WorkloadState& gang, const ingest::JobMarks& marks, Cause cause) {
+  if (std::exchange(gang.suspended, marks.suspended) == marks.suspended) return false;
+  if (cause.fact && !gang.managed && !gang.evicting && !gang.theirs)
+    gang.deactivated = marks.suspended && (gang.deactivated || cause.has_pods || gang.started);
+  return true;
+}
+
 /// True if the admission of the fact is another than last time.
 bool take_given(core::WorkloadState& gang, const core::WorkloadStatus& status, std::int64_t now) {
   const std::uint64_t given =
       status.admission ? core::text_hash(core::text_of_value(*status.admission)) : 0;
   if (std::exchange(gang.given, given) == given || (given == 0 && !gang.theirs)) return false;
+  if (given != 0 && gang.admission && !gang.evicting &&
+      same_places(*gang.admission, *status.admission)) {
+    gang.theirs = true;  // the fact confirms what the gang holds
+    return false;
+  }
   release(gang, now);
   if (given == 0) return true;
   gang.admission = std::make_shared<core::Admission>(*status.admission);
@@ -44,6 +63,19 @@ bool take_given(core::WorkloadState& gang, const core::WorkloadStatus& status, s
   ++gang.admissions;
   if (status.admitted_at != INT64_MIN) gang.since = status.admitted_at;
   return true;
+}
+
+void avoid_nodes(const std::vector<std::string>& nodes, core::Workload& workload) {
+  if (nodes.empty()) return;
+  for (solver::PodSet& pod_set : workload.gang.pod_sets) {
+    if (!pod_set.filter.required) pod_set.filter.required.emplace(1);
+    for (topology::NodeSelectorTerm& term : *pod_set.filter.required) {
+      for (const std::string& node : nodes)
+        term.fields.push_back({topology::AskedText("metadata.name"),
+                               topology::LabelOperator::kNotIn,
+                               {topology::AskedText(node)}});
+    }
+  }
 }
 
 /// An admitted gang keeps its request, and its priority unless its own object names another.
@@ -64,6 +96,22 @@ core::Workload as_admitted(const core::WorkloadState& gang, const core::Workload
 
 }  // namespace
 
+std::string holdings_text(const core::Admission& admission) {
+  std::string text = admission.cluster_queue;
+  for (const core::PodSetAssignment& each : admission.pod_sets) {
+    text += " " + each.name + " " + std::to_string(each.count) + " " +
+            std::to_string(core::amounts_hash(each.usage));
+    for (const auto& [resource, flavor] : each.flavors) text.append(" ").append(flavor.view());
+    const bool hosts = !each.levels.empty() && each.levels.back() == topology::hostname_label();
+    for (const auto domain : each.domains) {
+      for (const topology::Symbol value : hosts ? domain.values.last(1) : domain.values)
+        text.append(" ").append(value.view());
+      text.append(" ").append(std::to_string(domain.pods));
+    }
+  }
+  return text;
+}
+
 bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std::int64_t now) {
   core::Workload& workload = read.workload;
   if (gang.edits) apply_edits(*gang.edits, workload);
@@ -78,10 +126,13 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
   gang.expired = gang.expired && status.finished;
 
   const bool runs = read.runs && !gang.admission && !status.finished;
-  const bool moved = given || runs != gang.runs || read.source != gang.source;
+  const bool moved = given || runs != gang.runs || read.source != gang.source ||
+                     read.marks.managed != gang.managed;
+  gang.managed = read.marks.managed;
+  const bool toggled = follow_suspension(gang, read.marks, cause);
   gang.runs = runs;
   gang.source = std::move(read.source);
-  if (old && core::text_of_value(*old) == core::text_of_value(workload))
+  if (old && !toggled && core::text_of_value(*old) == core::text_of_value(workload))
     return moved || (gang.stored && cause.changed);
   const bool asks_anew =
       old && (old->active != workload.active || !fixed_field_that_differs(*old, workload).empty());
@@ -117,7 +168,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   out.created = std::max(out.created, gang.queued_at);
   status.requeues = std::max(status.requeues, gang.requeues);
   status.requeue_at = std::max(status.requeue_at, gang.requeue_at);
-  if (!gang.admission) return out;
+  if (!gang.admission) return avoid_nodes(gang.avoid, out), out;
   status.admission = *gang.admission;
   status.quota_reserved = true;
   status.admitted_at = gang.since;
@@ -138,7 +189,8 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
 }
 
 std::shared_ptr<const core::Workload> engine_form(const core::WorkloadState& gang) {
-  if (!gang.admission && gang.admissions == 0) return gang.workload;
+  if (!gang.admission && gang.admissions == 0 && !gang.managed && !gang.deactivated)
+    return gang.workload;
   return std::make_shared<core::Workload>(engine_workload(gang));
 }
 

@@ -13,7 +13,8 @@ namespace tessera::live {
 /// What happened to the gang's own object in this turn.
 struct Cause {
   bool changed = false;
-  bool fact = false;  // its admission counts
+  bool fact = false;      // its admission counts
+  bool has_pods = false;  // bound ones, before this turn
 };
 
 /// `read` has the name and the uid of the gang. `gang.workload` is null for a new gang. False:
@@ -22,6 +23,9 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
 
 /// `object`: a Workload that holds nothing but what clients changed.
 std::shared_ptr<const core::GangEdits> edits_of(const Object& object, const core::Workload& of);
+
+/// What an admission books, as a text. A host stands without the levels above it.
+std::string holdings_text(const core::Admission& admission);
 
 /// The gang as an engine takes it: with its admission, its back-off and its place in the queue.
 core::Workload engine_workload(const core::WorkloadState& gang);

@@ -50,6 +50,7 @@ ObjectStore::Entry& ObjectStore::store(const std::string& key, ObjectPtr object)
     bytes_ += object->size() + kNameBytes;
     entry.is_pod = object->kind->is_pod();
   }
+  if (entry.is_pod) pod_count_ = pod_count_ + (object ? 1 : 0) - (entry.object ? 1 : 0);
   entry.object = std::move(object);
   return entry;
 }
@@ -126,6 +127,14 @@ void ObjectStore::mark(const Stale& stale) {
   }
 }
 
+/// The status of a job shows that it runs only while no pod at all is known.
+void ObjectStore::mark_active_jobs() {
+  for (const GangPtr& gang : gangs_.unadmitted()) {
+    const ObjectPtr source = find(gang->source);
+    if (gang->stored || (source && source->sizes()[2] > 0)) mark(gang->source);
+  }
+}
+
 void ObjectStore::add_cluster_inputs() {
   for (const auto& [name, node] : derived_.cluster.nodes) {
     derived_.inputs.push_back(node ? core::Input(core::NodeUpdate{*node})
@@ -141,7 +150,9 @@ Derived ObjectStore::derive(std::int64_t now, std::uint64_t seq) {
   derived_.cluster = cluster_.derive();
   add_cluster_inputs();
   mark(derived_.cluster.stale);
+  if (std::exchange(knows_pods_, pod_count_ > 0) != (pod_count_ > 0)) mark_active_jobs();
   while (!pending_.empty()) read_pending();
+  gangs_.follow_pods(cluster_.nodes());
   for (const core::Input& input : derived_.inputs)
     derived_.hash += core::text_hash(core::text_of_value(input));
   for (const auto& [key, before] : gangs_.touched()) {
@@ -158,17 +169,18 @@ Derived ObjectStore::derive(std::int64_t now, std::uint64_t seq) {
   return std::exchange(derived_, {});
 }
 
-std::vector<core::Input> ObjectStore::read_again(const std::vector<std::string>& released) {
+Derived ObjectStore::read_again(const std::vector<std::string>& released) {
   for (const std::string& key : released) mark(gangs_.find(key)->source);
   while (!pending_.empty()) read_pending();
-  return std::exchange(derived_, {}).inputs;
+  return std::exchange(derived_, {});
 }
 
 void ObjectStore::restore(Saved entry) {
   if (entry.object->kind->part == ApiKind::Part::kDefinition) return take({entry.object}, {});
   Entry& stored = store(entry.object->key(), entry.object);
   if (entry.node) cluster_.set_node(entry.node->name, entry.node);
-  if (entry.pod) gangs_.count_pod(entry.pod->workload, entry.ready, 1);
+  knows_pods_ = pod_count_ > 0;
+  if (entry.pod) gangs_.count_pod(*entry.pod, entry.ready, 1);
   families_.set_ties(stored, std::move(entry.ties));
   static_cast<Kept&>(stored) = std::move(static_cast<Kept&>(entry));
 }
@@ -243,12 +255,13 @@ bool ObjectStore::read_pods_alone(const Family& pods, const Family& owners) {
   }
   Family part = owners;
   part.insert(part.end(), pods.begin(), pods.end());
-  const auto records = pods_of(part, keys, names);
+  BoundPods records = pods_of(part, keys, names);
   if (records.unknown_gangs) return false;
   for (const core::PodRecord& record : records.pods) {
     if (record.workload.empty()) return false;
   }
   take_pods(pods, records.pods);
+  take_seats(std::move(records.seats), {});
   for (Entry* pod : pods) done(*pod);
   return true;
 }
@@ -263,14 +276,17 @@ void ObjectStore::read_family(const Family& family) {
   bool as_loaded = keys.empty();  // the pods of `linked` name the right gangs
   std::stable_partition(linked->gangs.begin(), linked->gangs.end(),
                         [](const auto& each) { return each.stored; });
+  Names renamed;
   for (Linked::Gang& read : linked->gangs) {
     const std::string loaded_key = read.workload.key();
     std::string& key = names[identity_of(read.workload, read.stored)];
     keys.push_back(key = take_gang(std::move(read), key));
+    if (key != loaded_key) renamed[loaded_key] = key;
     as_loaded = as_loaded && key == loaded_key && !gangs_.find(key)->admission;
   }
   if (!as_loaded && !linked->pods.empty()) linked->pods = pods_of(family, keys, names).pods;
   take_pods(family, linked->pods);
+  take_seats(std::move(linked->seats), renamed);
 
   std::map<std::string_view, const core::PodRecord*> first_pods;
   for (const core::PodRecord& pod : linked->pods) first_pods.emplace(pod.workload, &pod);
@@ -283,9 +299,12 @@ void ObjectStore::read_family(const Family& family) {
       continue;
     }
     // Nothing is read for it, but what clients changed still counts.
-    take_gang({*old->workload, old->of_pods
-                                   ? pod_kind().key(pod->second->namespace_name, pod->second->name)
-                                   : old->source},
+    take_gang({*old->workload,
+               old->of_pods ? pod_kind().key(pod->second->namespace_name, pod->second->name)
+                            : old->source,
+               false,
+               false,
+               {false, old->suspended, old->managed}},
               key);
   }
   for (Entry* entry : family) done(*entry);
@@ -324,7 +343,10 @@ std::string ObjectStore::take_gang(Linked::Gang read, const std::string& key) {
   core::Workload& workload = read.workload;
   Entry& source = *entries_.at(read.source);
   const auto pending = pending_.find(&source);
-  const Cause cause = pending == pending_.end() ? Cause() : pending->second.cause;
+  Cause cause = pending == pending_.end() ? Cause() : pending->second.cause;
+  cause.has_pods = gangs_.has_pods(key);
+  read.runs =
+      read.runs || (!read.marks.managed && (only_managed_ || (read.marks.active && !knows_pods_)));
   core::WorkloadState gang;
   if (const GangPtr old = gangs_.find(key); old && old->stored == read.stored) {
     gang = *old;
@@ -333,8 +355,14 @@ std::string ObjectStore::take_gang(Linked::Gang read, const std::string& key) {
   } else if (read.stored) {
     // A gang that was made with this name gets another.
     if (const GangPtr other = gangs_.find(workload.key())) mark(other->source);
-    gang.stored = true;
     gang.since = now_;
+    // The server's own Workload may come back as an object. It is still the same gang.
+    if (const GangPtr own = gangs_.find_as_of_last_turn(workload.key());
+        own && own->workload->uid == workload.uid)
+      gang = *own;
+    gang.stored = true;
+    gang.of_pods = false;
+    gang.edits = nullptr;
   } else {
     const std::string base = workload.name;
     for (int attempt = 0; gangs_.find(workload.key()) ||
@@ -363,7 +391,7 @@ ObjectStore::BoundPods ObjectStore::pods_of(const Family& family,
     if (gang && gang->admission && !gang->stored) held.push_back(gang.get());
   }
   Linked linked = cluster_.reader().link(objects_of(family), held);
-  BoundPods out{std::move(linked.pods)};
+  BoundPods out{std::move(linked.pods), std::move(linked.seats)};
   Names renamed;
   for (const Linked::Gang& read : linked.gangs) {
     if (read.source.empty()) continue;
@@ -373,6 +401,9 @@ ObjectStore::BoundPods ObjectStore::pods_of(const Family& family,
   }
   for (core::PodRecord& pod : out.pods) {
     if (const auto at = renamed.find(pod.workload); at != renamed.end()) pod.workload = at->second;
+  }
+  for (core::GangSeat& seat : out.seats) {
+    if (const auto at = renamed.find(seat.gang); at != renamed.end()) seat.gang = at->second;
   }
   return out;
 }
@@ -384,7 +415,7 @@ void ObjectStore::take_pods(const Family& family, const std::vector<core::PodRec
     const std::string_view name = entry->object ? std::string_view(entry->object->name) : "";
     const auto at = std::partition_point(pods.begin(), pods.end(),
                                          [&](const auto& pod) { return pod.name < name; });
-    if (entry->pod) gangs_.count_pod(entry->pod->workload, entry->ready, -1);
+    if (entry->pod) gangs_.count_pod(*entry->pod, entry->ready, -1);
     if (const auto pending = pending_.find(entry); pending != pending_.end())
       entry->ready = pending->second.ready.value_or(entry->ready);
     if (at == pods.end() || at->name != name) {
@@ -393,10 +424,26 @@ void ObjectStore::take_pods(const Family& family, const std::vector<core::PodRec
       entry->pod = nullptr;
       continue;
     }
-    gangs_.count_pod(at->workload, entry->ready, 1);
-    if (entry->pod && core::text_of_value(*entry->pod) == core::text_of_value(*at)) continue;
-    entry->pod = std::make_shared<core::PodRecord>(*at);
-    derived_.inputs.emplace_back(core::PodUpdate{*at});
+    if (!entry->pod || core::text_of_value(*entry->pod) != core::text_of_value(*at)) {
+      entry->pod = std::make_shared<core::PodRecord>(*at);
+      derived_.inputs.emplace_back(core::PodUpdate{*at});
+      gangs_.note_new_pod(at->workload);
+    }
+    gangs_.count_pod(*entry->pod, entry->ready, 1);
+  }
+}
+
+void ObjectStore::take_seats(std::vector<core::GangSeat> seats, const Names& renamed) {
+  for (core::GangSeat& seat : seats) {
+    const auto name = renamed.find(seat.gang);
+    const GangPtr gang = gangs_.find(name == renamed.end() ? seat.gang : name->second);
+    if (!gang) continue;
+    seat.gang = gang->workload->uid;
+    const std::uint64_t hash =
+        core::text_hash(seat.pod_uid + seat.gang + seat.pod_set + " " + std::to_string(seat.rank));
+    if (std::exchange(entries_.at(pod_kind().key(seat.namespace_name, seat.pod))->seat, hash) !=
+        hash)
+      derived_.seats.push_back(std::move(seat));
   }
 }
 

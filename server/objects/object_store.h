@@ -32,8 +32,9 @@ struct Change {
 /// What differs, besides WorkloadStore::touched().
 struct Derived {
   ClusterChanges cluster;
-  std::vector<core::Input> inputs;  // of those changes, and of pods
-  std::uint64_t hash = 0;           // of the inputs and of the gangs
+  std::vector<core::Input> inputs;    // of those changes, and of pods
+  std::vector<core::GangSeat> seats;  // of managed pods, if they differ
+  std::uint64_t hash = 0;             // of the inputs and of the gangs
   bool restarts = false;  // pods of exclusive groups run without an admission: only a new engine
                           // books their domains
 };
@@ -49,19 +50,22 @@ class ObjectStore {
   };
   struct Entry : Kept, Families::Member {
     std::string key;
+    std::uint64_t seat = 0;  // hash of the last one that was told
   };
   /// An entry as a snapshot has it.
   struct Saved : Kept {
     Ties ties;
   };
 
+  /// From the next derive() on, a gang that is not managed counts as running, and is not queued.
+  void queue_only_managed(bool only) { only_managed_ = only; }
   /// `probe`: of the change's object, from cluster().reader().
   void take(const Change& change, Probe probe);
   /// `seq`: the number of the last row, for new uids.
   Derived derive(std::int64_t now, std::uint64_t seq);
   /// After derive(), in the same turn: these gangs have given back what they held, so their objects
-  /// count again as they are now. Returns the inputs for pods that differ by that.
-  std::vector<core::Input> read_again(const std::vector<std::string>& released);
+  /// count again as they are now. Returns the inputs and seats that differ by that.
+  Derived read_again(const std::vector<std::string>& released);
   /// True if derive() has nothing to do.
   bool settled() const { return cluster_.settled() && pending_.empty() && gangs_.settled(); }
 
@@ -90,6 +94,7 @@ class ObjectStore {
   };
   struct BoundPods {
     std::vector<core::PodRecord> pods;
+    std::vector<core::GangSeat> seats;
     bool unknown_gangs = false;  // the objects make gangs that are not among the names
   };
   using Family = std::vector<Entry*>;
@@ -108,10 +113,14 @@ class ObjectStore {
   std::string take_gang(Linked::Gang read, const std::string& key);
   BoundPods pods_of(const Family& family, const std::vector<std::string>& keys, const Names& names);
   void take_pods(const Family& family, const std::vector<core::PodRecord>& pods);
+  void take_seats(std::vector<core::GangSeat> seats, const Names& renamed);
+  void mark_active_jobs();
   void done(Entry& entry);
 
   HashMap<std::string_view, std::unique_ptr<Entry>> entries_;  // by Entry::key
-  std::size_t bytes_ = 0;
+  std::size_t bytes_ = 0, pod_count_ = 0;
+  bool knows_pods_ = false;  // pod_count_ was above 0 at the last derive()
+  bool only_managed_ = false;
   ClusterObjects cluster_;
   Families families_;
   WorkloadStore gangs_;

@@ -5,6 +5,8 @@
 #include <memory>
 #include <utility>
 
+#include "server/objects/follow_pods.h"
+
 namespace tessera::live {
 namespace {
 
@@ -25,7 +27,7 @@ std::vector<topology::Symbol> hosts_of(const GangPtr& gang) {
 void release(core::WorkloadState& gang, std::int64_t now) {
   gang.admission = nullptr;
   gang.checks.clear();
-  gang.theirs = gang.started = gang.evicting = false;
+  gang.theirs = gang.started = gang.evicting = gang.stopped = false;
   gang.since = now;
 }
 
@@ -34,6 +36,11 @@ bool may_run(const GangPtr& gang) { return gang && gang->may_start() && !gang->e
 GangPtr WorkloadStore::find(const std::string& key) const {
   const auto at = gangs_.find(key);
   return at == gangs_.end() ? nullptr : at->second;
+}
+
+GangPtr WorkloadStore::find_as_of_last_turn(const std::string& key) const {
+  const auto before = touched_.find(key);
+  return before == touched_.end() ? find(key) : before->second;
 }
 
 std::vector<std::string> WorkloadStore::of_source(const std::string& source) const {
@@ -124,12 +131,67 @@ void WorkloadStore::erase(const std::string& key) {
   gangs_.erase(key);
 }
 
-void WorkloadStore::count_pod(const std::string& key, bool ready, int sign) {
+void WorkloadStore::count_pod(const core::PodRecord& pod, bool ready, int sign) {
+  const std::string& key = pod.workload;
   if (key.empty()) return;
   Pods& pods = pods_[key];
   if (ready) pods.ready += sign;
-  if ((pods.bound += sign) == 0) pods_.erase(key);
+  if (sign > 0) {
+    pods.bound.insert(&pod);
+  } else if (pods.bound.erase(&pod); pods.bound.empty()) {
+    pods_.erase(key);
+  }
   look_at(key);
+}
+
+void WorkloadStore::note_new_pod(const std::string& key) {
+  const GangPtr gang = find(key);
+  if (may_run(gang) && !gang->theirs && !gang->managed) with_new_pods_.insert(key);
+}
+
+void WorkloadStore::follow_pods(const Nodes& nodes) {
+  for (const std::string& key : std::exchange(with_new_pods_, {})) {
+    const GangPtr gang = find(key);
+    const auto pods = pods_.find(key);
+    if (!may_run(gang) || gang->theirs || pods == pods_.end()) continue;
+    if (auto moved =
+            admission_at_pods(*gang, {pods->second.bound.begin(), pods->second.bound.end()}, nodes))
+      edit(key).admission = std::move(moved);
+  }
+}
+
+bool WorkloadStore::take(const core::GangOrder& order, std::int64_t now) {
+  using enum core::GangOrder::What;
+  const GangPtr old = find(order.workload);
+  if (!old || old->workload->uid != order.uid || old->admissions != order.admissions ||
+      old->finished())
+    return false;
+  core::WorkloadState& gang = edit(order.workload);
+  due_.insert(order.workload);
+  gang.workload = std::make_shared<core::Workload>(*gang.workload);  // so the engine hears of it
+  if (order.what == kStopped) {
+    gang.stopped = gang.evicting;
+  } else if (order.what == kActivate || order.what == kDeactivate) {
+    gang.deactivated = order.what == kDeactivate;
+    gang.requeues = 0;
+    gang.requeue_at = INT64_MIN;
+  } else {
+    gang.avoid = order.avoid;
+  }
+  if (order.what != kAdopt) return true;
+  gang.deactivated = !order.active;
+  gang.requeues = order.requeues;
+  gang.requeue_at = order.requeue_at;
+  if (!order.admission) return true;
+  release(gang, now);
+  gang.admission = order.admission;
+  gang.cluster_queue = order.admission->cluster_queue;
+  ++gang.admissions;
+  gang.runs = false;
+  gang.started = order.started;
+  gang.evicting = order.evicting;
+  if (order.evicting) gang.eviction = order.reason;
+  return true;
 }
 
 void WorkloadStore::await_acknowledgements(bool awaits) {
@@ -158,6 +220,7 @@ void WorkloadStore::look_at(const std::string& key) {
 
 /// An eviction that began in this turn gets its effect only when the turn ends.
 bool WorkloadStore::awaits_acknowledgement(const std::string& key) const {
+  if (awaits_orders_) return !find(key)->stopped;
   if (!awaits_acknowledgements_) return false;
   const auto before = touched_.find(key);
   return open_evicts_.contains(key) || (before != touched_.end() && may_run(before->second));
@@ -169,7 +232,7 @@ Observation WorkloadStore::observe(const std::string& key) const {
   if (!gang || !gang->admission) return kNone;
   const auto pods = pods_.find(key);
   if (gang->evicting) return pods != pods_.end() || awaits_acknowledgement(key) ? kNone : kPodsGone;
-  if (!gang->workload->active || rejected_.contains(key)) return kDeactivated;
+  if (!gang->workload->active || gang->deactivated || rejected_.contains(key)) return kDeactivated;
   const core::WorkloadStatus& status = gang->workload->status;
   const bool failed = std::any_of(status.checks.begin(), status.checks.end(), [](const auto& each) {
     return each.state == core::CheckState::kRetry || each.state == core::CheckState::kRejected;

@@ -17,7 +17,9 @@
 #include <unordered_set>
 #include <vector>
 
+#include "model/gang_order.h"
 #include "model/workload_state.h"
+#include "server/objects/cluster_objects.h"
 #include "server/objects/hash_map.h"
 
 namespace tessera::live {
@@ -43,6 +45,8 @@ class WorkloadStore {
  public:
   /// Null: there is none.
   GangPtr find(const std::string& key) const;
+  /// The same, before the changes of this turn.
+  GangPtr find_as_of_last_turn(const std::string& key) const;
   const auto& all() const { return gangs_; }
   /// Keys of the gangs that were read from that object.
   std::vector<std::string> of_source(const std::string& source) const;
@@ -58,12 +62,20 @@ class WorkloadStore {
   /// To change anything but its name and its source.
   core::WorkloadState& edit(const std::string& key);
   void erase(const std::string& key);
-  /// A bound pod of that gang came (1) or went (-1). The gang need not be known.
-  void count_pod(const std::string& key, bool ready, int sign);
+  /// A bound pod came (1) or went (-1), and stays where it is in between. Its gang need not be
+  /// known.
+  void count_pod(const core::PodRecord& pod, bool ready, int sign);
+  void note_new_pod(const std::string& key);
+  /// Moves the server's own placements to where new pods of theirs run (follow_pods.h).
+  void follow_pods(const Nodes& nodes);
+  /// Does what the order says, but for the eviction. False: the order is void.
+  bool take(const core::GangOrder& order, std::int64_t now);
   bool has_pods(const std::string& key) const { return pods_.contains(key); }
 
   /// Whether an eviction ends only when its effect is acknowledged. False forgets the open ones.
   void await_acknowledgements(bool awaits);
+  /// Whether an eviction ends only with the order kStopped.
+  void await_orders(bool awaits) { awaits_orders_ = awaits; }
   /// An `evict` effect of that gang was opened (1) or acknowledged (-1).
   void count_evict(const std::string& key, int sign);
   /// The gang's eviction waits for no acknowledgement any more.
@@ -83,7 +95,8 @@ class WorkloadStore {
 
  private:
   struct Pods {
-    std::int64_t bound = 0, ready = 0;
+    std::unordered_set<const core::PodRecord*> bound;
+    std::int64_t ready = 0;
   };
   Observation observe(const std::string& key) const;
   bool awaits_acknowledgement(const std::string& key) const;
@@ -96,9 +109,9 @@ class WorkloadStore {
   HashMap<std::string, Pods> pods_;
   std::map<std::string, GangPtr> touched_;
   std::set<std::string> due_;  // gangs that may have an observation
-  std::set<std::string> rejected_;
+  std::set<std::string> rejected_, with_new_pods_;
   std::unordered_map<std::string, int> open_evicts_;
-  bool awaits_acknowledgements_ = false;
+  bool awaits_acknowledgements_ = false, awaits_orders_ = false;
   // As of the last end_turn(). The second is made when it is first needed.
   std::unordered_set<std::string> unadmitted_;
   std::optional<std::unordered_map<topology::Symbol, std::set<std::string>>> by_host_;

@@ -132,7 +132,9 @@ http::Response Router::refusal(int code, const std::string& message) {
 
 api::Answer<Caller> Router::caller_of(const http::Request& request) {
   const std::shared_ptr<const Rules> now = rules();
-  if ((open_ || now->settings.tokens_file.empty()) && !names_this_machine(request, now->own_names))
+  const bool any_host = only_metrics_ && cluster_loaded_;
+  if ((open_ || now->settings.tokens_file.empty()) && !any_host &&
+      !names_this_machine(request, now->own_names))
     return api::refuse(403,
                        "without a token the Host must be an IP address, a name of this machine, or "
                        "one of server.allowedHosts");
@@ -172,6 +174,8 @@ void Router::handle(http::Request request, const http::Respond& respond) {
     return answer(refusal(503, "the engine makes no progress (server.livenessTimeout)"));
   if (service_ == nullptr && request.path != "/livez")
     return answer(refusal(503, "the server starts or stops"));
+  if (request.path == "/readyz" && cluster_loaded_ && !cluster_loaded_())
+    return answer(refusal(503, "the cluster is not loaded yet"));
   if (is_health(request.path))
     return answer(request.method == "GET" || request.method == "HEAD"
                       ? http::Response{200, "ok\n", "text/plain"}

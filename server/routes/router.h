@@ -29,6 +29,9 @@ class Router : public http::Handler {
   void configure(config::ServerSettings settings, Tokens tokens);
   /// Before the first request. Health fails while `liveness` says that the engine has stalled.
   void watch(std::shared_ptr<const Liveness> liveness) { liveness_ = std::move(liveness); }
+  /// Before the first request, in a Kubernetes cluster. The server is not ready until `loaded` says
+  /// so, and the metrics listener takes any Host.
+  void follow_cluster(std::function<bool()> loaded) { cluster_loaded_ = std::move(loaded); }
   /// Null: none. Returns when no route uses the earlier one any more.
   void serve(Service* service);
 
@@ -54,6 +57,7 @@ class Router : public http::Handler {
   const std::shared_ptr<void> watches_ = std::make_shared<char>();
   std::shared_ptr<const Liveness> liveness_;
 
+  std::function<bool()> cluster_loaded_;
   std::shared_mutex service_mutex_;
   Service* service_ = nullptr;
 

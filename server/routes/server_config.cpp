@@ -11,7 +11,9 @@
 #include <sstream>
 
 #include "config/profile_rules.h"
+#include "ingest/fields/api_names.h"
 #include "ingest/reader/load_settings.h"
+#include "server/kubernetes/queue_files.h"
 #include "topology/text/nearest.h"
 
 namespace tessera::server {
@@ -26,7 +28,11 @@ class ConfigCheck {
       const std::string now = field.written(running);
       if (!field.needs_restart || field.written(settings_) == now) continue;
       out_.warnings.push_back(field.path + " changes only with a restart");
-      field.set(settings_, now);
+      if (field.list != nullptr) {
+        settings_.*field.list = running.*field.list;
+      } else {
+        field.set(settings_, now);
+      }
     }
   }
 
@@ -64,11 +70,45 @@ class ConfigCheck {
       report("server.tls", good.error().message);
   }
 
-  void read_addresses() {
+  void read_cluster(const ServeFlags& flags, const config::Settings& all) {
+    out_.setup.role = settings_.mode == "Observe" ? ClusterRole::kObserver : ClusterRole::kStandby;
+    kubernetes::ConnectorConfig& cluster = out_.cluster.emplace();
+    const Result<kubernetes::Access> access =
+        flags.in_cluster ? kubernetes::in_cluster_access()
+                         : kubernetes::read_kubeconfig({flags.kubeconfig}, flags.context);
+    if (access) {
+      cluster.access = *access;
+    } else {
+      out_.errors.push_back(access.error());
+    }
+    cluster.queue_objects = kubernetes::read_queue_files(all, out_.errors);
+    cluster.awaits_ready_pods = all.pods_ready.has_value();
+  }
+
+  void check_for_cluster() {
+    if (!settings_.effects_url.empty())
+      report("effects.url",
+             "cannot be used in a Kubernetes cluster, where Tessera starts the pods itself");
+    if (settings_.retry_period >= settings_.lease_duration)
+      report("kubernetes.leaderElection.retryPeriod", "must be shorter than leaseDuration");
+    for (const auto& [field, name] :
+         {std::pair("schedulerName", settings_.scheduler_name),
+          std::pair("leaderElection.namespace", settings_.lease_namespace),
+          std::pair("leaderElection.name", settings_.lease_name)}) {
+      for (const std::string& fault : ingest::object_name_faults(name))
+        report(std::string("kubernetes.") + field, fault);
+    }
+    if (settings_.scheduler_name == "default-scheduler")
+      report("kubernetes.schedulerName", "must not be the name of kube-scheduler");
+  }
+
+  /// In a cluster, probes and Prometheus reach the metrics listener without TLS and tokens.
+  void read_addresses(bool in_kubernetes) {
     out_.address = address("server.address", http::Address::of_host(settings_.address));
     if (!settings_.metrics_address.empty())
       out_.metrics_address =
-          address("server.metricsAddress", http::Address::of_host(settings_.metrics_address));
+          address("server.metricsAddress", http::Address::of_host(settings_.metrics_address),
+                  in_kubernetes);
     const char* runtime = std::getenv("RUNTIME_DIRECTORY");
     if (!settings_.socket.empty() || runtime != nullptr)
       out_.socket = address(
@@ -107,12 +147,14 @@ class ConfigCheck {
     return text.str();
   }
 
-  std::optional<http::Address> address(const char* field, const Result<http::Address>& read) {
+  std::optional<http::Address> address(const char* field, const Result<http::Address>& read,
+                                       bool open = false) {
     if (!read) {
       report(field, read.error().message);
       return std::nullopt;
     }
-    if (!read->is_local() && (settings_.cert_file.empty() || settings_.tokens_file.empty()))
+    if (!open && !read->is_local() &&
+        (settings_.cert_file.empty() || settings_.tokens_file.empty()))
       report(field,
              "other machines can reach it, so it needs server.tls and server.auth.tokensFile");
     return *read;
@@ -132,12 +174,15 @@ ServerConfig read_server_config(const ServeFlags& flags, const config::ServerSet
   out.settings = loaded.settings.server;
   if (!flags.data_dir.empty()) out.settings.data_dir = flags.data_dir;
   if (!flags.address.empty()) out.settings.address = flags.address;
+  if (!flags.mode.empty()) out.settings.mode = flags.mode == "observe" ? "Observe" : "Schedule";
   ConfigCheck check(out, loaded.settings.source);
   if (running != nullptr) check.keep_what_needs_a_restart(*running);
   if (out.settings.data_dir.empty()) check.report("store.dataDir", "must name a folder");
   check.choose_profile(loaded.settings, flags.profile);
   check.read_secrets();
-  check.read_addresses();
+  check.read_addresses(flags.uses_cluster());
+  if (flags.uses_cluster()) check.check_for_cluster();
+  if (flags.uses_cluster() && running == nullptr) check.read_cluster(flags, loaded.settings);
   if (!flags.unsafe_filesystem) check.refuse_network_filesystem();
   return out;
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "server/http/listener.h"
+#include "server/kubernetes/connector.h"
 #include "server/routes/tokens.h"
 #include "server/scheduler/setup.h"
 
@@ -17,6 +18,10 @@ namespace tessera::server {
 struct ServeFlags {
   std::string config, data_dir, address, profile;
   bool unsafe_filesystem = false;
+  std::string kubeconfig = {}, context = {}, mode = {};
+  bool in_cluster = false;
+
+  bool uses_cluster() const { return in_cluster || !kubeconfig.empty(); }
 };
 
 struct ServerConfig {
@@ -25,6 +30,7 @@ struct ServerConfig {
   Tokens tokens;
   http::Tls tls;
   std::optional<http::Address> address, metrics_address, socket;
+  std::optional<kubernetes::ConnectorConfig> cluster;  // not read again at a reload
   std::vector<std::string> warnings;
   std::vector<Error> errors;  // with any, the rest must not be used
 };

@@ -19,6 +19,8 @@ constexpr std::size_t kMostInBatch = 4096, kMostWarnings = 10;
 
 /// What the parameters and the caller say of each write.
 Answer<Write> write_like(const Call& call) {
+  if (call.service.mirrors_cluster())
+    return refuse(405, "this server follows a Kubernetes cluster: change the object there");
   if (const Routed may = call.need(Role::kUser); !may) return tl::unexpected(may.error());
   const std::string dry_run = call.request.parameter("dryRun"),
                     validation = call.request.parameter("fieldValidation");

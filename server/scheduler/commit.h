@@ -46,6 +46,12 @@ struct Commit {
   /// Gangs that run without a Workload, by key. Null: it is no such gang any more.
   std::vector<std::pair<std::string, live::GangPtr>> unshown;
   std::shared_ptr<const Basis> basis;  // null: as before
+  // For the Kubernetes connector, in the order of the changes.
+  struct GangChange {
+    live::GangPtr before, after;  // one is null if the gang came or went
+  };
+  std::vector<GangChange> gangs;
+  std::vector<core::GangSeat> seats;
 };
 
 /// Of Scheduler::everything(): the hash that /statez tells.

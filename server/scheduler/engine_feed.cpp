@@ -157,8 +157,8 @@ void EngineFeed::decide(Instant instant, const Turn& turn) {
   const bool is_new = !std::exchange(decided_, true);
   if (is_new || evicts || !instant.inputs.empty() || !instant.submits.empty() ||
       turn.now >= next_deadline()) {
-    run(evicts ? end_evictions(std::move(instant), turn) : std::move(instant), turn.now);
-    tell_unevaluated(std::exchange(told_, known_) != known_, turn.now);
+    run(evicts ? end_evictions(std::move(instant), turn) : std::move(instant), turn);
+    tell_unevaluated(std::exchange(told_, known_) != known_, turn);
   }
   gangs_.end_observations();
 }
@@ -170,7 +170,7 @@ EngineFeed::Instant EngineFeed::end_evictions(Instant instant, const Turn& turn)
   constexpr int kMostSteps = 3;  // a gang gets its id, begins its eviction, and ends it
   for (int step = 0; step < kMostSteps && (step == 0 || !instant.inputs.empty()); ++step) {
     instant.inputs.emplace_back(core::Hold{});
-    run(std::exchange(instant, {}), turn.now);
+    run(std::exchange(instant, {}), turn);
     add_observations(instant.inputs);
   }
   instant = {};
@@ -184,16 +184,19 @@ EngineFeed::Instant EngineFeed::end_evictions(Instant instant, const Turn& turn)
     add_touched(told, instant);
     released_.clear();
   }
-  for (const auto& [key, reason] : turn.evictions) {
+  for (const auto& [key, eviction] : turn.evictions) {
     const live::GangPtr gang = gangs_.find(key);
     if (gang && gang->admission && !gang->evicting && ids_.contains(key))
-      instant.inputs.emplace_back(core::Evict{ids_.at(key), INT64_MIN, true, reason});
+      instant.inputs.emplace_back(
+          core::Evict{ids_.at(key), eviction.requeue_at, true, eviction.reason});
   }
   return instant;
 }
 
-void EngineFeed::run(Instant instant, std::int64_t now) {
+void EngineFeed::run(Instant instant, const Turn& turn) {
+  const std::int64_t now = turn.now;
   std::vector<core::Input>& inputs = instant.inputs;
+  if (!turn.places) inputs.emplace_back(core::Hold{});
   inputs.emplace_back(core::Advance{now});
   inputs.insert(inputs.end(), std::move_iterator(instant.submits.begin()),
                 std::move_iterator(instant.submits.end()));
@@ -203,7 +206,7 @@ void EngineFeed::run(Instant instant, std::int64_t now) {
 
 /// The engine evaluates only the first gang of a shape, and none behind a strict head. The others
 /// get a reason when they enter their queue. `all`: all gangs have entered anew.
-void EngineFeed::tell_unevaluated(bool all, std::int64_t now) {
+void EngineFeed::tell_unevaluated(bool all, const Turn& turn) {
   constexpr std::size_t kSpareShapes = 1024;
   const bool sweeps = shapes_.size() > 2 * ids_.size() + kSpareShapes;
   std::unordered_map<std::uint64_t, core::Reason> in_use;
@@ -217,10 +220,11 @@ void EngineFeed::tell_unevaluated(bool all, std::int64_t now) {
     if (sweeps && shape != shapes_.end()) in_use.insert(*shape);
     if (refused_.contains(ids_.at(key)) || (!all && gang->reason != core::Reason::kNone)) return;
     set_reason(key,
-               !entry.stands                       ? entry.reason
-               : workload->status.requeue_at > now ? core::Reason::kBackoff
-               : shape != shapes_.end()            ? shape->second
-                                                   : core::Reason::kBehindHead,
+               !entry.stands                            ? entry.reason
+               : !turn.places                           ? core::Reason::kNone
+               : workload->status.requeue_at > turn.now ? core::Reason::kBackoff
+               : shape != shapes_.end()                 ? shape->second
+                                                        : core::Reason::kBehindHead,
                entry.stands ? "" : entry.detail, entry.queue != nullptr ? entry.queue->name : "");
   };
   if (all || sweeps) {
@@ -257,6 +261,7 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
     gang.since = now;
     gang.requeue_at = INT64_MIN;
     gang.eviction.reset();
+    gang.avoid.clear();
   }
 }
 
@@ -268,7 +273,7 @@ void EngineFeed::take(const core::LifeChange& change, std::int64_t now) {
   if (change.kind != kEvicting) return;
   gang.evicting = true;
   gang.eviction = change.reason;
-  gang.requeues = change.requeues;
+  gang.requeues = change.requeues + (change.reason == core::EvictionReason::kBindTimeout ? 1 : 0);
   gang.requeue_at = change.requeue_at;
   if (orders_by_eviction_ && change.reason == core::EvictionReason::kPodsReadyTimeout)
     gang.queued_at = now;

@@ -28,6 +28,7 @@ class EngineFeed {
   /// What a turn brings besides the changes of objects.
   struct Turn {
     std::int64_t now = 0;
+    bool places = true;  // as of Setup
     Evictions evictions;
     /// As ObjectStore::read_again(). Called at most once.
     std::function<std::vector<core::Input>(const std::vector<std::string>& released)> read_again;
@@ -56,11 +57,11 @@ class EngineFeed {
   bool add_observations(std::vector<core::Input>& inputs) const;
   void decide(Instant instant, const Turn& turn);
   Instant end_evictions(Instant instant, const Turn& turn);
-  void run(Instant instant, std::int64_t now);
+  void run(Instant instant, const Turn& turn);
   void take(const core::LifeChange& change, std::int64_t now);
   void take(const core::CycleRecord& record, std::int64_t now);
   void take(const core::RefusedWorkload& refused);
-  void tell_unevaluated(bool all, std::int64_t now);
+  void tell_unevaluated(bool all, const Turn& turn);
   void set_reason(const std::string& key, core::Reason reason, const std::string& message,
                   const std::string& queue);
   void learn(core::GangId id, const core::Workload& workload);

@@ -21,10 +21,10 @@ void add_drained(const core::Inventory& definitions, const live::WorkloadStore& 
     if (!gang->admission) continue;
     const core::Workload& workload = *gang->workload;
     if (cluster.contains(gang->admission->cluster_queue)) {
-      out.emplace(key, core::EvictionReason::kClusterQueueStopped);
+      out.emplace(key, Eviction{core::EvictionReason::kClusterQueueStopped});
     } else if (!workload.queue_is_kai &&
                local.contains(workload.namespace_name + "/" + workload.queue)) {
-      out.emplace(key, core::EvictionReason::kLocalQueueStopped);
+      out.emplace(key, Eviction{core::EvictionReason::kLocalQueueStopped});
     }
   }
 }
@@ -35,7 +35,7 @@ Evictions evictions_for(const live::ClusterChanges& changes, live::WorkloadStore
   Evictions out;
   if (!changes.lost_hosts.empty()) {
     for (const std::string& key : gangs.on_hosts(changes.lost_hosts))
-      out.emplace(key, core::EvictionReason::kNodeFailures);
+      out.emplace(key, Eviction{core::EvictionReason::kNodeFailures});
   }
   if (changes.definitions) add_drained(*changes.definitions->definitions, gangs, out);
   return out;

@@ -11,8 +11,12 @@
 
 namespace tessera::server {
 
+struct Eviction {
+  core::EvictionReason reason = core::EvictionReason::kRequested;
+  std::int64_t requeue_at = INT64_MIN;
+};
 /// By the key of the gang.
-using Evictions = std::map<std::string, core::EvictionReason>;
+using Evictions = std::map<std::string, Eviction>;
 
 /// Gangs on deleted nodes, found by the host names in their admissions, since an engine knows only
 /// the nodes of its flavors; and gangs of queues with stopPolicy HoldAndDrain.

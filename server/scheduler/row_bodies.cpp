@@ -83,6 +83,13 @@ Result<core::WorkloadState> read_gang_row(std::string_view body) {
   return gang;
 }
 
+Result<core::GangOrder> read_order_row(std::string_view body) {
+  Result<core::GangOrder> order;
+  if (!core::read_value(body, *order) || !body.empty())
+    return fail(ErrorCode::kInternal, "it holds no order");
+  return order;
+}
+
 std::string only_value(const Row& row) {
   std::string text;
   (void)live::for_each_value(row.body,

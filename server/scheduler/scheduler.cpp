@@ -71,8 +71,11 @@ Result<void> Scheduler::configure(Setup setup) {
   }
   if (settings->find_profile(setup.profile) == nullptr)
     return fail(ErrorCode::kInvalidInput, "there is no profile \"" + setup.profile + "\"");
-  if (settings != settings_) objects_.cluster().configure(settings_ = settings);
+  if (settings != settings_ || setup.manages_pods() != setup_.manages_pods())
+    objects_.cluster().configure(settings_ = settings, setup.manages_pods());
   setup_ = std::move(setup);
+  objects_.queue_only_managed(setup_.manages_pods());
+  objects_.gangs().await_orders(setup_.manages_pods());
   if (!setup_.effects) effects_.clear();
   objects_.gangs().await_acknowledgements(setup_.effects);
   feed_ = nullptr;
@@ -136,6 +139,18 @@ api::Answer<api::Written> Scheduler::write_one(api::Write request, const api::Wr
 void Scheduler::acknowledge(std::uint64_t effect, std::int64_t now, bool rejected) {
   now_ = std::max(now_, now);
   if (const auto done = close_effect(effect, rejected)) add_row("effect-acked", done->text());
+}
+
+void Scheduler::order(const core::GangOrder& order, std::int64_t now) {
+  now_ = std::max(now_, now);
+  if (follow(order)) add_row("order", core::text_of_value(order));
+}
+
+bool Scheduler::follow(const core::GangOrder& order) {
+  if (!objects_.gangs().take(order, now_)) return false;
+  if (order.what == core::GangOrder::What::kEvict)
+    ordered_[order.workload] = {order.reason, order.requeue_at};
+  return true;
 }
 
 void Scheduler::open_effect(const LifeEvent& effect) {
@@ -206,14 +221,16 @@ void Scheduler::turn() {
   const live::ClusterChanges& cluster = derived.cluster;
   for (const auto& [name, node] : cluster.nodes)
     commit_.nodes.insert_or_assign(commit_.nodes.end(), name, node);
-  note_pods(derived.inputs);
+  note_pods(derived);
   const auto read_again = [&](const std::vector<std::string>& released) {
     commit_.rows.back().body = AdvanceRow{derived.hash, released}.text();
-    std::vector<core::Input> inputs = objects_.read_again(released);
-    note_pods(inputs);
-    return inputs;
+    live::Derived again = objects_.read_again(released);
+    note_pods(again);
+    return std::move(again.inputs);
   };
-  const EngineFeed::Turn turn{now_, evictions_for(cluster, objects_.gangs()), read_again};
+  EngineFeed::Turn turn{now_, setup_.places(), evictions_for(cluster, objects_.gangs()),
+                        read_again};
+  turn.evictions.merge(std::exchange(ordered_, {}));
   if (feed_) {
     const std::uint64_t rebuilds = feed_->rebuilds();
     feed_->follow(std::move(derived.inputs), turn);
@@ -229,8 +246,9 @@ void Scheduler::turn() {
   end_turn();
 }
 
-void Scheduler::note_pods(const std::vector<core::Input>& inputs) {
-  for (const core::Input& input : inputs) {
+void Scheduler::note_pods(live::Derived& derived) {
+  std::move(derived.seats.begin(), derived.seats.end(), std::back_inserter(commit_.seats));
+  for (const core::Input& input : derived.inputs) {
     if (std::holds_alternative<core::PodUpdate>(input) ||
         std::holds_alternative<core::PodDelete>(input))
       commit_.pods.push_back(input);
@@ -291,6 +309,7 @@ void Scheduler::show_workload(const std::string& key, std::uint64_t seq) {
 
 void Scheduler::note_gang(const live::GangPtr& before, const live::GangPtr& after,
                           std::uint64_t seq) {
+  if (setup_.manages_pods()) commit_.gangs.push_back({before, after});
   if (is_shown_finished(before)) finished_.erase({before->since, before->workload->key()});
   if (is_shown_finished(after)) finished_.emplace(after->since, after->workload->key());
   for (LifeEvent& event : life_events(before, after, seq)) {
@@ -343,6 +362,7 @@ Result<void> Scheduler::apply_boundary(const Row& row, bool of_snapshot) {
 
 Result<void> Scheduler::apply_advance(const Row& row) {
   const AdvanceRow read = AdvanceRow::of(row);
+  ordered_.clear();
   if (objects_.derive(now_, seq_ - 1).hash != read.derived && setup_.writer == version_)
     return fail(ErrorCode::kInternal,
                 "the objects give other inputs than when the row was written");
@@ -385,6 +405,8 @@ Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
                  false);  // the next rows have what follows from it
   } else if (row.kind == "advance") {
     return apply_advance(row);
+  } else if (row.kind == "order") {
+    return read_order_row(row.body).map([&](const core::GangOrder& each) { follow(each); });
   } else if (!holds_object(row) || !read.object) {
     return fail(ErrorCode::kInternal, "it holds no object");
   } else if (of_snapshot) {
@@ -440,7 +462,7 @@ Result<Commit> Scheduler::repeat(const Row& row, const Setup& other) {
     if (setup.writer.starts_with("0.1.")) setup.effects = false;  // its evictions did not wait
     done = configure(std::move(setup));
     if (!done) return fail(done.error());
-  } else if (holds_object(row)) {
+  } else if (holds_object(row) || row.kind == "order") {
     done = apply(row, read_row(row, false, nullptr), false);
   } else if (row.kind == "advance") {
     seq_ = row.seq - 1;

@@ -48,6 +48,8 @@ class Scheduler {
   /// The receiver has that effect. `rejected`: it will never carry out this `admit`, so the gang is
   /// deactivated.
   void acknowledge(std::uint64_t effect, std::int64_t now, bool rejected = false);
+  /// It takes effect with the next settle().
+  void order(const core::GangOrder& order, std::int64_t now);
   /// Deletes Workloads that finished `retain` ago, and the oldest beyond `most`.
   void expire(std::int64_t now, std::int64_t retain, std::size_t most);
   /// Decides on the writes so far as one instant, and fires deadlines. A new rack makes an engine
@@ -70,7 +72,8 @@ class Scheduler {
   api::Answer<api::Written> write_one(api::Write request, const api::WriteBounds& bounds);
   void end_turn();
   void turn();
-  void note_pods(const std::vector<core::Input>& inputs);
+  void note_pods(live::Derived& derived);
+  bool follow(const core::GangOrder& order);
   void write_gangs();
   void write_gang(const std::string& key, const live::GangPtr& was);
   void open_effect(const LifeEvent& effect);
@@ -96,6 +99,7 @@ class Scheduler {
   std::map<std::uint64_t, LifeEvent> effects_;               // not acknowledged, by id
   std::set<std::pair<std::int64_t, std::string>> finished_;  // shown gangs: since when, key
 
+  Evictions ordered_;  // for the next turn
   Commit commit_;
   std::shared_ptr<const Basis> basis_;  // as last committed
   std::set<std::string> workloads_;     // keys of stored Workloads that this turn has changed

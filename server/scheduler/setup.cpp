@@ -1,11 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/scheduler/setup.h"
 
+#include <algorithm>
+#include <array>
+
 #include "actors/engine/local_engine.h"
 #include "config/view.h"
 #include "server/objects/object.h"
 
 namespace tessera::server {
+
+namespace {
+
+constexpr std::array<std::string_view, 4> kClusterRoles = {"", "Observer", "Standby", "Leader"};
+
+}  // namespace
 
 Setup Setup::of(config::Settings settings, std::string profile) {
   const bool effects = !settings.server.effects_url.empty();
@@ -20,6 +29,10 @@ Setup Setup::of_row(std::string_view body) {
     out.profile = each.root["profile"].text();
     out.effects = bool(each.root["effects"]);
     out.writer = each.root["writer"].text();
+    const auto named =
+        std::find(kClusterRoles.begin(), kClusterRoles.end(), each.root["role"].text());
+    if (named != kClusterRoles.end())
+      out.role = static_cast<ClusterRole>(named - kClusterRoles.begin());
   });
   return out;
 }
@@ -28,6 +41,10 @@ std::string Setup::row_body(const config::Settings& settings) const {
   return R"({"configuration":)" + live::json_string(configuration) + R"(,"effective":)" +
          live::json_string(config::view(settings, {.effective = true, .server = false})) +
          (effects ? R"(,"effects":true)" : "") + R"(,"profile":)" + live::json_string(profile) +
+         (role == ClusterRole::kNone
+              ? ""
+              : R"(,"role":)" +
+                    live::json_string(kClusterRoles.at(static_cast<std::size_t>(role)))) +
          R"(,"writer":)" + live::json_string(writer) + "}";
 }
 

@@ -15,11 +15,19 @@
 
 namespace tessera::server {
 
+/// What a server does in a Kubernetes cluster.
+enum class ClusterRole : std::uint8_t { kNone, kObserver, kStandby, kLeader };
+
 struct Setup {
   std::string configuration;  // the text of a file, without the server's parts
   std::string profile = "default";
   bool effects = false;     // somebody is told of admissions, evictions and ends
   std::string writer = {};  // version of the program
+  ClusterRole role = ClusterRole::kNone;
+
+  /// False: no gang is admitted.
+  bool places() const { return role == ClusterRole::kNone || role == ClusterRole::kLeader; }
+  bool manages_pods() const { return role >= ClusterRole::kStandby; }
 
   /// Leaves `writer` empty. `profile` is in `settings`.
   static Setup of(config::Settings settings, std::string profile);

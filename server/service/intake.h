@@ -46,6 +46,8 @@ class Intake {
   void acknowledge(std::uint64_t effect, std::int64_t now, bool rejected) {
     scheduler_->acknowledge(effect, now, rejected);
   }
+  /// As Service::order().
+  void order(const std::vector<core::GangOrder>& orders, bool lead, std::int64_t now);
   /// `done` gets the state at the end of this turn; null if that is not durable.
   void take_snapshot(std::function<void(std::shared_ptr<Snapshot>)> done);
 

@@ -122,6 +122,18 @@ struct Metrics::State {
       family(prometheus::BuildCounter(), registry, "retries_avoided_total",
              "Waiting workloads that a cycle did not need to evaluate.")
           .Add({});
+  // These have no series outside Kubernetes.
+  prometheus::Family<prometheus::Counter>& requests =
+      family(prometheus::BuildCounter(), registry, "kubernetes_requests_total",
+             "Requests to the API server.");
+  prometheus::Family<prometheus::Counter>& relists =
+      family(prometheus::BuildCounter(), registry, "kubernetes_relists_total",
+             "Lists after the first one.");
+  prometheus::Family<prometheus::Histogram>& releases =
+      family(prometheus::BuildHistogram(), registry, "kubernetes_release_seconds",
+             "Time from an admission until its last pod is released.");
+  prometheus::Family<prometheus::Gauge>& leader =
+      family(prometheus::BuildGauge(), registry, "kubernetes_leader", "1 if this replica leads.");
   std::mutex mutex;
   std::map<std::string, Queue> queues;
 };
@@ -154,6 +166,26 @@ void Metrics::count_retries_avoided(std::uint64_t more) {
 
 void Metrics::count_effect(bool acknowledged) {
   state_->effects.Add({{"result", acknowledged ? "acknowledged" : "failed"}}).Increment();
+}
+
+void Metrics::count_request(const std::string& verb, int code) {
+  state_->requests.Add({{"verb", verb}, {"code", code == 0 ? "none" : std::to_string(code)}})
+      .Increment();
+}
+
+void Metrics::count_relist(const std::string& resource) {
+  state_->relists.Add({{"resource", resource}}).Increment();
+}
+
+void Metrics::time_release(std::int64_t nanoseconds) {
+  state_->releases
+      .Add({}, std::vector<double>{0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10, 60, 300})
+      .Observe(seconds(nanoseconds));
+}
+
+void Metrics::set_leader(bool leads) {
+  state_->leader.Add({}).Set(leads ? 1 : 0);
+  state_->relists.Add({{"resource", "pods"}});  // a counter that begins at 0 shows its first step
 }
 
 std::string Metrics::text(const Gauges& gauges) const {

@@ -34,6 +34,11 @@ class Metrics {
   void count(const LifeEvent& event);
   void count_retries_avoided(std::uint64_t more);
   void count_effect(bool acknowledged);
+  // Of the Kubernetes connector. `code`: 0 if no answer came.
+  void count_request(const std::string& verb, int code);
+  void count_relist(const std::string& resource);
+  void time_release(std::int64_t nanoseconds);
+  void set_leader(bool leads);
   /// The text format.
   std::string text(const Gauges& gauges) const;
 

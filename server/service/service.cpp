@@ -26,13 +26,6 @@ using std::to_string;
 constexpr std::int64_t kTick = kNanosPerSecond / 10;  // deadlines fire so exactly
 constexpr std::int64_t kJournalTick = kNanosPerSecond / 2, kTicksToCompact = 60;
 
-std::unique_ptr<caf::actor_system_config> one_pooled_thread() {
-  auto config = std::make_unique<caf::actor_system_config>();
-  config->set("scheduler.max-threads", std::size_t{1});
-  config->set("scheduler.policy", caf::atom("sharing"));
-  return config;
-}
-
 }  // namespace
 
 class Service::State : public Committer::Listener {
@@ -51,11 +44,18 @@ class Service::State : public Committer::Listener {
   Result<void> start(std::unique_ptr<Journal> store, const Setup& setup,
                      const config::ServerSettings& settings) {
     settings_ = std::make_shared<config::ServerSettings>(settings);
+    mirrors_cluster_ = setup.role != ClusterRole::kNone;
     auto scheduler = std::make_unique<Scheduler>(measured_engines(metrics_), options_.version);
     const Result<Stored> stored = store->read(
         Journal::From::kLastSnapshot,
         [&](const Rows& rows, bool of_snapshot) { return scheduler->recover(rows, of_snapshot); });
     if (!stored) return fail(stored.error());
+    if (!scheduler->objects().entries().empty() &&
+        (scheduler->setup().role == ClusterRole::kNone) != (setup.role == ClusterRole::kNone))
+      return fail(ErrorCode::kConflict,
+                  settings.data_dir + " holds the objects of a server that ran " +
+                      (setup.role == ClusterRole::kNone ? "with" : "without") +
+                      " a Kubernetes cluster: name another folder");
     tell_recovery(*stored);
     Commit found = scheduler->everything();
     std::vector<LifeEvent> open = std::move(found.events);
@@ -88,6 +88,7 @@ class Service::State : public Committer::Listener {
     for (const LifeEvent& event : commit.events) metrics_.count(event);
     if (commit.tells_events) effects_.deliver(std::move(commit.events));
     if (commit.basis && !commit.tells_events) effects_.forget();
+    if (options_.on_commit) options_.on_commit(commit);
     if (options_.on_change) options_.on_change();
   }
 
@@ -243,7 +244,7 @@ class Service::State : public Committer::Listener {
   std::atomic<std::int64_t> effects_quiet_until_ = 0;
   std::atomic<std::int64_t> open_changes_ = 0, open_bytes_ = 0;  // taken, and not answered yet
   std::atomic<std::int64_t> unread_ = 0;  // requests that the reader has not handed on
-  std::atomic<bool> writable_ = true, reloaded_ = true, saves_ = false;
+  std::atomic<bool> writable_ = true, reloaded_ = true, saves_ = false, mirrors_cluster_ = false;
 
   // Of the intake.
   std::optional<Intake> intake_;
@@ -308,6 +309,15 @@ void Service::write(std::vector<api::Write> writes, std::size_t bytes,
   });
 }
 
+void Service::order(std::vector<core::GangOrder> orders, bool lead,
+                    std::function<void(bool)> done) {
+  state_->in_turn([s = state_.get(), orders = std::move(orders), lead, done = std::move(done)] {
+    s->intake_->order(orders, lead, wall_time());
+    s->intake_->write(
+        {}, [done](const Results& results) { done(results.has_value()); }, wall_time());
+  });
+}
+
 void Service::reload(const Setup& setup, const config::ServerSettings& settings) {
   State* const s = state_.get();
   s->intake_actor_.run([&] {
@@ -349,6 +359,8 @@ void Service::metrics(std::function<void(std::function<std::string()>)> done) {
 }
 
 const WatchCache& Service::catalogue() const { return state_->catalogue_; }
+Metrics& Service::meters() { return state_->metrics_; }
+bool Service::mirrors_cluster() const { return state_->mirrors_cluster_; }
 bool Service::writable() const { return state_->writable_; }
 
 bool Service::settled() const {

@@ -18,6 +18,7 @@
 #include "server/service/courier.h"
 #include "server/service/intake.h"
 #include "server/service/liveness.h"
+#include "server/service/metrics.h"
 #include "server/service/survey.h"
 #include "server/service/watch_cache.h"
 
@@ -25,8 +26,9 @@ namespace tessera::server {
 
 struct ServiceOptions {
   std::string version;
-  Courier courier = {};                  // needed if there are effects
-  std::function<void()> on_change = {};  // the catalogue has moved on
+  Courier courier = {};                         // needed if there are effects
+  std::function<void()> on_change = {};         // the catalogue has moved on
+  std::function<void(Commit&)> on_commit = {};  // it is durable; its gangs and seats may be taken
   std::shared_ptr<Liveness> liveness = std::make_shared<Liveness>();
   /// For tests: see Committer::Listener::at().
   std::function<void(const char* point)> failpoint = {};
@@ -46,6 +48,9 @@ class Service {
 
   /// One instant. `bytes`: of the request. 429 or 503 at once if the journal is behind or fails.
   void write(std::vector<api::Write> writes, std::size_t bytes, std::function<void(Results)> done);
+  /// For the Kubernetes connector. With `lead`, a standby begins to place gangs after the orders.
+  /// `done` gets false if the journal could not be written.
+  void order(std::vector<core::GangOrder> orders, bool lead, std::function<void(bool)> done);
   /// Returns when they are in force.
   void reload(const Setup& setup, const config::ServerSettings& settings);
   void note_refused_reload();
@@ -62,9 +67,12 @@ class Service {
   void metrics(std::function<void(std::function<std::string()>)> done);
 
   const WatchCache& catalogue() const;
+  Metrics& meters();
   /// Every change that was taken is decided and durable.
   bool settled() const;
   bool writable() const;
+  /// Its objects come from a Kubernetes cluster, and no client may change them.
+  bool mirrors_cluster() const;
   /// Ends the last turn and stores a snapshot. No call may follow. False: not all is durable.
   bool stop();
 

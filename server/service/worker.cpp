@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <caf/actor_system.hpp>
+#include <caf/actor_system_config.hpp>
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/event_based_actor.hpp>
 #include <caf/send.hpp>
@@ -31,7 +32,7 @@ namespace tessera::server {
 namespace {
 
 caf::behavior worker_shell(caf::event_based_actor* self, const char* name,
-                           std::atomic<std::int64_t>* depth) {
+                           const std::shared_ptr<std::atomic<std::int64_t>>& depth) {
   return {[=](const Task& message) {
     if (message.counted) --*depth;
     if (message.delay > 0)
@@ -48,13 +49,21 @@ caf::behavior worker_shell(caf::event_based_actor* self, const char* name,
 
 }  // namespace
 
-Worker::Worker(caf::actor_system& system, const char* name)
-    : actor_(system.spawn<caf::detached>(worker_shell, name, &depth_)) {}
+std::unique_ptr<caf::actor_system_config> one_pooled_thread() {
+  auto config = std::make_unique<caf::actor_system_config>();
+  config->set("scheduler.max-threads", std::size_t{1});
+  config->set("scheduler.policy", caf::atom("sharing"));
+  return config;
+}
+
+Worker::Worker(caf::actor_system& system, const char* name, bool pooled)
+    : actor_(pooled ? system.spawn(worker_shell, name, depth_)
+                    : system.spawn<caf::detached>(worker_shell, name, depth_)) {}
 
 void Worker::post(std::function<void()> call) { post_after(0, std::move(call)); }
 
 void Worker::post_after(std::int64_t nanoseconds, std::function<void()> call) {
-  ++depth_;
+  ++*depth_;
   caf::anon_send(actor_,
                  Task{std::make_shared<std::function<void()>>(std::move(call)), nanoseconds});
 }

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "app/client/live_cluster.h"
+
+#include "app/console/command_error.h"
+#include "server/kubernetes/cluster_dump.h"
+
+namespace tessera::app {
+
+void read_live(const LiveFlags& flags, ingest::Loader& loader, Progress& progress,
+               Messages& messages) {
+  const Result<kubernetes::Access> access = kubernetes::read_kubeconfig(
+      flags.kubeconfig.empty() ? kubernetes::default_kubeconfigs() : std::vector{flags.kubeconfig},
+      flags.context);
+  if (!access) throw CommandError(Exit::kInvalid, access.error().text());
+  std::size_t count = 0;
+  const auto page = [&](const std::string& resource, std::string_view text, std::size_t objects) {
+    loader.read_text(text, resource, ingest::Role::kState);
+    progress.say("reading " + resource + ", " + std::to_string(count += objects) +
+                 " objects so far");
+  };
+  const auto read = kubernetes::dump_cluster(
+      *access, {page, [&](const std::string& text) { messages.warning(text); }});
+  if (read) return;
+  const int code = read.error().code;
+  throw CommandError(code == 401 || code == 403 ? Exit::kDenied : Exit::kUnreachable,
+                     "the Kubernetes API server cannot be read: " + read.error().message);
+}
+
+}  // namespace tessera::app

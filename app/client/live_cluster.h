@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the state from a Kubernetes cluster, for --live and --kubeconfig.
+//
+// Main thread only. Every failure is thrown as a CommandError.
+#pragma once
+
+#include <string>
+
+#include "app/console/messages.h"
+#include "app/console/terminal.h"
+#include "ingest/load/load.h"
+
+namespace tessera::app {
+
+/// Which cluster to read.
+struct LiveFlags {
+  bool live = false;
+  std::string kubeconfig, context;
+};
+
+void read_live(const LiveFlags& flags, ingest::Loader& loader, Progress& progress,
+               Messages& messages);
+
+}  // namespace tessera::app

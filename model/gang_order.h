@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+// GangOrder: what the Kubernetes connector tells the scheduler about one gang. A value; the journal
+// stores it. Times are nanoseconds since the epoch.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "model/assignment.h"
+#include "model/life_change.h"
+
+namespace tessera::core {
+
+struct GangOrder {
+  enum class What : std::uint8_t {
+    kAdopt,    // take over what an earlier leader recorded
+    kEvict,    // the gang keeps its nodes until kStopped
+    kStopped,  // no pod of the evicted gang runs or can still be released
+    kActivate,
+    kDeactivate,
+    kAvoidNothing,
+  };
+
+  What what = What::kAdopt;
+  // The order is void if the gang of that key has another uid or has been admitted since.
+  std::string workload, uid;
+  std::int64_t admissions = 0;
+
+  // kAdopt and kEvict.
+  EvictionReason reason = EvictionReason::kRequested;
+  std::int64_t requeue_at = INT64_MIN;
+  std::vector<std::string> avoid = {};  // names of nodes
+  // kAdopt.
+  std::shared_ptr<const Admission> admission = {};
+  std::int64_t requeues = 0;
+  bool evicting = false, started = false, active = true;
+};
+
+}  // namespace tessera::core

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/actors.h"
+
+#include <atomic>
+#include <caf/actor_system.hpp>
+#include <caf/actor_system_config.hpp>
+#include <mutex>
+#include <unordered_set>
+
+#include "server/service/worker.h"
+
+namespace tessera::kubernetes {
+
+struct Actors::Members {
+  std::mutex mutex;
+  std::unordered_set<server::Worker*> all;
+  std::atomic<bool> stopped = false;
+};
+
+struct Actors::System {
+  std::unique_ptr<caf::actor_system_config> config = server::one_pooled_thread();
+  caf::actor_system system{*config};
+};
+
+class Actors::Member : public Actor {
+ public:
+  Member(caf::actor_system& system, const char* name, bool own_thread,
+         std::shared_ptr<Members> members)
+      : worker_(system, name, !own_thread), members_(std::move(members)) {
+    const std::lock_guard lock(members_->mutex);
+    if (members_->stopped) {
+      worker_.end();
+    } else {
+      members_->all.insert(&worker_);
+    }
+  }
+  ~Member() override {
+    const std::lock_guard lock(members_->mutex);
+    if (members_->all.erase(&worker_) > 0) worker_.end();
+  }
+
+  void post_after(std::int64_t delay, std::function<void()> call) override {
+    if (members_->stopped) return;
+    worker_.post_after(delay, [members = members_, call = std::move(call)] {
+      if (!members->stopped) call();
+    });
+  }
+
+ private:
+  server::Worker worker_;
+  std::shared_ptr<Members> members_;
+};
+
+Actors::Actors() : members_(std::make_shared<Members>()), system_(std::make_unique<System>()) {}
+Actors::~Actors() { stop(); }
+
+ActorPtr Actors::spawn(const char* name, bool own_thread) {
+  return std::make_shared<Member>(system_->system, name, own_thread, members_);
+}
+
+void Actors::stop() {
+  {
+    const std::lock_guard lock(members_->mutex);
+    members_->stopped = true;
+    for (server::Worker* worker : members_->all) worker->end();
+    members_->all.clear();
+  }
+  system_->system.await_all_actors_done();
+}
+
+}  // namespace tessera::kubernetes

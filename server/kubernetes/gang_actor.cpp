@@ -1,0 +1,536 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/gang_actor.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "output/text/reason_meaning.h"
+#include "server/api/item.h"
+#include "server/http/clocks.h"
+#include "server/service/log.h"
+
+namespace tessera::kubernetes {
+namespace {
+
+using core::EvictionReason;
+using What = core::GangOrder::What;
+
+/// A job and its pods arrive one by one. Until then, why the gang waits is not worth a write.
+constexpr std::int64_t kSettleTime = 250 * kMillisecond;
+constexpr const char* kRecordPurpose = "record";
+constexpr const char* kJobPurpose = "job";
+
+GangStatus waiting_status(const core::WorkloadState& gang) {
+  if (gang.deactivated) return {"Waiting", "Inactive", "spec.active of the Gang is false"};
+  const core::Reason reason = gang.reason;
+  std::string message(output::reason_meaning(reason));
+  if (reason == core::Reason::kInvalid && !gang.message.empty()) {
+    message = gang.message;
+  } else if (!gang.message.empty()) {
+    message = (reason == core::Reason::kGated ? "held by " : message + ": ") + gang.message;
+  }
+  return {"Waiting", api::waiting_reason(gang), message};
+}
+
+std::string eviction_meaning(EvictionReason reason) {
+  switch (reason) {
+    case EvictionReason::kDeactivated:
+      return "the gang is not active";
+    case EvictionReason::kPodsReadyTimeout:
+      return "its pods were not ready in time";
+    case EvictionReason::kNodeFailures:
+      return "one of its nodes is lost";
+    case EvictionReason::kClusterQueueStopped:
+    case EvictionReason::kLocalQueueStopped:
+      return "its queue is drained";
+    default:
+      return "its admission cannot be carried out";
+  }
+}
+
+std::vector<topology::Toleration> flavor_tolerations(const core::Inventory& definitions,
+                                                     const core::PodSetAssignment& pod_set) {
+  std::vector<topology::Toleration> all;
+  for (const core::FlavorRecord& flavor : definitions.flavors) {
+    if (std::any_of(pod_set.flavors.begin(), pod_set.flavors.end(),
+                    [&](const auto& each) { return each.flavor.view() == flavor.name; }))
+      all.insert(all.end(), flavor.tolerations.begin(), flavor.tolerations.end());
+  }
+  return all;
+}
+
+}  // namespace
+
+GangActor::GangActor(Leadership& shared, Name name, ActorPtr actor, bool inherited)
+    : shared_(shared),
+      name_(std::move(name)),
+      actor_(std::move(actor)),
+      calls_(std::make_shared<Calls>(shared.api, shared.sources, actor_, [this] { wake(); })),
+      notices_(shared.identity),
+      inherited_(inherited),
+      changed_at_(steady_nanoseconds()) {
+  if (const GangRecord* old = shared_.mirror.record(name_)) notices_.assume(*old);
+}
+
+GangActor::~GangActor() { shared_.blocked.erase(this); }
+
+void GangActor::set_gang(live::GangPtr gang) {
+  if ((gang ? gang->workload->uid : "") != (gang_ ? gang_->workload->uid : "")) {
+    changed_at_ = steady_nanoseconds();
+    active_.reset();
+  }
+  if (!gang || !gang->admission || gang->since != start_.admitted_at) {
+    start_ = {gang && gang->admission ? gang->since : INT64_MIN};
+    why_evicted_.clear();
+    trouble_.clear();
+  }
+  gang_ = std::move(gang);
+  wake();
+}
+
+void GangActor::check_nodes() {
+  start_.nodes_checked = false;
+  if (start_.booking) wake();
+}
+
+/// A pass looks at all pods, so the actor of a large gang rests between two.
+void GangActor::wake() {
+  constexpr std::int64_t kRestFactor = 20;
+  idle_ = false;
+  if (std::exchange(woken_, true)) return;
+  const std::int64_t rest = rests_until_ - steady_nanoseconds();
+  actor_->post_after(
+      rest < kMillisecond ? 0 : std::min(rest, kSecond), [this, weak = std::weak_ptr(calls_)] {
+        if (weak.expired()) return;
+        woken_ = false;
+        const std::int64_t pods = gang_ ? std::ssize(members()) : 0;
+        rests_until_ = steady_nanoseconds() + kRestFactor * pods * 1000;  // a pod takes about 1 us
+        shared_.blocked.erase(this);
+        calls_->sweep();
+        if (!ordering_) reconcile();
+        confirmed_tick_ = 0;
+      });
+}
+
+/// If that steady time has not come yet, the actor wakes then.
+bool GangActor::after(std::int64_t time) {
+  if (steady_nanoseconds() >= time) return true;
+  calls_->wake_at(time);
+  return false;
+}
+
+GangActor::Census GangActor::census() const {
+  Census out;
+  for (const auto& [name, pod] : members()) {
+    out.released += pod->released() ? 1 : 0;
+    if (pod->terminating) continue;
+    ++(pod->released() ? out.running : out.waiting);
+    if (!pod->other_gates.empty() || !pod->refusal.empty()) out.held = pod;
+  }
+  return out;
+}
+
+void GangActor::reconcile() {
+  const GangRecord* old = shared_.mirror.record(name_);
+  if (gang_ && gang_->finished()) {
+    if (old == nullptr || old->phase == "Finished" || record({"Finished"}, Lane::kBackground))
+      retire();
+    return;
+  }
+  if (!gang_ || (!gang_->managed && !gang_->admission)) return remove_record();
+  if (!follow_activity()) return;
+  const Census pods = census();
+  if (!gang_->admission) return pods.running > 0 ? stop_strays(pods) : wait(pods);
+  follow_admission();
+  gang_->evicting ? evict(pods) : start(pods);
+}
+
+/// Keeps spec.active and the scheduler in step. False: they are not yet.
+bool GangActor::follow_activity() {
+  const GangRecord* old = shared_.mirror.record(name_);
+  const bool wanted = old == nullptr || old->active;
+  if (wanted != gang_->deactivated) return active_ = wanted, true;
+  if (wanted && active_ == true && old != nullptr) {
+    // The scheduler has given up on a gang whose pods were late too often.
+    if (may_write_record())
+      calls_->send(kRecordPurpose, {write_record(*gang_->workload, {}, old, false, old->status),
+                                    &gang_resource(), name_});
+  } else {
+    order(wanted ? What::kActivate : What::kDeactivate);
+  }
+  return false;
+}
+
+void GangActor::wait(const Census& pods) {
+  fence(true);
+  if (!gang_->deactivated && (gang_->runs || gang_->reason == core::Reason::kNone)) {
+    if (shared_.mirror.record(name_) != nullptr && after(changed_at_ + kSettleTime) &&
+        pods.released > 0)
+      record({"Waiting", "Gated", "pods of an earlier admission are terminating"},
+             Lane::kBackground);
+    return;
+  }
+  if (!gang_->avoid.empty() && !gang_->deactivated && gang_->reason != core::Reason::kBackoff &&
+      gang_->reason != core::Reason::kBehindHead)
+    return order(What::kAvoidNothing);
+  if (!after(changed_at_ + kSettleTime)) return;
+  const GangStatus status = waiting_status(*gang_);
+  record(status, Lane::kBackground);
+  tell(status);
+  notices_.write_conditions(members(), *calls_);
+}
+
+/// Pods run without an admission, because the job now asks for something else or its record was
+/// lost. The gang can be placed only as a whole.
+void GangActor::stop_strays(const Census& pods) {
+  const GangRecord* old = shared_.mirror.record(name_);
+  const Job* job = shared_.mirror.job(*gang_->workload);
+  const bool requeues = job != nullptr && job->suspendable && old != nullptr &&
+                        (old->has_admission || old->phase == "Evicting");
+  if (!fence(true)) return;
+  if (pods.waiting == 0 && !requeues && !gang_->deactivated) {
+    if (old != nullptr)
+      record({"Waiting", "Gated", "its pods run without an admission"}, Lane::kBackground);
+    return;
+  }
+  const GangStatus status{"Evicting", "Withdrawn",
+                          "its pods run without an admission, so it starts again as a whole"};
+  tell(status);
+  if (record(status, Lane::kUrgent)) stop_pods();
+}
+
+void GangActor::follow_admission() {
+  if (start_.booking && start_.booking->admission() == gang_->admission) return;
+  const Booking& booking =
+      start_.booking.emplace(gang_->workload, gang_->admission, shared_.mirror.nodes());
+  start_.status = {"Admitted", "", "", admission_text(*gang_->admission, booking.nodes()),
+                   racks_of(*gang_->admission)};
+  start_.nodes_checked = false;
+  const GangRecord* old = shared_.mirror.record(name_);
+  if (start_.status.racks == 0 && old != nullptr) start_.status.racks = old->racks;
+}
+
+void GangActor::evict(const Census& pods) {
+  const EvictionReason reason = gang_->eviction.value_or(EvictionReason::kWithdrawn);
+  GangStatus status = start_.status;
+  status.phase = "Evicting";
+  status.reason = api::eviction_name(reason);
+  status.message = why_evicted_.empty() ? eviction_meaning(reason) : why_evicted_;
+  tell(status);
+  status.message += trouble_;
+  // Nothing can start without a record, so a gang without one needs none to be withdrawn.
+  const bool recorded = (shared_.mirror.record(name_) == nullptr && pods.released == 0) ||
+                        record(status, Lane::kUrgent);
+  if (!recorded || !fence(true)) return;
+  if (pods.released > 0) return stop_pods();
+  if (!gang_->stopped) order(What::kStopped);
+}
+
+/// Suspending a job counts no failure, whereas evicting its pods does.
+void GangActor::stop_pods() {
+  const GangRecord& old = *shared_.mirror.record(name_);
+  const Job* job = shared_.mirror.job(*gang_->workload);
+  const auto note_trouble = [this](const Answer& answer) {
+    if (answer.code / 100 == 4 && answer.code != 404 && answer.code != 409)
+      trouble_ = "; " + answer.message;
+  };
+  if (job != nullptr && job->suspendable && gang_->workload->origin.replica.empty()) {
+    if (!job->suspended && calls_->may_send(kJobPurpose) &&
+        confirmed(std::max(old.seen, job->seen)))
+      calls_->send(kJobPurpose,
+                   {suspend_request(*job), &job->resource, job->name, false, note_trouble});
+    return;
+  }
+  for (const auto& [name, pod] : members()) {
+    if (pod->released() && !pod->terminating && calls_->may_send(pod->uid) &&
+        confirmed(std::max(old.seen, pod->seen)))
+      calls_->send(pod->uid, {evict_request(*pod), &pod_resource(), pod->name, true, note_trouble});
+  }
+}
+
+void GangActor::start(const Census& pods) {
+  start_.began = start_.began || pods.released > 0;
+  if (withdraw(pods)) return;
+  if (!gang_->may_start()) {
+    const GangStatus status{"Waiting", "AdmissionCheck",
+                            "its queue has admission checks, which need Kueue"};
+    record(status, Lane::kBackground);
+    return tell(status);
+  }
+  const Job* job = shared_.mirror.job(*gang_->workload);
+  // The pods of other kinds may come only after the first ones run.
+  const std::int64_t needed = job == nullptr || !job->resource.is("batch", "Job") || start_.began
+                                  ? 0
+                                  : std::min(start_.booking->places(), job->pods_left);
+  const bool lacks_pods = pods.waiting < needed;
+  start_.status.reason =
+      lacks_pods && after(steady_nanoseconds() - (wall_time() - gang_->since) + 10 * kSecond)
+          ? "MinMembers"
+          : "";
+  start_.status.message = start_.status.reason.empty()
+                              ? ""
+                              : "its nodes are booked, but the Job has not created all its pods";
+  tell(start_.status);
+  if (!record(start_.status, inherited_ && pods.waiting == 0 ? Lane::kBackground : Lane::kUrgent) ||
+      !fence(false))
+    return;
+  if (job != nullptr && !resume(*job)) return;
+  if (!lacks_pods) release(pods);
+}
+
+/// Orders the eviction of a gang that cannot go on. True if it has.
+bool GangActor::withdraw(const Census& pods) {
+  const NodeRoom& room = shared_.mirror.nodes();
+  for (std::size_t i = 0; !start_.nodes_checked && i < start_.booking->nodes().size(); ++i) {
+    for (const std::string& node : start_.booking->nodes()[i]) {
+      if (start_.began ? room.exists(node) : room.usable(node)) continue;
+      order_eviction(EvictionReason::kNodeFailures,
+                     "node " + node + " is deleted, cordoned or not ready");
+      return true;
+    }
+  }
+  start_.nodes_checked = true;
+  const Job* job = shared_.mirror.job(*gang_->workload);
+  std::string why;
+  if (job != nullptr && job->suspended && (start_.resumed || !job->managed)) {
+    why = "its job was suspended";
+  } else if (job != nullptr && job->refused) {
+    why = "the API server has rejected a change of its job";
+  } else if (pods.held != nullptr && (!start_.began || !pods.held->refusal.empty())) {
+    why = pods.held->refusal.empty()
+              ? "pod " + pods.held->name.name + " has another scheduling gate"
+              : pods.held->refusal;
+  }
+  if (!why.empty()) return order_eviction(EvictionReason::kWithdrawn, why), true;
+  return std::any_of(members().begin(), members().end(), [&](const auto& each) {
+    const Pod& pod = *each.second;
+    return pod.released() && !pod.bound && !pod.terminating &&
+           time_out(pod.node, pod.since,
+                    "kube-scheduler has not bound pod " + pod.name.name + " to node ");
+  });
+}
+
+/// Orders the eviction if the wait for that node is over. True if it has.
+bool GangActor::time_out(const std::string& node, std::int64_t since, const std::string& why) {
+  constexpr std::int64_t kLongestBackoff = 3600 * kSecond, kMostDoublings = 42;
+  const std::int64_t timeout = shared_.settings.bind_timeout;
+  if (!after(since + timeout)) return false;
+  core::GangOrder eviction;
+  eviction.avoid = {node};
+  eviction.requeue_at =
+      wall_time() + std::min(kLongestBackoff, topology::saturating_mul(
+                                                  timeout, std::int64_t{1} << std::min(
+                                                               gang_->requeues, kMostDoublings)));
+  order_eviction(EvictionReason::kBindTimeout, why + node, std::move(eviction));
+  return true;
+}
+
+/// True if the job is not suspended.
+bool GangActor::resume(const Job& job) {
+  if (!job.suspended) return start_.resumed = true;
+  if (!calls_->may_send(kJobPurpose) ||
+      !confirmed(std::max(shared_.mirror.record(name_)->seen, job.seen)))
+    return false;
+  Result<Request> request = resume_request(job, *gang_->workload, shared_.settings.scheduler_name);
+  const auto refuse = [&mirror = shared_.mirror, resource = job.resource,
+                       name = job.name](const std::string& why) {
+    mirror.refuse(resource, name, "the job cannot be resumed: " + why);
+  };
+  if (!request) {
+    refuse(request.error().message);
+    request = Request{"get", job.resource.name(),
+                      job.resource.path(job.name.namespace_name, job.name.name)};
+  }
+  calls_->send(kJobPurpose, {*std::move(request), &job.resource, job.name, false,
+                             [refuse](const Answer& answer) {
+                               if (answer.rejected()) refuse(answer.message);
+                             }});
+  return false;
+}
+
+void GangActor::release(const Census& pods) {
+  if (pods.waiting == 0 && (start_.complete || pods.running < start_.booking->places())) return;
+  Booking::Seating seating = start_.booking->seat(members());
+  if (seating.open_places == 0 && !std::exchange(start_.complete, true) && start_.releases)
+    shared_.metrics.time_release(wall_time() - gang_->since);
+  const std::uint64_t recorded = shared_.mirror.record(name_)->seen;
+  for (const Booking::Target& target : with_room(std::move(seating.targets))) {
+    Pod& pod = *target.pod;
+    if (!calls_->may_send(pod.uid)) continue;
+    if (!pod.claim.empty() && pod.claim != target.node) {
+      calls_->send(pod.uid, {fence_request(pod, shared_.term), &pod_resource(), pod.name});
+    } else if (confirmed(std::max(recorded, pod.seen))) {
+      release(target);
+    }
+  }
+}
+
+/// The targets that may be released now. A gang that has not begun waits until all its pods can go.
+std::vector<Booking::Target> GangActor::with_room(std::vector<Booking::Target> targets) {
+  std::unordered_map<std::string, topology::Amounts> taken;
+  std::string full;
+  bool all = true;
+  std::erase_if(targets, [&](const Booking::Target& target) {
+    const Pod& pod = *target.pod;
+    if (pod.claim == target.node) return false;
+    if (!pod.other_gates.empty()) return true;
+    topology::Amounts& besides = taken[target.node];
+    if (!target.behind_own && shared_.mirror.nodes().has_room(target.node, pod.request, besides))
+      return besides.add(pod.request), false;
+    all = false;
+    if (!target.behind_own) full = target.node;
+    if (pod.gated && pod.nominated != target.node && calls_->may_send("status/" + pod.uid))
+      calls_->send("status/" + pod.uid,
+                   {nominate_request(pod, target.node), &pod_resource(), pod.name});
+    return true;
+  });
+  if (!all) shared_.blocked.insert(this);
+  if (full.empty()) {
+    start_.blocked_since = 0;
+  } else {
+    if (start_.blocked_since == 0) start_.blocked_since = steady_nanoseconds();
+    if (time_out(full, start_.blocked_since, "there is no room on node ")) return {};
+  }
+  if (!all && !start_.began) targets.clear();
+  return targets;
+}
+
+void GangActor::release(const Booking::Target& target) {
+  Pod& pod = *target.pod;
+  Request request = release_request(
+      pod, target.node, name_.name,
+      flavor_tolerations(*shared_.definitions, gang_->admission->pod_sets[target.pod_set]));
+  const bool binds = request.verb == "create";
+  shared_.mirror.claim(pod, target.node);
+  start_.releases = true;
+  withdrawals_ = {};
+  calls_->send(
+      pod.uid,
+      {std::move(request), &pod_resource(), pod.name, false,
+       [&mirror = shared_.mirror, binds, name = pod.name, uid = pod.uid](const Answer& answer) {
+         if (answer.ok() && binds) mirror.note_bound(name, uid);
+         if (answer.rejected())
+           mirror.refuse(pod_resource(), name, "a pod cannot be released: " + answer.message);
+       }});
+}
+
+/// Makes releases fail that may still be on their way: those of an earlier leader, and with
+/// `claims` also our own. It also takes back nominations then. True if none is left.
+bool GangActor::fence(bool claims) {
+  if (inherited_ && !unfenced_) {
+    unfenced_.emplace();
+    for (const auto& [name, pod] : members()) unfenced_->insert(pod->uid);
+  }
+  if (!inherited_ && !claims) return true;
+  bool done = true;
+  for (const auto& [name, pod] : members()) {
+    if (pod->released()) continue;
+    if (claims && !pod->nominated.empty() && calls_->may_send("status/" + pod->uid))
+      calls_->send("status/" + pod->uid, {nominate_request(*pod, ""), &pod_resource(), pod->name});
+    if ((!claims || pod->claim.empty()) && (!inherited_ || !unfenced_->contains(pod->uid)))
+      continue;
+    done = false;
+    if (!calls_->may_send(pod->uid)) continue;
+    calls_->send(pod->uid, {fence_request(*pod, shared_.term), &pod_resource(), pod->name, false,
+                            [this, uid = pod->uid](const Answer& answer) {
+                              if (answer.ok() && unfenced_) unfenced_->erase(uid);
+                            }});
+  }
+  if (done) inherited_ = false, unfenced_.reset();
+  return done;
+}
+
+/// A record of a later term may be that of a successor, unless the Lease says otherwise.
+bool GangActor::may_write_record() {
+  const GangRecord* old = shared_.mirror.record(name_);
+  return calls_->may_send(kRecordPurpose) && after(next_write_) &&
+         (old == nullptr || old->term <= shared_.term || confirmed(old->seen));
+}
+
+/// True if the Gang has that status, and no write of it is under way.
+bool GangActor::record(const GangStatus& status, Lane lane) {
+  const std::string text = status_text(*gang_, status, shared_.term);
+  const GangRecord* old = shared_.mirror.record(name_);
+  if (old != nullptr && old->status == text) return !calls_->is_under_way(kRecordPurpose);
+  const Job* job = shared_.mirror.job(*gang_->workload);
+  const std::vector<core::Origin> all = owners();
+  // The garbage collector would delete it again at once.
+  if (old == nullptr && (all.empty() || (job == nullptr ? !gang_->of_pods : job->terminating)))
+    return false;
+  if (lane == Lane::kUrgent) calls_->drop_background(kRecordPurpose);
+  if (!may_write_record()) return false;
+  Request request = write_record(*gang_->workload, all, old, old == nullptr || old->active, text);
+  request.lane = lane;
+  calls_->send(kRecordPurpose, {std::move(request), &gang_resource(), name_, false,
+                                [this, text](const Answer& answer) {
+                                  const GangRecord* now = shared_.mirror.record(name_);
+                                  // A schema that drops a field must not cause a busy loop.
+                                  if (!answer.ok()) return;
+                                  if (now != nullptr && now->status == text)
+                                    return void(rewrites_ = {});
+                                  next_write_ = steady_nanoseconds() + rewrites_.next();
+                                }});
+  return false;
+}
+
+void GangActor::remove_record() {
+  const GangRecord* old = shared_.mirror.record(name_);
+  if (old == nullptr) return calls_->idle() ? retire() : void();
+  // The garbage collector is usually first. A job may also be late in its own watch.
+  if (!after(changed_at_ + 2 * kSecond) || !may_write_record()) return;
+  Request request = delete_record(name_, *old);
+  request.lane = Lane::kBackground;
+  calls_->send(kRecordPurpose, {std::move(request), &gang_resource(), name_, true});
+}
+
+/// True if the Lease was ours after the mirror had that tick. Otherwise it asks.
+bool GangActor::confirmed(std::uint64_t tick) {
+  if (tick <= confirmed_tick_) return true;
+  if (!std::exchange(confirming_, true))
+    shared_.lease.confirm(calls_->in_actor([this, now = shared_.mirror.tick()] {
+      confirming_ = false;
+      confirmed_tick_ = now;
+      wake();
+    }));
+  return false;
+}
+
+void GangActor::order(What what, core::GangOrder order) {
+  order.what = what;
+  order.workload = gang_->workload->key();
+  order.uid = gang_->workload->uid;
+  order.admissions = gang_->admissions;
+  ordering_ = true;
+  shared_.feed.order({std::move(order)}, false, calls_->in_actor([this] {
+    ordering_ = false;
+    wake();
+  }));
+}
+
+void GangActor::order_eviction(EvictionReason reason, std::string why, core::GangOrder eviction) {
+  server::write_log(server::LogLevel::kInfo, "gang " + name_.key() + " is evicted: " + why);
+  why_evicted_ = std::move(why);
+  eviction.reason = reason;
+  // If the scheduler places it again where it cannot go, that must not become a busy loop.
+  const std::int64_t pause = withdrawals_.next();
+  if (withdrawals_.failures() > 2)
+    eviction.requeue_at = std::max(eviction.requeue_at, wall_time() + pause);
+  order(What::kEvict, std::move(eviction));
+}
+
+void GangActor::tell(const GangStatus& status) {
+  const std::vector<core::Origin> all = owners();
+  if (!all.empty()) notices_.tell(status, {name_.namespace_name, all.front()}, *calls_);
+}
+
+/// The workload, or the first pods of a pod group.
+std::vector<core::Origin> GangActor::owners() const {
+  constexpr std::size_t kMost = 64;
+  if (!gang_->workload->origin.uid.empty()) return {gang_->workload->origin};
+  std::vector<core::Origin> pods;
+  for (auto each = members().begin(); each != members().end() && pods.size() < kMost; ++each)
+    pods.push_back({"v1", "Pod", each->first, each->second->uid});
+  return pods;
+}
+
+}  // namespace tessera::kubernetes
