@@ -68,7 +68,8 @@ tessera_tests(actors LINK tessera_test_support tessera_simulate
   FOLDERS actors/capacity actors/quota actors/queues actors/gangs actors/cache actors/flavors actors/planner actors/cycle
   actors/explain actors/engine)
 tessera_tests(runtime FOLDERS actors/runtime LINK tessera_engine_test_support)
-tessera_tests(server FOLDERS server/journal server/objects server/scheduler server/service LINK tessera_test_support tessera_server PkgConfig::SQLITE)
+tessera_tests(server FOLDERS server/journal server/objects server/scheduler server/service server/http server/kubernetes
+  LINK tessera_test_support tessera_server PkgConfig::SQLITE)
 # The folders that ask for planted bugs, once more with them. They are whole groups: where a group is one source, the linker
 # would else take a second copy from the libraries.
 # A sanitizer has nothing to find there that it does not find in the folders themselves.

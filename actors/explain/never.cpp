@@ -315,9 +315,11 @@ Reason Judge::placement_reason(const Workload& workload, const PlanQueue& queue,
   std::int64_t filtered = 0;
   for (const FilterCause& cause : causes) filtered += cause.leaves;
   if (filtered > 0 && filtered == refusal.leaves) return causes.front().reason;
+  std::int64_t excluded = 0;
+  for (const solver::CauseCount& count : refusal.causes) excluded += count.leaves;
   for (const FilterCause& cause : causes) {
-    // A gang that is too large for the nodes that it selects lacks room among those.
-    if (cause.kind == CauseKind::kTaint &&
+    // If the selected nodes take some pods, the gang is too large for them: it lacks room there.
+    if ((cause.kind == CauseKind::kTaint || excluded >= refusal.leaves) &&
         planner_->evaluate(lifted(workload, cause.kind), queue, books, rule).placed) {
       return cause.reason;
     }

@@ -89,7 +89,7 @@ class Stage:
         Every contender is timed by this same watch, which asks for metadata only to stay cheap.
         """
         version = self.api.get(f"{PODS}?limit=1")["metadata"]["resourceVersion"]
-        query = f"resourceVersion={version}&timeoutSeconds=300"
+        query = "timeoutSeconds=300"
         if way != "gate":
             query += "&fieldSelector=spec.nodeName!%3D"
 
@@ -98,11 +98,16 @@ class Stage:
 
         def watch() -> Releases:
             times: dict[str, float] = {}
-            for event in self.api.watch(PODS, query, METADATA_ONLY):
-                if released(event["object"]):
-                    times.setdefault(event["object"]["metadata"]["uid"], time.monotonic())
-                if len(times) == count:
-                    return Releases(min(times.values()), max(times.values()), count)
+            seen, deadline = version, time.monotonic() + 300
+            # The API server ends a watch whose reader falls behind.
+            while time.monotonic() < deadline:
+                for event in self.api.watch(PODS, f"{query}&resourceVersion={seen}", METADATA_ONLY):
+                    metadata = event["object"]["metadata"]
+                    seen = metadata["resourceVersion"]
+                    if released(event["object"]):
+                        times.setdefault(metadata["uid"], time.monotonic())
+                    if len(times) == count:
+                        return Releases(min(times.values()), max(times.values()), count)
             raise RuntimeError(f"only {len(times)} of {count} pods were released")
 
         pool = ThreadPoolExecutor(1)

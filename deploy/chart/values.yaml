@@ -18,6 +18,8 @@ replicas: 2
 config:
   server:
     metricsAddress: 0.0.0.0:9272
+  store:
+    retainJournal: 6h  # The cluster holds the truth. The journal is only for diagnosis.
   kubernetes:
     schedulerName: tessera
 

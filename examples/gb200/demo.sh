@@ -21,6 +21,5 @@ run explain job/sweep -q -C cluster -f jobs --exit-zero
 run explain job/giant -q -C cluster -f jobs --exit-zero
 run rackmap -q --by gang -C cluster -f jobs
 printf '\nThe binary: %s\nYour cluster:\n' "$binary"
-# shellcheck disable=SC2016  # the reader's shell expands it
-printf '  for kind in nodes pods namespaces limitranges runtimeclasses priorityclasses jobs jobsets topologies resourceflavors cohorts clusterqueues localqueues admissionchecks workloadpriorityclasses workloads; do kubectl get $kind -A -o json; done > dump.json\n'
-printf '  %s schedule -C dump.json -f your-job.yaml\n' "$binary"
+printf '  %s rackmap --live\n' "$binary"
+printf '  %s schedule --live -f your-job.yaml\n' "$binary"

@@ -24,9 +24,12 @@ void read_again(ApiServer& api, Sources& sources, const ActorPtr& actor, const R
 bool Calls::may_send(const std::string& purpose) {
   const auto found = attempts_.find(purpose);
   if (found == attempts_.end()) return true;
-  if (found->second.number != 0) return false;
-  if (found->second.not_before <= steady_nanoseconds()) return true;
-  wake_at(found->second.not_before);
+  return found->second.number == 0 && is_past(found->second.not_before);
+}
+
+bool Calls::is_past(std::int64_t time) {
+  if (steady_nanoseconds() >= time) return true;
+  wake_at(time);
   return false;
 }
 

@@ -41,6 +41,9 @@ class Calls : public std::enable_shared_from_this<Calls> {
   std::size_t in_background() const { return in_background_; }
   bool idle() const { return under_way_ == 0; }
 
+  void wake() { wake_(); }
+  /// If that steady time has not come yet, the actor wakes then.
+  bool is_past(std::int64_t time);
   /// A steady time. Of several, only the earliest counts.
   void wake_at(std::int64_t time);
   /// Runs `call` in the actor, unless this object has ended. Any thread may call the result.

@@ -57,19 +57,25 @@ Dumped dump_resource(ApiServer& api, const Resource& resource, const DumpSink& s
 Dumped dump_cluster(const Access& access, const DumpSink& sink) {
   ApiServer api(std::make_shared<Credentials>(access), 1);
   std::set<std::string> done;
+  bool has_workloads = false;
+  const DumpSink noting{
+      [&](const std::string& resource, std::string_view text, std::size_t objects) {
+        has_workloads = has_workloads || resource == live::workload_kind().resource();
+        sink.page(resource, text, objects);
+      },
+      sink.skipped};
   for (std::size_t kinds = 0; kinds != live::api_kinds().size();) {
     kinds = live::api_kinds().size();
     auto served = discover(api);
     if (!served) return tl::unexpected(served.error());
-    // Beside Kueue, its own Workloads stand for the jobs.
-    if (std::none_of(served->begin(), served->end(),
-                     [](const Resource& each) { return each.stored->is_workload(); }))
-      served->push_back(gang_resource());
+    served->push_back(gang_resource());
     std::stable_partition(served->begin(), served->end(),
                           [](const Resource& each) { return each.kind == "ResourceInterface"; });
     for (const Resource& resource : *served) {
-      if (!done.insert(resource.name()).second) continue;
-      Dumped dumped = dump_resource(api, resource, sink);
+      // Where Kueue runs, its own Workloads stand for the jobs.
+      if (!done.insert(resource.name()).second || (resource == gang_resource() && has_workloads))
+        continue;
+      Dumped dumped = dump_resource(api, resource, noting);
       if (dumped || dumped.error().code == 404) continue;
       if (dumped.error().code != 403 || resource.is("", "Node")) return dumped;
       sink.skipped(resource.name() + " are left out: " + dumped.error().message);

@@ -88,9 +88,7 @@ class Connector::State : public Mirror::Listener {
     metrics_->set_leader(false);
     feed_.emplace(
         Feed::Ports{service, actor_, [this] { advance(); }, std::bind_front(&State::report, this)});
-    mirror_.emplace(
-        Mirror::Options{observes() ? "" : settings_.scheduler_name, config_.awaits_ready_pods},
-        *feed_, *this);
+    mirror_.emplace(Mirror::Options{observes() ? "" : settings_.scheduler_name}, *feed_, *this);
     sources_.emplace(
         Sources::Ports{{api_, actor_, *mirror_, [this] { advance(); },
                         [this](const Resource& each) { metrics_->count_relist(each.name()); }},
@@ -103,8 +101,16 @@ class Connector::State : public Mirror::Listener {
                      [this](std::int64_t term) { actor_->post([this, term] { win(term); }); },
                      std::bind_front(&State::lose, this)});
     gangs_.emplace(actors_, actor_,
-                   Leadership{settings_, identity_, api_, *sources_, *mirror_, *feed_, *lease_,
-                              *metrics_, service.catalogue().mark().basis->definitions});
+                   Leadership{settings_,
+                              identity_,
+                              api_,
+                              *sources_,
+                              *mirror_,
+                              *feed_,
+                              *lease_,
+                              {service, actor_},
+                              *metrics_,
+                              service.catalogue().mark().basis->definitions});
     calls_ = std::make_shared<Calls>(api_, *sources_, actor_, [this] { send_events(); });
     started_ = true;
     actor_->post([this] {

@@ -25,7 +25,6 @@ namespace tessera::kubernetes {
 struct ConnectorConfig {
   Access access;
   std::vector<live::Manifest> queue_objects;  // of kubernetes.queueFiles
-  bool awaits_ready_pods = false;             // waitForPodsReady is set
 };
 
 class Connector {

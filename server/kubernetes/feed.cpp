@@ -12,7 +12,7 @@ namespace tessera::kubernetes {
 namespace {
 
 constexpr std::size_t kMostWrites = 2048;
-constexpr std::int64_t kLeastPause = 10 * kMillisecond, kLongestDelay = 200 * kMillisecond;
+constexpr std::int64_t kLeastPause = 30 * kMillisecond, kLongestDelay = 200 * kMillisecond;
 
 api::Write write_of(api::Write::Verb verb, live::Manifest manifest) {
   api::Write write{verb, std::move(manifest)};
@@ -42,9 +42,9 @@ void Feed::put(const std::string& key, live::Manifest manifest, Urgency urgency)
     add(key, write_of(api::Write::Verb::kApply, std::move(manifest)), urgency);
 }
 
-void Feed::erase(const std::string& key, live::Manifest manifest) {
+void Feed::erase(const std::string& key, live::Manifest manifest, Urgency urgency) {
   if (hashes_.erase(key) > 0)
-    add(key, write_of(api::Write::Verb::kDelete, std::move(manifest)), Urgency::kSoon);
+    add(key, write_of(api::Write::Verb::kDelete, std::move(manifest)), urgency);
 }
 
 void Feed::add(const std::string& key, api::Write write, Urgency urgency) {
@@ -62,8 +62,9 @@ void Feed::order(std::vector<core::GangOrder> orders, bool lead, std::function<v
 void Feed::plan(std::int64_t delay) {
   if (busy_) return;
   const std::int64_t now = steady_nanoseconds();
-  const std::int64_t due =
-      std::max(now + delay, urgent_ ? flushed_ + kLeastPause : now + kLongestDelay);
+  const std::int64_t due = std::max(now + delay, writes_.size() >= kMostWrites ? now
+                                                 : urgent_ ? flushed_ + kLeastPause
+                                                           : now + kLongestDelay);
   if (due >= due_) return;
   due_ = due;
   ports_.actor->post_after(due - now, [this, due] {

@@ -32,7 +32,7 @@ class Feed {
     /// The scheduler cannot read the object, or can make no gang of it.
     std::function<void(const live::Manifest&, const std::string& why)> fault;
   };
-  /// A change that lets no gang start may wait for others, which saves the journal a commit.
+  /// A change that no pod waits for may wait for others, which saves the journal a commit.
   enum class Urgency : std::uint8_t { kSoon, kLater };
 
   explicit Feed(Ports ports) : ports_(std::move(ports)) {}
@@ -42,7 +42,7 @@ class Feed {
   /// `key`: as of live::ApiKind::key().
   void put(const std::string& key, live::Manifest manifest, Urgency urgency);
   /// Only the names of `manifest` count.
-  void erase(const std::string& key, live::Manifest manifest);
+  void erase(const std::string& key, live::Manifest manifest, Urgency urgency);
   /// `done` is called when the scheduler has acted, after the commit has been posted to the actor.
   void order(std::vector<core::GangOrder> orders, bool lead, std::function<void()> done);
   bool idle() const { return !busy_ && writes_.empty() && orders_.empty(); }

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "output/text/reason_meaning.h"
 #include "server/api/item.h"
 #include "server/http/clocks.h"
 #include "server/service/log.h"
@@ -17,20 +16,7 @@ using What = core::GangOrder::What;
 
 /// A job and its pods arrive one by one. Until then, why the gang waits is not worth a write.
 constexpr std::int64_t kSettleTime = 250 * kMillisecond;
-constexpr const char* kRecordPurpose = "record";
 constexpr const char* kJobPurpose = "job";
-
-GangStatus waiting_status(const core::WorkloadState& gang) {
-  if (gang.deactivated) return {"Waiting", "Inactive", "spec.active of the Gang is false"};
-  const core::Reason reason = gang.reason;
-  std::string message(output::reason_meaning(reason));
-  if (reason == core::Reason::kInvalid && !gang.message.empty()) {
-    message = gang.message;
-  } else if (!gang.message.empty()) {
-    message = (reason == core::Reason::kGated ? "held by " : message + ": ") + gang.message;
-  }
-  return {"Waiting", api::waiting_reason(gang), message};
-}
 
 std::string eviction_meaning(EvictionReason reason) {
   switch (reason) {
@@ -63,13 +49,14 @@ std::vector<topology::Toleration> flavor_tolerations(const core::Inventory& defi
 
 GangActor::GangActor(Leadership& shared, Name name, ActorPtr actor, bool inherited)
     : shared_(shared),
-      name_(std::move(name)),
       actor_(std::move(actor)),
       calls_(std::make_shared<Calls>(shared.api, shared.sources, actor_, [this] { wake(); })),
+      confirmation_(shared.lease, shared.mirror, *calls_),
+      record_(std::move(name), shared.term, shared.mirror, *calls_, confirmation_),
+      fence_(*calls_, shared.term, inherited),
       notices_(shared.identity),
-      inherited_(inherited),
       changed_at_(steady_nanoseconds()) {
-  if (const GangRecord* old = shared_.mirror.record(name_)) notices_.assume(*old);
+  if (record_.current() != nullptr) notices_.assume(*record_.current());
 }
 
 GangActor::~GangActor() { shared_.blocked.erase(this); }
@@ -84,6 +71,7 @@ void GangActor::set_gang(live::GangPtr gang) {
     why_evicted_.clear();
     trouble_.clear();
   }
+  had_gang_ = had_gang_ || gang;
   gang_ = std::move(gang);
   wake();
 }
@@ -108,15 +96,8 @@ void GangActor::wake() {
         shared_.blocked.erase(this);
         calls_->sweep();
         if (!ordering_) reconcile();
-        confirmed_tick_ = 0;
+        confirmation_.use_up();
       });
-}
-
-/// If that steady time has not come yet, the actor wakes then.
-bool GangActor::after(std::int64_t time) {
-  if (steady_nanoseconds() >= time) return true;
-  calls_->wake_at(time);
-  return false;
 }
 
 GangActor::Census GangActor::census() const {
@@ -131,30 +112,41 @@ GangActor::Census GangActor::census() const {
 }
 
 void GangActor::reconcile() {
-  const GangRecord* old = shared_.mirror.record(name_);
+  const GangRecord* old = record_.current();
   if (gang_ && gang_->finished()) {
     if (old == nullptr || old->phase == "Finished" || record({"Finished"}, Lane::kBackground))
       retire();
     return;
   }
-  if (!gang_ || (!gang_->managed && !gang_->admission)) return remove_record();
+  if (!gang_ || (!gang_->managed && !gang_->admission)) return forget();
   if (!follow_activity()) return;
   const Census pods = census();
+  if (gang_->admissions == 0 && pods.released > 0 && fence_.inherited() &&
+      !std::exchange(adopted_late_, true) && old != nullptr)
+    return order(What::kAdopt, adoption_of(*old, *gang_));  // its job was not known at the takeover
   if (!gang_->admission) return pods.running > 0 ? stop_strays(pods) : wait(pods);
   follow_admission();
   gang_->evicting ? evict(pods) : start(pods);
 }
 
+void GangActor::forget() {
+  const GangRecord* old = record_.current();
+  if (old == nullptr) return calls_->idle() ? retire() : void();
+  // Its job may be of a kind that cannot be listed now. If the job is gone, the garbage collector
+  // deletes the record, and is usually first anyway.
+  const bool is_void = had_gang_ || old->owner.kind == "Pod" ||
+                       shared_.mirror.job(record_.name().namespace_name, old->owner) != nullptr;
+  if (is_void && calls_->is_past(changed_at_ + 2 * kSecond)) record_.remove();
+}
+
 /// Keeps spec.active and the scheduler in step. False: they are not yet.
 bool GangActor::follow_activity() {
-  const GangRecord* old = shared_.mirror.record(name_);
+  const GangRecord* old = record_.current();
   const bool wanted = old == nullptr || old->active;
   if (wanted != gang_->deactivated) return active_ = wanted, true;
   if (wanted && active_ == true && old != nullptr) {
     // The scheduler has given up on a gang whose pods were late too often.
-    if (may_write_record())
-      calls_->send(kRecordPurpose, {write_record(*gang_->workload, {}, old, false, old->status),
-                                    &gang_resource(), name_});
+    record_.deactivate(*gang_->workload);
   } else {
     order(wanted ? What::kActivate : What::kDeactivate);
   }
@@ -162,9 +154,9 @@ bool GangActor::follow_activity() {
 }
 
 void GangActor::wait(const Census& pods) {
-  fence(true);
+  fence_.stop_all(members());
   if (!gang_->deactivated && (gang_->runs || gang_->reason == core::Reason::kNone)) {
-    if (shared_.mirror.record(name_) != nullptr && after(changed_at_ + kSettleTime) &&
+    if (record_.current() != nullptr && calls_->is_past(changed_at_ + kSettleTime) &&
         pods.released > 0)
       record({"Waiting", "Gated", "pods of an earlier admission are terminating"},
              Lane::kBackground);
@@ -173,21 +165,23 @@ void GangActor::wait(const Census& pods) {
   if (!gang_->avoid.empty() && !gang_->deactivated && gang_->reason != core::Reason::kBackoff &&
       gang_->reason != core::Reason::kBehindHead)
     return order(What::kAvoidNothing);
-  if (!after(changed_at_ + kSettleTime)) return;
-  const GangStatus status = waiting_status(*gang_);
-  record(status, Lane::kBackground);
-  tell(status);
+  if (!calls_->is_past(changed_at_ + kSettleTime)) return;
+  const std::optional<GangStatus> status =
+      waiting_reason_.status(*gang_, shared_.summaries, *calls_);
+  if (!status) return;
+  record(*status, Lane::kBackground);
+  tell(*status);
   notices_.write_conditions(members(), *calls_);
 }
 
 /// Pods run without an admission, because the job now asks for something else or its record was
 /// lost. The gang can be placed only as a whole.
 void GangActor::stop_strays(const Census& pods) {
-  const GangRecord* old = shared_.mirror.record(name_);
+  const GangRecord* old = record_.current();
   const Job* job = shared_.mirror.job(*gang_->workload);
   const bool requeues = job != nullptr && job->suspendable && old != nullptr &&
                         (old->has_admission || old->phase == "Evicting");
-  if (!fence(true)) return;
+  if (!fence_.stop_all(members())) return;
   if (pods.waiting == 0 && !requeues && !gang_->deactivated) {
     if (old != nullptr)
       record({"Waiting", "Gated", "its pods run without an admission"}, Lane::kBackground);
@@ -206,7 +200,7 @@ void GangActor::follow_admission() {
   start_.status = {"Admitted", "", "", admission_text(*gang_->admission, booking.nodes()),
                    racks_of(*gang_->admission)};
   start_.nodes_checked = false;
-  const GangRecord* old = shared_.mirror.record(name_);
+  const GangRecord* old = record_.current();
   if (start_.status.racks == 0 && old != nullptr) start_.status.racks = old->racks;
 }
 
@@ -219,16 +213,16 @@ void GangActor::evict(const Census& pods) {
   tell(status);
   status.message += trouble_;
   // Nothing can start without a record, so a gang without one needs none to be withdrawn.
-  const bool recorded = (shared_.mirror.record(name_) == nullptr && pods.released == 0) ||
-                        record(status, Lane::kUrgent);
-  if (!recorded || !fence(true)) return;
+  const bool recorded =
+      (record_.current() == nullptr && pods.released == 0) || record(status, Lane::kUrgent);
+  if (!recorded || !fence_.stop_all(members())) return;
   if (pods.released > 0) return stop_pods();
   if (!gang_->stopped) order(What::kStopped);
 }
 
 /// Suspending a job counts no failure, whereas evicting its pods does.
 void GangActor::stop_pods() {
-  const GangRecord& old = *shared_.mirror.record(name_);
+  const GangRecord& old = *record_.current();
   const Job* job = shared_.mirror.job(*gang_->workload);
   const auto note_trouble = [this](const Answer& answer) {
     if (answer.code / 100 == 4 && answer.code != 404 && answer.code != 409)
@@ -236,14 +230,14 @@ void GangActor::stop_pods() {
   };
   if (job != nullptr && job->suspendable && gang_->workload->origin.replica.empty()) {
     if (!job->suspended && calls_->may_send(kJobPurpose) &&
-        confirmed(std::max(old.seen, job->seen)))
+        confirmation_.covers(std::max(old.seen, job->seen)))
       calls_->send(kJobPurpose,
                    {suspend_request(*job), &job->resource, job->name, false, note_trouble});
     return;
   }
   for (const auto& [name, pod] : members()) {
     if (pod->released() && !pod->terminating && calls_->may_send(pod->uid) &&
-        confirmed(std::max(old.seen, pod->seen)))
+        confirmation_.covers(std::max(old.seen, pod->seen)))
       calls_->send(pod->uid, {evict_request(*pod), &pod_resource(), pod->name, true, note_trouble});
   }
 }
@@ -263,19 +257,33 @@ void GangActor::start(const Census& pods) {
                                   ? 0
                                   : std::min(start_.booking->places(), job->pods_left);
   const bool lacks_pods = pods.waiting < needed;
-  start_.status.reason =
-      lacks_pods && after(steady_nanoseconds() - (wall_time() - gang_->since) + 10 * kSecond)
-          ? "MinMembers"
-          : "";
-  start_.status.message = start_.status.reason.empty()
-                              ? ""
-                              : "its nodes are booked, but the Job has not created all its pods";
-  tell(start_.status);
-  if (!record(start_.status, inherited_ && pods.waiting == 0 ? Lane::kBackground : Lane::kUrgent) ||
-      !fence(false))
-    return;
+  note_delay(lacks_pods, job == nullptr || !job->resource.is("batch", "Job")
+                             ? pods.waiting + pods.running - start_.booking->places()
+                             : 0);
+  const Lane lane = fence_.inherited() && pods.waiting == 0 ? Lane::kBackground : Lane::kUrgent;
+  if (!record(start_.status, lane) || !fence_.stop_inherited(members())) return;
   if (job != nullptr && !resume(*job)) return;
   if (!lacks_pods) release(pods);
+}
+
+/// Says why pods of an admitted gang wait, once that has lasted a while.
+void GangActor::note_delay(bool lacks_pods, std::int64_t surplus) {
+  constexpr std::int64_t kPatience = 10 * kSecond;
+  GangStatus& status = start_.status;
+  status.reason.clear();
+  status.message.clear();
+  if (!lacks_pods && surplus <= 0) {
+    start_.delayed_since = 0;
+  } else if (start_.delayed_since == 0) {
+    start_.delayed_since = steady_nanoseconds();
+  }
+  if (start_.delayed_since != 0 && calls_->is_past(start_.delayed_since + kPatience)) {
+    status.reason = lacks_pods ? "MinMembers" : "Partial";
+    status.message = lacks_pods
+                         ? "its nodes are booked, but the Job has not created all its pods"
+                         : "it has more pods than its admission has places, and the others wait";
+  }
+  tell(status);
 }
 
 /// Orders the eviction of a gang that cannot go on. True if it has.
@@ -314,7 +322,7 @@ bool GangActor::withdraw(const Census& pods) {
 bool GangActor::time_out(const std::string& node, std::int64_t since, const std::string& why) {
   constexpr std::int64_t kLongestBackoff = 3600 * kSecond, kMostDoublings = 42;
   const std::int64_t timeout = shared_.settings.bind_timeout;
-  if (!after(since + timeout)) return false;
+  if (!calls_->is_past(since + timeout)) return false;
   core::GangOrder eviction;
   eviction.avoid = {node};
   eviction.requeue_at =
@@ -329,7 +337,7 @@ bool GangActor::time_out(const std::string& node, std::int64_t since, const std:
 bool GangActor::resume(const Job& job) {
   if (!job.suspended) return start_.resumed = true;
   if (!calls_->may_send(kJobPurpose) ||
-      !confirmed(std::max(shared_.mirror.record(name_)->seen, job.seen)))
+      !confirmation_.covers(std::max(record_.current()->seen, job.seen)))
     return false;
   Result<Request> request = resume_request(job, *gang_->workload, shared_.settings.scheduler_name);
   const auto refuse = [&mirror = shared_.mirror, resource = job.resource,
@@ -351,15 +359,17 @@ bool GangActor::resume(const Job& job) {
 void GangActor::release(const Census& pods) {
   if (pods.waiting == 0 && (start_.complete || pods.running < start_.booking->places())) return;
   Booking::Seating seating = start_.booking->seat(members());
-  if (seating.open_places == 0 && !std::exchange(start_.complete, true) && start_.releases)
+  if (seating.open_places == 0 && !std::exchange(start_.complete, true) && start_.releases) {
     shared_.metrics.time_release(wall_time() - gang_->since);
-  const std::uint64_t recorded = shared_.mirror.record(name_)->seen;
+    withdrawals_ = {};
+  }
+  const std::uint64_t recorded = record_.current()->seen;
   for (const Booking::Target& target : with_room(std::move(seating.targets))) {
     Pod& pod = *target.pod;
     if (!calls_->may_send(pod.uid)) continue;
     if (!pod.claim.empty() && pod.claim != target.node) {
-      calls_->send(pod.uid, {fence_request(pod, shared_.term), &pod_resource(), pod.name});
-    } else if (confirmed(std::max(recorded, pod.seen))) {
+      fence_.stop(pod);
+    } else if (confirmation_.covers(std::max(recorded, pod.seen))) {
       release(target);
     }
   }
@@ -379,8 +389,8 @@ std::vector<Booking::Target> GangActor::with_room(std::vector<Booking::Target> t
       return besides.add(pod.request), false;
     all = false;
     if (!target.behind_own) full = target.node;
-    if (pod.gated && pod.nominated != target.node && calls_->may_send("status/" + pod.uid))
-      calls_->send("status/" + pod.uid,
+    if (pod.gated && pod.nominated != target.node && calls_->may_send(pod.status_purpose()))
+      calls_->send(pod.status_purpose(),
                    {nominate_request(pod, target.node), &pod_resource(), pod.name});
     return true;
   });
@@ -398,12 +408,11 @@ std::vector<Booking::Target> GangActor::with_room(std::vector<Booking::Target> t
 void GangActor::release(const Booking::Target& target) {
   Pod& pod = *target.pod;
   Request request = release_request(
-      pod, target.node, name_.name,
+      pod, target.node, record_.name().name,
       flavor_tolerations(*shared_.definitions, gang_->admission->pod_sets[target.pod_set]));
   const bool binds = request.verb == "create";
   shared_.mirror.claim(pod, target.node);
   start_.releases = true;
-  withdrawals_ = {};
   calls_->send(
       pod.uid,
       {std::move(request), &pod_resource(), pod.name, false,
@@ -412,87 +421,6 @@ void GangActor::release(const Booking::Target& target) {
          if (answer.rejected())
            mirror.refuse(pod_resource(), name, "a pod cannot be released: " + answer.message);
        }});
-}
-
-/// Makes releases fail that may still be on their way: those of an earlier leader, and with
-/// `claims` also our own. It also takes back nominations then. True if none is left.
-bool GangActor::fence(bool claims) {
-  if (inherited_ && !unfenced_) {
-    unfenced_.emplace();
-    for (const auto& [name, pod] : members()) unfenced_->insert(pod->uid);
-  }
-  if (!inherited_ && !claims) return true;
-  bool done = true;
-  for (const auto& [name, pod] : members()) {
-    if (pod->released()) continue;
-    if (claims && !pod->nominated.empty() && calls_->may_send("status/" + pod->uid))
-      calls_->send("status/" + pod->uid, {nominate_request(*pod, ""), &pod_resource(), pod->name});
-    if ((!claims || pod->claim.empty()) && (!inherited_ || !unfenced_->contains(pod->uid)))
-      continue;
-    done = false;
-    if (!calls_->may_send(pod->uid)) continue;
-    calls_->send(pod->uid, {fence_request(*pod, shared_.term), &pod_resource(), pod->name, false,
-                            [this, uid = pod->uid](const Answer& answer) {
-                              if (answer.ok() && unfenced_) unfenced_->erase(uid);
-                            }});
-  }
-  if (done) inherited_ = false, unfenced_.reset();
-  return done;
-}
-
-/// A record of a later term may be that of a successor, unless the Lease says otherwise.
-bool GangActor::may_write_record() {
-  const GangRecord* old = shared_.mirror.record(name_);
-  return calls_->may_send(kRecordPurpose) && after(next_write_) &&
-         (old == nullptr || old->term <= shared_.term || confirmed(old->seen));
-}
-
-/// True if the Gang has that status, and no write of it is under way.
-bool GangActor::record(const GangStatus& status, Lane lane) {
-  const std::string text = status_text(*gang_, status, shared_.term);
-  const GangRecord* old = shared_.mirror.record(name_);
-  if (old != nullptr && old->status == text) return !calls_->is_under_way(kRecordPurpose);
-  const Job* job = shared_.mirror.job(*gang_->workload);
-  const std::vector<core::Origin> all = owners();
-  // The garbage collector would delete it again at once.
-  if (old == nullptr && (all.empty() || (job == nullptr ? !gang_->of_pods : job->terminating)))
-    return false;
-  if (lane == Lane::kUrgent) calls_->drop_background(kRecordPurpose);
-  if (!may_write_record()) return false;
-  Request request = write_record(*gang_->workload, all, old, old == nullptr || old->active, text);
-  request.lane = lane;
-  calls_->send(kRecordPurpose, {std::move(request), &gang_resource(), name_, false,
-                                [this, text](const Answer& answer) {
-                                  const GangRecord* now = shared_.mirror.record(name_);
-                                  // A schema that drops a field must not cause a busy loop.
-                                  if (!answer.ok()) return;
-                                  if (now != nullptr && now->status == text)
-                                    return void(rewrites_ = {});
-                                  next_write_ = steady_nanoseconds() + rewrites_.next();
-                                }});
-  return false;
-}
-
-void GangActor::remove_record() {
-  const GangRecord* old = shared_.mirror.record(name_);
-  if (old == nullptr) return calls_->idle() ? retire() : void();
-  // The garbage collector is usually first. A job may also be late in its own watch.
-  if (!after(changed_at_ + 2 * kSecond) || !may_write_record()) return;
-  Request request = delete_record(name_, *old);
-  request.lane = Lane::kBackground;
-  calls_->send(kRecordPurpose, {std::move(request), &gang_resource(), name_, true});
-}
-
-/// True if the Lease was ours after the mirror had that tick. Otherwise it asks.
-bool GangActor::confirmed(std::uint64_t tick) {
-  if (tick <= confirmed_tick_) return true;
-  if (!std::exchange(confirming_, true))
-    shared_.lease.confirm(calls_->in_actor([this, now = shared_.mirror.tick()] {
-      confirming_ = false;
-      confirmed_tick_ = now;
-      wake();
-    }));
-  return false;
 }
 
 void GangActor::order(What what, core::GangOrder order) {
@@ -508,7 +436,8 @@ void GangActor::order(What what, core::GangOrder order) {
 }
 
 void GangActor::order_eviction(EvictionReason reason, std::string why, core::GangOrder eviction) {
-  server::write_log(server::LogLevel::kInfo, "gang " + name_.key() + " is evicted: " + why);
+  server::write_log(server::LogLevel::kInfo,
+                    "gang " + record_.name().key() + " is evicted: " + why);
   why_evicted_ = std::move(why);
   eviction.reason = reason;
   // If the scheduler places it again where it cannot go, that must not become a busy loop.
@@ -519,18 +448,8 @@ void GangActor::order_eviction(EvictionReason reason, std::string why, core::Gan
 }
 
 void GangActor::tell(const GangStatus& status) {
-  const std::vector<core::Origin> all = owners();
-  if (!all.empty()) notices_.tell(status, {name_.namespace_name, all.front()}, *calls_);
-}
-
-/// The workload, or the first pods of a pod group.
-std::vector<core::Origin> GangActor::owners() const {
-  constexpr std::size_t kMost = 64;
-  if (!gang_->workload->origin.uid.empty()) return {gang_->workload->origin};
-  std::vector<core::Origin> pods;
-  for (auto each = members().begin(); each != members().end() && pods.size() < kMost; ++each)
-    pods.push_back({"v1", "Pod", each->first, each->second->uid});
-  return pods;
+  const std::vector<core::Origin> all = record_.owners(*gang_->workload);
+  if (!all.empty()) notices_.tell(status, {record_.name().namespace_name, all.front()}, *calls_);
 }
 
 }  // namespace tessera::kubernetes

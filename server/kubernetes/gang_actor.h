@@ -9,13 +9,14 @@
 
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <unordered_set>
 
 #include "server/kubernetes/booking.h"
-#include "server/kubernetes/lease.h"
+#include "server/kubernetes/fence.h"
 #include "server/kubernetes/notices.h"
+#include "server/kubernetes/record_writer.h"
+#include "server/kubernetes/waiting_reason.h"
 #include "server/service/metrics.h"
 
 namespace tessera::kubernetes {
@@ -31,6 +32,7 @@ struct Leadership {
   Mirror& mirror;
   Feed& feed;
   Lease& lease;
+  Summaries summaries;
   server::Metrics& metrics;
   std::shared_ptr<const core::Inventory> definitions;
   std::int64_t term = 0;
@@ -68,12 +70,14 @@ class GangActor {
     bool began = false;     // a pod was released
     bool releases = false;  // this actor has sent a release
     bool complete = false, nodes_checked = false;
+    std::int64_t delayed_since = 0;  // steady time; 0: its pods match its places
     std::int64_t blocked_since = 0;  // steady time; 0: no pod lacks room
   };
 
   void reconcile();
-  void retire() { idle_ = true, shared_.idle(name_); }
+  void retire() { idle_ = true, shared_.idle(record_.name()); }
   Census census() const;
+  void forget();
   bool follow_activity();
   void wait(const Census& pods);
   void stop_strays(const Census& pods);
@@ -81,6 +85,7 @@ class GangActor {
   void evict(const Census& pods);
   void stop_pods();
   void start(const Census& pods);
+  void note_delay(bool lacks_pods, std::int64_t surplus);
   bool withdraw(const Census& pods);
   bool time_out(const std::string& node, std::int64_t since, const std::string& why);
   bool resume(const Job& job);
@@ -88,33 +93,27 @@ class GangActor {
   std::vector<Booking::Target> with_room(std::vector<Booking::Target> targets);
   void release(const Booking::Target& target);
 
-  bool fence(bool claims);
-  bool record(const GangStatus& status, Lane lane);
-  void remove_record();
-  bool may_write_record();
-  bool confirmed(std::uint64_t tick);
+  bool record(const GangStatus& status, Lane lane) { return record_.write(*gang_, status, lane); }
   void order(core::GangOrder::What what, core::GangOrder order = {});
   void order_eviction(core::EvictionReason reason, std::string why, core::GangOrder order = {});
   void tell(const GangStatus& status);
-  std::vector<core::Origin> owners() const;
   const Mirror::Members& members() const { return shared_.mirror.members(gang_->workload->uid); }
-  bool after(std::int64_t time);
 
   Leadership& shared_;
-  const Name name_;
   const ActorPtr actor_;
   const std::shared_ptr<Calls> calls_;
+  Confirmation confirmation_;
+  RecordWriter record_;
+  Fence fence_;
   Notices notices_;
+  WaitingReason waiting_reason_;
   live::GangPtr gang_;
   Start start_;
   std::string why_evicted_, trouble_;
-  bool inherited_;
-  std::optional<std::set<std::string>> unfenced_;  // uids of the inherited pods
-  std::optional<bool> active_;                     // spec.active as the scheduler last heard it
-  bool idle_ = false, woken_ = false, ordering_ = false, confirming_ = false;
-  std::uint64_t confirmed_tick_ = 0;                                // holds for one reconcile()
-  std::int64_t changed_at_ = 0, rests_until_ = 0, next_write_ = 0;  // steady times
-  Backoff withdrawals_, rewrites_;
+  std::optional<bool> active_;  // spec.active as the scheduler last heard it
+  bool idle_ = false, woken_ = false, ordering_ = false, had_gang_ = false, adopted_late_ = false;
+  std::int64_t changed_at_ = 0, rests_until_ = 0;  // steady times
+  Backoff withdrawals_;
 };
 
 }  // namespace tessera::kubernetes

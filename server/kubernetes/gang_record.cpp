@@ -45,6 +45,9 @@ output::Assignment by_node(const std::vector<std::string>& nodes) {
   return out;
 }
 
+/// Of one pod set. No cluster has so many, and each takes memory.
+constexpr std::int64_t kMostRecordedPods = 5'000'000;
+
 /// Null if it cannot be read.
 std::shared_ptr<const core::Admission> admission_in(Value status) {
   if (!status["admission"].is(reader::Type::kMap)) return nullptr;
@@ -55,7 +58,8 @@ std::shared_ptr<const core::Admission> admission_in(Value status) {
   for (const core::PodSetAssignment& pod_set : admission.pod_sets) {
     std::int64_t pods = 0;
     for (const auto domain : pod_set.domains) pods += domain.pods;
-    if (pods > pod_set.count || (pods > 0 && pod_set.levels.back() != topology::hostname_label()))
+    if (pods > std::min(pod_set.count, kMostRecordedPods) ||
+        (pods > 0 && pod_set.levels.back() != topology::hostname_label()))
       return nullptr;
   }
   return std::make_shared<core::Admission>(std::move(admission));
@@ -82,6 +86,9 @@ GangRecord record_of(Value object) {
   }
   out.metadata = api::text_of(kept);
   out.status = api::text_of(json_of_value(status));
+  const Value owner = metadata["ownerReferences"].first();
+  out.owner = {std::string(owner["apiVersion"].text()), std::string(owner["kind"].text()),
+               std::string(owner["name"].text()), std::string(owner["uid"].text())};
   out.active = object["spec"]["active"].text() != "false";
   out.has_admission = status["admission"].size() > 0;
   out.phase = status["phase"].text();

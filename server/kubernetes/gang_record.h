@@ -18,6 +18,7 @@ struct GangRecord {
   std::string uid, version;
   std::string metadata;  // JSON: what an update must keep
   std::string status;    // as status_text() would write it
+  core::Origin owner;    // the first
   bool active = true, has_admission = false;
   std::string phase, reason, message;
   std::int64_t term = 0, racks = 0;

@@ -148,7 +148,7 @@ Result<void> read_exec(const Section& exec, const Section& cluster, Access& out)
 }
 
 Result<void> read_user(const Section& user, const Section& cluster, Access& out) {
-  for (const char* key : {"auth-provider", "username", "password", "as"}) {
+  for (const char* key : {"auth-provider", "password", "username", "as"}) {
     if (user.value[key].size() > 0 || !user.text(key).empty())
       return user.fault(key, "is not supported (use a client certificate, a token or exec)");
   }

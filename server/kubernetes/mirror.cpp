@@ -81,7 +81,8 @@ void Mirror::unfeed(const Resource& resource, const Name& name) {
   names.kind = resource.kind;
   names.namespace_name = name.namespace_name;
   names.name = name.name;
-  feed_.erase(resource.stored->key(name.namespace_name, name.name), std::move(names));
+  feed_.erase(resource.stored->key(name.namespace_name, name.name), std::move(names),
+              resource.stored->is_pod() ? Feed::Urgency::kLater : Feed::Urgency::kSoon);
 }
 
 void Mirror::add(Pod& pod) {
@@ -137,7 +138,7 @@ void Mirror::feed_pod(Pod& pod, Value object) {
   if (!counts) return unfeed(pod_resource(), pod.name);
   const std::string key = live::pod_kind().key(pod.name.namespace_name, pod.name.name);
   Trimming how{.keeps_spec = has_interfaces_,
-               .keeps_ready = options_.awaits_ready_pods,
+
                .waiting_pods = observes};
   if (pod.managed) {
     how.scheduled = "true";
@@ -239,11 +240,10 @@ const Mirror::Members& Mirror::members(const std::string& gang_uid) const {
   return found == members_.end() ? kNone : found->second;
 }
 
-const Job* Mirror::job(const core::Workload& workload) const {
-  const core::Origin& origin = workload.origin;
+const Job* Mirror::job(const std::string& namespace_name, const core::Origin& origin) const {
   const live::ApiKind* kind = kind_named(origin.api_version, origin.kind);
   if (kind == nullptr) return nullptr;
-  const auto found = jobs_.find(kind->key(workload.namespace_name, origin.name));
+  const auto found = jobs_.find(kind->key(namespace_name, origin.name));
   return found == jobs_.end() || found->second.uid != origin.uid ? nullptr : &found->second;
 }
 

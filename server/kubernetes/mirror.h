@@ -42,7 +42,6 @@ class Mirror : public ObjectSink {
   };
   struct Options {
     std::string scheduler_name;  // empty: Tessera only observes
-    bool awaits_ready_pods = false;
     bool resumes_queued = false;
   };
   using Members = std::map<std::string, Pod*>;  // by name
@@ -75,7 +74,10 @@ class Mirror : public ObjectSink {
   /// Managed pods that wait, and belong to no gang.
   const std::unordered_set<Pod*>& seatless() const { return seatless_; }
   /// Null: there is none. So below.
-  const Job* job(const core::Workload& workload) const;
+  const Job* job(const std::string& namespace_name, const core::Origin& origin) const;
+  const Job* job(const core::Workload& workload) const {
+    return job(workload.namespace_name, workload.origin);
+  }
   const GangRecord* record(const Name& name) const;
   const std::unordered_map<std::string, GangRecord>& records() const { return records_; }
 

@@ -5,6 +5,20 @@
 
 namespace tessera::kubernetes {
 
+namespace {
+
+bool lacks_capacity(const std::string& reason) {
+  return reason == "TopologyFit" || reason == "NodeSelector" || reason == "Affinity" ||
+         reason == "Taint" || reason == "Exclusive" || reason == "Spread";
+}
+
+/// Such a message changes with the cluster, which is not worth a write to each pod.
+bool has_numbers(const std::string& reason) {
+  return lacks_capacity(reason) || reason.starts_with("Quota");
+}
+
+}  // namespace
+
 void Events::add(Event event) {
   waiting_.emplace_back(++numbers_, std::move(event));
   if (waiting_.size() > most_) waiting_.pop_front();
@@ -28,7 +42,8 @@ void Notices::assume(const GangRecord& record) {
 void Notices::tell(const GangStatus& status, Event event, Calls& calls) {
   if (status.reason.empty()) {
     reason_.clear();
-  } else if (status.reason != reason_ || status.message != message_) {
+  } else if (status.reason != reason_ ||
+             (status.message != message_ && !has_numbers(status.reason))) {
     const auto last = told_.find(status.reason);
     if (last != told_.end() && steady_nanoseconds() < last->second + 60 * kSecond) {
       calls.wake_at(last->second + 60 * kSecond);
@@ -48,16 +63,13 @@ void Notices::write_conditions(const Mirror::Members& members, Calls& calls) con
   if (reason_.empty()) return;
   std::string message = reason_ + ": " + message_;
   if (message.size() > kLongest) message.resize(message.rfind(' ', kLongest));
-  const bool lacks_capacity = reason_ == "TopologyFit" || reason_ == "NodeSelector" ||
-                              reason_ == "Affinity" || reason_ == "Taint" ||
-                              reason_ == "Exclusive" || reason_ == "Spread";
   for (const auto& [name, pod] : members) {
     if (calls.in_background() >= kAtOnce) return;
     if (pod->released() || pod->terminating || pod->condition == message ||
-        !calls.may_send("status/" + pod->uid))
+        !calls.may_send(pod->status_purpose()))
       continue;
-    calls.send("status/" + pod->uid,
-               {condition_request(*pod, message, lacks_capacity), &pod_resource(), pod->name});
+    calls.send(pod->status_purpose(), {condition_request(*pod, message, lacks_capacity(reason_)),
+                                       &pod_resource(), pod->name});
   }
 }
 

@@ -44,6 +44,8 @@ struct Pod {
   std::int64_t rank = -1;
 
   bool released() const { return !node.empty(); }
+  /// For Calls. All other writes to the pod have its uid as their purpose.
+  std::string status_purpose() const { return uid + "/status"; }
   /// Empty: none.
   const std::string& used_node() const { return released() ? node : claim; }
 };

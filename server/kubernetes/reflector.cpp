@@ -26,6 +26,17 @@ Name name_of(reader::Value object) {
   return {std::string(metadata["namespace"].text()), std::string(metadata["name"].text())};
 }
 
+/// The token for the next page, if the list has its metadata before its items.
+std::string token_before_items(std::string_view page) {
+  constexpr std::size_t kHeadBytes = 2048;
+  const std::size_t items = page.substr(0, kHeadBytes).find(R"(,"items":[)");
+  reader::Document head;
+  if (items == std::string_view::npos ||
+      !live::read_shallow(std::string(page.substr(0, items)) + "}", head))
+    return {};
+  return std::string(head.root()["metadata"]["continue"].text());
+}
+
 /// Of a CustomResourceDefinition only its coming and going matters, and its schema is large.
 void ask_for_less(const Resource& resource, const char* form, Request& request) {
   if (resource.kind == "CustomResourceDefinition")
@@ -85,6 +96,9 @@ void Reflector::ask_page(const std::string& after) {
 void Reflector::take_page(const std::string& after, Answer& answer) {
   request_ = 0;
   if (answer.code == 410) return later(answer, [this] { restart_list(); });
+  // The server prepares the next page while this one is read.
+  const std::string early = answer.ok() ? token_before_items(answer.body) : "";
+  if (!early.empty()) ask_page(early);
   reader::Document page;
   if (!answer.ok() || !live::read_shallow(std::move(answer.body), page) ||
       page.root()["metadata"]["resourceVersion"].text().empty()) {
@@ -94,7 +108,7 @@ void Reflector::take_page(const std::string& after, Answer& answer) {
   }
   const reader::Value metadata = page.root()["metadata"];
   const std::string next(metadata["continue"].text());
-  if (!next.empty()) ask_page(next);
+  if (!next.empty() && early.empty()) ask_page(next);
   for (reader::Value item = page.root()["items"].first(); item; item = item.next()) {
     const Name name = name_of(item);
     const auto known = known_.find(name.key());

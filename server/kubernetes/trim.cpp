@@ -209,7 +209,7 @@ live::Manifest trimmed_pod(const Pod& pod, Value object, const Trimming& how) {
   if (has_ended(object)) {
     out.body.status =
         R"(,"status":{"phase":)" + live::json_string(object["status"]["phase"].text()) + "}";
-  } else if (how.keeps_ready && pod.ready) {
+  } else if (pod.ready) {
     out.body.status = R"(,"status":{"conditions":[{"status":"True","type":"Ready"}]})";
   }
   return out;

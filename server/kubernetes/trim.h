@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Makes the copy of a cluster's object that the scheduler gets. Pure.
 //
-// The copy has only what the scheduler reads, so a heartbeat changes nothing in it, and the
-// environment of a container does not reach the journal. It also lacks what a release adds to a
-// pod, so a released pod asks for the same as one that waits.
+// The copy has only what the scheduler reads, so a heartbeat changes nothing in it. Unless a
+// ResourceInterface exists, the environment of a container does not reach the journal. It also
+// lacks what a release adds to a pod, so a released pod asks for the same as one that waits.
 #pragma once
 
 #include <string>
@@ -15,8 +15,7 @@ namespace tessera::kubernetes {
 
 struct Trimming {
   std::string_view scheduled = {}, refused = {};  // the annotations of these names; empty: none
-  bool keeps_spec = false;   // a ResourceInterface may read any field of a job or pod
-  bool keeps_ready = false;  // the condition Ready of a pod
+  bool keeps_spec = false;  // a ResourceInterface may read any field of a job or pod
   bool keeps_owners = true;
   bool waiting_pods = false;  // also pods that are not managed may have to be placed
 };

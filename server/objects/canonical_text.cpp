@@ -11,7 +11,8 @@ namespace {
 // NOLINTBEGIN(readability-identifier-naming): RapidJSON calls these names.
 class Builder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, Builder> {
  public:
-  Builder(reader::Document& out, std::uint32_t kept_depth) : out_(out), kept_depth_(kept_depth) {}
+  Builder(reader::Document& out, std::uint32_t kept_depth)
+      : out_(out), most_depth_(kept_depth), kept_depth_(kept_depth) {}
 
   bool Null() { return add(reader::Type::kNull, ""); }
   bool Bool(bool value) { return add(reader::Type::kBool, value ? "true" : "false"); }
@@ -22,7 +23,11 @@ class Builder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, Builder> 
     return add(reader::Type::kString, {text, size});
   }
   bool Key(const char* text, unsigned size, bool) {
-    if (depth_ <= kept_depth_) out_.key({text, size}, next());
+    if (depth_ > kept_depth_) return true;
+    out_.key({text, size}, next());
+    // Half of a pod is its managedFields.
+    const bool skips = most_depth_ != UINT32_MAX && std::string_view(text, size) == "managedFields";
+    kept_depth_ = skips ? depth_ : most_depth_;
     return true;
   }
   bool StartObject() { return begin(reader::Type::kMap); }
@@ -43,12 +48,15 @@ class Builder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, Builder> 
     return ++depth_ < reader::Limits().max_depth;
   }
   bool end() {
-    if (depth_-- <= kept_depth_) out_.end();
+    if (depth_-- > kept_depth_) return true;
+    out_.end();
+    kept_depth_ = most_depth_;
     return true;
   }
 
   reader::Document& out_;
-  const std::uint32_t kept_depth_;
+  const std::uint32_t most_depth_;
+  std::uint32_t kept_depth_;  // a map or list in one of this depth becomes null
   std::uint32_t depth_ = 0, parts_ = 0;
 };
 // NOLINTEND(readability-identifier-naming)

@@ -15,8 +15,9 @@ namespace tessera::live {
 /// the last, and names the others.
 bool read_canonical(std::string text, reader::Document& out);
 
-/// Reads JSON of a Kubernetes API server. What is nested too deeply for the readers becomes null,
-/// so that one such object does not make a whole list unreadable. False: the text is malformed.
+/// Reads JSON of a Kubernetes API server. managedFields becomes null. So does what is nested too
+/// deeply for the readers, so that one such object does not make a whole list unreadable. False:
+/// the text is malformed.
 bool read_shallow(std::string text, reader::Document& out);
 
 }  // namespace tessera::live

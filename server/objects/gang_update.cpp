@@ -39,7 +39,7 @@ bool same_places(const core::Admission& a, const core::Admission& b) {
 /// True if that has changed.
 bool follow_suspension(core::WorkloadState& gang, const ingest::JobMarks& marks, Cause cause) {
   if (std::exchange(gang.suspended, marks.suspended) == marks.suspended) return false;
-  if (cause.fact && !gang.managed && !gang.evicting && !gang.theirs)
+  if (cause.fact && !cause.has_connector && !gang.stored && !gang.evicting && !gang.theirs)
     gang.deactivated = marks.suspended && (gang.deactivated || cause.has_pods || gang.started);
   return true;
 }

@@ -13,8 +13,9 @@ namespace tessera::live {
 /// What happened to the gang's own object in this turn.
 struct Cause {
   bool changed = false;
-  bool fact = false;      // its admission counts
-  bool has_pods = false;  // bound ones, before this turn
+  bool fact = false;           // its admission counts
+  bool has_connector = false;  // it deals with suspended jobs
+  bool has_pods = false;       // bound ones, before this turn
 };
 
 /// `read` has the name and the uid of the gang. `gang.workload` is null for a new gang. False:

@@ -172,6 +172,7 @@ Derived ObjectStore::derive(std::int64_t now, std::uint64_t seq) {
 Derived ObjectStore::read_again(const std::vector<std::string>& released) {
   for (const std::string& key : released) mark(gangs_.find(key)->source);
   while (!pending_.empty()) read_pending();
+  gangs_.forget_new_pods();
   return std::exchange(derived_, {});
 }
 
@@ -234,6 +235,7 @@ void ObjectStore::read_pending() {
     if (pending_.contains(pods[0]) && !read_pods_alone(pods, owners))
       read_family(family_of(*pods[0], true));
   }
+  for (const std::string& source : std::exchange(emptied_, {})) mark(source);
 }
 
 /// A pod of an admitted gang changes nothing but itself, so the other pods need not be read. False:
@@ -262,7 +264,12 @@ bool ObjectStore::read_pods_alone(const Family& pods, const Family& owners) {
   }
   take_pods(pods, records.pods);
   take_seats(std::move(records.seats), {});
+  // A gang that only its pods kept, such as a replica after scaling down, ends with the last one.
+  const bool deleted = std::any_of(pods.begin(), pods.end(), [](auto pod) { return !pod->object; });
   for (Entry* pod : pods) done(*pod);
+  for (const std::string& key : keys) {
+    if (deleted && !gangs_.has_pods(key)) emptied_.push_back(gangs_.find(key)->source);
+  }
   return true;
 }
 
@@ -344,6 +351,7 @@ std::string ObjectStore::take_gang(Linked::Gang read, const std::string& key) {
   Entry& source = *entries_.at(read.source);
   const auto pending = pending_.find(&source);
   Cause cause = pending == pending_.end() ? Cause() : pending->second.cause;
+  cause.has_connector = only_managed_;
   cause.has_pods = gangs_.has_pods(key);
   read.runs =
       read.runs || (!read.marks.managed && (only_managed_ || (read.marks.active && !knows_pods_)));

@@ -127,6 +127,7 @@ class ObjectStore {
   std::unordered_map<Entry*, Pending> pending_;
   // Of the derive() in progress.
   Derived derived_;
+  std::vector<std::string> emptied_;  // sources of gangs that have lost their last bound pod
   std::int64_t now_ = 0;
   std::uint64_t seq_ = 0, uids_ = 0;
 };

@@ -66,6 +66,7 @@ class WorkloadStore {
   /// known.
   void count_pod(const core::PodRecord& pod, bool ready, int sign);
   void note_new_pod(const std::string& key);
+  void forget_new_pods() { with_new_pods_.clear(); }
   /// Moves the server's own placements to where new pods of theirs run (follow_pods.h).
   void follow_pods(const Nodes& nodes);
   /// Does what the order says, but for the eviction. False: the order is void.

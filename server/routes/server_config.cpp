@@ -82,7 +82,6 @@ class ConfigCheck {
       out_.errors.push_back(access.error());
     }
     cluster.queue_objects = kubernetes::read_queue_files(all, out_.errors);
-    cluster.awaits_ready_pods = all.pods_ready.has_value();
   }
 
   void check_for_cluster() {

@@ -39,6 +39,15 @@ void Diagnostics::explain(const std::string& key, bool json,
       std::move(done));
 }
 
+void Diagnostics::summarize(std::set<std::string> keys,
+                            std::function<void(api::Answer<Summaries>)> done) {
+  ask<Summaries>(
+      [this, keys = std::move(keys)] {
+        return summarize_gangs(catalogue_.state(true), keys, wall_time());
+      },
+      std::move(done));
+}
+
 void Diagnostics::judge(std::vector<live::GangPtr> waiting,
                         std::function<void(api::Answer<NeverFits::Reasons>)> done) {
   ask<NeverFits::Reasons>(

@@ -348,6 +348,11 @@ void Service::explain(const std::string& key, bool json,
   state_->surveys_.explain(key, json, std::move(done));
 }
 
+void Service::summarize(std::set<std::string> keys,
+                        std::function<void(api::Answer<Summaries>)> done) {
+  state_->surveys_.summarize(std::move(keys), std::move(done));
+}
+
 void Service::judge(std::vector<live::GangPtr> waiting,
                     std::function<void(api::Answer<NeverFits::Reasons>)> done) {
   state_->surveys_.judge(std::move(waiting), std::move(done));

@@ -60,6 +60,8 @@ class Service {
   /// As explain_gang(). 429 if many wait.
   void explain(const std::string& key, bool json,
                std::function<void(api::Answer<std::string>)> done);
+  /// As summarize_gangs(). 429 if many wait.
+  void summarize(std::set<std::string> keys, std::function<void(api::Answer<Summaries>)> done);
   /// As NeverFits::among(). 429 if many wait.
   void judge(std::vector<live::GangPtr> waiting,
              std::function<void(api::Answer<NeverFits::Reasons>)> done);

@@ -10,6 +10,7 @@
 #include "actors/queues/definitions.h"
 #include "actors/queues/shape.h"
 #include "output/json/explanation_json.h"
+#include "output/text/decision_text.h"
 #include "output/text/explanation.h"
 #include "output/text/state_text.h"
 #include "output/text/topology_census.h"
@@ -117,6 +118,25 @@ api::Answer<std::string> explain_gang(const ClusterState& state, const std::stri
                                            {.now_seconds = now / config::kNanosPerSecond});
   }
   return api::refuse(404, "workload " + key + " was not evaluated");
+}
+
+Summaries summarize_gangs(const ClusterState& state, const std::set<std::string>& keys,
+                          std::int64_t now) {
+  std::vector<std::size_t> waiting;
+  for (std::size_t i = 0; i < state.gangs.size(); ++i) {
+    if (state.gangs[i]->waits()) waiting.push_back(i);
+  }
+  core::OfflineScheduler engine = engine_of(state, now);
+  Summaries out;
+  for (const core::Decision& decision : engine.run(waiting)) {
+    const std::string key = engine.workload(decision.workload).key();
+    if (decision.outcome == core::Outcome::kPlaced || !keys.contains(key)) continue;
+    const std::string text =
+        output::short_reason(engine, decision, engine.explain(decision, core::Depth::kReason));
+    if (!text.empty())
+      out[key] = (decision.outcome == core::Outcome::kNever ? "never fits: " : "") + text;
+  }
+  return out;
 }
 
 std::vector<FreeRoom> free_room(const ClusterState& state) {

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -22,6 +23,11 @@ namespace tessera::server {
 /// `kind: Explanation`, or the lines of `tessera explain`. `now`: nanoseconds since the epoch.
 api::Answer<std::string> explain_gang(const ClusterState& state, const std::string& key, bool json,
                                       std::int64_t now);
+
+/// One sentence with numbers for each of these gangs that waits and was evaluated, by key.
+using Summaries = std::map<std::string, std::string>;
+Summaries summarize_gangs(const ClusterState& state, const std::set<std::string>& keys,
+                          std::int64_t now);
 
 /// Tells Never from Waits, which the live engine does not. That depends on the shape of a gang and
 /// on the empty cluster, so the answers are kept until the cluster changes. One owner.

@@ -206,6 +206,12 @@ const Case kCases[] = {
      {"schedule"},
      {"NodeSelector: pod set main is kept out by its node selector on 1 of 2 nodes; 1 has too "
       "little cpu"}},
+    {"SelectedPoolIsTooSmall",
+     kLevels + node("b1", "r1", "n1", "cpu: '4', pods: '110'", ", kind: x") +
+         node("b1", "r1", "n2", "cpu: '8', pods: '110'"),
+     job("name: train", 2, "", "cpu: '4'", ", nodeSelector: {kind: x}"),
+     {"schedule"},
+     {"TopologyFit: cluster needs 2 .*has 1"}},
     {"NoNodeIsSelected",
      kLevels + rack("b1", "r1", 2),
      job("name: train", 1, "", kOneCpu, ", nodeSelector: {kind: x}"),

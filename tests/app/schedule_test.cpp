@@ -47,6 +47,21 @@ TEST(Schedule, PrintsTheMockUpOfTwoRacks) {
                                   "decision in "));
 }
 
+TEST(Schedule, AnActiveJobWaitsUnlessAPodOfItHasANodeOrNoPodIsKnown) {
+  const std::string job =
+      "{apiVersion: batch/v1, kind: Job, metadata: {name: j}, status: {active: 1}, spec: "
+      "{template: "
+      "{spec: {containers: [{name: c, resources: {requests: {cpu: 1}}}]}}}}\n";
+  const std::string pod =
+      "---\n{apiVersion: v1, kind: Pod, metadata: {name: j-0, labels: {job-name: j}}, spec: "
+      "{schedulingGates: [{name: tessera.dev/gang}], containers: [{name: c}]}}\n";
+  const std::vector<std::string> explain = {"explain", "job/j", "-C", kNodes, "-C", "-"};
+  EXPECT_THAT(tessera(explain, job).out, HasSubstr("runs already"));
+  const Answer pending = tessera(explain, job + pod);
+  EXPECT_THAT(pending.out, HasSubstr("job/j is placed"));
+  EXPECT_THAT(pending.err, HasSubstr("no running pods in the input"));
+}
+
 TEST(Schedule, AccountsForEveryNodeOnStderr) {
   const Answer run =
       tessera({"schedule", "-C", kNodes, "-C", kSetup, "-f", kJobSet, "--ignore-quota"});

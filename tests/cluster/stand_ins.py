@@ -3,7 +3,7 @@
 
 from cluster_case import JOBSET, LWS, name_of
 from harness.api import MERGE_PATCH, collection_path, path_of
-from harness.manifests import child, node_of
+from harness.manifests import child, is_running
 
 JOBSET_KEY = "jobset.sigs.k8s.io/"
 LWS_KEY = "leaderworkerset.sigs.k8s.io/"
@@ -62,8 +62,9 @@ def follow_suspension(api, job, wanted):
 def reconcile_leader_worker_sets(api, namespace):
     """One StatefulSet owns the leaders, and each leader owns a StatefulSet of workers.
 
-    Workers are created only once their leader is bound, which is the hardest order for a gang
-    scheduler. The pods are created here, because they need the labels that LWS's webhook adds.
+    Workers are created only once their leader runs, as with startupPolicy LeaderReady. That is the
+    hardest order for a gang scheduler. The pods are created here, because they need the labels that
+    LWS's webhook adds.
     """
     existing = {
         "StatefulSet": by_name(api, "apps/v1", "StatefulSet", namespace),
@@ -78,7 +79,7 @@ def reconcile_leader_worker_sets(api, namespace):
         leaders = ensure(stateful_set(lws, lws, groups, {LWS_KEY + "worker-index": "0"}))
         for group in range(groups):
             leader = ensure(lws_pod(lws, leaders, group, 0))
-            if node_of(leader):
+            if is_running(leader):
                 selector = {LWS_KEY + "group-index": str(group)}
                 workers = ensure(stateful_set(lws, leader, size - 1, selector))
                 for index in range(1, size):

@@ -13,7 +13,8 @@ endforeach()
 # The fuzzer is guided by the branches of the code under test. AddressSanitizer's runtime has the counters' symbols,
 # which every other program that links these libraries then needs.
 if(TESSERA_SANITIZE MATCHES address)
-  foreach(library tessera_topology tessera_model tessera_reader tessera_ingest tessera_ingest_cold tessera_server)
+  foreach(library tessera_topology tessera_model tessera_reader tessera_ingest tessera_ingest_cold tessera_server
+      tessera_server_cold)
     target_compile_options(${library} PRIVATE -fsanitize=fuzzer-no-link)
   endforeach()
 endif()

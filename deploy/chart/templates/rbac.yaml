@@ -24,7 +24,7 @@ rules:
 {{- end }}
 - {apiGroups: [""], resources: [pods, pods/status], verbs: [patch]}
 - {apiGroups: [""], resources: [pods/binding, pods/eviction], verbs: [create]}
-- {apiGroups: [events.k8s.io], resources: [events], verbs: [create, patch]}
+- {apiGroups: [events.k8s.io], resources: [events], verbs: [create]}
 - {apiGroups: [tessera.dev], resources: [gangs], verbs: [create, update, delete]}
 {{- end }}
 {{- range .Values.rbac.extraRules }}

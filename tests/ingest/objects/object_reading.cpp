@@ -46,8 +46,10 @@ ReadObjects read_objects(std::string_view text, topology::NameBudget* names) {
   reader::read_text(text, "in.yaml", {}, sink);
   ingest::Grouping grouping;
   group_objects(context, ingest::OwnerForest(context), {}, ingest::Keep::kNothing, grouping);
-  for (ingest::GangDraft& gang : grouping.gangs)
+  for (ingest::GangDraft& gang : grouping.gangs) {
     context.gangs.push_back(workload_of_draft(context, gang));
+    if (gang.progress.active && context.pods.empty()) context.gangs.back().settled = true;
+  }
   return context;
 }
 

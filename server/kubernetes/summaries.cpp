@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/summaries.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "server/http/clocks.h"
+#include "server/service/service.h"
+
+namespace tessera::kubernetes {
+
+void Summaries::ask(const std::string& key, std::function<void(const std::string&)> done) {
+  waiting_[key] = std::move(done);
+  if (!std::exchange(busy_, true)) actor_->post_after(20 * kMillisecond, [this] { send(); });
+}
+
+void Summaries::send() {
+  busy_ = !waiting_.empty();
+  if (!busy_) return;
+  std::set<std::string> keys;
+  for (const auto& [key, done] : waiting_) keys.insert(key);
+  const auto hear = [this, asked = std::exchange(waiting_, {}),
+                     began = steady_nanoseconds()](server::Summaries texts) {
+    constexpr std::int64_t kRestFactor = 20;
+    for (const auto& [key, done] : asked) done(texts[key]);
+    actor_->post_after(std::min(kRestFactor * (steady_nanoseconds() - began), 60 * kSecond),
+                       [this] { send(); });
+  };
+  service_.summarize(
+      std::move(keys), [actor = actor_, hear](const api::Answer<server::Summaries>& got) {
+        actor->post([hear, texts = got.value_or(server::Summaries())] { hear(texts); });
+      });
+}
+
+}  // namespace tessera::kubernetes

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a process needs before it reaches a cluster: kubeconfig, credentials, configuration and
+// cores. tests/cluster has the tests with a real API server.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <csignal>
+#include <filesystem>
+#include <future>
+
+#include "server/kubernetes/credentials.h"
+#include "tests/app/daemon/running_server.h"
+#include "tests/server/http/mock_server.h"
+#include "topology/cores.h"
+
+namespace tessera::app_test {
+namespace {
+
+using test::MockServer;
+using testing::HasSubstr;
+using testing::Not;
+
+struct Kubeconfig : testing::Test {
+  std::string file(const std::string& user,
+                   const std::string& cluster = "server: 'https://127.0.0.1:1'") const {
+    return scratch.file(
+        "kubeconfig",
+        "current-context: c\ncontexts: [{name: c, context: {cluster: k, user: u}}]\n"
+        "clusters: [{name: k, cluster: {" +
+            cluster + "}}]\nusers: [{name: u, user: {" + user + "}}]\n");
+  }
+  static kubernetes::Access access(const std::string& path) {
+    return kubernetes::read_kubeconfig({path}, "").value();
+  }
+  const Scratch scratch;
+};
+
+TEST_F(Kubeconfig, AFaultNamesItsLineAndFieldButNoCredential) {
+  const auto fault = [&](const std::string& path, const std::string& context = "") {
+    const Answer answer = context.empty()
+                              ? tessera({"rackmap", "--kubeconfig", path})
+                              : tessera({"rackmap", "--kubeconfig", path, "--context", context});
+    EXPECT_EQ(answer.exit, 3) << answer.err;
+    EXPECT_THAT(answer.err, Not(HasSubstr("SECRET")));
+    return answer.err;
+  };
+  EXPECT_THAT(fault(file("password: SECRET")),
+              HasSubstr("kubeconfig:4:36: users[0].user.password: is not supported"));
+  EXPECT_THAT(fault(file("client-certificate-data: SECRET")),
+              HasSubstr("user.client-certificate-data: must be PEM"));
+  EXPECT_THAT(fault(file("tokenFile: absent")), HasSubstr("user.tokenFile: "));
+  EXPECT_THAT(fault(file("exec: {command: x, apiVersion: v1}")),
+              HasSubstr("user.exec.apiVersion: "));
+  EXPECT_THAT(fault(file("token: SECRET", "server: 'ftp://x'")),
+              HasSubstr("clusters[0].cluster.server: "));
+  EXPECT_THAT(fault(file(""), "other"), HasSubstr("there is no context \"other\" (known: c)"));
+  EXPECT_THAT(fault(scratch.file("empty", "")), HasSubstr("current-context: is missing"));
+  EXPECT_THAT(fault(scratch.file("broken", "token: 'SECRET")), HasSubstr("broken:"));
+  EXPECT_THAT(fault(scratch.path("")), HasSubstr("Is a directory"));
+}
+
+TEST_F(Kubeconfig, TheFirstFileThatDefinesANameWins) {
+  const std::string first = scratch.file("first", "users: [{name: u, user: {token: one}}]");
+  EXPECT_EQ(kubernetes::read_kubeconfig({first, file("token: two")}, "")->token, "one");
+}
+
+TEST_F(Kubeconfig, HonoursTheServerNameAndSendsNoTokenOverPlainHttp) {
+  const kubernetes::Access named =
+      access(file("", "server: 'https://127.0.0.1:6443/k/', tls-server-name: api.test"));
+  EXPECT_EQ(named.server, "https://api.test:6443/k");
+  EXPECT_EQ(named.channel.connect_to, "127.0.0.1:6443");
+  EXPECT_EQ(access(file("token: t", "server: 'http://127.0.0.1:1'")).token, "");
+}
+
+TEST_F(Kubeconfig, ATokenFileIsReadAgainAfterA401) {
+  scratch.file("token", "old\n");
+  kubernetes::Credentials credentials(access(file("tokenFile: token")));
+  EXPECT_EQ(credentials.get()->token, "old");
+  scratch.file("token", "new\n");
+  credentials.expire();
+  EXPECT_EQ(credentials.get()->token, "new");
+}
+
+TEST_F(Kubeconfig, AnExecPluginGetsItsArgumentsWithoutAShell) {
+  const auto token_of = [&](const std::string& script) {
+    std::filesystem::permissions(scratch.file("plugin", "#!/bin/sh\n" + script),
+                                 std::filesystem::perms::owner_all);
+    const auto current =
+        kubernetes::Credentials(
+            access(file("exec: {apiVersion: client.authentication.k8s.io/v1, command: ./plugin, "
+                        "args: ['$HOME; x'], env: [{name: HOME, value: set}]}")))
+            .get();
+    return current ? current->token : current.error().message;
+  };
+  EXPECT_EQ(token_of(R"(cat; echo "{\"status\": {\"token\": \"$1 $HOME\"}}")"), "$HOME; x set");
+  EXPECT_THAT(token_of("echo SECRET; exit 7"), testing::EndsWith("it ended with exit 7"));
+  EXPECT_THAT(token_of("echo SECRET"),
+              testing::EndsWith("no ExecCredential with a token or certificate"));
+  EXPECT_THAT(token_of("exec yes"), HasSubstr("more than 1 MiB"));
+}
+
+TEST_F(Kubeconfig, ServeRefusesAConfigurationThatCannotWorkInACluster) {
+  const auto check = [&](const std::string& text) {
+    return tessera({"serve", "--check", "--kubeconfig", file(""), "--config",
+                    scratch.file("config.yaml",
+                                 "apiVersion: tessera.dev/v1alpha1\nkind: Configuration\n" + text)})
+        .err;
+  };
+  EXPECT_EQ(check("server: {metricsAddress: '0.0.0.0:9272'}"), "");
+  EXPECT_THAT(check("server: {address: '0.0.0.0:7272'}"), HasSubstr("needs server.tls"));
+  EXPECT_THAT(check("effects: {url: 'http://127.0.0.1:1'}"),
+              HasSubstr("effects.url: cannot be used"));
+  EXPECT_THAT(check("kubernetes: {leaderElection: {retryPeriod: 1m}}"),
+              HasSubstr("must be shorter"));
+  EXPECT_THAT(check("kubernetes: {leaderElection: {name: a/b}}"),
+              HasSubstr("leaderElection.name: "));
+  EXPECT_THAT(
+      check("kubernetes: {queueFiles: [" + scratch.file("job.json", rack_job("a", 1)) + "]}"),
+      HasSubstr("job.json:1:1: kind: kubernetes.queueFiles may hold only"));
+  EXPECT_EQ(tessera({"serve", "--mode", "observe"}).exit, 2);
+}
+
+TEST_F(Kubeconfig, AClusterNeverReplacesTheObjectsOfAStandaloneServer) {
+  RunningServer server;
+  ASSERT_TRUE(server.start());
+  ASSERT_EQ(server.run({"apply", "-f", "-"}, rack_nodes(1)).exit, 0);
+  ASSERT_EQ(server.end(SIGTERM), 0);
+  const Answer answer = tessera({"serve", "--config", server.config, "--kubeconfig", file("")});
+  EXPECT_EQ(answer.exit, 5);
+  EXPECT_THAT(answer.err, HasSubstr("ran without a Kubernetes cluster"));
+}
+
+TEST(SnapshotSave, KeepsTheOldFileIfTheAnswerIsCut) {
+  const Scratch scratch;
+  const MockServer server;
+  const std::string backup = scratch.file("backup", "good");
+  for (const char* body : {"", "{\"seq\":1,\"cy"}) {
+    auto saved = std::async(std::launch::async, [&] {
+      return tessera({"snapshot", "save", backup, "--server", server.url()});
+    });
+    server.next().answer(200, body);
+    EXPECT_THAT(saved.get().err, HasSubstr("incomplete"));
+    EXPECT_EQ(std::filesystem::file_size(backup), 4U);
+  }
+}
+
+TEST(Cores, TheLowestQuotaOfTheCgroupsAboveCounts) {
+  const Scratch scratch;
+  std::filesystem::create_directories(scratch.path("pod/container"));
+  std::filesystem::create_directories(scratch.path("cpu"));
+  const auto cores = [&](const std::string& membership) {
+    return topology::cores_by_quota(scratch.file("cgroup", membership), scratch.path(""));
+  };
+  scratch.file("pod/container/cpu.max", "max 100000\n");
+  EXPECT_EQ(cores("0::/pod/container\n"), 0);
+  scratch.file("pod/cpu.max", "150000 100000\n");
+  EXPECT_EQ(cores("0::/pod/container\n"), 2);
+  scratch.file("cpu/cpu.cfs_quota_us", "300000\n");
+  scratch.file("cpu/cpu.cfs_period_us", "100000\n");
+  EXPECT_EQ(cores("5:cpuset:/pod\n4:cpu,cpuacct:/outside/the/mount\n"), 3);
+}
+
+}  // namespace
+}  // namespace tessera::app_test
