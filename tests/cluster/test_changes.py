@@ -74,13 +74,11 @@ class Changes(ClusterCase):
 
     def test_rejected_release_frees_the_nodes_and_is_reported(self):
         rule = {"apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"]}
+        allowed = "object.metadata.labels.app != 'denied' || !has(object.spec.affinity)"
         spec = {
             "matchConstraints": {"resourceRules": [rule | {"operations": ["UPDATE"]}]},
-            "validations": [{
-                "expression": "object.metadata.labels.app != 'denied' || !has(object.spec.affinity)",
-                "message": "no affinity here",
-            }],
-        }  # fmt: skip
+            "validations": [{"expression": allowed, "message": "no affinity here"}],
+        }
         self.create(manifests.manifest(POLICIES, "ValidatingAdmissionPolicy", "deny", spec=spec))
         spec = {"policyName": "deny", "validationActions": ["Deny"]}
         kind = "ValidatingAdmissionPolicyBinding"
