@@ -196,7 +196,7 @@ class Transport::Loop {
     return std::nullopt;
   }
 
-  void begin(Queued queued) {
+  void begin(Queued&& queued) {
     Result<Exchange> exchange = queued.prepare();
     if (!exchange) return queued.done(fail(exchange.error()));
     if (queued.lane != Lane::kUnlimited) ++counted_;
