@@ -50,8 +50,8 @@ TEST(Schedule, PrintsTheMockUpOfTwoRacks) {
 TEST(Schedule, AnActiveJobWaitsUnlessAPodOfItHasANodeOrNoPodIsKnown) {
   const std::string job =
       "{apiVersion: batch/v1, kind: Job, metadata: {name: j}, status: {active: 1}, spec: "
-      "{template: "
-      "{spec: {containers: [{name: c, resources: {requests: {cpu: 1}}}]}}}}\n";
+      "{template: {spec: {tolerations: [{operator: Exists}], "
+      "containers: [{name: c, resources: {requests: {cpu: 1}}}]}}}}\n";
   const std::string pod =
       "---\n{apiVersion: v1, kind: Pod, metadata: {name: j-0, labels: {job-name: j}}, spec: "
       "{schedulingGates: [{name: tessera.dev/gang}], containers: [{name: c}]}}\n";
