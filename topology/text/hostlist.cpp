@@ -72,7 +72,8 @@ std::string fold_hosts(std::vector<std::string> names) {
   std::map<std::string, std::string> plain;
   for (const std::string& name : names) {
     Numbered parts;
-    // Slurm refuses text after a bracket, so only names that end in their number are folded.
+    // Before 23.11 Slurm refuses text after a bracket, so only names that end in their number are
+    // folded.
     if (!cut(name, parts) || !parts.suffix.empty()) {
       plain[name] = name;
       continue;

@@ -33,25 +33,18 @@ class Expander {
  private:
   Result<void> item() {
     std::vector<std::string> open{""};
-    std::size_t text_after_bracket = 0;
-    bool bracket = false;
     while (at_ < list_.size() && list_[at_] != ',') {
       if (open.back().size() >= kLongestName) return bad("a name has more than 253 characters");
       if (list_[at_] == '[') {
         auto numbers = ranges();
         if (!numbers) return fail(numbers.error());
         if (auto grown = multiply(open, *numbers); !grown) return grown;
-        bracket = true;
-        text_after_bracket = 0;
         continue;
       }
       if (list_[at_] == ']') return bad("']' without '['");
       for (std::string& name : open) name += list_[at_];
       ++at_;
-      ++text_after_bracket;
     }
-    if (bracket && text_after_bracket > 0)
-      return bad("text after a bracket is not a Slurm host list");
     if (names_.size() + open.size() > most_) return too_many();
     names_.insert(names_.end(), open.begin(), open.end());
     return {};

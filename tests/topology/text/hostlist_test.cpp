@@ -96,6 +96,7 @@ TEST(ExpandHosts, FollowsSlurm) {
       {"node[01-03,07]", {"node01", "node02", "node03", "node07"}},
       {"rack[1-2]-n[01-02]", {"rack1-n01", "rack1-n02", "rack2-n01", "rack2-n02"}},
       {"n[9-11]", {"n9", "n10", "n11"}},
+      {"gpu[01-02]-ib,c", {"gpu01-ib", "gpu02-ib", "c"}},
       {"n[098-101]", {"n098", "n099", "n100", "n101"}},
       {"a,b[1-2],c", {"a", "b1", "b2", "c"}},
       {"tux[01-03,12]-n[0-1]",
@@ -118,11 +119,15 @@ struct BadList {
 
 TEST(ExpandHosts, NamesThePositionOfAMistake) {
   const BadList cases[] = {
-      {"n[3-1]", 6, "runs backwards"},        {"n[1-", 5, "expected a number"},
-      {"n[1-3]x", 8, "text after a bracket"}, {"n[1", 2, "'[' without ']'"},
-      {"n]", 2, "']' without '['"},           {"n[a]", 3, "expected a number"},
-      {"n[1;2]", 4, "expected ','"},          {"n[0-9999999]", 0, "more than"},
-      {"n[0-999][0-9999]", 0, "more than"},   {"n[9999999999999999999]", 22, "too long"},
+      {"n[3-1]", 6, "runs backwards"},
+      {"n[1-", 5, "expected a number"},
+      {"n[1", 2, "'[' without ']'"},
+      {"n]", 2, "']' without '['"},
+      {"n[a]", 3, "expected a number"},
+      {"n[1;2]", 4, "expected ','"},
+      {"n[0-9999999]", 0, "more than"},
+      {"n[0-999][0-9999]", 0, "more than"},
+      {"n[9999999999999999999]", 22, "too long"},
   };
   for (const BadList& c : cases) {
     auto hosts = expand_hosts(c.list, 100'000);
