@@ -190,6 +190,30 @@ class PieceReader {
   bool stopping_ = false;
 };
 
+/// The next carriage return that is not part of CRLF (or of CRCRLF, which terminals write).
+std::size_t find_lone_return(std::string_view text, std::size_t from, std::size_t before) {
+  const std::string_view seen = text.substr(0, before);
+  for (std::size_t at = seen.find('\r', from); at != std::string_view::npos;) {
+    const std::size_t behind = text.find_first_not_of('\r', at);
+    if (behind == std::string_view::npos || text[behind] != '\n') return at;
+    at = seen.find('\r', behind);
+  }
+  return std::string_view::npos;
+}
+
+/// A copy in which each lone carriage return is a line feed. Nothing if the text has none near its
+/// start: to look through a large file would load all its pages at once.
+std::optional<std::string> with_line_feeds(std::string_view text) {
+  constexpr std::size_t kLookedAt = 1 << 20;
+  std::size_t at = find_lone_return(text, 0, kLookedAt);
+  if (at == std::string_view::npos) return std::nullopt;
+  std::string copy(text);
+  for (; at != std::string_view::npos; at = find_lone_return(text, at, text.size())) {
+    while (at < text.size() && text[at] == '\r') copy[at++] = '\n';
+  }
+  return copy;
+}
+
 }  // namespace
 
 Reading read_whole_text(std::string_view text, std::string_view file, const Limits& limits,
@@ -200,6 +224,8 @@ Reading read_whole_text(std::string_view text, std::string_view file, const Limi
                      Where{std::string(file), 1, 1, {}, {}}});
     return {};
   }
+  if (const std::optional<std::string> copy = with_line_feeds(text))
+    return read_whole_text(*copy, file, limits, cutting, sink, [](std::string_view) {});
   text.remove_prefix(skip_byte_order_mark(text, 0));
   if (sink.plain_text(text, file)) return {};
   Reading reading;

@@ -86,8 +86,8 @@ std::size_t skip_space_and_comments(std::string_view text, std::size_t offset) {
   while (true) {
     offset = std::min(text.find_first_not_of(kSpace, offset), text.size());
     if (offset == text.size()) return offset;
-    const std::size_t behind =
-        text[offset] == '#' ? next_line(text, offset) : skip_byte_order_mark(text, offset);
+    const std::size_t behind = text[offset] == '#' ? text.find_first_of("\r\n", offset)
+                                                   : skip_byte_order_mark(text, offset);
     if (behind == offset) return offset;
     offset = behind;
   }
