@@ -25,16 +25,29 @@ const Layout::Level* level_for(const Layout& layout, std::int64_t nodes) {
   return found == layout.levels.rend() ? nullptr : &*found;
 }
 
+/// Slurm lets so many nodes touch only the fewest domains of the next smaller size that can hold
+/// them (its llblocks). There is no level if the size of the whole already ensures that.
+solver::GroupMaxDomains bound_for(const Layout& layout, std::int64_t nodes) {
+  const auto smaller = std::find_if(
+      layout.levels.begin(), layout.levels.end(),
+      [&](const Layout::Level& level) { return level.size > 0 && level.size < nodes; });
+  const Layout::Level& level = smaller == layout.levels.end() ? layout.levels.back() : *smaller;
+  const Layout::Level* whole = level_for(layout, nodes);
+  const std::int64_t most = divided_up(nodes, level.size);
+  if (whole != nullptr && whole->size <= most * level.size) return {};
+  return {level.label, most};
+}
+
 Binding in_blocks(Job& job, const Layout& layout, std::int64_t nodes) {
   const Layout::Level& base = layout.levels.back();
   Binding binding;
   binding.exclusive = job.exclusive_blocks;
   const Layout::Level* whole = level_for(layout, nodes);
   if (job.segment == 0 || job.segment >= nodes) {
-    const std::int64_t blocks = divided_up(nodes, base.size);
-    if (whole == nullptr || whole->size > blocks * base.size)
-      binding.max_domains = {base.label, blocks};
-    if (blocks > 1 && binding.max_domains.level) binding.preferred = base.label;
+    binding.max_domains = bound_for(layout, nodes);
+    if (binding.max_domains.level) binding.preferred = base.label;
+    if (binding.exclusive && binding.max_domains.level.value_or(base.label) != base.label)
+      job.not_honoured.emplace_back("the fewest aggregates of blocks with --exclusive=topo");
   } else {
     const Layout::Level* level =
         job.segment <= base.size + base.spares ? &base : level_for(layout, job.segment);
@@ -42,8 +55,8 @@ Binding in_blocks(Job& job, const Layout& layout, std::int64_t nodes) {
       Field{"--segment", std::to_string(job.segment), 0}.refuse("no block size of topology " +
                                                                 layout.name + " is so large");
     const std::int64_t planned = divided_up(job.segment, base.size) * base.size;
-    if (level->size > planned)
-      job.not_honoured.emplace_back("the fewest base blocks for each segment");
+    if (level != &base && bound_for(layout, job.segment).level)
+      job.not_honoured.emplace_back("the fewest blocks or aggregates for each segment");
     binding.segment = {level->label, job.segment};
     binding.spread = job.spread;
     whole = !job.consolidate ? nullptr
