@@ -7,6 +7,7 @@
 #include <set>
 
 #include "ingest/slurm/node_records.h"
+#include "ingest/slurm/settings.h"
 #include "topology/text/nearest.h"
 #include "topology/text/wording.h"
 
@@ -21,7 +22,7 @@ constexpr std::string_view kNodeKeys =
     "NodeName CPUs RealMemory Gres State Feature Features Sockets CoresPerSocket ThreadsPerCore "
     "Boards SocketsPerBoard Procs NodeHostname NodeAddr BcastAddr CoreSpecCount CpuBind "
     "CpuSpecList MemSpecLimit Parameters Port Reason RestrictedCoresPerGPU TmpDisk Topology "
-    "TRESWeights Weight";
+    "TRESWeights Weight GresConf SuspendTime";
 
 std::string first_key(std::string_view line) {
   return lower_case(line.substr(0, line.find_first_of("= \t")));
@@ -150,8 +151,7 @@ class ConfReader {
       if (record["nodes switches cpus gres"] || key.starts_with("block"))
         Field{"", name.key, name.line}.refuse("no such line is known" +
                                               did_you_mean(name.key, kLineKeys));
-      if (key.starts_with("defmemper") && plain_key(name.text) != "unlimited") name.size();
-      if (plain_key(name.text) != "unlimited") site_.settings.set(name);
+      read_cluster_settings(site_, record);
     }
     if (const auto size = record["blocksize"].count(1))
       site_.layout(topology_, Kind::kBlock, false, name.line).block_sizes.insert(*size);
@@ -168,7 +168,7 @@ class ConfReader {
       read_nodes(site_, record,
                  shown_ ? NodeFacts::Source::kScontrol : NodeFacts::Source::kConfiguration);
     } else {
-      read_partition(site_, record);
+      read_partition(site_, record, !shown_);
     }
   }
 
@@ -191,7 +191,9 @@ class ConfReader {
 
 bool has_conf_lines(Lines text) {
   while (text.next()) {
-    if (is_line_key(first_key(text.trimmed())) && text.line.find('=') != std::string_view::npos)
+    const std::string key = first_key(text.trimmed());
+    if ((is_line_key(key) || is_cluster_setting(key)) && !key.starts_with('#') &&
+        text.line.find('=') != std::string_view::npos)
       return true;
   }
   return false;

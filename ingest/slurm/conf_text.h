@@ -11,7 +11,7 @@
 
 namespace tessera::ingest::slurm {
 
-/// True if a line begins with NodeName=, SwitchName= or the like.
+/// True if a line begins with NodeName=, SwitchName=, SelectType= or the like.
 bool has_conf_lines(Lines text);
 
 /// `topology`: the name of the topology in it; empty: its kind names it.

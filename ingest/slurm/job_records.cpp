@@ -61,6 +61,8 @@ void read_pending(const Site& site, const Record& record, Job& job) {
   if (const auto bytes = record["memorypernode"].size())
     job.per_node.set(memory_resource(), *bytes);
   job.per_task = site.tres(record["trespertask"]);
+  job.names_cpus =
+      job.per_task.get(topology::cpu_resource()) > 0 || record["cpuspertask"].count() > 1;
   add_gres(site, record["trespernode"], &Job::per_node, job);
   add_gres(site, record["tresperjob"], &Job::per_job, job);
   job.segment = record["segmentsize"].count().value_or(0);
@@ -109,6 +111,7 @@ void read_queued_job(Site& site, reader::Value object) {
   Job job;
   job.partition = record["partition"].text;
   job.has_id = true;
+  job.slurm_name = record["name jobid"].text;
   job.priority = priority_of(record);
   job.submitted = record["submittime"].instant();
   job.exclusive_blocks = says(record["shared"], " topo ") || says(record["exclusive"], " topo ");

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <numeric>
 #include <set>
 #include <utility>
 
@@ -14,7 +15,6 @@
 namespace tessera::ingest::slurm {
 namespace {
 
-constexpr std::int64_t kMostNodesOfJob = 65'536;  // a range of a host list has no more
 constexpr const char* kTokenPrefix = "slurm/once-";
 
 Layout layout_of_labels(const core::Inventory& inventory) {
@@ -54,46 +54,45 @@ Layout layout_of_labels(const core::Inventory& inventory) {
 
 std::string flavor_name(const Layout& layout) { return object_name("slurm-" + layout.name); }
 
-void check_limits(const Job& job, const std::string& name, const Partition& partition,
-                  std::int64_t nodes) {
-  const std::int64_t most =
-      std::min(job.of_history ? kMostNodesOfJob : partition.max_nodes.value_or(kMostNodesOfJob),
-               kMostNodesOfJob);
-  if (nodes > most)
-    Field{"--nodes", std::to_string(nodes), 0}.refuse(
-        "a job of partition " + name + " has at most " + counted(most, "node", "nodes"));
-  if (!job.of_history && partition.max_seconds && job.seconds > partition.max_seconds)
-    Field{"--time", std::to_string(divided_up(*job.seconds, 60)), 0}.refuse(
-        "partition " + name + " allows " +
-        counted(*partition.max_seconds / 60, "minute", "minutes"));
-  if (job.tasks_per_node > 0 && job.tasks > job.tasks_per_node * nodes)
-    Field{"--ntasks", std::to_string(job.tasks), 0}.refuse(
-        "is more than --nodes times --ntasks-per-node");
+void add_node(const Machine& machine, const topology::NodeRecord& node, Pool& pool) {
+  const NodeState* state = machine.get(&NodeFacts::state);
+  const std::int64_t* per_core = machine.get(&NodeFacts::cpus_per_core);
+  // Pods of Kubernetes hold a part of its nodes, so no job can ask for all their memory.
+  const std::int64_t gpus = node.allocatable.get(topology::gpu_resource()),
+                     memory = machine.made ? node.allocatable.get(memory_resource()) : 0;
+  const bool first = pool.nodes.empty();
+  pool.least_gpus = first ? gpus : std::min(pool.least_gpus, gpus);
+  pool.least_memory = first ? memory : std::min(pool.least_memory, memory);
+  pool.cpus_per_core =
+      std::gcd(first ? 0 : pool.cpus_per_core, per_core == nullptr ? 1 : *per_core);
+  pool.largest.raise_to(node.allocatable);
+  pool.tainted = pool.tainted || !node.taints.empty();
+  pool.nodes.push_back({&node, node.ready && !node.unschedulable &&
+                                   (state == nullptr || state->load == NodeState::Load::kIdle)});
 }
 
 }  // namespace
 
 JobWorkloads::JobWorkloads(Site& site, const Machines& machines)
-    : site_(site), machines_(machines), filters_(site, machines) {
+    : site_(site), machines_(machines), filters_(site, machines), sizes_(site) {
   if (machines.layouts.empty()) of_labels_ = layout_of_labels(site.context.inventory);
 }
 
-JobWorkloads::Pool JobWorkloads::make_pool(const std::string& name,
-                                           const Partition& partition) const {
+Pool JobWorkloads::make_pool(const std::string& name, const Partition& partition) const {
   Pool pool{name, &partition, &of_labels_,
             !site_.partitions.contains(name) || partition.hosts.size() == machines_.all.size()};
   site_.spend({"--partition", name, 0}, pool.is_everything ? machines_.all.size() : 0);
-  std::vector<const topology::NodeRecord*> nodes;
+  pool.rules = rules_in_force(site_, partition);
+  std::vector<const Machine*> nodes;
   for (std::size_t i = 0; i < (pool.is_everything ? machines_.all.size() : partition.hosts.size());
        ++i)
-    nodes.push_back(&machines_.node(pool.is_everything ? machines_.all[i]
-                                                       : *machines_.find(partition.hosts[i])));
+    nodes.push_back(pool.is_everything ? &machines_.all[i] : machines_.find(partition.hosts[i]));
   // The one that it names, else the first with some of its nodes. Without a line for the
   // partition, a topology of its name is taken to be its own.
   const std::string& named = site_.partitions.contains(name) ? partition.topology : name;
   for (const Layout& layout : machines_.layouts) {
-    const auto is_member = [&](const topology::NodeRecord* node) {
-      return node->labels.find(layout.member_label);
+    const auto is_member = [&](const Machine* machine) {
+      return machines_.node(*machine).labels.find(layout.member_label);
     };
     if (layout.name == named ||
         (pool.layout == &of_labels_ && std::any_of(nodes.begin(), nodes.end(), is_member)))
@@ -101,30 +100,25 @@ JobWorkloads::Pool JobWorkloads::make_pool(const std::string& name,
   }
   if (pool.layout == &of_labels_ && !machines_.layouts.empty())
     pool.layout = machines_.layouts.data();
-  std::optional<std::int64_t> least;
-  for (const topology::NodeRecord* node : nodes) {
-    if (pool.layout != &of_labels_ && !node->labels.find(pool.layout->member_label)) continue;
-    pool.largest.raise_to(node->allocatable);
-    pool.tainted = pool.tainted || !node->taints.empty();
-    least = std::min(least.value_or(INT64_MAX), node->allocatable.get(topology::gpu_resource()));
+  for (const Machine* machine : nodes) {
+    const topology::NodeRecord& node = machines_.node(*machine);
+    if (pool.layout == &of_labels_ || node.labels.find(pool.layout->member_label))
+      add_node(*machine, node, pool);
   }
-  pool.least_gpus = least.value_or(0);
   return pool;
 }
 
-const JobWorkloads::Pool& JobWorkloads::pool_of(Job& job) {
+const Pool& JobWorkloads::pool_named(const std::string& asked, bool of_history) {
   static const Partition kUnknown;
-  std::string name = job.partition.substr(0, job.partition.find(','));
-  if (name != job.partition) job.not_honoured.push_back("other partitions than " + name);
-  if (const auto known = pools_.find(name); known != pools_.end()) return known->second;
-  const std::string asked = name;
+  if (const auto known = pools_.find(asked); known != pools_.end()) return known->second;
+  std::string name = asked;
   std::vector<std::string> names;
   for (const auto& [own, partition] : site_.partitions) {
     names.push_back(own);
     if (asked.empty() && (partition.is_default || site_.partitions.size() == 1)) name = own;
   }
   const auto found = site_.partitions.find(name);
-  if (found == site_.partitions.end() && !name.empty() && !names.empty() && !job.of_history)
+  if (found == site_.partitions.end() && !name.empty() && !names.empty() && !of_history)
     Field{"--partition", name, 0}.refuse(
         "there is no such partition (right: " + shown_names(names) + ")" +
         site_.context.speller.did_you_mean(name, names));
@@ -137,72 +131,46 @@ const JobWorkloads::Pool& JobWorkloads::pool_of(Job& job) {
                                    found == site_.partitions.end() ? kUnknown : found->second);
 }
 
-Amounts JobWorkloads::share_of(const Job& job, const Pool& pool, std::int64_t nodes) const {
-  const Symbol cpu = topology::cpu_resource();
-  Amounts share = job.per_task.times(job.tasks > 0 ? divided_up(job.tasks, nodes)
-                                                   : std::max<std::int64_t>(job.tasks_per_node, 1));
-  share.raise_to(job.per_node);
-  for (const auto& [resource, total] : job.per_job) {
-    std::int64_t part =
-        resource == cpu ? 1000 * divided_up(total / 1000, nodes) : divided_up(total, nodes);
-    // Slurm rounds the totals that it prints.
-    if (const std::int64_t most = pool.largest.get(resource);
-        resource == memory_resource() && part - most < most / 100)
-      part = std::min(part, most);
-    share.raise_to({{resource, part}});
+/// The higher, the sooner the job may start in the pool.
+int JobWorkloads::prospect_in(Job job, const Pool& pool) {
+  try {
+    std::vector<topology::AskedText> listed;
+    const solver::PodSet pods = pods_in(job, pool, listed);
+    gang_of(job, *pool.layout, pods, listed);
+    if (!sizes_.holds(pool, pods, false)) return 1;
+    if (pool.partition->stopped) return 2;
+    return sizes_.holds(pool, pods, true) ? 4 : 3;
+  } catch (const Fault&) {
+    return 0;
   }
-  share.raise_to(job.per_gpu.times(share.get(topology::gpu_resource())));
-  share.raise_to({{cpu, 1000}});
-  if (share.find(memory_resource()) == nullptr) {
-    const Partition& partition = *pool.partition;
-    const bool own = partition.memory_per_cpu || partition.memory_per_node;
-    const auto per_cpu = job.memory_per_cpu > 0 ? job.memory_per_cpu
-                         : own                  ? partition.memory_per_cpu
-                                                : site_.settings["defmempercpu"].size();
-    const auto per_node = own ? partition.memory_per_node : site_.settings["defmempernode"].size();
-    share.set(memory_resource(), per_cpu ? topology::saturating_mul(*per_cpu, share.get(cpu) / 1000)
-                                         : per_node.value_or(0));
-  }
-  for (const topology::Amount& amount : Amounts(share)) {
-    if (amount.value == 0) share.erase(amount.resource);
-  }
-  return share;
 }
 
-std::int64_t JobWorkloads::nodes_of(Job& job, const Pool& pool, std::int64_t listed) const {
-  if (job.nodes > 0) return job.tasks > 0 ? std::min(job.nodes, job.tasks) : job.nodes;
-  if (job.tasks > 0 && job.tasks_per_node > 0)
-    return std::max(listed, divided_up(job.tasks, job.tasks_per_node));
-  const auto fits = [&](std::int64_t nodes) {
-    const Amounts share = share_of(job, pool, nodes);
-    return std::all_of(pool.largest.begin(), pool.largest.end(), [&](const topology::Amount& most) {
-      return share.get(most.resource) <= most.value;
-    });
-  };
-  std::int64_t low = std::max<std::int64_t>(listed, 1),
-               high = job.tasks > 0 ? job.tasks : kMostNodesOfJob;
-  if (fits(low) || !fits(high)) return low;
-  while (low + 1 < high) (fits((low + high) / 2) ? high : low) = (low + high) / 2;
-  job.not_honoured.push_back("uneven shares of nodes (without --nodes it gets " +
-                             std::to_string(high) + " equal ones)");
-  return high;
+/// A workload has one queue, so of several partitions the first with the best prospect is taken.
+const Pool& JobWorkloads::pool_of(Job& job) {
+  constexpr std::size_t kMostPartitions = 64;
+  const std::vector<std::string> names = split(job.partition, ",");
+  if (names.size() < 2) return pool_named(names.empty() ? "" : names[0], job.of_history);
+  if (names.size() > kMostPartitions)
+    Field{"--partition", job.partition, 0}.refuse("has more than 64 names");
+  const Pool* best = &pool_named(names[0], job.of_history);
+  int best_prospect = 0;
+  for (const std::string& name : names) {
+    const Pool& pool = pool_named(name, job.of_history);
+    if (const int prospect = prospect_in(job, pool); prospect > best_prospect) {
+      best = &pool;
+      best_prospect = prospect;
+    }
+  }
+  job.not_honoured.push_back("other partitions than " + best->name);
+  return *best;
 }
 
-solver::Gang JobWorkloads::gang_in(Job& job, const Pool& pool) {
-  std::vector<topology::AskedText> listed = filters_.hosts_of(job.nodelist);
+solver::PodSet JobWorkloads::pods_in(Job& job, const Pool& pool,
+                                     std::vector<topology::AskedText>& listed) {
+  listed = filters_.hosts_of(job.nodelist);
   solver::PodSet pods;
   pods.name = "main";
-  pods.count = nodes_of(job, pool, std::ssize(listed));
-  check_limits(job, pool.name, *pool.partition, pods.count);
   pods.filter = filters_.filter_of(job);
-  job.exclusive_blocks = job.exclusive_blocks || pool.partition->exclusive_blocks;
-  site_.spend(job.nodelist,
-              listed.size() * (pods.filter.required ? pods.filter.required->size() : 0));
-  if (std::ssize(listed) >= pods.count)
-    narrow(pods.filter, topology::LabelOperator::kIn, std::exchange(listed, {}));
-  if (job.spread || job.exclusive_blocks)  // each group has a copy of the filter
-    site_.spend({"--nodes", std::to_string(pods.count), 0},
-                static_cast<std::size_t>(pods.count) * (1 + pods.filter.key().size() / 64));
   if (!pool.is_everything)
     pods.filter.node_selector.emplace_back(label_key(kPartitionLabel, pool.name), "true");
   for (const char* key : {"nvidia.com/gpu", "kubernetes.io/arch"}) {  // Slurm knows no taints
@@ -210,12 +178,21 @@ solver::Gang JobWorkloads::gang_in(Job& job, const Pool& pool) {
       pods.filter.tolerations.push_back(
           {topology::AskedText(key), topology::TolerationOperator::kExists, {}, {}, {}});
   }
-  const bool exclusive = job.exclusive || job.exclusive_blocks || pool.partition->exclusive ||
-                         site_.settings["selecttype"].text.ends_with("linear");
-  pods.request = share_of(job, pool, pods.count);
-  if (exclusive && pool.least_gpus > 0)
-    pods.request.raise_to({{topology::gpu_resource(), pool.least_gpus}});
-  pods.request.set(slots_resource(), exclusive ? kJobSlots : 1);
+  job.exclusive_blocks = job.exclusive_blocks || pool.partition->exclusive_blocks;
+  sizes_.set_size(job, pool, std::ssize(listed), pods);
+  site_.spend(job.nodelist,
+              listed.size() * (pods.filter.required ? pods.filter.required->size() : 0));
+  if (std::ssize(listed) >= pods.count)
+    narrow(pods.filter, topology::LabelOperator::kIn, std::exchange(listed, {}));
+  if (job.spread || job.exclusive_blocks)  // each group has a copy of the filter
+    site_.spend({"--nodes", std::to_string(pods.count), 0},
+                static_cast<std::size_t>(pods.count) * (1 + pods.filter.key().size() / 64));
+  return pods;
+}
+
+solver::Gang JobWorkloads::gang_in(Job& job, const Pool& pool) {
+  std::vector<topology::AskedText> listed;
+  solver::PodSet pods = pods_in(job, pool, listed);
   largest_.raise_to(pods.request);
   const bool fits_twice =
       std::all_of(pool.largest.begin(), pool.largest.end(), [&](const topology::Amount& most) {
@@ -236,6 +213,7 @@ core::Workload JobWorkloads::workload_of(Job& job) {
   workload.namespace_name = kNamespace;
   workload.origin = {kApiVersion, std::string(kSlurmJobKind), job.name, ""};
   workload.where = job.where;
+  workload.where.object = job.slurm_name;  // for the options of sbatch
   workload.priority = job.priority;
   workload.made = workload.created = job.submitted.value_or(INT64_MIN);
   workload.queue = job.partition;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// From jobs to workloads: the partition of each, its number of nodes, and what it takes of one.
+// From jobs to workloads: the partition of each, and its gang there.
 //
 // A pod stands for the share of one node, so no node may take two pods of one job. A job whose
 // share would fit twice asks for a token besides, of which each node has one. There are kTokens
@@ -11,6 +11,7 @@
 #include <string>
 
 #include "ingest/slurm/job_filter.h"
+#include "ingest/slurm/job_size.h"
 
 namespace tessera::ingest::slurm {
 
@@ -32,26 +33,20 @@ class JobWorkloads {
   void finish();
 
  private:
-  /// The nodes of a partition.
-  struct Pool {
-    std::string name;
-    const Partition* partition = nullptr;
-    const Layout* layout = nullptr;
-    bool is_everything = false, tainted = false;
-    Amounts largest = {};         // of any node, resource by resource
-    std::int64_t least_gpus = 0;  // of any node
-  };
-
-  const Pool& pool_of(Job& job);
+  /// `asked`: empty for the default partition.
+  const Pool& pool_named(const std::string& asked, bool of_history);
   Pool make_pool(const std::string& name, const Partition& partition) const;
-  Amounts share_of(const Job& job, const Pool& pool, std::int64_t nodes) const;
-  std::int64_t nodes_of(Job& job, const Pool& pool, std::int64_t listed) const;
+  const Pool& pool_of(Job& job);
+  int prospect_in(Job job, const Pool& pool);
+  /// `listed`: gets the hosts of --nodelist, if they are only a part of the job.
+  solver::PodSet pods_in(Job& job, const Pool& pool, std::vector<topology::AskedText>& listed);
   solver::Gang gang_in(Job& job, const Pool& pool);
   void add_queues() const;
 
   Site& site_;
   const Machines& machines_;
   JobFilters filters_;
+  JobSizes sizes_;
   Layout of_labels_;  // without a topology of Slurm: the racks of the inventory as blocks
   std::map<std::string, Pool> pools_;
   Amounts largest_, tokens_;  // of any job

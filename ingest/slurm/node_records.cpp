@@ -11,7 +11,25 @@ namespace {
 
 using Source = NodeFacts::Source;
 
-void read_sizes(const Site& site, const Record& record, NodeFacts& facts) {
+/// The cores that hold the CPUs of a list such as "0-1,56". Slurm numbers the CPUs core by core.
+std::int64_t cores_of(const Field& list, std::int64_t cpus_per_core) {
+  std::vector<std::pair<std::int64_t, std::int64_t>> ranges;
+  for (const std::string& range : split(list.text, ",")) {
+    const std::vector<std::string> ends = split(range, "-", true);
+    const auto first = list.with(ends[0]).count(), last = list.with(ends.back()).count();
+    if (!first || last < first || ends.size() > 2) list.refuse("must be CPUs such as 0-1,56");
+    ranges.emplace_back(*first / cpus_per_core, *last / cpus_per_core + 1);
+  }
+  std::sort(ranges.begin(), ranges.end());
+  std::int64_t cores = 0, next = 0;
+  for (const auto& [begin, end] : ranges) {
+    cores += std::max(end, next) - std::max(begin, next);
+    next = std::max(end, next);
+  }
+  return cores;
+}
+
+void read_cpus(const Record& record, NodeFacts& facts) {
   const auto factor = [&](const char* keys) {
     return std::min<std::int64_t>(record[keys].count().value_or(1), 4096);
   };
@@ -21,14 +39,25 @@ void read_sizes(const Site& site, const Record& record, NodeFacts& facts) {
     facts.used_cpus = record["cpusaiot"].with(sums[0]).count();
     facts.cpus = record["cpusaiot"].with(sums[3]).count();
   }
-  if (!facts.cpus && record["sockets socketsperboard corespersocket"]) {
-    facts.cpus =
-        (record["sockets"] ? factor("sockets") : factor("boards") * factor("socketsperboard")) *
-        factor("corespersocket") * factor("threadspercore");
-  }
-  if (facts.cpus && facts.source == Source::kConfiguration)
-    facts.cpus = std::max<std::int64_t>(
-        0, *facts.cpus - record["corespeccount"].count().value_or(0) * factor("threadspercore"));
+  const std::int64_t cores =
+      (record["sockets"] ? factor("sockets") : factor("boards") * factor("socketsperboard")) *
+      factor("corespersocket");
+  std::int64_t per_core = std::max<std::int64_t>(factor("threadspercore"), 1);
+  if (!facts.cpus && record["sockets socketsperboard corespersocket"])
+    facts.cpus = cores * per_core;
+  if (record["cputot cpus procs"].count() == cores) per_core = 1;  // Slurm schedules its cores only
+  if (record["threadspercore"]) facts.cpus_per_core = per_core;
+  if (!facts.cpus || record["cpuefctv effectivecpus"]) return;
+  const std::int64_t set_aside = record["cpuspeclist"]
+                                     ? cores_of(record["cpuspeclist"], per_core)
+                                     : record["corespeccount"].count().value_or(0);
+  facts.cpus = std::max<std::int64_t>(0, *facts.cpus - set_aside * per_core);
+}
+
+void read_sizes(Site& site, const Record& record, NodeFacts& facts) {
+  read_cpus(record, facts);
+  if (const Field& cores = record["restrictedcorespergpu"]; cores.count() > 0)
+    site.dropped.try_emplace({false, "RestrictedCoresPerGPU"}, Site::Dropped{site.at(cores.line)});
   if (const auto memory = record["realmemory memory"].size())
     facts.memory = std::max<std::int64_t>(
         0, *memory - record["memspeclimit specializedmemory"].size().value_or(0));
@@ -132,31 +161,6 @@ void read_nodes(Site& site, const Record& record, Source source) {
                         (facts.gres ? facts.gres->types.size() + facts.gres->amounts.size() : 0)));
   if (record["topology"]) site.joins.emplace_back(facts.hosts, record["topology"]);
   site.nodes.back() = std::move(facts);
-}
-
-void read_partition(Site& site, const Record& record) {
-  const auto bounded = [&](const char* key) {
-    const std::string word = plain_key(record[key].text);
-    return word == "unlimited" || word == "infinite" ? Field() : record[key];
-  };
-  Partition read;
-  read.hosts = site.hosts(record["nodes"]);
-  if (record["topology"]) read.topology = record["topology"].text;
-  read.is_default = record["default"].is_yes();
-  read.stopped = record["state"] && plain_key(record["state"].text) != "up";
-  read.exclusive = plain_key(record["oversubscribe shared"].text) == "exclusive" ||
-                   plain_key(record["exclusive"].text) == "node";
-  read.exclusive_blocks =
-      record["exclusivetopo"].is_yes() || plain_key(record["exclusive"].text) == "topo";
-  read.max_seconds = record["maxtime"].seconds();
-  read.max_nodes = bounded("maxnodes").count();
-  read.memory_per_cpu = bounded("defmempercpu").size();
-  read.memory_per_node = bounded("defmempernode").size();
-  Partition& known = site.partitions[record["partitionname"].text];
-  std::swap(read.hosts, known.hosts);
-  read.hosts.insert(read.hosts.end(), known.hosts.begin(), known.hosts.end());
-  read.stopped = read.stopped || known.stopped;
-  known = std::move(read);
 }
 
 }  // namespace tessera::ingest::slurm

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads what a record says of nodes and partitions, under the keys of slurm.conf, scontrol, sinfo
+// Reads what a record says of nodes, under the keys of slurm.conf, scontrol, sinfo
 // and their JSON.
 #pragma once
 
@@ -15,7 +15,5 @@ NodeState parse_state(std::string_view text, std::string& unknown);
 
 /// Nodes whose record has a fault take no jobs: nobody knows what runs there.
 void read_nodes(Site& site, const Record& record, NodeFacts::Source source);
-
-void read_partition(Site& site, const Record& record);
 
 }  // namespace tessera::ingest::slurm

@@ -7,6 +7,7 @@
 #include "ingest/slurm/forms.h"
 #include "ingest/slurm/job_records.h"
 #include "ingest/slurm/node_records.h"
+#include "ingest/slurm/settings.h"
 
 namespace tessera::ingest::slurm {
 namespace {
@@ -97,8 +98,10 @@ void read_instance(Site& site, Value instance) {
   }
 }
 
-/// What stands around a list of Slurm.
-void read_envelope(Value root) {
+/// What stands around a list of Slurm. The list of partitions is short, and is read whole.
+void read_envelope(Site& site, Value root) {
+  for (Value each = root["partitions"].first(); each; each = each.next())
+    site.attempt(line_of(each), [&] { read_partition_object(site, each); });
   if (root["sinfo"])
     Field{"sinfo", "", 0}.refuse(
         "the output of scontrol show nodes --json, or of plain sinfo: this form is not read");
@@ -144,12 +147,15 @@ bool read_object_form(Site& site, const reader::Object& object) {
   };
   if (const Value kind = root["kind"])
     return kind.text() == "ConfigMap" && read_config_map(site, root);
-  if (root["apiVersion"] || (!any(in_list) && !any(has_list) && !root["topology"])) return false;
+  if (root["apiVersion"] ||
+      (!any(in_list) && !any(has_list) && !has_list("partitions") && !root["topology"]))
+    return false;
   site.attempt(line_of(root), [&] {
     if (in_list("nodes")) return read_nodes(site, Record(root), NodeFacts::Source::kScontrol);
     if (in_list("jobs")) return read_queued_job(site, root);
     if (in_list("instances")) return read_instance(site, root);
-    if (!in_list("sinfo")) root["topology"] ? read_yaml_topology(site, root) : read_envelope(root);
+    if (!in_list("sinfo"))
+      root["topology"] ? read_yaml_topology(site, root) : read_envelope(site, root);
   });
   return true;
 }

@@ -76,6 +76,8 @@ void read_amounts(const Site& site, const Record& options, Job& job) {
   if (const auto cpus = options["mincpus"].count()) job.per_node.set(cpu, 1000 * *cpus);
   if (const auto bytes = options["mem"].size()) job.per_node.set(memory_resource(), *bytes);
   if (const auto bytes = options["mempergpu"].size()) job.per_gpu.set(memory_resource(), *bytes);
+  job.names_cpus = static_cast<bool>(options["cpuspertask cpuspergpu"]);
+  job.all_memory = options["mem"].size() == 0;
   job.memory_per_cpu = options["mempercpu"].size().value_or(0);
   add_gres(site, options["gres"], &Job::per_node, job);
   for (const auto& [key, per] : {std::pair("gpuspernode", &Job::per_node),
@@ -86,18 +88,55 @@ void read_amounts(const Site& site, const Record& options, Job& job) {
   }
 }
 
-void read_shape(const Record& options, Job& job) {
-  const Field &nodes = options["nodes"], &switches = options["switches"],
-              &exclusive = options["exclusive"];
-  if (nodes) {
-    const std::vector<std::string> sizes = split(nodes.text, "-,:", true);
-    for (const std::string& size : sizes) {
-      if (!nodes.with(size).count(1)) nodes.refuse("must be a number of nodes, or MIN-MAX");
-    }
-    job.nodes = *nodes.with(sizes[0]).count();
-    if (sizes.back() != sizes[0])
-      job.not_honoured.push_back("more than " + sizes[0] + " nodes of --nodes=" + nodes.text);
+/// "4", "2-8", "2-8:2" or a list of these.
+void read_node_counts(const Field& nodes, Job& job) {
+  constexpr std::size_t kMostRanges = 256;
+  const auto number = [&](const std::string& text) {
+    const auto count = nodes.with(text).count(1);
+    if (!count) nodes.refuse("must be a number of nodes, or MIN-MAX");
+    return *count;
+  };
+  for (const std::string& part : split(nodes.text, ",", true)) {
+    const std::vector<std::string> steps = split(part, ":", true),
+                                   ends = split(steps[0], "-", true);
+    const NodeRange range{number(ends[0]), number(ends.back()),
+                          steps.size() > 1 ? number(steps[1]) : 1};
+    if (range.most < range.least || ends.size() > 2 || steps.size() > 2)
+      nodes.refuse("must be a number of nodes, or MIN-MAX");
+    if (job.node_ranges.size() == kMostRanges) nodes.refuse("has more than 256 parts");
+    job.node_ranges.push_back(range);
+    job.nodes = job.nodes > 0 ? std::min(job.nodes, range.least) : range.least;
   }
+  if (job.node_ranges.size() == 1 && job.node_ranges[0].most == job.nodes) job.node_ranges.clear();
+}
+
+/// --gpus fixes the number of nodes beside --gpus-per-node, and of tasks beside --gpus-per-task.
+void divide_gpus(const Field& total, Job& job) {
+  const Symbol gpu = topology::gpu_resource();
+  const auto parts = [&](const Amounts& each, const std::string& of) -> std::int64_t {
+    if (each.get(gpu) == 0) return 0;
+    if (job.per_job.get(gpu) % each.get(gpu) != 0)
+      total.refuse("must be a multiple of the " + std::to_string(each.get(gpu)) + " GPUs of each " +
+                   of);
+    return std::min<std::int64_t>(job.per_job.get(gpu) / each.get(gpu), INT32_MAX);
+  };
+  if (job.tasks == 0) job.tasks = parts(job.per_task, "task");
+  const std::int64_t nodes = parts(job.per_node, "node");
+  if (nodes == 0) return;
+  const auto has = [&](const NodeRange& range) {
+    return range.least <= nodes && nodes <= range.most;
+  };
+  if (job.nodes > 0 && job.nodes != nodes &&
+      std::none_of(job.node_ranges.begin(), job.node_ranges.end(), has))
+    total.refuse("makes " + counted(nodes, "node", "nodes") +
+                 " with the GPUs of each node, which --nodes does not allow");
+  job.nodes = nodes;
+  job.node_ranges.clear();
+}
+
+void read_shape(const Record& options, Job& job) {
+  const Field &switches = options["switches"], &exclusive = options["exclusive"];
+  if (options["nodes"]) read_node_counts(options["nodes"], job);
   job.segment = options["segment"].count(1).value_or(0);
   job.spread = options["spreadsegments"].given();
   job.consolidate = options["consolidatesegments"].given();
@@ -107,7 +146,7 @@ void read_shape(const Record& options, Job& job) {
     job.not_honoured.emplace_back(
         "the time in --switches (the job waits for its switches without end)");
   job.exclusive_blocks = exclusive.text == "topo";
-  job.exclusive = exclusive.given() || options["mem"].size() == 0;
+  job.exclusive = exclusive.given();
   if (exclusive.text == "user" || exclusive.text == "mcs") {
     job.not_honoured.push_back("sharing by --exclusive=" + exclusive.text +
                                " (the job gets whole nodes)");
@@ -189,20 +228,24 @@ void SbatchOptions::add_defaults(const SbatchOptions& script) {
   if (!fault_) fault_ = script.fault_;
 }
 
-Job& SbatchOptions::submit(Site& site, const std::string& name, int line) const {
-  Job& job = add_job(site, {}, record_["jobname"] ? record_["jobname"].text : name, line);
+Job& SbatchOptions::submit(Site& site, const std::string& script, int line) const {
+  const Field& name = record_["jobname"];
+  const std::string file = base_name(script);
+  Job& job = add_job(site, {}, name ? name.text : file.substr(0, file.find('.')), line);
+  job.slurm_name = name.given() ? name.text : file;
   job.not_honoured.assign(not_honoured_.begin(), not_honoured_.end());
   job.partition = record_["partition"].text;
   job.constraint = record_["constraint"];
   job.nodelist = record_["nodelist"];
   job.exclude = record_["exclude"];
   if (record_["hold"].given()) job.held_by = "--hold";
-  for (const char* key : {"nodes", "ntasks", "segment", "time", "partition", "gres"})
+  for (const char* key : {"nodes", "ntasks", "segment", "time", "partition", "gres", "mem"})
     job.lines[record_[key].key] = record_[key].line;
   if (fault_) job.invalid.push_back(*fault_);
   try {
     read_shape(record_, job);
     read_amounts(site, record_, job);
+    divide_gpus(record_["gpus"], job);
     job.seconds = record_["time"].seconds();
   } catch (Fault& fault) {
     job.invalid.push_back(std::move(fault.error));

@@ -22,8 +22,9 @@ class SbatchOptions {
   /// Those of the command line go before those of the script.
   void add_defaults(const SbatchOptions& script);
 
-  /// Adds the job to the site. `name`: if no option names it.
-  Job& submit(Site& site, const std::string& name, int line) const;
+  /// Adds the job to the site. It is named after the file `script` if no option names it.
+  Job& submit(Site& site, const std::string& script, int line) const;
+  bool names_job() const { return record_["jobname"].given(); }
 
  private:
   std::size_t add_option(const std::vector<std::string>& words, std::size_t at, int line);

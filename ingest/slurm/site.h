@@ -32,6 +32,7 @@ Symbol memory_resource();
 /// A node has kJobSlots of it. A job takes one, an exclusive job all.
 Symbol slots_resource();
 inline constexpr std::int64_t kJobSlots = 1000;
+inline constexpr std::int64_t kMostNodesOfJob = 65'536;  // a range of a host list has no more
 
 struct Gres {
   Amounts amounts;
@@ -54,18 +55,32 @@ struct NodeFacts {
   };  // the later wins
   Source source = Source::kConfiguration;
   Hosts hosts;
-  std::optional<std::int64_t> cpus, memory, used_cpus, used_memory, weight;
+  std::optional<std::int64_t> cpus, cpus_per_core, memory, used_cpus, used_memory, weight;
   bool rough = false;  // "16+": the sizes are those of its smallest node
   std::optional<Gres> gres, used_gres;
   std::optional<std::vector<std::string>> features;
   std::optional<NodeState> state;
 };
 
+/// What SelectTypeParameters counts: memory, and whole cores instead of their threads.
+struct Consumables {
+  bool memory = false, cores = false;
+};
+
+/// The defaults and limits that both the cluster and a partition can set. 0: it is not set.
+struct JobRules {
+  std::int64_t cpus_per_gpu = 0, memory_per_cpu = 0, memory_per_gpu = 0, memory_per_node = 0;
+  std::int64_t max_memory_per_cpu = 0, max_memory_per_node = 0;
+  std::optional<Consumables> counted;
+};
+
 struct Partition {
   Hosts hosts;  // also ALL and names of node sets
   std::string topology;
   bool is_default = false, stopped = false, exclusive = false, exclusive_blocks = false;
-  std::optional<std::int64_t> max_seconds, max_nodes, memory_per_cpu, memory_per_node;
+  std::optional<std::int64_t> max_seconds, max_nodes;
+  std::int64_t min_nodes = 0, max_cpus_per_node = 0;
+  JobRules rules;
 };
 
 /// A switch, block, ring or torus.
@@ -87,14 +102,23 @@ struct WrittenLayout {
 };
 inline constexpr const char* kLayoutWords[] = {"block", "tree", "ring", "torus3d", "flat"};
 
+/// "2-8:2" in --nodes.
+struct NodeRange {
+  std::int64_t least = 0, most = 0, step = 1;
+};
+
 /// What a job asks for. 0: it does not say.
 struct Job {
   std::string name, partition;
+  std::string slurm_name;  // as Slurm shows it; `name` becomes a name of Kubernetes
   Where where;
   Role role = Role::kState;
   std::int64_t nodes = 0, tasks = 0, tasks_per_node = 0, segment = 0, switches = 0;
+  std::vector<NodeRange> node_ranges;  // if --nodes leaves a choice; `nodes` is then the least
   Amounts per_node, per_task, per_gpu, per_job;
   std::int64_t memory_per_cpu = 0;
+  bool names_cpus = false;  // for each task or GPU
+  bool all_memory = false;  // --mem=0
   std::vector<std::string> gres_types;
   bool exclusive = false, exclusive_blocks = false, spread = false, consolidate = false;
   Field constraint, nodelist, exclude;
@@ -111,6 +135,12 @@ struct Job {
 };
 
 struct Site {
+  /// A setting that is not honoured.
+  struct Dropped {
+    Where where;  // of the first line that has it
+    std::set<std::string> partitions = {};
+  };
+
   ReadContext& context;
   std::int64_t names_left;
   std::int64_t new_names_left = names_left / 16;  // they stay for ever, as symbols
@@ -120,7 +150,9 @@ struct Site {
 
   std::vector<NodeFacts> nodes = {};
   std::map<std::string, Partition> partitions = {};
-  Record settings = {};  // of the whole cluster
+  Record settings = {};                                          // the plugins of the cluster
+  JobRules rules = {};                                           // of the cluster
+  std::map<std::pair<bool, std::string>, Dropped> dropped = {};  // by "of partitions" and name
   std::map<std::string, Record> node_sets = {};
   std::map<std::pair<std::string, bool>, WrittenLayout> layouts = {};  // by name and of_yaml
   std::vector<std::pair<Hosts, Field>> joins = {};                  // Topology=NAME:UNIT of nodes

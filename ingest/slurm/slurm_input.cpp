@@ -12,6 +12,7 @@
 #include "ingest/drafts/shapes.h"
 #include "ingest/slurm/forms.h"
 #include "ingest/slurm/job_workloads.h"
+#include "ingest/slurm/settings.h"
 #include "ingest/slurm/usage.h"
 #include "topology/nodes/integer.h"
 #include "topology/text/wording.h"
@@ -96,6 +97,7 @@ void SlurmInput::add_cluster(std::vector<std::string>& notes) {
     if (!state_->files.contains(name))
       site.warn("Include is not followed: add " + name + " with -C", where);
   }
+  warn_of_dropped_settings(site);
   const std::vector<Layout>& layouts = state_->machines.emplace(site).layouts;
   std::vector<std::string> named;
   for (const auto& [key, layout] : site.layouts) {

@@ -131,9 +131,13 @@ void read_table(Site& site, Lines text, bool history, const std::string& partiti
   }
 }
 
-std::string stem_of(const std::string& path) {
-  const std::string name = base_name(path);
-  return name.substr(0, name.find('.'));
+/// True if it has nothing but comments and blank lines.
+bool is_empty_script(Lines script) {
+  while (script.next()) {
+    const std::string_view line = script.trimmed();
+    if (!line.empty() && (line[0] != '#' || line.starts_with("#SBATCH"))) return false;
+  }
+  return true;
 }
 
 /// The topology of "scontrol show topology NAME", or the partition of "sinfo -p NAME"; else empty.
@@ -155,9 +159,11 @@ void read_form(Site& site, TextForm form, const Lines& text, const std::string& 
     Field().refuse("the output of squeue --json: this form of it is not read");
   if (form == TextForm::kConf) return read_conf(site, text, subject);
   if (form != TextForm::kScript) return read_table(site, text, form == TextForm::kSacct, subject);
+  if (is_empty_script(text))
+    Field().refuse("a command or an #SBATCH line: the script is empty, and is no job");
   SbatchOptions options;
   options.add_script(site, text);
-  options.submit(site, stem_of(site.file), 1);
+  options.submit(site, site.file, 1);
 }
 
 class SessionReader {
@@ -202,11 +208,12 @@ class SessionReader {
                      ": only the options of this line count",
                  site_.at(output.number));
     }
-    Job& job = options.submit(site_, script.empty() ? "wrap" : stem_of(script), output.number);
+    Job& job = options.submit(site_, script.empty() ? "wrap" : script, output.number);
     while (output.next()) {
       if (!output.trimmed().starts_with("Submitted batch job ")) continue;
       job.name = split(output.trimmed(), " ")[3];
       job.has_id = true;
+      if (!options.names_job()) job.slurm_name = job.name;
     }
   }
 

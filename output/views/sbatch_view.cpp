@@ -39,7 +39,8 @@ bool add_slurm_hosts(const core::ClusterView& cluster, const core::Decision& dec
 
 std::string sbatch_line(const core::Workload& workload, const std::set<std::string>& hosts) {
   const bool of_slurm = workload.origin.kind == ingest::kSlurmJobKind;
-  const std::string& name = of_slurm ? workload.origin.name : workload.name;
+  // The option goes before that of the script, so it must be the name as Slurm would have it.
+  const std::string& name = of_slurm ? workload.where.object : workload.name;
   std::string line = is_shell_word(name) ? "--job-name=" + name + " " : "";
   if (of_slurm && workload.queue != "default" && is_shell_word(workload.queue))
     line += "--partition=" + workload.queue + " ";

@@ -58,14 +58,18 @@ bool block_rules_allow(std::vector<int> free, int nodes, int segment) {
                            [&](int sum, int n) { return sum + n / segment; }) *
                segment >=
            nodes;
-  const int blocks = (nodes + 17) / 18, run = blocks > 8   ? 32
-                                              : blocks > 4 ? 8
-                                              : blocks > 2 ? 4
-                                                           : blocks;
+  // The job stays in one run of blocks, and touches only so many runs of the next smaller size.
+  std::size_t run = 1;
+  while (run <= 8 && 18 * static_cast<int>(run) < nodes) run *= 2;
+  const std::size_t smaller = std::max<std::size_t>(run / 2, 1);
+  if (run > 8) run = 32;
+  const int size = 18 * static_cast<int>(smaller), most = (nodes + size - 1) / size;
   free.resize(32);
-  for (auto at = free.begin(); at != free.end(); at += run) {
-    std::sort(at, at + run, std::greater<>());
-    if (std::accumulate(at, at + blocks, 0) >= nodes) return true;
+  for (std::size_t first = 0; first < free.size(); first += run) {
+    std::vector<int> room(run / smaller);
+    for (std::size_t block = 0; block < run; ++block) room[block / smaller] += free[first + block];
+    std::sort(room.begin(), room.end(), std::greater<>());
+    if (std::accumulate(room.begin(), room.begin() + most, 0) >= nodes) return true;
   }
   return false;
 }
@@ -102,6 +106,60 @@ TEST(SlurmBlocks, EighteenRacksGiveExactlyWhatTheBlockPluginAllows) {
     }
   }
   EXPECT_GT(std::min(placed, refused), (placed + refused) / 5);
+}
+
+TEST(SlurmBlocks, BoundAJobOnTheNextSmallerSize) {
+  EXPECT_EQ((BlockSite{{10, 10, 10, 10}, "18,36,72"}.one("-N40")),
+            (RackCounts{{0, 10}, {1, 10}, {2, 10}, {3, 10}}));
+  EXPECT_EQ((BlockSite{{10, 10, 10, 10}, "18,72"}.one("-N40")), RackCounts{});
+  EXPECT_EQ((BlockSite{{2, 0, 2, 0, 2, 0}, "2,4", 2}.one("-N6")), RackCounts{});
+  EXPECT_EQ((BlockSite{{2, 1, 0, 0, 1, 2}, "2,4", 2}.one("-N6")),
+            (RackCounts{{0, 2}, {1, 1}, {4, 1}, {5, 2}}));
+  // Inside the aggregates it still takes few blocks.
+  EXPECT_EQ((BlockSite{{4, 4, 4, 4, 4, 4}, "4,8", 4}.one("-N12")).size(), 3U);
+}
+
+TEST(SlurmOptions, KeepTheNameOfTheJob) {
+  const Scratch scratch;
+  const std::string site = scratch.file("slurm.conf", "NodeName=g[1-2]-ib CPUs=1");
+  const auto options = [&](const std::string& name) {
+    const std::string script = scratch.file("My_run.sbatch", "#!/bin/sh\n#SBATCH -N2 " + name);
+    return tessera({"schedule", "-C", site, "-f", script, "-o", "slurm"}).out;
+  };
+  const std::string rest = "--nodes=2 --nodelist=g1-ib,g2-ib\n";
+  EXPECT_EQ(options("-J GPT_4.x"), "--job-name=GPT_4.x " + rest);
+  EXPECT_EQ(options("-J 'a b'"), rest);
+  EXPECT_EQ(options(""), "--job-name=My_run.sbatch " + rest);
+}
+
+TEST(SlurmScripts, AreNoJobIfEmpty) {
+  const Scratch scratch;
+  const std::string site = scratch.file("slurm.conf", "NodeName=n1 CPUs=1");
+  for (const char* text : {"", " \n\t\n", "#!/bin/sh\n# later\n"}) {
+    const Answer answer = tessera({"schedule", "-C", site, "-f", scratch.file("a.sbatch", text)});
+    EXPECT_EQ(answer.exit, 3);
+    EXPECT_THAT(answer.err, testing::HasSubstr("the script is empty"));
+    EXPECT_THAT(answer.out, testing::Not(testing::HasSubstr("Placed")));
+  }
+}
+
+TEST(SlurmMemory, DecidesWhichJobsShareANode) {
+  const auto exit_of = [](const std::string& parameters, const std::string& first,
+                          const std::string& second) {
+    return tessera({"schedule", "-f", "-"},
+                   "$ cat slurm.conf\nSelectType=select/cons_tres " + parameters +
+                       "\nNodeName=small CPUs=8 RealMemory=10\nNodeName=n1 CPUs=8 RealMemory=100\n"
+                       "$ sbatch -w n1 " +
+                       first + "\n$ sbatch -w n1 " + second + "\n")
+        .exit;
+  };
+  EXPECT_EQ(exit_of("", "", "--mem=1"), 7);
+  EXPECT_EQ(exit_of("", "--mem=1", ""), 7);
+  EXPECT_EQ(exit_of("DefMemPerCPU=1", "", ""), 0);
+  EXPECT_EQ(exit_of("", "--mem=80", "--mem=80"), 7);
+  EXPECT_EQ(exit_of("SelectTypeParameters=CR_CPU", "--mem=80", "--mem=80"), 0);
+  EXPECT_EQ(exit_of("SelectTypeParameters=CR_CPU", "--mem=0", ""), 0);
+  EXPECT_EQ(exit_of("SelectTypeParameters=CR_CPU", "--mem=101", ""), 6);
 }
 
 TEST(SlurmBlocks, KeepTheKnownCases) {

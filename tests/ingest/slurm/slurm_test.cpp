@@ -161,6 +161,11 @@ const std::vector<SlurmCase> kNodeCases = {
     {"JSON", {kReal + "nodes.json", kReal + "slurm.conf"}, kRealFree},
     {"all at once", {kReal}, kRealFree},
     {"defaults", {"NodeName=DEFAULT Sockets=2 CoresPerSocket=4\nNodeName=DEFAULT ThreadsPerCore=2\nNodeName=n1 State=UNKNOWN\nNodeName=n2 CoreSpecCount=1"}, "n1 16/0/0; n2 14/0/0"},
+    {"CpuSpecList takes whole cores", {"NodeName=n1 CPUs=16 CpuSpecList=0-2,2,9\nNodeName=n2 CPUs=16 ThreadsPerCore=2 CpuSpecList=0-2,9"}, "n1 12/0/0; n2 10/0/0"},
+    {"scontrol has taken them off", {"NodeName=n1 CPUEfctv=14 CPUTot=16 CoreSpecCount=2 CPUSpecList=0-1 State=IDLE"}, "n1 14/0/0"},
+    {"a broken CpuSpecList", {"NodeName=n1 CPUs=4 CpuSpecList=3-1"}, "n1 down", "a:1: CpuSpecList"},
+    {"text after a bracket", {"NodeName=n[1-2]-ib CPUs=1"}, "n1-ib,n2-ib 1/0/0"},
+    {"lone carriage returns", {"# site\rNodeName=n1 CPUs=1\rNodeName=n2 CPUs=x\r"}, "n1 1/0/0; n2 down", "a:3: CPUs"},
     {"a lower bound of sinfo", {kFourNodes, "STATE CPUS NODELIST\nidle 2+ n[1-5]"}, "n5 2/0/0; n[1-4] 8/100/4"},
     {"slurm.conf and scontrol in one file", {"NodeName=DEFAULT Weight=1\n" + kFourNodes + kMixed + " AllocMem=1 GresUsed=gpu:1"}, "n1 6/99/3; n[2-4] 8/100/4", "no state"},
     {"sinfo behind slurm.conf", {kFourNodes + "STATE NODELIST\nalloc n1"}, "n[1-4] 8/100/4", "a:2: Invalid value: \"STATE\""},
@@ -213,6 +218,62 @@ const std::vector<SlurmCase> kJobCases = {
     {"no node", sbatch("-x n[4-6]"), "Invalid", "no node n[5-6]"},
     {"no count", sbatch("--gres=gpu:-1"), "Invalid", "must be an amount"},
     {"no value", sbatch("-N"), "Invalid", "needs a value"},
+    {"lone carriage returns", {kSite, "#!/bin/sh\r#SBATCH -N3\rsrun x\r"}, "n[1-4] 3 x 1/0/0"},
+    {"GPUs in all and of a node", sbatch("-G 6 --gpus-per-node=2"), "n[1-4] 3 x 1/0/2"},
+    {"GPUs in all and of a task", sbatch("-G 4 --gpus-per-task=1 -c 2"), "n[1-4] 1 x 8/0/4"},
+    {"GPUs that do not divide", sbatch("-G 5 --gres=gpu:2"), "Invalid", "multiple of the 2 GPUs of each node"},
+    {"GPUs against --nodes", sbatch("-N2 -G 6 --gres=gpu:2"), "Invalid", "makes 3 nodes"},
+    {"a range and GPUs", sbatch("-N 1-4 -G 12"), "n[1-4] 3 x 1/0/4", "more than 3 nodes"},
+    {"a range and tasks", sbatch("-N 1-3 -n 6 --ntasks-per-node=2"), "n[1-4] 3 x 2/0/0"},
+    {"a range with a step", sbatch("-N 2-4:2 -G 12"), "n[1-4] 4 x 1/0/3"},
+    {"a list of counts", sbatch("-N 4,1,2 -n 24"), "n[1-4] 4 x 6/0/0"},
+    {"a range and segments", sbatch("-N 3-4 --segment=2"), "n[1-4] 4 x 1/0/0"},
+    {"a range that runs backwards", sbatch("-N 4-2"), "Invalid", "MIN-MAX"},
+    {"too few large nodes", {"NodeName=n1 Gres=gpu:8\nNodeName=n[2-4] Gres=gpu:4", "#SBATCH -N 2-4 -G 16"}, "n[1-4] 4 x 1/0/4", "taken to have"},
+    {"the partition that holds it", sbatch("-N3 -p off,two,all"), "n[1-4] 3 x 1/0/0", "other partitions than all"},
+    {"the first partition that is up", sbatch("-p off,two,all"), "n[1-2] 1 x 1/5/0", "other partitions than two"},
+    {"the partition with idle nodes", {kSite, "STATE NODELIST\nalloc n1\nidle n[2-4]", "#SBATCH -N2 -p two,all"}, "n[1-4] 2 x 1/0/0", "than all"},
+    {"a wrong one among partitions", sbatch("-p all,tow"), "Invalid", "no such partition"},
+};
+
+Texts configured(const std::string& cluster, const std::string& partition, const std::string& options) {
+  return {cluster + "\nNodeName=DEFAULT CPUs=16 ThreadsPerCore=2 Gres=gpu:4\nNodeName=n[1-3] RealMemory=1000\nNodeName=n4 RealMemory=500\nPartitionName=p Nodes=ALL " + partition,
+          "#SBATCH " + options + "\nsrun x"};
+}
+
+const std::string kPartitionJson = R"({"partitions": [{"name": "p", "nodes": {"configured": "n[1-3]"}, "partition": {"state": ["UP"]}, "minimums": {"nodes": 2},
+    "defaults": {"job": "DefCpuPerGPU=3", "partition_memory_per_cpu": {"set": true, "number": 5}},
+    "maximums": {"nodes": {"set": false, "infinite": true, "number": 0}, "oversubscribe": {"jobs": 1}}}], "errors": []})";
+
+const std::vector<SlurmCase> kSettingCases = {
+    {"defaults for GPUs", configured("DefCpuPerGPU=3 DefMemPerGPU=100", "", "-G2"), "n[1-4] 1 x 6/200/2"},
+    {"no GPUs", configured("DefCpuPerGPU=3 DefMemPerGPU=100", "", "-N1"), "n[1-4] 1 x 1/0/0"},
+    {"the job goes first", configured("DefCpuPerGPU=3 DefMemPerGPU=100", "", "-G2 -c1 --mem-per-cpu=7"), "n[1-4] 1 x 1/7/2"},
+    {"the partition goes first", configured("DefCpuPerGPU=3 DefMemPerGPU=100", "DefCpuPerGPU=4 DefMemPerCPU=2", "-G2"), "n[1-4] 1 x 8/16/2"},
+    {"settings in a file of their own", {"SlurmctldHost=head\nDefMemPerNode=9", kFourNodes, "#SBATCH -N1"}, "n[1-4] 1 x 1/9/0"},
+    {"scontrol's defaults", {kFourNodes, "PartitionName=p\n Nodes=n1 TotalNodes=1\n JobDefaults=DefCpuPerGPU=2,DefMemPerGPU=9", "#SBATCH -G2"}, "n1 1 x 4/18/2"},
+    {"partitions as JSON", {kFourNodes, kPartitionJson, "#SBATCH --gres=gpu:2"}, "n[1-3] 2 x 6/30/2"},
+    {"other JSON of partitions", {kFourNodes, R"({"partitions": [{"name": "p"}]})", "#SBATCH -N1"}, "n[1-4] 1 x 1/0/0", "scontrol show partitions --json"},
+    {"all memory, whole cores", configured("SelectTypeParameters=CR_Core_Memory", "", "-c3"), "n[1-4] 1 x 4/500/0"},
+    {"threads", configured("SelectTypeParameters=CR_CPU_Memory DefMemPerCPU=10", "", "-c3"), "n[1-4] 1 x 3/30/0"},
+    {"memory only rules nodes out", configured("SelectTypeParameters=CR_CPU", "", "--mem=600"), "n[1-3] 1 x 1/0/0"},
+    {"a partition that counts no memory", configured("SelectType=select/cons_tres", "SelectTypeParameters=CR_Core", "--mem=9"), "n[1-4] 1 x 2/0/0"},
+    {"below MinNodes", configured("", "MinNodes=3", "-N2"), "Invalid", "at least 3 nodes (MinNodes)"},
+    {"MinNodes is the default", configured("", "MinNodes=3", ""), "n[1-4] 3 x 1/0/0"},
+    {"MinNodes in a range", configured("", "MinNodes=3", "-N1-3"), "n[1-4] 3 x 1/0/0"},
+    {"MaxMemPerNode", configured("MaxMemPerNode=99", "", "--mem-per-cpu=50 -c2"), "Invalid", "at most 99M on a node"},
+    {"MaxMemPerNode and all memory", configured("", "MaxMemPerNode=99", "--mem=0"), "Invalid", "MaxMemPerNode"},
+    {"the partition's MaxMemPerNode", configured("MaxMemPerNode=99", "MaxMemPerNode=100", "--mem=100"), "n[1-4] 1 x 1/100/0"},
+    {"MaxMemPerCPU adds CPUs", configured("MaxMemPerCPU=30", "", "--mem=100"), "n[1-4] 1 x 4/100/0"},
+    {"MaxMemPerCPU multiplies CPUs", configured("", "MaxMemPerCPU=30", "--mem-per-cpu=31 -c3"), "n[1-4] 1 x 6/93/0"},
+    {"MaxCPUsPerNode", configured("", "MaxCPUsPerNode=4", "-c5"), "Invalid", "at most 4 (MaxCPUsPerNode)"},
+    {"MaxCPUsPerNode of several jobs", configured("", "MaxCPUsPerNode=4", "-c4"), "n[1-4] 1 x 4/0/0", "several jobs for MaxCPUsPerNode of partition p"},
+    {"named of the cluster", configured("TopologyParam=RouteTree,TopoOptional", "", ""), "n[1-4] 1 x 1/0/0", "a:1: not honoured by this version: TopologyParam=TopoOptional"},
+    {"named of a partition", configured("", "AllowAccounts=lab", ""), "n[1-4] 1 x 1/0/0", "a:5: not honoured by this version: AllowAccounts of partition p"},
+    {"named of a node", {"NodeName=n1 CPUs=4 RestrictedCoresPerGPU=1", "#SBATCH -N1"}, "n1 1 x 1/0/0", "RestrictedCoresPerGPU"},
+    {"harmless", configured("SchedulerType=sched/backfill PreemptMode=OFF MpiDefault=pmix", "AllowGroups=ALL OverSubscribe=NO Hidden=YES", ""), "n[1-4] 1 x 1/0/0"},
+    {"a misspelt limit", configured("", "MinNode=2", ""), "n[1-4] 1 x 1/0/0", "did you mean \"MinNodes\""},
+    {"a broken default", configured("DefMemPerGPU=much", "", ""), "n[1-4] 1 x 1/0/0", "a:1: DefMemPerGPU: Invalid value"},
 };
 // clang-format on
 
@@ -221,18 +282,19 @@ TEST(SlurmFiles, GiveTheirTopologies) { expect_cases(kTopologyCases, domains_tex
 // tests/data/slurm-22.05 is what Slurm 22.05.8 printed of one state of a small cluster.
 TEST(SlurmFiles, GiveWhatIsFreeOnEachNode) { expect_cases(kNodeCases, free_text); }
 
-TEST(SlurmFiles, GiveWhatAJobTakesOfWhichNodes) {
-  expect_cases(kJobCases, [](const ingest::Loaded& loaded) {
-    const solver::PodSet& pods = loaded.inventory.workloads.at(0).gang.pod_sets.at(0);
-    return !loaded.inventory.workloads[0].invalid.empty()
-               ? "Invalid"
-               : by_hosts(loaded, [&](const topology::NodeRecord& node) {
-                   return test_node(node, pods.filter, {}).cause == topology::FilterCause::kNone
-                              ? std::to_string(pods.count) + " x " + amounts_text(pods.request)
-                              : "";
-                 });
+std::string job_text(const ingest::Loaded& loaded) {
+  const solver::PodSet& pods = loaded.inventory.workloads.at(0).gang.pod_sets.at(0);
+  if (!loaded.inventory.workloads[0].invalid.empty()) return "Invalid";
+  return by_hosts(loaded, [&](const topology::NodeRecord& node) {
+    return test_node(node, pods.filter, {}).cause == topology::FilterCause::kNone
+               ? std::to_string(pods.count) + " x " + amounts_text(pods.request)
+               : "";
   });
 }
+
+TEST(SlurmFiles, GiveWhatAJobTakesOfWhichNodes) { expect_cases(kJobCases, job_text); }
+
+TEST(SlurmSettings, AreHonouredOrNamed) { expect_cases(kSettingCases, job_text); }
 
 TEST(SlurmFiles, SampleTopologyHasItsStatedReading) {
   const ingest::Loaded loaded = load_files({"tests/data/cases/topology.yaml.gz"});
