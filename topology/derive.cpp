@@ -161,12 +161,33 @@ std::string counted_nodes(std::size_t count) {
   return std::to_string(count) + (count == 1 ? " node" : " nodes");
 }
 
-/// "a, b, c and 4 more"
-std::string folded(const std::vector<std::string>& names) {
-  if (names.size() <= kNamesInNote) return join(names);
-  const auto end = names.begin() + static_cast<std::ptrdiff_t>(kNamesInNote);
-  return join({names.begin(), end}) + " and " + std::to_string(names.size() - kNamesInNote) +
-         " more";
+bool is_fabric_label(Symbol label) {
+  return std::any_of(families().begin(), families().end(), [&](const Family& family) {
+    return std::find(family.fabric.begin(), family.fabric.end(), label.view()) !=
+           family.fabric.end();
+  });
+}
+
+/// Drops the switches that would cut an NVLink domain, and returns the notes. Zones and regions
+/// stay: NVLink does not reach that far, so the value stands for two domains.
+std::vector<std::string> keep_nvlink_whole(std::vector<Symbol>& labels,
+                                           std::span<const NodeRecord> nodes) {
+  std::vector<std::string> notes;
+  const auto found = std::find_if(labels.begin(), labels.end(), is_nvlink_label);
+  if (found == labels.end()) return notes;
+  const Symbol nvlink = *found;
+  for (const Symbol above : std::vector(labels.begin(), found)) {
+    const std::optional<std::string> crossing = crossing_of(nvlink, above, nodes);
+    if (!crossing) continue;
+    if (is_fabric_label(above)) {
+      std::erase(labels, above);
+      notes.push_back(above.str() +
+                      " would cut an NVLink domain and is no level above it: " + *crossing);
+    } else {
+      notes.push_back(cut_note(nvlink, above, nodes));
+    }
+  }
+  return notes;
 }
 
 void sort_out_nodes(DerivedTopology& derived, std::span<const NodeRecord> nodes) {
@@ -203,14 +224,14 @@ void add_notes(DerivedTopology& derived, const FamilyChoice& choice,
     }
     if (names.empty()) continue;
     derived.notes.push_back(counted_nodes(names.size()) + " left out, no label " + levels[level] +
-                            ": " + folded(names));
+                            ": " + folded_names(names));
   }
   if (derived.unlabelled.empty()) return;
   std::vector<std::string> names;
   for (const NodeId node : derived.unlabelled) names.push_back(nodes[index(node)].name.str());
   derived.notes.push_back(
       counted_nodes(names.size()) +
-      " without fabric labels, only for pods without a topology request: " + folded(names));
+      " without fabric labels, only for pods without a topology request: " + folded_names(names));
 }
 
 }  // namespace
@@ -218,8 +239,9 @@ void add_notes(DerivedTopology& derived, const FamilyChoice& choice,
 Result<DerivedTopology> derive_topology(std::span<const NodeRecord> nodes) {
   const std::vector<const NodeRecord*> usable = usable_nodes(nodes);
   const FamilyChoice choice = choose_family(usable);
-  const Result<std::vector<Symbol>> labels = level_labels(usable, nodes, choice.family);
+  Result<std::vector<Symbol>> labels = level_labels(usable, nodes, choice.family);
   if (!labels) return tl::unexpected(labels.error());
+  const std::vector<std::string> cuts = keep_nvlink_whole(*labels, nodes);
 
   DerivedTopology derived;
   derived.spec.name = "default";
@@ -231,12 +253,42 @@ Result<DerivedTopology> derive_topology(std::span<const NodeRecord> nodes) {
   add_default_names(derived.spec, nodes);
   sort_out_nodes(derived, nodes);
   add_notes(derived, choice, nodes);
+  derived.notes.insert(derived.notes.end(), cuts.begin(), cuts.end());
   return derived;
 }
 
-bool derives_from_keys(std::span<const NodeRecord> nodes) {
+std::vector<Symbol> nesting_keys(const Labels& labels) {
+  std::vector<Symbol> nvlink, all;
+  for (const auto& [key, value] : labels) {
+    if (is_nvlink_label(key)) nvlink.push_back(key);
+    if (is_fabric_label(key)) all.push_back(key);
+  }
+  if (nvlink.empty() || all.empty()) return {};
+  all.insert(all.end(), nvlink.begin(), nvlink.end());
+  return all;
+}
+
+bool derives_from_samples(std::span<const NodeRecord> nodes) {
   const FamilyChoice choice = choose_family(usable_nodes(nodes));
   return choice.family == nullptr || (choice.family->ordered && choice.passed_over.empty());
+}
+
+bool is_nvlink_label(Symbol label) {
+  return label.view() == kClique ||
+         std::any_of(families().begin(), families().end(),
+                     [&](const Family& family) { return family.nvlink == label.view(); });
+}
+
+std::string cut_note(Symbol label, Symbol above, std::span<const NodeRecord> nodes) {
+  return "a domain of " + label.str() +
+         " counts as several: " + crossing_of(label, above, nodes).value_or("") + kNameTheLevels;
+}
+
+std::string folded_names(const std::vector<std::string>& names) {
+  if (names.size() <= kNamesInNote) return join(names);
+  const auto end = names.begin() + static_cast<std::ptrdiff_t>(kNamesInNote);
+  return join({names.begin(), end}) + " and " + std::to_string(names.size() - kNamesInNote) +
+         " more";
 }
 
 std::string default_alias(std::string_view label) {

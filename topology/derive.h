@@ -4,7 +4,8 @@
 //
 // The levels are region, zone, one family of fabric labels, the NVLink label and the host. Called
 // by ingest/link/topologies.cpp; pure, any thread. Never mixes two families of labels, and never
-// splits the value of a label.
+// splits the value of a label. A fabric label that would cut an NVLink domain is no level.
+// named_levels.h adds the labels that workloads name.
 #pragma once
 
 #include <span>
@@ -30,9 +31,19 @@ struct DerivedTopology {
 /// Only usable nodes decide. kConflict if the labels of a family without a known order cross.
 Result<DerivedTopology> derive_topology(std::span<const NodeRecord> nodes);
 
-/// True if only the keys of labels decide what derive_topology() makes of these nodes: not their
-/// values, and not how many nodes have the same keys.
-bool derives_from_keys(std::span<const NodeRecord> nodes);
+/// The keys whose values say whether the NVLink domain of a usable node lies under one switch.
+std::vector<Symbol> nesting_keys(const Labels& labels);
+
+/// True if only the keys of labels and the values of nesting_keys() decide which levels these nodes
+/// get: no other values, and not how many nodes are alike.
+bool derives_from_samples(std::span<const NodeRecord> nodes);
+
+bool is_nvlink_label(Symbol label);
+
+/// For notes: the level `above` cuts domains of `label` in two. It must do so.
+std::string cut_note(Symbol label, Symbol above, std::span<const NodeRecord> nodes);
+/// For notes: "a, b, c and 4 more".
+std::string folded_names(const std::vector<std::string>& names);
 
 /// The usual word for a well-known label ("rack", "block", "zone"), or an empty text.
 std::string default_alias(std::string_view label);

@@ -103,9 +103,6 @@ std::string crossing_text(const Crossing& crossing, Symbol fine, Symbol coarse) 
 
 using LabelGraph = boost::adjacency_list<boost::vecS, boost::vecS, boost::directedS>;
 
-constexpr const char* kNameTheLevels =
-    "; name the levels in a Topology, or under topologies in the configuration";
-
 }  // namespace
 
 std::vector<SharedValue> shared_values(const TopologySpec& topology,
@@ -130,6 +127,12 @@ std::vector<SharedValue> shared_values(const TopologySpec& topology,
     return a.level != b.level ? a.level < b.level : ByText()(a.value, b.value);
   });
   return shared;
+}
+
+std::optional<std::string> crossing_of(Symbol fine, Symbol coarse,
+                                       std::span<const NodeRecord> nodes) {
+  const std::optional<Crossing> found = find_crossing(fine, coarse, nodes);
+  return found ? std::optional(crossing_text(*found, fine, coarse)) : std::nullopt;
 }
 
 Result<std::vector<Symbol>> order_by_refinement(const std::vector<Symbol>& labels,

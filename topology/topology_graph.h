@@ -6,6 +6,7 @@
 // any thread.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -32,6 +33,15 @@ struct SharedValue {
 /// are looked at, usable or not: a wrong label on a cordoned node is wrong too.
 std::vector<SharedValue> shared_values(const TopologySpec& topology,
                                        std::span<const NodeRecord> nodes);
+
+/// Two usable nodes with one value of `fine` and two of `coarse`, in words:
+/// `nodes a and b share X "v" but have Y "p" and "q"`. Nothing if there are none.
+std::optional<std::string> crossing_of(Symbol fine, Symbol coarse,
+                                       std::span<const NodeRecord> nodes);
+
+/// The end of a message about labels that make no tree.
+inline constexpr const char* kNameTheLevels =
+    "; name the levels in a Topology, or under topologies in the configuration";
 
 /// The labels from coarse to fine: L2 is finer than L1 if every value of L2 occurs under a single
 /// value of L1 on the usable nodes that have both. Labels that say the same keep the

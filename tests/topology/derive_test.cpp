@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "topology/derive.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <array>
 #include <ostream>
 #include <utility>
 
 #include "tests/topology/compact_world.h"
+#include "topology/named_levels.h"
+#include "topology/text/wording.h"
 
 namespace tessera::topology {
 namespace {
@@ -150,6 +154,16 @@ const DeriveCase kDerived[] = {
      "zone clique host",
      "b:zone",
      ""},
+    {"a_switch_that_would_cut_an_nvlink_domain_is_no_level",
+     {"a tier-1=s tier-0=l topograph/domain=n", "b tier-1=s tier-0=m topograph/domain=n"},
+     "tier-1 topograph/domain host",
+     "",
+     ""},
+    {"a_zone_stays_above_cliques_of_one_name",
+     {"a zone=y clique=c", "b zone=z clique=c"},
+     "zone clique host",
+     "",
+     ""},
     {"a_node_without_hostname_is_out",
      {"a clique=c", "b clique=c nohost", "c nohost"},
      "clique host",
@@ -236,6 +250,110 @@ TEST(Derive, NotesSayWhichFamilyAndFoldLongLists) {
       "12 nodes without fabric labels, only for pods without a topology request: n10, n11, n12, "
       "n13, n14, n15, n16, n17, n18, n19 and 2 more"};
   EXPECT_EQ(derived->notes, expected);
+}
+
+TEST(Derive, NotesNameBothSidesOfAnNvlinkDomain) {
+  const auto notes = [](const std::vector<const char*>& lines) {
+    return tessera::joined(derive_topology(labelled_nodes(lines))->notes, "\n");
+  };
+  EXPECT_THAT(
+      notes({"a net/leaf=l clique=c", "b net/leaf=m clique=c"}),
+      testing::HasSubstr("leaf would cut an NVLink domain and is no level above it: nodes a "
+                         "and b share nvidia.com/gpu.clique \"c\" but have "
+                         "network.topology.nvidia.com/leaf \"l\" and \"m\""));
+  EXPECT_THAT(notes({"a zone=y clique=c", "b zone=z clique=c"}),
+              testing::ContainsRegex("gpu.clique counts as several: .* \"y\" and \"z\""));
+}
+
+struct NamedCase {
+  const char* name;
+  std::vector<const char*> nodes;
+  const char* named;  // "inner<outer": a request has the one inside the other
+  const char* levels;
+  const char* note = "";
+};
+void PrintTo(const NamedCase& test, std::ostream* out) { *out << test.name; }
+
+const NamedCase kNamed[] = {
+    {"a_label_that_no_node_has_is_no_level", {"a clique=c"}, "row", "clique host"},
+    {"a_label_that_nobody_names_is_no_level", {"a clique=c row=1"}, "clique", "clique host"},
+    {"a_flat_cluster_gets_the_label", {"a row=1", "b row=2"}, "row", "row host"},
+    {"a_twin_of_the_clique_stands_between_block_and_clique",
+     {"a gke/block=b gke/subblock=s clique=c"},
+     "gke/subblock",
+     "gke/block gke/subblock clique host"},
+    {"a_twin_of_the_clique_is_below_it_if_a_request_says_so",
+     {"a gke/subblock=s clique=c"},
+     "gke/subblock<clique",
+     "clique gke/subblock host"},
+    {"requests_order_labels_that_divide_alike", {"a x=1 y=1 z=1"}, "z y<z x<z x<y", "z y x host"},
+    {"a_pool_over_two_blocks_stands_above_them",
+     {"a gke/block=b pool=p", "b gke/block=c pool=p", "c gke/block=c pool=q"},
+     "pool",
+     "pool gke/block host"},
+    {"half_a_clique_stands_below_it",
+     {"a clique=c half=1", "b clique=c half=2"},
+     "half",
+     "clique half host"},
+    {"a_label_never_cuts_a_clique",
+     {"a clique=c pool=p", "b clique=c pool=q", "c clique=d pool=p"},
+     "pool",
+     "clique pool host",
+     "a domain of pool counts as several: nodes a and c"},
+    {"a_label_never_cuts_a_named_level",
+     {"a zone=y pool=p", "b zone=y pool=q", "c zone=z pool=p"},
+     "pool zone",
+     "zone pool host",
+     "a domain of pool counts as several"},
+    {"a_dropped_switch_comes_back_by_its_alias",
+     {"a tier-0=l clique=c", "b tier-0=m clique=c"},
+     "leaf",
+     "clique tier-0 host"},
+    {"nodes_without_the_label_are_named",
+     {"a zone=z row=1", "b zone=z"},
+     "row",
+     "zone row host",
+     "1 node without row, only for pods without a topology request: b"},
+    {"a_rare_label_takes_no_nodes_from_those_who_name_the_clique",
+     {"a clique=c row=1", "b clique=d"},
+     "row clique",
+     "clique host",
+     "has no level row: workloads that name nvidia.com/gpu.clique would lose the nodes"},
+    {"a_label_only_outside_the_topology_is_no_level",
+     {"a clique=c", "b row=1"},
+     "row",
+     "clique host",
+     "has no level row: each node with this label lacks"},
+};
+
+class Named : public ::testing::TestWithParam<NamedCase> {};
+
+TEST_P(Named, LabelsBecomeLevelsWhateverTheirOrder) {
+  const std::vector<NodeRecord> nodes = labelled_nodes(GetParam().nodes);
+  std::vector<NamedLevel> named;
+  for (const std::string& word : test::words(GetParam().named)) {
+    const std::size_t mark = word.find('<');
+    named.push_back({Symbol(full_label(word.substr(0, mark))),
+                     Symbol(mark == std::string::npos ? "" : full_label(word.substr(mark + 1)))});
+  }
+  for (int turn = 0; turn < 2; ++turn) {
+    TopologySpec spec = derive_topology(nodes)->spec;
+    const std::string notes = tessera::joined(add_named_levels(spec, nodes, named), "\n");
+    EXPECT_EQ(short_levels(spec.levels, GetParam().levels), GetParam().levels);
+    EXPECT_THAT(notes, testing::HasSubstr(GetParam().note));
+    EXPECT_TRUE(DomainTree(spec, nodes, {}, true).left_out().empty());
+    std::reverse(named.begin(), named.end());
+  }
+}
+INSTANTIATE_TEST_SUITE_P(Topologies, Named, ::testing::ValuesIn(kNamed),
+                         [](const auto& test) { return std::string(test.param.name); });
+
+TEST(NamedLevels, LeaveNodesWithoutAFabricToPodsWithoutARequest) {
+  const std::vector<NodeRecord> nodes = labelled_nodes({"cpu pool=p", "gpu pool=q clique=c"});
+  TopologySpec spec = derive_topology(nodes)->spec;
+  add_named_levels(spec, nodes, std::vector<NamedLevel>{{Symbol("pool")}});
+  EXPECT_EQ(DomainTree(spec, nodes, {}, true).leaf_count(), 2U);
+  EXPECT_EQ(DomainTree(spec, nodes, {}, false).leaf_count(), 1U);
 }
 
 TEST(Derive, WithoutLabelsOfAFabricEachNodeIsAHost) {
