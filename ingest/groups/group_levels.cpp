@@ -114,6 +114,7 @@ std::optional<int> GroupLevels::level(const TopologySpec& topology, std::optiona
     name = topology.levels[static_cast<std::size_t>(*found)].label;
     return found;
   }
+  if (topology.derived && context_.further_levels.contains(*name)) return std::nullopt;
   std::vector<std::string> shown, known;
   for (const topology::TopologyLevel& one : topology.levels) {
     shown.push_back(one.alias.empty() ? one.label.str() : one.alias);

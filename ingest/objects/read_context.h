@@ -21,6 +21,7 @@
 #include "ingest/fields/field_reader.h"
 #include "ingest/objects/pod_resources.h"
 #include "model/inventory.h"
+#include "topology/named_levels.h"
 #include "topology/text/nearest.h"
 
 namespace tessera::ingest {
@@ -147,6 +148,7 @@ class ReadContext : public FieldReader {
   std::vector<PodObject> pods;
   std::vector<PodGroupObject> pod_groups;
   std::vector<topology::TopologySpec> kai_topologies;  // Kueue's are in the inventory
+  topology::CarriedLabels further_levels;  // that a derived topology gets if workloads name them
   std::vector<PriorityClassObject> priority_classes, workload_priority_classes;
   std::vector<LimitRangeObject> limit_ranges;
   std::vector<RuntimeClassObject> runtime_classes;
