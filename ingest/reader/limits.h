@@ -18,6 +18,7 @@ struct Limits {
   std::uint64_t max_unpacked_bytes =
       1u << 30;                    // text of a .gz file, a pipe or stdin, which is held as a whole
   std::uint32_t max_errors = 100;  // errors of one file; what follows them is not read
+  bool refuses_null = false;       // a document that is `null` is an error, not an empty document
 };
 
 /// How large texts are shared among threads. A text is cut between objects; the objects handed over

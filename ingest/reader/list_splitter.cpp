@@ -67,7 +67,7 @@ bool ListSplitter::key(std::string_view text, Position at) {
 }
 
 bool ListSplitter::scalar(Type type, std::string_view text, Position at) {
-  if (at_element() || (depth_ == 0 && type != Type::kNull)) {
+  if (at_element() || (depth_ == 0 && (type != Type::kNull || limits_.refuses_null))) {
     return refuse(ErrorCode::kInvalidInput, not_an_object(type), at);
   }
   Document& document = target();

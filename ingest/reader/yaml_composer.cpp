@@ -150,6 +150,8 @@ bool YamlComposer::emit(const Event& event, std::string_view text) {
   }
   const auto scalar = resolve_scalar(text, event.tag, number_);
   if (!scalar) return out_.refuse(ErrorCode::kInvalidInput, scalar.error(), event.at);
+  if (frames_.empty() && text.empty() && scalar->type == Type::kNull && limits_.refuses_null)
+    return true;  // an empty document
   if (!out_.scalar(scalar->type, scalar->text, event.at)) return false;
   if (!frames_.empty()) frames_.back().expects_key = true;
   return true;
