@@ -13,6 +13,7 @@
 #include "app/only_quota.h"
 #include "app/output_check.h"
 #include "app/session.h"
+#include "ingest/load/asked_levels.h"
 #include "ingest/load/find_workload.h"
 #include "ingest/load/what_if.h"
 #include "output/json/json_text.h"
@@ -75,6 +76,7 @@ void narrow(const ScheduleFlags& flags, const ingest::WhatIf& what_if, Session& 
       chosen_workloads(session, flags.namespace_name, flags.only, messages, exit);
   std::erase_if(list, [&](std::size_t i) { return !chosen[i]; });
   if (!what_if.any()) return;
+  ingest::add_asked_levels(*session.input, what_if);
   const auto resolved = ingest::resolve_levels(what_if, inventory);
   if (!resolved) throw UsageError(resolved.error().message);
   for (const std::size_t i : list) ingest::apply(*resolved, inventory.workloads[i]);
@@ -109,6 +111,22 @@ void tell_settled(const Session& session, const ScheduleFlags& flags, Messages& 
     }
     messages.note(ingest::full_name(inventory.workloads[i]) + " is not placed: it " +
                   output::state_text(inventory, i, flags.output.fold()));
+  }
+}
+
+/// A flat gang has no level of its own, so --required says less than it seems to.
+void tell_required_apart(const Session& session, const ScheduleFlags& flags, Messages& messages) {
+  if (flags.required.empty()) return;
+  for (const std::size_t i : session.input->to_place) {
+    const core::Workload& workload = session.input->inventory.workloads[i];
+    if (workload.gang.is_tree()) continue;
+    std::set<std::string> apart;
+    for (const solver::PodSet& pods : workload.gang.pod_sets) {
+      if (pods.count > 0) apart.insert(pods.unit.empty() ? pods.name : "/" + pods.unit);
+    }
+    if (apart.size() < 2) continue;
+    messages.note(ingest::full_name(workload) + ": --required " + flags.required +
+                  " applies to each pod set separately, so the gang may span several domains");
   }
 }
 
@@ -300,6 +318,7 @@ int schedule(const ScheduleFlags& flags) {
   std::vector<std::size_t> list = planned(flags, session);
   tell_accounting(session, engine, engine.accounting(), list, flags.output, messages);
   if (flags.ignore_quota) messages.note("quota is not checked (--ignore-quota)");
+  tell_required_apart(session, flags, messages);
   tell_settled(session, flags, messages);
   if (!flags.with_waiting) tell_waiting(session.input->waiting_state.size(), messages);
   if (list.empty()) messages.note("no workloads to place");

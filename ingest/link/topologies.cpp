@@ -79,6 +79,7 @@ void derive(ReadContext& context) {
     context.warnings.push_back({ErrorCode::kInvalidInput, std::move(note)});
   }
   context.inventory.topologies.push_back(std::move(derived->spec));
+  context.further_levels = topology::carried_labels(context.inventory.nodes);
 }
 
 }  // namespace
@@ -98,6 +99,35 @@ void assign_every_pod_a_node(core::Inventory& inventory) {
     needed = true;
   }
   if (needed) inventory.topologies.push_back(std::move(hosts));
+}
+
+bool has_derived_topology(const core::Inventory& inventory) {
+  return !inventory.topologies.empty() && inventory.topologies[0].derived;
+}
+
+std::vector<topology::NamedLevel> named_levels(const core::Workload& workload) {
+  std::vector<topology::NamedLevel> named;
+  if (workload.status.finished || !workload.invalid.empty()) return named;
+  const auto add = [&](const std::optional<topology::Symbol>& level, topology::Symbol inside = {}) {
+    if (!level) return;
+    const topology::NamedLevel made{*level, inside};
+    if (std::find(named.begin(), named.end(), made) == named.end()) named.push_back(made);
+  };
+  for (const solver::GangGroup& group : workload.gang.groups) {
+    for (const auto& level : group.levels()) add(level);
+  }
+  for (const solver::PodSet& pods : workload.gang.pod_sets) {
+    const solver::TopologyRequest& request = pods.topology;
+    const auto outer = request.required ? request.required : request.preferred;
+    add(outer);
+    add(request.balance, outer.value_or(topology::Symbol()));
+    for (std::size_t i = 0; i < request.layers.size(); ++i) {
+      add(request.layers[i].level, outer.value_or(topology::Symbol()));
+      for (std::size_t above = 0; above < i; ++above)
+        add(request.layers[i].level, request.layers[above].level);
+    }
+  }
+  return named;
 }
 
 void settle_topologies(ReadContext& context, const config::Settings& settings,

@@ -14,6 +14,7 @@
 #include "ingest/kinds/registry.h"
 #include "ingest/link/batch.h"
 #include "ingest/link/queue_check.h"
+#include "ingest/load/asked_levels.h"
 #include "ingest/load/object_errors.h"
 #include "ingest/load/object_index.h"
 #include "ingest/load/trace.h"
@@ -58,6 +59,7 @@ class Loader::State : public reader::Sink {
   }
   Loaded finish();
 
+  reader::Limits limits() const { return {.refuses_null = in_trace}; }
   void note(std::string text) { notes_.push_back(std::move(text)); }
 
   Role role = Role::kState;
@@ -208,7 +210,7 @@ void Loader::State::apply(const reader::Object& object, Action action) {
   std::optional<Error> wrong = wrong_version(object, kind, *header);
   if (kind != nullptr && !wrong) return take(*kind, *header, object.root, action);
   if (wrong && kind->role != KindRole::kJob) return error(*std::move(wrong));
-  unknown_.add(context_, *header, std::move(wrong), [&] {
+  unknown_.add(context_, *header, object, std::move(wrong), [&] {
     if (const KindReader* any = unknown_.reader(*header)) take(*any, *header, object.root, action);
   });
 }
@@ -279,7 +281,8 @@ void Loader::State::settle_cluster() {
 Loaded Loader::State::finish() {
   settle_cluster();
   Loaded loaded;
-  loaded.skipped = unknown_.finish(context_);
+  UnknownKinds::Skipped unknown = unknown_.finish(context_);
+  loaded.skipped = std::move(unknown.kinds);
   loaded.history_fault = slurm_.history_fault();
   core::Inventory& inventory = context_.inventory;
   LinkedWorkloads linked = batch_.link(keep);
@@ -304,6 +307,10 @@ Loaded Loader::State::finish() {
   loaded.has_pods = linked.has_pods;
   loaded.objects = objects_;
   loaded.bytes = bytes;
+  add_asked_levels(loaded);
+  if (loaded.errors.empty() && loaded.to_place.empty() && loaded.settled_request.empty() &&
+      loaded.trace.empty())
+    loaded.errors = std::move(unknown.of_request);
   return loaded;
 }
 
@@ -320,7 +327,7 @@ void Loader::read_path(const std::string& path, Role role) {
   state_->bytes += bytes_of(path);
   std::error_code unknown;
   const bool is_folder = std::filesystem::is_directory(path, unknown);
-  if (reader::read_path(path, {}, *state_, cutting_) == 0 && is_folder) {
+  if (reader::read_path(path, state_->limits(), *state_, cutting_) == 0 && is_folder) {
     state_->note("folder " + path + " holds no file that is read (" + reader::kFileNames + ")");
   }
 }
@@ -328,7 +335,7 @@ void Loader::read_path(const std::string& path, Role role) {
 void Loader::read_text(std::string_view text, std::string_view file, Role role) {
   state_->role = role;
   state_->bytes += text.size();
-  reader::read_text(text, file, {}, *state_, cutting_);
+  reader::read_text(text, file, state_->limits(), *state_, cutting_);
 }
 
 void Loader::read_trace(const std::string& path) {

@@ -126,6 +126,7 @@ std::vector<core::Workload> Trace::link(ReadContext& context, const config::Kind
   one.interfaces = context.interfaces;
   one.references = context.references;
   one.inventory.topologies = context.inventory.topologies;
+  one.further_levels = context.further_levels;
   one.inventory.flavors = context.inventory.flavors;
   one.inventory.cluster_queues = context.inventory.cluster_queues;
   one.inventory.local_queues = context.inventory.local_queues;

@@ -14,6 +14,7 @@
 
 #include "ingest/kinds/registry.h"
 #include "ingest/load/loaded.h"
+#include "model/document/sink.h"
 
 namespace tessera::ingest {
 
@@ -27,16 +28,21 @@ class UnknownKinds {
 
   /// Counts the object, and holds back what `read()` finds in it. `wrong_version`: the error for a
   /// known kind if no document takes this version.
-  void add(ReadContext& context, const ObjectHeader& header, std::optional<Error> wrong_version,
-           const std::function<void()>& read);
+  void add(ReadContext& context, const ObjectHeader& header, const reader::Object& object,
+           std::optional<Error> wrong_version, const std::function<void()>& read);
 
+  struct Skipped {
+    std::vector<KindCount> kinds;
+    std::vector<Error> of_request;  // the errors in case -f holds no workload
+  };
   /// After settle_interfaces(). Tells the findings of declared kinds, and warns of the other kinds.
-  std::vector<KindCount> finish(ReadContext& context) const;
+  Skipped finish(ReadContext& context) const;
 
  private:
   struct Seen {
     std::int64_t count = 0;
     std::vector<Error> errors, warnings, name_faults, wrong_versions;
+    std::optional<Where> first_of_request;
   };
   std::map<std::pair<std::string, std::string>, Seen> seen_;           // by apiVersion and kind
   std::map<std::pair<std::string, std::string>, KindReader> readers_;  // by group and kind

@@ -106,6 +106,17 @@ TEST_P(Documents, GiveTheExpectedNodesAndFindings) {
 INSTANTIATE_TEST_SUITE_P(Loader, Documents, ::testing::ValuesIn(kDocuments),
                          [](const auto& tested) { return std::string(tested.param.name); });
 
+TEST(Loader, AnUnknownKindIsAnErrorOnlyInARequestWithoutWorkloads) {
+  const std::string misspelt = "---\napiVersion: jobset.x-k8s.io/v1alpha2\nkind: Jobset\n";
+  const std::string pod =
+      "---\n{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: c}]}}\n";
+  EXPECT_EQ(texts(load(pod, misspelt).errors),
+            "request.yaml:3:7: kind: -f holds no workload, and this kind is not read: "
+            "jobset.x-k8s.io/v1alpha2 Jobset (did you mean \"JobSet\"?)\n");
+  EXPECT_EQ(texts(load("", misspelt + pod).errors), "");
+  EXPECT_EQ(texts(load(misspelt, node("a", "8")).errors), "");
+}
+
 TEST(Loader, NamesBothFilesOfAnObjectThatStandsInTwo) {
   const ingest::Loaded loaded = load(node("a", "8"), node("a", "4"));
   EXPECT_THAT(texts(loaded.warnings), HasSubstr("request.yaml:1:1: Node a: stands in the input "
