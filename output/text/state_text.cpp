@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "output/text/state_text.h"
 
+#include <algorithm>
 #include <set>
 #include <vector>
 
@@ -33,6 +34,25 @@ std::set<std::string> places_of(const core::Inventory& inventory, const core::Wo
   return places;
 }
 
+/// Empty if each pod has a node, or if the input shows none that has. The inventory keeps only
+/// bound pods, so it cannot tell one that waits from one that has ended.
+std::string unbound_text(const core::Inventory& inventory, const core::Workload& workload) {
+  std::int64_t all = workload.total_pods();
+  if (workload.status.admission) {
+    all = 0;
+    for (const core::PodSetAssignment& each : workload.status.admission->pod_sets)
+      all += each.count;
+  }
+  const std::string key = workload.key();
+  const std::int64_t bound =
+      std::count_if(inventory.pods.begin(), inventory.pods.end(),
+                    [&](const core::PodRecord& pod) { return pod.workload == key; });
+  if (bound == 0 || bound >= all) return {};
+  return "; only " + std::to_string(bound) + " of its " + std::to_string(all) + " pods " +
+         (bound == 1 ? "has" : "have") +
+         " a node: " + counted(all - bound, "pod waits or has ended", "pods wait or have ended");
+}
+
 }  // namespace
 
 std::string state_text(const core::Inventory& inventory, std::size_t workload, bool fold) {
@@ -49,7 +69,7 @@ std::string state_text(const core::Inventory& inventory, std::size_t workload, b
     std::vector<std::string> names(places.begin(), places.end());
     out += ", on " + (fold ? fold_hosts(std::move(names)) : joined(names, ","));
   }
-  return printable(out);
+  return printable(out + unbound_text(inventory, asked));
 }
 
 }  // namespace tessera::output
