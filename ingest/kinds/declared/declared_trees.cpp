@@ -9,6 +9,7 @@
 #include "ingest/drafts/tree_annotations.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/field_errors.h"
+#include "ingest/kinds/declared/declared_roles.h"
 #include "topology/text/wording.h"
 
 namespace tessera::ingest {
@@ -27,7 +28,7 @@ std::string cleaned_name(std::string_view name) {
 
 bool has_templates(const GroupRule& rule) {
   return rule.subgroups.empty()
-             ? !rule.pod_template.empty()
+             ? !rule.pod_template.empty() || !rule.requests.empty()
              : std::all_of(rule.subgroups.begin(), rule.subgroups.end(), has_templates);
 }
 
@@ -44,7 +45,8 @@ class TreeBuilder {
 
   DeclaredTrees build() {
     for (const GroupRule& rule : scope_.document.groups)
-      scope_.for_each(rule.each, [&](std::size_t) { add_tree(rule); });
+      scope_.for_each(rule.each,
+                      [&](std::size_t) { scope_.repeat(rule.repeat, [&] { add_tree(rule); }); });
     return std::move(out_);
   }
 
@@ -92,6 +94,9 @@ class TreeBuilder {
   }
 
   bool skips(const GroupRule& rule) {
+    for (const ConditionRule& condition : rule.when) {
+      if (!scope_.test(condition)) return true;
+    }
     const Scope::Found found = scope_.first(rule.skip_if);
     if (found.path != nullptr && !found.datum.as_flag())
       scope_.refuse(rule.skip_if, found, "TypeMismatch",
@@ -131,6 +136,17 @@ class TreeBuilder {
   /// False: the group has no leaf.
   bool fill(const GroupRule& rule, GroupDraft& group) {
     group.topology = levels(rule.levels);
+    if (const Scope::Found owned = scope_.first(rule.exclusive); owned.path != nullptr) {
+      const std::string text = scope_.text(rule.exclusive, owned);
+      Cursor field = cursor(rule.exclusive, owned);
+      field.inherited = text;
+      group.exclusive.level = level_at(in_, field);
+    }
+    for (const ConditionRule& condition : rule.not_honoured) {
+      if (const std::optional<Scope::Found> found = scope_.test(condition))
+        in_.not_honoured.push_back(
+            "field " + scope_.field(found->path ? found->path : condition.path.paths.data()));
+    }
     if (rule.subgroups.empty()) {
       fill_leaf(rule, group);
       return true;
@@ -141,7 +157,7 @@ class TreeBuilder {
         make_room(group.children, left);
         make_room(shape_->roles, left);
         make_room(out_.classifiers, left);
-        add_child(below, group);
+        scope_.repeat(below.repeat, [&] { add_child(below, group); });
       });
     }
     if (!group.children.empty()) group.min_children = scope_.count(rule.minimum);
@@ -161,6 +177,32 @@ class TreeBuilder {
     parent.children.push_back(std::move(child));
   }
 
+  Cursor cursor(const PathList& list, const Scope::Found& found) {
+    return in_.at(found.datum.value,
+                  found.path->root == Path::Root::kLiteral
+                      ? std::string(list.key) + " of ResourceInterface " + scope_.document.name
+                      : scope_.field(found.path));
+  }
+
+  /// If the topology is a binding of Grove, a level is one of its domains.
+  void follow_binding(WrittenTopology& written) const {
+    solver::GroupTopology& asked = written.asked;
+    const std::vector<JobObject>& all = in_.context.references;
+    const auto binding = std::find_if(all.begin(), all.end(), [&](const JobObject& each) {
+      return each.header.group == "grove.io" && each.header.name == asked.topology;
+    });
+    if (binding == all.end()) return;
+    for (std::optional<topology::Symbol>* level : {&asked.required, &asked.preferred}) {
+      reader::Value entry = binding->root()["spec"]["levels"].first();
+      while (entry && *level && entry["domain"].text() != (*level)->view()) entry = entry.next();
+      if (*level && !entry["key"].text().empty()) *level = topology::Symbol(entry["key"].text());
+    }
+    const auto& known = in_.context.inventory.topologies;
+    if (std::none_of(known.begin(), known.end(),
+                     [&](const auto& each) { return each.name == asked.topology; }))
+      asked.topology.clear();
+  }
+
   /// It may have a name without levels, or levels without a name.
   SharedTopology levels(const LevelRule& rule) {
     if (&rule == same_rule_) return same_levels_;
@@ -173,15 +215,12 @@ class TreeBuilder {
       const Scope::Found found = scope_.first(*list);
       if (found.path == nullptr) continue;
       const std::string text = scope_.text(*list, found);
-      Cursor field =
-          in_.at(found.datum.value,
-                 found.path->root == Path::Root::kLiteral
-                     ? std::string(list->key) + " of ResourceInterface " + scope_.document.name
-                     : scope_.field(found.path));
+      Cursor field = cursor(*list, found);
       field.inherited = text;
       if (!made) made = std::make_shared<WrittenTopology>();
       set_part(in_, *made, part, field);
     }
+    if (made) follow_binding(*made);
     if (same && made) {
       same_rule_ = &rule;
       same_levels_ = made;
@@ -190,10 +229,10 @@ class TreeBuilder {
   }
 
   void fill_leaf(const GroupRule& rule, GroupDraft& leaf) {
-    const std::optional<std::int64_t> replicas = scope_.count(rule.replicas),
-                                      least = rule.minimum.empty()
-                                                  ? replicas
-                                                  : scope_.count(rule.minimum, rule.skip_zero);
+    std::optional<std::int64_t> replicas = scope_.count(rule.replicas);
+    if (replicas) replicas = std::max<std::int64_t>(0, *replicas - rule.without);
+    const std::optional<std::int64_t> least =
+        rule.minimum.empty() ? replicas : scope_.count(rule.minimum, rule.skip_zero);
     if (!least) {
       const PathList& list = rule.minimum.empty() ? rule.replicas : rule.minimum;
       scope_.refuse(list, {{}, list.paths.data()}, "MinimumMissing",
@@ -215,16 +254,7 @@ class TreeBuilder {
 
   PodRole& role_of(const GroupRule& rule, const std::string& name, std::int64_t count) {
     if (!templated_) return add_given_role(*shape_, name);
-    const Scope::Found found = scope_.first(rule.pod_template);
-    if (!found.datum.value.is(reader::Type::kMap)) {
-      scope_.refuse(rule.pod_template, found,
-                    found.path == nullptr ? "ValueMissing" : "TypeMismatch",
-                    "Required value: no pod template in " + path_texts(rule.pod_template));
-    }
-    scope_.note(rule.pod_template, found, "a pod template");
-    const Cursor at = in_.at(found.datum.value, scope_.field(found.path));
-    return add_role(in_, *shape_, name, count,
-                    at["containers"] ? TemplateParts{at["metadata"], at} : template_parts(in_, at));
+    return add_declared_role(scope_, rule, *shape_, name, count);
   }
 
   void cut(const GroupRule& rule, PodRole& role, GroupDraft& leaf) {

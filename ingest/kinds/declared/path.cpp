@@ -104,8 +104,9 @@ class PathParser {
                "$owner may stand in queuePath, priorityClassPath and preemptibilityPath only");
     } else {
       made.root = Path::Root::kVariable;
-      made.number = std::find(variables_.begin(), variables_.end(), word) - variables_.begin();
-      if (made.number == std::ssize(variables_))
+      // The innermost: each repeatPath binds $index.
+      made.number = variables_.rend() - std::find(variables_.rbegin(), variables_.rend(), word) - 1;
+      if (made.number < 0)
         misuse("UnboundVariable",
                "no foreach above binds $" + word + did_you_mean(word, variables_));
     }

@@ -23,14 +23,15 @@ FieldNames with_levels(FieldNames names) {
   return names;
 }
 
-constexpr const char* kOfLeaves[] = {"minReplicas",    "minReplicasPath", "replicasPath",
-                                     "multiplierPath", "skipZero",        "segments",
-                                     "templatePath"};
+constexpr const char* kOfLeaves[] = {
+    "minReplicas", "minReplicasPath", "replicasPath", "multiplierPath", "skipZero",
+    "segments",    "templatePath",    "metadataPath", "requests",       "without"};
 constexpr const char* kOfInner[] = {"minSubGroups", "minSubGroupsPath"};
 
 FieldNames group_fields(bool top) {
   FieldNames names = with_levels({top ? "name" : "componentName", "foreach", "skipIfPath",
-                                  "podClassifier", "subgroups", "topology", "topologyPath"});
+                                  "podClassifier", "subgroups", "topology", "topologyPath",
+                                  "repeatPath", "when", "notHonoured", "exclusivePath"});
   names.insert(names.end(), std::begin(kOfLeaves), std::end(kOfLeaves));
   names.insert(names.end(), std::begin(kOfInner), std::end(kOfInner));
   if (top)
@@ -163,16 +164,20 @@ class InterfaceCompiler {
     at.map(group_fields(top));
     GroupRule rule;
     const std::size_t outer = variables_.size();
-    if (const Written each = at["foreach"])
-      rule.each = noted(each.holding({each.parsed(parse_foreach(each.text(), variables_))}));
+    rule.each = bind(at["foreach"]);
+    rule.repeat = paths(at["repeatPath"], Gives::kCount);
+    if (!rule.repeat.empty()) variables_.insert(variables_.end(), {"", "index"});
     const Written name =
         at[top ? "name" : "componentName"].needed("a name, a path, or text with {paths}");
     rule.name = noted(name.holding(name.parsed(parse_template(name.text(), variables_))));
     const std::vector<Written> below = at["subgroups"].list();
     check_places(at, below.empty(), top);
     rule.skip_if = paths(at["skipIfPath"], Gives::kFlag);
+    rule.when = conditions(at["when"]);
+    rule.not_honoured = conditions(at["notHonoured"]);
     rule.classifier = classifier(at["podClassifier"]);
     rule.levels = levels(at);
+    rule.exclusive = paths(at["exclusivePath"], Gives::kText);
     rule.group_by = paths(at["groupBy"], Gives::kText, PathUse::kPod);
     rule.queue = paths(at["queuePath"], Gives::kText, PathUse::kOwners);
     rule.priority_class = paths(at["priorityClassPath"], Gives::kText, PathUse::kOwners);
@@ -184,6 +189,38 @@ class InterfaceCompiler {
     }
     at.check(depth <= kMostDepth, "at most 32 subgroups deep");
     for (const Written& each : below) rule.subgroups.push_back(group(each, depth + 1));
+    variables_.resize(outer);
+    return rule;
+  }
+
+  /// Adds the variables of a foreach.
+  PathList bind(const Written& each) {
+    if (!each) return {};
+    return noted(each.holding({each.parsed(parse_foreach(each.text(), variables_))}));
+  }
+
+  std::vector<ConditionRule> conditions(const Written& at) {
+    std::vector<ConditionRule> rules;
+    for (const Written& each : at.list()) {
+      each.map({"path", "operator", "values"});
+      ConditionRule& rule = rules.emplace_back();
+      rule.path = paths(each["path"].needed("the field to test"), Gives::kText);
+      const std::ptrdiff_t word = each["operator"].word({"Exists", "DoesNotExist", "In", "NotIn"});
+      rule.negated = word % 2 == 1;
+      for (const Written& value : each["values"].list()) rule.values.push_back(value.label_value());
+      each["values"].check(rule.values.empty() == (word < 2),
+                           "a list of values with In and NotIn, and absent otherwise");
+    }
+    return rules;
+  }
+
+  RequestRule request(const Written& at) {
+    at.map({"foreach", "resourcePath", "amountPath"});
+    const std::size_t outer = variables_.size();
+    RequestRule rule;
+    rule.each = bind(at["foreach"]);
+    rule.resource = paths(at["resourcePath"].needed("the name of a resource"), Gives::kText);
+    rule.amount = paths(at["amountPath"].needed("the amount for one pod"), Gives::kText);
     variables_.resize(outer);
     return rule;
   }
@@ -209,6 +246,9 @@ class InterfaceCompiler {
     rule.replicas = paths(at["replicasPath"], Gives::kCount);
     rule.multiplier = paths(at["multiplierPath"], Gives::kCount);
     rule.pod_template = paths(at["templatePath"], Gives::kObject);
+    rule.pod_metadata = paths(at["metadataPath"], Gives::kObject);
+    for (const Written& each : at["requests"].list()) rule.requests.push_back(request(each));
+    rule.without = at["without"].count();
     rule.skip_zero = at["skipZero"].flag();
     if (rule.minimum.empty() && rule.replicas.empty())
       at["minReplicas"].needed("a leaf needs minReplicas, minReplicasPath or replicasPath");

@@ -39,6 +39,18 @@ struct ClassifierRule {
   PathList from, to;
 };
 
+/// A test of a field of the owner.
+struct ConditionRule {
+  PathList path;
+  std::vector<std::string> values;  // empty: it holds for every value
+  bool negated = false;
+};
+
+/// A resource that a kind keeps outside its pod templates.
+struct RequestRule {
+  PathList each, resource, amount;
+};
+
 struct LevelRule {
   PathList topology, required, preferred;
 };
@@ -52,15 +64,19 @@ struct SegmentRule {
 
 /// An entry of podGroups or of subgroups.
 struct GroupRule {
-  PathList each, skip_if;
+  PathList each, repeat, skip_if;
+  std::vector<ConditionRule> when, not_honoured;
   PathList name;  // the parts of its template
   ClassifierRule classifier;
   LevelRule levels;
+  PathList exclusive;
   PathList minimum;  // pods of a leaf, else children
   std::vector<GroupRule> subgroups;
 
   // Of a leaf.
-  PathList replicas, multiplier, pod_template;
+  PathList replicas, multiplier, pod_template, pod_metadata;
+  std::int64_t without = 0;  // pods of `replicas` that are in other leaves
+  std::vector<RequestRule> requests;
   bool skip_zero = false;
   SegmentRule segments;
 

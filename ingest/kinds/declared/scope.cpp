@@ -176,6 +176,30 @@ void Scope::for_each(const PathList& each, const std::function<void(std::size_t)
   }
 }
 
+void Scope::repeat(const PathList& times, const std::function<void()>& body) {
+  if (times.empty()) return body();
+  const std::int64_t all = count(times).value_or(1);
+  const std::string outer = item_field();
+  for (std::int64_t i = 0; i < all; ++i) {
+    spend(times, kStepsOfItem);
+    const std::string number = std::to_string(i);
+    const Item index{Datum(std::string_view(number)), outer, number};
+    items_.push_back(&index);
+    body();
+    items_.pop_back();
+  }
+}
+
+std::optional<Scope::Found> Scope::test(const ConditionRule& condition) {
+  const Found found = first(condition.path);
+  const std::vector<std::string>& values = condition.values;
+  spend(condition.path, values.size());
+  const std::string written = found.datum.as_text().value_or(std::string(found.datum.text));
+  const bool matches = found.path != nullptr &&
+                       (values.empty() || std::count(values.begin(), values.end(), written) > 0);
+  return matches != condition.negated ? std::optional(found) : std::nullopt;
+}
+
 std::string Scope::field(const Path* path, std::size_t end) const {
   if (path == nullptr) return item_field();
   if (path->root == Path::Root::kLiteral) return {};

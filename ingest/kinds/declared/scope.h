@@ -31,6 +31,11 @@ class Scope {
   /// Calls `body(items left)` for each item with the variables bound; once if there is no foreach.
   void for_each(const PathList& each, const std::function<void(std::size_t)>& body);
 
+  /// Calls `body` as often as the count says, with $index bound; once if there is no such field.
+  void repeat(const PathList& times, const std::function<void()>& body);
+  /// What the first path gives, if the condition holds.
+  std::optional<Found> test(const ConditionRule& condition);
+
   Found value(const PathList& list, const Path& path);
   /// Passes over null and empty text.
   Found first(const PathList& list);
