@@ -10,6 +10,7 @@ read:
   argoproj.io: [workflows]
   batch: [cronjobs, jobs]
   batch.volcano.sh: [jobs]
+  disaggregatedset.x-k8s.io: [disaggregatedsets]
   egx.nvidia.io: [spotrequests]
   grove.io: [clustertopologies, clustertopologybindings, podcliques, podcliquescalinggroups,
              podcliquesets, podgangsets]

@@ -13,6 +13,7 @@
 #include "ingest/groups/every_kind.h"
 #include "ingest/groups/kai_terms.h"
 #include "ingest/groups/pod_groups.h"
+#include "ingest/kinds/declared/built_in.h"
 #include "ingest/kinds/declared/declared_gangs.h"
 #include "ingest/kinds/declared/resolution.h"
 #include "ingest/kinds/registry.h"
@@ -87,6 +88,7 @@ class Grouper {
   // Of the top owner that is being read.
   bool has_documents_ = false;  // a ResourceInterface exists for it or an object below
   PodList default_pods_;
+  BuiltInInterfaces built_in_{context_, owners_};
 };
 
 void Grouper::run() {
@@ -215,6 +217,14 @@ void Grouper::default_rule(Reading& in) const {
 void Grouper::read(Head head, const WorkloadKind* kind, PodList pods) {
   head.header = &header_of(head);
   if ((head.rest_only && pods.empty()) || apply_documents(head, kind, pods, false)) return;
+  if (const ResourceInterface* document = built_in_.of(head.node)) {
+    Reading in(input_, head.node, *head.header, kind, Dialect::kKai);
+    run_rule(head, in, [&] {
+      check_object(in);
+      add_declared_gangs(in, *document);
+    });
+    return;
+  }
   Reading in(input_, head.node, *head.header, kind, head.dialect);
   in.pods = std::move(pods);
   const bool good = run_rule(head, in, [&] {

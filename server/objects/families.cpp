@@ -6,6 +6,7 @@
 
 #include "actors/capacity/state_hash.h"
 #include "ingest/groups/pod_groups.h"
+#include "ingest/kinds/declared/built_in.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/objects/job_parts.h"
 #include "topology/text/wording.h"
@@ -36,6 +37,8 @@ Ties ties_of(const ingest::ObjectHeader& header) {
     add(kind.bundle(header, config::Dialect::kKueue), true);
     add(kind.bundle(header, config::Dialect::kKai), true);
   }
+  for (const ingest::BuiltInKind& kind : ingest::built_in_kinds())
+    add(header.label(kind.name_label), false);
   add(header.label(ingest::kPrebuiltLabel), false);
   add(header.annotation(ingest::kWorkloadAnnotation), false);
   add(ingest::named_pod_group(header), false);
