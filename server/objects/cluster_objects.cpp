@@ -40,19 +40,25 @@ Nodes differences(const Nodes& before, const Nodes& after) {
   return changed;
 }
 
-/// Texts of the topologies, of all that the books are made of, and of everything.
-std::array<std::string, 3> texts_of(const std::shared_ptr<const core::Inventory>& all) {
-  const auto text = [](std::shared_ptr<const core::Inventory> of) {
-    return core::text_of_value(core::Input(core::Redefine{std::move(of)}));
-  };
+std::string definitions_text(std::shared_ptr<const core::Inventory> of) {
+  return core::text_of_value(core::Input(core::Redefine{std::move(of)}));
+}
+
+std::string topologies_text(const core::Inventory& all) {
+  const auto part = std::make_shared<core::Inventory>();
+  part->topologies = all.topologies;
+  return definitions_text(part);
+}
+
+/// Texts of all that the books are made of, and of everything.
+std::array<std::string, 2> texts_of(const std::shared_ptr<const core::Inventory>& all) {
   const auto part = std::make_shared<core::Inventory>();
   part->topologies = all->topologies;
-  std::string topologies = text(part);
   part->flavors = all->flavors;
   part->cluster_queues = all->cluster_queues;
   part->cohorts = all->cohorts;
   part->kai_queues = all->kai_queues;
-  return {std::move(topologies), text(part), text(all)};
+  return {definitions_text(part), definitions_text(all)};
 }
 
 }  // namespace
@@ -126,9 +132,9 @@ void ClusterObjects::move_nodes(ClusterChanges& changes) {
     if (!record)
       changes.lost_hosts.insert(old->labels.find(topology::hostname_label()).value_or(name));
     if (!old || !record || old->labels != record->labels || old->usable() != record->usable()) {
-      const bool first = record && samples_.count(*record, 1);
-      const bool last = old && samples_.count(*old, -1);
-      redefines_ = redefines_ || first || last || needs_all_nodes_;
+      const bool first = record && samples_.count(*record, 1, samples_by_);
+      const bool last = old && samples_.count(*old, -1, samples_by_);
+      redefines_ = redefines_ || first || last || needs_all_nodes_ || definitions_ != settled_;
     }
     ++each;
   }
@@ -146,9 +152,10 @@ void ClusterObjects::redefine(bool labels_nodes, ClusterChanges& changes) {
                           !inventory.kai_queues.empty();
   const bool has_topology = inventory.topologies.size() + context.kai_topologies.size() > 0;
   const bool derives = !has_topology && settings_->topologies.empty();
-  inventory.nodes = samples_.nodes();
+  samples_by_ = derives ? NodeSamples::By::kPlace : NodeSamples::By::kSort;
+  inventory.nodes = samples_.nodes(samples_by_);
   needs_all_nodes_ =
-      labels_nodes || caps_flavors() || (derives && !derives_from_keys(inventory.nodes));
+      labels_nodes || caps_flavors() || (derives && !derives_from_samples(inventory.nodes));
   if (needs_all_nodes_) inventory.nodes = records_of(nodes_);
   Batch(context, *settings_).settle_cluster({has_queues, !inventory.flavors.empty(), has_topology});
   if (assigns_nodes_) ingest::assign_every_pod_a_node(inventory);
@@ -158,13 +165,40 @@ void ClusterObjects::redefine(bool labels_nodes, ClusterChanges& changes) {
     if (labelled_) (*labelled_)[name] = std::make_shared<NodeRecord>(std::move(node));
   }
   faults_ = context.errors;
-  const auto before = texts_of(definitions_);
-  definitions_ = std::make_shared<core::Inventory>(inventory);
-  const auto after = texts_of(definitions_);
-  stale_.all = stale_.all || before[0] != after[0];
-  if (before[2] != after[2]) changes.definitions = {definitions_, before[1] == after[1]};
+  stale_.all = stale_.all || topologies_text(*settled_) != topologies_text(inventory);
+  stale_.trees = stale_.trees || further_levels_ != context.further_levels;
+  further_levels_ = context.further_levels;
+  settled_ = std::make_shared<core::Inventory>(inventory);
+  changes.definitions = publish_definitions();
   reader_ = std::make_unique<FamilyReader>(std::move(context), settings_, reader_->edition() + 1);
   redefines_ = false;
+}
+
+bool ClusterObjects::lacks_named_level() const {
+  return std::any_of(named_.begin(), named_.end(), [&](const topology::NamedLevel& each) {
+    return further_levels_.contains(each.name) &&
+           !settled_->topologies[0].find_level(each.name.view());
+  });
+}
+
+/// Nothing: they say the same as before.
+std::optional<core::Redefine> ClusterObjects::publish_definitions() {
+  const auto before = texts_of(std::exchange(definitions_, settled_));
+  if (lacks_named_level()) {
+    const auto extended = std::make_shared<core::Inventory>(*settled_);
+    topology::add_named_levels(extended->topologies[0], records_of(nodes()), named_);
+    definitions_ = extended;
+  }
+  const auto after = texts_of(definitions_);
+  if (before[1] == after[1]) return std::nullopt;
+  return core::Redefine{definitions_, before[0] == after[0]};
+}
+
+std::optional<core::Redefine> ClusterObjects::name_levels(std::vector<topology::NamedLevel> named) {
+  if (named == named_) return std::nullopt;
+  named_ = std::move(named);
+  if (definitions_ == settled_ && !lacks_named_level()) return std::nullopt;
+  return publish_definitions();
 }
 
 ClusterChanges ClusterObjects::derive() {

@@ -55,6 +55,10 @@ class ClusterObjects {
   bool has_room_for(const topology::NodeRecord& record);
   void set_definition(const Object& object, bool deleted);
   ClusterChanges derive();
+  /// After derive(): the levels that all gangs name, sorted. Gives the new definitions if that
+  /// changes a derived topology. How objects are read does not depend on it.
+  std::optional<core::Redefine> name_levels(std::vector<topology::NamedLevel> named);
+  const std::vector<topology::NamedLevel>& named_levels() const { return named_; }
   bool settled() const { return changed_nodes_.empty() && !redefines_; }
 
   // As of the last derive().
@@ -68,6 +72,8 @@ class ClusterObjects {
   void move_nodes(ClusterChanges& changes);
   bool caps_flavors() const;
   void redefine(bool labels_nodes, ClusterChanges& changes);
+  bool lacks_named_level() const;
+  std::optional<core::Redefine> publish_definitions();
 
   std::shared_ptr<const config::Settings> settings_;
   Nodes nodes_, changed_nodes_;
@@ -78,9 +84,14 @@ class ClusterObjects {
       keys_;  // of each list's records
   bool assigns_nodes_ = false, redefines_ = false;
   bool needs_all_nodes_ = false;  // the definitions were not settled on the samples
+  NodeSamples::By samples_by_ = NodeSamples::By::kSort;
+  std::vector<topology::NamedLevel> named_;
+  topology::CarriedLabels further_levels_;  // as of ReadContext
+  /// The definitions without the levels that gangs add to a derived topology.
+  std::shared_ptr<const core::Inventory> settled_ = std::make_shared<core::Inventory>();
   Stale stale_;
   std::unique_ptr<FamilyReader> reader_;
-  std::shared_ptr<const core::Inventory> definitions_ = std::make_shared<core::Inventory>();
+  std::shared_ptr<const core::Inventory> definitions_ = settled_;
   std::vector<Error> faults_;
 };
 

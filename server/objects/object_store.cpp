@@ -143,6 +143,18 @@ void ObjectStore::add_cluster_inputs() {
   if (derived_.cluster.definitions) derived_.inputs.emplace_back(*derived_.cluster.definitions);
 }
 
+/// The engine gets a level in the same turn as the first gang that names it.
+void ObjectStore::follow_named_levels() {
+  names_other_levels_ = false;
+  std::optional<core::Redefine> changed = cluster_.name_levels(gangs_.named_levels());
+  if (!changed) return;
+  // One input stands for both changes of this turn, directly after those of the nodes.
+  auto at = derived_.inputs.begin() + std::ssize(derived_.cluster.nodes);
+  if (derived_.cluster.definitions) at = derived_.inputs.erase(at);
+  derived_.inputs.emplace(at, *changed);
+  derived_.cluster.definitions = std::move(changed);
+}
+
 Derived ObjectStore::derive(std::int64_t now, std::uint64_t seq) {
   now_ = now;
   seq_ = seq;
@@ -152,6 +164,7 @@ Derived ObjectStore::derive(std::int64_t now, std::uint64_t seq) {
   mark(derived_.cluster.stale);
   if (std::exchange(knows_pods_, pod_count_ > 0) != (pod_count_ > 0)) mark_active_jobs();
   while (!pending_.empty()) read_pending();
+  follow_named_levels();
   gangs_.follow_pods(cluster_.nodes());
   for (const core::Input& input : derived_.inputs)
     derived_.hash += core::text_hash(core::text_of_value(input));
@@ -173,6 +186,7 @@ Derived ObjectStore::read_again(const std::vector<std::string>& released) {
   for (const std::string& key : released) mark(gangs_.find(key)->source);
   while (!pending_.empty()) read_pending();
   gangs_.forget_new_pods();
+  names_other_levels_ = gangs_.named_levels() != cluster_.named_levels();
   return std::exchange(derived_, {});
 }
 
@@ -184,6 +198,11 @@ void ObjectStore::restore(Saved entry) {
   if (entry.pod) gangs_.count_pod(*entry.pod, entry.ready, 1);
   families_.set_ties(stored, std::move(entry.ties));
   static_cast<Kept&>(stored) = std::move(static_cast<Kept&>(entry));
+}
+
+void ObjectStore::end_restore() {
+  cluster_.derive();
+  cluster_.name_levels(gangs_.named_levels());
 }
 
 std::vector<ObjectPtr> ObjectStore::workloads_of(const Object& owner) {

@@ -67,11 +67,13 @@ class ObjectStore {
   /// count again as they are now. Returns the inputs and seats that differ by that.
   Derived read_again(const std::vector<std::string>& released);
   /// True if derive() has nothing to do.
-  bool settled() const { return cluster_.settled() && pending_.empty() && gangs_.settled(); }
+  bool settled() const {
+    return cluster_.settled() && pending_.empty() && gangs_.settled() && !names_other_levels_;
+  }
 
   /// Nodes, jobs and pods are not read again.
   void restore(Saved entry);
-  void end_restore() { cluster_.derive(); }
+  void end_restore();
 
   /// Null: there is none.
   ObjectPtr find(const std::string& key) const;
@@ -105,6 +107,7 @@ class ObjectStore {
   void mark(const std::string& key);
   void mark(const Stale& stale);
   void add_cluster_inputs();
+  void follow_named_levels();
   void read_pending();
   Family family_of(Entry& entry, bool pods);
   bool read_pods_alone(const Family& pods, const Family& owners);
@@ -121,6 +124,7 @@ class ObjectStore {
   std::size_t bytes_ = 0, pod_count_ = 0;
   bool knows_pods_ = false;  // pod_count_ was above 0 at the last derive()
   bool only_managed_ = false;
+  bool names_other_levels_ = false;  // since the last derive(), by read_again()
   ClusterObjects cluster_;
   Families families_;
   WorkloadStore gangs_;

@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "ingest/link/topologies.h"
 #include "server/objects/follow_pods.h"
 
 namespace tessera::live {
@@ -20,6 +21,17 @@ std::vector<topology::Symbol> hosts_of(const GangPtr& gang) {
     for (const auto domain : pod_set.domains) hosts.push_back(domain.values.back());
   }
   return hosts;
+}
+
+void count_levels(const GangPtr& before, const GangPtr& after,
+                  std::map<topology::NamedLevel, std::int64_t>& gangs) {
+  if (before && after && before->workload == after->workload) return;
+  for (const auto& [gang, sign] : {std::pair(after.get(), 1), std::pair(before.get(), -1)}) {
+    if (gang == nullptr) continue;
+    for (const topology::NamedLevel& level : ingest::named_levels(*gang->workload)) {
+      if ((gangs[level] += sign) == 0) gangs.erase(level);
+    }
+  }
 }
 
 }  // namespace
@@ -60,6 +72,14 @@ std::vector<GangPtr> WorkloadStore::unadmitted() const {
   return found;
 }
 
+std::vector<topology::NamedLevel> WorkloadStore::named_levels() const {
+  std::map<topology::NamedLevel, std::int64_t> now = gangs_by_level_;
+  for (const auto& [key, before] : touched_) count_levels(before, find(key), now);
+  std::vector<topology::NamedLevel> named;
+  for (const auto& [level, gangs] : now) named.push_back(level);
+  return named;
+}
+
 std::set<std::string> WorkloadStore::on_hosts(const std::unordered_set<topology::Symbol>& hosts) {
   if (!by_host_) {
     by_host_.emplace();
@@ -93,6 +113,7 @@ void WorkloadStore::index_hosts(const std::string& key, const GangPtr& before,
 }
 
 void WorkloadStore::index(const std::string& key, const GangPtr& before, const GangPtr& after) {
+  count_levels(before, after, gangs_by_level_);
   if (is_unadmitted(before)) unadmitted_.erase(key);
   if (is_unadmitted(after)) unadmitted_.insert(key);
   if (by_host_ && !(before && after && before->admission == after->admission))

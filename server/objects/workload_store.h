@@ -52,6 +52,8 @@ class WorkloadStore {
   std::vector<std::string> of_source(const std::string& source) const;
   /// Those that hold nothing and have not finished, in no order.
   std::vector<GangPtr> unadmitted() const;
+  /// The levels that they name, sorted.
+  std::vector<topology::NamedLevel> named_levels() const;
   /// Keys of the gangs whose admission names one of these hosts.
   std::set<std::string> on_hosts(const std::unordered_set<topology::Symbol>& hosts);
 
@@ -116,6 +118,7 @@ class WorkloadStore {
   // As of the last end_turn(). The second is made when it is first needed.
   std::unordered_set<std::string> unadmitted_;
   std::optional<std::unordered_map<topology::Symbol, std::set<std::string>>> by_host_;
+  std::map<topology::NamedLevel, std::int64_t> gangs_by_level_;
 };
 
 }  // namespace tessera::live
