@@ -109,6 +109,10 @@ struct PodRecord {
   std::string workload;           // key() of the workload it belongs to, if that is in the input
   std::string owner;              // "job/x" of a workload that is not in the input; empty: none
   topology::AskedText kai_queue;  // KAI Queue that its workload names; empty: none
+  /// The node label whose domain the pod keeps exclusive groups out of. Empty: there is none, or
+  /// the groups of its workload say so.
+  topology::AskedText exclusive_label = {};
+  bool exclusive_in_all_namespaces = false;
 };
 
 /// An object that could not be read: an error names what is wrong with it.

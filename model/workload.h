@@ -48,6 +48,9 @@ struct Workload {
   /// What else keeps it from being planned, for "gated by ...": a scheduling gate of a pod, an
   /// owner that is not there. Empty: nothing.
   std::string held_by;
+  /// Origin::display() of the gang of its namespace that must hold nodes before this one is
+  /// planned. That gang names itself. Empty: it depends on no gang, and none on it.
+  std::string base_gang;
 
   /// LimitRanges have been applied to the requests: they are not applied again.
   bool settled = false;

@@ -99,9 +99,11 @@ inline constexpr auto kFields<topology::TopologySpec> = fields<topology::Topolog
 
 template <>
 inline constexpr auto kFields<PodRecord> = fields<PodRecord>(
-    field("kaiQueue", &PodRecord::kai_queue), field("name", &PodRecord::name),
-    field("namespace", &PodRecord::namespace_name), field("node", &PodRecord::node),
-    field("owner", &PodRecord::owner), field("request", &PodRecord::request),
-    field("tasAnnotated", &PodRecord::tas_annotated), field("workload", &PodRecord::workload));
+    field("exclusiveInAllNamespaces", &PodRecord::exclusive_in_all_namespaces),
+    field("exclusiveLabel", &PodRecord::exclusive_label), field("kaiQueue", &PodRecord::kai_queue),
+    field("name", &PodRecord::name), field("namespace", &PodRecord::namespace_name),
+    field("node", &PodRecord::node), field("owner", &PodRecord::owner),
+    field("request", &PodRecord::request), field("tasAnnotated", &PodRecord::tas_annotated),
+    field("workload", &PodRecord::workload));
 
 }  // namespace tessera::core

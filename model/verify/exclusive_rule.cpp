@@ -28,6 +28,7 @@ class ExclusiveRule {
       for (const auto& [owner, fresh] : owners) check(owner, fresh, node);
     }
     check_bound_pods();
+    check_owning_pods();
     std::vector<BrokenRule> broken;
     for (const auto& [owner, other] : shared_)
       broken.push_back({"Exclusive", owner, "shares its domain with " + other});
@@ -100,6 +101,27 @@ class ExclusiveRule {
       for (const auto& [owner, fresh] : owners_[pod.node.view()]) {
         if (fresh && scope(owner) == ExclusiveScope::kEveryone)
           shared_.emplace(name(owner), "pod " + pod.namespace_name + "/" + pod.name);
+      }
+    }
+  }
+
+  /// Pods that own the domain of a node label through their annotation.
+  void check_owning_pods() {
+    for (const PodRecord& pod : inventory_.pods) {
+      const auto own = nodes_.find(pod.node.view());
+      if (pod.exclusive_label.empty() || own == nodes_.end()) continue;
+      const Symbol label = Symbol::find(pod.exclusive_label.view());
+      const std::optional<Symbol> domain = own->second->labels.find(label);
+      for (const auto& [node, owners] : owners_) {
+        const auto other = nodes_.find(node);
+        if (!domain || other == nodes_.end() || other->second->labels.find(label) != domain)
+          continue;
+        for (const auto& [owner, fresh] : owners) {
+          if (fresh &&
+              (pod.exclusive_in_all_namespaces || scope(owner) != ExclusiveScope::kNamespace ||
+               inventory_.workloads[owner.first].namespace_name == pod.namespace_name))
+            shared_.emplace(name(owner), "pod " + pod.namespace_name + "/" + pod.name);
+        }
       }
     }
   }
