@@ -227,6 +227,7 @@ void Cycle::apply(const LifeStep& step, CycleRecord& record) {
   if (step.evicted) record.evicted.push_back(step.gang);
   if (step.stopped_growing && step.queue != Gang::kNoQueue) tracks_.remove(step.queue, step.gang);
   if (step.left != LifeStep::Left::kNothing) leave(step);
+  follow_base(step.gang, record);
   switch (step.next) {
     case LifeStep::Next::kStays:
       return;
@@ -268,6 +269,10 @@ void Cycle::enter(GangId id, CycleRecord& record) {
   if (entry.stands && status.backs_off && end_unknown) {
     entry = {entry.queue, false, Reason::kBackoff, "condition Requeued is False"};
   }
+  if (entry.stands && bases_.keeps_out(*gang.workload)) {
+    entry = {entry.queue, false, Reason::kGated,
+             "its base gang " + gang.workload->base_gang + ", which is not placed"};
+  }
   if (is_vetoed(id)) {
     entry = {
         entry.queue, false, Reason::kGated,
@@ -288,6 +293,19 @@ void Cycle::enter(GangId id, CycleRecord& record) {
   refused.reason = entry.reason;
   refused.detail = entry.detail;
   record.refused.push_back(std::move(refused));
+}
+
+/// If the gang is a base gang that begins or stops to wait, the gangs that depend on it enter anew.
+void Cycle::follow_base(GangId id, CycleRecord& record) {
+  for (const GangId other : bases_.note(id, gangs_)) {
+    const Gang& gang = *gangs_.find(other);
+    if (gang.live()) continue;
+    const std::uint32_t queue = gang.queue;
+    LifeStep step = gangs_.enter_again(other);
+    step.left = LifeStep::Left::kQueue;
+    step.queue = queue;
+    apply(step, record);
+  }
 }
 
 /// The queue whose quota the gang holds offers it again. In rounds, gangs do not grow.
@@ -440,6 +458,7 @@ void Cycle::hand_over(Plan& plan, CycleRecord& record) {
   for (const Admitted& each : plan.admitted) gangs_.admit(each);
   record.planned = static_cast<std::uint32_t>(plan.admitted.size());
   tracks_.hand_over(std::move(plan.queues), plan.admitted.size());
+  for (const Admitted& each : plan.admitted) follow_base(each.gang, record);
 }
 
 void Cycle::on_moved() {

@@ -18,6 +18,7 @@
 #include <set>
 #include <vector>
 
+#include "actors/cycle/base_gangs.h"
 #include "actors/cycle/cycle_ports.h"
 #include "actors/cycle/input_line.h"
 #include "actors/cycle/pipeline.h"
@@ -97,6 +98,7 @@ class Cycle {
   void apply(const LifeStep& step, CycleRecord& record);
   void leave(const LifeStep& step);
   void enter(GangId id, CycleRecord& record);
+  void follow_base(GangId id, CycleRecord& record);
   void offer_growth(GangId id);
   bool is_vetoed(GangId id) const;
   std::uint32_t queue_of(const Admission& admission) const;
@@ -128,6 +130,7 @@ class Cycle {
   GangTable gangs_;
   QueueTracks tracks_;
   Outside outside_;
+  BaseGangs bases_;
   RoundsEnd rounds_;
   Pipeline pipeline_;
 

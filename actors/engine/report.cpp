@@ -123,7 +123,9 @@ Decision Report::waiting_decision(const QueueState& queue, const QueueState::Sta
     if (in_rounds) decision.waits_in_rounds.emplace();
     return decision;
   }
-  const bool own = refused_.count(standing.gang) > 0;
+  // A gang that its base gang kept out of the queue has a refusal that no longer counts.
+  const auto known = refused_.find(standing.gang);
+  const bool own = known != refused_.end() && known->second.first.reason != Reason::kGated;
   const RefusedWorkload& refused =
       refusal(queue.queue(), own ? standing.gang : *standing.evaluated);
   decision.reason = refused.reason;
