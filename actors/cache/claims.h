@@ -44,6 +44,9 @@ class Claims {
   std::set<std::shared_ptr<const Claim>> all_;
 };
 
+/// What bound pods own through PodRecord::exclusive_label.
+Claims::List claims_of_pods(std::span<const PodRecord* const> pods, const Cluster& cluster);
+
 /// True if the claim keeps an exclusive group of that scope and namespace out.
 bool keeps_out(const Claim& claim, solver::ExclusiveScope scope, const std::string& namespace_name);
 

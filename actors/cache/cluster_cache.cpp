@@ -68,6 +68,11 @@ void ClusterCache::book_state(ClusterUsage& books, Accounting& accounting) const
   for (const auto& [key, workload] : state_.exclusive) {
     if (pods_of_.contains(key)) books.claim_running(*workload);
   }
+  std::vector<const PodRecord*> owning;
+  for (const auto& [key, pod] : state_.pods) {
+    if (!pod.exclusive_label.empty()) owning.push_back(&pod);
+  }
+  books.claim_running(owning);
 }
 
 ClusterUsage& ClusterCache::empty() {
@@ -329,7 +334,7 @@ ClusterCache::Followed ClusterCache::update_pod(const PodRecord& record) {
   Followed followed = delete_pod(key);
   state_.pods.insert_or_assign(key, record);
   index_pod(record);
-  if (stale_ || !followed.in_place) return {false, std::nullopt};
+  if (stale_ || !followed.in_place || !record.exclusive_label.empty()) return {false, std::nullopt};
   if (!record.kai_queue.empty()) {
     const Admitted* held = holder(record);
     current_->count_quota(record, held == nullptr || !stands_for(*held->workload, record));
@@ -357,7 +362,8 @@ ClusterCache::Followed ClusterCache::delete_pod(const PodKey& key) {
     if (on_node->second.empty()) of_workload->second.erase(on_node);
     if (of_workload->second.empty()) pods_of_.erase(of_workload);
   }
-  if (stale_ || state_.exclusive.contains(record.workload)) return {false, std::nullopt};
+  if (stale_ || state_.exclusive.contains(record.workload) || !record.exclusive_label.empty())
+    return {false, std::nullopt};
   if (!record.kai_queue.empty()) current_->count_quota(record, false);
   const Followed followed{true, current_->discount_pod(record)};
   if (const Admitted* admitted = assigned(record)) {

@@ -355,6 +355,7 @@ ClusterUsage ClusterUsage::without(std::span<const GangId> gangs,
   }
   std::set<std::pair<std::string_view, std::string_view>> gone;
   std::set<std::string_view> owners;
+  std::set<std::uint32_t> left;  // hosts of pods that own their domains by themselves
   for (const PodRecord* pod : pods) {
     if (others_.counted.count({pod->namespace_name, pod->name}) == 0) continue;
     if (!gone.emplace(pod->namespace_name, pod->name).second) continue;
@@ -362,9 +363,11 @@ ClusterUsage ClusterUsage::without(std::span<const GangId> gangs,
     books.capacity_.remove_pod(*node, solver::pod_amounts(pod->request));
     books.spares_.follow(*node, books.capacity_);
     owners.insert(pod->workload);
+    if (!pod->exclusive_label.empty()) left.insert(topology::index(*node));
   }
   for (const auto& claim : claims_.all()) {
-    if (claim->of_running && owners.contains(claim->workload))
+    if (claim->of_running &&
+        (claim->workload.empty() ? left.contains(claim->pod_on) : owners.contains(claim->workload)))
       books.claims_.remove({claim}, books.capacity_);
   }
   return books;

@@ -57,6 +57,10 @@ class ClusterUsage {
   void claim_running(const Workload& workload) {
     claims_.add(claims_.of(workload, std::nullopt, *cluster_), capacity_);
   }
+  /// The same for pods that own a domain by themselves.
+  void claim_running(std::span<const PodRecord* const> pods) {
+    claims_.add(claims_of_pods(pods, *cluster_), capacity_);
+  }
   /// For a what-if: nobody owns a domain.
   void drop_claims() { claims_.remove({claims_.all().begin(), claims_.all().end()}, capacity_); }
   /// How much quota of a column each gang holds, in any queue.
