@@ -35,6 +35,10 @@ struct WrittenGroup {
   std::optional<std::int64_t> min_member, min_sub_group;
   WrittenTopology topology;
   std::int64_t children = 0;
+  std::int64_t leaf_pods = 0;  // the sum of the minima of the leaves below it
+
+  /// KAI 0.13 wrote this into a group of groups, and its scheduler ignored it.
+  bool repeats_leaves() const { return min_member == leaf_pods; }
 };
 
 class PodGroupReader {
@@ -62,7 +66,9 @@ class PodGroupReader {
   bool has(Value at, std::string_view key) const {
     return at[key] && !at[key].is(reader::Type::kNull);
   }
+  void count_below();
   bool choose_api();
+  bool root_counts_groups() const;
   void forbid_beside_design(const WrittenGroup& group);
   void check_minimum(const WrittenGroup& group, bool inner);
   std::int64_t children_needed(const WrittenGroup& group) const;
@@ -223,20 +229,45 @@ void PodGroupReader::forbid_beside_design(const WrittenGroup& group) {
   }
 }
 
+void PodGroupReader::count_below() {
+  const auto above = [&](std::size_t i) -> std::size_t {
+    return parents_[i - 1] == ParentForest::kNone ? 0 : parents_[i - 1] + 1;
+  };
+  for (std::size_t i = 1; i < groups_.size(); ++i) ++groups_[above(i)].children;
+  for (std::size_t i = 1; i < groups_.size(); ++i) {
+    for (std::size_t at = i; at != 0 && groups_[i].children == 0;) {
+      at = above(at);
+      groups_[at].leaf_pods += groups_[i].min_member.value_or(0);
+    }
+  }
+}
+
+/// A minMember that is less than both the child groups and their pods can only count groups. KAI's
+/// own objects, which have an owner, may still lack pods that come later.
+bool PodGroupReader::root_counts_groups() const {
+  const WrittenGroup& root = groups_[0];
+  const std::int64_t least = root.min_member.value_or(0);
+  return header_.owners.empty() && !root.min_sub_group && least > 0 && least < root.children &&
+         least < root.leaf_pods;
+}
+
 /// Whether the object follows KAI's design. False, with errors, if it follows both.
 bool PodGroupReader::choose_api() {
-  bool counts_groups = false, as_is = false;
+  bool counts_groups = false, as_is = false, only_sums = true, above_groups = false;
   for (std::size_t i = 0; i < groups_.size(); ++i) {
     const WrittenGroup& group = groups_[i];
     as_is = as_is || has(group.at, kAsIs) || has(group.at, "minSubGroup");
-    counts_groups = counts_groups || (i > 0 && group.children > 0 && group.min_member);
+    if (group.children == 0 || !group.min_member) continue;
+    counts_groups = counts_groups || i > 0;
+    only_sums = only_sums && (i == 0 || group.repeats_leaves());
+    above_groups = above_groups || *group.min_member > group.children;
   }
   const bool named = has(spec_, kDesign);
   if (named && as_is) {
     for (const WrittenGroup& group : groups_) forbid_beside_design(group);
     return false;
   }
-  designed_ = named || (counts_groups && !as_is);
+  designed_ = named || (counts_groups && !as_is && !(only_sums && above_groups));
   return true;
 }
 
@@ -252,12 +283,19 @@ void PodGroupReader::check_minimum(const WrittenGroup& group, bool inner) {
                       is_spec ? "there are no subGroups to count: use minMember"
                               : "the group has no child groups to count: use minMember");
   } else if (group.min_member && inner && !is_spec && !designed_) {
-    errors_.forbidden(group.at["minMember"], pods,
-                      "the group has child groups and no pods of its own: use minSubGroup");
+    // KAI's webhook refuses the sum too, but the gang is clear.
+    FieldErrors(context_, header_,
+                group.repeats_leaves() ? context_.name_faults : workload_.invalid)
+        .forbidden(group.at["minMember"], pods,
+                   "the group has child groups and no pods of its own: use minSubGroup");
   } else if (group.min_member && inner && designed_ && *group.min_member > group.children) {
     errors_.invalid(group.at["minMember"], pods, std::to_string(*group.min_member),
                     "is more than the " + counted(group.children, "child group", "child groups") +
                         " that it counts");
+  } else if (is_spec && !designed_ && root_counts_groups()) {
+    context_.warning(header_, group.at["minMember"], pods,
+                     "is read as the number of subGroups that are needed; KAI's scheduler needs "
+                     "minSubGroup for that");
   } else if (group.min_member && inner && is_spec && !designed_) {
     context_.warning(header_, group.at["minMember"], pods,
                      "has no effect: the group has subGroups, whose minima count (minSubGroup "
@@ -271,8 +309,8 @@ void PodGroupReader::check_minimum(const WrittenGroup& group, bool inner) {
 }
 
 std::int64_t PodGroupReader::children_needed(const WrittenGroup& group) const {
-  const std::optional<std::int64_t>& written = designed_ ? group.min_member : group.min_sub_group;
-  return written.value_or(group.children);
+  const bool by_members = designed_ || (group.name.empty() && root_counts_groups());
+  return (by_members ? group.min_member : group.min_sub_group).value_or(group.children);
 }
 
 GroupTree PodGroupReader::make_tree() {
@@ -302,10 +340,7 @@ void PodGroupReader::read() {
   if (context_.error_count() != errors_before) return;
   made_.broken = !few || !check_tree();
   if (!made_.broken) {
-    for (std::size_t i = 1; i < groups_.size(); ++i) {
-      const ParentForest::Position parent = parents_[i - 1];
-      ++groups_[parent == ParentForest::kNone ? 0 : parent + 1].children;
-    }
+    count_below();
     const bool one_api = choose_api();
     for (const WrittenGroup& group : groups_) check_minimum(group, group.children > 0);
     GroupTree tree = make_tree();
