@@ -33,6 +33,14 @@ inline constexpr std::string_view kCompletionsEqual =
 inline constexpr std::string_view kAdmissionGatedBy = "kueue.x-k8s.io/admission-gated-by";
 inline constexpr std::string_view kComponentIndex = "kueue.x-k8s.io/component-workload-index";
 inline constexpr std::string_view kBalance = "tessera.dev/balance";
+/// The controllers copy these from a JobSet or LeaderWorkerSet to its pods.
+inline constexpr std::string_view kJobSetExclusive = "alpha.jobset.sigs.k8s.io/exclusive-topology";
+inline constexpr std::string_view kLwsExclusive = "leaderworkerset.sigs.k8s.io/exclusive-topology";
+inline constexpr std::string_view kLwsSubgroupExclusive =
+    "leaderworkerset.sigs.k8s.io/subgroup-exclusive-topology";
+/// On the leader pod of a LeaderWorkerSet with subgroups.
+inline constexpr std::string_view kLwsSubgroupType =
+    "leaderworkerset.sigs.k8s.io/subgroup-policy-type";
 /// The Kubernetes connector adds these two to its copies of objects. The first is "true" on a pod
 /// or job that Tessera schedules, and "false" on a suspended job that it may not resume. The second
 /// says why the object cannot start.

@@ -132,13 +132,13 @@ std::optional<std::int64_t> AnnotationReader::slice_size(const Found& found) {
   }
   if (*size < 1) {
     errors_.invalid(found.at, found.field, found.text, "must be greater than or equal to 1");
-  } else if (*size > count_) {
+    return std::nullopt;
+  }
+  if (*size > count_) {
     errors_.invalid(found.at, found.field, found.text,
                     "must not be greater than pod set count " + std::to_string(count_));
-  } else {
-    return size;
   }
-  return std::nullopt;
+  return size;
 }
 
 /// A slice needs a level and a size. `default_size`: pods of a child job, for kinds that have them.

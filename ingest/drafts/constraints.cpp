@@ -45,6 +45,19 @@ GroupDraft* group_around(GroupDraft& from, const std::function<bool(std::size_t)
 
 }  // namespace
 
+GroupDraft* constrain_roles(GangShape& shape, const std::function<bool(std::size_t)>& wanted,
+                            const std::string& name, SharedTopology levels) {
+  GroupDraft* group = group_around(shape.root, wanted, name);
+  if (group == nullptr) return nullptr;
+  if (group->topology) {  // a leaf at the root, with a constraint of its kind
+    GroupDraft leaf = std::exchange(*group, {});
+    leaf.name = shape.roles[leaf.role].pods.name;
+    group->children.push_back(std::move(leaf));
+  }
+  group->topology = std::move(levels);
+  return group;
+}
+
 void add_kueue_constraints(GangShape& shape, const Where& object) {
   std::set<std::string_view> units;
   for (std::size_t r = 0; r < shape.roles.size(); ++r) {
@@ -56,21 +69,15 @@ void add_kueue_constraints(GangShape& shape, const Where& object) {
     const auto wanted = [&](std::size_t other) {
       return other == r || (!unit.empty() && shape.roles[other].pods.unit == unit);
     };
-    GroupDraft* group = group_around(shape.root, wanted, unit.empty() ? role.pods.name : unit);
-    if (group == nullptr) continue;
     auto written = std::make_shared<WrittenTopology>();
     written->asked = {"", request.required, request.preferred};
     Where& place = (request.required ? written->places.required : written->places.preferred) =
         object;
     place.field = member(role.metadata_path + ".annotations",
                          request.required ? annotation::kRequired : annotation::kPreferred);
-    if (group->topology) {  // a leaf at the root, with a constraint of its kind
-      GroupDraft leaf = std::exchange(*group, {});
-      leaf.name = role.pods.name;
-      group->children.push_back(std::move(leaf));
-    }
-    group->topology = std::move(written);
-    group->topology_of_pod_sets = true;
+    if (GroupDraft* group = constrain_roles(shape, wanted, unit.empty() ? role.pods.name : unit,
+                                            std::move(written)))
+      group->topology_of_pod_sets = true;
   }
 }
 

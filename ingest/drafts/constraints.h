@@ -5,6 +5,7 @@
 // Called by the rules of kinds. Levels stay as written; ingest/groups/group_levels.h looks them up.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -39,6 +40,11 @@ SharedTopology kai_constraint(Reading& in, const Cursor& name, const Cursor& req
 
 /// KAI's three annotations in `metadata`; null under Kueue's rules.
 SharedTopology kai_constraint(Reading& in, const Cursor& metadata);
+
+/// Gives the levels to the smallest group that holds all pods of the `wanted` roles, which is made
+/// under `name` if need be. Returns that group; null if the roles have no leaf.
+GroupDraft* constrain_roles(GangShape& shape, const std::function<bool(std::size_t)>& wanted,
+                            const std::string& name, SharedTopology levels);
 
 /// The level of each role, or of roles with one group name, goes to the group that holds their
 /// pods.

@@ -183,7 +183,7 @@ struct GangDraft {
   std::string queue, priority_class;  // if fields of the kind name them
   std::vector<Error> invalid;
   std::vector<std::string> not_honoured;
-  std::string held_by;
+  std::string held_by, base_gang;  // as of core::Workload
   JobProgress progress;
   KaiTerms kai;
   KueueTerms kueue;

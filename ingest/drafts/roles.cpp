@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "ingest/annotations/annotation_keys.h"
+#include "ingest/fields/field_text.h"
 #include "ingest/objects/job_parts.h"
 #include "ingest/objects/pod_template.h"
 #include "topology/text/wording.h"
@@ -105,14 +106,21 @@ PodRole& add_role(Reading& in, GangShape& shape, const std::string& name, std::i
       count, slice);
   for (const std::string& gate : read.spec.gates)
     in.not_honoured.push_back("scheduling gate " + gate);
+  const Value annotations = metadata["annotations"];
+  if (slice && annotations[annotation::kSliceRequired] && !annotations[annotation::kSliceSize]) {
+    in.kueue_refuses(in.at(annotations[annotation::kSliceRequired],
+                           member(parts.metadata.path + ".annotations", annotation::kSliceSize)),
+                     "Required value: must be set when '" +
+                         std::string(annotation::kSliceRequired) + "' is specified");
+  }
   PodRole& role = take_role(in, shape, std::move(read));
   role.pods.name = lower_case(name);
   if (!shape.role_label.empty()) role.label = name;
   role.metadata = metadata;
   role.spec = parts.spec.value;
   role.metadata_path = parts.metadata.path;
-  role.kueue.offset = metadata["annotations"][annotation::kIndexOffset].text();
-  role.kueue.layer_list = static_cast<bool>(metadata["annotations"][annotation::kSliceConstraints]);
+  role.kueue.offset = annotations[annotation::kIndexOffset].text();
+  role.kueue.layer_list = static_cast<bool>(annotations[annotation::kSliceConstraints]);
   return role;
 }
 
@@ -130,7 +138,6 @@ PodRole& add_role_like(Reading& in, GangShape& shape, const std::string& name,
   role.priority_class = pod.priority_class;
   role.metadata_path = "metadata";
   role.kueue.index = {std::string(kPodGroupIndexLabel), "", 0, 0};
-  role.kueue.offset = pod.header.annotation(annotation::kIndexOffset);
   role.kueue.layer_list = pod.header.annotations.contains(annotation::kSliceConstraints);
   return role;
 }

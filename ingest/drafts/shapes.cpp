@@ -8,6 +8,7 @@
 
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/drafts/tree_annotations.h"
+#include "ingest/drafts/volcano_requests.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/objects/job_parts.h"
@@ -36,8 +37,8 @@ void find_samples(const Reading& in, GangShape& shape) {
   for (PodRole& role : shape.roles) role.sample = first[role.label];
 }
 
-/// Kueue compares sizes with counts only once all annotations can be parsed. Until then these
-/// findings are warnings.
+/// Kueue compares sizes with counts only once all annotations can be parsed, and never inside an
+/// AppWrapper. Otherwise these findings are warnings.
 void wait_with_counts(Reading& in) {
   std::vector<Error>& faults = in.findings.invalid;
   const auto says = [](const Error& fault, std::string_view words) {
@@ -47,9 +48,10 @@ void wait_with_counts(Reading& in) {
     return says(fault, "must be a valid JSON array") || says(fault, "between 1 and 3 entries") ||
            says(fault, "must be a numeric value");
   };
-  if (std::none_of(faults.begin(), faults.end(), unparsed)) return;
+  const bool parsed = std::none_of(faults.begin(), faults.end(), unparsed);
+  if (parsed && !in.wrapped) return;
   const auto counts = std::stable_partition(faults.begin(), faults.end(), [&](const Error& fault) {
-    return !says(fault, "than pod set count") && !says(fault, "can only define groups");
+    return !says(fault, "than pod set count") && (parsed || !says(fault, "can only define groups"));
   });
   in.only_warn(static_cast<std::size_t>(counts - faults.begin()));
 }
@@ -127,6 +129,26 @@ std::string name_of_pod(const WorkloadKind* kind, const core::Origin& origin,
   return origin.name + "-" + pods.name + "-" + std::to_string(rank);
 }
 
+ExpectedPod expected_pod(const GangDraft& gang, const PodRole& role, std::int64_t rank) {
+  ExpectedPod pod;
+  pod.role = &role;
+  pod.rank = rank;
+  pod.name = name_of_pod(gang.kind, gang.origin, role.pods, rank);
+  for (auto v = role.metadata["labels"].first(); v; v = v.next())
+    pod.labels.emplace(v.key(), v.text());
+  for (auto v = role.spec["containers"].first(); v; v = v.next())
+    pod.containers.push_back({std::string(v["name"].text()), v, {}});
+  if (!role.label.empty()) pod.labels[gang.shape->role_label] = role.label;
+  if (const auto& rule = role.pods.index; rule && !rule->label.empty()) {
+    const std::int64_t each =
+        std::max<std::int64_t>(1, role.pods.count / std::max<std::int64_t>(1, rule->sub_count));
+    pod.labels[rule->label] = std::to_string(rank % each + rule->offset);
+    if (!rule->sub_label.empty()) pod.labels[rule->sub_label] = std::to_string(rank / each);
+  }
+  if (gang.shape->describe) gang.shape->describe(gang.origin, pod);
+  return pod;
+}
+
 bool is_flat(const GangShape& shape) {
   bool flat = true;
   for_each_group(shape.root, [&](const GroupDraft& group) {
@@ -147,6 +169,7 @@ SharedShape finish_shape(Reading& in, GangShape shape, bool segments) {
   wait_with_counts(in);
   if (segments && in.kai() && in.gangs.empty() && !in.pods.empty()) find_samples(in, shape);
   if (segments && in.kai()) segment_leaves(in, shape, shape.root, groups);
+  if (in.findings.invalid.empty()) add_volcano_requests(in, shape, least_pods(shape.root));
   if (in.findings.invalid.empty()) add_dialect_constraints(in, shape);
   name_groups(shape.root);
   if (in.findings.invalid.empty()) annotate_tree(in, shape);

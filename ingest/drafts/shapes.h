@@ -36,6 +36,9 @@ std::optional<solver::IndexRule> leaf_index(const PodRole& role, const GroupDraf
 std::string name_of_pod(const WorkloadKind* kind, const core::Origin& origin,
                         const solver::PodSet& pods, std::int64_t rank);
 
+/// The pod of that rank in a role of the gang, as its controller will make it.
+ExpectedPod expected_pod(const GangDraft& gang, const PodRole& role, std::int64_t rank);
+
 /// True if pod sets alone say all that the shape asks for.
 bool is_flat(const GangShape& shape);
 

@@ -188,6 +188,7 @@ DraftedWorkload workload_of_draft(ReadContext& context, GangDraft& gang) {
   workload.made = workload.created = gang.subject->created;
   workload.not_honoured = gang.not_honoured;
   workload.held_by = gang.held_by;
+  workload.base_gang = gang.base_gang;
   workload.status.finished = gang.progress.finished;
   set_queue_and_class(gang, workload);
   const GangShape& shape = *gang.shape;

@@ -4,16 +4,22 @@
 #include <algorithm>
 
 #include "ingest/drafts/shapes.h"
+#include "ingest/drafts/volcano_requests.h"
 #include "ingest/objects/job_parts.h"
+#include "topology/nodes/integer.h"
 
 namespace tessera::ingest {
 namespace {
 
-/// Under KAI's rules one pod is needed and the others ride along.
-void add_one_gang_of_replicas(Reading& in, GangShape shape) {
+/// `one_suffices`: unless an annotation says more, one pod is needed and the others ride along.
+void add_one_gang_of_replicas(Reading& in, GangShape shape, bool one_suffices) {
   GroupDraft& all = make_root_leaf(shape);
   if (all.count == 0 && in.pods.empty() && !in.wrapped) return;
-  if (in.kai() && !in.wrapped) all.min_pods = 1;
+  if (one_suffices && !in.wrapped) all.min_pods = 1;
+  // Kueue admits all pods of its workloads or none.
+  const auto least = topology::parse_integer(in.header->annotation(kVolcanoMinMember));
+  if (least && *least > 0 && in.header->label(kQueueLabel).empty())
+    all.min_pods = std::min(*least, all.count);
   in.add_gang(finish_shape(in, std::move(shape)), in.pods).kueue.of_pods = true;
 }
 
@@ -26,17 +32,32 @@ void read_stateful_set(Reading& in) {
   set_index(role, "apps.kubernetes.io/pod-index");
   if (const auto start = spec.map("ordinals").count("start"); start > 0)
     set_first_index(in, role, *start, true);
-  add_one_gang_of_replicas(in, std::move(shape));
+  add_one_gang_of_replicas(in, std::move(shape), in.kai());
+}
+
+/// True if Volcano's annotations make one gang of the replicas. `made`: those that exist.
+bool is_volcano_gang(Reading& in, reader::Value metadata, std::int64_t made) {
+  const bool has_tier = asks_for_tier(metadata);
+  if (!has_tier && !in.header->annotations.contains(kVolcanoMinMember)) return false;
+  // Kueue admits each pod alone. In a cluster, a gang would have no place for the pods that a
+  // rolling update adds.
+  const bool apart = !in.header->label(kQueueLabel).empty() || metadata["labels"][kQueueLabel] ||
+                     (made > 0 && in.pods.empty()) ||
+                     std::any_of(in.pods.begin(), in.pods.end(),
+                                 [](const PodObject* pod) { return pod->managed; });
+  if (apart && has_tier) in.not_honoured.emplace_back("annotations volcano.sh/network-topology-*");
+  return !apart;
 }
 
 /// A gang for each pod, and for each replica that has no pod yet.
 void read_replicas(Reading& in) {
   const Cursor spec = in.root.map("spec");
   const std::int64_t replicas = spec.count("replicas").value_or(1);
-  const bool together = in.wrapped || (in.kai() && in.kind->kind == "ReplicaSet");
   std::int64_t made = std::ssize(in.pods);
   if (!in.input.everything)
     made = std::max(made, in.root.value["status"]["replicas"].integer().value_or(0));
+  const bool together = in.wrapped || (in.kai() && in.kind->kind == "ReplicaSet") ||
+                        is_volcano_gang(in, spec.value["template"]["metadata"], made);
   if (!together) {
     for (const PodObject* pod : in.pods) add_pod_gang(in, *pod);
     if (made >= replicas || (made > 0 && !spec["template"]["spec"])) return;
@@ -47,7 +68,7 @@ void read_replicas(Reading& in) {
     in.overlay(parts.metadata.value);
   GangShape shape;
   PodRole& role = add_role(in, shape, "main", replicas, parts);
-  if (together) return add_one_gang_of_replicas(in, std::move(shape));
+  if (together) return add_one_gang_of_replicas(in, std::move(shape), true);
   role.pods.count = 1;
   role.kueue.offset.clear();
   role.kueue.index = {std::string(kPodGroupIndexLabel), "", 0, 0};

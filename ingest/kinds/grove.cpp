@@ -5,9 +5,11 @@
 #include <array>
 #include <map>
 #include <memory>
+#include <set>
 
 #include "ingest/drafts/shapes.h"
 #include "ingest/fields/field_text.h"
+#include "topology/derive.h"
 
 namespace tessera::ingest {
 namespace {
@@ -15,10 +17,19 @@ namespace {
 constexpr const char* kPodGangLabel = "grove.io/podgang";
 constexpr const char* kCliqueLabel = "grove.io/podclique";
 constexpr const char* kCliqueIndex = "grove.io/podclique-pod-index";
+constexpr const char* kBaseGangLabel = "grove.io/base-podgang";
+constexpr const char* kMnnvlGroup = "grove.io/mnnvl-group";
 
 Cursor grove_topology(Reading& in) {
   const Cursor own = in.annotation("grove.io/topology-name");
   return own.scalar().empty() ? in.annotation(kKaiTopology) : own;
+}
+
+/// A gang of which a pod runs has passed Grove's gate.
+void set_base_gang(GangDraft& gang, const core::Origin& base) {
+  const bool begun = std::any_of(gang.members.begin(), gang.members.end(),
+                                 [](const auto& each) { return !each.pod->record.node.empty(); });
+  if (!begun || base.display() == gang.origin.display()) gang.base_gang = base.display();
 }
 
 // ---- PodGang
@@ -26,7 +37,10 @@ Cursor grove_topology(Reading& in) {
 SharedTopology pack_constraint(Reading& in, const Cursor& of) {
   const Cursor pack = of.map("topologyConstraint").map("packConstraint"), name = grove_topology(in);
   SharedTopology levels = constraint_of(in, name, pack["required"], pack["preferred"]);
-  if (levels && name.scalar().empty() && in.kai() && in.context.inventory.topologies.size() != 1) {
+  // KAI itself wants the name for an empty level too.
+  const bool asks =
+      levels || (in.input.settings.kai_cluster() && (pack["required"] || pack["preferred"]));
+  if (asks && name.scalar().empty() && in.kai() && in.context.inventory.topologies.size() != 1) {
     in.context.lacks_object = true;
     pack.invalid("needs the annotation grove.io/topology-name");
   }
@@ -89,7 +103,15 @@ void read_pod_gang(Reading& in) {
     top.push_back(std::move(group));
   }
   shape.root.topology = pack_constraint(in, spec);
+  // A constraint without a level still names the topology for KAI's annotations.
+  if (!shape.root.topology && in.kai() && spec["topologyConstraint"]["packConstraint"]) {
+    shape.root.topology = kai_constraint(in, grove_topology(in), in.annotation(kKaiRequired),
+                                         in.annotation(kKaiPreferred));
+  }
   GangDraft& gang = in.add_gang(finish_shape(in, std::move(shape)), in.pods);
+  core::Origin base = gang.origin;
+  if (!in.header->label(kBaseGangLabel).empty()) base.name = in.header->label(kBaseGangLabel);
+  set_base_gang(gang, base);
   // The label of an owner comes before the field, its own label after it.
   const bool of_owner = in.header->label("priorityClassName") !=
                         in.input.owners.header(in.node).label("priorityClassName");
@@ -97,6 +119,57 @@ void read_pod_gang(Reading& in) {
 }
 
 // ---- PodCliqueSet
+
+/// Requires the level of NVLink domains: that of the clique label, else a vendor's label for racks.
+/// Null if no topology has one.
+SharedTopology nvlink_constraint(Reading& in, const Cursor& field) {
+  constexpr std::string_view kClique = "nvidia.com/gpu.clique";
+  const auto& all = in.context.inventory.topologies;
+  Cursor name = in.at({}, {}), level = field;
+  level.inherited = kClique;
+  bool found = all.empty();
+  for (const bool exact : {true, false}) {
+    for (const topology::TopologySpec& each : all) {
+      for (const topology::TopologyLevel& candidate : each.levels) {
+        const std::string_view label = candidate.label.view();
+        if (found || (exact ? label != kClique : topology::default_alias(label) != "rack"))
+          continue;
+        found = true;
+        level.inherited = label;
+        if (all.size() > 1) name.inherited = each.name;
+      }
+    }
+  }
+  return found ? constraint_of(in, name, level, in.at({}, {})) : nullptr;
+}
+
+/// True if the group requires that level, or a finer one.
+bool requires_level(const Reading& in, const GroupDraft& group, const WrittenTopology& level) {
+  if (!group.topology || !group.topology->asked.required || !level.asked.required) return false;
+  const auto& all = in.context.inventory.topologies;
+  return std::any_of(all.begin(), all.end(), [&](const topology::TopologySpec& each) {
+    const std::optional<int> bound = each.find_level(level.asked.required->view());
+    return bound && each.find_level(group.topology->asked.required->view()) >= bound;
+  });
+}
+
+/// True if one group can hold all pods of the wanted roles and no others, and none of them is under
+/// a constraint of the user.
+bool may_share_a_group(const GroupDraft& group, const std::function<bool(std::size_t)>& wanted) {
+  if (group.topology) return false;
+  std::vector<const GroupDraft*> holders;
+  bool plain = true;
+  for (const GroupDraft& child : group.children) {
+    bool holds = false, only = true;
+    for_each_group(child, [&](const GroupDraft& each) {
+      holds = holds || (each.is_leaf() && wanted(each.role));
+      only = only && !each.topology && (!each.is_leaf() || wanted(each.role));
+    });
+    if (holds) holders.push_back(&child);
+    plain = plain && (only || !holds);
+  }
+  return holders.size() == 1 ? may_share_a_group(*holders[0], wanted) : plain;
+}
 
 class CliqueSetReader {
  public:
@@ -108,6 +181,7 @@ class CliqueSetReader {
     if (written_.empty()) set["cliques"].invalid("needs a clique");
     scaled_.resize(written_.size());
     for (const Cursor& group : set.list("podCliqueScalingGroups")) read_scaling_group(group);
+    for (std::size_t c = 0; c < names_.size(); ++c) inherit_mnnvl(c, in.annotation(kMnnvlGroup));
   }
 
   void add_gangs(const Cursor& field, std::int64_t replicas) {
@@ -196,6 +270,7 @@ class CliqueSetReader {
                                     spec.count("minAvailable").value_or(leaf.count), leaf.count);
     leaf.topology = constraint(clique, &set_);
     names_.push_back(name);
+    mnnvl_.push_back(clique.annotation(kMnnvlGroup));
     written_.push_back(clique);
   }
 
@@ -221,15 +296,52 @@ class CliqueSetReader {
         scaled_[c] = true;
         group.cliques.push_back(c);
         check_nesting(written_[c], at);
+        inherit_mnnvl(c, at.annotation(kMnnvlGroup));
       }
     }
     if (at.value["cliqueNames"].size() == 0) at["cliqueNames"].invalid("needs a clique");
     groups_.push_back(std::move(group));
   }
 
+  /// A clique without GPUs inherits no MNNVL group.
+  void inherit_mnnvl(std::size_t clique, const Cursor& above) {
+    if (!mnnvl_[clique] && cliques_.roles[clique].pods.request.get(topology::gpu_resource()) > 0)
+      mnnvl_[clique] = above;
+  }
+
+  /// Keeps the cliques of each MNNVL group in one NVLink domain. Returns what is not honoured.
+  /// `earlier`: the groups of the gangs before it in its replica.
+  std::vector<std::string> add_mnnvl_groups(GangShape& shape, std::set<std::string_view>& earlier) {
+    std::map<std::string_view, const Cursor*> fields;
+    for (const std::size_t c : clique_of_role_) {
+      if (!mnnvl_[c].scalar().empty() && mnnvl_[c].scalar() != "none")
+        fields.emplace(mnnvl_[c].scalar(), &mnnvl_[c]);
+    }
+    std::vector<std::string> phrases;
+    if (in_.kai() && !fields.empty()) add_dialect_constraints(in_, shape);
+    for (const auto& each : fields) {
+      const std::string name(each.first), phrase = "annotation grove.io/mnnvl-group: " + name;
+      const auto wanted = [&](std::size_t role) {
+        return mnnvl_[clique_of_role_[role]].scalar() == name;
+      };
+      if (!earlier.insert(each.first).second)
+        phrases.push_back(phrase + " across gangs (this one may get another NVLink domain)");
+      SharedTopology levels = nvlink_constraint(in_, *each.second);
+      if (!levels) {
+        phrases.push_back(phrase + " (no topology has a level of NVLink domains)");
+      } else if (may_share_a_group(shape.root, wanted)) {
+        constrain_roles(shape, wanted, "mnnvl-" + name, std::move(levels));
+      } else if (!requires_level(in_, shape.root, *levels)) {
+        phrases.push_back(phrase + " (only a topologyConstraint keeps these cliques together)");
+      }
+    }
+    return phrases;
+  }
+
   /// `prefix`: what Grove puts before the name of the clique.
-  GroupDraft clique_leaf(std::size_t clique, const std::string& prefix, GangShape& shape) const {
+  GroupDraft clique_leaf(std::size_t clique, const std::string& prefix, GangShape& shape) {
     GroupDraft leaf = cliques_.root.children[clique];
+    clique_of_role_.push_back(clique);
     leaf.role = shape.roles.size();
     PodRole& role = shape.roles.emplace_back(cliques_.roles[clique]);
     leaf.name = role.label = role.pods.name = prefix + "-" + names_[clique];
@@ -237,7 +349,7 @@ class CliqueSetReader {
   }
 
   GroupDraft group_replica(const ScalingGroup& group, const std::string& prefix, std::int64_t j,
-                           GangShape& shape) const {
+                           GangShape& shape) {
     GroupDraft replica;
     replica.name = prefix + "-" + group.name + "-" + std::to_string(j);
     replica.topology = group.levels;
@@ -246,16 +358,20 @@ class CliqueSetReader {
     return replica;
   }
 
-  GangDraft& add_gang(GangShape shape, const std::string& replica) {
+  GangDraft& add_gang(GangShape shape, const std::string& replica,
+                      std::set<std::string_view>& mnnvl_groups) {
     shape.role_label = kCliqueLabel;
     shape.root.name.clear();
     if (!shape.root.topology) shape.root.topology = levels_;
+    std::vector<std::string> phrases = add_mnnvl_groups(shape, mnnvl_groups);
+    clique_of_role_.clear();
     shape.describe = [](const core::Origin& origin, ExpectedPod& pod) {
       pod.labels[kPodGangLabel] = origin.name + "-" + origin.replica;
     };
     const auto pods = pods_.extract(in_.header->name + "-" + replica);
     GangDraft& gang = in_.add_gang(finish_shape(in_, std::move(shape)),
                                    pods ? PodSpan(pods.mapped()) : PodSpan(), replica);
+    gang.not_honoured = std::move(phrases);
     gang.priority_class = set_.text("priorityClassName");
     // One clique may name the queue for the whole set.
     for (const Cursor& clique : written_) {
@@ -275,16 +391,26 @@ class CliqueSetReader {
       for (std::int64_t j = 0; j < group.least; ++j)
         base.root.children.push_back(group_replica(group, prefix, j, base));
     }
-    if (!base.roles.empty()) add_gang(std::move(base), index);
+    std::set<std::string_view> mnnvl_groups;
+    const std::size_t first = in_.gangs.size();
+    const bool has_base = !base.roles.empty();
+    if (has_base) add_gang(std::move(base), index, mnnvl_groups);
     for (const ScalingGroup& group : groups_) {
       for (std::int64_t j = group.least; j < group.replicas; ++j) {
         GangShape scaled;
         scaled.root = group_replica(group, prefix, j, scaled);
-        add_gang(std::move(scaled),
-                 index + "-" + group.name + "-" + std::to_string(j - group.least))
-            .not_honoured = {"its wait for the base gang"};
+        GangDraft& gang = add_gang(std::move(scaled),
+                                   index + "-" + group.name + "-" + std::to_string(j - group.least),
+                                   mnnvl_groups);
+        if (levels_ && in_.gangs.size() > first + 1) {
+          gang.not_honoured.push_back(set_["topologyConstraint"].path +
+                                      " across gangs (this one may get another domain)");
+        }
       }
     }
+    if (!has_base || in_.gangs.size() == first + 1) return;
+    for (std::size_t g = first; g < in_.gangs.size(); ++g)
+      set_base_gang(in_.gangs[g], in_.gangs[first].origin);
   }
 
   Reading& in_;
@@ -294,6 +420,8 @@ class CliqueSetReader {
   GangShape cliques_;  // a role and a leaf for each
   std::vector<std::string> names_;
   std::vector<Cursor> written_;
+  std::vector<Cursor> mnnvl_;                // of each clique: the annotation that counts for it
+  std::vector<std::size_t> clique_of_role_;  // of the shape that is being made
   std::vector<bool> scaled_;
   std::vector<ScalingGroup> groups_;
 };

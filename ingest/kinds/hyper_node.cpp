@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // HyperNode: each node gets a label for each HyperNode above it. A node that is in none is outside
 // the topology.
-#include "ingest/kinds/hyper_node.h"
-
 #include <re2/re2.h>
 
 #include <map>
 #include <utility>
 
 #include "ingest/drafts/cursor.h"
+#include "ingest/drafts/volcano_requests.h"
 #include "ingest/drafts/workload_kind.h"
 #include "ingest/fields/fields.h"
 

@@ -16,7 +16,6 @@
 namespace tessera::ingest {
 namespace {
 
-constexpr std::string_view kJobSetExclusive = "alpha.jobset.sigs.k8s.io/exclusive-topology";
 constexpr const char* kJobSetLabel = "jobset.sigs.k8s.io/jobset-name";
 constexpr const char* kReplicatedJobLabel = "jobset.sigs.k8s.io/replicatedjob-name";
 
@@ -42,8 +41,8 @@ constexpr std::string_view kJobSetFields = R"(@object
       restarts restartsCountTowardsMax terminalState})";
 
 void add_child_jobs(Reading& in, const ReplicatedJob& job, PodRole& role, GroupDraft& group) {
-  const Cursor own = job.metadata.annotation(kJobSetExclusive);
-  const auto exclusive = level_at(in, own ? own : in.annotation(kJobSetExclusive));
+  const Cursor own = job.metadata.annotation(annotation::kJobSetExclusive);
+  const auto exclusive = level_at(in, own ? own : in.annotation(annotation::kJobSetExclusive));
   if (!in.kai() && !exclusive) return;
   std::int64_t least = job.size.pods();
   if (in.kai()) {

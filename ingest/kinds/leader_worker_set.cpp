@@ -221,7 +221,7 @@ SharedShape lws_shape(Reading& in, const Cursor& spec) {
                   leader && !workers.metadata["annotations"][annotation::kGroupName]);
   workers.needs = subgroups.size > 0 ? PodRole::Needs::kIndex : PodRole::Needs::kIndexIfAny;
   check_pod_set_groups(in, shape);
-  const Cursor exclusive = in.annotation("leaderworkerset.sigs.k8s.io/subgroup-exclusive-topology");
+  const Cursor exclusive = in.annotation(annotation::kLwsSubgroupExclusive);
   if (subgroups.size > 0) {
     add_subgroups(in, subgroups, exclusive, shape);
   } else {
@@ -229,8 +229,7 @@ SharedShape lws_shape(Reading& in, const Cursor& spec) {
       exclusive.invalid("needs subGroupPolicy.subGroupSize");
     add_leader_and_workers(in, subgroups.pods, shape);
   }
-  shape.root.exclusive.level =
-      level_at(in, in.annotation("leaderworkerset.sigs.k8s.io/exclusive-topology"));
+  shape.root.exclusive.level = level_at(in, in.annotation(annotation::kLwsExclusive));
   describe_lws_pods(in, spec, subgroups, shape);
   return finish_shape(in, std::move(shape), false);
 }

@@ -116,6 +116,12 @@ GangShape ray_shape(Reading& in, const Cursor& cluster) {
 
 void add_ray_gang(Reading& in, GangShape shape, PodSpan pods, const std::string& replica = {}) {
   check_pod_set_groups(in, shape);
+  // The node type tells the head too, if it lacks the label of its group.
+  for (const PodObject* pod : pods) {
+    if (pod->header.label("ray.io/node-type") == "head" &&
+        !pod->header.labels.contains(shape.role_label))
+      shape.roles[0].pods.pods = {pod->header.name};
+  }
   GangDraft& gang = in.add_gang(finish_shape(in, std::move(shape)), pods, replica);
   if (in.kai()) gang.priority_class = in.header->label("ray.io/priority-class-name");
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "ingest/drafts/shapes.h"
+#include "ingest/fields/field_text.h"
 #include "ingest/objects/job_parts.h"
 #include "topology/nodes/integer.h"
 #include "topology/nodes/quantity.h"
@@ -14,13 +15,13 @@ namespace {
 
 constexpr std::int64_t kMebibyte = 1 << 20;
 
-/// Bytes of "512m" or "4g", as the JVM writes them; a bare number is mebibytes.
-std::int64_t spark_bytes(const Cursor& field, std::int64_t absent) {
+/// Bytes of "512m" or "4g", as the JVM writes them; a bare number has the unit `bare`.
+std::int64_t spark_bytes(const Cursor& field, std::int64_t absent, char bare = 'm') {
   if (!field) return absent;
   const std::string text = lower_case(field.scalar());
   const std::size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
   const std::size_t unit =
-      digits == text.size() ? 2 : std::string_view("bkmgtp").find(text[digits]);
+      std::string_view("bkmgtp").find(digits == text.size() ? bare : text[digits]);
   const auto number = topology::parse_integer(text.substr(0, digits));
   if (number && unit != std::string_view::npos)
     return topology::saturating_mul(*number, std::int64_t{1} << (10 * unit));
@@ -33,25 +34,88 @@ std::optional<std::int64_t> thousandths(Reading& in, const Cursor& field) {
   return read ? read->milli_value() : std::nullopt;
 }
 
-topology::Amounts spark_request(Reading& in, const Cursor& spec, const Cursor& part) {
-  const std::string type = spec.text("type");
-  const std::int64_t factor = thousandths(in, spec["memoryOverheadFactor"])
-                                  .value_or(type == "Python" || type == "R" ? 400 : 100);
-  const std::int64_t heap = spark_bytes(part["memory"], 1024 * kMebibyte);
+/// A property of sparkConf.
+Cursor spark_property(Reading& in, const Cursor& spec, const std::string& key) {
+  const Cursor all = spec["sparkConf"];
+  return in.at(all.value[key], member(all.path, key));
+}
+
+/// The typed field, else the property that it stands for.
+Cursor spark_setting(Reading& in, const Cursor& spec, const Cursor& field, const std::string& key) {
+  return field ? field : spark_property(in, spec, key);
+}
+
+std::int64_t spark_count(Reading& in, const Cursor& spec, const Cursor& part, const char* field,
+                         const std::string& key, std::int64_t absent) {
+  return (part[field] ? part.count(field) : spark_property(in, spec, key).number(0))
+      .value_or(absent);
+}
+
+/// What an executor takes besides its heap and overhead.
+std::int64_t executor_extra_bytes(Reading& in, const Cursor& spec) {
+  std::int64_t bytes = 0;
+  const Cursor off_heap = spark_property(in, spec, "spark.memory.offHeap.size");
+  if (lower_case(spark_property(in, spec, "spark.memory.offHeap.enabled").scalar()) == "true") {
+    bytes = spark_bytes(off_heap, 0, 'b') / kMebibyte * kMebibyte;
+  } else if (off_heap) {
+    off_heap.warn("has no effect without spark.memory.offHeap.enabled");
+  }
+  if (spec.text("type") != "Python") return bytes;
+  return topology::saturating_add(
+      bytes, spark_bytes(spark_property(in, spec, "spark.executor.pyspark.memory"), 0));
+}
+
+std::int64_t spark_memory(Reading& in, const Cursor& spec, const std::string& name) {
+  const Cursor part = spec[name];
+  const std::string type = spec.text("type"), prefix = "spark." + name;
+  const Cursor own = spark_property(in, spec, prefix + ".memoryOverheadFactor");
+  const std::int64_t factor =
+      thousandths(in, own ? own
+                          : spark_setting(in, spec, spec["memoryOverheadFactor"],
+                                          "spark.kubernetes.memoryOverheadFactor"))
+          .value_or(type == "Python" || type == "R" ? 400 : 100);
+  const std::int64_t heap =
+      spark_bytes(spark_setting(in, spec, part["memory"], prefix + ".memory"), 1024 * kMebibyte);
   const std::int64_t share =
       std::max<std::int64_t>(384, topology::saturating_mul(heap / kMebibyte, factor) / 1000);
+  const std::int64_t overhead =
+      spark_bytes(spark_setting(in, spec, part["memoryOverhead"], prefix + ".memoryOverhead"),
+                  topology::saturating_mul(share, kMebibyte));
+  return topology::saturating_add(topology::saturating_add(heap, overhead),
+                                  name == "executor" ? executor_extra_bytes(in, spec) : 0);
+}
+
+topology::Amounts spark_request(Reading& in, const Cursor& spec, const std::string& name) {
+  const Cursor part = spec[name], gpu = part.map("gpu");
+  const std::string prefix = "spark." + name;
+  const Cursor cpu =
+      spark_setting(in, spec, part["coreRequest"], "spark.kubernetes." + name + ".request.cores");
   topology::Amounts request = {
       {topology::cpu_resource(),
-       thousandths(in, part["coreRequest"]).value_or(1000 * part.count("cores").value_or(1))},
-      {topology::Symbol("memory"),
-       topology::saturating_add(
-           heap, spark_bytes(part["memoryOverhead"], topology::saturating_mul(share, kMebibyte)))}};
-  const Cursor gpu = part.map("gpu");
-  const std::string device = gpu.text("name");
+       thousandths(in, cpu).value_or(1000 *
+                                     spark_count(in, spec, part, "cores", prefix + ".cores", 1))},
+      {topology::Symbol("memory"), spark_memory(in, spec, name)}};
+  const Cursor vendor = spark_property(in, spec, prefix + ".resource.gpu.vendor"),
+               at = gpu ? gpu : vendor;
+  const std::string device =
+      gpu || !vendor ? gpu.text("name") : std::string(vendor.scalar()) + "/gpu";
   if (device.empty()) return request;
-  if (const auto name = in.context.asked_name(*in.header, gpu.value, gpu.path, device))
-    request.set(*name, gpu.count("quantity").value_or(0));
+  if (const auto resource = in.context.asked_name(*in.header, at.value, at.path, device))
+    request.set(*resource,
+                spark_count(in, spec, gpu, "quantity", prefix + ".resource.gpu.amount", 0));
   return request;
+}
+
+/// Properties that change the pods, or where they may run, and are not read.
+void name_spark_properties(Reading& in, const Cursor& all) {
+  for (reader::Value each = all.value.first(); each; each = each.next()) {
+    const std::string_view key = each.key();
+    if (key == "spark.dynamicAllocation.enabled"
+            ? lower_case(each.text()) == "true"
+            : key.ends_with(".podTemplateFile") ||
+                  key.find(".node.selector.") != std::string_view::npos)
+      in.not_honoured.push_back(member(all.path, key));
+  }
 }
 
 void add_spark_role(Reading& in, const Cursor& spec, const std::string& name, GangShape& shape) {
@@ -59,12 +123,15 @@ void add_spark_role(Reading& in, const Cursor& spec, const std::string& name, Ga
   const Cursor part = spec.map(name), pod = part.map("template");
   const TemplateParts parts{in.at(merged(in, pod.value["metadata"], part.value), part.path),
                             in.at(merged(in, pod.value["spec"], part.value), part.path)};
-  PodRole& role =
-      add_role(in, shape, name, name == "driver" ? 1 : part.count("instances").value_or(0), parts);
+  PodRole& role = add_role(
+      in, shape, name,
+      name == "driver" ? 1
+                       : spark_count(in, spec, part, "instances", "spark.executor.instances", 0),
+      parts);
   change_resources(in, role, [&](PodResources& all) {
     if (all.containers.empty()) all.containers.emplace_back();
     all.containers[0] = {all.containers[0].asked(), {}};
-    for (const topology::Amount& each : spark_request(in, spec, part))
+    for (const topology::Amount& each : spark_request(in, spec, name))
       all.containers[0].requests.set(each.resource, each.value);
   });
   if (part["sidecars"]) in.not_honoured.push_back(part["sidecars"].path);
@@ -81,6 +148,7 @@ void read_spark_application(Reading& in) {
   GangShape shape;
   shape.role_label = "spark-role";
   for (const char* name : {"driver", "executor"}) add_spark_role(in, spec, name, shape);
+  name_spark_properties(in, spec.map("sparkConf"));
   if (spec["nodeSelector"]) in.not_honoured.emplace_back("spec.nodeSelector");
   if (dynamic.flag("enabled")) {
     in.not_honoured.push_back(dynamic.path);

@@ -5,49 +5,27 @@
 #include <set>
 
 #include "ingest/drafts/shapes.h"
+#include "ingest/drafts/volcano_requests.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/fields.h"
-#include "ingest/kinds/hyper_node.h"
 
 namespace tessera::ingest {
 namespace {
 
 constexpr const char* kTaskLabel = "volcano.sh/task-spec";
 
-/// The level of a tier: the highest of the HyperNodes up to it; without HyperNodes, so many levels
-/// above the host in the only topology.
-std::string tier_level(const std::vector<topology::TopologySpec>& all,
-                       const topology::TopologySpec* tiers, std::int64_t tier) {
-  for (std::int64_t t = std::min<std::int64_t>(tier, 16); tiers != nullptr && t >= 0; --t) {
-    if (tiers->find_level(tier_label(t))) return tier_label(t);
-  }
-  if (tiers != nullptr || all.size() != 1) return tier_label(tier);
-  const std::int64_t last = std::ssize(all[0].levels) - 1;
-  return all[0]
-      .levels[static_cast<std::size_t>(
-          std::clamp<std::int64_t>(last - tier + (all[0].host_level() ? 0 : 1), 0, last))]
-      .label.str();
-}
-
 SharedTopology network_topology(Reading& in, const Cursor& of) {
   const Cursor asked = of.map("networkTopology");
   if (!asked) return nullptr;
-  const auto& all = in.context.inventory.topologies;
-  const auto tiers = std::find_if(all.begin(), all.end(),
-                                  [](const auto& each) { return each.name == kHyperNodeTopology; });
-  const Cursor none = in.at({}, {});
-  Cursor name = none, level = asked["highestTierName"];
-  if (tiers != all.end()) name.inherited = kHyperNodeTopology;
-  const std::string label = tier_level(all, tiers == all.end() ? nullptr : &*tiers,
-                                       asked.count("highestTierAllowed").value_or(1));
+  Cursor level = asked["highestTierName"];
+  const std::string label = tier_level(in, asked.count("highestTierAllowed").value_or(1));
   if (!level) {
     level = asked["highestTierAllowed"];
     level.inherited = label;
   } else if (asked["highestTierAllowed"]) {
     level.refuse("Forbidden: may not be set beside highestTierAllowed");
   }
-  const bool soft = asked.text("mode", {"hard", "soft"}) == "soft";
-  return constraint_of(in, name, soft ? none : level, soft ? level : none);
+  return tier_constraint(in, level, asked.text("mode", {"hard", "soft"}) == "soft");
 }
 
 void add_partitions(Reading& in, const Cursor& policy, GroupDraft& task) {

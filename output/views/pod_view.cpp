@@ -14,27 +14,6 @@ namespace {
 
 using ingest::ExpectedPod;
 
-ExpectedPod expected_pod(const ingest::GangDraft& gang, const ingest::PodRole& role,
-                         std::int64_t rank) {
-  ExpectedPod pod;
-  pod.role = &role;
-  pod.rank = rank;
-  pod.name = name_of_pod(gang.kind, gang.origin, role.pods, rank);
-  for (auto v = role.metadata["labels"].first(); v; v = v.next())
-    pod.labels.emplace(v.key(), v.text());
-  for (auto v = role.spec["containers"].first(); v; v = v.next())
-    pod.containers.push_back({std::string(v["name"].text()), v, {}});
-  if (!role.label.empty()) pod.labels[gang.shape->role_label] = role.label;
-  if (const auto& rule = role.pods.index; rule && !rule->label.empty()) {
-    const std::int64_t each =
-        std::max<std::int64_t>(1, role.pods.count / std::max<std::int64_t>(1, rule->sub_count));
-    pod.labels[rule->label] = std::to_string(rank % each + rule->offset);
-    if (!rule->sub_label.empty()) pod.labels[rule->sub_label] = std::to_string(rank / each);
-  }
-  if (gang.shape->describe) gang.shape->describe(gang.origin, pod);
-  return pod;
-}
-
 /// Calls `visit(pod, path of its leaf, rank in the gang)`.
 template <class Visit>
 void for_each_expected_pod(const ingest::GangDraft& gang, bool inject, const Visit& visit) {
@@ -53,7 +32,7 @@ void for_each_expected_pod(const ingest::GangDraft& gang, bool inject, const Vis
       visit(ExpectedPod{&role, i, pod.name, pod.labels, {}, {}}, path, rank++);
     }
     for (; i < group.count && !role.given; ++i) {
-      ExpectedPod pod = expected_pod(gang, role, group.first + i);
+      ExpectedPod pod = ingest::expected_pod(gang, role, group.first + i);
       for (ExpectedPod::Container& container : pod.containers) {
         if (inject && segment)
           container.environment["KAI_SEGMENT_INDEX"] = std::to_string(*segment);
