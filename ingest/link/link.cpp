@@ -11,6 +11,8 @@
 #include "ingest/groups/controllers.h"
 #include "ingest/groups/draft_workload.h"
 #include "ingest/groups/pod_groups.h"
+#include "ingest/link/exclusive_pods.h"
+#include "ingest/link/expected_members.h"
 #include "ingest/link/names.h"
 #include "ingest/link/shown_gangs.h"
 #include "ingest/link/unplaced_pods.h"
@@ -62,8 +64,9 @@ std::pair<std::string, std::int64_t> seat_of(const GangShape& shape, const GangM
 
 class Linker {
  public:
-  Linker(ReadContext& context, Priorities& priorities, Keep keep)
+  Linker(ReadContext& context, Priorities& priorities, Keep keep, ExpectedMembers expected)
       : context_(context),
+        expected_(std::move(expected)),
         keep_(keep),
         owners_(context),
         workloads_(context, owners_),
@@ -93,6 +96,7 @@ class Linker {
   }
 
   ReadContext& context_;
+  const ExpectedMembers expected_;
   const Keep keep_;
   OwnerForest owners_;
   WorkloadIndex workloads_;
@@ -136,6 +140,7 @@ void Linker::join(Linked& into, const GangDraft& gang) {
   const bool same = into.workload.origin.kind == gang.origin.kind &&
                     into.workload.origin.name == gang.origin.name;
   into.running = into.running || gang.progress.running;
+  if (same && !gang.base_gang.empty()) into.workload.base_gang = gang.base_gang;
   if (!into.workload.gang.is_tree() && !is_flat(*gang.shape))
     add_not_honoured(into.workload, "the groups of " + gang.origin.display() +
                                         ", since its Workload object has none");
@@ -296,6 +301,8 @@ void Linker::add_pod(std::size_t at) {
                            pod.record.node.str());
     }
   }
+  if (!owner || !linked_[*owner].workload.gang.has_exclusive_group())
+    read_exclusive_label(pod.header, pod.record);
   pod.record.kai_queue = topology::AskedText(kai_queue);
   context_.inventory.pods.push_back(keep_ == Keep::kNothing ? std::move(pod.record) : pod.record);
 }
@@ -368,9 +375,10 @@ LinkedWorkloads Linker::store() {
     Linked& linked = *each;
     linked.position = context_.inventory.workloads.size();
     core::Workload& workload = linked.workload;
+    if (expected_.has_finished(*linked.header)) workload.status.finished = true;
     const bool held = workload.status.quota_reserved || workload.status.admission.has_value();
     // Only where no pod is known does a job's count of active pods show that it runs.
-    const bool active = linked.marks.active && context_.pods.empty() && !context_.has_some_pods;
+    const bool active = linked.marks.active && expected_.given_pods == 0 && !context_.has_some_pods;
     linked.running = linked.marks.managed ? linked.released : linked.running || active;
     linked.marks.managed = linked.marks.managed && !linked.left_alone;
     result.marks.push_back(linked.marks);
@@ -431,7 +439,8 @@ LinkedWorkloads Linker::link(const config::KindSettings& settings) {
   name_all();
   name_pods();
   LinkedWorkloads result = store();
-  result.has_pods = !context_.pods.empty();
+  result.has_pods = expected_.given_pods > 0;
+  warn_of_exclusive_neighbours(context_, result.to_place);
   for (const auto& [at, owner] : managed_) {
     const ObjectHeader& pod = context_.pods[at].header;
     const Member& member = members_[at];
@@ -452,7 +461,7 @@ LinkedWorkloads Linker::link(const config::KindSettings& settings) {
 
 LinkedWorkloads link_objects(ReadContext& context, Priorities& priorities,
                              const config::KindSettings& settings, Keep keep) {
-  return Linker(context, priorities, keep).link(settings);
+  return Linker(context, priorities, keep, add_expected_members(context, settings)).link(settings);
 }
 
 }  // namespace tessera::ingest
