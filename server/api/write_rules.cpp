@@ -86,12 +86,22 @@ Fixed changes_of_fixed(live::ObjectStore& objects, const live::Object& before,
 std::string late_pod_warning(live::ObjectStore& objects, const live::Object& pod,
                              const std::string& pod_group) {
   const live::ApiKind* kind = live::find_api_kind("scheduling.run.ai", "PodGroup");
+  if (pod_group.empty()) return "";
+  bool owned = false;
+  (void)live::for_each_value(pod.text(), [&](const auto& each) {
+    owned = each.root["metadata"]["ownerReferences"].size() > 0;
+  });
+  // A gang may be admitted before a controller makes its pods, and gives them random names.
+  const auto stands_for_it = [&](const std::string& name) {
+    return name == pod.name ||
+           (owned && !objects.find(live::pod_kind().key(pod.namespace_name, name)));
+  };
   for (const std::string& key :
        objects.gangs().of_source(kind->key(pod.namespace_name, pod_group))) {
     const live::GangPtr gang = objects.gangs().find(key);
     const auto& pod_sets = gang->workload->gang.pod_sets;
     const bool named = std::any_of(pod_sets.begin(), pod_sets.end(), [&](const auto& each) {
-      return std::find(each.pods.begin(), each.pods.end(), pod.name) != each.pods.end();
+      return std::any_of(each.pods.begin(), each.pods.end(), stands_for_it);
     });
     if (gang->admission && !gang->evicting && !named)
       return "workload " + key +

@@ -89,7 +89,11 @@ live::Manifest with_metadata(const Resource& resource, Value object, const Trimm
     const std::string_view key = each.key();
     // Kueue's Workloads are not read where Tessera schedules, so nothing may wait for one.
     if (key == ingest::kWorkloadAnnotation && !how.scheduled.empty()) continue;
-    if ((key.starts_with(only) || key == "pod-group-name") &&
+    if ((key.starts_with(only) ||
+         is_one_of(key,
+                   {"pod-group-name", ingest::annotation::kJobSetExclusive,
+                    ingest::annotation::kLwsExclusive, ingest::annotation::kLwsSubgroupExclusive,
+                    ingest::annotation::kLwsSubgroupType})) &&
         !is_one_of(key, {"kubectl.kubernetes.io/last-applied-configuration", kGangAnnotation,
                          kFenceAnnotation, kTolerationsAnnotation, ingest::annotation::kScheduled,
                          ingest::annotation::kRefused}))

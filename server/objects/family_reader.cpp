@@ -11,6 +11,7 @@
 #include "ingest/fields/conditions.h"
 #include "ingest/fields/field_tables.h"
 #include "ingest/groups/pod_groups.h"
+#include "ingest/link/expected_members.h"
 #include "ingest/objects/job_parts.h"
 #include "model/codec/record_text.h"
 #include "server/objects/canonical_text.h"
@@ -195,6 +196,11 @@ Probe FamilyReader::probe(const Object& object, bool check) {
   const ObjectRead read = read_object(context_, object, check);
   take_findings(context_, out);
   out.ties = ties_of(read.header);
+  for (const ingest::JobObject& job : context_.jobs) {
+    for (const ingest::PodObject& pod : ingest::grouped_templates(job)) {
+      for (const std::uint64_t tie : ties_of(pod.header)) out.ties.push_back(tie);
+    }
+  }
   out.ready = read.ready;
   if (object.kind->is_pod()) out.pod_group = ingest::named_pod_group(read.header);
   out.alone = finish();

@@ -263,6 +263,28 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
     gang.eviction.reset();
     gang.avoid.clear();
   }
+  reopen_scaled_gangs(record);
+}
+
+/// Gangs that waited for a base gang of this record have entered their queues, and need a new
+/// reason.
+void EngineFeed::reopen_scaled_gangs(const core::CycleRecord& record) {
+  std::set<std::pair<std::string_view, std::string_view>> bases;
+  for (const core::Admitted& admitted : record.admitted) {
+    const core::Workload& workload = *admitted.workload;
+    if (!workload.base_gang.empty() && workload.base_gang == workload.origin.display())
+      bases.emplace(workload.namespace_name, workload.base_gang);
+  }
+  if (bases.empty()) return;
+  for (const live::GangPtr& gang : gangs_.unadmitted()) {
+    const core::Workload& workload = *gang->workload;
+    const auto id = ids_.find(workload.key());
+    if (gang->reason != core::Reason::kGated || id == ids_.end() ||
+        !bases.contains({workload.namespace_name, workload.base_gang}))
+      continue;
+    refused_.erase(id->second);
+    set_reason(id->first, core::Reason::kNone, "", gang->cluster_queue);
+  }
 }
 
 void EngineFeed::take(const core::LifeChange& change, std::int64_t now) {

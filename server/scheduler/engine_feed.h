@@ -61,6 +61,7 @@ class EngineFeed {
   void take(const core::LifeChange& change, std::int64_t now);
   void take(const core::CycleRecord& record, std::int64_t now);
   void take(const core::RefusedWorkload& refused);
+  void reopen_scaled_gangs(const core::CycleRecord& record);
   void tell_unevaluated(bool all, const Turn& turn);
   void set_reason(const std::string& key, core::Reason reason, const std::string& message,
                   const std::string& queue);

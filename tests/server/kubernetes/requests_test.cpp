@@ -46,6 +46,16 @@ Json patched(Json object, const kubernetes::Request& request) {
 const std::vector<topology::Toleration> kFlavorTolerations = {
     {topology::AskedText("gpu"), topology::TolerationOperator::kExists, {}, {}, {}}};
 
+TEST(PodCopies, OfOtherSchedulersKeepTheAnnotationsThatOwnADomain) {
+  Json pod = cluster_pod(", nodeName: n1");
+  pod["metadata"]["annotations"] = {{"leaderworkerset.sigs.k8s.io/exclusive-topology", "rack"},
+                                    {"example.com/note", "long"}};
+  const Json copy = copy_of(pod);
+  EXPECT_EQ(copy["metadata"]["annotations"]["leaderworkerset.sigs.k8s.io/exclusive-topology"],
+            "rack");
+  EXPECT_FALSE(copy["metadata"]["annotations"].contains("example.com/note"));
+}
+
 TEST(Release, ChangesNothingButTheNodeInTheSchedulersCopy) {
   const std::string required =
       ", affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: "
