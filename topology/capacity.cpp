@@ -10,6 +10,20 @@ namespace {
 /// each change.
 constexpr std::size_t kLongestLog = 32'768;
 
+/// So many locks keep their rows, unless one gang needs more.
+constexpr std::size_t kLockRows = 8;
+
+void add_row(ChunkedRows<std::int64_t>& table) {
+  ChunkedRows<std::int64_t> longer(table.rows() + 1, table.cells());
+  for (std::uint32_t chunk = 0; chunk < table.chunk_count(); ++chunk) {
+    for (std::uint32_t row = 0; row < table.rows(); ++row) {
+      const std::span<const std::int64_t> from = table.row(chunk, row);
+      std::copy(from.begin(), from.end(), longer.writable_row(chunk, row).begin());
+    }
+  }
+  table = std::move(longer);
+}
+
 std::vector<Symbol> resources_of(std::span<const NodeRecord> nodes) {
   std::vector<Symbol> resources = {pods_resource()};
   for (const NodeRecord& node : nodes) {
@@ -83,6 +97,68 @@ RowAmounts Capacity::rows_of(const Amounts& amounts) const {
 std::int64_t Capacity::amount(Basis basis, Symbol resource, CellId cell) const {
   const int at = row(resource);
   return at < 0 ? 0 : rows(basis).get(static_cast<std::uint32_t>(at), index(cell));
+}
+
+std::vector<Symbol> Capacity::open_locks(std::span<const Symbol> locks) {
+  std::vector<Symbol> opened;
+  std::size_t in_use = 0;
+  for (const Symbol lock : locks) {
+    const int known = row(lock);
+    if (known < 0) opened.push_back(lock);
+    const auto at =
+        std::find(lock_rows_.begin(), lock_rows_.end(), static_cast<std::uint32_t>(known));
+    if (at == lock_rows_.end()) continue;
+    std::rotate(at, at + 1, lock_rows_.end());
+    ++in_use;
+  }
+  if (opened.empty()) return opened;
+  std::vector<std::int64_t> largest;
+  for (const Symbol lock : opened) {
+    const std::uint32_t at = lock_rows_.emplace_back(row_for_lock(in_use++));
+    resources_[at] = lock;
+    largest.resize(resources_.size());
+    largest[at] = fill_lock_row(at);
+  }
+  narrow_.renew(free_, largest);
+  // An index may hold counts of a lock that had this row before. Without the record it counts anew.
+  log_base_ = version() + 1;
+  log_.clear();
+  return opened;
+}
+
+/// Takes a row from lock_rows_, of which the last `in_use` must stay, or adds a row.
+std::uint32_t Capacity::row_for_lock(std::size_t in_use) {
+  if (lock_rows_.size() >= kLockRows && lock_rows_.size() > in_use) {
+    const std::uint32_t oldest = lock_rows_.front();
+    lock_rows_.erase(lock_rows_.begin());
+    return oldest;
+  }
+  resources_.emplace_back();
+  add_row(free_);
+  add_row(empty_);
+  if (bounds_) {
+    add_row(own_free_);
+    add_row(own_empty_);
+    largest_bounded_.push_back(0);
+  }
+  return free_.rows() - 1;
+}
+
+/// Gives each cell one lock for each of its nodes. Returns the most that a cell has. A cell holds
+/// all nodes of the cells that it bounds, so it has no fewer than they.
+std::int64_t Capacity::fill_lock_row(std::uint32_t row) {
+  std::int64_t largest = 0;
+  for (std::uint32_t cell = 0; cell < cells_->cell_count(); ++cell) {
+    const std::int64_t nodes = std::ssize(cells_->nodes(CellId{cell}));
+    largest = std::max(largest, nodes);
+    free_.set(row, cell, nodes);
+    empty_.set(row, cell, nodes);
+    if (!bounds_) continue;
+    own_free_.set(row, cell, nodes);
+    own_empty_.set(row, cell, nodes);
+  }
+  if (bounds_) largest_bounded_[row] = largest;
+  return largest;
 }
 
 void Capacity::add_pod(NodeId node, const Amounts& total) { change_node(node, total, -1); }

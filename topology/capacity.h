@@ -47,8 +47,8 @@ class Capacity {
 
   const CellMap& cells() const { return *cells_; }
 
-  /// Row of a resource (rows are sorted by name). -1: no node has the resource, so 0 are free
-  /// everywhere.
+  /// Row of a resource. -1: no node has the resource, so 0 are free everywhere, or it is a lock
+  /// that is not open. Rows are sorted by name, and those of locks come last.
   int row(Symbol resource) const;
   std::span<const Symbol> resources() const { return resources_; }
   const ChunkedRows<std::int64_t>& rows(Basis basis) const {
@@ -65,6 +65,11 @@ class Capacity {
   const NarrowRows& narrow_free() const { return narrow_; }
 
   RowAmounts rows_of(const Amounts& amounts) const;
+
+  /// Gives each of these locks (topology/nodes/locks.h) a row, if need be that of the lock that was
+  /// asked for least recently. Returns the locks that had none. Their rows are as if nobody held
+  /// them, so the caller books the holders next. Other rows keep their numbers.
+  std::vector<Symbol> open_locks(std::span<const Symbol> locks);
 
   /// Use of a node by a pod that belongs to no workload: lowers both bases of every cell that holds
   /// the node.
@@ -112,6 +117,8 @@ class Capacity {
   void settle(CellId cell, std::uint32_t row);
   void log(CellId cell);
   void make_bounds();
+  std::uint32_t row_for_lock(std::size_t in_use);
+  std::int64_t fill_lock_row(std::uint32_t row);
   void change_node(NodeId node, const Amounts& amounts, std::int64_t times);
   bool cell_fits(CellId cell, const RowAmounts& per_pod, std::int64_t pods) const;
 
@@ -119,6 +126,7 @@ class Capacity {
   std::vector<Symbol> resources_;
   ChunkedRows<std::int64_t> free_, empty_;  // what new pods can get
   NarrowRows narrow_;
+  std::vector<std::uint32_t> lock_rows_;  // the least recently used first
   // Only if some cell is bounded by another: what is left of each cell itself.
   bool bounds_ = false;
   ChunkedRows<std::int64_t> own_free_, own_empty_;

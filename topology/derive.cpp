@@ -279,6 +279,15 @@ bool is_nvlink_label(Symbol label) {
                      [&](const Family& family) { return family.nvlink == label.view(); });
 }
 
+std::optional<Symbol> nvlink_level(const TopologySpec& topology) {
+  std::optional<Symbol> found;
+  for (const TopologyLevel& level : topology.levels) {
+    if (level.label.view() == kClique) return level.label;
+    if (level.alias == "rack" || default_alias(level.label.view()) == "rack") found = level.label;
+  }
+  return found;
+}
+
 std::string cut_note(Symbol label, Symbol above, std::span<const NodeRecord> nodes) {
   return "a domain of " + label.str() +
          " counts as several: " + crossing_of(label, above, nodes).value_or("") + kNameTheLevels;

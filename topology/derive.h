@@ -8,6 +8,7 @@
 // named_levels.h adds the labels that workloads name.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -39,6 +40,9 @@ std::vector<Symbol> nesting_keys(const Labels& labels);
 bool derives_from_samples(std::span<const NodeRecord> nodes);
 
 bool is_nvlink_label(Symbol label);
+
+/// The label of the level that stands for NVLink domains: the clique, else the finest rack.
+std::optional<Symbol> nvlink_level(const TopologySpec& topology);
 
 /// For notes: the level `above` cuts domains of `label` in two. It must do so.
 std::string cut_note(Symbol label, Symbol above, std::span<const NodeRecord> nodes);

@@ -30,6 +30,14 @@ NarrowRows::NarrowRows(const ChunkedRows<std::int64_t>& exact,
   make_rows(exact);
 }
 
+void NarrowRows::renew(const ChunkedRows<std::int64_t>& exact,
+                       std::span<const std::int64_t> largest) {
+  rows_.resize(exact.rows());
+  for (std::uint32_t row = 0; row < rows(); ++row) fit(rows_[row], largest[row]);
+  ++version_;
+  make_rows(exact);
+}
+
 /// Takes the smallest unit and the fewest bits that can hold `largest`.
 void NarrowRows::fit(Row& row, std::int64_t largest) const {
   const auto number = static_cast<std::uint64_t>(std::max<std::int64_t>(0, largest));

@@ -65,6 +65,10 @@ class NarrowRows {
     }
   }
 
+  /// Takes over all of `exact`, which may have more rows now. `largest`: the largest number of each
+  /// row that was filled anew.
+  void renew(const ChunkedRows<std::int64_t>& exact, std::span<const std::int64_t> largest);
+
  private:
   struct Row {
     std::uint32_t place = 0;  // in small_ or wide_
