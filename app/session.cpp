@@ -108,6 +108,19 @@ void tell_missing_gpus(const ingest::Loaded& input, const std::vector<std::size_
   }
 }
 
+/// One note for all workloads whose level comes from a ComputeDomain.
+void tell_compute_domains(const ingest::Loaded& input, const std::vector<std::size_t>& list,
+                          Messages& messages) {
+  std::vector<const core::Workload*> workloads = decided(input, list);
+  std::erase_if(workloads, [](const core::Workload* each) { return each->compute_domain.empty(); });
+  if (workloads.empty()) return;
+  const std::string others =
+      workloads.size() == 1 ? "" : " and " + std::to_string(workloads.size() - 1) + " more";
+  messages.note(ingest::full_name(*workloads[0]) + others + ": ComputeDomain " +
+                workloads[0]->compute_domain +
+                " asks for one NVLink domain, or for few if none is large enough");
+}
+
 /// Node names or domains: folded, or the first few.
 std::string places_text(const std::vector<std::string>& places) {
   constexpr std::size_t kLongest = 160, kShown = 5;
@@ -219,6 +232,7 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
                : read_settings(run.config, messages, exit);
   const std::string profile =
       recorded && input.profile.empty() ? dump->setup.profile : input.profile;
+  session.settings.named_profile = profile;
   if (input.dialect) session.settings.kinds.dialect = input.dialect;
   const std::int64_t start = steady_nanoseconds();
   {
@@ -334,6 +348,7 @@ void tell_accounting(const Session& session, const core::ClusterView& cluster,
         Error{ErrorCode::kInvalidInput, accounting.shard_fault, session.settings.shard_level_where}
             .text());
   }
+  tell_compute_domains(*session.input, planned, messages);
   for (const std::string& note : session.input->notes) messages.note(note);
   if (cluster.nodes().empty()) messages.note("the input has no nodes");
 }

@@ -50,6 +50,9 @@ std::vector<Explained> described_by_hand() {
       {"kinds.segmentMinimum", "How a gang's minimum is divided among its segments."},
       {"kinds.kai", "queueLabelKey, nodePoolLabelKey, gangKnative and defaultsPerType, as in KAI."},
       {"resources", "What quota counts, as in Kueue's configuration."},
+      {"resources.deviceClassMappings",
+       "Device classes that count as a resource: name, deviceClassNames. gpu.nvidia.com counts as "
+       "nvidia.com/gpu unless it is listed."},
       {"resources.excludeResourcePrefixes", "Resources that quota ignores."},
       {"resources.transformations",
        "Resources that count as others: input, strategy, multiplyBy, outputs."},

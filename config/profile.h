@@ -43,6 +43,10 @@ struct Profile {
   /// A placement lost within its round is made again on its flavors.
   bool recompute_in_cycle = true;
   bool partial_admission = true;
+  /// Resource claims, host ports and required pod affinity count. Kueue does not look at them.
+  bool pod_constraints = true;
+  /// Pods with the channel of one ComputeDomain and without a topology request stay together.
+  bool compute_domain_placement = true;
   Messages messages = Messages::kClear;
   /// Workloads planned in one cycle of sequential order.
   std::int64_t batch = 256;

@@ -36,4 +36,12 @@ std::string_view profile_by_rules(const std::vector<ProfileRule>& rules, std::st
   return "default";
 }
 
+const Profile& Settings::profile_for(std::string_view queue, std::string_view kind) const {
+  static const Profile kDefault;
+  const Profile* found =
+      find_profile(named_profile.empty() ? profile_by_rules(profile_rules, queue, kind)
+                                         : std::string_view(named_profile));
+  return found != nullptr ? *found : kDefault;
+}
+
 }  // namespace tessera::config

@@ -5,7 +5,9 @@
 // Immutable. Applied by ingest when requests are settled.
 #pragma once
 
+#include <algorithm>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "topology/nodes/quantity.h"
@@ -19,10 +21,28 @@ struct ResourceTransformation {
   std::vector<std::pair<std::string, topology::Quantity>> outputs;  // resource, factor
 };
 
+/// The devices of these classes count as the resource `name`.
+struct DeviceClassMapping {
+  std::string name;
+  std::vector<std::string> classes;
+};
+
 struct ResourceRules {
   std::vector<std::string> excluded_prefixes;
   std::vector<ResourceTransformation> transformations;
 
+  std::vector<DeviceClassMapping> device_classes;
+
+  /// The resource as which a device class counts; empty: none.
+  std::string_view resource_of(std::string_view device_class) const {
+    for (const DeviceClassMapping& each : device_classes) {
+      if (std::find(each.classes.begin(), each.classes.end(), device_class) != each.classes.end())
+        return each.name;
+    }
+    return device_class == "gpu.nvidia.com" ? "nvidia.com/gpu" : "";
+  }
+
+  /// True if quota counts every resource as itself.
   bool empty() const { return excluded_prefixes.empty() && transformations.empty(); }
 };
 

@@ -79,6 +79,11 @@ std::vector<ProfileField> engine_fields() {
             "A placement lost within its round is made again on its flavors."),
       about(flag("partialAdmission", &Profile::partial_admission),
             "minCount may lower the number of pods."),
+      about(flag("podConstraints", &Profile::pod_constraints),
+            "Resource claims, host ports and required pod affinity count."),
+      about(flag("computeDomainPlacement", &Profile::compute_domain_placement),
+            "With podConstraints, the pods of a ComputeDomain take one NVLink domain, or as few as "
+            "possible."),
       about(choice("messages", &Profile::messages, {"Clear", "Kueue"}), "Wording of conditions."),
       about(number("batch", &Profile::batch, {1, 4096}),
             "Workloads planned in one cycle of rounds: Sequential while time goes on; schedule "

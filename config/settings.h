@@ -39,9 +39,13 @@ struct Settings {
   KindSettings kinds;
   std::vector<Profile> profiles;  // built-in ones first, then the file's, in order
   std::vector<ProfileRule> profile_rules;
+  std::string named_profile;  // by the command line or the server, not by the file; empty: none
   ServerSettings server;
 
   const Profile* find_profile(std::string_view name) const;  // knows the alias "kueue"
+
+  /// The profile by which such a workload is read: the named one, else that of the rules.
+  const Profile& profile_for(std::string_view queue = {}, std::string_view kind = {}) const;
 };
 
 /// The name that `name` stands for: "kueue" is short for "kueue-0.19".

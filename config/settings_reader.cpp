@@ -510,10 +510,38 @@ void SettingsReader::read_resources(Value value, const std::string& path) {
       }
     } else if (v.key() == "transformations") {
       for (Value rule : entries(v, field)) read_transformation(rule, numbered(field, i++));
+    } else if (v.key() == "deviceClassMappings") {
+      for (Value mapping : entries(v, field)) read_device_classes(mapping, numbered(field, i++));
     } else {
-      unknown(v, path, {"excludeResourcePrefixes", "transformations"});
+      unknown(v, path, {"deviceClassMappings", "excludeResourcePrefixes", "transformations"});
     }
   }
+}
+
+void SettingsReader::read_device_classes(Value value, const std::string& path) {
+  if (!value.is(Type::kMap)) return report(value, path, "expected a map");
+  std::vector<DeviceClassMapping>& all = loaded_.settings.resources.device_classes;
+  DeviceClassMapping mapping;
+  for (Value v = value.first(); v; v = v.next()) {
+    if (v.key() == "name") {
+      mapping.name = text(v, path + ".name");
+    } else if (v.key() == "deviceClassNames") {
+      for (Value each : entries(v, path + ".deviceClassNames")) {
+        const std::string field = numbered(path + ".deviceClassNames", mapping.classes.size());
+        const std::string& name = mapping.classes.emplace_back(text(each, field));
+        if (std::any_of(all.begin(), all.end(), [&](const DeviceClassMapping& other) {
+              return std::count(other.classes.begin(), other.classes.end(), name) > 0;
+            }))
+          return report(each, field, "\"" + name + "\" is mapped twice");
+      }
+    } else {
+      unknown(v, path, {"name", "deviceClassNames"});
+    }
+  }
+  if (mapping.name.empty()) return report(value, path + ".name", "must name a resource");
+  if (mapping.classes.empty())
+    return report(value, path + ".deviceClassNames", "must name a device class");
+  all.push_back(std::move(mapping));
 }
 
 void SettingsReader::read_transformation(Value value, const std::string& path) {

@@ -65,6 +65,7 @@ class SettingsReader : public reader::Sink {
                    Draft& draft);
   void read_rule(reader::Value value, const std::string& path);
   void read_resources(reader::Value value, const std::string& path);
+  void read_device_classes(reader::Value value, const std::string& path);
   void read_transformation(reader::Value value, const std::string& path);
   void read_outputs(reader::Value value, const std::string& path, ResourceTransformation& rule);
   void resolve_profiles(const std::vector<std::string>& names);

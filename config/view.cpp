@@ -30,7 +30,8 @@ class Writer {
     if (options_.server) write(settings_.server);
     if (!settings_.topologies.empty()) line("topologies:");
     for (const topology::TopologySpec& topology : settings_.topologies) write(topology);
-    if (!settings_.resources.empty()) write(settings_.resources);
+    if (!settings_.resources.empty() || !settings_.resources.device_classes.empty())
+      write(settings_.resources);
     if (settings_.kinds != built_in.kinds || options_.effective) write(settings_.kinds);
     if (settings_.pods_ready) write(*settings_.pods_ready);
     line(settings_.profiles.size() == built_in.profiles.size() && !options_.effective
@@ -139,6 +140,12 @@ class Writer {
 
   void write(const ResourceRules& rules) {
     line("resources:", true);
+    if (!rules.device_classes.empty()) line("  deviceClassMappings:", true);
+    for (const DeviceClassMapping& mapping : rules.device_classes) {
+      line("  - name: " + in_quotes(mapping.name), true);
+      line("    deviceClassNames:", true);
+      for (const std::string& name : mapping.classes) line("    - " + in_quotes(name), true);
+    }
     if (!rules.excluded_prefixes.empty()) line("  excludeResourcePrefixes:", true);
     for (const std::string& prefix : rules.excluded_prefixes)
       line("  - " + in_quotes(prefix), true);

@@ -39,6 +39,9 @@ struct Workload {
   std::int64_t created = INT64_MIN;  // queue-order time; missing = earliest
   std::int64_t made = INT64_MIN;     // metadata.creationTimestamp; INT64_MIN: absent
   solver::Gang gang;
+  /// The ComputeDomain from which the preferred levels of the gang come. The planner requires them
+  /// where the cluster allows it (actors/planner/as_planned.h). Empty: the levels are the user's.
+  std::string compute_domain;
   std::vector<Amounts> quota_requests;  // per pod set, one pod, quota side
   /// Per pod set, a number for its containers: equal numbers mean equal containers. Empty: unknown.
   std::vector<std::uint32_t> templates;

@@ -195,6 +195,7 @@ bool ClusterCache::counts_by_domain() const {
 
 void ClusterCache::forget_other_worlds() {
   empty_ = nullptr;
+  domain_levels_.clear();
   any_broken_.reset();
   healthy_ = nullptr;
 }

@@ -42,6 +42,9 @@ struct WorldState {
 /// may change.
 WorldState state_of(const std::shared_ptr<const Inventory>& inventory, bool live);
 
+/// What becomes of the levels that a gang has from a ComputeDomain (actors/planner/as_planned.h).
+enum class DomainLevels : std::uint8_t { kRequired, kPreferred, kNone };
+
 class ClusterCache {
  public:
   /// `flavors`, `topologies` and the nodes of `state` outlive the worlds.
@@ -55,6 +58,9 @@ class ClusterCache {
   ClusterUsage& empty();
   ClusterUsage& healthy();
   bool any_node_broken() const;
+
+  /// By shape, what was found out on the empty world. It is forgotten when a node changes.
+  std::unordered_map<std::string, DomainLevels>& domain_levels() { return domain_levels_; }
   const Cluster& cluster() const { return *cluster_; }
   std::span<const topology::NodeRecord> nodes() const { return state_.nodes; }
 
@@ -145,6 +151,7 @@ class ClusterCache {
   std::unique_ptr<ClusterUsage> current_;
   // Made on first use.
   std::unique_ptr<ClusterUsage> empty_;
+  std::unordered_map<std::string, DomainLevels> domain_levels_;
   mutable std::optional<bool> any_broken_;
   std::vector<topology::NodeRecord> healthy_nodes_;
   std::unique_ptr<Cluster> healthy_cluster_;

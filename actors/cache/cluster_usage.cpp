@@ -9,6 +9,7 @@
 
 #include "actors/capacity/state_hash.h"
 #include "model/broken_invariant.h"
+#include "topology/nodes/locks.h"
 
 namespace tessera::core {
 namespace {
@@ -32,6 +33,21 @@ Admission quota_side(const Decision& decision, const Workload& workload) {
 bool stands_for(const std::map<std::string, const Workload*>& holders, const PodRecord& pod) {
   const auto holder = pod.workload.empty() ? holders.end() : holders.find(pod.workload);
   return holder != holders.end() && core::stands_for(*holder->second, pod);
+}
+
+/// Books the pods of `held` (`sign` 1), or gives them back (-1).
+void book_pods(const Held& held, int sign, topology::Capacity& capacity) {
+  const PodRequest* last = nullptr;
+  topology::RowAmounts with_locks;  // of `last`
+  for (const Held::Pods& part : held.pods) {
+    const PodRequest& request = *held.requests[part.pod_set];
+    if (!request.locks.empty() && std::exchange(last, &request) != &request) {
+      with_locks = capacity.rows_of(request.locks);
+      with_locks.entries.insert(with_locks.entries.end(), request.rows.entries.begin(),
+                                request.rows.entries.end());
+    }
+    capacity.book(part.cell, request.locks.empty() ? request.rows : with_locks, sign * part.pods);
+  }
 }
 
 }  // namespace
@@ -105,20 +121,57 @@ std::optional<topology::NodeId> ClusterUsage::count_pod(const PodRecord& pod,
   if (rule != config::PodUsage::kAll && pod.tas_annotated) return std::nullopt;
   const std::optional<topology::NodeId> node = cluster_->find_node(pod.node.view());
   if (!node || !others_.counted.emplace(pod.namespace_name, pod.name).second) return node;
-  const Amounts amounts = solver::pod_amounts(pod.request);
-  capacity_.add_pod(*node, amounts);
-  spares_.follow(*node, capacity_);
-  others_.pods[*node].add(amounts);
+  count_use(pod, *node, 1);
   return node;
+}
+
+/// `sign` is 1 for a pod that comes, and -1 for one that goes.
+void ClusterUsage::count_use(const PodRecord& pod, topology::NodeId node, int sign) {
+  const Amounts amounts = solver::pod_amounts(pod.request).times(sign);
+  capacity_.add_pod(node, amounts);
+  spares_.follow(node, capacity_);
+  others_.pods[node].add(topology::without_locks(amounts));
+  for (const auto& [lock, count] : amounts) {
+    if (!topology::is_lock(lock)) continue;
+    std::map<topology::NodeId, std::int64_t>& holders = others_.locks[lock];
+    if ((holders[node] = topology::saturating_add(holders[node], count)) == 0) holders.erase(node);
+    if (holders.empty()) others_.locks.erase(lock);
+  }
+}
+
+void ClusterUsage::open_locks(const solver::Gang& gang) {
+  std::vector<Symbol> locks;
+  for (const solver::PodSet& pod_set : gang.pod_sets) {
+    for (const topology::Amount& amount : pod_set.request) {
+      if (topology::is_lock(amount.resource) &&
+          std::find(locks.begin(), locks.end(), amount.resource) == locks.end())
+        locks.push_back(amount.resource);
+    }
+  }
+  if (locks.empty()) return;
+  for (const Symbol lock : capacity_.open_locks(locks)) book_lock(lock);
+}
+
+/// Books all holders of a lock that has just got a row.
+void ClusterUsage::book_lock(Symbol lock) {
+  const topology::RowAmounts one = capacity_.rows_of({{lock, 1}});
+  const auto book = [&](const Held& held) {
+    for (const Held::Pods& part : held.pods) {
+      if (const std::int64_t each = held.requests[part.pod_set]->locks.get(lock); each > 0)
+        capacity_.book(part.cell, one, topology::saturating_mul(each, part.pods));
+    }
+  };
+  for (const auto& [gang, held] : held_) book(held);
+  for (const Held& held : reserved_) book(held);
+  if (const auto holders = others_.locks.find(lock); holders != others_.locks.end()) {
+    for (const auto& [node, count] : holders->second) capacity_.add_pod(node, {{lock, count}});
+  }
 }
 
 std::optional<topology::NodeId> ClusterUsage::discount_pod(const PodRecord& pod) {
   if (others_.counted.erase({pod.namespace_name, pod.name}) == 0) return std::nullopt;
   const std::optional<topology::NodeId> node = cluster_->find_node(pod.node.view());
-  const Amounts amounts = solver::pod_amounts(pod.request);
-  capacity_.remove_pod(*node, amounts);
-  spares_.follow(*node, capacity_);
-  others_.pods[*node].subtract(amounts);
+  count_use(pod, *node, -1);
   return node;
 }
 
@@ -163,7 +216,8 @@ std::shared_ptr<const PodRequest> ClusterUsage::intern(const Amounts& request) {
   }
   auto made = std::make_shared<PodRequest>();
   made->request = request;
-  made->amounts = solver::pod_amounts(request);
+  made->amounts = solver::pod_amounts(topology::without_locks(request));
+  made->locks = topology::held_locks(request);
   made->rows = capacity_.rows_of(made->amounts);
   made->hash = amounts_hash(made->amounts);
   return requests_.emplace(key, std::move(made))->second;
@@ -171,9 +225,7 @@ std::shared_ptr<const PodRequest> ClusterUsage::intern(const Amounts& request) {
 
 void ClusterUsage::take(const Held& held) {
   for (const Held::Quota& quota : held.quota) ledger_.add(quota.queue, quota.column, quota.amount);
-  for (const Held::Pods& part : held.pods) {
-    capacity_.book(part.cell, held.requests[part.pod_set]->rows, part.pods);
-  }
+  book_pods(held, 1, capacity_);
   claims_.add(held.claims, capacity_);
   spares_.follow(held.pods, capacity_);
 }
@@ -184,9 +236,7 @@ void ClusterUsage::give_back(const Held& held) {
   for (auto it = held.quota.rbegin(); it != held.quota.rend(); ++it) {
     ledger_.remove(it->queue, it->column, it->amount);
   }
-  for (auto it = held.pods.rbegin(); it != held.pods.rend(); ++it) {
-    capacity_.release(it->cell, held.requests[it->pod_set]->rows, it->pods);
-  }
+  book_pods(held, -1, capacity_);
   claims_.remove(held.claims, capacity_);
   spares_.follow(held.pods, capacity_);
 }
@@ -316,19 +366,24 @@ bool ClusterUsage::room_for(const Workload& workload, std::span<const PodSetDeci
   for (std::size_t i = 0; i < pod_sets.size(); ++i) {
     add_pods(pod_sets[i], static_cast<std::uint32_t>(i), wanted);
   }
+  open_locks(workload.gang);
+  std::vector<topology::RowAmounts> rows;
+  rows.reserve(wanted.requests.size());
+  for (const auto& each : wanted.requests)
+    rows.push_back(capacity_.rows_of(solver::pod_amounts(each->request)));
   std::size_t assumed = 0;
   const Claims::List own = claims_.own(workload, {});
   bool fits = may_claim(workload, wanted, own);
   close_claimed(own, capacity_, -1);
   for (; assumed < wanted.pods.size() && fits; ++assumed) {
     const Held::Pods& part = wanted.pods[assumed];
-    fits = capacity_.fits(part.cell, wanted.requests[part.pod_set]->rows, part.pods);
+    fits = capacity_.fits(part.cell, rows[part.pod_set], part.pods);
     if (!fits) break;
-    capacity_.assume(part.cell, wanted.requests[part.pod_set]->rows, part.pods);
+    capacity_.assume(part.cell, rows[part.pod_set], part.pods);
   }
   for (std::size_t i = 0; i < assumed; ++i) {
     const Held::Pods& part = wanted.pods[i];
-    capacity_.forget(part.cell, wanted.requests[part.pod_set]->rows, part.pods);
+    capacity_.forget(part.cell, rows[part.pod_set], part.pods);
   }
   close_claimed(own, capacity_, 1);
   return fits;

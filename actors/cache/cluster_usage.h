@@ -53,6 +53,10 @@ class ClusterUsage {
   const OthersUse& others() const { return others_; }
   const Claims& claims() const { return claims_; }
   Spares& spares() { return spares_; }
+  /// Gives the node locks that the gang requests their rows in the capacity. Call it before
+  /// counting room for the gang. A what-if has no holdings, so call it before without() too.
+  void open_locks(const solver::Gang& gang);
+
   /// The exclusive groups of the workload own the domains where their pods run already.
   void claim_running(const Workload& workload) {
     claims_.add(claims_.of(workload, std::nullopt, *cluster_), capacity_);
@@ -122,6 +126,8 @@ class ClusterUsage {
   void add_quota(QuotaNode queue, const ResourceFlavors& flavors, const Amounts& usage,
                  Held& held) const;
   bool may_claim(const Workload& workload, const Held& wanted, const Claims::List& own) const;
+  void count_use(const PodRecord& pod, topology::NodeId node, int sign);
+  void book_lock(Symbol lock);
   void take(const Held& held);
   void give_back(const Held& held);
 

@@ -11,6 +11,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -22,7 +23,8 @@ namespace tessera::core {
 /// What one pod takes, with its rows looked up. Equal requests share one PodRequest.
 struct PodRequest {
   topology::Amounts request;  // of the pod itself
-  topology::Amounts amounts;  // with its slot
+  topology::Amounts amounts;  // with its slot, without locks
+  topology::Amounts locks;    // that it holds; their rows come and go
   topology::RowAmounts rows;
   std::uint64_t hash = 0;  // amounts_hash() of `amounts`
 };
@@ -60,7 +62,8 @@ struct Held {
 /// What pods use that no admission stands for: pods without a workload, and pods that run where the
 /// admission of their workload does not name them.
 struct OthersUse {
-  std::map<topology::NodeId, topology::Amounts> pods;
+  std::map<topology::NodeId, topology::Amounts> pods;  // without locks
+  std::unordered_map<topology::Symbol, std::map<topology::NodeId, std::int64_t>> locks;
   std::set<std::pair<std::string, std::string>> counted;  // (namespace, name)
   std::map<std::pair<std::string, std::string>, std::vector<Held::Quota>> quota;  // of KAI Queues
 };

@@ -4,20 +4,22 @@
 #include <utility>
 
 #include "actors/explain/never.h"
+#include "actors/planner/as_planned.h"
 #include "actors/queues/admission_checks.h"
 
 namespace tessera::core {
 namespace {
 
-Decision judged(PlannerState& planner, Judge& judge, const Workload& workload) {
-  const Directory::Entry entry = planner.definitions().directory.enter(workload);
+Decision judged(PlannerState& planner, Judge& judge, const Workload& given) {
+  const Directory::Entry entry = planner.definitions().directory.enter(given);
   if (!entry.stands || entry.reason != Reason::kNone) return unplanned(entry);
   const QuotaRule rule =
       planner.options().ignore_quota ? QuotaRule::kIgnore : QuotaRule::kAvailable;
+  const AsPlanned workload(given, *entry.queue, planner.context());
   Attempt attempt =
-      planner.planner().evaluate(workload, *entry.queue, planner.worlds().current(), rule);
+      planner.planner().evaluate(*workload, *entry.queue, planner.worlds().current(), rule);
   Decision decision;
-  if (!attempt.placed) judge.judge(workload, *entry.queue, std::move(attempt), decision);
+  if (!attempt.placed) judge.judge(*workload, *entry.queue, std::move(attempt), decision);
   return decision;
 }
 

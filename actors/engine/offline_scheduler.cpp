@@ -15,6 +15,7 @@
 #include "actors/explain/tree_evidence.h"
 #include "actors/feasibility/counted_pods.h"
 #include "actors/feasibility/held_parts.h"
+#include "actors/planner/as_planned.h"
 #include "actors/queues/shape.h"
 #include "model/held_at_start.h"
 
@@ -72,7 +73,11 @@ class OfflineScheduler::State {
         queue == queues.end()) {
       return {};
     }
+    const AsPlanned planned(inventory_->workloads[decision.workload], queue->second,
+                            engine_.planner().context());
+    engine_.planner().worlds().current().open_locks(planned->gang);
     RemedyProblem problem;
+    problem.planned = &*planned;
     problem.inventory = inventory_.get();
     problem.flavors = definitions_->flavors;
     problem.planner = &engine_.planner().planner();
@@ -98,6 +103,7 @@ class OfflineScheduler::State {
       evidence = told.evidence;
       problem.contested = told.contested;
     }
+    evidence.confined = planned.is_confined();
     add_closed(problem, depth, evidence);
     if (depth == Depth::kRemedies) evidence.remedies = find_remedies(problem, evidence);
     return evidence;

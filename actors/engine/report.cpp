@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "actors/planner/as_planned.h"
 #include "actors/queues/admission_checks.h"
 
 namespace tessera::core {
@@ -136,7 +137,8 @@ Decision Report::waiting_decision(const QueueState& queue, const QueueState::Sta
     decision.waits_in_rounds->inadmissible = !standing.active;
   }
   if (refused.reason == Reason::kNone) {
-    judge_->judge(workload(standing.gang), queue.queue(), refused.attempt, decision);
+    const AsPlanned planned(workload(standing.gang), queue.queue(), engine_->planner().context());
+    judge_->judge(*planned, queue.queue(), refused.attempt, decision);
   }
   return decision;
 }
@@ -153,8 +155,8 @@ const RefusedWorkload& Report::refusal(const PlanQueue& queue, GangId gang) {
   admitted_before = admitted_;
   const QuotaRule rule =
       planner.options().ignore_quota ? QuotaRule::kIgnore : QuotaRule::kAvailable;
-  Attempt attempt =
-      planner.planner().evaluate(*refused.workload, queue, planner.worlds().current(), rule);
+  const AsPlanned planned(*refused.workload, queue, planner.context());
+  Attempt attempt = planner.planner().evaluate(*planned, queue, planner.worlds().current(), rule);
   if (!attempt.placed) refused.attempt = std::move(attempt);
   return refused;
 }

@@ -139,11 +139,13 @@ class Finder {
   }
 
   void add_part(const HeldParts::Part& part) {
-    const Amounts& amounts = part.held->requests[part.pods->pod_set]->amounts;
+    const PodRequest& request = *part.held->requests[part.pods->pod_set];
     // Compares nodes, not cells: the part may be booked through another flavor.
     for (const NodeId node : books_.capacity().cells().nodes(part.pods->cell)) {
       const Place* place = place_of(node);
-      if (place == nullptr || !place->lacks_any_of(amounts)) continue;
+      if (place == nullptr ||
+          !(place->lacks_any_of(request.amounts) || place->lacks_any_of(request.locks)))
+        continue;
       const std::size_t position = refused_.positions->at(part.gang);
       const Workload& workload = refused_.inventory->workloads[position];
       Blocker& blocker = of(workload.namespace_name, display_name(workload), place->domain);

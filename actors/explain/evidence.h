@@ -137,6 +137,7 @@ struct Evidence {
   std::vector<TreeEvidence> groups_left_out;
   /// Even an empty, healthy host takes only one pod, so pods can be counted as hosts.
   bool whole_hosts = false;
+  bool confined = false;       // the required level comes from the gang's ComputeDomain
   std::int64_t looked_at = 0;  // leaves in the tree now
   std::vector<NodeCause> without_room, left_out;
   /// Hosts that take no pods though they may have room (topology/closed_cells.h).

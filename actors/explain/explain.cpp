@@ -31,6 +31,7 @@ Explainer::Explainer(const RefusedCase& refused, const Scene& scene)
   if (request == nullptr) return;
   ClusterCache& worlds = *refused.worlds;
   const auto room = [&](ClusterUsage& books, QuotaRule rule) {
+    books.open_locks(refused.workload().gang);
     return std::make_unique<UnitRoom>(refused, scene, unit_, *request, books, rule);
   };
   now_ = room(worlds.current(), refused.now());

@@ -141,6 +141,7 @@ Judge::Judge(const Planner& planner, std::span<const Flavor> flavors, ClusterCac
 
 void Judge::judge(const Workload& workload, const PlanQueue& queue, Attempt attempt,
                   Decision& decision) {
+  worlds_->current().open_locks(workload.gang);
   decision.failed_pod_set = attempt.failed_pod_set;
   decision.uncovered_resource = attempt.uncovered;
   // Kueue cuts remainders off: there a request is at fault only where Kueue would lose pods.

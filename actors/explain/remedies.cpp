@@ -46,7 +46,7 @@ class Search {
   Search(const RemedyProblem& problem, const Evidence& evidence)
       : problem_(problem),
         evidence_(evidence),
-        workload_(problem.inventory->workloads[problem.decision->workload]),
+        workload_(problem.workload()),
         rule_(problem.now()) {}
 
   std::vector<Remedy> run() {

@@ -365,6 +365,7 @@ Way some_way_fits(const Planner& planner, std::span<const Flavor> flavors, const
       std::all_of(pod_sets.begin(), pod_sets.end(), [&](const solver::PodSet& each) {
         return queue.topology_only || each.topology.explicit_request();
       });
+  books.open_locks(workload.gang);
   return simple ? Ways(planner, flavors, workload, queue, books, rule).find() : Way::kNone;
 }
 

@@ -43,10 +43,11 @@ struct RefusedCase {
   const HeldParts* held_parts = nullptr;
   LastEnding* last_ending = nullptr;
   const Decision* decision = nullptr;
+  const Workload* planned = nullptr;  // the workload of the decision, as it is planned
   const PlanQueue* queue = nullptr;
   bool ignore_quota = false;
 
-  const Workload& workload() const { return inventory->workloads[decision->workload]; }
+  const Workload& workload() const { return *planned; }
   QuotaRule now() const { return ignore_quota ? QuotaRule::kIgnore : QuotaRule::kAvailable; }
   QuotaRule ever() const { return ignore_quota ? QuotaRule::kIgnore : QuotaRule::kMaximum; }
 };

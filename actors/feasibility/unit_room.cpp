@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "solver/search/place.h"
+#include "topology/nodes/locks.h"
 
 namespace tessera::core {
 std::optional<FlavorChoice> first_choice(const RefusedCase& refused,
@@ -153,6 +154,9 @@ LimitingResource::LimitingResource(const topology::Capacity& capacity, const Amo
       resources_.push_back({amount.resource, amount.value, beside.get(amount.resource),
                             capacity.row(amount.resource)});
   }
+  // A lock allows one pod. It is the limit only where no resource allows as few.
+  std::stable_partition(resources_.begin(), resources_.end(),
+                        [](const Resource& each) { return !topology::is_lock(each.name); });
 }
 
 std::int64_t LimitingResource::free(const Resource& resource, topology::CellId cell) const {

@@ -251,6 +251,7 @@ std::vector<solver::PodSetTarget> Planner::targets_of(std::span<const std::int64
 solver::Answer Planner::place(const Workload& workload, std::span<const std::int64_t> counts,
                               const FlavorChoice& choice, ClusterUsage& books,
                               topology::Basis basis, Allowance& allowance) const {
+  books.open_locks(workload.gang);
   const std::vector<solver::PodSetTarget> targets = targets_of(counts, choice, books.cluster());
   const solver::SearchOptions options = allowance.limit(options_);
   if (!solver::needs_tree(workload.gang, counts, options)) {
@@ -339,6 +340,7 @@ Attempt Planner::tree_attempt(const FlavorProblem& problem, TreeCase of, solver:
 Attempt Planner::evaluate_tree(const Workload& workload, const PlanQueue& queue,
                                ClusterUsage& books, QuotaRule rule, solver::TreePart part,
                                const Admission* held, Allowance& allowance) const {
+  books.open_locks(workload.gang);
   const std::vector<std::int64_t> certain = certain_counts(workload.gang, held);
   const FlavorProblem problem{&workload, certain, &queue, flavors_, &books.ledger(), rule};
   Attempt attempt;
@@ -370,6 +372,7 @@ std::optional<Planner::TreeProblem> Planner::tree_problem(const Workload& worklo
                                                           const PlanQueue& queue,
                                                           ClusterUsage& books, QuotaRule rule,
                                                           const Admission* held) const {
+  books.open_locks(workload.gang);
   const bool is_tree = workload.gang.is_tree();
   const std::vector<std::int64_t> counts =
       is_tree ? certain_counts(workload.gang, held) : pod_counts(workload).most();

@@ -82,6 +82,9 @@ class PlannerState {
   const Planner& planner() const { return model_->planner; }
   /// The hashes that the owners should have.
   const OwnerHashes& hashes() const { return hashes_; }
+  PlanContext context() {
+    return {definitions_.get(), &model_->planner, &model_->worlds, &options_};
+  }
 
  private:
   /// Everything that is made anew when definitions change, or when nodes or pods change so that the
@@ -94,9 +97,6 @@ class PlannerState {
     Planner planner;
   };
 
-  PlanContext context() {
-    return {definitions_.get(), &model_->planner, &model_->worlds, &options_};
-  }
   void reserve(const Plan& plan, Outgoing& outgoing) const;
   void warn_of_tangles();
   void lay_out_shards();

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "actors/planner/as_planned.h"
 #include "actors/planner/nomination.h"
 
 namespace tessera::core {
@@ -35,7 +36,7 @@ class Round {
   /// A nominated head.
   struct Entry {
     std::size_t window;
-    const Workload* workload;
+    AsPlanned workload;
     const PlanQueue* queue;
     Nomination nomination;
     std::int64_t nanoseconds = 0;
@@ -60,10 +61,11 @@ class Round {
     }
     const PlanQueue& queue = *context_->definitions->queues[(*windows_)[window].queue];
     const std::int64_t start = context_->clock();
-    Nomination nomination = nominator_.nominate(*head.workload, queue, books(), head.record);
+    AsPlanned workload(*head.workload, queue, *context_);
+    Nomination nomination = nominator_.nominate(*workload, queue, books(), head.record);
     const std::int64_t spent = context_->clock() - start;
     entries.push_back(
-        {window, head.workload.get(), &queue, std::move(nomination), spent, head.order().since});
+        {window, std::move(workload), &queue, std::move(nomination), spent, head.order().since});
   }
 
   void decide(Entry& entry) {

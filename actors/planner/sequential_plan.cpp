@@ -5,6 +5,8 @@
 #include <queue>
 #include <tuple>
 
+#include "actors/planner/as_planned.h"
+
 namespace tessera::core {
 namespace {
 
@@ -93,8 +95,9 @@ class SequentialPlan {
     if (held == nullptr) return false;  // the plan is void: what it held was taken back
     Allowance unlimited;                // the search for a gang tree has a limit of its own
     const std::int64_t start = context_->clock();
-    Attempt attempt = context_->planner->grow(*item.workload, *standing_[now.window].queue, books(),
-                                              *held, context_->rule(), unlimited);
+    const PlanQueue& queue = *standing_[now.window].queue;
+    Attempt attempt = context_->planner->grow(*AsPlanned(*item.workload, queue, *context_), queue,
+                                              books(), *held, context_->rule(), unlimited);
     if (!attempt.placed || !grows_in_place(*held, attempt.pod_sets) ||
         grows_too_far(*item.workload, *held, attempt.pod_sets)) {
       builder_.refuse_growth(now.window, now.item);
@@ -160,8 +163,9 @@ class SequentialPlan {
     Standing& standing = standing_[window];
     const WindowItem& item = (*windows_)[window].items[at];
     const std::int64_t start = context_->clock();
+    const AsPlanned planned(*item.workload, *standing.queue, *context_);
     Attempt attempt =
-        context_->planner->evaluate(*item.workload, *standing.queue, books(), context_->rule());
+        context_->planner->evaluate(*planned, *standing.queue, books(), context_->rule());
     const std::int64_t nanoseconds = context_->clock() - start;
     if (attempt.placed) {
       builder_.admit(window, at, std::move(attempt.pod_sets), 0, nanoseconds);

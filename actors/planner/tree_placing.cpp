@@ -55,7 +55,8 @@ std::optional<solver::Answer> place_uniform(const TreeRules& rules, const TreeCa
   if (open == nullptr || !std::all_of(uniform->members.begin(), uniform->members.end(), same))
     return std::nullopt;
   const topology::TopologySpec& own = open->tree().topology();
-  if (own.name != rules.topology_of(gang, gang.groups.back())->name || !own.host_level())
+  const solver::GangGroup& with_level = uniform->exact ? gang.groups.back() : gang.groups.front();
+  if (own.name != rules.topology_of(gang, with_level)->name || !own.host_level())
     return std::nullopt;
   const FlavorId flavor = *of.choice->pod_sets[uniform->members.front()].topology;
   const solver::FlavorView* view = of.books->cluster().view(flavor, false);
@@ -69,7 +70,7 @@ std::optional<solver::Answer> place_uniform(const TreeRules& rules, const TreeCa
         refusal->obstacle == Obstacle::kNoneFits || refusal->obstacle == Obstacle::kSomeFit ||
         refusal->obstacle == Obstacle::kLayersShort || refusal->obstacle == Obstacle::kNoDomains;
     // Hosts that lack a finer label were not counted, and may serve.
-    if (!counted || open != view) return std::nullopt;
+    if (!counted || open != view || !uniform->exact) return std::nullopt;
     return tree_refusal(of, Obstacle::kTreeDoesNotFit, refusal->steps);
   }
   auto* placement = std::get_if<solver::Placement>(&answer);

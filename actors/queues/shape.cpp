@@ -80,6 +80,7 @@ std::string shape_of(const Workload& workload, const PlanQueue& queue) {
   append(shape, static_cast<std::int64_t>(workload.gang.groups.size()));
   for (const solver::GangGroup& group : workload.gang.groups) append(shape, group);
   if (workload.gang.has_exclusive_group()) append(shape, workload.namespace_name);
+  shape += workload.compute_domain.empty() ? '-' : '+';
   for (const Amounts& request : workload.quota_requests) append(shape, request);
   return shape;
 }

@@ -20,6 +20,8 @@ profiles:
   rounds: Sequential                # Sequential | Kueue: all queues in one order, or rounds with one head of each queue
   recomputeInCycle: true            # true: a placement that is lost within its round is made again
   partialAdmission: true            # true: a workload with a minimum may get fewer pods
+  podConstraints: true              # true: resource claims, host ports and required pod affinity count
+  computeDomainPlacement: true      # true: the pods of a ComputeDomain take one NVLink domain, or few
   messages: Clear                   # Clear | Kueue: words of refusals
   batch: 256                        # 1..4096 workloads planned in one cycle of rounds: Sequential
   search:                           # long searches, with rounds: Sequential and while time goes on

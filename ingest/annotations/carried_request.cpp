@@ -21,6 +21,7 @@ constexpr const char* kInvalid = "invalid";
 constexpr const char* kHeldBy = "heldBy";
 constexpr const char* kResourcesFault = "resourcesFault";
 constexpr const char* kNotHonoured = "notHonoured";
+constexpr const char* kComputeDomain = "computeDomain";
 constexpr const char* kSettled = "settled";
 constexpr const char* kSpec = "spec";  // hash of the spec that the faults are about
 
@@ -119,6 +120,7 @@ std::string carried_request_text(const core::Workload& workload, std::string_vie
   if (!workload.held_by.empty()) out[kHeldBy] = workload.held_by;
   if (!workload.resources_fault.empty()) out[kResourcesFault] = workload.resources_fault;
   if (!workload.not_honoured.empty()) out[kNotHonoured] = workload.not_honoured;
+  if (!workload.compute_domain.empty()) out[kComputeDomain] = workload.compute_domain;
   if (workload.settled) out[kSettled] = true;
   if (carries_faults(workload)) out[kSpec] = TreeHash::text(Json::parse(spec));
   // Bytes that are no UTF-8 are replaced, as everywhere in the output.
@@ -142,6 +144,7 @@ void read_carried_request(FieldReader& context, const ObjectHeader& header, Valu
   };
   const std::optional<std::string> spec = text_of(in, kSpec);
   if (!spec || *spec == TreeHash::text(root["spec"])) {
+    workload.compute_domain = text_of(in, kComputeDomain).value_or("");
     const std::size_t own = workload.invalid.size();
     read_faults(list(kInvalid), context.where(header, at, ""), workload);
     workload.resources_fault = text_of(in, kResourcesFault).value_or("");

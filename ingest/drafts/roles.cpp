@@ -102,8 +102,8 @@ PodRole& add_role(Reading& in, GangShape& shape, const std::string& name, std::i
   const Value metadata = parts.metadata.value;
   warn_keys_of_the_job(in.context, *in.header, metadata, parts.metadata.path);
   PodSetReading read = read_pod_template(
-      in.context, *in.header, {metadata, parts.spec.value, parts.metadata.path, parts.spec.path},
-      count, slice);
+      in.context, *in.header,
+      {metadata, parts.spec.value, parts.metadata.path, parts.spec.path, name}, count, slice);
   for (const std::string& gate : read.spec.gates)
     in.not_honoured.push_back("scheduling gate " + gate);
   const Value annotations = metadata["annotations"];

@@ -24,6 +24,13 @@ const KindTable kTables[] = {
      "@object spec{limits[default defaultRequest max maxLimitRequestRatio min type]} status"},
     {"node.k8s.io", "RuntimeClass", R"(@object handler overhead{podFixed}
         scheduling{nodeSelector=labels tolerations[@toleration]} status)"},
+    {"resource.nvidia.com", "ComputeDomain", R"(@object
+        spec{channel{allocationMode resourceClaimTemplate{name}} numNodes} status)"},
+    {"resource.k8s.io", "ResourceClaim",
+     "@object spec{devices{config constraints requests}} status"},
+    {"resource.k8s.io", "ResourceClaimTemplate",
+     "@object spec{metadata spec{devices{config constraints requests}}} status"},
+    {"resource.k8s.io", "ResourceSlice", "@object spec status"},
     {"scheduling.k8s.io", "PriorityClass",
      "@object description globalDefault preemptionPolicy value status"},
     {kKueueGroup, "Workload", R"(@object

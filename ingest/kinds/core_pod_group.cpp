@@ -52,7 +52,7 @@ GroupDraft core_group(Reading& in, OwnerForest::Node node, std::uint32_t depth, 
   }
   group.name = depth == 0 ? "" : object.header.name;
   group.topology = core_constraint(in, spec);
-  if (spec["resourceClaims"]) in.not_honoured.emplace_back("resource claims");
+  if (spec["resourceClaims"]) in.not_honoured.emplace_back("resource claims of a PodGroup");
   return group;
 }
 

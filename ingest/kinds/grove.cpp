@@ -9,7 +9,6 @@
 
 #include "ingest/drafts/shapes.h"
 #include "ingest/fields/field_text.h"
-#include "topology/derive.h"
 
 namespace tessera::ingest {
 namespace {
@@ -119,57 +118,6 @@ void read_pod_gang(Reading& in) {
 }
 
 // ---- PodCliqueSet
-
-/// Requires the level of NVLink domains: that of the clique label, else a vendor's label for racks.
-/// Null if no topology has one.
-SharedTopology nvlink_constraint(Reading& in, const Cursor& field) {
-  constexpr std::string_view kClique = "nvidia.com/gpu.clique";
-  const auto& all = in.context.inventory.topologies;
-  Cursor name = in.at({}, {}), level = field;
-  level.inherited = kClique;
-  bool found = all.empty();
-  for (const bool exact : {true, false}) {
-    for (const topology::TopologySpec& each : all) {
-      for (const topology::TopologyLevel& candidate : each.levels) {
-        const std::string_view label = candidate.label.view();
-        if (found || (exact ? label != kClique : topology::default_alias(label) != "rack"))
-          continue;
-        found = true;
-        level.inherited = label;
-        if (all.size() > 1) name.inherited = each.name;
-      }
-    }
-  }
-  return found ? constraint_of(in, name, level, in.at({}, {})) : nullptr;
-}
-
-/// True if the group requires that level, or a finer one.
-bool requires_level(const Reading& in, const GroupDraft& group, const WrittenTopology& level) {
-  if (!group.topology || !group.topology->asked.required || !level.asked.required) return false;
-  const auto& all = in.context.inventory.topologies;
-  return std::any_of(all.begin(), all.end(), [&](const topology::TopologySpec& each) {
-    const std::optional<int> bound = each.find_level(level.asked.required->view());
-    return bound && each.find_level(group.topology->asked.required->view()) >= bound;
-  });
-}
-
-/// True if one group can hold all pods of the wanted roles and no others, and none of them is under
-/// a constraint of the user.
-bool may_share_a_group(const GroupDraft& group, const std::function<bool(std::size_t)>& wanted) {
-  if (group.topology) return false;
-  std::vector<const GroupDraft*> holders;
-  bool plain = true;
-  for (const GroupDraft& child : group.children) {
-    bool holds = false, only = true;
-    for_each_group(child, [&](const GroupDraft& each) {
-      holds = holds || (each.is_leaf() && wanted(each.role));
-      only = only && !each.topology && (!each.is_leaf() || wanted(each.role));
-    });
-    if (holds) holders.push_back(&child);
-    plain = plain && (only || !holds);
-  }
-  return holders.size() == 1 ? may_share_a_group(*holders[0], wanted) : plain;
-}
 
 class CliqueSetReader {
  public:
@@ -309,31 +257,23 @@ class CliqueSetReader {
       mnnvl_[clique] = above;
   }
 
-  /// Keeps the cliques of each MNNVL group in one NVLink domain. Returns what is not honoured.
-  /// `earlier`: the groups of the gangs before it in its replica.
+  /// Grove makes a ComputeDomain for each MNNVL group of a replica. Returns what is not honoured.
+  /// `earlier`: the groups of the gangs before this one in its replica.
   std::vector<std::string> add_mnnvl_groups(GangShape& shape, std::set<std::string_view>& earlier) {
-    std::map<std::string_view, const Cursor*> fields;
-    for (const std::size_t c : clique_of_role_) {
-      if (!mnnvl_[c].scalar().empty() && mnnvl_[c].scalar() != "none")
-        fields.emplace(mnnvl_[c].scalar(), &mnnvl_[c]);
+    std::set<std::string_view> own;
+    for (std::size_t role = 0; role < clique_of_role_.size(); ++role) {
+      const std::string_view name = mnnvl_[clique_of_role_[role]].scalar();
+      if (name.empty() || name == "none") continue;
+      own.insert(name);
+      change_resources(in_, shape.roles[role], [&](PodResources& resources) {
+        resources.needs.compute_domain = std::string(name) + " (" + kMnnvlGroup + ")";
+      });
     }
     std::vector<std::string> phrases;
-    if (in_.kai() && !fields.empty()) add_dialect_constraints(in_, shape);
-    for (const auto& each : fields) {
-      const std::string name(each.first), phrase = "annotation grove.io/mnnvl-group: " + name;
-      const auto wanted = [&](std::size_t role) {
-        return mnnvl_[clique_of_role_[role]].scalar() == name;
-      };
-      if (!earlier.insert(each.first).second)
-        phrases.push_back(phrase + " across gangs (this one may get another NVLink domain)");
-      SharedTopology levels = nvlink_constraint(in_, *each.second);
-      if (!levels) {
-        phrases.push_back(phrase + " (no topology has a level of NVLink domains)");
-      } else if (may_share_a_group(shape.root, wanted)) {
-        constrain_roles(shape, wanted, "mnnvl-" + name, std::move(levels));
-      } else if (!requires_level(in_, shape.root, *levels)) {
-        phrases.push_back(phrase + " (only a topologyConstraint keeps these cliques together)");
-      }
+    for (const std::string_view name : own) {
+      if (!earlier.insert(name).second)
+        phrases.push_back("annotation grove.io/mnnvl-group: " + std::string(name) +
+                          " across gangs (this one may get another NVLink domain)");
     }
     return phrases;
   }

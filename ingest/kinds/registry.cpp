@@ -6,6 +6,7 @@
 #include "ingest/fields/field_tables.h"
 #include "ingest/kinds/declared/resource_interface.h"
 #include "ingest/objects/class_objects.h"
+#include "ingest/objects/device_objects.h"
 #include "ingest/objects/kai_queues.h"
 #include "ingest/objects/limit_ranges.h"
 #include "ingest/objects/nodes.h"
@@ -50,6 +51,8 @@ auto& priority_classes(ReadContext& c) { return c.priority_classes; }
 auto& workload_priority_classes(ReadContext& c) { return c.workload_priority_classes; }
 auto& limit_ranges(ReadContext& c) { return c.limit_ranges; }
 auto& runtime_classes(ReadContext& c) { return c.runtime_classes; }
+auto& claims(ReadContext& c) { return c.claims; }
+auto& slices(ReadContext& c) { return c.slices; }
 auto& workload_objects(ReadContext& c) { return c.workload_objects; }
 auto& pod_groups(ReadContext& c) { return c.pod_groups; }
 auto& jobs(ReadContext& c) { return c.jobs; }
@@ -75,6 +78,7 @@ std::vector<KindReader> make_kinds() {
   const std::vector<std::string_view> alpha_and_beta = {"v1alpha1", "v1beta1", "v1beta2"};
   const std::vector<std::string_view> v1alpha1 = {"v1alpha1"}, v1alpha2 = {"v1alpha2"}, v2 = {"v2"},
                                       v2alpha2 = {"v2alpha2"};
+  const std::vector<std::string_view> of_devices = {"v1alpha3", "v1beta1", "v1beta2", "v1"};
   constexpr HeaderParts kIdentity = HeaderParts::kIdentity;
   constexpr HeaderParts kAll = HeaderParts::kAll;
   constexpr KindRole kOther = KindRole::kOther;
@@ -85,6 +89,20 @@ std::vector<KindReader> make_kinds() {
       {"", "LimitRange", v1, true, kIdentity, kOther, read_limit_range, shelf<limit_ranges>()},
       {"node.k8s.io", "RuntimeClass", v1, false, kIdentity, kOther, read_runtime_class,
        shelf<runtime_classes>()},
+      {"resource.nvidia.com",
+       "ComputeDomain",
+       {"v1beta1"},
+       true,
+       kIdentity,
+       kOther,
+       read_compute_domain,
+       shelf<claims>()},
+      {"resource.k8s.io", "ResourceClaim", of_devices, true, kIdentity, kOther, read_resource_claim,
+       shelf<claims>()},
+      {"resource.k8s.io", "ResourceClaimTemplate", of_devices, true, kIdentity, kOther,
+       read_resource_claim, shelf<claims>()},
+      {"resource.k8s.io", "ResourceSlice", of_devices, false, kIdentity, kOther,
+       read_resource_slice, shelf<slices>()},
       {kKueue, "Topology", alpha_and_beta, false, kIdentity, KindRole::kTopology,
        read_kueue_topology, shelf<topologies>()},
       {"kai.scheduler", "Topology", v1alpha1, false, kIdentity, KindRole::kTopology,

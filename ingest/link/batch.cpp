@@ -7,6 +7,7 @@
 #include "ingest/kinds/declared/resolution.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/link/caps.h"
+#include "ingest/link/claims.h"
 #include "ingest/link/node_check.h"
 #include "ingest/link/settle_requests.h"
 #include "ingest/link/topologies.h"
@@ -18,6 +19,14 @@ namespace {
 template <class T>
 void sort_by_name(std::vector<T>& records) {
   std::sort(records.begin(), records.end(), [](const T& a, const T& b) { return a.name < b.name; });
+}
+
+/// In a cluster, pods cannot start before the objects of their claims exist, and only these say
+/// which nodes will do.
+void wait_for_claims(core::Workload& workload) {
+  const std::string_view missing = ingest::missing_claim(workload);
+  if (!missing.empty() && workload.held_by.empty())
+    workload.held_by = std::string(missing) + ", which does not exist yet";
 }
 
 }  // namespace
@@ -45,6 +54,7 @@ void Batch::settle_cluster(const Cluster& cluster) {
   settle_interfaces(context_);
   if (cluster.add_nodes) cluster.add_nodes();
   sort_cluster(context_.inventory);
+  settle_devices(context_, settings_);
   keep_caps(context_);
   if (cluster.warns_of_nodes) check_nodes(context_);
   check_kai_queues(context_);
@@ -58,10 +68,14 @@ void Batch::settle_cluster(const Cluster& cluster) {
 
 ingest::LinkedWorkloads Batch::link(ingest::Keep keep) {
   if (!priorities_) priorities_.emplace(context_);
+  count_needs_of_pods(context_, settings_);
   ingest::LinkedWorkloads linked = link_objects(context_, *priorities_, settings_.kinds, keep);
   if (linked.grouping) settle_requests(context_, *linked.grouping);
   if (keep < ingest::Keep::kEverything)
-    settle_requests(context_, settings_.resources, context_.inventory.workloads);
+    settle_requests(context_, settings_, context_.inventory.workloads);
+  for (std::size_t i = 0; i < linked.marks.size(); ++i) {
+    if (linked.marks[i].managed) wait_for_claims(context_.inventory.workloads[i]);
+  }
   return linked;
 }
 

@@ -5,9 +5,11 @@
 #include <map>
 
 #include "ingest/fields/field_text.h"
+#include "ingest/link/claims.h"
 #include "ingest/objects/limit_ranges.h"
 #include "ingest/objects/pod_request.h"
 #include "ingest/objects/pod_template.h"
+#include "topology/nodes/locks.h"
 
 namespace tessera::ingest {
 namespace {
@@ -149,9 +151,9 @@ class Settling {
 }  // namespace
 
 Amounts quota_request(const Amounts& request, const config::ResourceRules& rules) {
-  if (rules.empty()) return request;
+  if (rules.empty()) return topology::without_locks(request);
   Amounts kept;
-  for (const topology::Amount& amount : request) {
+  for (const topology::Amount& amount : topology::without_locks(request)) {
     const auto& prefixes = rules.excluded_prefixes;
     const bool excluded = std::any_of(
         prefixes.begin(), prefixes.end(),
@@ -171,10 +173,16 @@ Amounts quota_request(const Amounts& request, const config::ResourceRules& rules
   return counted;
 }
 
-void settle_requests(const ReadContext& context, const config::ResourceRules& rules,
+void settle_requests(const ReadContext& context, const config::Settings& settings,
                      std::vector<core::Workload>& workloads) {
-  const Settling settling(context, rules);
-  for (core::Workload& workload : workloads) settling.settle(workload);
+  const Settling settling(context, settings.resources);
+  for (core::Workload& workload : workloads) {
+    settling.settle(workload);
+    if (!count_needs(context, settings, workload)) continue;
+    for (std::size_t i = 0; i < workload.templates.size(); ++i)
+      workload.quota_requests[i] =
+          quota_request(workload.gang.pod_sets[i].request, settings.resources);
+  }
 }
 
 void settle_requests(const ReadContext& context, Grouping& grouping) {

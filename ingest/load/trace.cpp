@@ -236,7 +236,7 @@ void Trace::finish(ReadContext& context, const config::Settings& settings, Loade
   }
   std::vector<std::size_t> line_of;
   std::vector<core::Workload> workloads = link(context, settings.kinds, line_of);
-  settle_requests(context, settings.resources, workloads);
+  settle_requests(context, settings, workloads);
   if (out.of_history && workloads.size() < lines_.size())
     out.history_fault = "jobs of the history were refused with errors";
   std::vector<TraceEntry>& entries = out.trace;

@@ -163,6 +163,13 @@ Result<WhatIf> resolve_levels(WhatIf what_if, const core::Inventory& inventory) 
 void apply(const WhatIf& what_if, core::Workload& workload) {
   std::vector<solver::PodSet>& pod_sets = workload.gang.pod_sets;
   const bool is_tree = workload.gang.is_tree();
+  // A request of the user goes before the levels that a ComputeDomain gave.
+  if (!workload.compute_domain.empty() &&
+      (what_if.required || what_if.preferred || what_if.slice)) {
+    workload.compute_domain.clear();
+    for (solver::PodSet& pod_set : pod_sets) pod_set.topology.preferred.reset();
+    for (solver::GangGroup& group : workload.gang.groups) group.topology.preferred.reset();
+  }
   if (is_tree) override_levels(what_if, workload.gang.groups[0]);
   const bool some = std::any_of(pod_sets.begin(), pod_sets.end(), [](const solver::PodSet& p) {
     return p.topology.explicit_request();

@@ -51,7 +51,7 @@ std::string key_of(const PodResources& resources) {
   if (resources.pod) append(key, *resources.pod);
   key += '/';
   append(key, resources.overhead);
-  return key + resources.runtime_class;
+  return key + resources.runtime_class + resources.needs.key();
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "ingest/objects/pod_needs.h"
 #include "topology/nodes/amounts.h"
 
 namespace tessera::ingest {
@@ -31,6 +32,7 @@ struct PodResources {
   std::optional<ContainerResources> pod;  // of the pod as a whole
   topology::Amounts overhead;
   std::string runtime_class;
+  PodNeeds needs;  // no part of the effective request
 
   /// What one pod takes of a node, without the pod slot.
   topology::Amounts effective_request() const;
@@ -44,6 +46,7 @@ class PodResourcesBook {
   std::uint32_t number_of(const PodResources& resources);
   /// A text that is equal for equal resources, in every book.
   std::string key(std::uint32_t number) const;
+  const std::vector<PodResources>& all() const { return known_; }
   const PodResources& operator[](std::uint32_t number) const { return known_[number]; }
 
  private:

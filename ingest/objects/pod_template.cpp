@@ -15,27 +15,16 @@ namespace {
 // Kueue removes its own gates when it admits a workload.
 constexpr std::string_view kKueuePrefix = "kueue.x-k8s.io/";
 
-/// True if the container binds a port of the host: by hostPort, or by any port on the host's
-/// network.
-bool binds_host_port(reader::Value container, bool host_network) {
-  const reader::Value ports = container["ports"];
-  for (reader::Value port = ports.first(); port; port = port.next()) {
-    if (host_network || port["hostPort"].integer().value_or(0) != 0) return true;
-  }
-  return false;
-}
-
 /// What placement does not look at, as phrases for a warning.
-std::vector<std::string> not_honoured(reader::Value spec) {
+std::vector<std::string> not_honoured(reader::Value spec, const PodNeeds& needs) {
   std::vector<std::string> phrases;
-  const reader::Value affinity = spec["affinity"];
-  if (affinity["podAffinity"].size() > 0) phrases.emplace_back("pod affinity");
-  if (affinity["podAntiAffinity"].size() > 0) phrases.emplace_back("pod anti-affinity");
+  if (needs.other_affinity || !needs.together.empty()) phrases.emplace_back(kAffinityPhrase);
+  if (needs.other_anti_affinity || needs.repels) phrases.emplace_back(kAntiAffinityPhrase);
   if (spec["topologySpreadConstraints"].size() > 0) {
     phrases.emplace_back("topology spread constraints");
   }
-  if (any_binds_host_port(spec)) phrases.emplace_back("host ports");
-  if (spec["resourceClaims"].size() > 0) phrases.emplace_back("resource claims");
+  if (needs.binds_ports) phrases.emplace_back(kPortsPhrase);
+  if (!needs.claims.empty()) phrases.emplace_back(kClaimsPhrase);
   if (!spec["runtimeClassName"].text().empty() && spec["overhead"].size() == 0) {
     phrases.emplace_back(kOverheadPhrase);
   }
@@ -56,21 +45,13 @@ std::vector<std::string> foreign_gates(reader::Value spec) {
 
 }  // namespace
 
-bool any_binds_host_port(reader::Value spec) {
-  const reader::Value network = spec["hostNetwork"];
-  const bool host_network = network.is(reader::Type::kBool) && network.boolean();
-  for (const char* list : {"containers", "initContainers"}) {
-    for (reader::Value c = spec[list].first(); c; c = c.next()) {
-      if (binds_host_port(c, host_network)) return true;
-    }
-  }
-  return false;
-}
-
-PodSpecReading read_pod_spec(ReadContext& context, const ObjectHeader& header, reader::Value spec,
-                             const std::string& path) {
+PodSpecReading read_pod_spec(ReadContext& context, const ObjectHeader& header,
+                             const WrittenPod& pod) {
+  const reader::Value spec = pod.spec;
+  const std::string& path = pod.spec_path;
   PodSpecReading read;
-  const PodResources resources = read_pod_resources(context, header, spec, path);
+  PodResources resources = read_pod_resources(context, header, spec, path);
+  resources.needs = read_pod_needs(context, header, pod);
   read.request = resources.effective_request();
   read.resources = context.pod_resources.number_of(resources);
   read.filter = read_node_filter(context, header, spec, path);
@@ -79,7 +60,7 @@ PodSpecReading read_pod_spec(ReadContext& context, const ObjectHeader& header, r
   read.priority = context.integer(header, spec, "priority", path, INT32_MIN, INT32_MAX);
   read.scheduler = context.text(header, spec, "schedulerName", path).value_or("");
   read.gates = foreign_gates(spec);
-  read.not_honoured = not_honoured(spec);
+  read.not_honoured = not_honoured(spec, resources.needs);
   return read;
 }
 
@@ -95,7 +76,7 @@ PodSetReading read_pod_template(ReadContext& context, const ObjectHeader& header
                                 const WrittenPod& pod, std::int64_t count,
                                 std::optional<std::int64_t> default_slice_size) {
   PodSetReading read;
-  read.spec = read_pod_spec(context, header, pod.spec, pod.spec_path);
+  read.spec = read_pod_spec(context, header, pod);
   TopologyReading topology = read_topology_annotations(
       context, header, pod.metadata, pod.metadata_path, count, default_slice_size);
   read.invalid = std::move(topology.invalid);

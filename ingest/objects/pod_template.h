@@ -30,21 +30,14 @@ struct PodSpecReading {
 /// Labels that name a KAI Queue: today's, then that of older versions.
 inline constexpr std::string_view kKaiQueueLabels[] = {"kai.scheduler/queue", "runai/queue"};
 
-/// Reads a v1 PodSpec (`spec` of a Pod or of a template). `path`: its field path. Faults are
-/// reported in `context`.
-PodSpecReading read_pod_spec(ReadContext& context, const ObjectHeader& header, reader::Value spec,
-                             const std::string& path);
+/// Reads a v1 PodSpec (`spec` of a Pod or of a template). Faults are reported in `context`.
+PodSpecReading read_pod_spec(ReadContext& context, const ObjectHeader& header,
+                             const WrittenPod& pod);
 
 /// Adds what a pod template asks of other schedulers (ingest/annotations/foreign_requests.h): KAI's
 /// annotations, and a pod group.
 void add_foreign_requests(reader::Value metadata, reader::Value spec,
                           std::vector<std::string>& phrases);
-
-/// The two halves of a pod template or of a Pod, with their field paths.
-struct WrittenPod {
-  reader::Value metadata, spec;
-  const std::string &metadata_path, &spec_path;
-};
 
 /// A pod set without a name, of `count` pods. What the topology annotations ask for and is not
 /// honoured is added to `spec.not_honoured`. The filter and the request are in the pod set.
@@ -57,8 +50,5 @@ struct PodSetReading {
 PodSetReading read_pod_template(ReadContext& context, const ObjectHeader& header,
                                 const WrittenPod& pod, std::int64_t count,
                                 std::optional<std::int64_t> default_slice_size = {});
-
-/// True if a container of that pod spec binds a port of its host.
-bool any_binds_host_port(reader::Value spec);
 
 }  // namespace tessera::ingest

@@ -27,6 +27,25 @@ std::shared_ptr<const PodSetReading> read_asked(ReadContext& context, const Obje
                                                  : nullptr;
 }
 
+/// Of a bound pod. Null if it holds no claim and no lock.
+std::shared_ptr<const PodNeeds> read_held_needs(ReadContext& context, const ObjectHeader& header,
+                                                reader::Value root) {
+  const std::size_t errors = context.error_count();
+  PodNeeds needs =
+      read_pod_needs(context, header, {root["metadata"], root["spec"], "metadata", "spec"});
+  context.errors.resize(errors);  // the API server has accepted the pod, and it uses its node
+  if (needs.claims.empty() && needs.locks.empty()) return nullptr;
+  reader::Value written = root["spec"]["resourceClaims"].first();
+  for (ClaimName& claim : needs.claims) {
+    for (auto each = root["status"]["resourceClaimStatuses"].first(); each; each = each.next()) {
+      if (each["name"].text() == written["name"].text())
+        claim.generated = each["resourceClaimName"].text();
+    }
+    written = written.next();
+  }
+  return std::make_shared<PodNeeds>(std::move(needs));
+}
+
 }  // namespace
 
 void read_pod(ReadContext& context, const ObjectHeader& header, reader::Value root) {
@@ -54,6 +73,7 @@ void read_pod(ReadContext& context, const ObjectHeader& header, reader::Value ro
     // A pod with an unreadable amount is kept: to count a part of its use is nearer to the truth
     // than to count nothing.
     pod.record.request = effective_request(context, header, spec, "spec");
+    if (!pod.ended) pod.needs = read_held_needs(context, header, root);
   } else if (header.faulty) {
     return;
   } else if (!pod.ended) {

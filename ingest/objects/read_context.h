@@ -51,6 +51,7 @@ struct PodObject {
   std::vector<std::pair<std::string, std::string>> node_selector;
   /// Of a pod that waits, or is of a pod group of Kueue: all that it asks for.
   std::shared_ptr<const PodSetReading> asked;
+  std::shared_ptr<const PodNeeds> needs;         // of a bound pod that holds claims or locks
   std::shared_ptr<const reader::Document> text;  // see ReadContext::room_for_pod_texts
 
   bool has_other_gate() const {
@@ -123,6 +124,29 @@ struct RuntimeClassObject {
   topology::Amounts overhead;
 };
 
+/// A ResourceClaim or a ResourceClaimTemplate, or the template that a ComputeDomain stands for.
+struct ClaimObject {
+  enum class Kind : std::uint8_t { kClaim, kComputeDomain, kTemplate };
+  struct Request {
+    std::string device_class;
+    std::int64_t count = 0;
+  };
+
+  Kind kind = Kind::kClaim;
+  std::string namespace_name, name;
+  std::string compute_domain = {};  // not empty: it claims the IMEX channel of that ComputeDomain
+  std::vector<Request> requests = {};
+  std::vector<std::string> not_honoured = {};  // such as "CEL selectors"
+
+  auto key() const { return std::tie(namespace_name, name, kind, compute_domain); }
+};
+
+/// The devices that a ResourceSlice offers on one node.
+struct SliceObject {
+  std::string node, driver, pool;
+  std::int64_t generation = 0, devices = 0;
+};
+
 /// The resources that nodes have. Each is a row of numbers over all cells, so there is a cap.
 class NodeResources {
  public:
@@ -152,6 +176,8 @@ class ReadContext : public FieldReader {
   std::vector<PriorityClassObject> priority_classes, workload_priority_classes;
   std::vector<LimitRangeObject> limit_ranges;
   std::vector<RuntimeClassObject> runtime_classes;
+  std::vector<ClaimObject> claims;  // by key(), once everything is read
+  std::vector<SliceObject> slices;
   std::vector<std::shared_ptr<const ResourceInterface>> interfaces;
   /// So many more values of pods are kept for a ResourceInterface that may come later and read
   /// more than their metadata. Such a document lifts the bound.

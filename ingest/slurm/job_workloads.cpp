@@ -10,12 +10,11 @@
 #include "ingest/fields/shown_names.h"
 #include "ingest/slurm/job_gang.h"
 #include "ingest/slurm/usage.h"
+#include "topology/nodes/locks.h"
 #include "topology/text/wording.h"
 
 namespace tessera::ingest::slurm {
 namespace {
-
-constexpr const char* kTokenPrefix = "slurm/once-";
 
 Layout layout_of_labels(const core::Inventory& inventory) {
   if (inventory.topologies.empty()) {  // nothing is placed; the job keeps its segments
@@ -198,11 +197,8 @@ solver::Gang JobWorkloads::gang_in(Job& job, const Pool& pool) {
       std::all_of(pool.largest.begin(), pool.largest.end(), [&](const topology::Amount& most) {
         return pods.request.get(most.resource) <= most.value / 2;
       });
-  if (pods.count > 1 && fits_twice && pool.largest.get(topology::pods_resource()) > 1) {
-    const Symbol token(kTokenPrefix + std::to_string(dealt_++ % kTokens));
-    pods.request.set(token, 1);
-    tokens_.set(token, 1);
-  }
+  if (pods.count > 1 && fits_twice && pool.largest.get(topology::pods_resource()) > 1)
+    pods.request.set(topology::distinct_nodes_lock(), 1);
   if (pool.partition->stopped && !job.of_history)
     job.held_by = "partition " + pool.name + ", which is not up";
   return gang_of(job, *pool.layout, std::move(pods), listed);
@@ -242,7 +238,7 @@ core::Workload JobWorkloads::workload_of(Job& job) {
     PodResources resources;
     resources.containers.push_back({pods.request, {}});
     workload.templates.push_back(site_.context.pod_resources.number_of(resources));
-    workload.quota_requests.push_back(pods.request);
+    workload.quota_requests.push_back(topology::without_locks(pods.request));
   }
   workload.invalid = std::move(job.invalid);
   workload.not_honoured = std::move(job.not_honoured);
@@ -252,12 +248,10 @@ core::Workload JobWorkloads::workload_of(Job& job) {
 
 void JobWorkloads::expect(const core::Workload& workload) {
   for (const solver::PodSet& pods : workload.gang.pod_sets) {
-    for (const topology::Amount& amount : pods.request) {
-      if (site_.context.node_resources.add(amount.resource))
-        (amount.resource.view().starts_with(kTokenPrefix) ? tokens_ : largest_).raise_to({amount});
+    for (const topology::Amount& amount : topology::without_locks(pods.request)) {
+      if (site_.context.node_resources.add(amount.resource)) largest_.raise_to({amount});
     }
   }
-  dealt_ = tokens_.size();
   Job job;
   if (workload.queue != "default") job.partition = workload.queue;
   site_.file = workload.where.file;
@@ -267,8 +261,6 @@ void JobWorkloads::expect(const core::Workload& workload) {
 void JobWorkloads::add_queues() const {
   core::Inventory& inventory = site_.context.inventory;
   std::set<std::string> queues, partitions;
-  Amounts asked = largest_;
-  asked.add(tokens_);
   for (const auto& [name, pool] : pools_) {
     const std::string flavor = flavor_name(*pool.layout);
     if (partitions.insert(pool.name).second)
@@ -278,7 +270,7 @@ void JobWorkloads::add_queues() const {
     queue.name = flavor;
     queue.namespace_selector.emplace();
     core::ResourceGroup& group = queue.groups.emplace_back(core::ResourceGroup{{}, {{flavor, {}}}});
-    for (const topology::Amount& amount : asked) {
+    for (const topology::Amount& amount : largest_) {
       group.covered.push_back(amount.resource);
       group.flavors[0].resources.push_back({amount.resource, topology::kUnlimited, {}, {}});
     }
@@ -288,7 +280,6 @@ void JobWorkloads::add_queues() const {
 
 void JobWorkloads::finish() {
   assume_sizes(site_, machines_, largest_);
-  for (const Machine& machine : machines_.all) machines_.node(machine).allocatable.add(tokens_);
   core::Inventory& inventory = site_.context.inventory;
   if (machines_.layouts.empty() ||
       (inventory.topologies.size() == 1 && !inventory.has_flavors && !inventory.has_queues))

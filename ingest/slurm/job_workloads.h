@@ -2,8 +2,7 @@
 // From jobs to workloads: the partition of each, and its gang there.
 //
 // A pod stands for the share of one node, so no node may take two pods of one job. A job whose
-// share would fit twice asks for a token besides, of which each node has one. There are kTokens
-// different ones, dealt in turn: two jobs with the same token do not share a node.
+// share would fit twice also requests the lock for distinct nodes (topology/nodes/locks.h).
 #pragma once
 
 #include <cstdint>
@@ -17,8 +16,6 @@ namespace tessera::ingest::slurm {
 
 class JobWorkloads {
  public:
-  static constexpr std::size_t kTokens = 16;
-
   /// The topologies of the inventory are settled.
   JobWorkloads(Site& site, const Machines& machines);
 
@@ -28,7 +25,7 @@ class JobWorkloads {
   /// For a Workload object that was made of a job: nodes and queues get what it names.
   void expect(const core::Workload& workload);
 
-  /// Gives the nodes their tokens and the sizes that they lack. Where the cluster has several
+  /// Gives the nodes the sizes that they lack. Where the cluster has several
   /// topologies, each becomes a flavor, and each partition a queue for its own.
   void finish();
 
@@ -49,8 +46,7 @@ class JobWorkloads {
   JobSizes sizes_;
   Layout of_labels_;  // without a topology of Slurm: the racks of the inventory as blocks
   std::map<std::string, Pool> pools_;
-  Amounts largest_, tokens_;  // of any job
-  std::size_t dealt_ = 0;
+  Amounts largest_;  // of any job
 };
 
 }  // namespace tessera::ingest::slurm

@@ -184,7 +184,9 @@ void WorkloadReader::read_pod_set(reader::Value value, const std::string& path) 
   const std::string template_path = path + ".template";
   PodSetReading pods;
   if (const reader::Value spec = context_.map(header_, pod_template, "spec", template_path)) {
-    pods.spec = read_pod_spec(context_, header_, spec, template_path + ".spec");
+    pods.spec = read_pod_spec(context_, header_,
+                              {pod_template["metadata"], spec, template_path + ".metadata",
+                               template_path + ".spec", name});
     add_foreign_requests(pod_template["metadata"], pod_template["spec"], pods.spec.not_honoured);
   }
   pods.pod_set.name = name;

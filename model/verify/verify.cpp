@@ -8,6 +8,7 @@
 
 #include "model/verify/exclusive_rule.h"
 #include "model/verify/gang_rules.h"
+#include "topology/nodes/locks.h"
 
 namespace tessera::core {
 namespace {
@@ -30,6 +31,7 @@ class Verifier {
   std::vector<BrokenRule> run() {
     check_pods();
     check_capacity();
+    check_distinct_nodes();
     check_gangs();
     for (BrokenRule& each : check_exclusive(inventory_, nodes_, placed_, held_))
       broken_.push_back(std::move(each));
@@ -96,15 +98,26 @@ class Verifier {
       }
     }
     std::set<std::string> touched;
+    std::set<std::pair<std::string_view, std::string_view>> locked;  // by the answer: node, lock
     for (const AnsweredPod& pod : placed_) {
       const Workload& workload = inventory_.workloads[pod.workload];
-      use(pod.node, workload.gang.pod_sets[pod.pod_set].request, 1);
+      const Amounts& request = workload.gang.pod_sets[pod.pod_set].request;
+      use(pod.node, request, 1);
+      for (const topology::Amount& lock : topology::held_locks(request))
+        locked.emplace(pod.node, lock.resource.view());
       touched.insert(pod.node);
     }
     for (const std::string& name : touched) {
       const auto node = nodes_.find(name);
       if (node == nodes_.end()) continue;
       for (const topology::Amount& amount : used_[name]) {
+        if (topology::is_lock(amount.resource)) {
+          if (amount.value > 1 && locked.contains({name, amount.resource.view()}))
+            broken("OnePerNode", "node " + name,
+                   "has " + std::to_string(amount.value) + " pods with " +
+                       topology::lock_text(amount.resource));
+          continue;
+        }
         const std::int64_t has = node->second->allocatable.get(amount.resource);
         if (amount.value <= has) continue;
         broken("Capacity", "node " + name,
@@ -112,6 +125,18 @@ class Verifier {
                    topology::amount_text(amount.resource.view(), amount.value) + " used of " +
                    topology::amount_text(amount.resource.view(), has));
       }
+    }
+  }
+
+  void check_distinct_nodes() {
+    const topology::Symbol lock = topology::distinct_nodes_lock();
+    std::map<std::pair<std::size_t, std::string>, std::int64_t> pods;  // by workload and node
+    for (const AnsweredPod& pod : placed_) {
+      const Workload& workload = inventory_.workloads[pod.workload];
+      if (workload.gang.pod_sets[pod.pod_set].request.get(lock) > 0 &&
+          ++pods[{pod.workload, pod.node}] == 2)
+        broken("OnePerNode", workload.key(),
+               "asks for distinct nodes, and has " + pod.node + " twice");
     }
   }
 

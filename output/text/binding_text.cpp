@@ -2,6 +2,7 @@
 #include "output/text/binding_text.h"
 
 #include "output/text/names.h"
+#include "topology/nodes/locks.h"
 #include "topology/nodes/quantity.h"
 #include "topology/text/wording.h"
 
@@ -21,6 +22,8 @@ std::string needed(const LevelEvidence& level, const Evidence& evidence) {
 /// Why there is not more room, if a resource is the cause.
 std::string resource_text(const Binding& binding, const Evidence& evidence) {
   if (binding.resource.empty()) return {};
+  if (topology::is_lock(binding.resource))
+    return ": a node takes only one pod with " + topology::lock_text(binding.resource);
   const std::string name = binding.resource.str();
   const auto amount = [&](std::int64_t value) {
     return topology::amount_text(binding.resource.view(), value) + " " + name;

@@ -207,7 +207,11 @@ std::string reason_text(const ClusterView& cluster, const Decision& decision,
 
 std::string short_reason(const ClusterView& cluster, const Decision& decision,
                          const Evidence& evidence) {
-  const std::string reason = reason_text(cluster, decision, evidence);
+  std::string reason = reason_text(cluster, decision, evidence);
+  if (evidence.confined &&
+      (decision.reason == Reason::kTopologyFit || decision.reason == Reason::kFragmented))
+    reason = "ComputeDomain " + workload_of(cluster, decision).compute_domain +
+             " needs one NVLink domain: " + reason;
   return decision.orders_only ? reason + ", in every order of the pod sets that was tried" : reason;
 }
 

@@ -11,6 +11,7 @@
 #include "output/text/refusal_text.h"
 #include "output/text/rejection_text.h"
 #include "output/text/table.h"
+#include "topology/nodes/locks.h"
 #include "topology/text/hostlist.h"
 #include "topology/text/printable.h"
 #include "topology/text/wording.h"
@@ -222,7 +223,8 @@ std::string refused_text(const ClusterView& cluster, const Decision& decision,
   std::string out = labelled("because", because);
   if (view != nullptr && !evidence.levels.empty()) out += levels_table(*view, evidence);
   const std::string resource = evidence.binding ? evidence.binding->resource.str() : "";
-  if (!resource.empty() && because.find(resource) == std::string::npos)
+  if (!resource.empty() && !topology::is_lock(evidence.binding->resource) &&
+      because.find(resource) == std::string::npos)
     out += labelled("runs out", resource + " first");
   if (evidence.looked_at > 0) {
     const std::string full = causes_text(evidence.without_room, view, options);
@@ -257,7 +259,7 @@ std::string refused_text(const ClusterView& cluster, const Decision& decision,
 std::string asks_text(const solver::PodSet& pod_set, const topology::TopologySpec* topology) {
   std::string out = counted(pod_set.count, "pod", "pods");
   std::string parts;
-  for (const topology::Amount& amount : pod_set.request) {
+  for (const topology::Amount& amount : topology::without_locks(pod_set.request)) {
     parts += (parts.empty() ? "" : ", ") +
              topology::amount_text(amount.resource.view(), amount.value) + " " +
              amount.resource.str();
@@ -272,6 +274,10 @@ std::string asks_text(const solver::PodSet& pod_set, const topology::TopologySpe
     out += "; slices of " + std::to_string(layer.size) + " at " + shown(layer.level);
   if (request.balance) out += "; balanced over " + shown(*request.balance);
   if (!pod_set.unit.empty()) out += "; group " + pod_set.unit;
+  for (const topology::Amount& amount : pod_set.request) {
+    if (topology::is_lock(amount.resource))
+      out += "; one pod a node with " + topology::lock_text(amount.resource);
+  }
   return out;
 }
 
@@ -296,6 +302,9 @@ std::string explanation_text(const ClusterView& cluster, const Decision& decisio
     const std::string name = workload.gang.pod_sets.size() > 1 ? pod_set.name + ": " : "";
     out += labelled(i == 0 ? "asks" : "", name + asks_text(pod_set, topology_of(cluster, flavor)));
   }
+  if (!workload.compute_domain.empty())
+    out += labelled("", "the level comes from ComputeDomain " + workload.compute_domain +
+                            ", and is required if the gang fits one empty NVLink domain");
   for (const std::string& phrase : workload.not_honoured) out += labelled("not honoured", phrase);
   if (decision.outcome == Outcome::kPlaced)
     return out + placed_text(cluster, decision, evidence, options);

@@ -2,6 +2,9 @@
 #include "solver/lowering/uniform_tree.h"
 
 #include <algorithm>
+#include <utility>
+
+#include "topology/nodes/locks.h"
 
 namespace tessera::solver {
 namespace {
@@ -26,9 +29,37 @@ bool alike(const PodSet& a, const PodSet& b) {
   return a.count == b.count && a.request == b.request && a.filter == b.filter;
 }
 
+/// Pods that each claim the channel take one node each, so they differ little from equal pods of
+/// the largest size. Placed together they take fewer domains than leaf by leaf.
+std::optional<UniformTree> one_on_each_node(const Gang& gang) {
+  GangGroup root = gang.groups[0];
+  UniformTree out;
+  PodSet pods;
+  pods.topology.preferred = std::exchange(root.topology.preferred, std::nullopt);
+  if (asks_for_more(root) || root.topology.required || root.pods_end != root.pods_begin ||
+      gang.pod_sets.empty() || root.min_children + 1 != std::ssize(gang.groups))
+    return std::nullopt;
+  pods.filter = gang.pod_sets[0].filter;
+  for (std::uint32_t g = 1; g < gang.groups.size(); ++g) {
+    const auto own = only_pods(gang, g);
+    if (!own || asks_for_more(gang.groups[g]) || gang.groups[g].topology.required)
+      return std::nullopt;
+    const PodSet& each = gang.pod_sets[*own];
+    if (each.request.get(topology::channel_lock()) == 0 || each.filter != pods.filter)
+      return std::nullopt;
+    pods.count += each.count;
+    pods.request.raise_to(each.request);
+    out.members.push_back(*own);
+  }
+  out.flat.pod_sets.push_back(std::move(pods));
+  out.exact = false;
+  return out;
+}
+
 }  // namespace
 
 std::optional<UniformTree> uniform_tree(const Gang& gang) {
+  if (gang.is_tree() && gang.groups[0].topology.preferred) return one_on_each_node(gang);
   if (!gang.is_tree() || asks_for_more(gang.groups[0])) return std::nullopt;
   UniformTree out;
   PodSet pods;

@@ -18,10 +18,12 @@ namespace tessera::solver {
 struct UniformTree {
   Gang flat;                           // one pod set
   std::vector<std::uint32_t> members;  // pod sets of the tree, in the order in which they get pods
+  bool exact = true;  // false: the flat pods are larger, so their refusal proves nothing
 };
 
 /// Nothing: the tree is not uniform, or asks for what slices cannot say: preferred levels, K of N,
-/// elastic or running pods, exclusive domains, spread, several topologies.
+/// elastic or running pods, exclusive domains, spread, several topologies. A preferred level of the
+/// root is kept if all pods claim the IMEX channel.
 std::optional<UniformTree> uniform_tree(const Gang& gang);
 
 /// The placement of the flat pod set, dealt to the pod sets of the tree.

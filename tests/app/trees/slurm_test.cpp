@@ -119,6 +119,17 @@ TEST(SlurmBlocks, BoundAJobOnTheNextSmallerSize) {
   EXPECT_EQ((BlockSite{{4, 4, 4, 4, 4, 4}, "4,8", 4}.one("-N12")).size(), 3U);
 }
 
+TEST(SlurmNodes, AreDistinctForAJobAndSharedByAnyNumberOfJobs) {
+  std::string log =
+      "$ cat slurm.conf\nSelectType=select/cons_tres\nSelectTypeParameters=CR_CPU\nNodeName=n[1-2] "
+      "CPUs=64\n";
+  for (int i = 0; i < 40; ++i) log += "$ sbatch -N 2 -J j" + std::to_string(i) + "\n";
+  const std::vector<std::string> lines =
+      lines_of(tessera({"schedule", "-f", "-", "-o", "slurm"}, log).out);
+  EXPECT_EQ(lines.size(), 40U);
+  for (const std::string& line : lines) EXPECT_TRUE(line.ends_with("=n[1-2]")) << line;
+}
+
 TEST(SlurmOptions, KeepTheNameOfTheJob) {
   const Scratch scratch;
   const std::string site = scratch.file("slurm.conf", "NodeName=g[1-2]-ib CPUs=1");

@@ -195,9 +195,9 @@ TEST(PodGroups, SayWhatOfTheirPodsIsNotHonoured) {
               "{pod-group-name: g, gpu-fraction: '0.5', kai.scheduler/topology: t, "
               "kueue.x-k8s.io/podset-required-topology: r}, labels: "
               "{kai.scheduler/subgroup-name: p}}\nspec: {schedulerName: kai-scheduler, "
-              "hostNetwork: true, containers: [{name: c, ports: [{containerPort: 1}]}]}\n");
+              "topologySpreadConstraints: [{maxSkew: 1}], containers: [{name: c}]}\n");
   EXPECT_THAT(group_workload(loaded).not_honoured,
-              ::testing::ElementsAre("host ports", "annotation gpu-fraction",
+              ::testing::ElementsAre("topology spread constraints", "annotation gpu-fraction",
                                      "topology annotations of Kueue on pods of a PodGroup"));
 }
 

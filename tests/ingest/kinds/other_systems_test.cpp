@@ -72,35 +72,6 @@ TEST(VolcanoRequests, AreHonouredOrNamed) {
   for (const RequestCase& c : cases) expect_read_as(c);
 }
 
-TEST(MnnvlGroups, RequireOneNvlinkDomainOrAreNamed) {
-  const auto clique = [](const std::string& name, const std::string& more = "", int gpus = 4) {
-    return "{name: " + name +
-           ", spec: {podSpec: {containers: [{resources: {limits: "
-           "{nvidia.com/gpu: " +
-           std::to_string(gpus) + "}}}]}}, " + more + "}, ";
-  };
-  const auto set = [](const std::string& cliques, const std::string& more = "") {
-    return manifest("grove.io/v1alpha1 PodCliqueSet",
-                    "template: {cliques: [" + cliques + "], " + more + "}",
-                    "name: x, annotations: {grove.io/mnnvl-group: all}");
-  };
-  const RequestCase cases[] = {
-      {"all cliques", set(clique("a") + clique("b")), "2(x-0-a 1/1, x-0-b 1/1)!gpu.clique"},
-      {"but those without GPUs", set(clique("a") + clique("b") + clique("c", "", 0)),
-       "2(mnnvl-all 2(x-0-a 1/1, x-0-b 1/1)!gpu.clique, x-0-c 1/1)"},
-      {"a clique opts out",
-       set(clique("a") + clique("b", "annotations: {grove.io/mnnvl-group: none}")),
-       "2(x-0-a 1/1!gpu.clique, x-0-b 1/1)"},
-      {"a constraint wins", set(clique("a"), "topologyConstraint: {packDomain: block}"),
-       "1(x-0-a 1/1)!block", "mnnvl-group: all"},
-      {"a scaled gang",
-       set(clique("a"), "podCliqueScalingGroups: [{name: g, cliqueNames: [a], replicas: 2}]"),
-       "1(x-0-g-0 1(x-0-g-0-a 1/1!gpu.clique)); 1(x-0-g-1-a 1/1!gpu.clique)",
-       "mnnvl-group: all across gangs"},
-  };
-  for (const RequestCase& c : cases) expect_read_as(c);
-}
-
 TEST(SparkProperties, CountWhereTheTypedFieldIsAbsent) {
   const std::pair<std::string, const char*> cases[] = {
       {"spark.executor.instances: '6', spark.executor.cores: '3', spark.executor.memory: 10g}",

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/planner/as_planned.h"
+
+#include <utility>
+
+#include "actors/queues/shape.h"
+
+namespace tessera::core {
+namespace {
+
+std::unique_ptr<Workload> with_levels(const Workload& workload, DomainLevels levels) {
+  if (levels == DomainLevels::kPreferred) return nullptr;
+  auto changed = std::make_unique<Workload>(workload);
+  const auto change = [levels](auto& topology) {
+    const std::optional<Symbol> level = std::exchange(topology.preferred, std::nullopt);
+    if (level && levels == DomainLevels::kRequired) topology.required = level;
+  };
+  for (solver::PodSet& pod_set : changed->gang.pod_sets) change(pod_set.topology);
+  for (solver::GangGroup& group : changed->gang.groups) change(group.topology);
+  return changed;
+}
+
+/// How many pods the empty cluster takes, with all the quota that the queue can ever get.
+std::int64_t pods_when_empty(const Workload& workload, const PlanQueue& queue,
+                             const PlanContext& context) {
+  const QuotaRule rule = context.options->ignore_quota ? QuotaRule::kIgnore : QuotaRule::kMaximum;
+  ClusterUsage& empty = context.worlds->empty();
+  const Attempt attempt = workload.gang.is_tree()
+                              ? context.planner->evaluate_whole(workload, queue, empty, rule)
+                              : context.planner->evaluate(workload, queue, empty, rule);
+  if (!attempt.placed) return -1;
+  std::int64_t pods = 0;
+  for (const PodSetDecision& pod_set : attempt.pod_sets) pods += pod_set.count;
+  return pods;
+}
+
+/// The strictest form that costs the gang no pod.
+DomainLevels levels_that_fit(const Workload& workload, const PlanQueue& queue,
+                             const PlanContext& context) {
+  const auto pods = [&](DomainLevels levels) {
+    const std::unique_ptr<Workload> changed = with_levels(workload, levels);
+    return pods_when_empty(changed ? *changed : workload, queue, context);
+  };
+  const std::int64_t required = pods(DomainLevels::kRequired);
+  if (required == workload.total_pods()) return DomainLevels::kRequired;
+  const std::int64_t preferred = pods(DomainLevels::kPreferred);
+  if (preferred < 0) return DomainLevels::kNone;
+  return required >= preferred ? DomainLevels::kRequired : DomainLevels::kPreferred;
+}
+
+}  // namespace
+
+AsPlanned::AsPlanned(const Workload& workload, const PlanQueue& queue, const PlanContext& context)
+    : given_(&workload) {
+  if (workload.compute_domain.empty()) return;
+  constexpr std::size_t kMostShapes = 4096;
+  auto& known = context.worlds->domain_levels();
+  if (known.size() >= kMostShapes) known.clear();
+  const auto [at, is_new] = known.try_emplace(shape_of(workload, queue));
+  if (is_new) at->second = levels_that_fit(workload, queue, context);
+  changed_ = with_levels(workload, at->second);
+  confined_ = at->second == DomainLevels::kRequired;
+}
+
+}  // namespace tessera::core

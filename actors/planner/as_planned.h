@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// AsPlanned: a workload with the levels by which it is planned.
+//
+// These differ from its own only if they come from a ComputeDomain. If the whole gang fits the
+// empty cluster with its NVLink domains required, they are required. Otherwise they stay preferred,
+// so that it takes few of them. If even that does not fit, its nodes have no NVLink domains, and it
+// is planned without levels. Whoever evaluates, judges or explains a workload uses this form.
+#pragma once
+
+#include <memory>
+
+#include "actors/planner/plan.h"
+
+namespace tessera::core {
+
+class AsPlanned {
+ public:
+  /// `workload` outlives this. `queue` is its queue.
+  AsPlanned(const Workload& workload, const PlanQueue& queue, const PlanContext& context);
+
+  const Workload& operator*() const { return changed_ ? *changed_ : *given_; }
+  const Workload* operator->() const { return &**this; }
+
+  /// True if a ComputeDomain has made its levels required.
+  bool is_confined() const { return confined_; }
+
+ private:
+  const Workload* given_;
+  std::unique_ptr<Workload> changed_;
+  bool confined_ = false;
+};
+
+}  // namespace tessera::core

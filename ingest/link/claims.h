@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// Counts what pods need besides their containers' requests (ingest/objects/pod_needs.h), once every
+// object is read: devices as resources, and channels, ports and anti-affinity as node locks.
+//
+// Called by Batch. Under a profile without podConstraints nothing is counted, and the phrases that
+// say so stay.
+#pragma once
+
+#include <span>
+#include <string_view>
+
+#include "config/settings.h"
+#include "ingest/objects/read_context.h"
+
+namespace tessera::ingest {
+
+/// Adds the devices of a node's slices to its resources. A driver's devices count as the class that
+/// has its name. Where a device plugin offers the same resource, the larger number counts.
+void add_devices(std::span<const SliceObject> slices, const config::Settings& settings,
+                 topology::NodeRecord& node);
+
+/// Sorts the claims of the context, and adds its slices to its nodes, which are sorted.
+void settle_devices(ReadContext& context, const config::Settings& settings);
+
+/// Adds to the requests of the bound pods of the context. Call it once, before they are linked.
+void count_needs_of_pods(ReadContext& context, const config::Settings& settings);
+
+/// Adds to the settled requests of a workload, and to its topology request. False if its pods
+/// have no such needs.
+bool count_needs(const ReadContext& context, const config::Settings& settings,
+                 core::Workload& workload);
+
+/// The first object that a claim of the workload names and that is missing, such as
+/// "ResourceClaimTemplate gpus". Empty: none.
+std::string_view missing_claim(const core::Workload& workload);
+
+}  // namespace tessera::ingest

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "ingest/link/together.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "ingest/groups/group_levels.h"
+#include "ingest/objects/job_parts.h"
+#include "topology/derive.h"
+
+namespace tessera::ingest {
+namespace {
+
+/// Every level that the gang names. An empty name stands for `unconstrained`.
+std::vector<topology::Symbol> own_levels(const solver::Gang& gang) {
+  std::vector<topology::Symbol> levels;
+  const auto add = [&](const std::optional<topology::Symbol>& level) {
+    if (level) levels.push_back(*level);
+  };
+  for (const solver::GangGroup& group : gang.groups) {
+    for (const auto& level : group.levels()) add(level);
+  }
+  for (const solver::PodSet& each : gang.pod_sets) {
+    for (const auto& level :
+         {each.topology.required, each.topology.preferred, each.topology.balance})
+      add(level);
+    for (const solver::SliceLayer& layer : each.topology.layers) add(layer.level);
+    if (each.topology.unconstrained) levels.emplace_back();
+  }
+  return levels;
+}
+
+/// Where the required and the preferred level of these pod sets together stand. Both are null if
+/// there is no such place.
+std::pair<std::optional<topology::Symbol>*, std::optional<topology::Symbol>*> levels_of(
+    const PodSetNameSet& names, const std::string& topology, core::Workload& workload) {
+  solver::Gang& gang = workload.gang;
+  if (!gang.is_tree() && names.size() == 1) {
+    solver::PodSet& only =
+        *std::find_if(gang.pod_sets.begin(), gang.pod_sets.end(),
+                      [&](const auto& each) { return names.contains(each.name); });
+    if (!only.unit.empty() || only.topology.unconstrained || only.topology.preferred) return {};
+    return {&only.topology.required, &only.topology.preferred};
+  }
+  solver::GangGroup* own = group_of_pod_sets(names, workload);
+  if (own == nullptr) return {};
+  for (solver::GangGroup& group : gang.groups) {
+    if (group.topology.topology.empty()) group.topology.topology = topology;
+  }
+  return {&own->topology.required, &own->topology.preferred};
+}
+
+/// How a group names the topology: not at all if it is the only one.
+std::string name_in_groups(const core::Inventory& inventory, const topology::TopologySpec& own) {
+  return inventory.topologies.size() > 1 ? own.name : "";
+}
+
+/// Those with the most pod sets come first, so that a gang becomes a tree before a pod set of it
+/// gets a level.
+std::vector<const PodSetsByName::value_type*> widest_first(const PodSetsByName& all) {
+  std::vector<const PodSetsByName::value_type*> order;
+  for (const auto& each : all) order.push_back(&each);
+  std::stable_sort(order.begin(), order.end(), [](const auto* a, const auto* b) {
+    return a->second.size() > b->second.size();
+  });
+  return order;
+}
+
+}  // namespace
+
+bool require_levels(const ReadContext& context, const PodSetsByName& labels,
+                    core::Workload& workload) {
+  if (labels.empty()) return true;
+  const topology::TopologySpec* own = own_topology(context.inventory, workload);
+  if (own == nullptr || !workload.invalid.empty()) return false;
+  bool all = true;
+  for (const auto* each : widest_first(labels)) {
+    const topology::Symbol label(each->first);
+    const std::optional<int> level = own->find_level(label.view());
+    std::optional<topology::Symbol>* required =
+        level || (own->derived && context.further_levels.contains(label))
+            ? levels_of(each->second, name_in_groups(context.inventory, *own), workload).first
+            : nullptr;
+    if (required != nullptr && required->value_or(label) == label) {
+      *required = label;
+      continue;
+    }
+    // Of two required levels the finer one holds both.
+    const std::optional<int> other =
+        required == nullptr ? std::nullopt : own->find_level((*required)->view());
+    if (level && other && *other < *level) *required = label;
+    all = all && level && other;
+  }
+  return all;
+}
+
+void prefer_nvlink_domains(const core::Inventory& inventory, const PodSetsByName& domains,
+                           core::Workload& workload) {
+  if (domains.empty() || inventory.topologies.empty() || !workload.invalid.empty()) return;
+  const topology::TopologySpec& own = *own_topology(inventory, workload);
+  const std::optional<topology::Symbol> level = topology::nvlink_level(own);
+  const std::vector<topology::Symbol> asked = own_levels(workload.gang);
+  const auto is_wider = [&](topology::Symbol other) {
+    const std::optional<int> known = other.empty() ? std::nullopt : own.find_level(other.view());
+    return level && known && known < own.find_level(level->view());
+  };
+  if (!std::all_of(asked.begin(), asked.end(), is_wider)) return;
+  for (const auto* each : widest_first(domains)) {
+    std::optional<topology::Symbol>* preferred =
+        level && asked.empty()
+            ? levels_of(each->second, name_in_groups(inventory, own), workload).second
+            : nullptr;
+    if (preferred != nullptr) {
+      *preferred = level;
+      workload.compute_domain.append(workload.compute_domain.empty() ? "" : ", ")
+          .append(each->first);
+      continue;
+    }
+    const std::string why = !level          ? "topology " + own.name + " has no such level"
+                            : asked.empty() ? "its pod sets need a topology request"
+                                            : "the topology request of the gang is wider";
+    add_not_honoured(workload,
+                     "one NVLink domain for ComputeDomain " + each->first + " (" + why + ")");
+  }
+}
+
+}  // namespace tessera::ingest

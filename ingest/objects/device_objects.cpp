@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "ingest/objects/device_objects.h"
+
+#include "ingest/fields/field_text.h"
+
+namespace tessera::ingest {
+namespace {
+
+using reader::Value;
+
+// The device classes of NVIDIA's driver for ComputeDomains. Its own daemon claims the second.
+constexpr std::string_view kChannelClass = "compute-domain-default-channel.nvidia.com",
+                           kDaemonClass = "compute-domain-daemon.nvidia.com";
+
+void read_device_request(ReadContext& context, const ObjectHeader& header, Value request,
+                         std::string path, ClaimObject& claim) {
+  if (request["firstAvailable"].size() > 0) {
+    claim.not_honoured.emplace_back("firstAvailable");
+    return;
+  }
+  if (request["exactly"]) {  // v1beta1 has these fields in the request itself
+    request = context.map(header, request, "exactly", path);
+    path += ".exactly";
+  }
+  const std::size_t errors = context.error_count();
+  const std::string device_class =
+      context.text(header, request, "deviceClassName", path).value_or("");
+  const std::string mode =
+      context.text(header, request, "allocationMode", path).value_or("ExactCount");
+  const std::int64_t count =
+      context.integer(header, request, "count", path, 1, INT32_MAX).value_or(1);
+  if (context.error_count() != errors) return;
+  if (device_class.empty()) {
+    context.error(header, request, path + ".deviceClassName", "is missing");
+  } else if (mode != "ExactCount" && mode != "All") {
+    context.error(header, request["allocationMode"], path + ".allocationMode",
+                  in_quotes(mode) + " is unknown (right: ExactCount, All)");
+  } else if (device_class == kChannelClass) {
+    claim.compute_domain = header.name;
+  } else if (mode == "All") {
+    claim.not_honoured.emplace_back("allocationMode All");
+  } else if (device_class != kDaemonClass && request["adminAccess"].text() != "true") {
+    claim.requests.push_back({device_class, count});
+    if (request["selectors"].size() > 0) claim.not_honoured.emplace_back("CEL selectors");
+  }
+}
+
+/// False for a device that takes no new claims, and for a part or another form of a GPU.
+bool is_offered(std::string_view driver, Value device) {
+  if (device["basic"]) device = device["basic"];  // v1beta1
+  for (Value taint = device["taints"].first(); taint; taint = taint.next()) {
+    if (taint["effect"].text() == "NoSchedule" || taint["effect"].text() == "NoExecute")
+      return false;
+  }
+  const Value type = device["attributes"]["type"]["string"];
+  return driver != "gpu.nvidia.com" || !type || type.text() == "gpu";
+}
+
+}  // namespace
+
+void read_compute_domain(ReadContext& context, const ObjectHeader& header, Value root) {
+  const std::size_t errors = context.error_count();
+  const Value channel =
+      context.map(header, context.map(header, root, "spec", ""), "channel", "spec");
+  const std::string path = "spec.channel.resourceClaimTemplate";
+  const auto name = context.text(
+      header, context.map(header, channel, "resourceClaimTemplate", "spec.channel"), "name", path);
+  if (context.error_count() != errors) return;
+  if (!name || name->empty())
+    return context.error(header, channel ? channel : root, path + ".name", "is missing");
+  context.claims.push_back(
+      {ClaimObject::Kind::kComputeDomain, header.namespace_name, *name, header.name});
+}
+
+void read_resource_claim(ReadContext& context, const ObjectHeader& header, Value root) {
+  const std::size_t errors = context.error_count();
+  const bool is_template = header.kind != "ResourceClaim";
+  ClaimObject claim{is_template ? ClaimObject::Kind::kTemplate : ClaimObject::Kind::kClaim,
+                    header.namespace_name, header.name};
+  Value spec = context.map(header, root, "spec", "");
+  if (is_template) spec = context.map(header, spec, "spec", "spec");
+  std::string path = is_template ? "spec.spec" : "spec";
+  const Value devices = context.map(header, spec, "devices", path);
+  path += ".devices";
+  const Value requests = context.sequence(header, devices, "requests", path);
+  if (!context.few_enough(header, requests, "requests", path)) return;
+  std::size_t number = 0;
+  for (Value each = requests.first(); each; each = each.next())
+    read_device_request(context, header, each, item(path + ".requests", number++), claim);
+  if (devices["constraints"].size() > 0) claim.not_honoured.emplace_back("device constraints");
+  if (context.error_count() == errors) context.claims.push_back(std::move(claim));
+}
+
+void read_resource_slice(ReadContext& context, const ObjectHeader& header, Value root) {
+  const std::size_t errors = context.error_count();
+  const Value spec = context.map(header, root, "spec", "");
+  const Value pool = context.map(header, spec, "pool", "spec");
+  SliceObject slice{
+      context.text(header, spec, "nodeName", "spec").value_or(""),
+      context.text(header, spec, "driver", "spec").value_or(""),
+      context.text(header, pool, "name", "spec.pool").value_or(""),
+      context.integer(header, pool, "generation", "spec.pool", 0, INT64_MAX).value_or(0)};
+  for (Value each = context.sequence(header, spec, "devices", "spec").first(); each;
+       each = each.next())
+    slice.devices += is_offered(slice.driver, each) ? 1 : 0;
+  if (context.error_count() != errors) return;
+  if (slice.driver.empty())
+    return context.error(header, spec ? spec : root, "spec.driver", "is missing");
+  if (slice.node.empty())
+    return context.warning(header, spec, "spec.nodeName",
+                           "is missing: only devices of one node are counted");
+  context.slices.push_back(std::move(slice));
+}
+
+}  // namespace tessera::ingest

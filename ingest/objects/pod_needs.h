@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// PodNeeds: what a pod needs of its node and its neighbours besides the requests of its containers:
+// resource claims, host ports, and required affinity or anti-affinity to pods like itself.
+//
+// Read with a pod and kept until objects are linked (ingest/link/claims.h), because the objects
+// that a claim names may come later in the input.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ingest/fields/field_reader.h"
+
+namespace tessera::ingest {
+
+/// Phrases of PodSpecReading::not_honoured. Linking removes those that it has honoured.
+inline constexpr const char *kClaimsPhrase = "resource claims", *kPortsPhrase = "host ports",
+                            *kAffinityPhrase = "pod affinity",
+                            *kAntiAffinityPhrase = "pod anti-affinity";
+
+struct ClaimName {
+  bool of_template = false;  // else the name of a ResourceClaim
+  std::string name;
+  std::string generated = {};  // of a bound pod: the ResourceClaim that was made from the template
+};
+
+struct PodNeeds {
+  std::vector<ClaimName> claims;
+  std::string compute_domain;                // whose channel a controller will add to the claims
+  topology::Amounts locks;                   // of host ports and of anti-affinity by hostname
+  std::vector<topology::Symbol> together;    // node labels of required affinity
+  bool binds_ports = false, repels = false;  // where the locks come from
+  bool other_affinity = false, other_anti_affinity = false;  // terms that are none of these
+
+  bool empty() const {
+    return claims.empty() && compute_domain.empty() && locks.empty() && together.empty() &&
+           !other_affinity && !other_anti_affinity;
+  }
+
+  /// Equal for equal needs. Empty if there are none.
+  std::string key() const;
+};
+
+/// The two halves of a pod template or of a Pod, with their field paths.
+struct WrittenPod {
+  reader::Value metadata, spec;
+  const std::string &metadata_path, &spec_path;
+  std::string_view role = {};  // of a template: the name that its controller puts into a label
+};
+
+/// `header` is of the pod, or of the object that holds the template.
+PodNeeds read_pod_needs(FieldReader& context, const ObjectHeader& header, const WrittenPod& pod);
+
+}  // namespace tessera::ingest
