@@ -23,6 +23,8 @@ read:
   node.k8s.io: [runtimeclasses]
   nvidia.com: [dynamographdeployments]
   ray.io: [rayclusters, rayjobs, rayservices]
+  resource.k8s.io: [resourceclaims, resourceclaimtemplates, resourceslices]
+  resource.nvidia.com: [computedomains]
   run.ai: [distributedinferenceworkloads, distributedworkloads, inferenceworkloads,
            interactiveworkloads, runaijobs, trainingworkloads]
   scheduler.grove.io: [podgangs]

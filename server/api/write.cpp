@@ -144,7 +144,7 @@ class WriteCheck {
     const bool bound = kind_->is_pod() &&
                        (sent_.bound || (old_ && objects_.entries().at(old_.object->key())->pod));
     fact_ = write_.facts || bound || kind_->part == ApiKind::Part::kNode;
-    if (!write_.by_operator && (fact_ || kind_->part != ApiKind::Part::kMember))
+    if (!write_.by_operator && (fact_ || !kind_->is_of_users()))
       return refuse(403, "only an operator may write " + (bound          ? "bound pods"
                                                           : write_.facts ? "facts"
                                                                          : kind_->resource()));

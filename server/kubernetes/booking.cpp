@@ -5,6 +5,8 @@
 #include <tuple>
 
 #include "ingest/workloads/workload_admission.h"
+#include "model/wants_more.h"
+#include "topology/nodes/locks.h"
 
 namespace tessera::kubernetes {
 
@@ -22,7 +24,7 @@ Booking::Booking(std::shared_ptr<const core::Workload> workload,
   for (const solver::PodSet& asked : workload_->gang.pod_sets) {
     const auto held = pod_sets_.find(asked.name);
     if (held == pod_sets_.end()) continue;
-    requests_[held->second] = asked.request;
+    requests_[held->second] = topology::without_locks(asked.request);
     std::int64_t rank = 0;
     for (const std::string& pod : asked.pods)
       named_pods_.try_emplace(pod, Place{held->second, rank++});
@@ -44,7 +46,15 @@ Booking::Place Booking::place_of(const Pod& pod) const {
   // An elastic gang may be admitted without some of its groups.
   if (ingest::find_pod_set(*workload_, pod.pod_set) != nullptr) return {};
   // The pod sets of a gang that is made of its pods have no lasting names.
-  const auto equal = std::find(requests_.begin(), requests_.end(), pod.request);
+  auto equal = std::find(requests_.begin(), requests_.end(), pod.request);
+  // The request of a pod set also has the devices that its pods claim.
+  const auto has_claims_besides = [&](const topology::Amounts& request) {
+    return pod.has_claims &&
+           std::all_of(pod.request.begin(), pod.request.end(),
+                       [&](const auto& each) { return request.get(each.resource) == each.value; });
+  };
+  if (equal == requests_.end())
+    equal = std::find_if(requests_.begin(), requests_.end(), has_claims_besides);
   return {equal == requests_.end() ? SIZE_MAX
                                    : static_cast<std::size_t>(equal - requests_.begin())};
 }
@@ -95,8 +105,11 @@ std::vector<Booking::Target> Booking::targets_of(std::vector<std::pair<Place, Po
     if (place.rank >= 0 && place.rank < std::ssize(nodes_[place.pod_set]))
       take(i, nodes_[place.pod_set][static_cast<std::size_t>(place.rank)]);
   }
-  // The pods of a Job take turns. In other gang trees a rank beyond the admission waits for growth.
-  const bool take_turns = !workload_->gang.is_tree() || workload_->origin.kind == "Job";
+  // The pods of a Job take turns. In other gang trees a rank beyond the admission waits for growth,
+  // unless only a ComputeDomain has made the gang a tree.
+  const bool take_turns =
+      !workload_->gang.is_tree() || workload_->origin.kind == "Job" ||
+      (!workload_->compute_domain.empty() && !core::wants_more(*workload_, *admission_));
   std::vector<std::size_t> next(nodes_.size());
   for (std::size_t i = 0; i < waiting.size(); ++i) {
     const Place& place = waiting[i].first;

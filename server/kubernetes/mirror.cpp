@@ -42,6 +42,10 @@ void Mirror::put(const Resource& resource, const Name& name, Value object) {
     return listener_.on_record(name);
   }
   if (resource.stored->is_pod()) return put_pod(name, object);
+  // The template of a pod's own claim says all that counts, and a cluster has one for each pod.
+  if (resource.kind == "ResourceClaim" &&
+      object["metadata"]["annotations"]["resource.kubernetes.io/pod-claim-name"])
+    return;
   if (resource.stored->part == live::ApiKind::Part::kMember && !options_.scheduler_name.empty())
     return put_job(resource, name, object);
   feed_.put(resource.stored->key(name.namespace_name, name.name),

@@ -65,6 +65,7 @@ Pod pod_of(const Name& name, Value object, const std::string& scheduler_name) {
   ingest::FieldReader unused;  // the scheduler reads the pod too, and reports its faults
   pod.request = ingest::effective_request(unused, {}, spec, "spec");
   pod.request.set(topology::pods_resource(), 1);
+  pod.has_claims = spec["resourceClaims"].size() > 0;
   pod.node = spec["nodeName"].text();
   pod.bound = pod.released();
   pod.terminating = !metadata["deletionTimestamp"].text().empty();
@@ -82,7 +83,9 @@ Pod pod_of(const Name& name, Value object, const std::string& scheduler_name) {
 std::string needs_of_kube_scheduler(Value pod) {
   const Value spec = pod["spec"], affinity = spec["affinity"];
   if (spec["resourceClaims"].size() > 0) return "resource claims";
-  if (ingest::any_binds_host_port(spec)) return "host ports";
+  ingest::FieldReader unused;  // the scheduler reads the pod too, and reports its faults
+  if (ingest::read_pod_needs(unused, {}, {pod["metadata"], spec, "metadata", "spec"}).binds_ports)
+    return "host ports";
   if (affinity["podAffinity"][kRequiredDuringScheduling].size() > 0 ||
       affinity["podAntiAffinity"][kRequiredDuringScheduling].size() > 0)
     return "required pod affinity or anti-affinity";

@@ -22,6 +22,7 @@ struct Pod {
   Name name;
   std::string uid, version;
   topology::Amounts request;  // with its slot of the resource "pods"
+  bool has_claims = false;    // their devices are not in `request`
   std::string node;           // that it is bound or restricted to; empty: it is not released
   bool bound = false, terminating = false, ready = false;
 

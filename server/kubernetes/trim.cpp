@@ -64,6 +64,11 @@ bool is_read_of_containers(const Place& place) {
          is_one_of(place.value.key(), {"name", "image", "resources", "ports", "restartPolicy"});
 }
 
+bool is_read_of_devices(const Place& place) {
+  if (place.parent.key() == "attributes") return place.value.key() == "type";
+  return !is_one_of(place.value.key(), {"capacity", "consumesCounters", "sharedCounters"});
+}
+
 /// Counters, times and messages change often, and say nothing that the pods do not.
 bool is_read_of_status(const Place& place) {
   const std::string_view key = place.value.key();
@@ -177,17 +182,22 @@ std::string spec_as_created(const Pod& pod, Value object, bool whole) {
 
 live::Manifest trimmed(const Resource& resource, Value object, const Trimming& how) {
   if (resource.is("", "Node")) return trimmed_node(resource, object);
+  const bool of_slice = resource.kind == "ResourceSlice";
   live::Manifest out = with_metadata(resource, object, how);
   const bool whole = how.keeps_spec || resource.kind == "ResourceInterface";
   for (Value each = object.first(); each; each = each.next()) {
     if (is_one_of(each.key(), {"apiVersion", "kind", "metadata", "status"})) continue;
     append_kept(
-        {{}, each}, [&](const Place& place) { return whole || is_read_of_containers(place); },
+        {{}, each},
+        [&](const Place& place) {
+          return of_slice ? is_read_of_devices(place) : whole || is_read_of_containers(place);
+        },
         out.body.spec);
   }
   if (resource.stored->is_workload() || !resource.stored->built_in) {
     append_all(object["status"], out.body.status);
-  } else if (resource.stored->reader.role != ingest::KindRole::kQueue) {
+  } else if (resource.stored->reader.role != ingest::KindRole::kQueue &&
+             !resource.stored->is_claim()) {
     append_kept({{}, object["status"]}, is_read_of_status, out.body.status);
   }
   return out;
@@ -202,9 +212,12 @@ live::Manifest trimmed_pod(const Pod& pod, Value object, const Trimming& how) {
   if (asks) {
     spec = spec_as_created(pod, object, how.keeps_spec);
   } else {
-    for (const char* key : {"containers", "initContainers", "resources", "overhead",
-                            "schedulerName", "schedulingGroup", "workloadRef"})
+    for (const char* key : {"containers", "initContainers", "resources", "overhead", "hostNetwork",
+                            "resourceClaims", "schedulerName", "schedulingGroup", "workloadRef"})
       append_kept({{}, object["spec"][key]}, is_read_of_containers, spec);
+    std::string affinity;
+    append_all(object["spec"]["affinity"]["podAntiAffinity"], affinity);
+    append_map("affinity", affinity, spec);
   }
   // A pod uses its node from its release on.
   out.bound = pod.released();

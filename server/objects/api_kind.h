@@ -26,6 +26,12 @@ struct ApiKind {
 
   bool is_pod() const { return kind == "Pod" && group.empty(); }
   bool is_workload() const { return kind == "Workload" && group == "kueue.x-k8s.io"; }
+  /// ComputeDomains, ResourceClaims and their templates, which users write beside their jobs.
+  bool is_claim() const {
+    return reader.namespaced && (group == "resource.k8s.io" || group == "resource.nvidia.com") &&
+           built_in;
+  }
+  bool is_of_users() const { return part == Part::kMember || is_claim(); }
   bool takes(std::string_view version) const;
   std::string api_version(const std::string& version) const {
     return group.empty() ? version : group + "/" + version;

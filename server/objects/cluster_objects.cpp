@@ -80,6 +80,9 @@ void ClusterObjects::configure(std::shared_ptr<const config::Settings> settings,
   settings_ = std::move(settings);
   assigns_nodes_ = assigns_nodes;
   redefines_ = stale_.all = true;
+  for (const auto& [name, bare] : devices_.bare()) changed_nodes_.try_emplace(bare->name, bare);
+  for (const ingest::ClaimObject& each : read_.claims)
+    stale_.claims.push_back(claim_tie(each.namespace_name, each.name));
 }
 
 void ClusterObjects::set_node(topology::Symbol name, NodePtr record) {
@@ -92,23 +95,45 @@ bool ClusterObjects::has_room_for(const NodeRecord& record) {
                      [this](const auto& each) { return read_.node_resources.add(each.resource); });
 }
 
+void ClusterObjects::set_slice(const Object& object, bool deleted) {
+  ingest::ReadContext alone;
+  if (!deleted) read_object(alone, object);
+  const auto slice = alone.slices.empty() ? std::nullopt : std::optional(alone.slices[0]);
+  for (const topology::Symbol name : devices_.set(object.name, slice)) {
+    const auto node = nodes_.find(name);
+    if (node == nodes_.end()) continue;
+    const auto bare = devices_.bare().find(name.view());
+    changed_nodes_.try_emplace(name, bare == devices_.bare().end() ? node->second : bare->second);
+  }
+}
+
 void ClusterObjects::set_definition(const Object& object, bool deleted) {
   const ingest::KindReader& kind = object.kind->reader;
+  if (kind.kind == "ResourceSlice") return set_slice(object, deleted);
+  const bool of_claims = object.kind->is_claim();
+  const auto note_claim = [&](std::size_t at) {
+    if (of_claims) stale_.claims.push_back(claim_tie(object.namespace_name, read_.claims[at].name));
+  };
   std::vector<std::string>& keys = keys_[kind.shelf.remove];
   if (const auto at = std::find(keys.begin(), keys.end(), object.key()); at != keys.end()) {
     std::vector<bool> gone(keys.size());
     gone[static_cast<std::size_t>(at - keys.begin())] = true;
+    note_claim(static_cast<std::size_t>(at - keys.begin()));
     kind.shelf.remove(read_, gone);
     keys.erase(at);
   }
   if (!deleted) read_object(read_, object);
-  if (kind.shelf.size(read_) > keys.size()) keys.push_back(object.key());
+  if (kind.shelf.size(read_) > keys.size()) {
+    note_claim(keys.size());
+    keys.push_back(object.key());
+  }
   read_.errors.clear();
   read_.warnings.clear();
   read_.name_faults.clear();
   for (const auto& document : read_.interfaces)
     add_api_kind(document->group, document->kind, document->version);
   redefines_ = true;
+  if (of_claims) return;
   if (kind.kind == "LimitRange") {
     stale_.namespaces.insert(object.namespace_name);
   } else if (kind.role != ingest::KindRole::kOther) {
@@ -121,7 +146,8 @@ void ClusterObjects::set_definition(const Object& object, bool deleted) {
 void ClusterObjects::move_nodes(ClusterChanges& changes) {
   changes.nodes = std::exchange(changed_nodes_, {});
   for (auto each = changes.nodes.begin(); each != changes.nodes.end();) {
-    const auto& [name, record] = *each;
+    auto& [name, record] = *each;
+    record = devices_.equip(name, std::move(record), *settings_);
     const auto at = nodes_.try_emplace(nodes_.end(), name);
     const NodePtr old = std::exchange(at->second, record);
     if (!record) nodes_.erase(at);

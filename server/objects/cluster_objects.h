@@ -17,11 +17,11 @@
 
 #include "model/input.h"
 #include "server/objects/family_reader.h"
+#include "server/objects/node_devices.h"
 #include "server/objects/node_samples.h"
 
 namespace tessera::live {
 
-using NodePtr = std::shared_ptr<const topology::NodeRecord>;
 using Nodes = std::map<topology::Symbol, NodePtr, topology::ByText>;
 /// Copies, by name.
 std::vector<topology::NodeRecord> records_of(const Nodes& nodes);
@@ -31,8 +31,9 @@ struct Stale {
   bool all = false;
   bool trees = false;  // their queue chooses their topology
   std::set<std::string> namespaces;
+  Ties claims;  // the objects that want these names, also bound pods
 
-  bool any() const { return all || trees || !namespaces.empty(); }
+  bool any() const { return all || trees || !namespaces.empty() || !claims.empty(); }
 };
 
 /// What differs from the last derive().
@@ -69,6 +70,7 @@ class ClusterObjects {
   const std::vector<Error>& faults() const { return faults_; }
 
  private:
+  void set_slice(const Object& object, bool deleted);
   void move_nodes(ClusterChanges& changes);
   bool caps_flavors() const;
   void redefine(bool labels_nodes, ClusterChanges& changes);
@@ -78,8 +80,9 @@ class ClusterObjects {
   std::shared_ptr<const config::Settings> settings_;
   Nodes nodes_, changed_nodes_;
   std::optional<Nodes> labelled_;  // by HyperNodes, if there are any
-  NodeSamples samples_;            // of nodes_
-  ingest::ReadContext read_;       // definitions as they were read
+  NodeDevices devices_;
+  NodeSamples samples_;       // of nodes_
+  ingest::ReadContext read_;  // definitions as they were read
   std::map<decltype(ingest::Shelf::remove), std::vector<std::string>>
       keys_;  // of each list's records
   bool assigns_nodes_ = false, redefines_ = false;

@@ -47,6 +47,21 @@ Ties ties_of(const ingest::ObjectHeader& header) {
   return ties;
 }
 
+std::uint64_t claim_tie(std::string_view namespace_name, std::string_view name) {
+  return core::text_hash(std::string(namespace_name).append(" claim ").append(name)) >> 12U << 1U;
+}
+
+std::vector<Families::Member*> Families::wanting(std::uint64_t tie) const {
+  std::vector<Member*> found;
+  const auto name = names_.find(tie >> 1U);
+  if (name == names_.end()) return found;
+  for (const Link* first : {(*name->second)[0], (*name->second)[2]}) {
+    for (const Link* each = first; each != nullptr; each = each->next)
+      found.push_back(each->member);
+  }
+  return found;
+}
+
 Ties Families::Member::ties() const {
   Ties ties;
   ties.reserve(links_.size());

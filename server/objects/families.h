@@ -21,6 +21,10 @@ namespace tessera::live {
 using Ties = std::vector<std::uint64_t>;
 Ties ties_of(const ingest::ObjectHeader& header);
 
+/// What an object wants that names this claim or claim template. No object offers it, so it joins
+/// no family.
+std::uint64_t claim_tie(std::string_view namespace_name, std::string_view name);
+
 class Families {
   struct Link;
 
@@ -42,6 +46,9 @@ class Families {
   };
 
   void set_ties(Member& member, Ties ties);
+  /// Those who want this name, in no order.
+  std::vector<Member*> wanting(std::uint64_t tie) const;
+
   /// The family of `start`, in no order. Without `pods`: no pod but `start`.
   std::vector<Member*> family(Member& start, bool pods);
 

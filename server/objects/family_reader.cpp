@@ -203,7 +203,16 @@ Probe FamilyReader::probe(const Object& object, bool check) {
   }
   out.ready = read.ready;
   if (object.kind->is_pod()) out.pod_group = ingest::named_pod_group(read.header);
+  const auto want_claims = [&](const ingest::PodNeeds& needs) {
+    for (const ingest::ClaimName& claim : needs.claims) {
+      out.ties.push_back(claim_tie(object.namespace_name, claim.name));
+      if (!claim.generated.empty())
+        out.ties.push_back(claim_tie(object.namespace_name, claim.generated));
+    }
+  };
+  if (!context_.pods.empty() && context_.pods[0].needs) want_claims(*context_.pods[0].needs);
   out.alone = finish();
+  for (const ingest::PodResources& each : context_.pod_resources.all()) want_claims(each.needs);
   // A pod alone says little: the rest of its group may follow.
   if (object.kind->is_pod() && !read.header.label(ingest::kPodGroupNameLabel).empty()) return out;
   for (Error& each : context_.warnings) {

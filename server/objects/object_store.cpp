@@ -8,6 +8,7 @@
 
 #include "actors/capacity/state_hash.h"
 #include "ingest/fields/api_names.h"
+#include "ingest/link/claims.h"
 #include "model/codec/record_text.h"
 
 namespace tessera::live {
@@ -113,8 +114,14 @@ void ObjectStore::mark(const std::string& key) {
 void ObjectStore::mark(const Stale& stale) {
   if (!stale.any()) return;
   for (auto& [entry, pending] : pending_) pending.alone.reset();
+  for (const std::uint64_t claim : stale.claims) {
+    for (Families::Member* each : families_.wanting(claim))
+      pending_[static_cast<Entry*>(each)].whole = true;
+  }
   for (const GangPtr& gang : gangs_.unadmitted()) {
     const core::Workload& workload = *gang->workload;
+    // A template that stands in another object, such as a runtime, may have come after its job.
+    if (!stale.claims.empty() && !ingest::missing_claim(workload).empty()) mark(gang->source);
     if (stale.all || (stale.trees && workload.gang.is_tree()) ||
         stale.namespaces.contains(workload.namespace_name))
       mark(gang->source);

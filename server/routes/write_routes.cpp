@@ -186,9 +186,7 @@ Routed write_object(Call& call, const Resource& resource) {
   if (!known) return refuse(405, "this path does not take " + method);
   Answer<Write> write = write_like(call);
   if (!write) return tl::unexpected(write.error());
-  if (Routed may = call.need(resource.kind->part == live::ApiKind::Part::kMember ? Role::kUser
-                                                                                 : Role::kOperator);
-      !may)
+  if (Routed may = call.need(resource.kind->is_of_users() ? Role::kUser : Role::kOperator); !may)
     return may;
   write->verb = method == "POST"    ? Write::Verb::kCreate
                 : method == "PUT"   ? Write::Verb::kReplace

@@ -64,9 +64,10 @@ void Scheduler::end_turn() {
 
 Result<void> Scheduler::configure(Setup setup) {
   std::shared_ptr<const config::Settings> settings = settings_;
-  if (!settings || setup.configuration != setup_.configuration) {
+  if (!settings || setup.configuration != setup_.configuration || setup.profile != setup_.profile) {
     config::LoadedSettings loaded = config::parse_settings(setup.configuration, "configuration");
     if (!loaded.errors.empty()) return fail(loaded.errors[0]);
+    loaded.settings.named_profile = setup.profile;
     settings = std::make_shared<config::Settings>(std::move(loaded.settings));
   }
   if (settings->find_profile(setup.profile) == nullptr)

@@ -19,7 +19,9 @@ KUEUE = "kueue.x-k8s.io/v1beta2"
 JOBSET = "jobset.x-k8s.io/v1alpha2"
 LWS = "leaderworkerset.x-k8s.io/v1"
 GANGS = "tessera.dev/v1alpha1"
+COMPUTE_DOMAINS = "resource.nvidia.com/v1beta1"
 CUSTOM_KINDS = [
+    (COMPUTE_DOMAINS, "ComputeDomain"),
     (KUEUE, "Topology", "Cluster"),
     (KUEUE, "ResourceFlavor", "Cluster"),
     (KUEUE, "ClusterQueue", "Cluster"),

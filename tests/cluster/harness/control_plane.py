@@ -21,7 +21,7 @@ SYSTEM = "tessera-system"
 # for LeaderWorkerSet does the work of the StatefulSet controller.
 CONTROLLERS = (
     "job,deployment,replicaset,disruption,garbagecollector,ttl-after-finished,"
-    "clusterrole-aggregation"
+    "clusterrole-aggregation,resource-claim-controller"
 )
 # This is high enough that no component waits for its own rate limiter.
 CLIENT_QPS = 5000
