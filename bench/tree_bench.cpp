@@ -12,9 +12,11 @@
 #include <utility>
 #include <vector>
 
+#include "actors/planner/as_planned.h"
 #include "actors/planner/planner_state.h"
 #include "bench/rows.h"
 #include "bench/world.h"
+#include "topology/nodes/locks.h"
 
 namespace tessera::bench {
 namespace {
@@ -115,8 +117,9 @@ class TreeWorld {
       : state_(definitions_of(nodes), options_of(steps)), queue_(queue_of(state_)) {}
 
   bool decide(const core::Workload& workload, std::vector<core::PodSetDecision>& out) {
+    const core::AsPlanned planned(workload, *queue_, state_.context());
     core::Attempt attempt =
-        state_.planner().evaluate(workload, *queue_, books(), core::QuotaRule::kAvailable);
+        state_.planner().evaluate(*planned, *queue_, books(), core::QuotaRule::kAvailable);
     if (!attempt.placed) return false;
     out = std::move(attempt.pod_sets);
     return true;
@@ -234,6 +237,55 @@ void decide(benchmark::State& state, std::uint32_t nodes, std::vector<core::Work
       static_cast<double>(placed) / static_cast<double>(state.iterations());
 }
 
+/// A flat gang of whole trays that prefers one rack, by its own request or through a ComputeDomain.
+core::Workload trays(std::int64_t pods, bool claims_channel) {
+  core::Workload workload = tree_workload(nullptr);
+  add_leaf(workload, "main-", nullptr, pods, 4, 64'000);
+  workload.gang.groups.clear();
+  solver::PodSet& only = workload.gang.pod_sets[0];
+  only.topology = {};
+  only.topology.preferred = Symbol("rack");
+  if (!claims_channel) return workload;
+  only.request.set(topology::channel_lock(), 1);
+  workload.compute_domain = "domain";
+  return workload;
+}
+
+/// Times a gang with a channel claim and the same gang without it in turn, each in a cluster that
+/// gangs like it fill. The counter `ratio` compares the medians.
+void compare_channel(benchmark::State& state, std::uint32_t nodes, std::int64_t pods) {
+  struct Side {
+    Side(std::uint32_t size, core::Workload of)
+        : world(size), gang(std::move(of)), running(fill_with({gang}, world)[0]) {}
+
+    std::chrono::steady_clock::duration replace_one() {
+      GangId& slot = running[world.random_below(static_cast<std::uint32_t>(running.size()))];
+      world.end(slot, gang);
+      std::vector<core::PodSetDecision> found;
+      const auto start = std::chrono::steady_clock::now();
+      if (world.decide(gang, found)) slot = world.book(gang, std::move(found));
+      return taken.emplace_back(std::chrono::steady_clock::now() - start);
+    }
+    double median() {
+      std::sort(taken.begin(), taken.end());
+      return std::chrono::duration<double>(taken.at(taken.size() / 2)).count();
+    }
+
+    TreeWorld world;
+    core::Workload gang;
+    std::vector<GangId> running;
+    std::vector<std::chrono::steady_clock::duration> taken;
+  };
+  Side with(nodes, trays(pods, true)), without(nodes, trays(pods, false));
+  Timings timings(state);
+  for (auto _ : state) {
+    without.replace_one();
+    timings.add(with.replace_one());
+  }
+  timings.report();
+  state.counters["ratio"] = with.median() / without.median();
+}
+
 /// The speed-up that this machine gives two threads now for work that shares nothing. It is far
 /// below 2 while they are two threads of one core.
 double gain_of_machine() {
@@ -299,6 +351,10 @@ void add_tree_rows(std::uint32_t nodes) {
   add_row("BM_TreeReplicas", nodes, "random", kTimings, [=](benchmark::State& state) {
     decide(state, nodes, {replicas(32), serving()});
   });
+  for (const std::int64_t pods : {16, 64}) {
+    add_row("BM_Channel" + std::to_string(pods), nodes, "random", kTimings,
+            [=](benchmark::State& state) { compare_channel(state, nodes, pods); });
+  }
   const auto add_refusal = [&](const char* name, bool full, std::int64_t steps) {
     add_row("BM_TreeCannotFit", nodes, name, kRefusals,
             [=](benchmark::State& state) { refuse(state, nodes, full, steps); });
