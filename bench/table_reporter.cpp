@@ -88,6 +88,8 @@ TableReporter::Row TableReporter::row_of(const Run& run) {
   row.threads = counter(run, "threads_seen", 0);
   row.used = counter(run, "used_share", -1);
   row.share = counter(run, "placed_share", counter(run, "refused_share", -1));
+  if (const double ratio = counter(run, "ratio", 0); ratio > 0)
+    row.speedup = "x" + digits(ratio) + " of its baseline";
   if (const double median = counter(run, "speedup", 0); median > 0) {
     row.speedup = ", two threads x" + digits(median) + " (" +
                   digits(counter(run, "speedup_min", 0)) + " to " +
