@@ -403,7 +403,7 @@ TEST(Locks, PlacedIffFeasible) {
       for (int i = 1; i <= size; ++i) {
         const std::string name = clique + std::to_string(i);
         const RandomPod pod(random, 0);
-        hosts[name] = {pod};
+        hosts[name] = {OraclePod{pod.gpus, pod.alone}};
         cluster += running(name, name, pod.more, pod.ports, pod.app);
       }
     }

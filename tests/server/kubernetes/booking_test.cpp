@@ -70,9 +70,9 @@ TEST(Booking, AReleaseThatMayStillArriveKeepsItsPlace) {
 }
 
 TEST(Booking, NoNodeGetsMorePodsThanWereBookedAndNoPlaceStaysOpen) {
-  std::mt19937 random(10);
-  const auto below = [&](std::size_t n) { return random() % n; };
-  for (int round = 0; round < 2000; ++round) {
+  for (unsigned round = 0; round < 2000; ++round) {
+    std::mt19937 random(round);
+    const auto below = [&](std::size_t n) { return random() % n; };
     std::vector<std::string> nodes(1 + below(8));
     for (std::string& node : nodes) node = std::string(1, static_cast<char>('a' + below(4)));
     Seats seats(nodes);
