@@ -72,6 +72,7 @@ void BatchSender::object(const reader::Object& object) {
   const reader::Value root = is_event ? object.root["object"] : object.root;
   const Where where{std::string(object.file), static_cast<int>(root.position().line),
                     static_cast<int>(root.position().column), "", ""};
+  for (const Error& each : object.warnings) messages_.warning(each.text());
   if (type == "BOOKMARK") return;
   if (type == "ERROR")
     return error({ErrorCode::kInvalidInput,

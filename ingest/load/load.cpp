@@ -103,6 +103,7 @@ void Loader::State::refuse(const reader::Object& object, Value at, std::string f
 
 void Loader::State::object(const reader::Object& object) {
   const Value root = object.root;
+  context_.warnings.insert(context_.warnings.end(), object.warnings.begin(), object.warnings.end());
   if (in_trace) {
     trace_line(object);
   } else if (root["object"].is(reader::Type::kMap) && root["type"] && !root["kind"]) {

@@ -10,12 +10,14 @@ void Batch::object(const Object& object) {
   kept.file = object.file;
   kept.list_api_version = object.list_api_version;
   kept.list_kind = object.list_kind;
+  kept.warnings.assign(object.warnings.begin(), object.warnings.end());
 }
 
 void Batch::hand_over(Sink& sink) const {
   for (std::size_t i = 0; i < size_; ++i) {
     const Kept& kept = kept_[i];
-    sink.object({kept.document.root(), kept.file, kept.list_api_version, kept.list_kind});
+    sink.object(
+        {kept.document.root(), kept.file, kept.list_api_version, kept.list_kind, kept.warnings});
   }
 }
 

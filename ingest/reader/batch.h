@@ -32,6 +32,7 @@ class Batch : public Sink {
     Document document;
     std::string_view file;
     std::string list_api_version, list_kind;
+    std::vector<Error> warnings;
   };
   std::vector<Kept> kept_;  // the first size_ are filled
   std::size_t size_ = 0;

@@ -4,7 +4,6 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <zlib.h>
 
 #include <algorithm>
 #include <array>
@@ -18,6 +17,7 @@
 #include <utility>
 #include <vector>
 
+#include "ingest/reader/gunzip.h"
 #include "ingest/reader/piece_reader.h"
 #include "ingest/reader/reader.h"
 
@@ -89,43 +89,57 @@ class Buffer {
   std::size_t size_ = 0, capacity_ = 0;
 };
 
-// zlib passes on text that is not gzip unchanged. So this function serves plain and packed files
-// and pipes.
+// Reads until `room` is full or the file ends. Returns the number of bytes, or -1.
+ssize_t fill(int file, std::span<char> room) {
+  std::size_t size = 0;
+  while (size < room.size()) {
+    const ssize_t count = read(file, room.data() + size, room.size() - size);
+    if (count < 0 && errno != EINTR) return -1;
+    if (count == 0) break;
+    if (count > 0) size += static_cast<std::size_t>(count);
+  }
+  return static_cast<ssize_t>(size);
+}
+
+// Appends what `produce` writes into the room behind the text. It returns the number of bytes.
+template <class Produce>
+std::optional<Error> grow(Buffer& text, const std::string& name, const Limits& limits,
+                          Produce produce) {
+  char* const room = text.room();
+  if (room == nullptr) return file_error(ErrorCode::kLimit, name, "out of memory");
+  text.extend(produce(room));
+  if (text.size() <= limits.max_unpacked_bytes) return std::nullopt;
+  return file_error(
+      ErrorCode::kLimit, name,
+      "more than " + std::to_string(limits.max_unpacked_bytes) + " bytes: split the input");
+}
+
+// Reads plain and packed files and pipes. gzread() is not used, since it skips whatever follows a
+// gzip member and is no member.
 std::optional<Error> read_blocks(Descriptor file, const std::string& name, const Limits& limits,
                                  Buffer& text) {
-  gzFile stream = gzdopen(file.get(), "rb");
-  if (stream == nullptr) return file_error(ErrorCode::kLimit, name, "out of memory");
-  file.release();
-  gzbuffer(stream, static_cast<unsigned>(kBlock));
-  std::optional<Error> error;
-  while (!error) {
-    char* const room = text.room();
-    if (room == nullptr) {
-      error = file_error(ErrorCode::kLimit, name, "out of memory");
-      break;
+  std::vector<char> block(kBlock);
+  std::optional<Gunzip> gunzip;
+  for (bool first = true;; first = false) {
+    const ssize_t count = fill(file.get(), block);
+    if (count < 0) return system_error(name, errno);
+    if (count == 0) break;
+    std::string_view bytes(block.data(), static_cast<std::size_t>(count));
+    if (first && bytes.starts_with("\x1F\x8B")) gunzip.emplace();
+    for (std::size_t made = kBlock; !bytes.empty() || (gunzip && made == kBlock);) {
+      std::optional<Error> error = grow(text, name, limits, [&](char* room) {
+        return made = gunzip ? gunzip->unpack(bytes, {room, kBlock})
+                             : std::exchange(bytes, {}).copy(room, kBlock);
+      });
+      if (error) return error;
+      if (gunzip && !gunzip->fault().empty())
+        return file_error(ErrorCode::kInvalidInput, name, "broken gzip data: " + gunzip->fault());
     }
-    errno = 0;
-    const int count = gzread(stream, room, static_cast<unsigned>(kBlock));
-    int status = Z_OK;
-    const char* problem = gzerror(stream, &status);
-    if (count < 0 || (status != Z_OK && status != Z_STREAM_END)) {
-      error = status == Z_ERRNO ? system_error(name, errno)
-              : status == Z_BUF_ERROR
-                  ? file_error(ErrorCode::kInvalidInput, name, "the gzip data ends too early")
-                  : file_error(ErrorCode::kInvalidInput, name,
-                               std::string("broken gzip data: ") + problem);
-    } else if (count == 0) {
-      break;
-    } else if (text.size() + static_cast<std::size_t>(count) > limits.max_unpacked_bytes) {
-      error = file_error(
-          ErrorCode::kLimit, name,
-          "more than " + std::to_string(limits.max_unpacked_bytes) + " bytes: split the input");
-    } else {
-      text.extend(static_cast<std::size_t>(count));
-    }
+    if (static_cast<std::size_t>(count) < kBlock) break;  // a terminal would be asked again
   }
-  gzclose(stream);
-  return error;
+  if (gunzip && !gunzip->is_whole())
+    return file_error(ErrorCode::kInvalidInput, name, "the gzip data ends too early");
+  return std::nullopt;
 }
 
 bool read_stream(Descriptor file, const std::string& name, const Limits& limits, Sink& sink,

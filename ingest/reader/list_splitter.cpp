@@ -142,6 +142,7 @@ void ListSplitter::finish() {
 void ListSplitter::reset() {
   head_.clear();
   item_.clear();
+  warnings_.clear();
   depth_ = element_depth_ = 0;
   is_list_ = has_kind_ = false;
   top_key_ = TopKey::kOther;
@@ -175,7 +176,8 @@ void ListSplitter::hand_over(Value root, std::string_view list_api_version,
     return;
   }
   ++handed_over_;
-  sink_.object(Object{root, file_, list_api_version, list_kind});
+  sink_.object(Object{root, file_, list_api_version, list_kind, warnings_});
+  warnings_.clear();
 }
 
 bool ListSplitter::within_limits(const Document& document, Position at) {
@@ -199,6 +201,14 @@ bool ListSplitter::refuse(ErrorCode code, std::string message, Position at) {
         Where{std::string(file_), static_cast<int>(at.line), static_cast<int>(at.column), {}, {}}};
   }
   return false;
+}
+
+void ListSplitter::warn(std::string message, Position at) {
+  constexpr std::size_t kMostWarnings = 10;
+  if (warnings_.size() == kMostWarnings) return;
+  warnings_.push_back(
+      {ErrorCode::kInvalidInput, std::move(message),
+       Where{std::string(file_), static_cast<int>(at.line), static_cast<int>(at.column), {}, {}}});
 }
 
 std::optional<Error> ListSplitter::take_error() { return std::exchange(error_, std::nullopt); }

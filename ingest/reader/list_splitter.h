@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "ingest/reader/limits.h"
 #include "model/document/sink.h"
@@ -46,6 +47,8 @@ class ListSplitter {
   /// Refuses the document. Returns false, so that events can end with it.
   bool refuse(ErrorCode code, std::string message, Position at);
   std::optional<Error> take_error();
+  /// The warning leaves with the next object. Only the first few of an object are kept.
+  void warn(std::string message, Position at);
 
   /// Objects handed over since the last finish() or reset().
   std::size_t handed_over() const { return handed_over_; }
@@ -65,6 +68,7 @@ class ListSplitter {
   const Limits& limits_;
   Sink& sink_;
   std::optional<Error> error_;
+  std::vector<Error> warnings_;
 
   Document head_;  // the document itself; of a list, all but its elements
   Document item_;  // the element being read

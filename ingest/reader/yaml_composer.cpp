@@ -26,6 +26,7 @@ bool YamlComposer::scalar(std::string_view text, ScalarTag tag, std::string_view
   event.tag = tag;
   event.at = at;
   if (!record(event, text)) return false;
+  if (tag == ScalarTag::kPlain && !capturing_merge_ && expects_key()) warn_of_typed_key(text, at);
   if (!capturing_merge_ && !emit(event, text)) return false;
   finish_node();
   return true;
@@ -131,6 +132,7 @@ void YamlComposer::finish_node() {
     const Range range{done.begin, tape_.size()};
     if (done.anchor.empty()) {
       capturing_merge_ = false;
+      warn_of_merge_order(range);
       frames_.back().merges.push_back(range);
       frames_.back().expects_key = true;
     } else {
@@ -199,6 +201,41 @@ bool YamlComposer::replay(Range range) {
     if (!emit(event, text_of(event))) return false;
   }
   return true;
+}
+
+// kubectl gives a plain key a type, as it does a value, and then spells it as JSON would.
+void YamlComposer::warn_of_typed_key(std::string_view text, Position at) {
+  constexpr std::size_t kLongestShortWord =
+      3;  // "yes"; longer ones change only if they have capitals
+  if (text.empty() || (text.size() > kLongestShortWord && text[0] >= 'a')) return;
+  const auto typed = resolve_scalar(text, ScalarTag::kPlain, number_);
+  if (!typed || typed->type == Type::kNull || typed->text == text) return;
+  out_.warn("kubectl reads the key " + std::string(text) + " as " + std::string(typed->text) +
+                ": quote it",
+            at);
+}
+
+// For kubectl, a merge replaces what its map has so far. In YAML it never does.
+void YamlComposer::warn_of_merge_order(Range merged) {
+  if (!frames_.back().merges.empty())
+    return out_.warn("of several << in one object, kubectl prefers the last: write one list",
+                     tape_[merged.begin].at);
+  for (std::size_t i = merged.begin; i < merged.end;) {
+    if (tape_[i].kind != Kind::kBegin || tape_[i].type != Type::kMap) {
+      ++i;  // into a list of maps, or out of it
+      continue;
+    }
+    const std::size_t end = i + tape_[i].span;
+    for (std::size_t key = i + 1; key + 1 < end;) {
+      const std::size_t value = key + tape_[key].span;
+      if (tape_[key].kind == Kind::kScalar && out_.has_key(text_of(tape_[key])))
+        return out_.warn("kubectl takes this " + std::string(text_of(tape_[key])) +
+                             " in place of the one before <<: write << first",
+                         tape_[key].at);
+      key = value + tape_[value].span;
+    }
+    i = end;
+  }
 }
 
 // The map on top of frames_ has all its own keys. Adds the keys of its merges that it lacks.

@@ -87,6 +87,8 @@ class YamlComposer {
   bool emit_key(const Event& event, std::string_view text);
   bool emit_end();
   bool replay(Range range);
+  void warn_of_typed_key(std::string_view text, Position at);
+  void warn_of_merge_order(Range merged);
   bool apply_merges();
   bool merge_map(Range map, std::vector<Range>& inner);
   bool spend(const Event& event);

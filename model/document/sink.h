@@ -5,6 +5,7 @@
 // reader use Sinks among themselves. An object is valid only during the call.
 #pragma once
 
+#include <span>
 #include <string_view>
 
 #include "model/document/value.h"
@@ -27,6 +28,8 @@ struct Object {
   /// and items do not wait for it.
   std::string_view list_api_version;
   std::string_view list_kind;  // or one of kOtherLists
+  /// Where kubectl would read the object's YAML differently.
+  std::span<const Error> warnings = {};
 };
 
 class Sink {

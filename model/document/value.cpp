@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cmath>
 
 namespace tessera::reader {
 namespace {
@@ -35,8 +36,15 @@ std::optional<std::int64_t> Value::integer() const {
   const std::string_view digits = text();
   std::int64_t number = 0;
   const auto [end, status] = std::from_chars(digits.data(), digits.data() + digits.size(), number);
-  if (status != std::errc() || end != digits.data() + digits.size()) return std::nullopt;
-  return number;
+  if (status != std::errc()) return std::nullopt;
+  if (end == digits.data() + digits.size()) return number;
+  // kubectl reads such a number as a double, and sends a whole one without its fraction.
+  constexpr double kMostExact = 1ULL << 53U;
+  double real = 0;
+  if (std::from_chars(digits.data(), digits.data() + digits.size(), real).ec != std::errc() ||
+      std::abs(real) > kMostExact || std::trunc(real) != real)
+    return std::nullopt;
+  return static_cast<std::int64_t>(real);
 }
 
 Value Value::operator[](std::string_view key) const {

@@ -46,7 +46,7 @@ class Value {
   std::string_view text() const;
   bool boolean() const;  // only for kBool
   std::optional<std::int64_t> integer()
-      const;  // a kNumber without fraction that fits 64 bits ("1e3" does not count)
+      const;  // a whole kNumber that fits 64 bits, also "16.0" and "1e3"
 
   /// Map: the value under `key`, absent if there is none or this is no map. O(members).
   Value operator[](std::string_view key) const;
