@@ -200,6 +200,9 @@ class WriteCheck {
     if (fact_ || (!old_ && sent_.body.status.empty())) return {};
     Json before = json_of(object_with(was)->text()),
          after = json_of(object_with(sent_.body)->text());
+    if (!write_.by_operator &&
+        at(after, "status.admissionChecks") != at(before, "status.admissionChecks"))
+      return refuse(403, "only an operator may write status.admissionChecks");
     const Json& admission = at(after, "status.admission");
     if (admission != at(before, "status.admission") &&
         (!admission.is_null() || write_.verb == Verb::kPatch)) {

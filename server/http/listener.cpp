@@ -2,6 +2,7 @@
 #include "server/http/listener.h"
 
 #include <gnutls/gnutls.h>
+#include <gnutls/x509.h>
 #include <microhttpd.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -42,7 +43,9 @@ Request head_of(MHD_Connection* connection, const char* method, const char* path
   MHD_get_connection_values(
       connection, MHD_GET_ARGUMENT_KIND,
       [](void* to, MHD_ValueKind, const char* key, const char* value) {
-        static_cast<Request*>(to)->query[key] = value == nullptr ? "" : value;
+        // Of a repeated parameter the first value counts, as in Kubernetes.
+        std::string& kept = static_cast<Request*>(to)->query[key];
+        if (kept.empty() && value != nullptr) kept = value;
         return MHD_YES;
       },
       &out);
@@ -62,11 +65,19 @@ Request head_of(MHD_Connection* connection, const char* method, const char* path
   return out;
 }
 
+/// The library hands over C strings, so a decoded NUL would cut a name. Such a text stays encoded.
+std::size_t unescape(void*, MHD_Connection*, char* text) {
+  return std::strstr(text, "%00") != nullptr ? std::strlen(text) : MHD_http_unescape(text);
+}
+
 bool has_trusted_certificate(MHD_Connection* connection) {
   void* session =
       MHD_get_connection_info(connection, MHD_CONNECTION_INFO_GNUTLS_SESSION)->tls_session;
   unsigned faults = 0;
-  return gnutls_certificate_verify_peers2(static_cast<gnutls_session_t>(session), &faults) == 0 &&
+  unsigned char purpose[] = GNUTLS_KP_TLS_WWW_CLIENT;
+  gnutls_typed_vdata_st needed{GNUTLS_DT_KEY_PURPOSE_OID, purpose, 0};
+  return gnutls_certificate_verify_peers(static_cast<gnutls_session_t>(session), &needed, 1,
+                                         &faults) == 0 &&
          faults == 0;
 }
 
@@ -130,6 +141,7 @@ class Listener::State {
         {MHD_OPTION_CONNECTION_MEMORY_LIMIT, number(kConnectionBytes), nullptr},
         {MHD_OPTION_CONNECTION_TIMEOUT,
          std::max<std::intptr_t>(1, options_.timeout / 1'000'000'000), nullptr},
+        {MHD_OPTION_UNESCAPE_CALLBACK, reinterpret_cast<std::intptr_t>(&unescape), nullptr},
         {MHD_OPTION_NOTIFY_COMPLETED, reinterpret_cast<std::intptr_t>(&on_completed), this},
         {MHD_OPTION_NOTIFY_CONNECTION, reinterpret_cast<std::intptr_t>(&on_connection), this}};
     unsigned flags = MHD_USE_EPOLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME;
@@ -210,12 +222,10 @@ class Listener::State {
     const std::string length = header_of(exchange.connection, "Content-Length");
     if (std::strtoull(length.c_str(), nullptr, 10) > handler_.most_body_bytes())
       return send(exchange, too_large());
-    if (!options_.tls.client_authority.empty() && !has_trusted_certificate(exchange.connection)) {
-      refuse(exchange,
-             handler_.refusal(401, "the server asks for a client certificate that it trusts"));
-    } else if (std::optional<Response> refused = handler_.screen(exchange.request)) {
+    exchange.request.lacks_certificate =
+        !options_.tls.client_authority.empty() && !has_trusted_certificate(exchange.connection);
+    if (std::optional<Response> refused = handler_.screen(exchange.request))
       refuse(exchange, *std::move(refused));
-    }
     return MHD_YES;
   }
 

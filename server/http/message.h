@@ -24,6 +24,7 @@ struct Request {
   // Of a request that came in: the headers Host, Origin and Sec-Fetch-Site.
   std::string host = {}, origin = {}, fetch_site = {};
   bool over_unix_socket = false;
+  bool lacks_certificate = false;  // the listener asks for one, and got none that it trusts
 
   /// Empty if it is absent.
   std::string parameter(const std::string& name) const {

@@ -26,6 +26,8 @@ struct Call {
   Caller caller;
   Service& service;
   const config::ServerSettings& settings;
+  /// False once the token is revoked. It may be kept as long as the router lives.
+  std::function<bool()> is_known = {};
 
   void answer(http::Response response) const;
   /// 403 unless the caller has that role.

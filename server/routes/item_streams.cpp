@@ -77,6 +77,10 @@ class WatchStream : public http::Stream {
   }
 
   State next(std::string& out) override {
+    if (!options_.allowed()) {
+      out += line("ERROR", api::ApiError{401, "the token is revoked"}.json());
+      return State::kEnds;
+    }
     while (out.size() < std::min(kPieceBytes, options_.buffer_bytes)) {
       if (!events_.empty()) {
         write(events_.front(), out);
@@ -105,7 +109,7 @@ class WatchStream : public http::Stream {
   bool ready() override {
     std::uint64_t version = version_;
     const auto more = catalogue_.events(*view_.kind, version, 1);
-    return !more || !more->empty() || steady_nanoseconds() >= options_.until;
+    return !more || !more->empty() || steady_nanoseconds() >= options_.until || !options_.allowed();
   }
 
   /// Counts the changes of the kind, whatever the selector says.

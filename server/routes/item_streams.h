@@ -34,12 +34,13 @@ std::shared_ptr<http::Stream> list_stream(View view, WatchCache::Page page, std:
 bool read_continue_token(const std::string& token, WatchCache::Range& range);
 
 struct WatchOptions {
-  WatchCache::Page start;             // its items come first, as ADDED
-  bool marks_start = false;           // a bookmark follows them (sendInitialEvents)
-  bool bookmarks = false;             // one comes before the end
-  std::int64_t until = INT64_MAX;     // of the steady clock
-  std::size_t buffer_bytes = 0;       // of changes that may wait for a client who does not read
-  std::shared_ptr<void> ticket = {};  // kept while the watch is open
+  WatchCache::Page start;              // its items come first, as ADDED
+  bool marks_start = false;            // a bookmark follows them (sendInitialEvents)
+  bool bookmarks = false;              // one comes before the end
+  std::int64_t until = INT64_MAX;      // of the steady clock
+  std::size_t buffer_bytes = 0;        // of changes that may wait for a client who does not read
+  std::function<bool()> allowed = {};  // the watch ends when this is false
+  std::shared_ptr<void> ticket = {};   // kept while the watch is open
 };
 /// `catalogue` outlives the stream.
 std::shared_ptr<http::Stream> watch_stream(View view, const WatchCache& catalogue,

@@ -73,6 +73,7 @@ Routed watch(const Call& call, View view, const ListQuery& query, WatchCache::Ra
   constexpr std::uint64_t kLongest = 1'000'000'000;  // seconds
   WatchOptions options{{}, query.initial_events, query.bookmarks && !view.table};
   options.ticket = watches;
+  options.allowed = call.is_known;
   if (watches.use_count() - 1 > call.settings.max_watches)
     return api::refuse(429, "too many watches are open (server.limits.maxWatches)");
   if (query.version > 0 && !query.initial_events) {

@@ -52,7 +52,10 @@ constexpr Route kRoutes[] = {
     {"/-/kinds", Role::kViewer, [](Call& call) { return send_text(call, api::all_resources()); }},
     {"/apis", Role::kViewer, [](Call& call) { return send_text(call, api::group_list()); }},
     {"/api", Role::kViewer,
-     [](Call& call) { return send_text(call, R"({"kind":"APIVersions","versions":["v1"]})"); }},
+     [](Call& call) {
+       return send_text(
+           call, R"({"kind":"APIVersions","versions":["v1"],"serverAddressByClientCIDRs":[]})");
+     }},
     {"/openapi.json", Role::kViewer,
      [](Call& call) { return send_text(call, api::openapi_document(TESSERA_VERSION)); }},
     // An empty protobuf message. kubectl needs one, and then leaves validation to the server.
@@ -64,7 +67,8 @@ constexpr Route kRoutes[] = {
     {"/version", Role::kViewer, [](Call& call) {
        return send_text(
            call, R"({"major":"1","minor":"20","gitVersion":"v1.20.0+tessera.)" TESSERA_VERSION
-                 R"(","tessera":")" TESSERA_VERSION "\"}");
+                 R"(","gitCommit":"","gitTreeState":"","buildDate":"","goVersion":"",)"
+                 R"("compiler":"c++","platform":"linux","tessera":")" TESSERA_VERSION "\"}");
      }}};
 
 std::vector<std::string> segments_of(const std::string& path) {
@@ -158,6 +162,8 @@ std::optional<http::Response> Router::screen(const http::Request& head) {
   if (is_cross_origin(head))
     return refusal(403, "a web page of another origin may not use this server");
   if (is_health(head.path)) return std::nullopt;
+  if (head.lacks_certificate)
+    return refusal(401, "the server asks for a client certificate that it trusts");
   const api::Answer<Caller> caller = caller_of(head);
   if (!caller) return error_response(caller.error());
   if (head.path == "/metrics" || within_rate(caller->name)) return std::nullopt;
@@ -185,6 +191,9 @@ void Router::handle(http::Request request, const http::Respond& respond) {
   const Routed routed = caller_of(request).and_then([&](Caller caller) {
     write_log(LogLevel::kDebug, asked + (caller.name.empty() ? "" : " by " + caller.name));
     Call call{std::move(request), respond, std::move(caller), *service_, now->settings};
+    call.is_known = [this, token = call.request.token] {
+      return open_ || rules()->tokens.find(token).has_value();
+    };
     return route(call);
   });
   if (!routed) answer(error_response(routed.error()));

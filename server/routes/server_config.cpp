@@ -19,6 +19,11 @@
 namespace tessera::server {
 namespace {
 
+/// systemd joins the folders of a unit with colons.
+std::string first_folder(const std::string& folders) {
+  return folders.substr(0, folders.find(':'));
+}
+
 class ConfigCheck {
  public:
   ConfigCheck(ServerConfig& out, std::string file) : out_(out), file_(std::move(file)) {}
@@ -110,10 +115,20 @@ class ConfigCheck {
                   in_kubernetes);
     const char* runtime = std::getenv("RUNTIME_DIRECTORY");
     if (!settings_.socket.empty() || runtime != nullptr)
-      out_.socket = address(
-          "server.socket",
-          http::Address::of_socket(settings_.socket.empty() ? runtime + std::string("/tessera.sock")
-                                                            : settings_.socket));
+      out_.socket = address("server.socket",
+                            http::Address::of_socket(settings_.socket.empty()
+                                                         ? first_folder(runtime) + "/tessera.sock"
+                                                         : settings_.socket));
+  }
+
+  /// A folder that does not exist yet is created at the start.
+  void check_data_folder() {
+    std::error_code unused;
+    std::filesystem::path path = std::filesystem::absolute(settings_.data_dir, unused);
+    while (!std::filesystem::exists(path, unused) && path.has_relative_path())
+      path = path.parent_path();
+    if (!std::filesystem::is_directory(path, unused))
+      report("store.dataDir", path.string() + " is no folder");
   }
 
   /// Their locks and their fsync do not keep what SQLite needs.
@@ -176,7 +191,11 @@ ServerConfig read_server_config(const ServeFlags& flags, const config::ServerSet
   if (!flags.mode.empty()) out.settings.mode = flags.mode == "observe" ? "Observe" : "Schedule";
   ConfigCheck check(out, loaded.settings.source);
   if (running != nullptr) check.keep_what_needs_a_restart(*running);
-  if (out.settings.data_dir.empty()) check.report("store.dataDir", "must name a folder");
+  if (out.settings.data_dir.empty()) {
+    check.report("store.dataDir", "must name a folder");
+  } else {
+    check.check_data_folder();
+  }
   check.choose_profile(loaded.settings, flags.profile);
   check.read_secrets();
   check.read_addresses(flags.uses_cluster());
