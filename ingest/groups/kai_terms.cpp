@@ -159,6 +159,7 @@ class TermReader {
     said.insert(said.end(),
                 {{labelled, kClassLabel}, {in_spec, kClassLabel}});  // only to be warned of
     return first_valid(said, "a PriorityClass of the input", [&](const std::string& name) {
+      in_.context.asked_classes.insert(name);
       return std::binary_search(classes_.begin(), classes_.end(), name);
     });
   }

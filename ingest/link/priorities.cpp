@@ -39,6 +39,7 @@ Priorities::Priorities(ReadContext& context) : context_(context) {
 
 void Priorities::take(const ObjectHeader& header, core::Workload& workload, Classes& classes,
                       const std::string& kind) {
+  context_.asked_classes.insert(workload.priority_class);
   const auto found = classes.values.find(workload.priority_class);
   if (found != classes.values.end()) {
     workload.priority = found->second;
@@ -92,6 +93,7 @@ void Priorities::resolve_object(const ObjectHeader& header, core::Workload& work
 void Priorities::resolve_pod_group(const ObjectHeader& header, core::Workload& workload) {
   const std::string asked = workload.priority_class;
   workload.pod_priority_class = true;
+  context_.asked_classes.insert(asked);
   const auto found = of_pods_.values.find(asked);
   if (found != of_pods_.values.end()) {
     workload.priority = found->second;

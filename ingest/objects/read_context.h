@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <tuple>
 #include <unordered_set>
@@ -174,6 +175,7 @@ class ReadContext : public FieldReader {
   std::vector<topology::TopologySpec> kai_topologies;  // Kueue's are in the inventory
   topology::CarriedLabels further_levels;  // that a derived topology gets if workloads name them
   std::vector<PriorityClassObject> priority_classes, workload_priority_classes;
+  std::set<std::string> asked_classes;  // the names that were looked up among those
   std::vector<LimitRangeObject> limit_ranges;
   std::vector<RuntimeClassObject> runtime_classes;
   std::vector<ClaimObject> claims;  // by key(), once everything is read

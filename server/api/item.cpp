@@ -13,6 +13,7 @@
 #include "output/json/pod_set_json.h"
 #include "output/json/workload_json.h"
 #include "output/text/reason_meaning.h"
+#include "server/api/versions.h"
 #include "server/objects/gang_update.h"
 
 namespace tessera::api {
@@ -152,8 +153,9 @@ Json Item::metadata() const {
 
 std::string Item::text(std::string_view api_version, std::uint64_t shown_version) const {
   if (shown_version == 0) shown_version = version();
-  if (!gang) return object->text(shown_version);
-  if (object) api_version = object->api_version;
+  const bool converts = object && needs_conversion(*object, api_version);
+  if (!gang && !converts) return object->text(shown_version);
+  if (object && !converts) api_version = object->api_version;
   const AssignmentVersion form =
       api_version.ends_with("v1beta1") ? AssignmentVersion::kV1Beta1 : AssignmentVersion::kV1Beta2;
   nlohmann::ordered_json none;
@@ -161,6 +163,8 @@ std::string Item::text(std::string_view api_version, std::uint64_t shown_version
       object ? json_of(object->text()) : Json(output::request_json(*gang->workload, form, none));
   Json& metadata = out["metadata"];
   metadata["resourceVersion"] = std::to_string(shown_version);
+  if (converts) convert(out, api_version);
+  if (!gang) return text_of(out);
   if (!object) metadata["generation"] = gang->generation;
   if (gang->edits) {
     Json edits = json_of(gang->edits->text);

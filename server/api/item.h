@@ -41,7 +41,7 @@ struct Item {
 
   /// For its labels and annotations; cheaper than text().
   Json metadata() const;
-  /// JSON. `api_version` counts for a Workload that the server made; other objects keep theirs.
+  /// JSON. `api_version` counts for Kueue's kinds; other objects keep theirs.
   /// `shown_version`: in place of version().
   std::string text(std::string_view api_version = {}, std::uint64_t shown_version = 0) const;
 };

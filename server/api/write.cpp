@@ -2,11 +2,13 @@
 #include "server/api/write.h"
 
 #include <algorithm>
+#include <iterator>
 #include <memory>
 #include <nlohmann/json.hpp>
 
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/metadata.h"
+#include "server/api/versions.h"
 #include "server/api/write_rules.h"
 #include "topology/text/nearest.h"
 
@@ -34,6 +36,11 @@ bool is_type_name(std::string_view text) {
                      [](unsigned char c) { return std::isalnum(c) != 0; });
 }
 
+tl::unexpected<ApiError> full() {
+  return refuse(
+      507, "the server would hold more than server.limits.maxTotalBytes allows: delete something");
+}
+
 class WriteCheck {
  public:
   WriteCheck(live::ObjectStore& objects, Write& write, const WriteBounds& bounds, std::uint64_t seq)
@@ -43,7 +50,12 @@ class WriteCheck {
     if (auto found = find_kind().and_then([&] { return find_old(); }); !found)
       return tl::unexpected(found.error());
     if (write_.verb == Verb::kDelete) return check_rights().and_then([&] { return remove(); });
-    return patch().and_then([&] { return check_rights(); }).and_then([&] { return put(); });
+    Answer<Checked> out =
+        patch().and_then([&] { return check_rights(); }).and_then([&] { return put(); });
+    if (out)
+      std::move(write_.warnings.begin(), write_.warnings.end(),
+                std::back_inserter(out->written.warnings));
+    return out;
   }
 
   /// Only where put() would take the body as it was sent. A known kind adds no kind.
@@ -188,6 +200,11 @@ class WriteCheck {
                         ". End it first, or force the deletion",
                     "InUse");
     Checked out{{kDeleted, old_}};
+    const bool empties = kind_->kind == "Namespace" && kind_->group.empty() && !write_.facts;
+    if (const std::size_t left = empties ? objects_.count_in(sent_.name) : 0; left > 0)
+      out.written.warnings.push_back("the objects in namespace " + sent_.name +
+                                     " are not deleted (" + std::to_string(left) +
+                                     " left), and its workloads keep their nodes: delete them too");
     out.changes.push_back({old_.object ? old_.object : object_with({}), true, false, !old_.object});
     if (!old_.object || kind_->part != ApiKind::Part::kMember || kind_->is_pod()) return out;
     for (live::ObjectPtr& workload : objects_.workloads_of(*old_.object))
@@ -224,30 +241,43 @@ class WriteCheck {
 
   Answer<Checked> put() {
     live::Body was = old_.object ? old_.object->body() : live::Body();
-    if (old_.gang && !(fact_ && old_.object)) {
-      const auto shown = manifest_from(json_of(old_.text(sent_.api_version)));
+    const bool converts = old_.object && needs_conversion(*old_.object, sent_.api_version);
+    if (const bool with_gang = old_.gang && !(fact_ && old_.object); with_gang || converts) {
+      const Item item = with_gang ? old_ : Item{old_.object};
+      const auto shown = manifest_from(json_of(item.text(sent_.api_version)));
       if (!shown) return tl::unexpected(shown.error());
       was = shown->body;
     }
     if (sent_.body.status.empty() && write_.verb != Verb::kPatch && !write_.facts)
       sent_.body.status = was.status;
     if (write_.only_status) sent_.body = {was.metadata, was.spec, sent_.body.status};
-    if (write_.only_status && old_.object) sent_.api_version = old_.object->api_version;
+    if (write_.only_status && old_.object && !converts)
+      sent_.api_version = old_.object->api_version;
     if (auto done = kind_->is_workload() ? set_server_status_aside(was) : Answer<void>(); !done)
       return tl::unexpected(done.error());
     if (old_ && sent_.body == was &&
-        (!old_.object || old_.object->api_version == sent_.api_version))
+        (!old_.object || converts || old_.object->api_version == sent_.api_version))
       return Checked{{kUnchanged, old_}};
+    // An object that an earlier release stored with such metadata can still be changed elsewhere.
+    if (!sent_.malformed.empty() && sent_.body.metadata != was.metadata)
+      return invalid(kind_->kind, sent_.name, sent_.malformed);
+    return store(was);
+  }
 
+  /// The body differs from `was`.
+  Answer<Checked> store(const live::Body& was) {
     const bool edit = old_ && !old_.object && !fact_;
     const std::size_t size = sent_.body.size() + sent_.uid.size();
     if (size > bounds_.object_bytes + (edit ? was.spec.size() : 0))
       return wrong("", "Too long: it has " + std::to_string(size) + " bytes, at most " +
                            std::to_string(bounds_.object_bytes));
-    if ((!old_ || sent_.body.size() > was.size()) &&
-        objects_.bytes() + size > bounds_.total_bytes + was.size())
-      return refuse(
-          507, "the server holds as much as server.limits.maxTotalBytes allows: delete something");
+    const bool grows = !old_ || sent_.body.size() > was.size();
+    if (grows && objects_.bytes() + size > bounds_.total_bytes + was.size()) return full();
+    if (!fact_ && kind_->part == ApiKind::Part::kMember &&
+        objects_.replicas_in_turn() >= kMostReplicasInTurn)
+      return refuse(429, "the objects before it make more than " +
+                             std::to_string(kMostReplicasInTurn) +
+                             " workloads at once: send it again");
     live::FamilyReader& reader = objects_.cluster().reader();
     const bool was_read =
         write_.ahead && !old_ && write_.ahead->fact == fact_ &&
@@ -260,6 +290,9 @@ class WriteCheck {
                 std::move(read.probe)};
     if (!out.probe.unreadable.empty())
       return invalid(kind_->kind, sent_.name, out.probe.unreadable);
+    if (const std::size_t more = edit ? 0 : objects_.growth(*object, out.probe);
+        more > 0 && objects_.bytes() + size + more > bounds_.total_bytes + was.size())
+      return full();
     const Answer<void> good = edit ? keep_edits(was, out) : check_content(*object, out);
     if (!good) return tl::unexpected(good.error());
     return out;
@@ -291,7 +324,7 @@ class WriteCheck {
 
   Answer<void> keep_edits(const live::Body& was, Checked& out) {
     return edits_between(*old_.gang, json_of(object_with(was)->text()),
-                         json_of(out.changes[0].object->text()))
+                         json_of(out.changes[0].object->text()), out.written.warnings)
         .and_then(manifest_from)
         .map([&](const live::Manifest& edits) { out.changes[0].object = object_with(edits.body); });
   }
@@ -355,6 +388,7 @@ Answer<std::vector<Write>> writes_of(std::string_view text, const Write& like, s
       }
       out->emplace_back(like).manifest = *std::move(manifest);
       if (type == "DELETED") out->back().verb = Verb::kDelete;
+      for (const Error& warning : each.warnings) out->back().warnings.push_back(warning.text());
     }
   });
   if (!read) return refuse(400, read.error().text());

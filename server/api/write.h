@@ -40,6 +40,7 @@ struct Write {
   bool only_status = false, dry_run = false, facts = false, force = false;
   bool strict = false;  // fieldValidation=Strict
   bool by_operator = true;
+  std::vector<std::string> warnings = {};  // about the text of the request
 
   // The server sets these.
   std::string uid = {};   // for the object, if it is new
@@ -56,6 +57,10 @@ struct Written {
   std::string fault = {};  // of a fact that is kept but makes no gang: why
   bool stored = false;     // the item was created or changed, and it was no dry run
 };
+
+/// All other writes wait while a turn derives its gangs. So once its objects make this many beyond
+/// one each, it takes no further job.
+inline constexpr std::size_t kMostReplicasInTurn = 20'000;
 
 struct WriteBounds {
   std::size_t object_bytes = std::size_t{1} << 20U, total_bytes = std::size_t{4} << 30U;

@@ -137,7 +137,8 @@ std::string first_user(live::ObjectStore& objects, const Item& item) {
   return first;
 }
 
-Answer<Json> edits_between(const core::WorkloadState& gang, const Json& before, const Json& after) {
+Answer<Json> edits_between(const core::WorkloadState& gang, const Json& before, const Json& after,
+                           std::vector<std::string>& warnings) {
   const core::Workload& workload = *gang.workload;
   const Json earlier = json_of(gang.edits ? gang.edits->text : "{}");
   Json edits = Json::object();
@@ -159,6 +160,24 @@ Answer<Json> edits_between(const core::WorkloadState& gang, const Json& before, 
   keep("metadata.labels", edits["metadata"]["labels"]);
   keep("metadata.annotations", edits["metadata"]["annotations"]);
   edits["status"] = at(after, "status");
+  const auto not_kept = [&](const std::string& path) {
+    warnings.push_back(path + ": follows from " + workload.origin.display() +
+                       ", so this change is not kept");
+  };
+  Json own = at(before, "metadata");
+  own.update(at(after, "metadata"));
+  for (const auto& [key, value] : own.items()) {
+    const Json was = at(before, "metadata").value(key, Json()),
+               is = at(after, "metadata").value(key, Json());
+    if (key != "labels" && key != "annotations") {
+      if (was != is && key != "generation") not_kept("metadata." + key);
+      continue;
+    }
+    for (const auto& [name, text] : was.items()) {
+      if (!is.contains(name) && !at(earlier, "metadata." + key).contains(name))
+        not_kept("metadata." + key + "." + name);
+    }
+  }
   return edits;
 }
 

@@ -29,7 +29,9 @@ std::string late_pod_warning(live::ObjectStore& objects, const live::Object& pod
 /// The key of an admitted gang that uses this queue, flavor or topology. Empty: none does.
 std::string first_user(live::ObjectStore& objects, const Item& item);
 
-/// What clients own in a Workload that the server made. 422 if anything else differs.
-Answer<Json> edits_between(const core::WorkloadState& gang, const Json& before, const Json& after);
+/// What clients own in a Workload that the server made. 422 if its spec differs otherwise.
+/// Metadata that cannot be kept gets a warning.
+Answer<Json> edits_between(const core::WorkloadState& gang, const Json& before, const Json& after,
+                           std::vector<std::string>& warnings);
 
 }  // namespace tessera::api

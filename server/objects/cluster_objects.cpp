@@ -107,10 +107,17 @@ void ClusterObjects::set_slice(const Object& object, bool deleted) {
   }
 }
 
+bool ClusterObjects::is_default_class(const std::string& name) const {
+  return std::any_of(read_.priority_classes.begin(), read_.priority_classes.end(),
+                     [&](const auto& each) { return each.global_default && each.name == name; });
+}
+
 void ClusterObjects::set_definition(const Object& object, bool deleted) {
   const ingest::KindReader& kind = object.kind->reader;
   if (kind.kind == "ResourceSlice") return set_slice(object, deleted);
   const bool of_claims = object.kind->is_claim();
+  const bool is_class = kind.kind == "PriorityClass" || kind.kind == "WorkloadPriorityClass";
+  const bool was_default = is_class && is_default_class(object.name);
   const auto note_claim = [&](std::size_t at) {
     if (of_claims) stale_.claims.push_back(claim_tie(object.namespace_name, read_.claims[at].name));
   };
@@ -136,6 +143,10 @@ void ClusterObjects::set_definition(const Object& object, bool deleted) {
   if (of_claims) return;
   if (kind.kind == "LimitRange") {
     stale_.namespaces.insert(object.namespace_name);
+  } else if (is_class && !was_default && !is_default_class(object.name)) {
+    stale_.classes.insert(object.name);
+  } else if (kind.kind == "LocalQueue") {
+    stale_.local_queues.emplace(object.namespace_name, object.name);
   } else if (kind.role != ingest::KindRole::kOther) {
     stale_.trees = true;
   } else if (kind.kind != "Namespace" && kind.kind != "Cohort" && kind.kind != "AdmissionCheck") {
@@ -192,7 +203,8 @@ void ClusterObjects::redefine(bool labels_nodes, ClusterChanges& changes) {
   }
   faults_ = context.errors;
   stale_.all = stale_.all || topologies_text(*settled_) != topologies_text(inventory);
-  stale_.trees = stale_.trees || further_levels_ != context.further_levels;
+  stale_.trees = stale_.trees || further_levels_ != context.further_levels ||
+                 settled_->has_queues != inventory.has_queues;
   further_levels_ = context.further_levels;
   settled_ = std::make_shared<core::Inventory>(inventory);
   changes.definitions = publish_definitions();

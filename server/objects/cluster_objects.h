@@ -31,9 +31,14 @@ struct Stale {
   bool all = false;
   bool trees = false;  // their queue chooses their topology
   std::set<std::string> namespaces;
+  std::set<std::string> classes;                               // priority classes by name
+  std::set<std::pair<std::string, std::string>> local_queues;  // trees that name them
   Ties claims;  // the objects that want these names, also bound pods
 
-  bool any() const { return all || trees || !namespaces.empty() || !claims.empty(); }
+  bool any() const {
+    return all || trees || !namespaces.empty() || !claims.empty() || !classes.empty() ||
+           !local_queues.empty();
+  }
 };
 
 /// What differs from the last derive().
@@ -70,6 +75,7 @@ class ClusterObjects {
   const std::vector<Error>& faults() const { return faults_; }
 
  private:
+  bool is_default_class(const std::string& name) const;
   void set_slice(const Object& object, bool deleted);
   void move_nodes(ClusterChanges& changes);
   bool caps_flavors() const;

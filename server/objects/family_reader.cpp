@@ -153,7 +153,8 @@ Linked FamilyReader::finish() {
   Linked out{{},
              std::exchange(context_.inventory.pods, {}),
              context_.inventory.refused,
-             std::move(linked.seats)};
+             std::move(linked.seats),
+             std::exchange(context_.asked_classes, {})};
   for (std::size_t i = 0; i < workloads.size(); ++i) {
     Linked::Gang& gang = out.gangs.emplace_back();
     core::Workload& workload = gang.workload = std::move(workloads[i]);

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -39,6 +40,7 @@ struct Linked {
   std::vector<core::PodRecord> pods;  // bound
   std::vector<core::RefusedObject> refused;
   std::vector<core::GangSeat> seats = {};
+  std::set<std::string> asked_classes = {};  // as of ReadContext
 };
 
 /// What one object says alone.
@@ -50,6 +52,11 @@ struct Probe {
   bool ready = false;
   std::string pod_group;  // that a pod names
   std::optional<Linked> alone;
+
+  /// How many gangs the object makes beyond its first.
+  std::size_t further_gangs() const {
+    return alone && !alone->gangs.empty() ? alone->gangs.size() - 1 : 0;
+  }
 };
 
 /// Of a node or a definition, which needs no other object. Any thread.

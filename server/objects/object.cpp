@@ -45,11 +45,82 @@ std::vector<Value> sorted_members(Value map) {
   return members;
 }
 
-void append_member(Value member, std::string& out) {
+/// What a map is to Kubernetes, as far as its key tells.
+enum class Holds : std::uint8_t { kAnything, kMetadata, kTexts };
+
+Holds content_of(std::string_view key, Holds around) {
+  if (key == "metadata") return Holds::kMetadata;
+  const bool texts = around == Holds::kMetadata ? key == "labels" || key == "annotations"
+                                                : key == "matchLabels" || key == "nodeSelector";
+  return texts ? Holds::kTexts : Holds::kAnything;
+}
+
+void append_value(Value value, Holds holds, std::string& out);
+
+void append_member(Value member, Holds around, std::string& out) {
   out += ',';
   append_string(member.key(), out);
   out += ':';
-  append_json(member, out);
+  if (around == Holds::kTexts && (member.is(Type::kNumber) || member.is(Type::kBool)))
+    return append_string(member.text(), out);
+  append_value(member, content_of(member.key(), around), out);
+}
+
+void append_scalar(Value value, std::string& out) {
+  const std::string_view text = value.text();
+  if (value.is(Type::kString)) return append_string(text, out);
+  if (text.find_first_of(".eE") != std::string_view::npos && value.integer()) {
+    out += std::to_string(*value.integer());  // typed clients cannot read 16.0 as a count
+  } else {
+    out += text.empty() ? "null" : text;
+  }
+}
+
+void append_value(Value value, Holds holds, std::string& out) {
+  const bool is_map = value.is(Type::kMap);
+  if (!is_map && !value.is(Type::kSequence)) return append_scalar(value, out);
+  const std::size_t begin = out.size();
+  if (value.size() == 0) {
+    out += ',';
+  } else if (is_map) {
+    for (const Value member : sorted_members(value)) append_member(member, holds, out);
+  } else {
+    for (Value v = value.first(); v; v = v.next()) append_value(v, Holds::kAnything, out += ',');
+  }
+  out[begin] = is_map ? '{' : '[';  // in place of the first comma
+  out += is_map ? '}' : ']';
+}
+
+template <class Test>
+bool is_all(Value value, Type container, Test test) {
+  for (Value v = value.first(); v; v = v.next()) {
+    if (!test(v)) return false;
+  }
+  return value.is(container);
+}
+
+/// What a field of ObjectMeta must be, if it is something else. Otherwise null.
+const char* wrong_type(Value member) {
+  const auto is_text = [](Value v) { return v.is(Type::kString); };
+  const auto is_scalar = [](Value v) { return !v.is(Type::kMap) && !v.is(Type::kSequence); };
+  const auto is_owner = [&](Value v) {
+    return is_all(v, Type::kMap, [&](Value field) {
+      const bool flag = field.key() == "controller" || field.key() == "blockOwnerDeletion";
+      return field.is(Type::kNull) || (flag ? field.is(Type::kBool) : is_scalar(field));
+    });
+  };
+  const std::string_view key = member.key();
+  if (member.is(Type::kNull)) return nullptr;
+  if (key == "labels" || key == "annotations")
+    return is_all(member, Type::kMap, is_scalar) ? nullptr : "a map of texts";
+  if (key == "finalizers")
+    return is_all(member, Type::kSequence, is_text) ? nullptr : "a list of texts";
+  if (key == "ownerReferences")
+    return is_all(member, Type::kSequence, is_owner) ? nullptr : "a list of owner references";
+  if (key == "deletionTimestamp")
+    return ingest::parse_timestamp(member.text()) ? nullptr : "a time in RFC 3339";
+  if (key == "deletionGracePeriodSeconds") return member.integer() ? nullptr : "a whole number";
+  return (key == "generateName" || key == "selfLink") && !is_text(member) ? "a text" : nullptr;
 }
 
 }  // namespace
@@ -60,24 +131,7 @@ std::string json_string(std::string_view text) {
   return out;
 }
 
-void append_json(Value value, std::string& out) {
-  if (value.is(Type::kString)) return append_string(value.text(), out);
-  const bool is_map = value.is(Type::kMap);
-  if (!is_map && !value.is(Type::kSequence)) {
-    out += value.text().empty() ? "null" : value.text();
-    return;
-  }
-  const std::size_t begin = out.size();
-  if (value.size() == 0) {
-    out += ',';
-  } else if (is_map) {
-    for (const Value member : sorted_members(value)) append_member(member, out);
-  } else {
-    for (Value v = value.first(); v; v = v.next()) append_json(v, out += ',');
-  }
-  out[begin] = is_map ? '{' : '[';  // in place of the first comma
-  out += is_map ? '}' : ']';
-}
+void append_json(Value value, std::string& out) { append_value(value, Holds::kAnything, out); }
 
 Result<Manifest> manifest_of(Value root) {
   const Value metadata = root["metadata"];
@@ -101,13 +155,17 @@ Result<Manifest> manifest_of(Value root) {
         return fail(ErrorCode::kInvalidInput, "metadata." + std::string(key) + " must be a text");
       *own = member.text();
     } else if (key != "creationTimestamp" && key != "generation" && key != "managedFields") {
-      append_member(member, out.body.metadata);
+      append_member(member, Holds::kMetadata, out.body.metadata);
+      if (const char* right = wrong_type(member))
+        out.malformed.push_back({ErrorCode::kInvalidInput,
+                                 std::string("must be ") + right,
+                                 {"", 0, 0, "", "metadata." + std::string(key)}});
     }
   }
   for (const Value member : sorted_members(root)) {
     const std::string_view key = member.key();
     if (key != "apiVersion" && key != "kind" && key != "metadata")
-      append_member(member, key == "status" ? out.body.status : out.body.spec);
+      append_member(member, Holds::kAnything, key == "status" ? out.body.status : out.body.spec);
   }
   return out;
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Manifest: an object as a client sent it. Object: an object as the server keeps it.
 //
-// Both hold canonical JSON: no white space, keys in byte order below the top level, numbers as
-// written. So equal content is equal text. An Object never changes once it is shared, and a long
-// body is compressed. Usable on any thread.
+// Both hold canonical JSON: no white space, keys in byte order below the top level, whole numbers
+// as integers, labels and annotations as texts. So equal content is equal text. An Object never
+// changes once it is shared, and a long body is compressed. Usable on any thread.
 #pragma once
 
 #include <array>
@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "model/document/sink.h"
 #include "model/document/value.h"
@@ -36,6 +37,7 @@ struct Manifest {
   std::optional<std::int64_t> created;
   bool bound = false;  // it has spec.nodeName
   Body body;
+  std::vector<Error> malformed;  // metadata that typed clients could not read
 };
 
 /// Fails if `root` or its metadata is no map, or a name is no text.

@@ -51,12 +51,39 @@ ObjectStore::Entry& ObjectStore::store(const std::string& key, ObjectPtr object)
     bytes_ += object->size() + kNameBytes;
     entry.is_pod = object->kind->is_pod();
   }
+  if (object && !entry.object) ++by_namespace_[object->namespace_name];
+  if (entry.object && !object && --by_namespace_[entry.object->namespace_name] == 0)
+    by_namespace_.erase(entry.object->namespace_name);
   if (entry.is_pod) pod_count_ = pod_count_ + (object ? 1 : 0) - (entry.object ? 1 : 0);
   entry.object = std::move(object);
   return entry;
 }
 
 void ObjectStore::forget(const Entry& entry) { entries_.erase(std::string_view(entry.key)); }
+
+std::size_t ObjectStore::count_in(const std::string& namespace_name) const {
+  const auto at = by_namespace_.find(namespace_name);
+  return at == by_namespace_.end() ? 0 : at->second;
+}
+
+std::size_t ObjectStore::growth(const Object& object, const Probe& probe) const {
+  if (!probe.alone || object.kind->is_pod()) return 0;
+  std::size_t after = 0, before = 0;
+  for (const Linked::Gang& each : probe.alone->gangs) after += bytes_of(each.workload);
+  for (const std::string& key : gangs_.of_source(object.key()))
+    before += bytes_of(*gangs_.find(key)->workload);
+  return after - std::min(after, before);
+}
+
+/// One of the server's own Workloads may come back as an object and be deleted in the same turn.
+/// Its gang ends, as it would in two turns, and its job makes a new one.
+void ObjectStore::end_returned_workload(const Object& object) {
+  const std::string key = object.namespace_name + "/" + object.name;
+  const GangPtr gang = gangs_.find(key);
+  if (!gang || gang->stored || gang->workload->uid != object.uid) return;
+  mark(gang->source);
+  gangs_.erase(key);
+}
 
 void ObjectStore::take(const Change& change, Probe probe) {
   const Object& object = *change.object;
@@ -77,7 +104,10 @@ void ObjectStore::take(const Change& change, Probe probe) {
     return;
   }
   const std::string own_key = object.key();
-  const bool was_there = find(own_key) != nullptr;
+  const ObjectPtr was_there = find(own_key);
+  if (change.deleted && was_there && object.kind->is_workload()) end_returned_workload(*was_there);
+  growth_in_turn_ += growth(object, probe);
+  replicas_in_turn_ += probe.further_gangs();
   Entry& entry = store(own_key, change.deleted ? nullptr : change.object);
   if (object.kind->part != ApiKind::Part::kMember) {
     if (object.kind->part == ApiKind::Part::kNode) {
@@ -111,9 +141,21 @@ void ObjectStore::mark(const std::string& key) {
     pending_[at->second.get()].whole = true;
 }
 
-void ObjectStore::mark(const Stale& stale) {
+/// What no gang uses makes none stale, and the gangs need not be looked at.
+void ObjectStore::drop_unused(Stale& stale) const {
+  for (const std::string& name : std::exchange(stale.classes, {}))
+    stale.all = stale.all || asked_classes_[core::text_hash(name) % asked_classes_.size()];
+  for (const auto& [namespace_name, name] : std::exchange(stale.local_queues, {}))
+    stale.trees = stale.trees || gangs_.has_any(namespace_name, name);
+  std::erase_if(stale.namespaces, [&](const std::string& name) { return !gangs_.has_any(name); });
+}
+
+void ObjectStore::mark(Stale stale) {
   if (!stale.any()) return;
   for (auto& [entry, pending] : pending_) pending.alone.reset();
+  drop_unused(stale);
+  if (!stale.any()) return;
+  if (stale.all) asked_classes_.reset();
   for (const std::uint64_t claim : stale.claims) {
     for (Families::Member* each : families_.wanting(claim))
       pending_[static_cast<Entry*>(each)].whole = true;
@@ -165,7 +207,7 @@ void ObjectStore::follow_named_levels() {
 Derived ObjectStore::derive(std::int64_t now, std::uint64_t seq) {
   now_ = now;
   seq_ = seq;
-  uids_ = 0;
+  uids_ = growth_in_turn_ = replicas_in_turn_ = 0;
   derived_.cluster = cluster_.derive();
   add_cluster_inputs();
   mark(derived_.cluster.stale);
@@ -208,6 +250,7 @@ void ObjectStore::restore(Saved entry) {
 }
 
 void ObjectStore::end_restore() {
+  if (!gangs_.all().empty()) asked_classes_.set();  // a snapshot does not say what they asked for
   cluster_.derive();
   cluster_.name_levels(gangs_.named_levels());
 }
@@ -303,6 +346,8 @@ void ObjectStore::read_family(const Family& family) {
   std::optional<Linked> linked;
   if (family.size() == 1) linked = std::move(pending_.at(family[0]).alone);
   if (!linked) linked = cluster_.reader().link(objects_of(family));
+  for (const std::string& name : linked->asked_classes)
+    asked_classes_.set(core::text_hash(name) % asked_classes_.size());
   std::vector<std::string> keys;
   Names names = end_gangs(family, *linked, keys);
   const std::vector<std::string> unread = keys;

@@ -7,6 +7,7 @@
 // are those of a fresh load. It refuses nothing: server/api does. No clock, no actors; one owner.
 #pragma once
 
+#include <bitset>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -80,8 +81,14 @@ class ObjectStore {
   /// The stored Workloads that were made for the object.
   std::vector<ObjectPtr> workloads_of(const Object& owner);
   const auto& entries() const { return entries_; }
-  /// Of all bodies, uncompressed.
-  std::size_t bytes() const { return bytes_; }
+  /// Of all bodies, uncompressed, and of the gangs that they make or will make.
+  std::size_t bytes() const { return bytes_ + gangs_.bytes() + growth_in_turn_; }
+  /// By how many bytes the gangs would grow if the object were taken.
+  std::size_t growth(const Object& object, const Probe& probe) const;
+  /// The sum of Probe::further_gangs() since the last derive().
+  std::size_t replicas_in_turn() const { return replicas_in_turn_; }
+  /// The number of objects in that namespace.
+  std::size_t count_in(const std::string& namespace_name) const;
   ClusterObjects& cluster() { return cluster_; }
   WorkloadStore& gangs() { return gangs_; }
 
@@ -105,7 +112,9 @@ class ObjectStore {
   Entry& store(const std::string& key, ObjectPtr object);
   void forget(const Entry& entry);
   void mark(const std::string& key);
-  void mark(const Stale& stale);
+  void mark(Stale stale);
+  void drop_unused(Stale& stale) const;
+  void end_returned_workload(const Object& object);
   void add_cluster_inputs();
   void follow_named_levels();
   void read_pending();
@@ -121,7 +130,10 @@ class ObjectStore {
   void done(Entry& entry);
 
   HashMap<std::string_view, std::unique_ptr<Entry>> entries_;  // by Entry::key
-  std::size_t bytes_ = 0, pod_count_ = 0;
+  std::size_t bytes_ = 0, pod_count_ = 0, growth_in_turn_ = 0, replicas_in_turn_ = 0;
+  HashMap<std::string, std::size_t> by_namespace_;
+  /// By the hash of its name: a gang that waits may depend on such a priority class.
+  std::bitset<1U << 16U> asked_classes_;
   bool knows_pods_ = false;  // pod_count_ was above 0 at the last derive()
   bool only_managed_ = false;
   bool names_other_levels_ = false;  // since the last derive(), by read_again()

@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "actors/capacity/state_hash.h"
 #include "ingest/link/topologies.h"
 #include "server/objects/follow_pods.h"
 
@@ -34,7 +35,16 @@ void count_levels(const GangPtr& before, const GangPtr& after,
   }
 }
 
+std::uint64_t place_hash(const std::string& namespace_name, const std::string& queue) {
+  return core::text_hash(namespace_name) + (queue.empty() ? 0 : 31 * core::text_hash(queue));
+}
+
 }  // namespace
+
+std::size_t bytes_of(const core::Workload& workload) {
+  constexpr std::size_t kGang = 400, kPodSet = 600;
+  return kGang + workload.queue.size() + kPodSet * workload.gang.pod_sets.size();
+}
 
 void release(core::WorkloadState& gang, std::int64_t now) {
   gang.admission = nullptr;
@@ -112,8 +122,24 @@ void WorkloadStore::index_hosts(const std::string& key, const GangPtr& before,
   for (const topology::Symbol host : hosts_of(after)) (*by_host_)[host].insert(key);
 }
 
+bool WorkloadStore::has_any(const std::string& namespace_name, const std::string& queue) const {
+  return gangs_by_place_.contains(place_hash(namespace_name, queue));
+}
+
+void WorkloadStore::count_use(const core::Workload& workload, int sign) {
+  bytes_ = sign > 0 ? bytes_ + bytes_of(workload) : bytes_ - bytes_of(workload);
+  for (const std::uint64_t place : {place_hash(workload.namespace_name, ""),
+                                    place_hash(workload.namespace_name, workload.queue)}) {
+    if ((gangs_by_place_[place] += sign) == 0) gangs_by_place_.erase(place);
+  }
+}
+
 void WorkloadStore::index(const std::string& key, const GangPtr& before, const GangPtr& after) {
   count_levels(before, after, gangs_by_level_);
+  if (!before || !after || before->workload != after->workload) {
+    if (after) count_use(*after->workload, 1);
+    if (before) count_use(*before->workload, -1);
+  }
   if (is_unadmitted(before)) unadmitted_.erase(key);
   if (is_unadmitted(after)) unadmitted_.insert(key);
   if (by_host_ && !(before && after && before->admission == after->admission))

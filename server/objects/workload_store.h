@@ -29,6 +29,8 @@ using GangPtr = std::shared_ptr<const core::WorkloadState>;
 /// The gang gives back what it holds.
 void release(core::WorkloadState& gang, std::int64_t now);
 
+/// What a gang counts in the limit on all objects: about the size of its Workload.
+std::size_t bytes_of(const core::Workload& workload);
 /// True if the receiver of effects has been told, or will be, to run the gang's pods.
 bool may_run(const GangPtr& gang);
 
@@ -54,6 +56,10 @@ class WorkloadStore {
   std::vector<GangPtr> unadmitted() const;
   /// The levels that they name, sorted.
   std::vector<topology::NamedLevel> named_levels() const;
+  /// As of the last end_turn(): whether a gang is in that namespace, or names that queue of it.
+  bool has_any(const std::string& namespace_name, const std::string& queue = "") const;
+  /// The sum of bytes_of(), as of the last end_turn().
+  std::size_t bytes() const { return bytes_; }
   /// Keys of the gangs whose admission names one of these hosts.
   std::set<std::string> on_hosts(const std::unordered_set<topology::Symbol>& hosts);
 
@@ -105,6 +111,7 @@ class WorkloadStore {
   bool awaits_acknowledgement(const std::string& key) const;
   void look_at(const std::string& key);
   void index(const std::string& key, const GangPtr& before, const GangPtr& after);
+  void count_use(const core::Workload& workload, int sign);
   void index_hosts(const std::string& key, const GangPtr& before, const GangPtr& after);
 
   HashMap<std::string, std::shared_ptr<core::WorkloadState>> gangs_;
@@ -119,6 +126,8 @@ class WorkloadStore {
   std::unordered_set<std::string> unadmitted_;
   std::optional<std::unordered_map<topology::Symbol, std::set<std::string>>> by_host_;
   std::map<topology::NamedLevel, std::int64_t> gangs_by_level_;
+  HashMap<std::uint64_t, std::int64_t> gangs_by_place_;  // by the hash of namespace and queue
+  std::size_t bytes_ = 0;
 };
 
 }  // namespace tessera::live

@@ -5,6 +5,7 @@
 #include <array>
 #include <memory>
 
+#include "server/api/delete_options.h"
 #include "topology/text/wording.h"
 
 namespace tessera::server {
@@ -45,16 +46,23 @@ Routed check_media_type(const http::Request& request) {
       "",          "application/json",  "application/yaml",     "application/x-yaml",
       "text/yaml", "application/jsonl", "application/x-ndjson", "application/json-lines"};
   if (std::find(kTypes.begin(), kTypes.end(), request.content_type) != kTypes.end()) return {};
+  if (request.content_type == api::kProtobuf)
+    return refuse(415,
+                  "this server does not read objects in protobuf. Add this to the command: "
+                  "--dry-run=client -o yaml | kubectl apply -f -");
   return refuse(415, "send Content-Type: application/json or application/yaml");
 }
 
-/// Calls `take` with the one object of a text.
-Routed read_one(const std::string& text, const std::function<Routed(reader::Value)>& take) {
+/// Calls `take` with the one object of a text. The write gets the warnings about the text.
+Routed read_one(const std::string& text, Write& write,
+                const std::function<Routed(reader::Value)>& take) {
   int objects = 0;
   Routed taken;
   const Result<void> read = live::for_each_value(text, [&](const reader::Object& each) {
     objects += each.list_kind.empty() ? 1 : 2;
-    if (objects == 1) taken = take(each.root);
+    if (objects != 1) return;
+    taken = take(each.root);
+    for (const Error& warning : each.warnings) write.warnings.push_back(warning.text());
   });
   if (!read) return refuse(400, read.error().text());
   if (objects != 1 || text[text.find_first_not_of(" \t\r\n")] == '[')
@@ -63,9 +71,10 @@ Routed read_one(const std::string& text, const std::function<Routed(reader::Valu
   return taken;
 }
 
-Routed read_object(const http::Request& request, live::Manifest& named) {
+Routed read_object(const http::Request& request, Write& write) {
+  live::Manifest& named = write.manifest;
   if (Routed known = check_media_type(request); !known) return known;
-  return read_one(request.body, [&](reader::Value root) -> Routed {
+  return read_one(request.body, write, [&](reader::Value root) -> Routed {
     Result<live::Manifest> sent = live::manifest_of(root);
     if (!sent) return refuse(400, sent.error().message);
     for (const auto& [field, member] :
@@ -85,7 +94,12 @@ Routed read_object(const http::Request& request, live::Manifest& named) {
 }
 
 /// Our reader sees the patch first: it bounds the depth and refuses a key that comes twice.
-Routed read_patch(const http::Request& request, Write& write) {
+Routed read_patch(const http::Request& request, std::size_t object_bytes, Write& write) {
+  // Other writes wait while it is merged. It may remove as much as it adds, and have white space.
+  constexpr std::size_t kLeastLimit = 64 * std::size_t{1024};
+  if (const std::size_t most = std::max(kLeastLimit, 2 * object_bytes); request.body.size() > most)
+    return refuse(413, "a patch may have " + std::to_string(most) +
+                           " bytes (twice server.limits.maxObjectBytes)");
   const auto type = api::patch_type(request.content_type);
   if (!type)
     return refuse(415,
@@ -94,7 +108,7 @@ Routed read_patch(const http::Request& request, Write& write) {
   write.patch_type = *type;
   const bool yaml = type == api::PatchType::kApply, steps = type == api::PatchType::kJson;
   return read_one(
-      yaml ? request.body : R"({"kind":"x","x":)" + request.body + "}",
+      yaml ? request.body : R"({"kind":"x","x":)" + request.body + "}", write,
       [&](reader::Value root) -> Routed {
         const reader::Value patch = yaml ? root : root["x"];
         if ((!yaml && root.size() != 2) ||
@@ -108,13 +122,10 @@ Routed read_patch(const http::Request& request, Write& write) {
 Routed read_delete_options(const http::Request& request, Write& write) {
   write.force = write.force || request.parameter("gracePeriodSeconds") == "0";
   if (request.body.empty()) return {};
-  return read_one(request.body, [&](reader::Value options) -> Routed {
-    write.manifest.uid = options["preconditions"]["uid"].text();
-    write.manifest.version = options["preconditions"]["resourceVersion"].text();
-    write.dry_run = write.dry_run || options["dryRun"].first();
-    write.force = write.force || options["gracePeriodSeconds"].text() == "0";  // kubectl --force
-    return {};
-  });
+  if (request.content_type == api::kProtobuf)
+    return api::take_protobuf_delete_options(request.body, write);
+  return read_one(request.body, write,
+                  [&](reader::Value options) { return api::take_delete_options(options, write); });
 }
 
 /// RFC 7234, as kubectl prints it.
@@ -197,9 +208,10 @@ Routed write_object(Call& call, const Resource& resource) {
   write->manifest.kind = resource.kind->kind;
   write->manifest.namespace_name = resource.namespace_name;
   write->manifest.name = resource.name;
-  Routed read = method == "PATCH"    ? read_patch(call.request, *write)
+  Routed read = method == "PATCH"
+                    ? read_patch(call.request, bounds_of(call.settings).object_bytes, *write)
                 : method == "DELETE" ? read_delete_options(call.request, *write)
-                                     : read_object(call.request, write->manifest);
+                                     : read_object(call.request, *write);
   if (!read) return read;
   std::vector<Write> writes;
   writes.push_back(*std::move(write));

@@ -46,6 +46,7 @@ std::shared_ptr<core::Inventory> EngineFeed::definitions() {
     names.insert(each->second->workload->queue);
   for (const std::string_view name : names) out->workloads.emplace_back().queue = name;
   known_ = std::make_shared<core::Definitions>(*out);
+  untold_.clear();
   return out;
 }
 
@@ -98,7 +99,30 @@ void EngineFeed::learn(core::GangId id, const core::Workload& workload) {
   ids_[keys_[id] = workload.key()] = id;
 }
 
+/// True if the engine need not hear of the change until a gang uses what has changed.
+bool EngineFeed::holds_back(const core::Redefine& change) {
+  std::optional<Places> changed =
+      change.same_books ? changed_places(*known_->inventory, *change.definitions) : std::nullopt;
+  if (!changed || std::any_of(changed->begin(), changed->end(), [&](const auto& place) {
+        return gangs_.has_any(place.first, place.second);
+      }))
+    return false;
+  untold_ = *std::move(changed);
+  return true;
+}
+
+bool EngineFeed::knows_queue_of(const core::Workload& workload) const {
+  if (!untold_.empty() && (untold_.contains({workload.namespace_name, ""}) ||
+                           untold_.contains({workload.namespace_name, workload.queue})))
+    return false;
+  return known_->inventory->has_queues || known_->directory.queues().contains(workload.queue);
+}
+
 void EngineFeed::follow(std::vector<core::Input> inputs, const Turn& turn) {
+  std::erase_if(inputs, [&](const core::Input& input) {
+    const auto* redefine = std::get_if<core::Redefine>(&input);
+    return redefine != nullptr && holds_back(*redefine);
+  });
   for (core::Input& input : inputs) {
     if (auto* redefine = std::get_if<core::Redefine>(&input)) redefine->definitions = definitions();
   }
@@ -111,8 +135,7 @@ void EngineFeed::follow(std::vector<core::Input> inputs, const Turn& turn) {
 void EngineFeed::add_touched(const Gangs& told, Instant& instant) {
   for (const auto& [key, before] : gangs_.touched()) {
     const live::GangPtr gang = gangs_.find(key);
-    if (gang && !known_->inventory->has_queues &&
-        !known_->directory.queues().contains(gang->workload->queue))
+    if (gang && !knows_queue_of(*gang->workload))
       instant.inputs.emplace_back(core::Redefine{definitions(), true});
     const auto known = told.find(key);
     add_change(key, known == told.end() ? before : known->second, instant);

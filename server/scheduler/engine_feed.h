@@ -18,6 +18,7 @@
 
 #include "actors/queues/definitions.h"
 #include "server/objects/object_store.h"
+#include "server/scheduler/definition_changes.h"
 #include "server/scheduler/evictions.h"
 #include "server/scheduler/setup.h"
 
@@ -52,6 +53,8 @@ class EngineFeed {
 
   std::shared_ptr<core::Inventory> definitions();
   std::vector<core::Input> add_gangs(core::Inventory& state) const;
+  bool holds_back(const core::Redefine& change);
+  bool knows_queue_of(const core::Workload& workload) const;
   void add_touched(const Gangs& told, Instant& instant);
   void add_change(const std::string& key, const live::GangPtr& before, Instant& instant);
   bool add_observations(std::vector<core::Input>& inputs) const;
@@ -73,6 +76,7 @@ class EngineFeed {
   std::unique_ptr<core::Engine> engine_;
   bool decided_ = false;                                   // the engine has had an instant
   std::shared_ptr<const core::Definitions> known_, told_;  // the second: as of the last decision
+  Places untold_;  // they differ from known_, and no gang uses them
   live::HashMap<std::string, core::GangId> ids_;
   std::unordered_map<core::GangId, std::string> keys_;
   std::set<std::string> released_;                          // in the present call

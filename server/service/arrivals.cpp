@@ -44,10 +44,12 @@ void Arrivals::read(std::vector<api::Write>& writes, const api::WriteBounds& bou
   const api::IsStored is_stored = [&](const live::ApiKind& kind, const live::Manifest& sent) {
     return static_cast<bool>(stored.find(kind, sent.namespace_name, sent.name));
   };
-  std::atomic<std::size_t> next = 0;
+  std::atomic<std::size_t> next = 0, replicas = 0;
   const auto work = [&](live::FamilyReader* reader) {
-    for (std::size_t i = 0; (i = next++) < writes.size();)
+    for (std::size_t i = 0; replicas < api::kMostReplicasInTurn && (i = next++) < writes.size();) {
       api::read_ahead(*reader, writes[i], bounds, is_stored);
+      if (writes[i].ahead) replicas += writes[i].ahead->probe.further_gangs();
+    }
   };
   std::vector<std::future<void>> others;
   for (std::size_t i = 1; i < threads; ++i) others.push_back(std::async(work, readers_[i].get()));
