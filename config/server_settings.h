@@ -31,6 +31,7 @@ struct ServerSettings {
   std::string data_dir = "/var/lib/tessera", on_disk_full = "ReadOnly";
   std::int64_t group_commit_delay = 2'000'000, snapshot_interval = 600 * kNanosPerSecond;
   std::int64_t retain_journal = 720 * (3600 * kNanosPerSecond);
+  std::int64_t max_journal_bytes = 16'384 * kMebibyte;
   std::int64_t retain_finished = 3600 * kNanosPerSecond, max_finished = 100'000;
 
   std::string effects_url;

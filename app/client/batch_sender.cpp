@@ -40,6 +40,11 @@ class ValueEnds {
   bool in_text_ = false, escaped_ = false;
 };
 
+std::string pruning_key(std::string_view kind, std::string_view namespace_name,
+                        std::string_view name) {
+  return std::string(kind).append("/").append(namespace_name).append("/").append(name);
+}
+
 }  // namespace
 
 void BatchSender::read_path(const std::string& path) { reader::read_path(path, {}, *this); }
@@ -66,7 +71,6 @@ void BatchSender::error(Error error) {
 }
 
 void BatchSender::object(const reader::Object& object) {
-  constexpr std::size_t kMostObjects = 4096, kEnoughBytes = std::size_t{3} << 20U;
   const bool is_event = !object.root["kind"] && object.root["type"] && object.root["object"];
   const std::string_view type = is_event ? object.root["type"].text() : "";
   const reader::Value root = is_event ? object.root["object"] : object.root;
@@ -87,12 +91,54 @@ void BatchSender::object(const reader::Object& object) {
     text.insert(
         1, R"("apiVersion":)" + live::json_string(object.list_api_version) + R"(,"kind":)" +
                live::json_string(object.list_kind.substr(0, object.list_kind.rfind("List"))) + ",");
-  body_ += (options_.deletes || type == "DELETED" ? R"({"type":"DELETED","object":)"
-                                                  : R"({"type":"ADDED","object":)") +
-           text + "}\n";
-  places_.push_back(where.file + ":" + std::to_string(where.line));
+  if (options_.prunes && type != "DELETED") {
+    const std::string_view kind = root["kind"]
+                                      ? root["kind"].text()
+                                      : object.list_kind.substr(0, object.list_kind.rfind("List"));
+    const std::string_view own = root["metadata"]["namespace"].text();
+    const std::string usual = options_.namespace_name.empty() ? "default" : options_.namespace_name;
+    sent_.insert(pruning_key(kind, own.empty() ? usual : own, root["metadata"]["name"].text()));
+    sent_.insert(
+        pruning_key(kind, "", root["metadata"]["name"].text()));  // it may have no namespace
+  }
   ++objects_;
+  add(text, options_.deletes || type == "DELETED", where.file + ":" + std::to_string(where.line));
+}
+
+void BatchSender::add(const std::string& object, bool deletes, std::string place) {
+  constexpr std::size_t kMostObjects = 4096, kEnoughBytes = std::size_t{3} << 20U;
+  body_ += (deletes ? R"({"type":"DELETED","object":)" : R"({"type":"ADDED","object":)") + object +
+           "}\n";
+  places_.push_back(std::move(place));
   if (places_.size() == kMostObjects || body_.size() >= kEnoughBytes) send();
+}
+
+bool BatchSender::has_read(const RemoteKind& kind) const {
+  const auto first = sent_.lower_bound(kind.kind + "/");
+  return first != sent_.end() && first->starts_with(kind.kind + "/");
+}
+
+void BatchSender::prune(const RemoteKind& kind, const api::Json& stored) {
+  for (const api::Json& each : stored) {
+    if (sent_.contains(pruning_key(kind.kind, api::text_at(each, "metadata.namespace"),
+                                   api::text_at(each, "metadata.name"))))
+      continue;
+    add(api::text_of(each), true, "--prune");
+  }
+  send();
+}
+
+api::Json BatchSender::stored(const RemoteKind& kind) {
+  api::Json out = api::Json::array();
+  remote_.list({"GET", kind.path(options_.namespace_name)}, [&](api::Json& page) {
+    for (const api::Json& each : page["items"]) {
+      api::Json& names = out.emplace_back(
+          api::Json{{"apiVersion", api::at(each, "apiVersion")}, {"kind", kind.kind}});
+      for (const char* key : {"namespace", "name", "uid"})
+        names["metadata"][key] = api::text_at(api::at(each, "metadata"), key);
+    }
+  });
+  return out;
 }
 
 void BatchSender::tell(const api::Json& result, const std::string& place) {

@@ -6,6 +6,7 @@
 // that cannot be read or is refused is an error; the others are sent.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,7 @@ struct SendOptions {
   std::string namespace_name;    // of objects that name none
   std::string format = "table";  // name, json
   bool deletes = false, dry_run = false, facts = false, force = false, strict = false;
+  bool prunes = false;
   bool absent_is_fine = false;  // for a deletion
 };
 
@@ -30,12 +32,20 @@ class BatchSender : private reader::Sink {
   void read_path(const std::string& path);
   /// JSON values, one after the other, until the file ends. Sends whenever the file pauses.
   void read_stream(int file);
+  /// The names of the server's objects of that kind, in the namespace of the options or else in
+  /// all.
+  api::Json stored(const RemoteKind& kind);
+  /// Only with `prunes`.
+  bool has_read(const RemoteKind& kind) const;
+  /// Deletes those of `stored` that were not read. Only with `prunes`, and after finish().
+  void prune(const RemoteKind& kind, const api::Json& stored);
   /// Sends the rest.
   void finish();
 
  private:
   void object(const reader::Object& object) override;
   void error(Error error) override;
+  void add(const std::string& object, bool deletes, std::string place);
   void send();
   void tell(const api::Json& result, const std::string& place);
 
@@ -46,6 +56,7 @@ class BatchSender : private reader::Sink {
   std::string body_;
   std::vector<std::string> places_;  // file:line of each object of the body
   std::size_t objects_ = 0;
+  std::set<std::string> sent_;  // if it prunes: kind, namespace and name
 };
 
 }  // namespace tessera::app

@@ -74,6 +74,8 @@ http::Response Remote::call(const http::Request& request, const http::Client::Pi
       message = server + ": " +
                 (response ? "the answer was " + std::to_string(code) : response.error().message);
     }
+    if (code == 500 && api::text_at(api::json_of(response->body), "reason") == "StoreDamaged")
+      throw CommandError(Exit::kStoreDamaged, message);
     const int most = !response ? 0 : code == 429 ? kBusyTries : code == 503 ? kAwayTries : 0;
     if (tries >= most && !(patient_ && (code == 429 || code == 503)))
       throw CommandError(exit_of_status(code), message);

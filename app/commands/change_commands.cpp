@@ -18,7 +18,7 @@ namespace {
 struct ChangeFlags : VerbFlags {
   std::vector<std::string> paths;
   SendOptions send;
-  std::string dry_run = "none", labels;
+  std::string dry_run = "none", labels, prune;
   bool all = false, stream = false, keep_running = false;
 };
 
@@ -33,7 +33,14 @@ int send_files(const ChangeFlags& flags, bool deletes) {
   options.strict = flags.run.strict;
   options.facts = options.facts || flags.stream;
   options.absent_is_fine = options.absent_is_fine || flags.stream;
+  options.prunes = !flags.prune.empty();
   BatchSender sender(remote, std::move(options), messages, exit);
+  // Listed first, so that an object that comes meanwhile stays.
+  const RemoteKind pruned = flags.prune.empty() ? RemoteKind() : remote.kind(flags.prune);
+  if (pruned.kind == "Workload")
+    throw UsageError(
+        "--prune does not take workloads, since the server makes them: prune their jobs");
+  const api::Json stored = flags.prune.empty() ? api::Json() : sender.stored(pruned);
   for (const std::string& path : flags.paths) {
     const int file =
         !flags.stream || path == "-" ? STDIN_FILENO : open(path.c_str(), O_RDONLY | O_CLOEXEC);
@@ -41,6 +48,12 @@ int send_files(const ChangeFlags& flags, bool deletes) {
     flags.stream ? sender.read_stream(file) : sender.read_path(path);
   }
   sender.finish();
+  // A command that fails before a pipe leaves an empty input, which must not delete everything.
+  if (!flags.prune.empty() && (messages.errors() > 0 || !sender.has_read(pruned))) {
+    messages.warning("nothing is pruned: the input has an error, or no " + pruned.kind);
+  } else if (!flags.prune.empty()) {
+    sender.prune(pruned, stored);
+  }
   return finish(flags.run, messages, exit);
 }
 
@@ -188,6 +201,11 @@ void add_change_commands(CLI::App& app, Run& run) {
   applies->add_flag("--facts", of_apply->send.facts,
                     "They keep uid, time and status, and are not judged");
   applies->add_flag("--watch-stream", of_apply->stream, "Watch events as they come, as facts");
+  applies
+      ->add_option("--prune", of_apply->prune,
+                   "Then delete the objects of this type that the input lacks; without -n, in all "
+                   "namespaces")
+      ->excludes("--watch-stream");
 
   const auto [deletes, of_delete] =
       add_command(app, run, "delete", "Delete objects of a server",

@@ -138,12 +138,14 @@ int log_export(const LogFlags& flags) {
 int log_verify(const LogFlags& flags) {
   Messages messages = start_messages(flags.run);
   const std::unique_ptr<server::Journal> store = open_store(flags.data_dir, true);
+  std::vector<std::string> differences;
   const auto recover = [&](server::Journal::From from) {
     server::Scheduler scheduler(server::local_engine, TESSERA_VERSION);
     const auto stored = store->read(from, [&](const server::Rows& rows, bool of_snapshot) {
       return scheduler.recover(rows, of_snapshot);
     });
     if (!stored) throw_store_error(stored.error());
+    if (from == server::Journal::From::kOldestRow) differences = scheduler.differences();
     return std::pair(*stored, state_hash(scheduler.everything()));
   };
   const auto [stored, hash] = recover(server::Journal::From::kOldestRow);
@@ -152,6 +154,7 @@ int log_verify(const LogFlags& flags) {
                        flags.data_dir + ": " +
                            counted(stored.damaged_snapshots, "snapshot is", "snapshots are") +
                            " damaged. The journal stands in, so a server can start");
+  for (const std::string& each : differences) messages.warning(each);
   if (recover(server::Journal::From::kLastSnapshot).second != hash)
     throw CommandError(
         Exit::kStoreDamaged,

@@ -5,6 +5,7 @@
 #include "app/client/saved_state.h"
 #include "app/commands/verb_flags.h"
 #include "app/console/file_writer.h"
+#include "server/http/clocks.h"
 #include "topology/text/printable.h"
 
 namespace tessera::app {
@@ -59,9 +60,18 @@ int save_snapshot(const SnapshotFlags& flags) {
   return 0;
 }
 
+/// Clients have seen resourceVersions and effect ids beyond the snapshot, perhaps also after an
+/// earlier restore. No server writes a row each microsecond, so the clock gives an unused number.
+/// It stays below 2^53, which every JSON parser can read.
+std::uint64_t restored_seq(std::uint64_t saved) {
+  constexpr std::uint64_t kLeastGap = std::uint64_t{1} << 32U;  // for a clock that is behind
+  return std::max(saved + kLeastGap, static_cast<std::uint64_t>(wall_time() / 1000));
+}
+
 int load_snapshot(const SnapshotFlags& flags) {
   Messages messages = start_messages(flags.run);
-  scheduler_of_snapshot(flags.file);  // nothing is written unless all of it can be read
+  // Nothing is written unless all of it can be read.
+  const std::uint64_t seq = restored_seq(scheduler_of_snapshot(flags.file)->seq());
   const std::unique_ptr<server::Journal> store = open_store(flags.data_dir, false);
   const auto stored = store->read(server::Journal::From::kLastSnapshot,
                                   [](const server::Rows&, bool) { return Result<void>(); });
@@ -69,7 +79,8 @@ int load_snapshot(const SnapshotFlags& flags) {
     throw CommandError(
         Exit::kConflict,
         flags.data_dir + " holds a journal already: move it away, or name a new folder");
-  read_snapshot_file(flags.file, [&](const server::Rows& rows, bool) {
+  read_snapshot_file(flags.file, [&](server::Rows rows, bool) {
+    for (server::Row& row : rows) row.seq = seq;
     if (const Result<void> added = store->add_to_snapshot(server::SnapshotPart(rows)); !added)
       throw_store_error(added.error());
     store->checkpoint(rows.back().kind == server::kBoundary);

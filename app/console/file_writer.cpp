@@ -15,6 +15,19 @@
 
 namespace tessera::app {
 
+namespace {
+
+/// If this fails, a power cut may bring back the old file, which is whole too.
+void sync_folder_of(const std::string& path) {
+  const std::filesystem::path parent = std::filesystem::path(path).parent_path();
+  const int folder = open(parent.empty() ? "." : parent.c_str(), O_RDONLY | O_CLOEXEC);
+  if (folder < 0) return;
+  fsync(folder);
+  close(folder);
+}
+
+}  // namespace
+
 void hold_standard_files() {
   for (int file = STDIN_FILENO; file <= STDERR_FILENO; ++file) {
     if (fcntl(file, F_GETFD) < 0 && open("/dev/null", O_RDONLY) != file) return;
@@ -31,7 +44,8 @@ bool write_all(int file, std::string_view text) {
   return true;
 }
 
-FileWriter::FileWriter(std::string path, bool secret) : path_(std::move(path)) {
+FileWriter::FileWriter(std::string path, bool is_backup)
+    : path_(std::move(path)), is_backup_(is_backup) {
   struct stat there {};
   const bool exists = stat(path_.c_str(), &there) == 0;
   if (exists && (!S_ISREG(there.st_mode) || access(path_.c_str(), W_OK) != 0)) {
@@ -47,7 +61,7 @@ FileWriter::FileWriter(std::string path, bool secret) : path_(std::move(path)) {
     error_ = Error{ErrorCode::kUsage, path_ + ": the path is too long"};
     return;
   }
-  const mode_t mode = secret ? 0600 : 0644;
+  const mode_t mode = is_backup ? 0600 : 0644;
   file_ = open(temporary_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
   if (file_ < 0) {
     fault(ErrorCode::kNotFound);
@@ -87,6 +101,8 @@ void FileWriter::write(std::string_view text) {
 Result<void> FileWriter::finish() {
   flush();
   if (file_ >= 0) {
+    const bool syncs = is_backup_ && !temporary_.empty();
+    if (syncs && !error_ && fsync(file_) != 0) fault(ErrorCode::kInternal);
     if (close(file_) != 0 && !error_) fault(ErrorCode::kInternal);
     file_ = -1;
     const bool replaces = !error_ && !temporary_.empty();
@@ -94,6 +110,7 @@ Result<void> FileWriter::finish() {
       fault(ErrorCode::kNotFound);
     }
     if (error_) drop_temporary();
+    if (syncs && !error_) sync_folder_of(target_);
   }
   keep_if_interrupted();
   if (error_) return fail(*error_);

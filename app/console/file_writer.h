@@ -18,8 +18,8 @@ namespace tessera::app {
 /// that may not be written is not replaced either. One FileWriter at a time.
 class FileWriter {
  public:
-  /// `secret`: a new file is for its owner alone.
-  explicit FileWriter(std::string path, bool secret = false);
+  /// `is_backup`: a new file is for its owner alone, and is on the disk before it replaces another.
+  explicit FileWriter(std::string path, bool is_backup = false);
   ~FileWriter();  // without finish() nothing is left
   FileWriter(const FileWriter&) = delete;
   FileWriter& operator=(const FileWriter&) = delete;
@@ -38,6 +38,7 @@ class FileWriter {
   std::string path_, waiting_;
   std::string target_, temporary_;  // empty: path_ is a device or a pipe
   int file_ = -1;
+  bool is_backup_;
   std::optional<Error> error_;
 };
 

@@ -225,10 +225,11 @@ app::Exit serve(const ServeFlags& flags, ServerConfig config, const TestHooks& h
     write_log(LogLevel::kError, started.error().text());
     return exit_of(started.error());
   }
-  write_log(whole ? LogLevel::kInfo : LogLevel::kError,
-            whole ? "stopped"
-                  : "stopped; the last changes are not in the journal, and no client was told that "
-                    "they are");
+  write_log(
+      whole ? LogLevel::kInfo : LogLevel::kError,
+      whole ? "stopped"
+            : "stopped; the last changes may not be in the journal, and no client was told that "
+              "they are");
   if (daemon.deposed()) return app::Exit::kConflict;
   return whole ? app::Exit::kDone : app::Exit::kInternal;
 }

@@ -4,9 +4,11 @@
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 #include <zlib.h>
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cstring>
@@ -92,6 +94,28 @@ DataFolder::~DataFolder() {
 bool DataFolder::writable() const {
   return access(path_.c_str(), W_OK) == 0 &&
          (access(journal().c_str(), W_OK) == 0 || errno == ENOENT);
+}
+
+std::uint64_t DataFolder::log_id() const {
+  struct stat found = {};
+  return stat((journal() + "-wal").c_str(), &found) == 0 ? found.st_ino : 0;
+}
+
+std::int64_t DataFolder::free_bytes() const {
+  constexpr std::uint64_t kUnknown = std::uint64_t{1} << 60U;
+  struct statvfs disk = {};
+  const bool known = fstatvfs(lock_, &disk) == 0 && disk.f_blocks > 0;
+  return static_cast<std::int64_t>(known ? std::min(kUnknown, disk.f_bavail * disk.f_frsize)
+                                         : kUnknown);
+}
+
+void DataFolder::refuse_lone_log() const {
+  const auto has_bytes = [](const std::string& file) {
+    struct stat found = {};
+    return stat(file.c_str(), &found) == 0 && found.st_size > 0;
+  };
+  if (!has_bytes(journal()) && has_bytes(journal() + "-wal"))
+    throw StoreFault{"journal.db is empty or missing, but journal.db-wal is not"};
 }
 
 Link DataFolder::watermark() const {

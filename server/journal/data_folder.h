@@ -28,6 +28,12 @@ class DataFolder {
 
   std::string journal() const { return path_ + "/journal.db"; }
   bool writable() const;
+  /// The inode of the write-ahead log; 0: there is none.
+  std::uint64_t log_id() const;
+  /// On its disk, for this user. Very many if that is not known.
+  std::int64_t free_bytes() const;
+  /// SQLite would delete the log of an empty or missing file, and the log may hold every row.
+  void refuse_lone_log() const;
   /// The last row that is known to have been durable. Row 0, if the file is missing or torn.
   Link watermark() const;
   /// Without fsync. If it fails, the older mark is still true.

@@ -23,6 +23,8 @@ constexpr const char* kTables =
     "CREATE TABLE snapshot (seq INTEGER, time INTEGER, last INTEGER, crc INTEGER, body BLOB);";
 constexpr std::size_t kBytesAtOnce = std::size_t{4} << 20U;  // of rows that are handed over
 
+constexpr int kCrcColumn = 5;  // of rows_from()
+
 Row row_of(const Sql::Statement& from) {
   return {from.number(0), from.number(1), static_cast<std::int64_t>(from.number(2)),
           std::string(from.text(3)), std::string(from.text(4))};
@@ -77,6 +79,7 @@ class Journal::State {
     path_ = path;
     options_ = options;
     folder_.emplace(path, !options.only_reads);
+    folder_->refuse_lone_log();
     connect();
     format_ = sql_->ask("PRAGMA user_version");
     if (format_ > kStoreFormat)
@@ -107,9 +110,22 @@ class Journal::State {
     Rows out;
     std::size_t bytes = 0;
     if (format_ == 0 || from > last_.seq) return out;
+    std::optional<Link> link;
     for (Sql::Statement query(connection(), rows_from(from));
-         out.size() < most && bytes < kBytesAtOnce && query.next() && query.number(0) <= last_.seq;)
-      bytes += out.emplace_back(row_of(query)).body.size();
+         out.size() < most && bytes < kBytesAtOnce && query.next() &&
+         query.number(0) <= last_.seq;) {
+      Row row = row_of(query);
+      if (out.empty())
+        link = link_before(std::max(from, sql_->ask("SELECT min(seq) FROM journal")));
+      if (link) link->add(row);
+      if (link && link->crc != query.number(kCrcColumn)) {
+        if (!out.empty()) break;
+        throw StoreFault{"row " + to_string(row.seq) +
+                         " is damaged, or the one before it is missing"};
+      }
+      link = Link{row.seq, query.number(kCrcColumn)};
+      bytes += out.emplace_back(std::move(row)).body.size();
+    }
     return out;
   }
 
@@ -154,9 +170,19 @@ class Journal::State {
     if (!part.last) snapshot_ = link;
   }
 
-  void checkpoint(bool now) {
+  Room room() {
+    const auto bytes = [&](const char* pages) {
+      return static_cast<std::int64_t>(connection().ask(pages) * sql_->ask("PRAGMA page_size"));
+    };
+    const std::int64_t unused = bytes("PRAGMA freelist_count");
+    return {bytes("PRAGMA page_count") - unused, unused + folder_->free_bytes()};
+  }
+
+  bool checkpoint(bool now) {
     constexpr int kPages = 250;  // the next commit waits meanwhile
-    if (sql_ && writes_ && (now || sql_->logged_pages() >= kPages)) sql_->checkpoint();
+    const bool due = sql_ && writes_ && (now || sql_->logged_pages() >= kPages);
+    if (due) sql_->checkpoint();
+    return due;
   }
 
   /// The journal must go on from the oldest snapshot. So a few snapshots are kept over the time.
@@ -188,6 +214,7 @@ class Journal::State {
  private:
   void connect() {
     insert_.reset();
+    log_id_ = 0;
     writes_ = !options_.only_reads && folder_->writable();
     sql_.emplace(folder_->journal(), writes_);
     sql_->run("PRAGMA locking_mode=EXCLUSIVE");
@@ -205,12 +232,30 @@ class Journal::State {
     if (!writes_) throw StoreFault{"the folder is read-only", ErrorCode::kNoRoom};
     // The next start would not find what is written now.
     if (sql_->has_moved()) throw StoreFault{"the journal was moved or deleted", ErrorCode::kNoRoom};
+    if (const std::uint64_t id = folder_->log_id(); log_id_ != 0 && id != log_id_) {
+      if (id != 0) throw StoreFault{"journal.db-wal was replaced", ErrorCode::kNoRoom};
+      // The connection still has the deleted log open, so its rows can be saved.
+      if (!sql_->checkpoint()) throw StoreFault{"journal.db-wal was deleted", ErrorCode::kNoRoom};
+      connect();
+    }
     if (format_ == 0) {
       sql_->run(std::string("PRAGMA journal_mode=WAL; BEGIN;") + kTables +
                 "PRAGMA user_version=" + to_string(kStoreFormat) + "; COMMIT");
       format_ = kStoreFormat;
     }
-    sql_->run("BEGIN");
+    sql_->run("BEGIN IMMEDIATE");
+    if (log_id_ == 0) log_id_ = folder_->log_id();
+  }
+
+  /// Where the chain stands before that row. Nothing: the rows before it have been deleted.
+  std::optional<Link> link_before(std::uint64_t seq) const {
+    const std::string of_last = " WHERE seq = " + to_string(seq - 1);
+    if (Sql::Statement last(*sql_, "SELECT crc FROM journal" + of_last); last.next())
+      return Link{seq - 1, last.number(0)};
+    const bool follows_nothing =
+        seq == 1 || sql_->ask("SELECT count(*) FROM snapshot" + of_last) > 0;
+    if (follows_nothing || sql_->ask("SELECT min(seq) FROM journal") < seq) return Link();
+    return std::nullopt;
   }
 
   bool is_whole(std::uint64_t seq) const {
@@ -276,7 +321,6 @@ class Journal::State {
 
   /// Whole turns with a good chain. `ended`: none follows them.
   Rows next_turns(Sql::Statement& query, const Link& mark, bool& ended) {
-    constexpr int kCrcColumn = 5;
     Link link = last_;
     Rows rows;
     for (std::size_t bytes = 0; query.next();) {
@@ -299,6 +343,7 @@ class Journal::State {
   std::optional<Sql> sql_;
   std::optional<Sql::Statement> insert_;
   std::uint64_t format_ = 0;  // 0: there are no tables yet
+  std::uint64_t log_id_ = 0;  // of the file that the connection writes to; 0: unknown
   bool writes_ = false, cuts_ = false;
   Link last_;
   Link snapshot_;  // that is being written; row 0: none
@@ -337,7 +382,11 @@ Result<void> Journal::add_to_snapshot(const SnapshotPart& part) {
   return state_->guarded([&] { state_->add_to_snapshot(part); });
 }
 
-void Journal::checkpoint(bool now) { state_->checkpoint(now); }
+bool Journal::checkpoint(bool now) { return state_->checkpoint(now); }
+
+Result<Journal::Room> Journal::room() {
+  return state_->guarded([&] { return state_->room(); });
+}
 
 Result<bool> Journal::compact(std::int64_t now, std::int64_t retain) {
   return state_->guarded([&] { return state_->compact(now, retain); });

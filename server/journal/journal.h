@@ -53,8 +53,8 @@ class Journal {
   enum class From : std::uint8_t { kLastSnapshot, kOldestRow };
   /// Hands over a snapshot, if one is needed, and all whole turns after it. Before any write.
   Result<Stored> read(From from, const RowSink& take);
-  /// At most `most` durable rows, from number `from` or the oldest that is kept. Fewer, if they
-  /// are long.
+  /// At most `most` durable rows, from number `from` or the oldest that is kept. Fewer, if they are
+  /// long or a damaged one follows. It fails if the first is damaged.
   Result<Rows> rows(std::uint64_t from, std::size_t most);
 
   /// Whole turns, in one transaction. They are durable on return. After an error, append them
@@ -64,8 +64,12 @@ class Journal {
   /// Turns may be appended in between.
   Result<void> add_to_snapshot(const SnapshotPart& part);
   /// Checkpoints, if the log has grown enough or if `now`. For the time after clients have their
-  /// answers.
-  void checkpoint(bool now = false);
+  /// answers. True: it was tried.
+  bool checkpoint(bool now = false);
+  struct Room {
+    std::int64_t used = 0, free = 0;  // bytes; the second in the file and on its disk
+  };
+  Result<Room> room();
   /// Removes a few rows that are older than `retain` nanoseconds and that a snapshot stands for,
   /// or a part of a snapshot that is not needed. True: there is more to remove.
   Result<bool> compact(std::int64_t now, std::int64_t retain);

@@ -36,12 +36,15 @@ http::Response lines_response(std::function<void(std::string&)> piece) {
 /// `render` gets the rows on the listener's thread.
 void ask_for_rows(const Call& call, std::uint64_t from, std::size_t most,
                   std::function<http::Response(const Rows&)> render) {
-  call.service.rows(from, most,
-                    [respond = call.respond, render = std::move(render)](Result<Rows> rows) {
-                      respond([render, rows = std::move(rows)] {
-                        return rows ? render(*rows) : error_response({503, rows.error().message});
-                      });
-                    });
+  call.service.rows(
+      from, most, [respond = call.respond, render = std::move(render)](Result<Rows> rows) {
+        respond([render, rows = std::move(rows)] {
+          if (rows) return render(*rows);
+          const bool damaged = rows.error().code == ErrorCode::kInternal;
+          return error_response(
+              {damaged ? 500 : 503, rows.error().message, damaged ? "StoreDamaged" : ""});
+        });
+      });
 }
 
 std::string usage_text(const std::string& name, const QueueUsage& usage) {

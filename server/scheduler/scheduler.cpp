@@ -85,6 +85,8 @@ Result<void> Scheduler::configure(Setup setup) {
 }
 
 Result<void> Scheduler::start(Setup setup, std::int64_t now) {
+  // Waiting gangs follow this program, so their objects are read again.
+  if (std::exchange(drift_, {}).found() || setup_.writer != version_) settings_ = nullptr;
   setup.writer = version_;
   return configure(std::move(setup)).map([&] {
     now_ = std::max(now_, now);
@@ -352,6 +354,7 @@ Scheduler::ReadRow Scheduler::read_row(const Row& row, bool of_snapshot,
 Result<void> Scheduler::apply_boundary(const Row& row, bool of_snapshot) {
   commit_ = {};
   if (!of_snapshot) {
+    drift_.end_turn(objects_);
     objects_.gangs().end_turn();
     return {};
   }
@@ -361,17 +364,14 @@ Result<void> Scheduler::apply_boundary(const Row& row, bool of_snapshot) {
   return {};
 }
 
-Result<void> Scheduler::apply_advance(const Row& row) {
+void Scheduler::apply_advance(const Row& row) {
   const AdvanceRow read = AdvanceRow::of(row);
   ordered_.clear();
-  if (objects_.derive(now_, seq_ - 1).hash != read.derived && setup_.writer == version_)
-    return fail(ErrorCode::kInternal,
-                "the objects give other inputs than when the row was written");
+  if (objects_.derive(now_, seq_ - 1).hash != read.derived) drift_.begin();
   std::vector<std::string> released = read.released;
   std::erase_if(released, [&](const std::string& key) { return !objects_.gangs().find(key); });
   for (const std::string& key : released) live::release(objects_.gangs().edit(key), now_);
   objects_.read_again(released);
-  return {};
 }
 
 Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
@@ -393,19 +393,21 @@ Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
       return {};
     }
     const std::string key = read.gang->workload->key();
+    drift_.note_gang(key, &*read.gang, gangs);
     gangs.put(*std::move(read.gang));
     const live::GangPtr &before = gangs.touched().at(key), after = gangs.find(key);
     const bool same = before && before->workload->uid == after->workload->uid;
     note_gang(same ? before : nullptr, after, seq_);
   } else if (row.kind == "end") {
     const std::string key = only_value(row);
+    drift_.note_gang(key, nullptr, gangs);
     gangs.erase(key);
     note_gang(gangs.touched().at(key), nullptr, seq_);
   } else if (row.kind == "effect-acked") {
     close_effect(Acknowledgement::of(row).effect,
                  false);  // the next rows have what follows from it
   } else if (row.kind == "advance") {
-    return apply_advance(row);
+    apply_advance(row);
   } else if (row.kind == "order") {
     return read_order_row(row.body).map([&](const core::GangOrder& each) { follow(each); });
   } else if (!holds_object(row) || !read.object) {
@@ -414,6 +416,7 @@ Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
     objects_.restore(std::move(read.object->entry));
   } else {
     const live::Change& change = read.object->change;
+    drift_.note_object(change.object);
     objects_.take(change, read.probe ? *std::move(read.probe)
                                      : probe_of(change, objects_.cluster().reader()));
   }

@@ -18,6 +18,7 @@
 
 #include "server/api/write.h"
 #include "server/scheduler/commit.h"
+#include "server/scheduler/drift.h"
 #include "server/scheduler/engine_feed.h"
 #include "server/scheduler/row_bodies.h"
 #include "server/scheduler/snapshot.h"
@@ -30,12 +31,15 @@ class Scheduler {
   explicit Scheduler(MakeEngine make = local_engine, std::string version = "")
       : make_(std::move(make)), version_(std::move(version)) {}
 
-  /// Before anything else; a RowSink. Applies recorded decisions, and no engine runs. Fails if a
-  /// row cannot be read, or if this version wrote it and the objects now give other inputs.
+  /// Before anything else; a RowSink. Applies recorded decisions, and no engine runs. Fails only if
+  /// a row cannot be read.
   Result<void> recover(const Rows& rows, bool of_snapshot);
   /// In place of recover(), for one row of the journal: the engine decides again, and recorded
   /// decisions are passed over. Gives what a turn decided. `other`: see Replay.
   Result<Commit> repeat(const Row& row, const Setup& other);
+  /// After recover(): sentences that name the objects from which this program derives something
+  /// else than the journal says.
+  std::vector<std::string> differences() const { return drift_.lines(); }
   /// After recover(): everything that there is, without rows. Its events are the open effects.
   Commit everything();
   /// Starts a new engine. At each start before any write, and when the configuration changes.
@@ -61,6 +65,7 @@ class Scheduler {
   /// Of the last row.
   std::uint64_t seq() const { return seq_; }
   std::int64_t now() const { return now_; }
+  std::size_t open_effects() const { return effects_.size(); }
   const Setup& setup() const { return setup_; }
   /// To look at.
   live::ObjectStore& objects() { return objects_; }
@@ -84,7 +89,7 @@ class Scheduler {
   Result<void> configure(Setup setup);
   static ReadRow read_row(const Row& row, bool of_snapshot, live::FamilyReader* reader);
   Result<void> apply(const Row& row, ReadRow read, bool of_snapshot);
-  Result<void> apply_advance(const Row& row);
+  void apply_advance(const Row& row);
   Result<void> apply_boundary(const Row& row, bool of_snapshot);
 
   MakeEngine make_;
@@ -100,6 +105,7 @@ class Scheduler {
   std::set<std::pair<std::int64_t, std::string>> finished_;  // shown gangs: since when, key
 
   Evictions ordered_;  // for the next turn
+  Drift drift_;
   Commit commit_;
   std::shared_ptr<const Basis> basis_;  // as last committed
   std::set<std::string> workloads_;     // keys of stored Workloads that this turn has changed

@@ -26,7 +26,7 @@ void Committer::commit() {
     for (const Reply& reply : std::exchange(replies_, {})) reply(appended.has_value());
     listener_.at("answered");
     // After a failure, a checkpoint lets the log start again at its beginning.
-    store_->checkpoint(!appended);
+    if (store_->checkpoint(!appended)) listener_.on_checkpoint();
     if (!appended) return;
     rows_ = {};
     commits_.clear();

@@ -26,6 +26,8 @@ class Committer {
     virtual void on_append(const Result<void>& appended) = 0;
     /// Before the replies. May take the commit apart.
     virtual void on_durable(Commit& commit) = 0;
+    /// After a commit that has made the file grow, or has failed.
+    virtual void on_checkpoint() = 0;
     /// The row of this snapshot is durable, so its parts may go to save().
     virtual void on_snapshot(std::shared_ptr<Snapshot> snapshot) = 0;
     /// A failpoint, where tests kill the process: "append", "durable", "answered", "snapshot",

@@ -35,7 +35,7 @@ void Diagnostics::ask(std::function<api::Answer<T>()> survey,
 void Diagnostics::explain(const std::string& key, bool json,
                           std::function<void(api::Answer<std::string>)> done) {
   ask<std::string>(
-      [this, key, json] { return explain_gang(catalogue_.state(true), key, json, wall_time()); },
+      [this, key, json] { return explain_gang(catalogue_.state(true), key, json, clock_.now()); },
       std::move(done));
 }
 
@@ -43,7 +43,7 @@ void Diagnostics::summarize(std::set<std::string> keys,
                             std::function<void(api::Answer<Summaries>)> done) {
   ask<Summaries>(
       [this, keys = std::move(keys)] {
-        return summarize_gangs(catalogue_.state(true), keys, wall_time());
+        return summarize_gangs(catalogue_.state(true), keys, clock_.now());
       },
       std::move(done));
 }

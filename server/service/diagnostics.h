@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "server/service/server_clock.h"
 #include "server/service/survey.h"
 #include "server/service/worker.h"
 
@@ -19,9 +20,9 @@ namespace tessera::server {
 
 class Diagnostics {
  public:
-  /// `catalogue` outlives this.
-  Diagnostics(caf::actor_system& system, const WatchCache& catalogue)
-      : catalogue_(catalogue), actor_(system, "survey") {}
+  /// `catalogue` and `clock` outlive this.
+  Diagnostics(caf::actor_system& system, const WatchCache& catalogue, ServerClock& clock)
+      : catalogue_(catalogue), clock_(clock), actor_(system, "survey") {}
 
   /// As explain_gang(). 429 if many wait.
   void explain(const std::string& key, bool json,
@@ -43,6 +44,7 @@ class Diagnostics {
   void ask(std::function<api::Answer<T>()> survey, std::function<void(api::Answer<T>)> done);
 
   const WatchCache& catalogue_;
+  ServerClock& clock_;
   NeverFits never_fits_;  // of the actor
   std::mutex mutex_;      // of room_
   std::vector<FreeRoom> room_;

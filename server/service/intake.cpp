@@ -58,6 +58,7 @@ bool Intake::is_due(std::int64_t now, Save save) {
   constexpr std::size_t kManyRows = 20'000, kSomeRows = 5000;
   constexpr std::int64_t kLeastPause = 30 * config::kNanosPerSecond,
                          kQuiet = config::kNanosPerSecond;
+  if (save == Save::kAlways) return true;
   if (save == Save::kNo || unsaved_ == 0) return false;
   if (save == Save::kIfChanged || now - saved_at_ >= settings_.snapshot_interval) return true;
   if (unsaved_ >= kSomeRows && open_.empty() && now - written_at_ >= kQuiet) return true;

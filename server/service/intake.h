@@ -46,6 +46,7 @@ class Intake {
   void acknowledge(std::uint64_t effect, std::int64_t now, bool rejected) {
     scheduler_->acknowledge(effect, now, rejected);
   }
+  std::size_t open_effects() const { return scheduler_->open_effects(); }
   /// As Service::order().
   void order(const std::vector<core::GangOrder>& orders, bool lead, std::int64_t now);
   /// `done` gets the state at the end of this turn; null if that is not durable.
@@ -53,7 +54,7 @@ class Intake {
 
   /// kIfDue: after store.snapshotInterval, or earlier if many rows have come, or some and then
   /// none.
-  enum class Save : std::uint8_t { kNo, kIfDue, kIfChanged };
+  enum class Save : std::uint8_t { kNo, kIfDue, kIfChanged, kAlways };
   Parcel end_turn(std::int64_t now, Save save);
 
  private:

@@ -149,7 +149,7 @@ void Metrics::time(Timed what, std::int64_t nanoseconds) {
 
 void Metrics::count(const LifeEvent& event) {
   if (event.what == LifeEvent::What::kEnd || event.grows) return;
-  const State::Queue& queue = state_->queue(event.gang->admission->cluster_queue);
+  const State::Queue& queue = state_->queue(shown_queue(event.gang->admission->cluster_queue));
   if (event.what == LifeEvent::What::kEvict) {
     state_->evicted
         .Add({{"queue", queue.label}, {"reason", api::eviction_name(*event.gang->eviction)}})

@@ -15,6 +15,7 @@
 #include "server/service/engines.h"
 #include "server/service/log.h"
 #include "server/service/metrics.h"
+#include "server/service/server_clock.h"
 #include "server/service/worker.h"
 
 namespace tessera::server {
@@ -57,6 +58,8 @@ class Service::State : public Committer::Listener {
                       (setup.role == ClusterRole::kNone ? "with" : "without") +
                       " a Kubernetes cluster: name another folder");
     tell_recovery(*stored);
+    for (const std::string& each : scheduler->differences()) write_log(LogLevel::kWarning, each);
+    clock_.resume(scheduler->now());
     Commit found = scheduler->everything();
     std::vector<LifeEvent> open = std::move(found.events);
     intake_.emplace(std::move(scheduler), stored->last - stored->snapshot, arrivals_);
@@ -66,7 +69,7 @@ class Service::State : public Committer::Listener {
     journal_actor_.run([&] {
       if (!started) return;
       if (setup.effects) effects_.deliver(std::move(open));
-      committer_->add(intake_->end_turn(wall_time(), Intake::Save::kNo));
+      committer_->add(intake_->end_turn(clock_.now(), Intake::Save::kNo));
       committer_->commit();
     });
     if (!started) return started;
@@ -91,6 +94,8 @@ class Service::State : public Committer::Listener {
     if (options_.on_commit) options_.on_commit(commit);
     if (options_.on_change) options_.on_change();
   }
+
+  void on_checkpoint() override { watch_size(); }
 
   void on_snapshot(std::shared_ptr<Snapshot> snapshot) override {
     newest_snapshot_ = snapshot->head.seq;
@@ -121,7 +126,14 @@ class Service::State : public Committer::Listener {
 
   Result<void> configure(const Setup& setup, const config::ServerSettings& settings) {
     const Liveness::Turn turn(*options_.liveness);
-    return intake_->configure(setup, settings, wall_time());
+    const std::size_t open = intake_->open_effects();
+    return intake_->configure(setup, settings, clock_.now()).map([&] {
+      if (open > 0 && !setup.effects)
+        write_log(LogLevel::kWarning, "effects.url is not set, so " +
+                                          counted(static_cast<std::int64_t>(open), "open effect is",
+                                                  "open effects are") +
+                                          " given up");
+    });
   }
 
   /// All that reaches the intake before the end of the turn does is one instant.
@@ -141,7 +153,7 @@ class Service::State : public Committer::Listener {
     if (stopped_) return;
     const Liveness::Turn turn(*options_.liveness);
     turn_open_ = false;
-    auto parcel = std::make_shared<Parcel>(intake_->end_turn(wall_time(), save));
+    auto parcel = std::make_shared<Parcel>(intake_->end_turn(clock_.now(), save));
     if (!parcel->commit.rows.empty())
       metrics_.time(Metrics::Timed::kCycle, steady_nanoseconds() - turn_began_);
     if (parcel->commit.rows.empty() && parcel->replies.empty() && !parcel->snapshot) return;
@@ -183,22 +195,57 @@ class Service::State : public Committer::Listener {
       journal_actor_.run([&] { saved = committer_->save(part); });
     }
     saves_ = false;
-    journal_actor_.post([this] {
+    journal_actor_.post([this, seq = snapshot.head.seq] {
+      if (cleanup_ == Cleanup::kSaves && seq >= cleanup_from_) cleanup_ = Cleanup::kDeletes;
       if (!compacts_) compact();
     });
     if (!saved) write_log(LogLevel::kWarning, "no snapshot: " + saved.error().message);
   }
 
   void compact() {
-    compacts_ = !finished_ && committer_->compact(wall_time(), settings()->retain_journal);
+    const bool all = cleanup_ == Cleanup::kDeletes;
+    compacts_ =
+        !finished_ && committer_->compact(clock_.now(), all ? 0 : settings()->retain_journal);
     if (compacts_) journal_actor_.post([this] { compact(); });
+    if (compacts_ || !all) return;
+    committer_->store().checkpoint(true);
+    cleaned_bytes_ = committer_->store().room().value_or(Journal::Room()).used;
+    cleanup_ = Cleanup::kNone;
+    makes_room_ = false;
+  }
+
+  /// A journal that outgrows its limit or its disk loses all rows before a new snapshot. That
+  /// begins early, since the snapshot and the deletion need room too.
+  void watch_size() {
+    const Result<Journal::Room> room = committer_->store().room();
+    if (!room) return;
+    const std::int64_t all = room->used + room->free;
+    cleaned_bytes_ = std::min(cleaned_bytes_, room->used);
+    const bool too_large = room->used > settings()->max_journal_bytes || room->free < all / 4;
+    // If the state itself is that large, deleting rows again and again would gain nothing.
+    const std::int64_t least_gain = std::max(config::kMebibyte, cleaned_bytes_ / 8);
+    if (cleanup_ == Cleanup::kNone && too_large && room->used - cleaned_bytes_ >= least_gain) {
+      write_log(LogLevel::kWarning,
+                "the journal has " + to_string(room->used / config::kMebibyte) + " MiB, and " +
+                    to_string(room->free / config::kMebibyte) +
+                    " MiB are free: its older rows are deleted (store.maxJournalBytes)");
+      cleanup_ = Cleanup::kSaves;
+      cleanup_from_ = catalogue_.mark().seq;
+      intake_actor_.post([this] {
+        turn_began_ = steady_nanoseconds();
+        end_turn(Intake::Save::kAlways);
+      });
+    }
+    makes_room_ = cleanup_ != Cleanup::kNone && room->free < all / 8;
   }
 
   void tick_journal() {
     journal_actor_.post_after(kJournalTick, [this] {
       if (finished_) return;
       if (!writable_) commit_soon();
-      if (!compacts_ && ++journal_ticks_ % kTicksToCompact == 0) compact();
+      // No snapshot can follow rows that are not durable, so the last one must do.
+      if (!writable_ && cleanup_ == Cleanup::kSaves) cleanup_ = Cleanup::kDeletes;
+      if (!compacts_ && (!writable_ || ++journal_ticks_ % kTicksToCompact == 0)) compact();
       tick_journal();
     });
   }
@@ -211,7 +258,7 @@ class Service::State : public Committer::Listener {
         write_log(LogLevel::kWarning, "the admission of " + effect.gang->workload->key() +
                                           " is rejected, so the workload is deactivated: " + fault);
       return in_turn(
-          [this, id = effect.id, rejected] { intake_->acknowledge(id, wall_time(), rejected); });
+          [this, id = effect.id, rejected] { intake_->acknowledge(id, clock_.now(), rejected); });
     }
     // One line a minute: every gang fails while the receiver is down.
     if (steady_nanoseconds() < effects_quiet_until_) return;
@@ -236,6 +283,7 @@ class Service::State : public Committer::Listener {
   // Any thread.
   const ServiceOptions options_;
   Metrics metrics_{options_.version};
+  ServerClock clock_;
   WatchCache catalogue_;
   Arrivals arrivals_;
   std::mutex mutex_;  // of settings_
@@ -245,6 +293,7 @@ class Service::State : public Committer::Listener {
   std::atomic<std::int64_t> open_changes_ = 0, open_bytes_ = 0;  // taken, and not answered yet
   std::atomic<std::int64_t> unread_ = 0;  // requests that the reader has not handed on
   std::atomic<bool> writable_ = true, reloaded_ = true, saves_ = false, mirrors_cluster_ = false;
+  std::atomic<bool> makes_room_ = false;  // the disk is nearly full until the cleanup ends
 
   // Of the intake.
   std::optional<Intake> intake_;
@@ -256,12 +305,15 @@ class Service::State : public Committer::Listener {
   bool commit_open_ = false, crowded_ = false, compacts_ = false, finished_ = false;
   std::int64_t committed_at_ = 0;  // when the last commit began
   std::int64_t journal_ticks_ = 0;
+  enum class Cleanup : std::uint8_t { kNone, kSaves, kDeletes } cleanup_ = Cleanup::kNone;
+  std::uint64_t cleanup_from_ = 0;  // it waits for a snapshot of this row or a later one
+  std::int64_t cleaned_bytes_ = 0;  // what the last one left
 
   std::unique_ptr<caf::actor_system_config> config_ = one_pooled_thread();
   caf::actor_system system_{*config_};
   Worker reader_actor_{system_, "reader"}, intake_actor_{system_, "intake"},
       journal_actor_{system_, "journal"}, saver_actor_{system_, "saver"};
-  Diagnostics surveys_{system_, catalogue_};
+  Diagnostics surveys_{system_, catalogue_, clock_};
   Effects effects_{system_, {options_.courier, std::bind_front(&State::hear_of_effect, this)}};
 };
 
@@ -282,6 +334,9 @@ void Service::write(std::vector<api::Write> writes, std::size_t bytes,
   State* const s = state_.get();
   if (!s->writable_)
     return done(api::refuse(503, "the journal cannot be written: the server is read-only"));
+  if (s->makes_room_ && !writes.empty())
+    return done(
+        api::refuse(429, "the disk is nearly full, and old rows are being deleted: try again"));
   const auto settings = s->settings();
   const std::int64_t changes = std::ssize(writes), size = static_cast<std::int64_t>(bytes);
   const std::int64_t changes_before = s->open_changes_.fetch_add(changes),
@@ -294,10 +349,10 @@ void Service::write(std::vector<api::Write> writes, std::size_t bytes,
   if (changes_before > 0 && (changes_before + changes > settings->max_undurable_changes ||
                              bytes_before + size > settings->max_undurable_bytes))
     return answer(api::refuse(429, "too many changes wait for the disk: try again"));
-  s->arrivals_.stamp(writes, wall_time());
+  s->arrivals_.stamp(writes, s->clock_.now());
   const auto all = std::make_shared<std::vector<api::Write>>(std::move(writes));
   auto take = [s, all, answer = std::move(answer)] {
-    s->intake_->write(std::move(*all), answer, wall_time());
+    s->intake_->write(std::move(*all), answer, s->clock_.now());
   };
   if (all->size() < Arrivals::kLargeBatch && s->unread_ == 0) return s->in_turn(std::move(take));
   ++s->unread_;
@@ -312,9 +367,9 @@ void Service::write(std::vector<api::Write> writes, std::size_t bytes,
 void Service::order(std::vector<core::GangOrder> orders, bool lead,
                     std::function<void(bool)> done) {
   state_->in_turn([s = state_.get(), orders = std::move(orders), lead, done = std::move(done)] {
-    s->intake_->order(orders, lead, wall_time());
+    s->intake_->order(orders, lead, s->clock_.now());
     s->intake_->write(
-        {}, [done](const Results& results) { done(results.has_value()); }, wall_time());
+        {}, [done](const Results& results) { done(results.has_value()); }, s->clock_.now());
   });
 }
 

@@ -150,6 +150,12 @@ std::vector<FreeRoom> free_room(const ClusterState& state) {
   return out;
 }
 
+const std::string& shown_queue(const std::string& name) {
+  constexpr std::size_t kLongestName = 253;
+  static const std::string kOther = "(other)";
+  return name.size() <= kLongestName ? name : kOther;
+}
+
 std::map<std::string, QueueUsage> queue_usage(const ClusterState& state) {
   const core::Inventory& definitions = *state.basis->definitions;
   std::map<std::string, QueueUsage> out;
@@ -163,11 +169,15 @@ std::map<std::string, QueueUsage> queue_usage(const ClusterState& state) {
     }
   }
   for (const live::GangPtr& gang : state.gangs) {
-    if (gang->waits()) ++out[gang->cluster_queue].pending[api::waiting_reason(*gang)];
+    if (gang->waits()) ++out[shown_queue(gang->cluster_queue)].pending[api::waiting_reason(*gang)];
     if (!gang->admission) continue;
-    QueueUsage& usage = out[gang->admission->cluster_queue];
+    QueueUsage& usage = out[shown_queue(gang->admission->cluster_queue)];
     ++usage.admitted;
-    for (const core::PodSetAssignment& pod_set : gang->admission->pod_sets) {
+    // The engine does not count reclaimable pods.
+    const auto counted =
+        gang->workload->status.reclaimable.empty() ? nullptr : live::engine_form(*gang);
+    for (const core::PodSetAssignment& pod_set :
+         (counted ? *counted->status.admission : *gang->admission).pod_sets) {
       for (const auto& [resource, flavor] : pod_set.flavors) {
         QueueUsage::Quota& quota = usage.quotas[{flavor.str(), resource.str()}];
         const std::int64_t amount = pod_set.usage.get(resource);

@@ -60,6 +60,8 @@ struct QueueUsage {
   std::map<std::string, std::int64_t> pending;                  // by reason
   std::map<std::pair<std::string, std::string>, Quota> quotas;  // by flavor and resource
 };
+/// Without queues, users choose the names. One that no object could have is shown as "(other)".
+const std::string& shown_queue(const std::string& name);
 /// By ClusterQueue. Workloads whose queue is missing stand under "". Needs no nodes and no pods.
 std::map<std::string, QueueUsage> queue_usage(const ClusterState& state);
 
