@@ -3,6 +3,7 @@
 
 #include "config/duration.h"
 #include "config/schema.h"
+#include "topology/text/wording.h"
 
 namespace tessera::config {
 namespace {

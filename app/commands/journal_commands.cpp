@@ -66,7 +66,7 @@ class JournalSource {
 
 std::string subject_of(const server::Row& row) {
   if (holds_object(row)) {
-    const auto read = server::read_object_row(row.body);
+    const auto read = server::read_object_row(row);
     return read ? read->change.object->key() +
                       (row.kind == "pod-event" && read->change.deleted ? " deleted" : "")
                 : "?";

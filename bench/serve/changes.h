@@ -5,5 +5,8 @@
 namespace tessera::bench {
 
 void report_changes(int nodes, int gangs);
+/// Definitions that nobody uses beside so many waiting gangs, and one more pod of a PodGroup that
+/// has so many.
+void report_changes_beside(int waiting, int members);
 
 }  // namespace tessera::bench

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <atomic>
 #include <filesystem>
+#include <future>
 #include <thread>
 
 #include "bench/serve/changes.h"
@@ -162,21 +163,59 @@ void over_http(const Place& place) {
 }
 
 /// 50,000 of the 100,000 gangs hold the whole cluster; the others wait.
-void recovery(const Place& place, std::size_t images) {
-  const std::string nodes = images == 0 ? "nodes of 0.5 kB" : "nodes of 15 kB";
+void recovery(const Place& place, int size, std::size_t images) {
+  const std::string nodes =
+      std::to_string(size) + " gangs and nodes of " + (images == 0 ? "0.5 kB" : "15 kB");
   const auto start = [&](const std::string& after) {
     const double began = seconds_now();
     const Program program(place.binary, place.folder);
-    report(nodes + ", 100,000 gangs: ready after " + after, seconds_now() - began, "s", 0, 5);
+    report(nodes + ": ready after " + after, seconds_now() - began, "s", 0, 5);
   };
   std::optional<InProcess> rig(place.folder);
-  rig->load(kNodes, kNodes, images);
-  report(nodes + ", 100,000 gangs: resident", resident() / (1 << 30), "GiB", 0, 2);
+  rig->load(size, size, images);
+  report(nodes + ": resident", resident() / (1 << 30), "GiB", 0, 2);
   rig.reset();
   start("kill -9");
   rig.emplace(place.folder).service().stop();
   rig.reset();
   start("SIGTERM");
+}
+
+/// Of a gang that fits in no rack.
+void explanations(const Place& place, int nodes) {
+  std::filesystem::remove_all(place.folder);
+  InProcess rig(place.folder);
+  rig.load(nodes, nodes / 10);
+  const auto last = static_cast<std::uint64_t>(nodes);
+  rig.send(writes_of(job_text(last, 5)));
+  rig.drain();
+  const auto ask = [&](const std::string& when) {
+    std::promise<bool> answered;
+    const double began = seconds_now();
+    rig.service().explain("default/job-j" + std::to_string(last), true,
+                          [&](const auto& text) { answered.set_value(text.has_value()); });
+    if (!answered.get_future().get()) give_up("the gang is not explained");
+    report("/explain on " + std::to_string(nodes) + " nodes, " + when,
+           kMilli * (seconds_now() - began), "ms", 0, 20);
+  };
+  ask("after a change");
+  ask("asked again");
+}
+
+void large_nodes(const Place& place) {
+  for (const int size : {kNodes / 10, kNodes}) {
+    std::filesystem::remove_all(place.folder);
+    recovery(place, size, 14'500);
+  }
+}
+
+void changes(const Place& place) {
+  constexpr int kWaiting = 20'000, kMembers = 3000;
+  for (const int part : {10, 1}) {
+    report_changes(kNodes / part, kLive / part);
+    report_changes_beside(kWaiting / part, kMembers / part);
+    explanations(place, kNodes / part);
+  }
 }
 
 /// Each gang has a name, a label value and a bound pod of its own.
@@ -217,9 +256,9 @@ constexpr Row kRows[] = {{"throughput", throughput},
                          {"replay", replays},
                          {"latency", latency},
                          {"http", over_http},
-                         {"recovery", [](const Place& place) { recovery(place, 0); }},
-                         {"large-nodes", [](const Place& place) { recovery(place, 14'500); }},
-                         {"changes", [](const Place&) { report_changes(kNodes, kLive); }},
+                         {"recovery", [](const Place& place) { recovery(place, kNodes, 0); }},
+                         {"large-nodes", large_nodes},
+                         {"changes", changes},
                          {"days", [](const Place& place) { months(place, 100'000); }},
                          {"months", [](const Place& place) { months(place, 1'000'000); }}};
 

@@ -18,6 +18,11 @@ std::string compress(std::string_view plain) {
   return room.substr(0, size);
 }
 
+std::size_t compressed_size(std::string_view bytes) {
+  const std::size_t size = ZSTD_findFrameCompressedSize(bytes.data(), bytes.size());
+  return ZSTD_isError(size) != 0 ? 0 : size;
+}
+
 std::optional<std::string> decompress(std::string_view packed) {
   thread_local std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(ZSTD_createDCtx(),
                                                                             ZSTD_freeDCtx);

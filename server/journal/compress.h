@@ -12,4 +12,7 @@ std::string compress(std::string_view plain);
 /// Nothing if the bytes are damaged.
 std::optional<std::string> decompress(std::string_view packed);
 
+/// The length of what compress() gave, if more follows it. 0: it is broken.
+std::size_t compressed_size(std::string_view bytes);
+
 }  // namespace tessera::live

@@ -8,7 +8,6 @@
 #include <optional>
 #include <utility>
 
-#include "server/journal/compress.h"
 #include "server/journal/data_folder.h"
 #include "server/journal/sql.h"
 
@@ -42,9 +41,7 @@ std::string parts_of(std::uint64_t seq) {
 Result<Rows> unpacked(const std::vector<std::string>& parts) {
   Rows all;
   for (const std::string& part : parts) {
-    const std::optional<std::string> text = live::decompress(part);
-    if (!text) return fail(ErrorCode::kInternal, "a snapshot cannot be unpacked");
-    Result<Rows> rows = rows_of_lines(*text);
+    Result<Rows> rows = rows_of_part(part);
     if (!rows) return rows;
     std::move(rows->begin(), rows->end(), std::back_inserter(all));
   }
@@ -143,9 +140,8 @@ class Journal::State {
     Link link = last_;
     for (const Row& row : rows) {
       link.add(row);
-      insert_->run(
-          {row.seq, row.cycle, static_cast<std::uint64_t>(row.time), kStoreFormat, link.crc},
-          {row.kind, row.body});
+      insert_->run({row.seq, row.cycle, static_cast<std::uint64_t>(row.time), kRowFormat, link.crc},
+                   {row.kind, row.body});
     }
     sql_->run("COMMIT");
     cuts_ = false;
@@ -158,6 +154,8 @@ class Journal::State {
       throw StoreFault{"the snapshot is of a row that is not durable"};
     Link link = std::exchange(snapshot_, {});
     begin();
+    // The first part marks a file of format 1, so that an older program says why it cannot read it.
+    if (format_ < kStoreFormat) sql_->run("PRAGMA user_version=" + to_string(kStoreFormat));
     if (link.seq != part.seq) {
       link = {part.seq};
       sql_->run("DELETE FROM snapshot WHERE seq = " + to_string(part.seq));
@@ -167,6 +165,7 @@ class Journal::State {
         .run({part.seq, static_cast<std::uint64_t>(part.time), part.last ? 1U : 0U, link.crc},
              {part.packed}, true);
     sql_->run("COMMIT");
+    format_ = kStoreFormat;
     if (!part.last) snapshot_ = link;
   }
 
@@ -348,12 +347,6 @@ class Journal::State {
   Link last_;
   Link snapshot_;  // that is being written; row 0: none
 };
-
-SnapshotPart::SnapshotPart(const Rows& rows)
-    : seq(rows.back().seq), time(rows.back().time), last(rows.back().kind == kBoundary) {
-  for (const Row& row : rows) append_line(row, packed);
-  packed = live::compress(packed);
-}
 
 Journal::Journal() : state_(std::make_unique<State>()) {}
 Journal::~Journal() = default;

@@ -15,6 +15,7 @@
 #include <string>
 
 #include "server/journal/row.h"
+#include "server/journal/snapshot_part.h"
 
 namespace tessera::server {
 
@@ -29,17 +30,6 @@ struct Stored {
   std::uint64_t last = 0;      // number of the last row
   std::int64_t cut = 0;        // rows of a torn tail: the next append removes them
   std::int64_t damaged_snapshots = 0;  // that were passed over
-};
-
-/// Some rows of a snapshot, compressed. Any thread may make one.
-struct SnapshotPart {
-  /// They are not empty, and all have one number.
-  explicit SnapshotPart(const Rows& rows);
-
-  std::uint64_t seq;
-  std::int64_t time;
-  bool last;  // it ends with the boundary
-  std::string packed;
 };
 
 class Journal {

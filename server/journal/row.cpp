@@ -27,7 +27,7 @@ void append_line(const Row& row, std::string& text) {
   text.append(R"({"seq":)").append(std::to_string(row.seq));
   text.append(R"(,"cycle":)").append(std::to_string(row.cycle));
   text.append(R"(,"time":)").append(std::to_string(row.time));
-  text.append(R"(,"version":)").append(std::to_string(kStoreFormat));
+  text.append(R"(,"version":)").append(std::to_string(kRowFormat));
   text.append(R"(,"kind":")").append(row.kind).append(R"(","body":)").append(row.body) += "}\n";
 }
 
@@ -38,10 +38,10 @@ Result<Row> row_of_line(std::string_view line) {
                     take_number(line, R"(,"cycle":)", row.cycle) &&
                     take_number(line, R"(,"time":)", row.time) &&
                     take_number(line, R"(,"version":)", format) && skip(line, R"(,"kind":")");
-  if (format > kStoreFormat)
+  if (format > kRowFormat)
     return fail(ErrorCode::kInternal, "has format " + std::to_string(format) +
                                           "; this program reads format " +
-                                          std::to_string(kStoreFormat));
+                                          std::to_string(kRowFormat));
   row.kind = line.substr(0, line.find('"'));
   line.remove_prefix(row.kind.size());
   if (!good || !skip(line, R"(","body":)") || !line.ends_with('}'))

@@ -12,8 +12,10 @@
 
 namespace tessera::server {
 
-/// Of the file and of the bodies of its rows.
-inline constexpr int kStoreFormat = 1;
+/// Of the file.
+inline constexpr int kStoreFormat = 2;
+/// Of a row, also as a line of a backup or of `log export`.
+inline constexpr int kRowFormat = 1;
 /// The kind of the last row of a turn or a snapshot. A turn without it never happened.
 inline constexpr std::string_view kBoundary = "boundary";
 
@@ -21,7 +23,8 @@ struct Row {
   std::uint64_t seq = 0, cycle = 0;  // numbers of the row and of its turn, from 1
   std::int64_t time = 0;             // nanoseconds since the epoch
   std::string kind;
-  std::string body;  // JSON on one line
+  std::string body;         // JSON on one line
+  std::string packed = {};  // only in a snapshot inside the journal: see object_row_text()
 
   friend bool operator==(const Row&, const Row&) = default;
 };

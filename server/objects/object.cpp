@@ -196,6 +196,18 @@ bool Object::set_body(std::string_view text, const std::array<std::size_t, 3>& s
   return true;
 }
 
+std::string_view Object::compressed_body() const {
+  return size() < kPackedFrom ? std::string_view() : packed_;
+}
+
+bool Object::set_compressed_body(std::string bytes, const std::array<std::size_t, 3>& sizes,
+                                 std::uint64_t hash) {
+  packed_ = std::move(bytes);
+  sizes_ = sizes;
+  hash_ = hash;
+  return size() >= kPackedFrom;
+}
+
 Body Object::body() const {
   std::string plain;
   append_plain(plain);

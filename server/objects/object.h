@@ -59,6 +59,12 @@ class Object {
   std::string text(std::uint64_t shown_version = 0) const;
   /// Takes the body from a text() with these sizes. False: they do not fit.
   bool set_body(std::string_view text, const std::array<std::size_t, 3>& sizes);
+  /// The body as it is kept, if that is compressed. Otherwise empty.
+  std::string_view compressed_body() const;
+  /// Undoes compressed_body(). False: a body of these sizes is not kept compressed.
+  bool set_compressed_body(std::string bytes, const std::array<std::size_t, 3>& sizes,
+                           std::uint64_t hash);
+
   std::string key() const { return kind->key(namespace_name, name); }
   std::uint64_t body_hash() const { return hash_; }
 

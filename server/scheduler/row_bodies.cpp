@@ -18,7 +18,8 @@ std::uint64_t number_of(std::string_view text) {
 
 }  // namespace
 
-std::string object_row_text(const live::Change& change, const live::ObjectStore::Saved* entry) {
+std::string object_row_text(const live::Change& change, const live::ObjectStore::Saved* entry,
+                            std::string* packed) {
   const live::Object& object = *change.object;
   core::StoredObject head{
       object.api_version, object.kind->kind, object.namespace_name,
@@ -32,15 +33,20 @@ std::string object_row_text(const live::Change& change, const live::ObjectStore:
     head.pod = entry->pod;
     head.ready = entry->ready;
   }
+  if (packed != nullptr) *packed = object.compressed_body();
+  const bool is_packed = packed != nullptr && !packed->empty();
   const std::string head_text = core::text_of_value(head),
-                    object_text = change.deleted ? "null" : object.text();
+                    object_text = change.deleted ? "null"
+                                  : is_packed    ? std::to_string(object.body_hash())
+                                                 : object.text();
   std::string text;
   text.reserve(kHeadKey.size() + head_text.size() + kObjectKey.size() + object_text.size() + 1);
   text.append(kHeadKey).append(head_text).append(kObjectKey).append(object_text) += '}';
   return text;
 }
 
-Result<ObjectRow> read_object_row(std::string_view text) {
+Result<ObjectRow> read_object_row(const Row& row) {
+  std::string_view text = row.body;
   const auto fault = [] { return fail(ErrorCode::kInternal, "it holds no object"); };
   core::StoredObject head;
   if (!text.starts_with(kHeadKey)) return fault();
@@ -57,10 +63,13 @@ Result<ObjectRow> read_object_row(std::string_view text) {
   object->created = head.created;
   object->generation = head.generation;
   object->version = head.version;
-  if (object->kind == nullptr ||
-      (!head.deleted && !object->set_body(text.substr(0, text.size() - 1),
-                                          {head.sizes[0], head.sizes[1], head.sizes[2]})))
-    return fault();
+  const std::array<std::size_t, 3> sizes = {head.sizes[0], head.sizes[1], head.sizes[2]};
+  const bool has_body =
+      !row.packed.empty()
+          ? object->set_compressed_body(row.packed, sizes,
+                                        number_of(text.substr(kObjectKey.size())))
+          : head.deleted || object->set_body(text.substr(0, text.size() - 1), sizes);
+  if (object->kind == nullptr || !has_body) return fault();
   ObjectRow out{{object, head.deleted, head.fact, head.edit, std::move(head.anew)}};
   out.entry.object = object;
   out.entry.ties = std::move(head.ties);

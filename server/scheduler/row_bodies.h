@@ -20,10 +20,12 @@ struct ObjectRow {
   live::ObjectStore::Saved entry = {};  // in a snapshot: what the object was read as
 };
 
-/// `entry`: for a snapshot.
+/// `entry`: for a snapshot. With `packed`, a body that is kept compressed goes there as it is, and
+/// only its hash stands in the text.
 std::string object_row_text(const live::Change& change,
-                            const live::ObjectStore::Saved* entry = nullptr);
-Result<ObjectRow> read_object_row(std::string_view text);
+                            const live::ObjectStore::Saved* entry = nullptr,
+                            std::string* packed = nullptr);
+Result<ObjectRow> read_object_row(const Row& row);
 
 bool holds_object(const Row& row);
 bool holds_gang(const Row& row);

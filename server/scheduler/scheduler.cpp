@@ -111,12 +111,28 @@ std::vector<api::Answer<api::Written>> Scheduler::write(std::vector<api::Write> 
   return answers;
 }
 
+void Scheduler::note_urgency(const api::Checked& checked, bool bound) {
+  if (checked.changes.empty()) return;
+  const live::Object& object = *checked.changes[0].object;
+  const bool is_new = checked.written.result == api::Written::Result::kCreated;
+  if (is_new && object.kind->part == live::ApiKind::Part::kNode) {
+    turn_due_ = std::min(turn_due_.value_or(INT64_MAX), nodes_due_);
+  } else if (is_new && !bound && !checked.probe.pod_group.empty() &&
+             incomplete_.add_pod(objects_.gangs(), object.namespace_name,
+                                 checked.probe.pod_group)) {
+    turn_due_ = std::min(turn_due_.value_or(INT64_MAX), now_ + config::kNanosPerSecond);
+  } else {
+    turn_due_ = 0;
+  }
+}
+
 api::Answer<api::Written> Scheduler::write_one(api::Write request, const api::WriteBounds& bounds) {
-  const bool dry_run = request.dry_run;
+  const bool dry_run = request.dry_run, bound = request.manifest.bound;
   api::Answer<api::Checked> checked =
       api::check_write(objects_, std::move(request), bounds, seq_ + 1);
   if (!checked) return tl::unexpected(checked.error());
   if (dry_run) return std::move(checked->written);
+  note_urgency(*checked, bound);
   checked->written.stored = !checked->changes.empty() && !checked->changes[0].deleted;
   for (const live::Change& change : checked->changes) {
     const live::Object& object = *change.object;
@@ -131,9 +147,6 @@ api::Answer<api::Written> Scheduler::write_one(api::Write request, const api::Wr
     } else {  // its status is known at the end of the turn
       workloads_.insert(object.namespace_name + "/" + object.name);
     }
-    if (object.kind->part != live::ApiKind::Part::kNode ||
-        checked->written.result != api::Written::Result::kCreated)
-      only_new_nodes_ = false;
     objects_.take(change, std::exchange(checked->probe, {}));
   }
   return std::move(checked->written);
@@ -202,7 +215,7 @@ Commit Scheduler::settle(std::int64_t now, bool all) {
   now_ = std::max(now_, now);
   if (now_ >= feed_->next_deadline()) turn();
   while (!objects_.settled() &&
-         (all || !only_new_nodes_ || now_ >= nodes_due_ || !objects_.gangs().settled()))
+         (all || now_ >= turn_due_.value_or(0) || !objects_.gangs().settled()))
     turn();
   if (!commit_.rows.empty() && commit_.rows.back().kind != kBoundary) end_turn();
   std::stable_sort(commit_.items.begin(), commit_.items.end(),
@@ -219,7 +232,8 @@ Commit Scheduler::settle(std::int64_t now, bool all) {
 void Scheduler::turn() {
   live::Derived derived = objects_.derive(now_, seq_);
   add_row("advance", AdvanceRow{derived.hash}.text());
-  only_new_nodes_ = true;
+  turn_due_.reset();
+  incomplete_.clear();
   if (derived.restarts) feed_ = nullptr;
   const live::ClusterChanges& cluster = derived.cluster;
   for (const auto& [name, node] : cluster.nodes)
@@ -345,7 +359,7 @@ Scheduler::ReadRow Scheduler::read_row(const Row& row, bool of_snapshot,
   ReadRow out;
   if (of_snapshot) out.hash = snapshot_hash(row);
   if (holds_gang(row)) out.gang = read_gang_row(row.body);
-  if (!holds_object(row) || !(out.object = read_object_row(row.body))) return out;
+  if (!holds_object(row) || !(out.object = read_object_row(row))) return out;
   const live::Change& change = out.object->change;
   if (!of_snapshot && reader != nullptr) out.probe = probe_of(change, *reader);
   return out;

@@ -20,6 +20,7 @@
 #include "server/scheduler/commit.h"
 #include "server/scheduler/drift.h"
 #include "server/scheduler/engine_feed.h"
+#include "server/scheduler/incomplete_groups.h"
 #include "server/scheduler/row_bodies.h"
 #include "server/scheduler/snapshot.h"
 
@@ -57,7 +58,8 @@ class Scheduler {
   /// Deletes Workloads that finished `retain` ago, and the oldest beyond `most`.
   void expire(std::int64_t now, std::int64_t retain, std::size_t most);
   /// Decides on the writes so far as one instant, and fires deadlines. A new rack makes an engine
-  /// rebuild its books. For a while after that, new nodes wait for another change, unless `all`.
+  /// rebuild its books. For a while after that, new nodes wait for another change, unless `all`. So
+  /// do the pods of a large PodGroup that stays incomplete, for a second.
   Commit settle(std::int64_t now, bool all = false);
 
   /// Only after recover(), or after a settle() that has settled.
@@ -75,6 +77,7 @@ class Scheduler {
 
   void add_row(std::string_view kind, std::string body);
   api::Answer<api::Written> write_one(api::Write request, const api::WriteBounds& bounds);
+  void note_urgency(const api::Checked& checked, bool bound);
   void end_turn();
   void turn();
   void note_pods(live::Derived& derived);
@@ -107,10 +110,11 @@ class Scheduler {
   Evictions ordered_;  // for the next turn
   Drift drift_;
   Commit commit_;
-  std::shared_ptr<const Basis> basis_;  // as last committed
-  std::set<std::string> workloads_;     // keys of stored Workloads that this turn has changed
-  bool only_new_nodes_ = true;          // nothing else has changed in this turn
+  std::shared_ptr<const Basis> basis_;    // as last committed
+  std::set<std::string> workloads_;       // keys of stored Workloads that this turn has changed
+  std::optional<std::int64_t> turn_due_;  // of the writes since the last turn
   std::int64_t nodes_due_ = 0;
+  IncompleteGroups incomplete_;
 };
 
 }  // namespace tessera::server

@@ -43,7 +43,7 @@ std::string snapshot_end(std::uint64_t hash) {
   return R"({"hash":")" + std::to_string(hash) + "\"}";
 }
 
-Rows Snapshot::next(std::size_t bytes) {
+Rows Snapshot::next(std::size_t bytes, bool packs) {
   if (given == 0) {
     sort_by(entries, [](const auto& each) { return each.object->key(); });
     sort_by(gangs, [](const auto& each) { return each->workload->key(); });
@@ -57,7 +57,8 @@ Rows Snapshot::next(std::size_t bytes) {
       row = head;
     } else if (given < first_gang) {
       row.kind = "object-applied";
-      row.body = object_row_text({entries[given - 1].object}, &entries[given - 1]);
+      row.body = object_row_text({entries[given - 1].object}, &entries[given - 1],
+                                 packs ? &row.packed : nullptr);
     } else if (given < first_effect) {
       row.kind = "decision";
       row.body = core::text_of_value(*gangs[given - first_gang]);
@@ -69,7 +70,7 @@ Rows Snapshot::next(std::size_t bytes) {
       row.body = snapshot_end(hash);
     }
     hash += snapshot_hash(row);
-    size += row.body.size();
+    size += row.body.size() + row.packed.size();
   }
   return rows;
 }

@@ -24,7 +24,8 @@ struct Snapshot {
   std::uint64_t hash = 0;               // of these rows; the boundary holds it
 
   /// About so many bytes of the next rows. Empty: the last call gave the boundary.
-  Rows next(std::size_t bytes);
+  /// `packs`: long bodies stay compressed, in Row::packed, which only a Journal stores.
+  Rows next(std::size_t bytes, bool packs = false);
 };
 
 /// What a row adds to Snapshot::hash, in any order.

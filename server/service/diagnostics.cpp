@@ -32,10 +32,30 @@ void Diagnostics::ask(std::function<api::Answer<T>()> survey,
   actor_.post([survey = std::move(survey), done = std::move(done)] { done(surveyed(survey)); });
 }
 
+template <class Question>
+auto Diagnostics::with_survey(Question question) {
+  constexpr std::int64_t kKeptFor = 60 * config::kNanosPerSecond;
+  std::unique_ptr<Survey> survey = std::move(survey_);  // a question that throws may spoil it
+  if (survey && survey->seq() != catalogue_.mark().seq) survey = nullptr;
+  if (!survey) survey = std::make_unique<Survey>(catalogue_.state(true), clock_.now());
+  auto answer = question(*survey);
+  survey_ = std::move(survey);
+  kept_until_ = steady_nanoseconds() + kKeptFor;
+  return answer;
+}
+
+void Diagnostics::drop_idle_survey() {
+  if (steady_nanoseconds() < kept_until_) return;
+  kept_until_ = INT64_MAX;
+  actor_.post([this] { survey_ = nullptr; });
+}
+
 void Diagnostics::explain(const std::string& key, bool json,
                           std::function<void(api::Answer<std::string>)> done) {
   ask<std::string>(
-      [this, key, json] { return explain_gang(catalogue_.state(true), key, json, clock_.now()); },
+      [this, key, json] {
+        return with_survey([&](Survey& survey) { return survey.explain(key, json, clock_.now()); });
+      },
       std::move(done));
 }
 
@@ -43,7 +63,7 @@ void Diagnostics::summarize(std::set<std::string> keys,
                             std::function<void(api::Answer<Summaries>)> done) {
   ask<Summaries>(
       [this, keys = std::move(keys)] {
-        return summarize_gangs(catalogue_.state(true), keys, clock_.now());
+        return with_survey([&](Survey& survey) { return survey.summarize(keys); });
       },
       std::move(done));
 }

@@ -24,10 +24,10 @@ class Diagnostics {
   Diagnostics(caf::actor_system& system, const WatchCache& catalogue, ServerClock& clock)
       : catalogue_(catalogue), clock_(clock), actor_(system, "survey") {}
 
-  /// As explain_gang(). 429 if many wait.
+  /// As Survey::explain(). 429 if many wait.
   void explain(const std::string& key, bool json,
                std::function<void(api::Answer<std::string>)> done);
-  /// As summarize_gangs(). 429 if many wait.
+  /// As Survey::summarize(). 429 if many wait.
   void summarize(std::set<std::string> keys, std::function<void(api::Answer<Summaries>)> done);
   /// As NeverFits::among(). 429 if many wait.
   void judge(std::vector<live::GangPtr> waiting,
@@ -37,19 +37,28 @@ class Diagnostics {
   void count_room(const std::function<void()>& done);
   /// As last counted.
   std::vector<FreeRoom> room();
+  /// Frees the engine of the last explanation, if that was a minute ago. To be called now and then.
+  void drop_idle_survey();
   Worker& actor() { return actor_; }
 
  private:
   template <class T>
   void ask(std::function<api::Answer<T>()> survey, std::function<void(api::Answer<T>)> done);
 
+  /// The survey is kept until the state changes.
+  template <class Question>
+  auto with_survey(Question question);
+
   const WatchCache& catalogue_;
   ServerClock& clock_;
-  NeverFits never_fits_;  // of the actor
-  std::mutex mutex_;      // of room_
+  // Of the actor.
+  NeverFits never_fits_;
+  std::unique_ptr<Survey> survey_;
+
+  std::mutex mutex_;  // of room_
   std::vector<FreeRoom> room_;
   std::atomic<std::uint64_t> room_seq_ = 0;
-  std::atomic<std::int64_t> room_due_ = 0;
+  std::atomic<std::int64_t> room_due_ = 0, kept_until_ = INT64_MAX;
   Worker actor_;
 };
 

@@ -189,7 +189,7 @@ class Service::State : public Committer::Listener {
     constexpr std::size_t kPartBytes = 512 * std::size_t{1024};
     Result<void> saved;
     for (Rows rows; saved && snapshot.head.seq == newest_snapshot_ &&
-                    !(rows = snapshot.next(kPartBytes)).empty();) {
+                    !(rows = snapshot.next(kPartBytes, true)).empty();) {
       const SnapshotPart part(rows);
       saved = fail(ErrorCode::kConflict, "the server stops");
       journal_actor_.run([&] { saved = committer_->save(part); });
@@ -242,6 +242,7 @@ class Service::State : public Committer::Listener {
   void tick_journal() {
     journal_actor_.post_after(kJournalTick, [this] {
       if (finished_) return;
+      surveys_.drop_idle_survey();
       if (!writable_) commit_soon();
       // No snapshot can follow rows that are not durable, so the last one must do.
       if (!writable_ && cleanup_ == Cleanup::kSaves) cleanup_ = Cleanup::kDeletes;

@@ -57,10 +57,10 @@ class Service {
   void snapshot(std::function<void(std::shared_ptr<Snapshot>)> done);
   /// As Journal::rows().
   void rows(std::uint64_t from, std::size_t most, std::function<void(Result<Rows>)> done);
-  /// As explain_gang(). 429 if many wait.
+  /// As Survey::explain(). 429 if many wait.
   void explain(const std::string& key, bool json,
                std::function<void(api::Answer<std::string>)> done);
-  /// As summarize_gangs(). 429 if many wait.
+  /// As Survey::summarize(). 429 if many wait.
   void summarize(std::set<std::string> keys, std::function<void(api::Answer<Summaries>)> done);
   /// As NeverFits::among(). 429 if many wait.
   void judge(std::vector<live::GangPtr> waiting,

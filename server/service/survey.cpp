@@ -99,36 +99,48 @@ NeverFits::Reasons NeverFits::among(const std::vector<live::GangPtr>& waiting,
   return out;
 }
 
-api::Answer<std::string> explain_gang(const ClusterState& state, const std::string& key, bool json,
-                                      std::int64_t now) {
+struct Survey::Planned {
+  struct Gang {
+    std::size_t position = 0;
+    bool waits = false;
+    const core::Decision* decision = nullptr;
+  };
+  core::OfflineScheduler engine;
+  std::vector<core::Decision> decisions = {};
+  std::unordered_map<std::string, Gang> gangs = {};  // by key
+};
+
+Survey::Survey(const ClusterState& state, std::int64_t now)
+    : seq_(state.seq), planned_(new Planned{engine_of(state, now)}) {
   std::vector<std::size_t> waiting;
-  std::size_t asked = SIZE_MAX;
   for (std::size_t i = 0; i < state.gangs.size(); ++i) {
+    planned_->gangs[state.gangs[i]->workload->key()] = {i, state.gangs[i]->waits()};
     if (state.gangs[i]->waits()) waiting.push_back(i);
-    if (state.gangs[i]->workload->key() == key) asked = i;
   }
-  if (asked == SIZE_MAX) return api::refuse(404, "workload " + key + " not found");
-  core::OfflineScheduler engine = engine_of(state, now);
-  if (!state.gangs[asked]->waits()) return held_text(engine, asked, json);
-  for (const core::Decision& decision : engine.run(waiting)) {
-    if (decision.workload != asked) continue;
-    const core::Evidence evidence = engine.explain(decision, core::Depth::kRemedies);
-    return json ? output::explanation_line(engine, decision, evidence)
-                : output::explanation_text(engine, decision, evidence,
-                                           {.now_seconds = now / config::kNanosPerSecond});
-  }
-  return api::refuse(404, "workload " + key + " was not evaluated");
+  planned_->decisions = planned_->engine.run(waiting);
+  for (const core::Decision& each : planned_->decisions)
+    planned_->gangs.at(state.gangs[each.workload]->workload->key()).decision = &each;
 }
 
-Summaries summarize_gangs(const ClusterState& state, const std::set<std::string>& keys,
-                          std::int64_t now) {
-  std::vector<std::size_t> waiting;
-  for (std::size_t i = 0; i < state.gangs.size(); ++i) {
-    if (state.gangs[i]->waits()) waiting.push_back(i);
-  }
-  core::OfflineScheduler engine = engine_of(state, now);
+Survey::~Survey() = default;
+
+api::Answer<std::string> Survey::explain(const std::string& key, bool json, std::int64_t now) {
+  const auto found = planned_->gangs.find(key);
+  if (found == planned_->gangs.end()) return api::refuse(404, "workload " + key + " not found");
+  core::OfflineScheduler& engine = planned_->engine;
+  const auto& [position, waits, decision] = found->second;
+  if (!waits) return held_text(engine, position, json);
+  if (decision == nullptr) return api::refuse(404, "workload " + key + " was not evaluated");
+  const core::Evidence evidence = engine.explain(*decision, core::Depth::kRemedies);
+  return json ? output::explanation_line(engine, *decision, evidence)
+              : output::explanation_text(engine, *decision, evidence,
+                                         {.now_seconds = now / config::kNanosPerSecond});
+}
+
+Summaries Survey::summarize(const std::set<std::string>& keys) {
+  core::OfflineScheduler& engine = planned_->engine;
   Summaries out;
-  for (const core::Decision& decision : engine.run(waiting)) {
+  for (const core::Decision& decision : planned_->decisions) {
     const std::string key = engine.workload(decision.workload).key();
     if (decision.outcome == core::Outcome::kPlaced || !keys.contains(key)) continue;
     const std::string text =

@@ -8,6 +8,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -20,14 +21,26 @@
 
 namespace tessera::server {
 
-/// `kind: Explanation`, or the lines of `tessera explain`. `now`: nanoseconds since the epoch.
-api::Answer<std::string> explain_gang(const ClusterState& state, const std::string& key, bool json,
-                                      std::int64_t now);
-
 /// One sentence with numbers for each of these gangs that waits and was evaluated, by key.
 using Summaries = std::map<std::string, std::string>;
-Summaries summarize_gangs(const ClusterState& state, const std::set<std::string>& keys,
-                          std::int64_t now);
+
+/// An engine that has planned the waiting gangs of one state. One owner.
+class Survey {
+ public:
+  /// `now`: nanoseconds since the epoch.
+  Survey(const ClusterState& state, std::int64_t now);
+  ~Survey();
+  /// Of the state's last row.
+  std::uint64_t seq() const { return seq_; }
+  /// `kind: Explanation`, or the lines of `tessera explain`.
+  api::Answer<std::string> explain(const std::string& key, bool json, std::int64_t now);
+  Summaries summarize(const std::set<std::string>& keys);
+
+ private:
+  struct Planned;
+  std::uint64_t seq_;
+  std::unique_ptr<Planned> planned_;
+};
 
 /// Tells Never from Waits, which the live engine does not. That depends on the shape of a gang and
 /// on the empty cluster, so the answers are kept until the cluster changes. One owner.

@@ -259,6 +259,16 @@ TEST_F(Serve, TlsAndRolesGuardTheAddressAndTokensGuardTheSocket) {
                  certificate})
                 .exit,
             8);
+  const std::string of_server = scratch.path("server.crt");
+  ASSERT_EQ(
+      execute({"/usr/bin/openssl", "req", "-x509", "-key", key, "-CA", certificate, "-CAkey", key,
+               "-subj", "/CN=other", "-addext", "extendedKeyUsage=serverAuth", "-out", of_server})
+          .exit,
+      0);
+  EXPECT_EQ(run({"get", "wl", "--token-file", scratch.path("viewer"), "--certificate-authority",
+                 certificate, "--client-certificate", of_server, "--client-key", key})
+                .exit,
+            8);
   target.server = "unix:" + scratch.path("socket");
   EXPECT_EQ(run({"get", "wl"}).exit, 8);
   EXPECT_EQ(run({"get", "wl", "--token-file", scratch.path("viewer")}).exit, 0);

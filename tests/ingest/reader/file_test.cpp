@@ -176,6 +176,16 @@ TEST_F(Files, PackedAndDamagedAreAnError) {
   EXPECT_THAT(got.errors[0], ::testing::StartsWith(path("a.yaml.gz") + ": broken gzip data: "));
 }
 
+TEST_F(Files, OnlyMembersOrZerosMayFollowAPackedMember) {
+  const std::string first = packed("a: 1\n"), second = packed("---\nb: 2\n");
+  EXPECT_EQ(read_all(write("a.yaml.gz", first + second + std::string(9, '\0'))).objects.size(), 2U);
+  for (const std::string& tail :
+       {std::string("---\nb: 2\n"), "x" + second.substr(1), '\0' + second}) {
+    EXPECT_THAT(read_all(write("a.yaml.gz", first + tail)).errors,
+                ElementsAre(path("a.yaml.gz") + ": broken gzip data: other data follows its end"));
+  }
+}
+
 TEST_F(Files, PackedStopAtTheCap) {
   Limits limits;
   limits.max_unpacked_bytes = 1 << 20;

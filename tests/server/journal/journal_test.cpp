@@ -81,6 +81,40 @@ TEST_F(StoreFile, GivesTheSnapshotAndTheTurnsAfterIt) {
   EXPECT_EQ(stored.damaged_snapshots, 1);
 }
 
+TEST_F(StoreFile, APartKeepsPackedBodiesAsTheyAre) {
+  server::Rows rows = snapshot_of(2);
+  rows[0].packed = std::string("12:\n\0\xff", 6);
+  ASSERT_TRUE(save(rows));
+  ASSERT_EQ(reopen(), "");
+  EXPECT_TRUE(snapshot == rows);
+}
+
+TEST_F(StoreFile, NoReaderGetsADamagedRowThatASnapshotCovers) {
+  ASSERT_TRUE(save(snapshot_of(2)));
+  ASSERT_EQ(reopen("UPDATE journal SET body = '{}' WHERE seq = 3"), "");
+  EXPECT_TRUE(store->rows(0, 10).value() == turn(1));
+  EXPECT_FALSE(store->rows(3, 10));
+  ASSERT_EQ(reopen("DELETE FROM journal WHERE seq = 3"), "");
+  EXPECT_FALSE(store->rows(3, 10));
+}
+
+TEST_F(StoreFile, ADeletedLogIsSavedBeforeTheNextAppend) {
+  ASSERT_TRUE(std::filesystem::remove(folder + "/journal.db-wal"));
+  ASSERT_TRUE(store->append(turn(3)));
+  ASSERT_EQ(reopen(), "");
+  EXPECT_EQ(tail.size(), 6U);
+}
+
+TEST_F(StoreFile, TheLogOfAnEmptiedFileIsKept) {
+  store = nullptr;
+  const auto size = std::filesystem::file_size(folder + "/journal.db-wal");
+  std::filesystem::resize_file(folder + "/journal.db", 0);
+  EXPECT_FALSE(server::Journal::open(folder, {.only_reads = true}));
+  std::filesystem::remove(folder + "/journal.db");
+  EXPECT_EQ(reopen(), "journal.db is empty or missing, but journal.db-wal is not");
+  EXPECT_EQ(std::filesystem::file_size(folder + "/journal.db-wal"), size);
+}
+
 TEST_F(StoreFile, RemovesOnlyOldRowsThatASnapshotStandsFor) {
   for (std::uint64_t n = 3; n <= 9; ++n)
     ASSERT_TRUE(store->append(turn(n)) && save(snapshot_of(n)));

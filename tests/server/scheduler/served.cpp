@@ -110,7 +110,7 @@ bool Served::acknowledge_evict(const server::LifeEvent& event) const {
 }
 
 void Served::take_snapshot() {
-  snapshot = scheduler->snapshot().next(SIZE_MAX);
+  snapshot = scheduler->snapshot().next(SIZE_MAX, true);
   tail.clear();
 }
 
