@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <functional>
 
 #include "actors/capacity/state_hash.h"
@@ -69,8 +70,13 @@ void append_member(Value member, Holds around, std::string& out) {
 void append_scalar(Value value, std::string& out) {
   const std::string_view text = value.text();
   if (value.is(Type::kString)) return append_string(text, out);
-  if (text.find_first_of(".eE") != std::string_view::npos && value.integer()) {
-    out += std::to_string(*value.integer());  // typed clients cannot read 16.0 as a count
+  // Typed clients cannot read 16.0 as a count. A large number is a quantity, and keeps its
+  // spelling.
+  constexpr std::int64_t kLargestCount = 1'000'000;
+  const auto whole =
+      text.find_first_of(".eE") == std::string_view::npos ? std::nullopt : value.integer();
+  if (whole && std::abs(*whole) <= kLargestCount) {
+    out += std::to_string(*whole);
   } else {
     out += text.empty() ? "null" : text;
   }

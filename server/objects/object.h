@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Manifest: an object as a client sent it. Object: an object as the server keeps it.
 //
-// Both hold canonical JSON: no white space, keys in byte order below the top level, whole numbers
-// as integers, labels and annotations as texts. So equal content is equal text. An Object never
+// Both hold canonical JSON: no white space, keys in byte order below the top level, counts as
+// integers, labels and annotations as texts. So equal content is equal text. An Object never
 // changes once it is shared, and a long body is compressed. Usable on any thread.
 #pragma once
 

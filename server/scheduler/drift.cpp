@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/codec/record_text.h"
+#include "topology/text/wording.h"
 
 namespace tessera::server {
 namespace {
@@ -13,7 +14,7 @@ constexpr std::size_t kMostNames = 20;
 }  // namespace
 
 void Drift::note_object(const live::ObjectPtr& object) {
-  if (objects_.size() <= kMostNames) objects_.push_back(object);
+  if (objects_.size() < kMostNames) objects_.push_back(object);
 }
 
 void Drift::name(const std::string& key) {
@@ -46,9 +47,10 @@ void Drift::end_turn(live::ObjectStore& objects) {
       }
     }
     // The hash does not tell which node, pod or definition differs.
-    if (!named_) {
-      for (const live::ObjectPtr& each : objects_) name(each->key());
+    for (const live::ObjectPtr& each : objects_) {
+      if (!named_ && suspects_.size() < kMostNames) suspects_.insert(each->key());
     }
+    more_ = more_ || (!named_ && (objects_.empty() || suspects_.size() == kMostNames));
   }
   named_ = false;
   objects_.clear();
@@ -56,12 +58,13 @@ void Drift::end_turn(live::ObjectStore& objects) {
 }
 
 std::vector<std::string> Drift::lines() const {
-  const std::string why = " than the program that wrote the journal; recorded admissions stand";
-  std::vector<std::string> out;
-  for (const std::string& each : names_)
-    out.emplace_back("this program derives something else from ").append(each).append(why);
-  if (more_ || (found_ && names_.empty()))
-    out.push_back("this program derives something else from further objects" + why);
+  std::vector<std::string> out(names_.begin(), names_.end());
+  if (!suspects_.empty())
+    out.push_back("one or more of " +
+                  joined(std::vector(suspects_.begin(), suspects_.end()), ", "));
+  if (more_) out.emplace_back("other objects");
+  for (std::string& each : out)
+    each.insert(0, "recorded decisions stand, although this program derives something else from ");
   return out;
 }
 

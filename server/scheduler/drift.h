@@ -17,14 +17,13 @@ class Drift {
   /// The turn has a row of this object.
   void note_object(const live::ObjectPtr& object);
   /// The turn's derived hash is not the recorded one.
-  void begin() { differs_ = found_ = true; }
+  void begin() { differs_ = true; }
   /// Before a row replaces or ends that gang. `recorded`: null for an end.
   void note_gang(const std::string& key, const core::WorkloadState* recorded,
                  const live::WorkloadStore& gangs);
   /// At a boundary: a gang that changed without a row goes back to what it was.
   void end_turn(live::ObjectStore& objects);
 
-  bool found() const { return found_; }
   /// Lines for the log.
   std::vector<std::string> lines() const;
 
@@ -32,9 +31,10 @@ class Drift {
   void name(const std::string& key);
 
   bool differs_ = false, named_ = false;  // in this turn
-  bool found_ = false, more_ = false;
+  bool more_ = false;
   std::vector<live::ObjectPtr> objects_;  // the first ones of this turn
   std::set<std::string> recorded_;        // gangs with a row in this turn
+  std::set<std::string> suspects_;        // of turns in which no gang differs
   std::set<std::string> names_;           // keys of objects
 };
 

@@ -85,8 +85,6 @@ Result<void> Scheduler::configure(Setup setup) {
 }
 
 Result<void> Scheduler::start(Setup setup, std::int64_t now) {
-  // Waiting gangs follow this program, so their objects are read again.
-  if (std::exchange(drift_, {}).found() || setup_.writer != version_) settings_ = nullptr;
   setup.writer = version_;
   return configure(std::move(setup)).map([&] {
     now_ = std::max(now_, now);

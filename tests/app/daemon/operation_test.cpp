@@ -43,7 +43,7 @@ TEST_F(Operation, NoNumberIsGivenOutAgainAfterARestore) {
 }
 
 TEST_F(Operation, TheJournalStaysWithinItsSize) {
-  configure("", "store: {maxJournalBytes: 2Mi}\n");
+  configure("", "store: {maxJournalBytes: 2Mi, dataDir: " + data + "}\n");
   ASSERT_EQ(run({"reload"}).exit, 0);
   const auto oldest = [&] {
     return api::json_of(call({"GET", "/-/journal", {{"limit", "1"}}}).body)["seq"];

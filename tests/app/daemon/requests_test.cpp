@@ -91,8 +91,8 @@ TEST_F(Requests, ADoubtfulDeletionDeletesNothing) {
   const auto remove = [&](const std::string& body, const std::string& type = "") {
     return ask({"DELETE", kJobs + "/a", {}, body, type}).code;
   };
-  const auto in_protobuf = [&](const std::string& options) {
-    return remove("k8s\0\x12"s + static_cast<char>(options.size()) + options,
+  const auto in_protobuf = [&](const std::string& fields) {
+    return remove("k8s\0\x12"s + static_cast<char>(fields.size()) + fields,
                   "application/vnd.kubernetes.protobuf");
   };
   for (const char* body : {R"({"dryRun":"All"})", R"({"dryRun":true})", R"({"dryRun":["all"]})",
@@ -171,7 +171,9 @@ TEST_F(Requests, ReclaimedPodsUseNoQuotaAndLongNamesNoRoomInMetrics) {
        kBatch,
        {},
        R"({"apiVersion":"scheduling.run.ai/v2alpha2","kind":"PodGroup","metadata":{"name":"g"},"spec":{"queue":")" +
-           std::string(300, 'k') + "\"}}"});
+           std::string(300, 'k') +
+           R"("}}{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p","annotations":{"pod-group-name":"g"}},)"
+           R"("spec":{"schedulerName":"kai-scheduler","containers":[{"name":"c","image":"i"}]}})"});
   const std::string text = ask({"GET", "/metrics"}).body;
   EXPECT_THAT(text, testing::ContainsRegex("resource_reserved[^\n]*gpu\"} 4\n"));
   EXPECT_THAT(text, HasSubstr("(other)"));

@@ -151,11 +151,13 @@ TEST_F(Serve, TheFilesOfFormat1AreReadAndDecidedAlike) {
   EXPECT_EQ(tessera({"snapshot", "diff", scratch.path("now"), golden + "/snapshot.jsonl"}).exit, 0);
 }
 
-/// Both folders hold waiting, admitted, running and evicted workloads, and open effects.
-TEST_F(Serve, FoldersOfVersion013OpenWithEveryObjectAndAdmission) {
-  const std::string golden = source_file("tests/data/journal/format-1/");
+/// All folders hold waiting, admitted, running and evicted workloads, and open effects. Those of
+/// format 2 were upgraded from format 1, and have a compressed body in a snapshot.
+TEST_F(Serve, FoldersOfEachFormatOpenWithEveryObjectAndAdmission) {
+  const std::string golden = source_file("tests/data/journal/");
   configure("", "effects: {url: 'http://" + host + ":7273/'}\n");
-  for (const std::string how : {"stopped", "killed"}) {
+  for (const std::string how :
+       {"format-1/stopped", "format-1/killed", "format-2/stopped", "format-2/killed"}) {
     std::filesystem::remove_all(data);
     std::filesystem::copy(golden + how, data);
     EXPECT_EQ(tessera({"replay", "--data-dir", data}).exit, 0) << how;

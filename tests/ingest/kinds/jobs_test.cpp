@@ -45,7 +45,7 @@ TEST(BatchJob, CountsThePodsThatRunAtOnce) {
 
 TEST(BatchJob, UnreadableCountsLeaveTheJobOutWithItsLine) {
   for (const char* bad :
-       {"-3", "1.5", "many", "99999999999999999999", "2147483648", "\"4\"", "[1]", "1e3"}) {
+       {"-3", "1.5", "many", "99999999999999999999", "2147483648", "\"4\"", "[1]", "1e-3"}) {
     SCOPED_TRACE(bad);
     const ReadObjects context = read_objects(job_of("parallelism: " + std::string(bad)));
     EXPECT_TRUE(context.gangs.empty());

@@ -104,8 +104,10 @@ const IntegerCase kIntegers[] = {
     {"largest", "9223372036854775807", std::numeric_limits<std::int64_t>::max()},
     {"smallest", "-9223372036854775808", std::numeric_limits<std::int64_t>::min()},
     {"too large", "9223372036854775808", std::nullopt},
-    {"fraction", "1.0", std::nullopt},
-    {"exponent", "1e3", std::nullopt},
+    {"fraction", "1.5", std::nullopt},
+    {"empty fraction", "1.0", 1},
+    {"inexact", "1e17", std::nullopt},
+    {"exponent", "1e3", 1000},
 };
 INSTANTIATE_TEST_SUITE_P(Value, Integer, ::testing::ValuesIn(kIntegers),
                          case_name<::testing::TestParamInfo<IntegerCase>>);

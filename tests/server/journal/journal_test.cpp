@@ -154,7 +154,7 @@ TEST_F(StoreFile, NoticesALostLog) {
 
 TEST_F(StoreFile, RefusesANewerFormat) {
   EXPECT_TRUE(reopen("PRAGMA user_version = 7")
-                  .starts_with("the store has format 7; this program reads format 1"));
+                  .starts_with("the store has format 7; this program reads format 2"));
 }
 
 TEST_F(StoreFile, NamesTheProcessThatUsesIt) {

@@ -163,15 +163,6 @@ TEST_F(Changes, AStrategicPatchMergesListsByKeyAndAJsonPatchCannotAbort) {
   EXPECT_FALSE(scheduler->objects().cluster().nodes().at(topology::Symbol("n2"))->ready);
 }
 
-TEST_F(Changes, RecoveryRefusesObjectsThatGiveOtherInputs) {
-  for (server::Row& row : tail) {
-    if (const std::size_t at = row.body.find("ism\":2"); at != std::string::npos)
-      row.body[at + 5] = '3';
-  }
-  EXPECT_FALSE(server::Scheduler(make).recover(tail, false));
-  EXPECT_TRUE(server::Scheduler(make, "another version").recover(tail, false));
-}
-
 TEST_F(Changes, RecoveryRefusesASnapshotThatLacksARow) {
   take_snapshot();
   snapshot.erase(snapshot.begin() + 1);

@@ -34,7 +34,7 @@ TEST(Drift, RecordedAdmissionsStandAndTheObjectsAreNamed) {
   served.restart();
   EXPECT_EQ(served.nodes("job-runs"), nodes);
   EXPECT_EQ(served.gang("job-runs")->workload->total_pods(), 3);
-  EXPECT_EQ(served.gang("job-waits")->workload->total_pods(), 2);
+  EXPECT_EQ(served.gang("job-waits")->workload->total_pods(), 3);
 }
 
 }  // namespace
