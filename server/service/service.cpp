@@ -17,6 +17,7 @@
 #include "server/service/metrics.h"
 #include "server/service/server_clock.h"
 #include "server/service/worker.h"
+#include "topology/text/wording.h"
 
 namespace tessera::server {
 namespace {
