@@ -84,6 +84,7 @@ class Connector::State : public Mirror::Listener {
   bool observes() const { return settings_.mode == "Observe"; }
 
   void start(server::Service& service) {
+    service_ = &service;
     metrics_ = &service.meters();
     metrics_->set_leader(false);
     feed_.emplace(
@@ -142,6 +143,7 @@ class Connector::State : public Mirror::Listener {
     if (!ready_.exchange(true)) write_log(LogLevel::kInfo, "the cluster is loaded");
     if (phase_ != Phase::kListing) return;
     phase_ = Phase::kAdopting;
+    service_->set_sees_claims(sources_->shows_claims());
     feed_->order(adoptions(*mirror_, gangs_->all()), true, [this] {
       phase_ = Phase::kLeading;
       gangs_->lead(term_);
@@ -252,6 +254,7 @@ class Connector::State : public Mirror::Listener {
   // Of the shared thread.
   std::optional<Feed> feed_;
   std::optional<Mirror> mirror_;
+  server::Service* service_ = nullptr;
   std::optional<Sources> sources_;
   std::optional<GangActors> gangs_;
   std::shared_ptr<Calls> calls_;

@@ -91,6 +91,14 @@ bool Sources::loaded() const {
          });
 }
 
+bool Sources::shows_claims() const {
+  return std::none_of(reflectors_.begin(), reflectors_.end(), [](const auto& each) {
+    const live::ApiKind* kind = each.second->resource().stored;
+    return kind != nullptr && kind->is_claim() &&
+           each.second->state() == Reflector::State::kUnavailable;
+  });
+}
+
 Reflector* Sources::find(const Resource& resource) const {
   const auto found = reflectors_.find(resource.name());
   return found == reflectors_.end() ? nullptr : found->second.get();

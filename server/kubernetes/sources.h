@@ -35,6 +35,8 @@ class Sources {
   bool has_members() const { return members_; }
   /// Nothing is being discovered or listed, and nodes, pods and Gangs are available.
   bool loaded() const;
+  /// False if a kind of claim is served but may not be read.
+  bool shows_claims() const;
   /// Null: the resource is not watched.
   Reflector* find(const Resource& resource) const;
 

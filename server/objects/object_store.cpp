@@ -419,6 +419,9 @@ ObjectStore::Names ObjectStore::end_gangs(const Family& family, const Linked& li
 /// `key`: of the gang so far; empty: it is new. Returns its key.
 std::string ObjectStore::take_gang(Linked::Gang read, const std::string& key) {
   core::Workload& workload = read.workload;
+  if (const std::string_view missing = awaits_claims_ ? "" : ingest::missing_claim(workload);
+      !missing.empty() && workload.held_by.starts_with(missing))
+    workload.held_by.clear();
   Entry& source = *entries_.at(read.source);
   const auto pending = pending_.find(&source);
   Cause cause = pending == pending_.end() ? Cause() : pending->second.cause;

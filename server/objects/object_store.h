@@ -60,6 +60,8 @@ class ObjectStore {
 
   /// From the next derive() on, a gang that is not managed counts as running, and is not queued.
   void queue_only_managed(bool only) { only_managed_ = only; }
+  /// Whether a managed gang is held until the objects of its claims exist.
+  void await_claims(bool awaits) { awaits_claims_ = awaits; }
   /// `probe`: of the change's object, from cluster().reader().
   void take(const Change& change, Probe probe);
   /// `seq`: the number of the last row, for new uids.
@@ -135,7 +137,7 @@ class ObjectStore {
   /// By the hash of its name: a gang that waits may depend on such a priority class.
   std::bitset<1U << 16U> asked_classes_;
   bool knows_pods_ = false;  // pod_count_ was above 0 at the last derive()
-  bool only_managed_ = false;
+  bool only_managed_ = false, awaits_claims_ = true;
   bool names_other_levels_ = false;  // since the last derive(), by read_again()
   ClusterObjects cluster_;
   Families families_;

@@ -72,10 +72,12 @@ Result<void> Scheduler::configure(Setup setup) {
   }
   if (settings->find_profile(setup.profile) == nullptr)
     return fail(ErrorCode::kInvalidInput, "there is no profile \"" + setup.profile + "\"");
-  if (settings != settings_ || setup.manages_pods() != setup_.manages_pods())
+  if (settings != settings_ || setup.manages_pods() != setup_.manages_pods() ||
+      setup.sees_claims != setup_.sees_claims)
     objects_.cluster().configure(settings_ = settings, setup.manages_pods());
   setup_ = std::move(setup);
   objects_.queue_only_managed(setup_.manages_pods());
+  objects_.await_claims(setup_.sees_claims);
   objects_.gangs().await_orders(setup_.manages_pods());
   if (!setup_.effects) effects_.clear();
   objects_.gangs().await_acknowledgements(setup_.effects);

@@ -28,6 +28,7 @@ Setup Setup::of_row(std::string_view body) {
     out.configuration = each.root["configuration"].text();
     out.profile = each.root["profile"].text();
     out.effects = bool(each.root["effects"]);
+    out.sees_claims = !each.root["claimsHidden"];
     out.writer = each.root["writer"].text();
     const auto named =
         std::find(kClusterRoles.begin(), kClusterRoles.end(), each.root["role"].text());
@@ -45,7 +46,8 @@ std::string Setup::row_body(const config::Settings& settings) const {
               ? ""
               : R"(,"role":)" +
                     live::json_string(kClusterRoles.at(static_cast<std::size_t>(role)))) +
-         R"(,"writer":)" + live::json_string(writer) + "}";
+         (sees_claims ? "" : R"(,"claimsHidden":true)") + R"(,"writer":)" +
+         live::json_string(writer) + "}";
 }
 
 std::unique_ptr<core::Engine> local_engine(std::shared_ptr<const core::Inventory> state,

@@ -24,6 +24,7 @@ struct Setup {
   bool effects = false;     // somebody is told of admissions, evictions and ends
   std::string writer = {};  // version of the program
   ClusterRole role = ClusterRole::kNone;
+  bool sees_claims = true;  // false: the cluster does not show its claims, so no gang waits for one
 
   /// False: no gang is admitted.
   bool places() const { return role == ClusterRole::kNone || role == ClusterRole::kLeader; }

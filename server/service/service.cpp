@@ -295,6 +295,7 @@ class Service::State : public Committer::Listener {
   std::atomic<std::int64_t> open_changes_ = 0, open_bytes_ = 0;  // taken, and not answered yet
   std::atomic<std::int64_t> unread_ = 0;  // requests that the reader has not handed on
   std::atomic<bool> writable_ = true, reloaded_ = true, saves_ = false, mirrors_cluster_ = false;
+  std::atomic<bool> sees_claims_ = true;
   std::atomic<bool> makes_room_ = false;  // the disk is nearly full until the cleanup ends
 
   // Of the intake.
@@ -369,7 +370,7 @@ void Service::write(std::vector<api::Write> writes, std::size_t bytes,
 void Service::order(std::vector<core::GangOrder> orders, bool lead,
                     std::function<void(bool)> done) {
   state_->in_turn([s = state_.get(), orders = std::move(orders), lead, done = std::move(done)] {
-    s->intake_->order(orders, lead, s->clock_.now());
+    s->intake_->order(orders, lead, s->sees_claims_, s->clock_.now());
     s->intake_->write(
         {}, [done](const Results& results) { done(results.has_value()); }, s->clock_.now());
   });
@@ -387,6 +388,8 @@ void Service::reload(const Setup& setup, const config::ServerSettings& settings)
   const std::lock_guard lock(s->mutex_);
   s->settings_ = std::make_shared<config::ServerSettings>(settings);
 }
+
+void Service::set_sees_claims(bool sees) { state_->sees_claims_ = sees; }
 
 void Service::note_refused_reload() { state_->reloaded_ = false; }
 

@@ -51,6 +51,8 @@ class Service {
   /// For the Kubernetes connector. With `lead`, a standby begins to place gangs after the orders.
   /// `done` gets false if the journal could not be written.
   void order(std::vector<core::GangOrder> orders, bool lead, std::function<void(bool)> done);
+  /// Before the orders with `lead`: see Setup::sees_claims.
+  void set_sees_claims(bool sees);
   /// Returns when they are in force.
   void reload(const Setup& setup, const config::ServerSettings& settings);
   void note_refused_reload();

@@ -60,6 +60,14 @@ TEST_F(ServedClaims, AGangOfAClusterWaitsForItsTemplate) {
   EXPECT_EQ(nodes("job-a"), "n0 n1 ");
 }
 
+TEST_F(ServedClaims, NoGangWaitsForATemplateThatTheServerMayNotRead) {
+  tell(claiming_job("a", 2, ", annotations: {tessera.dev/scheduled: 'true'}"));
+  setup.sees_claims = false;
+  ASSERT_TRUE(scheduler->start(setup, now));
+  settle();
+  EXPECT_EQ(nodes("job-a"), "n0 ");  // the claim is not counted, so the pods share a node
+}
+
 TEST_F(ServedClaims, SlicesComeAndGo) {
   const std::string slice =
       "{apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: s}, spec: {driver: "
