@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Answers about a ClusterState: why a gang waits, what could start, what each queue holds.
 //
-// Any thread. All but queue_usage() make an engine of their own, as `tessera explain` does, so the
+// Any thread. All but queue_usage() use an engine of their own, as `tessera explain` does, so the
 // live one never waits for them. That takes about a second on 100,000 nodes.
 #pragma once
 
