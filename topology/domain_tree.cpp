@@ -265,14 +265,19 @@ void DomainTree::add_spare_slots() {
   children_.resize(domain_count());
 }
 
-void DomainTree::index_values() {
-  const bool host = topology_.host_level();
-  const std::uint32_t end = host ? levels_.back().begin : domain_count();
+void DomainTree::index_domains() {
+  const std::uint32_t end = topology_.host_level() ? levels_.back().begin : domain_count();
+  domain_by_value_.clear();
   domain_by_value_.reserve(end);
   for (std::uint32_t domain = 0; domain < end; ++domain) {
     domain_by_value_.emplace(value_key(parents_[domain] + 1, values_[domain]), domain);
   }
-  if (!host) return;
+}
+
+void DomainTree::index_values() {
+  index_domains();
+  if (!topology_.host_level()) return;
+  const std::uint32_t end = levels_.back().begin;
   place_by_hostname_.reserve(leaf_count());
   leaf_by_place_.resize(nodes_.size());
   for (std::uint32_t leaf = 0; leaf < leaf_count(); ++leaf) {
@@ -532,39 +537,99 @@ std::uint32_t DomainTree::position_of(std::string_view hostname, DomainRange lea
   return leaves.begin;
 }
 
-std::optional<SlotShift> DomainTree::nearest_hole(std::uint32_t position,
-                                                  DomainRange leaves) const {
+/// `across`: the hole is to leave its domain, which must keep a slot.
+std::optional<SlotShift> DomainTree::nearest_hole(std::uint32_t position, DomainRange leaves,
+                                                  bool across) const {
+  const auto serves = [&](std::uint32_t leaf) {
+    return is_hole(leaf) &&
+           (!across || children_[parents_[levels_.back().begin + leaf]].size() > 1);
+  };
   // The slots between the position and the hole move. Behind the position: up to the hole. Before
   // it: down to the hole, and the node lands one slot before the position.
   const std::uint32_t before = position - leaves.begin, behind = leaves.end - position;
   for (std::uint32_t moved = 0; moved < std::max(before, behind); ++moved) {
-    if (moved < behind && is_hole(position + moved)) {
-      return SlotShift{LeafId{position + moved}, LeafId{position}};
+    if (moved < behind && serves(position + moved)) {
+      return SlotShift{LeafId{position + moved}, LeafId{position}, across};
     }
-    if (moved < before && is_hole(position - 1 - moved)) {
-      return SlotShift{LeafId{position - 1 - moved}, LeafId{position - 1}};
+    if (moved < before && serves(position - 1 - moved)) {
+      return SlotShift{LeafId{position - 1 - moved}, LeafId{position - 1}, across};
     }
   }
   return std::nullopt;
 }
 
-std::optional<SlotShift> DomainTree::insert(std::span<const Symbol> path, NodeId node) {
-  if (!live_ || path.size() != topology_.levels.size()) return std::nullopt;
-  const std::uint32_t first = levels_.back().begin;
-  DomainRange leaves{0, leaf_count()};
-  if (path.size() > 1) {
-    const std::optional<DomainId> domain = find_domain(path.first(path.size() - 1));
-    if (!domain) return std::nullopt;
-    leaves = {children(*domain).begin - first, children(*domain).end - first};
+/// Adds a domain without children at its place in path order. All later domains move up by one.
+void DomainTree::add_domain(std::size_t at_level, std::uint32_t parent, Symbol value) {
+  const DomainRange siblings = at_level == 0 ? levels_[0] : children_[parent];
+  const auto place =
+      std::partition_point(values_.begin() + siblings.begin, values_.begin() + siblings.end,
+                           [&](Symbol each) { return each.view() < value.view(); });
+  const auto domain = static_cast<std::uint32_t>(place - values_.begin());
+  const std::uint32_t below =
+      1 + (domain < levels_[at_level].end ? children_[domain].begin : levels_[at_level + 1].end);
+  for (std::uint32_t& each : parents_) each += each != kNoParent && each >= domain ? 1 : 0;
+  const auto move_up = [](DomainRange& run) { run = {run.begin + 1, run.end + 1}; };
+  std::for_each(children_.begin() + (at_level == 0 ? 0 : parent + 1),
+                children_.begin() + levels_.back().begin, move_up);
+  std::for_each(levels_.begin() + static_cast<std::ptrdiff_t>(at_level) + 1, levels_.end(),
+                move_up);
+  if (at_level > 0) ++children_[parent].end;
+  ++levels_[at_level].end;
+  values_.insert(place, value);
+  parents_.insert(parents_.begin() + domain, parent);
+  children_.insert(children_.begin() + domain, {below, below});
+  shown_.insert(shown_.begin() + domain, 0);
+  index_domains();
+}
+
+/// The domain of a path that ends above the leaves. Adds the domains that are missing.
+std::uint32_t DomainTree::add_path(std::span<const Symbol> path) {
+  std::uint32_t parent = kNoParent;
+  for (std::size_t level = 0; level < path.size(); ++level) {
+    const std::uint64_t key = value_key(parent + 1, path[level]);
+    if (!domain_by_value_.contains(key)) add_domain(level, parent, path[level]);
+    parent = domain_by_value_.at(key);
   }
-  if (find_host(path.back())) return std::nullopt;
+  return parent;
+}
+
+/// Gives `domain` the hole of another domain. The domains between them move by one slot.
+void DomainTree::hand_over(SlotShift shift, std::uint32_t domain) {
+  const std::uint32_t first = levels_.back().begin, donor = parents_[first + index(shift.hole)];
+  const std::uint32_t step = donor > domain ? 1 : UINT32_MAX;  // UINT32_MAX takes one away
+  for (std::uint32_t each = std::min(donor, domain); each < std::max(donor, domain); ++each) {
+    children_[each].end += step;
+    children_[each + 1].begin += step;
+  }
+  rotate_slots(shift, &parents_[first]);
+  parents_[first + index(shift.at)] = domain;
+}
+
+std::optional<SlotShift> DomainTree::insert(std::span<const Symbol> path, NodeId node) {
+  if (!live_ || path.size() != topology_.levels.size() || find_host(path.back()))
+    return std::nullopt;
   const std::string_view hostname = path.back().view();
   if (const std::string_view prefix = common_prefix(hostname, prefix_); prefix != prefix_) {
     note_heads(prefix);
   }
-  const std::optional<SlotShift> shift = nearest_hole(position_of(hostname, leaves), leaves);
-  if (!shift) return std::nullopt;
-
+  const std::span<const Symbol> above = path.first(path.size() - 1);
+  const DomainRange all{0, leaf_count()};
+  const auto leaves_of = [&](std::uint32_t domain) {
+    const std::uint32_t begin = levels_.back().begin;
+    return DomainRange{children_[domain].begin - begin, children_[domain].end - begin};
+  };
+  std::optional<SlotShift> shift;
+  if (const std::optional<DomainId> known = find_domain(above); known || above.empty()) {
+    const DomainRange leaves = known ? leaves_of(index(*known)) : all;
+    shift = nearest_hole(position_of(hostname, leaves), leaves, false);
+  }
+  if (!shift) {
+    if (above.empty() || !nearest_hole(0, all, true)) return std::nullopt;
+    const std::uint32_t domain = add_path(above);
+    shift = nearest_hole(position_of(hostname, leaves_of(domain)), all, true);
+    hand_over(shift.value(), domain);
+  }
+  const std::uint32_t first = levels_.back().begin;
   rotate_slots(*shift, &values_[first]);
   rotate_slots(*shift, &shown_[first]);
   rotate_slots(*shift, heads_.data());

@@ -93,11 +93,13 @@ enum class TreeUse : std::uint8_t {
   kLive,  // can be changed; a topology above the host is built as for kOnce, see live()
 };
 
-/// What DomainTree::insert() did to the slots of one domain. It took out the slot `hole` and put it
+/// What DomainTree::insert() did to the slots. It took out the slot `hole` and put it
 /// in again at `at`; each slot between them, and the one that was at `at`, moved by one towards
 /// `hole`. The two are equal if nothing moved.
 struct SlotShift {
   LeafId hole, at;
+  /// The hole came from another domain. Domains may then have other numbers and other children.
+  bool across = false;
 };
 
 /// Moves the entries of a row, indexed by LeafId, in the same way.
@@ -182,7 +184,7 @@ class DomainTree {
   ///   A spare or vacated slot is a hole: a hidden leaf without nodes, with an empty value;
   /// - the leaves of a domain, holes apart, are in path order. Holes lie anywhere;
   /// - a domain exists while a leaf below it is shown.
-  /// A domain keeps its number. A leaf keeps its number until an insert() into the same domain.
+  /// Domains and leaves keep their numbers until an insert(): see SlotShift.
   bool live() const { return live_; }
   /// show() and hide() need live() and a leaf that is no hole. A second call does nothing.
   /// O(levels).
@@ -191,9 +193,9 @@ class DomainTree {
   /// Makes the leaf a hole. Needs live().
   void vacate(LeafId leaf);
   /// Puts the node at its whole path as a hidden leaf. It takes the hole of its domain that is
-  /// nearest to its place in path order; no slot of another domain moves. Nothing, and no change,
-  /// if the tree must be built anew: it is not live(), the domain is unknown or has no hole, or the
-  /// hostname is taken.
+  /// nearest to its place in path order. If the domain is new or has no hole, it takes the nearest
+  /// hole of another one, which may cost a pass over the tree. Nothing, and no change, if the tree
+  /// must be built anew: it is not live(), no hole is left, or the hostname is taken.
   std::optional<SlotShift> insert(std::span<const Symbol> path, NodeId node);
 
   /// Fills `path` with the values of the leaf that a node with this record belongs to, usable or
@@ -223,6 +225,7 @@ class DomainTree {
   void leave_out_doubles(std::span<const NodeRecord> nodes, Members& members);
   void number_domains(const Members& members, const std::vector<std::uint32_t>& order,
                       const std::vector<int>& first_change);
+  void index_domains();
   void index_values();
 
   void add_spare_slots();
@@ -232,7 +235,11 @@ class DomainTree {
   std::string_view common_hostname_prefix() const;
   void note_heads(std::string_view prefix);
   std::uint32_t position_of(std::string_view hostname, DomainRange leaves) const;
-  std::optional<SlotShift> nearest_hole(std::uint32_t position, DomainRange leaves) const;
+  std::optional<SlotShift> nearest_hole(std::uint32_t position, DomainRange leaves,
+                                        bool across) const;
+  std::uint32_t add_path(std::span<const Symbol> path);
+  void add_domain(std::size_t at_level, std::uint32_t parent, Symbol value);
+  void hand_over(SlotShift shift, std::uint32_t domain);
   std::optional<DomainId> walk_down(std::span<const Symbol> values) const;
 
   TopologySpec topology_;

@@ -34,6 +34,10 @@ bool needs_open_tree(const DomainTree& tree) {
          });
 }
 
+bool belongs_in_open_tree(const DomainTree& tree, const NodeRecord& node) {
+  return tree.topology().first_missing(node) >= 0 && tree.topology().allows_unlabelled(node.labels);
+}
+
 /// Which trees serve a flavor, as positions in the list of trees. `open` is -1 if the flavor has no
 /// open tree of its own.
 struct FlavorTrees {
@@ -71,6 +75,8 @@ Cluster::Cluster(std::span<const NodeRecord> nodes, std::span<const Flavor> flav
       views_(flavors.size()),
       open_views_(flavors.size()),
       coming_(coming) {
+  for (auto node = static_cast<std::uint32_t>(sorted_); node < nodes.size(); ++node)
+    unsorted_.emplace(nodes[node].name.str(), topology::NodeId{node});
   std::map<TreeKey, FlavorTrees> shared;
   std::vector<FlavorTrees> of_flavor(flavors.size());
   for (std::size_t f = 0; f < flavors.size(); ++f) {
@@ -158,13 +164,12 @@ TreeHosts& Cluster::tree_hosts() const {
 
 std::optional<topology::NodeId> Cluster::number_of(std::string_view name) const {
   const auto rest = nodes_.begin() + static_cast<std::ptrdiff_t>(sorted_);
-  auto at = std::partition_point(nodes_.begin(), rest,
-                                 [&](const NodeRecord& node) { return node.name.view() < name; });
-  if (at == rest || at->name.view() != name)
-    at = std::find_if(rest, nodes_.end(),
-                      [&](const NodeRecord& node) { return node.name.view() == name; });
-  if (at == nodes_.end()) return std::nullopt;
-  return topology::NodeId{static_cast<std::uint32_t>(at - nodes_.begin())};
+  const auto at = std::partition_point(
+      nodes_.begin(), rest, [&](const NodeRecord& node) { return node.name.view() < name; });
+  if (at != rest && at->name.view() == name)
+    return topology::NodeId{static_cast<std::uint32_t>(at - nodes_.begin())};
+  const auto added = unsorted_.find(name);
+  return added == unsorted_.end() ? std::nullopt : std::optional(added->second);
 }
 
 std::optional<topology::NodeId> Cluster::find_node(std::string_view name) const {
@@ -196,11 +201,24 @@ bool Cluster::update_node(topology::NodeId node, const NodeRecord& before,
     }
   }
   for (Tree& each : trees_) {
-    // The node now needs an open tree, and this cluster was built without one.
-    if (!each.has_open && each.tree->topology().allows_unlabelled(now.labels)) return false;
+    if (!each.has_open && belongs_in_open_tree(*each.tree, now)) return false;
     if (!solver::update_node(node, *each.tree, each.views, capacity, &index)) return false;
   }
   return true;
+}
+
+bool Cluster::may_change(topology::NodeId node, const NodeRecord& to) const {
+  const auto has_row = [&](const auto& amount) { return empty_->row(amount.resource) >= 0; };
+  const auto follows = [&](const Tree& each) {
+    if (!each.tree->live() || (!each.has_open && belongs_in_open_tree(*each.tree, to)))
+      return false;
+    std::vector<Symbol> path;
+    if (!each.tree->path_of(to, path)) return true;
+    const std::optional<topology::LeafId> leaf = each.tree->find_host(path.back());
+    return leaf && each.tree->nodes(*leaf).size() == 1 && each.tree->nodes(*leaf).front() == node;
+  };
+  return std::all_of(to.allocatable.begin(), to.allocatable.end(), has_row) &&
+         std::all_of(trees_.begin(), trees_.end(), follows);
 }
 
 void Cluster::set_deleted(topology::NodeId node, bool deleted) {
@@ -225,6 +243,7 @@ bool Cluster::add_node(std::span<const NodeRecord> nodes, topology::Capacity& ca
                        solver::Index& index) {
   const topology::NodeId node{static_cast<std::uint32_t>(nodes_.size())};
   --coming_;
+  unsorted_.emplace(nodes.back().name.str(), node);
   nodes_ = nodes;
   for (const Tree& each : trees_) {
     for (solver::FlavorView* view : each.views) view->extend(nodes);

@@ -7,6 +7,7 @@
 // filters: one thread at a time. Does not hold use: see ClusterUsage.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -62,6 +63,8 @@ class Cluster {
   /// afterwards. False: the cluster and all books on it must be built anew.
   bool update_node(topology::NodeId node, const topology::NodeRecord& before,
                    topology::Capacity& capacity, solver::Index& index);
+  /// True if update_node() can follow the node to this record, which has the same labels, and back.
+  bool may_change(topology::NodeId node, const topology::NodeRecord& to) const;
   /// A deleted node keeps its number and its cells, as a node that is not ready. Gang trees do not
   /// see it.
   void set_deleted(topology::NodeId node, bool deleted);
@@ -83,7 +86,8 @@ class Cluster {
   };
 
   std::span<const topology::NodeRecord> nodes_;
-  std::size_t sorted_ = 0;  // of nodes_
+  std::size_t sorted_ = 0;                                         // of nodes_
+  std::map<std::string, topology::NodeId, std::less<>> unsorted_;  // the others, by name
   std::set<std::uint32_t> deleted_;
   std::vector<Tree> trees_;
   std::shared_ptr<const topology::CellMap> cells_;

@@ -42,7 +42,6 @@ class EngineFeed {
   /// Hands over `inputs` and the touched gangs, and lets the engine decide.
   void follow(std::vector<core::Input> inputs, const Turn& turn);
   std::int64_t next_deadline() const { return engine_->next_deadline(); }
-  std::uint64_t rebuilds() const { return engine_->counters().rebuilds; }
 
  private:
   /// The inputs of one instant. Its time goes between the two parts.

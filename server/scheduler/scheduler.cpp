@@ -16,9 +16,6 @@
 namespace tessera::server {
 namespace {
 
-/// From so many nodes on, new ones wait after a rebuild. For each node that there is, they wait
-/// about six times what the engine takes for it.
-constexpr std::int64_t kManyNodes = 1000, kNanosecondsANode = 30'000;
 /// What an open effect counts in WriteBounds::total_bytes.
 constexpr std::size_t kEffectBytes = 2048;
 
@@ -115,11 +112,8 @@ void Scheduler::note_urgency(const api::Checked& checked, bool bound) {
   if (checked.changes.empty()) return;
   const live::Object& object = *checked.changes[0].object;
   const bool is_new = checked.written.result == api::Written::Result::kCreated;
-  if (is_new && object.kind->part == live::ApiKind::Part::kNode) {
-    turn_due_ = std::min(turn_due_.value_or(INT64_MAX), nodes_due_);
-  } else if (is_new && !bound && !checked.probe.pod_group.empty() &&
-             incomplete_.add_pod(objects_.gangs(), object.namespace_name,
-                                 checked.probe.pod_group)) {
+  if (is_new && !bound && !checked.probe.pod_group.empty() &&
+      incomplete_.add_pod(objects_.gangs(), object.namespace_name, checked.probe.pod_group)) {
     turn_due_ = std::min(turn_due_.value_or(INT64_MAX), now_ + config::kNanosPerSecond);
   } else {
     turn_due_ = 0;
@@ -249,11 +243,7 @@ void Scheduler::turn() {
                         read_again};
   turn.evictions.merge(std::exchange(ordered_, {}));
   if (feed_) {
-    const std::uint64_t rebuilds = feed_->rebuilds();
     feed_->follow(std::move(derived.inputs), turn);
-    const std::int64_t nodes = std::ssize(objects_.cluster().nodes());
-    if (feed_->rebuilds() > rebuilds && nodes >= kManyNodes)
-      nodes_due_ = now_ + nodes * kNanosecondsANode;
   } else {
     feed_ = std::make_unique<EngineFeed>(
         objects_, make_, EngineSetup(*settings_, *settings_->find_profile(setup_.profile)), turn,

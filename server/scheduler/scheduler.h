@@ -57,9 +57,8 @@ class Scheduler {
   void order(const core::GangOrder& order, std::int64_t now);
   /// Deletes Workloads that finished `retain` ago, and the oldest beyond `most`.
   void expire(std::int64_t now, std::int64_t retain, std::size_t most);
-  /// Decides on the writes so far as one instant, and fires deadlines. A new rack makes an engine
-  /// rebuild its books. For a while after that, new nodes wait for another change, unless `all`. So
-  /// do the pods of a large PodGroup that stays incomplete, for a second.
+  /// Decides on the writes so far as one instant, and fires deadlines. Unless `all`, the pods of a
+  /// large PodGroup that stays incomplete wait a second for another change.
   Commit settle(std::int64_t now, bool all = false);
 
   /// Only after recover(), or after a settle() that has settled.
@@ -113,7 +112,6 @@ class Scheduler {
   std::shared_ptr<const Basis> basis_;    // as last committed
   std::set<std::string> workloads_;       // keys of stored Workloads that this turn has changed
   std::optional<std::int64_t> turn_due_;  // of the writes since the last turn
-  std::int64_t nodes_due_ = 0;
   IncompleteGroups incomplete_;
 };
 

@@ -189,6 +189,10 @@ void FlavorView::leaf_changed(LeafId leaf) {
 }
 
 void FlavorView::slots_moved(topology::SlotShift shift, LeafId from) {
+  if (shift.across) {  // scores are by domain
+    seen_.clear();
+    scores_.clear();
+  }
   // The hole moves with its empty cell. The node's own cell comes from the slot that it left.
   topology::rotate_slots(shift, cells_.data());
   const std::uint32_t low = std::min(index(shift.hole), index(shift.at));

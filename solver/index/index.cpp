@@ -168,6 +168,13 @@ void Index::leaf_changed(const FlavorView& view, topology::LeafId leaf, const Ca
 
 void Index::slots_moved(const FlavorView& view, topology::SlotShift shift) {
   touched_.view = nullptr;  // the view's leaves may have other numbers now
+  if (shift.across) {       // the counts are made again when they are asked for
+    std::erase_if(keys_, [&](const Key& key) {
+      const bool ends = &key.counts->view() == &view;
+      if (ends) live_keys_ -= key.counts->roll_ups().size();
+      return ends;
+    });
+  }
   for (Key& key : keys_) {
     if (&key.counts->view() == &view) own(key).slots_moved(shift);
   }

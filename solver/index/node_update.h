@@ -14,8 +14,8 @@
 namespace tessera::solver {
 
 /// `tree` is the live tree of all `views`; there is at least one view. False: the tree must be
-/// built anew, because it is not live, its slots are used up, a domain is new or a hostname is
-/// taken. Then tree, view and index are invalid.
+/// built anew, because it is not live, its slots are used up or a hostname is taken. Then tree,
+/// view and index are invalid.
 bool update_node(topology::NodeId node, topology::DomainTree& tree,
                  std::span<FlavorView* const> views, const topology::Capacity& capacity,
                  Index* live);

@@ -28,6 +28,7 @@ const RandomCase kRandom[] = {
     {"three_levels_open", "block rack host", 2, 3, 60, true},
     {"racks_only", "rack host", 1, 5, 90, false},
     {"flat", "host", 1, 1, 70, false},
+    {"ever_new_racks", "block rack host", 12, 12, 60, false},
     {"tiny_racks", "block rack host", 4, 6, 40, false},
 };
 

@@ -239,17 +239,28 @@ TEST_P(LiveInsert, PutsTheNodeInPathOrder) {
 INSTANTIATE_TEST_SUITE_P(Trees, LiveInsert, ::testing::ValuesIn(kInserts),
                          [](const auto& test) { return std::string(test.param.name); });
 
-TEST(LiveTree, WithoutAHoleNothingChanges) {
-  const CompactWorld world = compact_world("rack host", "r1/a r1/b r2/c r2/d");
+TEST(LiveTree, AFullOrNewDomainTakesTheHoleOfAnother) {
+  const CompactWorld world = compact_world("rack host", "r1/a r1/b r2/c r2/d r2/e r2/f");
   DomainTree tree = live_tree(world);
-  for (const char* hostname : {"c", "d"}) tree.vacate(*tree.find_host(Symbol(hostname)));
-  ASSERT_TRUE(tree.insert(path_of("r1 c"), NodeId{2}));
+  for (const char* hostname : {"c", "d", "e", "f"}) tree.vacate(*tree.find_host(Symbol(hostname)));
+  EXPECT_FALSE(tree.insert(path_of("r1 c"), NodeId{2}).value().across);
+  EXPECT_TRUE(tree.insert(path_of("r1 d"), NodeId{3}).value().across);
+  EXPECT_TRUE(tree.insert(path_of("r0 e"), NodeId{4}).value().across);
+  EXPECT_TRUE(tree.insert(path_of("r3 f"), NodeId{5}).value().across);
+  EXPECT_EQ(slots_text(tree, world.nodes), "(r0/e) r1/a r1/b (r1/c) (r1/d) _ _ (r3/f)");
+}
+
+TEST(LiveTree, WithoutAHoleNothingChanges) {
+  const CompactWorld world = compact_world("rack host", "r1/a r2/b");
+  DomainTree tree = live_tree(world);
+  tree.vacate(*tree.find_host(Symbol("b")));
+  ASSERT_TRUE(tree.insert(path_of("r1 b"), NodeId{1}));
+  ASSERT_TRUE(tree.insert(path_of("r1 c"), NodeId{1}));
   const std::string before = slots_text(tree, world.nodes);
-  EXPECT_EQ(before, "r1/a r1/b (r1/c) _ _ _");
-  EXPECT_FALSE(tree.insert(path_of("r1 d"), NodeId{3}));
+  EXPECT_FALSE(tree.insert(path_of("r3 d"), NodeId{1}));  // r2 keeps its last slot
   EXPECT_EQ(slots_text(tree, world.nodes), before);
-  EXPECT_FALSE(tree.find_host(Symbol("d")));
-  EXPECT_TRUE(tree.insert(path_of("r2 d"), NodeId{3}));
+  EXPECT_FALSE(tree.find_domain(path_of("r3")));
+  EXPECT_TRUE(tree.insert(path_of("r2 d"), NodeId{1}));
 }
 
 TEST(LiveTree, ACopyIsATreeOfItsOwn) {

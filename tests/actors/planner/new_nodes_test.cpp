@@ -16,7 +16,7 @@ NodeRecord large_node(const char* name, const char* rack) {
   return node;
 }
 
-TEST(NewNodes, OnlyANewRackOrAFullOneNeedsARebuild) {
+TEST(NewNodes, NeedNoRebuildInANewRackOrAFullOne) {
   Running running(base(100).build());
   for (const char* name : {"a", "b", "c", "d", "e"}) running.submit(gang(name, 1, 8));
   std::string rebuilds;
@@ -26,7 +26,7 @@ TEST(NewNodes, OnlyANewRackOrAFullOneNeedsARebuild) {
     rebuilds += std::to_string(running.engine().counters().rebuilds);
     EXPECT_EQ(running.live().size(), rebuilds.size() + 1) << name;
   }
-  EXPECT_EQ(rebuilds, "0012");
+  EXPECT_EQ(rebuilds, "0000");
 }
 
 TEST(NewNodes, APodOnADeletedNodeKeepsNoExclusiveGroupFromItsRack) {

@@ -346,22 +346,14 @@ TEST_F(Changes, TheRejectionOfAnEarlierAdmissionChangesNothing) {
   EXPECT_EQ(nodes("job-a"), "n1 n2 ");
 }
 
-TEST_F(Changes, NewNodesOfALargeClusterWaitOnlyAfterARebuildAndWhileNothingElseChanges) {
+TEST_F(Changes, TheNodesOfNewRacksAreUsedAtOnce) {
   std::string many;
   for (int i = 4; i < 1002; ++i) many += node_yaml(i);
   write(many);
-  write(node_yaml(1004));
-  EXPECT_FALSE(catalogue->mark().settled);
-  EXPECT_EQ(catalogue->mark().nodes, 1002U);
-  now += 31'000'000;
-  settle();
-  EXPECT_EQ(catalogue->mark().nodes, 1003U);
-  now += 31'000'000;
-  write(node_yaml(1002));  // its rack is known
-  write(node_yaml(1008));
-  EXPECT_TRUE(catalogue->mark().settled);
-  write(node_yaml(1012));
-  EXPECT_FALSE(catalogue->mark().settled);
+  for (const int node : {1004, 1008, 1012}) {
+    write(node_yaml(node));
+    EXPECT_TRUE(catalogue->mark().settled);
+  }
   write(job_yaml("b", 1) + job_yaml("c", 1) + job_yaml("d", 1));
   EXPECT_EQ(nodes("job-b") + nodes("job-c") + nodes("job-d"), "n1004 n1008 n1012 ");
 }

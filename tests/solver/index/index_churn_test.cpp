@@ -149,6 +149,8 @@ class Churn {
                                     dice_.below(static_cast<std::int64_t>(world_.nodes().size())))];
         for (const char* label : {"rack", "block"}) {
           record.labels.set(Symbol(label), *other.labels.find(Symbol(label)));
+          if (dice_.percent(2))  // a domain that may be new
+            record.labels.set(Symbol(label), Symbol(std::to_string(dice_.below(9)) + "x"));
         }
         break;
       }
