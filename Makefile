@@ -4,7 +4,10 @@
 JOBS ?= $(shell nproc)
 FUZZ_SECONDS ?= 60
 PREFIX ?= /usr/local
-LINT ?= whole
+# GNU make defines LINT itself.
+ifeq ($(origin LINT),default)
+LINT := whole
+endif
 SEEDS ?= usual
 MINUTES ?= 20
 export TESSERA_SEEDS = $(SEEDS)
