@@ -11,10 +11,12 @@ namespace {
 
 /// Keeps room behind the nodes of live worlds. Returns for how many more.
 std::uint32_t make_room(WorldState& state) {
-  constexpr std::size_t kMost = 1024;
+  constexpr std::size_t kFew = 1024;
   if (state.own_nodes.empty()) return 0;
-  const std::size_t coming = std::min(kMost, state.own_nodes.size());
-  state.own_nodes.reserve(state.own_nodes.size() + coming);
+  const std::size_t nodes = state.own_nodes.size();
+  const std::size_t coming =
+      std::max(std::min(kFew, nodes), nodes / 16);  // as the trees have holes
+  state.own_nodes.reserve(nodes + coming);
   state.nodes = state.own_nodes;
   return static_cast<std::uint32_t>(coming);
 }
@@ -81,11 +83,15 @@ ClusterUsage& ClusterCache::empty() {
   return *empty_;
 }
 
-bool ClusterCache::any_node_broken() const {
-  if (!any_broken_) {
-    any_broken_ = !std::all_of(state_.nodes.begin(), state_.nodes.end(), is_healthy);
+const std::vector<bool>& ClusterCache::broken_nodes() const {
+  if (broken_) return *broken_;
+  std::vector<bool>& broken = broken_.emplace();
+  for (std::size_t node = 0; node < state_.nodes.size(); ++node) {
+    if (is_healthy(state_.nodes[node])) continue;
+    broken.resize(state_.nodes.size());
+    broken[node] = true;
   }
-  return *any_broken_;
+  return broken;
 }
 
 ClusterUsage& ClusterCache::healthy() {
@@ -160,20 +166,26 @@ Held ClusterCache::release(GangId gang) {
   return current_->release(gang);
 }
 
-ClusterCache::Repaired ClusterCache::with_healthy_nodes(
-    const std::vector<topology::NodeId>& nodes) const {
-  Repaired repaired;
-  repaired.nodes.assign(state_.nodes.begin(), state_.nodes.end());
-  for (const topology::NodeId node : nodes) {
-    topology::NodeRecord& record = repaired.nodes[topology::index(node)];
-    record = healthy_node(record);
+void ClusterCache::as_if_healthy(topology::NodeId node,
+                                 const std::function<void(ClusterUsage&)>& look) {
+  topology::NodeRecord other = healthy_node(state_.nodes[topology::index(node)]);
+  if (is_live() && !counts_by_domain() && cluster_->may_change(node, other)) {
+    const auto exchange = [&] {
+      std::swap(state_.own_nodes[topology::index(node)], other);
+      cluster_->update_node(node, other, current_->scratch_capacity(), current_->live_index());
+    };
+    exchange();
+    look(*current_);
+    exchange();
+    return;
   }
-  repaired.cluster = std::make_unique<Cluster>(repaired.nodes, flavors_, profile_);
-  repaired.books =
-      std::make_unique<ClusterUsage>(*repaired.cluster, flavors_, idle_, index_, topologies_);
+  std::vector<topology::NodeRecord> nodes(state_.nodes.begin(), state_.nodes.end());
+  nodes[topology::index(node)] = std::move(other);
+  const Cluster cluster(nodes, flavors_, profile_);
+  ClusterUsage books(cluster, flavors_, idle_, index_, topologies_);
   Accounting unused;  // lost domains were reported when the state was read
-  book_state(*repaired.books, unused);
-  return repaired;
+  book_state(books, unused);
+  look(books);
 }
 
 WorldState ClusterCache::take_state() {
@@ -196,7 +208,7 @@ bool ClusterCache::counts_by_domain() const {
 void ClusterCache::forget_other_worlds() {
   empty_ = nullptr;
   domain_levels_.clear();
-  any_broken_.reset();
+  broken_.reset();
   healthy_ = nullptr;
 }
 

@@ -10,6 +10,7 @@
 // state.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -57,7 +58,9 @@ class ClusterCache {
   const ClusterUsage& current() const { return *current_; }
   ClusterUsage& empty();
   ClusterUsage& healthy();
-  bool any_node_broken() const;
+  bool any_node_broken() const { return !broken_nodes().empty(); }
+  /// By NodeId. Empty if all nodes are healthy.
+  const std::vector<bool>& broken_nodes() const;
 
   /// By shape, what was found out on the empty world. It is forgotten when a node changes.
   std::unordered_map<std::string, DomainLevels>& domain_levels() { return domain_levels_; }
@@ -95,13 +98,9 @@ class ClusterCache {
   /// Hands the state to the worlds that replace these.
   WorldState take_state();
 
-  /// The current world as if these nodes were healthy. Everything that is held stays where it is.
-  struct Repaired {
-    std::vector<topology::NodeRecord> nodes;
-    std::unique_ptr<Cluster> cluster;
-    std::unique_ptr<ClusterUsage> books;
-  };
-  Repaired with_healthy_nodes(const std::vector<topology::NodeId>& nodes) const;
+  /// Shows the current world as if this node were healthy. Everything that is held stays where it
+  /// is. Live worlds can mostly do so in place; others build a cluster for it.
+  void as_if_healthy(topology::NodeId node, const std::function<void(ClusterUsage&)>& look);
 
  private:
   void book_state(ClusterUsage& books, Accounting& accounting) const;
@@ -152,7 +151,7 @@ class ClusterCache {
   // Made on first use.
   std::unique_ptr<ClusterUsage> empty_;
   std::unordered_map<std::string, DomainLevels> domain_levels_;
-  mutable std::optional<bool> any_broken_;
+  mutable std::optional<std::vector<bool>> broken_;
   std::vector<topology::NodeRecord> healthy_nodes_;
   std::unique_ptr<Cluster> healthy_cluster_;
   std::unique_ptr<ClusterUsage> healthy_;

@@ -177,7 +177,7 @@ void Cycle::take_submit(Submit& input) {
     gangs_.put_in_queue(held.gang, queue_of(*held.admission));
     tracks_.wake_sleepers();
     step.gang = held.gang;
-    step.next = LifeStep::Next::kGrows;
+    if (limits_.state_grows) step.next = LifeStep::Next::kGrows;
   } else {
     step = gangs_.submit(input.workload);
   }

@@ -36,8 +36,10 @@ CycleLimits limits_of(const EngineOptions& options) {
 
 class OfflineScheduler::State {
  public:
-  State(std::shared_ptr<const Inventory> inventory, EngineOptions options)
-      : inventory_(std::move(inventory)),
+  State(std::shared_ptr<const Inventory> inventory, EngineOptions options,
+        std::shared_ptr<LiveInventory> live = nullptr)
+      : live_(std::move(live)),
+        inventory_(std::move(inventory)),
         definitions_(std::make_shared<const Definitions>(inventory_)),
         engine_(definitions_, std::move(options), limits_of(options)),
         judge_(engine_.planner().planner(), definitions_->flavors, engine_.planner().worlds(),
@@ -45,12 +47,13 @@ class OfflineScheduler::State {
         view_(*inventory_, engine_.planner(), positions_) {
     for (const HeldAtStart& held : held_at_start(inventory_)) {
       positions_.emplace(held.admitted.gang, held.position);
+      if (live_) holding_.emplace(held.position, held.admitted.gang);
     }
   }
 
   std::vector<Decision> run(const std::vector<std::size_t>& to_place) {
     told_.clear();
-    holders_.reset();
+    if (holders_) holders_->ending.books.reset();
     std::vector<Input> inputs;
     for (const std::size_t position : to_place) {
       inputs.emplace_back(Submit{{inventory_, &inventory_->workloads[position]}});
@@ -62,6 +65,34 @@ class OfflineScheduler::State {
         Report(*inventory_, positions_, engine_, judge_, records).decisions();
     end_waiting(gangs, decisions);
     return decisions;
+  }
+
+  bool stands_alone(const Workload& workload) const {
+    const PlanQueue* queue = definitions_->directory.enter(workload).queue;
+    return options().profile.rounds != config::Rounds::kKueue && workload.base_gang.empty() &&
+           (queue == nullptr || queue->strategy == QueueStrategy::kBestEffortFifo);
+  }
+
+  bool follow(const InventoryChanges& changes) {
+    if (!may_follow(changes)) return false;
+    if (!placed_.empty()) holders_.reset();
+    std::set<std::size_t> pods = live_->pods_near(changes);
+    if (holders_) {
+      for (const std::size_t pod : pods) holders_->pods.forget(pod);
+    }
+    std::vector<Input> inputs = ends_of(changes);
+    live_->apply(changes);
+    const std::vector<std::size_t> adopted = add_beginnings(changes, inputs);
+    const std::uint64_t rebuilds = engine_.counters().rebuilds;
+    engine_.submit(std::move(inputs));
+    const std::vector<GangId> gangs = learn(engine_.settle(), adopted);
+    if (engine_.counters().rebuilds != rebuilds) return false;
+    for (const GangId gang : gangs) holding_.emplace(positions_.at(gang), gang);
+    if (!holders_) return true;
+    for (const GangId gang : gangs) holders_->gangs.note(gang);
+    pods.merge(live_->pods_near(changes));
+    for (const std::size_t pod : pods) holders_->pods.note(pod);
+    return true;
   }
 
   Evidence explain(const Decision& decision, Depth depth) {
@@ -84,7 +115,10 @@ class OfflineScheduler::State {
     problem.profile = &options().profile;
     problem.worlds = &engine_.planner().worlds();
     problem.positions = &positions_;
-    if (!holders_) holders_.emplace(*inventory_, engine_.planner().worlds().current());
+    if (!holders_) {
+      holders_.emplace(*inventory_, engine_.planner().worlds().current(),
+                       live_ ? &live_->workloads() : nullptr);
+    }
     problem.counted_pods = &holders_->pods;
     problem.held_parts = &holders_->gangs;
     problem.last_ending = &holders_->ending;
@@ -116,8 +150,9 @@ class OfflineScheduler::State {
 
  private:
   struct Holders {
-    Holders(const Inventory& inventory, const ClusterUsage& books)
-        : pods(inventory, books), gangs(books) {}
+    Holders(const Inventory& inventory, const ClusterUsage& books,
+            const std::unordered_map<std::string, std::size_t>* workloads)
+        : pods(inventory, books, workloads), gangs(books) {}
     CountedPods pods;
     HeldParts gangs;
     LastEnding ending;
@@ -126,6 +161,56 @@ class OfflineScheduler::State {
     Evidence evidence;
     std::optional<topology::DomainId> contested;
   };
+
+  /// Exclusive groups own domains from the start, and without queues each name of one is defined.
+  bool may_follow(const InventoryChanges& changes) const {
+    const auto is_plain = [&](const auto& change) {
+      const auto& [key, workload] = change;
+      const auto old = live_->workloads().find(key);
+      if (old != live_->workloads().end() &&
+          inventory_->workloads[old->second].gang.has_exclusive_group())
+        return false;
+      return !workload || (!workload->gang.has_exclusive_group() &&
+                           (inventory_->has_queues ||
+                            definitions_->directory.queues().contains(workload->queue)));
+    };
+    return live_->has_room(changes) &&
+           std::all_of(changes.workloads.begin(), changes.workloads.end(), is_plain);
+  }
+
+  Input finish(GangId gang) {
+    positions_.erase(gang);
+    return Finish{gang};
+  }
+
+  /// Of what earlier runs placed, and of what the changed workloads held.
+  std::vector<Input> ends_of(const InventoryChanges& changes) {
+    std::vector<Input> ends;
+    for (const GangId gang : std::exchange(placed_, {})) ends.push_back(finish(gang));
+    for (const auto& [key, workload] : changes.workloads) {
+      const auto old = live_->workloads().find(key);
+      if (old == live_->workloads().end() || !holding_.contains(old->second)) continue;
+      const GangId gang = holding_.extract(old->second).mapped();
+      if (holders_) holders_->gangs.forget(gang);
+      ends.push_back(finish(gang));
+    }
+    return ends;
+  }
+
+  /// Adds the pods and the admissions of applied changes. Returns the positions of the latter.
+  std::vector<std::size_t> add_beginnings(const InventoryChanges& changes,
+                                          std::vector<Input>& inputs) const {
+    for (const auto& [key, pod] : changes.pods)
+      inputs.push_back(pod ? Input(PodUpdate{*pod}) : PodDelete{key.first, key.second});
+    std::vector<std::size_t> adopted;
+    for (const auto& [key, workload] : changes.workloads) {
+      if (!workload || workload->status.finished || !workload->status.admission) continue;
+      adopted.push_back(live_->workloads().at(key));
+      inputs.emplace_back(
+          Submit{{inventory_, &inventory_->workloads[adopted.back()]}, kNoGang, true});
+    }
+    return adopted;
+  }
 
   /// Names closed hosts, and who owns them.
   void add_closed(const RefusedCase& refused, Depth depth, Evidence& evidence) const {
@@ -162,8 +247,13 @@ class OfflineScheduler::State {
     }
     std::vector<Input> ends;
     for (const GangId gang : gangs) {
-      if (placed.count(positions_.at(gang)) == 0) ends.emplace_back(Finish{gang});
+      if (placed.contains(positions_.at(gang))) {
+        placed_.push_back(gang);
+      } else {
+        ends.push_back(finish(gang));
+      }
     }
+    if (!placed.empty()) holders_.reset();
     engine_.submit(std::move(ends));
     engine_.settle();
   }
@@ -184,7 +274,10 @@ class OfflineScheduler::State {
 
   static constexpr std::size_t kMostTold = 64;  // evidence names nodes: it may be large
   std::map<std::string, Told> told_;
-  std::optional<Holders> holders_;  // of the last run; made when the first refusal is told
+  std::optional<Holders> holders_;                   // made when the first refusal is told
+  std::vector<GangId> placed_;                       // by runs
+  std::shared_ptr<LiveInventory> live_;              // null: the inventory never changes
+  std::unordered_map<std::size_t, GangId> holding_;  // by position, the admitted ones of live_
   std::shared_ptr<const Inventory> inventory_;
   std::shared_ptr<const Definitions> definitions_;
   LocalEngine engine_;
@@ -199,6 +292,13 @@ OfflineScheduler::OfflineScheduler(std::shared_ptr<const Inventory> inventory,
 OfflineScheduler::OfflineScheduler(Inventory inventory, EngineOptions options)
     : OfflineScheduler(std::make_shared<const Inventory>(std::move(inventory)),
                        std::move(options)) {}
+OfflineScheduler::OfflineScheduler(std::shared_ptr<LiveInventory> inventory,
+                                   EngineOptions options) {
+  options.live = true;
+  std::shared_ptr<const Inventory> records = inventory->inventory();
+  state_ = std::make_unique<State>(std::move(records), std::move(options), std::move(inventory));
+}
+
 OfflineScheduler::~OfflineScheduler() = default;
 
 const Inventory& OfflineScheduler::inventory() const { return state_->inventory(); }
@@ -208,6 +308,12 @@ const Accounting& OfflineScheduler::accounting() const { return state_->accounti
 std::vector<Decision> OfflineScheduler::run(const std::vector<std::size_t>& to_place) {
   return state_->run(to_place);
 }
+
+bool OfflineScheduler::stands_alone(std::size_t workload) const {
+  return state_->stands_alone(inventory().workloads[workload]);
+}
+
+bool OfflineScheduler::follow(const InventoryChanges& changes) { return state_->follow(changes); }
 
 Evidence OfflineScheduler::explain(const Decision& decision, Depth depth) {
   return state_->explain(decision, depth);

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "actors/cache/accounting.h"
+#include "actors/engine/live_inventory.h"
 #include "actors/explain/cluster_view.h"
 #include "actors/explain/evidence.h"
 #include "actors/planner/engine_options.h"
@@ -30,6 +31,8 @@ class OfflineScheduler : public ClusterView {
   OfflineScheduler(std::shared_ptr<const Inventory> inventory, EngineOptions options);
   /// The same, with an inventory that nobody else keeps.
   OfflineScheduler(Inventory inventory, EngineOptions options);
+  /// With an inventory that follow() changes. Nodes and definitions stay as they are.
+  OfflineScheduler(std::shared_ptr<LiveInventory> inventory, EngineOptions options);
   ~OfflineScheduler() override;
 
   const Inventory& inventory() const;
@@ -40,6 +43,12 @@ class OfflineScheduler : public ClusterView {
   /// nothing more can be placed. Each sees the placements before it. Returns a decision for each:
   /// first the placed ones in the order of their placement, then the refused ones in queue order.
   std::vector<Decision> run(const std::vector<std::size_t>& to_place);
+
+  /// True if a run of this workload alone refuses it as a run of all waiting ones would.
+  bool stands_alone(std::size_t workload) const;
+  /// Takes back what earlier runs placed, and applies the changes. The cost grows with the changes
+  /// only. Needs a LiveInventory. False: it cannot follow these, and must not be used any more.
+  bool follow(const InventoryChanges& changes);
 
   /// The evidence of a refusal of the last run, on the state after that run.
   Evidence explain(const Decision& decision, Depth depth);

@@ -110,6 +110,7 @@ LevelEvidence Explainer::level_evidence(const Need& need) const {
     const DomainRange range = view_->tree().level(need.level);
     now = healthy = {0, !need.whole || !unit_.leader};
     for (std::uint32_t d = range.begin; d < range.end; ++d) {
+      if (!view_->tree().exists(DomainId{d})) continue;
       const Have here = have(*now_, DomainId{d}, need);
       bool best = !evidence.best || better(here, now);
       if (best) {

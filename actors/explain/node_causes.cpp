@@ -67,7 +67,7 @@ std::vector<NodeCause> in_order(const std::vector<Excluded>& causes,
       const auto end = nodes.begin() + static_cast<std::ptrdiff_t>(most_named);
       std::partial_sort(nodes.begin(), end, nodes.end());
       nodes.erase(end, nodes.end());
-    } else {
+    } else if (!std::is_sorted(nodes.begin(), nodes.end())) {
       std::sort(nodes.begin(), nodes.end());
     }
     cause.nodes.reserve(nodes.size());
@@ -123,7 +123,17 @@ std::vector<NodeCause> nodes_closed(const solver::FlavorView& view,
 std::vector<NodeCause> nodes_left_out(const solver::FlavorView& view, const Flavor& flavor,
                                       std::size_t most_named) {
   std::map<std::pair<topology::LeftOut, int>, Excluded> causes;
-  for (const topology::LeftOutNode& node : view.tree().left_out()) {
+  const topology::DomainTree& tree = view.tree();
+  std::vector<topology::LeftOutNode> left_out = tree.left_out();
+  for (std::uint32_t leaf = 0; tree.live() && leaf < tree.leaf_count(); ++leaf) {
+    if (tree.shown(topology::LeafId{leaf})) continue;
+    for (const topology::NodeId node : tree.nodes(topology::LeafId{leaf})) {
+      const bool ready = view.nodes()[topology::index(node)].ready;
+      left_out.push_back(
+          {node, ready ? topology::LeftOut::kCordoned : topology::LeftOut::kNotReady});
+    }
+  }
+  for (const topology::LeftOutNode& node : left_out) {
     Excluded& cause = causes[{node.cause, node.level}];
     if (cause.nodes.empty()) cause.text = left_out_text(node, flavor);
     cause.nodes.push_back(node.node);

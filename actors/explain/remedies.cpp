@@ -144,10 +144,11 @@ class Search {
         problem_.worlds->current().cluster().view(problem_.scene->flavor, problem_.scene->open);
     std::vector<Symbol> wanted;
     if (problem_.contested) wanted = now->tree().path(*problem_.contested);
+    const std::vector<bool>& broken = problem_.worlds->broken_nodes();
     std::vector<topology::NodeId> inside, outside;
     for (std::uint32_t leaf = 0; leaf < view->tree().leaf_count(); ++leaf) {
       for (const topology::NodeId node : view->tree().nodes(topology::LeafId{leaf})) {
-        if (is_healthy(problem_.inventory->nodes[topology::index(node)])) continue;
+        if (!broken[topology::index(node)]) continue;
         const auto path = view->tree().path(view->tree().domain_of(topology::LeafId{leaf}));
         const bool within =
             path.size() >= wanted.size() && std::equal(wanted.begin(), wanted.end(), path.begin());
@@ -170,9 +171,10 @@ class Search {
     for (std::size_t i = 0; i < std::min(nodes.size(), kMaxRepairs) && spend(); ++i) {
       const topology::NodeRecord& node = problem_.inventory->nodes[topology::index(nodes[i])];
       const bool only_cordoned = node.ready && node.unschedulable;
-      ClusterCache::Repaired repaired = problem_.worlds->with_healthy_nodes({nodes[i]});
-      keep(only_cordoned ? Remedy::Kind::kUncordon : Remedy::Kind::kRepair, node.name.str(),
-           evaluate(workload_, *repaired.books, rule_));
+      problem_.worlds->as_if_healthy(nodes[i], [&](ClusterUsage& books) {
+        keep(only_cordoned ? Remedy::Kind::kUncordon : Remedy::Kind::kRepair, node.name.str(),
+             evaluate(workload_, books, rule_));
+      });
     }
   }
 

@@ -18,21 +18,37 @@ std::string display_name(const Workload& workload) {
   return workload.origin.kind.empty() ? "workload/" + workload.name : workload.origin.display();
 }
 
-CountedPods::CountedPods(const Inventory& inventory, const ClusterUsage& books)
-    : inventory_(&inventory) {
+CountedPods::CountedPods(const Inventory& inventory, const ClusterUsage& books,
+                         const std::unordered_map<std::string, std::size_t>* workloads)
+    : inventory_(&inventory),
+      books_(&books),
+      workloads_(workloads != nullptr ? workloads : &own_workloads_) {
   const std::vector<PodRecord>& pods = inventory.pods;
-  const bool named = std::any_of(pods.begin(), pods.end(),
+  const bool named = workloads == nullptr &&
+                     std::any_of(pods.begin(), pods.end(),
                                  [](const PodRecord& pod) { return !pod.workload.empty(); });
   for (std::size_t i = 0; named && i < inventory.workloads.size(); ++i) {
-    workloads_.emplace(inventory.workloads[i].key(), i);
+    own_workloads_.emplace(inventory.workloads[i].key(), i);
   }
-  for (std::size_t i = 0; i < pods.size(); ++i) {
-    if (books.others().counted.count({pods[i].namespace_name, pods[i].name}) == 0) continue;
-    by_owner_[{pods[i].namespace_name, name_of(i)}].push_back(i);
-    if (const auto node = books.cluster().find_node(pods[i].node.view())) {
-      by_node_[topology::index(*node)].push_back(i);
-    }
-  }
+  for (std::size_t i = 0; i < pods.size(); ++i) note(i);
+}
+
+std::vector<std::vector<std::size_t>*> CountedPods::lists_of(std::size_t pod) {
+  const PodRecord& record = inventory_->pods[pod];
+  if (!books_->others().counted.contains({record.namespace_name, record.name})) return {};
+  std::vector lists = {&by_owner_[{record.namespace_name, name_of(pod)}]};
+  if (const auto node = books_->cluster().find_node(record.node.view()))
+    lists.push_back(&by_node_[topology::index(*node)]);
+  return lists;
+}
+
+void CountedPods::note(std::size_t pod) {
+  for (std::vector<std::size_t>* list : lists_of(pod))
+    list->insert(std::lower_bound(list->begin(), list->end(), pod), pod);
+}
+
+void CountedPods::forget(std::size_t pod) {
+  for (std::vector<std::size_t>* list : lists_of(pod)) std::erase(*list, pod);
 }
 
 std::span<const std::size_t> CountedPods::on(topology::NodeId node) const {
@@ -51,8 +67,8 @@ std::string CountedPods::name_of(std::size_t pod) const {
 }
 
 std::optional<std::size_t> CountedPods::workload_of(std::size_t pod) const {
-  const auto at = workloads_.find(inventory_->pods[pod].workload);
-  return at == workloads_.end() ? std::nullopt : std::optional(at->second);
+  const auto at = workloads_->find(inventory_->pods[pod].workload);
+  return at == workloads_->end() ? std::nullopt : std::optional(at->second);
 }
 
 }  // namespace tessera::core

@@ -2,8 +2,8 @@
 // CountedPods: the bound pods that count by themselves, by node and by owner.
 //
 // Made once for all refusals of a run, since a refusal asks for the pods of a few nodes and the
-// cluster may have a million. A pod that an assignment stands for is not here: its gang is. Valid
-// until the books change; the inventory and the books outlive it. Read by one thread.
+// cluster may have a million. A pod that an assignment stands for is not here: its gang is. Its
+// owner tells it of changes; the inventory and the books outlive it. Read by one thread.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +25,14 @@ std::string display_name(const Workload& workload);
 
 class CountedPods {
  public:
-  CountedPods(const Inventory& inventory, const ClusterUsage& books);
+  /// `workloads`: positions by key, if the owner keeps them up to date. They outlive this.
+  CountedPods(const Inventory& inventory, const ClusterUsage& books,
+              const std::unordered_map<std::string, std::size_t>* workloads = nullptr);
+  CountedPods(const CountedPods&) = delete;
+  CountedPods& operator=(const CountedPods&) = delete;
+  /// Call forget() before a pod or its workload changes, and note() when the books have followed.
+  void note(std::size_t pod);
+  void forget(std::size_t pod);
 
   /// Positions in Inventory::pods, ascending.
   std::span<const std::size_t> on(topology::NodeId node) const;
@@ -35,8 +42,13 @@ class CountedPods {
   std::optional<std::size_t> workload_of(std::size_t pod) const;
 
  private:
+  /// The lists that have the pod, if it counts.
+  std::vector<std::vector<std::size_t>*> lists_of(std::size_t pod);
+
   const Inventory* inventory_;
-  std::unordered_map<std::string, std::size_t> workloads_;  // by key; empty if no pod names one
+  const ClusterUsage* books_;
+  std::unordered_map<std::string, std::size_t> own_workloads_;  // empty if no pod names one
+  const std::unordered_map<std::string, std::size_t>* workloads_;
   std::unordered_map<std::uint32_t, std::vector<std::size_t>> by_node_;
   std::map<std::pair<std::string, std::string>, std::vector<std::size_t>> by_owner_;
 };

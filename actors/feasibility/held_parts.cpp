@@ -3,14 +3,26 @@
 
 namespace tessera::core {
 
-HeldParts::HeldParts(const ClusterUsage& books) {
-  for (const auto& [gang, held] : books.held()) {
-    for (const Held::Pods& pods : held.pods) {
-      const auto position = static_cast<std::uint32_t>(parts_.size());
-      parts_.push_back({gang, &held, &pods});
-      for (const topology::NodeId node : books.capacity().cells().nodes(pods.cell)) {
-        by_node_[topology::index(node)].push_back(position);
-      }
+HeldParts::HeldParts(const ClusterUsage& books) : books_(&books) {
+  for (const auto& [gang, held] : books.held()) note(gang);
+}
+
+void HeldParts::note(GangId gang) {
+  const Held& held = books_->held().at(gang);
+  for (const Held::Pods& pods : held.pods) {
+    const auto position = static_cast<std::uint32_t>(parts_.size());
+    parts_.push_back({gang, &held, &pods});
+    for (const topology::NodeId node : books_->capacity().cells().nodes(pods.cell)) {
+      by_node_[topology::index(node)].push_back(position);
+    }
+  }
+}
+
+void HeldParts::forget(GangId gang) {
+  for (const Held::Pods& pods : books_->held().at(gang).pods) {
+    for (const topology::NodeId node : books_->capacity().cells().nodes(pods.cell)) {
+      std::erase_if(by_node_[topology::index(node)],
+                    [&](std::uint32_t part) { return parts_[part].gang == gang; });
     }
   }
 }

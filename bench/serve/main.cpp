@@ -189,17 +189,25 @@ void explanations(const Place& place, int nodes) {
   const auto last = static_cast<std::uint64_t>(nodes);
   rig.send(writes_of(job_text(last, 5)));
   rig.drain();
-  const auto ask = [&](const std::string& when) {
+  const auto ask = [&](const std::string& when, double most) {
     std::promise<bool> answered;
     const double began = seconds_now();
     rig.service().explain("default/job-j" + std::to_string(last), true,
                           [&](const auto& text) { answered.set_value(text.has_value()); });
     if (!answered.get_future().get()) give_up("the gang is not explained");
     report("/explain on " + std::to_string(nodes) + " nodes, " + when,
-           kMilli * (seconds_now() - began), "ms", 0, 20);
+           kMilli * (seconds_now() - began), "ms", 0, most);
   };
-  ask("after a change");
-  ask("asked again");
+  ask("first", 0);
+  ask("asked again", 20);
+  rig.send(writes_of(job_text(last + 1) + job_text(last + 2, 5)));
+  rig.drain();
+  ask("after new gangs", 20);
+  std::string cordoned = node_text(0);
+  rig.send(writes_of(cordoned.insert(1, R"("spec":{"unschedulable":true},)")));
+  rig.drain();
+  ask("after a node changed", 20);
+  ask("asked again, with a cordoned node", 20);
 }
 
 void large_nodes(const Place& place) {

@@ -36,7 +36,9 @@ template <class Question>
 auto Diagnostics::with_survey(Question question) {
   constexpr std::int64_t kKeptFor = 60 * config::kNanosPerSecond;
   std::unique_ptr<Survey> survey = std::move(survey_);  // a question that throws may spoil it
-  if (survey && survey->seq() != catalogue_.mark().seq) survey = nullptr;
+  const std::optional<StateChanges> changes =
+      survey ? catalogue_.changes_since(survey->seq()) : std::nullopt;
+  if (!changes || !survey->follow(*changes, clock_.now())) survey = nullptr;
   if (!survey) survey = std::make_unique<Survey>(catalogue_.state(true), clock_.now());
   auto answer = question(*survey);
   survey_ = std::move(survey);

@@ -45,7 +45,7 @@ class Diagnostics {
   template <class T>
   void ask(std::function<api::Answer<T>()> survey, std::function<void(api::Answer<T>)> done);
 
-  /// The survey is kept until the state changes.
+  /// The survey is kept while it can follow the state.
   template <class Question>
   auto with_survey(Question question);
 

@@ -19,20 +19,33 @@
 namespace tessera::server {
 namespace {
 
+core::Workload workload_of(const core::WorkloadState& gang, std::int64_t now) {
+  core::Workload workload = live::engine_workload(gang);
+  if (workload.status.requeue_at > now)
+    workload.status.backs_off = true;  // the engine has no clock
+  return workload;
+}
+
 /// Its workloads are the gangs of the state, in their order.
-core::OfflineScheduler engine_of(const ClusterState& state, std::int64_t now) {
+core::Inventory inventory_of(const ClusterState& state, std::int64_t now) {
   core::Inventory inventory = *state.basis->definitions;
+  inventory.nodes.reserve(state.nodes.size());
   for (const auto& node : state.nodes) inventory.nodes.push_back(*node);
   for (const auto& pod : state.pods) inventory.pods.push_back(*pod);
-  for (const live::GangPtr& gang : state.gangs) {
-    core::WorkloadStatus& status =
-        inventory.workloads.emplace_back(live::engine_workload(*gang)).status;
-    status.backs_off = status.backs_off || status.requeue_at > now;  // this engine has no clock
-  }
+  for (const live::GangPtr& gang : state.gangs)
+    inventory.workloads.push_back(workload_of(*gang, now));
+  return inventory;
+}
+
+core::EngineOptions options_of(const ClusterState& state) {
   core::EngineOptions options;
   options.profile = *state.basis->settings->find_profile(state.basis->setup.profile);
   options.solver_threads = 1;
-  return {std::move(inventory), std::move(options)};
+  return options;
+}
+
+core::OfflineScheduler engine_of(const ClusterState& state, std::int64_t now) {
+  return {inventory_of(state, now), options_of(state)};
 }
 
 /// Of a gang that is not planned.
@@ -100,37 +113,67 @@ NeverFits::Reasons NeverFits::among(const std::vector<live::GangPtr>& waiting,
 }
 
 struct Survey::Planned {
-  struct Gang {
-    std::size_t position = 0;
-    bool waits = false;
-    const core::Decision* decision = nullptr;
-  };
+  Planned(const ClusterState& state, std::int64_t now)
+      : inventory(std::make_shared<core::LiveInventory>(inventory_of(state, now))),
+        engine(inventory, options_of(state)) {
+    for (std::size_t i = 0; i < state.gangs.size(); ++i) {
+      if (state.gangs[i]->waits()) waiting.insert(i);
+    }
+  }
+
+  /// Plans that gang, or all that wait. The last plan stays if it has the answer.
+  void plan(std::optional<std::size_t> alone) {
+    if (has_all) return;
+    if (!decisions.empty()) engine.follow({});
+    has_all = !alone;
+    decisions = alone ? engine.run({*alone}) : engine.run({waiting.begin(), waiting.end()});
+  }
+
+  std::shared_ptr<core::LiveInventory> inventory;
   core::OfflineScheduler engine;
-  std::vector<core::Decision> decisions = {};
-  std::unordered_map<std::string, Gang> gangs = {};  // by key
+  std::set<std::size_t> waiting;  // positions
+  std::vector<core::Decision> decisions;
+  bool has_all = false;  // `decisions` are those of all waiting gangs
 };
 
 Survey::Survey(const ClusterState& state, std::int64_t now)
-    : seq_(state.seq), planned_(new Planned{engine_of(state, now)}) {
-  std::vector<std::size_t> waiting;
-  for (std::size_t i = 0; i < state.gangs.size(); ++i) {
-    planned_->gangs[state.gangs[i]->workload->key()] = {i, state.gangs[i]->waits()};
-    if (state.gangs[i]->waits()) waiting.push_back(i);
-  }
-  planned_->decisions = planned_->engine.run(waiting);
-  for (const core::Decision& each : planned_->decisions)
-    planned_->gangs.at(state.gangs[each.workload]->workload->key()).decision = &each;
-}
+    : seq_(state.seq), planned_(std::make_unique<Planned>(state, now)) {}
 
 Survey::~Survey() = default;
 
+bool Survey::follow(const StateChanges& changes, std::int64_t now) {
+  seq_ = changes.seq;
+  if (changes.gangs.empty() && changes.pods.empty()) return true;
+  const auto& positions = planned_->inventory->workloads();
+  core::InventoryChanges records;
+  for (const auto& [key, gang] : changes.gangs) {
+    if (positions.contains(key)) planned_->waiting.erase(positions.at(key));
+    records.workloads[key] = gang ? std::optional(workload_of(*gang, now)) : std::nullopt;
+  }
+  for (const auto& [key, pod] : changes.pods)
+    records.pods[key] = pod ? std::optional(*pod) : std::nullopt;
+  if (!planned_->engine.follow(records)) return false;
+  for (const auto& [key, gang] : changes.gangs) {
+    if (gang && gang->waits()) planned_->waiting.insert(positions.at(key));
+  }
+  planned_->decisions.clear();
+  planned_->has_all = false;
+  return true;
+}
+
 api::Answer<std::string> Survey::explain(const std::string& key, bool json, std::int64_t now) {
-  const auto found = planned_->gangs.find(key);
-  if (found == planned_->gangs.end()) return api::refuse(404, "workload " + key + " not found");
+  const auto found = planned_->inventory->workloads().find(key);
+  if (found == planned_->inventory->workloads().end())
+    return api::refuse(404, "workload " + key + " not found");
   core::OfflineScheduler& engine = planned_->engine;
-  const auto& [position, waits, decision] = found->second;
-  if (!waits) return held_text(engine, position, json);
-  if (decision == nullptr) return api::refuse(404, "workload " + key + " was not evaluated");
+  const std::size_t position = found->second;
+  if (!planned_->waiting.contains(position)) return held_text(engine, position, json);
+  planned_->plan(engine.stands_alone(position) ? std::optional(position) : std::nullopt);
+  const auto decision =
+      std::find_if(planned_->decisions.begin(), planned_->decisions.end(),
+                   [&](const core::Decision& each) { return each.workload == position; });
+  if (decision == planned_->decisions.end())
+    return api::refuse(404, "workload " + key + " was not evaluated");
   const core::Evidence evidence = engine.explain(*decision, core::Depth::kRemedies);
   return json ? output::explanation_line(engine, *decision, evidence)
               : output::explanation_text(engine, *decision, evidence,
@@ -139,6 +182,7 @@ api::Answer<std::string> Survey::explain(const std::string& key, bool json, std:
 
 Summaries Survey::summarize(const std::set<std::string>& keys) {
   core::OfflineScheduler& engine = planned_->engine;
+  planned_->plan(std::nullopt);
   Summaries out;
   for (const core::Decision& decision : planned_->decisions) {
     const std::string key = engine.workload(decision.workload).key();

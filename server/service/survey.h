@@ -2,7 +2,7 @@
 // Answers about a ClusterState: why a gang waits, what could start, what each queue holds.
 //
 // Any thread. All but queue_usage() use an engine of their own, as `tessera explain` does, so the
-// live one never waits for them. That takes about a second on 100,000 nodes.
+// live one never waits for them. Building one takes about half a second on 100,000 nodes.
 #pragma once
 
 #include <array>
@@ -24,7 +24,7 @@ namespace tessera::server {
 /// One sentence with numbers for each of these gangs that waits and was evaluated, by key.
 using Summaries = std::map<std::string, std::string>;
 
-/// An engine that has planned the waiting gangs of one state. One owner.
+/// An engine that stands where a state stands, and follows its gangs and pods. One owner.
 class Survey {
  public:
   /// `now`: nanoseconds since the epoch.
@@ -32,6 +32,8 @@ class Survey {
   ~Survey();
   /// Of the state's last row.
   std::uint64_t seq() const { return seq_; }
+  /// False: it cannot follow, and must not be used any more.
+  bool follow(const StateChanges& changes, std::int64_t now);
   /// `kind: Explanation`, or the lines of `tessera explain`.
   api::Answer<std::string> explain(const std::string& key, bool json, std::int64_t now);
   Summaries summarize(const std::set<std::string>& keys);

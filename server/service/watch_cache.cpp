@@ -37,7 +37,8 @@ void WatchCache::take(Commit& commit, std::size_t most_events) {
   for (const ItemChange& each : commit.items) hashes.push_back(each.gone ? 0 : each.item.hash());
   std::vector<Event> dropped;  // freed without the lock
   const std::lock_guard lock(mutex_);
-  if (!first_) first_ = commit.seq;
+  if (!first_) touches_since_ = first_.emplace(commit.seq);
+  mark_.seq = commit.seq;
   for (std::size_t i = 0; i < hashes.size(); ++i)
     take(commit.items[i], hashes[i], commit.items[i].version > *first_);
   for (const auto& [name, node] : commit.nodes) {
@@ -46,6 +47,7 @@ void WatchCache::take(Commit& commit, std::size_t most_events) {
   }
   for (core::Input& input : commit.pods) take(input);
   for (const auto& [key, gang] : commit.unshown) {
+    touch(key.substr(0, key.find('/')), key.substr(key.find('/') + 1), false);
     unshown_.erase(key);
     if (gang) unshown_.emplace(key, gang);
   }
@@ -56,11 +58,19 @@ void WatchCache::take(Commit& commit, std::size_t most_events) {
     oldest.dropped = event.version;
     event_bytes_ -= bytes_of(event);
   }
-  mark_.seq = commit.seq;
   mark_.settled = commit.settled;
   mark_.nodes = nodes_.size();
   if (commit.basis) mark_.basis = commit.basis;
   if (commit.basis || !commit.nodes.empty()) mark_.cluster_seq = commit.seq;
+}
+
+void WatchCache::touch(const std::string& namespace_name, const std::string& name, bool of_pod) {
+  constexpr std::size_t kMostTouches = 16'384;
+  if (mark_.seq == touches_since_) return;
+  touches_.push_back({mark_.seq, namespace_name, name, of_pod});
+  if (touches_.size() <= kMostTouches) return;
+  touches_since_ = touches_.front().seq;
+  touches_.pop_front();
 }
 
 void WatchCache::take(ItemChange& change, std::uint64_t hash, bool makes_event) {
@@ -69,6 +79,7 @@ void WatchCache::take(ItemChange& change, std::uint64_t hash, bool makes_event) 
   const auto at = shelf.entries.try_emplace(position(item.namespace_name(), item.name())).first;
   Entry& entry = at->second;
   if (change.gone && entry.item && entry.item.uid() != item.uid()) return;
+  if (item.kind().is_workload()) touch(item.namespace_name(), item.name(), false);
   Event event{change.version, std::move(entry.item), change.gone ? api::Item() : item};
   mark_.hash += hash - entry.hash;
   entry = {event.after, hash};
@@ -81,9 +92,11 @@ void WatchCache::take(ItemChange& change, std::uint64_t hash, bool makes_event) 
 
 void WatchCache::take(core::Input& input) {
   if (auto* pod = std::get_if<core::PodUpdate>(&input)) {
+    touch(pod->record.namespace_name, pod->record.name, true);
     auto& kept = pods_[position(pod->record.namespace_name, pod->record.name)];
     kept = std::make_shared<core::PodRecord>(std::move(pod->record));
   } else if (const auto* ended = std::get_if<core::PodDelete>(&input)) {
+    touch(ended->namespace_name, ended->name, true);
     pods_.erase(position(ended->namespace_name, ended->name));
   }
 }
@@ -160,6 +173,29 @@ std::vector<api::Item> WatchCache::all() const {
     for (const auto& [place, entry] : shelf(*kind).entries) items.push_back(entry.item);
   }
   return items;
+}
+
+live::GangPtr WatchCache::gang_of(const Touch& touch) const {
+  const auto unshown = unshown_.find(touch.namespace_name + "/" + touch.name);
+  if (unshown != unshown_.end()) return unshown->second;
+  const auto& entries = shelf(live::workload_kind()).entries;
+  const auto shown = entries.find(position(touch.namespace_name, touch.name));
+  return shown == entries.end() ? nullptr : shown->second.item.gang;
+}
+
+std::optional<StateChanges> WatchCache::changes_since(std::uint64_t seq) const {
+  const std::lock_guard lock(mutex_);
+  if (seq < std::max(touches_since_, mark_.cluster_seq)) return std::nullopt;
+  StateChanges out{mark_.seq};
+  for (auto each = touches_.rbegin(); each != touches_.rend() && each->seq > seq; ++each) {
+    if (each->of_pod) {
+      const auto pod = pods_.find(position(each->namespace_name, each->name));
+      out.pods[{each->namespace_name, each->name}] = pod == pods_.end() ? nullptr : pod->second;
+    } else {
+      out.gangs[each->namespace_name + "/" + each->name] = gang_of(*each);
+    }
+  }
+  return out;
 }
 
 ClusterState WatchCache::state(bool whole) const {

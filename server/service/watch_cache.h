@@ -27,6 +27,13 @@ struct ClusterState {
   std::vector<std::shared_ptr<const core::PodRecord>> pods = {};
 };
 
+/// The gangs and bound pods that differ from an earlier ClusterState. Null: it is gone.
+struct StateChanges {
+  std::uint64_t seq = 0;
+  std::map<std::string, live::GangPtr> gangs = {};  // by key
+  std::map<std::pair<std::string, std::string>, std::shared_ptr<const core::PodRecord>> pods = {};
+};
+
 /// 16 hex digits.
 std::string hash_text(std::uint64_t hash);
 
@@ -71,6 +78,8 @@ class WatchCache {
   std::vector<api::Item> all() const;
   /// Without `whole`: no nodes and no pods.
   ClusterState state(bool whole) const;
+  /// Nothing: nodes, definitions or settings have changed since `seq`, or too much else.
+  std::optional<StateChanges> changes_since(std::uint64_t seq) const;
 
   /// Sorts by namespace, then by name.
   static std::string position(const std::string& namespace_name, const std::string& name);
@@ -85,6 +94,14 @@ class WatchCache {
     std::deque<Event> events;
     std::uint64_t dropped = 0;  // version of the last event that is gone
   };
+  struct Touch {
+    std::uint64_t seq = 0;
+    std::string namespace_name, name;
+    bool of_pod = false;  // else of a gang
+  };
+
+  void touch(const std::string& namespace_name, const std::string& name, bool of_pod);
+  live::GangPtr gang_of(const Touch& touch) const;
   void take(ItemChange& change, std::uint64_t hash, bool makes_event);
   void take(core::Input& input);
   const Shelf& shelf(const live::ApiKind& kind) const;
@@ -99,6 +116,8 @@ class WatchCache {
   live::Nodes nodes_;
   std::map<std::string, std::shared_ptr<const core::PodRecord>> pods_;
   std::map<std::string, live::GangPtr> unshown_;
+  std::deque<Touch> touches_;
+  std::uint64_t touches_since_ = 0;  // they are complete after this row
 };
 
 }  // namespace tessera::server

@@ -8,6 +8,7 @@
 #include "ingest/load/load.h"
 #include "output/json/placed_assignment.h"
 #include "server/scheduler/replay.h"
+#include "server/service/survey.h"
 #include "tests/server/scheduler/served.h"
 #include "tests/support/soak.h"
 
@@ -175,6 +176,16 @@ void run_stream(Served& served, std::mt19937 random) {
   served.settle();
 }
 
+/// What a survey says of each gang, as JSON and as text.
+std::string explanations(server::Survey& survey, const Served& served) {
+  std::string text;
+  for (const live::GangPtr& gang : served.catalogue->state(true).gangs) {
+    for (const bool json : {true, false})
+      text += survey.explain(gang->workload->key(), json, served.now).value_or("none") + "\n";
+  }
+  return text;
+}
+
 unsigned number_from(const char* variable, unsigned otherwise) {
   const char* text = std::getenv(variable);
   return text == nullptr ? otherwise : static_cast<unsigned>(std::stoul(text));
@@ -218,6 +229,31 @@ TEST(Streams, AreDecidedAlikeInAReplayButNotByAnotherProfile) {
   }
   EXPECT_GT(decisions, 0U);
   EXPECT_GT(others, 0U);
+}
+
+TEST(Streams, AreExplainedAlikeByASurveyThatFollowsThem) {
+  int followed = 0;
+  for (unsigned seed = 1; seed <= soaked(30U, 4U) && !HasFailure(); ++seed) {
+    Served served;
+    std::mt19937 random(seed);
+    std::unique_ptr<server::Survey> kept;
+    for (int step = 0; step < 400 && !HasFailure(); ++step) {
+      change_something(served, random);
+      if (step < 150) continue;
+      const auto changes = kept ? served.catalogue->changes_since(kept->seq()) : std::nullopt;
+      if (!changes || !kept->follow(*changes, served.now)) {
+        kept = std::make_unique<server::Survey>(served.catalogue->state(true), served.now);
+        explanations(*kept, served);
+        continue;
+      }
+      ++followed;
+      // This one plans all waiting gangs together.
+      server::Survey fresh(served.catalogue->state(true), served.now);
+      fresh.summarize({});
+      EXPECT_EQ(explanations(*kept, served), explanations(fresh, served)) << seed << " " << step;
+    }
+  }
+  EXPECT_GT(followed, 100);
 }
 
 TEST(Streams, EndWhereAFreshLoadStands) { run_streams(false, soaked(100U, 3U)); }

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/engine/live_inventory.h"
+
+namespace tessera::core {
+
+LiveInventory::LiveInventory(Inventory inventory)
+    : inventory_(std::make_shared<Inventory>(std::move(inventory))) {
+  constexpr std::size_t kLeastRoom = 4096;
+  inventory_->workloads.reserve(2 * inventory_->workloads.size() + kLeastRoom);
+  inventory_->pods.reserve(2 * inventory_->pods.size() + kLeastRoom);
+  for (std::size_t i = 0; i < inventory_->workloads.size(); ++i)
+    workloads_[inventory_->workloads[i].key()] = i;
+  for (std::size_t i = 0; i < inventory_->pods.size(); ++i) index_pod(i);
+}
+
+void LiveInventory::index_pod(std::size_t position) {
+  const PodRecord& pod = inventory_->pods[position];
+  pods_[{pod.namespace_name, pod.name}] = position;
+  if (!pod.workload.empty()) pods_of_[pod.workload].insert(position);
+}
+
+std::set<std::size_t> LiveInventory::pods_near(const InventoryChanges& changes) const {
+  std::set<std::size_t> near;
+  std::set<std::string> keys;
+  for (const auto& [key, workload] : changes.workloads) keys.insert(key);
+  for (const auto& [key, pod] : changes.pods) {
+    if (pod) keys.insert(pod->workload);
+    const auto known = pods_.find(key);
+    if (known == pods_.end()) continue;
+    near.insert(known->second);
+    keys.insert(inventory_->pods[known->second].workload);
+  }
+  for (const std::string& key : keys) {
+    if (const auto own = pods_of_.find(key); own != pods_of_.end())
+      near.insert(own->second.begin(), own->second.end());
+  }
+  return near;
+}
+
+bool LiveInventory::has_room(const InventoryChanges& changes) const {
+  const auto fits = [](const auto& list, const auto& more) {
+    return list.size() + more.size() <= list.capacity();
+  };
+  return fits(inventory_->workloads, changes.workloads) && fits(inventory_->pods, changes.pods);
+}
+
+void LiveInventory::apply(const InventoryChanges& changes) {
+  for (const auto& [key, workload] : changes.workloads) {
+    workloads_.erase(key);
+    if (!workload) continue;
+    workloads_[key] = inventory_->workloads.size();
+    inventory_->workloads.push_back(*workload);
+  }
+  for (const auto& [key, pod] : changes.pods) {
+    if (const auto old = pods_.extract(key)) {
+      const PodRecord ended = std::exchange(inventory_->pods[old.mapped()], {});
+      if (!ended.workload.empty()) pods_of_[ended.workload].erase(old.mapped());
+    }
+    if (!pod) continue;
+    inventory_->pods.push_back(*pod);
+    index_pod(inventory_->pods.size() - 1);
+  }
+}
+
+}  // namespace tessera::core

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// LiveInventory: an Inventory whose workloads and bound pods change while an engine points at it.
+//
+// Records never move. A changed workload or pod gets a new position, out of a limited number. The
+// old workload stays as it is, and the old pod becomes empty. One thread at a time.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <unordered_map>
+#include <utility>
+
+#include "model/inventory.h"
+
+namespace tessera::core {
+
+/// What is new, has changed or has ended (no value).
+struct InventoryChanges {
+  std::map<std::string, std::optional<Workload>> workloads;                      // by key
+  std::map<std::pair<std::string, std::string>, std::optional<PodRecord>> pods;  // namespace, name
+};
+
+class LiveInventory {
+ public:
+  explicit LiveInventory(Inventory inventory);
+
+  std::shared_ptr<const Inventory> inventory() const { return inventory_; }
+  /// Positions by key.
+  const std::unordered_map<std::string, std::size_t>& workloads() const { return workloads_; }
+  /// The positions of the pods that the changes name, and of all pods of the workloads that the
+  /// changes or their pods name.
+  std::set<std::size_t> pods_near(const InventoryChanges& changes) const;
+  bool has_room(const InventoryChanges& changes) const;
+  /// Needs has_room().
+  void apply(const InventoryChanges& changes);
+
+ private:
+  void index_pod(std::size_t position);
+
+  std::shared_ptr<Inventory> inventory_;
+  std::unordered_map<std::string, std::size_t> workloads_;
+  std::map<std::pair<std::string, std::string>, std::size_t> pods_;
+  std::unordered_map<std::string, std::set<std::size_t>> pods_of_;  // by workload
+};
+
+}  // namespace tessera::core
