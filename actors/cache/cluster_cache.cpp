@@ -14,8 +14,8 @@ std::uint32_t make_room(WorldState& state) {
   constexpr std::size_t kFew = 1024;
   if (state.own_nodes.empty()) return 0;
   const std::size_t nodes = state.own_nodes.size();
-  const std::size_t coming =
-      std::max(std::min(kFew, nodes), nodes / 16);  // as the trees have holes
+  // A tree has about one spare slot for every 16 nodes.
+  const std::size_t coming = std::max(std::min(kFew, nodes), nodes / 16);
   state.own_nodes.reserve(nodes + coming);
   state.nodes = state.own_nodes;
   return static_cast<std::uint32_t>(coming);

@@ -38,7 +38,7 @@ struct CycleLimits {
   std::size_t in_flight = 8;  // cycles that wait for the sink
   int plans = 0;              // cycles that plan, in all; 0: no limit
   std::optional<config::PodsReady> pods_ready = {};  // nothing: no time limit
-  bool state_grows = true;  // gang trees that hold something from the start may get more
+  bool state_grows = true;  // gang trees that were admitted elsewhere may get more
 };
 
 class Cycle {

@@ -46,8 +46,9 @@ class OfflineScheduler : public ClusterView {
 
   /// True if a run of this workload alone refuses it as a run of all waiting ones would.
   bool stands_alone(std::size_t workload) const;
-  /// Takes back what earlier runs placed, and applies the changes. The cost grows with the changes
-  /// only. Needs a LiveInventory. False: it cannot follow these, and must not be used any more.
+  /// Takes back what earlier runs placed, and applies the changes. The cost grows with the
+  /// workloads that they touch. Needs a LiveInventory. False: it cannot follow these, and must not
+  /// be used any more.
   bool follow(const InventoryChanges& changes);
 
   /// The evidence of a refusal of the last run, on the state after that run.
