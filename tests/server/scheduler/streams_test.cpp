@@ -6,7 +6,9 @@
 
 #include "actors/engine/offline_scheduler.h"
 #include "ingest/load/load.h"
+#include "output/json/explanation_json.h"
 #include "output/json/placed_assignment.h"
+#include "server/objects/gang_update.h"
 #include "server/scheduler/replay.h"
 #include "server/service/survey.h"
 #include "tests/server/scheduler/served.h"
@@ -186,6 +188,28 @@ std::string explanations(server::Survey& survey, const Served& served) {
   return text;
 }
 
+/// Compares the survey with the engine of `tessera explain`, whose trees hold usable nodes only.
+void compare_with_offline_engine(server::Survey& survey, const Served& served) {
+  const server::ClusterState state = served.catalogue->state(true);
+  core::Inventory inventory = *state.basis->definitions;
+  for (const auto& node : state.nodes) inventory.nodes.push_back(*node);
+  for (const auto& pod : state.pods) inventory.pods.push_back(*pod);
+  std::vector<std::size_t> waiting;
+  for (const live::GangPtr& gang : state.gangs) {
+    if (gang->waits()) waiting.push_back(inventory.workloads.size());
+    auto& status = inventory.workloads.emplace_back(live::engine_workload(*gang)).status;
+    status.backs_off = status.backs_off || status.requeue_at > served.now;
+  }
+  core::OfflineScheduler engine(
+      std::move(inventory),
+      {.profile = *state.basis->settings->find_profile("default"), .solver_threads = 1});
+  for (const core::Decision& decision : engine.run(waiting)) {
+    const core::Evidence evidence = engine.explain(decision, core::Depth::kRemedies);
+    EXPECT_EQ(survey.explain(engine.workload(decision.workload).key(), true, served.now).value(),
+              output::explanation_line(engine, decision, evidence));
+  }
+}
+
 unsigned number_from(const char* variable, unsigned otherwise) {
   const char* text = std::getenv(variable);
   return text == nullptr ? otherwise : static_cast<unsigned>(std::stoul(text));
@@ -251,6 +275,7 @@ TEST(Streams, AreExplainedAlikeByASurveyThatFollowsThem) {
       server::Survey fresh(served.catalogue->state(true), served.now);
       fresh.summarize({});
       EXPECT_EQ(explanations(*kept, served), explanations(fresh, served)) << seed << " " << step;
+      if (step % 10 == 0) compare_with_offline_engine(*kept, served);
     }
   }
   EXPECT_GT(followed, 100);
