@@ -111,8 +111,12 @@ Json tree_json(const core::TreeEvidence& tree) {
   return out;
 }
 
+struct MostListed {
+  std::size_t blockers, nodes;
+};
+
 void add_evidence(const ClusterView& cluster, const Decision& decision, const Evidence& evidence,
-                  std::size_t most_listed, Json& out) {
+                  MostListed most, Json& out) {
   if (const solver::FlavorView* view = cluster.view(evidence.flavor, evidence.open)) {
     out["flavor"] = evidence.flavor;
     out["topology"] = view->tree().topology().name;
@@ -121,7 +125,7 @@ void add_evidence(const ClusterView& cluster, const Decision& decision, const Ev
     const core::Workload& workload = cluster.workload(decision.workload);
     if (evidence.binding) out["binding"] = binding_json(*view, workload, evidence);
     Json blockers = Json::array();
-    const std::size_t listed = std::min(evidence.blockers.size(), most_listed);
+    const std::size_t listed = std::min(evidence.blockers.size(), most.blockers);
     for (const core::Blocker& blocker : std::span(evidence.blockers).first(listed)) {
       Json entry{{"workload", blocker.workload ? cluster.workload(*blocker.workload).key()
                                                : blocker.namespace_name + "/" + blocker.name},
@@ -135,9 +139,9 @@ void add_evidence(const ClusterView& cluster, const Decision& decision, const Ev
   }
   if (evidence.tree) out["tree"] = tree_json(*evidence.tree);
   out["nodesLookedAt"] = evidence.looked_at;
-  out["withoutRoom"] = causes_json(evidence.without_room, most_listed);
-  out["leftOut"] = causes_json(evidence.left_out, most_listed);
-  if (!evidence.closed.empty()) out["closed"] = causes_json(evidence.closed, most_listed);
+  out["withoutRoom"] = causes_json(evidence.without_room, most.nodes);
+  out["leftOut"] = causes_json(evidence.left_out, most.nodes);
+  if (!evidence.closed.empty()) out["closed"] = causes_json(evidence.closed, most.nodes);
   out["remedies"] = remedies_json(evidence);
   Json tried = Json::array();
   for (const core::FlavorRejection& rejection : decision.rejections)
@@ -158,10 +162,8 @@ Json explanation_head(const ClusterView& cluster, const Decision& decision) {
   return out;
 }
 
-}  // namespace
-
-Json explanation_json(const ClusterView& cluster, const Decision& decision,
-                      const Evidence& evidence, std::size_t most_listed) {
+Json explanation(const ClusterView& cluster, const Decision& decision, const Evidence& evidence,
+                 MostListed most) {
   const core::Workload& workload = cluster.workload(decision.workload);
   Json out = explanation_head(cluster, decision);
   if (!workload.not_honoured.empty()) out["notHonoured"] = workload.not_honoured;
@@ -186,13 +188,50 @@ Json explanation_json(const ClusterView& cluster, const Decision& decision,
   const std::size_t pod_set =
       evidence.binding ? evidence.binding->pod_set : decision.failed_pod_set;
   if (pod_set < workload.gang.pod_sets.size()) out["podSet"] = workload.gang.pod_sets[pod_set].name;
-  add_evidence(cluster, decision, evidence, most_listed, out);
+  add_evidence(cluster, decision, evidence, most, out);
   return out;
+}
+
+/// Appends the names as the entries of a JSON array.
+void append_names(const std::vector<topology::Symbol>& nodes, std::string& out) {
+  const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
+  for (const topology::Symbol node : nodes) {
+    const std::string_view name = node.view();
+    if (std::all_of(name.begin(), name.end(), is_plain)) {
+      out.append(1, '"').append(name).append("\",");
+    } else {
+      out += json_line(name);
+      out.back() = ',';
+    }
+  }
+  if (!nodes.empty()) out.pop_back();
+}
+
+}  // namespace
+
+Json explanation_json(const ClusterView& cluster, const Decision& decision,
+                      const Evidence& evidence, std::size_t most_listed) {
+  return explanation(cluster, decision, evidence, {most_listed, most_listed});
 }
 
 std::string explanation_line(const ClusterView& cluster, const Decision& decision,
                              const Evidence& evidence) {
-  return json_line(explanation_json(cluster, decision, evidence));
+  // The names of 100,000 nodes take 25 ms as JSON values, so they are written into the text.
+  std::string frame = json_line(explanation(cluster, decision, evidence, {SIZE_MAX, 0}));
+  if (decision.outcome == core::Outcome::kPlaced) return frame;
+  constexpr std::string_view kList = R"(,"nodes":[)";  // in no string, where quotes are escaped
+  std::string out;
+  std::size_t copied = 0;
+  for (const auto* causes : {&evidence.without_room, &evidence.left_out, &evidence.closed}) {
+    for (const core::NodeCause& cause : *causes) {
+      const std::size_t inside = frame.find(kList, copied) + kList.size();
+      out.append(frame, copied, inside - copied);
+      append_names(cause.nodes, out);
+      copied = inside;
+    }
+  }
+  out.append(frame, copied);
+  return out;
 }
 
 std::string explanation_line(const ClusterView& cluster, std::size_t workload,

@@ -60,7 +60,8 @@ std::string state_text(const core::Inventory& inventory, std::size_t workload, b
   std::string out;
   if (asked.status.finished) return "is finished";
   if (asked.status.admission) {
-    out = "is admitted in ClusterQueue " + asked.status.admission->cluster_queue;
+    const std::string& queue = asked.status.admission->cluster_queue;
+    out = queue.empty() ? "is admitted" : "is admitted in ClusterQueue " + queue;
   } else {
     out = "runs already";
   }
