@@ -33,23 +33,28 @@ ProfileField about(ProfileField described, std::string text) {
   return described;
 }
 
+ProfileField tuned(ProfileField of_choices) {
+  for (std::int64_t i = 0; i < std::ssize(of_choices.choices); ++i) of_choices.tried.push_back(i);
+  return of_choices;
+}
+
 std::vector<ProfileField> placement_fields() {
   const std::vector<std::string> algorithms{"BestFit", "LeastFreeCapacity", "MostFreeCapacity"};
   return {
-      about(choice("algorithm.required", &Profile::required, algorithms),
+      about(tuned(choice("algorithm.required", &Profile::required, algorithms)),
             "How domains are chosen for required requests."),
-      about(choice("algorithm.preferred", &Profile::preferred, algorithms),
+      about(tuned(choice("algorithm.preferred", &Profile::preferred, algorithms)),
             "How domains are chosen for preferred requests."),
-      about(choice("algorithm.unconstrained", &Profile::unconstrained, algorithms),
+      about(tuned(choice("algorithm.unconstrained", &Profile::unconstrained, algorithms)),
             "How domains are chosen without a topology level, and for requests that name slices "
             "only."),
-      about(choice("algorithm.trees", &Profile::tree_domains,
-                   {"Tightest", "Loosest", "FewestDomains", "WholePrice", "LowestId"}),
+      about(tuned(choice("algorithm.trees", &Profile::tree_domains,
+                         {"Tightest", "Loosest", "FewestDomains", "WholePrice", "LowestId"})),
             "Which domain a group of a gang tree tries first."),
-      about(
-          choice("balancedPlacement", &Profile::balanced_placement, {"Off", "WhenFewer", "Kueue"}),
-          "Spread preferred requests evenly: never, when that takes fewer domains, or whenever "
-          "possible."),
+      about(tuned(choice("balancedPlacement", &Profile::balanced_placement,
+                         {"Off", "WhenFewer", "Kueue"})),
+            "Spread preferred requests evenly: never, when that takes fewer domains, or whenever "
+            "possible."),
       about(choice("sliceRemainder", &Profile::slice_remainder, {"Reject", "Kueue", "SmallerLast"}),
             "A slice size that does not divide the pod count: refused at once; counted as Kueue "
             "does and never admitted short; or placed with a smaller last slice."),
@@ -117,6 +122,19 @@ const std::vector<ProfileField>& profile_fields() {
     return all;
   }();
   return kFields;
+}
+
+std::vector<const ProfileField*> differences(const Profile& a, const Profile& b) {
+  std::vector<const ProfileField*> out;
+  for (const ProfileField& field : profile_fields()) {
+    if (field.get(a) != field.get(b)) out.push_back(&field);
+  }
+  return out;
+}
+
+bool read_alike(const Profile& a, const Profile& b) {
+  return a.pod_constraints == b.pod_constraints &&
+         (!a.pod_constraints || a.compute_domain_placement == b.compute_domain_placement);
 }
 
 const ProfileField* find_profile_field(std::string_view path) {

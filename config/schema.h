@@ -33,6 +33,8 @@ struct ProfileField {
   std::function<std::int64_t(const Profile&)> get;
   std::function<void(Profile&, std::int64_t)> set;
   std::string about = {};  // for `config explain`
+  /// The values that the default space of `tune` tries. Empty: the field is not tuned.
+  std::vector<std::int64_t> tried = {};
 
   /// The value as users write it.
   std::string written(const Profile& profile) const;
@@ -41,6 +43,10 @@ struct ProfileField {
 /// All fields, in the order in which `config view` writes them.
 const std::vector<ProfileField>& profile_fields();
 
+/// The fields in which two profiles differ. Their names do not count.
+std::vector<const ProfileField*> differences(const Profile& a, const Profile& b);
+/// True if an input gives the same workloads and nodes under both.
+bool read_alike(const Profile& a, const Profile& b);
 const ProfileField* find_profile_field(std::string_view path);
 
 /// Names under a map: the next parts of the paths that start with `prefix` ("" or "algorithm.").

@@ -17,94 +17,11 @@ using topology::Symbol;
 
 constexpr std::size_t kMostLevels = 16;
 
-/// "12" or "-12", of any length.
-bool is_integer(std::string_view text) {
-  if (!text.empty() && text.front() == '-') text.remove_prefix(1);
-  return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
-}
-
 }  // namespace
 
-SettingsReader::SettingsReader(std::string_view file) : file_(file) {
+SettingsReader::SettingsReader(std::string_view file) : ValueReader(file) {
   loaded_.settings = built_in_settings();
-  loaded_.settings.source = file_;
-}
-
-std::string SettingsReader::numbered(const std::string& path, std::size_t i) {
-  return path + "[" + std::to_string(i) + "]";
-}
-
-void SettingsReader::error(Error error) { loaded_.errors.push_back(std::move(error)); }
-
-void SettingsReader::report(Value at, const std::string& field, std::string message) {
-  const reader::Position position = at.position();
-  error({ErrorCode::kInvalidInput,
-         std::move(message),
-         {file_, static_cast<int>(position.line), static_cast<int>(position.column), "", field}});
-}
-
-void SettingsReader::unknown(Value entry, const std::string& path,
-                             const std::vector<std::string>& known) {
-  const reader::Position position = entry.key_position();
-  const std::string name(entry.key());
-  error({ErrorCode::kInvalidInput,
-         "unknown field" + did_you_mean(name, known),
-         {file_, static_cast<int>(position.line), static_cast<int>(position.column), "",
-          path.empty() ? name : path + "." + name}});
-}
-
-std::string SettingsReader::text(Value value, const std::string& field) {
-  if (value.is(Type::kMap) || value.is(Type::kSequence) || value.is(Type::kNull)) {
-    report(value, field, "expected a text");
-    return {};
-  }
-  return std::string(value.text());
-}
-
-std::optional<std::int64_t> SettingsReader::number(Value value, const std::string& field,
-                                                   Range range) {
-  if (value.is(Type::kMap) || value.is(Type::kSequence) || value.is(Type::kNull)) {
-    report(value, field, "expected a whole number");
-    return std::nullopt;
-  }
-  const std::string written(value.text());
-  const bool digits = is_integer(written);
-  if (!digits || !value.is(Type::kNumber)) {
-    report(value, field,
-           "\"" + written + "\" is not a whole number" + (digits ? ": leave out the quotes" : ""));
-    return std::nullopt;
-  }
-  const std::optional<std::int64_t> number = value.integer();  // none: more than 64 bits
-  if (!number || *number < range.least || *number > range.most) {
-    report(value, field,
-           written + " is not between " + std::to_string(range.least) + " and " +
-               std::to_string(range.most));
-    return std::nullopt;
-  }
-  return number;
-}
-
-std::optional<std::int64_t> SettingsReader::choice(Value value, const std::string& field,
-                                                   const std::vector<std::string>& choices) {
-  std::string chosen = text(value, field);
-  // YAML reads a plain Off as the boolean false.
-  if (value.is(Type::kBool) && chosen == "false" && choices.front() == "Off") chosen = "Off";
-  const auto it = std::find(choices.begin(), choices.end(), chosen);
-  if (it != choices.end()) return it - choices.begin();
-  report(value, field,
-         "\"" + chosen + "\" is not one of " + joined(choices) + did_you_mean(chosen, choices));
-  return std::nullopt;
-}
-
-std::vector<Value> SettingsReader::entries(Value value, const std::string& field) {
-  std::vector<Value> out;
-  if (value.is(Type::kNull)) return out;
-  if (!value.is(Type::kSequence)) {
-    report(value, field, "expected a list");
-    return out;
-  }
-  for (Value v = value.first(); v; v = v.next()) out.push_back(v);
-  return out;
+  loaded_.settings.source = file;
 }
 
 void SettingsReader::object(const reader::Object& object) {
@@ -173,7 +90,7 @@ void SettingsReader::read_shards(Value value, const std::string& path) {
     }
     Settings& settings = loaded_.settings;
     settings.shard_level = text(v, path + ".level");
-    settings.shard_level_where = {file_, static_cast<int>(v.position().line),
+    settings.shard_level_where = {file(), static_cast<int>(v.position().line),
                                   static_cast<int>(v.position().column), "", path + ".level"};
   }
 }
@@ -283,7 +200,7 @@ void SettingsReader::read_fields(Value value, const std::string& path, const std
 void SettingsReader::read_profile(Value value, const std::string& path) {
   if (!value.is(Type::kMap)) return report(value, path, "expected a map");
   Draft draft;
-  draft.where = {file_, static_cast<int>(value.position().line),
+  draft.where = {file(), static_cast<int>(value.position().line),
                  static_cast<int>(value.position().column), "", path};
   if (Value name = value["name"]) draft.name = text(name, path + ".name");
   if (Value extends = value["extends"]) draft.extends = text(extends, path + ".extends");
@@ -318,7 +235,7 @@ void SettingsReader::read_rule(Value value, const std::string& path) {
       rule.kind = text(v, field);
     } else if (v.key() == "profile") {
       rule.profile = text(v, field);
-      rule_positions_[rule.profile] = {file_, static_cast<int>(v.position().line),
+      rule_positions_[rule.profile] = {file(), static_cast<int>(v.position().line),
                                        static_cast<int>(v.position().column), "", field};
     } else {
       unknown(v, path, {"queue", "kind", "profile"});
@@ -381,6 +298,7 @@ LoadedSettings SettingsReader::finish() && {
       error({ErrorCode::kInvalidInput,
              "no profile \"" + name + "\"" + speller.did_you_mean(name, names), where});
   }
+  loaded_.errors = take_errors();
   return std::move(loaded_);
 }
 

@@ -14,16 +14,16 @@
 
 #include "config/schema.h"
 #include "config/settings.h"
+#include "config/value_reader.h"
 #include "model/document/sink.h"
 
 namespace tessera::config {
 
-class SettingsReader : public reader::Sink {
+class SettingsReader : public ValueReader {
  public:
   explicit SettingsReader(std::string_view file);
 
   void object(const reader::Object& object) override;
-  void error(Error error) override;
 
   LoadedSettings finish() &&;
 
@@ -34,19 +34,6 @@ class SettingsReader : public reader::Sink {
     std::vector<std::pair<const ProfileField*, std::int64_t>> values;
     Where where;
   };
-
-  /// "levels[3]"
-  static std::string numbered(const std::string& path, std::size_t i);
-  void report(reader::Value at, const std::string& field, std::string message);
-  void unknown(reader::Value entry, const std::string& path, const std::vector<std::string>& known);
-  std::string text(reader::Value value, const std::string& field);
-  /// Entries of the sequence at `field`; reports anything else.
-  std::vector<reader::Value> entries(reader::Value value, const std::string& field);
-
-  /// A whole number within the range, or a position among the choices; anything else is reported.
-  std::optional<std::int64_t> number(reader::Value value, const std::string& field, Range range);
-  std::optional<std::int64_t> choice(reader::Value value, const std::string& field,
-                                     const std::vector<std::string>& choices);
 
   void read_server(reader::Value value, const std::string& path);
   void read_threads(reader::Value value, const std::string& path);
@@ -71,7 +58,6 @@ class SettingsReader : public reader::Sink {
   void resolve_profiles(const std::vector<std::string>& names);
 
   LoadedSettings loaded_;
-  std::string file_;
   std::vector<Draft> drafts_;
   std::set<std::string> draft_names_;
   std::map<std::string, Where> rule_positions_;  // profile named by a rule -> where

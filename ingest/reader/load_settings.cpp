@@ -12,6 +12,21 @@ namespace {
 
 constexpr const char* kSystemFile = "/etc/tessera/config.yaml";
 
+class DocumentReader : public ValueReader {
+ public:
+  DocumentReader(std::string_view file, const ReadRoot& read) : ValueReader(file), read_(read) {}
+
+  void object(const reader::Object& object) override {
+    if (++documents == 1) read_(*this, object.root);
+    if (documents == 2) report(object.root, "", "a second document: the file holds one");
+  }
+
+  int documents = 0;
+
+ private:
+  const ReadRoot& read_;
+};
+
 }  // namespace
 
 LoadedSettings parse_settings(std::string_view text, std::string_view file) {
@@ -30,6 +45,20 @@ LoadedSettings load_settings(const std::string& path) {
   SettingsReader reader(chosen);
   reader::read_path(chosen, {}, reader);
   return std::move(reader).finish();
+}
+
+std::vector<Error> read_document(const std::string& file, const ReadRoot& read,
+                                 std::optional<std::string_view> text) {
+  DocumentReader document(file, read);
+  if (text) {
+    reader::read_text(*text, file, {}, document);
+  } else {
+    reader::read_path(file, {}, document);
+  }
+  std::vector<Error> errors = document.take_errors();
+  if (errors.empty() && document.documents == 0)
+    errors.push_back({ErrorCode::kInvalidInput, "the file is empty", {file, 0, 0, "", ""}});
+  return errors;
 }
 
 }  // namespace tessera::config
