@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 cmake_minimum_required(VERSION 3.25)
-project(tessera VERSION 0.3.0 LANGUAGES CXX)
+project(tessera VERSION 0.4.0 LANGUAGES CXX)
 
 option(TESSERA_TESTS "Build the tests" ON)
 option(TESSERA_BENCH "Build the benchmarks" OFF)
@@ -23,7 +23,7 @@ find_package(tl-expected REQUIRED)
 find_package(tsl-robin-map REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(ZLIB REQUIRED)
-find_package(Boost REQUIRED)  # Boost.Graph is header-only here
+find_package(Boost REQUIRED)  # only its headers
 pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1)
 pkg_check_modules(JEMALLOC REQUIRED IMPORTED_TARGET jemalloc)
 pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
@@ -38,6 +38,8 @@ pkg_check_modules(MICROHTTPD REQUIRED IMPORTED_TARGET libmicrohttpd)
 pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET gnutls)
 pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl)
 pkg_check_modules(SYSTEMD REQUIRED IMPORTED_TARGET libsystemd)
+find_library(CSV_LIBRARY csv REQUIRED)
+find_file(CHART_JS chart.min.js PATHS /usr/share/javascript/chart.js REQUIRED)
 
 if(TESSERA_SANITIZE)
   add_compile_options(-fsanitize=${TESSERA_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
@@ -117,6 +119,23 @@ function(tessera_library name)
       COMPILE_OPTIONS "$<TARGET_PROPERTY:${name},COMPILE_OPTIONS>;$<$<CONFIG:Release>:-O1>")
     target_sources(${name} PRIVATE $<TARGET_OBJECTS:${name}_cold>)
   endif()
+endfunction()
+
+# tessera_embed(TARGET NAME FILE): gives the target a function tessera::embedded::NAME(), which returns the bytes of the file.
+function(tessera_embed target name file)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
+  file(READ ${file} bytes HEX)
+  string(REGEX REPLACE "(..)" "0x\\1," bytes ${bytes})
+  file(CONFIGURE OUTPUT ${name}.cpp @ONLY CONTENT [[
+#include <string_view>
+namespace tessera::embedded {
+std::string_view @name@() {
+  static const unsigned char kBytes[] = {@bytes@};
+  return {reinterpret_cast<const char*>(kBytes), sizeof kBytes};
+}
+}
+]])
+  target_sources(${target} PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp)
 endfunction()
 
 foreach(folder topology solver model config ingest actors output server app deploy)

@@ -15,7 +15,8 @@ export TESSERA_SEEDS = $(SEEDS)
 # The Debian packages that building and testing need. .ci/check-deps compares this list with the CMake files.
 PACKAGES := g++ cmake ninja-build ccache pkgconf libtbb-dev libjemalloc-dev nlohmann-json3-dev libyaml-dev libboost-graph-dev \
   libexpected-dev robin-map-dev rapidjson-dev libcli11-dev zlib1g-dev libre2-dev libzstd-dev libsqlite3-dev libcaf-dev libssl-dev openssl libspdlog-dev \
-  prometheus-cpp-dev libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev libsystemd-dev libgtest-dev libgmock-dev libbenchmark-dev
+  prometheus-cpp-dev libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev libsystemd-dev libcsv-dev libjs-chart.js \
+  libgtest-dev libgmock-dev libbenchmark-dev
 # The packages that `clients`, `format`, `lint`, `sanitize`, `soak` and `tsan` need besides.
 DEV_PACKAGES := git clang clang-format clang-tidy libclang-rt-14-dev shellcheck curl python3 mypy
 

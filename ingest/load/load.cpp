@@ -57,7 +57,7 @@ class Loader::State : public reader::Sink {
     if (known) ++objects_;
     return known;
   }
-  Loaded finish();
+  Loaded finish(std::vector<TraceTable> tables, TraceOptions options);
 
   reader::Limits limits() const { return {.refuses_null = in_trace}; }
   void note(std::string text) { notes_.push_back(std::move(text)); }
@@ -81,6 +81,7 @@ class Loader::State : public reader::Sink {
   void read(const KindReader& kind, const ObjectHeader& header, Value root, Action action);
   void keep_fields(Value root);
   void settle_cluster();
+  Result<void> add_rows(std::vector<TraceTable> tables, TraceOptions& options);
   void refuse(const reader::Object& object, Value at, std::string field, std::string message);
 
   const config::Settings& settings_;
@@ -89,6 +90,7 @@ class Loader::State : public reader::Sink {
   FieldCheck field_check_{context_};
   ObjectIndex index_;
   Trace trace_;
+  std::optional<Where> row_;  // of the table whose line is being read
   slurm::SlurmInput slurm_{context_};
   UnknownKinds unknown_;
   std::int64_t objects_ = 0;
@@ -194,10 +196,10 @@ void Loader::State::trace_line(const reader::Object& line) {
   if (!named) return;
   const reader::Position at = line.root.position();
   const std::size_t errors = context_.error_count();
-  const bool any = trace_.add(
-      context_, *times,
-      {header->where.file, static_cast<int>(at.line), static_cast<int>(at.column), "", ""},
-      [&] { kind->read(context_, *header, object.root); });
+  const bool any = trace_.add(context_, *times,
+                              row_.value_or(Where{header->where.file, static_cast<int>(at.line),
+                                                  static_cast<int>(at.column), "", ""}),
+                              [&] { kind->read(context_, *header, object.root); });
   if (!any && context_.error_count() == errors) {
     refuse(object, object.root, "workload", "makes no workload");
   }
@@ -279,8 +281,42 @@ void Loader::State::settle_cluster() {
   if (slurm_.any()) live::sort_cluster(inventory);
 }
 
-Loaded Loader::State::finish() {
+/// Rows become lines once the cluster is known. What is applied here is taken out of `options`.
+Result<void> Loader::State::add_rows(std::vector<TraceTable> tables, TraceOptions& options) {
+  if (options.gpu_factor != 1 && !trace_.empty())
+    return fail(ErrorCode::kUsage, "--gpu-factor works only on traces in CSV or SWF");
+  if (tables.empty() && !options.draw) return {};
+  const RowCluster cluster(context_.inventory);
+  if (options.draw) {
+    Result<std::vector<TraceRow>> rows = std::exchange(options, {}).draw(cluster);
+    if (!rows) return fail(rows.error());
+    tables.push_back({"--mix", *std::move(rows), {}, {}});
+  } else if (tables.size() == 1 && trace_.empty()) {
+    if (Result<void> cut = options.cut(tables[0].rows); !cut) return cut;
+    options = {.load = options.load};
+  }
+  std::int64_t number = 0;
+  for (const TraceTable& table : tables) number += std::ssize(table.rows);
+  if (std::exchange(number, 0) > kMostRows) {
+    return fail(ErrorCode::kLimit, "the trace has more than " + std::to_string(kMostRows) +
+                                       " rows: take a part of one file with --rows");
+  }
+  role = Role::kRequest;
+  in_trace = true;
+  for (TraceTable& table : tables) {
+    context_.errors.insert(context_.errors.end(), table.errors.begin(), table.errors.end());
+    notes_.insert(notes_.end(), table.notes.begin(), table.notes.end());
+    for (const TraceRow& row : table.rows) {
+      row_ = {table.file, row.line, 0, "", ""};
+      reader::read_text(cluster.line_text(row, number++), table.file, limits(), *this);
+    }
+  }
+  return {};
+}
+
+Loaded Loader::State::finish(std::vector<TraceTable> tables, TraceOptions options) {
   settle_cluster();
+  if (const Result<void> added = add_rows(std::move(tables), options); !added) error(added.error());
   Loaded loaded;
   UnknownKinds::Skipped unknown = unknown_.finish(context_);
   loaded.skipped = std::move(unknown.kinds);
@@ -293,7 +329,7 @@ Loaded Loader::State::finish() {
   loaded.grouping = std::move(linked.grouping);
   check_cluster_queues(context_);
   loaded.waiting_state = std::move(linked.waiting_state);
-  trace_.finish(context_, settings_, loaded);
+  trace_.finish(context_, settings_, options, loaded);
   loaded.kept_fields = std::move(kept_fields_);
   loaded.notes.insert(loaded.notes.end(), notes_.begin(), notes_.end());
   loaded.notes.insert(loaded.notes.end(), linked.notes.begin(), linked.notes.end());
@@ -315,46 +351,87 @@ Loaded Loader::State::finish() {
   return loaded;
 }
 
+/// Hands everything to each state.
+class Loader::Sinks : public reader::Sink {
+ public:
+  Sinks(Loader& loader, Role role, bool in_trace, std::uint64_t bytes) : states_(loader.states_) {
+    for (const auto& state : states_) {
+      state->role = role;
+      state->in_trace = in_trace;
+      state->bytes += bytes;
+    }
+  }
+
+  void object(const reader::Object& object) override {
+    for (const auto& state : states_) state->object(object);
+  }
+  void error(Error error) override {
+    for (const auto& state : states_) state->error(error);
+  }
+  bool plain_text(std::string_view text, std::string_view file) override {
+    bool known = false;
+    for (const auto& state : states_) known = state->plain_text(text, file);
+    return known;
+  }
+
+  void read_path(const std::string& path, const reader::Cutting& cutting) {
+    std::error_code unknown;
+    const bool is_folder = std::filesystem::is_directory(path, unknown);
+    if (reader::read_path(path, states_[0]->limits(), *this, cutting) == 0 && is_folder) {
+      states_[0]->note("folder " + path + " holds no file that is read (" + reader::kFileNames +
+                       ")");
+    }
+  }
+  void read_text(std::string_view text, std::string_view file, const reader::Cutting& cutting) {
+    reader::read_text(text, file, states_[0]->limits(), *this, cutting);
+  }
+
+ private:
+  const std::vector<std::unique_ptr<State>>& states_;
+};
+
 Loader::Loader(const config::Settings& settings, const reader::Cutting& cutting)
-    : settings_(settings), cutting_(cutting), state_(std::make_unique<State>(settings)) {}
+    : settings_(settings), cutting_(cutting) {
+  also_with(settings);
+}
 Loader::~Loader() = default;
 
-void Loader::keep_fields() { state_->keeps_fields = true; }
+void Loader::keep_fields() { states_[0]->keeps_fields = true; }
 
-void Loader::keep(Keep what) { state_->keep = what; }
+void Loader::keep(Keep what) { states_[0]->keep = what; }
+
+void Loader::also_with(const config::Settings& settings) {
+  states_.push_back(std::make_unique<State>(settings));
+}
 
 void Loader::read_path(const std::string& path, Role role) {
-  state_->role = role;
-  state_->bytes += bytes_of(path);
-  std::error_code unknown;
-  const bool is_folder = std::filesystem::is_directory(path, unknown);
-  if (reader::read_path(path, state_->limits(), *state_, cutting_) == 0 && is_folder) {
-    state_->note("folder " + path + " holds no file that is read (" + reader::kFileNames + ")");
-  }
+  Sinks(*this, role, false, bytes_of(path)).read_path(path, cutting_);
 }
 
 void Loader::read_text(std::string_view text, std::string_view file, Role role) {
-  state_->role = role;
-  state_->bytes += text.size();
-  reader::read_text(text, file, state_->limits(), *state_, cutting_);
+  Sinks(*this, role, false, text.size()).read_text(text, file, cutting_);
 }
 
 void Loader::read_trace(const std::string& path) {
-  state_->in_trace = true;
-  read_path(path, Role::kRequest);
-  state_->in_trace = false;
+  if (is_table(path)) return tables_.push_back(read_table(path, trace_options_.gpu_factor));
+  Sinks(*this, Role::kRequest, true, bytes_of(path)).read_path(path, cutting_);
 }
 
 void Loader::read_trace_text(std::string_view text, std::string_view file) {
-  state_->in_trace = true;
-  read_text(text, file, Role::kRequest);
-  state_->in_trace = false;
+  if (is_table(file))
+    return tables_.push_back(read_table_text(text, file, trace_options_.gpu_factor));
+  Sinks(*this, Role::kRequest, true, text.size()).read_text(text, file, cutting_);
 }
 
-Loaded Loader::finish() {
-  Loaded loaded = state_->finish();
-  state_ = std::make_unique<State>(settings_);
-  return loaded;
+Loaded Loader::finish() { return std::move(finish_all()[0]); }
+
+std::vector<Loaded> Loader::finish_all() {
+  std::vector<Loaded> all;
+  for (auto& state : std::exchange(states_, {}))
+    all.push_back(std::exchange(state, nullptr)->finish(tables_, trace_options_));
+  tables_.clear();
+  also_with(settings_);
+  return all;
 }
 
 }  // namespace tessera::ingest

@@ -10,11 +10,13 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "config/settings.h"
 #include "ingest/fields/object_header.h"
 #include "ingest/load/loaded.h"
 #include "ingest/reader/limits.h"
+#include "ingest/tables/trace_table.h"
 
 namespace tessera::ingest {
 
@@ -32,21 +34,33 @@ class Loader {
   void keep_fields();
   /// What Loaded::grouping holds.
   void keep(Keep what);
+  /// Before anything is read: also reads everything with these settings, which outlive the loader.
+  /// Each text is parsed once.
+  void also_with(const config::Settings& settings);
+  /// Before a trace is read.
+  void change_trace(TraceOptions options) { trace_options_ = std::move(options); }
+
   void read_path(const std::string& path, Role role);
   void read_text(std::string_view text, std::string_view file, Role role);
 
   /// Lines of a trace (ingest/load/trace.h): each is a gang of its own, whatever its name.
+  /// A file may also be a table (ingest/tables/trace_table.h).
   void read_trace(const std::string& path);
   void read_trace_text(std::string_view text, std::string_view file);
 
   /// Links, names, sorts; the loader is empty afterwards.
   Loaded finish();
+  /// The same, followed by the result of each also_with().
+  std::vector<Loaded> finish_all();
 
  private:
   class State;
+  class Sinks;
   const config::Settings& settings_;
   const reader::Cutting cutting_;
-  std::unique_ptr<State> state_;
+  TraceOptions trace_options_;
+  std::vector<TraceTable> tables_;
+  std::vector<std::unique_ptr<State>> states_;
 };
 
 }  // namespace tessera::ingest

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <numeric>
 #include <set>
 
 #include "ingest/fields/field_text.h"
@@ -227,7 +228,8 @@ void Trace::settle_history(ReadContext& context, Loaded& out) {
                 [&](std::size_t i) { return context.inventory.workloads[i].status.finished; });
 }
 
-void Trace::finish(ReadContext& context, const config::Settings& settings, Loaded& out) {
+void Trace::finish(ReadContext& context, const config::Settings& settings,
+                   const TraceOptions& options, Loaded& out) {
   settle_history(context, out);
   const std::size_t moved = count_out_of_order();
   if (moved > 0) {
@@ -239,16 +241,34 @@ void Trace::finish(ReadContext& context, const config::Settings& settings, Loade
   settle_requests(context, settings, workloads);
   if (out.of_history && workloads.size() < lines_.size())
     out.history_fault = "jobs of the history were refused with errors";
-  std::vector<TraceEntry>& entries = out.trace;
-  entries.reserve(workloads.size());
-  for (std::size_t i = 0; i < workloads.size(); ++i) {
-    const Line& line = lines_[line_of[i]];
-    entries.push_back({std::make_shared<const core::Workload>(std::move(workloads[i])),
-                       line.times.arrival, line.times.start, line.times.run, line.where,
-                       line.times.observed});
+  std::vector<std::size_t> order(workloads.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::stable_sort(order.begin(), order.end(), [&](std::size_t a, std::size_t b) {
+    return workloads[a].created < workloads[b].created;
+  });
+  if (const Result<void> cut = options.cut(order); !cut) context.errors.push_back(cut.error());
+  if (options.load && !order.empty()) {
+    const RowCluster cluster(context.inventory);
+    LoadMeter meter(cluster);
+    for (const std::size_t i : order)
+      meter.add(workloads[i].created, lines_[line_of[i]].times.run, workloads[i].total_gpus());
+    if (const Result<Stretch> stretch = meter.stretch_to(*options.load)) {
+      for (const std::size_t i : order) workloads[i].created = (*stretch)(workloads[i].created);
+    } else {
+      context.errors.push_back(stretch.error());
+    }
+    if (std::string note = meter.slice_note(*options.load); !note.empty())
+      out.notes.push_back(std::move(note));
   }
-  std::stable_sort(entries.begin(), entries.end(),
-                   [](const TraceEntry& a, const TraceEntry& b) { return a.arrival < b.arrival; });
+  if (out.of_history && (options.load || options.cuts()))
+    out.history_fault = "--rows or --load has changed the history";
+  out.trace.reserve(order.size());
+  for (const std::size_t i : order) {
+    const Line& line = lines_[line_of[i]];
+    const std::int64_t arrival = workloads[i].created;
+    out.trace.push_back({std::make_shared<const core::Workload>(std::move(workloads[i])), arrival,
+                         line.times.start, line.times.run, line.where, line.times.observed});
+  }
   lines_.clear();
 }
 

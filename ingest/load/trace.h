@@ -20,6 +20,7 @@
 #include "ingest/load/history.h"
 #include "ingest/load/loaded.h"
 #include "ingest/objects/read_context.h"
+#include "ingest/tables/trace_options.h"
 #include "model/document/sink.h"
 
 namespace tessera::ingest {
@@ -58,7 +59,9 @@ class Trace {
   /// The workloads of all lines by arrival. A history begins at 0. Workloads of one instant keep
   /// the order in which they were read. Priority classes, LimitRanges and RuntimeClasses are those
   /// of the context.
-  void finish(ReadContext& context, const config::Settings& settings, Loaded& out);
+  void finish(ReadContext& context, const config::Settings& settings, const TraceOptions& options,
+              Loaded& out);
+  bool empty() const { return lines_.empty(); }
 
  private:
   /// The lists of a context from which the linking step makes workloads.

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// The cells of a CSV text as spreadsheets save it, line by line. libcsv stays behind this header.
+//
+// Pure functions. A cell cannot span lines, so an open quote spoils only its own line.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace tessera::ingest {
+
+/// Takes the first line off the text. It may end in LF, CRLF or CR.
+std::string_view take_line(std::string_view& text);
+
+/// Without the white space around them. Nothing if a quote is misplaced or stays open.
+std::optional<std::vector<std::string>> csv_cells(std::string_view line, char delimiter);
+
+/// Tells decimal marks from thousands separators in the numbers of one file.
+class DecimalMarks {
+ public:
+  /// Where semicolons separate cells, a comma is a decimal mark. Elsewhere a point is.
+  explicit DecimalMarks(char delimiter) : comma_(delimiter == ';'), point_(delimiter != ';') {}
+
+  /// A cell such as "12,5" proves that its mark is decimal. "1,250" proves nothing.
+  void learn(std::string_view cell);
+  /// The cell with a decimal point. Nothing if it may hold a thousands separator.
+  std::optional<std::string> plain(std::string cell) const;
+
+ private:
+  bool comma_, point_;
+  bool seen_comma_ = false, seen_point_ = false;
+};
+
+}  // namespace tessera::ingest

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "ingest/tables/trace_row.h"
+
+#include <algorithm>
+#include <bit>
+#include <map>
+#include <nlohmann/json.hpp>
+
+#include "topology/derive.h"
+#include "topology/text/wording.h"
+
+namespace tessera::ingest {
+namespace {
+
+std::int64_t divided_up(std::int64_t a, std::int64_t b) { return (a + b - 1) / b; }
+
+/// Of equally common values, the last.
+template <class T>
+T commonest(const std::map<T, std::int64_t>& counts, T otherwise) {
+  std::int64_t most = 0;
+  for (const auto& [value, count] : counts) {
+    if (count < most) continue;
+    most = count;
+    otherwise = value;
+  }
+  return otherwise;
+}
+
+topology::TopologySpec main_topology(const core::Inventory& inventory) {
+  std::map<std::string, std::int64_t> flavors;
+  for (const core::FlavorRecord& flavor : inventory.flavors) {
+    if (!flavor.topology.empty()) ++flavors[flavor.topology];
+  }
+  const std::string name = commonest(flavors, std::string());
+  for (const topology::TopologySpec& each : inventory.topologies) {
+    if (each.name == name) return each;
+  }
+  return inventory.topologies.empty() ? topology::TopologySpec() : inventory.topologies[0];
+}
+
+/// The NVLink level, or else the level above the host.
+std::string rack_label_of(const topology::TopologySpec& spec) {
+  if (const auto label = topology::nvlink_level(spec)) return label->str();
+  const std::size_t above = spec.levels.size() - (spec.host_level() ? 1 : 0);
+  return above == 0 ? "" : spec.levels[above - 1].label.str();
+}
+
+/// The values of the levels down to the rack. Nothing if the node lacks one.
+std::optional<std::string> rack_of(const topology::NodeRecord& node, const RowCluster& cluster) {
+  std::string path;
+  for (std::size_t i = 0; !cluster.rack_label.empty(); ++i) {
+    const auto value = cluster.topology.value(node, i);
+    if (!value) return std::nullopt;
+    path.append(value->view()).append("/");
+    if (cluster.topology.levels[i].label.view() == cluster.rack_label) break;
+  }
+  return path;
+}
+
+std::string as_json(const std::string& text) {
+  return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+std::string member(const std::string& key, const std::string& value) {
+  return as_json(key) + ":" + as_json(value);
+}
+
+/// `,"key":{members}`, or nothing without members.
+std::string map_text(const char* key, const std::vector<std::string>& members) {
+  return members.empty() ? "" : std::string(",\"") + key + "\":{" + joined(members, ",") + "}";
+}
+
+std::string seconds_of_row(std::int64_t nanoseconds) {
+  constexpr std::int64_t kSecond = 1'000'000'000;
+  std::string fraction = "." + std::to_string(kSecond + nanoseconds % kSecond).substr(1);
+  fraction.erase(fraction.find_last_not_of(".0") + 1);
+  return std::to_string(nanoseconds / kSecond) + fraction;
+}
+
+std::vector<std::string> topology_request(const RowGang& gang, const std::string& rack_label) {
+  const std::string prefix = "kueue.x-k8s.io/podset-";
+  if (rack_label.empty()) return {};
+  if (gang.slice == 0) return {member(prefix + "required-topology", rack_label)};
+  return {member(prefix + "slice-required-topology", rack_label),
+          member(prefix + "slice-size", std::to_string(gang.slice))};
+}
+
+}  // namespace
+
+RowCluster::RowCluster(const core::Inventory& inventory)
+    : topology(main_topology(inventory)), rack_label(rack_label_of(topology)) {
+  struct Rack {
+    std::int64_t built = 0;
+    std::vector<std::int64_t> usable;  // GPUs of each tray
+  };
+  std::map<std::string, Rack> by_path;
+  std::map<std::int64_t, std::int64_t> tray_sizes, rack_sizes;
+  std::map<std::string, std::int64_t> taints;
+  std::int64_t trays = 0;
+  for (const topology::NodeRecord& node : inventory.nodes) {
+    const std::int64_t gpus =
+        std::min(node.allocatable.get(topology::gpu_resource()), kMostGpusOfRow);
+    const std::optional<std::string> path = rack_of(node, *this);
+    if (gpus <= 0 || !path) continue;
+    Rack& rack = by_path[*path];
+    ++rack.built;
+    if (!node.usable()) continue;
+    rack.usable.push_back(gpus);
+    usable_gpus += gpus;
+    ++tray_sizes[gpus];
+    ++trays;
+    for (const topology::Taint& taint : node.taints) ++taints[taint.key.str()];
+  }
+  tray_gpus = commonest(tray_sizes, tray_gpus);
+  for (const auto& [path, rack] : by_path) {
+    ++rack_sizes[rack.built];
+    racks.push_back(std::count_if(rack.usable.begin(), rack.usable.end(),
+                                  [&](std::int64_t gpus) { return gpus >= tray_gpus; }));
+  }
+  rack_trays = commonest(rack_sizes, rack_trays);
+  for (const auto& [key, count] : taints) {
+    if (2 * count > trays) tolerated.push_back(key);
+  }
+  for (const core::LocalQueueRecord& queue : inventory.local_queues)
+    queues.emplace_back(queue.namespace_name, queue.name);
+}
+
+std::int64_t RowCluster::slice_trays() const {
+  return static_cast<std::int64_t>(std::bit_floor(static_cast<std::uint64_t>(rack_trays)));
+}
+
+RowGang RowCluster::gang_of(const TraceRow& row) const {
+  if (row.pods > 0) return {row.pods, divided_up(row.gpus, row.pods)};
+  if (row.gpus <= tray_gpus) return {1, row.gpus};
+  const std::int64_t trays = divided_up(row.gpus, tray_gpus), slice = slice_trays();
+  if (trays <= rack_trays || rack_label.empty()) return {trays, tray_gpus};
+  return {divided_up(trays, slice) * slice, tray_gpus, slice};
+}
+
+bool RowCluster::holds(const RowGang& gang) const {
+  std::int64_t pods = 0;
+  for (const std::int64_t trays : racks) {
+    const std::int64_t room = trays * (tray_gpus / gang.gpus_per_pod);
+    pods = gang.slice == 0 ? std::max(pods, room) : pods + room - room % gang.slice;
+  }
+  return pods >= gang.pods;
+}
+
+std::string RowCluster::job_text(const TraceRow& row, std::int64_t number) const {
+  std::pair<std::string, std::string> queue{namespace_name, row.queue};
+  if (row.queue.empty() && !queues.empty()) {
+    queue = queues[static_cast<std::size_t>(number) % queues.size()];
+  } else if (const auto named =
+                 std::find_if(queues.begin(), queues.end(),
+                              [&](const auto& each) { return each.second == row.queue; });
+             named != queues.end()) {
+    queue = *named;
+  }
+  std::vector<std::string> selector, tolerations;
+  if (!mark.first.empty()) selector.push_back(member(mark.first, mark.second));
+  std::vector<std::string> labels = selector;
+  if (!queue.second.empty()) labels.push_back(member("kueue.x-k8s.io/queue-name", queue.second));
+  if (!row.priority.empty())
+    labels.push_back(member("kueue.x-k8s.io/priority-class", row.priority));
+  for (const std::string& key : tolerated)
+    tolerations.push_back("{" + member("key", key) + R"(,"operator":"Exists"})");
+
+  const RowGang gang = gang_of(row);
+  const std::string pods = std::to_string(gang.pods);
+  const std::string gpus = member(resource, std::to_string(gang.gpus_per_pod));
+  std::string out = R"({"apiVersion":"batch/v1","kind":"Job","metadata":{"name":"j)" +
+                    std::to_string(number) + "\"," + member("namespace", queue.first) +
+                    map_text("labels", labels) + R"(},"spec":{"suspend":true,"parallelism":)" +
+                    pods + R"(,"completions":)" + pods + R"(,"completionMode":"Indexed")";
+  if (row.limit_seconds > 0)
+    out += R"(,"activeDeadlineSeconds":)" + std::to_string(row.limit_seconds);
+  out += R"(,"template":{"metadata":{"annotations":{)" +
+         joined(topology_request(gang, rack_label), ",") + R"(}},"spec":{"restartPolicy":"Never")" +
+         map_text("nodeSelector", selector);
+  if (!tolerations.empty()) out += R"(,"tolerations":[)" + joined(tolerations, ",") + "]";
+  return out + R"(,"containers":[{"name":"main","image":"pause","resources":{"requests":{)" + gpus +
+         R"(},"limits":{)" + gpus + "}}}]}}}}";
+}
+
+std::string RowCluster::line_text(const TraceRow& row, std::int64_t number) const {
+  return R"({"time":)" + seconds_of_row(row.arrival) + R"(,"runSeconds":)" +
+         seconds_of_row(row.run) + R"(,"workload":)" + job_text(row, number) + "}\n";
+}
+
+}  // namespace tessera::ingest

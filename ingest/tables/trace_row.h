@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// TraceRow: a job that is known only by its times and its size, and the Job that stands for it on a
+// given cluster (docs/guide/simulation.md).
+//
+// Rows come from CSV, from SWF and from the generator. Pure functions.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "model/inventory.h"
+
+namespace tessera::ingest {
+
+/// A simulation holds all gangs of its trace in memory.
+inline constexpr std::int64_t kMostRows = 2'000'000;
+inline constexpr std::int64_t kMostGpusOfRow = 10'000'000;
+
+struct TraceRow {
+  std::int64_t arrival = 0, run = 0;  // nanoseconds
+  std::int64_t gpus = 1;
+  std::int64_t limit_seconds = 0;  // 0: none
+  std::int64_t pods = 0;           // 0: as few as hold the GPUs
+  std::string priority = {};       // a WorkloadPriorityClass
+  std::string queue = {};          // a LocalQueue; empty: the queues take turns
+  int line = 0;
+};
+
+struct RowGang {
+  std::int64_t pods = 1, gpus_per_pod = 1;
+  std::int64_t slice = 0;  // pods that share a rack; 0: all
+
+  std::int64_t gpus() const { return pods * gpus_per_pod; }
+};
+
+/// What the Job of a row depends on.
+struct RowCluster {
+  RowCluster() = default;
+  /// Counts the nodes that are ready, not cordoned, and in a rack. Without such nodes, trays and
+  /// racks keep the sizes of an NVL72.
+  explicit RowCluster(const core::Inventory& inventory);
+
+  RowGang gang_of(const TraceRow& row) const;
+  /// True if the gang fits the empty cluster.
+  bool holds(const RowGang& gang) const;
+  /// The largest power of two that a rack holds.
+  std::int64_t slice_trays() const;
+  /// One line of JSON, without its end. The Job is named "j" and the number.
+  std::string job_text(const TraceRow& row, std::int64_t number) const;
+  /// A line of a trace, with its end.
+  std::string line_text(const TraceRow& row, std::int64_t number) const;
+
+  std::int64_t tray_gpus = 4, rack_trays = 18;  // the most common sizes
+  std::int64_t usable_gpus = 0;
+  std::vector<std::int64_t> racks;  // for each rack, its trays with at least `tray_gpus`
+  topology::TopologySpec topology;  // that of most flavors; no levels: there is none
+  std::string rack_label;           // empty: the cluster has no racks
+  std::string resource = "nvidia.com/gpu";
+  std::string namespace_name = "default";                   // if there are no queues
+  std::vector<std::pair<std::string, std::string>> queues;  // namespace and name
+  std::vector<std::string> tolerated;                       // keys of taints that most nodes have
+  /// A label of each Job, which its pods also ask of their nodes. Empty: none.
+  std::pair<std::string, std::string> mark;
+};
+
+}  // namespace tessera::ingest
