@@ -96,6 +96,8 @@ void add_serve(CLI::App& app, Run& run) {
       ->check(CLI::IsMember({"schedule", "observe"}));
   command->add_flag("--check", flags->check,
                     "Check the configuration and the files it names, then exit");
+  command->add_flag("--allow-loadtest", flags->serve.allow_loadtest,
+                    "Accept `tessera loadtest` while the server holds real workloads");
   command->add_flag("--unsafe-filesystem", flags->serve.unsafe_filesystem,
                     "Allow a data folder on a network file system");
 

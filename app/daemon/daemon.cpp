@@ -54,6 +54,7 @@ class Daemon {
     if (Result<void> listening = listen(); !listening) return listening;
     ServiceOptions options = hooks.service;
     options.version = TESSERA_VERSION;
+    options.allows_load_test = flags_.allow_loadtest;
     options.courier = [this](auto body, auto done) {
       poster_.post(std::move(body), std::move(done));
     };

@@ -50,8 +50,10 @@ class WriteCheck {
     if (auto found = find_kind().and_then([&] { return find_old(); }); !found)
       return tl::unexpected(found.error());
     if (write_.verb == Verb::kDelete) return check_rights().and_then([&] { return remove(); });
-    Answer<Checked> out =
-        patch().and_then([&] { return check_rights(); }).and_then([&] { return put(); });
+    Answer<Checked> out = patch()
+                              .and_then([&] { return check_rights(); })
+                              .and_then([&] { return check_load_test(); })
+                              .and_then([&] { return put(); });
     if (out)
       std::move(write_.warnings.begin(), write_.warnings.end(),
                 std::back_inserter(out->written.warnings));
@@ -176,6 +178,17 @@ class WriteCheck {
     return {};
   }
 
+  Answer<void> check_load_test() const {
+    if (old_ || write_.allows_load_test || !objects_.gangs().has_real_work() ||
+        sent_.body.metadata.find(live::kLoadTestLabel) == std::string::npos ||
+        !at(json_of("{" + sent_.body.metadata.substr(1) + "}"), "labels")
+             .contains(live::kLoadTestLabel))
+      return {};
+    return refuse(403,
+                  "this server holds real workloads, so it takes a load test only if it runs with "
+                  "--allow-loadtest");
+  }
+
   std::shared_ptr<live::Object> object_with(const live::Body& body) const {
     auto object = std::make_shared<live::Object>();
     object->kind = kind_;
@@ -207,6 +220,8 @@ class WriteCheck {
                                      " left), and its workloads keep their nodes: delete them too");
     out.changes.push_back({old_.object ? old_.object : object_with({}), true, false, !old_.object});
     if (!old_.object || kind_->part != ApiKind::Part::kMember || kind_->is_pod()) return out;
+    for (const std::string& key : objects_.gangs().of_source(old_.object->key()))
+      out.written.released = out.written.released || objects_.gangs().find(key)->admission;
     for (live::ObjectPtr& workload : objects_.workloads_of(*old_.object))
       out.changes.push_back({std::move(workload), true});
     return out;

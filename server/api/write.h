@@ -46,6 +46,7 @@ struct Write {
   std::string uid = {};   // for the object, if it is new
   std::int64_t time = 0;  // the same; nanoseconds since the epoch
   std::shared_ptr<ReadObject> ahead = {};
+  bool allows_load_test = false;  // also beside real work
 };
 
 /// What a write came to.
@@ -56,6 +57,7 @@ struct Written {
   std::vector<std::string> warnings = {};
   std::string fault = {};  // of a fact that is kept but makes no gang: why
   bool stored = false;     // the item was created or changed, and it was no dry run
+  bool released = false;   // the item was deleted, and a gang of it held an admission
 };
 
 /// All other writes wait while a turn derives its gangs. So once its objects make this many beyond

@@ -53,6 +53,16 @@ void release(core::WorkloadState& gang, std::int64_t now) {
   gang.since = now;
 }
 
+bool is_of_load_test(const core::Workload& workload) {
+  const auto selects_test_nodes = [](const solver::PodSet& pods) {
+    const auto& selector = pods.filter.node_selector;
+    return std::any_of(selector.begin(), selector.end(),
+                       [](const auto& label) { return label.first.view() == kLoadTestLabel; });
+  };
+  const std::vector<solver::PodSet>& all = workload.gang.pod_sets;
+  return !all.empty() && std::all_of(all.begin(), all.end(), selects_test_nodes);
+}
+
 bool may_run(const GangPtr& gang) { return gang && gang->may_start() && !gang->evicting; }
 
 GangPtr WorkloadStore::find(const std::string& key) const {
@@ -128,6 +138,7 @@ bool WorkloadStore::has_any(const std::string& namespace_name, const std::string
 
 void WorkloadStore::count_use(const core::Workload& workload, int sign) {
   bytes_ = sign > 0 ? bytes_ + bytes_of(workload) : bytes_ - bytes_of(workload);
+  if (!is_of_load_test(workload)) real_ += sign;
   for (const std::uint64_t place : {place_hash(workload.namespace_name, ""),
                                     place_hash(workload.namespace_name, workload.queue)}) {
     if ((gangs_by_place_[place] += sign) == 0) gangs_by_place_.erase(place);
@@ -268,7 +279,7 @@ void WorkloadStore::look_at(const std::string& key) {
 /// An eviction that began in this turn gets its effect only when the turn ends.
 bool WorkloadStore::awaits_acknowledgement(const std::string& key) const {
   if (awaits_orders_) return !find(key)->stopped;
-  if (!awaits_acknowledgements_) return false;
+  if (!awaits_acknowledgements_ || is_of_load_test(*find(key)->workload)) return false;
   const auto before = touched_.find(key);
   return open_evicts_.contains(key) || (before != touched_.end() && may_run(before->second));
 }

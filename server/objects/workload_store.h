@@ -34,6 +34,12 @@ std::size_t bytes_of(const core::Workload& workload);
 /// True if the receiver of effects has been told, or will be, to run the gang's pods.
 bool may_run(const GangPtr& gang);
 
+/// The label of the objects that `tessera loadtest` makes.
+inline constexpr std::string_view kLoadTestLabel = "tessera.dev/loadtest";
+
+/// True if its pods can run only on the nodes of a load test. Such a gang has no effects.
+bool is_of_load_test(const core::Workload& workload);
+
 /// What pods, objects or the receiver of effects say about a gang that holds something.
 enum class Observation : std::uint8_t {
   kNone,
@@ -60,6 +66,8 @@ class WorkloadStore {
   bool has_any(const std::string& namespace_name, const std::string& queue = "") const;
   /// The sum of bytes_of(), as of the last end_turn().
   std::size_t bytes() const { return bytes_; }
+  /// As of the last end_turn(): whether any gang is not of a load test.
+  bool has_real_work() const { return real_ > 0; }
   /// Keys of the gangs whose admission names one of these hosts.
   std::set<std::string> on_hosts(const std::unordered_set<topology::Symbol>& hosts);
 
@@ -128,6 +136,7 @@ class WorkloadStore {
   std::map<topology::NamedLevel, std::int64_t> gangs_by_level_;
   HashMap<std::uint64_t, std::int64_t> gangs_by_place_;  // by the hash of namespace and queue
   std::size_t bytes_ = 0;
+  std::int64_t real_ = 0;
 };
 
 }  // namespace tessera::live

@@ -165,6 +165,7 @@ http::Response batch_response(const Results& results, const std::vector<std::str
       out.body += R"(,"name":)" + json_string(each->item.name());
     out.body += R"(,"result":")" + std::string(kResults[static_cast<std::size_t>(each->result)]) +
                 R"(","resourceVersion":")" + std::to_string(each->item.version()) + "\"";
+    if (each->released) out.body += R"(,"released":true)";
     std::vector<std::string> warnings;
     for (std::size_t k = 0; k < std::min(kMostWarnings, each->warnings.size()); ++k)
       warnings.push_back(json_string(each->warnings[k]));

@@ -22,6 +22,8 @@ struct LifeEvent {
   std::int64_t waited = 0;  // kAdmit: nanoseconds, never below 0
 
   std::string_view name() const;
+  /// False: the receiver of effects does not hear of it.
+  bool is_effect() const { return !live::is_of_load_test(*gang->workload); }
 };
 
 /// `before` or `after` is null if the gang is new or gone. They have one uid.

@@ -320,7 +320,7 @@ void Scheduler::note_gang(const live::GangPtr& before, const live::GangPtr& afte
   if (is_shown_finished(before)) finished_.erase({before->since, before->workload->key()});
   if (is_shown_finished(after)) finished_.emplace(after->since, after->workload->key());
   for (LifeEvent& event : life_events(before, after, seq)) {
-    if (setup_.effects) open_effect(event);
+    if (setup_.effects && event.is_effect()) open_effect(event);
     commit_.events.push_back(std::move(event));
   }
 }

@@ -163,6 +163,7 @@ Effects::Effects(caf::actor_system& system, Ports ports)
     : ports_(std::move(ports)), parent_(system.spawn<EffectsParent>(&ports_)) {}
 
 void Effects::deliver(std::vector<LifeEvent> effects) {
+  std::erase_if(effects, [](const LifeEvent& event) { return !event.is_effect(); });
   if (effects.empty()) return;
   caf::anon_send(parent_, EffectsDue{std::make_shared<std::vector<LifeEvent>>(std::move(effects))});
 }

@@ -353,6 +353,7 @@ void Service::write(std::vector<api::Write> writes, std::size_t bytes,
                              bytes_before + size > settings->max_undurable_bytes))
     return answer(api::refuse(429, "too many changes wait for the disk: try again"));
   s->arrivals_.stamp(writes, s->clock_.now());
+  for (api::Write& each : writes) each.allows_load_test = s->options_.allows_load_test;
   const auto all = std::make_shared<std::vector<api::Write>>(std::move(writes));
   auto take = [s, all, answer = std::move(answer)] {
     s->intake_->write(std::move(*all), answer, s->clock_.now());

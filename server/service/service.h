@@ -34,6 +34,7 @@ struct ServiceOptions {
   std::function<void(const char* point)> failpoint = {};
   /// A planted bug, which the crash test must find: clients are answered before the commit.
   bool answers_early = false;
+  bool allows_load_test = false;  // also beside real work
 };
 
 class Service {
