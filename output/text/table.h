@@ -29,6 +29,8 @@ class Table {
   /// between words at `width` columns.
   void add_below(const std::string& text, std::size_t width);
   std::string text(bool headers = true) const;
+  const std::vector<Column>& columns() const { return columns_; }
+  const std::vector<std::string>& row(std::size_t i) const { return rows_[i]; }
   std::size_t rows() const { return rows_.size(); }
 
  private:

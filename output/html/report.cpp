@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "output/html/report.h"
+
+#include <array>
+#include <nlohmann/json.hpp>
+#include <string_view>
+
+#include "output/json/json_text.h"
+#include "topology/text/printable.h"
+
+namespace tessera::embedded {
+std::string_view chart_js();
+}
+
+namespace tessera::output {
+namespace {
+
+constexpr std::string_view kPageHead = R"(<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'">
+<style>
+body { font: 15px/1.5 system-ui, sans-serif; color: #1f2328; max-width: 78rem; margin: 1.5rem auto; padding: 0 1rem }
+h1 { font-size: 1.5rem; margin: 0 0 .5rem }
+h2 { font-size: 1rem; margin: 0 }
+pre { background: #f3f4f6; padding: .6rem; white-space: pre-wrap; overflow-wrap: anywhere }
+p { margin: .4rem 0 }
+table { display: block; overflow-x: auto; border-collapse: collapse; margin: 1rem 0; font-variant-numeric: tabular-nums }
+th, td { text-align: left; padding: .2rem .8rem; border-bottom: 1px solid #d8dee4 }
+th { font-size: .8rem; color: #57606a }
+.number { text-align: right; white-space: nowrap }
+.plots { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(30rem, 100%), 1fr)); gap: 1.5rem; margin-top: 1.5rem }
+.plots div { position: relative; height: 20rem }
+</style>
+)";
+
+constexpr std::string_view kDrawPlots = R"(
+for (const canvas of document.querySelectorAll("canvas")) {
+  new Chart(canvas, JSON.parse(canvas.dataset.plot));
+}
+)";
+
+/// For elements and for attributes in single quotes.
+std::string html_text(std::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    out += c == '&'    ? "&amp;"
+           : c == '<'  ? "&lt;"
+           : c == '>'  ? "&gt;"
+           : c == '\'' ? "&#39;"
+                       : std::string(1, c);
+  }
+  return out;
+}
+
+std::string element(const std::string& tag, std::string_view text, const char* attributes = "") {
+  return "<" + tag + attributes + ">" + html_text(printable(text)) + "</" + tag + ">";
+}
+
+/// JSON has "<" only in strings, where it could end the script.
+std::string script_json(std::string_view json) {
+  std::string out;
+  for (const char c : json) out += c == '<' ? "\\u003c" : std::string(1, c);
+  return out;
+}
+
+std::string table_html(const Table& table) {
+  const auto align = [&](std::size_t column) {
+    return table.columns()[column].align == Table::Align::kRight ? " class='number'" : "";
+  };
+  std::string out = "<table>\n<tr>";
+  for (std::size_t i = 0; i < table.columns().size(); ++i)
+    out += element("th", table.columns()[i].header, align(i));
+  for (std::size_t row = 0; row < table.rows(); ++row) {
+    out += "</tr>\n<tr>";
+    for (std::size_t i = 0; i < table.row(row).size(); ++i)
+      out += element("td", table.row(row)[i], align(i));
+  }
+  return out + "</tr>\n</table>";
+}
+
+/// The configuration of Chart.js. People with color blindness can tell these colors apart.
+std::string plot_json(const Plot& plot) {
+  using Tree = nlohmann::ordered_json;
+  constexpr std::array kColors = {"#0072b2", "#d55e00", "#009e73", "#cc79a7",
+                                  "#e69f00", "#56b4e9", "#555555"};
+  const std::array<std::vector<int>, 3> dashes = {{{}, {8, 4}, {2, 3}}};
+  Tree out{{"type", "scatter"}};
+  Tree& sets = out["data"]["datasets"] = Tree::array();
+  for (const Series& series : plot.series) {
+    if (series.points.empty()) continue;
+    const char* color = kColors[series.color % kColors.size()];
+    sets.push_back({{"label", printable(series.name)},
+                    {"data", series.points},
+                    {"borderColor", color},
+                    {"backgroundColor", plot.lines ? "#ffffff" : color},
+                    {"borderDash", dashes[series.dash % dashes.size()]},
+                    {"borderWidth", 2},
+                    {"showLine", plot.lines},
+                    {"pointRadius", plot.lines && series.points.size() > 1 ? 0 : 5},
+                    {"pointHitRadius", 5}});
+  }
+  Tree& options = out["options"] = {{"animation", false}, {"maintainAspectRatio", false}};
+  const auto axis = [](const std::string& title, bool log) {
+    return Tree{{"type", log ? "logarithmic" : "linear"},
+                {"title", {{"display", true}, {"text", title}}}};
+  };
+  options["scales"] = {{"x", axis(plot.x_axis, plot.log_x)}, {"y", axis(plot.y_axis, plot.log_y)}};
+  options["scales"]["y"]["beginAtZero"] = plot.lines && !plot.log_y;
+  options["plugins"]["legend"]["labels"] = {{"boxWidth", 24}, {"boxHeight", plot.lines ? 1 : 8}};
+  return json_line(out);
+}
+
+}  // namespace
+
+std::string Report::text(bool headers) const {
+  std::string out;
+  for (const auto& part : parts) {
+    const Table* table = std::get_if<Table>(&part);
+    out += table != nullptr ? table->text(headers) : printable(std::get<std::string>(part)) + "\n";
+  }
+  return out;
+}
+
+std::string Report::html(const std::string& command) const {
+  std::string out(kPageHead);
+  out +=
+      element("title", title) + "\n" + element("h1", title) + "\n" + element("pre", command) + "\n";
+  for (const auto& part : parts) {
+    const Table* table = std::get_if<Table>(&part);
+    out +=
+        (table != nullptr ? table_html(*table) : element("p", std::get<std::string>(part))) + "\n";
+  }
+  out += "<div class='plots'>\n";
+  for (const Plot& plot : plots) {
+    out += "<section>" + element("h2", plot.title) + "<div><canvas role='img' aria-label='" +
+           html_text(plot.title) + "' data-plot='" + html_text(plot_json(plot)) +
+           "'></canvas></div></section>\n";
+  }
+  out += "</div>\n<script type=\"application/json\" id=\"tessera-data\">\n" + script_json(json);
+  out.append("</script>\n<script>\n").append(embedded::chart_js()).append("\n</script>\n<script>");
+  return out.append(kDrawPlots).append("</script>\n</html>\n");
+}
+
+}  // namespace tessera::output
