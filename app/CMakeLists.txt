@@ -1,14 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 # The simulator is a library of its own, so that benchmarks link without the command line.
-tessera_library(tessera_simulate OPTIMIZE 2 FOLDERS simulate LINK tessera_output)
-target_link_libraries(tessera_simulate PRIVATE nlohmann_json::nlohmann_json)
+tessera_library(tessera_simulate OPTIMIZE 2 FOLDERS simulate+simulate/tune LINK tessera_output)
+target_link_libraries(tessera_simulate PRIVATE nlohmann_json::nlohmann_json Boost::headers)
+foreach(mix mixed llm sweep)
+  tessera_embed(tessera_simulate mix_${mix} ${CMAKE_SOURCE_DIR}/examples/mixes/${mix}.yaml)
+endforeach()
 
 # -Og, since the commands leave the work to the libraries. They are a library, so that tests reach their parts. The program is main.cpp and that library.
 tessera_library(tessera_app OPTIMIZE g FOLDERS console+daemon+client+.+commands LINK tessera_server tessera_simulate CLI11::CLI11)
 get_target_property(sources tessera_app SOURCES)
 list(FILTER sources EXCLUDE REGEX "/main[.]cpp$")
 set_target_properties(tessera_app PROPERTIES SOURCES "${sources}")
-target_link_libraries(tessera_app PRIVATE PkgConfig::SYSTEMD)
+target_link_libraries(tessera_app PRIVATE PkgConfig::SYSTEMD Boost::headers)
 
 add_executable(tessera main.cpp)
 target_link_libraries(tessera PRIVATE tessera_warnings tessera_app tessera_malloc)

@@ -7,6 +7,7 @@
 #include "app/console/exit_code.h"
 #include "app/console/usage_error.h"
 #include "app/flags.h"
+#include "app/report_output.h"
 #include "topology/text/nearest.h"
 
 namespace tessera::app {
@@ -91,10 +92,14 @@ int run_command_line(int argc, char** argv) {
   app.footer("Start with: tessera schedule -C DUMP -f JOB    (tessera help reasons, exit-codes)");
   app.set_version_flag("--version", std::string("tessera ") + TESSERA_VERSION);
   if (argc > 0 && std::string_view(argv[0]).ends_with("kubectl-tessera")) run_as_kubectl_plugin();
+  remember_command(argc, argv);
   Run run;
   add_schedule(app, run);
   add_explain(app, run);
   add_simulate(app, run);
+  add_generate(app, run);
+  add_compare(app, run);
+  add_tune(app, run);
   add_group(app, run);
   add_validate(app, run);
   add_topology(app, run);
@@ -105,6 +110,7 @@ int run_command_line(int argc, char** argv) {
   add_show_commands(app, run);
   add_journal_commands(app, run);
   add_snapshot(app, run);
+  add_loadtest(app, run);
   add_config(app, run);
   add_completion(app, run);
   add_version(app, run);

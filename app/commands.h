@@ -14,6 +14,9 @@ using Run = std::function<int()>;
 void add_schedule(CLI::App& app, Run& run);
 void add_explain(CLI::App& app, Run& run);
 void add_simulate(CLI::App& app, Run& run);
+void add_generate(CLI::App& app, Run& run);
+void add_compare(CLI::App& app, Run& run);
+void add_tune(CLI::App& app, Run& run);
 void add_group(CLI::App& app, Run& run);
 void add_validate(CLI::App& app, Run& run);
 void add_topology(CLI::App& app, Run& run);
@@ -26,6 +29,7 @@ void add_change_commands(CLI::App& app, Run& run);
 void add_show_commands(CLI::App& app, Run& run);
 void add_journal_commands(CLI::App& app, Run& run);
 void add_snapshot(CLI::App& app, Run& run);
+void add_loadtest(CLI::App& app, Run& run);
 void add_completion(CLI::App& app, Run& run);
 
 void add_config(CLI::App& app, Run& run);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The engine behind actors, for commands in which time passes. The configuration gives its number
-// of threads.
+// The engine of a simulation. It runs in the calling thread, which is several times faster than
+// handing each instant to actors, unless the configuration sets threads.actors.
 #pragma once
 
 #include <memory>
@@ -13,8 +13,9 @@ namespace tessera::app {
 
 /// Makes the definitions and a planner from the state of the session.
 core::EngineStart make_start(const Session& session);
-/// Makes an engine, which takes over `start`. Until the engine is destroyed nobody else may touch
-/// the planner.
+
+/// Makes an engine, which takes over `start`. While an engine behind actors exists, nobody else may
+/// touch the planner.
 std::unique_ptr<core::Engine> make_engine(const Session& session, core::EngineStart start);
 
 }  // namespace tessera::app

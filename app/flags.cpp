@@ -2,7 +2,10 @@
 #include "app/flags.h"
 
 #include <CLI/CLI.hpp>
+#include <charconv>
 #include <cstdlib>
+#include <iomanip>
+#include <sstream>
 
 #include "app/console/signals.h"
 #include "app/console/terminal.h"
@@ -14,6 +17,19 @@ namespace tessera::app {
 CLI::Validator named_path() {
   return {[](const std::string& path) {
             return path.empty() ? std::string("the path is empty") : std::string();
+          },
+          ""};
+}
+
+CLI::Validator between(double least, double most) {
+  return {[=](const std::string& text) {
+            double value = 0;
+            if (CLI::detail::lexical_cast(text, value) && value >= least && value <= most)
+              return std::string();
+            std::ostringstream fault;
+            fault << std::setprecision(10) << '"' << text << "\" is not a number from " << least
+                  << " to " << most;
+            return fault.str();
           },
           ""};
 }
@@ -113,12 +129,51 @@ void add_request_flag(CLI::App& command, InputFlags& flags) {
 
 void add_trace_flag(CLI::App& command, InputFlags& flags) {
   add_paths_flag(command, "--trace", flags.trace,
-                 "Trace, what arrives when: JSON lines, sacct -aPX or Workloads, in");
+                 "Trace, what arrives when: JSON lines, CSV, SWF, sacct -aPX or Workloads, in");
+  add_trace_options(command, flags.trace_options);
+}
+
+void add_trace_options(CLI::App& command, ingest::TraceOptions& options) {
+  command
+      .add_option("--gpu-factor", options.gpu_factor, "Multiply the sizes of a CSV or SWF trace")
+      ->check(between(1e-6, 1e6));
+  const auto read_rows = [&options](const std::string& text) {
+    const std::size_t colon = text.find(':');
+    const auto read = [](const std::string& part, std::size_t& row) {
+      const char* const end = part.data() + part.size();
+      return part.empty() ||
+             std::from_chars(part.data(), end, row) == std::from_chars_result{end, std::errc()};
+    };
+    if (colon == std::string::npos || !read(text.substr(0, colon), options.first_row) ||
+        !read(text.substr(colon + 1), options.end_row) || options.first_row >= options.end_row)
+      throw UsageError("--rows \"" + text + "\" is not A:B with A below B (for example 0:1000)");
+  };
+  command
+      .add_option_function<std::string>("--rows", read_rows,
+                                        "Take rows A to B - 1 of the trace, counted from 0")
+      ->type_name("A:B");
+  command
+      .add_option_function<double>(
+          "--load", [&options](double load) { options.load = load; },
+          "Stretch the arrivals until the gangs ask for this share of the GPU time")
+      ->check(between(0.001, 1000));
 }
 
 void add_profile_flag(CLI::App& command, InputFlags& flags) {
   command.add_option("--profile", flags.profile,
                      "Profile of the configuration (built in: default, kueue-0.19)");
+}
+
+void add_profiles_flag(CLI::App& command, InputFlags& flags, std::vector<std::string>& names) {
+  const auto take = [&](const std::vector<std::string>& given) {
+    names = given;
+    flags.profile = given[0];
+  };
+  command
+      .add_option_function<std::vector<std::string>>(
+          "--profile", take,
+          "Profile of the configuration (built in: default, kueue-0.19); may repeat")
+      ->allow_extra_args(false);
 }
 
 void add_output_flag(CLI::App& command, OutputFlags& flags,
@@ -137,21 +192,16 @@ void add_hostlist_flag(CLI::App& command, OutputFlags& flags) {
       ->check(CLI::IsMember({"on", "off"}));
 }
 
-namespace {
-
-/// Nanoseconds. A number without a unit is seconds.
-std::int64_t read_time_limit(const std::string& text) {
+std::int64_t read_duration(const std::string& flag, const std::string& text, bool may_be_zero) {
   const bool bare = text.find_first_not_of("0123456789") == std::string::npos;
-  const auto limit = config::parse_duration(bare ? text + "s" : text);
-  if (limit && *limit > 0) return *limit;
-  throw UsageError("--timeout \"" + text + "\" is not a duration (for example 30s)");
+  const auto length = config::parse_duration(bare ? text + "s" : text);
+  if (length && (*length > 0 || may_be_zero)) return *length;
+  throw UsageError(flag + " \"" + text + "\" is not a duration (for example 30s)");
 }
-
-}  // namespace
 
 Messages start_messages(const RunFlags& flags) {
   if (!flags.timeout.empty()) {
-    set_time_limit(read_time_limit(flags.timeout));
+    set_time_limit(read_duration("--timeout", flags.timeout));
   }
   constexpr int kStderr = 2;
   const char* const no_color = std::getenv("NO_COLOR");

@@ -14,11 +14,19 @@
 #include "app/console/messages.h"
 #include "config/kind_settings.h"
 #include "ingest/groups/keep.h"
+#include "ingest/tables/trace_options.h"
 
 namespace tessera::app {
 
 /// Refuses an empty path: often a variable of a script that was never set.
 CLI::Validator named_path();
+
+/// Accepts a number from `least` to `most`. CLI::Range would also accept NaN.
+CLI::Validator between(double least, double most);
+
+/// Nanoseconds. A number without a unit is seconds. Throws UsageError, which names `flag`.
+std::int64_t read_duration(const std::string& flag, const std::string& text,
+                           bool may_be_zero = false);
 
 /// What a run prints on stderr, how long it may take, and its configuration file.
 struct RunFlags {
@@ -37,6 +45,7 @@ struct InputFlags {
   LiveFlags live;                           // the same
   bool watch = false, may_be_live = false;  // the second: the command has --live
   std::string profile;
+  ingest::TraceOptions trace_options;
   bool keep_fields = false;  // see Loader::keep_fields()
   ingest::Keep keep = ingest::Keep::kNothing;
   std::optional<config::Dialect> dialect;  // in place of kinds.dialect
@@ -68,7 +77,11 @@ void add_watch_flag(CLI::App& command, InputFlags& flags);
 void add_cluster_flag(CLI::App& command, InputFlags& flags);
 void add_request_flag(CLI::App& command, InputFlags& flags);
 void add_trace_flag(CLI::App& command, InputFlags& flags);
+/// --gpu-factor, --rows and --load. add_trace_flag() includes them.
+void add_trace_options(CLI::App& command, ingest::TraceOptions& options);
 void add_profile_flag(CLI::App& command, InputFlags& flags);
+/// --profile that may repeat. `flags.profile` gets the first name.
+void add_profiles_flag(CLI::App& command, InputFlags& flags, std::vector<std::string>& names);
 /// The first format is the default.
 void add_output_flag(CLI::App& command, OutputFlags& flags,
                      const std::vector<std::string>& formats);

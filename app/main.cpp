@@ -32,7 +32,8 @@ int main(int argc, char** argv) {
   } catch (const tessera::app::UsageError& error) {
     return end_with(Exit::kUsage, error.what());
   } catch (const tessera::app::CommandError& error) {
-    return error.exit() == Exit::kDone ? 0 : end_with(error.exit(), error.what());
+    if (*error.what() == '\0') return static_cast<int>(error.exit());  // all is said
+    return end_with(error.exit(), error.what());
   } catch (const std::system_error& error) {
     return end_with(Exit::kInternal, error.what());
   } catch (const std::bad_alloc&) {

@@ -2,15 +2,18 @@
 #include "app/session.h"
 
 #include <algorithm>
+#include <deque>
 #include <map>
 #include <set>
 
 #include "app/client/live_cluster.h"
 #include "app/client/saved_state.h"
+#include "app/console/command_error.h"
 #include "app/console/terminal.h"
 #include "app/console/usage_error.h"
 #include "app/stream_check.h"
 #include "config/profile_rules.h"
+#include "config/schema.h"
 #include "ingest/load/find_workload.h"
 #include "ingest/reader/load_settings.h"
 #include "output/text/names.h"
@@ -24,6 +27,7 @@ namespace tessera::app {
 namespace {
 
 void tell_error(const Error& error, Messages& messages, ExitCode& exit) {
+  if (error.code == ErrorCode::kUsage) throw UsageError(error.text());
   messages.error(error);
   exit.add(error.code == ErrorCode::kNotFound ? Exit::kNotFound : Exit::kInvalid);
 }
@@ -58,15 +62,23 @@ config::Profile choose_profile(const config::Settings& settings, const std::stri
     }
     chosen = by_rules.size() == 1 ? *by_rules.begin() : "default";
   }
-  if (const config::Profile* profile = settings.find_profile(chosen)) return *profile;
-  std::vector<std::string> known;
-  std::string list;
-  for (const config::Profile& profile : settings.profiles) {
-    known.push_back(profile.name);
-    list += (list.empty() ? "" : ", ") + profile.name;
+  return named_profile(settings, chosen);
+}
+
+/// Settings for each further way in which these profiles read an input.
+std::deque<config::Settings> other_settings(const config::Settings& settings,
+                                            const std::vector<config::Profile>& profiles) {
+  std::deque<config::Settings> out;
+  for (const config::Profile& profile : profiles) {
+    const auto reads_it = [&](const config::Settings& each) {
+      return config::read_alike(each.profile_for(), profile);
+    };
+    if (reads_it(settings) || std::any_of(out.begin(), out.end(), reads_it)) continue;
+    config::Settings& added = out.emplace_back(settings);
+    added.profiles = {profile};
+    added.named_profile = profile.name;
   }
-  throw UsageError("profile \"" + chosen + "\" is not in the configuration (profiles: " + list +
-                   ")" + did_you_mean(chosen, known));
+  return out;
 }
 
 void read_paths(const InputFlags& flags, ingest::Loader& loader) {
@@ -213,6 +225,42 @@ void tell_pods(const ingest::Loaded& input, const core::Accounting& accounting,
 
 }  // namespace
 
+const config::Profile& named_profile(const config::Settings& settings, const std::string& name) {
+  if (const config::Profile* profile = settings.find_profile(name)) return *profile;
+  std::vector<std::string> known;
+  std::string list;
+  for (const config::Profile& profile : settings.profiles) {
+    known.push_back(profile.name);
+    list += (list.empty() ? "" : ", ") + profile.name;
+  }
+  throw UsageError("profile \"" + name + "\" is not in the configuration (profiles: " + list + ")" +
+                   did_you_mean(name, known));
+}
+
+OtherProfiles named_profiles(const std::vector<std::string>& names) {
+  if (names.size() < 2) return {};
+  return [names](const config::Settings& settings) {
+    std::vector<config::Profile> profiles;
+    for (const std::string& name : names) profiles.push_back(named_profile(settings, name));
+    return profiles;
+  };
+}
+
+void require_none(const std::vector<Error>& errors, Messages& messages) {
+  ExitCode exit;
+  for (const Error& error : errors) tell_error(error, messages, exit);
+  if (!errors.empty()) throw CommandError(static_cast<Exit>(exit.value()), "");
+}
+
+Session Session::under(const config::Profile& other) const {
+  Session out = *this;
+  out.profile = other;
+  for (const auto& [reader, read] : other_readings) {
+    if (config::read_alike(reader, other)) out.input = read;
+  }
+  return out;
+}
+
 config::Settings read_settings(const std::string& path, Messages& messages, ExitCode& exit) {
   config::LoadedSettings loaded = config::load_settings(path);
   for (const Error& error : loaded.errors) tell_error(error, messages, exit);
@@ -220,7 +268,7 @@ config::Settings read_settings(const std::string& path, Messages& messages, Exit
 }
 
 Session open_session(const RunFlags& run, const InputFlags& input, Messages& messages,
-                     ExitCode& exit) {
+                     ExitCode& exit, const OtherProfiles& others) {
   Session session;
   std::optional<StateDump> dump;
   if (input.reads_server()) dump = dump_of_server(input.server);
@@ -234,6 +282,8 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
       recorded && input.profile.empty() ? dump->setup.profile : input.profile;
   session.settings.named_profile = profile;
   if (input.dialect) session.settings.kinds.dialect = input.dialect;
+  const std::deque<config::Settings> further = other_settings(
+      session.settings, others ? others(session.settings) : std::vector<config::Profile>());
   const std::int64_t start = steady_nanoseconds();
   {
     check_streams(input);
@@ -241,15 +291,24 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
     ingest::Loader loader(session.settings);
     if (input.keep_fields) loader.keep_fields();
     loader.keep(input.keep);
+    loader.change_trace(input.trace_options);
+    for (const config::Settings& each : further) loader.also_with(each);
     if (dump)
       loader.read_text(dump->objects, input.snapshot.empty() ? "server" : input.snapshot,
                        ingest::Role::kState);
     if (input.reads_kubernetes()) read_live(input.live, loader, progress, messages);
     read_paths(input, loader);
-    session.input = std::make_shared<ingest::Loaded>(loader.finish());
+    std::vector<ingest::Loaded> all = loader.finish_all();
+    session.input = std::make_shared<ingest::Loaded>(std::move(all[0]));
+    for (std::size_t i = 0; i < further.size(); ++i)
+      session.other_readings.emplace_back(further[i].profile_for(),
+                                          std::make_shared<ingest::Loaded>(std::move(all[i + 1])));
   }
   session.read_nanoseconds = steady_nanoseconds() - start;
   for (const Error& error : session.input->errors) tell_error(error, messages, exit);
+  for (const auto& [reader, read] : session.other_readings) {
+    for (const Error& error : read->errors) tell_error(error, messages, exit);
+  }
   session.profile = choose_profile(session.settings, profile, *session.input, messages);
   messages.detail(std::to_string(session.input->objects) + " objects, " +
                   std::to_string(session.input->bytes) + " bytes; profile " + session.profile.name +

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -26,6 +27,11 @@ struct Session {
   config::Profile profile;
   std::shared_ptr<ingest::Loaded> input;
   std::int64_t read_nanoseconds = 0;
+  /// The input as other profiles read it, where that differs.
+  std::vector<std::pair<config::Profile, std::shared_ptr<ingest::Loaded>>> other_readings;
+
+  /// The session of one of the profiles that open_session() was told of.
+  Session under(const config::Profile& other) const;
 
   /// The state as engines share it: it lives as long as they do.
   std::shared_ptr<const core::Inventory> state() const { return {input, &input->inventory}; }
@@ -34,9 +40,20 @@ struct Session {
 /// Reads the settings from `path` (--config), else from the other places of load_settings().
 config::Settings read_settings(const std::string& path, Messages& messages, ExitCode& exit);
 
+/// Throws UsageError if there is none of that name.
+const config::Profile& named_profile(const config::Settings& settings, const std::string& name);
+
+/// If there are errors, reports them and ends the command.
+void require_none(const std::vector<Error>& errors, Messages& messages);
+
+/// Further profiles that a command will use. InputFlags::profile must then name the first.
+using OtherProfiles = std::function<std::vector<config::Profile>(const config::Settings&)>;
+
+OtherProfiles named_profiles(const std::vector<std::string>& names);
+
 /// Reads settings and all paths. Throws UsageError if there is nothing to read.
 Session open_session(const RunFlags& run, const InputFlags& input, Messages& messages,
-                     ExitCode& exit);
+                     ExitCode& exit, const OtherProfiles& others = {});
 
 /// By position, the workloads that -n and --only leave. The name of an object means all its gangs.
 std::vector<bool> chosen_workloads(const Session& session, const std::string& namespace_name,

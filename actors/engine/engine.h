@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Engine: the engine as its users see it: inputs go in, committed cycles come out.
 //
-// There are two: LocalEngine runs the cycle in the calling thread (`schedule`), ActorEngine runs it
-// behind actors (`simulate`). The same inputs, handed over in the same instants, give the same
-// records. One caller at a time.
+// There are two: LocalEngine runs the cycle in the calling thread (`schedule`, `simulate`),
+// ActorEngine runs it behind actors (`serve`). The same inputs, handed over in the same instants,
+// give the same records. One caller at a time.
 #pragma once
 
 #include <cstdint>

@@ -5,10 +5,14 @@
 
 namespace tessera::core {
 
-LocalEngine::LocalEngine(std::shared_ptr<const Definitions> definitions, EngineOptions options,
-                         const CycleLimits& limits)
-    : definitions_(std::move(definitions)),
-      planner_(definitions_, std::move(options)),
+LocalEngine::LocalEngine(const std::shared_ptr<const Definitions>& definitions,
+                         EngineOptions options, const CycleLimits& limits)
+    : LocalEngine({definitions, std::make_shared<PlannerState>(definitions, std::move(options))},
+                  limits) {}
+
+LocalEngine::LocalEngine(EngineStart start, const CycleLimits& limits)
+    : definitions_(std::move(start.definitions)),
+      shared_planner_(std::move(start.planner)),
       queues_(make_queues(*definitions_, planner_.options().profile.rounds)),
       owners_(planner_.make_owners()),
       cycle_(definitions_, planner_.options().profile.rounds, limits, *this) {}

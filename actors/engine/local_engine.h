@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// LocalEngine: the whole cycle in the calling thread, with its parts as plain objects. `schedule`
-// and `explain` run it, and tests compare the engine behind actors with it.
+// LocalEngine: the whole cycle in the calling thread, with its parts as plain objects. `schedule`,
+// `explain` and `simulate` run it, and tests compare the engine behind actors with it.
 //
 // Messages between the parts wait in one line, first in, first out. There is no sink: a cycle is
 // committed at once. Not thread-safe.
@@ -13,14 +13,16 @@
 
 #include "actors/cycle/cycle.h"
 #include "actors/engine/engine.h"
+#include "actors/engine/engine_start.h"
 #include "actors/queues/queue_state.h"
 
 namespace tessera::core {
 
 class LocalEngine : public Engine, private CyclePorts {
  public:
-  LocalEngine(std::shared_ptr<const Definitions> definitions, EngineOptions options,
+  LocalEngine(const std::shared_ptr<const Definitions>& definitions, EngineOptions options,
               const CycleLimits& limits);
+  LocalEngine(EngineStart start, const CycleLimits& limits);
 
   void submit(std::vector<Input> inputs) override;
   std::vector<std::shared_ptr<const CycleRecord>> settle() override;
@@ -57,7 +59,8 @@ class LocalEngine : public Engine, private CyclePorts {
   void publish(std::shared_ptr<const CycleRecord> record) override;
 
   std::shared_ptr<const Definitions> definitions_;  // of the queues
-  PlannerState planner_;
+  std::shared_ptr<PlannerState> shared_planner_;
+  PlannerState& planner_ = *shared_planner_;
   std::vector<std::shared_ptr<QueueState>> queues_;  // by position
   std::shared_ptr<Owners> owners_;
   Cycle cycle_;

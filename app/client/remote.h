@@ -43,6 +43,7 @@ class Remote {
   /// `patient`: it waits for a server that is away, without an end.
   explicit Remote(const ServerFlags& flags, bool patient = false);
 
+  const http::Target& target() const { return client_.target(); }
   /// A success. Asks again after 429 and 503.
   http::Response call(const http::Request& request, const http::Client::Pieces& pieces = {});
   api::Json json(const http::Request& request);

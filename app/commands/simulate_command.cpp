@@ -5,22 +5,24 @@
 #include <optional>
 #include <unordered_set>
 
-#include "actors/explain/planner_view.h"
 #include "app/client/replay_run.h"
 #include "app/commands.h"
+#include "app/console/command_error.h"
 #include "app/console/file_writer.h"
+#include "app/console/signals.h"
 #include "app/console/terminal.h"
 #include "app/console/usage_error.h"
 #include "app/engine.h"
 #include "app/only_quota.h"
 #include "app/output_check.h"
+#include "app/report_output.h"
+#include "app/samples.h"
 #include "app/session.h"
 #include "app/simulate/simulation.h"
 #include "app/simulate/simulation_report.h"
-#include "config/duration.h"
+#include "app/trials.h"
 #include "ingest/load/find_workload.h"
 #include "output/json/decision_log.h"
-#include "output/text/node_summary.h"
 #include "server/http/clocks.h"
 #include "topology/text/wording.h"
 
@@ -31,6 +33,8 @@ constexpr const char* kSimulateExamples =
     "Examples:\n"
     "  tessera simulate -C dump/ --trace jan.jsonl                  use, waits, decisions/s\n"
     "  tessera simulate -C dump/ --trace jan.jsonl --profile kueue  as Kueue would\n"
+    "  tessera simulate -C dump/ --trace jan.csv --windows 6 --profile kueue --profile default\n"
+    "  tessera simulate -C dump/ --mix llm --seeds 5 --load 0.8 --report llm.html\n"
     "  tessera simulate -C dump/ --trace jan.jsonl -o json --decisions jan-decisions.jsonl\n"
     "  tessera simulate -C slurm/ --trace sacct.txt                 against what Slurm did\n"
     "  tessera simulate -C dump/ --trace workloads.json             against what Kueue did\n"
@@ -43,7 +47,9 @@ struct SimulateFlags {
   RunFlags run;
   InputFlags input;
   OutputFlags output;
-  std::string decisions_file, summary_file, journal;
+  SampleFlags samples;
+  std::vector<std::string> profiles;  // `input` has the first
+  std::string decisions_file, summary_file, report_file, journal;
   bool exit_zero = false;
 };
 
@@ -117,44 +123,6 @@ void tell_write_error(const Error& error, Messages& messages, ExitCode& exit) {
   exit.add(error.code == ErrorCode::kInternal ? Exit::kInternal : Exit::kNotFound);
 }
 
-/// The gangs of the trace. The engine is told when pods are ready only if it waits for them
-/// (waitForPodsReady).
-std::vector<core::Arrival> arrivals(const Session& session) {
-  std::vector<core::Arrival> out;
-  out.reserve(session.input->trace.size());
-  for (const ingest::TraceEntry& entry : session.input->trace) {
-    out.push_back({entry.workload, entry.arrival, entry.run, {}});
-    if (session.settings.pods_ready || entry.start > 0) out.back().start = entry.start;
-  }
-  return out;
-}
-
-/// Workloads of the state never end. Their pods count as ready, so that they have no deadline: the
-/// times in the state are not those of the trace.
-void run_for_ever(core::Inventory& state) {
-  for (core::Workload& workload : state.workloads) workload.status.pods_ready = true;
-}
-
-/// Reports gangs that would be evicted for ever: the simulation would not end.
-bool tell_endless(const Session& session, Messages& messages, ExitCode& exit) {
-  const std::optional<config::PodsReady>& rule = session.settings.pods_ready;
-  if (!rule || rule->backoff_limit_count) return false;
-  bool any = false;
-  for (const ingest::TraceEntry& entry : session.input->trace) {
-    if (entry.start < rule->timeout) continue;
-    Where where = entry.where;
-    where.field = "startSeconds";
-    messages.error({ErrorCode::kInvalidInput,
-                    "is not below waitForPodsReady.timeout (" +
-                        config::duration_text(rule->timeout) +
-                        "): without backoffLimitCount the gang would be evicted for ever",
-                    std::move(where)});
-    any = true;
-  }
-  if (any) exit.add(Exit::kInvalid);
-  return any;
-}
-
 /// "2 can never fit: a, b", the first few by name.
 void tell_names(const std::vector<std::string>& names, const std::string& what,
                 Messages& messages) {
@@ -170,119 +138,151 @@ void tell_names(const std::vector<std::string>& names, const std::string& what,
   messages.note(text);
 }
 
-/// Names the gangs that wait at the end. Returns how many of them can never fit.
-std::int64_t tell_waiting(const Session& session, const core::EngineStart& start,
-                          const std::vector<std::size_t>& waiting, Messages& messages,
-                          ExitCode& exit) {
-  if (waiting.empty()) return 0;
-  std::vector<std::shared_ptr<const core::Workload>> workloads;
-  for (const std::size_t i : waiting) workloads.push_back(session.input->trace[i].workload);
-  std::vector<core::Outlook> outlooks;
-  {
-    const Progress progress("judging what was left", messages.volume() != Volume::kQuiet);
-    outlooks = core::outlooks(start, workloads);
-  }
-  std::vector<std::string> invalid_names, never_names, names;
-  for (std::size_t i = 0; i < waiting.size(); ++i) {
-    const std::string name = ingest::full_name(*session.input->trace[waiting[i]].workload);
-    if (outlooks[i].outcome == core::Outcome::kInvalid) {
-      invalid_names.push_back(name);
-    } else if (outlooks[i].outcome == core::Outcome::kNever) {
-      never_names.push_back(name + " (" + std::string(core::reason_name(outlooks[i].reason)) + ")");
-    } else {
-      names.push_back(name);
+/// The gangs that wait at the end of some simulations, by what they may hope for.
+struct LeftWaiting {
+  /// Also sets the trial's number of gangs that can never fit.
+  void add(const core::EngineStart& start, std::span<const ingest::TraceEntry> trace,
+           SimulationReport& report) {
+    if (report.result.waiting.empty() || report.result.stopped) return;
+    std::vector<std::shared_ptr<const core::Workload>> workloads;
+    for (const std::size_t i : report.result.waiting) workloads.push_back(trace[i].workload);
+    const std::vector<core::Outlook> outlooks = core::outlooks(start, workloads);
+    for (std::size_t i = 0; i < workloads.size(); ++i) {
+      const std::string name = ingest::full_name(*workloads[i]);
+      if (outlooks[i].outcome == core::Outcome::kInvalid) {
+        invalid.push_back(name);
+      } else if (outlooks[i].outcome == core::Outcome::kNever) {
+        never.push_back(name + " (" + std::string(core::reason_name(outlooks[i].reason)) + ")");
+        ++report.never;
+      } else {
+        waits.push_back(name);
+      }
     }
   }
-  tell_names(invalid_names, "invalid (validate says why)", messages);
-  tell_names(never_names, "can never fit", messages);
-  tell_names(names, "still waiting at the end", messages);
-  if (!invalid_names.empty()) exit.add(Exit::kInvalid);
-  if (!never_names.empty()) exit.add(Exit::kNever);
-  if (!names.empty()) exit.add(Exit::kWaits);
-  return static_cast<std::int64_t>(never_names.size());
+
+  void add(const LeftWaiting& other) {
+    for (const auto list : {&LeftWaiting::invalid, &LeftWaiting::never, &LeftWaiting::waits})
+      (this->*list).insert((this->*list).end(), (other.*list).begin(), (other.*list).end());
+  }
+
+  void tell(const std::string& where, Messages& messages, ExitCode& exit) const {
+    tell_names(invalid, "invalid" + where + " (validate says why)", messages);
+    tell_names(never, "can never fit" + where, messages);
+    tell_names(waits, "still waiting at the end" + where, messages);
+    if (!invalid.empty()) exit.add(Exit::kInvalid);
+    if (!never.empty()) exit.add(Exit::kNever);
+    if (!waits.empty()) exit.add(Exit::kWaits);
+  }
+
+  std::vector<std::string> invalid, never, waits;
+};
+
+/// Nothing if the decisions cannot be written.
+std::optional<output::Report> simulate_once(const SimulateFlags& flags, const Session& session,
+                                            const core::EngineStart& start, Messages& messages,
+                                            ExitCode& exit) {
+  std::unique_ptr<DecisionLog> log;
+  if (!flags.decisions_file.empty()) log = std::make_unique<DecisionLog>(flags.decisions_file);
+  if (log != nullptr && !log->opened()) {
+    tell_write_error(log->finish().error(), messages, exit);
+    return std::nullopt;
+  }
+  Listener listener(log.get());
+  const bool plots = !flags.report_file.empty();
+  Study study(1);
+  LeftWaiting left;
+  Workers(1, messages).run(1, 0, [&](std::size_t, const auto& reach) {
+    study[0].push_back(
+        run_trial(session, start, session.input->trace, {&listener, plots, plots, reach}));
+    left.add(start, session.input->trace, study[0][0].report);
+  });
+  if (study[0].empty()) throw CommandError(Exit::kInterrupted, "");
+  if (log != nullptr && !Interruption::came()) {
+    if (const auto written = log->finish(); !written)
+      tell_write_error(written.error(), messages, exit);
+  }
+  listener.only_quota().tell(messages);
+  left.tell("", messages, exit);
+  SimulationReport& report = study[0][0].report;
+  report.errors = messages.errors();
+  report.warnings = messages.warnings();
+  output::Report out = simulation_summary(report);
+  if (plots) out.plots = study_plots(study);
+  return out;
 }
 
-/// Nodes and GPUs of the report; the rest of what was read goes to stderr.
-core::ClusterGpus survey(const Session& session, const core::EngineStart& start,
-                         const OutputFlags& output, Messages& messages, SimulationReport& report) {
-  const core::Positions unused;  // the report does not say who holds what
-  const core::PlannerView cluster(session.input->inventory, *start.planner, unused);
-  tell_accounting(session, cluster, start.planner->accounting(), {}, output, messages);
-  const output::NodeSummary nodes =
-      output::summarize_nodes(cluster, output::HostNames::kHostnameLabel);
-  report.nodes = nodes.usable;
-  report.gpus = nodes.gpus;
-  return {nodes.gpus, nodes.gpus_in_use};
-}
-
-void tell_waiting_state(std::size_t count, Messages& messages) {
-  if (count == 0) return;
-  messages.note(counted(static_cast<std::int64_t>(count), "waiting workload in -C is not simulated",
-                        "waiting workloads in -C are not simulated"));
-}
-
-std::optional<core::Comparison> compare_with_history(const ingest::Loaded& input,
-                                                     const std::vector<core::Arrival>& trace,
-                                                     const core::SimulationResult& result,
-                                                     const core::ClusterGpus& cluster) {
-  if (!input.of_history) return std::nullopt;
-  if (!input.history_fault.empty()) return core::Comparison{input.history_fault};
-  core::StartTimes observed;
-  for (const ingest::TraceEntry& entry : input.trace) observed.push_back(entry.observed);
-  return core::compare(trace, observed, result.starts, cluster);
+output::Report simulate_many(const SimulateFlags& flags, const Session& session, Messages& messages,
+                             ExitCode& exit) {
+  std::vector<config::Profile> profiles{session.profile};
+  for (std::size_t i = 1; i < flags.profiles.size(); ++i)
+    profiles.push_back(named_profile(session.settings, flags.profiles[i]));
+  const std::size_t samples = flags.samples.count;
+  const bool plots = !flags.report_file.empty();
+  Study study(profiles.size(), std::vector<Trial>(samples));
+  std::vector<LeftWaiting> left(profiles.size() * samples);
+  std::vector<char> complete(left.size());
+  Listener listener(nullptr);
+  const std::int64_t began = steady_nanoseconds();
+  Workers(flags.samples.jobs, messages)
+      .run(left.size(), 0, [&](std::size_t task, const auto& reach) {
+        const std::size_t profile = task % profiles.size(), sample = task / profiles.size();
+        const Session own = in_one_thread(session, profiles[profile]);
+        const core::EngineStart start = make_start(own);
+        const auto trace = sample_of(own, sample, samples);
+        Trial& trial = study[profile][sample];
+        trial = run_trial(own, start, trace,
+                          {task == 0 ? &listener : nullptr, plots, plots && sample == 0, reach});
+        left[task].add(start, trace, trial.report);
+        complete[task] = trial.report.result.stopped ? 0 : 1;
+      });
+  const std::int64_t wall = steady_nanoseconds() - began;
+  const auto done =
+      static_cast<std::size_t>(std::find(complete.begin(), complete.end(), 0) - complete.begin()) /
+      profiles.size();
+  listener.only_quota().tell(messages);
+  for (std::size_t profile = 0; profile < profiles.size(); ++profile) {
+    study[profile].resize(done);
+    LeftWaiting all;
+    for (std::size_t sample = 0; sample < done; ++sample) {
+      all.add(left[sample * profiles.size() + profile]);
+      study[profile][sample].report.errors = messages.errors();
+      study[profile][sample].report.warnings = messages.warnings();
+    }
+    all.tell(" under " + profiles[profile].name, messages, exit);
+  }
+  output::Report out = study_summary(study, wall, done < samples);
+  if (plots && done == samples) out.plots = study_plots(study);
+  return out;
 }
 
 int simulate(const SimulateFlags& flags) {
+  const bool many = flags.profiles.size() > 1 || flags.samples.count > 1;
+  if (many && !flags.decisions_file.empty())
+    throw UsageError("--decisions needs one profile and one sample");
   Messages messages = start_messages(flags.run);
   ExitCode exit;
-  Session session = open_session(flags.run, flags.input, messages, exit);
-  check_outputs({{"--decisions", flags.decisions_file}, {"--summary-json", flags.summary_file}},
+  Session session = open_samples(flags.run, flags.input, flags.samples, messages, exit,
+                                 named_profiles(flags.profiles));
+  check_outputs({{"--decisions", flags.decisions_file},
+                 {"--summary-json", flags.summary_file},
+                 {"--report", flags.report_file}},
                 flags.input, session);
-  run_for_ever(session.input->inventory);
-  SimulationReport report;
-  report.profile = session.profile.name;
+  require_writable(flags.report_file);
+  if (!flags.report_file.empty()) session.settings.actor_threads = 0;
   const core::EngineStart start = make_start(session);
-  const core::ClusterGpus cluster = survey(session, start, flags.output, messages, report);
-  tell_waiting_state(session.input->waiting_state.size(), messages);
-  if (session.input->trace.empty()) messages.note("no gangs in the trace");
-  if (tell_endless(session, messages, exit)) return finish(flags.run, messages, exit);
-
-  std::unique_ptr<DecisionLog> log;
-  if (!flags.decisions_file.empty()) log = std::make_unique<DecisionLog>(flags.decisions_file);
-  Listener listener(log.get());
-  if (log == nullptr || log->opened()) {
-    const Progress progress("simulating", messages.volume() != Volume::kQuiet);
-    const std::vector<core::Arrival> trace = arrivals(session);
-    const std::unique_ptr<core::Engine> driver = make_engine(session, start);
-    const std::int64_t began = steady_nanoseconds();
-    report.result = core::simulate(*driver, trace, cluster, &listener);
-    report.wall_nanoseconds = steady_nanoseconds() - began;
-    report.comparison = compare_with_history(*session.input, trace, report.result, cluster);
-  }
-  if (log != nullptr) {
-    const bool opened = log->opened();
-    if (const auto written = log->finish(); !written) {
-      tell_write_error(written.error(), messages, exit);
-      if (!opened) return finish(flags.run, messages, exit);
-    }
-  }
-  listener.only_quota().tell(messages);
-  report.never = tell_waiting(session, start, report.result.waiting, messages, exit);
-  report.errors = messages.errors();
-  report.warnings = messages.warnings();
-  const std::string json = simulation_json(report);
-  const bool table = flags.output.format == "table";
-  if (!write_stdout(table ? simulation_table(report, !flags.output.no_headers) : json)) {
-    exit.add(Exit::kInternal);
-  }
-  if (!flags.summary_file.empty()) {
-    const auto written = write_file(flags.summary_file, json);
-    if (!written) tell_write_error(written.error(), messages, exit);
-  }
+  tell_samples(session, start, flags.output, messages);
+  const Interruption interruption;
+  const std::optional<output::Report> report =
+      many ? simulate_many(flags, session, messages, exit)
+           : simulate_once(flags, session, start, messages, exit);
+  if (!report) return finish(flags.run, messages, exit);
+  show_report(*report, flags.output, flags.report_file, messages, exit);
+  if (!Interruption::came()) save_file(flags.summary_file, report->json, messages, exit);
   return finish(flags.run, messages, exit, flags.exit_zero);
 }
 
 int simulate_journal(const SimulateFlags& flags) {
+  if (flags.profiles.size() > 1) throw UsageError("--from-journal takes one --profile");
   Messages messages = start_messages(flags.run);
   ExitCode exit;
   ReplayOptions options{
@@ -300,7 +300,8 @@ void add_simulate(CLI::App& app, Run& run) {
       "simulate", "Run a trace of gangs through the engine in virtual time on the cluster of -C");
   const auto flags = std::make_shared<SimulateFlags>();
   add_cluster_flag(*command, flags->input);
-  add_trace_flag(*command, flags->input);
+  add_sample_flags(*command, flags->input, flags->samples);
+  add_report_flag(*command, flags->report_file);
   command
       ->add_option("--from-journal", flags->journal,
                    "In place of -C and --trace: the data folder of a server that does not run. "
@@ -308,10 +309,16 @@ void add_simulate(CLI::App& app, Run& run) {
       ->check(named_path())
       ->excludes("--cluster")
       ->excludes("--trace")
+      ->excludes("--mix")
+      ->excludes("--windows")
+      ->excludes("--rows")
+      ->excludes("--load")
+      ->excludes("--gpu-factor")
+      ->excludes("--report")
       ->excludes("--server")
       ->excludes("--snapshot")
       ->type_name("DIR");
-  add_profile_flag(*command, flags->input);
+  add_profiles_flag(*command, flags->input, flags->profiles);
   add_output_flag(*command, flags->output, {"table", "json"});
   command
       ->add_option("--decisions", flags->decisions_file,
@@ -325,12 +332,7 @@ void add_simulate(CLI::App& app, Run& run) {
   add_run_flags(*command, flags->run);
   command->footer(kSimulateExamples);
   command->callback([flags, &run] {
-    run = [flags] {
-      if (!flags->journal.empty()) return simulate_journal(*flags);
-      if (!flags->input.has_state()) throw UsageError("the cluster is missing: -C PATH");
-      if (flags->input.trace.empty()) throw UsageError("the trace is missing: --trace FILE");
-      return simulate(*flags);
-    };
+    run = [flags] { return flags->journal.empty() ? simulate(*flags) : simulate_journal(*flags); };
   });
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// CommandError: a fault that ends a command, with its exit code. main prints it.
+// CommandError: a fault that ends a command, with its exit code. main prints its message, if it has
+// one.
 //
 // Thrown and caught inside app/ only.
 #pragma once

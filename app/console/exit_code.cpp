@@ -5,9 +5,9 @@ namespace tessera::app {
 namespace {
 
 constexpr Exit kPrecedence[] = {
-    Exit::kInternal,    Exit::kUsage,   Exit::kInvalid, Exit::kStoreDamaged,
-    Exit::kUnreachable, Exit::kTimeout, Exit::kDenied,  Exit::kConflict,
-    Exit::kNotFound,    Exit::kWrong,   Exit::kNever,   Exit::kWaits,
+    Exit::kInterrupted, Exit::kInternal, Exit::kUsage,  Exit::kInvalid,  Exit::kStoreDamaged,
+    Exit::kUnreachable, Exit::kTimeout,  Exit::kDenied, Exit::kConflict, Exit::kNotFound,
+    Exit::kWrong,       Exit::kNever,    Exit::kWaits,
 };
 
 }  // namespace

@@ -4,8 +4,11 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include <atomic>
+#include <cerrno>
 #include <csignal>
 #include <cstring>
+#include <string_view>
 
 namespace tessera::app {
 namespace {
@@ -25,7 +28,16 @@ void end(const char* message, int exit_code) {
   _exit(exit_code);
 }
 
-extern "C" void on_interrupt(int) { end("interrupted\n", kInterruptedExit); }
+std::atomic<bool> defers_interrupt = false, interrupt_came = false;
+
+extern "C" void on_interrupt(int signal) {
+  constexpr std::string_view kSaid = "interrupted\n";
+  if (!defers_interrupt || (signal != SIGINT && signal != SIGTERM) || interrupt_came.exchange(true))
+    end(kSaid.data(), kInterruptedExit);
+  const int before = errno;
+  [[maybe_unused]] const ssize_t written = write(STDERR_FILENO, kSaid.data(), kSaid.size());
+  errno = before;
+}
 extern "C" void on_alarm(int) { end("error     the time of --timeout is over\n", kTimeoutExit); }
 
 void on_signal(int signal, void (*action)(int)) {
@@ -49,6 +61,10 @@ void catch_signals() {
   on_signal(SIGPIPE, SIG_IGN);
   on_signal(SIGXFSZ, SIG_IGN);
 }
+
+Interruption::Interruption() { defers_interrupt = true; }
+Interruption::~Interruption() { defers_interrupt = false; }
+bool Interruption::came() { return interrupt_came; }
 
 void set_time_limit(std::int64_t nanoseconds) {
   constexpr std::int64_t kMicro = 1'000, kSecond = 1'000'000'000;

@@ -14,6 +14,19 @@ namespace tessera::app {
 
 void catch_signals();
 
+/// While one exists, the first SIGINT or SIGTERM does not end the process, so that the command can
+/// print what is done. A second signal does.
+class Interruption {
+ public:
+  Interruption();
+  ~Interruption();
+  Interruption(const Interruption&) = delete;
+  Interruption& operator=(const Interruption&) = delete;
+
+  /// Any thread.
+  static bool came();
+};
+
 /// Ends the process with exit 10 when the time is over. 0: no limit.
 void set_time_limit(std::int64_t nanoseconds);
 

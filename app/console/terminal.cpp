@@ -4,6 +4,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include <atomic>
 #include <cerrno>
 #include <chrono>
 #include <condition_variable>
@@ -54,11 +55,17 @@ class Progress::Ticker {
     what_ = std::move(what);
   }
 
+  std::atomic<double> share = 0;
+
  private:
   void run() {
     std::unique_lock<std::mutex> lock(mutex_);
     while (!changed_.wait_for(lock, std::chrono::seconds(1), [this] { return done_; })) {
       std::fprintf(stderr, "\r\033[K%s ... %d s", what_.c_str(), ++seconds_);
+      constexpr double kLeastShare = 0.001;
+      if (const double done = share; done >= kLeastShare && done < 1)
+        std::fprintf(stderr, ", %.0f %%, about %.0f s left", 100 * done,
+                     seconds_ * (1 - done) / done);
     }
   }
 
@@ -79,6 +86,10 @@ Progress::Progress(std::string what, bool wanted) {
   }
 }
 Progress::~Progress() = default;
+
+void Progress::reach(double share) {
+  if (ticker_) ticker_->share = share;
+}
 
 void Progress::say(std::string what) {
   if (ticker_) ticker_->say(std::move(what));

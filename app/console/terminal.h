@@ -30,6 +30,8 @@ class Progress {
 
   /// From now on this is what is being done.
   void say(std::string what);
+  /// The share of the work that is done, from which it tells the time left. Any thread.
+  void reach(double share);
 
  private:
   class Ticker;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <numeric>
 #include <queue>
 #include <tuple>
 #include <unordered_map>
@@ -73,7 +74,7 @@ class Simulation {
   void evict(const LifeChange& change);
   /// Position in trace_; nothing for workloads of the state.
   std::optional<std::size_t> position(GangId gang) const;
-  double gpu_use(const ClusterGpus& cluster) const;
+  double gpu_use(const ClusterGpus& cluster, std::int64_t until) const;
 
   Engine& driver_;
   const std::vector<Arrival>& trace_;
@@ -183,16 +184,16 @@ void Simulation::take(const CycleRecord& record) {
 }
 
 /// Sums in 128 bits: 10^6 GPUs over 100 years of nanoseconds need more than 64.
-double Simulation::gpu_use(const ClusterGpus& cluster) const {
+double Simulation::gpu_use(const ClusterGpus& cluster, std::int64_t until) const {
   __extension__ using Wide = __int128;
-  const Wide span = Wide{result_.end} - result_.begin;
+  const Wide span = Wide{until} - result_.begin;
   Wide held = span * cluster.in_use;
   const auto add = [&](const Share& share) {
-    const std::int64_t end = std::min(share.end, result_.end);
+    const std::int64_t end = std::min(share.end, until);
     if (end > share.begin) held += (Wide{end} - share.begin) * share.gpus;
   };
   for (const Gang& gang : gangs_) {
-    const std::int64_t end = gang.end.value_or(result_.end);
+    const std::int64_t end = gang.end.value_or(until);
     if (gang.start) add({*gang.start, end, gang.gpus});
     for (const auto& [since, gpus] : gang.growths) add({since, end, gpus});
   }
@@ -203,11 +204,17 @@ double Simulation::gpu_use(const ClusterGpus& cluster) const {
 
 SimulationResult Simulation::run(const ClusterGpus& cluster) {
   for (std::int64_t next = next_instant(); next != kNever; next = next_instant()) {
+    const double done =
+        static_cast<double>(static_cast<std::int64_t>(arrived_) + result_.finished) /
+        static_cast<double>(2 * trace_.size());
+    result_.stopped = observer_ != nullptr && !observer_->goes_on(next, done);
+    if (result_.stopped) break;
     now_ = next;
     driver_.submit(inputs());
     for (const auto& record : driver_.settle()) take(*record);
   }
-  result_.gangs = static_cast<std::int64_t>(trace_.size());
+  gangs_.resize(arrived_);
+  result_.gangs = std::ssize(gangs_);
   std::vector<std::int64_t> waits;
   std::array<std::vector<std::int64_t>, kSizeClasses> by_size;
   std::optional<std::int64_t> last_end;
@@ -229,11 +236,12 @@ SimulationResult Simulation::run(const ClusterGpus& cluster) {
   for (std::size_t i = 0; i < kSizeClasses; ++i) {
     result_.waits_by_size.at(i) = percentiles(std::move(by_size.at(i)));
   }
-  if (!trace_.empty()) {
+  if (arrived_ > 0) {
     result_.begin = trace_.front().at;
     result_.end = last_end.value_or(now_);
+    result_.gpu_use = gpu_use(cluster, result_.end);
+    result_.gpu_use_loaded = gpu_use(cluster, trace_[arrived_ - 1].at);
   }
-  result_.gpu_use = gpu_use(cluster);
   result_.counters = driver_.counters();
   return std::move(result_);
 }
@@ -252,6 +260,10 @@ Waits percentiles(std::vector<std::int64_t> waits) {
   out.p50 = rank(50);
   out.p95 = rank(95);
   out.p99 = rank(99);
+  out.max = waits.back();
+  __extension__ using Wide = __int128;
+  out.mean =
+      static_cast<std::int64_t>(std::accumulate(waits.begin(), waits.end(), Wide{0}) / out.gangs);
   return out;
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A simulation in virtual time: runs a trace of gangs through an Engine and sums up the outcome.
 //
-// Called by `simulate` and later `tune`. Hands over whole each instant at which gangs arrive or
+// Called by `simulate` and `tune`. Hands over whole each instant at which gangs arrive or
 // end, or at which the driver has a deadline. The driver settles before time goes on, so the
 // outcome does not depend on how fast anything ran. Reads no clock. Not thread-safe.
 #pragma once
@@ -36,6 +36,7 @@ struct ClusterGpus {
 struct Waits {
   std::int64_t gangs = 0;
   std::int64_t p50 = 0, p95 = 0, p99 = 0;
+  std::int64_t mean = 0, max = 0;
 };
 
 Waits percentiles(std::vector<std::int64_t> waits);
@@ -61,6 +62,8 @@ struct SimulationResult {
   /// GPU time held by the cluster's own workloads and by admitted gangs, over GPU time of the
   /// usable nodes, both from `begin` to `end`; 0 if there is none.
   double gpu_use = 0;
+  double gpu_use_loaded = 0;            // the same from the first arrival to the last
+  bool stopped = false;                 // by the observer; only the gangs that had arrived count
   std::array<std::uint8_t, 32> hash{};  // of the last record
   EngineCounters counters;
 };
@@ -69,9 +72,12 @@ struct SimulationResult {
 class SimulationObserver {
  public:
   virtual ~SimulationObserver() = default;
-  virtual void admitted(std::int64_t now, const Admitted& gang) = 0;
-  virtual void evicted(std::int64_t now, GangId gang, const Workload& workload) = 0;
-  virtual void finished(std::int64_t now, GangId gang, const Workload& workload) = 0;
+  virtual void admitted(std::int64_t /*now*/, const Admitted& /*gang*/) {}
+  virtual void evicted(std::int64_t /*now*/, GangId /*gang*/, const Workload& /*workload*/) {}
+  virtual void finished(std::int64_t /*now*/, GangId /*gang*/, const Workload& /*workload*/) {}
+  /// Before each instant, while the engine stands still. `done` is the share of arrivals and ends
+  /// that have happened. False stops the simulation.
+  virtual bool goes_on(std::int64_t /*next*/, double /*done*/) { return true; }
 };
 
 /// `trace` is sorted by time; gangs of one instant arrive in the order of the trace. `observer` may

@@ -5,11 +5,16 @@
 #pragma once
 
 #include <cstdint>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 
 #include "app/simulate/comparison.h"
+#include "output/html/report.h"
 
 namespace tessera::app {
+
+/// By core::SizeClass.
+inline constexpr const char* kSizeNames[core::kSizeClasses] = {"<=8", "9-64", ">64"};
 
 struct SimulationReport {
   std::string profile;
@@ -22,8 +27,10 @@ struct SimulationReport {
 };
 
 /// `kind: Simulation`; percentiles over no gang at all are null.
+nlohmann::ordered_json simulation_tree(const SimulationReport& report);
 std::string simulation_json(const SimulationReport& report);
 
-std::string simulation_table(const SimulationReport& report, bool headers);
+/// Without plots.
+output::Report simulation_summary(const SimulationReport& report);
 
 }  // namespace tessera::app

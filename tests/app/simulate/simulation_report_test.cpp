@@ -72,7 +72,7 @@ TEST(SimulationReport, SizeClassWithoutGangsHasNoPercentiles) {
 
 TEST(SimulationReport, TableShowsTheRunOnFourLines) {
   EXPECT_EQ(
-      simulation_table(report_of_a_day(), true),
+      simulation_summary(report_of_a_day()).text(true),
       "1d4h, 1,440 nodes, 5,760 GPUs, 4,003 gangs: 12.3 s   hash 9f3c00010203\n"
       "PROFILE  GPU USE  WAIT p50/p95 <=8  WAIT p95 9-64  WAIT p95 >64  WAIT p50/p95/p99  "
       "DECISIONS/S\n"

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "app/client/load_report.h"
+
+#include <array>
+#include <cmath>
+#include <nlohmann/json.hpp>
+#include <sstream>
+
+#include "app/simulate/figure_text.h"
+#include "output/json/json_text.h"
+
+namespace tessera::app {
+namespace {
+
+using LoadTree = nlohmann::ordered_json;
+constexpr auto kRightAligned = output::Table::Align::kRight;
+constexpr double kMilliseconds = 1000;
+constexpr std::array<std::pair<const char*, double>, 4> kShownRanks = {
+    {{"p50", 50}, {"p95", 95}, {"p99", 99}, {"max", 100}}};
+
+LoadTree or_null(const std::optional<double>& value) {
+  return value ? LoadTree(*value) : LoadTree();
+}
+
+std::string latency_text(const std::optional<double>& value) {
+  if (!value) return {};
+  return *value < 1 ? fixed(kMilliseconds * *value, 1) + " ms" : fixed(*value, 2) + " s";
+}
+
+std::string short_number(double value) {
+  std::ostringstream text;
+  text << value;
+  return text.str();
+}
+
+output::Table add_latencies(const LoadFigures& figures, LoadTree& json) {
+  output::Table table({{"LATENCY"},
+                       {"p50", kRightAligned},
+                       {"p95", kRightAligned},
+                       {"p99", kRightAligned},
+                       {"MAX", kRightAligned}});
+  const auto add = [&](const char* key, const char* label, const Latencies& latencies) {
+    std::vector<std::string> cells{label};
+    for (const auto& [name, rank] : kShownRanks) {
+      json[key][name] = or_null(latencies.percentile(rank));
+      cells.push_back(latency_text(latencies.percentile(rank)));
+    }
+    table.add(std::move(cells));
+  };
+  add("submitToDurableSeconds", "from the planned time", figures.durable);
+  add("serviceSeconds", "from sending", figures.service);
+  return table;
+}
+
+output::Table add_thresholds(const std::vector<Threshold>& thresholds, const LoadFigures& figures,
+                             LoadTree& json) {
+  output::Table table({{"THRESHOLD"},
+                       {"MIN", kRightAligned},
+                       {"MAX", kRightAligned},
+                       {"VALUE", kRightAligned},
+                       {"VERDICT"}});
+  LoadTree& list = json["thresholds"] = LoadTree::array();
+  for (const Threshold& each : thresholds) {
+    LoadTree& entry = list.emplace_back(LoadTree{{"metric", each.metric}});
+    if (each.percentile) entry["percentile"] = *each.percentile;
+    if (each.min) entry["min"] = *each.min;
+    if (each.max) entry["max"] = *each.max;
+    entry["value"] = or_null(each.value(figures));
+    entry["holds"] = each.holds(figures);
+    const auto shown = [&](const std::optional<double>& value) {
+      return each.percentile || !value ? latency_text(value) : short_number(*value);
+    };
+    table.add({each.metric + (each.percentile ? " p" + short_number(*each.percentile) : ""),
+               shown(each.min), shown(each.max), shown(each.value(figures)),
+               each.holds(figures) ? "holds" : "missed"});
+  }
+  return table;
+}
+
+std::vector<output::Plot> load_plots(const LoadRecord& record, const LoadFigures& figures) {
+  const char* const time = "seconds after the warm-up";
+  output::Plot ranks{"Latency by percentile",
+                     "nines: 1 is p90, 2 is p99, 3 is p99.9",
+                     "milliseconds",
+                     {{"from the planned time"}, {"from sending", {}, 1, 1}}};
+  constexpr int kStepsPerNine = 20;
+  for (int step = 0; figures.submitted > 0 && step <= kStepsPerNine * std::log10(figures.submitted);
+       ++step) {
+    const double nines = static_cast<double>(step) / kStepsPerNine,
+                 rank = 100 - 100 * std::pow(10, -nines);
+    ranks.series[0].points.emplace_back(nines, kMilliseconds * *figures.durable.percentile(rank));
+    ranks.series[1].points.emplace_back(nines, kMilliseconds * *figures.service.percentile(rank));
+  }
+  output::Plot rate{
+      "Rate over time", time, "gangs a second", {{"answered"}, {"planned", {}, 1, 1}}};
+  output::Plot latency{"Latency over time, from the planned time",
+                       time,
+                       "milliseconds",
+                       {{"mean"}, {"maximum", {}, 1}}};
+  for (std::int64_t i = 0; i < std::ssize(figures.periods); ++i) {
+    const LoadFigures::Period& period = figures.periods[static_cast<std::size_t>(i)];
+    const std::int64_t begin = i * figures.period;
+    const double at = seconds(begin);
+    if (begin < record.plan.duration) rate.series[1].points.emplace_back(at, record.plan.rate);
+    if (i == 0 || begin + figures.period <= figures.span)
+      rate.series[0].points.emplace_back(at, static_cast<double>(period.answered) /
+                                                 seconds(std::min(figures.period, figures.span)));
+    if (period.planned == 0) continue;
+    latency.series[0].points.emplace_back(
+        at, kMilliseconds * period.sum / static_cast<double>(period.planned));
+    latency.series[1].points.emplace_back(at, kMilliseconds * period.most);
+  }
+  return {ranks, rate, latency};
+}
+
+}  // namespace
+
+output::Report load_report(const LoadRecord& record, const LoadFigures& figures,
+                           const std::vector<Threshold>& thresholds) {
+  LoadTree json{{"apiVersion", "tessera.dev/v1alpha1"},
+                {"kind", "LoadTest"},
+                {"run", record.run},
+                {"nodes", record.nodes},
+                {"offered", figures.offered()},
+                {"submitted", figures.submitted},
+                {"admitted", figures.admitted},
+                {"failed", figures.failed},
+                {"dropped", figures.dropped},
+                {"failedByCode", LoadTree::object()},
+                {"gangsPerSecond", figures.gangs_per_second()},
+                {"clientCores", record.client_cores}};
+  std::vector<std::string> codes;
+  for (const auto& [code, gangs] : figures.failed_by_code) {
+    json["failedByCode"][std::to_string(code)] = gangs;
+    codes.push_back(grouped(gangs) +
+                    (code == 0 ? " without an answer" : " with " + std::to_string(code)));
+  }
+  if (record.interrupted) json["interrupted"] = true;
+  output::Report out{"Load test", {}, load_plots(record, figures)};
+  out.parts.emplace_back("run " + record.run + ": " + grouped(record.nodes, "node", "nodes") +
+                         ", " + fixed(figures.gangs_per_second(), 1) + " of " +
+                         short_number(record.plan.rate) + " gangs/s for " +
+                         fixed(seconds(figures.span), 1) + " s; the client used " +
+                         fixed(record.client_cores, 2) + " cores");
+  out.parts.emplace_back(grouped(figures.offered()) + " offered: " + grouped(figures.submitted) +
+                         " submitted (" + grouped(figures.admitted) + " admitted), " +
+                         grouped(figures.failed) + " failed" +
+                         (codes.empty() ? "" : " (" + joined(codes) + ")") + ", " +
+                         grouped(figures.dropped) + " dropped");
+  out.parts.emplace_back(add_latencies(figures, json));
+  const output::Table verdicts = add_thresholds(thresholds, figures, json);
+  if (verdicts.rows() > 0) out.parts.insert(out.parts.end(), {std::string(), verdicts});
+  out.json = output::json_text(json);
+  return out;
+}
+
+}  // namespace tessera::app

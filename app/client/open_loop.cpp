@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "app/client/open_loop.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "app/simulate/figure_text.h"
+
+namespace tessera::app {
+
+std::int64_t LoadPlan::planned(std::int64_t gang) const {
+  return std::llround(static_cast<double>(gang) * kNano / rate);
+}
+
+std::int64_t LoadPlan::gangs_before(std::int64_t time) const {
+  constexpr double kRoundingError = 1e-6;
+  return std::llround(std::ceil(seconds(time) * rate - kRoundingError));
+}
+
+double LoadFigures::gangs_per_second() const {
+  return span > 0 ? static_cast<double>(submitted) / seconds(span) : 0;
+}
+
+OpenLoop::OpenLoop(const LoadPlan& plan)
+    : plan_(plan),
+      first_counted_(plan.gangs_before(plan.warmup)),
+      end_(plan.gangs_before(plan.warmup + plan.duration)) {
+  constexpr std::int64_t kMostPeriods = 300;
+  figures_.period = kNano * (1 + plan.duration / kNano / kMostPeriods);
+}
+
+void OpenLoop::drive(const Connection& connection) {
+  constexpr std::int64_t kDropAfter = 10 * kNano, kLate = kNano / 100;
+  for (std::int64_t first = 0; (first = next_.fetch_add(plan_.batch)) < end_;) {
+    const std::int64_t end = std::min(end_, first + plan_.batch);
+    const std::int64_t due = plan_.planned(end - 1), free = connection.now();
+    if (!connection.wait_until(due)) return;
+    const std::int64_t sent = connection.now();
+    const bool drops = sent - due > kDropAfter;
+    const std::vector<int> codes = drops ? std::vector<int>() : connection.send(first, end - first);
+    const std::int64_t answered = connection.now();
+    const std::lock_guard<std::mutex> lock(counting_);
+    for (std::int64_t gang = std::max(first, first_counted_); gang < end; ++gang) {
+      figures_.span =
+          std::max(figures_.span, std::max(answered, plan_.planned(gang + 1)) - plan_.warmup);
+      figures_.sent_late += sent - std::max(due, free) > kLate ? 1 : 0;
+      if (drops) {
+        ++figures_.dropped;
+      } else {
+        count(gang, codes[static_cast<std::size_t>(gang - first)], sent, answered);
+      }
+    }
+  }
+}
+
+void OpenLoop::count(std::int64_t gang, int code, std::int64_t sent, std::int64_t answered) {
+  if (code < 200 || code >= 300) {
+    ++figures_.failed;
+    ++figures_.failed_by_code[code];
+    return;
+  }
+  const auto period_at = [&](std::int64_t time) -> LoadFigures::Period& {
+    const auto number =
+        static_cast<std::size_t>(std::max<std::int64_t>(0, time - plan_.warmup) / figures_.period);
+    figures_.periods.resize(std::max(figures_.periods.size(), number + 1));
+    return figures_.periods[number];
+  };
+  const double latency = seconds(answered - plan_.planned(gang));
+  ++figures_.submitted;
+  figures_.durable.add(latency);
+  figures_.service.add(seconds(answered - sent));
+  ++period_at(answered).answered;
+  LoadFigures::Period& own = period_at(plan_.planned(gang));
+  ++own.planned;
+  own.sum += latency;
+  own.most = std::max(own.most, latency);
+}
+
+}  // namespace tessera::app

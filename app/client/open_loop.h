@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+// OpenLoop: offers gangs at planned times, whether or not earlier ones were answered.
+//
+// Gang i is planned for i / rate seconds, and its latency counts from then. A client that waited
+// for answers would send less while the server stalls, and so hide the stall. Nothing is retried.
+// Reads no clock: times are nanoseconds since the start of the warm-up.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <mutex>
+#include <vector>
+
+#include "app/client/latencies.h"
+
+namespace tessera::app {
+
+struct LoadPlan {
+  double rate = 100;
+  std::int64_t warmup = 0, duration = 0;
+  std::int64_t batch = 1;  // a batch is sent when its last gang is due
+
+  std::int64_t planned(std::int64_t gang) const;
+  /// The number of gangs that are planned before that time.
+  std::int64_t gangs_before(std::int64_t time) const;
+};
+
+/// Of the gangs after the warm-up.
+struct LoadFigures {
+  struct Period {
+    std::int64_t answered = 0;
+    /// Of the submitted gangs that were planned in it; seconds.
+    std::int64_t planned = 0;
+    double sum = 0, most = 0;
+  };
+
+  std::int64_t submitted = 0, failed = 0, dropped = 0;
+  std::int64_t admitted = 0;                   // when they were deleted
+  std::map<int, std::int64_t> failed_by_code;  // 0: no answer came
+  std::int64_t sent_late = 0;                  // although a connection was free
+  Latencies durable, service;
+  std::int64_t period = 0;  // the length of each of `periods`
+  std::vector<Period> periods;
+  std::int64_t span = 0;  // from the end of the warm-up to the last answer or planned time
+
+  std::int64_t offered() const { return submitted + failed + dropped; }
+  double gangs_per_second() const;
+};
+
+class OpenLoop {
+ public:
+  struct Connection {
+    std::function<std::int64_t()> now;
+    /// False: the test ends early.
+    std::function<bool(std::int64_t)> wait_until;
+    /// Sends so many gangs from the first. Gives an HTTP status for each.
+    std::function<std::vector<int>(std::int64_t first, std::int64_t count)> send;
+  };
+
+  explicit OpenLoop(const LoadPlan& plan);
+
+  /// Sends batches until none is left. Each connection calls it in a thread of its own.
+  void drive(const Connection& connection);
+  /// After every drive() has ended.
+  LoadFigures take_figures() { return std::move(figures_); }
+
+ private:
+  void count(std::int64_t gang, int code, std::int64_t sent, std::int64_t answered);
+
+  const LoadPlan plan_;
+  const std::int64_t first_counted_, end_;
+  std::atomic<std::int64_t> next_ = 0;
+  std::mutex counting_;
+  LoadFigures figures_;
+};
+
+}  // namespace tessera::app

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "app/samples.h"
+
+#include "actors/explain/planner_view.h"
+#include "app/console/command_error.h"
+#include "app/console/usage_error.h"
+#include "app/simulate/generated_trace.h"
+#include "config/duration.h"
+#include "topology/text/wording.h"
+
+namespace tessera::app {
+namespace {
+
+/// Workloads of the state never end. Their pods count as ready, so that they have no deadline: the
+/// times in the state are not those of the trace.
+void run_for_ever(core::Inventory& state) {
+  for (core::Workload& workload : state.workloads) workload.status.pods_ready = true;
+}
+
+Result<std::vector<ingest::TraceRow>> draw_samples(const Mix& mix,
+                                                   const ingest::RowCluster& cluster,
+                                                   TracePlan plan, std::size_t count,
+                                                   Messages& messages) {
+  constexpr std::int64_t kCentury = 3'155'760'000'000'000'000;
+  std::vector<ingest::TraceRow> rows;
+  for (std::size_t sample = 0; sample < count; ++sample, ++plan.seed) {
+    const std::int64_t begin = rows.empty() ? 0 : rows.back().arrival;
+    const Result<std::string> note = generate_trace(
+        mix, cluster, plan,
+        [&](const ingest::TraceRow& row) { rows.emplace_back(row).arrival += begin; });
+    if (!note) return fail(note.error());
+    if (sample == 0 && !note->empty()) messages.note(*note);
+    if (rows.back().arrival > kCentury)
+      return fail(ErrorCode::kUsage,
+                  "the samples would last more than 100 years: lower --gangs or raise --load");
+  }
+  return rows;
+}
+
+void draw_in_place_of_files(const SampleFlags& flags, ingest::TraceOptions& options,
+                            Messages& messages) {
+  if (flags.gangs * static_cast<std::int64_t>(flags.count) > ingest::kMostRows)
+    throw UsageError("--gangs times the number of samples must be at most " +
+                     std::to_string(ingest::kMostRows));
+  std::vector<Error> errors;
+  const Mix mix = read_mix(flags.mix, errors);
+  require_none(errors, messages);
+  TracePlan plan{.gangs = flags.gangs, .seed = flags.seed};
+  plan.load = options.load.value_or(plan.load);
+  options.draw = [mix, plan, count = flags.count, &messages](const ingest::RowCluster& cluster) {
+    return draw_samples(mix, cluster, plan, count, messages);
+  };
+}
+
+/// Gangs that would be evicted for ever.
+std::vector<Error> endless_gangs(const Session& session) {
+  const std::optional<config::PodsReady>& rule = session.settings.pods_ready;
+  if (!rule || rule->backoff_limit_count) return {};
+  std::vector<Error> errors;
+  for (const ingest::TraceEntry& entry : session.input->trace) {
+    if (entry.start < rule->timeout) continue;
+    errors.push_back({ErrorCode::kInvalidInput,
+                      "is not below waitForPodsReady.timeout (" +
+                          config::duration_text(rule->timeout) +
+                          "): without backoffLimitCount the gang would be evicted for ever",
+                      entry.where});
+    errors.back().where.field = "startSeconds";
+  }
+  return errors;
+}
+
+}  // namespace
+
+void add_sample_flags(CLI::App& command, InputFlags& input, SampleFlags& flags) {
+  constexpr double kMostSamples = 10'000;
+  add_trace_flag(command, input);
+  CLI::Option* windows =
+      command
+          .add_option(
+              "--windows", flags.count,
+              "Cut the trace into this many samples (default: " + std::to_string(flags.count) + ")")
+          ->check(between(1, kMostSamples));
+  CLI::Option* mix =
+      command
+          .add_option("--mix", flags.mix,
+                      "In place of --trace: draw the gangs from mixed, llm, sweep or a file")
+          ->check(named_path())
+          ->excludes("--trace")
+          ->excludes("--rows")
+          ->excludes("--gpu-factor")
+          ->type_name("NAME|FILE");
+  command.add_option("--seeds", flags.count, "Draw this many traces as samples")
+      ->check(between(1, kMostSamples))
+      ->needs(mix)
+      ->excludes(windows);
+  command.add_option("--gangs", flags.gangs, "Gangs in each trace that is drawn (default: 10000)")
+      ->check(between(1, ingest::kMostRows))
+      ->needs(mix);
+  command.add_option("--seed", flags.seed, "Decides what is drawn (default: 1)")
+      ->check(between(0, UINT32_MAX));
+  command.add_option("--jobs", flags.jobs, "Simulations at once (default: the number of cores)")
+      ->check(between(1, 1024));
+}
+
+Session open_samples(const RunFlags& run, InputFlags input, const SampleFlags& flags,
+                     Messages& messages, ExitCode& exit, const OtherProfiles& others) {
+  if (!input.has_state()) throw UsageError("the cluster is missing: -C PATH");
+  if (input.trace.empty() && flags.mix.empty())
+    throw UsageError("the trace is missing: --trace FILE");
+  if (!flags.mix.empty()) draw_in_place_of_files(flags, input.trace_options, messages);
+  Session session = open_session(run, input, messages, exit, others);
+  const std::size_t gangs = session.input->trace.size();
+  if (flags.count > std::max<std::size_t>(1, gangs)) {
+    if (messages.errors() > 0) throw CommandError(static_cast<Exit>(exit.value()), "");
+    throw UsageError("--windows " + std::to_string(flags.count) +
+                     " needs as many gangs, but the trace has " + std::to_string(gangs));
+  }
+  run_for_ever(session.input->inventory);
+  for (const auto& [profile, read] : session.other_readings) {
+    run_for_ever(read->inventory);
+    if (read->trace.size() != gangs)
+      throw CommandError(Exit::kInvalid,
+                         "profiles " + session.profile.name + " and " + profile.name +
+                             " accept different lines of the trace: correct the lines above");
+  }
+  return session;
+}
+
+void tell_samples(const Session& session, const core::EngineStart& start, const OutputFlags& output,
+                  Messages& messages) {
+  const core::Positions unused;  // nothing here says who holds what
+  const core::PlannerView cluster(session.input->inventory, *start.planner, unused);
+  tell_accounting(session, cluster, start.planner->accounting(), {}, output, messages);
+  if (const std::int64_t waiting = std::ssize(session.input->waiting_state); waiting > 0)
+    messages.note(counted(waiting, "waiting workload in -C is not simulated",
+                          "waiting workloads in -C are not simulated"));
+  if (session.input->trace.empty()) messages.note("no gangs in the trace");
+  require_none(endless_gangs(session), messages);
+}
+
+std::span<const ingest::TraceEntry> sample_of(const Session& session, std::size_t sample,
+                                              std::size_t count) {
+  const std::size_t each = session.input->trace.size() / count;
+  return std::span<const ingest::TraceEntry>(session.input->trace)
+      .subspan(sample * each, sample + 1 < count ? each : std::dynamic_extent);
+}
+
+}  // namespace tessera::app

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// Samples: the parts of a trace, or the traces drawn from a mix, on which profiles are compared.
+//
+// The traces of a mix are read as one trace, one after the other, so a seed is a window too.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+
+#include "actors/engine/engine_start.h"
+#include "app/session.h"
+
+namespace tessera::app {
+
+struct SampleFlags {
+  std::string mix;
+  std::int64_t gangs = 10'000;  // of each trace that is drawn
+  std::size_t count = 1;
+  std::uint64_t seed = 1;
+  int jobs = 0;  // simulations at once; 0: as many as cores
+};
+
+/// --trace with its options, --mix, and the other flags above. `flags.count` is the default.
+void add_sample_flags(CLI::App& command, InputFlags& input, SampleFlags& flags);
+
+/// open_session() for simulations. Throws if the cluster or the trace is missing, or if the trace
+/// cannot be cut into that many samples.
+Session open_samples(const RunFlags& run, InputFlags input, const SampleFlags& flags,
+                     Messages& messages, ExitCode& exit, const OtherProfiles& others = {});
+
+/// Reports what was read. Throws if a simulation would never end.
+void tell_samples(const Session& session, const core::EngineStart& start, const OutputFlags& output,
+                  Messages& messages);
+
+/// All samples have equally many gangs, but the last also takes the rest.
+std::span<const ingest::TraceEntry> sample_of(const Session& session, std::size_t sample,
+                                              std::size_t count);
+
+}  // namespace tessera::app

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// Traces drawn from a mix, with Poisson arrivals.
+//
+// The seed alone decides what is drawn, since Boost's distributions are the same everywhere. Needs
+// constant memory.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "app/simulate/mix.h"
+
+namespace tessera::app {
+
+/// The time limit of a gang: none, its run time, or 1 to 5 times that, rounded up to 15 minutes.
+enum class Limits : std::uint8_t { kNone, kExact, kLoose };
+
+struct TracePlan {
+  std::int64_t gangs = 10'000;
+  double load = 0.85;
+  Limits limits = Limits::kLoose;
+  std::uint64_t seed = 1;
+};
+
+/// Each call gives the next gang, without a limit. Arrivals begin at 0 and have no unit.
+std::function<ingest::TraceRow()> gang_source(const Mix& mix, std::uint64_t seed);
+
+/// Each call sets the limit of a row. The sizes and times of a trace do not depend on its limits.
+std::function<void(ingest::TraceRow&)> limit_source(Limits limits, std::uint64_t seed);
+
+/// Hands over the rows by arrival, or fails before the first. The result is a note, or empty.
+Result<std::string> generate_trace(const Mix& mix, const ingest::RowCluster& cluster,
+                                   const TracePlan& plan,
+                                   const std::function<void(const ingest::TraceRow&)>& take);
+
+}  // namespace tessera::app

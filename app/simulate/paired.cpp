@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "app/simulate/paired.h"
+
+#include <algorithm>
+#include <boost/math/distributions/students_t.hpp>
+#include <boost/math/statistics/univariate_statistics.hpp>
+#include <cmath>
+#include <nlohmann/json.hpp>
+#include <vector>
+
+#include "app/simulate/figure_text.h"
+#include "app/simulate/simulation_report.h"
+
+namespace tessera::app {
+namespace {
+
+/// Is added to each wait, so that waits near zero do not decide a comparison of ratios.
+constexpr double kWaitOffsetSeconds = 900;
+
+nlohmann::ordered_json percentile_of(const Metric& metric) {
+  if (metric.wait == &core::Waits::mean) return "mean";
+  if (metric.wait == &core::Waits::max) return "max";
+  return metric.wait == &core::Waits::p50 ? 50 : metric.wait == &core::Waits::p95 ? 95 : 99;
+}
+
+double change_of(const Metric& metric, double difference) {
+  return metric.wait != nullptr ? std::expm1(difference) : difference;
+}
+
+std::string with_sign(double share) { return (share >= 0 ? "+" : "") + fixed(100 * share, 1); }
+
+const char* unit_of_change(const Metric& metric) {
+  return metric.wait != nullptr ? " %" : " points";
+}
+
+}  // namespace
+
+Figures figures_of(const core::SimulationResult& result) {
+  Figures out{{}, result.gpu_use_loaded, std::ssize(result.waiting)};
+  std::copy(result.waits_by_size.begin(), result.waits_by_size.end(), out.waits.begin());
+  out.waits[kAllSizes] = result.waits;
+  return out;
+}
+
+std::optional<double> Metric::of(const Figures& figures) const {
+  if (wait == nullptr) return figures.gpu_use_loaded;
+  if (figures.waits[size].gangs == 0) return std::nullopt;
+  return seconds(figures.waits[size].*wait);
+}
+
+std::string Metric::name() const {
+  if (wait == nullptr) return "GPU use under load";
+  const nlohmann::ordered_json rank = percentile_of(*this);
+  return (rank.is_string() ? rank.get<std::string>() : "p" + rank.dump()) + " wait" +
+         (size == kAllSizes ? "" : std::string(" of ") + kSizeNames[size] + " GPUs");
+}
+
+std::string Metric::value_text(double value) const {
+  return wait != nullptr ? output::age_text(std::llround(value)) : percent(value);
+}
+
+const char* verdict_name(Verdict verdict) {
+  return verdict == Verdict::kBetter ? "better" : verdict == Verdict::kWorse ? "worse" : "noise";
+}
+
+double Paired::change() const { return change_of(metric, difference); }
+
+std::string Paired::change_text() const {
+  if (samples == 0) return {};
+  const auto shown = [&](double value) { return with_sign(change_of(metric, value)); };
+  return shown(difference) + unit_of_change(metric) +
+         (margin ? " [" + shown(difference - *margin) + ", " + shown(difference + *margin) + "]"
+                 : "");
+}
+
+std::string Paired::verdict_text() const {
+  if (strands) return "worse (more gangs never start)";
+  if (verdict != Verdict::kNoise) return verdict_name(verdict);
+  if (samples == 0) return "noise (no such gangs)";
+  if (!margin) return "noise (fewer than 3 samples)";
+  if (*margin == 0) return "noise (equal in every sample)";
+  return "noise (could show " + fixed(100 * change_of(metric, *margin), 1) +
+         unit_of_change(metric) + ")";
+}
+
+nlohmann::ordered_json Paired::json(const std::string& profile,
+                                    const std::string& baseline_profile) const {
+  using Tree = nlohmann::ordered_json;
+  Tree out{{"profile", profile},
+           {"baseline", baseline_profile},
+           {"metric", metric.wait != nullptr ? "waitSeconds" : "gpuUseLoaded"}};
+  if (metric.wait != nullptr) out["percentile"] = percentile_of(metric);
+  if (metric.size != kAllSizes) out["gpus"] = kSizeNames[metric.size];
+  out["samples"] = samples;
+  out["value"] = samples > 0 ? Tree(ours) : Tree();
+  out["baselineValue"] = samples > 0 ? Tree(baseline) : Tree();
+  out["change"] = samples > 0 ? Tree(change()) : Tree();
+  out["low"] = margin ? Tree(change_of(metric, difference - *margin)) : Tree();
+  out["high"] = margin ? Tree(change_of(metric, difference + *margin)) : Tree();
+  out["verdict"] = verdict_name(verdict);
+  if (strands) out["leavesMoreWaiting"] = true;
+  return out;
+}
+
+Paired pair_up(const Metric& metric, std::span<const Figures> ours,
+               std::span<const Figures> baseline) {
+  namespace statistics = boost::math::statistics;
+  std::vector<double> own, base, differences;
+  std::int64_t more_waiting = 0;
+  for (std::size_t i = 0; i < ours.size(); ++i) {
+    more_waiting += ours[i].left_waiting - baseline[i].left_waiting;
+    const std::optional<double> a = metric.of(ours[i]), b = metric.of(baseline[i]);
+    if (!a || !b) continue;
+    own.push_back(*a);
+    base.push_back(*b);
+    differences.push_back(metric.wait != nullptr
+                              ? std::log((*a + kWaitOffsetSeconds) / (*b + kWaitOffsetSeconds))
+                              : *a - *b);
+  }
+  Paired out{metric, differences.size()};
+  if (out.samples > 0) {
+    out.ours = statistics::mean(own);
+    out.baseline = statistics::mean(base);
+    out.difference = statistics::mean(differences);
+  }
+  if (out.samples >= kLeastSamples) {
+    constexpr double kUpperEnd = 0.975;
+    const auto n = static_cast<double>(out.samples);
+    out.margin = quantile(boost::math::students_t(n - 1), kUpperEnd) *
+                 std::sqrt(statistics::sample_variance(differences) / n);
+    if (std::abs(out.difference) > *out.margin)
+      out.verdict = out.loss() < 0 ? Verdict::kBetter : Verdict::kWorse;
+  }
+  out.strands = more_waiting > 0;
+  if (out.strands) out.verdict = Verdict::kWorse;
+  return out;
+}
+
+}  // namespace tessera::app

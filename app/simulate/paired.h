@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// Paired: how a profile differs from a baseline on the same samples, with a 95 % interval.
+//
+// Pure. docs/guide/tuning.md explains the method.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <nlohmann/json_fwd.hpp>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "app/simulate/simulation.h"
+
+namespace tessera::app {
+
+inline constexpr std::size_t kAllSizes = core::kSizeClasses;
+/// With fewer samples there is no interval.
+inline constexpr std::size_t kLeastSamples = 3;
+
+/// What comparisons use of one simulation.
+struct Figures {
+  std::array<core::Waits, kAllSizes + 1> waits = {};  // by size class, then of all gangs
+  double gpu_use_loaded = 0;
+  std::int64_t left_waiting = 0;
+};
+
+Figures figures_of(const core::SimulationResult& result);
+
+struct Metric {
+  /// A figure of the waits. Null: the metric is gpuUseLoaded.
+  std::int64_t core::Waits::*wait = nullptr;
+  std::size_t size = kAllSizes;
+  bool maximise = wait == nullptr;
+
+  /// Seconds, or a share. Nothing if no gang of the size was admitted.
+  std::optional<double> of(const Figures& figures) const;
+  /// "p95 wait of gangs of >64 GPUs"
+  std::string name() const;
+  /// "1h31m", "82.3 %"
+  std::string value_text(double value) const;
+};
+
+enum class Verdict : std::uint8_t { kBetter, kWorse, kNoise };
+const char* verdict_name(Verdict verdict);
+
+struct Paired {
+  Metric metric;
+  std::size_t samples = 0;        // those in which both profiles have the metric
+  double ours = 0, baseline = 0;  // means of the metric
+  /// The mean difference: of logarithms for a wait, and of shares for use.
+  double difference = 0;
+  std::optional<double> margin = {};  // half the width of its interval
+  bool strands = false;               // more gangs wait for ever than under the baseline
+  Verdict verdict = Verdict::kNoise;
+
+  /// Below 0 if the mean is better than that of the baseline.
+  double loss() const { return metric.maximise ? -difference : difference; }
+  /// The ratio minus 1 for a wait, and the difference for use.
+  double change() const;
+  /// "-50 % [-56, -43]", or points for use.
+  std::string change_text() const;
+  /// The verdict, and for noise the smallest change that the samples could have shown.
+  std::string verdict_text() const;
+  nlohmann::ordered_json json(const std::string& profile,
+                              const std::string& baseline_profile) const;
+};
+
+/// Both have the same samples in the same order.
+Paired pair_up(const Metric& metric, std::span<const Figures> ours,
+               std::span<const Figures> baseline);
+
+}  // namespace tessera::app

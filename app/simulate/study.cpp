@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "app/simulate/study.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "app/simulate/figure_text.h"
+#include "app/simulate/paired.h"
+#include "output/json/json_text.h"
+
+namespace tessera::app {
+namespace {
+
+std::vector<Figures> figures_by_sample(const std::vector<Trial>& trials) {
+  std::vector<Figures> out;
+  for (const Trial& trial : trials) out.push_back(figures_of(trial.report.result));
+  return out;
+}
+
+std::string study_heading(const Study& study, std::int64_t wall_nanoseconds) {
+  std::int64_t gangs = 0;
+  for (const Trial& trial : study[0]) gangs += trial.report.result.gangs;
+  const SimulationReport& first = study[0][0].report;
+  return grouped(first.nodes, "node", "nodes") + ", " + grouped(first.gpus, "GPU", "GPUs") + ", " +
+         grouped(gangs, "gang", "gangs") + " in " +
+         grouped(std::ssize(study[0]), "sample", "samples") + ", " +
+         grouped(std::ssize(study), "profile", "profiles") + ": " +
+         fixed(seconds(wall_nanoseconds), 1) + " s";
+}
+
+output::Series cumulative_waits(const std::vector<Trial>& trials, std::size_t size) {
+  constexpr std::size_t kPoints = 200;
+  constexpr double kMinute = 60;
+  std::vector<std::int64_t> waits;
+  for (const Trial& trial : trials)
+    waits.insert(waits.end(), trial.waits[size].begin(), trial.waits[size].end());
+  std::sort(waits.begin(), waits.end());
+  output::Series out{trials[0].report.profile + ", " + kSizeNames[size] + " GPUs"};
+  for (std::size_t i = 1; i <= kPoints && !waits.empty(); ++i) {
+    const double minutes =
+        std::max(1.0, seconds(waits[(waits.size() * i - 1) / kPoints]) / kMinute);
+    if (!out.points.empty() && out.points.back().first == minutes) out.points.pop_back();
+    out.points.emplace_back(minutes, 100.0 * static_cast<double>(i) / kPoints);
+  }
+  return out;
+}
+
+}  // namespace
+
+output::Report study_summary(const Study& study, std::int64_t wall_nanoseconds, bool interrupted) {
+  using Tree = nlohmann::ordered_json;
+  constexpr auto kRight = output::Table::Align::kRight;
+  const std::array<Metric, 4> metrics = {
+      {{&core::Waits::p95, 0}, {&core::Waits::p95, 1}, {&core::Waits::p95, 2}, {}}};
+  Tree json{{"apiVersion", "tessera.dev/v1alpha1"},
+            {"kind", "SimulationList"},
+            {"runs", Tree::array()},
+            {"comparisons", Tree::array()}};
+  if (interrupted) json["interrupted"] = true;
+  if (study[0].empty())
+    return {"Simulation", {"no sample is complete"}, {}, output::json_text(json)};
+  output::Table means({{"PROFILE"},
+                       {"WAIT p95 <=8", kRight},
+                       {"WAIT p95 9-64", kRight},
+                       {"WAIT p95 >64", kRight},
+                       {"GPU USE LOADED", kRight},
+                       {"LEFT WAITING", kRight}});
+  const std::string& baseline = study[0][0].report.profile;
+  output::Table verdicts(
+      {{"PROFILE"}, {"METRIC"}, {"vs " + baseline + " (95 %)", kRight}, {"VERDICT"}});
+  const std::vector<Figures> base = figures_by_sample(study[0]);
+  for (const std::vector<Trial>& trials : study) {
+    const std::string& profile = trials[0].report.profile;
+    std::int64_t waiting = 0;
+    for (std::size_t sample = 0; sample < trials.size(); ++sample) {
+      json["runs"].emplace_back(simulation_tree(trials[sample].report))["sample"] = sample;
+      waiting += std::ssize(trials[sample].report.result.waiting);
+    }
+    const std::vector<Figures> own = figures_by_sample(trials);
+    std::vector<std::string> cells{profile};
+    for (const Metric& metric : metrics) {
+      const Paired alone = pair_up(metric, own, own), paired = pair_up(metric, own, base);
+      cells.push_back(alone.samples > 0 ? metric.value_text(alone.ours) : "");
+      if (&trials == study.data()) continue;
+      json["comparisons"].push_back(paired.json(profile, baseline));
+      verdicts.add({profile, metric.name(), paired.change_text(), paired.verdict_text()});
+    }
+    cells.push_back(grouped(waiting));
+    means.add(std::move(cells));
+  }
+  output::Report out{
+      "Simulation", {study_heading(study, wall_nanoseconds), means}, {}, output::json_text(json)};
+  if (verdicts.rows() > 0) out.parts.insert(out.parts.end(), {std::string(), verdicts});
+  return out;
+}
+
+std::vector<output::Plot> study_plots(const Study& study) {
+  constexpr double kHour = 3600;
+  const std::string of_first = study[0].size() > 1 ? " in the first sample" : "";
+  const char* const time = "hours since the first arrival";
+  output::Plot waits{
+      "Waits by gang size", "wait in minutes", "% of gangs that started by then", {}, true};
+  output::Plot use{"GPU use" + of_first, time, "% of usable GPUs"};
+  output::Plot waiting{"Waiting GPUs" + of_first, time, "GPUs of waiting gangs"};
+  output::Plot startable{"Startable segments" + of_first, time, "segments of 16 free hosts"};
+  for (std::size_t color = 0; color < study.size(); ++color) {
+    for (std::size_t size = 0; size < core::kSizeClasses; ++size) {
+      output::Series& series = waits.series.emplace_back(cumulative_waits(study[color], size));
+      series.color = color;
+      series.dash = core::kSizeClasses - 1 - size;
+    }
+    for (output::Plot* plot : {&use, &waiting, &startable})
+      plot->series.push_back({study[color][0].report.profile, {}, color});
+    for (const Moment& moment : study[color][0].moments) {
+      const double hours = seconds(moment.time) / kHour;
+      use.series.back().points.emplace_back(hours, 100 * moment.gpu_use);
+      waiting.series.back().points.emplace_back(hours, moment.waiting_gpus);
+      startable.series.back().points.emplace_back(hours, moment.startable16);
+    }
+  }
+  return {waits, use, waiting, startable};
+}
+
+}  // namespace tessera::app

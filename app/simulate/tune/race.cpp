@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "app/simulate/tune/race.h"
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include "config/schema.h"
+
+namespace tessera::app {
+namespace {
+
+bool is_eligible(const Standing& each) {
+  return !each.dropped && each.broken.empty() && !each.objective.strands;
+}
+
+bool ranks_before(const Standing& a, const Standing& b) {
+  const auto rank = [](const Standing& each) {
+    return std::tuple(!is_eligible(each), each.objective.loss(), each.changes);
+  };
+  return rank(a) < rank(b);
+}
+
+bool dominates(const Standing& a, const Standing& b) {
+  const std::pair x(a.objective.loss(), a.use.loss()), y(b.objective.loss(), b.use.loss());
+  return !a.objective.strands && x.first <= y.first && x.second <= y.second && x != y;
+}
+
+class Race {
+ public:
+  Race(const RacePlan& plan, const RacePorts& ports) : plan_(plan), ports_(ports) {}
+
+  RaceResult run() {
+    result_.interrupted = !enter_candidates();
+    for (std::size_t seen = kLeastSamples; seen < plan_.training() && !result_.interrupted;
+         ++seen) {
+      drop_losers(seen);
+      std::vector<const config::Profile*> left;
+      for (const Standing& each : field_) {
+        if (!each.dropped) left.push_back(each.profile);
+      }
+      result_.interrupted = !simulate(left, seen, seen + 1, still_needed(left.size(), seen + 1));
+      for (Standing& each : field_) {
+        if (!each.dropped && !result_.interrupted) each = judge(each.profile, 0, seen + 1);
+      }
+    }
+    std::stable_sort(field_.begin(), field_.end(), ranks_before);
+    for (Standing& each : field_) {
+      each.front = !each.objective.strands &&
+                   std::none_of(field_.begin(), field_.end(),
+                                [&](const Standing& other) { return dominates(other, each); });
+    }
+    result_.has_best = !result_.interrupted && is_eligible(field_[0]);
+    if (result_.has_best) {
+      result_.interrupted = !simulate({field_[0].profile}, plan_.training(), plan_.samples, 0);
+      if (!result_.interrupted)
+        result_.held_back = judge(field_[0].profile, plan_.training(), plan_.samples);
+    }
+    return std::move(result_);
+  }
+
+ private:
+  /// If no candidate drops out.
+  std::size_t still_needed(std::size_t candidates, std::size_t seen) const {
+    return (candidates + 1) * (plan_.training() - seen) + 2 * plan_.held_back;
+  }
+
+  /// A few at a time, so that an interruption leaves results and the time limit is checked often.
+  bool enter_candidates() {
+    const std::size_t all = plan_.candidates.size();
+    const std::size_t step = std::max<std::size_t>(1, ports_.at_once);
+    for (std::size_t from = 0; from < all; from += step) {
+      const std::size_t to = std::min(all, from + step);
+      const std::size_t needed = kLeastSamples * (to - from) + still_needed(to, kLeastSamples);
+      if (from > 0 && ports_.affords && !ports_.affords(needed)) break;
+      std::vector<const config::Profile*> entering;
+      for (std::size_t i = from; i < to; ++i) entering.push_back(&plan_.candidates[i]);
+      if (!simulate(entering, 0, kLeastSamples,
+                    kLeastSamples * (all - to) + still_needed(all, kLeastSamples)))
+        return false;
+      for (const config::Profile* each : entering) field_.push_back(judge(each, 0, kLeastSamples));
+    }
+    return true;
+  }
+
+  void drop_losers(std::size_t seen) {
+    const Standing& leader = *std::min_element(field_.begin(), field_.end(), ranks_before);
+    if (!is_eligible(leader)) return;
+    const std::vector<Figures> led = figures(leader.profile, 0, seen);
+    for (Standing& each : field_) {
+      each.dropped = each.dropped ||
+                     pair_up(plan_.objective.metric, figures(each.profile, 0, seen), led).verdict ==
+                         Verdict::kWorse;
+    }
+  }
+
+  /// A candidate that equals the baseline shares its simulations.
+  const config::Profile* owner(const config::Profile* profile) const {
+    return config::differences(*profile, plan_.baseline).empty() ? &plan_.baseline : profile;
+  }
+
+  /// Also the baseline.
+  bool simulate(std::vector<const config::Profile*> profiles, std::size_t from, std::size_t to,
+                std::size_t later) {
+    profiles.insert(profiles.begin(), &plan_.baseline);
+    std::vector<Cell> cells;
+    for (const config::Profile* profile : profiles) {
+      for (std::size_t sample = from; sample < to; ++sample) {
+        if (known_.try_emplace({owner(profile), sample}).second)
+          cells.push_back({owner(profile), sample});
+      }
+    }
+    const std::optional<std::vector<Figures>> found = ports_.simulate(cells, later);
+    for (std::size_t i = 0; found && i < cells.size(); ++i)
+      known_[{cells[i].profile, cells[i].sample}] = (*found)[i];
+    return found.has_value();
+  }
+
+  std::vector<Figures> figures(const config::Profile* profile, std::size_t from,
+                               std::size_t to) const {
+    std::vector<Figures> out;
+    for (std::size_t sample = from; sample < to; ++sample)
+      out.push_back(known_.at({owner(profile), sample}));
+    return out;
+  }
+
+  Standing judge(const config::Profile* profile, std::size_t from, std::size_t to) const {
+    const std::vector<Figures> own = figures(profile, from, to),
+                               base = figures(&plan_.baseline, from, to);
+    Standing out{profile, config::differences(*profile, plan_.baseline).size(),
+                 pair_up(plan_.objective.metric, own, base), pair_up({}, own, base)};
+    for (const Constraint& each : plan_.objective.constraints) {
+      if (!each.holds(pair_up(each.metric, own, base))) out.broken.push_back(each.text());
+    }
+    return out;
+  }
+
+  const RacePlan& plan_;
+  const RacePorts& ports_;
+  RaceResult result_;
+  std::vector<Standing>& field_ = result_.candidates;
+  std::map<std::pair<const config::Profile*, std::size_t>, Figures> known_;
+};
+
+}  // namespace
+
+std::vector<Cell> all_cells(const RacePlan& plan) {
+  std::vector<const config::Profile*> profiles{&plan.baseline};
+  for (const config::Profile& each : plan.candidates) {
+    if (!config::differences(each, plan.baseline).empty()) profiles.push_back(&each);
+  }
+  std::vector<Cell> cells;
+  for (const config::Profile* profile : profiles) {
+    for (std::size_t sample = 0; sample < plan.samples; ++sample)
+      cells.push_back({profile, sample});
+  }
+  return cells;
+}
+
+RaceResult race(const RacePlan& plan, const RacePorts& ports) { return Race(plan, ports).run(); }
+
+}  // namespace tessera::app

@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "app/simulate/tune/race_report.h"
+
+#include <nlohmann/json.hpp>
+
+#include "app/simulate/figure_text.h"
+#include "config/schema.h"
+#include "config/view.h"
+#include "output/json/json_text.h"
+#include "topology/text/printable.h"
+
+namespace tessera::app {
+namespace {
+
+using RaceTree = nlohmann::ordered_json;
+
+RaceTree record_json(const RaceRecord& record, bool interrupted) {
+  RaceTree out{{"apiVersion", "tessera.dev/v1alpha1"},
+               {"kind", "Tuning"},
+               {"traceHash", record.trace_hash},
+               {"seed", record.seed},
+               {"simulated", record.simulated},
+               {"reused", record.reused},
+               {"recommended", false}};
+  if (interrupted) out["interrupted"] = true;
+  return out;
+}
+
+std::string record_text(const RaceRecord& record) {
+  return grouped(record.simulated) + " simulated, " + grouped(record.reused) +
+         " reused: " + fixed(seconds(record.wall_nanoseconds), 1) + " s";
+}
+
+RaceTree standing_json(const Standing& each, const config::Profile& baseline) {
+  const config::Profile& profile = *each.profile;
+  RaceTree changes = RaceTree::object();
+  for (const config::ProfileField* field : config::differences(profile, baseline)) {
+    const bool is_text = !field->range && field->choices[0] != "false";
+    const std::string value = field->written(profile);
+    changes[field->path] = is_text ? RaceTree(value) : RaceTree::parse(value);
+  }
+  return {{"profile", profile.name},
+          {"changes", std::move(changes)},
+          {"comparison", each.objective.json(profile.name, baseline.name)},
+          {"gpuUseLoaded", each.use.json(profile.name, baseline.name)},
+          {"brokenConstraints", each.broken},
+          {"dropped", each.dropped},
+          {"front", each.front}};
+}
+
+std::string race_json(const RacePlan& plan, const RaceResult& result, const RaceRecord& record) {
+  RaceTree out = record_json(record, result.interrupted);
+  out["recommended"] = result.recommended();
+  out["baseline"] = plan.baseline.name;
+  for (std::size_t sample = 0; sample < plan.samples; ++sample)
+    out[sample < plan.training() ? "trainingSamples" : "heldBackSamples"].push_back(sample);
+  out["candidates"] = RaceTree::array();
+  for (const Standing& each : result.candidates)
+    out["candidates"].push_back(standing_json(each, plan.baseline));
+  out["best"] = result.has_best ? standing_json(result.candidates[0], plan.baseline) : RaceTree();
+  out["heldBack"] = nullptr;
+  if (const std::optional<Standing>& held = result.held_back) {
+    out["heldBack"] = held->objective.json(held->profile->name, plan.baseline.name);
+    out["heldBack"]["brokenConstraints"] = held->broken;
+  }
+  return output::json_text(out);
+}
+
+std::string changes_text(const config::Profile& profile, const config::Profile& baseline) {
+  constexpr std::size_t kMostShown = 5;
+  std::vector<std::string> changes;
+  for (const config::ProfileField* field : config::differences(profile, baseline))
+    changes.push_back(field->path + "=" + field->written(profile));
+  return changes.size() > kMostShown ? std::to_string(changes.size()) + " keys"
+                                     : joined(changes, " ");
+}
+
+output::Table standings_table(const RacePlan& plan, const RaceResult& result) {
+  constexpr auto kRight = output::Table::Align::kRight;
+  output::Table table({{"PROFILE"},
+                       {"SAMPLES", kRight},
+                       {"OBJECTIVE", kRight},
+                       {"vs BASELINE (95 %)", kRight},
+                       {"GPU USE", kRight},
+                       {"VERDICT"},
+                       {"FRONT"},
+                       {"CHANGES"}});
+  for (const Standing& each : result.candidates) {
+    const Paired& aim = each.objective;
+    table.add(
+        {each.profile->name, std::to_string(each.use.samples),
+         aim.samples > 0 ? aim.metric.value_text(aim.ours) : "", aim.change_text(),
+         percent(each.use.ours),
+         verdict_name(aim.verdict) + std::string(each.broken.empty() ? "" : ", out of bounds"),
+         each.front ? "*" : "", changes_text(*each.profile, plan.baseline)});
+  }
+  return table;
+}
+
+std::string held_back_text(const Standing& held) {
+  return "held back  " + held.profile->name + ": " +
+         (held.objective.samples > 0 ? held.objective.change_text() + ", " : "") +
+         held.objective.verdict_text() +
+         (held.broken.empty() ? "" : "; it breaks " + joined_with_and(held.broken));
+}
+
+std::string conclusion(const RaceResult& result, const RaceRecord& record) {
+  if (result.interrupted) return "interrupted before the verdict: no change is recommended";
+  if (!result.has_best) return "no candidate meets the constraints: no change is recommended";
+  if (!result.recommended()) return "no change is recommended";
+  return result.held_back->profile->name + " is recommended" +
+         (record.written.empty() ? ""
+                                 : "; use it with --config " + record.written + " --profile tuned");
+}
+
+output::Plot standings_plot(const RacePlan& plan, const RaceResult& result) {
+  const Metric& metric = plan.objective.metric;
+  output::Plot plot{
+      "Objective against GPU use, on the training samples",
+      "change of GPU use under load, in points",
+      "change of the " + metric.name() + (metric.wait != nullptr ? ", in %" : ", in points")};
+  plot.lines = false;
+  plot.series = {
+      {"best", {}, 1}, {"baseline", {{0, 0}}, 6}, {"front", {}, 0}, {"other candidates", {}, 5}};
+  for (const Standing& each : result.candidates) {
+    const bool is_best = result.has_best && &each == result.candidates.data();
+    plot.series[is_best      ? 0
+                : each.front ? 2
+                             : 3]
+        .points.emplace_back(100 * each.use.change(), 100 * each.objective.change());
+  }
+  return plot;
+}
+
+}  // namespace
+
+output::Report race_report(const RacePlan& plan, const RaceResult& result,
+                           const RaceRecord& record) {
+  output::Report out{"Tuning", {}, {standings_plot(plan, result)}, race_json(plan, result, record)};
+  const Objective& objective = plan.objective;
+  out.parts.emplace_back((objective.metric.maximise ? "maximise   " : "minimise   ") +
+                         objective.metric.name());
+  for (const Constraint& each : objective.constraints)
+    out.parts.emplace_back("subject to " + each.text());
+  out.parts.emplace_back("baseline   " + plan.baseline.name + "; " +
+                         grouped(std::ssize(result.candidates), "candidate", "candidates") +
+                         " on " + std::to_string(plan.training()) + " samples, " +
+                         std::to_string(plan.held_back) + " held back; " + record_text(record));
+  out.parts.emplace_back(standings_table(plan, result));
+  if (result.held_back) out.parts.emplace_back(held_back_text(*result.held_back));
+  out.parts.emplace_back(conclusion(result, record));
+  return out;
+}
+
+output::Report shard_report(const RaceRecord& record, bool interrupted) {
+  return {"Tuning", {record_text(record)}, {}, output::json_text(record_json(record, interrupted))};
+}
+
+std::string tuned_configuration(config::Settings settings, const RacePlan& plan,
+                                const RaceResult& result, const RaceRecord& record) {
+  std::erase_if(settings.profiles,
+                [](const config::Profile& each) { return each.name == "tuned"; });
+  settings.profiles.emplace_back(*result.candidates[0].profile).name = "tuned";
+  const std::string comments[] = {
+      "The profile \"tuned\" was written by tessera " + record.version + ".",
+      "Command: " + record.command,
+      "Trace " + record.trace_hash + ", seed " + std::to_string(record.seed) + ", " +
+          std::to_string(plan.training()) + " training samples and " +
+          std::to_string(plan.held_back) + " held back.",
+      "On the held-back samples, the " + plan.objective.metric.name() + " changed by " +
+          result.held_back->objective.change_text() + " against " + plan.baseline.name + "."};
+  std::string out;
+  for (const std::string& line : comments) out += "# " + printable(line) + "\n";
+  return out + config::view(settings, {});
+}
+
+}  // namespace tessera::app

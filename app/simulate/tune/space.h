@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// Space: the profiles that `tune` may try, as grids over keys of the schema.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "config/schema.h"
+#include "config/settings.h"
+
+namespace tessera::app {
+
+struct Grid {
+  struct Axis {
+    const config::ProfileField* field;
+    std::vector<std::int64_t> values;
+  };
+
+  config::Profile base;
+  std::vector<Axis> axes = {};
+};
+
+using Space = std::vector<Grid>;
+
+/// The built-in profiles, and a grid around the baseline over the keys that the schema marks.
+Space default_space(const config::Profile& baseline);
+
+/// With any error, the space must not be used.
+Space read_space(const std::string& file, const config::Settings& settings,
+                 const config::Profile& baseline, std::vector<Error>& errors);
+
+/// At most `most` different profiles, in an order that the seed decides. Grids of one point come
+/// first. A profile that equals one of the settings has its name.
+std::vector<config::Profile> draw_candidates(const Space& space, const config::Settings& settings,
+                                             std::size_t most, std::uint64_t seed);
+
+}  // namespace tessera::app

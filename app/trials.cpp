@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "app/trials.h"
+
+#include <algorithm>
+#include <future>
+#include <system_error>
+
+#include "actors/explain/planner_view.h"
+#include "app/console/signals.h"
+#include "app/engine.h"
+#include "app/simulate/packing.h"
+#include "output/text/node_summary.h"
+#include "server/http/clocks.h"
+#include "topology/cores.h"
+
+namespace tessera::app {
+namespace {
+
+/// The engine is told when pods are ready only if it waits for them (waitForPodsReady).
+std::vector<core::Arrival> arrivals(const Session& session,
+                                    std::span<const ingest::TraceEntry> trace) {
+  std::vector<core::Arrival> out;
+  out.reserve(trace.size());
+  for (const ingest::TraceEntry& entry : trace) {
+    out.push_back({entry.workload, entry.arrival, entry.run, {}});
+    if (session.settings.pods_ready || entry.start > 0) out.back().start = entry.start;
+  }
+  return out;
+}
+
+class TrialWatch : public core::SimulationObserver {
+ public:
+  TrialWatch(const core::ClusterView& cluster, const std::vector<core::Arrival>& trace,
+             const TrialOptions& options)
+      : cluster_(cluster),
+        options_(options),
+        listener_(options.listener != nullptr ? *options.listener : deaf_) {
+    if (!options.keeps_moments || trace.empty()) return;
+    // Each moment looks at every node.
+    constexpr std::int64_t kNodeVisits = 2'000'000;
+    wanted_ = std::clamp<std::int64_t>(kNodeVisits / (1 + std::ssize(cluster.nodes())), 20, 300);
+    begin_ = trace.front().at;
+    step_ = (trace.back().at - begin_) / (wanted_ - 1);
+    if (step_ == 0) wanted_ = 1;
+  }
+
+  void admitted(std::int64_t now, const core::Admitted& gang) override {
+    listener_.admitted(now, gang);
+  }
+  void evicted(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
+    listener_.evicted(now, gang, workload);
+  }
+  void finished(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
+    listener_.finished(now, gang, workload);
+  }
+  bool goes_on(std::int64_t next, double done) override {
+    look_before(next);
+    if (options_.reach) options_.reach(done);
+    return !Interruption::came();
+  }
+
+  /// Takes the moments that are due. The cluster does not change until `next`.
+  void look_before(std::int64_t next) {
+    std::optional<Room> room;
+    while (std::ssize(moments) < wanted_ && begin_ + std::ssize(moments) * step_ < next) {
+      if (!room) room = room_of(cluster_);
+      const double use = static_cast<double>(room->gpus - room->free_gpus) /
+                         static_cast<double>(std::max<std::int64_t>(1, room->gpus));
+      moments.push_back({std::ssize(moments) * step_, use, 0, room->startable16});
+    }
+  }
+
+  std::vector<Moment> moments;
+
+ private:
+  const core::ClusterView& cluster_;
+  const TrialOptions& options_;
+  core::SimulationObserver deaf_;
+  core::SimulationObserver& listener_;
+  std::int64_t wanted_ = 0, begin_ = 0, step_ = 0;
+};
+
+void add_waits(const std::vector<core::Arrival>& trace, Trial& trial) {
+  const core::StartTimes& starts = trial.report.result.starts;
+  for (std::size_t i = 0; i < starts.size(); ++i) {
+    const std::int64_t gpus = trace[i].workload->total_gpus();
+    if (starts[i])
+      trial.waits[static_cast<std::size_t>(core::size_class(gpus))].push_back(*starts[i] -
+                                                                              trace[i].at);
+    for (Moment& moment : trial.moments) {
+      const std::int64_t time = trace[0].at + moment.time;
+      if (trace[i].at <= time && time < starts[i].value_or(INT64_MAX))
+        moment.waiting_gpus = topology::saturating_add(moment.waiting_gpus, gpus);
+    }
+  }
+}
+
+std::optional<core::Comparison> compare_with_history(const ingest::Loaded& input,
+                                                     const std::vector<core::Arrival>& trace,
+                                                     const core::SimulationResult& result,
+                                                     const core::ClusterGpus& cluster) {
+  if (!input.of_history || result.starts.size() != input.trace.size() || result.stopped)
+    return std::nullopt;
+  if (!input.history_fault.empty()) return core::Comparison{input.history_fault};
+  core::StartTimes observed;
+  for (const ingest::TraceEntry& entry : input.trace) observed.push_back(entry.observed);
+  return core::compare(trace, observed, result.starts, cluster);
+}
+
+}  // namespace
+
+Trial run_trial(const Session& session, const core::EngineStart& start,
+                std::span<const ingest::TraceEntry> trace, const TrialOptions& options) {
+  const core::Positions unused;  // nothing here says who holds what
+  const core::PlannerView cluster(session.input->inventory, *start.planner, unused);
+  const output::NodeSummary nodes =
+      output::summarize_nodes(cluster, output::HostNames::kHostnameLabel);
+  const core::ClusterGpus gpus{nodes.gpus, nodes.gpus_in_use};
+  const std::vector<core::Arrival> gangs = arrivals(session, trace);
+  TrialWatch watch(cluster, gangs, options);
+  Trial trial;
+  SimulationReport& report = trial.report;
+  report.profile = session.profile.name;
+  report.nodes = nodes.usable;
+  report.gpus = nodes.gpus;
+  const std::unique_ptr<core::Engine> engine = make_engine(session, start);
+  const std::int64_t began = steady_nanoseconds();
+  report.result = core::simulate(*engine, gangs, gpus, &watch);
+  report.wall_nanoseconds = steady_nanoseconds() - began;
+  report.comparison = compare_with_history(*session.input, gangs, report.result, gpus);
+  watch.look_before(INT64_MAX);
+  trial.moments = std::move(watch.moments);
+  if (options.keeps_waits) add_waits(gangs, trial);
+  return trial;
+}
+
+Session in_one_thread(const Session& session, const config::Profile& profile) {
+  Session out = session.under(profile);
+  out.settings.actor_threads = 0;
+  out.settings.solver_threads = 1;
+  return out;
+}
+
+Workers::Workers(int jobs, const Messages& messages)
+    : jobs_(static_cast<std::size_t>(jobs > 0 ? jobs : topology::usable_cores())),
+      progress_("simulating", messages.volume() != Volume::kQuiet) {}
+
+void Workers::run(std::size_t count, std::size_t later, const Task& task) {
+  const double all = done_ + static_cast<double>(count + later);
+  std::atomic<std::size_t> next = 0;
+  const auto work = [&] {
+    for (std::size_t number = next++; number < count && !Interruption::came(); number = next++) {
+      double told = 0;
+      const std::function<void(double)> reach = [&](double share) {
+        constexpr double kLeastStep = 0.001;
+        if (share - told >= kLeastStep)
+          progress_.reach((done_ += share - std::exchange(told, share)) / all);
+      };
+      try {
+        task(number, reach);
+      } catch (...) {
+        next = count;
+        throw;
+      }
+      reach(1);
+    }
+  };
+  std::vector<std::future<void>> others;
+  try {
+    while (others.size() + 1 < std::min(jobs_, count))
+      others.push_back(std::async(std::launch::async, work));
+  } catch (const std::system_error&) {
+    // The system gives no further thread: the others do its tasks.
+  }
+  work();
+  for (std::future<void>& other : others) other.get();
+}
+
+}  // namespace tessera::app

@@ -1,0 +1,13 @@
+# The built-in mix `mixed`: sizes from 1 to 1,024 GPUs, with run times of hours.
+classes:
+- {name: gpus-1, weight: 25, gpus: 1, run: {median: 1h, sigma: 1.4, max: 48h}}
+- {name: gpus-2, weight: 8, gpus: 2, run: {median: 1h, sigma: 1.4, max: 48h}}
+- {name: gpus-4, weight: 15, gpus: 4, run: {median: 1h, sigma: 1.4, max: 48h}}
+- {name: gpus-8, weight: 15, gpus: 8, run: {median: 1h, sigma: 1.4, max: 48h}}
+- {name: gpus-16, weight: 12, gpus: 16, run: {median: 1h, sigma: 1.4, max: 48h}}
+- {name: gpus-32, weight: 9, gpus: 32, run: {median: 1h, sigma: 1.4, max: 48h}}
+- {name: gpus-64, weight: 7, gpus: 64, run: {median: 1h, sigma: 1.4, max: 48h}}
+- {name: gpus-128, weight: 4.5, gpus: 128, run: {median: 2h, sigma: 1.2, max: 48h}}
+- {name: gpus-256, weight: 2.5, gpus: 256, run: {median: 2h, sigma: 1.2, max: 48h}}
+- {name: gpus-512, weight: 1.4, gpus: 512, run: {median: 2h, sigma: 1.2, max: 48h}}
+- {name: gpus-1024, weight: 0.6, gpus: 1024, run: {median: 2h, sigma: 1.2, max: 48h}}
