@@ -6,6 +6,7 @@
 #include <system_error>
 
 #include "actors/explain/planner_view.h"
+#include "actors/runtime/cycle_sink.h"
 #include "app/console/signals.h"
 #include "app/engine.h"
 #include "app/simulate/packing.h"
@@ -53,6 +54,9 @@ class TrialWatch : public core::SimulationObserver {
   void finished(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
     listener_.finished(now, gang, workload);
   }
+  void recorded(const std::shared_ptr<const core::CycleRecord>& record) override {
+    if (hash) hash->add(record);
+  }
   bool goes_on(std::int64_t next, double done) override {
     look_before(next);
     if (options_.reach) options_.reach(done);
@@ -71,6 +75,7 @@ class TrialWatch : public core::SimulationObserver {
   }
 
   std::vector<Moment> moments;
+  std::optional<actors::TrailingHash> hash;
 
  private:
   const core::ClusterView& cluster_;
@@ -118,6 +123,8 @@ Trial run_trial(const Session& session, const core::EngineStart& start,
   const core::ClusterGpus gpus{nodes.gpus, nodes.gpus_in_use};
   const std::vector<core::Arrival> gangs = arrivals(session, trace);
   TrialWatch watch(cluster, gangs, options);
+  if (options.hashes && session.settings.actor_threads == 0)
+    watch.hash.emplace(session.settings.solver_threads != 1);
   Trial trial;
   SimulationReport& report = trial.report;
   report.profile = session.profile.name;
@@ -126,6 +133,7 @@ Trial run_trial(const Session& session, const core::EngineStart& start,
   const std::unique_ptr<core::Engine> engine = make_engine(session, start);
   const std::int64_t began = steady_nanoseconds();
   report.result = core::simulate(*engine, gangs, gpus, &watch);
+  if (watch.hash) report.result.hash = watch.hash->finish();
   report.wall_nanoseconds = steady_nanoseconds() - began;
   report.comparison = compare_with_history(*session.input, gangs, report.result, gpus);
   watch.look_before(INT64_MAX);

@@ -17,6 +17,7 @@
 namespace tessera::app {
 
 struct TrialOptions {
+  bool hashes = false;  // sets the decision hash
   core::SimulationObserver* listener = nullptr;
   bool keeps_waits = false;
   bool keeps_moments = false;  // needs an engine without actors

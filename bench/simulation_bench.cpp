@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// A simulation as `simulate` runs it, through the engine behind actors: 200,000 gangs of 1 to 256
-// GPUs over 30 virtual days on 10,000 trays, about 85 % in use. By default it runs a tenth of that.
+// A simulation as `simulate` runs it, in one thread with the decision hash in another: 200,000
+// gangs of 1 to 256 GPUs over 30 virtual days on 10,000 trays, about 85 % in use. By default it
+// runs a tenth of that.
 #include <algorithm>
 #include <chrono>
 #include <random>
@@ -8,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "actors/runtime/cycle_sink.h"
 #include "app/simulate/simulation.h"
 #include "bench/engine_load.h"
 #include "bench/gangs.h"
@@ -48,15 +50,25 @@ std::vector<core::Arrival> trace(EngineLoad& load, std::size_t gangs, std::int64
   return trace;
 }
 
+struct Hashing : core::SimulationObserver {
+  void recorded(const std::shared_ptr<const core::CycleRecord>& record) override {
+    hash.add(record);
+  }
+
+  actors::TrailingHash hash{true};
+};
+
 void run_days(benchmark::State& state, int part) {
-  EngineLoad load({.nodes = kNodes});
+  EngineLoad load({.nodes = kNodes, .runner = Runner::kLocal});
   const std::vector<core::Arrival> arrivals =
       trace(load, kGangs / static_cast<std::size_t>(part), kDays * kDay / part);
   Timings timings(state);
   core::SimulationResult result;
   for (auto _ : state) {
     state.counters["seconds"] = timings.time([&] {
-      result = core::simulate(load.driver(), arrivals, {load.gpus(), 0});
+      Hashing hashing;
+      result = core::simulate(load.driver(), arrivals, {load.gpus(), 0}, &hashing);
+      result.hash = hashing.hash.finish();
     });
   }
   state.counters["used_share"] = result.gpu_use;

@@ -24,4 +24,27 @@ Hash HashingSink::append(const std::shared_ptr<const core::CycleRecord>& record)
   return hash_ = roll(hash_, body_);
 }
 
+void TrailingHash::add(std::shared_ptr<const core::CycleRecord> record) {
+  constexpr std::size_t kBatch = 1024;
+  batch_.push_back(std::move(record));
+  if (batch_.size() == kBatch) hand_over();
+}
+
+void TrailingHash::hand_over() {
+  if (hashing_.valid()) hashing_.get();
+  // With both policies, it is deferred if the system gives no thread.
+  const auto policy =
+      in_background_ ? std::launch::async | std::launch::deferred : std::launch::deferred;
+  const auto batch = std::make_shared<decltype(batch_)>(std::exchange(batch_, {}));
+  hashing_ = std::async(policy, [this, batch] {
+    for (const auto& record : std::exchange(*batch, {})) hash_ = sink_.append(record);
+  });
+}
+
+Hash TrailingHash::finish() {
+  hand_over();
+  hashing_.get();
+  return hash_;
+}
+
 }  // namespace tessera::actors

@@ -7,9 +7,11 @@
 
 #include <array>
 #include <cstdint>
+#include <future>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "model/cycle_record.h"
 
@@ -35,6 +37,26 @@ class HashingSink : public CycleSink {
  private:
   Hash hash_{};
   std::string body_;  // used again, so that its memory is kept
+};
+
+/// The same hash for an engine without a sink. One owner.
+class TrailingHash {
+ public:
+  /// `in_background`: another thread hashes each batch of records while the next is collected.
+  explicit TrailingHash(bool in_background) : in_background_(in_background) {}
+
+  void add(std::shared_ptr<const core::CycleRecord> record);
+  /// Of all records.
+  Hash finish();
+
+ private:
+  void hand_over();
+
+  bool in_background_;
+  std::vector<std::shared_ptr<const core::CycleRecord>> batch_;
+  HashingSink sink_;
+  Hash hash_{};
+  std::future<void> hashing_;  // last: it uses the others
 };
 
 }  // namespace tessera::actors

@@ -68,7 +68,55 @@ std::string send_batch(Remote& remote, std::string lines) {
   return std::move(response.body);
 }
 
-const RemoteKind kJobKind{"batch", "v1", "Job", "jobs", true};
+/// `line` gives the lines 0 to `count` - 1. False from `sent` ends it early.
+void send_batches(Remote& remote, std::int64_t count,
+                  const std::function<std::string(std::int64_t)>& line,
+                  const std::function<bool(double share)>& sent = {}) {
+  for (std::int64_t number = 0; number < count;) {
+    std::string lines;
+    for (std::size_t i = 0; i < kMostInBatch && number < count; ++i) lines += line(number++);
+    send_batch(remote, std::move(lines));
+    if (sent && !sent(static_cast<double>(number) / static_cast<double>(count))) return;
+  }
+}
+
+/// Lists before it deletes, since a list expires after many changes.
+std::int64_t delete_listed(Remote& remote, const RemoteKind& kind, const std::string& run) {
+  std::vector<std::string> lines;
+  try {
+    remote.list(
+        {"GET", kind.path(""), {{"labelSelector", std::string(live::kLoadTestLabel) + "=" + run}}},
+        [&](api::Json& page) {
+          for (const api::Json& item : page["items"])
+            lines.push_back(deletion_line(kind, api::text_at(item, "metadata.namespace"),
+                                          api::text_at(item, "metadata.name")));
+        });
+  } catch (const CommandError& error) {
+    if (error.exit() != Exit::kConflict || lines.empty()) throw;  // the next list has the rest
+  }
+  send_batches(remote, std::ssize(lines),
+               [&](std::int64_t i) { return lines[static_cast<std::size_t>(i)]; });
+  return std::ssize(lines);
+}
+
+const RemoteKind kJobKind{"batch", "v1", "Job", "jobs", true}, kNodeKind{"", "v1", "Node", "nodes"};
+
+/// Requests of a killed test may arrive after the first list.
+std::int64_t delete_all(Remote& remote, const RemoteKind& kind, const std::string& run) {
+  std::int64_t deleted = 0;
+  for (std::int64_t found = 0; (found = delete_listed(remote, kind, run)) > 0;) deleted += found;
+  return deleted;
+}
+
+/// Each kind goes before the kinds that it uses.
+std::int64_t delete_all_but_nodes(Remote& remote, const std::string& run) {
+  std::int64_t deleted = delete_all(remote, kJobKind, run);
+  for (const auto& [kind, plural] :
+       {std::pair("LocalQueue", "localqueues"), std::pair("ClusterQueue", "clusterqueues"),
+        std::pair("ResourceFlavor", "resourceflavors")})
+    deleted += delete_all(remote, {"kueue.x-k8s.io", "v1beta2", kind, plural}, run);
+  return deleted;
+}
 
 }  // namespace
 
@@ -115,7 +163,7 @@ std::string LoadObjects::metadata_text(const std::string& name,
 std::string LoadObjects::node_text(std::int64_t number) const {
   constexpr std::int64_t kRacksInBlock = 8;
   const std::int64_t rack = number / cluster_.rack_trays;
-  const std::string name = name_ + "-n" + std::to_string(number);
+  const std::string name = node_name(number);
   std::string labels = R"(,"kubernetes.io/hostname":")" + name + "\"";
   std::string value = name_ + "-b" + std::to_string(rack / kRacksInBlock);
   for (const topology::TopologyLevel& level : cluster_.topology.levels) {
@@ -152,13 +200,24 @@ std::string LoadObjects::definitions_text() const {
 }
 
 void LoadObjects::add_cluster(Remote& remote, Progress& progress) const {
-  for (std::int64_t number = 0; number < nodes() && !Interruption::came();) {
-    std::string lines;
-    for (std::size_t i = 0; i < kMostInBatch && number < nodes(); ++i) lines += node_text(number++);
-    send_batch(remote, std::move(lines));
-    progress.reach(static_cast<double>(number) / static_cast<double>(nodes()));
-  }
+  send_batches(
+      remote, nodes(), [this](std::int64_t i) { return node_text(i); },
+      [&](double share) {
+        progress.reach(share);
+        return !Interruption::came();
+      });
   if (std::string lines = definitions_text(); !lines.empty()) send_batch(remote, std::move(lines));
+}
+
+void LoadObjects::remove(Remote& remote, Progress& progress) const {
+  delete_all_but_nodes(remote, run_);
+  send_batches(
+      remote, nodes(),
+      [this](std::int64_t i) { return deletion_line(kNodeKind, "", node_name(i)); },
+      [&](double share) {
+        progress.reach(share);
+        return true;
+      });
 }
 
 http::Request LoadObjects::jobs(std::int64_t first, std::int64_t count) {
@@ -178,7 +237,7 @@ std::int64_t LoadObjects::delete_jobs(Remote& remote,
   if (gangs.empty()) return 0;
   std::string lines;
   for (const std::int64_t gang : gangs)
-    lines += deletion_line(kJobKind, name_, "j" + std::to_string(gang));
+    lines += deletion_line(kJobKind, name_, ingest::RowCluster::job_name(gang));
   const std::string answer = send_batch(remote, std::move(lines));
   std::int64_t admitted = 0;
   for (std::size_t at = 0; (at = answer.find(R"("released":true)", at)) != std::string::npos; ++at)
@@ -187,29 +246,8 @@ std::int64_t LoadObjects::delete_jobs(Remote& remote,
 }
 
 std::int64_t clean_up(Remote& remote, const std::string& run) {
-  const auto of_kueue = [](const char* kind, const char* plural, bool namespaced) {
-    return RemoteKind{"kueue.x-k8s.io", "v1beta2", kind, plural, namespaced};
-  };
-  std::int64_t deleted = 0;
-  for (const RemoteKind& kind : {kJobKind, of_kueue("LocalQueue", "localqueues", true),
-                                 of_kueue("ClusterQueue", "clusterqueues", false),
-                                 of_kueue("ResourceFlavor", "resourceflavors", false),
-                                 RemoteKind{"", "v1", "Node", "nodes"}}) {
-    // Requests of a killed test may arrive after the first list.
-    for (std::int64_t before = -1; std::exchange(before, deleted) != deleted;) {
-      const http::Request list{
-          "GET", kind.path(""), {{"labelSelector", std::string(live::kLoadTestLabel) + "=" + run}}};
-      remote.list(list, [&](api::Json& page) {
-        std::string lines;
-        for (const api::Json& item : page["items"])
-          lines += deletion_line(kind, api::text_at(item, "metadata.namespace"),
-                                 api::text_at(item, "metadata.name"));
-        if (!lines.empty()) send_batch(remote, std::move(lines));
-        deleted += static_cast<std::int64_t>(page["items"].size());
-      });
-    }
-  }
-  return deleted;
+  const std::int64_t others = delete_all_but_nodes(remote, run);
+  return others + delete_all(remote, kNodeKind, run);
 }
 
 }  // namespace tessera::app

@@ -30,12 +30,15 @@ class LoadObjects {
   std::int64_t nodes() const { return std::ssize(cluster_.racks) * cluster_.rack_trays; }
   /// Stops early at an Interruption.
   void add_cluster(Remote& remote, Progress& progress) const;
+  /// As clean_up(), but need not list the nodes.
+  void remove(Remote& remote, Progress& progress) const;
   /// The request that submits these gangs. Any thread.
   http::Request jobs(std::int64_t first, std::int64_t count);
   /// At most kMostInBatch. Returns how many of them were admitted.
   std::int64_t delete_jobs(Remote& remote, const std::vector<std::int64_t>& gangs) const;
 
  private:
+  std::string node_name(std::int64_t number) const { return name_ + "-n" + std::to_string(number); }
   std::string node_text(std::int64_t number) const;
   std::string definitions_text() const;
   std::string metadata_text(const std::string& name, const std::string& more_labels = "") const;

@@ -87,10 +87,11 @@ LoadFigures measure(const LoadtestFlags& flags, Remote& remote, LoadObjects& obj
   return figures;
 }
 
-void remove_run(Remote& remote, const std::string& run, Messages& messages, ExitCode& exit) {
+void remove_run(Remote& remote, const LoadObjects& objects, const std::string& run,
+                Messages& messages, ExitCode& exit) {
   try {
-    const Progress progress("cleaning up", messages.volume() != Volume::kQuiet);
-    clean_up(remote, run);
+    Progress progress("cleaning up", messages.volume() != Volume::kQuiet);
+    objects.remove(remote, progress);
   } catch (const CommandError& error) {
     messages.error(error.what());
     messages.error("objects of the test may be left: run tessera loadtest --cleanup " + run);
@@ -151,7 +152,7 @@ int loadtest(const LoadtestFlags& flags) {
     show_report(load_report(record, *figures, thresholds), flags.output, flags.report_file,
                 messages, exit);
   }
-  remove_run(remote, record.run, messages, exit);
+  remove_run(remote, objects, record.run, messages, exit);
   return finish(flags.run, messages, exit);
 }
 

@@ -193,7 +193,7 @@ std::optional<output::Report> simulate_once(const SimulateFlags& flags, const Se
   LeftWaiting left;
   Workers(1, messages).run(1, 0, [&](std::size_t, const auto& reach) {
     study[0].push_back(
-        run_trial(session, start, session.input->trace, {&listener, plots, plots, reach}));
+        run_trial(session, start, session.input->trace, {true, &listener, plots, plots, reach}));
     left.add(start, session.input->trace, study[0][0].report);
   });
   if (study[0].empty()) throw CommandError(Exit::kInterrupted, "");
@@ -230,8 +230,9 @@ output::Report simulate_many(const SimulateFlags& flags, const Session& session,
         const core::EngineStart start = make_start(own);
         const auto trace = sample_of(own, sample, samples);
         Trial& trial = study[profile][sample];
-        trial = run_trial(own, start, trace,
-                          {task == 0 ? &listener : nullptr, plots, plots && sample == 0, reach});
+        trial =
+            run_trial(own, start, trace,
+                      {true, task == 0 ? &listener : nullptr, plots, plots && sample == 0, reach});
         left[task].add(start, trace, trial.report);
         complete[task] = trial.report.result.stopped ? 0 : 1;
       });

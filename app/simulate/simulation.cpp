@@ -211,7 +211,10 @@ SimulationResult Simulation::run(const ClusterGpus& cluster) {
     if (result_.stopped) break;
     now_ = next;
     driver_.submit(inputs());
-    for (const auto& record : driver_.settle()) take(*record);
+    for (const auto& record : driver_.settle()) {
+      take(*record);
+      if (observer_ != nullptr) observer_->recorded(record);
+    }
   }
   gangs_.resize(arrived_);
   result_.gangs = std::ssize(gangs_);

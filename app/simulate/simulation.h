@@ -75,6 +75,7 @@ class SimulationObserver {
   virtual void admitted(std::int64_t /*now*/, const Admitted& /*gang*/) {}
   virtual void evicted(std::int64_t /*now*/, GangId /*gang*/, const Workload& /*workload*/) {}
   virtual void finished(std::int64_t /*now*/, GangId /*gang*/, const Workload& /*workload*/) {}
+  virtual void recorded(const std::shared_ptr<const CycleRecord>& /*record*/) {}
   /// Before each instant, while the engine stands still. `done` is the share of arrivals and ends
   /// that have happened. False stops the simulation.
   virtual bool goes_on(std::int64_t /*next*/, double /*done*/) { return true; }

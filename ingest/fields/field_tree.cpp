@@ -199,6 +199,7 @@ void FieldCheck::tell_names(const Object& object, Value at, const Step* path,
   const bool of_kueue = object.header.group == "kueue.x-k8s.io";
   const std::string field = of_kueue ? path->text(true) : member(path->text(true), at.key());
   for (const std::string& fault : faults) {
+    ++findings_;
     std::int64_t& told = refused_[object.header.kind + " " + path->text(false)];
     if (++told > kObjectsNamed) continue;
     // Which values of Kueue's labels are errors is said by the rules of its webhooks.
@@ -212,6 +213,7 @@ void FieldCheck::tell_names(const Object& object, Value at, const Step* path,
 void FieldCheck::tell(const Object& object, const FieldTree& tree, Value at, const Step* path) {
   const std::string near = nearest(at.key(), tree.names());
   if (near.empty() && object.from_server) return;
+  ++findings_;
   std::int64_t& told = told_[object.header.kind + " " + path->text(false)];
   if (++told > kObjectsNamed) return;
   context_.warning(object.header, at, path->text(true), unknown_key(near));

@@ -63,6 +63,8 @@ class FieldCheck {
 
   /// Counts what was not told: of each field only the first objects are named.
   void finish();
+  /// Of all objects so far, told or not.
+  std::size_t findings() const { return findings_; }
 
  private:
   struct Step;  // a key or an index of the path to a field
@@ -83,6 +85,7 @@ class FieldCheck {
   FieldReader& context_;
   // By kind and field, without the indexes of lists.
   std::map<std::string, std::int64_t> told_, refused_;
+  std::size_t findings_ = 0;
   // Keys that were found right, of annotations and of labels, by their place in the last object:
   // nodes of one cluster have the same keys in the same order.
   std::array<std::vector<std::string>, 2> known_keys_;

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "ingest/annotations/kept_fields.h"
+#include "ingest/fields/api_names.h"
 #include "ingest/fields/field_tables.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/metadata.h"
@@ -42,6 +43,29 @@ std::uint64_t bytes_of(const std::string& path) {
     if (!unreadable) bytes += size;
   }
   return bytes;
+}
+
+void append_form(Value value, Value name, std::string& form) {
+  const reader::Position at = value.position(), skipped = name.position();
+  form.append(value.key()).append(1, '\0').append(1, static_cast<char>(value.type()));
+  if (value.key() == "name" && at.line == skipped.line && at.column == skipped.column) return;
+  form.append(std::to_string(value.size() + value.text().size()))
+      .append(1, ':')
+      .append(value.text());
+  for (Value entry = value.first(); entry; entry = entry.next()) append_form(entry, name, form);
+}
+
+/// All of a batch Job but its name. Empty for other objects, and for names that a rule may refuse.
+std::string form_of_job(Value job) {
+  constexpr std::size_t kShortName = 40;
+  const Value name = job["metadata"]["name"];
+  if (job["kind"].text() != "Job" || job["apiVersion"].text() != "batch/v1" ||
+      !name.is(reader::Type::kString) || name.text().size() > kShortName ||
+      !object_name_faults(name.text()).empty())
+    return {};
+  std::string form;
+  append_form(job, name, form);
+  return form;
 }
 
 }  // namespace
@@ -90,7 +114,9 @@ class Loader::State : public reader::Sink {
   FieldCheck field_check_{context_};
   ObjectIndex index_;
   Trace trace_;
-  std::optional<Where> row_;  // of the table whose line is being read
+  // Of the row of a table whose line is being read.
+  std::optional<Where> row_;
+  std::string row_form_;
   slurm::SlurmInput slurm_{context_};
   UnknownKinds unknown_;
   std::int64_t objects_ = 0;
@@ -174,6 +200,13 @@ void Loader::State::trace_line(const reader::Object& line) {
   if (!times) return;
   reader::Object object = line;
   if (!past) object.root = line.root["workload"];
+  const reader::Position at = line.root.position();
+  const Where where = row_.value_or(Where{std::string(line.file), static_cast<int>(at.line),
+                                          static_cast<int>(at.column), "", ""});
+  std::string form = row_ ? std::exchange(row_form_, {}) : form_of_job(object.root);
+  if (!form.empty() &&
+      trace_.add_like(form, *times, where, std::string(object.root["metadata"]["name"].text())))
+    return;
   std::optional<ObjectHeader> header = type_of(object);
   if (!header) return;
   const KindReader* kind = find_kind(header->group, header->kind);
@@ -191,15 +224,20 @@ void Loader::State::trace_line(const reader::Object& line) {
     return;
   }
   if (auto wrong = wrong_version(object, kind, *header)) return error(*std::move(wrong));
+  const auto messages = [&] {
+    return context_.error_count() + context_.name_faults.size() + field_check_.findings();
+  };
+  const std::size_t before = messages(), warnings = context_.warnings.size();
   const bool named = read_metadata(context_, *header, object.root, kind->namespaced, kind->parts);
   field_check_.check(field_tree_of(kind->table), *header, object.root);
   if (!named) return;
-  const reader::Position at = line.root.position();
   const std::size_t errors = context_.error_count();
-  const bool any = trace_.add(context_, *times,
-                              row_.value_or(Where{header->where.file, static_cast<int>(at.line),
-                                                  static_cast<int>(at.column), "", ""}),
-                              [&] { kind->read(context_, *header, object.root); });
+  bool warns = false;
+  const bool any = trace_.add(context_, *times, where, [&] {
+    kind->read(context_, *header, object.root);
+    warns = context_.warnings.size() > warnings;
+  });
+  if (any && !form.empty() && !warns && messages() == before) trace_.note_form(std::move(form));
   if (!any && context_.error_count() == errors) {
     refuse(object, object.root, "workload", "makes no workload");
   }
@@ -308,7 +346,11 @@ Result<void> Loader::State::add_rows(std::vector<TraceTable> tables, TraceOption
     notes_.insert(notes_.end(), table.notes.begin(), table.notes.end());
     for (const TraceRow& row : table.rows) {
       row_ = {table.file, row.line, 0, "", ""};
-      reader::read_text(cluster.line_text(row, number++), table.file, limits(), *this);
+      row_form_ = cluster.form_of(row, number);
+      if (!trace_.add_like(row_form_, {row.arrival, 0, row.run}, *row_,
+                           RowCluster::job_name(number)))
+        reader::read_text(cluster.line_text(row, number), table.file, limits(), *this);
+      ++number;
     }
   }
   return {};

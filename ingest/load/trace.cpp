@@ -8,7 +8,9 @@
 
 #include "ingest/fields/field_text.h"
 #include "ingest/link/link.h"
+#include "ingest/link/names.h"
 #include "ingest/link/settle_requests.h"
+#include "model/codec/record_text.h"
 #include "topology/nodes/quantity.h"
 #include "topology/text/nearest.h"
 #include "topology/text/wording.h"
@@ -119,6 +121,59 @@ void Trace::tell_warnings(std::vector<Error>& warnings) {
   warning_positions_.clear();
 }
 
+bool Trace::add_like(const std::string& form, TraceTimes times, Where where, std::string name) {
+  const auto known = form_positions_.find(form);
+  if (known != form_positions_.end())
+    lines_.push_back({times, std::move(where), {}, known->second, std::move(name)});
+  return known != form_positions_.end();
+}
+
+void Trace::note_form(std::string form) {
+  constexpr std::size_t kMostForms = 50'000;
+  Line& line = lines_.back();
+  if (forms_.size() == kMostForms || line.lists.jobs.size() != 1) return;
+  form_positions_.emplace(std::move(form), line.form = forms_.size());
+  forms_.push_back({line.lists.jobs[0], line.where.line});
+}
+
+/// Leaves the workloads and the messages of the line in `one`.
+void Trace::link_line(Line& line, ReadContext& one, Priorities& priorities,
+                      const config::KindSettings& kinds) {
+  std::vector<core::Workload>& made = one.inventory.workloads;
+  Form* const form = line.form == kNoForm ? nullptr : &forms_[line.form];
+  const auto renamed = [&](const std::string& name) {
+    core::Workload copy = *form->linked;
+    copy.origin.name = name;
+    NameBook().name(copy);
+    return copy;
+  };
+  // Positions come from the text of the form's first Job.
+  const auto relocate = [&](Where& where) {
+    where.file = line.where.file;
+    where.line += line.where.line - form->line;
+    if (where.object == "Job " + form->job.header.name) where.object = "Job " + line.name;
+  };
+  if (form != nullptr && form->copies) return relocate(made.emplace_back(renamed(line.name)).where);
+  const bool was_read = form == nullptr || line.name.empty();
+  if (!was_read) line.lists.jobs.emplace_back(form->job).header.name = line.name;
+  const std::size_t name_faults = one.name_faults.size();
+  line.lists.swap(one);
+  link_objects(one, priorities, kinds);
+  line.lists = {};
+  if (form == nullptr) return;
+  const bool plain = made.size() == 1 && made[0].invalid.empty() && one.errors.empty() &&
+                     one.warnings.empty() && one.name_faults.size() == name_faults;
+  if (was_read && plain) form->linked = made[0];
+  if (was_read) return;
+  if (plain && form->linked && line.name != form->job.header.name)
+    form->copies = core::text_of_value(renamed(line.name)) == core::text_of_value(made[0]);
+  for (Error& error : one.errors) relocate(error.where);
+  for (core::Workload& workload : made) {
+    relocate(workload.where);
+    for (Error& error : workload.invalid) relocate(error.where);
+  }
+}
+
 std::vector<core::Workload> Trace::link(ReadContext& context, const config::KindSettings& kinds,
                                         std::vector<std::size_t>& line_of) {
   ReadContext one;
@@ -134,16 +189,15 @@ std::vector<core::Workload> Trace::link(ReadContext& context, const config::Kind
   std::swap(one.pod_resources, context.pod_resources);
   Priorities priorities(one);
   std::vector<core::Workload> all;
+  all.reserve(lines_.size());
   for (std::size_t i = 0; i < lines_.size(); ++i) {
     Line& line = lines_[i];
     const bool is_pod = !line.lists.pods.empty();
-    line.lists.swap(one);
     const std::size_t errors = context.error_count();
-    link_objects(one, priorities, kinds);
+    link_line(line, one, priorities, kinds);
     std::move(one.errors.begin(), one.errors.end(), std::back_inserter(context.errors));
     one.errors.clear();
     fold_warnings(one.warnings, 0);
-    line.lists = {};
     if (one.inventory.workloads.empty() && context.error_count() == errors) {
       report(context, line.where,
              is_pod ? "the workload is a pod that runs, has ended, or is a part of one"
@@ -208,7 +262,8 @@ void Trace::settle_history(ReadContext& context, Loaded& out) {
   }
   out.of_history = !latest.empty() || !left_out_.empty() || !out.history_fault.empty();
   if (!out.of_history) return;
-  std::erase_if(lines_, [](const Line& line) { return line.lists.empty(); });
+  std::erase_if(lines_,
+                [](const Line& line) { return line.lists.empty() && line.form == kNoForm; });
   if (latest.size() < lines_.size()) out.history_fault = "the trace has lines that are no history";
   for (Line& line : lines_) {
     if (line.times.of_history) line.times.arrival -= begin;

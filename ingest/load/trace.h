@@ -12,6 +12,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -36,6 +37,8 @@ struct TraceTimes {
 /// wrong.
 std::optional<TraceTimes> read_trace_times(ReadContext& context, const reader::Object& line);
 
+class Priorities;
+
 class Trace {
  public:
   /// Reads the object of a line with `read()` and keeps the records that it gave. False if it gave
@@ -52,6 +55,13 @@ class Trace {
     if (any) lines_.push_back(std::move(line));
     return any;
   }
+
+  /// Most Jobs of a long trace differ from an earlier one in their names alone, and are not read
+  /// again. `form` stands for all but the name. False: the caller must add() the line, and may then
+  /// call note_form().
+  bool add_like(const std::string& form, TraceTimes times, Where where, std::string name);
+  /// The last line is a Job of that form, which was read without any message.
+  void note_form(std::string form);
 
   /// For add(). Nothing: the job is counted as left out.
   std::optional<TraceTimes> times_of(const PastTimes& past);
@@ -77,6 +87,16 @@ class Trace {
     TraceTimes times;
     Where where;
     WorkloadLists lists;
+    std::size_t form = kNoForm;  // in forms_
+    std::string name = {};       // of a Job that was not read
+  };
+  static constexpr std::size_t kNoForm = SIZE_MAX;
+  /// Its workload is copied only after a second Job has shown that a copy is exact.
+  struct Form {
+    JobObject job;
+    int line = 0;
+    std::optional<core::Workload> linked = {};
+    bool copies = false;
   };
 
   /// Takes the warnings from position `first` on. Many lines of a trace are alike: keeps the first
@@ -86,6 +106,8 @@ class Trace {
   /// Workloads of all lines as they were read, and the line of each.
   std::vector<core::Workload> link(ReadContext& context, const config::KindSettings& kinds,
                                    std::vector<std::size_t>& line_of);
+  void link_line(Line& line, ReadContext& one, Priorities& priorities,
+                 const config::KindSettings& kinds);
   std::size_t count_out_of_order() const;
   void settle_history(ReadContext& context, Loaded& out);
 
@@ -95,6 +117,8 @@ class Trace {
   };
 
   std::vector<Line> lines_;
+  std::vector<Form> forms_;
+  std::unordered_map<std::string, std::size_t> form_positions_;
   std::map<std::string, std::int64_t> left_out_;  // jobs of a history, by why
   std::vector<Warning> warnings_;
   std::map<std::string, std::size_t> warning_positions_;  // field and message -> in warnings_

@@ -146,6 +146,16 @@ bool RowCluster::holds(const RowGang& gang) const {
   return pods >= gang.pods;
 }
 
+std::string RowCluster::form_of(const TraceRow& row, std::int64_t number) const {
+  const RowGang gang = gang_of(row);
+  const std::int64_t turn = queues.empty() ? 0 : number % std::ssize(queues);
+  std::string form;
+  for (const std::int64_t part :
+       {gang.pods, gang.gpus_per_pod, gang.slice, row.limit_seconds, turn, std::ssize(row.queue)})
+    form.append(std::to_string(part)).append(1, ' ');
+  return form + row.queue + row.priority;
+}
+
 std::string RowCluster::job_text(const TraceRow& row, std::int64_t number) const {
   std::pair<std::string, std::string> queue{namespace_name, row.queue};
   if (row.queue.empty() && !queues.empty()) {
@@ -168,8 +178,8 @@ std::string RowCluster::job_text(const TraceRow& row, std::int64_t number) const
   const RowGang gang = gang_of(row);
   const std::string pods = std::to_string(gang.pods);
   const std::string gpus = member(resource, std::to_string(gang.gpus_per_pod));
-  std::string out = R"({"apiVersion":"batch/v1","kind":"Job","metadata":{"name":"j)" +
-                    std::to_string(number) + "\"," + member("namespace", queue.first) +
+  std::string out = R"({"apiVersion":"batch/v1","kind":"Job","metadata":{"name":")" +
+                    job_name(number) + "\"," + member("namespace", queue.first) +
                     map_text("labels", labels) + R"(},"spec":{"suspend":true,"parallelism":)" +
                     pods + R"(,"completions":)" + pods + R"(,"completionMode":"Indexed")";
   if (row.limit_seconds > 0)

@@ -47,7 +47,10 @@ struct RowCluster {
   bool holds(const RowGang& gang) const;
   /// The largest power of two that a rack holds.
   std::int64_t slice_trays() const;
-  /// One line of JSON, without its end. The Job is named "j" and the number.
+  static std::string job_name(std::int64_t number) { return "j" + std::to_string(number); }
+  /// Equal for rows whose Jobs differ only in their names.
+  std::string form_of(const TraceRow& row, std::int64_t number) const;
+  /// One line of JSON, without its end.
   std::string job_text(const TraceRow& row, std::int64_t number) const;
   /// A line of a trace, with its end.
   std::string line_text(const TraceRow& row, std::int64_t number) const;

@@ -108,7 +108,7 @@ std::string plot_json(const Plot& plot) {
   };
   options["scales"] = {{"x", axis(plot.x_axis, plot.log_x)}, {"y", axis(plot.y_axis, plot.log_y)}};
   options["scales"]["y"]["beginAtZero"] = plot.lines && !plot.log_y;
-  options["plugins"]["legend"]["labels"] = {{"boxWidth", 24}, {"boxHeight", plot.lines ? 1 : 8}};
+  options["plugins"]["legend"]["labels"] = {{"boxWidth", 24}, {"boxHeight", plot.lines ? 0 : 8}};
   return json_line(out);
 }
 
