@@ -207,7 +207,7 @@ void Scheduler::expire(std::int64_t now, std::int64_t retain, std::size_t most) 
 
 Commit Scheduler::settle(std::int64_t now, bool all) {
   now_ = std::max(now_, now);
-  if (now_ >= feed_->next_deadline()) turn();
+  if (now_ >= (feed_ ? feed_->next_deadline() : engine_due_)) turn();
   while (!objects_.settled() &&
          (all || now_ >= turn_due_.value_or(0) || !objects_.gangs().settled()))
     turn();
@@ -242,7 +242,13 @@ void Scheduler::turn() {
   EngineFeed::Turn turn{now_, setup_.places(), evictions_for(cluster, objects_.gangs()),
                         read_again};
   turn.evictions.merge(std::exchange(ordered_, {}));
-  if (feed_) {
+  // In place, each new rack costs a pass over the tree, so a cluster that is loaded batch by batch
+  // would take quadratic time. Without gangs nothing is decided, and the engine can wait.
+  constexpr std::size_t kManyNodes = 1000;
+  if (cluster.nodes.size() >= kManyNodes && objects_.gangs().all().empty()) {
+    feed_ = nullptr;
+    engine_due_ = now_ + 2 * config::kNanosPerSecond;
+  } else if (feed_) {
     feed_->follow(std::move(derived.inputs), turn);
   } else {
     feed_ = std::make_unique<EngineFeed>(

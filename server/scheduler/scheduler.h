@@ -100,6 +100,7 @@ class Scheduler {
   std::shared_ptr<const config::Settings> settings_;
   live::ObjectStore objects_;
   std::unique_ptr<EngineFeed> feed_;
+  std::int64_t engine_due_ = 0;  // without a feed: when to start one, if no change comes first
   std::uint64_t seq_ = 0, turns_ = 0, snapshot_hash_ = 0;
   std::int64_t now_ = 0;
 
