@@ -23,13 +23,23 @@ void add_to_hash(std::uint64_t& hash, const std::string& text) {
   hash = core::text_hash(std::to_string(hash) + " " + text);
 }
 
-void hash_state(std::uint64_t& hash, const std::shared_ptr<const core::Inventory>& state) {
-  add_to_hash(hash, core::text_of_value(core::Input(core::Redefine{state})));
-  for (const topology::NodeRecord& node : state->nodes)
+/// Without what depends on the place of the workload in its file.
+std::string request_text(core::Workload workload) {
+  workload.where = {};
+  workload.templates.clear();
+  return core::text_of_value(workload);
+}
+
+void hash_state(std::uint64_t& hash, const core::Inventory& state) {
+  const auto definitions = std::make_shared<core::Inventory>(state);
+  for (auto& each : definitions->cluster_queues) each.where = {};
+  for (auto& each : definitions->cohorts) each.where = {};
+  for (auto& each : definitions->kai_queues) each.where = each.parent_where = {};
+  add_to_hash(hash, core::text_of_value(core::Input(core::Redefine{definitions})));
+  for (const topology::NodeRecord& node : state.nodes)
     add_to_hash(hash, core::text_of_value(core::Input(core::NodeUpdate{node})));
-  for (const core::PodRecord& pod : state->pods) add_to_hash(hash, core::text_of_value(pod));
-  for (const core::Workload& workload : state->workloads)
-    add_to_hash(hash, core::text_of_value(workload));
+  for (const core::PodRecord& pod : state.pods) add_to_hash(hash, core::text_of_value(pod));
+  for (const core::Workload& workload : state.workloads) add_to_hash(hash, request_text(workload));
 }
 
 /// Calls `visit` with each number of a file, in order.
@@ -67,13 +77,13 @@ ResultFiles::ResultFiles(std::string folder, const Session& session, std::size_t
   const auto add_reading = [&](const Session& own) {
     std::uint64_t cluster =
         core::text_hash(TESSERA_VERSION + config::view(deciding, {.server = false}));
-    hash_state(cluster, own.state());
+    hash_state(cluster, own.input->inventory);
     std::vector<std::uint64_t>& hashes =
         readings_.emplace_back(own.profile, std::vector(samples, cluster)).second;
     for (std::size_t sample = 0; sample < samples; ++sample) {
       for (const ingest::TraceEntry& entry : sample_of(own, sample, samples)) {
         const std::string text = std::to_string(entry.start) + " " + std::to_string(entry.run) +
-                                 core::text_of_value(*entry.workload);
+                                 request_text(*entry.workload);
         add_to_hash(hashes[sample], text);
         if (readings_.size() == 1) add_to_hash(trace_, text);
       }

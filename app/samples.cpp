@@ -110,8 +110,10 @@ Session open_samples(const RunFlags& run, InputFlags input, const SampleFlags& f
   if (!flags.mix.empty()) draw_in_place_of_files(flags, input.trace_options, messages);
   Session session = open_session(run, input, messages, exit, others);
   const std::size_t gangs = session.input->trace.size();
-  if (flags.count > std::max<std::size_t>(1, gangs)) {
-    if (messages.errors() > 0) throw CommandError(static_cast<Exit>(exit.value()), "");
+  const bool too_few = flags.count > std::max<std::size_t>(1, gangs);
+  if (messages.errors() > 0 && (too_few || (gangs == 0 && !flags.mix.empty())))
+    throw CommandError(static_cast<Exit>(exit.value()), "");
+  if (too_few) {
     throw UsageError("--windows " + std::to_string(flags.count) +
                      " needs as many gangs, but the trace has " + std::to_string(gangs));
   }

@@ -58,7 +58,7 @@ constexpr TargetRow kTargets[] = {
     {"BM_EngineOthers", 100'000, "hard", {.disturbed = 2}},
     {"BM_EngineGang", 0, "", {4'000, 0, 0}},
     {"BM_EngineSimulation", 10'000, "tenth", {18, 0, 0}},
-    {"BM_EngineSimulation", 10'000, "whole", {180, 0, 0}},
+    {"BM_EngineSimulation", 10'000, "whole", {10, 0, 0}},
 };
 
 /// Cache lines that a decision must touch (docs/reference/performance.md): one line of free amounts

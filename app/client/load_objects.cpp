@@ -201,12 +201,13 @@ std::string LoadObjects::definitions_text() const {
 
 void LoadObjects::add_cluster(Remote& remote, Progress& progress) const {
   send_batches(
-      remote, nodes(), [this](std::int64_t i) { return node_text(i); },
+      remote, nodes() - 1, [this](std::int64_t i) { return node_text(i); },
       [&](double share) {
         progress.reach(share);
         return !Interruption::came();
       });
-  if (std::string lines = definitions_text(); !lines.empty()) send_batch(remote, std::move(lines));
+  // After a small change the server has its engine ready, so the first gangs do not wait for it.
+  send_batch(remote, node_text(nodes() - 1) + definitions_text());
 }
 
 void LoadObjects::remove(Remote& remote, Progress& progress) const {

@@ -68,7 +68,9 @@ constexpr ExitRow kExits[] = {
     {Exit::kUnreachable, "the server or the cluster does not answer or is not ready"},
     {Exit::kTimeout, "the time of --timeout is over"},
     {Exit::kStoreDamaged, "the store is damaged or has a newer format"},
-    {Exit::kWrong, "verify: the answer breaks a rule; replay, snapshot diff: something differs"},
+    {Exit::kWrong,
+     "verify: the answer breaks a rule; replay, snapshot diff: something differs; loadtest: a "
+     "threshold is missed"},
     {Exit::kInterrupted, "interrupted"},
 };
 

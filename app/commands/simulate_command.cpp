@@ -13,6 +13,7 @@
 #include "app/console/terminal.h"
 #include "app/console/usage_error.h"
 #include "app/engine.h"
+#include "app/left_waiting.h"
 #include "app/only_quota.h"
 #include "app/output_check.h"
 #include "app/report_output.h"
@@ -21,7 +22,6 @@
 #include "app/simulate/simulation.h"
 #include "app/simulate/simulation_report.h"
 #include "app/trials.h"
-#include "ingest/load/find_workload.h"
 #include "output/json/decision_log.h"
 #include "server/http/clocks.h"
 #include "topology/text/wording.h"
@@ -122,60 +122,6 @@ void tell_write_error(const Error& error, Messages& messages, ExitCode& exit) {
   messages.error(error);
   exit.add(error.code == ErrorCode::kInternal ? Exit::kInternal : Exit::kNotFound);
 }
-
-/// "2 can never fit: a, b", the first few by name.
-void tell_names(const std::vector<std::string>& names, const std::string& what,
-                Messages& messages) {
-  constexpr std::size_t kNamesShown = 5;
-  if (names.empty()) return;
-  std::string text = std::to_string(names.size()) + " " + what + ": ";
-  for (std::size_t i = 0; i < std::min(names.size(), kNamesShown); ++i) {
-    text += (i == 0 ? "" : ", ") + names[i];
-  }
-  if (names.size() > kNamesShown) {
-    text += " and " + std::to_string(names.size() - kNamesShown) + " more";
-  }
-  messages.note(text);
-}
-
-/// The gangs that wait at the end of some simulations, by what they may hope for.
-struct LeftWaiting {
-  /// Also sets the trial's number of gangs that can never fit.
-  void add(const core::EngineStart& start, std::span<const ingest::TraceEntry> trace,
-           SimulationReport& report) {
-    if (report.result.waiting.empty() || report.result.stopped) return;
-    std::vector<std::shared_ptr<const core::Workload>> workloads;
-    for (const std::size_t i : report.result.waiting) workloads.push_back(trace[i].workload);
-    const std::vector<core::Outlook> outlooks = core::outlooks(start, workloads);
-    for (std::size_t i = 0; i < workloads.size(); ++i) {
-      const std::string name = ingest::full_name(*workloads[i]);
-      if (outlooks[i].outcome == core::Outcome::kInvalid) {
-        invalid.push_back(name);
-      } else if (outlooks[i].outcome == core::Outcome::kNever) {
-        never.push_back(name + " (" + std::string(core::reason_name(outlooks[i].reason)) + ")");
-        ++report.never;
-      } else {
-        waits.push_back(name);
-      }
-    }
-  }
-
-  void add(const LeftWaiting& other) {
-    for (const auto list : {&LeftWaiting::invalid, &LeftWaiting::never, &LeftWaiting::waits})
-      (this->*list).insert((this->*list).end(), (other.*list).begin(), (other.*list).end());
-  }
-
-  void tell(const std::string& where, Messages& messages, ExitCode& exit) const {
-    tell_names(invalid, "invalid" + where + " (validate says why)", messages);
-    tell_names(never, "can never fit" + where, messages);
-    tell_names(waits, "still waiting at the end" + where, messages);
-    if (!invalid.empty()) exit.add(Exit::kInvalid);
-    if (!never.empty()) exit.add(Exit::kNever);
-    if (!waits.empty()) exit.add(Exit::kWaits);
-  }
-
-  std::vector<std::string> invalid, never, waits;
-};
 
 /// Nothing if the decisions cannot be written.
 std::optional<output::Report> simulate_once(const SimulateFlags& flags, const Session& session,

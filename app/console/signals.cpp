@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
+#include <ctime>
 #include <string_view>
 
 namespace tessera::app {
@@ -28,12 +29,22 @@ void end(const char* message, int exit_code) {
   _exit(exit_code);
 }
 
-std::atomic<bool> defers_interrupt = false, interrupt_came = false;
+std::atomic<bool> defers_interrupt = false;
+std::atomic<std::int64_t> interrupted_at = 0;  // milliseconds of the steady clock
 
 extern "C" void on_interrupt(int signal) {
   constexpr std::string_view kSaid = "interrupted\n";
-  if (!defers_interrupt || (signal != SIGINT && signal != SIGTERM) || interrupt_came.exchange(true))
+  if (!defers_interrupt || (signal != SIGINT && signal != SIGTERM))
     end(kSaid.data(), kInterruptedExit);
+  timespec clock = {};
+  clock_gettime(CLOCK_MONOTONIC, &clock);
+  const std::int64_t now = 1 + clock.tv_sec * 1000 + clock.tv_nsec / 1'000'000;
+  if (std::int64_t first = 0; !interrupted_at.compare_exchange_strong(first, now)) {
+    // timeout(1) signals both the process and its group. That is one interruption.
+    constexpr std::int64_t kEchoMilliseconds = 200;
+    if (now - first > kEchoMilliseconds) end(kSaid.data(), kInterruptedExit);
+    return;
+  }
   const int before = errno;
   [[maybe_unused]] const ssize_t written = write(STDERR_FILENO, kSaid.data(), kSaid.size());
   errno = before;
@@ -64,7 +75,7 @@ void catch_signals() {
 
 Interruption::Interruption() { defers_interrupt = true; }
 Interruption::~Interruption() { defers_interrupt = false; }
-bool Interruption::came() { return interrupt_came; }
+bool Interruption::came() { return interrupted_at != 0; }
 
 void set_time_limit(std::int64_t nanoseconds) {
   constexpr std::int64_t kMicro = 1'000, kSecond = 1'000'000'000;

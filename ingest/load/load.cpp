@@ -7,7 +7,6 @@
 #include <tuple>
 
 #include "ingest/annotations/kept_fields.h"
-#include "ingest/fields/api_names.h"
 #include "ingest/fields/field_tables.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/metadata.h"
@@ -43,29 +42,6 @@ std::uint64_t bytes_of(const std::string& path) {
     if (!unreadable) bytes += size;
   }
   return bytes;
-}
-
-void append_form(Value value, Value name, std::string& form) {
-  const reader::Position at = value.position(), skipped = name.position();
-  form.append(value.key()).append(1, '\0').append(1, static_cast<char>(value.type()));
-  if (value.key() == "name" && at.line == skipped.line && at.column == skipped.column) return;
-  form.append(std::to_string(value.size() + value.text().size()))
-      .append(1, ':')
-      .append(value.text());
-  for (Value entry = value.first(); entry; entry = entry.next()) append_form(entry, name, form);
-}
-
-/// All of a batch Job but its name. Empty for other objects, and for names that a rule may refuse.
-std::string form_of_job(Value job) {
-  constexpr std::size_t kShortName = 40;
-  const Value name = job["metadata"]["name"];
-  if (job["kind"].text() != "Job" || job["apiVersion"].text() != "batch/v1" ||
-      !name.is(reader::Type::kString) || name.text().size() > kShortName ||
-      !object_name_faults(name.text()).empty())
-    return {};
-  std::string form;
-  append_form(job, name, form);
-  return form;
 }
 
 }  // namespace
@@ -203,9 +179,11 @@ void Loader::State::trace_line(const reader::Object& line) {
   const reader::Position at = line.root.position();
   const Where where = row_.value_or(Where{std::string(line.file), static_cast<int>(at.line),
                                           static_cast<int>(at.column), "", ""});
+  const reader::Position job =
+      row_ ? reader::Position{static_cast<std::uint32_t>(row_->line), 0} : object.root.position();
   std::string form = row_ ? std::exchange(row_form_, {}) : form_of_job(object.root);
-  if (!form.empty() &&
-      trace_.add_like(form, *times, where, std::string(object.root["metadata"]["name"].text())))
+  if (!form.empty() && trace_.add_like(form, *times, where,
+                                       std::string(object.root["metadata"]["name"].text()), job))
     return;
   std::optional<ObjectHeader> header = type_of(object);
   if (!header) return;
@@ -237,7 +215,8 @@ void Loader::State::trace_line(const reader::Object& line) {
     kind->read(context_, *header, object.root);
     warns = context_.warnings.size() > warnings;
   });
-  if (any && !form.empty() && !warns && messages() == before) trace_.note_form(std::move(form));
+  if (any && !form.empty() && !warns && messages() == before)
+    trace_.note_form(std::move(form), job);
   if (!any && context_.error_count() == errors) {
     refuse(object, object.root, "workload", "makes no workload");
   }
@@ -348,7 +327,7 @@ Result<void> Loader::State::add_rows(std::vector<TraceTable> tables, TraceOption
       row_ = {table.file, row.line, 0, "", ""};
       row_form_ = cluster.form_of(row, number);
       if (!trace_.add_like(row_form_, {row.arrival, 0, row.run}, *row_,
-                           RowCluster::job_name(number)))
+                           RowCluster::job_name(number), {static_cast<std::uint32_t>(row.line), 0}))
         reader::read_text(cluster.line_text(row, number), table.file, limits(), *this);
       ++number;
     }

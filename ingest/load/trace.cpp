@@ -6,6 +6,7 @@
 #include <numeric>
 #include <set>
 
+#include "ingest/fields/api_names.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/link/link.h"
 #include "ingest/link/names.h"
@@ -63,7 +64,29 @@ void restore_request(const TraceTimes& times, core::Workload& workload) {
   workload.active = workload.active || times.observed;
 }
 
+void append_form(Value value, Value name, std::string& form) {
+  const reader::Position at = value.position(), skipped = name.position();
+  form.append(value.key()).append(1, '\0').append(1, static_cast<char>(value.type()));
+  if (value.key() == "name" && at.line == skipped.line && at.column == skipped.column) return;
+  form.append(std::to_string(value.size() + value.text().size()))
+      .append(1, ':')
+      .append(value.text());
+  for (Value entry = value.first(); entry; entry = entry.next()) append_form(entry, name, form);
+}
+
 }  // namespace
+
+std::string form_of_job(Value job) {
+  constexpr std::size_t kShortName = 40;
+  const Value name = job["metadata"]["name"];
+  if (job["kind"].text() != "Job" || job["apiVersion"].text() != "batch/v1" ||
+      !name.is(reader::Type::kString) || name.text().size() > kShortName ||
+      !object_name_faults(name.text()).empty())
+    return {};
+  std::string form;
+  append_form(job, name, form);
+  return form;
+}
 
 std::optional<TraceTimes> read_trace_times(ReadContext& context, const reader::Object& line) {
   const std::size_t errors = context.error_count();
@@ -121,19 +144,21 @@ void Trace::tell_warnings(std::vector<Error>& warnings) {
   warning_positions_.clear();
 }
 
-bool Trace::add_like(const std::string& form, TraceTimes times, Where where, std::string name) {
+bool Trace::add_like(const std::string& form, TraceTimes times, Where where, std::string name,
+                     reader::Position job) {
   const auto known = form_positions_.find(form);
   if (known != form_positions_.end())
-    lines_.push_back({times, std::move(where), {}, known->second, std::move(name)});
+    lines_.push_back({times, std::move(where), {}, known->second, std::move(name), job});
   return known != form_positions_.end();
 }
 
-void Trace::note_form(std::string form) {
+void Trace::note_form(std::string form, reader::Position job) {
   constexpr std::size_t kMostForms = 50'000;
   Line& line = lines_.back();
   if (forms_.size() == kMostForms || line.lists.jobs.size() != 1) return;
   form_positions_.emplace(std::move(form), line.form = forms_.size());
-  forms_.push_back({line.lists.jobs[0], line.where.line});
+  line.job = job;
+  forms_.push_back({line.lists.jobs[0]});
 }
 
 /// Leaves the workloads and the messages of the line in `one`.
@@ -141,21 +166,25 @@ void Trace::link_line(Line& line, ReadContext& one, Priorities& priorities,
                       const config::KindSettings& kinds) {
   std::vector<core::Workload>& made = one.inventory.workloads;
   Form* const form = line.form == kNoForm ? nullptr : &forms_[line.form];
-  const auto renamed = [&](const std::string& name) {
-    core::Workload copy = *form->linked;
-    copy.origin.name = name;
-    NameBook().name(copy);
-    return copy;
-  };
   // Positions come from the text of the form's first Job.
   const auto relocate = [&](Where& where) {
+    const reader::Position first = form->job.root().position();
     where.file = line.where.file;
-    where.line += line.where.line - form->line;
-    if (where.object == "Job " + form->job.header.name) where.object = "Job " + line.name;
+    if (where.line == static_cast<int>(first.line) && where.column > 0)
+      where.column = line.job.column == 0
+                         ? 0
+                         : where.column + static_cast<int>(line.job.column - first.column);
+    where.line += static_cast<int>(line.job.line - first.line);
   };
-  if (form != nullptr && form->copies) return relocate(made.emplace_back(renamed(line.name)).where);
-  const bool was_read = form == nullptr || line.name.empty();
-  if (!was_read) line.lists.jobs.emplace_back(form->job).header.name = line.name;
+  const auto copy = [&] {
+    core::Workload workload = *form->linked;
+    workload.origin.name = line.name;
+    NameBook().name(workload);
+    return workload;
+  };
+  if (form != nullptr && form->copies) return relocate(made.emplace_back(copy()).where);
+  if (form != nullptr && !line.name.empty())
+    line.lists.jobs.emplace_back(form->job).header.name = line.name;
   const std::size_t name_faults = one.name_faults.size();
   line.lists.swap(one);
   link_objects(one, priorities, kinds);
@@ -163,11 +192,13 @@ void Trace::link_line(Line& line, ReadContext& one, Priorities& priorities,
   if (form == nullptr) return;
   const bool plain = made.size() == 1 && made[0].invalid.empty() && one.errors.empty() &&
                      one.warnings.empty() && one.name_faults.size() == name_faults;
-  if (was_read && plain) form->linked = made[0];
-  if (was_read) return;
-  if (plain && form->linked && line.name != form->job.header.name)
-    form->copies = core::text_of_value(renamed(line.name)) == core::text_of_value(made[0]);
+  if (plain && line.name.empty()) {
+    form->linked = made[0];
+  } else if (plain && form->linked && line.name != form->job.header.name) {
+    form->copies = core::text_of_value(copy()) == core::text_of_value(made[0]);
+  }
   for (Error& error : one.errors) relocate(error.where);
+  for (Error& warning : one.warnings) relocate(warning.where);
   for (core::Workload& workload : made) {
     relocate(workload.where);
     for (Error& error : workload.invalid) relocate(error.where);

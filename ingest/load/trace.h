@@ -37,6 +37,9 @@ struct TraceTimes {
 /// wrong.
 std::optional<TraceTimes> read_trace_times(ReadContext& context, const reader::Object& line);
 
+/// All of a batch Job but its name. Empty for other objects, and for names that a rule may refuse.
+std::string form_of_job(reader::Value job);
+
 class Priorities;
 
 class Trace {
@@ -59,9 +62,10 @@ class Trace {
   /// Most Jobs of a long trace differ from an earlier one in their names alone, and are not read
   /// again. `form` stands for all but the name. False: the caller must add() the line, and may then
   /// call note_form().
-  bool add_like(const std::string& form, TraceTimes times, Where where, std::string name);
+  bool add_like(const std::string& form, TraceTimes times, Where where, std::string name,
+                reader::Position job);
   /// The last line is a Job of that form, which was read without any message.
-  void note_form(std::string form);
+  void note_form(std::string form, reader::Position job);
 
   /// For add(). Nothing: the job is counted as left out.
   std::optional<TraceTimes> times_of(const PastTimes& past);
@@ -89,12 +93,12 @@ class Trace {
     WorkloadLists lists;
     std::size_t form = kNoForm;  // in forms_
     std::string name = {};       // of a Job that was not read
+    reader::Position job = {};   // where a Job with a form stands; column 0: it is a row
   };
   static constexpr std::size_t kNoForm = SIZE_MAX;
   /// Its workload is copied only after a second Job has shown that a copy is exact.
   struct Form {
     JobObject job;
-    int line = 0;
     std::optional<core::Workload> linked = {};
     bool copies = false;
   };

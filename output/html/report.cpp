@@ -85,7 +85,8 @@ std::string plot_json(const Plot& plot) {
   using Tree = nlohmann::ordered_json;
   constexpr std::array kColors = {"#0072b2", "#d55e00", "#009e73", "#cc79a7",
                                   "#e69f00", "#56b4e9", "#555555"};
-  const std::array<std::vector<int>, 3> dashes = {{{}, {8, 4}, {2, 3}}};
+  // The legend draws its line of 28 pixels forth and back. These dashes coincide on both ways.
+  const std::array<std::vector<double>, 3> dashes = {{{}, {8, 4}, {2, 3.4}}};
   Tree out{{"type", "scatter"}};
   Tree& sets = out["data"]["datasets"] = Tree::array();
   for (const Series& series : plot.series) {
@@ -108,7 +109,7 @@ std::string plot_json(const Plot& plot) {
   };
   options["scales"] = {{"x", axis(plot.x_axis, plot.log_x)}, {"y", axis(plot.y_axis, plot.log_y)}};
   options["scales"]["y"]["beginAtZero"] = plot.lines && !plot.log_y;
-  options["plugins"]["legend"]["labels"] = {{"boxWidth", 24}, {"boxHeight", plot.lines ? 0 : 8}};
+  options["plugins"]["legend"]["labels"] = {{"boxWidth", 28}, {"boxHeight", plot.lines ? 0 : 8}};
   return json_line(out);
 }
 

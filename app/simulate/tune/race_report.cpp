@@ -14,6 +14,8 @@ namespace {
 
 using RaceTree = nlohmann::ordered_json;
 
+constexpr std::size_t kMostStandingsShown = 12;
+
 RaceTree record_json(const RaceRecord& record, bool interrupted) {
   RaceTree out{{"apiVersion", "tessera.dev/v1alpha1"},
                {"kind", "Tuning"},
@@ -86,6 +88,7 @@ output::Table standings_table(const RacePlan& plan, const RaceResult& result) {
                        {"FRONT"},
                        {"CHANGES"}});
   for (const Standing& each : result.candidates) {
+    if (table.rows() == kMostStandingsShown) break;
     const Paired& aim = each.objective;
     table.add(
         {each.profile->name, std::to_string(each.use.samples),
@@ -147,6 +150,9 @@ output::Report race_report(const RacePlan& plan, const RaceResult& result,
                          " on " + std::to_string(plan.training()) + " samples, " +
                          std::to_string(plan.held_back) + " held back; " + record_text(record));
   out.parts.emplace_back(standings_table(plan, result));
+  if (result.candidates.size() > kMostStandingsShown)
+    out.parts.emplace_back("and " + std::to_string(result.candidates.size() - kMostStandingsShown) +
+                           " more, which -o json lists");
   if (result.held_back) out.parts.emplace_back(held_back_text(*result.held_back));
   out.parts.emplace_back(conclusion(result, record));
   return out;

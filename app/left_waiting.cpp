@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "app/left_waiting.h"
+
+#include <algorithm>
+
+#include "ingest/load/find_workload.h"
+
+namespace tessera::app {
+namespace {
+
+/// "2 can never fit: a, b", the first few by name.
+void tell_names(const std::vector<std::string>& names, const std::string& what,
+                Messages& messages) {
+  constexpr std::size_t kNamesShown = 5;
+  if (names.empty()) return;
+  std::string text = std::to_string(names.size()) + " " + what + ": ";
+  for (std::size_t i = 0; i < std::min(names.size(), kNamesShown); ++i) {
+    text += (i == 0 ? "" : ", ") + names[i];
+  }
+  if (names.size() > kNamesShown) {
+    text += " and " + std::to_string(names.size() - kNamesShown) + " more";
+  }
+  messages.note(text);
+}
+
+}  // namespace
+
+void LeftWaiting::add(const core::EngineStart& start, std::span<const ingest::TraceEntry> trace,
+                      SimulationReport& report) {
+  if (report.result.waiting.empty() || report.result.stopped) return;
+  std::vector<std::shared_ptr<const core::Workload>> workloads;
+  for (const std::size_t i : report.result.waiting) workloads.push_back(trace[i].workload);
+  const std::vector<core::Outlook> outlooks = core::outlooks(start, workloads);
+  for (std::size_t i = 0; i < workloads.size(); ++i) {
+    const std::string name = ingest::full_name(*workloads[i]);
+    if (outlooks[i].outcome == core::Outcome::kInvalid) {
+      invalid.push_back(name);
+    } else if (outlooks[i].outcome == core::Outcome::kNever) {
+      never.push_back(name + " (" + std::string(core::reason_name(outlooks[i].reason)) + ")");
+      ++report.never;
+    } else {
+      waits.push_back(name);
+    }
+  }
+}
+
+void LeftWaiting::add(const LeftWaiting& other) {
+  for (const auto list : {&LeftWaiting::invalid, &LeftWaiting::never, &LeftWaiting::waits})
+    (this->*list).insert((this->*list).end(), (other.*list).begin(), (other.*list).end());
+}
+
+void LeftWaiting::tell(const std::string& where, Messages& messages, ExitCode& exit) const {
+  tell_names(invalid, "invalid" + where + " (validate says why)", messages);
+  tell_names(never, "can never fit" + where, messages);
+  tell_names(waits, "still waiting at the end" + where, messages);
+  if (!invalid.empty()) exit.add(Exit::kInvalid);
+  if (!never.empty()) exit.add(Exit::kNever);
+  if (!waits.empty()) exit.add(Exit::kWaits);
+}
+
+}  // namespace tessera::app

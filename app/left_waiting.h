@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// LeftWaiting: the gangs that wait at the end of simulations, by what they may hope for.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "actors/engine/engine_start.h"
+#include "app/console/exit_code.h"
+#include "app/console/messages.h"
+#include "app/simulate/simulation_report.h"
+#include "ingest/load/loaded.h"
+
+namespace tessera::app {
+
+struct LeftWaiting {
+  /// Also counts in the report the gangs that can never fit.
+  void add(const core::EngineStart& start, std::span<const ingest::TraceEntry> trace,
+           SimulationReport& report);
+  void add(const LeftWaiting& other);
+  /// `where` follows the verb of each note: " under default".
+  void tell(const std::string& where, Messages& messages, ExitCode& exit) const;
+
+  std::vector<std::string> invalid, never, waits;
+};
+
+}  // namespace tessera::app
