@@ -69,7 +69,7 @@ streams: deps ## compare 10,000 random streams of changes with a fresh load, in 
 	printf '1\n5001\n' | xargs -P $(JOBS) -I FIRST env TESSERA_FIRST_STREAM=FIRST TESSERA_STREAMS=5000 \
 	  build/release/tests/server_tests --gtest_filter=Streams.EndWhereAFreshLoadStands
 
-clients: dev-deps program ## drive a server with curl, two versions of kubectl, the Python client and promtool
+clients: dev-deps program ## drive a server with curl, two versions of kubectl, the Python client and promtool; open a report in Chromium
 	.ci/clients build/release/app/tessera build/clients
 
 # These targets run a Kubernetes control plane on loopback. Its programs come from KUBE_BIN or PATH, or are installed into

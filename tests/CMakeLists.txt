@@ -63,7 +63,7 @@ tessera_tests(config FOLDERS config LINK tessera_ingest)
 # The tests of output/ read their input with the helpers of these.
 tessera_tests(ingest LINK tessera_test_support
   FOLDERS ingest/reader ingest/fields ingest/annotations ingest/rules ingest/objects ingest/workloads ingest/drafts ingest/kinds
-  ingest/kinds/declared ingest/groups ingest/link ingest/slurm ingest/load output/text output/json output/views)
+  ingest/kinds/declared ingest/groups ingest/link ingest/slurm ingest/tables ingest/load output/text output/json output/views)
 tessera_tests(actors LINK tessera_test_support tessera_simulate
   FOLDERS actors/capacity actors/quota actors/queues actors/gangs actors/cache actors/flavors actors/planner actors/cycle
   actors/explain actors/engine)
@@ -83,7 +83,7 @@ if(NOT TESSERA_SANITIZE)
   target_compile_options(tessera_planted PRIVATE -O1)
   target_compile_options(planted_tests PRIVATE -O0)
 endif()
-tessera_tests(app FOLDERS app app/console app/simulate app/trees app/daemon LINK tessera_engine_test_support tessera_app)
+tessera_tests(app FOLDERS app app/console app/client app/simulate app/trees app/daemon LINK tessera_engine_test_support tessera_app)
 # `tessera serve` with failpoints, on a disk that can lose its power.
 folder_sources(crash_sources support/crash)
 add_executable(crash_server ${crash_sources})

@@ -24,7 +24,8 @@ TEST(Simulate, FiguresAreThoseWorkedOutByHand) {
   EXPECT_EQ(std::string(out["decisionHash"]).size(), 64u);
   EXPECT_EQ(out["finished"], 3);
   EXPECT_GE(out["decisions"], 3);
-  EXPECT_EQ(out["waitSeconds"], json({{"p50", 8.0}, {"p95", 9.0}, {"p99", 9.0}}));
+  EXPECT_EQ(out["waitSeconds"],
+            json({{"p50", 8.0}, {"p95", 9.0}, {"p99", 9.0}, {"mean", 5.666666666}, {"max", 9.0}}));
   EXPECT_EQ(out["makespanSeconds"], 30.0);
   EXPECT_DOUBLE_EQ(out["gpuUse"], (80.0 + 80.0 + 20.0) / 240.0);
   EXPECT_THAT(run.err, HasSubstr("1 line of the trace not in the order of time: sorted"));

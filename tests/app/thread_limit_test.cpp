@@ -17,13 +17,15 @@ TEST(ThreadLimit, SimulateSaysSoAndEnds) {
   const Scratch scratch;
   const std::string node = scratch.file(
       "node.yaml",
-      "{apiVersion: v1, kind: Node, metadata: {name: n, labels: {kubernetes.io/hostname: n}}, "
+      "{apiVersion: v1, kind: Node, metadata: {name: a, labels: {kubernetes.io/hostname: a}}, "
       "status: {allocatable: {cpu: 4, pods: 110}, conditions: [{type: Ready, status: 'True'}]}}");
   const std::string trace = scratch.file("t.jsonl", "");
+  const std::string actors = scratch.file(
+      "c.yaml", "{apiVersion: tessera.dev/v1alpha1, kind: Configuration, threads: {actors: 2}}");
   for (const int megabytes : kLimits) {
     const Answer run = execute(
         {"/bin/sh", "-c", "ulimit -v " + std::to_string(megabytes * 1024) + "; exec \"$0\" \"$@\"",
-         TESSERA_BINARY, "simulate", "-C", node, "--trace", trace});
+         TESSERA_BINARY, "simulate", "-C", node, "--trace", trace, "--config", actors});
     EXPECT_TRUE(run.exit == 0 || run.exit == 1) << megabytes << " MB: exit " << run.exit;
     EXPECT_EQ(run.exit == 1, run.err.find("cannot start") != std::string::npos) << run.err;
   }

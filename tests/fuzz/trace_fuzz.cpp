@@ -14,15 +14,12 @@ void demand(bool holds) {
   if (!holds) std::abort();
 }
 
-}  // namespace
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+void read_as(std::string_view text, const char* file) {
   using namespace tessera;
   constexpr std::int64_t kMost = 3'155'760'000'000'000'000;
-  const std::string_view text(reinterpret_cast<const char*>(data), size);
   const config::Settings settings;
   ingest::Loader loader(settings);
-  loader.read_trace_text(text, "trace");
+  loader.read_trace_text(text, file);
   const ingest::Loaded loaded = loader.finish();
   std::int64_t before = 0;
   for (const ingest::TraceEntry& entry : loaded.trace) {
@@ -35,5 +32,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   demand(!loaded.trace.empty() || loaded.objects == 0 || !loaded.errors.empty() ||
          !loaded.warnings.empty() || loaded.of_history);
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  for (const char* file : {"trace", "trace.csv", "trace.swf"})
+    read_as({reinterpret_cast<const char*>(data), size}, file);
   return 0;
 }

@@ -27,10 +27,12 @@ SimulationReport report_of_a_day() {
   result.finished = 3999;
   result.waiting = {7, 8, 9};
   result.decisions = 123'400;
-  result.waits = {4000, 12 * kSecond, 840 * kSecond, 11'000 * kSecond};
-  result.waits_by_size = {{{3000, 2 * kSecond, 60 * kSecond, 70 * kSecond},
-                           {1000, 12'500'000'000, 2460 * kSecond, 2461 * kSecond},
-                           {}}};
+  result.waits = {4000,         12 * kSecond,    840 * kSecond, 11'000 * kSecond,
+                  99 * kSecond, 12'000 * kSecond};
+  result.waits_by_size = {
+      {{3000, 2 * kSecond, 60 * kSecond, 70 * kSecond},
+       {1000, 12'500'000'000, 2460 * kSecond, 2461 * kSecond, 50 * kSecond, 2500 * kSecond},
+       {}}};
   result.end = 100'800 * kSecond;
   result.gpu_use = 0.8214;
   result.hash = {0x9f, 0x3c, 0x00, 0x01, 0x02, 0x03, 0x04};
@@ -52,7 +54,9 @@ TEST(SimulationReport, JsonHasTheFiguresUnderTheirNames) {
       {"never", 1},       {"decisions", 123'400}, {"decisionsPerSecond", 10'000},
       {"errors", 0},      {"warnings", 2}};
   for (const auto& [name, count] : counts) EXPECT_EQ(out[name], count) << name;
-  EXPECT_EQ(out["waitSeconds"], json({{"p50", 12.0}, {"p95", 840.0}, {"p99", 11'000.0}}));
+  EXPECT_EQ(
+      out["waitSeconds"],
+      json({{"p50", 12.0}, {"p95", 840.0}, {"p99", 11'000.0}, {"mean", 99.0}, {"max", 12'000.0}}));
   EXPECT_EQ(out["gpuUse"], 0.8214);
   EXPECT_EQ(out["makespanSeconds"], 100'800.0);
   EXPECT_EQ(out["wallSeconds"], 12.34);
@@ -62,12 +66,20 @@ TEST(SimulationReport, JsonHasTheFiguresUnderTheirNames) {
 TEST(SimulationReport, SizeClassWithoutGangsHasNoPercentiles) {
   const json sizes = json::parse(simulation_json(report_of_a_day()))["waitSecondsBySize"];
   ASSERT_EQ(sizes.size(), 3u);
-  EXPECT_EQ(
-      sizes[1],
-      json({{"gpus", "9-64"}, {"gangs", 1000}, {"p50", 12.5}, {"p95", 2460.0}, {"p99", 2461.0}}));
-  EXPECT_EQ(
-      sizes[2],
-      json({{"gpus", ">64"}, {"gangs", 0}, {"p50", nullptr}, {"p95", nullptr}, {"p99", nullptr}}));
+  EXPECT_EQ(sizes[1], json({{"gpus", "9-64"},
+                            {"gangs", 1000},
+                            {"p50", 12.5},
+                            {"p95", 2460.0},
+                            {"p99", 2461.0},
+                            {"mean", 50.0},
+                            {"max", 2500.0}}));
+  EXPECT_EQ(sizes[2], json({{"gpus", ">64"},
+                            {"gangs", 0},
+                            {"p50", nullptr},
+                            {"p95", nullptr},
+                            {"p99", nullptr},
+                            {"mean", nullptr},
+                            {"max", nullptr}}));
 }
 
 TEST(SimulationReport, TableShowsTheRunOnFourLines) {

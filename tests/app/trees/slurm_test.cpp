@@ -248,8 +248,8 @@ nlohmann::json history_of(const std::string& trace, const std::string& state = "
 // a runs from 0 to 10. The cluster idled until 20, and then ran c before b, which came first.
 const char* const kCompared =
     R"({"comparable": true, "gangs": 3, "sameStartOrder": 0.6666666666666667,
-    "observed": {"gpuUse": 0.75, "waitSeconds": {"p50": 18, "p95": 29, "p99": 29}},
-    "simulated": {"gpuUse": 0.75, "waitSeconds": {"p50": 9, "p95": 18, "p99": 18}}})";
+    "observed": {"gpuUse": 0.75, "waitSeconds": {"p50": 18, "p95": 29, "p99": 29, "mean": 15.666666666, "max": 29}},
+    "simulated": {"gpuUse": 0.75, "waitSeconds": {"p50": 9, "p95": 18, "p99": 18, "mean": 9, "max": 18}}})";
 
 TEST(History, OfSacctIsComparedWithTheSimulation) {
   const std::string header = "JobID|JobName|Submit|Start|End|Timelimit|AllocTRES|State\n",

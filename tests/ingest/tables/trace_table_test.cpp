@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "ingest/tables/trace_table.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace tessera::ingest {
+namespace {
+
+/// "arrival/run/gpus/limit " of each row, times in milliseconds.
+std::string rows_text(const TraceTable& table) {
+  std::string out;
+  for (const TraceRow& row : table.rows) {
+    out += std::to_string(row.arrival / 1'000'000) + "/" + std::to_string(row.run / 1'000'000) +
+           "/" + std::to_string(row.gpus) + "/" + std::to_string(row.limit_seconds) + " ";
+  }
+  return out;
+}
+
+TEST(TraceTable, WhatASpreadsheetSavesEqualsTheCleanFile) {
+  const std::pair<const char*, const char*> cases[] = {
+      {"clean", "time,runSeconds,gpus,limitSeconds\n0,12.5,4,\n1.25,3600,130,7200\n"},
+      {"semicolons", "time;runSeconds;gpus;limitSeconds\n0;12.5;4;\n1.250;3600;130;7200\n"},
+      {"decimal commas", "time;runSeconds;gpus;limitSeconds\n0;12,5;4,0;\n1,250;3600;130;7200"},
+      {"quoted decimal commas",
+       "time,runSeconds,gpus,limitSeconds\n0,\"12,5\",4,\n\"1,25\",3600,130,7200"},
+      {"tabs", "time\trunSeconds\tgpus\tlimitSeconds\n0\t12.5\t4\t\n1.25\t3600\t130\t7200\n"},
+      {"byte-order mark and CRLF",
+       "\xEF\xBB\xBFtime,runSeconds,gpus,limitSeconds\r\n0,12.5,4\r\n1.25,3600,130,7200\r\n"},
+      {"CR alone", "time,runSeconds,gpus,limitSeconds\r0,12.5,4\r1.25,3600,130,7200\r"},
+      {"quotes and spaces",
+       "\"time\", \"runSeconds\",\"gpus \",limitSeconds\n\"0\",\"12.5\",\"4\",\"\"\n1.25, 3600 "
+       ",130,7200"},
+      {"letter case and order",
+       "GPUs,LimitSeconds,Time,RUNSECONDS\n4,,0,12.5\n130,7200,1.25,3.6E+03\n"},
+      {"title and empty rows",
+       "sep=;\n\"Jobs, "
+       "May\";;;;\n;;;;\ntime;runSeconds;gpus;limitSeconds;\n\n0;12,5;4;;\n;;;;\n1,25;3600;130;"
+       "7200;\n"},
+      {"out of order", "time,runSeconds,gpus,limitSeconds\n1.25,3600,130,7200\n0,12.5,4,0\n"},
+  };
+  for (const auto& [name, text] : cases) {
+    const TraceTable table = read_table_text(text, "t.csv");
+    EXPECT_TRUE(table.errors.empty()) << name << ": " << table.errors[0].text();
+    EXPECT_EQ(rows_text(table), "0/12500/4/0 1250/3600000/130/7200 ") << name;
+  }
+}
+
+TEST(TraceTable, AFaultNamesItsLineAndItsCause) {
+  const std::string head = "time,runSeconds,gpus\n";
+  const std::pair<std::string, const char*> cases[] = {
+      {"time,runSecond,gpus\n0,1,1",
+       "t.csv:1: unknown column \"runSecond\" (did you mean \"runSeconds\"?)"},
+      {"time,runSeconds\n0,1", "t.csv:1: gpus: is missing from the header"},
+      {"time,time,runSeconds,gpus\n", "time: is in the header twice"},
+      {"0,1,1\n", "t.csv:1: there is no header"},
+      {"\xFF\xFEt", "UTF-16"},
+      {head + "\n0,1,5,1",
+       "t.csv:3: has 4 cells, but the header has 3 (a decimal comma needs quotes)"},
+      {head + "0,\"3,600\",1", "t.csv:2: runSeconds: \"3,600\" may have a thousands separator"},
+      {head + "0,\"1,003,600.5\",1", "may have a thousands separator"},
+      {"time;runSeconds;gpus\n0;3.600;1", "may have a thousands separator"},
+      {head + "0,\"1,1", "t.csv:2: a quote is misplaced or is not closed"},
+      {head + "0,5k,1", "runSeconds: \"5k\" is not a number of seconds"},
+      {head + "-1,5,1", "time: \"-1\" is not a number of seconds"},
+      {head + "0,5,1.5", "gpus: \"1.5\" is not a whole number"},
+      {head + "0,5,0", "gpus: \"0\" is not a whole number from 1"},
+      {head + "0,5", "t.csv:2: gpus: is empty"},
+  };
+  for (const auto& [text, message] : cases) {
+    const TraceTable table = read_table_text(text, "t.csv");
+    ASSERT_EQ(table.errors.size(), 1u) << text;
+    EXPECT_THAT(table.errors[0].text(), testing::HasSubstr(message));
+    EXPECT_TRUE(table.rows.empty()) << text;
+  }
+}
+
+TEST(TraceTable, GoodRowsStayAndFaultsBeyondAHundredAreCounted) {
+  std::string text = "time,runSeconds,gpus\n";
+  for (int i = 0; i < 150; ++i) text += "x,1,1\n";
+  const TraceTable table = read_table_text(text + "2,1,8\n", "t.csv");
+  EXPECT_EQ(rows_text(table), "2000/1000/8/0 ");
+  EXPECT_EQ(table.errors.back().text(), "t.csv: 50 more rows are faulty");
+}
+
+TEST(TraceTable, SwfTakesTheRequestedSizeOrElseTheAllocatedOne) {
+  const TraceTable table = read_table_text(
+      "; MaxProcs: 64\n1 0 9 60 8 -1 -1 16 900 -1 1\n2 5 9 30 8 -1 -1 -1 -1 -1 1\n"
+      "3 6 9 -1 8 -1 -1 8 60\n4 7 9 30 -1 -1 -1 -1 60\n5 8\n",
+      "log.SWF.gz");
+  EXPECT_EQ(rows_text(table), "0/60000/16/900 5000/30000/8/0 ");
+  EXPECT_THAT(table.notes,
+              testing::ElementsAre("2 rows of log.SWF.gz left out: no run time or no size"));
+  ASSERT_EQ(table.errors.size(), 1u);
+  EXPECT_EQ(table.errors[0].where.line, 6);
+}
+
+TEST(TraceTable, TheFactorRoundsSizesUp) {
+  EXPECT_EQ(rows_text(read_table_text("time,runSeconds,gpus\n0,1,1\n0,1,30\n0,1,31", "t.csv", 0.1)),
+            "0/1000/1/0 0/1000/3/0 0/1000/4/0 ");
+}
+
+}  // namespace
+}  // namespace tessera::ingest
