@@ -27,7 +27,9 @@ TEST(ThreadLimit, SimulateSaysSoAndEnds) {
         {"/bin/sh", "-c", "ulimit -v " + std::to_string(megabytes * 1024) + "; exec \"$0\" \"$@\"",
          TESSERA_BINARY, "simulate", "-C", node, "--trace", trace, "--config", actors});
     EXPECT_TRUE(run.exit == 0 || run.exit == 1) << megabytes << " MB: exit " << run.exit;
-    EXPECT_EQ(run.exit == 1, run.err.find("cannot start") != std::string::npos) << run.err;
+    const bool says_why = run.err.find("cannot start") != std::string::npos ||
+                          run.err.find("not enough memory") != std::string::npos;
+    EXPECT_EQ(run.exit == 1, says_why) << run.err;
   }
 }
 
