@@ -16,6 +16,7 @@
 #include "app/simulate/tune/space.h"
 #include "app/trials.h"
 #include "server/http/clocks.h"
+#include "topology/text/wording.h"
 
 namespace tessera::app {
 namespace {
@@ -137,7 +138,11 @@ Session open_tuning(const TuneFlags& flags, RacePlan& plan, Messages& messages, 
       });
 }
 
-void tell_missing_metric(const RaceResult& result, Messages& messages) {
+void tell_unmeasured(const RaceResult& result, Messages& messages) {
+  if (result.never_start > 0)
+    messages.warning(
+        counted(result.never_start, "gang never starts", "gangs never start") +
+        " under the baseline, and no wait counts such gangs: `tessera simulate` names them");
   if (!result.candidates.empty() && result.candidates[0].objective.samples == 0)
     messages.warning("no sample has the " + result.candidates[0].objective.metric.name() +
                      ", since no such gang started: choose another --objective");
@@ -178,7 +183,7 @@ int tune(const TuneFlags& flags) {
     ports.affords = [&](std::size_t more) { return runner->ends_before(more, deadline); };
   const RaceResult result = race(plan, ports);
   runner.reset();
-  tell_missing_metric(result, messages);
+  tell_unmeasured(result, messages);
   if (result.recommended() &&
       save_file(out, tuned_configuration(session.settings, plan, result, record), messages, exit))
     record.written = out;

@@ -434,7 +434,15 @@ void Loader::read_text(std::string_view text, std::string_view file, Role role) 
 }
 
 void Loader::read_trace(const std::string& path) {
-  if (is_table(path)) return tables_.push_back(read_table(path, trace_options_.gpu_factor));
+  if (std::error_code unknown; is_table(path) && !std::filesystem::is_directory(path, unknown))
+    return tables_.push_back(read_table(path, trace_options_.gpu_factor));
+  std::error_code failed;
+  for (std::filesystem::recursive_directory_iterator entry(path, failed), end;
+       !failed && entry != end; entry.increment(failed)) {
+    if (is_table(entry->path().native()))
+      states_[0]->note(entry->path().native() +
+                       " is not read: name a table with a --trace of its own");
+  }
   Sinks(*this, Role::kRequest, true, bytes_of(path)).read_path(path, cutting_);
 }
 

@@ -56,6 +56,8 @@ class Race {
       if (!result_.interrupted)
         result_.held_back = judge(field_[0].profile, plan_.training(), plan_.samples);
     }
+    for (const auto& [cell, found] : known_)
+      result_.never_start += cell.first == &plan_.baseline ? found.left_waiting : 0;
     return std::move(result_);
   }
 

@@ -58,6 +58,7 @@ struct RaceResult {
   bool has_best = false;
   std::optional<Standing> held_back = {};
   bool interrupted = false;
+  std::int64_t never_start = 0;  // gangs under the baseline, in the samples that it ran
 
   bool recommended() const {
     return held_back && held_back->objective.verdict == Verdict::kBetter &&

@@ -238,6 +238,19 @@ TEST_F(Tuning, ShardsGiveTheAnswerOfOneProcessAndOnlyFittingResultsAreReused) {
             0);
 }
 
+TEST_F(Tuning, WhatIsLeftOutIsSaid) {
+  std::string rows = "time,runSeconds,gpus\n0,1,9999\n";
+  for (int i = 1; i < 12; ++i) rows += std::to_string(i) + ",1,1\n";
+  std::filesystem::create_directory(scratch.path("in"));
+  const std::string table = scratch.file("in/t.csv", rows);
+  const Answer tuned = tessera(
+      {"tune", "-C", cluster, "--trace", table, "--runs", "1", "--out", scratch.path("t.yaml")});
+  EXPECT_THAT(tuned.err, HasSubstr("1 gang never starts under the baseline"));
+  EXPECT_THAT(tuned.err, HasSubstr("no sample has the p95 wait of >64 GPUs"));
+  EXPECT_THAT(tessera({"simulate", "-C", cluster, "--trace", scratch.path("in")}).err,
+              HasSubstr("t.csv is not read"));
+}
+
 TEST_F(Tuning, TheExampleFilesAreValid) {
   const Tree answer = json_answer(
       {"tune", "-C", cluster, "--mix", source_file("examples/mixes/sweep.yaml"), "--gangs", "5",
