@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <sys/mman.h>
+#include <unistd.h>
+
 #include <cstdio>
 #include <exception>
 #include <new>
 #include <string>
+#include <string_view>
 #include <system_error>
 
 #include "app/command_line.h"
@@ -20,6 +24,22 @@ int end_with(tessera::app::Exit exit, const std::string& text) {
   std::fprintf(stderr, "error     %s\n", tessera::printable(text).c_str());
   return static_cast<int>(exit);
 }
+
+/// jemalloc crashes in the constructor of a library if it cannot map its first pages. This runs
+/// before those constructors.
+void require_first_pages(int /*argc*/, char** /*argv*/, char** /*environment*/) {
+  constexpr std::size_t kBytes = std::size_t{12} << 20U;
+  void* const pages = mmap(nullptr, kBytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  if (pages != MAP_FAILED) {
+    munmap(pages, kBytes);
+    return;
+  }
+  constexpr std::string_view kSaid = "error     not enough memory\n";
+  [[maybe_unused]] const ssize_t written = write(STDERR_FILENO, kSaid.data(), kSaid.size());
+  _exit(static_cast<int>(tessera::app::Exit::kInternal));
+}
+
+[[gnu::used, gnu::section(".preinit_array")]] const auto kBeforeLibraries = require_first_pages;
 
 }  // namespace
 

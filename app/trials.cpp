@@ -13,6 +13,7 @@
 #include "output/text/node_summary.h"
 #include "server/http/clocks.h"
 #include "topology/cores.h"
+#include "topology/thread_probe.h"
 
 namespace tessera::app {
 namespace {
@@ -151,7 +152,12 @@ Session in_one_thread(const Session& session, const config::Profile& profile) {
 
 Workers::Workers(int jobs, const Messages& messages)
     : jobs_(static_cast<std::size_t>(jobs > 0 ? jobs : topology::usable_cores())),
-      progress_("simulating", messages.volume() != Volume::kQuiet) {}
+      progress_("simulating", messages.volume() != Volume::kQuiet) {
+  // jemalloc crashes in a thread that has a stack but no room for an arena.
+  constexpr std::size_t kRoomOfThread = std::size_t{32} << 20U;
+  while (jobs_ > 1 && topology::try_threads(static_cast<int>(jobs_) - 1, jobs_ * kRoomOfThread))
+    jobs_ /= 2;
+}
 
 void Workers::run(std::size_t count, std::size_t later, const Task& task) {
   const double all = done_ + static_cast<double>(count + later);

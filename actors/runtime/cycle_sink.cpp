@@ -4,6 +4,7 @@
 #include <openssl/evp.h>
 
 #include "model/codec/record_text.h"
+#include "topology/thread_probe.h"
 
 namespace tessera::actors {
 
@@ -23,6 +24,10 @@ Hash HashingSink::append(const std::shared_ptr<const core::CycleRecord>& record)
   core::append_decisions_text(*record, body_);
   return hash_ = roll(hash_, body_);
 }
+
+// jemalloc crashes in a thread that has a stack but no room for an arena.
+TrailingHash::TrailingHash(bool in_background)
+    : in_background_(in_background && !topology::try_threads(1, std::size_t{32} << 20U)) {}
 
 void TrailingHash::add(std::shared_ptr<const core::CycleRecord> record) {
   constexpr std::size_t kBatch = 1024;

@@ -43,7 +43,7 @@ class HashingSink : public CycleSink {
 class TrailingHash {
  public:
   /// `in_background`: another thread hashes each batch of records while the next is collected.
-  explicit TrailingHash(bool in_background) : in_background_(in_background) {}
+  explicit TrailingHash(bool in_background);
 
   void add(std::shared_ptr<const core::CycleRecord> record);
   /// Of all records.

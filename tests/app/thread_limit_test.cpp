@@ -11,7 +11,7 @@ namespace {
 /// Megabytes of addresses. A sanitizer takes terabytes of them for itself, so there is no limit
 /// under which such a program starts. Without one, the program and its libraries take 50.
 const std::vector<int> kLimits =
-    test::kSanitized ? std::vector<int>() : std::vector<int>{55, 62, 70, 85};
+    test::kSanitized ? std::vector<int>() : std::vector<int>{50, 55, 62, 70, 85};
 
 TEST(ThreadLimit, SimulateSaysSoAndEnds) {
   const Scratch scratch;
@@ -30,6 +30,23 @@ TEST(ThreadLimit, SimulateSaysSoAndEnds) {
     const bool says_why = run.err.find("cannot start") != std::string::npos ||
                           run.err.find("not enough memory") != std::string::npos;
     EXPECT_EQ(run.exit == 1, says_why) << run.err;
+  }
+}
+
+TEST(ThreadLimit, SimulationsWithoutActorsGetByWithOneThread) {
+  const Scratch scratch;
+  const std::string cluster =
+      scratch.file("c.jsonl", tessera({"generate", "cluster", "--racks", "1"}).out);
+  for (const int megabytes : kLimits) {
+    for (const char* seeds : {"1", "2"}) {
+      const Answer run =
+          execute({"/bin/sh", "-c",
+                   "ulimit -v " + std::to_string((megabytes + 3) * 1024) + "; exec \"$0\" \"$@\"",
+                   TESSERA_BINARY, "simulate", "-C", cluster, "--mix", "sweep", "--gangs", "9",
+                   "--seeds", seeds});
+      EXPECT_TRUE(run.exit == 0 || (run.exit == 1 && run.err.find("memory") != std::string::npos))
+          << megabytes << " MB: exit " << run.exit;
+    }
   }
 }
 
