@@ -2,7 +2,6 @@
 #include "app/flags.h"
 
 #include <CLI/CLI.hpp>
-#include <charconv>
 #include <cstdlib>
 #include <iomanip>
 #include <sstream>
@@ -11,6 +10,7 @@
 #include "app/console/terminal.h"
 #include "app/console/usage_error.h"
 #include "config/duration.h"
+#include "topology/nodes/integer.h"
 
 namespace tessera::app {
 
@@ -140,9 +140,9 @@ void add_trace_options(CLI::App& command, ingest::TraceOptions& options) {
   const auto read_rows = [&options](const std::string& text) {
     const std::size_t colon = text.find(':');
     const auto read = [](const std::string& part, std::size_t& row) {
-      const char* const end = part.data() + part.size();
-      return part.empty() ||
-             std::from_chars(part.data(), end, row) == std::from_chars_result{end, std::errc()};
+      const std::optional<std::int64_t> number = topology::parse_digits(part);
+      if (number) row = static_cast<std::size_t>(*number);
+      return number || part.empty();
     };
     if (colon == std::string::npos || !read(text.substr(0, colon), options.first_row) ||
         !read(text.substr(colon + 1), options.end_row) || options.first_row >= options.end_row)

@@ -48,13 +48,16 @@ void require_writable(const std::string& path) {
   if (!probe.good()) throw CommandError(Exit::kNotFound, probe.finish().error().text());
 }
 
+void tell_write_error(const Error& error, Messages& messages, ExitCode& exit) {
+  messages.error(error);
+  exit.add(error.code == ErrorCode::kInternal ? Exit::kInternal : Exit::kNotFound);
+}
+
 bool save_file(const std::string& path, const std::string& text, Messages& messages,
                ExitCode& exit) {
   const Result<void> written = path.empty() ? Result<void>() : write_file(path, text);
-  if (written) return true;
-  messages.error(written.error());
-  exit.add(written.error().code == ErrorCode::kInternal ? Exit::kInternal : Exit::kNotFound);
-  return false;
+  if (!written) tell_write_error(written.error(), messages, exit);
+  return written.has_value();
 }
 
 void show_report(const output::Report& report, const OutputFlags& output, const std::string& file,

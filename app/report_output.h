@@ -21,6 +21,8 @@ void add_report_flag(CLI::App& command, std::string& file);
 /// An empty path is no file.
 void require_writable(const std::string& path);
 
+void tell_write_error(const Error& error, Messages& messages, ExitCode& exit);
+
 /// Writes a whole file, or reports why not. An empty path is no file.
 bool save_file(const std::string& path, const std::string& text, Messages& messages,
                ExitCode& exit);

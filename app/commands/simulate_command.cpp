@@ -118,11 +118,6 @@ class Listener : public core::SimulationObserver {
   OnlyQuota only_quota_;
 };
 
-void tell_write_error(const Error& error, Messages& messages, ExitCode& exit) {
-  messages.error(error);
-  exit.add(error.code == ErrorCode::kInternal ? Exit::kInternal : Exit::kNotFound);
-}
-
 /// Nothing if the decisions cannot be written.
 std::optional<output::Report> simulate_once(const SimulateFlags& flags, const Session& session,
                                             const core::EngineStart& start, Messages& messages,

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // tune: searches profiles by simulation, alone or as one shard of many.
-#include <charconv>
 #include <cstdlib>
 
 #include "app/commands.h"
@@ -16,6 +15,7 @@
 #include "app/simulate/tune/space.h"
 #include "app/trials.h"
 #include "server/http/clocks.h"
+#include "topology/nodes/integer.h"
 #include "topology/text/wording.h"
 
 namespace tessera::app {
@@ -48,16 +48,12 @@ TuneShard read_shard(const std::string& text) {
           "--shard auto needs JOB_COMPLETION_INDEX or SLURM_ARRAY_TASK_ID in the environment");
     index = given;
   }
-  const auto read = [](const std::string& part, std::size_t& number) {
-    const char* const end = part.data() + part.size();
-    return std::from_chars(part.data(), end, number) == std::from_chars_result{end, std::errc()};
-  };
-  TuneShard shard;
-  if (slash == text.size() || !read(index, shard.index) ||
-      !read(text.substr(slash + 1), shard.count) || shard.index >= shard.count)
+  const auto part = topology::parse_digits(index);
+  const auto parts = topology::parse_digits(text.substr(std::min(slash + 1, text.size())));
+  if (!part || !parts || *part >= *parts)
     throw UsageError("--shard " + index + text.substr(slash) +
                      " is not I/N with I from 0 to N - 1");
-  return shard;
+  return {static_cast<std::size_t>(*part), static_cast<std::size_t>(*parts)};
 }
 
 /// Gives the figures of cells from the result files, or simulates them.
