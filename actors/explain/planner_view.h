@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // PlannerView: the ClusterView of what a planner knows: its trees, and everything booked on them.
 //
-// Used by the owner of the planner, in its thread: by OfflineScheduler, and by `simulate` before
-// the engine takes the planner over. Each call shows the planner as it is then; the view keeps no
+// Used by the owner of the planner, in its thread: by OfflineScheduler, and by `simulate` while
+// its engine stands still. Each call shows the planner as it is then; the view keeps no
 // state.
 #pragma once
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // ActorEngine: the engine behind actors: coordinator, queues, quota roots, shards, planner and sink
-// (docs/internals/engine.md). `simulate` and `serve` run it.
+// (docs/internals/engine.md). `serve` runs it, and `simulate` if threads.actors is set.
 //
 // The same inputs, handed over in the same instants, give the same records as in core::LocalEngine,
 // for any number of threads. One caller at a time. The destructor ends all actors and waits for
