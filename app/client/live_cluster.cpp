@@ -3,6 +3,7 @@
 
 #include "app/console/command_error.h"
 #include "server/kubernetes/cluster_dump.h"
+#include "server/kubernetes/resource.h"
 
 namespace tessera::app {
 
@@ -14,6 +15,7 @@ void read_live(const LiveFlags& flags, ingest::Loader& loader, Progress& progres
   if (!access) throw CommandError(Exit::kInvalid, access.error().text());
   std::size_t count = 0;
   const auto page = [&](const std::string& resource, std::string_view text, std::size_t objects) {
+    if (!flags.reads_gangs && resource == kubernetes::gang_resource().name()) return;
     loader.read_text(text, resource, ingest::Role::kState);
     progress.say("reading " + resource + ", " + std::to_string(count += objects) +
                  " objects so far");

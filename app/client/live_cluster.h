@@ -16,6 +16,9 @@ namespace tessera::app {
 struct LiveFlags {
   bool live = false;
   std::string kubeconfig, context;
+  /// A Gang says what its job holds, but not what the job asks of the topology and of its nodes.
+  /// Without Gangs, a running job keeps its whole request, and its bound pods hold the nodes.
+  bool reads_gangs = true;
 };
 
 void read_live(const LiveFlags& flags, ingest::Loader& loader, Progress& progress,

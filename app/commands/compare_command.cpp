@@ -63,6 +63,7 @@ void add_compare(CLI::App& app, Run& run) {
       "  tessera compare --live --profile default --profile kueue\n",
       compare_packings);
   add_cluster_flag(*command, flags->input);
+  flags->input.live.reads_gangs = false;
   add_profiles_flag(*command, flags->input, flags->profiles);
   add_output_flag(*command, flags->output, {"table", "json"});
   add_run_flags(*command, flags->run);

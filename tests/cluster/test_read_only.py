@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The commands that read a live cluster, and observe mode."""
 
+import json
 import subprocess
 
 from cluster_case import GANGS, ClusterCase
@@ -41,6 +42,20 @@ class ReadOnly(ClusterCase):
         self.assertIn(self.rack, tessera("topology", "show"))
         self.assertIn("giant", tessera("explain", "job/giant", "-n", self.namespace, code=6))
         self.assertIn(f"{self.rack}-n0", tessera("schedule", "-f", request, "-o", "pods"))
+        self.assert_only_reads()
+
+    def test_compare_keeps_the_topology_requests_of_jobs_with_gangs(self):
+        self.add_rack("b", 4)
+        self.serve()
+        for name, size in (("first", 2), ("second", 3)):
+            self.running(self.add_job(name, size, "gate"), size)
+        shown = self.output(tessera_binary(), "compare", "--kubeconfig", self.kubeconfig, "-ojson")
+        racks = [
+            each["racks"]
+            for each in json.loads(shown)["workloads"]
+            if each["workload"].startswith(self.namespace + "/")
+        ]
+        self.assertEqual(racks, [{"observed": 1, "default": 1}] * 2)
         self.assert_only_reads()
 
     def test_live_and_the_kubectl_plugin_use_the_current_context(self):
