@@ -107,6 +107,7 @@ int run_command_line(int argc, char** argv) {
   add_verify(app, run);
   add_serve(app, run);
   add_change_commands(app, run);
+  add_drain(app, run);
   add_show_commands(app, run);
   add_journal_commands(app, run);
   add_snapshot(app, run);

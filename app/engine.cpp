@@ -12,6 +12,7 @@ actors::ActorEngineOptions system_options(const Session& session) {
   const core::EngineSetup setup(session.settings, session.profile);
   actors::ActorEngineOptions options;
   options.engine = setup.options;
+  options.engine.provisions = false;  // admission checks count as ready
   options.limits = setup.limits;
   options.actor_threads = setup.actor_threads;
   return options;

@@ -48,6 +48,7 @@ struct InputFlags {
   ingest::TraceOptions trace_options;
   bool keep_fields = false;  // see Loader::keep_fields()
   ingest::Keep keep = ingest::Keep::kNothing;
+  bool like_kueue = false;  // an elastic Job with a level is an error under every profile
   std::optional<config::Dialect> dialect;  // in place of kinds.dialect
 
   /// By --server, or by $TESSERA_SERVER if no other input is named.

@@ -18,6 +18,7 @@
 #include "ingest/reader/load_settings.h"
 #include "output/text/names.h"
 #include "output/text/node_summary.h"
+#include "output/text/replacement_text.h"
 #include "server/http/clocks.h"
 #include "topology/text/hostlist.h"
 #include "topology/text/nearest.h"
@@ -281,6 +282,7 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
   const std::string profile =
       recorded && input.profile.empty() ? dump->setup.profile : input.profile;
   session.settings.named_profile = profile;
+  session.settings.kinds.elastic_topology = !input.like_kueue;
   if (input.dialect) session.settings.kinds.dialect = input.dialect;
   const std::deque<config::Settings> further = other_settings(
       session.settings, others ? others(session.settings) : std::vector<config::Profile>());
@@ -410,6 +412,11 @@ void tell_accounting(const Session& session, const core::ClusterView& cluster,
   tell_compute_domains(*session.input, planned, messages);
   for (const std::string& note : session.input->notes) messages.note(note);
   if (cluster.nodes().empty()) messages.note("the input has no nodes");
+}
+
+void tell_broken(const Session& session, Messages& messages) {
+  const std::vector<core::BrokenGang> gangs = core::broken_gangs(session.input->inventory);
+  if (!gangs.empty()) messages.warning(output::broken_warning(session.input->inventory, gangs));
 }
 
 int finish(const RunFlags& run, const Messages& messages, ExitCode& exit, bool exit_zero) {

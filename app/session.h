@@ -69,6 +69,8 @@ void tell_accounting(const Session& session, const core::ClusterView& cluster,
                      const core::Accounting& accounting, const std::vector<std::size_t>& planned,
                      const OutputFlags& output, Messages& messages);
 
+/// Warns of admitted gangs with pods on broken nodes.
+void tell_broken(const Session& session, Messages& messages);
 /// Warns for each workload of requests that are not honoured.
 void tell_not_honoured(const ingest::Loaded& input, const std::vector<std::size_t>& list,
                        Messages& messages);

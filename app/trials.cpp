@@ -30,6 +30,18 @@ std::vector<core::Arrival> arrivals(const Session& session,
   return out;
 }
 
+std::vector<core::Outage> outages_of(const ingest::Loaded& input) {
+  const std::vector<topology::NodeRecord>& nodes = input.inventory.nodes;
+  std::vector<core::Outage> out;
+  for (const ingest::NodeFailure& failure : input.failures) {
+    const auto node = std::partition_point(nodes.begin(), nodes.end(), [&](const auto& each) {
+      return each.name.view() < failure.node.view();
+    });
+    out.push_back({&*node, failure.at, topology::saturating_add(failure.at, failure.down)});
+  }
+  return out;
+}
+
 class TrialWatch : public core::SimulationObserver {
  public:
   TrialWatch(const core::ClusterView& cluster, const std::vector<core::Arrival>& trace,
@@ -54,6 +66,10 @@ class TrialWatch : public core::SimulationObserver {
   }
   void finished(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
     listener_.finished(now, gang, workload);
+  }
+  void replaced(std::int64_t now, const core::Replacement& replacement,
+                const core::Workload& workload) override {
+    listener_.replaced(now, replacement, workload);
   }
   void recorded(const std::shared_ptr<const core::CycleRecord>& record) override {
     if (hash) hash->add(record);
@@ -133,7 +149,7 @@ Trial run_trial(const Session& session, const core::EngineStart& start,
   report.gpus = nodes.gpus;
   const std::unique_ptr<core::Engine> engine = make_engine(session, start);
   const std::int64_t began = steady_nanoseconds();
-  report.result = core::simulate(*engine, gangs, gpus, &watch);
+  report.result = core::simulate(*engine, gangs, gpus, &watch, outages_of(*session.input));
   if (watch.hash) report.result.hash = watch.hash->finish();
   report.wall_nanoseconds = steady_nanoseconds() - began;
   report.comparison = compare_with_history(*session.input, gangs, report.result, gpus);

@@ -56,6 +56,7 @@ std::shared_ptr<const core::Inventory> make_inventory(std::uint32_t nodes) {
 std::unique_ptr<core::Engine> make_engine(const std::shared_ptr<const core::Inventory>& inventory,
                                           EngineSpec& spec) {
   core::EngineOptions options;
+  options.live = spec.live;
   if (spec.balanced) options.profile.balanced_placement = config::BalancedPlacement::kWhenFewer;
   if (spec.runner == Runner::kLocal) {
     return std::make_unique<core::LocalEngine>(std::make_shared<const core::Definitions>(inventory),

@@ -32,6 +32,7 @@ struct EngineSpec {
   bool balanced = false;                      // profile with balanced placement
   std::unique_ptr<actors::CycleSink> sink{};  // kActors; null: a HashingSink
   std::uint32_t seed = 13;
+  bool live = false;  // nodes may change
 };
 
 class EngineLoad {
@@ -41,6 +42,7 @@ class EngineLoad {
   explicit EngineLoad(EngineSpec spec);
 
   core::Engine& driver() { return *driver_; }
+  const core::Inventory& inventory() const { return *inventory_; }
   std::int64_t gpus() const { return gpus_; }
   std::size_t live() const { return live_.size(); }
   /// Gangs that came so far.

@@ -38,6 +38,8 @@ void add_tree_rows(std::uint32_t nodes);
 
 /// Adds the rows of the whole engine; each row makes an engine of its own.
 void add_engine_rows(std::uint32_t nodes);
+/// Adds the rows of a rack that fails under running gangs.
+void add_replacement_rows(std::uint32_t nodes);
 /// Adds rows of the engine's memory for gangs.
 void add_engine_memory_rows();
 /// Adds the row of the memory after up to ten million gangs. It takes minutes.

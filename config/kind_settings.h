@@ -35,6 +35,8 @@ struct KindSettings {
   std::string queue_label = "kai.scheduler/queue", node_pool_label = "kai.scheduler/node-pool";
   bool gang_knative = true;
   std::vector<KindDefaults> defaults;
+  /// No key of the file: see Settings::kind_rules().
+  bool elastic_topology = true;
 
   /// The operator has said that KAI schedules this cluster.
   bool kai_cluster() const { return dialect.value_or(default_dialect) == Dialect::kKai; }

@@ -13,6 +13,10 @@ namespace tessera::config {
 
 struct PodsReady {
   std::int64_t timeout = 0;  // nanoseconds from admission
+  /// Nanoseconds in which pods that were ready must be ready again. 0: they may take any time.
+  std::int64_t recovery_timeout = 0;
+  /// No gang is admitted while the pods of another are not ready.
+  bool block_admission = false;
   /// requeuingStrategy.timestamp. True (Eviction): the time of the eviction then gives the workload
   /// its place in the queue. False (Creation): the time of creation still does.
   bool orders_by_eviction = true;

@@ -23,6 +23,10 @@ enum class PodUsage { kAll, kKueueNonTas };
 enum class Rounds { kSequential, kKueue };
 enum class Messages { kClear, kKueue };
 
+enum class ReplacedNodes { kAll, kFirst };
+enum class ReplacementPlace { kSame, kAny };
+enum class ReplacementFailure { kWait, kEvict };
+
 struct Profile {
   std::string name = "default";
   Algorithm required = Algorithm::kBestFit;
@@ -47,6 +51,11 @@ struct Profile {
   bool pod_constraints = true;
   /// Pods with the channel of one ComputeDomain and without a topology request stay together.
   bool compute_domain_placement = true;
+  /// An elastic Job may have a required or preferred level. Kueue refuses it.
+  bool elastic_topology = true;
+  ReplacedNodes replaced_nodes = ReplacedNodes::kAll;
+  ReplacementPlace replacement_place = ReplacementPlace::kSame;
+  ReplacementFailure replacement_failure = ReplacementFailure::kWait;
   Messages messages = Messages::kClear;
   /// Workloads planned in one cycle of sequential order.
   std::int64_t batch = 256;

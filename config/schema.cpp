@@ -67,6 +67,20 @@ std::vector<ProfileField> placement_fields() {
   };
 }
 
+std::vector<ProfileField> change_fields() {
+  return {
+      about(flag("elasticTopology", &Profile::elastic_topology),
+            "An elastic Job may have a required or preferred level."),
+      about(choice("replacement.nodes", &Profile::replaced_nodes, {"All", "First"}),
+            "Replace any number of lost nodes and keep all ranks, or only one by Kueue's rules."),
+      about(choice("replacement.prefer", &Profile::replacement_place, {"Same", "Any"}),
+            "Replaced and added pods try the nearest rack first, or go where the algorithm of "
+            "their request puts them."),
+      about(choice("replacement.onFailure", &Profile::replacement_failure, {"Wait", "Evict"}),
+            "A gang without a replacement keeps its other nodes and waits, or is evicted."),
+  };
+}
+
 std::vector<ProfileField> engine_fields() {
   return {
       about(choice("podUsage", &Profile::pod_usage, {"All", "KueueNonTas"}),
@@ -119,6 +133,7 @@ const std::vector<ProfileField>& profile_fields() {
   static const std::vector<ProfileField> kFields = [] {
     std::vector<ProfileField> all = placement_fields();
     for (ProfileField& each : engine_fields()) all.push_back(std::move(each));
+    for (ProfileField& each : change_fields()) all.push_back(std::move(each));
     return all;
   }();
   return kFields;
@@ -133,7 +148,7 @@ std::vector<const ProfileField*> differences(const Profile& a, const Profile& b)
 }
 
 bool read_alike(const Profile& a, const Profile& b) {
-  return a.pod_constraints == b.pod_constraints &&
+  return a.elastic_topology == b.elastic_topology && a.pod_constraints == b.pod_constraints &&
          (!a.pod_constraints || a.compute_domain_placement == b.compute_domain_placement);
 }
 

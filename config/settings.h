@@ -46,6 +46,12 @@ struct Settings {
 
   /// The profile by which such a workload is read: the named one, else that of the rules.
   const Profile& profile_for(std::string_view queue = {}, std::string_view kind = {}) const;
+  /// `kinds`, with what the profile says about reading.
+  KindSettings kind_rules() const {
+    KindSettings rules = kinds;
+    rules.elastic_topology = kinds.elastic_topology && profile_for().elastic_topology;
+    return rules;
+  }
 };
 
 /// The name that `name` stands for: "kueue" is short for "kueue-0.19".

@@ -380,10 +380,19 @@ void SettingsReader::read_pods_ready(Value value, const std::string& path) {
       if (written.empty() || rule.timeout > 0) continue;
       report(v, field, "\"" + written + "\" is not a time to wait (right: 5m, 1h30m, 90s)");
       valid = false;
+    } else if (v.key() == "recoveryTimeout" && !v.is(Type::kNull)) {
+      const std::string written = text(v, field);
+      rule.recovery_timeout = parse_duration(written).value_or(-1);
+      if (rule.recovery_timeout >= 0) continue;
+      if (!written.empty())
+        report(v, field, "\"" + written + "\" is not a time to wait (right: 3m, or 0s for none)");
+      valid = false;
+    } else if (v.key() == "blockAdmission") {
+      rule.block_admission = choice(v, field, {"false", "true"}).value_or(0) == 1;
     } else if (v.key() == "requeuingStrategy") {
       read_requeuing(v, field, rule);
-    } else {
-      unknown(v, path, {"timeout", "requeuingStrategy"});
+    } else if (v.key() != "recoveryTimeout") {
+      unknown(v, path, {"timeout", "recoveryTimeout", "blockAdmission", "requeuingStrategy"});
     }
   }
   if (valid && rule.timeout == 0) {

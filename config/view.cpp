@@ -165,6 +165,9 @@ class Writer {
   void write(const PodsReady& rule) {
     line("waitForPodsReady:", true);
     line("  timeout: " + duration_text(rule.timeout), true);
+    if (rule.recovery_timeout > 0)
+      line("  recoveryTimeout: " + duration_text(rule.recovery_timeout), true);
+    if (rule.block_admission) line("  blockAdmission: true", true);
     line("  requeuingStrategy:", true);
     line(std::string("    timestamp: ") + (rule.orders_by_eviction ? "Eviction" : "Creation"),
          true);

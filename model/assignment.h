@@ -7,6 +7,7 @@
 // lists lie flat: names are symbols, the domains of a pod set share two arrays.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <initializer_list>
 #include <span>
@@ -16,6 +17,7 @@
 #include <vector>
 
 #include "topology/nodes/amounts.h"
+#include "topology/nodes/node_record.h"
 
 namespace tessera::core {
 
@@ -105,11 +107,25 @@ struct PodSetAssignment {
   Amounts usage;               // as quota counts it, all pods together
   std::vector<Symbol> levels;  // node labels, of the topologyAssignment; empty: none
   DomainList domains;
+  bool delayed = false;  // it has quota, and gets its domains when its nodes are provisioned
+
+  bool names_hosts() const {
+    return !levels.empty() && levels.back() == topology::hostname_label();
+  }
 };
 
 struct Admission {
   std::string cluster_queue;
   std::vector<PodSetAssignment> pod_sets;
+
+  std::int64_t pods() const {
+    std::int64_t sum = 0;
+    for (const PodSetAssignment& each : pod_sets) sum = topology::saturating_add(sum, each.count);
+    return sum;
+  }
+  bool is_delayed() const {
+    return std::any_of(pod_sets.begin(), pod_sets.end(), [](const auto& p) { return p.delayed; });
+  }
 };
 
 }  // namespace tessera::core

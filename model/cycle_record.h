@@ -17,6 +17,7 @@
 #include "model/cycle_number.h"
 #include "model/input.h"
 #include "model/life_change.h"
+#include "model/replacement.h"
 
 namespace tessera::core {
 
@@ -47,6 +48,7 @@ struct CycleRecord {
   std::vector<Input> inputs;              // whole, in the order in which they were taken
   std::vector<GangId> finished, evicted;  // in the order in which they happened
   std::vector<LifeChange> changes;        // in the order in which they happened
+  std::vector<Replacement> replacements;  // before `admitted`; a failure is told only once
   std::vector<Admitted> admitted;         // in plan order: the prefix that all owners accepted
   std::vector<RefusedWorkload> refused;   // in plan order
   std::uint32_t planned = 0;              // placed by the plan, also behind that prefix

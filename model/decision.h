@@ -69,7 +69,8 @@ struct PodSetDecision {
   std::string topology_flavor;  // the flavor whose tree `placement` refers to; empty: none
   bool open = false;  // `placement` refers to the open tree of that flavor (OfflineScheduler::view)
   solver::PodSetPlacement placement;
-  Amounts usage;  // quota side, all pods
+  Amounts usage;         // quota side, all pods
+  bool delayed = false;  // as of PodSetAssignment
 };
 
 /// What was decided for one workload, and why. Trees are looked up in the OfflineScheduler by
@@ -92,6 +93,9 @@ struct Decision {
   std::optional<Symbol> uncovered_resource;     // no resource group covers it
   std::optional<RoundOutcome> waits_in_rounds;  // refused in `rounds: Kueue`
   int round = 0;                                // the round that placed it, from 1
+  /// Refused, of a workload slice: the pods that it keeps of the one that it replaces. The
+  /// rejections are those of the other pods.
+  std::optional<std::int64_t> grows_from;
   std::string detail;  // reasons without numbers: name of the missing queue, gate, check, ...
   std::int64_t solver_nanoseconds = 0;  // measured by the caller's clock function, 0 without one
 };

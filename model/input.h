@@ -25,7 +25,8 @@ struct Submit {
   /// The coordinator fills this in when it takes the input, and the record tells it. The caller
   /// leaves it as it is.
   GangId gang = kNoGang;
-  /// It holds status.admission already. That is a fact: it is booked even above capacity.
+  /// It holds status.admission already. That is a fact: it is booked even above capacity. Its
+  /// status.unhealthyNodes count as a Replace.
   bool holds = false;
 };
 /// A workload that holds nothing asks for something else, and keeps its id. Its back-off is that of
@@ -42,6 +43,19 @@ struct Finish {
 struct Started {
   GangId gang{};
 };
+/// Some pods of a workload that had started have not been ready since that time.
+struct Unready {
+  GangId gang{};
+  std::int64_t since = 0;
+};
+
+/// The pods of an admitted workload on these hosts are lost, and need other hosts. It is tried
+/// until that succeeds, or until the next Replace of the workload. Without hosts, nothing is lost.
+struct Replace {
+  GangId gang{};
+  std::vector<Symbol> hosts;
+};
+
 /// A workload gives back what it holds and waits again, not before `requeue_at`.
 struct Evict {
   GangId gang{};
@@ -91,7 +105,8 @@ struct Redefine {
   bool same_books = false;
 };
 
-using Input = std::variant<Submit, Started, Finish, Evict, PodsGone, Suspend, Resume, Advance,
-                           NodeUpdate, NodeDelete, PodUpdate, PodDelete, Redefine, Update, Hold>;
+using Input =
+    std::variant<Submit, Started, Finish, Evict, PodsGone, Suspend, Resume, Advance, NodeUpdate,
+                 NodeDelete, PodUpdate, PodDelete, Redefine, Update, Hold, Unready, Replace>;
 
 }  // namespace tessera::core

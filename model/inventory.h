@@ -113,6 +113,7 @@ struct PodRecord {
   /// the groups of its workload say so.
   topology::AskedText exclusive_label = {};
   bool exclusive_in_all_namespaces = false;
+  bool terminating = false;
 };
 
 /// An object that could not be read: an error names what is wrong with it.

@@ -20,6 +20,7 @@ struct StoredObject {
   // In the journal: as of live::Change.
   bool deleted = false, fact = false, edit = false;
   std::vector<std::string> anew = {};
+  bool resizes = false;
 
   // In a snapshot: what it was read as, so that recovery does not read it again.
   std::vector<std::uint64_t> ties = {};

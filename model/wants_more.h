@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whether a gang that was admitted may still grow: it is a gang tree, and more of its pods wait.
+// Whether a gang that was admitted may still grow: it is a gang tree or elastic, and more of its
+// pods wait.
 //
 // Asked by whoever admits a gang or takes a growth back. Pure.
 #pragma once

@@ -55,6 +55,13 @@ struct Workload {
   /// planned. That gang names itself. Empty: it depends on no gang, and none on it.
   std::string base_gang;
 
+  /// Its number of pods may change while it is admitted. It then grows by all that it lacks at
+  /// once.
+  bool elastic = false;
+  /// key() of the workload slice whose pods it takes over. Empty: it replaces none.
+  std::string replaces;
+  /// Its origin is a pod, but only as one of a group.
+  bool of_pod_group = false;
   /// LimitRanges have been applied to the requests: they are not applied again.
   bool settled = false;
   /// Requests above limits, or outside a LimitRange of the namespace, in Kueue's words: the

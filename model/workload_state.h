@@ -14,8 +14,10 @@
 #include <string>
 #include <vector>
 
+#include "model/broken_hosts.h"
 #include "model/life_change.h"
 #include "model/reason.h"
+#include "model/replacement.h"
 #include "model/workload.h"
 
 namespace tessera::core {
@@ -43,11 +45,16 @@ struct WorkloadState {
   // What it holds.
   std::shared_ptr<const Admission> admission;
   std::vector<std::string> checks;  // admission checks that the admission needs
-  std::int64_t admissions = 0;      // how often it was admitted or grew
+  std::int64_t admissions = 0;      // how often it was admitted, or its admission changed
   std::uint64_t given = 0;          // hash of the last admission that came as a fact
   bool theirs = false;              // `admission` is that one
+  std::vector<BrokenHost> broken;   // hosts of `admission`
+  std::vector<Move> moves;          // if a replacement was the last change of `admission`
+  bool replaced = false;            // a workload slice has taken its pods over, so it is finished
   // The engine's phase of a gang that holds something: Admitted, Running or Evicting.
-  bool started = false;  // all its pods were ready
+  bool started = false;                    // all its pods were ready
+  std::int64_t unready_since = INT64_MIN;  // as of WorkloadStatus
+  bool ready_withdrawn = false;            // its condition PodsReady was true, and is not now
   bool evicting = false;
   bool stopped = false;  // of a managed gang that is being evicted: GangOrder::What::kStopped
   std::optional<EvictionReason> eviction;  // the last one, until it is admitted again
@@ -57,7 +64,7 @@ struct WorkloadState {
   std::int64_t queued_at = INT64_MIN;  // its time in the queue order, if an eviction moved it
   std::int64_t since = 0;              // when it last began to wait, was admitted, or finished
 
-  // Why it waits, as of its last evaluation.
+  // Why it waits, or why it lacks nodes though it is admitted, as of its last evaluation.
   std::string cluster_queue;
   Reason reason = Reason::kNone;
   std::string message;  // empty: the reason says all that is known without an explanation
@@ -69,8 +76,9 @@ struct WorkloadState {
   bool waits() const { return !admission && !finished() && !runs; }
   /// True if clients see a Workload for it.
   bool shown() const { return stored || (!expired && (!runs || edits || finished())); }
-  /// True if it holds something and its checks are ready: its pods may start.
-  bool may_start() const {
+  /// True if it holds its nodes and its checks are ready: its pods may start.
+  bool may_start() const { return checks_are_ready() && !admission->is_delayed(); }
+  bool checks_are_ready() const {
     const std::vector<WorkloadCheck>& states = workload->status.checks;
     return admission && std::all_of(checks.begin(), checks.end(), [&](const std::string& name) {
              return std::any_of(states.begin(), states.end(), [&](const WorkloadCheck& each) {

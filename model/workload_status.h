@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "model/assignment.h"
+#include "topology/nodes/node_filter.h"
 
 namespace tessera::core {
 
@@ -21,6 +22,12 @@ enum class CheckState { kPending, kReady, kRetry, kRejected };
 struct WorkloadCheck {
   std::string name;
   CheckState state = CheckState::kPending;
+  /// What podSetUpdates add to the filters of pod sets, by name. They count while it is ready.
+  struct Update {
+    std::string pod_set;
+    topology::NodeFilter filter;
+  };
+  std::vector<Update> updates = {};
 };
 
 /// A condition as its object carries it.
@@ -45,6 +52,8 @@ struct WorkloadStatus {
   bool quota_reserved = false;
   bool evicted = false;
   bool pods_ready = false;  // all pods of the admission are ready
+  /// Its pods were ready, and have not been since then. INT64_MIN: it does not recover.
+  std::int64_t unready_since = INT64_MIN;
   std::vector<WorkloadCheck> checks;
   std::optional<Admission> admission;
   std::int64_t admitted_at = INT64_MIN;  // of the admission; INT64_MIN: unknown

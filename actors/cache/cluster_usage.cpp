@@ -24,6 +24,7 @@ Admission quota_side(const Decision& decision, const Workload& workload) {
     assignment.count = chosen.count;
     assignment.flavors = chosen.flavors;
     assignment.usage = chosen.usage;
+    assignment.delayed = chosen.delayed;
     admission.pod_sets.push_back(std::move(assignment));
   }
   return admission;
@@ -446,18 +447,24 @@ Admission admission_of(const Decision& decision, const Workload& workload, const
     PodSetAssignment& assignment = admission.pod_sets[i];
     const std::optional<FlavorId> flavor = find_flavor(flavors, chosen.topology_flavor);
     if (!flavor || !cluster.view(*flavor, chosen.open)) continue;
-    const topology::DomainTree& tree = cluster.view(*flavor, chosen.open)->tree();
-    const std::vector<topology::TopologyLevel>& levels = tree.topology().levels;
-    assignment.levels.reserve(levels.size());
-    for (const topology::TopologyLevel& level : levels) assignment.levels.push_back(level.label);
-    assignment.domains.reserve(chosen.placement.size(), levels.size());
-    std::vector<Symbol> path(levels.size());
-    for (const solver::LeafPods& leaf : chosen.placement) {
-      tree.path(tree.domain_of(leaf.leaf), path);
-      assignment.domains.add(path, leaf.pods);
-    }
+    name_domains(cluster.view(*flavor, chosen.open)->tree(), chosen.placement, assignment);
   }
   return admission;
+}
+
+void name_domains(const topology::DomainTree& tree, const solver::PodSetPlacement& placement,
+                  PodSetAssignment& assignment) {
+  const std::vector<topology::TopologyLevel>& levels = tree.topology().levels;
+  assignment.levels.clear();
+  assignment.levels.reserve(levels.size());
+  for (const topology::TopologyLevel& level : levels) assignment.levels.push_back(level.label);
+  assignment.domains = {};
+  assignment.domains.reserve(placement.size(), levels.size());
+  std::vector<Symbol> path(levels.size());
+  for (const solver::LeafPods& leaf : placement) {
+    tree.path(tree.domain_of(leaf.leaf), path);
+    assignment.domains.add(path, leaf.pods);
+  }
 }
 
 void ClusterUsage::grow(GangId gang, const Workload& workload, const Decision& added) {

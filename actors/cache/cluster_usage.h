@@ -155,6 +155,9 @@ class ClusterUsage {
 Admission admission_of(const Decision& decision, const Workload& workload, const Cluster& cluster,
                        std::span<const Flavor> flavors);
 
+/// Sets the levels and the domains of an assignment.
+void name_domains(const topology::DomainTree& tree, const solver::PodSetPlacement& placement,
+                  PodSetAssignment& assignment);
 /// True if an admission of the workload may stand for this pod of it.
 bool stands_for(const Workload& holder, const PodRecord& pod);
 

@@ -34,6 +34,8 @@ class Places {
       : cluster_(&cluster), flavors_(flavors) {}
 
   Place find(const PodSetAssignment& assignment, const DomainList::Domain& domain) const;
+  /// The first of its flavors that has a topology.
+  std::optional<FlavorId> flavor_of(const PodSetAssignment& assignment) const;
   /// Where a pod that is known to run on `node` is booked: its host, else the first leaf above it.
   std::optional<topology::CellId> cell_of(topology::NodeId node) const;
   /// The host cell of `node` whose bookings the leaf `above` sees.
@@ -41,7 +43,6 @@ class Places {
 
  private:
   bool holds(topology::CellId cell, topology::NodeId node) const;
-  std::optional<FlavorId> flavor_of(const PodSetAssignment& assignment) const;
   std::optional<topology::CellId> leaf_cell(FlavorId flavor, std::span<const Symbol> values) const;
   std::optional<topology::CellId> own_leaf(FlavorId flavor, const PodSetAssignment& assignment,
                                            const DomainList::Domain& domain) const;

@@ -41,7 +41,14 @@ void Spares::follow(std::span<const Held::Pods> pods, topology::Capacity& capaci
   }
 }
 
-void Spares::hold(Level& level, std::uint32_t domain, topology::Capacity& capacity) {
+void Spares::open(topology::NodeId node, topology::Capacity& capacity) {
+  for (Level& level : levels_) {
+    const topology::DomainRuns& runs = cluster_->tree_hosts().runs(*level.topology);
+    hold(level, runs.domain_of(level.level, topology::index(node)), capacity, true);
+  }
+}
+
+void Spares::hold(Level& level, std::uint32_t domain, topology::Capacity& capacity, bool none) {
   if (domain == topology::DomainRuns::kNone) return;
   TreeHosts& hosts = cluster_->tree_hosts();
   const auto inside = hosts.runs(*level.topology).hosts(level.level, domain);
@@ -57,8 +64,8 @@ void Spares::hold(Level& level, std::uint32_t domain, topology::Capacity& capaci
     if (has_gpus(host) == trays && !is_healthy(cluster_->nodes()[host])) --left;
   }
   for (auto at = inside.rbegin(); at != inside.rend(); ++at) {
-    const bool held = left > 0 && has_gpus(*at) == trays && is_healthy(cluster_->nodes()[*at]) &&
-                      !hosts.in_use(*at, capacity);
+    const bool held = !none && left > 0 && has_gpus(*at) == trays &&
+                      is_healthy(cluster_->nodes()[*at]) && !hosts.in_use(*at, capacity);
     if (held) --left;
     if (held == level.held[*at]) continue;
     level.held[*at] = held;

@@ -25,6 +25,8 @@ class Spares {
   bool any() const { return !levels_.empty(); }
   /// The use or the health of the node has changed.
   void follow(topology::NodeId node, topology::Capacity& capacity);
+  /// Opens the spares of the node's domains for a replacement, until the next follow() there.
+  void open(topology::NodeId node, topology::Capacity& capacity);
   /// These pods came or went.
   void follow(std::span<const Held::Pods> pods, topology::Capacity& capacity);
 
@@ -35,7 +37,7 @@ class Spares {
     std::vector<bool> held;  // by host
   };
 
-  void hold(Level& level, std::uint32_t domain, topology::Capacity& capacity);
+  void hold(Level& level, std::uint32_t domain, topology::Capacity& capacity, bool none = false);
 
   const Cluster* cluster_ = nullptr;
   std::vector<Level> levels_;

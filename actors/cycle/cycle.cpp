@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/capacity/planted_bug.h"
+#include "actors/queues/admission_checks.h"
 #include "model/held_at_start.h"
 
 namespace tessera::core {
@@ -56,6 +57,12 @@ bool changes_owners(const Input& input) {
          std::holds_alternative<Redefine>(input);
 }
 
+/// A replacement cannot be retracted, so it is not planned on top of a plan that may become void.
+bool may_replace(const Input& input) {
+  const auto* submit = std::get_if<Submit>(&input);
+  return std::holds_alternative<Replace>(input) || (submit != nullptr && submit->holds);
+}
+
 }  // namespace
 
 Cycle::Cycle(std::shared_ptr<const Definitions> definitions, config::Rounds order,
@@ -71,7 +78,9 @@ Cycle::Cycle(std::shared_ptr<const Definitions> definitions, config::Rounds orde
   for (const HeldAtStart& held : held_at_start(definitions_->inventory)) {
     gangs_.adopt(held.admitted);
     gangs_.put_in_queue(held.admitted.gang, queue_of(*held.admitted.admission));
-    if (limits.state_grows) offer_growth(held.admitted.gang);
+    if (!limits.state_grows) continue;
+    offer_growth(held.admitted.gang);
+    ask_repair(held.admitted.gang);
   }
 }
 
@@ -94,7 +103,8 @@ bool Cycle::may_begin() const {
   // which voids the plan made meanwhile. In rounds, the end of one decides whether there is
   // another.
   const bool overlaps = order_ == config::Rounds::kSequential && !pipeline_.changes_owners();
-  if (!pipeline_.is_free() && !overlaps) return false;
+  if (!pipeline_.is_free() && (!overlaps || !repairs_.empty() || inputs_.comes(may_replace)))
+    return false;
   if (pipeline_.on_their_way() == 0) return true;
   // New owners know nothing of reservations that are not committed yet.
   return !inputs_.comes(changes_owners) && !may_be_late();
@@ -138,6 +148,9 @@ void Cycle::take_inputs() {
   held_ = false;
   for (Input& input : record_->inputs) take(input);
   tracks_.wake_for_freed();
+  if (!blocked_.empty() && !gangs_.blocks_admission()) {
+    for (const std::uint32_t queue : std::exchange(blocked_, {})) tracks_.touch(queue);
+  }
   if (record_->inputs.empty()) return;
   vetoes_.clear();
   rounds_.resume();
@@ -160,6 +173,8 @@ void Cycle::take(Input& input) {
           take_time(each);
         } else if constexpr (std::is_same_v<Each, Redefine>) {
           redefine(each);
+        } else if constexpr (std::is_same_v<Each, Replace>) {
+          repairs_.ask(each);
         } else if constexpr (std::is_same_v<Each, Hold>) {
           held_ = true;
         } else {
@@ -177,7 +192,9 @@ void Cycle::take_submit(Submit& input) {
     gangs_.put_in_queue(held.gang, queue_of(*held.admission));
     tracks_.wake_sleepers();
     step.gang = held.gang;
-    if (limits_.state_grows) step.next = LifeStep::Next::kGrows;
+    if (limits_.state_grows || !input.workload->replaces.empty())
+      step.next = LifeStep::Next::kGrows;
+    if (limits_.state_grows) ask_repair(held.gang);
   } else {
     step = gangs_.submit(input.workload);
   }
@@ -202,6 +219,7 @@ void Cycle::redefine(const Redefine& input) {
   next_.new_books = next_.new_books || !input.same_books;
   tracks_.reset(definitions_);
   rounds_.take_blocked();
+  blocked_.clear();
   outside_.clear();
   ports_->replace_queues(definitions_);
   for (const GangId id : same_queues ? gangs_.unsatisfied() : gangs_.ids()) {
@@ -246,6 +264,7 @@ void Cycle::apply(const LifeStep& step, CycleRecord& record) {
 void Cycle::leave(const LifeStep& step) {
   outside_.erase(step.gang);
   if (step.left == LifeStep::Left::kHoldings) {
+    repairs_.forget(step.gang);
     std::erase_if(next_.adopted, [&](const Admitted& each) { return each.gang == step.gang; });
     if (!planted(PlantedBug::kSkippedRelease)) next_.released.push_back(step.gang);
     // An exclusive domain may hold hosts of flavors that the gang did not use.
@@ -308,12 +327,24 @@ void Cycle::follow_base(GangId id, CycleRecord& record) {
   }
 }
 
-/// The queue whose quota the gang holds offers it again. In rounds, gangs do not grow.
+/// The queue whose quota the gang holds offers it again.
 void Cycle::offer_growth(GangId id) {
   const Gang& gang = *gangs_.find(id);
-  if (!gang.grows || gang.queue == Gang::kNoQueue || order_ == config::Rounds::kKueue) return;
+  if (!gang.grows || gang.queue == Gang::kNoQueue || !may_grow(*gang.workload, order_)) return;
   if (is_vetoed(id)) return;
   tracks_.submit(gang.queue, {id, gang.workload, INT64_MIN, gang.evicted_at, true});
+}
+
+/// Notes what the status of an adopted gang asks for.
+void Cycle::ask_repair(GangId id) {
+  const Gang& gang = *gangs_.find(id);
+  Replace asked{id, {}};
+  for (const std::string& host : gang.workload->status.unhealthy_nodes)
+    asked.hosts.emplace_back(host);
+  const bool second_pass =
+      gang.queue != Gang::kNoQueue && gang.admission->is_delayed() &&
+      open_checks(*gang.workload, *definitions_->queues[gang.queue], *gang.admission).empty();
+  if (second_pass || !asked.hosts.empty()) repairs_.ask(std::move(asked));
 }
 
 /// If planner and owners disagree by a fault, the same plan would be made and refused for ever.
@@ -370,7 +401,7 @@ void Cycle::on_queue_lost(std::uint32_t queue) {
     const Gang& gang = *gangs_.find(id);
     if (gang.queue != queue) continue;
     if (gang.live()) {
-      const bool offered = gang.grows && order_ == config::Rounds::kSequential;
+      const bool offered = gang.grows && may_grow(*gang.workload, order_);
       if (offered) waiting.push_back({id, gang.workload, INT64_MIN, gang.evicted_at, true});
       continue;
     }
@@ -389,9 +420,13 @@ void Cycle::plan() {
   auto request = std::make_shared<PlanRequest>(std::exchange(next_, {}));
   request->cycle = cycle_;
   request->most = limits_.batch;
+  if (limits_.pods_ready && limits_.pods_ready->block_admission) request->most_placed = 1;
   choose_windows(*request);
+  if (!request->released.empty() || !request->updates.empty() || request->definitions)
+    repairs_.wake();
+  request->replacements = repairs_.take_due(gangs_);
   if (request->windows.empty() && request->released.empty() && request->updates.empty() &&
-      request->adopted.empty() && !request->definitions) {
+      request->adopted.empty() && request->replacements.empty() && !request->definitions) {
     return take_plan(std::make_shared<PlanReply>());
   }
   if (!request->windows.empty()) {
@@ -414,6 +449,8 @@ void Cycle::choose_windows(PlanRequest& request) {
     if (window.items.empty()) continue;
     if (not_now) {
       tracks_.touch(queue);
+    } else if (gangs_.blocks_admission()) {
+      block(window);
     } else if (over) {
       rounds_.block(queue);
       tracks_.note_sleeper(queue);
@@ -421,6 +458,19 @@ void Cycle::choose_windows(PlanRequest& request) {
       request.windows.push_back(std::move(window));
     }
   }
+}
+
+/// The queue has its turn again when the pods of all admitted gangs are ready.
+void Cycle::block(const Window& window) {
+  blocked_.insert(window.queue);
+  const WindowItem& head = window.items.front();
+  if (head.grows) return;
+  RefusedWorkload& refused = record_->refused.emplace_back();
+  refused.gang = head.gang;
+  refused.workload = head.workload;
+  refused.cluster_queue = definitions_->queues[window.queue]->name;
+  refused.reason = Reason::kGated;
+  refused.detail = "waiting for all admitted workloads to be in PodsReady condition";
 }
 
 void Cycle::on_plan(std::shared_ptr<PlanReply> reply) {
@@ -455,10 +505,28 @@ void Cycle::reserve() {
 
 /// Hands a plan on to gangs and queues, as if all of it were accepted.
 void Cycle::hand_over(Plan& plan, CycleRecord& record) {
+  take_replacements(plan, record);
   for (const Admitted& each : plan.admitted) gangs_.admit(each);
   record.planned = static_cast<std::uint32_t>(plan.admitted.size());
   tracks_.hand_over(std::move(plan.queues), plan.admitted.size());
   for (const Admitted& each : plan.admitted) follow_base(each.gang, record);
+  for (const Replacement& each : record.replacements) {
+    if (each.evicts) {
+      apply(gangs_.take(Evict{each.gang, INT64_MIN, true, EvictionReason::kNodeFailures}), record);
+    } else if (each.admission && each.hosts.empty()) {
+      offer_growth(each.gang);
+    } else if (each.admission) {  // other gangs may be able to use the hosts that it has left
+      tracks_.note_freed(Gang::kNoQueue, each.admission.get());
+    }
+  }
+  tracks_.wake_for_freed();
+}
+
+void Cycle::take_replacements(Plan& plan, CycleRecord& record) {
+  for (Replacement& each : plan.replacements) {
+    if (each.admission) gangs_.replace(each.gang, each.admission);
+    if (repairs_.note(each, gangs_.now())) record.replacements.push_back(std::move(each));
+  }
 }
 
 void Cycle::on_moved() {
@@ -540,7 +608,8 @@ bool Cycle::settled() const {
 }
 
 std::int64_t Cycle::next_deadline() const {
-  return std::min(gangs_.next_deadline(), tracks_.next_deadline());
+  return std::min(
+      {gangs_.next_deadline(), tracks_.next_deadline(), repairs_.next_deadline(gangs_.now())});
 }
 
 }  // namespace tessera::core

@@ -6,7 +6,7 @@
 // the on_...() members. LocalEngine runs it in the calling thread, Coordinator behind actors. It
 // waits for all replies of a step and uses them by owner, so their order never matters. Its parts:
 // InputLine (what comes next), GangTable (phases and deadlines of gangs), QueueTracks (what queues
-// will hear), RoundsEnd, Pipeline (steps 3 to 6). Not thread-safe. Decides
+// will hear), RoundsEnd, Repairs, Pipeline (steps 3 to 6). Not thread-safe. Decides
 // nothing about placement or quota.
 #pragma once
 
@@ -23,6 +23,7 @@
 #include "actors/cycle/input_line.h"
 #include "actors/cycle/pipeline.h"
 #include "actors/cycle/queue_tracks.h"
+#include "actors/cycle/repairs.h"
 #include "actors/cycle/rounds_end.h"
 #include "actors/gangs/gang_table.h"
 #include "model/engine_counters.h"
@@ -38,7 +39,9 @@ struct CycleLimits {
   std::size_t in_flight = 8;  // cycles that wait for the sink
   int plans = 0;              // cycles that plan, in all; 0: no limit
   std::optional<config::PodsReady> pods_ready = {};  // nothing: no time limit
-  bool state_grows = true;  // gang trees that were admitted elsewhere may get more
+  /// Gangs that were admitted elsewhere grow and get the nodes that they lack. False: only a
+  /// workload slice grows, and only a Replace is tried.
+  bool state_grows = true;
 };
 
 class Cycle {
@@ -100,6 +103,7 @@ class Cycle {
   void enter(GangId id, CycleRecord& record);
   void follow_base(GangId id, CycleRecord& record);
   void offer_growth(GangId id);
+  void ask_repair(GangId id);
   bool is_vetoed(GangId id) const;
   std::uint32_t queue_of(const Admission& admission) const;
   std::size_t items_wanted(std::size_t queues) const;
@@ -109,9 +113,11 @@ class Cycle {
   // Steps 2 to 6.
   void plan();
   void choose_windows(PlanRequest& request);
+  void block(const Window& window);
   void take_plan(std::shared_ptr<PlanReply> reply);
   void reserve();
   void hand_over(Plan& plan, CycleRecord& record);
+  void take_replacements(Plan& plan, CycleRecord& record);
   void settle(std::optional<Settlement> done);
   void record_decisions(Settlement& done);
 
@@ -132,6 +138,8 @@ class Cycle {
   Outside outside_;
   BaseGangs bases_;
   RoundsEnd rounds_;
+  Repairs repairs_;
+  std::set<std::uint32_t> blocked_;  // queues that wait for `blockAdmission`
   Pipeline pipeline_;
 
   Phase phase_ = Phase::kIdle;

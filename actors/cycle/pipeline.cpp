@@ -68,7 +68,9 @@ Settlement Pipeline::settle() {
 /// Step 5.
 void Pipeline::close(const Settlement& done) {
   const CycleRecord& record = *done.record;
-  if (record.inputs.empty() && record.admitted.empty() && record.refused.empty()) return;
+  if (record.inputs.empty() && record.admitted.empty() && record.refused.empty() &&
+      record.replacements.empty())
+    return;
   ++counters_->messages;
   flights_.push_back({done.record, done.owners});
   ports_->append(flights_.back().record);

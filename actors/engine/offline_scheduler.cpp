@@ -5,6 +5,7 @@
 #include <map>
 #include <unordered_set>
 
+#include "actors/engine/admitted_changes.h"
 #include "actors/engine/local_engine.h"
 #include "actors/engine/report.h"
 #include "actors/explain/ending.h"
@@ -51,18 +52,41 @@ class OfflineScheduler::State {
     }
   }
 
+  std::vector<Replaced> replace() {
+    std::vector<Replaced> all;
+    for (const bool listed : {true, false}) {
+      std::vector<Input> ends;  // a failure is final for this run, whatever a later input frees
+      engine_.submit(replace_inputs(*definitions_, options().profile, listed));
+      for (const auto& record : engine_.settle()) {
+        for (const Replacement& each : record->replacements) {
+          all.push_back({positions_.at(each.gang), each});
+          if (!each.hosts.empty()) ends.emplace_back(Replace{each.gang, {}});
+        }
+      }
+      engine_.submit(std::move(ends));
+      engine_.settle();
+    }
+    return all;
+  }
+
   std::vector<Decision> run(const std::vector<std::size_t>& to_place) {
     told_.clear();
     if (holders_) holders_->ending.books.reset();
     std::vector<Input> inputs;
+    std::set<std::size_t> slices;
     for (const std::size_t position : to_place) {
-      inputs.emplace_back(Submit{{inventory_, &inventory_->workloads[position]}});
+      if (submit_slice(inventory_->workloads[position], inputs)) {
+        slices.insert(position);
+      } else {
+        inputs.emplace_back(Submit{{inventory_, &inventory_->workloads[position]}});
+      }
     }
     engine_.submit(std::move(inputs));
     const auto records = engine_.settle();
     const std::vector<GangId> gangs = learn(records, to_place);
     std::vector<Decision> decisions =
         Report(*inventory_, positions_, engine_, judge_, records).decisions();
+    if (!slices.empty()) add_slices(gangs, slices, decisions);
     end_waiting(gangs, decisions);
     return decisions;
   }
@@ -101,7 +125,7 @@ class OfflineScheduler::State {
     const bool evaluated = !decision.rejections.empty() || decision.uncovered_resource;
     const bool placed = decision.outcome == Outcome::kPlaced;
     if ((placed ? !inventory_->workloads[decision.workload].gang.is_tree() : !evaluated) ||
-        queue == queues.end()) {
+        queue == queues.end() || decision.grows_from) {
       return {};
     }
     const AsPlanned planned(inventory_->workloads[decision.workload], queue->second,
@@ -178,6 +202,34 @@ class OfflineScheduler::State {
            std::all_of(changes.workloads.begin(), changes.workloads.end(), is_plain);
   }
 
+  /// False: the workload replaces no admitted slice.
+  bool submit_slice(const Workload& slice, std::vector<Input>& inputs) {
+    if (slice.replaces.empty() || live_) return false;
+    for (const auto& [gang, held] : engine_.planner().worlds().live()) {
+      if (!positions_.contains(gang) || held.workload->key() != slice.replaces) continue;
+      const auto successor = as_successor(engine_.planner().context(), slice, held);
+      if (!successor) return false;
+      inputs.push_back(finish(gang));
+      inputs.emplace_back(Submit{successor, kNoGang, true});
+      return true;
+    }
+    return false;
+  }
+
+  /// Slices come first. The report knows only what they got besides.
+  void add_slices(const std::vector<GangId>& gangs, const std::set<std::size_t>& slices,
+                  std::vector<Decision>& decisions) {
+    std::erase_if(decisions, [&](const Decision& each) { return slices.contains(each.workload); });
+    std::vector<Decision> own;
+    for (const GangId gang : gangs) {
+      if (!slices.contains(positions_.at(gang))) continue;
+      own.push_back(
+          slice_decision(engine_.planner().context(), engine_.planner().worlds().live().at(gang)));
+      own.back().workload = positions_.at(gang);
+    }
+    decisions.insert(decisions.begin(), own.begin(), own.end());
+  }
+
   Input finish(GangId gang) {
     positions_.erase(gang);
     return Finish{gang};
@@ -243,7 +295,8 @@ class OfflineScheduler::State {
   void end_waiting(const std::vector<GangId>& gangs, const std::vector<Decision>& decisions) {
     std::unordered_set<std::size_t> placed;
     for (const Decision& decision : decisions) {
-      if (decision.outcome == Outcome::kPlaced) placed.insert(decision.workload);
+      if (decision.outcome == Outcome::kPlaced || decision.grows_from)
+        placed.insert(decision.workload);
     }
     std::vector<Input> ends;
     for (const GangId gang : gangs) {
@@ -304,6 +357,8 @@ OfflineScheduler::~OfflineScheduler() = default;
 const Inventory& OfflineScheduler::inventory() const { return state_->inventory(); }
 const EngineOptions& OfflineScheduler::options() const { return state_->options(); }
 const Accounting& OfflineScheduler::accounting() const { return state_->accounting(); }
+
+std::vector<OfflineScheduler::Replaced> OfflineScheduler::replace() { return state_->replace(); }
 
 std::vector<Decision> OfflineScheduler::run(const std::vector<std::size_t>& to_place) {
   return state_->run(to_place);

@@ -23,6 +23,7 @@
 #include "actors/planner/engine_options.h"
 #include "model/decision.h"
 #include "model/inventory.h"
+#include "model/replacement.h"
 
 namespace tessera::core {
 
@@ -39,6 +40,12 @@ class OfflineScheduler : public ClusterView {
   const EngineOptions& options() const;
   const Accounting& accounting() const;
 
+  struct Replaced {
+    std::size_t workload = 0;  // position in Inventory::workloads
+    Replacement replacement;
+  };
+  /// Before run(): finds nodes for the admitted gangs that lack some. In queue order.
+  std::vector<Replaced> replace();
   /// Plans the given waiting workloads (indexes into Inventory::workloads) in queue order until
   /// nothing more can be placed. Each sees the placements before it. Returns a decision for each:
   /// first the placed ones in the order of their placement, then the refused ones in queue order.

@@ -24,6 +24,8 @@ std::string cause_text(const solver::CauseCount& cause) {
       return "node selector";
     case solver::CauseCount::Kind::kAffinity:
       return "node affinity";
+    case solver::CauseCount::Kind::kDomain:
+      return "another domain";
   }
   return "";
 }

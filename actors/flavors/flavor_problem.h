@@ -46,6 +46,7 @@ struct PodSetFlavors {
 struct FlavorChoice {
   std::vector<PodSetFlavors> pod_sets;
   int borrowing_level = 0;  // the highest of all
+  bool delayed = false;     // the nodes are yet to be provisioned, so no pod is placed
 };
 
 /// The first pod set of the unit of pod set `i`. Pod sets of one podSetGroupName are a unit and

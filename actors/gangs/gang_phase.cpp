@@ -10,19 +10,20 @@ namespace {
 
 using Phase = GangPhase;
 
-struct Move {
+struct PhaseMove {
   Phase from, to;
 };
 constexpr std::array kMoves = {
-    Move{Phase::kPending, Phase::kPlacing},   Move{Phase::kPending, Phase::kSuspended},
-    Move{Phase::kPending, Phase::kEvicted},   Move{Phase::kPending, Phase::kFinished},
-    Move{Phase::kSuspended, Phase::kPending}, Move{Phase::kSuspended, Phase::kFinished},
-    Move{Phase::kPlacing, Phase::kAdmitted},  Move{Phase::kPlacing, Phase::kPending},
-    Move{Phase::kAdmitted, Phase::kRunning},  Move{Phase::kAdmitted, Phase::kEvicting},
-    Move{Phase::kAdmitted, Phase::kFinished}, Move{Phase::kRunning, Phase::kEvicting},
-    Move{Phase::kRunning, Phase::kFinished},  Move{Phase::kEvicting, Phase::kEvicted},
-    Move{Phase::kEvicting, Phase::kFinished}, Move{Phase::kEvicted, Phase::kPending},
-    Move{Phase::kEvicted, Phase::kSuspended}, Move{Phase::kEvicted, Phase::kFinished},
+    PhaseMove{Phase::kPending, Phase::kPlacing},   PhaseMove{Phase::kPending, Phase::kSuspended},
+    PhaseMove{Phase::kPending, Phase::kEvicted},   PhaseMove{Phase::kPending, Phase::kFinished},
+    PhaseMove{Phase::kSuspended, Phase::kPending}, PhaseMove{Phase::kSuspended, Phase::kFinished},
+    PhaseMove{Phase::kPlacing, Phase::kAdmitted},  PhaseMove{Phase::kPlacing, Phase::kPending},
+    PhaseMove{Phase::kAdmitted, Phase::kRunning},  PhaseMove{Phase::kAdmitted, Phase::kEvicting},
+    PhaseMove{Phase::kAdmitted, Phase::kFinished}, PhaseMove{Phase::kRunning, Phase::kEvicting},
+    PhaseMove{Phase::kRunning, Phase::kFinished},  PhaseMove{Phase::kRunning, Phase::kAdmitted},
+    PhaseMove{Phase::kEvicting, Phase::kEvicted},  PhaseMove{Phase::kEvicting, Phase::kFinished},
+    PhaseMove{Phase::kEvicted, Phase::kPending},   PhaseMove{Phase::kEvicted, Phase::kSuspended},
+    PhaseMove{Phase::kEvicted, Phase::kFinished},
 };
 
 }  // namespace
@@ -35,7 +36,7 @@ std::string_view phase_name(GangPhase phase) {
 }
 
 bool may_follow(GangPhase from, GangPhase to) {
-  for (const Move& move : kMoves) {
+  for (const PhaseMove& move : kMoves) {
     if (move.from == from && move.to == to) return true;
   }
   return false;

@@ -29,8 +29,8 @@ std::string_view phase_name(GangPhase phase);
 
 /// Pending -> Placing, Suspended, Evicted (it is put off), Finished; Suspended -> Pending,
 /// Finished; Placing -> Admitted, Pending; Admitted -> Running, Evicting, Finished; Running ->
-/// Evicting, Finished; Evicting -> Evicted, Finished; Evicted (its back-off lasts) -> Pending,
-/// Suspended, Finished.
+/// Admitted (it recovers), Evicting, Finished; Evicting -> Evicted, Finished; Evicted (its back-off
+/// lasts) -> Pending, Suspended, Finished.
 bool may_follow(GangPhase from, GangPhase to);
 /// True if a gang in that phase holds capacity and quota.
 bool holds(GangPhase phase);

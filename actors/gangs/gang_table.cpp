@@ -16,13 +16,17 @@ void GangTable::adopt(const Admitted& held) {
   const Workload& workload = *held.workload;
   Entry& entry = *gangs_.try_emplace(held.gang).first;
   Gang& gang = entry.second;
-  gang.phase = workload.status.pods_ready ? GangPhase::kRunning : GangPhase::kAdmitted;
+  const std::int64_t unready_since = workload.status.unready_since;
+  const bool started = workload.status.pods_ready || unready_since != INT64_MIN;
+  gang.phase = started ? GangPhase::kRunning : GangPhase::kAdmitted;
   gang.workload = held.workload;
   gang.active = workload.active;
   gang.admission = held.admission;
   gang.grows = wants_more(workload, *held.admission);
   gang.requeues = workload.status.requeues;
+  if (!started) note_unready(held.gang);
   if (workload.status.admitted_at != INT64_MIN) await_pods(entry, workload.status.admitted_at);
+  if (unready_since != INT64_MIN) step(Unready{held.gang, unready_since}, entry);
 }
 
 Admitted GangTable::adopt(const std::shared_ptr<const Workload>& workload) {
@@ -67,6 +71,16 @@ LifeStep GangTable::step(const Started&, Entry& entry) {
   set_deadline(entry, INT64_MAX);
   out.changes.push_back({LifeChange::Kind::kStarted, entry.first});
   return out;
+}
+
+LifeStep GangTable::step(const Unready& input, Entry& entry) {
+  Gang& gang = entry.second;
+  if (gang.phase != GangPhase::kRunning || !rule_ || rule_->recovery_timeout == 0)
+    return {entry.first};
+  move_phase(gang.phase, GangPhase::kAdmitted, *gang.workload);
+  note_unready(entry.first);
+  set_deadline(entry, topology::saturating_add(input.since, rule_->recovery_timeout));
+  return {entry.first};
 }
 
 LifeStep GangTable::step(const Finish&, Entry& entry) {
@@ -163,7 +177,28 @@ void GangTable::admit(const Admitted& admitted) {
   gang.admission = admitted.admission;
   gang.grows = wants_more(*gang.workload, *gang.admission);
   gang.not_before = INT64_MIN;  // an earlier back-off is over
+  note_unready(admitted.gang);
   if (now_ != INT64_MIN) await_pods(entry, now_);
+}
+
+void GangTable::replace(GangId id, std::shared_ptr<const Admission> admission) {
+  Entry& entry = *gangs_.find(id);
+  Gang& gang = entry.second;
+  if (!std::exchange(gang.admission, std::move(admission))->is_delayed()) return;
+  gang.grows = wants_more(*gang.workload, *gang.admission);
+  if (now_ != INT64_MIN) await_pods(entry, now_);
+}
+
+void GangTable::note_unready(GangId id) {
+  if (rule_ && rule_->block_admission) awaited_.insert(id);
+}
+
+bool GangTable::blocks_admission() {
+  for (; !awaited_.empty(); awaited_.erase(awaited_.begin())) {
+    const Gang* gang = find(*awaited_.begin());
+    if (gang != nullptr && gang->phase == GangPhase::kAdmitted) return true;
+  }
+  return false;
 }
 
 /// A gang that is being evicted does not grow again.
@@ -272,7 +307,8 @@ void GangTable::wait_again(Entry& entry, std::int64_t not_before, LifeStep& out)
 }
 
 void GangTable::await_pods(Entry& entry, std::int64_t since) {
-  if (!rule_ || entry.second.phase != GangPhase::kAdmitted) return;
+  const Gang& gang = entry.second;
+  if (!rule_ || gang.phase != GangPhase::kAdmitted || gang.admission->is_delayed()) return;
   set_deadline(entry, topology::saturating_add(since, rule_->timeout));
 }
 

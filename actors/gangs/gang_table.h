@@ -73,7 +73,7 @@ struct LifeStep {
 };
 
 /// The inputs about the life of a known gang.
-using LifeInput = std::variant<Started, Finish, Evict, PodsGone, Suspend, Resume, Update>;
+using LifeInput = std::variant<Started, Finish, Evict, PodsGone, Suspend, Resume, Update, Unready>;
 
 class GangTable {
  public:
@@ -92,6 +92,10 @@ class GangTable {
 
   /// Pending -> Admitted; or a gang that holds something has grown, and stays in its phase.
   void admit(const Admitted& admitted);
+  /// The gang holds this in place of what it held.
+  void replace(GangId id, std::shared_ptr<const Admission> admission);
+  /// True if `blockAdmission` is set, and the pods of an admitted gang are not ready.
+  bool blocks_admission();
   /// Voids an admission: the gang waits again, and what it did in that admission is void too. Or
   /// voids the last growth, and nothing else. A gang that has given everything back since then
   /// stays as it is.
@@ -122,6 +126,7 @@ class GangTable {
   using Entry = std::pair<const GangId, Gang>;
 
   LifeStep step(const Started& input, Entry& entry);
+  LifeStep step(const Unready& input, Entry& entry);
   LifeStep step(const Finish& input, Entry& entry);
   LifeStep step(const Evict& input, Entry& entry);
   LifeStep step(const PodsGone& input, Entry& entry);
@@ -138,6 +143,7 @@ class GangTable {
   void stand_aside(Entry& entry, LifeStep& out);
   void wait_again(Entry& entry, std::int64_t not_before, LifeStep& out);
   void await_pods(Entry& entry, std::int64_t since);
+  void note_unready(GangId id);
   void set_deadline(Entry& entry, std::int64_t at);
 
   std::optional<config::PodsReady> rule_;
@@ -145,6 +151,7 @@ class GangTable {
   GangId last_id_ = kNoGang;  // given out
   std::unordered_map<GangId, Gang> gangs_;
   std::set<std::pair<std::int64_t, GangId>> deadlines_;
+  std::set<GangId> awaited_;  // with `blockAdmission`: they were in the phase Admitted
 };
 
 }  // namespace tessera::core

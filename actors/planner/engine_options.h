@@ -16,6 +16,7 @@ namespace tessera::core {
 struct EngineOptions {
   config::Profile profile = {};
   bool ignore_quota = false;
+  bool provisions = true;        // false: no admission check delays a topology
   int rounds = 0;                // --rounds N; 0: until quiescent
   bool live = false;             // nodes, pods and definitions may change while it runs
   std::string shard_level = {};  // empty: chosen by ShardLayout; no answer depends on it

@@ -74,6 +74,7 @@ class Placing {
   Mode run(Mode mode) {
     if (mode == Mode::kNoFit) return mode;
     find_topology_flavors(problem_, scan_);
+    scan_.choice.delayed = planner_.delays(problem_, scan_.choice);
     mode = mode_of(scan_.pod_sets);
     if (mode == Mode::kFit && !place(topology::Basis::kFree)) mode = Mode::kPreempt;
     if (mode == Mode::kPreempt && !place(topology::Basis::kEmpty)) mode = Mode::kNoFit;

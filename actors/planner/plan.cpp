@@ -124,9 +124,7 @@ void PlanBuilder::add(std::size_t window, std::size_t item, Decision decision, b
 }
 
 const Admission* PlanBuilder::held_by(const WindowItem& item) const {
-  // In rounds, gangs do not grow.
-  if (context_->options->profile.rounds != config::Rounds::kSequential) return nullptr;
-  if (!item.workload->gang.is_tree()) return nullptr;
+  if (!may_grow(*item.workload, context_->options->profile.rounds)) return nullptr;
   const auto live = context_->worlds->live().find(item.gang);
   if (live == context_->worlds->live().end()) return nullptr;
   return wants_more(*item.workload, *live->second.admission) ? live->second.admission.get()

@@ -29,10 +29,11 @@ struct QueueOutcomes {
 
 struct Plan {
   CycleNumber cycle = 0;
-  std::vector<Decision> placed;          // by item; of a growth only what is added
-  std::vector<Admitted> admitted;        // the same by names
-  std::vector<RefusedWorkload> refused;  // evaluated or unplanned; in plan order
-  std::vector<QueueOutcomes> queues;     // by queue
+  std::vector<Replacement> replacements;  // booked before the rest, and never retracted
+  std::vector<Decision> placed;           // by item; of a growth only what is added
+  std::vector<Admitted> admitted;         // the same by names
+  std::vector<RefusedWorkload> refused;   // evaluated or unplanned; in plan order
+  std::vector<QueueOutcomes> queues;      // by queue
   std::uint64_t solves = 0;
 };
 
@@ -42,6 +43,7 @@ struct PlanContext {
   const Planner* planner;
   ClusterCache* worlds;
   const EngineOptions* options;
+  std::size_t most_placed = SIZE_MAX;
 
   QuotaRule rule() const {
     return options->ignore_quota ? QuotaRule::kIgnore : QuotaRule::kAvailable;
@@ -75,6 +77,7 @@ class PlanBuilder {
                         const std::optional<RoundOutcome>& round);
 
   std::size_t placed() const { return plan_.placed.size(); }
+  bool is_full() const { return placed() >= context_->most_placed; }
   Plan finish(CycleNumber cycle);
 
  private:
@@ -96,6 +99,11 @@ QuotaUse quota_use_of(const std::vector<PodSetDecision>& pod_sets, const Ledger&
                       QuotaNode queue);
 bool has_quota(const PlanContext& context, const PlanQueue& queue,
                const std::vector<PodSetDecision>& pod_sets);
+
+/// In rounds, a gang tree gets all that fits at once.
+inline bool may_grow(const Workload& workload, config::Rounds order) {
+  return workload.elastic || (workload.gang.is_tree() && order == config::Rounds::kSequential);
+}
 
 /// What could help a workload that is placed and could not grow.
 Hope hope_of_growth(const PlanContext& context);

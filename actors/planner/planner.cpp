@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/flavors/quota_check.h"
+#include "actors/queues/admission_checks.h"
 #include "solver/lowering/flat_gang.h"
 #include "solver/lowering/tree_members.h"
 
@@ -109,7 +110,8 @@ bool pass_over(std::optional<FlavorId> flavor, const FlavorChoice& choice,
   return passed_over.size() > before;
 }
 
-/// What a pod set holds lies on flavors, and what it gets besides must lie on the same ones.
+}  // namespace
+
 PassedOver flavors_not_held(const Admission* held, std::span<const Flavor> flavors) {
   PassedOver passed_over;
   if (held == nullptr || flavors.size() < 2) return passed_over;
@@ -126,15 +128,28 @@ PassedOver flavors_not_held(const Admission* held, std::span<const Flavor> flavo
   return passed_over;
 }
 
-}  // namespace
-
 Planner::Planner(std::span<const Flavor> flavors,
-                 std::span<const topology::TopologySpec> topologies, const config::Profile& profile)
+                 std::span<const topology::TopologySpec> topologies, const config::Profile& profile,
+                 bool provisions)
     : flavors_(flavors),
       tree_rules_{flavors, topologies, profile.tree_domains, profile.elastic_slices,
                   profile.search_tree_steps},
       options_(search_options(profile)),
-      partial_admission_(profile.partial_admission) {}
+      partial_admission_(profile.partial_admission),
+      provisions_(provisions) {}
+
+bool Planner::delays(const FlavorProblem& problem, const FlavorChoice& choice) const {
+  if (!provisions_ || problem.queue->provisioning.empty()) return false;
+  const std::vector<std::string> open =
+      open_checks(*problem.workload, *problem.queue, [&](const std::string& flavor) {
+        return std::any_of(choice.pod_sets.begin(), choice.pod_sets.end(), [&](const auto& each) {
+          return each.topology && flavors_[index(*each.topology)].record.name == flavor;
+        });
+      });
+  return std::any_of(open.begin(), open.end(), [&](const std::string& check) {
+    return problem.queue->provisioning.contains(check);
+  });
+}
 
 Planner Planner::in_spec_order() const {
   Planner copy = *this;
@@ -203,7 +218,8 @@ Attempt Planner::evaluate_counts(const Workload& workload, std::span<const std::
       add_refusal(*refusal, attempt);
       return attempt;
     }
-    const FlavorChoice& choice = std::get<FlavorChoice>(chosen);
+    auto& choice = std::get<FlavorChoice>(chosen);
+    choice.delayed = delays(problem, choice);
     solver::Answer answer =
         place(workload, counts, choice, books, topology::Basis::kFree, allowance);
     if (allowance.over) break;
@@ -251,6 +267,7 @@ std::vector<solver::PodSetTarget> Planner::targets_of(std::span<const std::int64
 solver::Answer Planner::place(const Workload& workload, std::span<const std::int64_t> counts,
                               const FlavorChoice& choice, ClusterUsage& books,
                               topology::Basis basis, Allowance& allowance) const {
+  if (choice.delayed) return solver::Placement{std::vector<solver::PodSetPlacement>(counts.size())};
   books.open_locks(workload.gang);
   const std::vector<solver::PodSetTarget> targets = targets_of(counts, choice, books.cluster());
   const solver::SearchOptions options = allowance.limit(options_);
@@ -278,7 +295,8 @@ std::vector<PodSetDecision> Planner::decide(std::span<const std::int64_t> counts
       decided.flavors.set(resource, flavors_[index(flavor)].name);
     }
     decided.usage = flavors.usage;
-    if (flavors.topology) {
+    decided.delayed = choice.delayed && flavors.topology && counts[i] > 0;
+    if (flavors.topology && !choice.delayed) {
       decided.topology_flavor = flavors_[index(*flavors.topology)].record.name;
       decided.open = flavors.open && cluster.has_open(*flavors.topology);
     }
@@ -337,6 +355,20 @@ Attempt Planner::tree_attempt(const FlavorProblem& problem, TreeCase of, solver:
   return attempt;
 }
 
+Attempt Planner::delayed_tree(const FlavorProblem& problem, FlavorChoice choice,
+                              const Cluster& cluster) const {
+  std::vector<std::int64_t> counts;
+  for (const solver::PodSet& each : problem.workload->gang.pod_sets) counts.push_back(each.count);
+  choice.delayed = true;
+  Attempt attempt;
+  attempt.pod_sets =
+      decide(counts, choice, {std::vector<solver::PodSetPlacement>(counts.size())}, cluster);
+  if (auto lacks = set_usage(problem, choice, attempt.pod_sets))
+    attempt.rejections.push_back(*std::move(lacks));
+  attempt.placed = attempt.rejections.empty();
+  return attempt;
+}
+
 Attempt Planner::evaluate_tree(const Workload& workload, const PlanQueue& queue,
                                ClusterUsage& books, QuotaRule rule, solver::TreePart part,
                                const Admission* held, Allowance& allowance) const {
@@ -352,9 +384,12 @@ Attempt Planner::evaluate_tree(const Workload& workload, const PlanQueue& queue,
       return attempt;
     }
     const auto& choice = std::get<FlavorChoice>(chosen);
-    Attempt tried = tree_attempt(
-        problem, {&workload, &workload.gang, &choice, &books, topology::Basis::kFree, held}, part,
-        allowance);
+    Attempt tried = held == nullptr && delays(problem, choice)
+                        ? delayed_tree(problem, choice, books.cluster())
+                        : tree_attempt(problem,
+                                       {&workload, &workload.gang, &choice, &books,
+                                        topology::Basis::kFree, held},
+                                       part, allowance);
     if (tried.rejections.empty() || allowance.over) return tried;
     const FlavorRejection& first = tried.rejections.front();
     if (attempt.rejections.empty()) attempt.failed_pod_set = first.pod_set;

@@ -46,7 +46,7 @@ class Planner {
  public:
   /// `flavors` and `topologies`, those of the input, outlive the planner.
   Planner(std::span<const Flavor> flavors, std::span<const topology::TopologySpec> topologies,
-          const config::Profile& profile);
+          const config::Profile& profile, bool provisions = true);
 
   /// `queue`: the queue of the workload.
   Attempt evaluate(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
@@ -104,6 +104,14 @@ class Planner {
 
   topology::LeaderFilters leader_filters() const { return options_.leader_filters; }
 
+  const TreeRules& tree_rules() const { return tree_rules_; }
+  const solver::SearchOptions& options() const { return options_; }
+  /// True if these flavors have an admission check that is yet to provision their nodes.
+  bool delays(const FlavorProblem& problem, const FlavorChoice& choice) const;
+  std::vector<solver::PodSetTarget> targets_of(std::span<const std::int64_t> counts,
+                                               const FlavorChoice& choice,
+                                               const Cluster& cluster) const;
+  FlavorRejection rejection_of(solver::Refusal refusal, const FlavorChoice& choice) const;
   std::vector<PodSetDecision> decide(std::span<const std::int64_t> counts,
                                      const FlavorChoice& choice, solver::Placement placement,
                                      const Cluster& cluster) const;
@@ -126,17 +134,19 @@ class Planner {
   /// A gang tree on one choice of flavors.
   Attempt tree_attempt(const FlavorProblem& problem, TreeCase of, solver::TreePart part,
                        Allowance& allowance) const;
+  /// All pods of a gang tree, with their quota and without nodes.
+  Attempt delayed_tree(const FlavorProblem& problem, FlavorChoice choice,
+                       const Cluster& cluster) const;
   /// Adds what refused every flavor to an attempt.
   static void add_refusal(const FlavorRefusal& refusal, Attempt& attempt);
-  FlavorRejection rejection_of(solver::Refusal refusal, const FlavorChoice& choice) const;
-  std::vector<solver::PodSetTarget> targets_of(std::span<const std::int64_t> counts,
-                                               const FlavorChoice& choice,
-                                               const Cluster& cluster) const;
 
   std::span<const Flavor> flavors_;
   TreeRules tree_rules_;
   solver::SearchOptions options_;
-  bool partial_admission_;
+  bool partial_admission_, provisions_;
 };
+
+/// What a pod set holds lies on flavors, and what it gets besides must lie on the same ones.
+PassedOver flavors_not_held(const Admission* held, std::span<const Flavor> flavors);
 
 }  // namespace tessera::core

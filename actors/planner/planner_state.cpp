@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/capacity/state_hash.h"
+#include "actors/planner/replacing.h"
 #include "actors/planner/rounds.h"
 #include "actors/planner/sequential_plan.h"
 #include "model/broken_invariant.h"
@@ -28,7 +29,8 @@ PlannerState::Model::Model(std::shared_ptr<const Definitions> from, const Engine
     : definitions(std::move(from)),
       worlds(std::move(state), definitions->flavors, definitions->inventory->topologies,
              definitions->ledger, options.profile, index_limits(options), accounting),
-      planner(definitions->flavors, definitions->inventory->topologies, options.profile) {}
+      planner(definitions->flavors, definitions->inventory->topologies, options.profile,
+              options.provisions) {}
 
 PlannerState::PlannerState(std::shared_ptr<const Definitions> definitions, EngineOptions options)
     : definitions_(std::move(definitions)),
@@ -137,31 +139,55 @@ PlanReply PlannerState::step(const PlanRequest& request) {
   Outgoing outgoing(request.cycle, layout_, definitions_->ledger, !options_.ignore_quota, hashes_);
   // A node moves first, with all that is held on it. So workloads release to its new shard.
   if (!anew) tell_nodes(outgoing, reply);
-  for (const GangId gang : request.released) {
-    const Held held = worlds().release(gang);
-    if (!anew) outgoing.release(gang, held);
-  }
-  for (const Admitted& held : request.adopted) {
-    Accounting unused;
-    worlds().admit(held, unused);
-    if (!anew) outgoing.adopt(held.gang, worlds().current().held().at(held.gang));
-  }
+  std::vector<Replacement> replacements = book_facts(request, anew ? nullptr : &outgoing);
   if (anew) {
     lay_out_shards();
     reply.owners = make_owners();
   }
   if (!request.windows.empty()) {
+    PlanContext limited = context();
+    limited.most_placed = request.most_placed;
     reply.plan = request.round > 0
-                     ? plan_round(context(), request.cycle, request.round, request.windows)
-                     : plan_in_sequence(context(), request.cycle, request.windows, request.most);
+                     ? plan_round(limited, request.cycle, request.round, request.windows)
+                     : plan_in_sequence(limited, request.cycle, request.windows, request.most);
   }
   reply.plan.cycle = request.cycle;
+  reply.plan.replacements = std::move(replacements);
   tell_nodes(outgoing, reply);
   outgoing.end_releases();
   reserve(reply.plan, outgoing);
   reply.shards = outgoing.shards();
   reply.roots = outgoing.roots();
   return reply;
+}
+
+/// Books what owners do not refuse: releases, adoptions and replacements. `outgoing` is null if the
+/// owners are made anew.
+std::vector<Replacement> PlannerState::book_facts(const PlanRequest& request, Outgoing* outgoing) {
+  std::set<GangId> untold;  // an owner takes all releases of a step before its adoptions
+  const auto release = [&](GangId gang) {
+    const Held held = worlds().release(gang);
+    if (outgoing != nullptr && !untold.contains(gang)) outgoing->release(gang, held);
+  };
+  const auto adopt = [&](const Admitted& held) {
+    Accounting unused;
+    worlds().admit(held, unused);
+    untold.insert(held.gang);
+  };
+  for (const GangId gang : request.released) release(gang);
+  for (const Admitted& held : request.adopted) adopt(held);
+  std::vector<Replacement> replacements;
+  for (const Replace& asked : request.replacements) {
+    const Replacement& found = replacements.emplace_back(plan_replacement(context(), asked));
+    if (!found.admission) continue;
+    Admitted held = worlds().live().at(asked.gang);
+    held.admission = found.admission;
+    release(asked.gang);
+    adopt(held);
+  }
+  if (outgoing == nullptr) return replacements;
+  for (const GangId gang : untold) outgoing->adopt(gang, worlds().current().held().at(gang));
+  return replacements;
 }
 
 /// Tells the owners each item of the plan. A gang that grows in it has several items.

@@ -31,10 +31,12 @@ struct PlanRequest {
   std::vector<Input> updates;                      // of nodes and pods, in order
   std::shared_ptr<const Definitions> definitions;  // new ones; null: as before
   bool new_books = false;                          // they have other flavors, topologies or quota
-  std::vector<Admitted> adopted;  // booked after the releases, whether they fit or not
-  std::vector<Window> windows;    // by queue; none: only the rest is applied
-  int round = 0;                  // `rounds: Kueue`: its number
-  std::size_t most = SIZE_MAX;    // workloads planned at most
+  std::vector<Admitted> adopted;      // booked after the releases, whether they fit or not
+  std::vector<Replace> replacements;  // planned after these, in this order
+  std::vector<Window> windows;        // by queue; none: only the rest is applied
+  int round = 0;                      // `rounds: Kueue`: its number
+  std::size_t most = SIZE_MAX;        // workloads planned at most
+  std::size_t most_placed = SIZE_MAX;
 };
 
 /// A node whose cells belong to another shard from now on.
@@ -97,6 +99,7 @@ class PlannerState {
     Planner planner;
   };
 
+  std::vector<Replacement> book_facts(const PlanRequest& request, Outgoing* outgoing);
   void reserve(const Plan& plan, Outgoing& outgoing) const;
   void warn_of_tangles();
   void lay_out_shards();

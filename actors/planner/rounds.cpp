@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "actors/planner/as_planned.h"
+#include "actors/planner/growth.h"
 #include "actors/planner/nomination.h"
 
 namespace tessera::core {
@@ -21,13 +22,20 @@ class Round {
 
   Plan run(CycleNumber cycle) {
     std::vector<Entry> entries;
+    std::vector<std::size_t> growing;
     // Step 2: no head sees the choice of another. Heads come in the order of the queues' names, and
     // keep that order where the sort finds them equal.
     for (std::size_t w = 0; w < windows_->size(); ++w) {
-      if (!(*windows_)[w].items.empty()) nominate(w, entries);
+      if ((*windows_)[w].items.empty()) continue;
+      (*windows_)[w].items.front().grows ? growing.push_back(w) : nominate(w, entries);
     }
     std::stable_sort(entries.begin(), entries.end(), sorts_before);
-    for (Entry& entry : entries) decide(entry);
+    for (Entry& entry : entries) {
+      if (!builder_.is_full()) decide(entry);
+    }
+    for (const std::size_t w : growing) {
+      if (!builder_.is_full()) plan_growth(*context_, *windows_, w, 0, builder_);
+    }
     books().end_reservations();
     return builder_.finish(cycle);
   }

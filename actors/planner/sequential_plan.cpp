@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "actors/planner/as_planned.h"
+#include "actors/planner/growth.h"
 
 namespace tessera::core {
 namespace {
@@ -21,7 +22,8 @@ class SequentialPlan {
     for (std::size_t w = 0; w < windows_->size(); ++w) {
       if (!(*windows_)[w].items.empty()) heads_.push(head(w, 0));
     }
-    for (std::size_t planned = 0; !heads_.empty() && planned < most; ++planned) {
+    for (std::size_t planned = 0; !heads_.empty() && planned < most && !builder_.is_full();
+         ++planned) {
       const Head head = heads_.top();
       heads_.pop();
       if (head.again) {
@@ -82,54 +84,9 @@ class SequentialPlan {
   /// Adds to what the gang holds. If it still wants more then, it is a head again: those of higher
   /// priority, and those that hold nothing yet, come first.
   bool grow(const Head& now) {
-    const WindowItem& item = (*windows_)[now.window].items[now.item];
-    const Directory::Entry entry = context_->definitions->directory.enter(*item.workload);
-    if (entry.reason != Reason::kNone) {
-      TurnOutcome outcome;
-      outcome.turn = Turn::kNotNominated;
-      outcome.grows = true;
-      builder_.turn(now.window, now.item, std::move(outcome));
-      return false;
-    }
-    const Admission* held = builder_.held_by(item);
-    if (held == nullptr) return false;  // the plan is void: what it held was taken back
-    Allowance unlimited;                // the search for a gang tree has a limit of its own
-    const std::int64_t start = context_->clock();
-    const PlanQueue& queue = *standing_[now.window].queue;
-    Attempt attempt = context_->planner->grow(*AsPlanned(*item.workload, queue, *context_), queue,
-                                              books(), *held, context_->rule(), unlimited);
-    if (!attempt.placed || !grows_in_place(*held, attempt.pod_sets) ||
-        grows_too_far(*item.workload, *held, attempt.pod_sets)) {
-      builder_.refuse_growth(now.window, now.item);
-      return false;
-    }
-    builder_.grow(now.window, now.item, std::move(attempt.pod_sets), context_->clock() - start);
+    if (!plan_growth(*context_, *windows_, now.window, now.item, builder_)) return false;
     offer_growth(now.window, now.item);
     return true;
-  }
-
-  /// False if the topology has another last level than when the gang was placed: then no admission
-  /// can name both.
-  bool grows_in_place(const Admission& held, const std::vector<PodSetDecision>& added) const {
-    for (std::size_t p = 0; p < added.size() && p < held.pod_sets.size(); ++p) {
-      const std::vector<Symbol>& levels = held.pod_sets[p].levels;
-      if (held.pod_sets[p].count == 0 || added[p].placement.empty() || levels.empty()) continue;
-      const FlavorId flavor =
-          *find_flavor(context_->definitions->flavors, added[p].topology_flavor);
-      const solver::FlavorView& view = *context_->worlds->cluster().view(flavor, added[p].open);
-      if (view.tree().topology().levels.back().label != levels.back()) return false;
-    }
-    return true;
-  }
-
-  /// The search does not see the pods that the admission has on nodes that are gone.
-  static bool grows_too_far(const Workload& workload, const Admission& held,
-                            const std::vector<PodSetDecision>& added) {
-    for (std::size_t p = 0; p < added.size() && p < held.pod_sets.size(); ++p) {
-      const std::int64_t room = workload.gang.pod_sets[p].count - held.pod_sets[p].count;
-      if (added[p].count > std::max<std::int64_t>(0, room)) return true;
-    }
-    return false;
   }
 
   void offer_growth(std::size_t window, std::size_t item) {

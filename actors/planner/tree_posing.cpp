@@ -151,10 +151,10 @@ class Poser {
         const Place place = Places(cluster_, rules_.flavors).find(held, domain);
         const std::span<const topology::NodeId> nodes =
             place.cell ? cluster_.cells()->nodes(*place.cell) : place.nodes;
-        if (nodes.empty() || hosts_.is_deleted(nodes.front()) || p >= from_.pod_sets.size())
-          continue;
+        if (nodes.empty() || hosts_.is_deleted(nodes.front())) continue;
         hosts.push_back(topology::index(nodes.front()));
-        from_.pod_sets[p].held.push_back({hosts.back(), domain.pods});
+        if (!of_.lacks_held && p < from_.pod_sets.size())
+          from_.pod_sets[p].held.push_back({hosts.back(), domain.pods});
       }
     }
     solver::sort_unique(hosts);

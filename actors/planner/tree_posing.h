@@ -41,6 +41,8 @@ struct TreeCase {
   const Admission* held = nullptr;       // what it holds already; null: nothing
   const FlavorProblem* quota = nullptr;  // whose quota bounds the search; null: none does
 
+  bool lacks_held = false;  // `gang` is only the rest (solver/replace/rest_tree.h)
+
   /// Null: the pod set has no topology flavor.
   const solver::FlavorView* view(std::size_t pod_set) const;
 };

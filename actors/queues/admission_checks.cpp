@@ -5,14 +5,32 @@
 
 namespace tessera::core {
 
-std::vector<std::string> open_checks(const Workload& workload, const PlanQueue& queue,
-                                     const std::vector<PodSetDecision>& pod_sets) {
-  const auto uses = [&](const std::string& flavor) {
-    return std::any_of(pod_sets.begin(), pod_sets.end(), [&](const PodSetDecision& pod_set) {
+namespace {
+
+template <class PodSets>
+auto flavor_test(const PodSets& pod_sets) {
+  return [&pod_sets](const std::string& flavor) {
+    return std::any_of(pod_sets.begin(), pod_sets.end(), [&](const auto& pod_set) {
       return std::any_of(pod_set.flavors.begin(), pod_set.flavors.end(),
                          [&](const auto& entry) { return entry.flavor.view() == flavor; });
     });
   };
+}
+
+}  // namespace
+
+std::vector<std::string> open_checks(const Workload& workload, const PlanQueue& queue,
+                                     const std::vector<PodSetDecision>& pod_sets) {
+  return open_checks(workload, queue, flavor_test(pod_sets));
+}
+
+std::vector<std::string> open_checks(const Workload& workload, const PlanQueue& queue,
+                                     const Admission& held) {
+  return open_checks(workload, queue, flavor_test(held.pod_sets));
+}
+
+std::vector<std::string> open_checks(const Workload& workload, const PlanQueue& queue,
+                                     const std::function<bool(const std::string&)>& uses) {
   const auto is_ready = [&](const std::string& name) {
     return std::any_of(
         workload.status.checks.begin(), workload.status.checks.end(),

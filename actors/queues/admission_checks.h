@@ -3,6 +3,7 @@
 // placed workload waits for, and the decision on a workload that no queue takes.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,11 @@ namespace tessera::core {
 /// check, and the check is not ready.
 std::vector<std::string> open_checks(const Workload& workload, const PlanQueue& queue,
                                      const std::vector<PodSetDecision>& pod_sets);
+std::vector<std::string> open_checks(const Workload& workload, const PlanQueue& queue,
+                                     const Admission& held);
+/// The same for the flavors that `uses` accepts.
+std::vector<std::string> open_checks(const Workload& workload, const PlanQueue& queue,
+                                     const std::function<bool(const std::string&)>& uses);
 
 /// The decision on a workload that stands in no queue. Does not name the workload.
 Decision unplanned(const Directory::Entry& entry);

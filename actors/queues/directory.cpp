@@ -147,6 +147,11 @@ PlanQueue Directory::resolve(const ClusterQueueRecord& record, const Ledger& led
   }
   // Without any AdmissionCheck in the input the named ones count as active and ready.
   if (!inventory_->checks.empty()) queue.checks = record.checks;
+  for (const auto& [name, flavors] : queue.checks) {
+    const AdmissionCheckRecord* check = find_record(checks_, name);
+    if (check != nullptr && check->controller == "kueue.x-k8s.io/provisioning-request")
+      queue.provisioning.insert(name);
+  }
   find_inactive(record, ledger, queue);
   return queue;
 }

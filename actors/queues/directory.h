@@ -9,6 +9,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -41,8 +42,9 @@ struct PlanQueue {
   bool borrow_tries_next_flavor = false;
   bool reclaims_any = false, preempts_while_borrowing = false;  // see ClusterQueueRecord
   std::map<std::string, std::vector<std::string>>
-      checks;                       // check -> flavors that need it (empty: all)
-  Reason inactive = Reason::kNone;  // why it takes no workload
+      checks;                          // check -> flavors that need it (empty: all)
+  std::set<std::string> provisioning;  // those of `checks` that make a ProvisioningRequest
+  Reason inactive = Reason::kNone;     // why it takes no workload
   std::string inactive_detail;
   std::string missing_cohort;  // the nearest Cohort above it that the input lacks; empty: none
 };

@@ -144,7 +144,8 @@ void QueueState::take_turn(const TurnOutcome& outcome) {
   const auto at = rows_.find(outcome.gang);
   if (at == rows_.end()) return;
   if (outcome.turn == Turn::kAdmitted && !outcome.grows) return remove(outcome.gang);
-  if (in_rounds()) return take_turn_in_round(at->second, outcome);
+  if (in_rounds() && !outcome.grows) return take_turn_in_round(at->second, outcome);
+  moved_ = moved_ || in_rounds();
   Row& row = outcome.grows ? begin_to_grow(at->second) : at->second;
   if (outcome.turn == Turn::kAdmitted) return;  // it may grow again
   row.evaluated = outcome.evaluated;

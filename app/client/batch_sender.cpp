@@ -101,7 +101,6 @@ void BatchSender::object(const reader::Object& object) {
     sent_.insert(
         pruning_key(kind, "", root["metadata"]["name"].text()));  // it may have no namespace
   }
-  ++objects_;
   add(text, options_.deletes || type == "DELETED", where.file + ":" + std::to_string(where.line));
 }
 
@@ -109,6 +108,7 @@ void BatchSender::add(const std::string& object, bool deletes, std::string place
   constexpr std::size_t kMostObjects = 4096, kEnoughBytes = std::size_t{3} << 20U;
   body_ += (deletes ? R"({"type":"DELETED","object":)" : R"({"type":"ADDED","object":)") + object +
            "}\n";
+  ++objects_;
   places_.push_back(std::move(place));
   if (places_.size() == kMostObjects || body_.size() >= kEnoughBytes) send();
 }

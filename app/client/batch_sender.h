@@ -32,6 +32,8 @@ class BatchSender : private reader::Sink {
   void read_path(const std::string& path);
   /// JSON values, one after the other, until the file ends. Sends whenever the file pauses.
   void read_stream(int file);
+  /// One object as JSON. `place` names it in messages.
+  void add(const std::string& object, bool deletes, std::string place);
   /// The names of the server's objects of that kind, in the namespace of the options or else in
   /// all.
   api::Json stored(const RemoteKind& kind);
@@ -45,7 +47,6 @@ class BatchSender : private reader::Sink {
  private:
   void object(const reader::Object& object) override;
   void error(Error error) override;
-  void add(const std::string& object, bool deletes, std::string place);
   void send();
   void tell(const api::Json& result, const std::string& place);
 

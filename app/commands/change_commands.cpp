@@ -11,6 +11,8 @@
 #include "app/commands/verb_flags.h"
 #include "app/console/usage_error.h"
 #include "app/session.h"
+#include "model/broken_hosts.h"
+#include "server/api/item_table.h"
 
 namespace tessera::app {
 namespace {
@@ -157,6 +159,22 @@ int set_active(const ChangeFlags& flags) {
       });
 }
 
+/// Also takes back what `drain` has set.
+void reopen(Remote& remote, const std::string& path) {
+  const api::Json node = remote.json({"GET", path});
+  api::Json patch{{"spec", {{"unschedulable", nullptr}}}}, others;
+  if (api::at(node, "metadata.annotations").contains(api::kDrainReason))
+    patch["metadata"]["annotations"][api::kDrainReason] = nullptr;
+  for (const api::Json& taint : api::at(node, "spec.taints")) {
+    if (api::text_at(taint, "key") != core::kDrainTaint) others.push_back(taint);
+  }
+  if (others.size() != api::at(node, "spec.taints").size()) {
+    patch["spec"]["taints"] = std::move(others);
+    patch["metadata"]["resourceVersion"] = api::text_at(node, "metadata.resourceVersion");
+  }
+  remote.call({"PATCH", path, {}, api::text_of(patch), "application/merge-patch+json"});
+}
+
 template <bool cordons>
 int set_cordon(const ChangeFlags& flags) {
   ChangeFlags of_nodes = flags;
@@ -168,8 +186,8 @@ int set_cordon(const ChangeFlags& flags) {
       of_nodes, cordons ? "cordoned" : "uncordoned", [](Remote& remote, const RemoteObject& each) {
         if (each.kind.kind != "Node")
           throw CommandError(Exit::kUsage, each.kind.shown(each.name) + " is no node");
-        patch_spec(remote, each.kind.path("", each.name),
-                   cordons ? R"("unschedulable":true)" : R"("unschedulable":null)");
+        const std::string path = each.kind.path("", each.name);
+        cordons ? patch_spec(remote, path, R"("unschedulable":true)") : reopen(remote, path);
       });
 }
 
@@ -238,7 +256,8 @@ void add_change_commands(CLI::App& app, Run& run) {
   add_patch("cordon", "Place no new pods on these nodes",
             "  tessera cordon gb-r01-n05\n  tessera cordon -l nvidia.com/gpu.clique=nvl-1\n",
             set_cordon<true>);
-  add_patch("uncordon", "Undo cordon", "  tessera uncordon gb-r01-n05\n", set_cordon<false>);
+  add_patch("uncordon", "Undo cordon and drain", "  tessera uncordon gb-r01-n05\n",
+            set_cordon<false>);
 }
 
 }  // namespace tessera::app

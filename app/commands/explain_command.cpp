@@ -12,6 +12,7 @@
 #include "output/json/explanation_json.h"
 #include "output/json/json_text.h"
 #include "output/text/explanation.h"
+#include "output/text/replacement_text.h"
 #include "output/text/state_text.h"
 #include "server/http/clocks.h"
 #include "topology/text/printable.h"
@@ -60,7 +61,8 @@ std::string answer_text(core::OfflineScheduler& engine, const Decision& decision
 std::string settled_text(const core::Inventory& inventory, std::size_t workload,
                          const OutputFlags& output) {
   return printable(ingest::full_name(inventory.workloads[workload])) + " " +
-         output::state_text(inventory, workload, output.fold()) + "\n";
+         output::state_text(inventory, workload, output.fold()) + "\n" +
+         output::broken_line(inventory, workload, now_seconds());
 }
 
 int explain(const ExplainFlags& flags) {
@@ -75,6 +77,7 @@ int explain(const ExplainFlags& flags) {
   options.ignore_quota = flags.ignore_quota;
   core::OfflineScheduler engine(session.state(), options);
   tell_accounting(session, engine, engine.accounting(), list, flags.output, messages);
+  tell_broken(session, messages);
   if (flags.ignore_quota) messages.note("quota is not checked (--ignore-quota)");
 
   const auto workload = ingest::find_workload(inventory, flags.name, flags.namespace_name);

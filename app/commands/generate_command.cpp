@@ -41,7 +41,8 @@ struct GenerateTraceFlags {
   InputFlags input;
   ingest::TraceOptions options;
   TracePlan plan;
-  std::string mix, from, limits;
+  std::string mix, from, limits, repair = "1h";
+  double failure_rate = 0;
 };
 
 using TakeRow = std::function<void(const ingest::TraceRow&)>;
@@ -90,7 +91,12 @@ int print_trace(const GenerateTraceFlags& flags) {
                                           : Limits::kLoose;
   LinePrinter out;
   std::int64_t number = 0;
+  const auto add_failures =
+      failure_source(session.input->inventory.nodes,
+                     {flags.failure_rate, read_duration("--repair-time", flags.repair)}, plan.seed,
+                     [&](std::string_view line) { out.add(line); });
   const TakeRow take = [&](const ingest::TraceRow& row) {
+    add_failures(row.arrival);
     out.add(cluster.line_text(row, number++));
   };
   ingest::TraceTable table = flags.from.empty()
@@ -160,6 +166,14 @@ void add_generate_trace(CLI::App& parent, Run& run) {
       ->add_option("--limits", flags->limits,
                    "Time limits: none, the run time, or 1 to 5 times the run time")
       ->check(CLI::IsMember({"none", "exact", "1-5"}));
+  CLI::Option* rate = command
+                          ->add_option("--failure-rate", flags->failure_rate,
+                                       "Add node failures: so many for each node and day")
+                          ->check(between(0, 24));
+  command
+      ->add_option("--repair-time", flags->repair, "How long a failed node is down (default: 1h)")
+      ->type_name("DURATION")
+      ->needs(rate);
   command->add_option("--seed", flags->plan.seed, "Decides what is drawn (default: 1)")
       ->check(between(0, UINT32_MAX));
   add_run_flags(*command, flags->run);

@@ -76,6 +76,7 @@ int show_groups(GroupFlags flags) {
   Messages messages = start_messages(flags.run);
   ExitCode exit;
   const std::string& dialect = flags.dialect.empty() ? flags.as : flags.dialect;
+  flags.input.like_kueue = dialect == "kueue";
   if (dialect != "tree")
     flags.input.dialect = dialect == "kai" ? config::Dialect::kKai : config::Dialect::kKueue;
   flags.input.keep =

@@ -76,6 +76,7 @@ int rackmap(const RackmapFlags& flags) {
   options.ignore_quota = flags.ignore_quota;
   core::OfflineScheduler engine(session.state(), options);
   tell_accounting(session, engine, engine.accounting(), session.input->to_place, {}, messages);
+  tell_broken(session, messages);
   engine.run(session.input->to_place);
 
   const output::MapBy by = flags.by == "gang"     ? output::MapBy::kGang

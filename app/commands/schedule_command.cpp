@@ -20,6 +20,7 @@
 #include "output/json/workload_json.h"
 #include "output/text/decision_table.h"
 #include "output/text/node_summary.h"
+#include "output/text/replacement_text.h"
 #include "output/text/state_text.h"
 #include "output/views/patches.h"
 #include "output/views/sbatch_view.h"
@@ -40,6 +41,7 @@ constexpr const char* kScheduleExamples =
     "  tessera schedule -C nodes.yaml -f job.yaml -o wide  Node names instead of host names\n"
     "  tessera schedule -C dump/ -f job.yaml -o json       Kueue Workloads with assignments\n"
     "  tessera schedule -C dump/ -f job.yaml --required rack --replicas 8   what if\n"
+    "  tessera schedule -C dump/ --replace                 new nodes for pods on broken ones\n"
     "  tessera schedule -C slurm/ -f train.sbatch -o slurm options for sbatch, with --nodelist\n"
     "Exit: 0 all placed, 6 something never fits, 7 something waits (tessera help exit-codes)\n";
 
@@ -49,7 +51,7 @@ struct ScheduleFlags {
   OutputFlags output;
   std::string namespace_name, only, summary_file, slice, version = "v1beta2", required, preferred;
   bool all_namespaces = false, ignore_quota = false, with_waiting = false, exit_zero = false;
-  bool pack = false;
+  bool pack = false, replace = false;
   int rounds = 0;
   std::int64_t replicas = 0;
 };
@@ -164,16 +166,26 @@ void tell_only_quota(const core::OfflineScheduler& engine, const std::vector<Dec
   only_quota.tell(messages);
 }
 
-void add_results(const std::vector<Decision>& decisions, ExitCode& exit) {
-  for (const Decision& decision : decisions) {
+/// The answer of one run.
+struct Answer {
+  std::vector<output::Replaced> replaced;
+  std::vector<Decision> decisions;
+  std::int64_t nanoseconds = 0;
+};
+
+void add_results(const Answer& answer, ExitCode& exit) {
+  for (const output::Replaced& each : answer.replaced) {
+    if (each.replacement.rejection) exit.add(Exit::kWaits);
+  }
+  for (const Decision& decision : answer.decisions) {
     if (decision.outcome == Outcome::kNever) exit.add(Exit::kNever);
     if (decision.outcome == Outcome::kWaits) exit.add(Exit::kWaits);
     if (decision.outcome == Outcome::kInvalid) exit.add(Exit::kInvalid);
   }
 }
 
-std::string json_list(core::OfflineScheduler& engine, const std::vector<Decision>& decisions,
-                      const Session& session, const ScheduleFlags& flags) {
+std::string json_list(core::OfflineScheduler& engine, const Answer& answer, const Session& session,
+                      const ScheduleFlags& flags) {
   output::WorkloadJsonOptions options;
   options.version = flags.version == "v1beta1" ? output::AssignmentVersion::kV1Beta1
                                                : output::AssignmentVersion::kV1Beta2;
@@ -183,7 +195,9 @@ std::string json_list(core::OfflineScheduler& engine, const std::vector<Decision
   OrderedJson items = OrderedJson::array();
   std::vector<bool> requested(session.input->inventory.workloads.size());
   for (const std::size_t i : session.input->to_place) requested[i] = true;
-  for (const Decision& decision : decisions) {
+  for (const auto& [workload, replacement] : answer.replaced)
+    items.push_back(output::replaced_json(engine, workload, replacement, options));
+  for (const Decision& decision : answer.decisions) {
     // Waiting workloads of the state are planned but not printed: the list shows the request only.
     if (!requested[decision.workload]) continue;
     const core::Evidence evidence = engine.explain(decision, core::Depth::kFacts);
@@ -199,12 +213,6 @@ std::string time_text(std::int64_t nanoseconds) {
   return std::to_string(nanoseconds / kMilli) + " ms";
 }
 
-/// The answer of one run.
-struct Answer {
-  std::vector<Decision> decisions;
-  std::int64_t nanoseconds = 0;
-};
-
 std::string table(core::OfflineScheduler& engine, const Answer& answer, const Session& session,
                   const OutputFlags& output) {
   output::DecisionTableOptions options;
@@ -218,18 +226,23 @@ std::string table(core::OfflineScheduler& engine, const Answer& answer, const Se
   const auto evidence_of = [&engine](const Decision& refused) {
     return engine.explain(refused, core::Depth::kReason);
   };
-  return output::decision_table(engine, answer.decisions, evidence_of, options) +
+  const std::string replaced =
+      answer.replaced.empty() ? "" : output::replacement_table(engine, answer.replaced, options);
+  if (answer.decisions.empty()) return replaced;
+  return replaced + (replaced.empty() ? "" : "\n") +
+         output::decision_table(engine, answer.decisions, evidence_of, options) +
          output::totals_text(output::total(engine, answer.decisions), gpus) + "; " +
          counted(count, "decision in ", "decisions in ") + time_text(answer.nanoseconds) +
          ", input " + time_text(session.read_nanoseconds) + "\n";
 }
 
-std::string names(const core::OfflineScheduler& engine, const std::vector<Decision>& decisions) {
+std::string names(const core::OfflineScheduler& engine, const Answer& answer) {
   std::string out;
-  for (const Decision& decision : decisions) {
-    out += "workload.kueue.x-k8s.io/" +
-           printable(engine.inventory().workloads[decision.workload].name) + "\n";
-  }
+  const auto add = [&](std::size_t workload) {
+    out += "workload.kueue.x-k8s.io/" + printable(engine.workload(workload).name) + "\n";
+  };
+  for (const output::Replaced& each : answer.replaced) add(each.workload);
+  for (const Decision& decision : answer.decisions) add(decision.workload);
   return out;
 }
 
@@ -258,14 +271,16 @@ bool write_answer(core::OfflineScheduler& engine, const Answer& answer, const Se
     return good;
   }
   if (format == "pods") {
-    output::write_pod_table(engine, answer.decisions, !flags.output.no_headers, out);
+    output::write_pod_table(
+        engine, answer.decisions, !flags.output.no_headers, out,
+        [&](const output::AddRow& add) { output::add_moved_pods(engine, answer.replaced, add); });
     return good;
   }
   if (format == "json") {
-    return write_stdout(json_list(engine, answer.decisions, session, flags));
+    return write_stdout(json_list(engine, answer, session, flags));
   }
-  if (format == "name") return write_stdout(names(engine, answer.decisions));
-  return answer.decisions.empty() || write_stdout(table(engine, answer, session, flags.output));
+  if (format == "name") return write_stdout(names(engine, answer));
+  return write_stdout(table(engine, answer, session, flags.output));
 }
 
 std::string summary_json(const core::OfflineScheduler& engine,
@@ -321,18 +336,21 @@ int schedule(const ScheduleFlags& flags) {
   tell_required_apart(session, flags, messages);
   tell_settled(session, flags, messages);
   if (!flags.with_waiting) tell_waiting(session.input->waiting_state.size(), messages);
-  if (list.empty()) messages.note("no workloads to place");
+  if (!flags.replace) tell_broken(session, messages);
+  if (list.empty() && !flags.replace) messages.note("no workloads to place");
 
   Answer answer;
   {
     const Progress progress("deciding", messages.volume() != Volume::kQuiet);
     const std::int64_t start = steady_nanoseconds();
+    if (flags.replace) answer.replaced = engine.replace();
     answer.decisions = engine.run(list);
     answer.nanoseconds = steady_nanoseconds() - start;
   }
+  if (flags.replace && answer.replaced.empty()) messages.note("no admitted gang lacks nodes");
   tell_scattered(engine, answer.decisions, messages);
   tell_only_quota(engine, answer.decisions, messages);
-  add_results(answer.decisions, exit);
+  add_results(answer, exit);
   if (!write_answer(engine, answer, session, flags, messages, exit)) exit.add(Exit::kInternal);
   if (!flags.summary_file.empty()) {
     const auto written =
@@ -386,6 +404,9 @@ void add_schedule(CLI::App& app, Run& run) {
                   {"table", "wide", "json", "name", "pods", "patch", "slurm"});
   add_hostlist_flag(*command, flags->output);
   command->add_flag("--with-waiting", flags->with_waiting, "Plan the waiting workloads of -C too");
+  command->add_flag("--replace", flags->replace,
+                    "First plan nodes for admitted gangs that have pods on broken nodes, or whose "
+                    "second pass is due");
   command->add_option("--rounds", flags->rounds, "Stop after N rounds (default: when settled)")
       ->check(CLI::Range(0, 1'000'000));
   command
@@ -406,6 +427,8 @@ void add_schedule(CLI::App& app, Run& run) {
       if (flags->all_namespaces && !flags->namespace_name.empty()) {
         throw UsageError("-A and -n exclude each other");
       }
+      if (flags->replace && (flags->output.format == "patch" || flags->output.format == "slurm"))
+        throw UsageError("--replace does not go with -o " + flags->output.format);
       return schedule(*flags);
     };
   });

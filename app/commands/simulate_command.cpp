@@ -69,6 +69,11 @@ class DecisionLog : public core::SimulationObserver {
     write({now, ++seq_, core::index(gang), workload.key(), nullptr});
   }
 
+  void replaced(std::int64_t now, const core::Replacement& replacement,
+                const core::Workload& workload) override {
+    write({now, ++seq_, core::index(replacement.gang), workload.key(), replacement.admission.get(),
+           false, false, true});
+  }
   bool opened() const { return opened_; }
   Result<void> finish() { return file_.finish(); }
 
@@ -110,6 +115,10 @@ class Listener : public core::SimulationObserver {
     if (log_ != nullptr) log_->finished(now, gang, workload);
   }
 
+  void replaced(std::int64_t now, const core::Replacement& replacement,
+                const core::Workload& workload) override {
+    if (log_ != nullptr) log_->replaced(now, replacement, workload);
+  }
   const OnlyQuota& only_quota() const { return only_quota_; }
 
  private:

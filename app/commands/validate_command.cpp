@@ -83,6 +83,7 @@ void add_validate(CLI::App& app, Run& run) {
   CLI::App* command = app.add_subcommand("validate", "Read everything and say what is wrong");
   const auto flags = std::make_shared<ValidateFlags>();
   flags->input.keep = ingest::Keep::kGangs;
+  flags->input.like_kueue = true;
   add_cluster_flag(*command, flags->input);
   add_request_flag(*command, flags->input);
   add_run_flags(*command, flags->run);

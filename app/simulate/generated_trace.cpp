@@ -6,11 +6,15 @@
 #include <boost/random/exponential_distribution.hpp>
 #include <boost/random/lognormal_distribution.hpp>
 #include <boost/random/mersenne_twister.hpp>
+#include <boost/random/uniform_int_distribution.hpp>
 #include <boost/random/uniform_real_distribution.hpp>
 #include <cmath>
+#include <nlohmann/json.hpp>
 
 #include "app/simulate/figure_text.h"
 #include "ingest/tables/trace_options.h"
+#include "output/json/decision_log.h"
+#include "output/json/json_text.h"
 
 namespace tessera::app {
 
@@ -42,6 +46,30 @@ std::function<void(ingest::TraceRow&)> limit_source(Limits limits, std::uint64_t
       limit = std::ceil(limit / kQuarterHour) * kQuarterHour;
     }
     row.limit_seconds = limits == Limits::kNone ? 0 : std::llround(std::ceil(limit));
+  };
+}
+
+std::function<void(std::int64_t)> failure_source(std::span<const topology::NodeRecord> nodes,
+                                                 FailurePlan plan, std::uint64_t seed,
+                                                 std::function<void(std::string_view)> take) {
+  namespace random = boost::random;
+  constexpr double kDay = 86'400;
+  const double per_second = plan.rate * static_cast<double>(nodes.size()) / kDay;
+  if (per_second <= 0) return [](std::int64_t) {};
+  random::mt19937_64 first(seed ^ 0x9e3779b97f4a7c15);
+  random::exponential_distribution<> gap(per_second);
+  const double begin = gap(first);
+  return [nodes, plan, take = std::move(take), gap, bits = first,
+          next = begin](std::int64_t until) mutable {
+    for (; next <= seconds(until); next += gap(bits)) {
+      const auto& node =
+          nodes[random::uniform_int_distribution<std::size_t>(0, nodes.size() - 1)(bits)];
+      std::string name = output::json_line(nlohmann::ordered_json(node.name.str()));
+      name.pop_back();
+      take(R"({"time":)" + std::to_string(static_cast<std::int64_t>(next)) +
+           R"(,"nodeFailure":{"node":)" + name + R"(,"downSeconds":)" +
+           output::seconds_text(plan.repair) + "}}\n");
+    }
   };
 }
 

@@ -29,6 +29,16 @@ std::function<ingest::TraceRow()> gang_source(const Mix& mix, std::uint64_t seed
 /// Each call sets the limit of a row. The sizes and times of a trace do not depend on its limits.
 std::function<void(ingest::TraceRow&)> limit_source(Limits limits, std::uint64_t seed);
 
+struct FailurePlan {
+  double rate = 0;                          // failures of one node in a day
+  std::int64_t repair = 3'600'000'000'000;  // nanoseconds
+};
+/// Each call hands over the lines of the failures up to that time. They are a Poisson process over
+/// all nodes, which outlive the source, and do not change what else is drawn.
+std::function<void(std::int64_t until)> failure_source(std::span<const topology::NodeRecord> nodes,
+                                                       FailurePlan plan, std::uint64_t seed,
+                                                       std::function<void(std::string_view)> take);
+
 /// Hands over the rows by arrival, or fails before the first. The result is a note, or empty.
 Result<std::string> generate_trace(const Mix& mix, const ingest::RowCluster& cluster,
                                    const TracePlan& plan,

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "model/broken_invariant.h"
+#include "model/grown.h"
 #include "topology/nodes/amounts.h"
 
 namespace tessera::core {
@@ -30,10 +31,23 @@ std::int64_t gpus_of(const Workload& workload, const Admission& admission) {
   return gpus;
 }
 
+std::int64_t pods_on(const Admission& admission, std::vector<Symbol> hosts) {
+  const Replacement lost{.hosts = std::move(hosts)};
+  std::int64_t pods = 0;
+  for (const PodSetAssignment& pod_set : admission.pod_sets) pods += lost.lacking(pod_set);
+  return pods;
+}
+
 class Simulation {
  public:
-  Simulation(Engine& driver, const std::vector<Arrival>& trace, SimulationObserver* observer)
-      : driver_(driver), trace_(trace), observer_(observer), gangs_(trace.size()) {}
+  Simulation(Engine& driver, const std::vector<Arrival>& trace, SimulationObserver* observer,
+             std::span<const Outage> outages)
+      : driver_(driver),
+        trace_(trace),
+        observer_(observer),
+        gangs_(trace.size()),
+        outages_(outages),
+        has_outages_(!outages.empty()) {}
 
   SimulationResult run(const ClusterGpus& cluster);
 
@@ -43,7 +57,12 @@ class Simulation {
     std::optional<std::int64_t> start, end;
     std::int64_t gpus = 0;
     std::vector<std::pair<std::int64_t, std::int64_t>> growths = {};  // time, GPUs that came then
-    int evictions = 0;
+    int epoch = 0;  // events of an earlier one are void
+    std::int64_t ready_at = 0, end_at = 0;
+    // Only with outages, while it runs.
+    std::shared_ptr<const Admission> admission = {};
+    std::vector<Symbol> lost_hosts = {};
+    std::int64_t stalled_since = 0, lost_time = 0;
   };
   /// Events of one instant come in the order of these kinds, then of positions.
   enum class Kind : std::uint8_t { kEnd, kPodsGone, kReady };
@@ -51,7 +70,7 @@ class Simulation {
     std::int64_t time;
     Kind kind;
     std::size_t position;  // in trace_
-    int evictions;         // of the gang when the event was made; see is_void()
+    int epoch;             // of the gang when the event was made
     bool operator>(const Event& other) const {
       return std::tie(time, kind, position) > std::tie(other.time, other.kind, other.position);
     }
@@ -65,13 +84,17 @@ class Simulation {
   std::vector<Input> inputs();
   void take(const CycleRecord& record);
   void learn(const Submitted& submitted);
-  /// The gang was evicted after the event was made: what was to happen then does not.
-  bool is_void(const Event& event) const {
-    return event.evictions != gangs_[event.position].evictions;
-  }
+  /// The gang was evicted or has lost a node since: what was to happen then does not.
+  bool is_void(const Event& event) const { return event.epoch != gangs_[event.position].epoch; }
   void add_event(std::vector<Input>& inputs, const Event& event);
   void admit(const Admitted& admitted);
   void evict(const LifeChange& change);
+  void add_events(std::size_t at);
+  void hold(std::size_t at, std::shared_ptr<const Admission> admission);
+  void follow_host(Symbol host, bool down, std::vector<Input>& inputs);
+  void resume(std::size_t at, bool from_nothing);
+  void replace(const Replacement& replacement);
+  void count_loss(const Gang& gang, std::int64_t since);
   /// Position in trace_; nothing for workloads of the state.
   std::optional<std::size_t> position(GangId gang) const;
   double gpu_use(const ClusterGpus& cluster, std::int64_t until) const;
@@ -80,8 +103,11 @@ class Simulation {
   const std::vector<Arrival>& trace_;
   SimulationObserver* observer_;
   std::vector<Gang> gangs_;  // parallel to trace_
-  std::size_t arrived_ = 0;  // of trace_
-  std::size_t known_ = 0;    // of the arrived, those whose ids are known
+  Outages outages_;
+  const bool has_outages_;
+  std::unordered_map<Symbol, std::vector<std::size_t>> by_host_;  // also gangs that have left it
+  std::size_t arrived_ = 0;                                       // of trace_
+  std::size_t known_ = 0;  // of the arrived, those whose ids are known
   std::unordered_map<GangId, std::size_t> positions_;
   std::priority_queue<Event, std::vector<Event>, std::greater<>> events_;
   std::vector<Share> evicted_;
@@ -98,6 +124,7 @@ std::int64_t Simulation::next_instant() {
   if (arrived_ < trace_.size()) next = std::min(next, trace_[arrived_].at);
   while (!events_.empty() && is_void(events_.top())) events_.pop();
   if (!events_.empty()) next = std::min(next, events_.top().time);
+  if (begun && result_.finished < std::ssize(trace_)) next = std::min(next, outages_.next_change());
   return next;
 }
 
@@ -107,6 +134,9 @@ std::vector<Input> Simulation::inputs() {
   for (; !events_.empty() && events_.top().time == now_; events_.pop()) {
     add_event(inputs, events_.top());
   }
+  if (has_outages_)
+    outages_.advance(now_, inputs,
+                     [&](Symbol host, bool down) { follow_host(host, down, inputs); });
   for (; arrived_ < trace_.size() && trace_[arrived_].at == now_; ++arrived_) {
     const Arrival& arrival = trace_[arrived_];
     inputs.emplace_back(Submit{arrival.workload});
@@ -116,7 +146,8 @@ std::vector<Input> Simulation::inputs() {
 
 void Simulation::add_event(std::vector<Input>& inputs, const Event& event) {
   if (is_void(event)) return;
-  const Gang& gang = gangs_[event.position];
+  Gang& gang = gangs_[event.position];
+  if (event.kind == Kind::kEnd) gang.admission = nullptr;
   if (event.kind == Kind::kEnd) inputs.emplace_back(Finish{gang.id});
   if (event.kind == Kind::kPodsGone) inputs.emplace_back(PodsGone{gang.id});
   if (event.kind == Kind::kReady) inputs.emplace_back(Started{gang.id});
@@ -139,18 +170,88 @@ void Simulation::admit(const Admitted& admitted) {
   const std::optional<std::size_t> at = position(admitted.gang);
   if (at && admitted.grows) {
     const std::int64_t gpus = gpus_of(*admitted.workload, *admitted.admission);
-    gangs_.at(*at).growths.emplace_back(now_, gpus);
+    Gang& gang = gangs_.at(*at);
+    gang.growths.emplace_back(now_, gpus);
+    if (gang.admission)
+      hold(*at, std::make_shared<const Admission>(merged(*gang.admission, *admitted.admission)));
   } else if (at) {
     Gang& gang = gangs_.at(*at);
     gang.start = now_;
     gang.gpus = gpus_of(*admitted.workload, *admitted.admission);
-    const std::optional<std::int64_t>& start = trace_[*at].start;
-    const std::int64_t ready = topology::saturating_add(now_, start.value_or(0));
-    if (start) events_.push({ready, Kind::kReady, *at, gang.evictions});
-    const std::int64_t end = topology::saturating_add(ready, trace_[*at].run);
-    if (end != kNever) events_.push({end, Kind::kEnd, *at, gang.evictions});
+    gang.ready_at = topology::saturating_add(now_, trace_[*at].start.value_or(0));
+    gang.end_at = topology::saturating_add(gang.ready_at, trace_[*at].run);
+    add_events(*at);
+    if (has_outages_) hold(*at, admitted.admission);
   }
   if (observer_ != nullptr) observer_->admitted(now_, admitted);
+}
+
+void Simulation::add_events(std::size_t at) {
+  const Gang& gang = gangs_[at];
+  if (trace_[at].start) events_.push({std::max(now_, gang.ready_at), Kind::kReady, at, gang.epoch});
+  if (gang.end_at != kNever) events_.push({gang.end_at, Kind::kEnd, at, gang.epoch});
+}
+
+void Simulation::hold(std::size_t at, std::shared_ptr<const Admission> admission) {
+  for (const PodSetAssignment& pod_set : admission->pod_sets) {
+    for (const DomainList::Domain domain : pod_set.domains) {
+      if (pod_set.names_hosts()) by_host_[domain.values.back()].push_back(at);
+    }
+  }
+  gangs_[at].admission = std::move(admission);
+}
+
+/// The pods on a failed node end at once, and their gangs stand still until they have all nodes.
+void Simulation::follow_host(Symbol host, bool down, std::vector<Input>& inputs) {
+  std::vector<std::size_t>& there = by_host_[host];
+  std::sort(there.begin(), there.end());
+  there.erase(std::unique(there.begin(), there.end()), there.end());
+  std::erase_if(there, [&](std::size_t at) {
+    return !gangs_[at].admission || pods_on(*gangs_[at].admission, {host}) == 0;
+  });
+  for (const std::size_t at : there) {
+    Gang& gang = gangs_[at];
+    const bool stalled = !gang.lost_hosts.empty();
+    std::erase(gang.lost_hosts, host);
+    if (down) gang.lost_hosts.push_back(host);
+    if (down && !stalled) {
+      gang.stalled_since = now_;
+      ++gang.epoch;
+      inputs.emplace_back(Unready{gang.id, now_});
+    }
+    inputs.emplace_back(Replace{gang.id, gang.lost_hosts});
+    if (stalled && gang.lost_hosts.empty())
+      resume(at, pods_on(*gang.admission, {host}) == gang.admission->pods());
+  }
+}
+
+/// A gang that has kept a pod goes on where it stood.
+void Simulation::resume(std::size_t at, bool from_nothing) {
+  Gang& gang = gangs_[at];
+  const std::int64_t since = from_nothing ? *gang.start + gang.lost_time : gang.stalled_since;
+  count_loss(gang, since);
+  gang.lost_time += now_ - since;
+  gang.lost_hosts.clear();
+  gang.ready_at = topology::saturating_add(gang.ready_at, now_ - since);
+  gang.end_at = topology::saturating_add(gang.end_at, now_ - since);
+  add_events(at);
+}
+
+void Simulation::replace(const Replacement& replacement) {
+  const std::optional<std::size_t> at = position(replacement.gang);
+  if (!at || !replacement.admission) return;
+  ++result_.replacements;
+  resume(*at, pods_on(*gangs_[*at].admission, replacement.hosts) == replacement.admission->pods());
+  hold(*at, replacement.admission);
+  if (observer_ != nullptr) observer_->replaced(now_, replacement, *trace_[*at].workload);
+}
+
+void Simulation::count_loss(const Gang& gang, std::int64_t since) {
+  const auto add = [&](std::int64_t begin, std::int64_t gpus) {
+    result_.lost_gpu_seconds += static_cast<double>(now_ - begin) / 1e9 * static_cast<double>(gpus);
+  };
+  add(since, gang.gpus);
+  for (const auto& [grown, gpus] : gang.growths) add(std::max(since, grown), gpus);
 }
 
 /// The pods of an evicted gang end at once.
@@ -158,18 +259,22 @@ void Simulation::evict(const LifeChange& change) {
   const std::optional<std::size_t> at = position(change.gang);
   if (!at || change.kind != LifeChange::Kind::kEvicting) return;
   Gang& gang = gangs_.at(*at);
-  ++gang.evictions;
+  ++gang.epoch;
+  gang.admission = nullptr;
+  gang.lost_hosts.clear();
+  count_loss(gang, *gang.start + std::exchange(gang.lost_time, 0));
   ++result_.evictions;
   evicted_.push_back({*gang.start, now_, gang.gpus});
   for (const auto& [since, gpus] : gang.growths) evicted_.push_back({since, now_, gpus});
   gang.growths.clear();
   gang.start.reset();
-  events_.push({now_, Kind::kPodsGone, *at, gang.evictions});
+  events_.push({now_, Kind::kPodsGone, *at, gang.epoch});
   if (observer_ != nullptr) observer_->evicted(now_, change.gang, *trace_[*at].workload);
 }
 
 void Simulation::take(const CycleRecord& record) {
   for (const Submitted& submitted : record.submitted()) learn(submitted);
+  for (const Replacement& replacement : record.replacements) replace(replacement);
   for (const LifeChange& change : record.changes) evict(change);
   for (const GangId finished : record.finished) {
     const std::optional<std::size_t> at = position(finished);
@@ -245,6 +350,7 @@ SimulationResult Simulation::run(const ClusterGpus& cluster) {
     result_.gpu_use = gpu_use(cluster, result_.end);
     result_.gpu_use_loaded = gpu_use(cluster, trace_[arrived_ - 1].at);
   }
+  result_.node_failures = outages_.failures();
   result_.counters = driver_.counters();
   return std::move(result_);
 }
@@ -277,8 +383,9 @@ SizeClass size_class(std::int64_t gpus) {
 }
 
 SimulationResult simulate(Engine& driver, const std::vector<Arrival>& trace,
-                          const ClusterGpus& cluster, SimulationObserver* observer) {
-  return Simulation(driver, trace, observer).run(cluster);
+                          const ClusterGpus& cluster, SimulationObserver* observer,
+                          std::span<const Outage> outages) {
+  return Simulation(driver, trace, observer, outages).run(cluster);
 }
 
 }  // namespace tessera::core

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <array>
+#include <cmath>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -14,6 +15,7 @@
 #include <vector>
 
 #include "actors/engine/engine.h"
+#include "app/simulate/outages.h"
 
 namespace tessera::core {
 
@@ -52,6 +54,10 @@ SizeClass size_class(std::int64_t gpus);
 struct SimulationResult {
   std::int64_t gangs = 0, admitted = 0, finished = 0;
   std::int64_t evictions = 0;
+  std::int64_t node_failures = 0, replacements = 0;
+  /// GPU time that did no lasting work: all that an evicted gang ran, and the time that a gang
+  /// stood still for a lost node.
+  double lost_gpu_seconds = 0;
   StartTimes starts;                 // of the last admission
   std::vector<std::size_t> waiting;  // positions in the trace: hold nothing at the end, unfinished
   std::int64_t decisions = 0;        // admissions and refusals
@@ -66,6 +72,8 @@ struct SimulationResult {
   bool stopped = false;                 // by the observer; only the gangs that had arrived count
   std::array<std::uint8_t, 32> hash{};  // of the last record
   EngineCounters counters;
+
+  std::int64_t lost_gpu_hours() const { return std::llround(lost_gpu_seconds / 3600); }
 };
 
 /// Hears of admissions, evictions and ends when they become durable, in their order.
@@ -74,6 +82,8 @@ class SimulationObserver {
   virtual ~SimulationObserver() = default;
   virtual void admitted(std::int64_t /*now*/, const Admitted& /*gang*/) {}
   virtual void evicted(std::int64_t /*now*/, GangId /*gang*/, const Workload& /*workload*/) {}
+  virtual void replaced(std::int64_t /*now*/, const Replacement& /*replacement*/,
+                        const Workload& /*workload*/) {}
   virtual void finished(std::int64_t /*now*/, GangId /*gang*/, const Workload& /*workload*/) {}
   virtual void recorded(const std::shared_ptr<const CycleRecord>& /*record*/) {}
   /// Before each instant, while the engine stands still. `done` is the share of arrivals and ends
@@ -82,8 +92,9 @@ class SimulationObserver {
 };
 
 /// `trace` is sorted by time; gangs of one instant arrive in the order of the trace. `observer` may
-/// be null.
+/// be null. Only gangs of the trace lose pods to `outages`.
 SimulationResult simulate(Engine& driver, const std::vector<Arrival>& trace,
-                          const ClusterGpus& cluster, SimulationObserver* observer = nullptr);
+                          const ClusterGpus& cluster, SimulationObserver* observer = nullptr,
+                          std::span<const Outage> outages = {});
 
 }  // namespace tessera::core

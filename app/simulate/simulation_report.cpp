@@ -95,6 +95,9 @@ Json simulation_tree(const SimulationReport& report) {
            {"admitted", result.admitted},
            {"finished", result.finished},
            {"evictions", result.evictions},
+           {"nodeFailures", result.node_failures},
+           {"replacements", result.replacements},
+           {"lostGpuSeconds", result.lost_gpu_seconds},
            {"waiting", waiting},
            {"never", report.never},
            {"decisions", result.decisions},
@@ -150,6 +153,11 @@ output::Report simulation_summary(const SimulationReport& report) {
       fixed(seconds(report.wall_nanoseconds), 1) + " s   hash " +
       core::hash_text(result.hash).substr(0, kHashShown);
   output::Report out{"Simulation", {first, table, last}, {}, simulation_json(report)};
+  if (result.node_failures > 0)
+    out.parts.emplace_back(grouped(result.node_failures, "node failure: ", "node failures: ") +
+                           grouped(result.replacements, "replacement, ", "replacements, ") +
+                           grouped(result.evictions, "eviction, ", "evictions, ") +
+                           grouped(result.lost_gpu_hours()) + " GPU-hours lost");
   if (report.comparison)
     out.parts.emplace_back("observed vs simulated: " + comparison_text(*report.comparison));
   return out;

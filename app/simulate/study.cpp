@@ -28,6 +28,29 @@ std::string study_heading(const Study& study, std::int64_t wall_nanoseconds) {
          fixed(seconds(wall_nanoseconds), 1) + " s";
 }
 
+/// Sums over all samples. Without rows if no node failed.
+output::Table losses_of(const Study& study) {
+  constexpr auto kRight = output::Table::Align::kRight;
+  output::Table table({{"PROFILE"},
+                       {"NODE FAILURES", kRight},
+                       {"REPLACEMENTS", kRight},
+                       {"EVICTIONS", kRight},
+                       {"LOST GPU-HOURS", kRight}});
+  for (const std::vector<Trial>& trials : study) {
+    core::SimulationResult sum;
+    for (const Trial& trial : trials) {
+      sum.node_failures += trial.report.result.node_failures;
+      sum.replacements += trial.report.result.replacements;
+      sum.evictions += trial.report.result.evictions;
+      sum.lost_gpu_seconds += trial.report.result.lost_gpu_seconds;
+    }
+    if (sum.node_failures == 0) continue;
+    table.add({trials[0].report.profile, grouped(sum.node_failures), grouped(sum.replacements),
+               grouped(sum.evictions), grouped(sum.lost_gpu_hours())});
+  }
+  return table;
+}
+
 output::Series cumulative_waits(const std::vector<Trial>& trials, std::size_t size) {
   constexpr std::size_t kPoints = 200;
   constexpr double kMinute = 60;
@@ -90,6 +113,8 @@ output::Report study_summary(const Study& study, std::int64_t wall_nanoseconds, 
   }
   output::Report out{
       "Simulation", {study_heading(study, wall_nanoseconds), means}, {}, output::json_text(json)};
+  if (const output::Table losses = losses_of(study); losses.rows() > 0)
+    out.parts.insert(out.parts.end(), {std::string(), losses});
   if (verdicts.rows() > 0) out.parts.insert(out.parts.end(), {std::string(), verdicts});
   return out;
 }

@@ -26,6 +26,7 @@ inline constexpr std::string_view kSliceConstraints =
 inline constexpr std::string_view kGroupName = "kueue.x-k8s.io/podset-group-name";
 inline constexpr std::string_view kSpreading = "kueue.x-k8s.io/podset-topology-spreading";
 inline constexpr std::string_view kIndexOffset = "kueue.x-k8s.io/pod-index-offset";
+inline constexpr std::string_view kReplacesSlice = "kueue.x-k8s.io/workload-slice-replacement-for";
 inline constexpr std::string_view kElastic = "kueue.x-k8s.io/elastic-job";
 inline constexpr std::string_view kMinParallelism = "kueue.x-k8s.io/job-min-parallelism";
 inline constexpr std::string_view kCompletionsEqual =

@@ -71,7 +71,8 @@ void read_job_spec(Reading& in, const Cursor& spec) {
   if (!size.indexed) role.pods.index.reset();
   read_min_parallelism(in, role.pods);
   check_completions(in, spec, size);
-  if (is_elastic(*in.header)) check_elastic_job(parts.metadata);
+  if (is_elastic(*in.header) && !in.input.settings.elastic_topology)
+    check_elastic_job(parts.metadata);
   for (const char* key : {"scheduling", "schedulingPolicy"}) {  // Kubernetes' own gangs, from 1.36
     if (spec.value[key].size() > 0) in.not_honoured.push_back(spec[key].path);
   }

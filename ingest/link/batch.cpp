@@ -69,7 +69,8 @@ void Batch::settle_cluster(const Cluster& cluster) {
 ingest::LinkedWorkloads Batch::link(ingest::Keep keep) {
   if (!priorities_) priorities_.emplace(context_);
   count_needs_of_pods(context_, settings_);
-  ingest::LinkedWorkloads linked = link_objects(context_, *priorities_, settings_.kinds, keep);
+  ingest::LinkedWorkloads linked =
+      link_objects(context_, *priorities_, settings_.kind_rules(), keep);
   if (linked.grouping) settle_requests(context_, *linked.grouping);
   if (keep < ingest::Keep::kEverything)
     settle_requests(context_, settings_, context_.inventory.workloads);

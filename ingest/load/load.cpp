@@ -169,6 +169,7 @@ std::optional<ObjectHeader> Loader::State::type_of(const reader::Object& object)
 
 void Loader::State::trace_line(const reader::Object& line) {
   ++objects_;
+  if (line.root["nodeFailure"]) return trace_.add_failure(context_, line);
   const bool past = line.root["kind"].text() == "Workload" ||
                     (line.list_kind == "WorkloadList" && !line.root["kind"]);
   const std::optional<TraceTimes> times =

@@ -34,6 +34,13 @@ struct TraceEntry {
   std::optional<std::int64_t> observed = {};       // of a history: when it did start
 };
 
+/// A node that is not ready for a time. Nanoseconds.
+struct NodeFailure {
+  topology::Symbol node;
+  std::int64_t at = 0, down = kRunsForEver;
+  Where where = {};
+};
+
 struct Loaded {
   core::Inventory inventory;
   std::vector<std::size_t> to_place;         // workloads of -f that do not run or hold a place yet:
@@ -42,6 +49,7 @@ struct Loaded {
   std::vector<std::size_t> settled_request;  // the other workloads of -f: they hold a place, run or
                                              // are finished
   std::vector<TraceEntry> trace;             // by arrival
+  std::vector<NodeFailure> failures;         // of the trace, by time
   bool of_history = false;                   // the trace is what a cluster did
   std::string history_fault;                 // why it cannot be compared with a simulation
   std::vector<Error> errors;                 // exit 3

@@ -2,9 +2,11 @@
 #include "ingest/load/trace.h"
 
 #include <algorithm>
+#include <cmath>
 #include <iterator>
 #include <numeric>
 #include <set>
+#include <unordered_set>
 
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/field_text.h"
@@ -52,6 +54,16 @@ std::optional<std::int64_t> read_seconds(ReadContext& context, const reader::Obj
   return std::nullopt;
 }
 
+void check_keys(ReadContext& context, const reader::Object& line,
+                const std::vector<std::string>& known) {
+  for (Value entry = line.root.first(); entry; entry = entry.next()) {
+    const std::string key(entry.key());
+    if (std::find(known.begin(), known.end(), key) != known.end()) continue;
+    report(context, where_of(line, entry.key_position(), key),
+           "unknown field (right: " + joined(known) + ")" + did_you_mean(key, known));
+  }
+}
+
 /// Kueue takes finished pods off the counts, and deactivates what ran too long.
 void restore_request(const TraceTimes& times, core::Workload& workload) {
   for (const core::ReclaimablePods& done : workload.status.reclaimable) {
@@ -91,13 +103,7 @@ std::string form_of_job(Value job) {
 std::optional<TraceTimes> read_trace_times(ReadContext& context, const reader::Object& line) {
   const std::size_t errors = context.error_count();
   const std::vector<std::string> known = {"time", "startSeconds", "runSeconds", "workload"};
-  for (Value entry = line.root.first(); entry; entry = entry.next()) {
-    const std::string key(entry.key());
-    if (std::find(known.begin(), known.end(), key) != known.end()) continue;
-    report(context, where_of(line, entry.key_position(), key),
-           "unknown field (right: time, startSeconds, runSeconds, workload)" +
-               did_you_mean(key, known));
-  }
+  check_keys(context, line, known);
   const auto given = [&](std::string_view key) {
     return line.root[key] && !line.root[key].is(Type::kNull);
   };
@@ -114,6 +120,42 @@ std::optional<TraceTimes> read_trace_times(ReadContext& context, const reader::O
   }
   if (context.error_count() != errors) return std::nullopt;
   return times;
+}
+
+void Trace::add_failure(ReadContext& context, const reader::Object& line) {
+  const std::size_t errors = context.error_count();
+  reader::Object inner = line;
+  inner.root = line.root["nodeFailure"];
+  const Value node = inner.root["node"], down = inner.root["downSeconds"];
+  NodeFailure failure{.where = where_of(line, inner.root.position(), "nodeFailure.node")};
+  check_keys(context, line, {"time", "nodeFailure"});
+  if (inner.root.is(Type::kMap)) check_keys(context, inner, {"node", "downSeconds"});
+  if (!node.is(Type::kString)) report(context, failure.where, "must be the name of a node");
+  if (line.root["time"]) {
+    failure.at = read_seconds(context, line, "time").value_or(0);
+  } else {
+    report(context, where_of(line, line.root.position(), "time"), "is missing");
+  }
+  if (down && !down.is(Type::kNull))
+    failure.down = read_seconds(context, inner, "downSeconds").value_or(0);
+  if (context.error_count() != errors) return;
+  failure.node = topology::Symbol(node.text());
+  failures_.push_back(std::move(failure));
+}
+
+void Trace::settle_failures(ReadContext& context, Loaded& out) {
+  if (failures_.empty()) return;
+  std::unordered_set<topology::Symbol> nodes;
+  for (const topology::NodeRecord& node : context.inventory.nodes) nodes.insert(node.name);
+  for (NodeFailure& failure : std::exchange(failures_, {})) {
+    if (nodes.contains(failure.node)) {
+      out.failures.push_back(std::move(failure));
+    } else {
+      report(context, failure.where, in_quotes(failure.node.view()) + " is no node of the cluster");
+    }
+  }
+  std::stable_sort(out.failures.begin(), out.failures.end(),
+                   [](const NodeFailure& a, const NodeFailure& b) { return a.at < b.at; });
 }
 
 void Trace::WorkloadLists::swap(ReadContext& context) {
@@ -317,13 +359,14 @@ void Trace::settle_history(ReadContext& context, Loaded& out) {
 void Trace::finish(ReadContext& context, const config::Settings& settings,
                    const TraceOptions& options, Loaded& out) {
   settle_history(context, out);
+  settle_failures(context, out);
   const std::size_t moved = count_out_of_order();
   if (moved > 0) {
     out.notes.push_back(counted(static_cast<std::int64_t>(moved), "line", "lines") +
                         " of the trace not in the order of time: sorted");
   }
   std::vector<std::size_t> line_of;
-  std::vector<core::Workload> workloads = link(context, settings.kinds, line_of);
+  std::vector<core::Workload> workloads = link(context, settings.kind_rules(), line_of);
   settle_requests(context, settings, workloads);
   if (out.of_history && workloads.size() < lines_.size())
     out.history_fault = "jobs of the history were refused with errors";
@@ -340,6 +383,11 @@ void Trace::finish(ReadContext& context, const config::Settings& settings,
       meter.add(workloads[i].created, lines_[line_of[i]].times.run, workloads[i].total_gpus());
     if (const Result<Stretch> stretch = meter.stretch_to(*options.load)) {
       for (const std::size_t i : order) workloads[i].created = (*stretch)(workloads[i].created);
+      std::erase_if(out.failures, [&](const NodeFailure& each) {
+        return std::abs(static_cast<double>(each.at - stretch->first) / kNano) * stretch->factor >
+               kMostSeconds;
+      });
+      for (NodeFailure& failure : out.failures) failure.at = (*stretch)(failure.at);
     } else {
       context.errors.push_back(stretch.error());
     }

@@ -67,6 +67,8 @@ class Trace {
   /// The last line is a Job of that form, which was read without any message.
   void note_form(std::string form, reader::Position job);
 
+  /// Reads a line {"time": seconds, "nodeFailure": {"node": name, "downSeconds": seconds}}.
+  void add_failure(ReadContext& context, const reader::Object& line);
   /// For add(). Nothing: the job is counted as left out.
   std::optional<TraceTimes> times_of(const PastTimes& past);
 
@@ -75,7 +77,7 @@ class Trace {
   /// of the context.
   void finish(ReadContext& context, const config::Settings& settings, const TraceOptions& options,
               Loaded& out);
-  bool empty() const { return lines_.empty(); }
+  bool empty() const { return lines_.empty() && failures_.empty(); }
 
  private:
   /// The lists of a context from which the linking step makes workloads.
@@ -113,6 +115,7 @@ class Trace {
   void link_line(Line& line, ReadContext& one, Priorities& priorities,
                  const config::KindSettings& kinds);
   std::size_t count_out_of_order() const;
+  void settle_failures(ReadContext& context, Loaded& out);
   void settle_history(ReadContext& context, Loaded& out);
 
   struct Warning {
@@ -121,6 +124,7 @@ class Trace {
   };
 
   std::vector<Line> lines_;
+  std::vector<NodeFailure> failures_;
   std::vector<Form> forms_;
   std::unordered_map<std::string, std::size_t> form_positions_;
   std::map<std::string, std::int64_t> left_out_;  // jobs of a history, by why

@@ -33,6 +33,7 @@ core::Workload start_workload(const ObjectHeader& header) {
   workload.created = header.created;
   workload.made = header.created;
   workload.where = header.where;
+  workload.elastic = is_elastic(header);
   // Kueue copies the gate to the Workload that it makes of the object.
   workload.admission_gated_by = header.annotation(annotation::kAdmissionGatedBy);
   return workload;

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/objects/nodes.h"
 
+#include "ingest/fields/conditions.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/fields.h"
+#include "ingest/fields/timestamp.h"
 
 namespace tessera::ingest {
 namespace {
@@ -91,6 +93,10 @@ void read_node(ReadContext& context, const ObjectHeader& header, Value root) {
   node.taints = read_taints(context, header, spec, "taints", "spec");
   node.unschedulable = context.boolean(header, spec, "unschedulable", "spec").value_or(false);
   node.ready = read_ready(context, header, status);
+  if (!node.ready)
+    node.unready_since =
+        parse_timestamp(find_condition(status, "Ready")["lastTransitionTime"].text())
+            .value_or(INT64_MIN);
   node.allocatable = context.amounts(header, status, "allocatable", "status");
   node.capacity = context.amounts(header, status, "capacity", "status");
   if (context.error_count() != errors) return;

@@ -53,6 +53,7 @@ void read_pod(ReadContext& context, const ObjectHeader& header, reader::Value ro
   const reader::Value spec = context.map(header, root, "spec", "");
   pod.record.namespace_name = header.namespace_name;
   pod.record.name = header.name;
+  pod.record.terminating = header.deleted;
   pod.record.node =
       topology::AskedText(context.text(header, spec, "nodeName", "spec").value_or(""));
   pod.record.tas_annotated = is_topology_annotated(header.annotations);

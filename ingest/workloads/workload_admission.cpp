@@ -180,6 +180,8 @@ PodSetAssignment AdmissionReader::read_assignment(reader::Value value, const std
     if (flavor) assignment.flavors.set(topology::Symbol(v.key()), topology::Symbol(*flavor));
   }
   read_count(value, path, pod_set, assignment);
+  assignment.delayed =
+      assignment.levels.empty() && value["delayedTopologyRequest"].text() == "Pending";
   read_usage(value, path, pod_set == nullptr ? Amounts() : pod_set->request, assignment);
   if (holds_ && context_.error_count() == errors_before) warn_of_gaps(value, path, assignment);
   if (pod_set != nullptr) {

@@ -287,6 +287,11 @@ void WorkloadReader::read() {
   workload_.created = header_.created;
   workload_.made = header_.created;
   workload_.admission_gated_by = header_.annotation(annotation::kAdmissionGatedBy);
+  workload_.elastic = is_elastic(header_);
+  workload_.replaces = header_.annotation(annotation::kReplacesSlice);
+  workload_.of_pod_group = !header_.owners.empty() && header_.owners[0].kind == "Pod" &&
+                           (header_.owners.size() > 1 ||
+                            header_.annotation("kueue.x-k8s.io/is-group-workload") == "true");
   read_spec(context_.map(header_, root_, "spec", ""));
   add_kai_requests(workload_, root_["metadata"]);
   warn_unread_topology(context_, header_, root_["metadata"], "metadata", "spec.podSets[]");

@@ -8,6 +8,7 @@
 #include "ingest/fields/fields.h"
 #include "ingest/fields/timestamp.h"
 #include "ingest/objects/job_parts.h"
+#include "ingest/objects/node_filter_reader.h"
 #include "ingest/workloads/workload_admission.h"
 
 namespace tessera::ingest {
@@ -157,8 +158,11 @@ void StatusReader::read_checks() {
     check.name = context_.text(header_, v, "name", path).value_or("");
     const auto state = read_word(context_, header_, v, "state", path, kCheckStates);
     check.state = state.value_or(CheckState::kPending);
-    if (v["podSetUpdates"].size() > 0) {
-      add_not_honoured(workload_, "podSetUpdates of admission check " + check.name);
+    const reader::Value updates = context_.sequence(header_, v, "podSetUpdates", path);
+    for (reader::Value each = updates.first(); each; each = each.next()) {
+      const std::string at = item(path + ".podSetUpdates", check.updates.size());
+      check.updates.push_back({context_.text(header_, each, "name", at).value_or(""),
+                               read_node_filter(context_, header_, each, at)});
     }
     workload_.status.checks.push_back(std::move(check));
   }
@@ -177,7 +181,8 @@ void StatusReader::read_reclaimable() {
                      in_quotes(*name) + " is no pod set of this workload");
       continue;
     }
-    reclaimable_[*name] = *count;
+    // After a resize the number may be of pods that are gone, and they would be taken off twice.
+    if (!workload_.elastic) reclaimable_[*name] = *count;
   }
 }
 
@@ -223,7 +228,6 @@ void StatusReader::read() {
   read_admission();
   for (auto v = status_["unhealthyNodes"].first(); v; v = v.next())
     workload_.status.unhealthy_nodes.emplace_back(v["name"].text());
-  if (status_["unhealthyNodes"].size() > 0) add_not_honoured(workload_, "status.unhealthyNodes");
   apply_reclaimable();
   keep_conditions();
 }

@@ -32,19 +32,20 @@ inline constexpr std::array<std::string_view, 4> kNames<Severity> = {"TopologyPl
 static_assert(kNames<Severity>.size() == values_up_to(Severity::kFlavor));
 
 template <>
-inline constexpr std::array<std::string_view, 20> kNames<solver::Obstacle> = {
-    "NoneFits",       "SomeFit",           "LayersShort",       "NoDomains",
-    "UnknownLevel",   "UnknownSliceLevel", "SliceAboveRequest", "SliceSizeMissing",
-    "NoLevel",        "UnknownLayerLevel", "LayerNotLower",     "LayerNotDividing",
-    "SliceRemainder", "LeaderDoesNotFit",  "GroupShape",        "Overbooked",
-    "TreeDoesNotFit", "TreeBounded",       "TreeShortOfPods",   "TreeUnknownLevel"};
+inline constexpr std::array<std::string_view, 22> kNames<solver::Obstacle> = {
+    "NoneFits",        "SomeFit",           "LayersShort",       "NoDomains",
+    "UnknownLevel",    "UnknownSliceLevel", "SliceAboveRequest", "SliceSizeMissing",
+    "NoLevel",         "UnknownLayerLevel", "LayerNotLower",     "LayerNotDividing",
+    "SliceRemainder",  "LeaderDoesNotFit",  "GroupShape",        "StaleDomain",
+    "DomainShort",     "Overbooked",        "TreeDoesNotFit",    "TreeBounded",
+    "TreeShortOfPods", "TreeUnknownLevel"};
 static_assert(kNames<solver::Obstacle>.size() == values_up_to(solver::Obstacle::kTreeUnknownLevel));
 
 template <>
-inline constexpr std::array<std::string_view, 4> kNames<solver::CauseCount::Kind> = {
-    "Resource", "Taint", "NodeSelector", "Affinity"};
+inline constexpr std::array<std::string_view, 5> kNames<solver::CauseCount::Kind> = {
+    "Resource", "Taint", "NodeSelector", "Affinity", "Domain"};
 static_assert(kNames<solver::CauseCount::Kind>.size() ==
-              values_up_to(solver::CauseCount::Kind::kAffinity));
+              values_up_to(solver::CauseCount::Kind::kDomain));
 
 template <>
 inline constexpr std::array<std::string_view, 4> kNames<LifeChange::Kind> = {"Started", "Suspended",
@@ -117,6 +118,23 @@ inline constexpr auto kFields<Admitted> =
     fields<Admitted>(left_out(&Admitted::workload), field("admission", &Admitted::admission),
                      field("gang", &Admitted::gang), field("grows", &Admitted::grows),
                      field("waitsForChecks", &Admitted::waits_for_checks));
+
+template <>
+inline constexpr std::array<std::string_view, 3> kNames<Replacement::Result> = kReplacementResults;
+
+template <>
+inline constexpr auto kFields<Move> = fields<Move>(field("from", &Move::from),
+                                                   field("podSet", &Move::pod_set),
+                                                   field("pods", &Move::pods),
+                                                   field("rank", &Move::rank),
+                                                   field("to", &Move::to));
+
+template <>
+inline constexpr auto kFields<Replacement> = fields<Replacement>(
+    field("admission", &Replacement::admission), field("evicts", &Replacement::evicts),
+    field("gang", &Replacement::gang), field("hosts", &Replacement::hosts),
+    field("moves", &Replacement::moves), field("rejection", &Replacement::rejection),
+    field("result", &Replacement::result));
 
 template <>
 inline constexpr auto kFields<LifeChange> = fields<LifeChange>(

@@ -43,6 +43,17 @@ template <>
 inline constexpr std::string_view kInputName<Hold> = "hold";
 
 template <>
+inline constexpr std::string_view kInputName<Unready> = "unready";
+template <>
+inline constexpr std::string_view kInputName<Replace> = "replace";
+
+template <>
+inline constexpr auto kFields<Unready> = fields<Unready>(field("gang", &Unready::gang),
+                                                         field("since", &Unready::since));
+template <>
+inline constexpr auto kFields<Replace> = fields<Replace>(field("gang", &Replace::gang),
+                                                         field("hosts", &Replace::hosts));
+template <>
 inline constexpr auto kFields<Submit> = fields<Submit>(field("gang", &Submit::gang),
                                                        field("holds", &Submit::holds),
                                                        field("workload", &Submit::workload));

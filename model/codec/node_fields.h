@@ -76,7 +76,7 @@ inline constexpr auto kFields<topology::NodeRecord> = fields<topology::NodeRecor
     field("capacity", &topology::NodeRecord::capacity),
     field("labels", &topology::NodeRecord::labels), field("name", &topology::NodeRecord::name),
     field("ready", &topology::NodeRecord::ready), field("taints", &topology::NodeRecord::taints),
-    field("uid", &topology::NodeRecord::uid),
+    field("uid", &topology::NodeRecord::uid), left_out(&topology::NodeRecord::unready_since),
     field("unschedulable", &topology::NodeRecord::unschedulable));
 
 template <>
@@ -104,6 +104,6 @@ inline constexpr auto kFields<PodRecord> = fields<PodRecord>(
     field("name", &PodRecord::name), field("namespace", &PodRecord::namespace_name),
     field("node", &PodRecord::node), field("owner", &PodRecord::owner),
     field("request", &PodRecord::request), field("tasAnnotated", &PodRecord::tas_annotated),
-    field("workload", &PodRecord::workload));
+    field("terminating", &PodRecord::terminating), field("workload", &PodRecord::workload));
 
 }  // namespace tessera::core

@@ -16,31 +16,45 @@ inline constexpr auto kFields<CycleRecord> = fields<CycleRecord>(
     field("finished", &CycleRecord::finished), field("firstInput", &CycleRecord::first_input),
     left_out(&CycleRecord::hash), left_out(&CycleRecord::inputs),
     field("now", &CycleRecord::now, INT64_MIN), field("planned", &CycleRecord::planned),
-    field("refused", &CycleRecord::refused));
+    field("refused", &CycleRecord::refused), field("replacements", &CycleRecord::replacements));
 
 template <>
 inline constexpr auto kFields<GangEdits> = fields<GangEdits>(
     field("active", &GangEdits::active, true), field("priority", &GangEdits::priority),
     field("status", &GangEdits::status), field("text", &GangEdits::text));
 template <>
+inline constexpr std::array<std::string_view, 7> kNames<BrokenHost::Cause> = {
+    "Gone", "NotReady", "Taint", "Drain", "Listed", "Cordon", "TimedTaint"};
+static_assert(kNames<BrokenHost::Cause>.size() == values_up_to(BrokenHost::Cause::kTimedTaint));
+
+template <>
+inline constexpr auto kFields<BrokenHost> = fields<BrokenHost>(
+    field("cause", &BrokenHost::cause), field("host", &BrokenHost::host),
+    field("lost", &BrokenHost::lost), field("pods", &BrokenHost::pods),
+    field("seconds", &BrokenHost::seconds), field("since", &BrokenHost::since, INT64_MIN));
+
+template <>
 inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
     field("admission", &WorkloadState::admission), field("admissions", &WorkloadState::admissions),
-    field("avoid", &WorkloadState::avoid), field("checks", &WorkloadState::checks),
-    field("clusterQueue", &WorkloadState::cluster_queue),
+    field("avoid", &WorkloadState::avoid), field("broken", &WorkloadState::broken),
+    field("checks", &WorkloadState::checks), field("clusterQueue", &WorkloadState::cluster_queue),
     field("deactivated", &WorkloadState::deactivated), field("edits", &WorkloadState::edits),
     field("evicting", &WorkloadState::evicting), field("eviction", &WorkloadState::eviction),
     field("expired", &WorkloadState::expired), field("generation", &WorkloadState::generation, 1),
     field("given", &WorkloadState::given), field("managed", &WorkloadState::managed),
-    field("message", &WorkloadState::message), field("ofPods", &WorkloadState::of_pods),
+    field("message", &WorkloadState::message), field("moves", &WorkloadState::moves),
+    field("ofPods", &WorkloadState::of_pods),
     field("queuedAt", &WorkloadState::queued_at, INT64_MIN),
-    field("reason", &WorkloadState::reason),
+    field("readyWithdrawn", &WorkloadState::ready_withdrawn),
+    field("reason", &WorkloadState::reason), field("replaced", &WorkloadState::replaced),
     field("requeueAt", &WorkloadState::requeue_at, INT64_MIN),
     field("requeues", &WorkloadState::requeues), field("runs", &WorkloadState::runs),
     field("since", &WorkloadState::since), field("source", &WorkloadState::source),
     field("started", &WorkloadState::started), field("stopped", &WorkloadState::stopped),
     field("stored", &WorkloadState::stored), field("suspended", &WorkloadState::suspended),
-    field("theirs", &WorkloadState::theirs), field("version", &WorkloadState::version),
-    field("workload", &WorkloadState::workload));
+    field("theirs", &WorkloadState::theirs),
+    field("unreadySince", &WorkloadState::unready_since, INT64_MIN),
+    field("version", &WorkloadState::version), field("workload", &WorkloadState::workload));
 template <>
 inline constexpr std::array<std::string_view, 6> kNames<GangOrder::What> = {
     "Adopt", "Evict", "Stopped", "Activate", "Deactivate", "AvoidNothing"};
@@ -61,8 +75,8 @@ inline constexpr auto kFields<StoredObject> = fields<StoredObject>(
     field("generation", &StoredObject::generation), field("kind", &StoredObject::kind),
     field("name", &StoredObject::name), field("namespace", &StoredObject::namespace_name),
     field("node", &StoredObject::node), field("pod", &StoredObject::pod),
-    field("ready", &StoredObject::ready), field("sizes", &StoredObject::sizes),
-    field("ties", &StoredObject::ties), field("uid", &StoredObject::uid),
-    field("version", &StoredObject::version));
+    field("ready", &StoredObject::ready), field("resizes", &StoredObject::resizes),
+    field("sizes", &StoredObject::sizes), field("ties", &StoredObject::ties),
+    field("uid", &StoredObject::uid), field("version", &StoredObject::version));
 
 }  // namespace tessera::core

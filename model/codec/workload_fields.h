@@ -29,8 +29,14 @@ inline constexpr auto kFields<Origin> = fields<Origin>(field("apiVersion", &Orig
                                                        field("uid", &Origin::uid));
 
 template <>
+inline constexpr auto kFields<WorkloadCheck::Update> =
+    fields<WorkloadCheck::Update>(field("filter", &WorkloadCheck::Update::filter),
+                                  field("podSet", &WorkloadCheck::Update::pod_set));
+
+template <>
 inline constexpr auto kFields<WorkloadCheck> = fields<WorkloadCheck>(
-    field("name", &WorkloadCheck::name), field("state", &WorkloadCheck::state));
+    field("name", &WorkloadCheck::name), field("state", &WorkloadCheck::state),
+    field("updates", &WorkloadCheck::updates));
 
 template <>
 inline constexpr auto kFields<solver::SliceLayer> = fields<solver::SliceLayer>(
@@ -97,9 +103,10 @@ inline constexpr auto kFields<solver::Gang> = fields<solver::Gang>(
 
 template <>
 inline constexpr auto kFields<PodSetAssignment> = fields<PodSetAssignment>(
-    field("count", &PodSetAssignment::count), field("domains", &PodSetAssignment::domains),
-    field("flavors", &PodSetAssignment::flavors), field("levels", &PodSetAssignment::levels),
-    field("name", &PodSetAssignment::name), field("usage", &PodSetAssignment::usage));
+    field("count", &PodSetAssignment::count), field("delayed", &PodSetAssignment::delayed),
+    field("domains", &PodSetAssignment::domains), field("flavors", &PodSetAssignment::flavors),
+    field("levels", &PodSetAssignment::levels), field("name", &PodSetAssignment::name),
+    field("usage", &PodSetAssignment::usage));
 
 template <>
 inline constexpr auto kFields<Admission> = fields<Admission>(
@@ -128,22 +135,24 @@ inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
     field("replacesPods", &WorkloadStatus::replaces_pods),
     field("requeueAt", &WorkloadStatus::requeue_at, INT64_MIN),
     field("requeues", &WorkloadStatus::requeues),
-    field("unhealthyNodes", &WorkloadStatus::unhealthy_nodes));
+    field("unhealthyNodes", &WorkloadStatus::unhealthy_nodes),
+    field("unreadySince", &WorkloadStatus::unready_since, INT64_MIN));
 
 template <>
 inline constexpr auto kFields<Workload> = fields<Workload>(
     field("active", &Workload::active, true),
     field("admissionGatedBy", &Workload::admission_gated_by),
     field("baseGang", &Workload::base_gang), field("computeDomain", &Workload::compute_domain),
-    field("created", &Workload::created, INT64_MIN), field("gang", &Workload::gang),
-    field("heldBy", &Workload::held_by), field("invalid", &Workload::invalid),
-    field("made", &Workload::made, INT64_MIN), field("name", &Workload::name),
-    field("namespace", &Workload::namespace_name), field("notHonoured", &Workload::not_honoured),
+    field("created", &Workload::created, INT64_MIN), field("elastic", &Workload::elastic),
+    field("gang", &Workload::gang), field("heldBy", &Workload::held_by),
+    field("invalid", &Workload::invalid), field("made", &Workload::made, INT64_MIN),
+    field("name", &Workload::name), field("namespace", &Workload::namespace_name),
+    field("notHonoured", &Workload::not_honoured), field("ofPodGroup", &Workload::of_pod_group),
     field("origin", &Workload::origin), field("originLabel", &Workload::origin_label),
     field("podPriorityClass", &Workload::pod_priority_class),
     field("priority", &Workload::priority), field("priorityClass", &Workload::priority_class),
     field("queue", &Workload::queue), field("queueIsKai", &Workload::queue_is_kai),
-    field("quotaRequests", &Workload::quota_requests),
+    field("quotaRequests", &Workload::quota_requests), field("replaces", &Workload::replaces),
     field("resourcesFault", &Workload::resources_fault), field("settled", &Workload::settled),
     field("status", &Workload::status), field("templates", &Workload::templates),
     field("uid", &Workload::uid), field("where", &Workload::where));

@@ -30,9 +30,10 @@ std::string seconds_text(std::int64_t nanoseconds) {
 
 std::string decision_line(const LoggedDecision& decision) {
   Json rest{{"seq", decision.seq}, {"gang", decision.gang}, {"workload", decision.workload}};
-  rest["event"] = decision.admission != nullptr ? "Admitted"
-                  : decision.evicted            ? "Evicted"
-                                                : "Finished";
+  rest["event"] = decision.replaced               ? "Replaced"
+                  : decision.admission != nullptr ? "Admitted"
+                  : decision.evicted              ? "Evicted"
+                                                  : "Finished";
   if (decision.grows) rest["grows"] = true;
   if (decision.admission != nullptr) {
     Json& assignment = rest["assignment"] = Json::object();

@@ -18,12 +18,13 @@ struct LoggedDecision {
   std::string workload;                        // "ns/name"
   const core::Admission* admission = nullptr;  // null: the gang was evicted or finished
   bool evicted = false;                        // false and no admission: finished
-  bool grows = false;  // the admission is what a gang tree gets besides: "grows": true
+  bool grows = false;     // the admission is what a gang tree gets besides: "grows": true
+  bool replaced = false;  // the admission is all that the gang holds after a replacement
 };
 
-/// {"time": seconds, "seq", "gang", "workload", "event": "Admitted"|"Evicted"|"Finished",
-/// "assignment": {podSet: topologyAssignment in v1beta2}}, with the end of the line. Pod sets
-/// without a topology have no assignment.
+/// {"time": seconds, "seq", "gang", "workload", "event":
+/// "Admitted"|"Replaced"|"Evicted"|"Finished", "assignment": {podSet: topologyAssignment in
+/// v1beta2}}, with the end of the line. Pod sets without a topology have no assignment.
 std::string decision_line(const LoggedDecision& decision);
 
 /// "12", "0.25": seconds, exact.

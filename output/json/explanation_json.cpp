@@ -13,6 +13,7 @@
 #include "output/text/decision_text.h"
 #include "output/text/explanation.h"
 #include "output/text/rejection_text.h"
+#include "output/text/replacement_text.h"
 
 namespace tessera::output {
 namespace {
@@ -162,6 +163,16 @@ Json explanation_head(const ClusterView& cluster, const Decision& decision) {
   return out;
 }
 
+Json held_head(const ClusterView& cluster, std::size_t workload, core::Reason reason) {
+  Decision held;
+  held.workload = workload;
+  held.outcome = core::Outcome::kPlaced;
+  held.reason = reason;
+  if (const auto& admission = cluster.workload(workload).status.admission)
+    held.cluster_queue = admission->cluster_queue;
+  return explanation_head(cluster, held);
+}
+
 Json explanation(const ClusterView& cluster, const Decision& decision, const Evidence& evidence,
                  MostListed most) {
   const core::Workload& workload = cluster.workload(decision.workload);
@@ -236,15 +247,39 @@ std::string explanation_line(const ClusterView& cluster, const Decision& decisio
 
 std::string explanation_line(const ClusterView& cluster, std::size_t workload,
                              const std::string& message) {
-  Decision held;
-  held.workload = workload;
-  held.outcome = core::Outcome::kPlaced;
-  held.reason = core::Reason::kNone;
-  if (const auto& admission = cluster.workload(workload).status.admission)
-    held.cluster_queue = admission->cluster_queue;
-  Json out = explanation_head(cluster, held);
+  Json out = held_head(cluster, workload, core::Reason::kNone);
   out["message"] = message;
   return json_line(out);
+}
+
+Json replacement_json(const ClusterView& cluster, std::size_t position,
+                      const core::Replacement& replacement) {
+  const core::Workload& workload = cluster.workload(position);
+  const std::optional<core::FlavorRejection>& failure = replacement.rejection;
+  Json out =
+      held_head(cluster, position, failure ? failure_reason(replacement) : core::Reason::kNone);
+  const std::string message = failure ? failure_text(cluster, *failure) : "";
+  if (failure) out["message"] = message;
+  Json nodes = Json::array(), pod_sets = Json::array();
+  for (const topology::Symbol host : replacement.hosts) nodes.push_back(host.str());
+  for (const core::PodSetAssignment& held : workload.status.admission->pod_sets) {
+    Json moves = Json::array();
+    for (const core::Move& move : replacement.moves) {
+      for (std::int64_t i = 0; move.pod_set == held.name && i < move.pods; ++i)
+        moves.push_back(
+            {{"rank", move.rank + i}, {"from", move.from.str()}, {"to", move.to.str()}});
+    }
+    const bool failed = failure && workload.gang.pod_sets[failure->pod_set].name == held.name;
+    pod_sets.push_back({{"name", held.name},
+                        {"moves", std::move(moves)},
+                        {"kept", held.count - replacement.lacking(held)},
+                        {"message", failed ? message : ""}});
+  }
+  out["replacement"] = {
+      {"result", core::kReplacementResults.at(static_cast<std::size_t>(replacement.result))},
+      {"nodes", std::move(nodes)},
+      {"podSets", std::move(pod_sets)}};
+  return out;
 }
 
 }  // namespace tessera::output

@@ -11,6 +11,7 @@
 #include "actors/explain/cluster_view.h"
 #include "actors/explain/evidence.h"
 #include "model/decision.h"
+#include "model/replacement.h"
 
 namespace tessera::output {
 
@@ -25,6 +26,9 @@ nlohmann::ordered_json explanation_json(const core::ClusterView& cluster,
 /// The same as one line of text.
 std::string explanation_line(const core::ClusterView& cluster, const core::Decision& decision,
                              const core::Evidence& evidence);
+/// Of an admitted workload after the search for the pods that it lacks.
+nlohmann::ordered_json replacement_json(const core::ClusterView& cluster, std::size_t workload,
+                                        const core::Replacement& replacement);
 /// The line of a workload that is not planned, since it runs or has finished.
 std::string explanation_line(const core::ClusterView& cluster, std::size_t workload,
                              const std::string& message);

@@ -47,6 +47,7 @@ Json metadata_json(const core::Workload& workload, const Json& spec) {
     out["labels"]["tessera.dev/origin"] = made;
   }
   if (workload.queue_is_kai) out["labels"]["kai.scheduler/queue"] = workload.queue;
+  if (workload.elastic) out["annotations"][ingest::annotation::kElastic] = "true";
   if (!workload.admission_gated_by.empty()) {
     out["annotations"]["kueue.x-k8s.io/admission-gated-by"] = workload.admission_gated_by;
   }
@@ -132,6 +133,7 @@ Json admission_json(const ClusterView& cluster, const Decision& decision,
     if (!placed.topology_flavor.empty())
       out["topologyAssignment"] =
           assignment_json(assignment_of(cluster, placed), options.version, options.form);
+    if (placed.delayed) out["delayedTopologyRequest"] = "Pending";
     assignments.push_back(std::move(out));
   }
   return Json{{"clusterQueue", decision.cluster_queue},
@@ -197,18 +199,15 @@ void add_kept(const Json& kept, Json& out) {
   }
 }
 
-Json placed_status(const ClusterView& cluster, const Decision& decision,
-                   const WorkloadJsonOptions& options) {
-  Json out{{"admission", admission_json(cluster, decision, options)}};
-  Json conditions = Json::array(
-      {condition("QuotaReserved", true, "QuotaReserved",
-                 "Quota reserved in ClusterQueue " + decision.cluster_queue, options.now)});
-  conditions.push_back(
-      decision.waits_for_checks.empty()
-          ? condition("Admitted", true, "Admitted", "The workload is admitted", options.now)
-          : condition("Admitted", false, "UnsatisfiedAdmissionChecks",
-                      "The workload has not all checks ready", options.now));
-  out["conditions"] = std::move(conditions);
+Json placed_status(Json admission, bool admitted, const std::string& since) {
+  const std::string queue = admission["clusterQueue"];
+  Json out{{"admission", std::move(admission)}};
+  out["conditions"] = Json::array(
+      {condition("QuotaReserved", true, "QuotaReserved", "Quota reserved in ClusterQueue " + queue,
+                 since),
+       admitted ? condition("Admitted", true, "Admitted", "The workload is admitted", since)
+                : condition("Admitted", false, "UnsatisfiedAdmissionChecks",
+                            "The workload has not all checks ready", since)});
   return out;
 }
 
@@ -238,7 +237,8 @@ Json workload_json(const ClusterView& cluster, const Decision& decision,
       out["metadata"]["annotations"][kExplanationKey] =
           explanation.dump(-1, ' ', false, Json::error_handler_t::replace);
     }
-    out["status"] = placed_status(cluster, decision, options);
+    out["status"] = placed_status(admission_json(cluster, decision, options),
+                                  decision.waits_for_checks.empty(), options.now);
     add_kept_status(workload, options.now, out["status"]);
     if (kept.contains("status")) kept["status"].erase("conditions");
     add_kept(kept["status"], out["status"]);
@@ -257,6 +257,58 @@ Json workload_json(const ClusterView& cluster, const Decision& decision,
   add_waiting_status(workload.status, out["status"]);
   add_kept_status(workload, options.now, out["status"]);
   add_kept(kept["status"], out["status"]);
+  return out;
+}
+
+Json admission_json(const core::Admission& admission, AssignmentVersion version, SliceForm form) {
+  Json list = Json::array();
+  for (const core::PodSetAssignment& pod_set : admission.pod_sets) {
+    Json& out = list.emplace_back(Json{{"name", pod_set.name},
+                                       {"flavors", flavors_json(pod_set.flavors)},
+                                       {"resourceUsage", amounts_json(pod_set.usage)},
+                                       {"count", pod_set.count}});
+    if (!pod_set.levels.empty())
+      out["topologyAssignment"] = assignment_json(assignment_of(pod_set), version, form);
+    if (pod_set.delayed) out["delayedTopologyRequest"] = "Pending";
+  }
+  return Json{{"clusterQueue", admission.cluster_queue}, {"podSetAssignments", std::move(list)}};
+}
+
+Json replaced_json(const ClusterView& cluster, std::size_t position,
+                   const core::Replacement& replacement, const WorkloadJsonOptions& options) {
+  const core::Workload& workload = cluster.workload(position);
+  const core::Admission& before = *workload.status.admission;
+  const core::Admission& after = replacement.admission ? *replacement.admission : before;
+  Json kept = kept_of(workload, options);
+  Json out = request_json(workload, options.version, kept);
+  out["metadata"]["annotations"][kExplanationKey] =
+      replacement_json(cluster, position, replacement)
+          .dump(-1, ' ', false, Json::error_handler_t::replace);
+  const std::int64_t since = workload.status.admitted_at;
+  const auto is_ready = [](const auto& check) { return check.state == core::CheckState::kReady; };
+  Json& status = out["status"] = placed_status(
+      admission_json(after, options.version, options.form),
+      std::all_of(workload.status.checks.begin(), workload.status.checks.end(), is_ready),
+      since == INT64_MIN ? options.now : ingest::timestamp_text(since));
+  for (std::size_t i = 0; i < after.pod_sets.size(); ++i) {
+    if (before.pod_sets[i].delayed && !after.pod_sets[i].delayed)
+      status["admission"]["podSetAssignments"][i]["delayedTopologyRequest"] = "Ready";
+  }
+  if (after.is_delayed())
+    status["conditions"][1] = condition("Admitted", false, "PendingDelayedTopologyRequests",
+                                        "There are pending delayed topology requests", options.now);
+  if (workload.status.pods_ready)
+    status["conditions"].push_back(
+        condition("PodsReady", true, "Started", "All pods were ready", options.now));
+  if (replacement.rejection && !replacement.hosts.empty() &&
+      cluster.profile().replacement_failure == config::ReplacementFailure::kEvict)
+    status["conditions"].push_back(condition(
+        "Evicted", true, "NodeFailures",
+        "Workload eviction triggered due to no replacement for its unhealthy nodes", options.now));
+  add_kept_status(workload, options.now, status);
+  if (kept["status"].is_object()) kept["status"].erase("conditions");
+  if (kept["status"].is_object() && replacement.admission) kept["status"].erase("unhealthyNodes");
+  add_kept(kept["status"], status);
   return out;
 }
 

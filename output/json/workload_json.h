@@ -10,6 +10,7 @@
 #include "actors/explain/cluster_view.h"
 #include "actors/explain/evidence.h"
 #include "model/decision.h"
+#include "model/replacement.h"
 #include "output/json/assignment_json.h"
 
 namespace tessera::output {
@@ -32,6 +33,14 @@ nlohmann::ordered_json request_json(const core::Workload& workload, AssignmentVe
 /// tree, why groups were left out.
 nlohmann::ordered_json workload_json(const core::ClusterView& cluster,
                                      const core::Decision& decision, const core::Evidence& evidence,
+                                     const WorkloadJsonOptions& options);
+
+/// status.admission
+nlohmann::ordered_json admission_json(const core::Admission& admission, AssignmentVersion version,
+                                      SliceForm form = SliceForm::kByHostnamePrefix);
+/// An admitted Workload after the search for the pods that it lacks. `workload`: as in Decision.
+nlohmann::ordered_json replaced_json(const core::ClusterView& cluster, std::size_t workload,
+                                     const core::Replacement& replacement,
                                      const WorkloadJsonOptions& options);
 
 }  // namespace tessera::output

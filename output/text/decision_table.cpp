@@ -172,7 +172,7 @@ std::string decision_table(const ClusterView& cluster, std::span<const Decision>
 namespace {
 
 void add_pods(const ClusterView& cluster, std::span<const Decision> decisions,
-              const std::function<void(std::vector<std::string>)>& add_row) {
+              const AddRow& add_row) {
   // A gang tree may grow after its first decision: its pods are counted on.
   std::map<std::pair<std::size_t, std::size_t>, std::int64_t> next_ranks;
   for (const Decision& decision : decisions) {
@@ -204,10 +204,14 @@ void add_pods(const ClusterView& cluster, std::span<const Decision> decisions,
 }  // namespace
 
 void write_pod_table(const ClusterView& cluster, std::span<const Decision> decisions, bool headers,
-                     const TextSink& out) {
+                     const TextSink& out, const std::function<void(const AddRow&)>& first) {
   stream_table(
       {{"NAMESPACE"}, {"WORKLOAD"}, {"GROUP"}, {"POD"}, {"NODE"}}, headers,
-      [&](const auto& add_row) { add_pods(cluster, decisions, add_row); }, out);
+      [&](const auto& add_row) {
+        if (first) first(add_row);
+        add_pods(cluster, decisions, add_row);
+      },
+      out);
 }
 
 DecisionTotals total(const ClusterView& cluster, std::span<const Decision> decisions) {

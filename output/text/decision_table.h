@@ -35,10 +35,12 @@ std::string decision_table(const core::ClusterView& cluster,
                            std::span<const core::Decision> decisions, const EvidenceOf& evidence_of,
                            const DecisionTableOptions& options);
 
+using AddRow = std::function<void(std::vector<std::string>)>;
 /// NAMESPACE WORKLOAD GROUP POD NODE: one line for each placed pod, in rank order. The lines go to
-/// `out` as they are made: there may be millions.
+/// `out` as they are made: there may be millions. `first` adds rows before those of the decisions.
 void write_pod_table(const core::ClusterView& cluster, std::span<const core::Decision> decisions,
-                     bool headers, const TextSink& out);
+                     bool headers, const TextSink& out,
+                     const std::function<void(const AddRow&)>& first = {});
 
 struct DecisionTotals {
   std::int64_t placed = 0, waits = 0, never = 0, invalid = 0;

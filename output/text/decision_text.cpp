@@ -8,6 +8,7 @@
 
 #include "output/text/refusal_text.h"
 #include "output/text/rejection_text.h"
+#include "output/text/replacement_text.h"
 #include "topology/text/wording.h"
 
 namespace tessera::output {
@@ -154,6 +155,10 @@ int severity(const FlavorRejection& r) {
 std::string reason_text(const ClusterView& cluster, const Decision& decision,
                         const Evidence& evidence) {
   if (decision.waits_in_rounds && decision.waits_in_rounds->lost) return decision.detail;
+  if (decision.grows_from && !decision.rejections.empty())
+    return "it keeps " + counted(*decision.grows_from, "pod", "pods") + " of " +
+           workload_of(cluster, decision).replaces +
+           ", and cannot grow: " + failure_text(cluster, decision.rejections[0]);
   if (cluster.nodes().empty() && lacks_nodes(decision)) return "the input has no nodes";
   switch (decision.reason) {
     case Reason::kNone:

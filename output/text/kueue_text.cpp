@@ -23,6 +23,8 @@ std::string cause_text(const CauseCount& cause) {
       return "nodeSelector" + count;
     case CauseCount::Kind::kAffinity:
       return "affinity" + count;
+    case CauseCount::Kind::kDomain:
+      return "topologyDomain" + count;
   }
   return {};
 }
@@ -63,6 +65,7 @@ std::string body(const Refusal& refusal, const TopologySpec& topology) {
     case Obstacle::kNoneFits:
     case Obstacle::kSomeFit:
     case Obstacle::kLeaderDoesNotFit:
+    case Obstacle::kDomainShort:
     case Obstacle::kOverbooked:
       return shortfall(refusal, topology);
     case Obstacle::kTreeDoesNotFit:
@@ -72,6 +75,10 @@ std::string body(const Refusal& refusal, const TopologySpec& topology) {
     case Obstacle::kTreeShortOfPods:
       return "a group has " + std::to_string(refusal.fits) + " of the " +
              std::to_string(refusal.need) + " members that it needs";
+    case Obstacle::kStaleDomain:
+      return "Cannot replace the node, because the existing topologyAssignment is invalid, as it "
+             "contains the stale domain " +
+             a;
     case Obstacle::kLayersShort:
       return layers_short(refusal, topology);
     case Obstacle::kNoDomains:

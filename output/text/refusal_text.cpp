@@ -32,6 +32,7 @@ std::optional<std::string> filter_of(const solver::CauseCount& cause, Reason rea
       return reason == Reason::kAffinity ? std::optional<std::string>("its node affinity")
                                          : std::nullopt;
     case CauseKind::kResource:
+    case CauseKind::kDomain:
       break;
   }
   return std::nullopt;

@@ -22,20 +22,6 @@ namespace {
 using core::WorkloadState;
 using output::AssignmentVersion;
 
-Json admission_of(const core::Admission& admission, AssignmentVersion version) {
-  Json list = Json::array();
-  for (const core::PodSetAssignment& pod_set : admission.pod_sets) {
-    Json& out = list.emplace_back();
-    out["name"] = pod_set.name;
-    out["count"] = pod_set.count;
-    out["flavors"] = output::flavors_json(pod_set.flavors);
-    out["resourceUsage"] = output::amounts_json(pod_set.usage);
-    if (!pod_set.levels.empty())
-      out["topologyAssignment"] = output::assignment_json(output::assignment_of(pod_set), version);
-  }
-  return {{"clusterQueue", admission.cluster_queue}, {"podSetAssignments", std::move(list)}};
-}
-
 std::vector<Json> conditions_of(const WorkloadState& gang) {
   std::vector<Json> list;
   const auto add = [&](const char* type, bool holds, const std::string& reason,
@@ -48,16 +34,29 @@ std::vector<Json> conditions_of(const WorkloadState& gang) {
     out["lastTransitionTime"] = ingest::timestamp_text(since);
   };
   if (gang.finished()) {
-    add("Finished", true, "JobFinished", "The job has finished", gang.since);
+    add("Finished", true, gang.replaced ? "WorkloadSliceReplaced" : "JobFinished",
+        gang.replaced ? "Another workload slice has taken its pods over" : "The job has finished",
+        gang.since);
     return list;
   }
   if (gang.admission) {
     add("QuotaReserved", true, "QuotaReserved",
         "Quota reserved in ClusterQueue " + gang.admission->cluster_queue, gang.since);
-    const bool ready = gang.may_start();
-    add("Admitted", ready, ready ? "Admitted" : "UnsatisfiedAdmissionChecks",
-        ready ? "The workload is admitted" : "The workload has not all checks ready", gang.since);
-    if (gang.started) add("PodsReady", true, "Started", "All pods were ready", gang.since);
+    if (gang.may_start()) {
+      add("Admitted", true, "Admitted", "The workload is admitted", gang.since);
+    } else if (gang.checks_are_ready()) {
+      add("Admitted", false, "PendingDelayedTopologyRequests",
+          "There are pending delayed topology requests", gang.since);
+    } else {
+      add("Admitted", false, "UnsatisfiedAdmissionChecks", "The workload has not all checks ready",
+          gang.since);
+    }
+    if (gang.unready_since != INT64_MIN) {
+      add("PodsReady", false, "WaitForRecovery", "Some pods are not ready any more",
+          gang.unready_since);
+    } else if (gang.started) {
+      add("PodsReady", true, "Started", "All pods were ready", gang.since);
+    }
   } else if (gang.runs) {
     add("QuotaReserved", false, "Gated", "its job runs already", gang.since);
   } else {
@@ -91,7 +90,10 @@ void add_server_status(const WorkloadState& gang, AssignmentVersion version, Jso
   if (!status.is_object()) status = Json::object();
   if (!gang.finished() && !(gang.theirs && status.contains("admission"))) {
     status.erase("admission");
-    if (gang.admission) status["admission"] = admission_of(*gang.admission, version);
+    status.erase("unhealthyNodes");
+    for (const std::string& host : live::lost_hosts(gang))
+      status["unhealthyNodes"].emplace_back()["name"] = host;
+    if (gang.admission) status["admission"] = output::admission_json(*gang.admission, version);
     drop_conditions(status, [&](const Json& each) {
       return is_of_admission(each) || (gang.admissions > 0 && at(each, "type") == "Evicted");
     });
@@ -186,6 +188,15 @@ void drop_server_status(const live::GangPtr& gang, Json& workload) {
   drop_conditions(status, [&](const Json& each) {
     return is_of_admission(each) || std::find(ours.begin(), ours.end(), each) != ours.end();
   });
+  if (gang && at(status, "unhealthyNodes").is_array()) {
+    std::erase_if(status["unhealthyNodes"].get_ref<Json::array_t&>(), [&](const Json& node) {
+      return std::any_of(gang->broken.begin(), gang->broken.end(), [&](const auto& each) {
+        return each.lost && each.cause != core::BrokenHost::Cause::kListed &&
+               each.host.view() == text_at(node, "name");
+      });
+    });
+    if (status["unhealthyNodes"].empty()) status.erase("unhealthyNodes");
+  }
   if (gang && gang->requeues > 0) status.erase("requeueState");
   if (status.empty()) workload.erase("status");
 }

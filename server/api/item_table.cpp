@@ -25,6 +25,7 @@ std::string pods_cell(const core::WorkloadState& gang) {
 
 std::string reason_cell(const core::WorkloadState& gang) {
   if (gang.evicting) return eviction_name(gang.eviction.value_or(core::EvictionReason::kRequested));
+  if (gang.admission && gang.reason != core::Reason::kNone) return waiting_reason(gang);
   if (gang.admission && !gang.may_start()) return "AdmissionCheck";
   return gang.waits() ? waiting_reason(gang) : "";
 }
@@ -67,7 +68,9 @@ std::vector<Column> columns_of(const live::ApiKind& kind) {
     return {{"Status", node_status},
             {"GPUs", [](Of, In o) { return entry_of(o, "status.allocatable", "nvidia.com/gpu"); }},
             {"CPU", [](Of, In o) { return text_at(o, "status.allocatable.cpu"); }, true},
-            {"Memory", [](Of, In o) { return text_at(o, "status.allocatable.memory"); }, true}};
+            {"Memory", [](Of, In o) { return text_at(o, "status.allocatable.memory"); }, true},
+            {"Reason", [](Of, In o) { return entry_of(o, "metadata.annotations", kDrainReason); },
+             true}};
   if (kind.is_pod())
     return {{"Status", [](Of, In o) { return text_at(o, "status.phase"); }},
             {"Node", [](Of, In o) { return text_at(o, "spec.nodeName"); }}};

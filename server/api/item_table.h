@@ -9,6 +9,9 @@
 
 namespace tessera::api {
 
+/// The annotation of a Node in which `tessera drain` keeps its reason.
+inline constexpr const char* kDrainReason = "tessera.dev/drain-reason";
+
 /// The value of `columnDefinitions`. Columns of priority 1 are for `-o wide`.
 std::string table_columns(const live::ApiKind& kind);
 /// One entry of `rows`. `now`: nanoseconds since the epoch. `whole`: with all of the object, and

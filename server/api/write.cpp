@@ -326,14 +326,11 @@ class WriteCheck {
     const std::vector<Error>& faults = probe.invalid.empty() ? probe.warnings : probe.invalid;
     if (!faults.empty() && (!probe.alone || probe.alone->gangs.empty()))
       out.written.fault = cause_text(faults[0]);
-    if (!sent_.bound && !probe.pod_group.empty()) {
-      if (std::string late = late_pod_warning(objects_, object, probe.pod_group); !late.empty())
-        out.written.warnings.push_back(std::move(late));
-    }
     if (!old_.object) return {};
     Fixed fixed = changes_of_fixed(objects_, *old_.object, object, probe);
     if (!fact_ && !fixed.causes.empty()) return invalid(kind_->kind, sent_.name, fixed.causes);
     out.changes[0].anew = std::move(fixed.gangs);
+    out.changes[0].resizes = fixed.resizes;
     return {};
   }
 

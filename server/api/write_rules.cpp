@@ -6,6 +6,9 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "model/resize.h"
+#include "server/objects/resizing.h"
+
 namespace tessera::api {
 namespace {
 
@@ -69,6 +72,13 @@ Fixed changes_of_fixed(live::ObjectStore& objects, const live::Object& before,
     if (!held.contains(identity) || !asked.contains(identity) || after.kind->is_pod()) continue;
     const std::string field = live::fixed_field_that_differs(asked[identity], each.workload);
     if (field.empty()) continue;
+    const live::GangPtr gang = objects.gangs().find(held[identity]);
+    if ((gang->managed || asked[identity].elastic) && !gang->theirs &&
+        core::differs_only_in_size(asked[identity], each.workload) &&
+        !live::is_made_of_pods(each.workload)) {
+      out.resizes = true;
+      continue;
+    }
     out.gangs.push_back(held[identity]);
     if (!out.causes.empty()) continue;
     std::vector<std::string> paths =
@@ -80,35 +90,6 @@ Fixed changes_of_fixed(live::ObjectStore& objects, const live::Object& before,
                                 " cannot change: delete it, or set active: false first"));
   }
   return out;
-}
-
-/// The gang does not grow by it: the pod may be the first of a larger minimum.
-std::string late_pod_warning(live::ObjectStore& objects, const live::Object& pod,
-                             const std::string& pod_group) {
-  const live::ApiKind* kind = live::find_api_kind("scheduling.run.ai", "PodGroup");
-  if (pod_group.empty()) return "";
-  bool owned = false;
-  (void)live::for_each_value(pod.text(), [&](const auto& each) {
-    owned = each.root["metadata"]["ownerReferences"].size() > 0;
-  });
-  // A gang may be admitted before a controller makes its pods, and gives them random names.
-  const auto stands_for_it = [&](const std::string& name) {
-    return name == pod.name ||
-           (owned && !objects.find(live::pod_kind().key(pod.namespace_name, name)));
-  };
-  for (const std::string& key :
-       objects.gangs().of_source(kind->key(pod.namespace_name, pod_group))) {
-    const live::GangPtr gang = objects.gangs().find(key);
-    const auto& pod_sets = gang->workload->gang.pod_sets;
-    const bool named = std::any_of(pod_sets.begin(), pod_sets.end(), [&](const auto& each) {
-      return std::any_of(each.pods.begin(), each.pods.end(), stands_for_it);
-    });
-    if (gang->admission && !gang->evicting && !named)
-      return "workload " + key +
-             " is admitted without this pod, so the pod gets no node. To place all its pods anew, "
-             "suspend and resume it";
-  }
-  return "";
 }
 
 std::string first_user(live::ObjectStore& objects, const Item& item) {

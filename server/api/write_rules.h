@@ -17,14 +17,11 @@ Error field_error(const std::string& field, std::string message);
 struct Fixed {
   std::vector<Error> causes;
   std::vector<std::string> gangs;  // the admitted ones that would differ
+  bool resizes = false;            // others may follow a new number of pods
 };
 /// `probe`: of `after`.
 Fixed changes_of_fixed(live::ObjectStore& objects, const live::Object& before,
                        const live::Object& after, const live::Probe& probe);
-
-/// A warning if the waiting pod joins a PodGroup that is admitted without it. Else empty.
-std::string late_pod_warning(live::ObjectStore& objects, const live::Object& pod,
-                             const std::string& pod_group);
 
 /// The key of an admitted gang that uses this queue, flavor or topology. Empty: none does.
 std::string first_user(live::ObjectStore& objects, const Item& item);

@@ -4,9 +4,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "ingest/workloads/workload_admission.h"
+#include "output/text/pod_names.h"
 #include "server/api/item.h"
 #include "server/http/clocks.h"
+#include "server/objects/gang_update.h"
 #include "server/service/log.h"
+#include "topology/text/wording.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -25,7 +29,7 @@ std::string eviction_meaning(EvictionReason reason) {
     case EvictionReason::kPodsReadyTimeout:
       return "its pods were not ready in time";
     case EvictionReason::kNodeFailures:
-      return "one of its nodes is lost";
+      return "one of its nodes is lost and cannot be replaced";
     case EvictionReason::kClusterQueueStopped:
     case EvictionReason::kLocalQueueStopped:
       return "its queue is drained";
@@ -202,6 +206,51 @@ void GangActor::follow_admission() {
   start_.nodes_checked = false;
   const GangRecord* old = record_.current();
   if (start_.status.racks == 0 && old != nullptr) start_.status.racks = old->racks;
+  if (!gang_->moves.empty()) announce_moves();
+}
+
+void GangActor::announce_moves() {
+  constexpr std::size_t kLongestNote = 800;  // the API server takes 1 kB
+  const core::Workload& workload = *gang_->workload;
+  const std::vector<core::Origin> owners = record_.owners(workload);
+  if (owners.empty()) return;
+  Event event{record_.name().namespace_name, owners.front()};
+  event.reason = "NodeReplaced";
+  const NodeRoom& room = shared_.mirror.nodes();
+  std::int64_t untold = 0;
+  for (const core::Move& move : gang_->moves) {
+    const solver::PodSet* pods = ingest::find_pod_set(workload, move.pod_set);
+    std::int64_t told = 0;
+    for (; pods != nullptr && told < move.pods; ++told) {
+      const auto p = static_cast<std::size_t>(pods - workload.gang.pod_sets.data());
+      const std::string text = "pod " + output::pod_name(workload, p, move.rank + told) +
+                               " moves from " + room.of_host(move.from.str()) + " to " +
+                               room.of_host(move.to.str());
+      if (event.note.size() + text.size() > kLongestNote) break;
+      event.note += (event.note.empty() ? "" : "; ") + text;
+    }
+    untold += move.pods - told;
+  }
+  if (untold > 0) event.note += "; " + counted(untold, "more pod moves", "more pods move");
+  notices_.announce(std::move(event));
+}
+
+/// True if the scheduler will take the gang's pods off that node as soon as none runs there.
+bool GangActor::is_broken(const std::string& node) const {
+  return std::any_of(gang_->broken.begin(), gang_->broken.end(), [&](const core::BrokenHost& each) {
+    return (each.lost || each.cause != core::BrokenHost::Cause::kTimedTaint) &&
+           shared_.mirror.nodes().of_host(each.host.str()) == node;
+  });
+}
+
+/// A pod that is released to a node can go to no other, so it must end if it cannot be bound there.
+void GangActor::recall_pods() {
+  for (const auto& [name, pod] : members()) {
+    if (pod->released() && !pod->bound && !pod->terminating &&
+        (is_broken(pod->node) || !shared_.mirror.nodes().exists(pod->node)) &&
+        calls_->may_send(pod->uid) && confirmation_.covers(pod->seen))
+      calls_->send(pod->uid, {evict_request(*pod), &pod_resource(), pod->name, true});
+  }
 }
 
 void GangActor::evict(const Census& pods) {
@@ -263,6 +312,7 @@ void GangActor::start(const Census& pods) {
   const Lane lane = fence_.inherited() && pods.waiting == 0 ? Lane::kBackground : Lane::kUrgent;
   if (!record(start_.status, lane) || !fence_.stop_inherited(members())) return;
   if (job != nullptr && !resume(*job)) return;
+  if (!gang_->broken.empty() || !gang_->moves.empty()) recall_pods();
   if (!lacks_pods) release(pods);
 }
 
@@ -283,15 +333,21 @@ void GangActor::note_delay(bool lacks_pods, std::int64_t surplus) {
                          ? "its nodes are booked, but the Job has not created all its pods"
                          : "it has more pods than its admission has places, and the others wait";
   }
+  if (gang_->reason == core::Reason::kNodeHealth) {
+    status.reason = core::reason_name(gang_->reason);
+    status.message = "it waits for a node in place of " + joined(live::lost_hosts(*gang_)) + ": " +
+                     gang_->message;
+  }
   tell(status);
 }
 
 /// Orders the eviction of a gang that cannot go on. True if it has.
 bool GangActor::withdraw(const Census& pods) {
   const NodeRoom& room = shared_.mirror.nodes();
-  for (std::size_t i = 0; !start_.nodes_checked && i < start_.booking->nodes().size(); ++i) {
+  for (std::size_t i = 0;
+       !start_.nodes_checked && !start_.began && i < start_.booking->nodes().size(); ++i) {
     for (const std::string& node : start_.booking->nodes()[i]) {
-      if (start_.began ? room.exists(node) : room.usable(node)) continue;
+      if (room.usable(node)) continue;
       order_eviction(EvictionReason::kNodeFailures,
                      "node " + node + " is deleted, cordoned or not ready");
       return true;
@@ -383,7 +439,7 @@ std::vector<Booking::Target> GangActor::with_room(std::vector<Booking::Target> t
   std::erase_if(targets, [&](const Booking::Target& target) {
     const Pod& pod = *target.pod;
     if (pod.claim == target.node) return false;
-    if (!pod.other_gates.empty()) return true;
+    if (!pod.other_gates.empty() || is_broken(target.node)) return true;
     topology::Amounts& besides = taken[target.node];
     if (!target.behind_own && shared_.mirror.nodes().has_room(target.node, pod.request, besides))
       return besides.add(pod.request), false;

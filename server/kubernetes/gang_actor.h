@@ -82,6 +82,9 @@ class GangActor {
   void wait(const Census& pods);
   void stop_strays(const Census& pods);
   void follow_admission();
+  void announce_moves();
+  bool is_broken(const std::string& node) const;
+  void recall_pods();
   void evict(const Census& pods);
   void stop_pods();
   void start(const Census& pods);

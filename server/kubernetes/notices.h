@@ -39,6 +39,8 @@ class Notices {
   /// The gang has that reason now; an empty one means none. Each reason is told at most once a
   /// minute. `event` is filled in but for reason and note.
   void tell(const GangStatus& status, Event event, Calls& calls);
+  /// An event that changes no reason. The next tell() sends it.
+  void announce(Event event) { events_.add(std::move(event)); }
   /// Brings the conditions of pods that wait up to what was told, a few at a time.
   void write_conditions(const Mirror::Members& members, Calls& calls) const;
 

@@ -18,9 +18,7 @@ bool matches_request(const core::WorkloadState& gang, const core::Admission& adm
   if (gang.of_pods || asked.is_tree()) return true;
   return admission.pod_sets.size() == asked.pod_sets.size() &&
          std::all_of(admission.pod_sets.begin(), admission.pod_sets.end(), [&](const auto& held) {
-           const solver::PodSet* pods = ingest::find_pod_set(*gang.workload, held.name);
-           return pods != nullptr && held.count <= pods->count &&
-                  held.count >= pods->min_count.value_or(pods->count);
+           return ingest::find_pod_set(*gang.workload, held.name) != nullptr;
          });
 }
 

@@ -154,6 +154,37 @@ void ClusterObjects::set_definition(const Object& object, bool deleted) {
   }
 }
 
+const NodeRecord* ClusterObjects::node_of(topology::Symbol host) const {
+  const auto named = nodes_.find(host);
+  const NodeRecord* found =
+      named != nodes_.end() && named->second->hostname() == host ? named->second.get() : nullptr;
+  for (auto [at, end] = names_.equal_range(host); at != end; ++at) {
+    const NodeRecord& other = *nodes_.at(at->second);
+    const auto rank = [](const NodeRecord& node) {
+      return std::pair(!node.usable(), node.name.view());
+    };
+    if (found == nullptr || rank(other) < rank(*found)) found = &other;
+  }
+  return found;
+}
+
+void ClusterObjects::follow_host(const NodePtr& old, const NodePtr& record,
+                                 ClusterChanges& changes) {
+  const bool leaves = old && (!record || record->hostname() != old->hostname());
+  if (old && !record) changes.lost_hosts.insert(old->hostname());
+  if (leaves) {
+    const auto [first, last] = names_.equal_range(old->hostname());
+    const auto own =
+        std::find_if(first, last, [&](const auto& e) { return e.second == old->name; });
+    if (own != last) names_.erase(own);
+  }
+  if (record && (!old || leaves) && record->hostname() != record->name)
+    names_.emplace(record->hostname(), record->name);
+  if (old && (leaves || std::tie(old->ready, old->unschedulable, old->taints) !=
+                            std::tie(record->ready, record->unschedulable, record->taints)))
+    changes.changed_hosts.insert(old->hostname());
+}
+
 void ClusterObjects::move_nodes(ClusterChanges& changes) {
   changes.nodes = std::exchange(changed_nodes_, {});
   for (auto each = changes.nodes.begin(); each != changes.nodes.end();) {
@@ -166,8 +197,7 @@ void ClusterObjects::move_nodes(ClusterChanges& changes) {
       each = changes.nodes.erase(each);
       continue;
     }
-    if (!record)
-      changes.lost_hosts.insert(old->labels.find(topology::hostname_label()).value_or(name));
+    follow_host(old, record, changes);
     if (!old || !record || old->labels != record->labels || old->usable() != record->usable()) {
       const bool first = record && samples_.count(*record, 1, samples_by_);
       const bool last = old && samples_.count(*old, -1, samples_by_);

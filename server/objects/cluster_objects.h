@@ -11,6 +11,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <unordered_map>
 #include <unordered_set>
 #include <utility>
 #include <vector>
@@ -45,6 +46,8 @@ struct Stale {
 struct ClusterChanges {
   Nodes nodes;                                      // null: it is gone
   std::unordered_set<topology::Symbol> lost_hosts;  // hostnames of those that are gone
+  /// The same, and those of the nodes whose health, taints or hostname have changed.
+  std::unordered_set<topology::Symbol> changed_hosts;
   std::optional<core::Redefine> definitions;
   Stale stale;
 };
@@ -70,6 +73,8 @@ class ClusterObjects {
   // As of the last derive().
   FamilyReader& reader() { return *reader_; }
   const Nodes& nodes() const { return labelled_ ? *labelled_ : nodes_; }
+  /// The node with that hostname, preferably a usable one. Null: there is none.
+  const topology::NodeRecord* node_of(topology::Symbol host) const;
   const std::shared_ptr<const core::Inventory>& definitions() const { return definitions_; }
   /// What is wrong with the definitions together, such as a circle of queues.
   const std::vector<Error>& faults() const { return faults_; }
@@ -77,6 +82,7 @@ class ClusterObjects {
  private:
   bool is_default_class(const std::string& name) const;
   void set_slice(const Object& object, bool deleted);
+  void follow_host(const NodePtr& old, const NodePtr& record, ClusterChanges& changes);
   void move_nodes(ClusterChanges& changes);
   bool caps_flavors() const;
   void redefine(bool labels_nodes, ClusterChanges& changes);
@@ -86,6 +92,8 @@ class ClusterObjects {
   std::shared_ptr<const config::Settings> settings_;
   Nodes nodes_, changed_nodes_;
   std::optional<Nodes> labelled_;  // by HyperNodes, if there are any
+  /// Names by hostname, of the nodes whose name is not their hostname.
+  std::unordered_multimap<topology::Symbol, topology::Symbol> names_;
   NodeDevices devices_;
   NodeSamples samples_;       // of nodes_
   ingest::ReadContext read_;  // definitions as they were read

@@ -57,8 +57,7 @@ std::shared_ptr<const core::Admission> admission_at_pods(const core::WorkloadSta
   for (std::size_t i = 0; i < gang.admission->pod_sets.size(); ++i) {
     const core::PodSetAssignment& each = gang.admission->pod_sets[i];
     const solver::PodSet* asked = ingest::find_pod_set(*gang.workload, each.name);
-    if (asked == nullptr || each.levels.empty() || each.levels.back() != topology::hostname_label())
-      continue;
+    if (asked == nullptr || !each.names_hosts()) continue;
     auto size = std::find_if(sizes.begin(), sizes.end(),
                              [&](const auto& known) { return known.first == asked->request; });
     if (size == sizes.end()) size = sizes.insert(size, {asked->request, {}});
@@ -68,7 +67,8 @@ std::shared_ptr<const core::Admission> admission_at_pods(const core::WorkloadSta
     std::vector<Symbol> hosts, ranks;
     for (const core::PodRecord* pod : pods) {
       const auto node = nodes.find(Symbol::find(pod->node.view()));
-      if (node != nodes.end() && pod->request == request)
+      if (node != nodes.end() && node->second->usable() && !pod->terminating &&
+          pod->request == request)
         hosts.push_back(
             node->second->labels.find(topology::hostname_label()).value_or(node->first));
     }

@@ -6,8 +6,11 @@
 #include <utility>
 
 #include "actors/capacity/state_hash.h"
+#include "ingest/workloads/workload_admission.h"
 #include "ingest/workloads/workload_status.h"
 #include "model/codec/record_text.h"
+#include "model/resize.h"
+#include "server/objects/resizing.h"
 #include "server/objects/workload_store.h"
 
 namespace tessera::live {
@@ -19,6 +22,7 @@ void apply_edits(const core::GangEdits& edits, core::Workload& workload) {
   const bool finished = workload.status.finished;
   workload.status = edits.status;
   workload.status.finished = workload.status.finished || finished;
+  if (workload.elastic) workload.status.reclaimable.clear();  // as in a Workload that is read
   for (core::ReclaimablePods& pods : workload.status.reclaimable) {
     for (solver::PodSet& pod_set : workload.gang.pod_sets) {
       if (pod_set.name != pods.pod_set) continue;
@@ -94,6 +98,24 @@ core::Workload as_admitted(const core::WorkloadState& gang, const core::Workload
   return kept;
 }
 
+/// The gang gives back its surplus at once. What it lacks it gets by growth.
+void follow_size(core::WorkloadState& gang, core::Workload& kept, const core::Workload& read,
+                 Cause cause) {
+  const bool joins = is_made_of_pods(kept);
+  if ((!joins && !cause.resizes) || gang.evicting || gang.theirs || !read.invalid.empty()) return;
+  const auto& held = gang.admission->pod_sets;
+  const auto is_known = [&](const auto& each) { return ingest::find_pod_set(kept, each.name); };
+  core::Workload resized = kept;
+  if (!(joins ? add_new_members(resized, read) : resize(resized, read)) ||
+      !std::all_of(held.begin(), held.end(), is_known))
+    return;
+  kept = std::move(resized);
+  auto admission = std::make_shared<core::Admission>(core::cut_to(kept, *gang.admission));
+  if (admission->pods() < gang.admission->pods()) ++gang.admissions;
+  gang.admission = std::move(admission);
+  gang.moves.clear();
+}
+
 }  // namespace
 
 std::string holdings_text(const core::Admission& admission) {
@@ -120,7 +142,14 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
   status.admission.reset();
   status.quota_reserved = false;
   status.evicted = status.evicted && gang.theirs;  // who gave the admission also ends it
-  if (gang.admission && !given) workload = as_admitted(gang, workload, cause);
+  status.finished = status.finished || gang.replaced;
+  if (gang.admission && !given) {
+    core::Workload kept = as_admitted(gang, workload, cause);
+    follow_size(gang, kept, workload, cause);
+    gang.ready_withdrawn =
+        !status.pods_ready && (gang.ready_withdrawn || gang.workload->status.pods_ready);
+    workload = std::move(kept);
+  }
   const std::shared_ptr<const core::Workload> old = gang.workload;
   if (status.finished && (gang.admission || !old || !old->status.finished)) release(gang, now);
   gang.expired = gang.expired && status.finished;
@@ -161,6 +190,14 @@ std::shared_ptr<const core::GangEdits> edits_of(const Object& object, const core
   return edits;
 }
 
+std::vector<std::string> lost_hosts(const core::WorkloadState& gang) {
+  std::vector<std::string> hosts;
+  for (const core::BrokenHost& each : gang.broken) {
+    if (each.lost) hosts.push_back(each.host.str());
+  }
+  return hosts;
+}
+
 core::Workload engine_workload(const core::WorkloadState& gang) {
   core::Workload out = *gang.workload;
   core::WorkloadStatus& status = out.status;
@@ -173,6 +210,8 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.quota_reserved = true;
   status.admitted_at = gang.since;
   status.pods_ready = gang.started;
+  status.unready_since = gang.unready_since;
+  status.unhealthy_nodes = lost_hosts(gang);
   status.evicted = status.evicted || gang.evicting;
   // Reclaimable pods use no quota.
   for (const core::ReclaimablePods& pods : status.reclaimable) {

@@ -15,6 +15,7 @@ struct Cause {
   bool changed = false;
   bool fact = false;           // its admission counts
   bool has_connector = false;  // it deals with suspended jobs
+  bool resizes = false;        // as of Change
   bool has_pods = false;       // bound ones, before this turn
 };
 
@@ -27,6 +28,9 @@ std::shared_ptr<const core::GangEdits> edits_of(const Object& object, const core
 
 /// What an admission books, as a text. A host stands without the levels above it.
 std::string holdings_text(const core::Admission& admission);
+
+/// The broken hosts whose pods are to be replaced.
+std::vector<std::string> lost_hosts(const core::WorkloadState& gang);
 
 /// The gang as an engine takes it: with its admission, its back-off and its place in the queue.
 core::Workload engine_workload(const core::WorkloadState& gang);

@@ -10,6 +10,7 @@
 #include "ingest/fields/api_names.h"
 #include "ingest/link/claims.h"
 #include "model/codec/record_text.h"
+#include "server/objects/resizing.h"
 
 namespace tessera::live {
 namespace {
@@ -127,7 +128,8 @@ void ObjectStore::take(const Change& change, Probe probe) {
     gang.given = 0;
   }
   Pending& pending = pending_[&entry];
-  pending.cause = {true, change.fact || pending.cause.fact};
+  pending.cause = {true, change.fact || pending.cause.fact, false,
+                   change.resizes || pending.cause.resizes};
   pending.is_new = !pending.cause.fact && (pending.is_new || !was_there);
   pending.alone = std::move(probe.alone);
   pending.ready = probe.ready;
@@ -331,6 +333,11 @@ bool ObjectStore::read_pods_alone(const Family& pods, const Family& owners) {
   for (const core::PodRecord& record : records.pods) {
     if (record.workload.empty()) return false;
   }
+  // A pod that waits may be a new member of a PodGroup.
+  const auto exist =
+      std::count_if(pods.begin(), pods.end(), [](auto pod) { return !!pod->object; });
+  if (exist > std::ssize(records.pods) && is_made_of_pods(*gangs_.find(keys[0])->workload))
+    return false;
   take_pods(pods, records.pods);
   take_seats(std::move(records.seats), {});
   // A gang that only its pods kept, such as a replica after scaling down, ends with the last one.
@@ -500,7 +507,10 @@ void ObjectStore::take_pods(const Family& family, const std::vector<core::PodRec
     if (entry->pod) gangs_.count_pod(*entry->pod, entry->ready, -1);
     if (const auto pending = pending_.find(entry); pending != pending_.end())
       entry->ready = pending->second.ready.value_or(entry->ready);
-    if (at == pods.end() || at->name != name) {
+    const bool gone = at == pods.end() || at->name != name;
+    if (entry->pod && !entry->pod->terminating && (gone || at->terminating))
+      gangs_.note_ended_pod(*entry->pod);
+    if (gone) {
       if (entry->pod)
         derived_.inputs.emplace_back(core::PodDelete{entry->pod->namespace_name, entry->pod->name});
       entry->pod = nullptr;

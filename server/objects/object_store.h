@@ -28,6 +28,7 @@ struct Change {
   bool fact = false;
   bool edit = false;  // of a Workload that the server made: the object is not stored
   std::vector<std::string> anew = {};  // admitted gangs that this fact contradicts
+  bool resizes = false;                // other admitted gangs follow its new number of pods
 };
 
 /// What differs, besides WorkloadStore::touched().

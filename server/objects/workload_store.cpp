@@ -7,7 +7,9 @@
 
 #include "actors/capacity/state_hash.h"
 #include "ingest/link/topologies.h"
+#include "model/resize.h"
 #include "server/objects/follow_pods.h"
+#include "server/objects/gang_update.h"
 
 namespace tessera::live {
 namespace {
@@ -18,7 +20,7 @@ std::vector<topology::Symbol> hosts_of(const GangPtr& gang) {
   std::vector<topology::Symbol> hosts;
   if (!gang || !gang->admission) return hosts;
   for (const core::PodSetAssignment& pod_set : gang->admission->pod_sets) {
-    if (pod_set.levels.empty() || pod_set.levels.back() != topology::hostname_label()) continue;
+    if (!pod_set.names_hosts()) continue;
     for (const auto domain : pod_set.domains) hosts.push_back(domain.values.back());
   }
   return hosts;
@@ -39,6 +41,19 @@ std::uint64_t place_hash(const std::string& namespace_name, const std::string& q
   return core::text_hash(namespace_name) + (queue.empty() ? 0 : 31 * core::text_hash(queue));
 }
 
+/// Its job may have been resized since the admission was recorded.
+void follow_adopted_size(core::WorkloadState& gang) {
+  if (gang.of_pods || gang.workload->gang.is_tree()) return;
+  const auto workload = std::make_shared<core::Workload>(*gang.workload);
+  const auto held = std::make_shared<core::Admission>(core::cut_to(*workload, *gang.admission));
+  for (std::size_t p = 0; p < held->pod_sets.size(); ++p) {
+    const solver::PodSet& asked = workload->gang.pod_sets[p];
+    if (held->pod_sets[p].count < asked.min_count.value_or(asked.count)) workload->elastic = true;
+  }
+  gang.workload = workload;
+  gang.admission = held;
+}
+
 }  // namespace
 
 std::size_t bytes_of(const core::Workload& workload) {
@@ -49,6 +64,10 @@ std::size_t bytes_of(const core::Workload& workload) {
 void release(core::WorkloadState& gang, std::int64_t now) {
   gang.admission = nullptr;
   gang.checks.clear();
+  gang.broken.clear();
+  gang.moves.clear();
+  gang.unready_since = INT64_MIN;
+  gang.ready_withdrawn = false;
   gang.theirs = gang.started = gang.evicting = gang.stopped = false;
   gang.since = now;
 }
@@ -194,6 +213,7 @@ void WorkloadStore::count_pod(const core::PodRecord& pod, bool ready, int sign) 
   if (key.empty()) return;
   Pods& pods = pods_[key];
   if (ready) pods.ready += sign;
+  if (!ready && !pod.terminating) pods.unready += sign;
   if (sign > 0) {
     pods.bound.insert(&pod);
   } else if (pods.bound.erase(&pod); pods.bound.empty()) {
@@ -205,6 +225,53 @@ void WorkloadStore::count_pod(const core::PodRecord& pod, bool ready, int sign) 
 void WorkloadStore::note_new_pod(const std::string& key) {
   const GangPtr gang = find(key);
   if (may_run(gang) && !gang->theirs && !gang->managed) with_new_pods_.insert(key);
+}
+
+void WorkloadStore::note_ended_pod(const core::PodRecord& pod) {
+  const GangPtr gang = find(pod.workload);
+  if (!may_run(gang)) return;
+  ended_pods_.emplace(pod.workload, pod.node.str());
+  // A Job without indexes chooses itself which pods end when it shrinks.
+  if (gang->managed && gang->workload->elastic) with_new_pods_.insert(pod.workload);
+}
+
+std::unordered_set<std::string_view> WorkloadStore::nodes_in_use(const std::string& key) const {
+  std::unordered_set<std::string_view> nodes;
+  const auto pods = pods_.find(key);
+  if (pods == pods_.end()) return nodes;
+  for (const core::PodRecord* pod : pods->second.bound) {
+    if (!pod->terminating) nodes.insert(pod->node.view());
+  }
+  return nodes;
+}
+
+void WorkloadStore::replace_slices(std::int64_t now) {
+  std::vector<std::string> slices;
+  for (const auto& [key, before] : touched_) {
+    const GangPtr gang = find(key);
+    if (gang && gang->waits() && !gang->workload->replaces.empty()) slices.push_back(key);
+  }
+  for (const std::string& key : slices) {
+    const std::shared_ptr<const core::Workload> asked = find(key)->workload;
+    const GangPtr old = find(asked->replaces);
+    if (!may_run(old) || old->theirs || !asked->active || !asked->invalid.empty() ||
+        !core::differs_only_in_size(*old->workload, *asked))
+      continue;
+    core::WorkloadState& slice = edit(key);
+    slice.admission = std::make_shared<core::Admission>(core::cut_to(*asked, *old->admission));
+    slice.cluster_queue = old->cluster_queue;
+    slice.checks = old->checks;
+    slice.started = old->started;
+    slice.since = now;
+    slice.reason = core::Reason::kNone;
+    ++slice.admissions;
+    const auto finished = std::make_shared<core::Workload>(*old->workload);
+    finished->status.finished = true;
+    core::WorkloadState& replaced = edit(asked->replaces);
+    release(replaced, now);
+    replaced.workload = finished;
+    replaced.replaced = true;
+  }
 }
 
 void WorkloadStore::follow_pods(const Nodes& nodes) {
@@ -243,6 +310,7 @@ bool WorkloadStore::take(const core::GangOrder& order, std::int64_t now) {
   if (!order.admission) return true;
   release(gang, now);
   gang.admission = order.admission;
+  if (!order.evicting) follow_adopted_size(gang);
   gang.cluster_queue = order.admission->cluster_queue;
   ++gang.admissions;
   gang.runs = false;
@@ -296,11 +364,22 @@ Observation WorkloadStore::observe(const std::string& key) const {
     return each.state == core::CheckState::kRetry || each.state == core::CheckState::kRejected;
   });
   if (failed) return kCheckFailed;
-  if (gang->started || status.evicted) return kNone;
-  std::int64_t admitted = 0;
-  for (const core::PodSetAssignment& each : gang->admission->pod_sets) admitted += each.count;
+  if (status.evicted) return kNone;
+  if (gang->started) return observe_recovery(key);
+  const std::int64_t admitted = gang->admission->pods();
   return status.pods_ready || (pods != pods_.end() && pods->second.ready >= admitted) ? kPodsReady
                                                                                       : kNone;
+}
+
+/// A pod that is missing may have succeeded, so only its lost host or its successor shows a
+/// failure.
+Observation WorkloadStore::observe_recovery(const std::string& key) const {
+  const GangPtr gang = find(key);
+  const auto pods = pods_.find(key);
+  const bool unready = watches_recovery_ && (gang->ready_withdrawn || !lost_hosts(*gang).empty() ||
+                                             (pods != pods_.end() && pods->second.unready > 0));
+  if (unready == (gang->unready_since != INT64_MIN)) return Observation::kNone;
+  return unready ? Observation::kPodsUnready : Observation::kPodsReady;
 }
 
 std::map<std::string, Observation> WorkloadStore::observations() const {
@@ -319,6 +398,7 @@ void WorkloadStore::end_observations() {
 }
 
 void WorkloadStore::end_turn() {
+  ended_pods_.clear();
   for (const auto& [key, before] : std::exchange(touched_, {})) index(key, before, find(key));
 }
 

@@ -44,6 +44,7 @@ bool is_of_load_test(const core::Workload& workload);
 enum class Observation : std::uint8_t {
   kNone,
   kPodsReady,
+  kPodsUnready,  // after they were ready
   kDeactivated,  // spec.active is false, or its admission was rejected
   kCheckFailed,
   kPodsGone,  // it is being evicted, has no bound pod, and the eviction is acknowledged
@@ -82,6 +83,14 @@ class WorkloadStore {
   /// known.
   void count_pod(const core::PodRecord& pod, bool ready, int sign);
   void note_new_pod(const std::string& key);
+  /// The pod is gone, or has begun to terminate.
+  void note_ended_pod(const core::PodRecord& pod);
+  /// In this turn: the keys of their gangs, and their nodes.
+  const std::set<std::pair<std::string, std::string>>& ended_pods() const { return ended_pods_; }
+  /// The nodes on which a pod of the gang is bound and does not terminate.
+  std::unordered_set<std::string_view> nodes_in_use(const std::string& key) const;
+  /// Gives each touched workload slice that waits the pods of the one that it replaces.
+  void replace_slices(std::int64_t now);
   void forget_new_pods() { with_new_pods_.clear(); }
   /// Moves the server's own placements to where new pods of theirs run (follow_pods.h).
   void follow_pods(const Nodes& nodes);
@@ -93,6 +102,8 @@ class WorkloadStore {
   void await_acknowledgements(bool awaits);
   /// Whether an eviction ends only with the order kStopped.
   void await_orders(bool awaits) { awaits_orders_ = awaits; }
+  /// Whether it matters that the pods of a gang that has started stop being ready.
+  void watch_recovery(bool watches) { watches_recovery_ = watches; }
   /// An `evict` effect of that gang was opened (1) or acknowledged (-1).
   void count_evict(const std::string& key, int sign);
   /// The gang's eviction waits for no acknowledgement any more.
@@ -113,9 +124,10 @@ class WorkloadStore {
  private:
   struct Pods {
     std::unordered_set<const core::PodRecord*> bound;
-    std::int64_t ready = 0;
+    std::int64_t ready = 0, unready = 0;  // the second: without those that terminate
   };
   Observation observe(const std::string& key) const;
+  Observation observe_recovery(const std::string& key) const;
   bool awaits_acknowledgement(const std::string& key) const;
   void look_at(const std::string& key);
   void index(const std::string& key, const GangPtr& before, const GangPtr& after);
@@ -129,7 +141,8 @@ class WorkloadStore {
   std::set<std::string> due_;  // gangs that may have an observation
   std::set<std::string> rejected_, with_new_pods_;
   std::unordered_map<std::string, int> open_evicts_;
-  bool awaits_acknowledgements_ = false, awaits_orders_ = false;
+  bool awaits_acknowledgements_ = false, awaits_orders_ = false, watches_recovery_ = false;
+  std::set<std::pair<std::string, std::string>> ended_pods_;
   // As of the last end_turn(). The second is made when it is first needed.
   std::unordered_set<std::string> unadmitted_;
   std::optional<std::unordered_map<topology::Symbol, std::set<std::string>>> by_host_;

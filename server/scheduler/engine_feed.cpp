@@ -12,11 +12,23 @@
 #include "model/codec/record_text.h"
 #include "model/grown.h"
 #include "model/held_at_start.h"
+#include "output/text/replacement_text.h"
 
 namespace tessera::server {
 namespace {
 
 bool in_engine(const live::GangPtr& gang) { return gang && (gang->admission || gang->waits()); }
+
+/// A second pass and a replacement depend on the states and the podSetUpdates of the checks.
+bool checks_differ(const core::WorkloadState& before, const core::WorkloadState& after) {
+  const auto text = [](const core::WorkloadState& gang) {
+    core::Workload only;
+    only.status.checks = gang.workload->status.checks;
+    return core::text_of_value(only);
+  };
+  return before.workload != after.workload && !after.workload->status.checks.empty() &&
+         text(before) != text(after);
+}
 
 /// True if the engine must book what `after` holds anew.
 bool holds_otherwise(const core::WorkloadState& before, const core::WorkloadState& after) {
@@ -25,12 +37,14 @@ bool holds_otherwise(const core::WorkloadState& before, const core::WorkloadStat
   };
   return after.admission && (after.admission != before.admission ||
                              after.workload->status.evicted != before.workload->status.evicted ||
-                             booked(before) != booked(after));
+                             live::lost_hosts(before) != live::lost_hosts(after) ||
+                             checks_differ(before, after) || booked(before) != booked(after));
 }
 
-core::Input input_of(live::Observation seen, core::GangId id) {
+core::Input input_of(live::Observation seen, core::GangId id, std::int64_t now) {
   using enum live::Observation;
   if (seen == kPodsReady) return core::Started{id};
+  if (seen == kPodsUnready) return core::Unready{id, now};
   if (seen == kDeactivated) return core::Suspend{id};
   if (seen == kCheckFailed) return core::Evict{id, INT64_MIN, true};
   return core::PodsGone{id};
@@ -164,19 +178,23 @@ void EngineFeed::add_change(const std::string& key, const live::GangPtr& before,
 }
 
 /// True if further observations may follow from these, or a gang has no id yet.
-bool EngineFeed::add_observations(std::vector<core::Input>& inputs) const {
+bool EngineFeed::add_observations(std::vector<core::Input>& inputs, std::int64_t now) {
   bool more = false;
   for (const auto& [key, seen] : gangs_.observations()) {
     const auto id = ids_.find(key);
-    if (id != ids_.end()) inputs.push_back(input_of(seen, id->second));
-    more = more || id == ids_.end() || seen != live::Observation::kPodsReady;
+    const bool unready = seen == live::Observation::kPodsUnready;
+    const bool of_readiness = unready || seen == live::Observation::kPodsReady;
+    more = more || id == ids_.end() || !of_readiness;
+    if (id == ids_.end()) continue;
+    inputs.push_back(input_of(seen, id->second, now));
+    if (of_readiness) gangs_.edit(key).unready_since = unready ? now : INT64_MIN;
   }
   return more;
 }
 
 void EngineFeed::decide(Instant instant, const Turn& turn) {
   // Observations go before the time, which may be that of a gang's deadline.
-  const bool evicts = add_observations(instant.inputs) || !turn.evictions.empty();
+  const bool evicts = add_observations(instant.inputs, turn.now) || !turn.evictions.empty();
   const bool is_new = !std::exchange(decided_, true);
   if (is_new || evicts || !instant.inputs.empty() || !instant.submits.empty() ||
       turn.now >= next_deadline()) {
@@ -194,7 +212,7 @@ EngineFeed::Instant EngineFeed::end_evictions(Instant instant, const Turn& turn)
   for (int step = 0; step < kMostSteps && (step == 0 || !instant.inputs.empty()); ++step) {
     instant.inputs.emplace_back(core::Hold{});
     run(std::exchange(instant, {}), turn);
-    add_observations(instant.inputs);
+    add_observations(instant.inputs, turn.now);
   }
   instant = {};
   if (!released_.empty()) {
@@ -269,10 +287,12 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
     released_.insert(key);
   }
   for (const core::RefusedWorkload& refused : record.refused) take(refused);
+  for (const core::Replacement& replacement : record.replacements) take(replacement, now);
   for (const core::Admitted& admitted : record.admitted) {
     core::WorkloadState& gang = gangs_.edit(keys_.at(admitted.gang));
     ++gang.admissions;
     gang.theirs = false;
+    gang.moves.clear();
     gang.admission = admitted.grows ? std::make_shared<const core::Admission>(
                                           core::merged(*gang.admission, *admitted.admission))
                                     : admitted.admission;
@@ -335,6 +355,30 @@ void EngineFeed::take(const core::RefusedWorkload& refused) {
   }
   refused_.insert(refused.gang);
   set_reason(key->second, reason, refused.detail, refused.cluster_queue);
+}
+
+void EngineFeed::take(const core::Replacement& replacement, std::int64_t now) {
+  const std::string& key = keys_.at(replacement.gang);
+  if (const auto& failure = replacement.rejection) {
+    const auto flavor = core::find_flavor(known_->flavors, failure->flavor);
+    const auto* topology = flavor ? &known_->flavors[index(*flavor)].topology.value() : nullptr;
+    set_reason(key, output::failure_reason(replacement),
+               output::lacking_text(failure->refusal.value(), topology),
+               gangs_.find(key)->cluster_queue);
+  }
+  if (!replacement.admission) return;
+  core::WorkloadState& gang = gangs_.edit(key);
+  const bool second_pass = std::exchange(gang.admission, replacement.admission)->is_delayed();
+  ++gang.admissions;
+  gang.theirs = false;
+  gang.reason = core::Reason::kNone;
+  gang.message.clear();
+  std::erase_if(gang.broken, [](const core::BrokenHost& each) { return each.lost; });
+  if (second_pass) {
+    gang.since = now;
+  } else {
+    gang.moves = replacement.moves;
+  }
 }
 
 void EngineFeed::set_reason(const std::string& key, core::Reason reason, const std::string& message,

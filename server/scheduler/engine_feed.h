@@ -56,13 +56,14 @@ class EngineFeed {
   bool knows_queue_of(const core::Workload& workload) const;
   void add_touched(const Gangs& told, Instant& instant);
   void add_change(const std::string& key, const live::GangPtr& before, Instant& instant);
-  bool add_observations(std::vector<core::Input>& inputs) const;
+  bool add_observations(std::vector<core::Input>& inputs, std::int64_t now);
   void decide(Instant instant, const Turn& turn);
   Instant end_evictions(Instant instant, const Turn& turn);
   void run(Instant instant, const Turn& turn);
   void take(const core::LifeChange& change, std::int64_t now);
   void take(const core::CycleRecord& record, std::int64_t now);
   void take(const core::RefusedWorkload& refused);
+  void take(const core::Replacement& replacement, std::int64_t now);
   void reopen_scaled_gangs(const core::CycleRecord& record);
   void tell_unevaluated(bool all, const Turn& turn);
   void set_reason(const std::string& key, core::Reason reason, const std::string& message,

@@ -31,9 +31,10 @@ void add_drained(const core::Inventory& definitions, const live::WorkloadStore& 
 
 }  // namespace
 
-Evictions evictions_for(const live::ClusterChanges& changes, live::WorkloadStore& gangs) {
+Evictions evictions_for(const live::ClusterChanges& changes, live::WorkloadStore& gangs,
+                        bool replaces) {
   Evictions out;
-  if (!changes.lost_hosts.empty()) {
+  if (!replaces && !changes.lost_hosts.empty()) {
     for (const std::string& key : gangs.on_hosts(changes.lost_hosts))
       out.emplace(key, Eviction{core::EvictionReason::kNodeFailures});
   }

@@ -18,8 +18,9 @@ struct Eviction {
 /// By the key of the gang.
 using Evictions = std::map<std::string, Eviction>;
 
-/// Gangs on deleted nodes, found by the host names in their admissions, since an engine knows only
-/// the nodes of its flavors; and gangs of queues with stopPolicy HoldAndDrain.
-Evictions evictions_for(const live::ClusterChanges& changes, live::WorkloadStore& gangs);
+/// Gangs of queues with stopPolicy HoldAndDrain. Unless the engine `replaces` lost pods, also gangs
+/// on deleted nodes.
+Evictions evictions_for(const live::ClusterChanges& changes, live::WorkloadStore& gangs,
+                        bool replaces);
 
 }  // namespace tessera::server

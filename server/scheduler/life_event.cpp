@@ -17,7 +17,7 @@ std::vector<LifeEvent> life_events(const live::GangPtr& before, const live::Gang
   using enum LifeEvent::What;
   std::vector<LifeEvent> events;
   if (!after || after->finished()) {
-    if (before && before->admissions > 0 && !before->finished())
+    if (before && before->admissions > 0 && !before->finished() && !(after && after->replaced))
       events.push_back({2 * seq, kEnd, after ? after : before});
     return events;
   }

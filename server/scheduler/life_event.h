@@ -18,7 +18,7 @@ struct LifeEvent {
   std::uint64_t id = 0;  // rises with time: twice the number of its row, plus 1 for kAdmit
   What what = What::kAdmit;
   live::GangPtr gang = {};  // as it was then; kEvict: with the admission that it loses
-  bool grows = false;       // kAdmit: it held a part of this already
+  bool grows = false;       // kAdmit: it runs already, and its assignment has changed
   std::int64_t waited = 0;  // kAdmit: nanoseconds, never below 0
 
   std::string_view name() const;

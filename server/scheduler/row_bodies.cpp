@@ -26,7 +26,7 @@ std::string object_row_text(const live::Change& change, const live::ObjectStore:
       object.name,        object.uid,        object.created,
       object.generation,  object.version,    {object.sizes().begin(), object.sizes().end()},
       change.deleted,     change.fact,       change.edit,
-      change.anew};
+      change.anew,        change.resizes};
   if (entry != nullptr) {
     head.ties = entry->ties;
     head.node = entry->node;
@@ -70,7 +70,7 @@ Result<ObjectRow> read_object_row(const Row& row) {
                                         number_of(text.substr(kObjectKey.size())))
           : head.deleted || object->set_body(text.substr(0, text.size() - 1), sizes);
   if (object->kind == nullptr || !has_body) return fault();
-  ObjectRow out{{object, head.deleted, head.fact, head.edit, std::move(head.anew)}};
+  ObjectRow out{{object, head.deleted, head.fact, head.edit, std::move(head.anew), head.resizes}};
   out.entry.object = object;
   out.entry.ties = std::move(head.ties);
   out.entry.node = std::move(head.node);

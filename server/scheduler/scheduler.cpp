@@ -76,6 +76,9 @@ Result<void> Scheduler::configure(Setup setup) {
   objects_.queue_only_managed(setup_.manages_pods());
   objects_.await_claims(setup_.sees_claims);
   objects_.gangs().await_orders(setup_.manages_pods());
+  objects_.gangs().watch_recovery(settings_->pods_ready &&
+                                  settings_->pods_ready->recovery_timeout > 0);
+  hosts_ = {};
   if (!setup_.effects) effects_.clear();
   objects_.gangs().await_acknowledgements(setup_.effects);
   feed_ = nullptr;
@@ -207,7 +210,8 @@ void Scheduler::expire(std::int64_t now, std::int64_t retain, std::size_t most) 
 
 Commit Scheduler::settle(std::int64_t now, bool all) {
   now_ = std::max(now_, now);
-  if (now_ >= (feed_ ? feed_->next_deadline() : engine_due_)) turn();
+  if (now_ >= (feed_ ? std::min(feed_->next_deadline(), hosts_.next_deadline()) : engine_due_))
+    turn();
   while (!objects_.settled() &&
          (all || now_ >= turn_due_.value_or(0) || !objects_.gangs().settled()))
     turn();
@@ -239,8 +243,12 @@ void Scheduler::turn() {
     note_pods(again);
     return std::move(again.inputs);
   };
-  EngineFeed::Turn turn{now_, setup_.places(), evictions_for(cluster, objects_.gangs()),
-                        read_again};
+  if (setup_.places()) {
+    objects_.gangs().replace_slices(now_);
+    hosts_.mark(objects_, cluster, now_, !feed_);
+  }
+  EngineFeed::Turn turn{now_, setup_.places(),
+                        evictions_for(cluster, objects_.gangs(), setup_.places()), read_again};
   turn.evictions.merge(std::exchange(ordered_, {}));
   // In place, each new rack costs a pass over the tree, so a cluster that is loaded batch by batch
   // would take quadratic time. Without gangs nothing is decided, and the engine can wait.
@@ -255,6 +263,7 @@ void Scheduler::turn() {
         objects_, make_, EngineSetup(*settings_, *settings_->find_profile(setup_.profile)), turn,
         cluster.definitions || !objects_.gangs().touched().empty());
   }
+  if (setup_.places()) hosts_.note_admissions(objects_, now_);
   write_gangs();
   end_turn();
 }

@@ -20,6 +20,7 @@
 #include "server/scheduler/commit.h"
 #include "server/scheduler/drift.h"
 #include "server/scheduler/engine_feed.h"
+#include "server/scheduler/host_watch.h"
 #include "server/scheduler/incomplete_groups.h"
 #include "server/scheduler/row_bodies.h"
 #include "server/scheduler/snapshot.h"
@@ -108,6 +109,7 @@ class Scheduler {
   std::set<std::pair<std::int64_t, std::string>> finished_;  // shown gangs: since when, key
 
   Evictions ordered_;  // for the next turn
+  HostWatch hosts_;
   Drift drift_;
   Commit commit_;
   std::shared_ptr<const Basis> basis_;    // as last committed

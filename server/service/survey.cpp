@@ -12,6 +12,7 @@
 #include "output/json/explanation_json.h"
 #include "output/text/decision_text.h"
 #include "output/text/explanation.h"
+#include "output/text/replacement_text.h"
 #include "output/text/state_text.h"
 #include "output/text/topology_census.h"
 #include "server/objects/gang_update.h"
@@ -52,7 +53,9 @@ core::OfflineScheduler engine_of(const ClusterState& state, std::int64_t now) {
 std::string held_text(const core::OfflineScheduler& engine, std::size_t position, bool json) {
   const core::Workload& workload = engine.workload(position);
   const std::string message = output::state_text(engine.inventory(), position, true);
-  if (!json) return workload.origin.display() + " " + message + "\n";
+  if (!json)
+    return workload.origin.display() + " " + message + "\n" +
+           output::broken_line(engine.inventory(), position, 0);
   return output::explanation_line(engine, position, message);
 }
 

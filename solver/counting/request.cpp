@@ -60,6 +60,8 @@ bool is_invalid(Obstacle obstacle) {
     case Obstacle::kLayersShort:
     case Obstacle::kNoDomains:
     case Obstacle::kLeaderDoesNotFit:
+    case Obstacle::kStaleDomain:
+    case Obstacle::kDomainShort:
     case Obstacle::kOverbooked:
     case Obstacle::kTreeDoesNotFit:
     case Obstacle::kTreeBounded:

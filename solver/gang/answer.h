@@ -52,11 +52,13 @@ enum class Obstacle : std::uint8_t {
   kSliceRemainder,     // slice size does not divide the count
   kLeaderDoesNotFit,   // workers fit, the leader beside them does not
   kGroupShape,         // a group that is not one leader and its workers
-  kOverbooked,         // it fits by count, but overlapping cells do not have the room together
-  kTreeDoesNotFit,     // a gang tree: proved, no placement of its minimum exists
-  kTreeBounded,        // a gang tree: none was found within the steps of its search
-  kTreeShortOfPods,    // a gang tree: fewer pods exist than `group` needs; `need`, `fits`
-  kTreeUnknownLevel,   // a group asks for a level that its topology, or no topology, has
+  kStaleDomain,        // replacement: pods that would stay are on `level_a`, which is no leaf
+  kDomainShort,       // replacement: domain `level_b` of `level` has room for `fits` of `need` pods
+  kOverbooked,        // it fits by count, but overlapping cells do not have the room together
+  kTreeDoesNotFit,    // a gang tree: proved, no placement of its minimum exists
+  kTreeBounded,       // a gang tree: none was found within the steps of its search
+  kTreeShortOfPods,   // a gang tree: fewer pods exist than `group` needs; `need`, `fits`
+  kTreeUnknownLevel,  // a group asks for a level that its topology, or no topology, has
 };
 
 /// True if the request itself is wrong: the result is Invalid.
@@ -66,7 +68,7 @@ inline bool is_of_tree(Obstacle obstacle) { return obstacle >= Obstacle::kTreeDo
 
 /// How many leaves have no room or are filtered out, by cause. Each leaf counts once.
 struct CauseCount {
-  enum class Kind : std::uint8_t { kResource, kTaint, kNodeSelector, kAffinity } kind;
+  enum class Kind : std::uint8_t { kResource, kTaint, kNodeSelector, kAffinity, kDomain } kind;
   std::string detail;  // resource name; taint text
   std::int64_t leaves = 0;
 };

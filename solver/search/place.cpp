@@ -319,7 +319,8 @@ class GangPlacer {
     CountRequest out;
     out.view = &view;
     out.worker = pod_amounts(workers.request);
-    out.worker_filter = view.filter_class(workers.filter);
+    const auto& given = targets_[unit.workers].filter;
+    out.worker_filter = given ? given : view.filter_class(workers.filter);
     if (unit.leader) {
       const PodSet& leader = gang_.pod_sets[*unit.leader];
       out.has_leader = true;

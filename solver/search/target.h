@@ -5,6 +5,7 @@
 // units. A value.
 #pragma once
 
+#include <memory>
 #include <string>
 
 #include "solver/gang/flavor_view.h"
@@ -16,6 +17,8 @@ namespace tessera::solver {
 struct PodSetTarget {
   const FlavorView* view = nullptr;
   std::string flavor;
+  /// In place of the verdicts of the pod set's own filter. Only for a search without an index.
+  std::shared_ptr<const FilterClass> filter = {};
 };
 
 }  // namespace tessera::solver

@@ -21,15 +21,31 @@ class Changes(ClusterCase):
         self.until("the old pods to go", lambda: not uids(old) & uids(self.pods(job)))
         return self.running(job, count)
 
-    def test_job_that_grows_starts_again_as_a_whole(self):
+    def test_job_grows_in_its_rack_and_shrinks_from_the_highest_rank(self):
+        rack = self.add_rack("a", 4)
+        self.serve()
+        job = self.add_job("train", 2, "gate")
+        old = self.running(job, 2)
+        other = self.running(self.add_job("other", 1, "bind"), 1)
+        self.api.patch(job, {"spec": {"parallelism": 4, "completions": 4}})
+        self.gang(job, "Admitted", "Partial")
+        self.kubelets.finish(other)
+        grown = self.running(job, 4)
+        self.assert_racks(grown, rack)
+        self.assertLess(uids(old), uids(grown))
+        self.api.patch(job, {"spec": {"parallelism": 2, "completions": 2}})
+        self.running(self.add_job("next", 2, "gate"), 2)
+        self.assertEqual(uids(self.running(job, 2)), uids(old))
+
+    def test_job_that_outgrows_its_rack_keeps_its_pods(self):
         self.add_rack("small", 2)
-        large = self.add_rack("large", 4)
+        self.add_rack("large", 4)
         self.serve()
         job = self.add_job("train", 2, "gate")
         old = self.running(job, 2)
         self.api.patch(job, {"spec": {"parallelism": 4, "completions": 4}})
-        self.assert_racks(self.restarted(job, old, 4), large)
-        self.assertFalse(self.fresh(job)["status"].get("failed"))
+        self.gang(job, "Admitted", "Partial")
+        self.assertEqual(uids(self.running(job, 2)), uids(old))
 
     def test_job_without_a_queue_label_stays_suspended_by_its_user(self):
         self.add_rack("a", 2)
@@ -53,13 +69,14 @@ class Changes(ClusterCase):
         self.api.patch(job, {"spec": {"suspend": True}})
         self.restarted(job, old, 2)
 
-    def test_gang_leaves_a_deleted_node(self):
-        self.add_rack("a", 3)
+    def test_gang_is_evicted_if_its_deleted_node_cannot_be_replaced(self):
+        self.add_rack("a", 2)
+        other = self.add_rack("b", 3)
         self.serve()
         job = self.add_job("train", 2, "bind")
         old = self.running(job, 2)
         self.api.delete(f"/api/v1/nodes/{node_of(old[0])}")
-        self.assertNotIn(node_of(old[0]), map(node_of, self.restarted(job, old, 2)))
+        self.assert_racks(self.restarted(job, old, 2), other)
         self.event(job, "NodeFailures")
 
     def test_deleted_record_is_written_again(self):

@@ -15,4 +15,6 @@ Symbol hostname_label() {
   return kLabel;
 }
 
+Symbol NodeRecord::hostname() const { return labels.find(hostname_label()).value_or(name); }
+
 }  // namespace tessera::topology

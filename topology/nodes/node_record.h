@@ -37,9 +37,13 @@ struct NodeRecord {
   bool ready = false;  // condition Ready is True; false if there is no such condition
   bool unschedulable = false;
   Amounts allocatable, capacity;
+  /// For messages only: since when the node is not ready, in nanoseconds. INT64_MIN: unknown.
+  std::int64_t unready_since = INT64_MIN;
 
   /// False: the node is not ready or is cordoned, so no pod may go there.
   bool usable() const { return ready && !unschedulable; }
+  /// The value of its hostname label, or else its name.
+  Symbol hostname() const;
 };
 
 Symbol hostname_label();  // "kubernetes.io/hostname"

@@ -68,11 +68,11 @@ std::vector<std::string> queue_yamls(int quota) {
           head + "LocalQueue, spec: {clusterQueue: q}}\n"};
 }
 
-Served::Served(bool behind_actors, const std::string& settings)
+Served::Served(bool behind_actors, const std::string& settings, const std::string& profile)
     : make(behind_actors ? server::engine_behind_actors : server::local_engine),
       setup{"apiVersion: tessera.dev/v1alpha1\nkind: Configuration\nthreads: {solver: 1}\n" +
                 settings,
-            "default", true} {
+            profile, true} {
   restart();
 }
 

@@ -27,7 +27,8 @@ std::string member_yaml(const std::string& group, int i, const std::string& node
 std::vector<std::string> queue_yamls(int quota);
 
 struct Served {
-  explicit Served(bool behind_actors = false, const std::string& settings = "");
+  explicit Served(bool behind_actors = false, const std::string& settings = "",
+                  const std::string& profile = "default");
 
   /// These give the HTTP code of the last object.
   int write(const std::string& yaml, const api::Write& like = {});

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/cycle/repairs.h"
+
+#include <algorithm>
+
+#include "actors/queues/window.h"
+
+namespace tessera::core {
+
+void Repairs::ask(Replace asked) { open_[asked.gang] = {std::move(asked.hosts)}; }
+
+void Repairs::wake() {
+  for (auto& [gang, open] : open_) open.due = true;
+}
+
+std::vector<Replace> Repairs::take_due(const GangTable& gangs) {
+  std::erase_if(open_, [&](const auto& each) {
+    const Gang* gang = gangs.find(each.first);
+    return gang == nullptr || !gang->live() || gang->phase == GangPhase::kEvicting;
+  });
+  std::vector<std::pair<QueueOrder, GangId>> order;
+  for (auto& [id, open] : open_) {
+    if (open.not_before > gangs.now() || !std::exchange(open.due, false)) continue;
+    const Gang& gang = *gangs.find(id);
+    order.push_back({{gang.evicted_at.value_or(gang.workload->created), gang.workload.get()}, id});
+  }
+  std::stable_sort(order.begin(), order.end(),
+                   [](const auto& a, const auto& b) { return plans_before(a.first, b.first); });
+  std::vector<Replace> due;
+  due.reserve(order.size());
+  for (const auto& [place, id] : order) due.push_back({id, open_.at(id).hosts});
+  return due;
+}
+
+bool Repairs::note(const Replacement& result, std::int64_t now) {
+  constexpr std::int64_t kFirstPause = 1'000'000'000, kLongestPause = 30 * kFirstPause;
+  constexpr int kMostDoublings = 5;
+  if (result.result != Replacement::Result::kFailed || result.evicts) {
+    forget(result.gang);
+    return true;
+  }
+  Open& open = open_.at(result.gang);
+  if (open.hosts.empty() && now != INT64_MIN)
+    open.not_before = now + std::min(kLongestPause, kFirstPause << open.failures);
+  const bool first = open.failures == 0;
+  open.failures = std::min(open.failures + 1, kMostDoublings);
+  return first;
+}
+
+std::int64_t Repairs::next_deadline(std::int64_t now) const {
+  std::int64_t next = INT64_MAX;
+  for (const auto& [gang, open] : open_) {
+    if (open.due && open.not_before > now) next = std::min(next, open.not_before);
+  }
+  return next;
+}
+
+}  // namespace tessera::core

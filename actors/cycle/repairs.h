@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Repairs: the admitted gangs that lack nodes, and when each is tried again.
+//
+// One owner: Cycle. A failure stands until room is freed, or nodes or definitions change. A gang
+// that has lost hosts is then tried at once, before waiting gangs can take the room. A second pass
+// also waits for its back-off, because provisioned nodes arrive one by one.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "actors/gangs/gang_table.h"
+#include "model/input.h"
+#include "model/replacement.h"
+
+namespace tessera::core {
+
+class Repairs {
+ public:
+  /// In place of what the gang asked for before. No hosts: a second pass.
+  void ask(Replace asked);
+  void forget(GangId gang) { open_.erase(gang); }
+  bool empty() const { return open_.empty(); }
+  /// Something has changed that may help.
+  void wake();
+
+  /// Those to try now, in queue order.
+  std::vector<Replace> take_due(const GangTable& gangs);
+  /// Takes the result of a try. False: it is the same failure as before.
+  bool note(const Replacement& result, std::int64_t now);
+  /// INT64_MAX: none.
+  std::int64_t next_deadline(std::int64_t now) const;
+
+ private:
+  struct Open {
+    std::vector<Symbol> hosts;
+    bool due = true;
+    int failures = 0;
+    std::int64_t not_before = INT64_MIN;
+  };
+  std::map<GangId, Open> open_;
+};
+
+}  // namespace tessera::core

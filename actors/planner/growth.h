@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// Growth: further pods for a gang that is admitted and wants more (docs/internals/engine.md). Both
+// orders of planning use it.
+#pragma once
+
+#include "actors/planner/plan.h"
+
+namespace tessera::core {
+
+/// What the gang gets beyond `held`: all that fits of a gang tree, and all or nothing of a flat
+/// gang. The pod sets of the attempt have only what is added. Leaves the books as they were.
+Attempt evaluate_growth(const PlanContext& context, const Workload& workload,
+                        const PlanQueue& queue, const Admission& held);
+
+/// Gives an item of a window its turn to grow. False: it got nothing.
+bool plan_growth(const PlanContext& context, const std::vector<Window>& windows, std::size_t window,
+                 std::size_t item, PlanBuilder& builder);
+
+}  // namespace tessera::core

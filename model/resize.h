@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+// An admitted gang that asks for another number of pods. It gives back the surplus at once, and
+// gets further pods by growth (wants_more.h). Pure.
+#pragma once
+
+#include "model/workload.h"
+
+namespace tessera::core {
+
+/// True if the pod sets and groups that both have differ in nothing but their number of pods.
+bool differs_only_in_size(const Workload& a, const Workload& b);
+
+/// What `workload` keeps of `held`: the lowest ranks. It has an entry for each of its pod sets, in
+/// their order.
+Admission cut_to(const Workload& workload, const Admission& held);
+
+}  // namespace tessera::core

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+// What an admitted gang takes over when its objects ask for another number of pods. Pure.
+#pragma once
+
+#include "model/workload.h"
+
+namespace tessera::live {
+
+/// True if its pods come one by one, and so say how large it is.
+bool is_made_of_pods(const core::Workload& workload);
+
+/// `kept` gets the pod sets and groups of `read`. Those that it had keep their requests and
+/// filters. False: nothing has changed.
+bool resize(core::Workload& kept, const core::Workload& read);
+
+/// `kept` gets the pods by which a group of `read` is larger. Any other new pod takes the place of
+/// one that has ended. False: nothing has changed.
+bool add_new_members(core::Workload& kept, const core::Workload& read);
+
+}  // namespace tessera::live

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// `tessera drain` on a server, and `schedule --replace` on a copy of its state.
+#include <gmock/gmock.h>
+
+#include "tests/app/daemon/running_server.h"
+
+namespace tessera::app_test {
+namespace {
+
+using testing::HasSubstr;
+
+/// Racks n0 to n3 and n4 to n7; job a holds n0 to n2.
+struct Drain : testing::Test {
+  void SetUp() override {
+    ASSERT_TRUE(server.start());
+    ASSERT_EQ(server.run({"apply", "-f", "-"}, rack_nodes(8) + rack_job("a", 3)).exit, 0);
+  }
+  std::string held() const { return server.run({"get", "workloads", "-o", "wide"}).out; }
+  RunningServer server;
+};
+
+TEST_F(Drain, ADryRunTellsWhatARealOneDoes) {
+  const std::string before = held();
+  const Answer dry = server.run({"drain", "n1", "--evict", "--dry-run"});
+  EXPECT_THAT(dry.out, HasSubstr("1/3   moves to r0: n3"));
+  EXPECT_THAT(held(), HasSubstr("n[0-2]"));
+  const Answer real = server.run({"drain", "n1", "--evict", "--reason", "fan swap"});
+  EXPECT_EQ(lines_of(real.out).back(), lines_of(dry.out).back());
+  EXPECT_THAT(held(), HasSubstr("n[0,2-3]"));
+  EXPECT_THAT(server.run({"get", "nodes", "-o", "wide"}).out, HasSubstr("fan swap"));
+  EXPECT_EQ(server.run({"uncordon", "n1"}).exit, 0);
+  EXPECT_THAT(server.run({"get", "node", "n1", "-o", "json"}).out,
+              testing::Not(HasSubstr("tessera.dev/drain")));
+}
+
+TEST_F(Drain, ARackKeepsItsGangsUnlessTheyAreToBeEvicted) {
+  EXPECT_THAT(server.run({"drain", "rack/r0"}).out, HasSubstr("runs on"));
+  EXPECT_EQ(server.run({"drain", "rack/r0", "--evict", "--grace", "1h"}).exit, 0);
+  EXPECT_THAT(held(), HasSubstr("n[0-2]"));
+  EXPECT_EQ(server.run({"drain", "rack/r0", "--evict"}).exit, 0);
+  EXPECT_THAT(held(), HasSubstr("n[4-6]"));
+}
+
+TEST_F(Drain, AnUnknownNameChangesNothing) {
+  EXPECT_THAT(server.run({"drain", "n0", "rack/r9", "--evict"}).err, HasSubstr("no rack \"r9\""));
+  EXPECT_THAT(held(), HasSubstr("n[0-2]"));
+}
+
+TEST_F(Drain, CommandsThatReadTheStateNameTheBrokenNodeAndItsReplacement) {
+  server.run({"cordon", "n1"});
+  EXPECT_THAT(server.run({"schedule"}).err, HasSubstr("job/a 1 on n1 (cordoned)"));
+  EXPECT_THAT(server.run({"explain", "job/a"}).out, HasSubstr("1 of 3 pods: n1 cordoned"));
+  const Answer replaced = server.run({"schedule", "--replace", "-o", "json"});
+  EXPECT_EQ(replaced.exit, 0);
+  EXPECT_THAT(replaced.out, HasSubstr(R"({\"rank\":1,\"from\":\"n1\",\"to\":\"n3\"})"));
+  server.run({"cordon", "n2"});
+  const Answer failed = server.run({"schedule", "--replace"});
+  EXPECT_EQ(failed.exit, 7);
+  EXPECT_THAT(failed.out, HasSubstr("rack r0 needs 2 pods, has room for 1"));
+}
+
+}  // namespace
+}  // namespace tessera::app_test
