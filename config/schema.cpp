@@ -132,8 +132,8 @@ std::string ProfileField::written(const Profile& profile) const {
 const std::vector<ProfileField>& profile_fields() {
   static const std::vector<ProfileField> kFields = [] {
     std::vector<ProfileField> all = placement_fields();
-    for (ProfileField& each : engine_fields()) all.push_back(std::move(each));
     for (ProfileField& each : change_fields()) all.push_back(std::move(each));
+    for (ProfileField& each : engine_fields()) all.push_back(std::move(each));
     return all;
   }();
   return kFields;

@@ -110,6 +110,10 @@ class ClusterUsage {
   void end_reservations();
   /// Gives back all that `gang` holds, and returns what that was.
   Held release(GangId gang);
+  /// These two change capacity and quota, but not who holds what. A search undoes each of its
+  /// calls.
+  void take(const Held& held);
+  void give_back(const Held& held);
   /// A what-if: what would be free if these gangs and these counted pods ended. Has no holdings, so
   /// it costs what it touches, and not what is held.
   ClusterUsage without(std::span<const GangId> gangs, std::span<const PodRecord* const> pods) const;
@@ -128,8 +132,6 @@ class ClusterUsage {
   bool may_claim(const Workload& workload, const Held& wanted, const Claims::List& own) const;
   void count_use(const PodRecord& pod, topology::NodeId node, int sign);
   void book_lock(Symbol lock);
-  void take(const Held& held);
-  void give_back(const Held& held);
 
   const Cluster* cluster_;
   std::span<const Flavor> flavors_;

@@ -25,11 +25,31 @@ std::optional<NodeId> node_of_host(const PlanContext& context, Symbol host) {
   return cluster.find_host(host);
 }
 
+/// What a gang with an exclusive group holds on lost hosts. It would keep the group out of its own
+/// domain.
+Held exclusive_part(const ClusterUsage& books, GangId gang, std::span<const Symbol> lost) {
+  const Held& all = books.held().at(gang);
+  if (all.claims.empty()) return {};
+  const auto is_lost = [&](NodeId node) {
+    const Symbol host = books.cluster().nodes()[topology::index(node)].hostname();
+    return std::find(lost.begin(), lost.end(), host) != lost.end();
+  };
+  Held part{all.requests, all.pods, {}, all.claims};
+  std::erase_if(part.pods, [&](const Held::Pods& each) {
+    const auto nodes = books.cluster().cells()->nodes(each.cell);
+    return nodes.empty() || !is_lost(nodes.front());
+  });
+  std::erase_if(part.claims, [&](const auto& each) { return !is_lost(NodeId{each->pod_on}); });
+  return part;
+}
+
 /// While it lives, the lost hosts take no pods, and the spares of the gang's racks do.
 class ReplacementRoom {
  public:
-  ReplacementRoom(const PlanContext& context, const Admission& held, std::span<const Symbol> lost)
-      : books_(context.worlds->current()) {
+  ReplacementRoom(const PlanContext& context, const Admitted& gang, std::span<const Symbol> lost)
+      : books_(context.worlds->current()), aside_(exclusive_part(books_, gang.gang, lost)) {
+    const Admission& held = *gang.admission;
+    books_.give_back(aside_);
     for (std::size_t p = 0; books_.spares().any() && p < held.pod_sets.size(); ++p) {
       for (const DomainList::Domain domain : held.pod_sets[p].domains) {
         if (const auto node = node_of_host(context, domain.values.back())) near_.push_back(*node);
@@ -51,6 +71,7 @@ class ReplacementRoom {
   ~ReplacementRoom() {
     close(-1);
     for (const NodeId node : near_) books_.spares().follow(node, books_.scratch_capacity());
+    books_.take(aside_);
   }
 
  private:
@@ -60,6 +81,7 @@ class ReplacementRoom {
   }
 
   ClusterUsage& books_;
+  const Held aside_;
   std::vector<NodeId> near_;
   std::vector<topology::CellId> closed_;
 };
@@ -159,8 +181,7 @@ void search_replacement(const PlanContext& context, const Admitted& held, const 
     planned.emplace(*held.workload, queue->second, context);
   const Workload& given = planned ? **planned : *held.workload;
   const std::unique_ptr<Workload> changed = with_present_filters(given, !only_first);
-  const ReplacementRoom room(context, *held.admission,
-                             as_kueue ? std::span<const Symbol>() : asked.hosts);
+  const ReplacementRoom room(context, held, as_kueue ? std::span<const Symbol>() : asked.hosts);
   Refit refit(context, changed ? *changed : given, *held.admission, out.hosts);
   solver::Answer answer = only_first && out.hosts.size() > 1 ? stale_refusal(0, out.hosts[1])
                           : as_kueue                         ? refit.search_as_kueue()

@@ -22,6 +22,11 @@ profiles:
   partialAdmission: true            # true: a workload with a minimum may get fewer pods
   podConstraints: false             # true: resource claims, host ports and required pod affinity count
   computeDomainPlacement: false     # true: the pods of a ComputeDomain take one NVLink domain, or few
+  elasticTopology: false            # true: an elastic Job may require or prefer a level
+  replacement:                      # of the lost nodes of an admitted gang
+    nodes: First                    # All | First: any number, or one by Kueue's rules
+    prefer: Any                     # Same | Any: the rack of the lost node first, or the best fit
+    onFailure: Evict                # Wait | Evict
   messages: Kueue                   # Clear | Kueue: words of refusals
   batch: 256                        # 1..4096 workloads planned in one cycle of rounds: Sequential
   search:                           # long searches, with rounds: Sequential and while time goes on

@@ -308,6 +308,8 @@ void GangActor::start(const Census& pods) {
   const bool lacks_pods = pods.waiting < needed;
   note_delay(lacks_pods, job == nullptr || !job->resource.is("batch", "Job")
                              ? pods.waiting + pods.running - start_.booking->places()
+                         : gang_->workload->elastic
+                             ? gang_->workload->total_pods() - gang_->admission->pods()
                              : 0);
   const Lane lane = fence_.inherited() && pods.waiting == 0 ? Lane::kBackground : Lane::kUrgent;
   if (!record(start_.status, lane) || !fence_.stop_inherited(members())) return;

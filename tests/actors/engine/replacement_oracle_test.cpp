@@ -9,7 +9,6 @@
 #include <set>
 
 #include "actors/engine/local_engine.h"
-#include "model/codec/record_text.h"
 #include "tests/support/cluster_builder.h"
 #include "tests/support/trees/tree_inventory.h"
 #include "tests/support/trees/tree_oracle.h"
@@ -57,6 +56,9 @@ struct Losses {
     engine.settle();
     if (engine.planner().worlds().live().empty()) return;
     const core::Admitted held = engine.planner().worlds().live().begin()->second;
+    for (const core::PodSetAssignment& each : held.admission->pod_sets) {
+      if (each.count > 0 && !each.names_hosts()) return;
+    }
     const PodHosts before = pod_hosts(*held.admission);
     std::mt19937_64 random(seed);
     const std::set<std::string> lost = draw_lost(before, inventory, random);
@@ -86,10 +88,7 @@ struct Losses {
         if (lost.contains(host)) open.push_back(&host);
       }
     }
-    ASSERT_EQ(found.admission != nullptr, some_choice_holds(tried, open, alive, holds))
-        << testing::PrintToString(before) << testing::PrintToString(tried) << int(found.result)
-        << (found.rejection ? int(found.rejection->refusal->obstacle) : -1)
-        << core::text_of_value(*workload) << core::text_of_value(*held.admission);
+    ASSERT_EQ(found.admission != nullptr, some_choice_holds(tried, open, alive, holds));
     ++(found.admission ? replaced : failed);
     if (!found.admission) return;
     of_several += lost.size() > 1 ? 1 : 0;

@@ -19,7 +19,7 @@ const std::map<std::string, std::set<std::string>> kMoves = {
     {"Suspended", {"Pending", "Finished"}},
     {"Placing", {"Admitted", "Pending"}},
     {"Admitted", {"Running", "Evicting", "Finished"}},
-    {"Running", {"Evicting", "Finished"}},
+    {"Running", {"Admitted", "Evicting", "Finished"}},
     {"Evicting", {"Evicted", "Finished"}},
     {"Evicted", {"Pending", "Suspended", "Finished"}},
 };

@@ -169,14 +169,14 @@ TEST_F(Routes, MetricsCountEachEvictionOnceWithItsReason) {
   start();
   ask({"POST", kJobs, {}, rack_job("b", 3)});
   for (int i = 0; i < 2; ++i) patch(kWorkloads + "/job-a", R"({"spec":{"active":false}})");
-  ask({"DELETE", "/api/v1/nodes/n4"});
+  for (const char* node : {"n7", "n4"}) ask({"DELETE", std::string("/api/v1/nodes/") + node});
   const std::string text = ask({"GET", "/metrics"}).body;
   for (const char* line :
        {R"(evicted_workloads_total{queue="q",reason="Deactivated"} 1)",
         R"(evicted_workloads_total{queue="q",reason="NodeFailures"} 1)",
         R"(admitted_workloads_total{queue="q"} 3)", R"(resource="nvidia.com/gpu"} 12)",
-        R"(free_slots{topology="default"} 4)",
-        R"(startable_segments{size="4",topology="default"} 1)"})
+        R"(free_slots{topology="default"} 3)",
+        R"(startable_segments{size="4",topology="default"} 0)"})
     EXPECT_THAT(text, HasSubstr(line + std::string("\n")));
 }
 

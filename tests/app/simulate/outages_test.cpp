@@ -47,8 +47,9 @@ TEST(SimulatedOutages, AnUnknownNodeIsAnErrorOfItsLine) {
 
 TEST(SimulatedOutages, AGeneratedTraceHasFailuresAtItsRateAndAllItsGangsFinish) {
   const std::string cluster = source_file("examples/gb200/cluster");
-  const Answer trace =
-      tessera({"generate", "trace", "-C", cluster, "--gangs", "300", "--failure-rate", "0.5"});
+  const Answer trace = tessera({"generate", "trace", "-C", cluster, "--mix", "mixed", "--gangs",
+                                "300", "--failure-rate", "0.5"});
+  ASSERT_EQ(trace.exit, 0) << trace.err;
   const nlohmann::json report = nlohmann::json::parse(
       tessera({"simulate", "-C", cluster, "--trace", "-", "-o", "json"}, trace.out).out);
   const double days =

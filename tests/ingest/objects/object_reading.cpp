@@ -45,7 +45,10 @@ ReadObjects read_objects(std::string_view text, topology::NameBudget* names) {
   ContextSink sink(context);
   reader::read_text(text, "in.yaml", {}, sink);
   ingest::Grouping grouping;
-  group_objects(context, ingest::OwnerForest(context), {}, ingest::Keep::kNothing, grouping);
+  config::KindSettings like_kueue;
+  like_kueue.elastic_topology = false;
+  group_objects(context, ingest::OwnerForest(context), like_kueue, ingest::Keep::kNothing,
+                grouping);
   for (ingest::GangDraft& gang : grouping.gangs) {
     context.gangs.push_back(workload_of_draft(context, gang));
     if (gang.progress.active && context.pods.empty()) context.gangs.back().settled = true;

@@ -115,9 +115,11 @@ std::string plain_field(std::string field) {
 TEST(KueueVectors, JobsGiveKueuesFieldErrors) {
   std::vector<json> vectors = vectors_of("validation-jobs");
   ASSERT_EQ(vectors.size(), 494U);
+  config::KindSettings like_kueue;
+  like_kueue.elastic_topology = false;
   for (json& vector : vectors) {
     SCOPED_TRACE(vector["id"].dump());
-    const Grouped grouped(objects_of(vector));
+    const Grouped grouped(objects_of(vector), like_kueue);
     std::vector<Error> found = grouped.loaded.name_faults;
     for (const auto& each : grouped.report.errors) found.push_back(each.error);
     const json& right = vector["expect"]["errors"];

@@ -75,8 +75,9 @@ TEST_F(Changes, RefusalsAndEqualContentWriteNoRow) {
 }
 
 TEST_F(Changes, AnEvictionEndsWithTheLastPod) {
-  write(pod_yaml("p", "a", "n1"));
+  write(pod_yaml("p", "a", "n1") + job_yaml("b", 2));
   remove(node_yaml(0));
+  remove(job_yaml("b", 2));
   restart();
   EXPECT_TRUE(gang("job-a")->evicting);
   EXPECT_EQ(nodes("job-a"), "n0 n1 ");
@@ -340,7 +341,9 @@ TEST_F(Changes, ARejectedAdmissionDeactivatesItsGangUntilItIsResumed) {
 TEST_F(Changes, TheRejectionOfAnEarlierAdmissionChangesNothing) {
   const std::uint64_t first = events.front().id;
   now += 1;
+  write(job_yaml("b", 2));
   remove(node_yaml(0));
+  remove(job_yaml("b", 2));
   scheduler->acknowledge(first, now, true);
   settle();
   EXPECT_EQ(nodes("job-a"), "n1 n2 ");

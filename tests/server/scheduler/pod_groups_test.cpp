@@ -19,33 +19,16 @@ struct ServedPodGroups : testing::Test, Served {
   std::string pods() const { return api::pods_text(*gang("podgroup-g")).value(); }
 };
 
-TEST_F(ServedPodGroups, NewPodsAreNotPlacedByTheOldMinimum) {
+TEST_F(ServedPodGroups, AFactThatRaisesTheMinimumPlacesTheNewPodsTogether) {
   write(pod_group_yaml("g", 2) + member_yaml("g", 0) + member_yaml("g", 1));
   write(member_yaml("g", 0, "n0") + member_yaml("g", 1, "n1"));
   write(member_yaml("g", 2) + member_yaml("g", 3));
-  EXPECT_EQ(nodes("podgroup-g"), "n0 n1 ");
+  EXPECT_EQ(nodes("podgroup-g"), "n0 n1 n2 ");
   EXPECT_EQ(write(pod_group_yaml("g", 4)), 422);
   EXPECT_EQ(write(pod_group_yaml("g", 4), {.facts = true}), 200);
   EXPECT_EQ(nodes("podgroup-g"), "");  // the two that run keep their nodes, and one node is free
   write(node_yaml(3));
   EXPECT_EQ(nodes("podgroup-g"), "n2 n3 ");
-}
-
-TEST_F(ServedPodGroups, ALatePodIsToldThatItGetsNoNodeAndHowItDoes) {
-  const auto warnings = [&](const std::string& yaml) {
-    const auto answers = scheduler->write(*api::writes_of(yaml, {}), now);
-    settle();
-    return answers.at(0)->warnings;
-  };
-  write(pod_group_yaml("g", 2) + member_yaml("g", 0));
-  EXPECT_THAT(warnings(member_yaml("g", 1)), testing::IsEmpty());
-  EXPECT_THAT(warnings(member_yaml("g", 2)),
-              testing::ElementsAre(testing::HasSubstr("default/podgroup-g is admitted without")));
-  remove(member_yaml("g", 1));
-  EXPECT_THAT(warnings(member_yaml("g", 1)), testing::IsEmpty());
-  edit("podgroup-g", R"({"spec":{"active":false}})");
-  edit("podgroup-g", R"({"spec":{"active":true}})");
-  EXPECT_EQ(nodes("podgroup-g"), "n0 n1 n2 ");
 }
 
 TEST_F(ServedPodGroups, OneWithoutPodsWaitsForItsFirstAlsoInADump) {
