@@ -10,6 +10,8 @@
 #include "app/console/terminal.h"
 #include "app/console/usage_error.h"
 #include "config/duration.h"
+#include "ingest/fields/field_text.h"
+#include "ingest/fields/timestamp.h"
 #include "topology/nodes/integer.h"
 
 namespace tessera::app {
@@ -211,6 +213,23 @@ Messages start_messages(const RunFlags& flags) {
                         : flags.verbose ? Volume::kVerbose
                                         : Volume::kNormal;
   return Messages(volume, color);
+}
+
+void add_now_flag(CLI::App& command, std::string& now) {
+  command
+      .add_option(
+          "--now", now,
+          "The time up to which admitted gangs have run (default: the latest time in the input)")
+      ->type_name("TIME");
+}
+
+std::int64_t read_now(const std::string& now) {
+  if (now.empty()) return INT64_MIN;
+  const std::optional<std::int64_t> time = ingest::parse_timestamp(now);
+  if (!time)
+    throw UsageError("--now: " + ingest::in_quotes(now) +
+                     " is not a time (right: 2026-11-27T08:15:00Z)");
+  return *time;
 }
 
 }  // namespace tessera::app

@@ -92,4 +92,8 @@ void add_hostlist_flag(CLI::App& command, OutputFlags& flags);
 /// UsageError.
 Messages start_messages(const RunFlags& flags);
 
+void add_now_flag(CLI::App& command, std::string& now);
+/// As EngineOptions::now. Throws UsageError.
+std::int64_t read_now(const std::string& now);
+
 }  // namespace tessera::app

@@ -82,8 +82,10 @@ ResultFiles::ResultFiles(std::string folder, const Session& session, std::size_t
         readings_.emplace_back(own.profile, std::vector(samples, cluster)).second;
     for (std::size_t sample = 0; sample < samples; ++sample) {
       for (const ingest::TraceEntry& entry : sample_of(own, sample, samples)) {
-        const std::string text = std::to_string(entry.start) + " " + std::to_string(entry.run) +
-                                 request_text(*entry.workload);
+        const std::string text =
+            std::to_string(entry.start) + " " + std::to_string(entry.run) +
+            (entry.checkpoint > 0 ? " " + std::to_string(entry.checkpoint) : "") +
+            request_text(*entry.workload);
         add_to_hash(hashes[sample], text);
         if (readings_.size() == 1) add_to_hash(trace_, text);
       }

@@ -368,6 +368,7 @@ std::vector<bool> chosen_workloads(const Session& session, const std::string& na
 core::EngineOptions engine_options(const Session& session) {
   core::EngineOptions options;
   options.profile = session.profile;
+  options.fair_sharing = session.settings.fair_sharing;
   options.shard_level = session.settings.shard_level;
   options.solver_threads = session.settings.solver_threads;
   return options;

@@ -24,7 +24,7 @@ std::vector<core::Arrival> arrivals(const Session& session,
   std::vector<core::Arrival> out;
   out.reserve(trace.size());
   for (const ingest::TraceEntry& entry : trace) {
-    out.push_back({entry.workload, entry.arrival, entry.run, {}});
+    out.push_back({entry.workload, entry.arrival, entry.run, {}, entry.checkpoint});
     if (session.settings.pods_ready || entry.start > 0) out.back().start = entry.start;
   }
   return out;
@@ -61,8 +61,11 @@ class TrialWatch : public core::SimulationObserver {
   void admitted(std::int64_t now, const core::Admitted& gang) override {
     listener_.admitted(now, gang);
   }
-  void evicted(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
-    listener_.evicted(now, gang, workload);
+  void evicted(std::int64_t now, const core::SimulatedEviction& eviction) override {
+    listener_.evicted(now, eviction);
+  }
+  void released(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
+    listener_.released(now, gang, workload);
   }
   void finished(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
     listener_.finished(now, gang, workload);
@@ -149,7 +152,8 @@ Trial run_trial(const Session& session, const core::EngineStart& start,
   report.gpus = nodes.gpus;
   const std::unique_ptr<core::Engine> engine = make_engine(session, start);
   const std::int64_t began = steady_nanoseconds();
-  report.result = core::simulate(*engine, gangs, gpus, &watch, outages_of(*session.input));
+  report.result = core::simulate(*engine, gangs, gpus, &watch, outages_of(*session.input),
+                                 session.profile.max_grace);
   if (watch.hash) report.result.hash = watch.hash->finish();
   report.wall_nanoseconds = steady_nanoseconds() - began;
   report.comparison = compare_with_history(*session.input, gangs, report.result, gpus);

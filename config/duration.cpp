@@ -53,6 +53,27 @@ bool is_go_duration(std::string_view text) {
   return true;
 }
 
+std::int64_t go_duration(std::string_view text) {
+  if (!is_go_duration(text)) return 0;
+  constexpr std::string_view kNumber = "0123456789.";
+  double sum = 0;
+  while (!text.empty()) {
+    double number = 0;
+    const std::string_view digits = text.substr(0, text.find_first_not_of(kNumber));
+    if (std::from_chars(digits.data(), digits.data() + digits.size(), number).ec != std::errc())
+      return kMost;
+    text.remove_prefix(digits.size());
+    const std::string_view name = text.substr(0, text.find_first_of(kNumber));
+    text.remove_prefix(name.size());
+    std::int64_t unit = name == "ns" ? 1 : 1'000;
+    for (const Unit& each : kUnits) {
+      if (each.name == name) unit = each.nanoseconds;
+    }
+    sum += number * static_cast<double>(unit);
+  }
+  return static_cast<std::int64_t>(std::min(sum, static_cast<double>(kMost)));
+}
+
 std::string duration_text(std::int64_t nanoseconds) {
   std::string text;
   for (const Unit& unit : kUnits) {

@@ -17,6 +17,9 @@ std::optional<std::int64_t> parse_duration(std::string_view text);
 /// True if Go reads the text as a duration without a sign: also "1.5h", "10us" and "0".
 bool is_go_duration(std::string_view text);
 
+/// Such a text in nanoseconds, at most 100 years. 0 if it is none.
+std::int64_t go_duration(std::string_view text);
+
 /// The length of time as a text, without parts below a millisecond.
 std::string duration_text(std::int64_t nanoseconds);
 

@@ -3,6 +3,7 @@
 
 #include <vector>
 
+#include "config/duration.h"
 #include "config/schema.h"
 #include "config/server_settings.h"
 #include "topology/text/nearest.h"
@@ -58,6 +59,11 @@ std::vector<Explained> described_by_hand() {
       {"resources.excludeResourcePrefixes", "Resources that quota ignores."},
       {"resources.transformations",
        "Resources that count as others: input, strategy, multiplyBy, outputs."},
+      {"fairSharing",
+       "If present, the ClusterQueues of a cohort share its quota by their weights."},
+      {"fairSharing.preemptionStrategies",
+       "LessThanOrEqualToFinalShare, LessThanInitialShare, or both in this order, which is the "
+       "default."},
       {"waitForPodsReady", "Evicts a gang whose pods are not ready in time."},
       {"waitForPodsReady.timeout", "From the admission on."},
       {"waitForPodsReady.recoveryTimeout",
@@ -83,11 +89,15 @@ std::vector<Explained> all_fields() {
                        (each.needs_restart ? "; needs a restart" : "")});
   }
   for (const ProfileField& each : profile_fields()) {
-    all.push_back({"profiles." + each.path, each.about,
-                   "default " + each.written({}) +
-                       (each.range ? "; from " + std::to_string(each.range->least) + " to " +
-                                         std::to_string(each.range->most)
-                                   : "; one of " + joined(each.choices))});
+    all.push_back(
+        {"profiles." + each.path, each.about,
+         "default " + each.written({}) +
+             (each.form == ProfileField::Form::kDuration
+                  ? "; at most " + duration_text(each.range->most)
+              : each.form == ProfileField::Form::kList ? "; any of " + joined(each.choices)
+              : each.range ? "; from " + std::to_string(each.range->least) + " to " +
+                                 std::to_string(each.range->most)
+                           : "; one of " + joined(each.choices))});
   }
   return all;
 }

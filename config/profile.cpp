@@ -18,6 +18,8 @@ Profile kueue_0_19_profile() {
   profile.replaced_nodes = ReplacedNodes::kFirst;
   profile.replacement_place = ReplacementPlace::kAny;
   profile.replacement_failure = ReplacementFailure::kEvict;
+  profile.victims = Victims::kKueue;
+  profile.hold = false;
   profile.rounds = Rounds::kKueue;
   profile.messages = Messages::kKueue;
   return profile;

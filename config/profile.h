@@ -27,6 +27,11 @@ enum class ReplacedNodes { kAll, kFirst };
 enum class ReplacementPlace { kSame, kAny };
 enum class ReplacementFailure { kWait, kEvict };
 
+enum class Victims { kFewest, kKueue };
+enum class FairStrategy { kFinalShare, kInitialShare };
+/// Bits of Profile::kai_actions.
+enum KaiAction : std::uint8_t { kAllocate = 1, kReclaim = 2, kPreempt = 4, kConsolidate = 8 };
+
 struct Profile {
   std::string name = "default";
   Algorithm required = Algorithm::kBestFit;
@@ -56,6 +61,16 @@ struct Profile {
   ReplacedNodes replaced_nodes = ReplacedNodes::kAll;
   ReplacementPlace replacement_place = ReplacementPlace::kSame;
   ReplacementFailure replacement_failure = ReplacementFailure::kWait;
+  Victims victims = Victims::kFewest;
+  /// Room and quota are held for a preemptor until its victims are gone.
+  bool hold = true;
+  /// Nanoseconds that the pods of a simulated victim may take to end.
+  std::int64_t max_grace = 600'000'000'000;
+  /// How often `Fewest` may test whether a gang fits, where it is not exact.
+  std::int64_t victim_steps = 2'000;
+  std::int64_t kai_actions = 0;
+  /// Victims that are chosen twice in a round are chosen anew.
+  bool recompute_on_overlap = true;
   Messages messages = Messages::kClear;
   /// Workloads planned in one cycle of sequential order.
   std::int64_t batch = 256;

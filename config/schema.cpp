@@ -3,6 +3,9 @@
 
 #include <algorithm>
 
+#include "config/duration.h"
+#include "topology/text/wording.h"
+
 namespace tessera::config {
 namespace {
 
@@ -31,6 +34,11 @@ ProfileField number(std::string path, std::int64_t Profile::*member, Range range
 ProfileField about(ProfileField described, std::string text) {
   described.about = std::move(text);
   return described;
+}
+
+ProfileField in_form(ProfileField::Form form, ProfileField plain) {
+  plain.form = form;
+  return plain;
 }
 
 ProfileField tuned(ProfileField of_choices) {
@@ -78,6 +86,21 @@ std::vector<ProfileField> change_fields() {
             "their request puts them."),
       about(choice("replacement.onFailure", &Profile::replacement_failure, {"Wait", "Evict"}),
             "A gang without a replacement keeps its other nodes and waits, or is evicted."),
+      about(choice("preemption.victims", &Profile::victims, {"Fewest", "Kueue"}),
+            "Evict the fewest gangs that the queues' rules allow, or those that Kueue would."),
+      about(flag("preemption.hold", &Profile::hold),
+            "Room and quota are held for a preemptor until its victims are gone."),
+      about(in_form(ProfileField::Form::kDuration,
+                    number("preemption.maxGrace", &Profile::max_grace, {0, 86'400'000'000'000})),
+            "The longest grace period of a victim in a simulation."),
+      about(number("preemption.steps", &Profile::victim_steps, {0, 1'000'000'000}),
+            "Sets of victims that Fewest may test if there are more than 16 candidates."),
+      about(in_form(ProfileField::Form::kList,
+                    choice("preemption.kaiActions", &Profile::kai_actions,
+                           {"Allocate", "Reclaim", "Preempt", "Consolidate"})),
+            "What KAI Queues do besides enforcing their limits."),
+      about(flag("recomputeOnOverlap", &Profile::recompute_on_overlap),
+            "Victims that are chosen twice in a round are chosen anew."),
   };
 }
 
@@ -126,6 +149,14 @@ std::vector<ProfileField> engine_fields() {
 
 std::string ProfileField::written(const Profile& profile) const {
   const std::int64_t value = get(profile);
+  if (form == Form::kDuration) return duration_text(value);
+  if (form == Form::kList) {
+    std::vector<std::string> chosen;
+    for (std::size_t i = 0; i < choices.size(); ++i) {
+      if ((value >> i & 1) != 0) chosen.push_back(choices[i]);
+    }
+    return "[" + joined(chosen) + "]";
+  }
   return range ? std::to_string(value) : choices[static_cast<std::size_t>(value)];
 }
 

@@ -35,6 +35,8 @@ struct ProfileField {
   std::string about = {};  // for `config explain`
   /// The values that the default space of `tune` tries. Empty: the field is not tuned.
   std::vector<std::int64_t> tried = {};
+  /// kDuration: `range` is in nanoseconds. kList: any of `choices`, each a bit of the value.
+  enum class Form : std::uint8_t { kPlain, kDuration, kList } form = Form::kPlain;
 
   /// The value as users write it.
   std::string written(const Profile& profile) const;

@@ -33,7 +33,8 @@ struct Settings {
   int actor_threads = 0;    // the same
   std::string shard_level;  // name of a level of the primary topology; empty: the engine chooses
   Where shard_level_where;
-  std::optional<PodsReady> pods_ready;  // nothing: pods may take any time
+  std::optional<PodsReady> pods_ready;     // nothing: pods may take any time
+  std::vector<FairStrategy> fair_sharing;  // empty: it is off
   std::vector<topology::TopologySpec> topologies;
   ResourceRules resources;
   KindSettings kinds;

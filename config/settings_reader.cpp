@@ -36,9 +36,9 @@ void SettingsReader::object(const reader::Object& object) {
                       version + "\" and \"" + kind + "\"");
   }
   const std::vector<std::string> known{
-      "apiVersion",       "kind",     "threads",      "shards",    "resources", "topologies",
-      "waitForPodsReady", "profiles", "profileRules", "kinds",     "server",    "store",
-      "effects",          "log",      "metrics",      "kubernetes"};
+      "apiVersion",       "kind",     "threads",      "shards",     "resources",  "topologies",
+      "waitForPodsReady", "profiles", "profileRules", "kinds",      "server",     "store",
+      "effects",          "log",      "metrics",      "kubernetes", "fairSharing"};
   for (Value v = root.first(); v; v = v.next()) {
     const std::string key(v.key());
     std::size_t i = 0;
@@ -50,6 +50,8 @@ void SettingsReader::object(const reader::Object& object) {
       read_shards(v, key);
     } else if (key == "waitForPodsReady") {
       read_pods_ready(v, key);
+    } else if (key == "fairSharing") {
+      read_fair_sharing(v, key);
     } else if (key == "topologies") {
       for (Value t : entries(v, key)) read_topology(t, numbered(key, i++));
     } else if (key == "resources") {
@@ -191,10 +193,53 @@ void SettingsReader::read_fields(Value value, const std::string& path, const std
       unknown(v, path, names);
       continue;
     }
-    const std::optional<std::int64_t> read =
-        known->range ? number(v, field, *known->range) : choice(v, field, known->choices);
-    if (read) draft.values.emplace_back(known, *read);
+    if (const auto read = read_field(v, field, *known)) draft.values.emplace_back(known, *read);
   }
+}
+
+std::optional<std::int64_t> SettingsReader::read_field(Value value, const std::string& path,
+                                                       const ProfileField& field) {
+  if (field.form == ProfileField::Form::kPlain)
+    return field.range ? number(value, path, *field.range) : choice(value, path, field.choices);
+  if (field.form == ProfileField::Form::kList) {
+    std::int64_t bits = 0;
+    std::size_t i = 0;
+    for (Value each : entries(value, path)) {
+      if (const auto bit = choice(each, numbered(path, i++), field.choices)) bits |= 1 << *bit;
+    }
+    return bits;
+  }
+  const std::string written = text(value, path);
+  const std::optional<std::int64_t> time = parse_duration(written);
+  if (time && *time <= field.range->most) return time;
+  if (!written.empty())
+    report(value, path,
+           "\"" + written + "\" is not a time from 0s to " + duration_text(field.range->most));
+  return std::nullopt;
+}
+
+void SettingsReader::read_fair_sharing(Value value, const std::string& path) {
+  if (!value.is(Type::kMap)) return report(value, path, "expected a map");
+  const std::vector both{FairStrategy::kFinalShare, FairStrategy::kInitialShare};
+  const std::string field = path + ".preemptionStrategies";
+  std::vector<FairStrategy> read;
+  for (Value v = value.first(); v; v = v.next()) {
+    if (v.key() != "preemptionStrategies") {
+      unknown(v, path, {"preemptionStrategies"});
+      continue;
+    }
+    for (Value each : entries(v, field)) {
+      const auto chosen = choice(each, numbered(field, read.size()),
+                                 {"LessThanOrEqualToFinalShare", "LessThanInitialShare"});
+      if (!chosen) return;
+      read.push_back(static_cast<FairStrategy>(*chosen));
+    }
+    if (read.size() > 1 && read != both)
+      return report(
+          v, field,
+          "must be one strategy, or LessThanOrEqualToFinalShare and then LessThanInitialShare");
+  }
+  loaded_.settings.fair_sharing = read.empty() ? both : read;
 }
 
 void SettingsReader::read_profile(Value value, const std::string& path) {

@@ -34,6 +34,7 @@ class Writer {
     if (!settings_.resources.empty() || !settings_.resources.device_classes.empty())
       write(settings_.resources);
     if (settings_.kinds != built_in.kinds || options_.effective) write(settings_.kinds);
+    if (!settings_.fair_sharing.empty()) write(settings_.fair_sharing);
     if (settings_.pods_ready) write(*settings_.pods_ready);
     line(settings_.profiles.size() == built_in.profiles.size() && !options_.effective
              ? "profiles: []"
@@ -160,6 +161,15 @@ class Writer {
         line("      " + in_quotes(resource) + ": " + in_quotes(factor.canonical()), true);
       }
     }
+  }
+
+  void write(const std::vector<FairStrategy>& strategies) {
+    line("fairSharing:", true);
+    line("  preemptionStrategies:", true);
+    for (const FairStrategy each : strategies)
+      line(each == FairStrategy::kFinalShare ? "  - LessThanOrEqualToFinalShare"
+                                             : "  - LessThanInitialShare",
+           true);
   }
 
   void write(const PodsReady& rule) {

@@ -19,6 +19,19 @@ struct Admitted {
   std::vector<std::string> waits_for_checks;
   /// The gang held something already: `admission` says only what it got besides (grown.h).
   bool grows = false;
+  std::int64_t since = INT64_MAX;  // when it was admitted, in nanoseconds; INT64_MAX: unknown
+
+  std::int64_t gpus() const {
+    std::int64_t sum = 0;
+    for (const PodSetAssignment& held : admission->pod_sets) {
+      for (const solver::PodSet& each : workload->gang.pod_sets) {
+        if (each.name != held.name) continue;
+        const std::int64_t per_pod = each.request.get(topology::gpu_resource());
+        sum = topology::saturating_add(sum, topology::saturating_mul(per_pod, held.count));
+      }
+    }
+    return sum;
+  }
 };
 
 }  // namespace tessera::core

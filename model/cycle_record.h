@@ -17,6 +17,7 @@
 #include "model/cycle_number.h"
 #include "model/input.h"
 #include "model/life_change.h"
+#include "model/preemption.h"
 #include "model/replacement.h"
 
 namespace tessera::core {
@@ -29,9 +30,10 @@ struct RefusedWorkload {
   Attempt attempt;                // its evaluation; not judged yet (Waits or Never)
   Reason reason = Reason::kNone;  // why it was not evaluated, or lost its round
   std::string detail;
-  std::optional<RoundOutcome> round;  // only with `rounds: Kueue`
-  std::int64_t nanoseconds = 0;       // of the evaluation
-  std::uint32_t placed_before = 0;    // workloads placed before it in its cycle
+  std::optional<RoundOutcome> round;             // only with `rounds: Kueue`
+  std::int64_t nanoseconds = 0;                  // of the evaluation
+  std::shared_ptr<const Preemption> preemption;  // with the reason kPreempting
+  std::uint32_t placed_before = 0;               // workloads placed before it in its cycle
 };
 
 /// A workload that is known from this cycle on.

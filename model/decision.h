@@ -7,11 +7,13 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "model/assignment.h"
+#include "model/promise.h"
 #include "model/reason.h"
 #include "solver/gang/answer.h"
 
@@ -58,8 +60,9 @@ struct RoundOutcome {
   int round = 0;              // of the last evaluation, from 1; 0: never evaluated
   bool inadmissible = false;  // it waits for an event, not for its turn
   bool lost = false;          // an earlier workload of the round took its room or quota
+  bool overlaps = false;      // ... or one of its victims
   /// Of the last evaluation. Nothing: Kueue gives no reason either.
-  std::optional<Severity> severity;
+  std::optional<Severity> severity = {};
 };
 
 /// One pod set of a decision.
@@ -72,6 +75,8 @@ struct PodSetDecision {
   Amounts usage;         // quota side, all pods
   bool delayed = false;  // as of PodSetAssignment
 };
+
+struct Preemption;
 
 /// What was decided for one workload, and why. Trees are looked up in the OfflineScheduler by
 /// flavor name.
@@ -96,7 +101,11 @@ struct Decision {
   /// Refused, of a workload slice: the pods that it keeps of the one that it replaces. The
   /// rejections are those of the other pods.
   std::optional<std::int64_t> grows_from;
-  std::string detail;  // reasons without numbers: name of the missing queue, gate, check, ...
+  std::shared_ptr<const Preemption> preemption;  // with the reason kPreempting
+  /// Whom it has evicted in the run, and who has evicted it. By round, then by name.
+  std::vector<Eviction> evicts, evictions;
+  bool evicting = false;  // placed, and the last of `evictions` has not ended
+  std::string detail;     // reasons without numbers: name of the missing queue, gate, check, ...
   std::int64_t solver_nanoseconds = 0;  // measured by the caller's clock function, 0 without one
 };
 

@@ -10,6 +10,7 @@
 
 #include "model/assignment.h"
 #include "model/life_change.h"
+#include "model/promise.h"
 
 namespace tessera::core {
 
@@ -34,6 +35,7 @@ struct GangOrder {
   std::vector<std::string> avoid = {};  // names of nodes
   // kAdopt.
   std::shared_ptr<const Admission> admission = {};
+  std::shared_ptr<const Promise> promise = {};
   std::int64_t requeues = 0;
   bool evicting = false, started = false, active = true;
 };

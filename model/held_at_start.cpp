@@ -11,7 +11,9 @@ std::vector<HeldAtStart> held_at_start(const std::shared_ptr<const Inventory>& i
     all.push_back({{GangId{all.size() + 1},
                     {inventory, &workload},
                     {inventory, &*workload.status.admission},
-                    {}},
+                    {},
+                    false,
+                    workload.status.held_since()},
                    i});
   }
   return all;

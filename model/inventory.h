@@ -45,6 +45,20 @@ struct ResourceGroup {
 enum class QueueStrategy { kBestEffortFifo, kStrictFifo };
 enum class StopPolicy { kNone, kHold, kHoldAndDrain };
 
+/// spec.preemption of a ClusterQueue.
+struct PreemptionPolicy {
+  enum class Whom : std::uint8_t { kNever, kLowerPriority, kLowerOrNewerEqualPriority, kAny };
+  Whom within_queue = Whom::kNever, within_cohort = Whom::kNever;
+  bool while_borrowing = false;               // borrowWithinCohort.policy is LowerPriority
+  std::int64_t highest_priority = INT64_MAX;  // its maxPriorityThreshold
+
+  bool any() const { return within_queue != Whom::kNever || within_cohort != Whom::kNever; }
+  friend bool operator==(const PreemptionPolicy&, const PreemptionPolicy&) = default;
+};
+
+/// fairSharing.weight counts in billionths.
+inline constexpr std::int64_t kUsualWeight = 1'000'000'000;
+
 struct ClusterQueueRecord {
   std::string name, cohort;
   QueueStrategy strategy = QueueStrategy::kBestEffortFifo;
@@ -53,10 +67,9 @@ struct ClusterQueueRecord {
   std::vector<ResourceGroup> groups;
   bool borrow_tries_next_flavor = false;  // whenCanBorrow: TryNextFlavor
   bool preempt_tries_next_flavor = true;  // whenCanPreempt: TryNextFlavor
-  bool preempts = false;                  // any preemption policy other than Never
-  bool reclaims_any = false;              // reclaimWithinCohort: Any
-  bool preempts_while_borrowing = false;  // borrowWithinCohort.policy other than Never
-  bool fair_sharing = false;              // fairSharing.weight present
+  bool prefers_preemption = false;        // preference: PreemptionOverBorrowing
+  PreemptionPolicy preemption;
+  std::int64_t weight = kUsualWeight;
   /// Check name -> flavors that need it (empty: all).
   std::map<std::string, std::vector<std::string>> checks;
   Where where;
@@ -65,7 +78,7 @@ struct ClusterQueueRecord {
 struct CohortRecord {
   std::string name, parent;
   std::vector<ResourceGroup> groups;
-  bool fair_sharing = false;
+  std::int64_t weight = kUsualWeight;
   Where where;
 };
 
@@ -87,6 +100,7 @@ struct KaiQueueRecord {
   std::string name, parent, display_name;
   std::int64_t priority = 100;
   KaiQuota cpu, memory, gpu;  // other resources are not bounded
+  std::optional<std::int64_t> preempt_min_runtime, reclaim_min_runtime;  // nanoseconds
   Where where, parent_where;
 };
 

@@ -5,7 +5,9 @@
 // Kueue's Workload.
 #pragma once
 
+#include <array>
 #include <cstdint>
+#include <string>
 
 #include "model/gang_id.h"
 
@@ -19,8 +21,17 @@ enum class EvictionReason : std::uint8_t {
   kClusterQueueStopped,  // by stopPolicy HoldAndDrain, as the next
   kLocalQueueStopped,
   kBindTimeout,  // a released pod did not reach its node in time
+  kPreempted,    // the refusal of its preemptor is in the same record
   kWithdrawn,    // the admission cannot be carried out in the cluster
 };
+
+/// As the reason of the condition Evicted.
+inline std::string eviction_name(EvictionReason reason) {
+  constexpr std::array kNames = {"AdmissionCheck", "Deactivated",         "PodsReadyTimeout",
+                                 "NodeFailures",   "ClusterQueueStopped", "LocalQueueStopped",
+                                 "BindTimeout",    "Preempted",           "Withdrawn"};
+  return kNames.at(static_cast<std::size_t>(reason));
+}
 
 struct LifeChange {
   enum class Kind : std::uint8_t {

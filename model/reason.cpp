@@ -7,7 +7,7 @@ namespace tessera::core {
 namespace {
 
 // In the order of enum Reason.
-constexpr std::array<std::string_view, 26> kReasonNames = {"-",
+constexpr std::array<std::string_view, 27> kReasonNames = {"-",
                                                            "TopologyFit",
                                                            "Quota",
                                                            "QuotaParent",
@@ -32,6 +32,7 @@ constexpr std::array<std::string_view, 26> kReasonNames = {"-",
                                                            "AdmissionCheck",
                                                            "Backoff",
                                                            "LimitRange",
+                                                           "Preempting",
                                                            "Invalid"};
 static_assert(kReasonNames.size() == static_cast<std::size_t>(Reason::kInvalid) + 1);
 

@@ -33,6 +33,7 @@ enum class Reason {
   kAdmissionCheck,
   kBackoff,
   kLimitRange,
+  kPreempting,
   kInvalid,
 };
 

@@ -26,6 +26,8 @@ struct Origin {
   std::string display() const;
 };
 
+inline constexpr std::int64_t kUsualGraceSeconds = 30;
+
 struct Workload {
   std::string namespace_name, name, uid;
   Origin origin;
@@ -62,6 +64,14 @@ struct Workload {
   std::string replaces;
   /// Its origin is a pod, but only as one of a group.
   bool of_pod_group = false;
+  /// The longest terminationGracePeriodSeconds of its pods.
+  std::int64_t grace_seconds = kUsualGraceSeconds;
+  /// In a KAI Queue: whether it may be evicted. Nothing: if its priority is below 100.
+  std::optional<bool> preemptible;
+  /// In a KAI Queue: it evicts nobody until this long after its creation.
+  std::int64_t preemption_delay = 0;
+  /// Label kueue.x-k8s.io/job-uid of a Workload.
+  std::string job_uid;
   /// LimitRanges have been applied to the requests: they are not applied again.
   bool settled = false;
   /// Requests above limits, or outside a LimitRange of the namespace, in Kueue's words: the
@@ -77,6 +87,7 @@ struct Workload {
 
   WorkloadStatus status;
 
+  bool is_preemptible() const { return preemptible.value_or(priority < 100); }
   std::string key() const { return namespace_name + "/" + name; }
   /// The first fault that makes it Invalid, with its field. There is one.
   std::string invalid_text() const;

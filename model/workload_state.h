@@ -30,6 +30,11 @@ struct GangEdits {
   WorkloadStatus status;
 };
 
+struct PreemptedBy {
+  std::string workload, origin;  // Workload::key() and Origin::display()
+  PreemptionReason reason = PreemptionReason::kInClusterQueue;
+};
+
 struct WorkloadState {
   // What the objects say.
   std::shared_ptr<const Workload> workload;  // without an admission
@@ -58,6 +63,8 @@ struct WorkloadState {
   bool evicting = false;
   bool stopped = false;  // of a managed gang that is being evicted: GangOrder::What::kStopped
   std::optional<EvictionReason> eviction;  // the last one, until it is admitted again
+  std::optional<PreemptedBy> preempted;    // if that was a preemption
+  std::shared_ptr<const Promise> promise;
   bool deactivated = false;  // its pods were late too often, or somebody else holds it back
   std::int64_t requeues = 0, requeue_at = INT64_MIN;
   std::vector<std::string> avoid;      // nodes that its next placement leaves out

@@ -9,11 +9,13 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "model/assignment.h"
+#include "model/promise.h"
 #include "topology/nodes/node_filter.h"
 
 namespace tessera::core {
@@ -66,6 +68,10 @@ struct WorkloadStatus {
   std::vector<std::string> unhealthy_nodes;
   /// Of a workload that waits: what it has besides QuotaReserved and Admitted. For `-o json`.
   std::vector<WorkloadCondition> conditions;
+  std::shared_ptr<const Promise> promise;
+
+  /// As Admitted::since.
+  std::int64_t held_since() const { return admitted_at == INT64_MIN ? INT64_MAX : admitted_at; }
 };
 
 }  // namespace tessera::core

@@ -149,6 +149,7 @@ Held ClusterCache::retract(GangId gang) {
 
 void ClusterCache::note_live(const Admitted& admitted) {
   state_.live.insert_or_assign(admitted.gang, admitted);
+  if (holders_) holders_->note(admitted);
   if (gang_of_) (*gang_of_)[admitted.workload->key()] = admitted.gang;
   if (!pods_of_.empty()) recount(pods_of(admitted.workload->key()), &admitted);
 }
@@ -162,8 +163,33 @@ Held ClusterCache::release(GangId gang) {
     if (named != gang_of_->end() && named->second == gang) gang_of_->erase(named);
   }
   state_.live.erase(at);
+  if (holders_) holders_->forget(gang);
   growths_.erase(gang);
   return current_->release(gang);
+}
+
+const Holders& ClusterCache::holders() {
+  if (!holders_) {
+    holders_.emplace(idle_);
+    for (const auto& [gang, admitted] : state_.live) holders_->note(admitted);
+  }
+  return *holders_;
+}
+
+const KaiAmounts& ClusterCache::kai_total() {
+  if (kai_total_) return *kai_total_;
+  Amounts sum;
+  for (const topology::NodeRecord& node : state_.nodes) {
+    if (node.usable()) sum.add(node.allocatable);
+  }
+  for (const PodKey& key : current_->others().counted) {
+    const auto pod = state_.pods.find(key);
+    if (pod != state_.pods.end() && pod->second.kai_queue.empty() && pod->second.workload.empty())
+      sum.subtract(pod->second.request);
+  }
+  kai_total_ = kai_amounts(sum);
+  for (std::int64_t& each : *kai_total_) each = std::max<std::int64_t>(0, each);
+  return *kai_total_;
 }
 
 void ClusterCache::as_if_healthy(topology::NodeId node,
@@ -227,6 +253,7 @@ ClusterCache::Followed ClusterCache::add_node(const topology::NodeRecord& record
 }
 
 ClusterCache::Followed ClusterCache::update_node(const topology::NodeRecord& record) {
+  kai_total_.reset();
   const std::optional<topology::NodeId> node = cluster_->number_of(record.name.view());
   if (!node) return add_node(record);
   if (deleted_.erase(record.name) > 0) {
@@ -246,6 +273,7 @@ ClusterCache::Followed ClusterCache::update_node(const topology::NodeRecord& rec
 }
 
 ClusterCache::Followed ClusterCache::delete_node(Symbol name) {
+  kai_total_.reset();
   added_.erase(name);
   const std::optional<topology::NodeId> node = cluster_->number_of(name.view());
   if (!node || deleted_.contains(name)) return {};
@@ -343,6 +371,7 @@ void ClusterCache::recount_near(const PodRecord& pod, const Admitted& admitted) 
 }
 
 ClusterCache::Followed ClusterCache::update_pod(const PodRecord& record) {
+  if (record.workload.empty()) kai_total_.reset();
   const PodKey key{record.namespace_name, record.name};
   Followed followed = delete_pod(key);
   state_.pods.insert_or_assign(key, record);
@@ -364,6 +393,7 @@ ClusterCache::Followed ClusterCache::update_pod(const PodRecord& record) {
 }
 
 ClusterCache::Followed ClusterCache::delete_pod(const PodKey& key) {
+  if (current_->others().counted.contains(key)) kai_total_.reset();
   const auto at = state_.pods.find(key);
   if (at == state_.pods.end()) return {};
   const PodRecord record = at->second;

@@ -23,6 +23,7 @@
 #include <vector>
 
 #include "actors/cache/cluster_usage.h"
+#include "actors/cache/holders.h"
 #include "config/profile.h"
 
 namespace tessera::core {
@@ -81,6 +82,9 @@ class ClusterCache {
   Held release(GangId gang);
   /// All workloads that hold something.
   const std::unordered_map<GangId, Admitted>& live() const { return state_.live; }
+  const Holders& holders();
+  /// What the usable nodes have, without what pods outside all queues use.
+  const KaiAmounts& kai_total();
 
   /// How live worlds followed one change. Without `in_place` only the state has the change, and the
   /// worlds are invalid until they are made anew.
@@ -149,6 +153,8 @@ class ClusterCache {
   std::unique_ptr<Cluster> cluster_;
   std::unique_ptr<ClusterUsage> current_;
   // Made on first use.
+  std::optional<Holders> holders_;
+  std::optional<KaiAmounts> kai_total_;
   std::unique_ptr<ClusterUsage> empty_;
   std::unordered_map<std::string, DomainLevels> domain_levels_;
   mutable std::optional<std::vector<bool>> broken_;

@@ -164,6 +164,7 @@ void ClusterUsage::book_lock(Symbol lock) {
   };
   for (const auto& [gang, held] : held_) book(held);
   for (const Held& held : reserved_) book(held);
+  for (const auto& [gang, held] : promised_) book(held);
   if (const auto holders = others_.locks.find(lock); holders != others_.locks.end()) {
     for (const auto& [node, count] : holders->second) capacity_.add_pod(node, {{lock, count}});
   }
@@ -332,14 +333,31 @@ void ClusterUsage::reserve_quota(QuotaNode queue, QuotaColumn column, std::int64
   reserved_.push_back(std::move(held));
 }
 
-void ClusterUsage::reserve_room(const Workload& workload,
-                                std::span<const PodSetDecision> pod_sets) {
+Held ClusterUsage::room_of(const Workload& workload, std::span<const PodSetDecision> pod_sets) {
   Held held = empty_hands(workload);
   for (std::size_t i = 0; i < pod_sets.size(); ++i) {
     add_pods(pod_sets[i], static_cast<std::uint32_t>(i), held);
   }
-  take(held);
-  reserved_.push_back(std::move(held));
+  return held;
+}
+
+void ClusterUsage::reserve_room(const Workload& workload,
+                                std::span<const PodSetDecision> pod_sets) {
+  take(reserved_.emplace_back(room_of(workload, pod_sets)));
+}
+
+void ClusterUsage::promise(GangId gang, const Workload& workload, const Admission& admission) {
+  Accounting unused;
+  end_promise(gang);
+  take(promised_[gang] = held_of(workload, admission, {}, unused));
+}
+
+void ClusterUsage::end_promise(GangId gang) {
+  if (const auto promised = promised_.extract(gang)) give_back(promised.mapped());
+}
+
+void ClusterUsage::end_promises() {
+  while (!promised_.empty()) end_promise(promised_.begin()->first);
 }
 
 void ClusterUsage::end_reservations() {
@@ -363,10 +381,7 @@ bool ClusterUsage::may_claim(const Workload& workload, const Held& wanted,
 }
 
 bool ClusterUsage::room_for(const Workload& workload, std::span<const PodSetDecision> pod_sets) {
-  Held wanted = empty_hands(workload);
-  for (std::size_t i = 0; i < pod_sets.size(); ++i) {
-    add_pods(pod_sets[i], static_cast<std::uint32_t>(i), wanted);
-  }
+  const Held wanted = room_of(workload, pod_sets);
   open_locks(workload.gang);
   std::vector<topology::RowAmounts> rows;
   rows.reserve(wanted.requests.size());

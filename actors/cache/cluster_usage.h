@@ -48,6 +48,8 @@ class ClusterUsage {
   solver::Index& live_index() { return index_; }
   const solver::Index& live_index() const { return index_; }
   const Ledger& ledger() const { return ledger_; }
+  /// For a search, which undoes its changes.
+  Ledger& scratch_ledger() { return ledger_; }
   /// By gang.
   const std::unordered_map<GangId, Held>& held() const { return held_; }
   const OthersUse& others() const { return others_; }
@@ -108,8 +110,16 @@ class ClusterUsage {
   void reserve_quota(QuotaNode queue, QuotaColumn column, std::int64_t amount);
   void reserve_room(const Workload& workload, std::span<const PodSetDecision> pod_sets);
   void end_reservations();
+  /// Books an admission that the gang is to get, on top of what is held and whether it fits or not.
+  void promise(GangId gang, const Workload& workload, const Admission& admission);
+  void end_promise(GangId gang);
+  void end_promises();
+  /// The room of a placement.
+  Held room_of(const Workload& workload, std::span<const PodSetDecision> pod_sets);
   /// Gives back all that `gang` holds, and returns what that was.
   Held release(GangId gang);
+  /// The room and quota of a decision that was placed on these books.
+  Held held_of(const Workload& workload, const Decision& decision);
   /// These two change capacity and quota, but not who holds what. A search undoes each of its
   /// calls.
   void take(const Held& held);
@@ -121,7 +131,6 @@ class ClusterUsage {
  private:
   using HoldersByKey = std::map<std::string, const Workload*>;
   Held empty_hands(const Workload& workload);
-  Held held_of(const Workload& workload, const Decision& decision);
   Held held_of(const Workload& workload, const Admission& admission,
                std::span<const PodRecord* const> pods, Accounting& accounting);
   void add(GangId gang, Held added);
@@ -151,6 +160,7 @@ class ClusterUsage {
   OthersUse others_;
   std::vector<Held::Quota> quota_moves_;
   std::vector<Held> reserved_;
+  std::map<GangId, Held> promised_;
 };
 
 /// A placed decision as an admission, as it stands in the output.

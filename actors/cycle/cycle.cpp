@@ -57,6 +57,13 @@ bool changes_owners(const Input& input) {
          std::holds_alternative<Redefine>(input);
 }
 
+/// The end of an eviction comes with other inputs in a server, and those are no news.
+bool is_from_outside(const Input& input) {
+  return std::holds_alternative<Submit>(input) || std::holds_alternative<Finish>(input) ||
+         std::holds_alternative<Resume>(input) || std::holds_alternative<NodeUpdate>(input) ||
+         std::holds_alternative<NodeDelete>(input) || std::holds_alternative<Redefine>(input);
+}
+
 /// A replacement cannot be retracted, so it is not planned on top of a plan that may become void.
 bool may_replace(const Input& input) {
   const auto* submit = std::get_if<Submit>(&input);
@@ -78,6 +85,7 @@ Cycle::Cycle(std::shared_ptr<const Definitions> definitions, config::Rounds orde
   for (const HeldAtStart& held : held_at_start(definitions_->inventory)) {
     gangs_.adopt(held.admitted);
     gangs_.put_in_queue(held.admitted.gang, queue_of(*held.admitted.admission));
+    if (held.admitted.workload->status.evicted) promises_.note_eviction(held.admitted.gang);
     if (!limits.state_grows) continue;
     offer_growth(held.admitted.gang);
     ask_repair(held.admitted.gang);
@@ -162,11 +170,16 @@ void Cycle::take_inputs() {
 
 /// Takes one input, whole. The state afterwards depends on nothing else.
 void Cycle::take(Input& input) {
+  if (is_from_outside(input)) promises_.forget_history();
   std::visit(
       [&](auto& each) {
         using Each = std::decay_t<decltype(each)>;
         if constexpr (std::is_same_v<Each, Submit>) {
           take_submit(each);
+        } else if constexpr (std::is_same_v<Each, Update>) {
+          const LifeStep step = gangs_.take(each);
+          if (step.next == LifeStep::Next::kWaits) take_promise(step.gang, *each.workload);
+          apply(step, *record_);
         } else if constexpr (std::is_constructible_v<LifeInput, Each>) {
           apply(gangs_.take(each), *record_);
         } else if constexpr (std::is_same_v<Each, Advance>) {
@@ -192,6 +205,7 @@ void Cycle::take_submit(Submit& input) {
     gangs_.put_in_queue(held.gang, queue_of(*held.admission));
     tracks_.wake_sleepers();
     step.gang = held.gang;
+    if (input.workload->status.evicted) promises_.note_eviction(held.gang);
     if (limits_.state_grows || !input.workload->replaces.empty())
       step.next = LifeStep::Next::kGrows;
     if (limits_.state_grows) ask_repair(held.gang);
@@ -199,13 +213,33 @@ void Cycle::take_submit(Submit& input) {
     step = gangs_.submit(input.workload);
   }
   input.gang = step.gang;
+  take_promise(step.gang, *input.workload);
   apply(step, *record_);
+}
+
+/// The promise that the status of a workload has, in place of any other.
+void Cycle::take_promise(GangId id, const Workload& workload) {
+  end_promise(id);
+  if (!workload.status.promise || limits_.evictions != CycleLimits::Evictions::kReal) return;
+  promises_.give(id, gangs_.find(id)->workload, workload.status.promise);
+  promises_.wake();
+}
+
+/// Others may be able to use what was held for the gang.
+void Cycle::end_promise(GangId id) {
+  if (!promises_.forget(id)) return;
+  tracks_.wake_sleepers();
+  repairs_.wake();
+  promises_.wake();
 }
 
 void Cycle::take_time(const Advance& input) {
   gangs_.advance(input.now);
   while (const std::optional<GangId> id = gangs_.pop_due()) apply(gangs_.fall_due(*id), *record_);
   tracks_.wake_due(gangs_.now());
+  if (retry_at_ > gangs_.now()) return;
+  retry_at_ = INT64_MAX;
+  tracks_.wake_sleepers();
 }
 
 /// All waiting gangs enter the new queues. All gangs that hold something keep it.
@@ -242,7 +276,11 @@ std::uint32_t Cycle::queue_of(const Admission& admission) const {
 /// Tells the record, the planner and the queues what a step of a gang's life means for them.
 void Cycle::apply(const LifeStep& step, CycleRecord& record) {
   record.changes.insert(record.changes.end(), step.changes.begin(), step.changes.end());
+  for (const LifeChange& change : step.changes) {
+    if (change.kind == LifeChange::Kind::kEvicting) promises_.note_eviction(step.gang);
+  }
   if (step.evicted) record.evicted.push_back(step.gang);
+  if (step.evicted || step.next == LifeStep::Next::kEnds) promises_.end_eviction(step.gang);
   if (step.stopped_growing && step.queue != Gang::kNoQueue) tracks_.remove(step.queue, step.gang);
   if (step.left != LifeStep::Left::kNothing) leave(step);
   follow_base(step.gang, record);
@@ -254,9 +292,13 @@ void Cycle::apply(const LifeStep& step, CycleRecord& record) {
     case LifeStep::Next::kGrows:
       return offer_growth(step.gang);
     case LifeStep::Next::kStandsAside:
+      end_promise(step.gang);
       outside_[step.gang] = {nullptr, false, Reason::kInactive, {}};
       return;
     case LifeStep::Next::kEnds:
+      end_promise(step.gang);
+      if (limits_.evictions != CycleLimits::Evictions::kReal)
+        promises_.end_evictions_for(step.gang);
       record.finished.push_back(step.gang);
   }
 }
@@ -299,9 +341,12 @@ void Cycle::enter(GangId id, CycleRecord& record) {
   }
   // In rounds a namespace that does not match is found only when the workload is the head.
   const bool in_rounds = order_ == config::Rounds::kKueue;
+  if (!entry.stands || entry.reason != Reason::kNone || gang.not_before != INT64_MIN)
+    end_promise(id);
   if (entry.stands || (in_rounds && entry.reason == Reason::kNamespace)) {
     const std::uint32_t queue = definitions_->position(*entry.queue);
     gangs_.put_in_queue(id, queue);
+    if (promises_.has(id)) return;
     return tracks_.submit(queue, {id, gang.workload, gang.not_before, gang.evicted_at});
   }
   outside_[id] = entry;
@@ -390,6 +435,8 @@ void Cycle::on_window(CycleNumber cycle, Window window) {
   tracks_.note(window);
   if (window.moved) rounds_.note_move();
   const std::uint32_t queue = window.queue;
+  if (definitions_->queues[queue]->is_kai)
+    next_.asked[definitions_->queues[queue]->name] = std::move(window.asked);
   windows_[queue] = std::move(window);
   if (windows_.size() == asked_.size()) plan();
   advance();
@@ -405,7 +452,8 @@ void Cycle::on_queue_lost(std::uint32_t queue) {
       if (offered) waiting.push_back({id, gang.workload, INT64_MIN, gang.evicted_at, true});
       continue;
     }
-    waiting.push_back({id, gang.workload, gang.not_before, gang.evicted_at});
+    if (!promises_.has(id))
+      waiting.push_back({id, gang.workload, gang.not_before, gang.evicted_at});
   }
   tracks_.restore(queue, std::move(waiting));
   if (phase_ == Phase::kWindows && asked_.count(queue) > 0 && windows_.count(queue) == 0) {
@@ -422,14 +470,22 @@ void Cycle::plan() {
   request->most = limits_.batch;
   if (limits_.pods_ready && limits_.pods_ready->block_admission) request->most_placed = 1;
   choose_windows(*request);
-  if (!request->released.empty() || !request->updates.empty() || request->definitions)
+  const bool has_heads = !request->windows.empty();
+  if (!request->released.empty() || !request->updates.empty() || request->definitions) {
     repairs_.wake();
+    promises_.wake();
+  }
+  if (!plan_is_void_ && !stopped_ && !gangs_.blocks_admission())
+    promises_.add_due(gangs_, request->windows);
   request->replacements = repairs_.take_due(gangs_);
   if (request->windows.empty() && request->released.empty() && request->updates.empty() &&
       request->adopted.empty() && request->replacements.empty() && !request->definitions) {
+    next_.asked = std::move(request->asked);
     return take_plan(std::make_shared<PlanReply>());
   }
-  if (!request->windows.empty()) {
+  request->now = gangs_.now();
+  request->preemptions = promises_.share();
+  if (has_heads) {
     ++plans_;
     ++counters_.cycles;
     if (order_ == config::Rounds::kKueue) request->round = rounds_.begin_round();
@@ -442,7 +498,7 @@ void Cycle::plan() {
 /// Takes the windows that came, unless this cycle must not plan.
 void Cycle::choose_windows(PlanRequest& request) {
   const bool not_now = plan_is_void_;
-  const bool spent = limits_.plans > 0 && plans_ >= limits_.plans;
+  const bool spent = stopped_ || (limits_.plans > 0 && plans_ >= limits_.plans);
   if (!not_now && spent) return;
   const bool over = !not_now && order_ == config::Rounds::kKueue && rounds_.are_over(windows_);
   for (auto& [queue, window] : windows_) {
@@ -508,7 +564,19 @@ void Cycle::hand_over(Plan& plan, CycleRecord& record) {
   take_replacements(plan, record);
   for (const Admitted& each : plan.admitted) gangs_.admit(each);
   record.planned = static_cast<std::uint32_t>(plan.admitted.size());
+  const bool pauses = limits_.evictions == CycleLimits::Evictions::kPaused && !plan.queues.empty();
+  const std::vector<GangId> without_promise = take_promised_turns(plan);
   tracks_.hand_over(std::move(plan.queues), plan.admitted.size());
+  for (const GangId id : without_promise) {
+    if (gangs_.find(id)->live()) {
+      offer_growth(id);
+    } else {
+      apply(gangs_.enter_again(id), record);
+    }
+    tracks_.wake_sleepers();
+  }
+  take_preemptions(plan, record);
+  if (pauses && !promises_.state().evicting.empty()) held_ = true;
   for (const Admitted& each : plan.admitted) follow_base(each.gang, record);
   for (const Replacement& each : record.replacements) {
     if (each.evicts) {
@@ -520,6 +588,42 @@ void Cycle::hand_over(Plan& plan, CycleRecord& record) {
     }
   }
   tracks_.wake_for_freed();
+}
+
+/// Takes the outcomes of the promised windows out of the plan. Returns the gangs that have started
+/// or whose promise has lapsed.
+std::vector<GangId> Cycle::take_promised_turns(Plan& plan) {
+  std::vector<GangId> ended;
+  for (const QueueOutcomes& queue : plan.queues) {
+    if (!queue.promised) continue;
+    const TurnOutcome& outcome = queue.outcomes[0];
+    if (outcome.turn == Turn::kNotReached) {
+      promises_.wake();
+    } else if (outcome.turn != Turn::kPromised) {
+      promises_.forget(ended.emplace_back(outcome.gang));
+    }
+  }
+  std::erase_if(plan.queues, [](const QueueOutcomes& each) { return each.promised; });
+  return ended;
+}
+
+void Cycle::take_preemptions(const Plan& plan, CycleRecord& record) {
+  retry_at_ = std::min(retry_at_, plan.retry_at);
+  for (const RefusedWorkload& refused : plan.refused) {
+    if (!refused.preemption) continue;
+    const bool is_held = refused.preemption->is_held;
+    if (is_held) promises_.give(refused.gang, refused.workload, refused.preemption->promise);
+    for (const Victim& victim : refused.preemption->victims) {
+      const GangId id = victim.held.gang;
+      if (promises_.state().evicting.contains(id)) continue;
+      promises_.note_eviction(id, refused.gang);
+      rounds_.note_move();
+      if (is_held) promises_.note_history(id, refused.gang);
+      if (is_held && victim.promise) promises_.give(id, victim.held.workload, victim.promise);
+      if (limits_.evictions == CycleLimits::Evictions::kReal)
+        apply(gangs_.take(Evict{id, INT64_MIN, true, EvictionReason::kPreempted}), record);
+    }
+  }
 }
 
 void Cycle::take_replacements(Plan& plan, CycleRecord& record) {
@@ -554,14 +658,15 @@ void Cycle::settle(std::optional<Settlement> done) {
   reserve();
 }
 
-/// Refusals behind the accepted prefix are void: they depend on placements that do not count.
+/// Refusals behind the accepted prefix are void: they depend on placements that do not count. An
+/// eviction has begun by then, and stands.
 void Cycle::record_decisions(Settlement& done) {
   Plan& plan = done.reply->plan;
   if (done.accepted > 0) rounds_.note_move();
   counters_.admitted += done.accepted;
   done.record->admitted = std::move(plan.admitted);
   for (RefusedWorkload& refused : plan.refused) {
-    if (refused.placed_before > done.accepted) continue;
+    if (refused.placed_before > done.accepted && !refused.preemption) continue;
     ++counters_.refused;
     done.record->refused.push_back(std::move(refused));
   }
@@ -608,8 +713,8 @@ bool Cycle::settled() const {
 }
 
 std::int64_t Cycle::next_deadline() const {
-  return std::min(
-      {gangs_.next_deadline(), tracks_.next_deadline(), repairs_.next_deadline(gangs_.now())});
+  return std::min({gangs_.next_deadline(), tracks_.next_deadline(),
+                   repairs_.next_deadline(gangs_.now()), retry_at_});
 }
 
 }  // namespace tessera::core

@@ -6,7 +6,7 @@
 // the on_...() members. LocalEngine runs it in the calling thread, Coordinator behind actors. It
 // waits for all replies of a step and uses them by owner, so their order never matters. Its parts:
 // InputLine (what comes next), GangTable (phases and deadlines of gangs), QueueTracks (what queues
-// will hear), RoundsEnd, Repairs, Pipeline (steps 3 to 6). Not thread-safe. Decides
+// will hear), RoundsEnd, Repairs, Promises, Pipeline (steps 3 to 6). Not thread-safe. Decides
 // nothing about placement or quota.
 #pragma once
 
@@ -22,6 +22,7 @@
 #include "actors/cycle/cycle_ports.h"
 #include "actors/cycle/input_line.h"
 #include "actors/cycle/pipeline.h"
+#include "actors/cycle/promises.h"
 #include "actors/cycle/queue_tracks.h"
 #include "actors/cycle/repairs.h"
 #include "actors/cycle/rounds_end.h"
@@ -42,6 +43,10 @@ struct CycleLimits {
   /// Gangs that were admitted elsewhere grow and get the nodes that they lack. False: only a
   /// workload slice grows, and only a Replace is tried.
   bool state_grows = true;
+  /// kSupposed: victims keep their phase, and count as evicted until their preemptor ends. kPaused:
+  /// the same, and after a plan that leaves a gang to be evicted, nothing is planned before an
+  /// input.
+  enum class Evictions : std::uint8_t { kReal, kSupposed, kPaused } evictions = Evictions::kReal;
 };
 
 class Cycle {
@@ -65,6 +70,8 @@ class Cycle {
   /// placed before another input or deadline.
   bool settled() const;
   std::int64_t next_deadline() const;
+  /// From now on inputs are applied, but nothing is planned.
+  void stop_planning() { stopped_ = true; }
   CycleNumber number() const { return cycle_; }
   /// True while queues make windows that will probably lead to a plan: until they answer, the
   /// planner has nothing to do.
@@ -79,8 +86,9 @@ class Cycle {
     const GangTable& gangs;
     const Outside& outside;
     const Pipeline& pipeline;
+    const PreemptionState& preemptions;
   };
-  Look look() const { return {gangs_, outside_, pipeline_}; }
+  Look look() const { return {gangs_, outside_, pipeline_, promises_.state()}; }
 
  private:
   /// How far the latest cycle is, until its plan is being reserved.
@@ -104,6 +112,8 @@ class Cycle {
   void follow_base(GangId id, CycleRecord& record);
   void offer_growth(GangId id);
   void ask_repair(GangId id);
+  void take_promise(GangId id, const Workload& workload);
+  void end_promise(GangId id);
   bool is_vetoed(GangId id) const;
   std::uint32_t queue_of(const Admission& admission) const;
   std::size_t items_wanted(std::size_t queues) const;
@@ -118,6 +128,8 @@ class Cycle {
   void reserve();
   void hand_over(Plan& plan, CycleRecord& record);
   void take_replacements(Plan& plan, CycleRecord& record);
+  void take_preemptions(const Plan& plan, CycleRecord& record);
+  std::vector<GangId> take_promised_turns(Plan& plan);
   void settle(std::optional<Settlement> done);
   void record_decisions(Settlement& done);
 
@@ -139,7 +151,9 @@ class Cycle {
   BaseGangs bases_;
   RoundsEnd rounds_;
   Repairs repairs_;
-  std::set<std::uint32_t> blocked_;  // queues that wait for `blockAdmission`
+  Promises promises_;
+  std::int64_t retry_at_ = INT64_MAX;  // see Plan
+  std::set<std::uint32_t> blocked_;    // queues that wait for `blockAdmission`
   Pipeline pipeline_;
 
   Phase phase_ = Phase::kIdle;
@@ -153,7 +167,8 @@ class Cycle {
   std::shared_ptr<PlanReply> planned_;
   std::map<GangId, int> vetoes_;  // placements that an owner refused since the last input
   bool held_ = false;             // the last instant had a Hold
-  bool plan_is_void_ = false;     // the plan counts on room that was given back
+  bool stopped_ = false;
+  bool plan_is_void_ = false;  // the plan counts on room that was given back
 };
 
 }  // namespace tessera::core

@@ -18,6 +18,7 @@ struct EngineSetup {
   EngineSetup(const config::Settings& settings, const config::Profile& profile)
       : actor_threads(settings.actor_threads) {
     options.profile = profile;
+    options.fair_sharing = settings.fair_sharing;
     options.live = true;
     options.shard_level = settings.shard_level;
     options.solver_threads = settings.solver_threads;

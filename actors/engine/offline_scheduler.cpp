@@ -12,6 +12,7 @@
 #include "actors/explain/explain.h"
 #include "actors/explain/node_causes.h"
 #include "actors/explain/planner_view.h"
+#include "actors/explain/preemption_advice.h"
 #include "actors/explain/remedies.h"
 #include "actors/explain/tree_evidence.h"
 #include "actors/feasibility/counted_pods.h"
@@ -30,19 +31,26 @@ CycleLimits limits_of(const EngineOptions& options) {
   limits.inputs = limits.batch = SIZE_MAX;
   limits.plans = options.rounds;
   limits.state_grows = false;  // only the request is planned
+  limits.evictions =
+      options.ends_evictions ? CycleLimits::Evictions::kPaused : CycleLimits::Evictions::kSupposed;
   return limits;
+}
+
+EngineOptions with_time(EngineOptions options, const Inventory& inventory) {
+  if (options.now == INT64_MIN) options.now = latest_time(inventory);
+  return options;
 }
 
 }  // namespace
 
 class OfflineScheduler::State {
  public:
-  State(std::shared_ptr<const Inventory> inventory, EngineOptions options,
+  State(std::shared_ptr<const Inventory> inventory, const EngineOptions& options,
         std::shared_ptr<LiveInventory> live = nullptr)
       : live_(std::move(live)),
         inventory_(std::move(inventory)),
         definitions_(std::make_shared<const Definitions>(inventory_)),
-        engine_(definitions_, std::move(options), limits_of(options)),
+        engine_(definitions_, with_time(options, *inventory_), limits_of(options)),
         judge_(engine_.planner().planner(), definitions_->flavors, engine_.planner().worlds(),
                engine_.planner().options().ignore_quota),
         view_(*inventory_, engine_.planner(), positions_) {
@@ -82,10 +90,12 @@ class OfflineScheduler::State {
       }
     }
     engine_.submit(std::move(inputs));
-    const auto records = engine_.settle();
-    const std::vector<GangId> gangs = learn(records, to_place);
+    OfflineRun run = settle_run(engine_);
+    const std::vector<GangId> gangs = learn(run.records, to_place);
     std::vector<Decision> decisions =
-        Report(*inventory_, positions_, engine_, judge_, records).decisions();
+        Report(*inventory_, positions_, engine_, judge_, run).decisions();
+    evicted_ = {evictions_of(run, positions_, definitions_->ledger, options().now), run.repeats};
+    add_evictions(decisions);
     if (!slices.empty()) add_slices(gangs, slices, decisions);
     end_waiting(gangs, decisions);
     return decisions;
@@ -94,7 +104,8 @@ class OfflineScheduler::State {
   bool stands_alone(const Workload& workload) const {
     const PlanQueue* queue = definitions_->directory.enter(workload).queue;
     return options().profile.rounds != config::Rounds::kKueue && workload.base_gang.empty() &&
-           (queue == nullptr || queue->strategy == QueueStrategy::kBestEffortFifo);
+           (queue == nullptr || queue->strategy == QueueStrategy::kBestEffortFifo) &&
+           engine_.cycle().look().preemptions.evicting.empty();
   }
 
   bool follow(const InventoryChanges& changes) {
@@ -120,6 +131,15 @@ class OfflineScheduler::State {
   }
 
   Evidence explain(const Decision& decision, Depth depth) {
+    if (decision.preemption) return {};
+    Evidence evidence = explain_refusal(decision, depth);
+    if (depth == Depth::kRemedies && decision.outcome == Outcome::kWaits)
+      add_preemption_advice(engine_.planner().context(), inventory_->workloads[decision.workload],
+                            decision, evidence);
+    return evidence;
+  }
+
+  Evidence explain_refusal(const Decision& decision, Depth depth) {
     const auto& queues = definitions_->directory.queues();
     const auto queue = queues.find(decision.cluster_queue);
     const bool evaluated = !decision.rejections.empty() || decision.uncovered_resource;
@@ -171,6 +191,7 @@ class OfflineScheduler::State {
   const EngineOptions& options() const { return engine_.planner().options(); }
   const Accounting& accounting() const { return engine_.planner().accounting(); }
   const PlannerView& view() const { return view_; }
+  const Evicted& evicted() const { return evicted_; }
 
  private:
   struct Holders {
@@ -228,6 +249,20 @@ class OfflineScheduler::State {
       own.back().workload = positions_.at(gang);
     }
     decisions.insert(decisions.begin(), own.begin(), own.end());
+  }
+
+  void add_evictions(std::vector<Decision>& decisions) const {
+    if (evicted_.all.empty()) return;
+    std::map<std::size_t, Decision*> by_position;
+    for (Decision& each : decisions) by_position[each.workload] = &each;
+    for (const auto& [gang, by] : engine_.cycle().look().preemptions.evicting) {
+      if (by_position.contains(positions_.at(gang)))
+        by_position[positions_.at(gang)]->evicting = true;
+    }
+    for (const Eviction& each : evicted_.all) {
+      if (by_position.contains(each.by)) by_position[each.by]->evicts.push_back(each);
+      if (by_position.contains(each.victim)) by_position[each.victim]->evictions.push_back(each);
+    }
   }
 
   Input finish(GangId gang) {
@@ -327,6 +362,7 @@ class OfflineScheduler::State {
 
   static constexpr std::size_t kMostTold = 64;  // evidence names nodes: it may be large
   std::map<std::string, Told> told_;
+  Evicted evicted_;
   std::optional<Holders> holders_;                   // made when the first refusal is told
   std::vector<GangId> placed_;                       // by runs
   std::shared_ptr<LiveInventory> live_;              // null: the inventory never changes
@@ -340,16 +376,15 @@ class OfflineScheduler::State {
 };
 
 OfflineScheduler::OfflineScheduler(std::shared_ptr<const Inventory> inventory,
-                                   EngineOptions options)
-    : state_(std::make_unique<State>(std::move(inventory), std::move(options))) {}
-OfflineScheduler::OfflineScheduler(Inventory inventory, EngineOptions options)
-    : OfflineScheduler(std::make_shared<const Inventory>(std::move(inventory)),
-                       std::move(options)) {}
+                                   const EngineOptions& options)
+    : state_(std::make_unique<State>(std::move(inventory), options)) {}
+OfflineScheduler::OfflineScheduler(Inventory inventory, const EngineOptions& options)
+    : OfflineScheduler(std::make_shared<const Inventory>(std::move(inventory)), options) {}
 OfflineScheduler::OfflineScheduler(std::shared_ptr<LiveInventory> inventory,
                                    EngineOptions options) {
   options.live = true;
   std::shared_ptr<const Inventory> records = inventory->inventory();
-  state_ = std::make_unique<State>(std::move(records), std::move(options), std::move(inventory));
+  state_ = std::make_unique<State>(std::move(records), options, std::move(inventory));
 }
 
 OfflineScheduler::~OfflineScheduler() = default;
@@ -363,6 +398,8 @@ std::vector<OfflineScheduler::Replaced> OfflineScheduler::replace() { return sta
 std::vector<Decision> OfflineScheduler::run(const std::vector<std::size_t>& to_place) {
   return state_->run(to_place);
 }
+
+const OfflineScheduler::Evicted& OfflineScheduler::evicted() const { return state_->evicted(); }
 
 bool OfflineScheduler::stands_alone(std::size_t workload) const {
   return state_->stands_alone(inventory().workloads[workload]);

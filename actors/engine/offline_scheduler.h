@@ -29,9 +29,9 @@ namespace tessera::core {
 
 class OfflineScheduler : public ClusterView {
  public:
-  OfflineScheduler(std::shared_ptr<const Inventory> inventory, EngineOptions options);
+  OfflineScheduler(std::shared_ptr<const Inventory> inventory, const EngineOptions& options);
   /// The same, with an inventory that nobody else keeps.
-  OfflineScheduler(Inventory inventory, EngineOptions options);
+  OfflineScheduler(Inventory inventory, const EngineOptions& options);
   /// With an inventory that follow() changes. Nodes and definitions stay as they are.
   OfflineScheduler(std::shared_ptr<LiveInventory> inventory, EngineOptions options);
   ~OfflineScheduler() override;
@@ -50,6 +50,12 @@ class OfflineScheduler : public ClusterView {
   /// nothing more can be placed. Each sees the placements before it. Returns a decision for each:
   /// first the placed ones in the order of their placement, then the refused ones in queue order.
   std::vector<Decision> run(const std::vector<std::size_t>& to_place);
+  struct Evicted {
+    std::vector<Eviction> all;                   // by round, preemptor and victim
+    std::optional<std::pair<int, int>> repeats;  // rounds that --evict would repeat for ever
+  };
+  /// Of the last run.
+  const Evicted& evicted() const;
 
   /// True if a run of this workload alone refuses it as a run of all waiting ones would.
   bool stands_alone(std::size_t workload) const;

@@ -50,12 +50,20 @@ void add_growth(const solver::Gang& gang, const Decision& added, Decision& decis
   decision.solver_nanoseconds += added.solver_nanoseconds;
 }
 
+void take_preemption(const RefusedWorkload& refused, Decision& decision) {
+  decision.preemption = refused.preemption;
+  decision.failed_pod_set = refused.attempt.failed_pod_set;
+  decision.rejections = refused.attempt.rejections;
+  decision.waits_in_rounds = refused.round;
+}
+
 }  // namespace
 
 Report::Report(const Inventory& inventory, const Positions& positions, LocalEngine& engine,
-               Judge& judge, const std::vector<std::shared_ptr<const CycleRecord>>& records)
-    : inventory_(&inventory), positions_(&positions), engine_(&engine), judge_(&judge) {
-  for (const auto& record : records) {
+               Judge& judge, OfflineRun& run)
+    : inventory_(&inventory), positions_(&positions), engine_(&engine), judge_(&judge), run_(&run) {
+  for (const auto& record : run.records) {
+    for (const GangId gang : record->evicted) refused_.erase(gang);
     for (const RefusedWorkload& refused : record->refused) {
       refused_.insert_or_assign(refused.gang,
                                 std::pair(refused, admitted_ + refused.placed_before));
@@ -67,6 +75,7 @@ Report::Report(const Inventory& inventory, const Positions& positions, LocalEngi
 std::vector<Decision> Report::decisions() {
   std::vector<Decision> decisions = placed();
   for (const auto& queue : engine_->queues()) add_waiting(*queue);
+  add_promised();
   for (const auto& [gang, entry] : engine_->cycle().look().outside) {
     waiting_.push_back(unplanned(entry));
     waiting_.back().workload = positions_->at(gang);
@@ -83,7 +92,7 @@ std::vector<Decision> Report::decisions() {
 std::vector<Decision> Report::placed() {
   std::vector<Decision> decisions;
   std::map<GangId, std::size_t> trees;  // in `decisions`
-  for (LocalEngine::Placed& placed : engine_->take_placed()) {
+  for (LocalEngine::Placed& placed : run_->placed) {
     const auto before = placed.grows ? trees.find(placed.gang) : trees.end();
     if (before != trees.end()) {
       add_growth(workload(placed.gang).gang, placed.decision, decisions[before->second]);
@@ -94,6 +103,20 @@ std::vector<Decision> Report::placed() {
     decisions.push_back(std::move(placed.decision));
   }
   return decisions;
+}
+
+void Report::add_promised() {
+  for (const auto& [gang, promised] : engine_->cycle().look().preemptions.promises) {
+    if (engine_->cycle().look().gangs.find(gang)->live()) continue;
+    Decision& decision = waiting_.emplace_back();
+    decision.workload = positions_->at(gang);
+    decision.reason = Reason::kPreempting;
+    decision.cluster_queue = promised.promise->admission.cluster_queue;
+    const auto refused = refused_.find(gang);
+    if (refused != refused_.end()) take_preemption(refused->second.first, decision);
+    if (!decision.preemption)
+      decision.preemption = std::make_shared<Preemption>(Preemption{{}, promised.promise, {}});
+  }
 }
 
 void Report::add_waiting(const QueueState& queue) {
@@ -116,7 +139,12 @@ Decision Report::waiting_decision(const QueueState& queue, const QueueState::Sta
   Decision decision;
   decision.workload = positions_->at(standing.gang);
   decision.cluster_queue = queue.queue().name;
-  if (!standing.evaluated) {
+  const auto evaluated = standing.evaluated ? refused_.find(*standing.evaluated) : refused_.end();
+  const bool shares_preemption = evaluated != refused_.end() && evaluated->first != standing.gang &&
+                                 evaluated->second.first.preemption;
+  if (shares_preemption) head = evaluated->first;
+  if (shares_preemption ||
+      (evaluated == refused_.end() && (!standing.evaluated || !refused_.contains(standing.gang)))) {
     decision.reason = Reason::kBehindHead;
     if (standing.gang != head || !in_rounds) {
       decision.detail = workload(head).key();
@@ -126,14 +154,16 @@ Decision Report::waiting_decision(const QueueState& queue, const QueueState::Sta
   }
   // A gang that its base gang kept out of the queue has a refusal that no longer counts.
   const auto known = refused_.find(standing.gang);
-  const bool own = known != refused_.end() && known->second.first.reason != Reason::kGated;
+  const bool own = known != refused_.end() &&
+                   (known->second.first.reason != Reason::kGated || evaluated == refused_.end());
   const RefusedWorkload& refused =
       refusal(queue.queue(), own ? standing.gang : *standing.evaluated);
   decision.reason = refused.reason;
   decision.detail = refused.detail;
   if (own) decision.solver_nanoseconds = refused.nanoseconds;
+  if (refused.preemption) take_preemption(refused, decision);
   if (in_rounds) {
-    decision.waits_in_rounds = own ? refused.round : RoundOutcome{};
+    decision.waits_in_rounds = own ? refused.round.value_or(RoundOutcome{}) : RoundOutcome{};
     decision.waits_in_rounds->inadmissible = !standing.active;
   }
   if (refused.reason == Reason::kNone) {

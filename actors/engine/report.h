@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "actors/engine/local_engine.h"
+#include "actors/engine/offline_evictions.h"
 #include "actors/explain/explain.h"
 #include "actors/explain/never.h"
 
@@ -21,12 +22,13 @@ class Report {
  public:
   /// All outlive the report.
   Report(const Inventory& inventory, const Positions& positions, LocalEngine& engine, Judge& judge,
-         const std::vector<std::shared_ptr<const CycleRecord>>& records);
+         OfflineRun& run);
 
   std::vector<Decision> decisions();
 
  private:
   std::vector<Decision> placed();
+  void add_promised();
   void add_waiting(const QueueState& queue);
   Decision waiting_decision(const QueueState& queue, const QueueState::Standing& standing,
                             GangId head);
@@ -38,6 +40,7 @@ class Report {
   const Positions* positions_;
   LocalEngine* engine_;
   Judge* judge_;
+  OfflineRun* run_;
   std::size_t admitted_ = 0;
   /// Last refusal by gang, and how many were admitted before it.
   std::map<GangId, std::pair<RefusedWorkload, std::size_t>> refused_;

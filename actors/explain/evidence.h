@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "model/gang_id.h"
+#include "model/workload.h"
 #include "solver/trees/tree_reasons.h"
 #include "topology/domain_tree.h"
 
@@ -29,7 +30,9 @@ struct Remedy {
     kRelax,
     kTolerate,
     kQuota,
-    kDrop
+    kDrop,
+    kPolicy,  // its queue preempts gangs of lower priority
+    kHead     // it is the head of its queue
   } kind = Kind::kFinish;
   /// Workload display name ("job/a", several joined by " and "), Node name, level label that
   /// becomes preferred, taint text; kQuota: "nvidia.com/gpu in flavor gb200"; kDrop: "spread" or
@@ -37,6 +40,7 @@ struct Remedy {
   std::string subject;
   bool enough = false;
   std::int64_t fits = 0, need = 0;  // when not enough: how far it gets, in pods
+  std::vector<std::shared_ptr<const Workload>> evicts = {};  // kPolicy and kHead
 };
 
 /// What one level needs and has, in pods. There is an entry for each level where the request wants
@@ -144,6 +148,7 @@ struct Evidence {
   std::vector<NodeCause> closed;
   std::vector<Blocker> blockers;
   std::vector<Remedy> remedies;
+  bool preempts_in_vain = false;  // its queue allows evictions, and none that it allows would help
 };
 
 }  // namespace tessera::core

@@ -3,10 +3,10 @@
 // it says whether the flavors fit now, fit only if others release quota, or do not fit; why flavors
 // were not taken; and where each search stopped.
 //
-// A pure function of its arguments, called by the Nominator. Preemption is not simulated: quota
-// that it could free ranks as kNoCandidates. Does not know capacity: placement comes after.
+// Called by the Nominator. Does not know capacity: placement comes after.
 #pragma once
 
+#include <functional>
 #include <vector>
 
 #include "actors/flavors/flavor_walk.h"
@@ -19,6 +19,7 @@ struct PodSetScan {
   bool has_flavors = false;
   bool error = false;                  // its flavors and topology request clash
   FlavorFit worst = FlavorFit::kFits;  // of the flavors that it takes
+  std::vector<Symbol> lacking;         // resources whose quota is in use
   UnfitFlavors unfit;                  // of its unit
   bool tried = false;                  // at least one flavor was tried
 
@@ -35,8 +36,16 @@ struct FlavorScan {
   ScanRecord record;
 };
 
+/// What a scan knows of preemption.
+struct VictimOracle {
+  /// The rank of a flavor whose quota evictions can free. Nothing, or empty: they cannot.
+  std::function<std::optional<FlavorRank>(const FlavorProblem&, const QuotaCheck&)> rank = {};
+  bool fair_sharing = false;
+  bool level_first = false;  // as of FlavorRank::worse_than()
+};
+
 /// `from`: where to start. `pinned`: only these flavors (recomputation within a round); null: all.
 FlavorScan scan_flavors(const FlavorProblem& problem, const ScanRecord& from,
-                        const FlavorChoice* pinned);
+                        const FlavorChoice* pinned, const VictimOracle& victims = {});
 
 }  // namespace tessera::core

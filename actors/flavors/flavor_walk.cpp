@@ -98,7 +98,7 @@ bool FlavorWalk::search_group(const PlanGroup& group, Symbol resource, const Amo
       if (problem_->queue->is_kai) break;  // its quota counts all flavors together
       continue;
     }
-    if (!best || best->worse_than(rank)) {
+    if (!best || !tries_next(rank) || best->worse_than(rank, bounds_.level_first)) {
       best = rank;
       auto each = ranked_.begin();
       for (const topology::Amount& amount : request) {
@@ -123,7 +123,8 @@ bool FlavorWalk::search_group(const PlanGroup& group, Symbol resource, const Amo
 }
 
 bool FlavorWalk::tries_next(const FlavorRank& rank) const {
-  if (rank.fit != FlavorFit::kFits) return true;
+  if (rank.fit <= FlavorFit::kNoCandidates) return true;
+  if (rank.fit != FlavorFit::kFits && problem_->queue->preempt_tries_next_flavor) return true;
   return rank.level > 0 && problem_->queue->borrow_tries_next_flavor;
 }
 
@@ -163,7 +164,7 @@ FlavorRank FlavorWalk::rank_flavor(const PlanGroup& group, FlavorId flavor, cons
   std::optional<Severity> severity;
   for (const topology::Amount& amount : request) {
     const FlavorRank rank = rank_resource(flavor, amount, reasons, severity);
-    if (rank.worse_than(worst)) worst = rank;
+    if (rank.worse_than(worst, bounds_.level_first)) worst = rank;
     ranked_.push_back(rank);
   }
   if (severity) found_.unfit[{&group, flavor}] = *severity;

@@ -4,11 +4,12 @@
 //
 // Both orders of planning use it: choose_flavors() (flavors.h) and scan_flavors() (flavor_scan.h).
 // They differ in one thing: how they rank a flavor whose quota is in use now. A ShortagePolicy says
-// how; preemption will be another such policy. What earlier units of the workload take counts
+// how. What earlier units of the workload take counts
 // against later units. Changes nothing that it is given; does not know capacity. Each evaluation
 // makes a walk of its own.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -22,15 +23,17 @@
 namespace tessera::core {
 
 /// How well a flavor serves, worst first.
-enum class FlavorFit : std::uint8_t { kNone, kNoCandidates, kFits };
+enum class FlavorFit : std::uint8_t { kNone, kNoCandidates, kPreempt, kReclaim, kFits };
 
 /// One resource, or the least preferred of several, in one flavor.
 struct FlavorRank {
   FlavorFit fit = FlavorFit::kFits;
   int level = 0;  // Ledger::borrowing_level()
 
-  /// Kueue's order of preference. Its other criteria matter only with preemption.
-  bool worse_than(const FlavorRank& other) const {
+  /// Kueue's order of preference. `level_first`: PreemptionOverBorrowing.
+  bool worse_than(const FlavorRank& other, bool level_first) const {
+    if (level_first && std::min(fit, other.fit) > FlavorFit::kNoCandidates && level != other.level)
+      return level > other.level;
     return fit != other.fit ? fit < other.fit : level > other.level;
   }
 };
@@ -55,6 +58,7 @@ struct WalkBounds {
   /// Each resource may take only the flavor that it has here; other flavors are rejected
   /// (recomputation within a round).
   const FlavorChoice* pinned = nullptr;
+  bool level_first = false;  // as of FlavorRank::worse_than()
 };
 
 /// Flavors that were tried in a group and do not serve.

@@ -2,10 +2,10 @@
 // Flavor assignment in the sequential order: which flavor each pod set of a workload takes for each
 // resource it asks (Fit only).
 //
-// A pure function of its arguments, called by the planner for every evaluation. Preemption is not
-// simulated: a request above what is available does not fit. Flavors whose placement failed earlier
-// in the same evaluation are passed over (Sequential). Does not know capacity:
-// placement comes after, in the planner. Kueue's rounds: flavor_scan.h.
+// A pure function of its arguments, called by the planner for every evaluation. A request above
+// what is available does not fit. Flavors whose placement failed earlier in the same evaluation are
+// passed over (Sequential). Does not know capacity: placement comes after, in the planner. Kueue's
+// rounds: flavor_scan.h.
 #pragma once
 
 #include <optional>

@@ -30,8 +30,12 @@ void GangTable::adopt(const Admitted& held) {
 }
 
 Admitted GangTable::adopt(const std::shared_ptr<const Workload>& workload) {
-  Admitted held{
-      GangId{index(last_id_) + 1}, workload, {workload, &workload->status.admission.value()}, {}};
+  Admitted held{GangId{index(last_id_) + 1},
+                workload,
+                {workload, &workload->status.admission.value()},
+                {},
+                false,
+                workload->status.held_since()};
   adopt(held);
   if (!workload->status.evicted) return held;
   Entry& entry = *gangs_.find(held.gang);

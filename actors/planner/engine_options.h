@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "config/profile.h"
 
@@ -15,9 +16,12 @@ namespace tessera::core {
 
 struct EngineOptions {
   config::Profile profile = {};
+  std::vector<config::FairStrategy> fair_sharing = {};  // empty: it is off
   bool ignore_quota = false;
   bool provisions = true;        // false: no admission check delays a topology
   int rounds = 0;                // --rounds N; 0: until quiescent
+  bool ends_evictions = false;   // --evict
+  std::int64_t now = INT64_MIN;  // of an engine that is never told the time
   bool live = false;             // nodes, pods and definitions may change while it runs
   std::string shard_level = {};  // empty: chosen by ShardLayout; no answer depends on it
   int solver_threads = 0;        // 0: as many as there are cores; no answer depends on it

@@ -126,8 +126,9 @@ class Placing {
 
 }  // namespace
 
-Nominator::Nominator(const Planner& planner, std::span<const Flavor> flavors, QuotaRule rule)
-    : planner_(&planner), flavors_(flavors), rule_(rule) {}
+Nominator::Nominator(const Planner& planner, std::span<const Flavor> flavors, QuotaRule rule,
+                     Preemptor* preemptor)
+    : planner_(&planner), flavors_(flavors), rule_(rule), preemptor_(preemptor) {}
 
 Nomination Nominator::nominate(const Workload& workload, const PlanQueue& queue,
                                ClusterUsage& books, const ScanRecord& from) const {
@@ -141,16 +142,24 @@ Nomination Nominator::nominate_again(const Workload& workload, const PlanQueue& 
   return search_counts(workload, queue, books, {first, &lost.choice});
 }
 
-/// Kueue has no gang trees: one takes all that fits of it at once, and keeps nobody from room.
+/// Kueue has no gang trees and no KAI Queues: such a gang takes all that fits of it at once, and
+/// keeps nobody from room.
 Nomination Nominator::nominate_tree(const Workload& workload, const PlanQueue& queue,
                                     ClusterUsage& books) const {
   Nomination nomination;
-  nomination.attempt = planner_->evaluate_whole(workload, queue, books, rule_);
+  nomination.attempt = workload.gang.is_tree()
+                           ? planner_->evaluate_whole(workload, queue, books, rule_)
+                           : planner_->evaluate(workload, queue, books, rule_);
   if (nomination.attempt.placed) {
     nomination.mode = Mode::kFit;
     nomination.pod_sets = std::move(nomination.attempt.pod_sets);
     nomination.attempt = {};
     return nomination;
+  }
+  if (preemptor_ != nullptr && preemptor_->may_preempt(queue)) {
+    nomination.preemption = preemptor_->search_whole(workload, queue);
+    nomination.pod_sets = std::move(nomination.preemption.pod_sets);
+    if (nomination.can_start()) nomination.mode = Mode::kPreempt;
   }
   const bool lacks_room =
       std::any_of(nomination.attempt.rejections.begin(), nomination.attempt.rejections.end(),
@@ -161,25 +170,68 @@ Nomination Nominator::nominate_tree(const Workload& workload, const PlanQueue& q
 
 Nomination Nominator::search_counts(const Workload& workload, const PlanQueue& queue,
                                     ClusterUsage& books, Start start) const {
-  if (workload.gang.is_tree()) return nominate_tree(workload, queue, books);
+  const bool by_kai = queue.is_kai && preemptor_ != nullptr && preemptor_->may_preempt(queue);
+  if (workload.gang.is_tree() || by_kai) return nominate_tree(workload, queue, books);
   std::vector<std::int64_t> all;
   for (const solver::PodSet& pod_set : workload.gang.pod_sets) all.push_back(pod_set.count);
   Nomination full = evaluate(workload, all, queue, books, start);
-  if (full.mode == Mode::kFit) return full;
+  if (full.can_start()) return full;
   std::optional<Nomination> fewer;
   planner_->pod_counts(workload).search([&](std::span<const std::int64_t> counts) {
     Nomination tried = evaluate(workload, counts, queue, books, start);
-    const bool fits = tried.mode == Mode::kFit;
+    const bool fits = tried.can_start();
     if (fits) fewer = std::move(tried);
     return fits;
   });
   return fewer ? *std::move(fewer) : full;
 }
 
+/// Room may be short where quota is not, so all resources of a pod set with a topology are
+/// contested.
+void Nominator::find_victims(const FlavorProblem& problem, const FlavorScan& scan,
+                             ClusterUsage& books, Nomination& nomination) const {
+  Demand demand = preemptor_->demand_of(*problem.workload, *problem.queue, nomination.pod_sets);
+  for (std::size_t p = 0; p < scan.pod_sets.size(); ++p) {
+    const std::vector<Symbol>& lacking = scan.pod_sets[p].lacking;
+    for (const auto& [resource, flavor] : nomination.pod_sets[p].flavors) {
+      const auto column = books.ledger().column(demand.queue, flavor, resource);
+      if (column && (!nomination.pod_sets[p].placement.empty() ||
+                     std::find(lacking.begin(), lacking.end(), resource) != lacking.end()))
+        demand.contested.push_back(*column);
+    }
+  }
+  demand.place = [&]() -> std::optional<PodSetDecisions> {
+    solver::Answer answer = planner_->place(*problem.workload, problem.counts, scan.choice, books,
+                                            topology::Basis::kFree);
+    auto* placement = std::get_if<solver::Placement>(&answer);
+    if (placement == nullptr) return std::nullopt;
+    return planner_->decide(problem.counts, scan.choice, std::move(*placement), books.cluster());
+  };
+  nomination.preemption = preemptor_->search(*problem.queue, demand);
+  if (nomination.can_start()) nomination.pod_sets = std::move(nomination.preemption.pod_sets);
+}
+
+std::optional<Preemption> Nominator::preempt(const Workload& workload, const PlanQueue& queue,
+                                             ClusterUsage& books) const {
+  ScanRecord from;
+  for (std::size_t tries = 0; tries < std::max<std::size_t>(1, flavors_.size()); ++tries) {
+    Nomination nomination = search_counts(workload, queue, books, {from, nullptr});
+    if (nomination.can_start()) {
+      nomination.preemption.pod_sets = std::move(nomination.pod_sets);
+      return std::move(nomination.preemption);
+    }
+    from = std::move(nomination.record);
+    if (!from.unfinished()) break;
+  }
+  return std::nullopt;
+}
+
 Nomination Nominator::evaluate(const Workload& workload, std::span<const std::int64_t> counts,
                                const PlanQueue& queue, ClusterUsage& books, Start start) const {
   const FlavorProblem problem{&workload, counts, &queue, flavors_, &books.ledger(), rule_};
-  FlavorScan scan = scan_flavors(problem, start.from, start.pinned);
+  FlavorScan scan =
+      scan_flavors(problem, start.from, start.pinned,
+                   preemptor_ != nullptr ? preemptor_->oracle(queue) : VictimOracle{});
   Placing placing(*planner_, problem, scan, books);
   Nomination nomination;
   nomination.mode = placing.run(mode_of(scan.pod_sets));
@@ -192,6 +244,8 @@ Nomination Nominator::evaluate(const Workload& workload, std::span<const std::in
     nomination.pod_sets =
         planner_->decide(counts, scan.choice, *std::move(placing.placement), books.cluster());
   }
+  if (nomination.mode == Mode::kPreempt && preemptor_ != nullptr && preemptor_->may_preempt(queue))
+    find_victims(problem, scan, books, nomination);
   nomination.choice = std::move(scan.choice);
   nomination.record = std::move(scan.record);
   return nomination;

@@ -12,29 +12,34 @@
 
 #include "actors/flavors/flavor_scan.h"
 #include "actors/planner/planner.h"
+#include "actors/preemption/preemptor.h"
 
 namespace tessera::core {
 
-/// Kueue's modes of an assignment. This version does not preempt: a head with kPreempt waits until
-/// others release.
+/// Kueue's modes of an assignment.
 enum class Mode : std::uint8_t { kNoFit, kPreempt, kFit };
 
 struct Nomination {
   Mode mode = Mode::kNoFit;
   int level = 0;  // Ledger::borrowing_level(), the highest of all
   FlavorChoice choice;
-  /// kFit: what it takes; kPreempt: what it would take if no workload held nodes.
+  /// kFit: what it takes; kPreempt: what it takes once its victims are gone, or without
+  /// any, what it would take if no workload held nodes.
   std::vector<PodSetDecision> pod_sets;
   /// What refused it, for messages and verdicts; filled unless kFit.
   Attempt attempt;
   std::optional<Severity> severity;
   ScanRecord record;
+  Preemption preemption;  // kPreempt; without its pod sets
+
+  bool can_start() const { return mode == Mode::kFit || !preemption.victims.empty(); }
 };
 
 class Nominator {
  public:
-  /// The planner and the flavors outlive the nominator.
-  Nominator(const Planner& planner, std::span<const Flavor> flavors, QuotaRule rule);
+  /// All outlive the nominator. Without a preemptor, it finds no victims.
+  Nominator(const Planner& planner, std::span<const Flavor> flavors, QuotaRule rule,
+            Preemptor* preemptor = nullptr);
 
   Nomination nominate(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                       const ScanRecord& from) const;
@@ -42,6 +47,10 @@ class Nominator {
   /// nominated with.
   Nomination nominate_again(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                             const Nomination& lost) const;
+  /// For the sequential order: the first flavors on which the gang can start, now or after
+  /// evictions. Nothing: there are none.
+  std::optional<Preemption> preempt(const Workload& workload, const PlanQueue& queue,
+                                    ClusterUsage& books) const;
 
  private:
   struct Start {
@@ -50,6 +59,8 @@ class Nominator {
   };
   Nomination nominate_tree(const Workload& workload, const PlanQueue& queue,
                            ClusterUsage& books) const;
+  void find_victims(const FlavorProblem& problem, const FlavorScan& scan, ClusterUsage& books,
+                    Nomination& nomination) const;
   Nomination search_counts(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                            Start start) const;
   Nomination evaluate(const Workload& workload, std::span<const std::int64_t> counts,
@@ -58,6 +69,7 @@ class Nominator {
   const Planner* planner_;
   std::span<const Flavor> flavors_;
   QuotaRule rule_;
+  Preemptor* preemptor_;
 };
 
 }  // namespace tessera::core

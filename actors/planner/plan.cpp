@@ -79,7 +79,7 @@ bool has_quota(const PlanContext& context, const PlanQueue& queue,
 PlanBuilder::PlanBuilder(const PlanContext& context, const std::vector<Window>& windows)
     : context_(&context), windows_(&windows) {
   for (const Window& window : windows) {
-    QueueOutcomes outcomes{window.queue, {}};
+    QueueOutcomes outcomes{window.queue, {}, window.promised};
     for (const WindowItem& item : window.items) {
       outcomes.outcomes.emplace_back().gang = item.gang;
     }
@@ -110,11 +110,14 @@ void PlanBuilder::add(std::size_t window, std::size_t item, Decision decision, b
   decision.outcome = Outcome::kPlaced;
   decision.cluster_queue = queue.name;
   decision.waits_for_checks = open_checks(*waiting.workload, queue, decision.pod_sets);
-  Admitted admitted{waiting.gang, waiting.workload,
+  Admitted admitted{waiting.gang,
+                    waiting.workload,
                     std::make_shared<const Admission>(admission_of(decision, *waiting.workload,
                                                                    context_->worlds->cluster(),
                                                                    context_->definitions->flavors)),
-                    decision.waits_for_checks, grows};
+                    decision.waits_for_checks,
+                    grows,
+                    context_->now == INT64_MIN ? INT64_MAX : context_->now};
   grows ? context_->worlds->grow(decision, admitted) : context_->worlds->place(decision, admitted);
   outcome(window, item).turn = Turn::kAdmitted;
   outcome(window, item).grows = held_by(waiting) != nullptr;
@@ -176,7 +179,14 @@ void PlanBuilder::refuse_unplanned(std::size_t window, std::size_t item,
   turn(window, item, std::move(outcome));
 }
 
-Plan PlanBuilder::finish(CycleNumber cycle) {
+std::set<GangId> PlanBuilder::placed_gangs() const {
+  std::set<GangId> gangs;
+  for (const Admitted& each : plan_.admitted) gangs.insert(each.gang);
+  return gangs;
+}
+
+Plan PlanBuilder::finish(CycleNumber cycle, std::int64_t retry_at) {
+  plan_.retry_at = retry_at;
   plan_.cycle = cycle;
   return std::move(plan_);
 }

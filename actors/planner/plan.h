@@ -10,12 +10,14 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "actors/cache/cluster_cache.h"
 #include "actors/planner/engine_options.h"
 #include "actors/planner/planner.h"
+#include "actors/planner/preemption_state.h"
 #include "actors/queues/definitions.h"
 #include "actors/queues/window.h"
 #include "model/cycle_record.h"
@@ -25,6 +27,7 @@ namespace tessera::core {
 struct QueueOutcomes {
   std::uint32_t queue = 0;
   std::vector<TurnOutcome> outcomes;  // one for every item of its window
+  bool promised = false;              // as of Window
 };
 
 struct Plan {
@@ -35,6 +38,7 @@ struct Plan {
   std::vector<RefusedWorkload> refused;   // evaluated or unplanned; in plan order
   std::vector<QueueOutcomes> queues;      // by queue
   std::uint64_t solves = 0;
+  std::int64_t retry_at = INT64_MAX;  // from then on a refused gang may be allowed to evict
 };
 
 /// What planning works on.
@@ -44,6 +48,9 @@ struct PlanContext {
   ClusterCache* worlds;
   const EngineOptions* options;
   std::size_t most_placed = SIZE_MAX;
+  std::int64_t now = INT64_MIN;
+  const PreemptionState* preemptions = nullptr;  // null: nobody is evicted or promised anything
+  const std::map<std::string, Amounts>* asked = nullptr;  // Window::asked, by KAI Queue
 
   QuotaRule rule() const {
     return options->ignore_quota ? QuotaRule::kIgnore : QuotaRule::kAvailable;
@@ -77,8 +84,9 @@ class PlanBuilder {
                         const std::optional<RoundOutcome>& round);
 
   std::size_t placed() const { return plan_.placed.size(); }
+  std::set<GangId> placed_gangs() const;
   bool is_full() const { return placed() >= context_->most_placed; }
-  Plan finish(CycleNumber cycle);
+  Plan finish(CycleNumber cycle, std::int64_t retry_at);
 
  private:
   TurnOutcome& outcome(std::size_t window, std::size_t item) {
@@ -94,7 +102,6 @@ class PlanBuilder {
 };
 
 /// What pod sets together take of each (flavor, resource), and whether a queue has that quota now.
-using QuotaUse = std::map<QuotaColumn, std::int64_t>;
 QuotaUse quota_use_of(const std::vector<PodSetDecision>& pod_sets, const Ledger& ledger,
                       QuotaNode queue);
 bool has_quota(const PlanContext& context, const PlanQueue& queue,

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/capacity/state_hash.h"
+#include "actors/planner/promised.h"
 #include "actors/planner/replacing.h"
 #include "actors/planner/rounds.h"
 #include "actors/planner/sequential_plan.h"
@@ -135,6 +136,13 @@ void PlannerState::hand_over_others(Owners& owners) const {
 
 PlanReply PlannerState::step(const PlanRequest& request) {
   PlanReply reply;
+  worlds().current().end_promises();
+  preemptions_ = request.preemptions;
+  // Without a clock, each cycle takes a nanosecond, so that admissions have an order.
+  now_ = request.now != INT64_MIN    ? request.now
+         : options_.now == INT64_MIN ? INT64_MIN
+                                     : options_.now + static_cast<std::int64_t>(request.cycle);
+  for (const auto& [queue, amounts] : request.asked) asked_[queue] = amounts;
   const bool anew = !follow(request);
   Outgoing outgoing(request.cycle, layout_, definitions_->ledger, !options_.ignore_quota, hashes_);
   // A node moves first, with all that is held on it. So workloads release to its new shard.
@@ -151,6 +159,7 @@ PlanReply PlannerState::step(const PlanRequest& request) {
                      ? plan_round(limited, request.cycle, request.round, request.windows)
                      : plan_in_sequence(limited, request.cycle, request.windows, request.most);
   }
+  if (!options_.profile.hold) worlds().current().end_promises();
   reply.plan.cycle = request.cycle;
   reply.plan.replacements = std::move(replacements);
   tell_nodes(outgoing, reply);
@@ -176,6 +185,7 @@ std::vector<Replacement> PlannerState::book_facts(const PlanRequest& request, Ou
   };
   for (const GangId gang : request.released) release(gang);
   for (const Admitted& held : request.adopted) adopt(held);
+  book_promises(context());
   std::vector<Replacement> replacements;
   for (const Replace& asked : request.replacements) {
     const Replacement& found = replacements.emplace_back(plan_replacement(context(), asked));

@@ -33,10 +33,14 @@ struct PlanRequest {
   bool new_books = false;                          // they have other flavors, topologies or quota
   std::vector<Admitted> adopted;      // booked after the releases, whether they fit or not
   std::vector<Replace> replacements;  // planned after these, in this order
-  std::vector<Window> windows;        // by queue; none: only the rest is applied
-  int round = 0;                      // `rounds: Kueue`: its number
-  std::size_t most = SIZE_MAX;        // workloads planned at most
+  /// By queue, and then the promised ones. None: only the rest is applied.
+  std::vector<Window> windows;
+  int round = 0;                // `rounds: Kueue`: its number
+  std::size_t most = SIZE_MAX;  // workloads planned at most
   std::size_t most_placed = SIZE_MAX;
+  std::int64_t now = INT64_MIN;
+  std::shared_ptr<const PreemptionState> preemptions;
+  std::map<std::string, Amounts> asked;  // Window::asked of the KAI Queues that have answered
 };
 
 /// A node whose cells belong to another shard from now on.
@@ -85,7 +89,8 @@ class PlannerState {
   /// The hashes that the owners should have.
   const OwnerHashes& hashes() const { return hashes_; }
   PlanContext context() {
-    return {definitions_.get(), &model_->planner, &model_->worlds, &options_};
+    return {definitions_.get(), &model_->planner, &model_->worlds, &options_, SIZE_MAX, now_,
+            preemptions_.get(), &asked_};
   }
 
  private:
@@ -115,6 +120,10 @@ class PlannerState {
   EngineOptions options_;
   Accounting accounting_;
   std::unique_ptr<Model> model_;
+  // Of the last request.
+  std::int64_t now_ = options_.now;
+  std::shared_ptr<const PreemptionState> preemptions_;
+  std::map<std::string, Amounts> asked_;
   std::set<topology::NodeId> touched_;  // nodes that changed in this step
   // The layout and the hashes that the owners of capacity and quota should have.
   ShardLayout layout_;

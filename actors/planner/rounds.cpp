@@ -7,6 +7,8 @@
 #include "actors/planner/as_planned.h"
 #include "actors/planner/growth.h"
 #include "actors/planner/nomination.h"
+#include "actors/planner/promised.h"
+#include "actors/preemption/fair_order.h"
 
 namespace tessera::core {
 namespace {
@@ -17,27 +19,27 @@ class Round {
       : context_(&context),
         round_(round),
         windows_(&windows),
-        nominator_(*context.planner, context.definitions->flavors, context.rule()),
+        preemptor_(context),
+        nominator_(*context.planner, context.definitions->flavors, context.rule(), &preemptor_),
         builder_(context, windows) {}
 
   Plan run(CycleNumber cycle) {
     std::vector<Entry> entries;
     std::vector<std::size_t> growing;
+    plan_promised(*context_, *windows_, preemptor_, builder_);
     // Step 2: no head sees the choice of another. Heads come in the order of the queues' names, and
     // keep that order where the sort finds them equal.
     for (std::size_t w = 0; w < windows_->size(); ++w) {
-      if ((*windows_)[w].items.empty()) continue;
+      if ((*windows_)[w].items.empty() || (*windows_)[w].promised) continue;
       (*windows_)[w].items.front().grows ? growing.push_back(w) : nominate(w, entries);
     }
     std::stable_sort(entries.begin(), entries.end(), sorts_before);
-    for (Entry& entry : entries) {
-      if (!builder_.is_full()) decide(entry);
-    }
+    decide_all(entries);
     for (const std::size_t w : growing) {
       if (!builder_.is_full()) plan_growth(*context_, *windows_, w, 0, builder_);
     }
     books().end_reservations();
-    return builder_.finish(cycle);
+    return builder_.finish(cycle, preemptor_.retry_at());
   }
 
  private:
@@ -70,36 +72,110 @@ class Round {
     const PlanQueue& queue = *context_->definitions->queues[(*windows_)[window].queue];
     const std::int64_t start = context_->clock();
     AsPlanned workload(*head.workload, queue, *context_);
+    if (preemptor_.may_preempt(queue)) preemptor_.search_for(head.gang, builder_.placed_gangs());
     Nomination nomination = nominator_.nominate(*workload, queue, books(), head.record);
     const std::int64_t spent = context_->clock() - start;
     entries.push_back(
         {window, std::move(workload), &queue, std::move(nomination), spent, head.order().since});
   }
 
-  void decide(Entry& entry) {
-    const bool fits = still_fits(entry);
-    switch (entry.nomination.mode) {
-      case Mode::kNoFit:
-        return refuse(entry, false);
-      case Mode::kPreempt:
-        if (!entry.queue->reclaims_any) reserve(entry);
-        return refuse(entry, false);
-      case Mode::kFit:
-        if (!fits) return refuse(entry, true);
-        return builder_.admit(entry.window, 0, std::move(entry.nomination.pod_sets), round_,
-                              entry.nanoseconds);
+  GangId gang_of(const Entry& entry) const { return (*windows_)[entry.window].items.front().gang; }
+
+  /// Under fair sharing, the turn of an entry goes to the winner of its tree.
+  void decide_all(std::vector<Entry>& entries) {
+    std::vector<Contender> contenders(entries.size());
+    Tournament tournament = fair_order(*context_, preemptor_, contenders);
+    for (std::size_t e = 0; e < entries.size(); ++e) {
+      const Entry& entry = entries[e];
+      if (!is_ordered_fairly(*context_, *entry.queue)) continue;
+      contenders[e] = {&*entry.workload, *entry.queue->quota, entry.since, use_of(entry)};
+      tournament.enter(*entry.queue->quota, e);
     }
+    for (std::size_t e = 0; e < entries.size() && !builder_.is_full(); ++e)
+      decide(entries[contenders[e].workload == nullptr ? e : tournament.take(contenders[e].queue)]);
   }
 
-  /// Tests the entry on the running books, and may nominate it again. False: the entry lost what it
-  /// was nominated for.
-  bool still_fits(Entry& entry) {
-    if (entry.nomination.mode == Mode::kNoFit || !has_quota(entry)) return false;
-    if (books().room_for(*entry.workload, entry.nomination.pod_sets)) return true;
-    if (!context_->options->profile.recompute_in_cycle) return false;
+  /// Of an entry that does not fit, what it had got before it failed.
+  QuotaUse use_of(const Entry& entry) {
+    QuotaUse use;
+    for (const PodSetFlavors& pod_set : entry.nomination.choice.pod_sets) {
+      for (const auto& [resource, flavor] : pod_set.by_resource) {
+        const Symbol name = context_->definitions->flavors[index(flavor)].name;
+        if (const auto column = books().ledger().column(*entry.queue->quota, name, resource))
+          use[*column] = topology::saturating_add(use[*column], pod_set.usage.get(resource));
+      }
+    }
+    return use;
+  }
+
+  void decide(Entry& entry) {
+    Nomination& nomination = entry.nomination;
+    const config::Profile& profile = context_->options->profile;
+    const bool deferred = overlaps(entry) && profile.recompute_on_overlap;
+    if (deferred) {
+      const Preemptor::Gone gone(preemptor_, *entry.workload, preemptor_.claimed());
+      nominate_again(entry);
+    }
+    const bool fits = deferred || still_fits(entry);
+    if (nomination.mode == Mode::kNoFit) return refuse(entry, false);
+    if (!nomination.can_start()) {
+      if (entry.queue->preemption.within_cohort != PreemptionPolicy::Whom::kAny) reserve(entry);
+      return refuse(entry, false);
+    }
+    if (!fits || overlaps(entry)) return refuse(entry, true);
+    if (deferred || nomination.mode == Mode::kPreempt) return preempt(entry);
+    if (auto fault = preemptor_.guarantee_fault(*entry.workload, *entry.queue, nomination.pod_sets);
+        !fault.empty())
+      return refuse(entry, false, std::move(fault));
+    builder_.admit(entry.window, 0, std::move(nomination.pod_sets), round_, entry.nanoseconds);
+  }
+
+  bool overlaps(const Entry& entry) {
+    const std::vector<Victim>& victims = entry.nomination.preemption.victims;
+    return std::any_of(victims.begin(), victims.end(), [&](const Victim& each) {
+      return preemptor_.claimed().contains(each.held.gang);
+    });
+  }
+
+  void nominate_again(Entry& entry) {
+    if (preemptor_.may_preempt(*entry.queue))
+      preemptor_.search_for(gang_of(entry), builder_.placed_gangs());
     entry.nomination =
         nominator_.nominate_again(*entry.workload, *entry.queue, books(), entry.nomination);
+  }
+
+  /// Tests the entry on the running books without all victims so far and its own, and may nominate
+  /// it again. False: the entry lost what it was nominated for.
+  bool still_fits(Entry& entry) {
+    if (entry.nomination.mode == Mode::kNoFit) return false;
+    {
+      // A gang that starts now cannot count on room that is promised to be free.
+      const bool starts = entry.nomination.mode == Mode::kFit && context_->options->profile.hold;
+      std::set<GangId> victims = starts ? std::set<GangId>() : preemptor_.claimed();
+      for (const Victim& each : entry.nomination.preemption.victims) victims.insert(each.held.gang);
+      const Preemptor::Gone gone(preemptor_, *entry.workload, std::move(victims));
+      if (!has_quota(entry)) return false;
+      if (books().room_for(*entry.workload, entry.nomination.pod_sets)) return true;
+    }
+    if (!context_->options->profile.recompute_in_cycle) return false;
+    nominate_again(entry);
     return true;
+  }
+
+  void preempt(Entry& entry) {
+    Nomination& nomination = entry.nomination;
+    nomination.preemption.pod_sets = std::move(nomination.pod_sets);
+    RefusedWorkload refused;
+    refused.reason = Reason::kPreempting;
+    refused.round = RoundOutcome{round_};
+    refused.attempt = std::move(nomination.attempt);
+    refused.preemption = preemptor_.commit(gang_of(entry), *entry.workload, *entry.queue,
+                                           std::move(nomination.preemption));
+    TurnOutcome outcome;
+    outcome.turn = refused.preemption->is_held           ? Turn::kPromised
+                   : refused.preemption->victims.empty() ? Turn::kSkipped
+                                                         : Turn::kPreempting;
+    builder_.refuse(entry.window, 0, std::move(refused), std::move(outcome));
   }
 
   bool has_quota(const Entry& entry) {
@@ -129,18 +205,23 @@ class Round {
     return limit ? std::min(asked, topology::saturating_add(own, *limit)) : asked;
   }
 
-  void refuse(Entry& entry, bool lost) {
+  /// `fault`: of a guarantee.
+  void refuse(Entry& entry, bool lost, std::string fault = {}) {
     RefusedWorkload refused;
-    refused.round = RoundOutcome{round_, false, lost, entry.nomination.severity};
+    refused.round =
+        RoundOutcome{round_, false, lost, lost && overlaps(entry), entry.nomination.severity};
     refused.nanoseconds = entry.nanoseconds;
     TurnOutcome outcome;
     outcome.turn = lost ? Turn::kSkipped : Turn::kRefused;
-    outcome.evaluated = (*windows_)[entry.window].items.front().gang;
+    outcome.evaluated = gang_of(entry);
     outcome.record = entry.nomination.record;
     if (lost) {
       refused.round->severity = Severity::kQuota;
       refused.reason = has_quota(entry) ? Reason::kTopologyFit : Reason::kQuota;
       refused.detail = "what it was to get went to another workload in the same round";
+    } else if (!fault.empty()) {
+      refused.reason = Reason::kQuota;
+      refused.detail = std::move(fault);
     } else {
       refused.attempt = std::move(entry.nomination.attempt);
     }
@@ -150,6 +231,7 @@ class Round {
   const PlanContext* context_;
   int round_;
   const std::vector<Window>* windows_;
+  Preemptor preemptor_;
   Nominator nominator_;
   PlanBuilder builder_;
 };

@@ -7,6 +7,9 @@
 
 #include "actors/planner/as_planned.h"
 #include "actors/planner/growth.h"
+#include "actors/planner/nomination.h"
+#include "actors/planner/promised.h"
+#include "actors/preemption/fair_order.h"
 
 namespace tessera::core {
 namespace {
@@ -14,18 +17,22 @@ namespace {
 class SequentialPlan {
  public:
   SequentialPlan(const PlanContext& context, const std::vector<Window>& windows)
-      : context_(&context), windows_(&windows), builder_(context, windows) {
+      : context_(&context),
+        windows_(&windows),
+        builder_(context, windows),
+        preemptor_(context),
+        tournament_(fair_order(context, preemptor_, contenders_)) {
     for (const Window& window : windows) standing_.push_back({queue_of(context, window), {}});
   }
 
   Plan run(CycleNumber cycle, std::size_t most) {
+    plan_promised(*context_, *windows_, preemptor_, builder_);
     for (std::size_t w = 0; w < windows_->size(); ++w) {
-      if (!(*windows_)[w].items.empty()) heads_.push(head(w, 0));
+      if (!(*windows_)[w].items.empty() && !(*windows_)[w].promised) offer(w, 0);
     }
     for (std::size_t planned = 0; !heads_.empty() && planned < most && !builder_.is_full();
          ++planned) {
-      const Head head = heads_.top();
-      heads_.pop();
+      const Head head = take_head();
       if (head.again) {
         // Nothing behind a refused head of a StrictFIFO queue is planned.
         if (!standing_[head.window].blocked) grow(head);
@@ -33,7 +40,7 @@ class SequentialPlan {
         break;
       }
     }
-    return builder_.finish(cycle);
+    return builder_.finish(cycle, preemptor_.retry_at());
   }
 
  private:
@@ -45,6 +52,7 @@ class SequentialPlan {
   struct Standing {
     const PlanQueue* queue;
     std::map<std::uint32_t, Refused> refused;  // by shape
+    std::optional<std::size_t> contends = {};  // its item in the tournament
     bool blocked = false;                      // StrictFIFO: its head was refused
   };
   /// The next item of a window, or one that this plan has placed and that may grow.
@@ -65,19 +73,43 @@ class SequentialPlan {
     return {window, item, false, (*windows_)[window].items[item].order()};
   }
 
-  /// Plans the next item of a window. False: the next in order may be one that no window shows.
+  void offer(std::size_t window, std::size_t at) {
+    const WindowItem& item = (*windows_)[window].items[at];
+    const PlanQueue& queue = *standing_[window].queue;
+    heads_.push(head(window, at));
+    if (item.grows || !is_ordered_fairly(*context_, queue)) return;
+    contenders_.resize(windows_->size());
+    contenders_[window] = {item.workload.get(), *queue.quota, item.order().since};
+    standing_[window].contends = at;
+    tournament_.enter(*queue.quota, window);
+  }
+
+  /// Under fair sharing, the turn of a head goes to the winner of its tree. Each tree has as many
+  /// turns in the heap as it has heads.
+  Head take_head() {
+    const Head top = heads_.top();
+    heads_.pop();
+    const PlanQueue& queue = *standing_[top.window].queue;
+    if (top.order.grows || !is_ordered_fairly(*context_, queue)) return top;
+    const std::size_t winner = tournament_.take(*queue.quota);
+    return head(winner, *standing_[winner].contends);
+  }
+
+  /// Plans the next item of a window. False: the plan ends here, for instance because the next in
+  /// order may be one that no window shows.
   bool plan_next(const Head& now) {
     const Window& window = (*windows_)[now.window];
     Standing& standing = standing_[now.window];
     const bool grows = window.items[now.item].grows;
     const bool placed = grows ? grow(now) : plan(now.window, now.item);
+    if (ends_) return false;
     if (!placed && !grows && standing.queue->strategy == QueueStrategy::kStrictFifo) {
       standing.blocked = true;
       return true;
     }
     const std::size_t next = now.item + 1;
     if (next == window.items.size()) return !window.more;
-    heads_.push(head(now.window, next));
+    offer(now.window, next);
     return true;
   }
 
@@ -124,19 +156,57 @@ class SequentialPlan {
     Attempt attempt =
         context_->planner->evaluate(*planned, *standing.queue, books(), context_->rule());
     const std::int64_t nanoseconds = context_->clock() - start;
-    if (attempt.placed) {
+    RefusedWorkload told;
+    if (attempt.placed)
+      told.detail = preemptor_.guarantee_fault(*planned, *standing.queue, attempt.pod_sets);
+    if (attempt.placed && told.detail.empty()) {
       builder_.admit(window, at, std::move(attempt.pod_sets), 0, nanoseconds);
       offer_growth(window, at);
       return true;
     }
-    Refused& refused = standing.refused[item.shape];
-    refused = {item.gang, builder_.placed(),
-               hope_of(*item.workload, *standing.queue, attempt, *context_)};
-    RefusedWorkload told;
-    told.attempt = std::move(attempt);
-    told.nanoseconds = nanoseconds;
+    const bool preempts =
+        !attempt.placed && !attempt.invalid() && preemptor_.may_preempt(*standing.queue);
+    if (preempts) told.preemption = preempt(item.gang, *planned, *standing.queue);
+    if (ends_) return false;
+    Refused refused{item.gang, builder_.placed(),
+                    hope_of(*item.workload, *standing.queue, attempt, *context_)};
+    if (preempts || attempt.placed)
+      refused.hope = {true, refused.hope.placements, hope_of_growth(*context_).flavors};
+    told.reason = told.preemption  ? Reason::kPreempting
+                  : attempt.placed ? Reason::kQuota
+                                   : Reason::kNone;
+    if (!attempt.placed) told.attempt = std::move(attempt);
+    told.nanoseconds = context_->clock() - start;
+    if (told.preemption && told.preemption->is_held) {
+      TurnOutcome leaves;
+      leaves.turn = Turn::kPromised;
+      builder_.refuse(window, at, std::move(told), std::move(leaves));
+      return true;
+    }
+    standing.refused[item.shape] = refused;
     builder_.refuse(window, at, std::move(told), refusal(refused));
     return false;
+  }
+
+  /// It searches on the books as they will be when all victims so far are gone. A gang is not
+  /// evicted by the plan that admits it, so that plan ends first.
+  std::shared_ptr<const Preemption> preempt(GangId gang, const Workload& workload,
+                                            const PlanQueue& queue) {
+    std::optional<Preemption> found;
+    preemptor_.search_for(gang);
+    {
+      const Preemptor::Gone gone(preemptor_, workload, preemptor_.claimed());
+      found = Nominator(*context_->planner, context_->definitions->flavors, context_->rule(),
+                        &preemptor_)
+                  .preempt(workload, queue, books());
+    }
+    if (!found || (found->victims.empty() && preemptor_.claimed().empty()) ||
+        !preemptor_.guarantee_fault(workload, queue, found->pod_sets).empty())
+      return nullptr;
+    const std::set<GangId> placed = builder_.placed_gangs();
+    ends_ = std::any_of(found->victims.begin(), found->victims.end(),
+                        [&](const Victim& each) { return placed.contains(each.held.gang); });
+    return ends_ ? nullptr : preemptor_.commit(gang, workload, queue, *std::move(found));
   }
 
   ClusterUsage& books() { return context_->worlds->current(); }
@@ -156,6 +226,10 @@ class SequentialPlan {
   const PlanContext* context_;
   const std::vector<Window>* windows_;
   PlanBuilder builder_;
+  Preemptor preemptor_;
+  std::vector<Contender> contenders_;  // by window
+  Tournament tournament_;
+  bool ends_ = false;
   std::vector<Standing> standing_;
   std::priority_queue<Head> heads_;
 };

@@ -22,7 +22,11 @@ Definitions::Definitions(std::shared_ptr<const Inventory> records)
       flavors(resolve_flavors(*inventory)),
       ledger(inventory->cluster_queues, inventory->cohorts, inventory->kai_queues),
       directory(*inventory, flavors, ledger) {
-  for (const auto& [name, queue] : directory.queues()) queues.push_back(&queue);
+  queue_of_node.resize(ledger.node_count());
+  for (const auto& [name, queue] : directory.queues()) {
+    queues.push_back(&queue);
+    if (queue.quota) queue_of_node[static_cast<std::size_t>(*queue.quota)] = &queue;
+  }
   for (const Flavor& flavor : flavors) {
     if (flavor.topology) ++topology_flavors;
     std::vector<FlavorId>& list = neighbours.emplace_back();

@@ -28,6 +28,8 @@ struct Definitions {
   Directory directory;
   std::vector<const PlanQueue*> queues;  // by position: in byte order of their names
 
+  std::vector<const PlanQueue*> queue_of_node;  // by QuotaNode; null for a cohort
+
   std::uint32_t position(const PlanQueue& queue) const;
   /// By flavor: the flavors that may have nodes in common with it, itself included, ascending. Two
   /// flavors may share nodes if their node labels do not contradict each other.

@@ -31,13 +31,6 @@ const Record* find_record(const std::unordered_map<std::string_view, const Recor
   return found == records.end() ? nullptr : found->second;
 }
 
-bool asks_for_shares(const KaiQueueRecord& record) {
-  for (const KaiQuota& quota : {record.cpu, record.memory, record.gpu}) {
-    if (quota.deserved != 0 || quota.over_quota_weight != 0) return true;
-  }
-  return false;
-}
-
 constexpr std::size_t kChildrenShown = 3;
 
 /// The KAI Queues of an input by name, and how they hang together.
@@ -132,8 +125,9 @@ PlanQueue Directory::resolve(const ClusterQueueRecord& record, const Ledger& led
   queue.quota = ledger.queue(record.name);
   queue.missing_cohort = missing_cohort(record.cohort);
   queue.borrow_tries_next_flavor = record.borrow_tries_next_flavor;
-  queue.reclaims_any = record.reclaims_any;
-  queue.preempts_while_borrowing = record.preempts_while_borrowing;
+  queue.preempt_tries_next_flavor = record.preempt_tries_next_flavor;
+  queue.prefers_preemption = record.prefers_preemption;
+  queue.preemption = record.preemption;
   queue.topology_only = !record.groups.empty();
   for (const ResourceGroup& group : record.groups) {
     PlanGroup resolved{group.covered, false, {}};
@@ -313,27 +307,12 @@ Directory::Entry Directory::enter(const Workload& workload) const {
 std::vector<std::string> Directory::warnings() const {
   std::vector<std::string> warnings;
   for (const auto& [name, record] : records_) {
-    std::vector<std::string> parts;
-    if (record->preempts) parts.emplace_back("preemption");
-    if (record->fair_sharing) parts.emplace_back("fair sharing");
-    std::string text;
-    if (!parts.empty()) {
-      text = joined_with_and(parts) + (parts.size() > 1 ? " are" : " is") +
-             " not evaluated by this version";
-    }
-    if (inventory_->checks.empty() && !record->checks.empty()) {
-      std::vector<std::string> checks;
-      for (const auto& [check, flavors] : record->checks) checks.push_back(check);
-      if (!text.empty()) text += "; ";
-      text +=
-          "admission checks that are not in the input count as ready: " + joined_with_and(checks);
-    }
-    if (!text.empty()) warnings.push_back("ClusterQueue " + name + ": " + text);
-  }
-  const auto& kai = inventory_->kai_queues;
-  if (std::any_of(kai.begin(), kai.end(), asks_for_shares)) {
-    warnings.emplace_back(
-        "KAI Queues: quota and overQuotaWeight are not evaluated by this version; limits are");
+    if (!inventory_->checks.empty() || record->checks.empty()) continue;
+    std::vector<std::string> checks;
+    for (const auto& [check, flavors] : record->checks) checks.push_back(check);
+    warnings.push_back(
+        "ClusterQueue " + name +
+        ": admission checks that are not in the input count as ready: " + joined_with_and(checks));
   }
   return warnings;
 }

@@ -40,7 +40,8 @@ struct PlanQueue {
   std::optional<QuotaNode> quota;  // absent: no quota applies
   bool topology_only = false;      // every flavor is a topology flavor: requests are implied
   bool borrow_tries_next_flavor = false;
-  bool reclaims_any = false, preempts_while_borrowing = false;  // see ClusterQueueRecord
+  bool preempt_tries_next_flavor = true, prefers_preemption = false;
+  PreemptionPolicy preemption;
   std::map<std::string, std::vector<std::string>>
       checks;                          // check -> flavors that need it (empty: all)
   std::set<std::string> provisioning;  // those of `checks` that make a ProvisioningRequest
@@ -65,7 +66,7 @@ class Directory {
 
   /// Queues by name. In an input without queues: those that the workloads name.
   const std::map<std::string, PlanQueue>& queues() const { return queues_; }
-  /// What the queues ask for that this version does not evaluate; one text for each queue.
+  /// One text for each queue whose admission checks are not in the input.
   std::vector<std::string> warnings() const;
 
  private:

@@ -47,6 +47,7 @@ bool plans_before(const QueueOrder& a, const QueueOrder& b) {
 }
 
 bool QueueState::Before::operator()(const Row* a, const Row* b) const {
+  if (a->sticky != b->sticky) return a->sticky;
   if (a->priority != b->priority) return a->priority > b->priority;
   if (a->grows != b->grows) return b->grows;
   if (a->since != b->since) return a->since < b->since;
@@ -105,6 +106,7 @@ void QueueState::submit(const Waiting& waiting, std::int64_t now) {
   }
   row.shape = &shape->second;
   ++row.shape->rows;
+  count_request(row, 1);
   // The workload waits for its back-off first. A later step activates it in end_back_offs().
   if (waiting.not_before > now) {
     row.aside = true;
@@ -129,6 +131,7 @@ void QueueState::remove(GangId gang) {
     shape.active.erase(&row);
     lift_head(shape);
   }
+  count_request(row, -1);
   back_offs_.erase({row.waiting.not_before, gang});
   unfinished_.erase(gang);
   blocked_.erase(gang);
@@ -143,7 +146,8 @@ void QueueState::take_turn(const TurnOutcome& outcome) {
   if (outcome.turn == Turn::kNotReached) return;
   const auto at = rows_.find(outcome.gang);
   if (at == rows_.end()) return;
-  if (outcome.turn == Turn::kAdmitted && !outcome.grows) return remove(outcome.gang);
+  if ((outcome.turn == Turn::kAdmitted && !outcome.grows) || outcome.turn == Turn::kPromised)
+    return remove(outcome.gang);
   if (in_rounds() && !outcome.grows) return take_turn_in_round(at->second, outcome);
   moved_ = moved_ || in_rounds();
   Row& row = outcome.grows ? begin_to_grow(at->second) : at->second;
@@ -183,12 +187,33 @@ void QueueState::take_turn_in_round(Row& row, const TurnOutcome& outcome) {
   } else {
     unfinished_.erase(outcome.gang);
   }
+  if (outcome.turn == Turn::kPreempting && !strict() && !row.sticky) {
+    const auto before = rows_.find(std::exchange(sticky_, outcome.gang));
+    if (before != rows_.end()) set_sticky(before->second, false);
+    set_sticky(row, true);
+  }
   const bool stays = row.record.unfinished() || outcome.turn == Turn::kSkipped ||
+                     outcome.turn == Turn::kPreempting ||
                      (strict() && outcome.turn != Turn::kNamespace);
   if (stays) return;
   moved_ = true;
   if (!strict() && outcome.turn == Turn::kRefused) close(*row.shape, outcome.gang);
   set_aside(row);
+}
+
+void QueueState::set_sticky(Row& row, bool sticky) {
+  const bool was_aside = row.aside;
+  set_aside(row);
+  aside_.erase(&row);
+  row.sticky = sticky;
+  aside_.insert(&row);
+  if (!was_aside) activate(row);
+}
+
+void QueueState::count_request(const Row& row, std::int64_t sign) {
+  const Workload& workload = *row.waiting.workload;
+  for (std::size_t p = 0; queue_->is_kai && !row.grows && p < workload.quota_requests.size(); ++p)
+    asked_.add(workload.quota_requests[p].times(sign * workload.gang.pod_sets[p].count));
 }
 
 void QueueState::set_aside(Row& row) {
@@ -274,6 +299,7 @@ Window QueueState::window(std::size_t most) const {
   Window window;
   window.queue = position_;
   window.moved = moved_;
+  window.asked = asked_;
   window.next_deadline = next_deadline();
   window.waiting = rows_.size();
   window.sleepers = !closed_.empty() || !aside_.empty() || !blocked_.empty();

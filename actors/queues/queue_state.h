@@ -57,6 +57,7 @@ class QueueState {
     std::int64_t priority = 0, since = 0;  // of QueueOrder; compared first: most rows differ here
     Shape* shape = nullptr;
     bool grows = false;    // of QueueOrder
+    bool sticky = false;   // it has evicted others, and comes first
     bool aside = false;    // inadmissible by itself, or in back-off
     bool blocked = false;  // the head of a StrictFIFO queue, which cannot be planned
     std::optional<GangId> evaluated;
@@ -87,6 +88,8 @@ class QueueState {
   void take_turn(const TurnOutcome& outcome);
   Row& begin_to_grow(Row& row);
   void take_turn_in_round(Row& row, const TurnOutcome& outcome);
+  void set_sticky(Row& row, bool sticky);
+  void count_request(const Row& row, std::int64_t sign);
   void wake(const Wake& wake);
   void wake_hoping_for_placements();
   void end_back_offs(std::int64_t now);
@@ -116,6 +119,8 @@ class QueueState {
   std::set<GangId> blocked_;
   std::uint64_t generation_ = 0;  // releases so far in the queue's cohort tree
   bool moved_ = false;
+  GangId sticky_ = kNoGang;
+  topology::Amounts asked_;  // see Window
 };
 
 /// A state for each queue of the definitions, by position. The definitions outlive the states.

@@ -82,6 +82,9 @@ std::string shape_of(const Workload& workload, const PlanQueue& queue) {
   if (workload.gang.has_exclusive_group()) append(shape, workload.namespace_name);
   shape += workload.compute_domain.empty() ? '-' : '+';
   for (const Amounts& request : workload.quota_requests) append(shape, request);
+  if (queue.preemption.any() || queue.is_kai) append(shape, workload.priority);
+  if (queue.is_kai) shape += workload.is_preemptible() ? '+' : '-';
+  if (workload.preemption_delay > 0) append(shape, workload.created);
   return shape;
 }
 

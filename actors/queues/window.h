@@ -81,12 +81,15 @@ struct WindowItem {
 struct Window {
   std::uint32_t queue = 0;  // position in Directory::queues()
   std::vector<WindowItem> items;
+  /// It is from the coordinator, and its one item is a gang for which room is held.
+  bool promised = false;
   bool more = false;                       // active workloads wait behind the last item
   std::size_t waiting = 0;                 // workloads in the queue, all together
   bool sleepers = false;                   // some wait for a change that could help them
   bool waits_for_placement = false;        // some refusal hopes for placements
   std::int64_t next_deadline = INT64_MAX;  // the earliest end of a back-off
   bool moved = false;                      // since the last window something became inadmissible
+  topology::Amounts asked;                 // of a KAI Queue: by the workloads that hold nothing
   std::string unfinished;                  // the unfinished scan records as a text, for comparison
 };
 
@@ -98,6 +101,8 @@ enum class Turn : std::uint8_t {
   kSkipped,       // rounds: another one of the round took its room or quota
   kNamespace,     // rounds: its namespace does not match
   kNotNominated,  // something other than room and quota forbids an evaluation
+  kPreempting,    // rounds: it waits for its victims, as the first of its queue
+  kPromised,      // it leaves its queue, since room is held for it
 };
 
 struct TurnOutcome {

@@ -49,6 +49,7 @@ Ledger::Ledger(std::span<const ClusterQueueRecord> queues, std::span<const Cohor
       nodes_[index(id)].parent = parent;
     }
     set_quotas(id, record.groups);
+    nodes_[index(id)].weight = record.weight;
   }
   for (const ClusterQueueRecord& record : queues) {
     const std::optional<QuotaNode> parent =
@@ -56,6 +57,7 @@ Ledger::Ledger(std::span<const ClusterQueueRecord> queues, std::span<const Cohor
     const QuotaNode id = add_node(record.name, false);
     queues_[record.name] = id;
     nodes_[index(id)].parent = parent;
+    nodes_[index(id)].weight = record.weight;
     set_quotas(id, record.groups);
   }
   add_kai_queues(kai_queues);
@@ -74,7 +76,9 @@ void Ledger::name_columns(const std::vector<ResourceGroup>& groups) {
 
 QuotaColumn Ledger::name_column(Symbol flavor, Symbol resource) {
   const QuotaColumn next{static_cast<std::uint32_t>(columns_->size())};
-  return columns_->try_emplace(column_key(flavor, resource), next).first->second;
+  const auto [at, is_new] = columns_->try_emplace(column_key(flavor, resource), next);
+  if (is_new) resources_->push_back(resource);
+  return at->second;
 }
 
 QuotaNode Ledger::add_node(const std::string& name, bool is_kai) {
@@ -173,6 +177,7 @@ void Ledger::add_lent(QuotaNode id) {
 Ledger Ledger::tree(QuotaNode root, std::vector<QuotaNode>& members) const {
   Ledger out;
   out.columns_ = columns_;
+  out.resources_ = resources_;
   members.assign(1, root);
   for (std::size_t i = 0; i < members.size(); ++i) {
     const std::vector<QuotaNode>& below = node(members[i]).children;
@@ -212,6 +217,15 @@ const std::string& Ledger::name(QuotaNode id) const { return node(id).name; }
 std::optional<QuotaColumn> Ledger::column(QuotaNode id, Symbol flavor, Symbol resource) const {
   const auto at = columns_->find(column_key(node(id).is_kai ? kAllFlavors : flavor, resource));
   return at == columns_->end() ? std::nullopt : std::optional(at->second);
+}
+
+/// A parent is higher than its child, so the lower of two nodes is not above the other.
+std::pair<QuotaNode, QuotaNode> Ledger::sides(QuotaNode a, QuotaNode b) const {
+  while (parent(a) != parent(b)) {
+    const bool lifts_a = !parent(b) || (parent(a) && height(*parent(a)) <= height(*parent(b)));
+    (lifts_a ? a : b) = *parent(lifts_a ? a : b);
+  }
+  return {a, b};
 }
 
 bool Ledger::has_parent(QuotaNode id) const { return node(id).parent.has_value(); }

@@ -29,6 +29,9 @@ namespace tessera::core {
 enum class QuotaNode : std::uint32_t {};    // a ClusterQueue, Cohort or KAI Queue of the ledger
 enum class QuotaColumn : std::uint32_t {};  // a (flavor, resource) pair; KAI: a resource
 
+/// What a gang takes of each column.
+using QuotaUse = std::map<QuotaColumn, std::int64_t>;
+
 class Ledger {
  public:
   Ledger() = default;
@@ -48,6 +51,26 @@ class Ledger {
   /// pair. For a KAI Queue: the resource is not bounded.
   std::optional<QuotaColumn> column(QuotaNode node, Symbol flavor, Symbol resource) const;
 
+  /// Of each column, its resource.
+  const std::vector<Symbol>& resources() const { return *resources_; }
+  /// Calls `visit(column, amount)` for each column of which the node uses more than its subtree
+  /// has.
+  template <class Visit>
+  void for_each_borrowed(QuotaNode id, Visit visit) const {
+    for (const Cell& each : node(id).cells) {
+      if (each.usage > each.subtree) visit(QuotaColumn{each.column}, each.usage - each.subtree);
+    }
+  }
+  bool borrows(QuotaNode id, QuotaColumn column) const {
+    return usage(id, column) > subtree(id, column);
+  }
+  std::int64_t weight(QuotaNode id) const { return node(id).weight; }
+  bool is_kai(QuotaNode id) const { return node(id).is_kai; }
+
+  const std::optional<QuotaNode>& parent(QuotaNode id) const { return node(id).parent; }
+  std::span<const QuotaNode> children(QuotaNode id) const { return node(id).children; }
+  /// The highest nodes at or above `a` and `b` that are not above both.
+  std::pair<QuotaNode, QuotaNode> sides(QuotaNode a, QuotaNode b) const;
   bool has_parent(QuotaNode node) const;
   /// The top of the tree that `node` is in.
   QuotaNode root(QuotaNode node) const;
@@ -61,6 +84,8 @@ class Ledger {
   std::int64_t nominal(QuotaNode node, QuotaColumn column) const;
   std::int64_t usage(QuotaNode node, QuotaColumn column) const;
   std::int64_t subtree(QuotaNode node, QuotaColumn column) const;
+  /// What is left of the quota that the node does not lend.
+  std::int64_t local_free(QuotaNode node, QuotaColumn column) const;
   /// What a queue may take now, at least 0. A request fits if and only if it is at most this.
   std::int64_t available(QuotaNode queue, QuotaColumn column) const;
   /// What a queue could get with its whole cohort idle.
@@ -99,6 +124,7 @@ class Ledger {
     std::vector<QuotaNode> children = {};  // ascending
     bool in_cycle = false;
     int height = 0;
+    std::int64_t weight = kUsualWeight;
   };
 
   void name_columns(const std::vector<ResourceGroup>& groups);
@@ -115,7 +141,6 @@ class Ledger {
   Cell& cell(QuotaNode node, QuotaColumn column);  // made if there is none
   const Cell& cell(QuotaNode node, QuotaColumn column) const;
   std::int64_t local(QuotaNode node, QuotaColumn column) const;
-  std::int64_t local_free(QuotaNode node, QuotaColumn column) const;
   struct Carrier {
     int level = 0;
     bool is_root = false;  // of the tree, or a queue without a cohort
@@ -131,6 +156,27 @@ class Ledger {
   using Columns = std::unordered_map<std::uint64_t, QuotaColumn>;
   std::shared_ptr<Columns> columns_ =
       std::make_shared<Columns>();  // copies share it: never changes
+  std::shared_ptr<std::vector<Symbol>> resources_ = std::make_shared<std::vector<Symbol>>();
+};
+
+/// While it lives, a queue uses that much more.
+class AssumedQuota {
+ public:
+  /// All outlive this.
+  AssumedQuota(Ledger& ledger, QuotaNode queue, const QuotaUse& use)
+      : ledger_(ledger), queue_(queue), use_(use) {
+    for (const auto& [column, amount] : use_) ledger_.add(queue_, column, amount);
+  }
+  AssumedQuota(const AssumedQuota&) = delete;
+  AssumedQuota& operator=(const AssumedQuota&) = delete;
+  ~AssumedQuota() {
+    for (const auto& [column, amount] : use_) ledger_.remove(queue_, column, amount);
+  }
+
+ private:
+  Ledger& ledger_;
+  const QuotaNode queue_;
+  const QuotaUse& use_;
 };
 
 }  // namespace tessera::core

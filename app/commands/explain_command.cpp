@@ -12,6 +12,7 @@
 #include "output/json/explanation_json.h"
 #include "output/json/json_text.h"
 #include "output/text/explanation.h"
+#include "output/text/preemption_text.h"
 #include "output/text/replacement_text.h"
 #include "output/text/state_text.h"
 #include "server/http/clocks.h"
@@ -34,7 +35,7 @@ struct ExplainFlags {
   RunFlags run;
   InputFlags input;
   OutputFlags output;
-  std::string name, namespace_name;
+  std::string name, namespace_name, now;
   bool ignore_quota = false, exit_zero = false;
 };
 
@@ -58,11 +59,17 @@ std::string answer_text(core::OfflineScheduler& engine, const Decision& decision
 }
 
 /// The answer for a workload that is finished, admitted or running: there is nothing to plan.
-std::string settled_text(const core::Inventory& inventory, std::size_t workload,
+std::string settled_text(const core::OfflineScheduler& engine, std::size_t workload,
                          const OutputFlags& output) {
+  const core::Inventory& inventory = engine.inventory();
+  std::vector<core::Eviction> own = engine.evicted().all;
+  std::erase_if(own, [&](const core::Eviction& each) { return each.victim != workload; });
+  if (!own.empty() && output.format == "json")
+    return output::json_text(output::victim_json(engine, own));
   return printable(ingest::full_name(inventory.workloads[workload])) + " " +
          output::state_text(inventory, workload, output.fold()) + "\n" +
-         output::broken_line(inventory, workload, now_seconds());
+         output::broken_line(inventory, workload, now_seconds()) +
+         output::victim_lines(engine, own);
 }
 
 int explain(const ExplainFlags& flags) {
@@ -75,6 +82,7 @@ int explain(const ExplainFlags& flags) {
 
   core::EngineOptions options = engine_options(session);
   options.ignore_quota = flags.ignore_quota;
+  options.now = read_now(flags.now);
   core::OfflineScheduler engine(session.state(), options);
   tell_accounting(session, engine, engine.accounting(), list, flags.output, messages);
   tell_broken(session, messages);
@@ -92,7 +100,7 @@ int explain(const ExplainFlags& flags) {
   const bool planned = decision != decisions.end();
   if (planned) add_result(*decision, exit);
   const std::string text = planned ? answer_text(engine, *decision, flags.output)
-                                   : settled_text(inventory, *workload, flags.output);
+                                   : settled_text(engine, *workload, flags.output);
   if (!write_stdout(text)) exit.add(Exit::kInternal);
   return finish(flags.run, messages, exit, flags.exit_zero);
 }
@@ -112,6 +120,7 @@ void add_explain(CLI::App& app, Run& run) {
   add_output_flag(*command, flags->output, {"text", "wide", "json"});
   add_hostlist_flag(*command, flags->output);
   command->add_flag("--ignore-quota", flags->ignore_quota, "Do not check quota");
+  add_now_flag(*command, flags->now);
   command->add_flag("--exit-zero", flags->exit_zero, "Exit 0 instead of 6 and 7");
   add_run_flags(*command, flags->run);
   command->footer(kExplainExamples);

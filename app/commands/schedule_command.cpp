@@ -20,6 +20,7 @@
 #include "output/json/workload_json.h"
 #include "output/text/decision_table.h"
 #include "output/text/node_summary.h"
+#include "output/text/preemption_text.h"
 #include "output/text/replacement_text.h"
 #include "output/text/state_text.h"
 #include "output/views/patches.h"
@@ -42,6 +43,7 @@ constexpr const char* kScheduleExamples =
     "  tessera schedule -C dump/ -f job.yaml -o json       Kueue Workloads with assignments\n"
     "  tessera schedule -C dump/ -f job.yaml --required rack --replicas 8   what if\n"
     "  tessera schedule -C dump/ --replace                 new nodes for pods on broken ones\n"
+    "  tessera schedule -C dump/ -f job.yaml --evict       the result once its victims are gone\n"
     "  tessera schedule -C slurm/ -f train.sbatch -o slurm options for sbatch, with --nodelist\n"
     "Exit: 0 all placed, 6 something never fits, 7 something waits (tessera help exit-codes)\n";
 
@@ -49,9 +51,10 @@ struct ScheduleFlags {
   RunFlags run;
   InputFlags input;
   OutputFlags output;
-  std::string namespace_name, only, summary_file, slice, version = "v1beta2", required, preferred;
+  std::string namespace_name, only, summary_file, slice, version = "v1beta2", required, preferred,
+                                                         now;
   bool all_namespaces = false, ignore_quota = false, with_waiting = false, exit_zero = false;
-  bool pack = false, replace = false;
+  bool pack = false, replace = false, evict = false;
   int rounds = 0;
   std::int64_t replicas = 0;
 };
@@ -184,6 +187,34 @@ void add_results(const Answer& answer, ExitCode& exit) {
   }
 }
 
+/// The evictions of each victim that has no decision, in the order of their first.
+std::vector<std::vector<core::Eviction>> held_victims(const core::OfflineScheduler& engine,
+                                                      const Answer& answer) {
+  std::vector<std::vector<core::Eviction>> all;
+  std::map<std::size_t, std::size_t> places;  // by position; SIZE_MAX: it has a decision
+  for (const Decision& each : answer.decisions) places[each.workload] = SIZE_MAX;
+  for (const core::Eviction& each : engine.evicted().all) {
+    const std::size_t place = places.try_emplace(each.victim, all.size()).first->second;
+    if (place == all.size()) all.emplace_back();
+    if (place != SIZE_MAX) all[place].push_back(each);
+  }
+  return all;
+}
+
+void tell_repeats(const core::OfflineScheduler& engine, Messages& messages) {
+  const auto& [all, repeats] = engine.evicted();
+  if (!repeats) return;
+  std::set<std::string> names;
+  for (const core::Eviction& each : all) {
+    if (each.round < repeats->first) continue;
+    names.insert(
+        {engine.workload(each.by).origin.display(), engine.workload(each.victim).origin.display()});
+  }
+  messages.warning(joined_with_and(names) + " evict each other for ever (rounds " +
+                   std::to_string(repeats->first) + " to " + std::to_string(repeats->second) +
+                   " repeat)");
+}
+
 std::string json_list(core::OfflineScheduler& engine, const Answer& answer, const Session& session,
                       const ScheduleFlags& flags) {
   output::WorkloadJsonOptions options;
@@ -199,10 +230,12 @@ std::string json_list(core::OfflineScheduler& engine, const Answer& answer, cons
     items.push_back(output::replaced_json(engine, workload, replacement, options));
   for (const Decision& decision : answer.decisions) {
     // Waiting workloads of the state are planned but not printed: the list shows the request only.
-    if (!requested[decision.workload]) continue;
+    if (!requested[decision.workload] && decision.evictions.empty()) continue;
     const core::Evidence evidence = engine.explain(decision, core::Depth::kFacts);
     items.push_back(output::workload_json(engine, decision, evidence, options));
   }
+  for (const std::vector<core::Eviction>& own : held_victims(engine, answer))
+    items.push_back(output::victim_workload_json(engine, own, options));
   const OrderedJson list = {{"apiVersion", "v1"}, {"kind", "List"}, {"items", std::move(items)}};
   return output::json_text(list);
 }
@@ -229,9 +262,13 @@ std::string table(core::OfflineScheduler& engine, const Answer& answer, const Se
   const std::string replaced =
       answer.replaced.empty() ? "" : output::replacement_table(engine, answer.replaced, options);
   if (answer.decisions.empty()) return replaced;
+  const std::vector<core::Eviction>& evictions = engine.evicted().all;
   return replaced + (replaced.empty() ? "" : "\n") +
          output::decision_table(engine, answer.decisions, evidence_of, options) +
+         (evictions.empty() ? ""
+                            : "\n" + output::eviction_table(engine, evictions, options.headers)) +
          output::totals_text(output::total(engine, answer.decisions), gpus) + "; " +
+         (evictions.empty() ? "" : output::totals_text(output::total(evictions)) + "; ") +
          counted(count, "decision in ", "decisions in ") + time_text(answer.nanoseconds) +
          ", input " + time_text(session.read_nanoseconds) + "\n";
 }
@@ -287,6 +324,7 @@ std::string summary_json(const core::OfflineScheduler& engine,
                          const std::vector<Decision>& decisions, const Messages& messages) {
   const output::DecisionTotals totals = output::total(engine, decisions);
   const output::NodeSummary nodes = output::summarize_nodes(engine, output::HostNames::kNodeName);
+  const output::EvictionTotals evicted = output::total(engine.evicted().all);
   OrderedJson results = OrderedJson::array();
   for (const Decision& decision : decisions) {
     const core::Workload& workload = engine.inventory().workloads[decision.workload];
@@ -308,6 +346,9 @@ std::string summary_json(const core::OfflineScheduler& engine,
                                {"invalid", totals.invalid},
                                {"placedPods", totals.pods},
                                {"placedGpus", totals.gpus},
+                               {"evictions", evicted.gangs},
+                               {"evictedPods", evicted.pods},
+                               {"lostGpuSeconds", evicted.lost_gpu_seconds},
                                {"errors", messages.errors()},
                                {"warnings", messages.warnings()},
                                {"results", std::move(results)}};
@@ -318,6 +359,7 @@ int schedule(const ScheduleFlags& flags) {
   Messages messages = start_messages(flags.run);
   ExitCode exit;
   const ingest::WhatIf what_if = what_if_of(flags);
+  const std::int64_t now = read_now(flags.now);
   InputFlags input = flags.input;
   input.keep_fields = flags.output.format == "json";
   if (flags.output.format == "patch") input.keep = ingest::Keep::kGangs;
@@ -329,6 +371,8 @@ int schedule(const ScheduleFlags& flags) {
   options.ignore_quota = flags.ignore_quota;
   options.rounds = flags.rounds;
   options.clock = steady_nanoseconds;
+  options.ends_evictions = flags.evict;
+  options.now = now;
   core::OfflineScheduler engine(session.state(), options);
   std::vector<std::size_t> list = planned(flags, session);
   tell_accounting(session, engine, engine.accounting(), list, flags.output, messages);
@@ -348,6 +392,7 @@ int schedule(const ScheduleFlags& flags) {
     answer.nanoseconds = steady_nanoseconds() - start;
   }
   if (flags.replace && answer.replaced.empty()) messages.note("no admitted gang lacks nodes");
+  tell_repeats(engine, messages);
   tell_scattered(engine, answer.decisions, messages);
   tell_only_quota(engine, answer.decisions, messages);
   add_results(answer, exit);
@@ -407,6 +452,9 @@ void add_schedule(CLI::App& app, Run& run) {
   command->add_flag("--replace", flags->replace,
                     "First plan nodes for admitted gangs that have pods on broken nodes, or whose "
                     "second pass is due");
+  command->add_flag("--evict", flags->evict,
+                    "Assume that evicted gangs end at once, and go on planning");
+  add_now_flag(*command, flags->now);
   command->add_option("--rounds", flags->rounds, "Stop after N rounds (default: when settled)")
       ->check(CLI::Range(0, 1'000'000));
   command

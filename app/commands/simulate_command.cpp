@@ -62,8 +62,22 @@ class DecisionLog : public core::SimulationObserver {
     write({now, ++seq_, core::index(gang.gang), gang.workload->key(), gang.admission.get(), false,
            gang.grows});
   }
-  void evicted(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
-    write({now, ++seq_, core::index(gang), workload.key(), nullptr, true});
+  void evicted(std::int64_t now, const core::SimulatedEviction& eviction) override {
+    write({.time = now,
+           .seq = ++seq_,
+           .gang = core::index(eviction.gang),
+           .workload = eviction.workload->key(),
+           .evicted = true,
+           .by = eviction.by,
+           .reason = eviction.reason,
+           .lost_seconds = eviction.lost_seconds});
+  }
+  void released(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
+    write({.time = now,
+           .seq = ++seq_,
+           .gang = core::index(gang),
+           .workload = workload.key(),
+           .released = true});
   }
   void finished(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
     write({now, ++seq_, core::index(gang), workload.key(), nullptr});
@@ -108,8 +122,11 @@ class Listener : public core::SimulationObserver {
     }
     only_quota_.end_gang();
   }
-  void evicted(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
-    if (log_ != nullptr) log_->evicted(now, gang, workload);
+  void evicted(std::int64_t now, const core::SimulatedEviction& eviction) override {
+    if (log_ != nullptr) log_->evicted(now, eviction);
+  }
+  void released(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
+    if (log_ != nullptr) log_->released(now, gang, workload);
   }
   void finished(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
     if (log_ != nullptr) log_->finished(now, gang, workload);

@@ -18,19 +18,6 @@ namespace {
 
 constexpr std::int64_t kNever = INT64_MAX;
 
-/// What an admitted gang holds: fewer pods than asked for after partial admission.
-std::int64_t gpus_of(const Workload& workload, const Admission& admission) {
-  std::int64_t gpus = 0;
-  for (const PodSetAssignment& assigned : admission.pod_sets) {
-    for (const solver::PodSet& pod_set : workload.gang.pod_sets) {
-      if (pod_set.name != assigned.name) continue;
-      const std::int64_t per_pod = pod_set.request.get(topology::gpu_resource());
-      gpus = topology::saturating_add(gpus, topology::saturating_mul(per_pod, assigned.count));
-    }
-  }
-  return gpus;
-}
-
 std::int64_t pods_on(const Admission& admission, std::vector<Symbol> hosts) {
   const Replacement lost{.hosts = std::move(hosts)};
   std::int64_t pods = 0;
@@ -41,24 +28,26 @@ std::int64_t pods_on(const Admission& admission, std::vector<Symbol> hosts) {
 class Simulation {
  public:
   Simulation(Engine& driver, const std::vector<Arrival>& trace, SimulationObserver* observer,
-             std::span<const Outage> outages)
+             std::span<const Outage> outages, std::int64_t max_grace)
       : driver_(driver),
         trace_(trace),
         observer_(observer),
         gangs_(trace.size()),
         outages_(outages),
-        has_outages_(!outages.empty()) {}
+        has_outages_(!outages.empty()),
+        max_grace_(max_grace) {}
 
   SimulationResult run(const ClusterGpus& cluster);
 
  private:
   struct Gang {
     GangId id{};  // known when its record comes
-    std::optional<std::int64_t> start, end;
+    std::optional<std::int64_t> start = {}, end = {};
     std::int64_t gpus = 0;
     std::vector<std::pair<std::int64_t, std::int64_t>> growths = {};  // time, GPUs that came then
     int epoch = 0;  // events of an earlier one are void
     std::int64_t ready_at = 0, end_at = 0;
+    std::int64_t saved = 0;  // run time up to the last checkpoint of its earlier admissions
     // Only with outages, while it runs.
     std::shared_ptr<const Admission> admission = {};
     std::vector<Symbol> lost_hosts = {};
@@ -89,12 +78,16 @@ class Simulation {
   void add_event(std::vector<Input>& inputs, const Event& event);
   void admit(const Admitted& admitted);
   void evict(const LifeChange& change);
+  void preempt(const RefusedWorkload& by, const Victim& victim);
+  void stop(std::size_t at, std::int64_t end, SimulatedEviction& eviction);
+  void count(const SimulatedEviction& eviction);
+  std::int64_t saved_by(std::size_t at, std::int64_t time) const;
   void add_events(std::size_t at);
   void hold(std::size_t at, std::shared_ptr<const Admission> admission);
   void follow_host(Symbol host, bool down, std::vector<Input>& inputs);
   void resume(std::size_t at, bool from_nothing);
   void replace(const Replacement& replacement);
-  void count_loss(const Gang& gang, std::int64_t since);
+  void count_loss(const Gang& gang, std::int64_t since, std::int64_t end);
   /// Position in trace_; nothing for workloads of the state.
   std::optional<std::size_t> position(GangId gang) const;
   double gpu_use(const ClusterGpus& cluster, std::int64_t until) const;
@@ -105,6 +98,9 @@ class Simulation {
   std::vector<Gang> gangs_;  // parallel to trace_
   Outages outages_;
   const bool has_outages_;
+  const std::int64_t max_grace_;
+  /// Preempted gangs, also of the state, by the end of their grace period.
+  std::map<std::pair<std::int64_t, GangId>, std::shared_ptr<const Workload>> in_grace_;
   std::unordered_map<Symbol, std::vector<std::size_t>> by_host_;  // also gangs that have left it
   std::size_t arrived_ = 0;                                       // of trace_
   std::size_t known_ = 0;  // of the arrived, those whose ids are known
@@ -124,6 +120,7 @@ std::int64_t Simulation::next_instant() {
   if (arrived_ < trace_.size()) next = std::min(next, trace_[arrived_].at);
   while (!events_.empty() && is_void(events_.top())) events_.pop();
   if (!events_.empty()) next = std::min(next, events_.top().time);
+  if (!in_grace_.empty()) next = std::min(next, in_grace_.begin()->first.first);
   if (begun && result_.finished < std::ssize(trace_)) next = std::min(next, outages_.next_change());
   return next;
 }
@@ -133,6 +130,12 @@ std::vector<Input> Simulation::inputs() {
   inputs.emplace_back(Advance{now_});
   for (; !events_.empty() && events_.top().time == now_; events_.pop()) {
     add_event(inputs, events_.top());
+  }
+  for (; !in_grace_.empty() && in_grace_.begin()->first.first == now_;
+       in_grace_.erase(in_grace_.begin())) {
+    const auto& [key, workload] = *in_grace_.begin();
+    inputs.emplace_back(PodsGone{key.second});
+    if (observer_ != nullptr) observer_->released(now_, key.second, *workload);
   }
   if (has_outages_)
     outages_.advance(now_, inputs,
@@ -169,7 +172,7 @@ void Simulation::admit(const Admitted& admitted) {
   ++result_.decisions;
   const std::optional<std::size_t> at = position(admitted.gang);
   if (at && admitted.grows) {
-    const std::int64_t gpus = gpus_of(*admitted.workload, *admitted.admission);
+    const std::int64_t gpus = admitted.gpus();
     Gang& gang = gangs_.at(*at);
     gang.growths.emplace_back(now_, gpus);
     if (gang.admission)
@@ -177,9 +180,11 @@ void Simulation::admit(const Admitted& admitted) {
   } else if (at) {
     Gang& gang = gangs_.at(*at);
     gang.start = now_;
-    gang.gpus = gpus_of(*admitted.workload, *admitted.admission);
+    gang.gpus = admitted.gpus();
     gang.ready_at = topology::saturating_add(now_, trace_[*at].start.value_or(0));
-    gang.end_at = topology::saturating_add(gang.ready_at, trace_[*at].run);
+    gang.end_at = trace_[*at].run == kNever
+                      ? kNever
+                      : topology::saturating_add(gang.ready_at, trace_[*at].run - gang.saved);
     add_events(*at);
     if (has_outages_) hold(*at, admitted.admission);
   }
@@ -228,8 +233,11 @@ void Simulation::follow_host(Symbol host, bool down, std::vector<Input>& inputs)
 /// A gang that has kept a pod goes on where it stood.
 void Simulation::resume(std::size_t at, bool from_nothing) {
   Gang& gang = gangs_[at];
-  const std::int64_t since = from_nothing ? *gang.start + gang.lost_time : gang.stalled_since;
-  count_loss(gang, since);
+  const std::int64_t saved = saved_by(at, now_);
+  const std::int64_t since = !from_nothing ? gang.stalled_since
+                             : saved > 0   ? gang.ready_at + saved
+                                           : *gang.start + gang.lost_time;
+  count_loss(gang, since, now_);
   gang.lost_time += now_ - since;
   gang.lost_hosts.clear();
   gang.ready_at = topology::saturating_add(gang.ready_at, now_ - since);
@@ -246,36 +254,78 @@ void Simulation::replace(const Replacement& replacement) {
   if (observer_ != nullptr) observer_->replaced(now_, replacement, *trace_[*at].workload);
 }
 
-void Simulation::count_loss(const Gang& gang, std::int64_t since) {
+void Simulation::count_loss(const Gang& gang, std::int64_t since, std::int64_t end) {
   const auto add = [&](std::int64_t begin, std::int64_t gpus) {
-    result_.lost_gpu_seconds += static_cast<double>(now_ - begin) / 1e9 * static_cast<double>(gpus);
+    result_.lost_gpu_seconds += static_cast<double>(end - begin) / 1e9 * static_cast<double>(gpus);
   };
   add(since, gang.gpus);
   for (const auto& [grown, gpus] : gang.growths) add(std::max(since, grown), gpus);
 }
 
-/// The pods of an evicted gang end at once.
+/// The run time of this admission up to its last checkpoint.
+std::int64_t Simulation::saved_by(std::size_t at, std::int64_t time) const {
+  const Gang& gang = gangs_[at];
+  const std::int64_t ran = (gang.lost_hosts.empty() ? time : gang.stalled_since) - gang.ready_at;
+  return trace_[at].checkpoint > 0 && ran > 0 ? ran - ran % trace_[at].checkpoint : 0;
+}
+
+/// The gang's pods end at `end`.
+void Simulation::stop(std::size_t at, std::int64_t end, SimulatedEviction& eviction) {
+  Gang& gang = gangs_[at];
+  const std::int64_t saved = saved_by(at, end);
+  const std::int64_t since = saved > 0 ? gang.ready_at + saved : *gang.start + gang.lost_time;
+  count_loss(gang, since, end);
+  eviction.lost_seconds = static_cast<double>(end - since) / 1e9;
+  evicted_.push_back({*gang.start, end, gang.gpus});
+  for (const auto& [grown, gpus] : gang.growths) evicted_.push_back({grown, end, gpus});
+  gang = {.id = gang.id, .epoch = gang.epoch + 1, .saved = gang.saved + saved};
+}
+
+void Simulation::count(const SimulatedEviction& eviction) {
+  ++result_.evictions;
+  ++result_.evictions_by_reason[eviction.reason];
+  if (observer_ != nullptr) observer_->evicted(now_, eviction);
+}
+
+/// Unless the gang is preempted, its pods end at once.
 void Simulation::evict(const LifeChange& change) {
   const std::optional<std::size_t> at = position(change.gang);
-  if (!at || change.kind != LifeChange::Kind::kEvicting) return;
-  Gang& gang = gangs_.at(*at);
-  ++gang.epoch;
-  gang.admission = nullptr;
-  gang.lost_hosts.clear();
-  count_loss(gang, *gang.start + std::exchange(gang.lost_time, 0));
-  ++result_.evictions;
-  evicted_.push_back({*gang.start, now_, gang.gpus});
-  for (const auto& [since, gpus] : gang.growths) evicted_.push_back({since, now_, gpus});
-  gang.growths.clear();
-  gang.start.reset();
-  events_.push({now_, Kind::kPodsGone, *at, gang.epoch});
-  if (observer_ != nullptr) observer_->evicted(now_, change.gang, *trace_[*at].workload);
+  if (!at || change.kind != LifeChange::Kind::kEvicting ||
+      change.reason == EvictionReason::kPreempted)
+    return;
+  SimulatedEviction eviction{change.gang, trace_[*at].workload.get(), eviction_name(change.reason)};
+  stop(*at, now_, eviction);
+  events_.push({now_, Kind::kPodsGone, *at, gangs_[*at].epoch});
+  count(eviction);
+}
+
+/// A victim whose run ends within its grace period finishes, and loses nothing.
+void Simulation::preempt(const RefusedWorkload& by, const Victim& victim) {
+  if (victim.already) return;
+  constexpr std::int64_t kSecond = 1'000'000'000;
+  const Admitted& held = victim.held;
+  const std::int64_t end =
+      topology::saturating_add(now_, std::min(max_grace_, held.workload->grace_seconds * kSecond));
+  SimulatedEviction eviction{held.gang, held.workload.get(),
+                             std::string(preemption_name(victim.reason)), by.workload->key()};
+  const std::optional<std::size_t> at = position(held.gang);
+  if (at && gangs_[*at].end_at <= end && gangs_[*at].lost_hosts.empty()) {
+    gangs_[*at].admission = nullptr;  // no outage concerns it any more
+  } else {
+    if (at) stop(*at, end, eviction);
+    in_grace_[{end, held.gang}] = held.workload;
+  }
+  count(eviction);
 }
 
 void Simulation::take(const CycleRecord& record) {
   for (const Submitted& submitted : record.submitted()) learn(submitted);
   for (const Replacement& replacement : record.replacements) replace(replacement);
   for (const LifeChange& change : record.changes) evict(change);
+  for (const RefusedWorkload& refused : record.refused) {
+    for (std::size_t i = 0; refused.preemption && i < refused.preemption->victims.size(); ++i)
+      preempt(refused, refused.preemption->victims[i]);
+  }
   for (const GangId finished : record.finished) {
     const std::optional<std::size_t> at = position(finished);
     if (!at) continue;
@@ -349,6 +399,8 @@ SimulationResult Simulation::run(const ClusterGpus& cluster) {
     result_.end = last_end.value_or(now_);
     result_.gpu_use = gpu_use(cluster, result_.end);
     result_.gpu_use_loaded = gpu_use(cluster, trace_[arrived_ - 1].at);
+    const double held = gpu_use({1, 0}, now_) * static_cast<double>(now_ - result_.begin) / 1e9;
+    if (held > 0) result_.goodput = std::max(0.0, 1 - result_.lost_gpu_seconds / held);
   }
   result_.node_failures = outages_.failures();
   result_.counters = driver_.counters();
@@ -384,8 +436,8 @@ SizeClass size_class(std::int64_t gpus) {
 
 SimulationResult simulate(Engine& driver, const std::vector<Arrival>& trace,
                           const ClusterGpus& cluster, SimulationObserver* observer,
-                          std::span<const Outage> outages) {
-  return Simulation(driver, trace, observer, outages).run(cluster);
+                          std::span<const Outage> outages, std::int64_t max_grace) {
+  return Simulation(driver, trace, observer, outages, max_grace).run(cluster);
 }
 
 }  // namespace tessera::core

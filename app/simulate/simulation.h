@@ -9,6 +9,7 @@
 #include <array>
 #include <cmath>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -27,6 +28,7 @@ struct Arrival {
   /// Time from its admission until all its pods are ready; then `run` begins. Nothing: they are
   /// ready at once, and the driver is not told.
   std::optional<std::int64_t> start = {};
+  std::int64_t checkpoint = 0;  // run time between two checkpoints; 0: it has none
 };
 
 /// The cluster before the first arrival. What runs there runs for ever.
@@ -54,11 +56,13 @@ SizeClass size_class(std::int64_t gpus);
 struct SimulationResult {
   std::int64_t gangs = 0, admitted = 0, finished = 0;
   std::int64_t evictions = 0;
+  std::map<std::string, std::int64_t> evictions_by_reason;
   std::int64_t node_failures = 0, replacements = 0;
-  /// GPU time that did no lasting work: all that an evicted gang ran, and the time that a gang
-  /// stood still for a lost node.
+  /// GPU time that did no lasting work: what an evicted gang ran since its last checkpoint, and the
+  /// time that a gang stood still for a lost node.
   double lost_gpu_seconds = 0;
-  StartTimes starts;                 // of the last admission
+  double goodput = 1;  // the share of the GPU time held by the trace's gangs that was not lost
+  StartTimes starts;   // of the last admission
   std::vector<std::size_t> waiting;  // positions in the trace: hold nothing at the end, unfinished
   std::int64_t decisions = 0;        // admissions and refusals
   Waits waits;                       // from arrival to the last admission
@@ -76,12 +80,22 @@ struct SimulationResult {
   std::int64_t lost_gpu_hours() const { return std::llround(lost_gpu_seconds / 3600); }
 };
 
+struct SimulatedEviction {
+  GangId gang{};
+  const Workload* workload = nullptr;
+  std::string reason;
+  std::string by = {};  // key() of its preemptor
+  double lost_seconds = 0;
+};
+
 /// Hears of admissions, evictions and ends when they become durable, in their order.
 class SimulationObserver {
  public:
   virtual ~SimulationObserver() = default;
   virtual void admitted(std::int64_t /*now*/, const Admitted& /*gang*/) {}
-  virtual void evicted(std::int64_t /*now*/, GangId /*gang*/, const Workload& /*workload*/) {}
+  virtual void evicted(std::int64_t /*now*/, const SimulatedEviction& /*eviction*/) {}
+  /// The grace period of a preempted gang is over.
+  virtual void released(std::int64_t /*now*/, GangId /*gang*/, const Workload& /*workload*/) {}
   virtual void replaced(std::int64_t /*now*/, const Replacement& /*replacement*/,
                         const Workload& /*workload*/) {}
   virtual void finished(std::int64_t /*now*/, GangId /*gang*/, const Workload& /*workload*/) {}
@@ -95,6 +109,6 @@ class SimulationObserver {
 /// be null. Only gangs of the trace lose pods to `outages`.
 SimulationResult simulate(Engine& driver, const std::vector<Arrival>& trace,
                           const ClusterGpus& cluster, SimulationObserver* observer = nullptr,
-                          std::span<const Outage> outages = {});
+                          std::span<const Outage> outages = {}, std::int64_t max_grace = INT64_MAX);
 
 }  // namespace tessera::core

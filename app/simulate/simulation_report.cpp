@@ -95,9 +95,11 @@ Json simulation_tree(const SimulationReport& report) {
            {"admitted", result.admitted},
            {"finished", result.finished},
            {"evictions", result.evictions},
+           {"evictionsByReason", result.evictions_by_reason},
            {"nodeFailures", result.node_failures},
            {"replacements", result.replacements},
            {"lostGpuSeconds", result.lost_gpu_seconds},
+           {"goodput", result.goodput},
            {"waiting", waiting},
            {"never", report.never},
            {"decisions", result.decisions},
@@ -157,6 +159,9 @@ output::Report simulation_summary(const SimulationReport& report) {
     out.parts.emplace_back(grouped(result.node_failures, "node failure: ", "node failures: ") +
                            grouped(result.replacements, "replacement, ", "replacements, ") +
                            grouped(result.evictions, "eviction, ", "evictions, ") +
+                           grouped(result.lost_gpu_hours()) + " GPU-hours lost");
+  else if (result.evictions > 0)
+    out.parts.emplace_back(grouped(result.evictions, "eviction, ", "evictions, ") +
                            grouped(result.lost_gpu_hours()) + " GPU-hours lost");
   if (report.comparison)
     out.parts.emplace_back("observed vs simulated: " + comparison_text(*report.comparison));

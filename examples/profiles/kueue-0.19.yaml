@@ -27,6 +27,13 @@ profiles:
     nodes: First                    # All | First: any number, or one by Kueue's rules
     prefer: Any                     # Same | Any: the rack of the lost node first, or the best fit
     onFailure: Evict                # Wait | Evict
+  preemption:                       # where the queues' policies allow it
+    victims: Kueue                  # Fewest | Kueue
+    hold: false                     # true: room is held for a preemptor until its victims are gone
+    maxGrace: 10m                   # the longest grace period of a simulated victim
+    steps: 2000                     # sets that Fewest may test among more than 16 candidates
+    kaiActions: []                  # any of Allocate, Reclaim, Preempt, Consolidate
+  recomputeOnOverlap: true          # true: victims chosen twice in a round are chosen anew
   messages: Kueue                   # Clear | Kueue: words of refusals
   batch: 256                        # 1..4096 workloads planned in one cycle of rounds: Sequential
   search:                           # long searches, with rounds: Sequential and while time goes on

@@ -51,6 +51,7 @@ struct PodRole {
   solver::PodSet pods;  // under Kueue's name; the offset of its index is the label of rank 0
   std::uint32_t resources = 0;  // position in ReadContext::pod_resources
   std::string priority_class, kai_queue;
+  std::int64_t grace_seconds = core::kUsualGraceSeconds;
   reader::Value metadata, spec;  // of the template, if any; void once its text is gone (Keep)
   std::string metadata_path;
   std::string label;  // value of GangShape::role_label on its pods

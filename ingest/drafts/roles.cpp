@@ -21,6 +21,7 @@ PodRole& take_role(Reading& in, GangShape& shape, PodSetReading read) {
   role.pods = std::move(read.pod_set);
   role.kai_queue = std::move(read.kai_queue);
   role.resources = read.spec.resources;
+  role.grace_seconds = read.spec.grace_seconds;
   role.priority_class = std::move(read.spec.priority_class);
   for (std::string& phrase : read.spec.not_honoured) in.not_honoured.push_back(std::move(phrase));
   if (!in.kai()) {

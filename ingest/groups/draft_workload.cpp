@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 
+#include "config/duration.h"
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/drafts/shapes.h"
 #include "ingest/groups/gang_pods.h"
@@ -17,6 +18,7 @@ namespace tessera::ingest {
 namespace {
 
 void append_pod_set(solver::PodSet pods, const PodRole& role, core::Workload& workload) {
+  note_grace(role.grace_seconds, workload);
   workload.templates.push_back(role.resources);
   workload.quota_requests.push_back(pods.request);
   workload.gang.pod_sets.push_back(std::move(pods));
@@ -149,6 +151,9 @@ void set_queue_and_class(const GangDraft& gang, core::Workload& workload) {
   }
   if (!gang.header->label(kQueueLabel).empty()) return;
   if (kai) workload.queue = gang.kai.queue;
+  if (kai && !gang.kai.preemptibility.empty())
+    workload.preemptible = gang.kai.preemptibility == "preemptible";
+  if (kai) workload.preemption_delay = config::go_duration(gang.kai.preemption_delay);
   workload.queue_is_kai = !workload.queue.empty();
   if (workload.queue.empty()) workload.queue = gang.queue;
 }

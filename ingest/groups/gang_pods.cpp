@@ -86,6 +86,7 @@ class LeafFiller {
     const PodSpecReading& own = pod.asked->spec;
     const solver::PodSet& single = pod.asked->pod_set;
     tell_not_honoured(own, single.topology);
+    note_grace(own.grace_seconds, workload_);
     if (!single.filter.preferred.empty())
       add_not_honoured(workload_, "preferred node affinity on pods of a PodGroup");
     std::vector<solver::PodSet>& pod_sets = workload_.gang.pod_sets;

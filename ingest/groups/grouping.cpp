@@ -338,8 +338,6 @@ void Grouper::take_gangs(const Head& head, Reading& in) {
     if (head.rest_only && gang.members.empty() && !gang.declared) continue;
     gang.members_only = gang.members_only || head.rest_only;
     gang.not_honoured.insert(gang.not_honoured.end(), phrases.begin(), phrases.end());
-    if (gang.kai.preemptibility == "non-preemptible")
-      gang.not_honoured.emplace_back("label kai.scheduler/preemptibility");
     gang.kueue.refusals = in.kueue_refusals;
     if (gang.subject->kind != "Pod") {
       if (gang.is_whole_object()) gang.progress = progress_of(owners_, head.node);

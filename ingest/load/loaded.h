@@ -32,6 +32,7 @@ struct TraceEntry {
   std::int64_t run = kRunsForEver;                 // from then until it ends
   Where where;                                     // the line of the trace
   std::optional<std::int64_t> observed = {};       // of a history: when it did start
+  std::int64_t checkpoint = 0;  // run time between two checkpoints; 0: it has none
 };
 
 /// A node that is not ready for a time. Nanoseconds.

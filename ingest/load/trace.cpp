@@ -102,7 +102,8 @@ std::string form_of_job(Value job) {
 
 std::optional<TraceTimes> read_trace_times(ReadContext& context, const reader::Object& line) {
   const std::size_t errors = context.error_count();
-  const std::vector<std::string> known = {"time", "startSeconds", "runSeconds", "workload"};
+  const std::vector<std::string> known = {"time", "startSeconds", "runSeconds", "checkpointSeconds",
+                                          "workload"};
   check_keys(context, line, known);
   const auto given = [&](std::string_view key) {
     return line.root[key] && !line.root[key].is(Type::kNull);
@@ -113,6 +114,8 @@ std::optional<TraceTimes> read_trace_times(ReadContext& context, const reader::O
   TraceTimes times;
   if (given("time")) times.arrival = read_seconds(context, line, "time").value_or(0);
   if (given("startSeconds")) times.start = read_seconds(context, line, "startSeconds").value_or(0);
+  if (given("checkpointSeconds"))
+    times.checkpoint = read_seconds(context, line, "checkpointSeconds").value_or(0);
   if (given("runSeconds")) times.run = read_seconds(context, line, "runSeconds").value_or(0);
   const Value workload = line.root["workload"];
   if (given("workload") && !workload.is(Type::kMap)) {
@@ -127,7 +130,8 @@ void Trace::add_failure(ReadContext& context, const reader::Object& line) {
   reader::Object inner = line;
   inner.root = line.root["nodeFailure"];
   const Value node = inner.root["node"], down = inner.root["downSeconds"];
-  NodeFailure failure{.where = where_of(line, inner.root.position(), "nodeFailure.node")};
+  NodeFailure failure{.node = {},
+                      .where = where_of(line, inner.root.position(), "nodeFailure.node")};
   check_keys(context, line, {"time", "nodeFailure"});
   if (inner.root.is(Type::kMap)) check_keys(context, inner, {"node", "downSeconds"});
   if (!node.is(Type::kString)) report(context, failure.where, "must be the name of a node");
@@ -401,7 +405,8 @@ void Trace::finish(ReadContext& context, const config::Settings& settings,
     const Line& line = lines_[line_of[i]];
     const std::int64_t arrival = workloads[i].created;
     out.trace.push_back({std::make_shared<const core::Workload>(std::move(workloads[i])), arrival,
-                         line.times.start, line.times.run, line.where, line.times.observed});
+                         line.times.start, line.times.run, line.where, line.times.observed,
+                         line.times.checkpoint});
   }
   lines_.clear();
 }

@@ -39,7 +39,13 @@ core::Workload start_workload(const ObjectHeader& header) {
   return workload;
 }
 
+void note_grace(std::int64_t seconds, core::Workload& workload) {
+  workload.grace_seconds =
+      workload.gang.pod_sets.empty() ? seconds : std::max(workload.grace_seconds, seconds);
+}
+
 void add_pod_set(core::Workload& workload, PodSetReading reading) {
+  note_grace(reading.spec.grace_seconds, workload);
   if (workload.priority_class.empty()) workload.priority_class = reading.spec.priority_class;
   for (const std::string& gate : reading.spec.gates) {
     add_not_honoured(workload, "scheduling gate " + gate);

@@ -32,6 +32,9 @@ std::string kai_queue_of(const ObjectHeader& header);
 /// class.
 void add_pod_set(core::Workload& workload, PodSetReading reading);
 
+/// Call it before the pod set with that grace period is added.
+void note_grace(std::int64_t seconds, core::Workload& workload);
+
 /// Adds a phrase of what is not honoured, once.
 void add_not_honoured(core::Workload& workload, std::string phrase);
 

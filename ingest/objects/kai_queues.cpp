@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 
+#include "config/duration.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/fields.h"
 #include "topology/parent_forest.h"
@@ -103,6 +104,16 @@ topology::ParentForest parents_of(const std::vector<KaiQueueRecord>& queues) {
   return topology::ParentForest(topology::parent_positions(names));
 }
 
+std::optional<std::int64_t> read_min_runtime(ReadContext& context, const ObjectHeader& header,
+                                             Value spec, const std::string& key) {
+  const std::optional<std::string> text = context.text(header, spec, key, "spec");
+  if (!text) return std::nullopt;
+  if (!config::is_go_duration(*text))
+    context.error(header, spec[key], "spec." + key,
+                  in_quotes(*text) + " is not a duration (right: 10m)");
+  return config::go_duration(*text);
+}
+
 }  // namespace
 
 void read_kai_queue(ReadContext& context, const ObjectHeader& header, Value root) {
@@ -116,6 +127,8 @@ void read_kai_queue(ReadContext& context, const ObjectHeader& header, Value root
   queue.parent = context.text(header, spec, "parentQueue", "spec").value_or("");
   queue.priority = context.integer(header, spec, "priority", "spec", INT32_MIN, INT32_MAX)
                        .value_or(queue.priority);
+  queue.preempt_min_runtime = read_min_runtime(context, header, spec, "preemptMinRuntime");
+  queue.reclaim_min_runtime = read_min_runtime(context, header, spec, "reclaimMinRuntime");
   const Value resources = context.map(header, spec, "resources", "spec");
   if (!resources && !spec["resources"]) {
     context.error(header, spec ? spec : root, "spec.resources",

@@ -58,6 +58,8 @@ PodSpecReading read_pod_spec(ReadContext& context, const ObjectHeader& header,
   read.node_name = context.text(header, spec, "nodeName", path).value_or("");
   read.priority_class = context.text(header, spec, "priorityClassName", path).value_or("");
   read.priority = context.integer(header, spec, "priority", path, INT32_MIN, INT32_MAX);
+  read.grace_seconds = std::clamp<std::int64_t>(
+      spec["terminationGracePeriodSeconds"].integer().value_or(read.grace_seconds), 0, INT32_MAX);
   read.scheduler = context.text(header, spec, "schedulerName", path).value_or("");
   read.gates = foreign_gates(spec);
   read.not_honoured = not_honoured(spec, resources.needs);

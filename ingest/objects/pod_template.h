@@ -22,6 +22,7 @@ struct PodSpecReading {
   std::string node_name;  // spec.nodeName
   std::string priority_class;
   std::optional<std::int64_t> priority;
+  std::int64_t grace_seconds = core::kUsualGraceSeconds;
   std::string scheduler;
   std::vector<std::string> gates;         // names of scheduling gates that are not Kueue's
   std::vector<std::string> not_honoured;  // phrases for a warning, e.g. "resource claims"

@@ -34,14 +34,16 @@ constexpr Word<TryNext> kCanPreempt[] = {{"MayStopSearch", TryNext::kStop},
                                          {"Preempt", TryNext::kStop}};
 constexpr Word<bool> kPreferences[] = {{"BorrowingOverPreemption", false},
                                        {"PreemptionOverBorrowing", true}};
-// Words of preemption policies: the value says whether anything may be preempted.
-constexpr Word<bool> kWithinQueue[] = {
-    {"Never", false}, {"LowerPriority", true}, {"LowerOrNewerEqualPriority", true}};
-enum class Reclaim { kNever, kSome, kAny };
-constexpr Word<Reclaim> kWithinCohort[] = {{"Never", Reclaim::kNever},
-                                           {"LowerPriority", Reclaim::kSome},
-                                           {"LowerOrNewerEqualPriority", Reclaim::kSome},
-                                           {"Any", Reclaim::kAny}};
+using Whom = core::PreemptionPolicy::Whom;
+constexpr Word<Whom> kWithinQueue[] = {
+    {"Never", Whom::kNever},
+    {"LowerPriority", Whom::kLowerPriority},
+    {"LowerOrNewerEqualPriority", Whom::kLowerOrNewerEqualPriority}};
+constexpr Word<Whom> kWithinCohort[] = {
+    {"Never", Whom::kNever},
+    {"LowerPriority", Whom::kLowerPriority},
+    {"LowerOrNewerEqualPriority", Whom::kLowerOrNewerEqualPriority},
+    {"Any", Whom::kAny}};
 constexpr Word<bool> kWhileBorrowing[] = {{"Never", false}, {"LowerPriority", true}};
 
 void read_preemption(ReadContext& context, const ObjectHeader& header, Value spec,
@@ -53,12 +55,10 @@ void read_preemption(ReadContext& context, const ObjectHeader& header, Value spe
   const Value borrow = context.map(header, in, "borrowWithinCohort", path);
   const std::string borrow_path = path + ".borrowWithinCohort";
   const auto borrowing = read_word(context, header, borrow, "policy", borrow_path, kWhileBorrowing);
-  context.integer(header, borrow, "maxPriorityThreshold", borrow_path, INT32_MIN, INT32_MAX);
-  const Reclaim reclaims = reclaim.value_or(Reclaim::kNever);
-  queue.reclaims_any = reclaims == Reclaim::kAny;
-  queue.preempts_while_borrowing = borrowing.value_or(false);
-  queue.preempts =
-      within.value_or(false) || reclaims != Reclaim::kNever || queue.preempts_while_borrowing;
+  const auto highest =
+      context.integer(header, borrow, "maxPriorityThreshold", borrow_path, INT32_MIN, INT32_MAX);
+  queue.preemption = {within.value_or(Whom::kNever), reclaim.value_or(Whom::kNever),
+                      borrowing.value_or(false), highest.value_or(INT64_MAX)};
 }
 
 void read_fungibility(ReadContext& context, const ObjectHeader& header, Value spec,
@@ -67,7 +67,8 @@ void read_fungibility(ReadContext& context, const ObjectHeader& header, Value sp
   const Value in = context.map(header, spec, "flavorFungibility", "spec");
   const auto borrow = read_word(context, header, in, "whenCanBorrow", path, kCanBorrow);
   const auto preempt = read_word(context, header, in, "whenCanPreempt", path, kCanPreempt);
-  read_word(context, header, in, "preference", path, kPreferences);
+  queue.prefers_preemption =
+      read_word(context, header, in, "preference", path, kPreferences).value_or(false);
   queue.borrow_tries_next_flavor = borrow.value_or(TryNext::kStop) == TryNext::kNext;
   queue.preempt_tries_next_flavor = preempt.value_or(TryNext::kNext) == TryNext::kNext;
 }
@@ -116,13 +117,12 @@ Checks read_checks(ReadContext& context, const ObjectHeader& header, Value spec)
   return names;
 }
 
-/// True if a weight is given. Fair sharing is not evaluated yet: the engine warns of each queue
-/// that has a weight.
-bool read_fair_sharing(ReadContext& context, const ObjectHeader& header, Value spec) {
+std::int64_t read_weight(ReadContext& context, const ObjectHeader& header, Value spec) {
   const Value in = context.map(header, spec, "fairSharing", "spec");
   const Value weight = in["weight"];
-  if (!weight || weight.is(reader::Type::kNull)) return false;
-  return context.quantity(header, weight, "spec.fairSharing.weight").has_value();
+  if (!weight || weight.is(reader::Type::kNull)) return core::kUsualWeight;
+  const auto read = context.quantity(header, weight, "spec.fairSharing.weight");
+  return read ? read->nano_value().value_or(INT64_MAX) : core::kUsualWeight;
 }
 
 StopPolicy read_stop(ReadContext& context, const ObjectHeader& header, Value spec) {
@@ -147,7 +147,7 @@ void read_cluster_queue(ReadContext& context, const ObjectHeader& header, Value 
   queue.groups = read_resource_groups(context, header, spec, !queue.cohort.empty());
   read_fungibility(context, header, spec, queue);
   read_preemption(context, header, spec, queue);
-  queue.fair_sharing = read_fair_sharing(context, header, spec);
+  queue.weight = read_weight(context, header, spec);
   queue.checks = read_checks(context, header, spec);
   RuleCheck(context, header, errors).run(cluster_queue_rules, root);
   if (context.error_count() == errors) {
@@ -163,7 +163,7 @@ void read_cohort(ReadContext& context, const ObjectHeader& header, Value root) {
   cohort.where = context.where(header, root, "");
   cohort.parent = read_renamed(context, header, spec, "parentName", "parent", "spec").value_or("");
   cohort.groups = read_resource_groups(context, header, spec, !cohort.parent.empty());
-  cohort.fair_sharing = read_fair_sharing(context, header, spec);
+  cohort.weight = read_weight(context, header, spec);
   RuleCheck(context, header, errors).run(cohort_rules, root);
   if (context.error_count() == errors) context.inventory.cohorts.push_back(std::move(cohort));
 }

@@ -104,17 +104,17 @@ void PodGroupReader::read_duration(std::string_view key, bool negative) {
                            : "must be a duration such as \"30s\"");
 }
 
-/// When and how the gang is scheduled. What only matters where gangs are evicted changes no answer.
+/// When and how the gang is scheduled.
 void PodGroupReader::read_terms() {
-  static constexpr Word<bool> kBounded[] = {// by the quota of its queues
-                                            {"preemptible", false},
-                                            {"non-preemptible", true},
-                                            {"semi-preemptible", true}};
+  static constexpr Word<bool> kPreemptible[] = {
+      {"preemptible", true}, {"non-preemptible", false}, {"semi-preemptible", false}};
   const Value terms = spec_["preemptibility"];
-  const bool named = !terms.is(reader::Type::kString) || !terms.text().empty();
-  if (named && read_word(context_, header_, spec_, "preemptibility", kSpecPath, kBounded) == true) {
-    add_not_honoured(workload_, "spec.preemptibility: " + std::string(terms.text()));
-  }
+  if (!terms.is(reader::Type::kString) || !terms.text().empty())
+    workload_.preemptible =
+        read_word(context_, header_, spec_, "preemptibility", kSpecPath, kPreemptible);
+  if (terms.text() == "semi-preemptible")
+    add_not_honoured(workload_, "spec.preemptibility: semi-preemptible");
+  workload_.preemption_delay = config::go_duration(spec_["preemptionDelay"].text());
   made_.preemptibility = terms.text();
   made_.preemption_delay = spec_["preemptionDelay"].text();
   made_.staleness = spec_["stalenessGracePeriod"].text();

@@ -255,6 +255,10 @@ void WorkloadReader::read_spec(reader::Value spec) {
   workload_.priority = context_.integer(header_, spec, "priority", "spec", INT32_MIN, INT32_MAX)
                            .value_or(kNoPriority);
   workload_.active = context_.boolean(header_, spec, "active", "spec").value_or(true);
+  workload_.job_uid = header_.label("kueue.x-k8s.io/job-uid");
+  const std::string_view terms = root_["metadata"]["labels"]["kai.scheduler/preemptibility"].text();
+  if (terms == "preemptible" || terms == "non-preemptible")
+    workload_.preemptible = terms == "preemptible";
   read_priority_class(spec);
   const reader::Value pod_sets = context_.sequence(header_, spec, "podSets", "spec");
   const bool is_tree = bool(root_["metadata"]["annotations"][kCarriedGroups]);
@@ -294,6 +298,8 @@ void WorkloadReader::read() {
                             header_.annotation("kueue.x-k8s.io/is-group-workload") == "true");
   read_spec(context_.map(header_, root_, "spec", ""));
   add_kai_requests(workload_, root_["metadata"]);
+  if (workload_.preemptible)
+    std::erase(workload_.not_honoured, "label kai.scheduler/preemptibility");
   warn_unread_topology(context_, header_, root_["metadata"], "metadata", "spec.podSets[]");
   read_carried_request(context_, header_, root_, workload_);
   read_carried_groups(context_, header_, root_, workload_);

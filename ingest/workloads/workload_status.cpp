@@ -101,14 +101,17 @@ void StatusReader::read_conditions() {
 }
 
 /// Keeps the conditions of a workload that waits, so that `-o json` can write them again. Those of
-/// its reservation are left out: the decision gives it new ones.
+/// its reservation are left out: the decision gives it new ones. An admitted one keeps only those
+/// of its eviction.
 void StatusReader::keep_conditions() {
-  if (workload_.status.quota_reserved || workload_.status.finished) return;
+  const bool holds = workload_.status.quota_reserved;
+  if ((holds && !workload_.status.evicted) || workload_.status.finished) return;
   const reader::Value list = status_["conditions"];
   if (!list.is(reader::Type::kSequence)) return;
   for (reader::Value v = list.first(); v; v = v.next()) {
     const std::string_view type = v["type"].text();
     if (type.empty() || type == "QuotaReserved" || type == "Admitted") continue;
+    if (holds && type != "Evicted" && type != "Preempted") continue;
     const std::string_view state = v["status"].text();
     core::WorkloadCondition kept;
     kept.type = type;

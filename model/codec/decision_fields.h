@@ -53,9 +53,9 @@ inline constexpr std::array<std::string_view, 4> kNames<LifeChange::Kind> = {"St
 static_assert(kNames<LifeChange::Kind>.size() == values_up_to(LifeChange::Kind::kEvicting));
 
 template <>
-inline constexpr std::array<std::string_view, 8> kNames<EvictionReason> = {
-    "Requested",           "Deactivated",       "PodsReadyTimeout", "NodeFailures",
-    "ClusterQueueStopped", "LocalQueueStopped", "BindTimeout",      "Withdrawn"};
+inline constexpr std::array<std::string_view, 9> kNames<EvictionReason> = {
+    "Requested",         "Deactivated", "PodsReadyTimeout", "NodeFailures", "ClusterQueueStopped",
+    "LocalQueueStopped", "BindTimeout", "Preempted",        "Withdrawn"};
 static_assert(kNames<EvictionReason>.size() == values_up_to(EvictionReason::kWithdrawn));
 
 template <>
@@ -100,7 +100,29 @@ inline constexpr auto kFields<Attempt> = fields<Attempt>(
 template <>
 inline constexpr auto kFields<RoundOutcome> = fields<RoundOutcome>(
     field("inadmissible", &RoundOutcome::inadmissible), field("lost", &RoundOutcome::lost),
-    field("round", &RoundOutcome::round), field("severity", &RoundOutcome::severity));
+    field("overlaps", &RoundOutcome::overlaps), field("round", &RoundOutcome::round),
+    field("severity", &RoundOutcome::severity));
+
+template <>
+inline constexpr auto kFields<Admitted> = fields<Admitted>(
+    left_out(&Admitted::workload), left_out(&Admitted::since),
+    field("admission", &Admitted::admission), field("gang", &Admitted::gang),
+    field("grows", &Admitted::grows), field("waitsForChecks", &Admitted::waits_for_checks));
+
+template <>
+inline constexpr std::array<std::string_view, 7> kNames<PreemptionReason> = kPreemptionReasons;
+
+template <>
+inline constexpr auto kFields<Victim> = fields<Victim>(field("already", &Victim::already),
+                                                       field("held", &Victim::held),
+                                                       field("promise", &Victim::promise),
+                                                       field("reason", &Victim::reason));
+
+template <>
+inline constexpr auto kFields<Preemption> =
+    fields<Preemption>(left_out(&Preemption::pod_sets), field("bounded", &Preemption::bounded),
+                       field("held", &Preemption::is_held), field("promise", &Preemption::promise),
+                       field("victims", &Preemption::victims));
 
 /// The workload stands in the input that submitted it. The time that its evaluation took is no
 /// part of the record.
@@ -111,13 +133,8 @@ inline constexpr auto kFields<RefusedWorkload> = fields<RefusedWorkload>(
     field("clusterQueue", &RefusedWorkload::cluster_queue),
     field("detail", &RefusedWorkload::detail), field("gang", &RefusedWorkload::gang),
     field("placedBefore", &RefusedWorkload::placed_before),
-    field("reason", &RefusedWorkload::reason), field("round", &RefusedWorkload::round));
-
-template <>
-inline constexpr auto kFields<Admitted> =
-    fields<Admitted>(left_out(&Admitted::workload), field("admission", &Admitted::admission),
-                     field("gang", &Admitted::gang), field("grows", &Admitted::grows),
-                     field("waitsForChecks", &Admitted::waits_for_checks));
+    field("preemption", &RefusedWorkload::preemption), field("reason", &RefusedWorkload::reason),
+    field("round", &RefusedWorkload::round));
 
 template <>
 inline constexpr std::array<std::string_view, 3> kNames<Replacement::Result> = kReplacementResults;

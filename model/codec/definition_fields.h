@@ -45,23 +45,33 @@ inline constexpr auto kFields<ResourceGroup> = fields<ResourceGroup>(
     field("covered", &ResourceGroup::covered), field("flavors", &ResourceGroup::flavors));
 
 template <>
+inline constexpr std::array<std::string_view, 4> kNames<PreemptionPolicy::Whom> = {
+    "Never", "LowerPriority", "LowerOrNewerEqualPriority", "Any"};
+
+template <>
+inline constexpr auto kFields<PreemptionPolicy> = fields<PreemptionPolicy>(
+    field("highestPriority", &PreemptionPolicy::highest_priority, INT64_MAX),
+    field("whileBorrowing", &PreemptionPolicy::while_borrowing),
+    field("withinCohort", &PreemptionPolicy::within_cohort),
+    field("withinQueue", &PreemptionPolicy::within_queue));
+
+template <>
 inline constexpr auto kFields<ClusterQueueRecord> = fields<ClusterQueueRecord>(
     field("borrowTriesNextFlavor", &ClusterQueueRecord::borrow_tries_next_flavor),
     field("checks", &ClusterQueueRecord::checks), field("cohort", &ClusterQueueRecord::cohort),
-    field("fairSharing", &ClusterQueueRecord::fair_sharing),
     field("groups", &ClusterQueueRecord::groups), field("name", &ClusterQueueRecord::name),
     field("namespaceSelector", &ClusterQueueRecord::namespace_selector),
     field("preemptTriesNextFlavor", &ClusterQueueRecord::preempt_tries_next_flavor, true),
-    field("preempts", &ClusterQueueRecord::preempts),
-    field("preemptsWhileBorrowing", &ClusterQueueRecord::preempts_while_borrowing),
-    field("reclaimsAny", &ClusterQueueRecord::reclaims_any),
+    field("preemption", &ClusterQueueRecord::preemption),
+    field("prefersPreemption", &ClusterQueueRecord::prefers_preemption),
     field("stop", &ClusterQueueRecord::stop), field("strategy", &ClusterQueueRecord::strategy),
+    field("weight", &ClusterQueueRecord::weight, kUsualWeight),
     field("where", &ClusterQueueRecord::where));
 
 template <>
 inline constexpr auto kFields<CohortRecord> = fields<CohortRecord>(
-    field("fairSharing", &CohortRecord::fair_sharing), field("groups", &CohortRecord::groups),
-    field("name", &CohortRecord::name), field("parent", &CohortRecord::parent),
+    field("groups", &CohortRecord::groups), field("name", &CohortRecord::name),
+    field("parent", &CohortRecord::parent), field("weight", &CohortRecord::weight, kUsualWeight),
     field("where", &CohortRecord::where));
 
 template <>
@@ -81,7 +91,10 @@ inline constexpr auto kFields<KaiQueueRecord> = fields<KaiQueueRecord>(
     field("gpu", &KaiQueueRecord::gpu), field("memory", &KaiQueueRecord::memory),
     field("name", &KaiQueueRecord::name), field("parent", &KaiQueueRecord::parent),
     field("parentWhere", &KaiQueueRecord::parent_where),
-    field("priority", &KaiQueueRecord::priority, 100), field("where", &KaiQueueRecord::where));
+    field("preemptMinRuntime", &KaiQueueRecord::preempt_min_runtime),
+    field("priority", &KaiQueueRecord::priority, 100),
+    field("reclaimMinRuntime", &KaiQueueRecord::reclaim_min_runtime),
+    field("where", &KaiQueueRecord::where));
 
 template <>
 inline constexpr auto kFields<AdmissionCheckRecord> =

@@ -34,6 +34,11 @@ inline constexpr auto kFields<BrokenHost> = fields<BrokenHost>(
     field("seconds", &BrokenHost::seconds), field("since", &BrokenHost::since, INT64_MIN));
 
 template <>
+inline constexpr auto kFields<PreemptedBy> = fields<PreemptedBy>(
+    field("origin", &PreemptedBy::origin), field("reason", &PreemptedBy::reason),
+    field("workload", &PreemptedBy::workload));
+
+template <>
 inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
     field("admission", &WorkloadState::admission), field("admissions", &WorkloadState::admissions),
     field("avoid", &WorkloadState::avoid), field("broken", &WorkloadState::broken),
@@ -43,7 +48,8 @@ inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
     field("expired", &WorkloadState::expired), field("generation", &WorkloadState::generation, 1),
     field("given", &WorkloadState::given), field("managed", &WorkloadState::managed),
     field("message", &WorkloadState::message), field("moves", &WorkloadState::moves),
-    field("ofPods", &WorkloadState::of_pods),
+    field("ofPods", &WorkloadState::of_pods), field("preempted", &WorkloadState::preempted),
+    field("promise", &WorkloadState::promise),
     field("queuedAt", &WorkloadState::queued_at, INT64_MIN),
     field("readyWithdrawn", &WorkloadState::ready_withdrawn),
     field("reason", &WorkloadState::reason), field("replaced", &WorkloadState::replaced),
@@ -63,10 +69,11 @@ template <>
 inline constexpr auto kFields<GangOrder> = fields<GangOrder>(
     field("active", &GangOrder::active, true), field("admission", &GangOrder::admission),
     field("admissions", &GangOrder::admissions), field("avoid", &GangOrder::avoid),
-    field("evicting", &GangOrder::evicting), field("reason", &GangOrder::reason),
-    field("requeueAt", &GangOrder::requeue_at, INT64_MIN), field("requeues", &GangOrder::requeues),
-    field("started", &GangOrder::started), field("uid", &GangOrder::uid),
-    field("what", &GangOrder::what), field("workload", &GangOrder::workload));
+    field("evicting", &GangOrder::evicting), field("promise", &GangOrder::promise),
+    field("reason", &GangOrder::reason), field("requeueAt", &GangOrder::requeue_at, INT64_MIN),
+    field("requeues", &GangOrder::requeues), field("started", &GangOrder::started),
+    field("uid", &GangOrder::uid), field("what", &GangOrder::what),
+    field("workload", &GangOrder::workload));
 template <>
 inline constexpr auto kFields<StoredObject> = fields<StoredObject>(
     field("anew", &StoredObject::anew), field("apiVersion", &StoredObject::api_version),

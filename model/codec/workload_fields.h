@@ -124,12 +124,17 @@ inline constexpr auto kFields<ReclaimablePods> = fields<ReclaimablePods>(
     field("count", &ReclaimablePods::count), field("podSet", &ReclaimablePods::pod_set));
 
 template <>
+inline constexpr auto kFields<Promise> = fields<Promise>(field("admission", &Promise::admission),
+                                                         field("waitsFor", &Promise::waits_for));
+
+template <>
 inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
     field("admission", &WorkloadStatus::admission),
     field("admittedAt", &WorkloadStatus::admitted_at, INT64_MIN),
     field("backsOff", &WorkloadStatus::backs_off), field("checks", &WorkloadStatus::checks),
     field("conditions", &WorkloadStatus::conditions), field("evicted", &WorkloadStatus::evicted),
     field("finished", &WorkloadStatus::finished), field("podsReady", &WorkloadStatus::pods_ready),
+    field("promise", &WorkloadStatus::promise),
     field("quotaReserved", &WorkloadStatus::quota_reserved),
     field("reclaimable", &WorkloadStatus::reclaimable),
     field("replacesPods", &WorkloadStatus::replaces_pods),
@@ -144,17 +149,21 @@ inline constexpr auto kFields<Workload> = fields<Workload>(
     field("admissionGatedBy", &Workload::admission_gated_by),
     field("baseGang", &Workload::base_gang), field("computeDomain", &Workload::compute_domain),
     field("created", &Workload::created, INT64_MIN), field("elastic", &Workload::elastic),
-    field("gang", &Workload::gang), field("heldBy", &Workload::held_by),
-    field("invalid", &Workload::invalid), field("made", &Workload::made, INT64_MIN),
+    field("gang", &Workload::gang),
+    field("graceSeconds", &Workload::grace_seconds, kUsualGraceSeconds),
+    field("heldBy", &Workload::held_by), field("invalid", &Workload::invalid),
+    field("jobUid", &Workload::job_uid), field("made", &Workload::made, INT64_MIN),
     field("name", &Workload::name), field("namespace", &Workload::namespace_name),
     field("notHonoured", &Workload::not_honoured), field("ofPodGroup", &Workload::of_pod_group),
     field("origin", &Workload::origin), field("originLabel", &Workload::origin_label),
     field("podPriorityClass", &Workload::pod_priority_class),
-    field("priority", &Workload::priority), field("priorityClass", &Workload::priority_class),
-    field("queue", &Workload::queue), field("queueIsKai", &Workload::queue_is_kai),
-    field("quotaRequests", &Workload::quota_requests), field("replaces", &Workload::replaces),
-    field("resourcesFault", &Workload::resources_fault), field("settled", &Workload::settled),
-    field("status", &Workload::status), field("templates", &Workload::templates),
-    field("uid", &Workload::uid), field("where", &Workload::where));
+    field("preemptible", &Workload::preemptible),
+    field("preemptionDelay", &Workload::preemption_delay), field("priority", &Workload::priority),
+    field("priorityClass", &Workload::priority_class), field("queue", &Workload::queue),
+    field("queueIsKai", &Workload::queue_is_kai), field("quotaRequests", &Workload::quota_requests),
+    field("replaces", &Workload::replaces), field("resourcesFault", &Workload::resources_fault),
+    field("settled", &Workload::settled), field("status", &Workload::status),
+    field("templates", &Workload::templates), field("uid", &Workload::uid),
+    field("where", &Workload::where));
 
 }  // namespace tessera::core

@@ -32,8 +32,14 @@ std::string decision_line(const LoggedDecision& decision) {
   Json rest{{"seq", decision.seq}, {"gang", decision.gang}, {"workload", decision.workload}};
   rest["event"] = decision.replaced               ? "Replaced"
                   : decision.admission != nullptr ? "Admitted"
+                  : decision.released             ? "Released"
                   : decision.evicted              ? "Evicted"
                                                   : "Finished";
+  if (!decision.by.empty()) rest["by"] = decision.by;
+  if (!decision.reason.empty()) {
+    rest["reason"] = decision.reason;
+    rest["lostSeconds"] = decision.lost_seconds;
+  }
   if (decision.grows) rest["grows"] = true;
   if (decision.admission != nullptr) {
     Json& assignment = rest["assignment"] = Json::object();

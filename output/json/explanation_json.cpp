@@ -5,10 +5,12 @@
 #include <nlohmann/json.hpp>
 #include <span>
 
+#include "model/preemption.h"
 #include "output/json/assignment_json.h"
 #include "output/json/json_text.h"
 #include "output/json/placed_assignment.h"
 #include "output/json/pod_set_json.h"
+#include "output/json/workload_json.h"
 #include "output/text/binding_text.h"
 #include "output/text/decision_text.h"
 #include "output/text/explanation.h"
@@ -76,14 +78,15 @@ Json causes_json(const std::vector<core::NodeCause>& causes, std::size_t most_li
 }
 
 Json remedies_json(const Evidence& evidence) {
-  static constexpr const char* kKinds[] = {"Finish",   "Uncordon", "Repair", "Relax",
-                                           "Tolerate", "Quota",    "Drop"};
+  static constexpr const char* kKinds[] = {"Finish", "Uncordon", "Repair", "Relax", "Tolerate",
+                                           "Quota",  "Drop",     "Policy", "Head"};
   Json out = Json::array();
   for (const core::Remedy& remedy : evidence.remedies) {
     Json entry{{"kind", kKinds[static_cast<std::size_t>(remedy.kind)]},
                {"subject", remedy.subject},
                {"checked", true},
                {"enough", remedy.enough}};
+    for (const auto& victim : remedy.evicts) entry["evicts"].push_back(victim->key());
     if (!remedy.enough) {
       entry["fits"] = remedy.fits;
       entry["need"] = remedy.need;
@@ -144,6 +147,7 @@ void add_evidence(const ClusterView& cluster, const Decision& decision, const Ev
   out["leftOut"] = causes_json(evidence.left_out, most.nodes);
   if (!evidence.closed.empty()) out["closed"] = causes_json(evidence.closed, most.nodes);
   out["remedies"] = remedies_json(evidence);
+  if (evidence.preempts_in_vain) out["preemptionWouldHelp"] = false;
   Json tried = Json::array();
   for (const core::FlavorRejection& rejection : decision.rejections)
     tried.push_back(clear_rejection(cluster, rejection));
@@ -173,11 +177,44 @@ Json held_head(const ClusterView& cluster, std::size_t workload, core::Reason re
   return explanation_head(cluster, held);
 }
 
+void add_evictions(const ClusterView& cluster, std::span<const core::Eviction> all, Json& out) {
+  for (const core::Eviction& each : all) {
+    const core::Workload& by = cluster.workload(each.by);
+    out["evictions"].push_back({{"by", by.key()},
+                                {"origin", by.origin.display()},
+                                {"reason", core::preemption_name(each.reason)},
+                                {"round", each.round}});
+  }
+}
+
+void add_preemption(const ClusterView& cluster, const Decision& decision, Json& out) {
+  if (decision.preemption) out["evicts"] = Json::array();
+  for (const core::Eviction& each : decision.evicts) {
+    const core::Workload& victim = cluster.workload(each.victim);
+    out["evicts"].push_back({{"workload", victim.key()},
+                             {"origin", victim.origin.display()},
+                             {"clusterQueue", each.cluster_queue},
+                             {"reason", core::preemption_name(each.reason)},
+                             {"priority", victim.priority},
+                             {"pods", each.pods},
+                             {"round", each.round},
+                             {"already", each.already}});
+  }
+  add_evictions(cluster, decision.evictions, out);
+  if (!decision.preemption) return;
+  const core::Promise& promise = *decision.preemption->promise;
+  out["waitsFor"] = promise.waits_for;
+  out["planned"] =
+      admission_json(promise.admission, AssignmentVersion::kV1Beta2)["podSetAssignments"];
+  if (decision.preemption->bounded) out["search"] = "bounded";
+}
+
 Json explanation(const ClusterView& cluster, const Decision& decision, const Evidence& evidence,
                  MostListed most) {
   const core::Workload& workload = cluster.workload(decision.workload);
   Json out = explanation_head(cluster, decision);
   if (!workload.not_honoured.empty()) out["notHonoured"] = workload.not_honoured;
+  add_preemption(cluster, decision, out);
   if (decision.outcome == core::Outcome::kPlaced) {
     for (std::size_t i = 0; i < decision.pod_sets.size(); ++i) {
       const core::PodSetDecision& placed = decision.pod_sets[i];
@@ -250,6 +287,12 @@ std::string explanation_line(const ClusterView& cluster, std::size_t workload,
   Json out = held_head(cluster, workload, core::Reason::kNone);
   out["message"] = message;
   return json_line(out);
+}
+
+Json victim_json(const ClusterView& cluster, std::span<const core::Eviction> evictions) {
+  Json out = held_head(cluster, evictions.front().victim, core::Reason::kNone);
+  add_evictions(cluster, evictions, out);
+  return out;
 }
 
 Json replacement_json(const ClusterView& cluster, std::size_t position,

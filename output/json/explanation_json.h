@@ -33,4 +33,8 @@ nlohmann::ordered_json replacement_json(const core::ClusterView& cluster, std::s
 std::string explanation_line(const core::ClusterView& cluster, std::size_t workload,
                              const std::string& message);
 
+/// Of an admitted workload of the input. `evictions`: its own, at least one.
+nlohmann::ordered_json victim_json(const core::ClusterView& cluster,
+                                   std::span<const core::Eviction> evictions);
+
 }  // namespace tessera::output

@@ -13,6 +13,7 @@
 #include "output/json/placed_assignment.h"
 #include "output/json/pod_set_json.h"
 #include "output/text/decision_text.h"
+#include "output/text/preemption_text.h"
 
 namespace tessera::output {
 namespace {
@@ -47,6 +48,9 @@ Json metadata_json(const core::Workload& workload, const Json& spec) {
     out["labels"]["tessera.dev/origin"] = made;
   }
   if (workload.queue_is_kai) out["labels"]["kai.scheduler/queue"] = workload.queue;
+  if (workload.preemptible)
+    out["labels"]["kai.scheduler/preemptibility"] =
+        *workload.preemptible ? "preemptible" : "non-preemptible";
   if (workload.elastic) out["annotations"][ingest::annotation::kElastic] = "true";
   if (!workload.admission_gated_by.empty()) {
     out["annotations"]["kueue.x-k8s.io/admission-gated-by"] = workload.admission_gated_by;
@@ -211,6 +215,20 @@ Json placed_status(Json admission, bool admitted, const std::string& since) {
   return out;
 }
 
+/// In place of the conditions of an earlier eviction. `released`: it waits again.
+void add_eviction(const ClusterView& cluster, const core::Eviction& eviction, bool released,
+                  const std::string& now, Json& status) {
+  const std::string message = kueue_eviction_text(cluster, eviction);
+  std::erase_if(status["conditions"].get_ref<Json::array_t&>(), [](const Json& each) {
+    return each["type"] == "Evicted" || each["type"] == "Preempted" || each["type"] == "Requeued";
+  });
+  status["conditions"].push_back(condition("Evicted", true, "Preempted", message, now));
+  status["conditions"].push_back(condition(
+      "Preempted", true, std::string(core::preemption_name(eviction.reason)), message, now));
+  if (released)
+    status["conditions"].push_back(condition("Requeued", true, "Preempted", message, now));
+}
+
 }  // namespace
 
 Json request_json(const core::Workload& workload, AssignmentVersion version, Json& kept) {
@@ -231,7 +249,8 @@ Json workload_json(const ClusterView& cluster, const Decision& decision,
   Json kept = kept_of(workload, options);
   Json out = request_json(workload, options.version, kept);
   if (decision.outcome == Outcome::kPlaced) {
-    if (!evidence.groups_left_out.empty()) {
+    if (!evidence.groups_left_out.empty() || !decision.evicts.empty() ||
+        !decision.evictions.empty()) {
       Json explanation = explanation_json(cluster, decision, evidence);
       explanation.erase("podSets");  // the admission says that
       out["metadata"]["annotations"][kExplanationKey] =
@@ -239,6 +258,8 @@ Json workload_json(const ClusterView& cluster, const Decision& decision,
     }
     out["status"] = placed_status(admission_json(cluster, decision, options),
                                   decision.waits_for_checks.empty(), options.now);
+    if (decision.evicting && !decision.evictions.empty())
+      add_eviction(cluster, decision.evictions.back(), false, options.now, out["status"]);
     add_kept_status(workload, options.now, out["status"]);
     if (kept.contains("status")) kept["status"].erase("conditions");
     add_kept(kept["status"], out["status"]);
@@ -255,6 +276,10 @@ Json workload_json(const ClusterView& cluster, const Decision& decision,
   out["status"]["conditions"] =
       Json::array({condition("QuotaReserved", false, reason, message, options.now)});
   add_waiting_status(workload.status, out["status"]);
+  if (!decision.evictions.empty())
+    add_eviction(cluster, decision.evictions.back(), true, options.now, out["status"]);
+  if (kept.contains("status") && (workload.status.admission || !decision.evictions.empty()))
+    kept["status"].erase("conditions");
   add_kept_status(workload, options.now, out["status"]);
   add_kept(kept["status"], out["status"]);
   return out;
@@ -272,6 +297,20 @@ Json admission_json(const core::Admission& admission, AssignmentVersion version,
     if (pod_set.delayed) out["delayedTopologyRequest"] = "Pending";
   }
   return Json{{"clusterQueue", admission.cluster_queue}, {"podSetAssignments", std::move(list)}};
+}
+
+Json victim_workload_json(const ClusterView& cluster, std::span<const core::Eviction> evictions,
+                          const WorkloadJsonOptions& options) {
+  const core::Eviction& first = evictions.front();
+  Json out = replaced_json(cluster, first.victim, {}, options);
+  out["metadata"]["annotations"][kExplanationKey] =
+      victim_json(cluster, evictions).dump(-1, ' ', false, Json::error_handler_t::replace);
+  if (!first.already) return add_eviction(cluster, first, false, options.now, out["status"]), out;
+  for (const core::WorkloadCondition& each : cluster.workload(first.victim).status.conditions)
+    out["status"]["conditions"].push_back(
+        condition(each.type.c_str(), each.status == "True", each.reason, each.message,
+                  each.since == INT64_MIN ? options.now : ingest::timestamp_text(each.since)));
+  return out;
 }
 
 Json replaced_json(const ClusterView& cluster, std::size_t position,

@@ -38,6 +38,10 @@ nlohmann::ordered_json workload_json(const core::ClusterView& cluster,
 /// status.admission
 nlohmann::ordered_json admission_json(const core::Admission& admission, AssignmentVersion version,
                                       SliceForm form = SliceForm::kByHostnamePrefix);
+/// An admitted Workload of the input that is to be evicted. `evictions`: its own, at least one.
+nlohmann::ordered_json victim_workload_json(const core::ClusterView& cluster,
+                                            std::span<const core::Eviction> evictions,
+                                            const WorkloadJsonOptions& options);
 /// An admitted Workload after the search for the pods that it lacks. `workload`: as in Decision.
 nlohmann::ordered_json replaced_json(const core::ClusterView& cluster, std::size_t workload,
                                      const core::Replacement& replacement,

@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "model/preemption.h"
 #include "output/text/decision_text.h"
 #include "output/text/pod_names.h"
 #include "topology/text/wording.h"
@@ -21,12 +22,13 @@ const core::Workload& row_workload(const ClusterView& cluster, const Decision& d
   return cluster.workload(decision.workload);
 }
 
-/// The leaves of all pod sets of one view, in path order.
+/// The leaves of all pod sets of one view, in path order. Of a preemptor, those that it is to get.
 using LeavesByView = std::map<std::pair<std::string, bool>, std::vector<solver::LeafPods>>;
 
 LeavesByView leaves_by_view(const Decision& decision) {
   std::map<std::pair<std::string, bool>, std::map<topology::LeafId, std::int64_t>> pods;
-  for (const core::PodSetDecision& pod_set : decision.pod_sets) {
+  for (const core::PodSetDecision& pod_set :
+       decision.preemption ? decision.preemption->pod_sets : decision.pod_sets) {
     if (pod_set.topology_flavor.empty()) continue;
     auto& leaves = pods[{pod_set.topology_flavor, pod_set.open}];
     for (const solver::LeafPods& leaf : pod_set.placement) leaves[leaf.leaf] += leaf.pods;
@@ -47,7 +49,7 @@ std::string domains_text(const ClusterView& cluster, const Decision& decision,
            (options.width ? short_placement(flavor, leaves, options.names, most)
                           : placement_text(flavor, leaves, options.names, options.fold));
   }
-  return out;
+  return decision.preemption && !out.empty() ? "(" + out + ")" : out;
 }
 
 std::int64_t placed_pods(const Decision& decision) {
@@ -85,7 +87,8 @@ std::vector<std::string> row_of(const ClusterView& cluster, const Decision& deci
                                 const EvidenceOf& evidence_of) {
   const core::Workload& workload = row_workload(cluster, decision);
   const bool placed = decision.outcome == Outcome::kPlaced;
-  const std::int64_t racks = placed ? spread_of(cluster, decision).groups : 0;
+  const std::int64_t racks =
+      placed || decision.preemption ? spread_of(cluster, decision).groups : 0;
   return {workload.namespace_name,
           workload.origin.display(),
           workload.queue,

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 
+#include "output/text/preemption_text.h"
 #include "output/text/refusal_text.h"
 #include "output/text/rejection_text.h"
 #include "output/text/replacement_text.h"
@@ -154,6 +155,7 @@ int severity(const FlavorRejection& r) {
 
 std::string reason_text(const ClusterView& cluster, const Decision& decision,
                         const Evidence& evidence) {
+  if (decision.preemption) return preempting_text(*decision.preemption);
   if (decision.waits_in_rounds && decision.waits_in_rounds->lost) return decision.detail;
   if (decision.grows_from && !decision.rejections.empty())
     return "it keeps " + counted(*decision.grows_from, "pod", "pods") + " of " +
@@ -236,13 +238,15 @@ std::string clear_message(const ClusterView& cluster, const Decision& decision,
   return out;
 }
 
-std::string kueue_message(const ClusterView& cluster, const Decision& decision) {
-  if (decision.outcome == Outcome::kPlaced || decision.reason == Reason::kBehindHead) return {};
+namespace {
+
+bool is_unevaluated(const Decision& decision) {
+  return decision.reason == Reason::kBehindHead ||
+         (decision.waits_in_rounds && decision.waits_in_rounds->round == 0);
+}
+
+std::string kueue_rejections(const ClusterView& cluster, const Decision& decision) {
   const auto& in_rounds = decision.waits_in_rounds;
-  if (in_rounds && in_rounds->round == 0) return {};
-  if (in_rounds && in_rounds->lost) {
-    return "Workload no longer fits after processing another workload";
-  }
   const core::Workload& workload = workload_of(cluster, decision);
   // Kueue knows no gang trees: what refused one is told in our words.
   if (workload.gang.is_tree() && !decision.rejections.empty() && decision.rejections[0].refusal) {
@@ -280,7 +284,30 @@ std::string kueue_message(const ClusterView& cluster, const Decision& decision) 
   return out;
 }
 
+}  // namespace
+
+std::string kueue_message(const ClusterView& cluster, const Decision& decision) {
+  const std::string overlaps = "Workload has overlapping preemption targets with another workload";
+  if (decision.outcome == Outcome::kPlaced) return {};
+  if (is_unevaluated(decision))
+    return decision.evictions.empty() ? ""
+                                      : kueue_eviction_text(cluster, decision.evictions.back());
+  if (const auto& in_rounds = decision.waits_in_rounds; in_rounds && in_rounds->lost)
+    return in_rounds->overlaps ? overlaps
+                               : "Workload no longer fits after processing another workload";
+  if (!decision.preemption) return kueue_rejections(cluster, decision);
+  const std::size_t victims = decision.preemption->victims.size();
+  if (victims == 0) return overlaps + ", but will fit after these preemptions complete";
+  return kueue_rejections(cluster, decision) + ". Pending the preemption of " +
+         std::to_string(victims) + " workload(s)";
+}
+
 std::string kueue_reason(const ClusterView& cluster, const Decision& decision) {
+  if (decision.preemption) return "WaitingForPreemptedWorkloads";
+  if (is_unevaluated(decision) && !decision.evictions.empty()) return "PendingEvaluation";
+  if (decision.reason == Reason::kQuota && decision.rejections.empty() &&
+      !decision.uncovered_resource)
+    return "WaitingForQuota";
   static constexpr const char* kNames[] = {"TopologyPlacementFailed", "WaitingForQuota",
                                            "ExceedsMaxQuota", "NoMatchingFlavor"};
   switch (decision.reason) {

@@ -8,6 +8,7 @@
 #include "output/text/binding_text.h"
 #include "output/text/decision_text.h"
 #include "output/text/names.h"
+#include "output/text/preemption_text.h"
 #include "output/text/refusal_text.h"
 #include "output/text/rejection_text.h"
 #include "output/text/table.h"
@@ -102,6 +103,12 @@ std::string remedy_text(const Remedy& remedy, const topology::TopologySpec* topo
       break;
     case Remedy::Kind::kDrop:
       action = "its groups do without " + remedy.subject;
+      break;
+    case Remedy::Kind::kPolicy:
+    case Remedy::Kind::kHead:
+      action = remedy.kind == Remedy::Kind::kHead ? "it is the head of its queue"
+                                                  : remedy.subject + " is LowerPriority";
+      action += ": preempts " + victims_text(remedy.evicts);
       break;
     case Remedy::Kind::kQuota:
       action = "raise the quota of " + remedy.subject;
@@ -221,6 +228,10 @@ std::string refused_text(const ClusterView& cluster, const Decision& decision,
   const solver::FlavorView* view = cluster.view(evidence.flavor, evidence.open);
   const std::string because = short_reason(cluster, decision, evidence);
   std::string out = labelled("because", because);
+  if (decision.preemption) {
+    if (!decision.evicts.empty()) out += eviction_table(cluster, decision.evicts, true);
+    out += labelled("starts when", awaited_text(*decision.preemption->promise));
+  }
   if (view != nullptr && !evidence.levels.empty()) out += levels_table(*view, evidence);
   const std::string resource = evidence.binding ? evidence.binding->resource.str() : "";
   if (!resource.empty() && !topology::is_lock(evidence.binding->resource) &&
@@ -249,6 +260,8 @@ std::string refused_text(const ClusterView& cluster, const Decision& decision,
         i == 0 ? "would start if" : std::string(14, ' '),
         remedy_text(evidence.remedies[i], view == nullptr ? nullptr : &view->tree().topology()));
   }
+  if (evidence.preempts_in_vain)
+    out += "preemption would not help: no gangs that it may evict would make room for it\n";
   const std::string kueue = kueue_message(cluster, decision);
   if (!kueue.empty()) out += labelled("kueue", kueue);
   return out;
@@ -289,6 +302,7 @@ std::string explanation_text(const ClusterView& cluster, const Decision& decisio
     out += "   reason " + std::string(core::reason_name(decision.reason));
   if (evidence.tree)
     out += evidence.tree->exhaustive ? "   search exhaustive" : "   search bounded";
+  if (decision.preemption && decision.preemption->bounded) out += "   search bounded";
   if (!decision.cluster_queue.empty()) out += "   queue " + decision.cluster_queue;
   out = printable(out + "   profile " + cluster.profile().name) + "\n";
   for (std::uint32_t g = 0; g < workload.gang.groups.size(); ++g) {
@@ -306,6 +320,7 @@ std::string explanation_text(const ClusterView& cluster, const Decision& decisio
     out += labelled("", "the level comes from ComputeDomain " + workload.compute_domain +
                             ", and is required if the gang fits one empty NVLink domain");
   for (const std::string& phrase : workload.not_honoured) out += labelled("not honoured", phrase);
+  if (decision.evicting) out += victim_lines(cluster, decision.evictions);
   if (decision.outcome == Outcome::kPlaced)
     return out + placed_text(cluster, decision, evidence, options);
   return out + refused_text(cluster, decision, evidence, options);

@@ -61,6 +61,8 @@ constexpr std::string_view reason_meaning(core::Reason reason) {
       return "waits before the next attempt";
     case Reason::kLimitRange:
       return "outside a limit of the namespace";
+    case Reason::kPreempting:
+      return "waits for evicted gangs to end";
     case Reason::kInvalid:
       return "the request contradicts itself";
   }

@@ -72,6 +72,10 @@ std::vector<Json> conditions_of(const WorkloadState& gang) {
                       : "It has given its nodes back",
         moved ? gang.queued_at : gang.since);
   }
+  if (gang.preempted) {
+    add("Preempted", true, std::string(core::preemption_name(gang.preempted->reason)),
+        "Preempted to accommodate " + gang.preempted->workload, gang.since);
+  }
   return list;
 }
 
@@ -95,7 +99,8 @@ void add_server_status(const WorkloadState& gang, AssignmentVersion version, Jso
       status["unhealthyNodes"].emplace_back()["name"] = host;
     if (gang.admission) status["admission"] = output::admission_json(*gang.admission, version);
     drop_conditions(status, [&](const Json& each) {
-      return is_of_admission(each) || (gang.admissions > 0 && at(each, "type") == "Evicted");
+      return is_of_admission(each) || (gang.admissions > 0 && (at(each, "type") == "Evicted" ||
+                                                               at(each, "type") == "Preempted"));
     });
   }
   for (Json& each : conditions_of(gang)) {
@@ -114,13 +119,6 @@ void add_server_status(const WorkloadState& gang, AssignmentVersion version, Jso
 std::string waiting_reason(const WorkloadState& gang) {
   return std::string(gang.reason == core::Reason::kNone ? "Pending"
                                                         : core::reason_name(gang.reason));
-}
-
-std::string eviction_name(core::EvictionReason reason) {
-  constexpr std::array kNames = {
-      "AdmissionCheck",      "Deactivated",       "PodsReadyTimeout", "NodeFailures",
-      "ClusterQueueStopped", "LocalQueueStopped", "BindTimeout",      "Withdrawn"};
-  return kNames.at(static_cast<std::size_t>(reason));
 }
 
 std::size_t Item::size() const {

@@ -50,7 +50,5 @@ struct Item {
 void drop_server_status(const live::GangPtr& gang, Json& workload);
 /// As in the condition QuotaReserved.
 std::string waiting_reason(const core::WorkloadState& gang);
-/// As in the condition Evicted.
-std::string eviction_name(core::EvictionReason reason);
 
 }  // namespace tessera::api

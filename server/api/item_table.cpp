@@ -41,6 +41,12 @@ std::string gpus_cell(const core::WorkloadState& gang) {
 std::string priority_cell(const core::WorkloadState& gang) {
   return std::to_string(gang.workload->priority);
 }
+std::string evicts_cell(const core::WorkloadState& gang) {
+  return gang.promise && !gang.admission ? std::to_string(gang.promise->waits_for.size()) : "";
+}
+std::string preemptor_cell(const core::WorkloadState& gang) {
+  return gang.preempted ? gang.preempted->origin : "";
+}
 
 std::string entry_of(const Json& object, const char* path, const char* key) {
   const Json& map = at(object, path);
@@ -60,10 +66,15 @@ std::vector<Column> columns_of(const live::ApiKind& kind) {
   using In = const Json&;
   const Column stop{"Stop Policy", [](Of, In o) { return text_at(o, "spec.stopPolicy"); }};
   if (kind.is_workload())
-    return {{"Queue", of_gang<queue_cell>},      {"Pods", of_gang<pods_cell>},
-            {"GPUs", of_gang<gpus_cell>},        {"Result", of_gang<state_of>},
-            {"Reason", of_gang<reason_cell>},    {"Priority", of_gang<priority_cell>, true},
-            {"Domain", of_gang<places_of>, true}};
+    return {{"Queue", of_gang<queue_cell>},
+            {"Pods", of_gang<pods_cell>},
+            {"GPUs", of_gang<gpus_cell>},
+            {"Result", of_gang<state_of>},
+            {"Reason", of_gang<reason_cell>},
+            {"Priority", of_gang<priority_cell>, true},
+            {"Domain", of_gang<places_of>, true},
+            {"Evicts", of_gang<evicts_cell>},
+            {"Evicted By", of_gang<preemptor_cell>, true}};
   if (kind.part == live::ApiKind::Part::kNode)
     return {{"Status", node_status},
             {"GPUs", [](Of, In o) { return entry_of(o, "status.allocatable", "nvidia.com/gpu"); }},

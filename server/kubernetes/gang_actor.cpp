@@ -6,6 +6,7 @@
 
 #include "ingest/workloads/workload_admission.h"
 #include "output/text/pod_names.h"
+#include "output/text/preemption_text.h"
 #include "server/api/item.h"
 #include "server/http/clocks.h"
 #include "server/objects/gang_update.h"
@@ -22,8 +23,11 @@ using What = core::GangOrder::What;
 constexpr std::int64_t kSettleTime = 250 * kMillisecond;
 constexpr const char* kJobPurpose = "job";
 
-std::string eviction_meaning(EvictionReason reason) {
+std::string eviction_meaning(const core::WorkloadState& gang, EvictionReason reason) {
   switch (reason) {
+    case EvictionReason::kPreempted:
+      return gang.preempted ? output::evicted_text(gang.preempted->workload, gang.preempted->reason)
+                            : "evicted for another gang";
     case EvictionReason::kDeactivated:
       return "the gang is not active";
     case EvictionReason::kPodsReadyTimeout:
@@ -257,8 +261,8 @@ void GangActor::evict(const Census& pods) {
   const EvictionReason reason = gang_->eviction.value_or(EvictionReason::kWithdrawn);
   GangStatus status = start_.status;
   status.phase = "Evicting";
-  status.reason = api::eviction_name(reason);
-  status.message = why_evicted_.empty() ? eviction_meaning(reason) : why_evicted_;
+  status.reason = core::eviction_name(reason);
+  status.message = why_evicted_.empty() ? eviction_meaning(*gang_, reason) : why_evicted_;
   tell(status);
   status.message += trouble_;
   // Nothing can start without a record, so a gang without one needs none to be withdrawn.

@@ -13,6 +13,7 @@
 #include "output/json/assignment_json.h"
 #include "output/json/placed_assignment.h"
 #include "output/json/pod_set_json.h"
+#include "output/json/workload_json.h"
 #include "server/api/api_json.h"
 #include "server/api/item.h"
 #include "server/objects/canonical_text.h"
@@ -68,7 +69,7 @@ std::shared_ptr<const core::Admission> admission_in(Value status) {
 core::EvictionReason eviction_named(const std::string& name) {
   for (auto each = core::EvictionReason::kRequested; each < core::EvictionReason::kWithdrawn;
        each = static_cast<core::EvictionReason>(static_cast<int>(each) + 1)) {
-    if (api::eviction_name(each) == name) return each;
+    if (core::eviction_name(each) == name) return each;
   }
   return core::EvictionReason::kWithdrawn;
 }
@@ -152,6 +153,14 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
     if (gang.requeue_at != INT64_MIN) state["requeueAt"] = ingest::timestamp_text(gang.requeue_at);
     if (!gang.avoid.empty()) state["avoidNodes"] = gang.avoid;
   }
+  // The schema lets requeueState have any field, so no upgrade of the definition is needed.
+  if (gang.promise) {
+    out["requeueState"]["promise"] = {
+        {"admission",
+         Json(output::admission_json(gang.promise->admission, output::AssignmentVersion::kV1Beta2,
+                                     output::SliceForm::kPacked))},
+        {"waitsFor", gang.promise->waits_for}};
+  }
   const std::string text = api::text_of(out);
   // "admission" is the first of the keys in their order.
   return status.admission.empty() ? text
@@ -203,6 +212,12 @@ core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState&
   out.requeue_at = ingest::parse_timestamp(requeue["requeueAt"].text()).value_or(INT64_MIN);
   for (Value node = requeue["avoidNodes"].first(); node; node = node.next())
     out.avoid.emplace_back(node.text());
+  if (const auto promised = admission_in(requeue["promise"])) {
+    core::Promise promise{*promised, {}};
+    for (Value key = requeue["promise"]["waitsFor"].first(); key; key = key.next())
+      promise.waits_for.emplace_back(key.text());
+    out.promise = std::make_shared<core::Promise>(std::move(promise));
+  }
   return out;
 }
 

@@ -15,7 +15,8 @@ constexpr std::int64_t kPatience = 3 * kSecond, kFreshTime = 120 * kSecond;
 std::string message_of(const core::WorkloadState& gang) {
   std::string meaning(output::reason_meaning(gang.reason));
   if (gang.message.empty()) return meaning;
-  if (gang.reason == core::Reason::kInvalid) return gang.message;
+  if (gang.reason == core::Reason::kInvalid || gang.reason == core::Reason::kPreempting)
+    return gang.message;
   return (gang.reason == core::Reason::kGated ? "held by " : meaning + ": ") + gang.message;
 }
 

@@ -64,6 +64,8 @@ bool take_given(core::WorkloadState& gang, const core::WorkloadStatus& status, s
   gang.cluster_queue = gang.admission->cluster_queue;
   gang.theirs = true;
   gang.eviction.reset();
+  gang.preempted.reset();
+  gang.promise = nullptr;
   ++gang.admissions;
   if (status.admitted_at != INT64_MIN) gang.since = status.admitted_at;
   return true;
@@ -166,6 +168,7 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
   const bool asks_anew =
       old && (old->active != workload.active || !fixed_field_that_differs(*old, workload).empty());
   if (asks_anew) {
+    gang.promise = nullptr;
     gang.deactivated = false;
     gang.requeues = 0;
     gang.requeue_at = INT64_MIN;
@@ -205,6 +208,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   out.created = std::max(out.created, gang.queued_at);
   status.requeues = std::max(status.requeues, gang.requeues);
   status.requeue_at = std::max(status.requeue_at, gang.requeue_at);
+  status.promise = gang.promise;
   if (!gang.admission) return avoid_nodes(gang.avoid, out), out;
   status.admission = *gang.admission;
   status.quota_reserved = true;
@@ -228,7 +232,8 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
 }
 
 std::shared_ptr<const core::Workload> engine_form(const core::WorkloadState& gang) {
-  if (!gang.admission && gang.admissions == 0 && !gang.managed && !gang.deactivated)
+  if (!gang.admission && gang.admissions == 0 && !gang.managed && !gang.deactivated &&
+      !gang.promise)
     return gang.workload;
   return std::make_shared<core::Workload>(engine_workload(gang));
 }

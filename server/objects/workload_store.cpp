@@ -307,6 +307,7 @@ bool WorkloadStore::take(const core::GangOrder& order, std::int64_t now) {
   gang.deactivated = !order.active;
   gang.requeues = order.requeues;
   gang.requeue_at = order.requeue_at;
+  gang.promise = order.promise;
   if (!order.admission) return true;
   release(gang, now);
   gang.admission = order.admission;

@@ -12,6 +12,7 @@
 #include "model/codec/record_text.h"
 #include "model/grown.h"
 #include "model/held_at_start.h"
+#include "output/text/preemption_text.h"
 #include "output/text/replacement_text.h"
 
 namespace tessera::server {
@@ -38,7 +39,12 @@ bool holds_otherwise(const core::WorkloadState& before, const core::WorkloadStat
   return after.admission && (after.admission != before.admission ||
                              after.workload->status.evicted != before.workload->status.evicted ||
                              live::lost_hosts(before) != live::lost_hosts(after) ||
+                             before.workload->priority != after.workload->priority ||
                              checks_differ(before, after) || booked(before) != booked(after));
+}
+
+std::string preempting_message(const core::Promise& promise) {
+  return "it starts when " + output::awaited_text(promise);
 }
 
 core::Input input_of(live::Observation seen, core::GangId id, std::int64_t now) {
@@ -260,6 +266,9 @@ void EngineFeed::tell_unevaluated(bool all, const Turn& turn) {
                            : shapes_.end();
     if (sweeps && shape != shapes_.end()) in_use.insert(*shape);
     if (refused_.contains(ids_.at(key)) || (!all && gang->reason != core::Reason::kNone)) return;
+    if (gang->promise && entry.stands)
+      return set_reason(key, core::Reason::kPreempting, preempting_message(*gang->promise),
+                        entry.queue->name);
     set_reason(key,
                !entry.stands                            ? entry.reason
                : !turn.places                           ? core::Reason::kNone
@@ -304,6 +313,8 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
     gang.since = now;
     gang.requeue_at = INT64_MIN;
     gang.eviction.reset();
+    gang.preempted.reset();
+    gang.promise = nullptr;
     gang.avoid.clear();
   }
   reopen_scaled_gangs(record);
@@ -335,6 +346,7 @@ void EngineFeed::take(const core::LifeChange& change, std::int64_t now) {
   core::WorkloadState& gang = gangs_.edit(keys_.at(change.gang));
   if (change.kind == kStarted) gang.started = true;
   if (change.kind == kSuspended && gang.workload->active) gang.deactivated = true;
+  if (change.kind == kSuspended) gang.promise = nullptr;
   if (change.kind != kEvicting) return;
   gang.evicting = true;
   gang.eviction = change.reason;
@@ -354,7 +366,19 @@ void EngineFeed::take(const core::RefusedWorkload& refused) {
     shapes_[core::text_hash(shape_of(*refused.workload, queue))] = reason;
   }
   refused_.insert(refused.gang);
-  set_reason(key->second, reason, refused.detail, refused.cluster_queue);
+  const core::Preemption* preemption = refused.preemption.get();
+  const auto promise = preemption != nullptr && preemption->is_held ? preemption->promise : nullptr;
+  if (gangs_.find(key->second)->promise != promise) gangs_.edit(key->second).promise = promise;
+  set_reason(key->second, reason,
+             preemption != nullptr ? preempting_message(*preemption->promise) : refused.detail,
+             refused.cluster_queue);
+  if (preemption == nullptr) return;
+  for (const core::Victim& victim : preemption->victims) {
+    if (victim.already) continue;
+    core::WorkloadState& gang = gangs_.edit(keys_.at(victim.held.gang));
+    gang.preempted = {key->second, refused.workload->origin.display(), victim.reason};
+    if (preemption->is_held) gang.promise = victim.promise;
+  }
 }
 
 void EngineFeed::take(const core::Replacement& replacement, std::int64_t now) {

@@ -152,7 +152,7 @@ void Metrics::count(const LifeEvent& event) {
   const State::Queue& queue = state_->queue(shown_queue(event.gang->admission->cluster_queue));
   if (event.what == LifeEvent::What::kEvict) {
     state_->evicted
-        .Add({{"queue", queue.label}, {"reason", api::eviction_name(*event.gang->eviction)}})
+        .Add({{"queue", queue.label}, {"reason", core::eviction_name(*event.gang->eviction)}})
         .Increment();
     return;
   }

@@ -38,15 +38,17 @@ core::Inventory inventory_of(const ClusterState& state, std::int64_t now) {
   return inventory;
 }
 
-core::EngineOptions options_of(const ClusterState& state) {
+core::EngineOptions options_of(const ClusterState& state, std::int64_t now) {
   core::EngineOptions options;
+  if (now != INT64_MAX) options.now = now;
   options.profile = *state.basis->settings->find_profile(state.basis->setup.profile);
+  options.fair_sharing = state.basis->settings->fair_sharing;
   options.solver_threads = 1;
   return options;
 }
 
 core::OfflineScheduler engine_of(const ClusterState& state, std::int64_t now) {
-  return {inventory_of(state, now), options_of(state)};
+  return {inventory_of(state, now), options_of(state, now)};
 }
 
 /// Of a gang that is not planned.
@@ -118,7 +120,7 @@ NeverFits::Reasons NeverFits::among(const std::vector<live::GangPtr>& waiting,
 struct Survey::Planned {
   Planned(const ClusterState& state, std::int64_t now)
       : inventory(std::make_shared<core::LiveInventory>(inventory_of(state, now))),
-        engine(inventory, options_of(state)) {
+        engine(inventory, options_of(state, now)) {
     for (std::size_t i = 0; i < state.gangs.size(); ++i) {
       if (state.gangs[i]->waits()) waiting.insert(i);
     }

@@ -76,6 +76,10 @@ void read_axes(config::ValueReader& file, reader::Value map, const std::string& 
   for (reader::Value value = map.first(); value; value = value.next()) {
     const std::string key = prefix + std::string(value.key());
     const config::ProfileField* field = config::find_profile_field(key);
+    if (field != nullptr && field->form != config::ProfileField::Form::kPlain) {
+      file.report(value, key, "cannot be tuned");
+      continue;
+    }
     if (key == "extends") continue;
     if (field != nullptr) {
       if (std::any_of(grid.axes.begin(), grid.axes.end(),

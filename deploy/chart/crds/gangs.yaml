@@ -63,6 +63,6 @@ spec:
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               requeueState:
-                description: The back-off after an eviction, and the nodes to avoid.
+                description: The back-off after an eviction, the nodes to avoid, and the room that is held for a preemptor.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/cache/holders.h"
+
+namespace tessera::core {
+
+void Holders::note(const Admitted& admitted) {
+  forget(admitted.gang);
+  const std::optional<QuotaNode> queue = ledger_.queue(admitted.admission->cluster_queue);
+  if (!queue) return;
+  Holder holder{admitted.workload->priority, admitted.since, admitted.gpus(), admitted, *queue};
+  for (const PodSetAssignment& pod_set : admitted.admission->pod_sets) {
+    for (const auto& [resource, flavor] : pod_set.flavors) {
+      if (const auto column = ledger_.column(*queue, flavor, resource))
+        holder.columns.push_back(*column);
+    }
+  }
+  count_guaranteed(holder, 1);
+  by_gang_[admitted.gang] = by_queue_[*queue].insert(std::move(holder)).first;
+}
+
+void Holders::forget(GangId gang) {
+  const auto known = by_gang_.extract(gang);
+  if (!known) return;
+  count_guaranteed(*known.mapped(), -1);
+  by_queue_.at(known.mapped()->queue).erase(known.mapped());
+}
+
+void Holders::count_guaranteed(const Holder& holder, std::int64_t sign) {
+  if (!ledger_.is_kai(holder.queue) || holder.admitted.workload->is_preemptible()) return;
+  for (std::optional<QuotaNode> at = holder.queue; at; at = ledger_.parent(*at)) {
+    for (const PodSetAssignment& pod_set : holder.admitted.admission->pod_sets)
+      guaranteed_[*at].add(pod_set.usage.times(sign));
+  }
+}
+
+const std::set<Holder>& Holders::of(QuotaNode queue) const {
+  static const std::set<Holder> kNobody;
+  const auto at = by_queue_.find(queue);
+  return at == by_queue_.end() ? kNobody : at->second;
+}
+
+KaiAmounts Holders::guaranteed(QuotaNode queue) const {
+  const auto at = guaranteed_.find(queue);
+  return at == guaranteed_.end() ? KaiAmounts{} : kai_amounts(at->second);
+}
+
+}  // namespace tessera::core

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+// Holders: the admitted gangs of each queue, in the order in which they are evicted.
+//
+// Part of ClusterCache, which makes it when a preemptor first asks for it.
+#pragma once
+
+#include <map>
+#include <set>
+#include <unordered_map>
+#include <vector>
+
+#include "actors/quota/kai_shares.h"
+#include "model/admitted.h"
+
+namespace tessera::core {
+
+struct Holder {
+  std::int64_t priority = 0, since = 0, gpus = 0;
+  Admitted admitted;
+  QuotaNode queue{};
+  std::vector<QuotaColumn> columns = {};  // that its admission names, whatever the amount
+
+  /// The lower priority first, then the later admission.
+  bool operator<(const Holder& other) const {
+    if (priority != other.priority) return priority < other.priority;
+    if (since != other.since) return since > other.since;
+    return std::tie(admitted.workload->uid, admitted.gang) <
+           std::tie(other.admitted.workload->uid, other.admitted.gang);
+  }
+};
+
+class Holders {
+ public:
+  /// The ledger outlives this.
+  explicit Holders(const Ledger& ledger) : ledger_(ledger) {}
+
+  /// In place of what the gang held before.
+  void note(const Admitted& admitted);
+  void forget(GangId gang);
+
+  const std::set<Holder>& of(QuotaNode queue) const;
+  /// What gangs that are not preemptible hold at or below a KAI Queue.
+  KaiAmounts guaranteed(QuotaNode queue) const;
+
+ private:
+  void count_guaranteed(const Holder& holder, std::int64_t sign);
+
+  const Ledger& ledger_;
+  std::unordered_map<QuotaNode, std::set<Holder>> by_queue_;
+  std::unordered_map<GangId, std::set<Holder>::const_iterator> by_gang_;
+  std::unordered_map<QuotaNode, Amounts> guaranteed_;
+};
+
+}  // namespace tessera::core

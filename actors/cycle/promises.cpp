@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/cycle/promises.h"
+
+#include <algorithm>
+
+namespace tessera::core {
+
+std::shared_ptr<const PreemptionState> Promises::share() {
+  shared_ = true;
+  return state_;
+}
+
+PreemptionState& Promises::edit() {
+  if (std::exchange(shared_, false)) state_ = std::make_shared<PreemptionState>(*state_);
+  return *state_;
+}
+
+void Promises::give(GangId gang, std::shared_ptr<const Workload> workload,
+                    std::shared_ptr<const Promise> promise) {
+  edit().promises[gang] = {std::move(workload), std::move(promise)};
+}
+
+bool Promises::forget(GangId gang) { return has(gang) && edit().promises.erase(gang) > 0; }
+
+void Promises::note_eviction(GangId victim, GangId preemptor) {
+  edit().evicting.emplace(victim, preemptor);
+}
+
+void Promises::end_eviction(GangId victim) {
+  if (state_->evicting.contains(victim)) edit().evicting.erase(victim);
+}
+
+void Promises::end_evictions_for(GangId preemptor) {
+  if (state_->evicting.empty()) return;
+  PreemptionState& state = edit();
+  std::erase_if(state.evicting, [&](const auto& each) {
+    if (each.second == preemptor) state.promises.erase(each.first);
+    return each.second == preemptor;
+  });
+}
+
+void Promises::forget_history() {
+  if (!state_->history.empty()) edit().history.clear();
+}
+
+void Promises::add_due(const GangTable& gangs, std::vector<Window>& windows) {
+  if (!std::exchange(due_, false)) return;
+  const auto first = std::ssize(windows);
+  for (const auto& [id, promised] : state_->promises) {
+    const Gang& gang = *gangs.find(id);
+    if (gang.live()) continue;
+    Window& window = windows.emplace_back();
+    window.queue = gang.queue;
+    window.promised = true;
+    window.items.push_back({id, gang.workload, 0, {}, gang.evicted_at});
+  }
+  std::stable_sort(windows.begin() + first, windows.end(), [](const Window& a, const Window& b) {
+    return plans_before(a.items[0].order(), b.items[0].order());
+  });
+}
+
+}  // namespace tessera::core

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// Promises: the gangs that are being evicted, and those for which room is held.
+//
+// One owner: Cycle. A promised gang is in no queue. It has a turn before all others whenever room
+// is freed or nodes change, until it starts or the planner says that its promise has lapsed.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "actors/gangs/gang_table.h"
+#include "actors/planner/preemption_state.h"
+#include "actors/queues/window.h"
+
+namespace tessera::core {
+
+class Promises {
+ public:
+  const PreemptionState& state() const { return *state_; }
+  /// The state as it is now, which never changes.
+  std::shared_ptr<const PreemptionState> share();
+
+  bool has(GangId gang) const { return state_->promises.contains(gang); }
+  void give(GangId gang, std::shared_ptr<const Workload> workload,
+            std::shared_ptr<const Promise> promise);
+  /// False: the gang had none.
+  bool forget(GangId gang);
+
+  void note_eviction(GangId victim, GangId preemptor = kNoGang);
+  void end_eviction(GangId victim);
+  /// Where evictions are only supposed, they end with their preemptor.
+  void end_evictions_for(GangId preemptor);
+  void note_history(GangId victim, GangId preemptor) { edit().history.emplace(victim, preemptor); }
+  void forget_history();
+
+  /// Something has changed that may let a promised gang start.
+  void wake() { due_ = true; }
+  /// Appends the windows of the promised gangs that wait, in queue order, if they are due.
+  void add_due(const GangTable& gangs, std::vector<Window>& windows);
+
+ private:
+  PreemptionState& edit();
+
+  std::shared_ptr<PreemptionState> state_ = std::make_shared<PreemptionState>();
+  bool shared_ = false, due_ = false;
+};
+
+}  // namespace tessera::core

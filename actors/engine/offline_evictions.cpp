@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/engine/offline_evictions.h"
+
+#include <algorithm>
+
+#include "model/codec/record_text.h"
+
+namespace tessera::core {
+namespace {
+
+/// Who holds what, and who is being evicted.
+std::size_t holdings_hash(const LocalEngine& engine) {
+  std::size_t sum = 0;
+  for (const auto& [gang, held] : engine.planner().worlds().live()) {
+    const bool evicting = engine.cycle().look().preemptions.evicting.contains(gang);
+    sum += std::hash<std::string>()(text(gang) + (evicting ? "-" : "+") +
+                                    text_of_value(*held.admission));
+  }
+  return sum;
+}
+
+std::string path_of(const Ledger& ledger, const std::string& queue) {
+  std::string path;
+  for (std::optional<QuotaNode> at = ledger.queue(queue); at; at = ledger.parent(*at))
+    path.insert(0, "/" + ledger.name(*at));
+  return path;
+}
+
+}  // namespace
+
+/// Equal holdings may come with other states of the queues, so only their third time ends the run.
+OfflineRun settle_run(LocalEngine& engine) {
+  OfflineRun run;
+  std::map<std::size_t, std::vector<int>> seen;
+  for (int pass = 1;; ++pass) {
+    for (auto& record : engine.settle()) run.records.push_back(std::move(record));
+    for (LocalEngine::Placed& each : engine.take_placed()) run.placed.push_back(std::move(each));
+    run.passes.resize(run.records.size(), pass);
+    if (!engine.planner().options().ends_evictions) return run;
+    const auto& evicting = engine.cycle().look().preemptions.evicting;
+    if (evicting.empty()) break;
+    if (!engine.planner().options().profile.hold) {
+      std::vector<int>& rounds = seen[holdings_hash(engine)];
+      rounds.push_back(static_cast<int>(engine.counters().cycles));
+      if (rounds.size() == 3) {
+        run.repeats = {rounds[1] + 1, rounds[2]};
+        engine.stop_planning();
+      }
+    }
+    std::multimap<std::string, GangId> by_name;
+    for (const auto& [gang, by] : evicting)
+      by_name.emplace(engine.cycle().look().gangs.find(gang)->workload->key(), gang);
+    std::erase_if(run.placed, [&](const auto& each) { return evicting.contains(each.gang); });
+    std::vector<Input> ends;
+    for (const auto& [name, gang] : by_name) ends.emplace_back(Evict{gang});
+    engine.submit(std::move(ends));
+  }
+  engine.stop_planning();
+  return run;
+}
+
+std::vector<Eviction> evictions_of(const OfflineRun& run, const Positions& positions,
+                                   const Ledger& ledger, std::int64_t now) {
+  std::vector<Eviction> all;
+  std::set<std::tuple<int, GangId, GangId>> told;  // pass, preemptor, victim
+  std::set<GangId> chosen;
+  for (std::size_t r = 0; r < run.records.size(); ++r) {
+    for (const GangId gang : run.records[r]->evicted) chosen.erase(gang);
+    for (const RefusedWorkload& refused : run.records[r]->refused) {
+      if (!refused.preemption) continue;
+      for (const Victim& victim : refused.preemption->victims) {
+        const Admitted& held = victim.held;
+        if (!told.emplace(run.passes[r], refused.gang, held.gang).second) continue;
+        const bool already = victim.already && !chosen.contains(held.gang);
+        if (!already) chosen.insert(held.gang);
+        all.push_back(
+            {positions.at(held.gang), positions.at(refused.gang), held.admission->cluster_queue,
+             path_of(ledger, held.admission->cluster_queue), path_of(ledger, refused.cluster_queue),
+             victim.reason, refused.round ? refused.round->round : run.passes[r], already,
+             !victim.already, held.admission->pods(), held.gpus(),
+             held.since == INT64_MAX
+                 ? -1
+                 : std::max<std::int64_t>(0, topology::saturating_sub(now, held.since))});
+      }
+    }
+  }
+  // Positions are in the order of names.
+  std::sort(all.begin(), all.end(), [](const Eviction& a, const Eviction& b) {
+    return std::tie(a.round, a.by, a.victim) < std::tie(b.round, b.by, b.victim);
+  });
+  return all;
+}
+
+std::int64_t latest_time(const Inventory& inventory) {
+  std::int64_t latest = 0;
+  for (const Workload& each : inventory.workloads)
+    latest = std::max({latest, each.made, each.status.admitted_at});
+  return latest;
+}
+
+}  // namespace tessera::core

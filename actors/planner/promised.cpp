@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/planner/promised.h"
+
+#include <algorithm>
+
+#include "actors/planner/as_planned.h"
+#include "actors/planner/refit.h"
+
+namespace tessera::core {
+namespace {
+
+/// Nothing: the gang asks for something else now, or cannot use one of the nodes any more.
+std::optional<PodSetDecisions> on_present_nodes(const PlanContext& context,
+                                                const Workload& workload, const PlanQueue& queue,
+                                                const Admission& promised) {
+  const std::vector<solver::PodSet>& asked = workload.gang.pod_sets;
+  const auto serves = [&](const solver::PodSet& pods, const PodSetAssignment& held) {
+    return pods.name == held.name && held.count <= pods.count &&
+           (workload.gang.is_tree() || held.count >= pods.min_count.value_or(pods.count));
+  };
+  if (promised.cluster_queue != queue.name ||
+      !std::equal(asked.begin(), asked.end(), promised.pod_sets.begin(), promised.pod_sets.end(),
+                  serves))
+    return std::nullopt;
+  const Refit refit(context, workload, promised);
+  if (refit.is_stale()) return std::nullopt;
+  PodSetDecisions pod_sets = refit.decided();
+  for (std::size_t p = 0; p < pod_sets.size(); ++p) {
+    PodSetDecision& own = pod_sets[p];
+    if ((own.delayed = promised.pod_sets[p].delayed)) own.topology_flavor.clear();
+    if (own.placement.empty()) continue;
+    const FlavorId flavor = *refit.choice().pod_sets[p].topology;
+    const auto filter =
+        context.worlds->cluster().view(flavor, own.open)->filter_class(asked[p].filter);
+    for (const solver::LeafPods& leaf : own.placement) {
+      if (filter->verdict[index(leaf.leaf)] != 0) return std::nullopt;
+    }
+  }
+  return pod_sets;
+}
+
+class PromisedTurns {
+ public:
+  PromisedTurns(const PlanContext& context, const std::vector<Window>& windows,
+                PlanBuilder& builder)
+      : context_(context),
+        windows_(windows),
+        builder_(builder),
+        books_(context.worlds->current()) {}
+
+  /// All promises fit together once the victims are gone, so the others need not count.
+  bool start_as_promised(std::size_t w) {
+    const Workload& workload = *windows_[w].items[0].workload;
+    auto pod_sets = on_present_nodes(context_, workload, queue(w), promise(w).admission);
+    if (!pod_sets) stale_.insert(w);
+    if (!pod_sets || !has_quota(context_, queue(w), *pod_sets) ||
+        !books_.room_for(workload, *pod_sets))
+      return false;
+    builder_.admit(w, 0, *std::move(pod_sets), 0, 0);
+    return true;
+  }
+
+  /// `evicting`: the names of the claimed gangs. A promise that lapses stays booked in this plan.
+  void start_elsewhere_or_wait(std::size_t w, const std::set<std::string>& evicting) {
+    const WindowItem& item = windows_[w].items[0];
+    const AsPlanned planned(*item.workload, queue(w), context_);
+    books_.end_promise(item.gang);
+    RefusedWorkload refused;
+    refused.attempt = context_.planner->evaluate(*planned, queue(w), books_, context_.rule());
+    if (refused.attempt.placed)
+      return builder_.admit(w, 0, std::move(refused.attempt.pod_sets), 0, 0);
+    books_.promise(item.gang, *item.workload, promise(w).admission);
+    const std::vector<std::string>& awaited = promise(w).waits_for;
+    const bool stands =
+        !stale_.contains(w) && std::any_of(awaited.begin(), awaited.end(),
+                                           [&](const auto& key) { return evicting.contains(key); });
+    TurnOutcome outcome;
+    outcome.turn = stands ? Turn::kPromised : Turn::kRefused;
+    stands ? builder_.turn(w, 0, std::move(outcome))
+           : builder_.refuse(w, 0, std::move(refused), std::move(outcome));
+  }
+
+ private:
+  const PlanQueue& queue(std::size_t w) const {
+    return *context_.definitions->queues[windows_[w].queue];
+  }
+  const Promise& promise(std::size_t w) const {
+    return *context_.preemptions->promises.at(windows_[w].items[0].gang).promise;
+  }
+
+  const PlanContext& context_;
+  const std::vector<Window>& windows_;
+  PlanBuilder& builder_;
+  ClusterUsage& books_;
+  std::set<std::size_t> stale_;
+};
+
+}  // namespace
+
+void book_promises(const PlanContext& context) {
+  ClusterUsage& books = context.worlds->current();
+  books.end_promises();
+  if (context.preemptions == nullptr) return;
+  for (const auto& [gang, promised] : context.preemptions->promises)
+    books.promise(gang, *promised.workload, promised.promise->admission);
+}
+
+void plan_promised(const PlanContext& context, const std::vector<Window>& windows,
+                   Preemptor& preemptor, PlanBuilder& builder) {
+  if (!windows.back().promised) return;
+  PromisedTurns turns(context, windows, builder);
+  ClusterUsage& books = context.worlds->current();
+  std::vector<std::size_t> waiting;
+  books.end_promises();
+  for (std::size_t w = 0; w < windows.size() && !builder.is_full(); ++w) {
+    if (windows[w].promised && !turns.start_as_promised(w)) waiting.push_back(w);
+  }
+  book_promises(context);
+  for (const GangId gang : builder.placed_gangs()) books.end_promise(gang);
+  std::set<std::string> evicting;
+  for (const GangId gang : preemptor.claimed())
+    evicting.insert(context.worlds->live().at(gang).workload->key());
+  for (const std::size_t w : waiting) {
+    if (!builder.is_full()) turns.start_elsewhere_or_wait(w, evicting);
+  }
+}
+
+}  // namespace tessera::core

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// The order of the heads of queues under Kueue's fair sharing and under KAI's shares.
+#pragma once
+
+#include "actors/preemption/preemptor.h"
+#include "actors/quota/tournament.h"
+
+namespace tessera::core {
+
+/// A head as the order sees it.
+struct Contender {
+  const Workload* workload = nullptr;
+  QuotaNode queue{};
+  std::int64_t since = 0;  // QueueOrder
+  QuotaUse use = {};       // what it would take, if its flavors are known
+};
+
+/// True if shares decide when the head of this queue has its turn.
+bool is_ordered_fairly(const PlanContext& context, const PlanQueue& queue);
+
+/// Entries are positions in `contenders`. All three outlive the tournament.
+Tournament fair_order(const PlanContext& context, Preemptor& preemptor,
+                      const std::vector<Contender>& contenders);
+
+}  // namespace tessera::core

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/preemption/overlay.h"
+
+#include <algorithm>
+#include <unordered_set>
+
+namespace tessera::core {
+
+/// The search for one pod set finds a placement whenever there is one, so it need not be repeated.
+Overlay::Overlay(ClusterUsage& books, const Demand& demand)
+    : books_(books),
+      demand_(demand),
+      keeps_placements_(demand.workload->gang.pod_sets.size() == 1 &&
+                        !demand.workload->gang.is_tree() && !books.cluster().mixes_leaves() &&
+                        !books.spares().any()) {}
+
+void Overlay::take_off(Candidate& candidate) {
+  candidate.off = true;
+  touched_.push_back(&candidate);
+  std::erase(returned_, &candidate);
+  demand_.place ? books_.give_back(*candidate.held) : move_quota(candidate, -1);
+}
+
+void Overlay::restore(Candidate& candidate) {
+  const Held& held = *candidate.held;
+  candidate.off = false;
+  demand_.place ? books_.take(held) : move_quota(candidate, 1);
+  const auto is_used = [&](const Held::Pods& part) {
+    return std::binary_search(placed_on_->begin(), placed_on_->end(), part.cell);
+  };
+  if (placed_on_ &&
+      (!held.claims.empty() || std::any_of(held.pods.begin(), held.pods.end(), is_used)))
+    returned_.push_back(&candidate);
+}
+
+void Overlay::restore_all() {
+  placed_on_.reset();
+  for (Candidate* each : std::exchange(touched_, {})) {
+    if (each->off) restore(*each);
+  }
+}
+
+Candidates Overlay::taken() const {
+  Candidates all;
+  std::unordered_set<const Candidate*> seen;
+  for (Candidate* each : touched_) {
+    if (each->off && seen.insert(each).second) all.push_back(each);
+  }
+  return all;
+}
+
+void Overlay::move_quota(const Candidate& candidate, int sign) {
+  for (const Held::Quota& part : candidate.held->quota) {
+    sign > 0 ? ledger().add(part.queue, part.column, part.amount)
+             : ledger().remove(part.queue, part.column, part.amount);
+  }
+}
+
+bool Overlay::has_quota(bool borrows) const {
+  const Ledger& ledger = books_.ledger();
+  return std::all_of(demand_.use.begin(), demand_.use.end(), [&](const auto& each) {
+    const auto& [column, amount] = each;
+    return amount <= ledger.available(demand_.queue, column) &&
+           (borrows || topology::saturating_add(ledger.usage(demand_.queue, column), amount) <=
+                           ledger.nominal(demand_.queue, column));
+  });
+}
+
+bool Overlay::has_room() {
+  if (!demand_.place || (placed_on_ && returned_.empty())) return true;
+  const std::optional<PodSetDecisions> placed = demand_.place();
+  if (!placed || !keeps_placements_) return placed.has_value();
+  returned_.clear();
+  placed_on_.emplace();
+  for (const Held::Pods& part : books_.room_of(*demand_.workload, *placed).pods)
+    placed_on_->push_back(part.cell);
+  std::sort(placed_on_->begin(), placed_on_->end());
+  return true;
+}
+
+}  // namespace tessera::core

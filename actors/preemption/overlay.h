@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+// Overlay: the books with some gangs taken off, and whether a preemptor then fits. Start here: the
+// rules (rules.h) say who may be taken off, and search.h chooses among them.
+//
+// It changes the planner's own books, so that the count index follows by deltas, and restores them
+// when it ends. Taking a gang off costs what that gang holds.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "actors/cache/cluster_usage.h"
+#include "actors/cache/holders.h"
+#include "model/promise.h"
+
+namespace tessera::core {
+
+using PodSetDecisions = std::vector<PodSetDecision>;
+
+/// What a preemptor needs.
+struct Demand {
+  const Workload* workload = nullptr;
+  QuotaNode queue{};
+  QuotaUse use = {};
+  std::vector<QuotaColumn> contested = {};
+  /// Places it on the books as they are. Empty: only quota counts.
+  std::function<std::optional<PodSetDecisions>()> place = {};
+  /// Its largest pod set that needs nodes, and where. Null: it has none.
+  const solver::FlavorView* view = nullptr;
+  std::size_t pod_set = 0;
+  std::int64_t pods = 0;
+};
+
+struct Candidate {
+  const Holder* holder = nullptr;
+  const Held* held = nullptr;
+  bool evicting = false;
+  std::uint8_t list = 0;  // its rules tell their kinds of candidates apart by it
+  PreemptionReason reason = PreemptionReason::kInClusterQueue;  // of the last time it was allowed
+  bool off = false;
+};
+using Candidates = std::vector<Candidate*>;
+
+class Overlay {
+ public:
+  /// Both outlive this.
+  Overlay(ClusterUsage& books, const Demand& demand);
+  Overlay(const Overlay&) = delete;
+  Overlay& operator=(const Overlay&) = delete;
+  ~Overlay() { restore_all(); }
+
+  const Demand& demand() const { return demand_; }
+  ClusterUsage& books() { return books_; }
+  Ledger& ledger() { return books_.scratch_ledger(); }
+
+  /// The candidate outlives this.
+  void take_off(Candidate& candidate);
+  void restore(Candidate& candidate);
+  void restore_all();
+  /// Those that are off, in the order in which they were first taken off.
+  Candidates taken() const;
+  /// Changes only the ledger: 1 books the candidate's quota, and -1 gives it back.
+  void move_quota(const Candidate& candidate, int sign);
+
+  /// `borrows`: it may exceed the nominal quota of its queue.
+  bool has_quota(bool borrows) const;
+  bool has_room();
+  bool fits(bool borrows) {
+    ++tests_;
+    return has_quota(borrows) && has_room();
+  }
+  std::int64_t tests() const { return tests_; }
+
+ private:
+  ClusterUsage& books_;
+  const Demand& demand_;
+  Candidates touched_;
+  std::int64_t tests_ = 0;
+  // A placement stays possible until a gang returns to one of its cells.
+  bool keeps_placements_ = false;
+  std::optional<std::vector<topology::CellId>> placed_on_;  // ascending
+  Candidates returned_;
+};
+
+}  // namespace tessera::core

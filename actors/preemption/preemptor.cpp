@@ -1,0 +1,331 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/preemption/preemptor.h"
+
+#include <algorithm>
+
+#include "actors/planner/as_planned.h"
+
+namespace tessera::core {
+namespace {
+
+const PreemptionState& state_in(const PlanContext& context) {
+  static const PreemptionState kNothing;
+  return context.preemptions == nullptr ? kNothing : *context.preemptions;
+}
+
+}  // namespace
+
+Demand Preemptor::demand_of(const Workload& workload, const PlanQueue& queue,
+                            const PodSetDecisions& pod_sets) const {
+  Demand demand{&workload, *queue.quota, quota_use_of(pod_sets, books().ledger(), *queue.quota)};
+  for (std::size_t p = 0; p < pod_sets.size(); ++p) {
+    const auto flavor = find_flavor(context_.definitions->flavors, pod_sets[p].topology_flavor);
+    if (!flavor || pod_sets[p].count <= demand.pods) continue;
+    demand.view = books().cluster().view(*flavor, pod_sets[p].open);
+    demand.pod_set = p;
+    demand.pods = pod_sets[p].count;
+  }
+  return demand;
+}
+
+Preemptor::Preemptor(const PlanContext& context)
+    : context_(context), fair_shares_(books().ledger()) {
+  // The requests of the queues are those from before the plan, so their usage must be too.
+  if (context.options->profile.kai_actions != 0) kai_shares();
+}
+
+bool Preemptor::may_preempt(const PlanQueue& queue) const {
+  if (context_.options->ignore_quota) return false;
+  return queue.is_kai ? (context_.options->profile.kai_actions & ~config::kAllocate) != 0
+                      : queue.preemption.any();
+}
+
+void Preemptor::search_for(GangId gang, std::set<GangId> spared) {
+  const PreemptionState& state = state_in(context_);
+  spared_ = std::move(spared);
+  std::set<GangId> above;
+  for (std::vector open{gang}; !open.empty();) {
+    const GangId victim = open.back();
+    open.pop_back();
+    for (auto each = state.history.lower_bound({victim, kNoGang});
+         each != state.history.end() && each->first == victim; ++each) {
+      if (above.insert(each->second).second) open.push_back(each->second);
+    }
+  }
+  for (const auto& [victim, preemptor] : state.history) {
+    if (preemptor == gang) above.insert(victim);
+  }
+  std::erase_if(above, [&](GangId each) { return state.evicting.contains(each); });
+  spared_.merge(above);
+}
+
+Contest Preemptor::contest_of(Overlay& overlay) const {
+  Contest contest{&overlay, context_.definitions, &context_.worlds->holders(),
+                  &state_in(context_).evicting, spared_};
+  contest.spared.insert(gone_.begin(), gone_.end());
+  contest.by_room = context_.options->profile.victims == config::Victims::kFewest &&
+                    overlay.demand().view != nullptr;
+  contest.now = context_.now;
+  return contest;
+}
+
+std::unique_ptr<Rules> Preemptor::kueue_rules(const Contest& contest, const PlanQueue& queue) {
+  const auto& strategies = context_.options->fair_sharing;
+  return strategies.empty() ? classical_rules(contest, queue.preemption)
+                            : fair_rules(contest, queue.preemption, strategies, fair_shares_);
+}
+
+/// Only rounds use the rank of a resource group's only flavor.
+VictimOracle Preemptor::oracle(const PlanQueue& queue) {
+  const bool in_rounds = context_.options->profile.rounds == config::Rounds::kKueue;
+  VictimOracle out{
+      {}, !context_.options->fair_sharing.empty(), in_rounds && queue.prefers_preemption};
+  if (!may_preempt(queue)) return out;
+  out.rank = [this, in_rounds](const FlavorProblem& problem,
+                               const QuotaCheck& check) -> std::optional<FlavorRank> {
+    if (!in_rounds && group_of(*problem.queue, check.resource)->flavors.size() == 1)
+      return std::nullopt;
+    const Demand demand{problem.workload,
+                        *problem.queue->quota,
+                        {{*check.column, check.wanted()}},
+                        {*check.column}};
+    std::vector<Candidate> victims;
+    Overlay overlay(books(), demand);
+    const Contest contest = contest_of(overlay);
+    victims = victims_as_kueue(*kueue_rules(contest, *problem.queue), overlay).victims;
+    if (victims.empty()) return std::nullopt;
+    FlavorRank rank{FlavorFit::kReclaim};
+    for (Candidate& each : victims) {
+      overlay.take_off(each);
+      if (each.holder->queue == demand.queue) rank.fit = FlavorFit::kPreempt;
+    }
+    rank.level = overlay.ledger().borrowing_level(demand.queue, *check.column, check.wanted());
+    return rank;
+  };
+  return out;
+}
+
+Preemption Preemptor::choose(Rules& rules, Overlay& overlay) {
+  const config::Profile& profile = context_.options->profile;
+  Chosen chosen = profile.victims == config::Victims::kKueue
+                      ? victims_as_kueue(rules, overlay)
+                      : fewest_victims(rules, overlay, context_.now, profile.victim_steps);
+  Preemption found;
+  if (chosen.victims.empty()) return found;
+  for (Candidate& each : chosen.victims) overlay.take_off(each);
+  std::optional<PodSetDecisions> placed = overlay.demand().place();
+  overlay.restore_all();
+  if (!placed) return found;
+  for (const Candidate& each : chosen.victims)
+    found.victims.push_back({each.holder->admitted, each.reason, each.evicting});
+  found.pod_sets = *std::move(placed);
+  found.bounded = chosen.bounded;
+  return found;
+}
+
+Preemption Preemptor::search(const PlanQueue& queue, const Demand& demand) {
+  books().open_locks(demand.workload->gang);
+  Overlay overlay(books(), demand);
+  const Contest contest = contest_of(overlay);
+  return choose(*kueue_rules(contest, queue), overlay);
+}
+
+Preemption Preemptor::search_whole(const Workload& workload, const PlanQueue& queue) {
+  const Attempt at_best =
+      context_.planner->evaluate(workload, queue, context_.worlds->empty(), QuotaRule::kMaximum);
+  if (!at_best.placed || !guarantee_fault(workload, queue, at_best.pod_sets).empty()) return {};
+  Demand demand = demand_of(workload, queue, at_best.pod_sets);
+  for (const auto& [column, amount] : demand.use) demand.contested.push_back(column);
+  demand.place = [&]() -> std::optional<PodSetDecisions> {
+    Attempt attempt = context_.planner->evaluate(workload, queue, books(), QuotaRule::kAvailable);
+    return attempt.placed ? std::optional(std::move(attempt.pod_sets)) : std::nullopt;
+  };
+  // Any flavor may serve it, so no one flavor's nodes are all that matters.
+  if (queue.is_kai && context_.definitions->flavors.size() > 1) demand.view = nullptr;
+  return queue.is_kai ? search_kai(demand) : search(queue, demand);
+}
+
+/// The actions are tried in KAI's order.
+Preemption Preemptor::search_kai(const Demand& demand) {
+  const Workload& workload = *demand.workload;
+  const std::int64_t allowed_at =
+      topology::saturating_add(workload.created, workload.preemption_delay);
+  if (workload.preemption_delay > 0 && allowed_at > context_.now) {
+    retry_at_ = std::min(retry_at_, allowed_at);
+    return {};
+  }
+  books().open_locks(workload.gang);
+  for (const config::KaiAction action :
+       {config::kConsolidate, config::kReclaim, config::kPreempt}) {
+    if ((context_.options->profile.kai_actions & action) == 0) continue;
+    Overlay overlay(books(), demand);
+    const Contest contest = contest_of(overlay);
+    std::map<GangId, Admission> moves;  // of the last set that was accepted
+    const auto places_all = [&](const Candidates& victims) {
+      std::vector<Admission> places;
+      if (!place_again(demand, victims, places)) return false;
+      for (std::size_t i = 0; i < victims.size(); ++i)
+        moves[victims[i]->holder->admitted.gang] = std::move(places[i]);
+      return true;
+    };
+    Preemption found =
+        choose(*kai_rules(contest, {action, &kai_shares(), places_all, &retry_at_}), overlay);
+    for (Victim& victim : found.victims) {
+      if (const auto move = moves.find(victim.held.gang); move != moves.end())
+        victim.promise = std::make_shared<Promise>(Promise{move->second, {}});
+    }
+    if (!found.victims.empty()) return found;
+  }
+  return {};
+}
+
+/// The victims are off the books. Each must get as many pods as it had.
+bool Preemptor::place_again(const Demand& demand, const Candidates& victims,
+                            std::vector<Admission>& places) {
+  std::vector<Held> taken;
+  const auto take = [&](const Workload& workload, QuotaNode node, const PodSetDecisions& pod_sets) {
+    Decision decision;
+    decision.cluster_queue = books().ledger().name(node);
+    decision.pod_sets = pod_sets;
+    books().take(taken.emplace_back(books().held_of(workload, decision)));
+  };
+  const std::optional<PodSetDecisions> own = demand.place();
+  if (own) take(*demand.workload, demand.queue, *own);
+  for (std::size_t i = 0; own && i < victims.size(); ++i) {
+    const Holder& holder = *victims[i]->holder;
+    const PlanQueue& queue =
+        *context_.definitions->queue_of_node[static_cast<std::size_t>(holder.queue)];
+    const AsPlanned planned(*holder.admitted.workload, queue, context_);
+    const Attempt attempt =
+        planned->gang.is_tree()
+            ? context_.planner->evaluate_whole(*planned, queue, books(), QuotaRule::kAvailable)
+            : context_.planner->evaluate(*planned, queue, books(), QuotaRule::kAvailable);
+    if (!attempt.placed) break;
+    Admission admission = admission_for(*planned, queue, attempt.pod_sets);
+    if (admission.pods() < holder.admitted.admission->pods()) break;
+    places.push_back(std::move(admission));
+    take(*planned, holder.queue, attempt.pod_sets);
+  }
+  for (const Held& each : taken) books().give_back(each);
+  return places.size() == victims.size();
+}
+
+Admission Preemptor::admission_for(const Workload& workload, const PlanQueue& queue,
+                                   const PodSetDecisions& pod_sets) const {
+  Decision decision;
+  decision.cluster_queue = queue.name;
+  decision.pod_sets = pod_sets;
+  return admission_of(decision, workload, books().cluster(), context_.definitions->flavors);
+}
+
+const std::set<GangId>& Preemptor::claimed() {
+  if (claimed_) return *claimed_;
+  const PreemptionState& state = state_in(context_);
+  std::set<std::string_view> names;
+  for (const auto& [gang, promised] : state.promises)
+    names.insert(promised.promise->waits_for.begin(), promised.promise->waits_for.end());
+  claimed_.emplace();
+  for (auto each = state.evicting.begin(); !names.empty() && each != state.evicting.end(); ++each) {
+    const auto live = context_.worlds->live().find(each->first);
+    if (live != context_.worlds->live().end() && names.contains(live->second.workload->key()))
+      claimed_->insert(each->first);
+  }
+  return *claimed_;
+}
+
+/// Its own victims, and those of others that hold room or quota which it needs.
+std::vector<std::string> Preemptor::awaited(const Workload& workload, const PlanQueue& queue,
+                                            const Preemption& found) {
+  std::set<std::string> keys, all;
+  for (const Victim& victim : found.victims) keys.insert(victim.held.workload->key());
+  if (claimed().empty()) return {keys.begin(), keys.end()};
+  std::set<topology::CellId> cells;
+  for (const Held::Pods& part : books().room_of(workload, found.pod_sets).pods)
+    cells.insert(part.cell);
+  const Ledger& ledger = books().ledger();
+  QuotaUse lacks = quota_use_of(found.pod_sets, ledger, *queue.quota);
+  std::erase_if(lacks, [&](const auto& each) {
+    return each.second <= ledger.available(*queue.quota, each.first);
+  });
+  for (const GangId gang : claimed()) {
+    const Held& held = books().held().at(gang);
+    const bool is_in_the_way =
+        std::any_of(held.pods.begin(), held.pods.end(),
+                    [&](const Held::Pods& part) { return cells.contains(part.cell); }) ||
+        std::any_of(held.quota.begin(), held.quota.end(), [&](const Held::Quota& part) {
+          return lacks.contains(part.column) &&
+                 ledger.root(part.queue) == ledger.root(*queue.quota);
+        });
+    (is_in_the_way ? keys : all).insert(context_.worlds->live().at(gang).workload->key());
+  }
+  if (keys.empty()) keys = std::move(all);
+  return {keys.begin(), keys.end()};
+}
+
+std::shared_ptr<const Preemption> Preemptor::commit(GangId gang, const Workload& workload,
+                                                    const PlanQueue& queue, Preemption found) {
+  std::sort(found.victims.begin(), found.victims.end(), [](const Victim& a, const Victim& b) {
+    const Workload &x = *a.held.workload, &y = *b.held.workload;
+    return std::tie(x.namespace_name, x.name, a.held.gang) <
+           std::tie(y.namespace_name, y.name, b.held.gang);
+  });
+  found.promise = std::make_shared<Promise>(
+      Promise{admission_for(workload, queue, found.pod_sets), awaited(workload, queue, found)});
+  found.is_held = context_.options->profile.hold;
+  books().promise(gang, workload, found.promise->admission);
+  for (Victim& victim : found.victims) {
+    claimed_->insert(victim.held.gang);
+    if (!victim.promise) continue;
+    victim.promise =
+        std::make_shared<Promise>(Promise{victim.promise->admission, found.promise->waits_for});
+    books().promise(victim.held.gang, *victim.held.workload, victim.promise->admission);
+  }
+  return std::make_shared<const Preemption>(std::move(found));
+}
+
+/// A lock that got its row later would count the gangs that are gone.
+Preemptor::Gone::Gone(Preemptor& of, const Workload& preemptor, std::set<GangId> gangs) : of_(of) {
+  of.books().open_locks(preemptor.gang);
+  of.gone_ = std::move(gangs);
+  for (const GangId gang : of.gone_) of.books().give_back(of.books().held().at(gang));
+}
+
+Preemptor::Gone::~Gone() {
+  for (const GangId gang : std::exchange(of_.gone_, {}))
+    of_.books().take(of_.books().held().at(gang));
+}
+
+const KaiShares& Preemptor::kai_shares() {
+  if (kai_shares_) return *kai_shares_;
+  const Ledger& ledger = books().ledger();
+  std::map<QuotaNode, KaiAmounts> waiting;
+  if (context_.asked != nullptr) {
+    for (const auto& [name, amounts] : *context_.asked) {
+      if (const auto node = ledger.queue(name); node && ledger.is_kai(*node))
+        waiting[*node] = kai_amounts(amounts);
+    }
+  }
+  return kai_shares_.emplace(ledger, context_.definitions->inventory->kai_queues,
+                             context_.worlds->kai_total(), waiting);
+}
+
+std::string Preemptor::guarantee_fault(const Workload& workload, const PlanQueue& queue,
+                                       const PodSetDecisions& pod_sets) {
+  if (!queue.is_kai || context_.options->profile.kai_actions == 0 || workload.is_preemptible() ||
+      context_.options->ignore_quota)
+    return {};
+  const Ledger& ledger = books().ledger();
+  const KaiAmounts step = kai_shares().amounts_of(quota_use_of(pod_sets, ledger, *queue.quota));
+  for (std::optional<QuotaNode> at = queue.quota; at; at = ledger.parent(*at)) {
+    const KaiAmounts held = context_.worlds->holders().guaranteed(*at);
+    for (std::size_t r = 0; r < step.size(); ++r) {
+      if (step.at(r) > 0 &&
+          topology::saturating_add(held.at(r), step.at(r)) > kai_shares().deserved(*at).at(r))
+        return std::string("it is not preemptible, and would exceed the ") +
+               std::array{"cpu", "memory", "gpu"}.at(r) + " quota of Queue " + ledger.name(*at);
+    }
+  }
+  return {};
+}
+
+}  // namespace tessera::core

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+// Preemptor: the preemptions of one plan. It picks the rules and the search for a gang that does
+// not fit, and holds what the gang is to get (docs/internals/preemption.md).
+//
+// Both orders of planning use it. It evicts nobody itself: the coordinator does that.
+#pragma once
+
+#include <optional>
+#include <set>
+
+#include "actors/flavors/flavor_scan.h"
+#include "actors/planner/plan.h"
+#include "actors/preemption/search.h"
+#include "model/preemption.h"
+
+namespace tessera::core {
+
+class Preemptor {
+ public:
+  /// The context outlives this.
+  explicit Preemptor(const PlanContext& context);
+
+  bool may_preempt(const PlanQueue& queue) const;
+  /// The next searches are for this gang. They spare `spared` and, if room is held, those that have
+  /// evicted it or that it has evicted since the last change from outside.
+  void search_for(GangId gang, std::set<GangId> spared = {});
+
+  VictimOracle oracle(const PlanQueue& queue);
+  /// Of a placement that could be made if nothing ran. It has no contested columns yet.
+  Demand demand_of(const Workload& workload, const PlanQueue& queue,
+                   const PodSetDecisions& pod_sets) const;
+  /// By Kueue's rules. No victims: there is no such set.
+  Preemption search(const PlanQueue& queue, const Demand& demand);
+  /// For a gang tree or a gang of a KAI Queue, which take any flavors that fit.
+  Preemption search_whole(const Workload& workload, const PlanQueue& queue);
+
+  /// Books what the gang is to get, and claims its victims.
+  std::shared_ptr<const Preemption> commit(GangId gang, const Workload& workload,
+                                           const PlanQueue& queue, Preemption found);
+  /// The gangs that are being evicted for a promise, or for a preemption of this plan.
+  const std::set<GangId>& claimed();
+
+  /// While it lives, these gangs are off the books, and no candidates.
+  class Gone {
+   public:
+    Gone(Preemptor& of, const Workload& preemptor, std::set<GangId> gangs);
+    Gone(const Gone&) = delete;
+    Gone& operator=(const Gone&) = delete;
+    ~Gone();
+
+   private:
+    Preemptor& of_;
+  };
+
+  /// Why a gang that is not preemptible exceeds what its KAI Queues deserve. Empty: it does not.
+  std::string guarantee_fault(const Workload& workload, const PlanQueue& queue,
+                              const PodSetDecisions& pod_sets);
+  const KaiShares& kai_shares();
+  FairShares& fair_shares() { return fair_shares_; }
+  std::int64_t retry_at() const { return retry_at_; }
+
+ private:
+  ClusterUsage& books() const { return context_.worlds->current(); }
+  Contest contest_of(Overlay& overlay) const;
+  std::unique_ptr<Rules> kueue_rules(const Contest& contest, const PlanQueue& queue);
+  Preemption choose(Rules& rules, Overlay& overlay);
+  Preemption search_kai(const Demand& demand);
+  bool place_again(const Demand& demand, const Candidates& victims, std::vector<Admission>& places);
+  Admission admission_for(const Workload& workload, const PlanQueue& queue,
+                          const PodSetDecisions& pod_sets) const;
+  std::vector<std::string> awaited(const Workload& workload, const PlanQueue& queue,
+                                   const Preemption& found);
+
+  const PlanContext& context_;
+  FairShares fair_shares_;
+  std::optional<KaiShares> kai_shares_;
+  std::optional<std::set<GangId>> claimed_;
+  std::set<GangId> spared_, gone_;
+  std::int64_t retry_at_ = INT64_MAX;
+};
+
+}  // namespace tessera::core

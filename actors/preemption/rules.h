@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+// Rules: whom the policies of the queues let one preemptor evict. There are Kueue's classical
+// rules, its rules of fair sharing, and those of KAI's actions (docs/guide/preemption.md).
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+
+#include "actors/preemption/overlay.h"
+#include "actors/queues/definitions.h"
+#include "actors/quota/fair_share.h"
+#include "config/profile.h"
+
+namespace tessera::core {
+
+/// What all rules look at. It outlives them.
+struct Contest {
+  Overlay* overlay = nullptr;
+  const Definitions* definitions = nullptr;
+  const Holders* holders = nullptr;
+  const std::map<GangId, GangId>* evicting = nullptr;  // the keys count
+  std::set<GangId> spared = {};                        // no candidates, whatever the rules say
+  /// A gang that holds room on the preemptor's nodes counts, even if it uses no contested quota.
+  bool by_room = false;
+  std::int64_t now = INT64_MIN;
+};
+
+class Rules {
+ public:
+  Rules(const Rules&) = delete;
+  Rules& operator=(const Rules&) = delete;
+  virtual ~Rules() = default;
+
+  /// In the order in which the rules take them.
+  std::vector<Candidate>& candidates() { return candidates_; }
+  /// For each attempt in turn, whether the preemptor may borrow in it.
+  const std::vector<bool>& attempts() const { return attempts_; }
+
+  /// True if the candidate may go next, on the ledger as it is. Sets its reason.
+  virtual bool allows(Candidate& candidate, bool borrows) = 0;
+  /// The last word on a set that is off the books, and makes the preemptor fit.
+  virtual bool accepts(const Candidates& /*victims*/) { return true; }
+  /// Takes candidates off until the preemptor fits, and says whether it does.
+  virtual bool take_until_fit(bool borrows);
+
+ protected:
+  explicit Rules(const Contest& contest) : contest_(contest) {}
+
+  const Contest& contest() const { return contest_; }
+  const Demand& demand() const { return contest_.overlay->demand(); }
+  Ledger& ledger() const { return contest_.overlay->ledger(); }
+  /// Adds the gangs of an active queue that Kueue's policy allows.
+  void add_candidates(QuotaNode queue, PreemptionPolicy::Whom whom, std::uint8_t list);
+  void add_candidate(const Holder& holder, std::uint8_t list);
+  /// Those that are being evicted come first, then the lower list, then the order of Holder.
+  void sort_candidates();
+  static bool goes_before(const Candidate& a, const Candidate& b);
+  bool borrows_contested(QuotaNode node) const;
+  void set_attempts(std::vector<bool> attempts) { attempts_ = std::move(attempts); }
+
+ private:
+  const Contest& contest_;
+  std::vector<Candidate> candidates_;
+  std::vector<bool> attempts_{true};
+};
+
+std::unique_ptr<Rules> classical_rules(const Contest& contest, const PreemptionPolicy& policy);
+/// All outlive the rules.
+std::unique_ptr<Rules> fair_rules(const Contest& contest, const PreemptionPolicy& policy,
+                                  std::span<const config::FairStrategy> strategies,
+                                  FairShares& shares);
+
+struct KaiTerms {
+  config::KaiAction action = config::kReclaim;
+  const KaiShares* shares = nullptr;
+  /// Of a consolidation: true if the preemptor and all these gangs find places.
+  std::function<bool(const Candidates&)> places_all = {};
+  /// Is lowered to the time at which a minimum run time ends.
+  std::int64_t* retry_at = nullptr;
+};
+std::unique_ptr<Rules> kai_rules(const Contest& contest, KaiTerms terms);
+
+}  // namespace tessera::core

@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/preemption/search.h"
+
+#include <algorithm>
+
+#include "actors/preemption/orders.h"
+#include "topology/closed_cells.h"
+
+namespace tessera::core {
+namespace {
+
+constexpr std::size_t kMostForExact = 16;
+
+/// The preemptor fits, and did not before the last gang was taken off.
+Candidates without_spare_ones(Overlay& overlay, bool borrows) {
+  const Candidates taken = overlay.taken();
+  for (auto each = taken.rbegin() + 1; each != taken.rend(); ++each) {
+    overlay.restore(**each);
+    if (!overlay.fits(borrows)) overlay.take_off(**each);
+  }
+  return overlay.taken();
+}
+
+std::vector<Candidate> copies_of(const Candidates& set) {
+  std::vector<Candidate> all;
+  for (const Candidate* each : set) all.emplace_back(*each).off = false;
+  return all;
+}
+
+struct Cost {
+  std::int64_t gangs = 0;  // without those that are being evicted anyway
+  double lost = 0;
+  std::int64_t members = 0;
+
+  Cost with(const Candidate& more, std::int64_t now) const {
+    return {gangs + (more.evicting ? 0 : 1), lost + lost_work(more, now), members + 1};
+  }
+  friend auto operator<=>(const Cost&, const Cost&) = default;
+};
+
+class FewestSearch {
+ public:
+  FewestSearch(Rules& rules, Overlay& overlay, std::int64_t now, std::int64_t steps)
+      : rules_(rules), overlay_(overlay), now_(now), steps_(steps) {}
+
+  Chosen run() {
+    const Candidates pool = those_that_matter();
+    if (pool.empty()) return {};
+    // Kueue's set is the first to beat.
+    for (const bool borrows : rules_.attempts()) {
+      borrows_ = borrows;
+      if (rules_.take_until_fit(borrows)) offer(without_spare_ones(overlay_, borrows));
+      overlay_.restore_all();
+    }
+    const bool is_exact = pool.size() <= kMostForExact;
+    limit_ = is_exact ? INT64_MAX : 2 * overlay_.tests() + steps_;
+    for (const bool borrows : rules_.attempts()) {
+      borrows_ = borrows;
+      is_exact ? try_every_set(pool) : try_orders(pool);
+    }
+    best_.bounded = !is_exact;
+    return std::move(best_);
+  }
+
+ private:
+  /// Those that free quota of the preemptor's columns where that is short, or room where that is.
+  Candidates those_that_matter() {
+    const Demand& demand = overlay_.demand();
+    Candidates pool;
+    if (rules_.candidates().empty()) return pool;
+    const bool lacks_room = lacks_room_ = !overlay_.has_room();
+    const bool lacks_quota =
+        !std::all_of(rules_.attempts().begin(), rules_.attempts().end(),
+                     [&](bool borrows) { return overlay_.has_quota(borrows); });
+    const solver::Gang& gang = demand.workload->gang;
+    const auto filter = demand.view == nullptr || gang.pod_sets.size() > 1 ||
+                                gang.has_exclusive_group() ||
+                                overlay_.books().cluster().mixes_leaves()
+                            ? nullptr
+                            : demand.view->filter_class(gang.pod_sets[0].filter);
+    const auto is_in_the_way = [&](const Held::Pods& part) {
+      const std::uint32_t leaf = filter ? demand.view->leaf_of(part.cell) : 0;
+      return !filter || (leaf != UINT32_MAX && filter->verdict[leaf] == 0);
+    };
+    const auto is_wanted = [&](const Held::Quota& part) {
+      return demand.use.contains(part.column);
+    };
+    for (Candidate& each : rules_.candidates()) {
+      const Held& held = *each.held;
+      if ((lacks_room && (!held.claims.empty() ||
+                          std::any_of(held.pods.begin(), held.pods.end(), is_in_the_way))) ||
+          (lacks_quota && std::any_of(held.quota.begin(), held.quota.end(), is_wanted)))
+        pool.push_back(&each);
+    }
+    return pool;
+  }
+
+  void try_orders(const Candidates& pool) {
+    Orders orders(overlay_, pool, now_, lacks_room_);
+    for (bool first = true; overlay_.tests() < limit_; first = false) {
+      const std::optional<Orders::Order> order = orders.next();
+      if (!order ||
+          (!first && best_cost_ &&
+           std::tie(order->gangs, order->lost) >= std::tie(best_cost_->gangs, best_cost_->lost)))
+        return;
+      if (take_in_order(order->first) || take_in_order(order->near) || take_in_order(orders.rest()))
+        offer(without_spare_ones(overlay_, borrows_));
+      overlay_.restore_all();
+      if (order->near.size() <= kMostForExact && !order->near.empty()) try_every_set(order->near);
+    }
+  }
+
+  /// True once the preemptor fits.
+  bool take_in_order(const Candidates& order) {
+    for (auto each = order.begin(); each != order.end() && overlay_.tests() < limit_; ++each) {
+      if ((*each)->off || !rules_.allows(**each, borrows_)) continue;
+      overlay_.take_off(**each);
+      if (overlay_.fits(borrows_)) return true;
+    }
+    return false;
+  }
+
+  void try_every_set(Candidates pool) {
+    std::sort(pool.begin(), pool.end());  // the order of the rules
+    for (Candidate* each : pool) overlay_.take_off(*each);
+    if (overlay_.fits(borrows_)) branch(pool, pool.size(), {});
+    overlay_.restore_all();
+  }
+
+  /// The first `open` of the pool are undecided and off the books, and the preemptor fits.
+  void branch(const Candidates& pool, std::size_t open, const Cost& cost) {
+    if ((best_cost_ && cost > *best_cost_) || overlay_.tests() >= limit_) return;
+    if (open == 0) {
+      Candidates set = pool;
+      std::erase_if(set, [](const Candidate* each) { return !each->off; });
+      if (!set.empty() && is_allowed(set)) offer(set);
+      return;
+    }
+    Candidate& next = *pool[open - 1];
+    overlay_.restore(next);
+    if (overlay_.fits(borrows_)) branch(pool, open - 1, cost);
+    overlay_.take_off(next);
+    branch(pool, open - 1, cost.with(next, now_));
+  }
+
+  /// True if the rules let them go one after the other.
+  bool is_allowed(const Candidates& set) {
+    bool allowed = true;
+    for (const Candidate* each : set) overlay_.move_quota(*each, 1);
+    for (Candidate* each : set) {
+      allowed = allowed && rules_.allows(*each, borrows_);
+      overlay_.move_quota(*each, -1);
+    }
+    return allowed;
+  }
+
+  /// The set is off the books.
+  void offer(const Candidates& set) {
+    Cost cost;
+    for (const Candidate* each : set) cost = cost.with(*each, now_);
+    if (best_cost_ && cost > *best_cost_) return;
+    const std::int64_t racks = emptied_racks(set);
+    if ((cost == best_cost_ && racks <= best_racks_) || !rules_.accepts(set)) return;
+    best_.victims = copies_of(set);
+    best_cost_ = cost;
+    best_racks_ = racks;
+  }
+
+  std::int64_t emptied_racks(const Candidates& set) {
+    const solver::FlavorView* view = overlay_.demand().view;
+    if (view == nullptr) return 0;
+    const topology::DomainTree& tree = view->tree();
+    std::set<topology::DomainId> racks;
+    for (const Candidate* each : set) {
+      for (const Held::Pods& part : each->held->pods) {
+        const std::uint32_t leaf = view->leaf_of(part.cell);
+        if (leaf == UINT32_MAX) continue;
+        if (const auto rack = tree.parent(tree.domain_of(topology::LeafId{leaf})))
+          racks.insert(*rack);
+      }
+    }
+    return std::count_if(racks.begin(), racks.end(), [&](topology::DomainId rack) {
+      for (std::uint32_t d = tree.children(rack).begin; d < tree.children(rack).end; ++d) {
+        const topology::LeafId leaf = tree.leaf_of(topology::DomainId{d});
+        if (tree.shown(leaf) &&
+            topology::has_bookings(overlay_.books().capacity(), view->cells()[index(leaf)]))
+          return false;
+      }
+      return true;
+    });
+  }
+
+  Rules& rules_;
+  Overlay& overlay_;
+  const std::int64_t now_, steps_;
+  std::int64_t limit_ = INT64_MAX;  // of Overlay::tests()
+  bool borrows_ = true, lacks_room_ = false;
+  Chosen best_;
+  std::optional<Cost> best_cost_;
+  std::int64_t best_racks_ = 0;
+};
+
+}  // namespace
+
+/// Whole seconds, so that sums are exact in any order.
+double lost_work(const Candidate& candidate, std::int64_t now) {
+  constexpr std::int64_t kSecond = 1'000'000'000;
+  const Holder& holder = *candidate.holder;
+  if (candidate.evicting || holder.since >= now) return 0;
+  const std::int64_t seconds = topology::saturating_sub(now, holder.since) / kSecond;
+  return static_cast<double>(seconds) * static_cast<double>(holder.gpus);
+}
+
+Chosen victims_as_kueue(Rules& rules, Overlay& overlay) {
+  Chosen chosen;
+  for (const bool borrows : rules.attempts()) {
+    if (chosen.victims.empty() && rules.take_until_fit(borrows)) {
+      const Candidates set = without_spare_ones(overlay, borrows);
+      if (rules.accepts(set)) chosen.victims = copies_of(set);
+    }
+    overlay.restore_all();
+  }
+  return chosen;
+}
+
+Chosen fewest_victims(Rules& rules, Overlay& overlay, std::int64_t now, std::int64_t steps) {
+  return FewestSearch(rules, overlay, now, steps).run();
+}
+
+}  // namespace tessera::core

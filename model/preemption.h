@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// Preemption: whom a waiting gang evicts, and what it will hold when they are gone. A value, part
+// of a refusal in a CycleRecord (docs/guide/preemption.md).
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "model/admitted.h"
+#include "model/decision.h"
+#include "model/promise.h"
+
+namespace tessera::core {
+
+struct Victim {
+  Admitted held;
+  PreemptionReason reason = PreemptionReason::kInClusterQueue;
+  bool already = false;  // it was being evicted before
+  /// Of a consolidation: where it starts again.
+  std::shared_ptr<const Promise> promise = {};
+};
+
+struct Preemption {
+  std::vector<Victim> victims;  // none: it only waits for the victims of others
+  std::shared_ptr<const Promise> promise;
+  std::vector<PodSetDecision> pod_sets;  // the promised admission, on leaves
+  bool is_held = false;                  // the promise outlasts its cycle
+  bool bounded = false;                  // a smaller set of victims may exist
+};
+
+}  // namespace tessera::core

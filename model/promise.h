@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// Promise: the room and quota that are held for a gang until evicted gangs have given them back. It
+// has only names, so it stays valid in a new engine. Times are nanoseconds.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/assignment.h"
+
+namespace tessera::core {
+
+struct Promise {
+  Admission admission;
+  std::vector<std::string> waits_for;  // Workload::key(), ascending
+};
+
+enum class PreemptionReason : std::uint8_t {
+  kInClusterQueue,  // this and the next three are Kueue's
+  kInCohortReclamation,
+  kInCohortReclaimWhileBorrowing,
+  kInCohortFairSharing,
+  kPreempt,
+  kReclaim,
+  kConsolidate,
+};
+inline constexpr std::array<std::string_view, 7> kPreemptionReasons = {
+    "InClusterQueue",
+    "InCohortReclamation",
+    "InCohortReclaimWhileBorrowing",
+    "InCohortFairSharing",
+    "Preempt",
+    "Reclaim",
+    "Consolidate"};
+inline std::string_view preemption_name(PreemptionReason reason) {
+  return kPreemptionReasons.at(static_cast<std::size_t>(reason));
+}
+
+/// One victim and its preemptor in an offline run. Positions are in Inventory::workloads.
+struct Eviction {
+  std::size_t victim = 0, by = 0;
+  std::string cluster_queue;
+  std::string path, by_path;  // of their queues: "/cohort/queue"
+  PreemptionReason reason = PreemptionReason::kInClusterQueue;
+  int round = 1;
+  bool already = false;  // the victim was being evicted before the run
+  bool begins = true;    // nobody had chosen it before
+  std::int64_t pods = 0, gpus = 0;
+  std::int64_t ran = -1;  // -1: unknown
+};
+
+}  // namespace tessera::core

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "output/text/preemption_text.h"
+
+#include <cmath>
+
+#include "output/text/names.h"
+#include "output/text/table.h"
+#include "topology/text/printable.h"
+#include "topology/text/wording.h"
+
+namespace tessera::output {
+namespace {
+
+constexpr std::int64_t kNanosOfSecond = 1'000'000'000;
+
+std::vector<std::string> first_few(std::vector<std::string> names) {
+  constexpr std::size_t kMost = 5;
+  const std::size_t all = names.size();
+  if (all <= kMost) return names;
+  names.resize(kMost);
+  names.back() = std::to_string(all - kMost + 1) + " more";
+  return names;
+}
+
+}  // namespace
+
+std::string preempting_text(const core::Preemption& preemption) {
+  if (preemption.victims.empty()) return "starts when " + awaited_text(*preemption.promise);
+  std::vector<std::shared_ptr<const core::Workload>> names;
+  std::int64_t pods = 0;
+  for (const core::Victim& each : preemption.victims) {
+    names.push_back(each.held.workload);
+    pods += each.held.admission->pods();
+  }
+  return "evicts " + counted(std::ssize(names), "gang", "gangs") + ", " +
+         counted(pods, "pod", "pods") + ": " + victims_text(names);
+}
+
+std::string awaited_text(const core::Promise& promise) {
+  return joined_with_and(first_few(promise.waits_for)) +
+         (promise.waits_for.size() == 1 ? " has ended" : " have ended");
+}
+
+std::string evicted_text(const std::string& origin, core::PreemptionReason reason) {
+  return "evicted for " + origin + " (" + std::string(core::preemption_name(reason)) + ")";
+}
+
+std::string victim_lines(const core::ClusterView& cluster,
+                         std::span<const core::Eviction> evictions) {
+  std::string out;
+  for (const core::Eviction& each : evictions)
+    out += printable(evicted_text(cluster.workload(each.by).origin.display(), each.reason)) +
+           ": held until its pods end\n";
+  return out;
+}
+
+std::string victims_text(const std::vector<std::shared_ptr<const core::Workload>>& victims) {
+  std::vector<std::string> names;
+  names.reserve(victims.size());
+  for (const auto& each : victims) names.push_back(each->origin.display());
+  return joined(first_few(names));
+}
+
+std::string kueue_eviction_text(const core::ClusterView& cluster, const core::Eviction& eviction) {
+  constexpr std::array kCauses = {"prioritization in the ClusterQueue",
+                                  "reclamation within the cohort",
+                                  "reclamation within the cohort while borrowing",
+                                  "Fair Sharing within the cohort",
+                                  "prioritization in the Queue",
+                                  "reclamation between Queues",
+                                  "consolidation"};
+  const core::Workload& by = cluster.workload(eviction.by);
+  const auto or_unknown = [](const std::string& id) { return id.empty() ? "UNKNOWN" : id; };
+  return "Preempted to accommodate a workload (UID: " + or_unknown(by.uid) +
+         ", JobUID: " + or_unknown(by.job_uid) + ") due to " +
+         kCauses.at(static_cast<std::size_t>(eviction.reason)) +
+         "; preemptor path: " + eviction.by_path + "; preemptee path: " + eviction.path;
+}
+
+std::string eviction_table(const core::ClusterView& cluster, std::span<const core::Eviction> all,
+                           bool headers) {
+  using Align = Table::Align;
+  Table table({{"EVICTED"},
+               {"QUEUE"},
+               {"PODS", Align::kRight},
+               {"GPUS", Align::kRight},
+               {"PRIORITY", Align::kRight},
+               {"RAN"},
+               {"BY"},
+               {"REASON"}});
+  for (const core::Eviction& each : all) {
+    const core::Workload& victim = cluster.workload(each.victim);
+    table.add({victim.origin.display(), victim.queue, std::to_string(each.pods),
+               std::to_string(each.gpus), std::to_string(victim.priority),
+               each.ran < 0 ? "-" : age_text(each.ran / kNanosOfSecond),
+               cluster.workload(each.by).origin.display(),
+               std::string(core::preemption_name(each.reason)) +
+                   (each.already ? " (being evicted already)" : "")});
+  }
+  return table.text(headers);
+}
+
+EvictionTotals total(std::span<const core::Eviction> all) {
+  EvictionTotals totals;
+  for (const core::Eviction& each : all) {
+    if (!each.begins) continue;
+    ++totals.gangs;
+    totals.pods += each.pods;
+    totals.gpus = topology::saturating_add(totals.gpus, each.gpus);
+    const std::int64_t seconds = std::max<std::int64_t>(0, each.ran) / kNanosOfSecond;
+    totals.lost_gpu_seconds += static_cast<double>(seconds) * static_cast<double>(each.gpus);
+  }
+  return totals;
+}
+
+std::string totals_text(const EvictionTotals& totals) {
+  return "evicts " + counted(totals.gangs, "gang", "gangs") + ", " +
+         counted(totals.gpus, "GPU", "GPUs") + ", " +
+         counted(std::llround(totals.lost_gpu_seconds / 3600), "GPU-hour", "GPU-hours") +
+         " of work";
+}
+
+}  // namespace tessera::output

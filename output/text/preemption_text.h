@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// The words and the table of preemptions.
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "actors/explain/cluster_view.h"
+#include "model/preemption.h"
+
+namespace tessera::output {
+
+/// "evicts 2 gangs, 13 pods: job/a, job/b", or whom the gang waits for.
+std::string preempting_text(const core::Preemption& preemption);
+/// "ml/job-a and ml/job-b have ended". Long lists are cut.
+std::string awaited_text(const core::Promise& promise);
+/// "evicted for job/llm (InCohortReclamation)"
+std::string evicted_text(const std::string& origin, core::PreemptionReason reason);
+/// A line for each, of a gang that still holds its room.
+std::string victim_lines(const core::ClusterView& cluster,
+                         std::span<const core::Eviction> evictions);
+/// "job/a, job/b". Long lists are cut.
+std::string victims_text(const std::vector<std::shared_ptr<const core::Workload>>& victims);
+/// Kueue's message of the conditions Evicted and Preempted.
+std::string kueue_eviction_text(const core::ClusterView& cluster, const core::Eviction& eviction);
+
+/// EVICTED QUEUE PODS GPUS PRIORITY RAN BY REASON
+std::string eviction_table(const core::ClusterView& cluster, std::span<const core::Eviction> all,
+                           bool headers);
+
+/// Of the evictions that the run began. A gang that two preemptors chose in turn counts once.
+struct EvictionTotals {
+  std::int64_t gangs = 0, pods = 0, gpus = 0;
+  double lost_gpu_seconds = 0;
+};
+EvictionTotals total(std::span<const core::Eviction> all);
+/// "evicts 2 gangs, 52 GPUs, 105 GPU-hours of work"
+std::string totals_text(const EvictionTotals& totals);
+
+}  // namespace tessera::output
