@@ -40,6 +40,8 @@ void add_tree_rows(std::uint32_t nodes);
 void add_engine_rows(std::uint32_t nodes);
 /// Adds the rows of a rack that fails under running gangs.
 void add_replacement_rows(std::uint32_t nodes);
+/// Adds the rows of preemption and fair sharing.
+void add_preemption_rows();
 /// Adds rows of the engine's memory for gangs.
 void add_engine_memory_rows();
 /// Adds the row of the memory after up to ten million gangs. It takes minutes.

@@ -34,7 +34,7 @@ class RoundsEnd {
   int round_ = 0;
   bool moved_ = false, over_ = false;
   int idle_rounds_ = 0;
-  std::set<std::string> seen_;  // scan records of all queues, since the last move
+  std::map<std::string, int> seen_;  // scan records of all queues -> their last idle round
   std::set<std::uint32_t> blocked_;
 };
 

@@ -67,9 +67,9 @@ Attempt attempt_of(const std::vector<PodSetScan>& pod_sets) {
 /// Places what the scan has chosen.
 class Placing {
  public:
-  Placing(const Planner& planner, const FlavorProblem& problem, FlavorScan& scan,
-          ClusterUsage& books)
-      : planner_(planner), problem_(problem), scan_(scan), books_(books) {}
+  Placing(const Planner& planner, const FlavorProblem& problem,
+          std::span<const std::int64_t> counts, FlavorScan& scan, ClusterUsage& books)
+      : planner_(planner), problem_(problem), counts_(counts), scan_(scan), books_(books) {}
 
   Mode run(Mode mode) {
     if (mode == Mode::kNoFit) return mode;
@@ -86,7 +86,7 @@ class Placing {
  private:
   bool place(topology::Basis basis) {
     solver::Answer answer =
-        planner_.place(*problem_.workload, problem_.counts, scan_.choice, books_, basis);
+        planner_.place(*problem_.workload, counts_, scan_.choice, books_, basis);
     if (auto* placed = std::get_if<solver::Placement>(&answer)) {
       placement = std::move(*placed);
       return true;
@@ -120,6 +120,7 @@ class Placing {
 
   const Planner& planner_;
   const FlavorProblem& problem_;
+  std::span<const std::int64_t> counts_;
   FlavorScan& scan_;
   ClusterUsage& books_;
 };
@@ -127,8 +128,12 @@ class Placing {
 }  // namespace
 
 Nominator::Nominator(const Planner& planner, std::span<const Flavor> flavors, QuotaRule rule,
-                     Preemptor* preemptor)
-    : planner_(&planner), flavors_(flavors), rule_(rule), preemptor_(preemptor) {}
+                     Preemptor* preemptor, bool predicts)
+    : planner_(&planner),
+      flavors_(flavors),
+      rule_(rule),
+      preemptor_(preemptor),
+      predicts_(predicts) {}
 
 Nomination Nominator::nominate(const Workload& workload, const PlanQueue& queue,
                                ClusterUsage& books, const ScanRecord& from) const {
@@ -183,13 +188,42 @@ Nomination Nominator::search_counts(const Workload& workload, const PlanQueue& q
     if (fits) fewer = std::move(tried);
     return fits;
   });
+  if (!fewer && predicts_ && planner_->cuts_remainders())
+    fewer = below_one_slice(workload, all, queue, books, start);
   return fewer ? *std::move(fewer) : full;
+}
+
+/// Kueue's partial admission also tries counts below one slice, and these need no room.
+std::optional<Nomination> Nominator::below_one_slice(const Workload& workload,
+                                                     std::vector<std::int64_t> counts,
+                                                     const PlanQueue& queue, ClusterUsage& books,
+                                                     Start start) const {
+  const std::vector<solver::PodSet>& sets = workload.gang.pod_sets;
+  for (std::size_t p = 0; p < sets.size(); ++p) {
+    const std::int64_t size = slice_size_of(workload.gang, p);
+    if (size == 1 || sets[p].min_count.value_or(size) >= size) continue;
+    Workload cut = workload;
+    cut.gang.pod_sets[p].topology.layers.clear();
+    start.unplaced = p;
+    std::optional<Nomination> found;
+    planner_->pod_counts(cut).search([&](std::span<const std::int64_t> fewer) {
+      counts[p] = fewer[p];
+      if (counts[p] >= size) return false;
+      Nomination tried = evaluate(workload, counts, queue, books, start);
+      const bool fits = tried.can_start();
+      if (fits) found = std::move(tried);
+      return fits;
+    });
+    return found;
+  }
+  return std::nullopt;
 }
 
 /// Room may be short where quota is not, so all resources of a pod set with a topology are
 /// contested.
-void Nominator::find_victims(const FlavorProblem& problem, const FlavorScan& scan,
-                             ClusterUsage& books, Nomination& nomination) const {
+void Nominator::find_victims(const FlavorProblem& problem, std::span<const std::int64_t> placed,
+                             const FlavorScan& scan, ClusterUsage& books,
+                             Nomination& nomination) const {
   Demand demand = preemptor_->demand_of(*problem.workload, *problem.queue, nomination.pod_sets);
   for (std::size_t p = 0; p < scan.pod_sets.size(); ++p) {
     const std::vector<Symbol>& lacking = scan.pod_sets[p].lacking;
@@ -201,8 +235,8 @@ void Nominator::find_victims(const FlavorProblem& problem, const FlavorScan& sca
     }
   }
   demand.place = [&]() -> std::optional<PodSetDecisions> {
-    solver::Answer answer = planner_->place(*problem.workload, problem.counts, scan.choice, books,
-                                            topology::Basis::kFree);
+    solver::Answer answer =
+        planner_->place(*problem.workload, placed, scan.choice, books, topology::Basis::kFree);
     auto* placement = std::get_if<solver::Placement>(&answer);
     if (placement == nullptr) return std::nullopt;
     return planner_->decide(problem.counts, scan.choice, std::move(*placement), books.cluster());
@@ -232,7 +266,9 @@ Nomination Nominator::evaluate(const Workload& workload, std::span<const std::in
   FlavorScan scan =
       scan_flavors(problem, start.from, start.pinned,
                    preemptor_ != nullptr ? preemptor_->oracle(queue) : VictimOracle{});
-  Placing placing(*planner_, problem, scan, books);
+  std::vector<std::int64_t> placed(counts.begin(), counts.end());
+  if (start.unplaced) placed[*start.unplaced] = 0;
+  Placing placing(*planner_, problem, placed, scan, books);
   Nomination nomination;
   nomination.mode = placing.run(mode_of(scan.pod_sets));
   nomination.level = scan.choice.borrowing_level;
@@ -245,7 +281,7 @@ Nomination Nominator::evaluate(const Workload& workload, std::span<const std::in
         planner_->decide(counts, scan.choice, *std::move(placing.placement), books.cluster());
   }
   if (nomination.mode == Mode::kPreempt && preemptor_ != nullptr && preemptor_->may_preempt(queue))
-    find_victims(problem, scan, books, nomination);
+    find_victims(problem, placed, scan, books, nomination);
   nomination.choice = std::move(scan.choice);
   nomination.record = std::move(scan.record);
   return nomination;

@@ -38,8 +38,10 @@ struct Nomination {
 class Nominator {
  public:
   /// All outlive the nominator. Without a preemptor, it finds no victims.
+  /// `predicts`: the answer starts no pod, so it may be one of Kueue that leaves pods without
+  /// nodes.
   Nominator(const Planner& planner, std::span<const Flavor> flavors, QuotaRule rule,
-            Preemptor* preemptor = nullptr);
+            Preemptor* preemptor = nullptr, bool predicts = false);
 
   Nomination nominate(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                       const ScanRecord& from) const;
@@ -56,13 +58,18 @@ class Nominator {
   struct Start {
     const ScanRecord& from;
     const FlavorChoice* pinned;
+    std::optional<std::size_t> unplaced = {};  // a pod set that takes only quota
   };
   Nomination nominate_tree(const Workload& workload, const PlanQueue& queue,
                            ClusterUsage& books) const;
-  void find_victims(const FlavorProblem& problem, const FlavorScan& scan, ClusterUsage& books,
-                    Nomination& nomination) const;
+  void find_victims(const FlavorProblem& problem, std::span<const std::int64_t> placed,
+                    const FlavorScan& scan, ClusterUsage& books, Nomination& nomination) const;
   Nomination search_counts(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                            Start start) const;
+  std::optional<Nomination> below_one_slice(const Workload& workload,
+                                            std::vector<std::int64_t> counts,
+                                            const PlanQueue& queue, ClusterUsage& books,
+                                            Start start) const;
   Nomination evaluate(const Workload& workload, std::span<const std::int64_t> counts,
                       const PlanQueue& queue, ClusterUsage& books, Start start) const;
 
@@ -70,6 +77,7 @@ class Nominator {
   std::span<const Flavor> flavors_;
   QuotaRule rule_;
   Preemptor* preemptor_;
+  bool predicts_;
 };
 
 }  // namespace tessera::core

@@ -138,10 +138,10 @@ PlanReply PlannerState::step(const PlanRequest& request) {
   PlanReply reply;
   worlds().current().end_promises();
   preemptions_ = request.preemptions;
-  // Without a clock, each cycle takes a nanosecond, so that admissions have an order.
+  // Without a clock, all admissions have one time, later than any in the input.
   now_ = request.now != INT64_MIN    ? request.now
          : options_.now == INT64_MIN ? INT64_MIN
-                                     : options_.now + static_cast<std::int64_t>(request.cycle);
+                                     : options_.now + 1;
   for (const auto& [queue, amounts] : request.asked) asked_[queue] = amounts;
   const bool anew = !follow(request);
   Outgoing outgoing(request.cycle, layout_, definitions_->ledger, !options_.ignore_quota, hashes_);

@@ -20,7 +20,8 @@ class Round {
         round_(round),
         windows_(&windows),
         preemptor_(context),
-        nominator_(*context.planner, context.definitions->flavors, context.rule(), &preemptor_),
+        nominator_(*context.planner, context.definitions->flavors, context.rule(), &preemptor_,
+                   context.options->now != INT64_MIN && !context.options->live),
         builder_(context, windows) {}
 
   Plan run(CycleNumber cycle) {
@@ -155,10 +156,23 @@ class Round {
       for (const Victim& each : entry.nomination.preemption.victims) victims.insert(each.held.gang);
       const Preemptor::Gone gone(preemptor_, *entry.workload, std::move(victims));
       if (!has_quota(entry)) return false;
-      if (books().room_for(*entry.workload, entry.nomination.pod_sets)) return true;
+      if (has_room(entry)) return true;
     }
     if (!context_->options->profile.recompute_in_cycle) return false;
     nominate_again(entry);
+    return true;
+  }
+
+  /// Kueue tests each pod set alone. That does no harm to a preemptor for which nothing is held.
+  bool has_room(const Entry& entry) {
+    const std::vector<PodSetDecision>& all = entry.nomination.pod_sets;
+    if (entry.nomination.mode == Mode::kFit || context_->options->profile.hold)
+      return books().room_for(*entry.workload, all);
+    for (std::size_t p = 0; p < all.size(); ++p) {
+      std::vector<PodSetDecision> one(all.size());
+      one[p] = all[p];
+      if (!books().room_for(*entry.workload, one)) return false;
+    }
     return true;
   }
 

@@ -201,6 +201,19 @@ std::vector<std::vector<core::Eviction>> held_victims(const core::OfflineSchedul
   return all;
 }
 
+void tell_without_nodes(const core::OfflineScheduler& engine,
+                        const std::vector<Decision>& decisions, Messages& messages) {
+  for (const Decision& decision : decisions) {
+    if (decision.outcome == Outcome::kPlaced &&
+        std::ranges::any_of(decision.pod_sets, [](const auto& each) {
+          return each.count > 0 && !each.topology_flavor.empty() && each.placement.empty();
+        }))
+      messages.warning(ingest::full_name(engine.workload(decision.workload)) +
+                       ": Kueue admits fewer pods than one slice, and gives them no nodes; set the "
+                       "minimum count to a multiple of the slice size");
+  }
+}
+
 void tell_repeats(const core::OfflineScheduler& engine, Messages& messages) {
   const auto& [all, repeats] = engine.evicted();
   if (!repeats) return;
@@ -393,6 +406,7 @@ int schedule(const ScheduleFlags& flags) {
   }
   if (flags.replace && answer.replaced.empty()) messages.note("no admitted gang lacks nodes");
   tell_repeats(engine, messages);
+  tell_without_nodes(engine, answer.decisions, messages);
   tell_scattered(engine, answer.decisions, messages);
   tell_only_quota(engine, answer.decisions, messages);
   add_results(answer, exit);

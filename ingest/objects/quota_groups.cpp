@@ -122,7 +122,15 @@ ResourceGroup GroupReader::group(Value in, const std::string& path) {
     if (one.text().empty()) {
       context_.error(header_, one, here, "must be the name of a resource");
     } else if (!resources_.emplace(one.text()).second) {
-      FieldErrors(context_, header_, context_.errors).duplicate(one, here, one.text());
+      // Kueue's webhook refuses both cases, but its scheduler has a meaning for the second.
+      const bool in_group =
+          std::count(read.covered.begin(), read.covered.end(), read.covered.back()) > 1;
+      FieldErrors(context_, header_, in_group ? context_.errors : context_.name_faults)
+          .duplicate(one, here, one.text());
+      if (!in_group)
+        context_.warning(
+            header_, one, here,
+            "an earlier group covers " + in_quotes(one.text()) + ", and only that one counts");
     }
   }
   if (read.covered.empty()) {

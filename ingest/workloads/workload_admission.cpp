@@ -82,8 +82,10 @@ void AdmissionReader::read_usage(reader::Value value, const std::string& path,
 void AdmissionReader::take_reclaimed(const solver::PodSet& pod_set,
                                      PodSetAssignment& assignment) const {
   const auto reclaimed = reclaimable_.find(assignment.name);
-  if (reclaimed == reclaimable_.end()) return;
-  const std::int64_t left = std::max<std::int64_t>(0, pod_set.count - reclaimed->second);
+  // The engine shrinks an elastic gang itself.
+  if (reclaimed == reclaimable_.end() && workload_.elastic) return;
+  const std::int64_t left = std::max<std::int64_t>(
+      0, pod_set.count - (reclaimed == reclaimable_.end() ? 0 : reclaimed->second));
   if (left < assignment.count) assignment.usage = scaled(assignment.usage, left, assignment.count);
 }
 

@@ -73,6 +73,7 @@ LoadedSettings with_field(const std::string& path, const std::string& value) {
 
 TEST(Settings, EveryFieldOfTheSchemaTakesItsChoicesOrTheEndsOfItsRange) {
   for (const ProfileField& field : profile_fields()) {
+    if (field.form != ProfileField::Form::kPlain) continue;
     ASSERT_EQ(field.choices.empty(), field.range.has_value()) << field.path;
     std::vector<std::pair<std::string, std::int64_t>> values;
     for (const std::string& choice : field.choices) {
@@ -89,6 +90,15 @@ TEST(Settings, EveryFieldOfTheSchemaTakesItsChoicesOrTheEndsOfItsRange) {
       EXPECT_EQ(field.get(profile), value) << field.path << ": " << text;
       EXPECT_EQ(field.written(profile), text) << field.path;
     }
+  }
+}
+
+TEST(Settings, ListsAndDurationsAreWrittenAsTheyAreRead) {
+  for (const auto& [path, text] : {std::pair("preemption.kaiActions", "[Reclaim, Consolidate]"),
+                                   std::pair("preemption.maxGrace", "1m30s")}) {
+    const LoadedSettings loaded = with_field(path, text);
+    EXPECT_EQ(find_profile_field(path)->written(*loaded.settings.find_profile("x")), text);
+    EXPECT_EQ(with_field(path, "[25h]").errors.size(), 1U);
   }
 }
 
@@ -196,8 +206,8 @@ TEST(Settings, AMistakeNamesItsPlaceAndTheNearestName) {
       {"misspelt choice", "profiles:\n- name: x\n  messages: Kueu\n",
        "config.yaml:5:13: profiles[0].messages: \"Kueu\" is not one of Clear, Kueue (did you mean "
        "\"Kueue\"?)"},
-      {"a key of a later version", "fairSharing: {}\n",
-       "config.yaml:3:1: fairSharing: unknown field"},
+      {"a key of a later version", "admissionFairSharing: {}\n",
+       "config.yaml:3:1: admissionFairSharing: unknown field"},
       {"a misspelt limit", "server: {limits: {maxWatchs: 1}}\n",
        "config.yaml:3:19: server.limits.maxWatchs: unknown field (did you mean \"maxWatches\"?)"},
       {"a time without its unit", "store: {retainJournal: 30}\n",

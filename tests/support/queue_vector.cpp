@@ -22,16 +22,19 @@ using nlohmann::json;
 /// Gates that a profile can turn off, and how.
 const std::map<std::string, const char*> kGates = {
     {"TASRecomputeAssignmentWithinSchedulingCycle", "recomputeInCycle"},
+    {"RecomputeAssignmentUponPreemptionTargetsOverlap", "recomputeOnOverlap"},
     {"PartialAdmission", "partialAdmission"}};
 
 std::string configuration_of(const json& vector) {
   json profile = {{"name", "vector"}, {"extends", "kueue-0.19"}};
   const json gates = vector.value("gates", json::object());
   for (const auto& [gate, on] : gates.items()) {
-    profile[kGates.at(gate)] = on.get<bool>();
+    if (kGates.contains(gate)) profile[kGates.at(gate)] = on.get<bool>();
   }
   json configuration = {
       {"apiVersion", "tessera.dev/v1alpha1"}, {"kind", "Configuration"}, {"profiles", {profile}}};
+  if (!vector.value("fairSharing", json()).is_null())
+    configuration["fairSharing"] = vector["fairSharing"];
   if (vector.contains("resourceTransformations")) {
     configuration["resources"]["transformations"] = vector["resourceTransformations"];
   }
@@ -89,6 +92,34 @@ std::string admission_of(const core::OfflineScheduler& engine, const Decision& d
   return text;
 }
 
+std::string eviction_text(int cycle, const std::string& by, const std::string& victim,
+                          std::string_view reason) {
+  return "cycle " + std::to_string(cycle) + " " + by + " evicts " + victim + " " +
+         std::string(reason);
+}
+
+std::set<std::string> expected_evictions(const json& expected, bool evicts) {
+  std::set<std::string> texts;
+  const auto add = [&](int cycle, const std::string& by, const json& targets) {
+    for (const json& each : targets)
+      texts.insert(eviction_text(cycle, by, each["target"], each["reason"].get<std::string>()));
+  };
+  const json listed = expected.value(evicts ? "preempted" : "preempting", json::object());
+  for (const auto& [key, each] : listed.items())
+    evicts ? add(each["cycle"], each["preemptor"], each["targets"]) : add(1, key, each);
+  return texts;
+}
+
+std::set<std::string> evictions_of(const core::OfflineScheduler& engine) {
+  std::set<std::string> texts;
+  for (const core::Eviction& each : engine.evicted().all) {
+    texts.insert(eviction_text(each.round, engine.workload(each.by).key(),
+                               engine.workload(each.victim).key(),
+                               core::preemption_name(each.reason)));
+  }
+  return texts;
+}
+
 class Comparison {
  public:
   Comparison(const QueueVector& vector, const core::OfflineScheduler& engine)
@@ -112,6 +143,7 @@ class Comparison {
     answer_.differences.clear();
     compare(expected_admissions(vector_), admitted, "");
     const json& expected = vector_.expected;
+    compare(expected_evictions(expected, vector_.evicts), evictions_of(engine_), "");
     std::set<std::string> waiting_for_events;
     for (const json& key : expected.value("inadmissible", json::array())) {
       waiting_for_events.insert(key.get<std::string>());
@@ -178,6 +210,7 @@ QueueVector parse_queue_vector(const std::string& line) {
   for (const json& object : vector["objects"]) parsed.objects += object.dump() + "\n";
   parsed.configuration = configuration_of(vector);
   parsed.one_cycle = vector["cycles"] == "one";
+  parsed.evicts = vector["cycles"] == "evict";
   parsed.expected = vector["expect"];
   return parsed;
 }
@@ -194,6 +227,8 @@ QueueAnswer answer(const QueueVector& vector) {
   for (core::Workload& workload : input.inventory.workloads) workload.invalid.clear();
   core::EngineOptions options;
   options.profile = *loaded.settings.find_profile("vector");
+  options.fair_sharing = loaded.settings.fair_sharing;
+  options.ends_evictions = vector.evicts;
   options.rounds = vector.one_cycle ? 1 : 0;
   core::OfflineScheduler engine(input.inventory, options);
   return Comparison(vector, engine).run(engine.run(input.to_place));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One line of queues-table.jsonl or queues-random.jsonl: a whole cluster, and what Kueue decides on
+// One line of queues-*.jsonl or preemption-*.jsonl: a whole cluster, and what Kueue decides on
 // it. The line runs through the loader, the engine and the encoder.
 #pragma once
 
@@ -13,7 +13,7 @@ struct QueueVector {
   std::string id;
   std::string objects;  // JSON lines
   std::string configuration;
-  bool one_cycle = false;
+  bool one_cycle = false, evicts = false;
   nlohmann::json expected;
 };
 

@@ -333,18 +333,6 @@ TEST(Checks, PlacedWorkloadTellsWhichItWaitsFor) {
   EXPECT_EQ(engine.run({0})[0].waits_for_checks, std::vector<std::string>{"of-f2"});
 }
 
-TEST(Warnings, OneAQueueThatAsksForWhatIsNotEvaluated) {
-  ClusterBuilder builder = two_pools();
-  ClusterQueueRecord& queue = builder.queue("train", {"f2"}, 1);
-  queue.preempts = true;
-  builder.queue("other", {"f2"}, 1);
-  const Inventory inventory = builder.build();
-  const OfflineScheduler engine(inventory, {});
-  EXPECT_EQ(
-      engine.accounting().queue_warnings,
-      std::vector<std::string>{"ClusterQueue train: preemption is not evaluated by this version"});
-}
-
 TEST(Clock, MeasuresEachDecisionAndDecidesNothing) {
   ClusterBuilder builder;
   builder.hosts("b/r1/a:4");

@@ -191,6 +191,56 @@ void expect_nothing_lost(bool power) {
 
 TEST(Crash, KillsLoseNothing) { expect_nothing_lost(false); }
 TEST(Crash, PowerCutsLoseNothing) { expect_nothing_lost(true); }
+
+/// One rack, in a queue that preempts. Job "low" has a pod that runs on n0.
+std::string contested_rack() {
+  const std::string head =
+      R"({"apiVersion":"kueue.x-k8s.io/v1beta2","metadata":{"name":"q"},"kind":)";
+  return rack_nodes(4) + head +
+         R"("Topology","spec":{"levels":[{"nodeLabel":"nvidia.com/gpu.clique"},{"nodeLabel":"kubernetes.io/hostname"}]}}
+)" + head +
+         R"("ResourceFlavor","spec":{"nodeLabels":{"nvidia.com/gpu.clique":"r0"},"topologyName":"q"}}
+)" + head +
+         R"("WorkloadPriorityClass","value":9}
+)" + head +
+         R"("LocalQueue","spec":{"clusterQueue":"q"}}
+)" + head +
+         R"("ClusterQueue","spec":{"namespaceSelector":{},"preemption":{"withinClusterQueue":"LowerPriority"},)"
+         R"("resourceGroups":[{"coveredResources":["nvidia.com/gpu"],"flavors":[{"name":"q","resources":[{"name":"nvidia.com/gpu","nominalQuota":99}]}]}]}}
+)" + rack_job("low", 1, 4, "");
+}
+
+TEST(Crash, APreemptionGoesOnAfterAKillAtEachOfItsSteps) {
+  RunningServer server;
+  ASSERT_TRUE(server.start());
+  const auto holders_after_kill = [&](const http::Request& request) {
+    EXPECT_LT(server.call(request).code, 300);
+    server.end(SIGKILL);
+    EXPECT_TRUE(server.start());
+    std::string names;
+    const api::Json list = server.get(kAllWorkloads);
+    for (const api::Json& each : list["items"])
+      names += api::at(each, "status.admission").is_null()
+                   ? ""
+                   : api::text_at(each, "metadata.name") + " ";
+    return names;
+  };
+  const std::string pods = "/api/v1/namespaces/default/pods";
+  std::string high = rack_job("high", 4, 4, "");
+  high.insert(high.find("\"mark"), R"("kueue.x-k8s.io/priority-class":"q",)");
+  EXPECT_EQ(holders_after_kill({"POST", "/apis/tessera.dev/v1alpha1/batch", {}, contested_rack()}),
+            "job-low ");
+  holders_after_kill(
+      {"POST",
+       pods,
+       {},
+       R"({"apiVersion":"v1","kind":"Pod","metadata":{"name":"p","ownerReferences":[{"apiVersion":"batch/v1","kind":"Job","controller":true,"name":"low"}]},)"
+       R"("spec":{"nodeName":"n0","containers":[{"name":"c","resources":{"limits":{"nvidia.com/gpu":"4"}}}]}})"});
+  EXPECT_EQ(holders_after_kill({"POST", kJobsPath, {}, high}), "job-low ");
+  EXPECT_EQ(holders_after_kill({"POST", kJobsPath, {}, rack_job("small", 1, 4, "")}), "job-low ");
+  EXPECT_EQ(holders_after_kill({"DELETE", pods + "/p"}), "job-high ");
+}
+
 TEST(Crash, PowerCutsFindAStoreWithoutFsync) {
   EXPECT_GT(CrashRun(true, "no-sync", 1).run(200).lost, 0);
 }

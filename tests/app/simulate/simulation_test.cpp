@@ -236,8 +236,8 @@ TEST(Simulation, TheObserverSeesEndsAndStartsInTheirOrder) {
     void admitted(std::int64_t now, const Admitted& gang) override {
       text += std::to_string(now / kSecond) + "+" + gang.workload->name + " ";
     }
-    void evicted(std::int64_t now, GangId, const Workload& workload) override {
-      text += std::to_string(now / kSecond) + "%" + workload.name + " ";
+    void evicted(std::int64_t now, const SimulatedEviction& eviction) override {
+      text += std::to_string(now / kSecond) + "%" + eviction.workload->name + " ";
     }
     void finished(std::int64_t now, GangId gang, const Workload& workload) override {
       text += std::to_string(now / kSecond) + "-" + workload.name + "#" + core::text(gang) + " ";

@@ -68,8 +68,8 @@ std::string queue_text(const core::ClusterQueueRecord& queue) {
                                    : "absent";
   if (queue.borrow_tries_next_flavor) text += " borrow-next";
   if (queue.preempt_tries_next_flavor) text += " preempt-next";
-  if (queue.preempts) text += " preempts";
-  if (queue.fair_sharing) text += " fair";
+  if (queue.preemption.any() || queue.preemption.while_borrowing) text += " preempts";
+  if (queue.weight != core::kUsualWeight) text += " fair";
   for (const auto& [check, flavors] : queue.checks) {
     text += " check:" + check;
     for (const std::string& flavor : flavors) text += "@" + flavor;

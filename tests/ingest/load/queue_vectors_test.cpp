@@ -77,6 +77,12 @@ TEST(QueueVectors, OneRoundGivesTheReferenceAnswer) { check_vectors("queues-tabl
 TEST(QueueVectors, RoundsUntilNothingChangesGiveTheReferenceAnswer) {
   check_vectors("queues-random.jsonl.gz", 1500);
 }
+TEST(QueueVectors, OneRoundEvictsAsTheReference) {
+  check_vectors("preemption-table.jsonl.gz", 150);
+}
+TEST(QueueVectors, RandomClustersEvictAsTheReference) {
+  check_vectors("preemption-random.jsonl.gz", 915);
+}
 
 }  // namespace
 }  // namespace tessera::test

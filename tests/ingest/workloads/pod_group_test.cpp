@@ -325,9 +325,9 @@ TEST(PodGroup, NamesWhatIsNotHonoured) {
   const auto phrases = [](const std::string& spec, const std::string& metadata) {
     return group_workload(load("", pod_group(spec, metadata))).not_honoured;
   };
-  EXPECT_THAT(phrases("preemptibility: non-preemptible, schedulingBackoff: 1",
+  EXPECT_THAT(phrases("preemptibility: semi-preemptible, schedulingBackoff: 1",
                       "labels: {kai.scheduler/node-pool: a}"),
-              ::testing::ElementsAre("spec.preemptibility: non-preemptible",
+              ::testing::ElementsAre("spec.preemptibility: semi-preemptible",
                                      "spec.schedulingBackoff: 1", "label kai.scheduler/node-pool"));
   EXPECT_THAT(phrases("preemptibility: preemptible, schedulingBackoff: -1, preemptionDelay: 30s, "
                       "stalenessGracePeriod: -1s, markUnschedulable: false",

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// Grace periods and checkpoints of preempted gangs in `simulate`.
+#include <gmock/gmock.h>
+
+#include "tests/app/small_simulation.h"
+
+namespace tessera::app_test {
+namespace {
+
+constexpr const char* kPreemptingQueue = R"(
+{apiVersion: kueue.x-k8s.io/v1beta2, kind: ResourceFlavor, metadata: {name: f}}
+---
+{apiVersion: kueue.x-k8s.io/v1beta2, kind: WorkloadPriorityClass, metadata: {name: high}, value: 9}
+---
+{apiVersion: kueue.x-k8s.io/v1beta2, kind: LocalQueue, metadata: {name: q}, spec: {clusterQueue: q}}
+---
+apiVersion: kueue.x-k8s.io/v1beta2
+kind: ClusterQueue
+metadata: {name: q}
+spec:
+  namespaceSelector: {}
+  preemption: {withinClusterQueue: LowerPriority}
+  resourceGroups:
+  - coveredResources: [nvidia.com/gpu]
+    flavors: [{name: f, resources: [{name: nvidia.com/gpu, nominalQuota: 8}]}]
+)";
+
+/// A gang of 8 GPUs runs for 100 s. From 50 s on, one of higher priority wants them for 10 s.
+nlohmann::json preempted(int grace, int checkpoint) {
+  nlohmann::json low = job("low", 2), high = job("high", 2);
+  low["metadata"]["labels"] = high["metadata"]["labels"] = {{"kueue.x-k8s.io/queue-name", "q"}};
+  low["spec"]["template"]["spec"]["terminationGracePeriodSeconds"] = grace;
+  high["metadata"]["labels"]["kueue.x-k8s.io/priority-class"] = "high";
+  nlohmann::json first = nlohmann::json::parse(line(0, 100, low));
+  if (checkpoint > 0) first["checkpointSeconds"] = checkpoint;
+  const Scratch scratch;
+  const Answer run = tessera(simulate(
+      scratch, first.dump() + "\n" + line(50, 10, high),
+      {"-o", "json", "-C", scratch.file("q.yaml", "---" + std::string(kPreemptingQueue))}));
+  EXPECT_EQ(run.exit, 0) << run.err;
+  return nlohmann::json::parse(run.out);
+}
+
+TEST(SimulatedPreemption, AVictimHoldsItsNodesForItsGracePeriodAndStartsFromNothing) {
+  const nlohmann::json report = preempted(5, 0);
+  EXPECT_EQ(report["evictionsByReason"], nlohmann::json({{"InClusterQueue", 1}}));
+  EXPECT_EQ(report["makespanSeconds"], 50 + 5 + 10 + 100);
+  EXPECT_EQ(report["lostGpuSeconds"], 8 * 50);
+}
+
+TEST(SimulatedPreemption, AVictimKeepsTheWorkUpToItsLastCheckpoint) {
+  const nlohmann::json report = preempted(0, 20);
+  EXPECT_EQ(report["makespanSeconds"], 50 + 10 + 60);
+  EXPECT_EQ(report["lostGpuSeconds"], 8 * 10);
+}
+
+TEST(SimulatedPreemption, TheProfileBoundsTheGracePeriod) {
+  EXPECT_EQ(preempted(9999, 0)["makespanSeconds"], 50 + 600 + 10 + 100);
+}
+
+}  // namespace
+}  // namespace tessera::app_test
