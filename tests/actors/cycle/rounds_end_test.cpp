@@ -23,9 +23,12 @@ TEST(RoundsEnd, AreNotOverBeforeTheFirst) {
 TEST(RoundsEnd, AreOverWhenTheScanRecordsRepeat) {
   RoundsEnd rounds;
   rounds.begin_round();
+  EXPECT_FALSE(rounds.are_over(windows("a"))) << "the first round counts as a move";
+  rounds.begin_round();
   EXPECT_FALSE(rounds.are_over(windows("a")));
   EXPECT_FALSE(rounds.are_over(windows("b")));
-  EXPECT_TRUE(rounds.are_over(windows("a")));
+  EXPECT_FALSE(rounds.are_over(windows("a"))) << "the thirtieth round would end in b";
+  EXPECT_TRUE(rounds.are_over(windows("b")));
   EXPECT_TRUE(rounds.are_over(windows("c"))) << "until something comes from outside";
   rounds.resume();
   EXPECT_FALSE(rounds.are_over(windows("a")));
@@ -33,6 +36,7 @@ TEST(RoundsEnd, AreOverWhenTheScanRecordsRepeat) {
 
 TEST(RoundsEnd, GoOnAfterAMove) {
   RoundsEnd rounds;
+  rounds.begin_round();
   rounds.begin_round();
   EXPECT_FALSE(rounds.are_over(windows("a")));
   rounds.note_move();
@@ -43,6 +47,7 @@ TEST(RoundsEnd, GoOnAfterAMove) {
 
 TEST(RoundsEnd, AreOverAfterThirtyIdleOnes) {
   RoundsEnd rounds;
+  rounds.begin_round();
   rounds.begin_round();
   for (int i = 1; i < 30; ++i) EXPECT_FALSE(rounds.are_over(windows(std::to_string(i)))) << i;
   EXPECT_TRUE(rounds.are_over(windows("30")));

@@ -139,7 +139,7 @@ TEST(Reservation, OfABlockedHeadHoldsForItsRoundOnly) {
 
 TEST(Reservation, IsNotMadeByAQueueThatReclaimsFromAny) {
   Inventory inventory = blocked_head({"f1"}).build();
-  inventory.cluster_queues[0].reclaims_any = true;
+  inventory.cluster_queues[0].preemption.within_cohort = PreemptionPolicy::Whom::kAny;
   EXPECT_EQ(rounds_text(inventory), "1 y f1, head inadmissible 1");
 }
 

@@ -78,8 +78,8 @@ std::string queue_text(const core::ClusterQueueRecord& queue) {
 }
 
 std::string cohort_text(const core::CohortRecord& cohort) {
-  return cohort.name + " parent=" + cohort.parent + (cohort.fair_sharing ? " fair" : "") +
-         groups_text(cohort.groups);
+  return cohort.name + " parent=" + cohort.parent +
+         (cohort.weight != core::kUsualWeight ? " fair" : "") + groups_text(cohort.groups);
 }
 
 std::string levels_text(const topology::TopologySpec& topology) {

@@ -61,7 +61,7 @@ RefusedWorkload refused() {
   refusal.causes = {{solver::CauseCount::Kind::kResource, "cpu", 4}};
   rejection.refusal = refusal;
   refused.attempt.rejections = {rejection};
-  refused.round = RoundOutcome{2, false, false, Severity::kQuota};
+  refused.round = RoundOutcome{2, false, false, false, Severity::kQuota};
   return refused;
 }
 
@@ -170,7 +170,7 @@ const Edit kDecided[] = {
     {"ARoundInsteadOfAResource",  // without marks both would end in "1 0 "
      [](CycleRecord& r) {
        r.refused[0].attempt.uncovered.reset();
-       r.refused[0].round = RoundOutcome{1, false, false, {}};
+       r.refused[0].round = RoundOutcome{1, false, false, false, {}};
      }},
     {"AResourceInsteadOfARound",
      [](CycleRecord& r) {
