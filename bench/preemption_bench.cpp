@@ -113,7 +113,6 @@ void run_preemption(benchmark::State& state, const ContestSpec& spec) {
   core::EngineOptions options;
   options.profile.victims = spec.victims;
   std::optional<Contest> contest;
-  std::size_t victims = 0;
   Timings timings(state);
   for (auto _ : state) {
     if (!contest || !spec.warm) {
@@ -125,8 +124,7 @@ void run_preemption(benchmark::State& state, const ContestSpec& spec) {
     timings.time([&] { records = contest->run(std::move(arrival)); });
     repair.emplace_back(core::Finish{records.front()->submitted().front().gang});
     for (const core::RefusedWorkload& refused : records.front()->refused) {
-      for (std::size_t i = 0; refused.preemption && i < refused.preemption->victims.size();
-           ++i, ++victims) {
+      for (std::size_t i = 0; refused.preemption && i < refused.preemption->victims.size(); ++i) {
         const core::Admitted& held = refused.preemption->victims[i].held;
         repair.emplace_back(core::Finish{held.gang});
         repair.emplace_back(core::Submit{held.workload, core::kNoGang, true});
@@ -135,8 +133,6 @@ void run_preemption(benchmark::State& state, const ContestSpec& spec) {
     contest->run(std::move(repair));
   }
   timings.report();
-  state.SetLabel(std::to_string(victims / static_cast<std::size_t>(state.iterations())) +
-                 " victims");
 }
 
 void run_fair_round(benchmark::State& state, std::uint32_t nodes, std::uint32_t queues) {
@@ -173,13 +169,14 @@ void add_preemption_rows() {
   as_kueue.name = "kueue";
   as_kueue.victims = config::Victims::kKueue;
   for (const ContestSpec& spec :
-       {small, as_kueue, ContestSpec{.name = "200"}, ContestSpec{.name = "2000", .pods = 2000},
-        ContestSpec{.name = "20000", .pods = 20'000}, ContestSpec{.name = "nobody", .lower = 0},
-        ContestSpec{.name = "in_vain", .lower = 5}}) {
+       {small, as_kueue, ContestSpec{.name = "200 pods"},
+        ContestSpec{.name = "2,000 pods", .pods = 2000},
+        ContestSpec{.name = "20,000 pods", .pods = 20'000},
+        ContestSpec{.name = "nobody", .lower = 0}, ContestSpec{.name = "in vain", .lower = 5}}) {
     add_row("BM_Preemption", spec.nodes, spec.name, spec.pods > 2000 ? 10 : 100,
             [=](benchmark::State& state) { run_preemption(state, spec); });
   }
-  add_row("BM_FairRound", 10'000, "1000_queues", 100,
+  add_row("BM_FairRound", 10'000, "queues", 100,
           [](benchmark::State& state) { run_fair_round(state, 10'000, 1000); });
 }
 

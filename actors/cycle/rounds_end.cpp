@@ -21,7 +21,7 @@ void RoundsEnd::resume() {
 bool RoundsEnd::are_over(const std::map<std::uint32_t, Window>& windows) {
   if (over_) return true;
   if (round_ == 0) return false;
-  if (moved_ || round_ == 1) {
+  if (moved_) {
     moved_ = false;
     idle_rounds_ = 0;
     seen_.clear();
@@ -31,10 +31,14 @@ bool RoundsEnd::are_over(const std::map<std::uint32_t, Window>& windows) {
   for (const auto& [queue, window] : windows) {
     records += std::to_string(queue) + '=' + window.unfinished;
   }
-  // Rounds that repeat end in the state in which they would be after all idle rounds.
-  const int before = std::exchange(seen_[records], ++idle_rounds_);
+  // Rounds that repeat end in the state in which they would be after all idle rounds. The first is
+  // not idle.
+  if (round_ > 1) ++idle_rounds_;
+  const int period =
+      idle_rounds_ -
+      std::exchange(seen_.try_emplace(records, idle_rounds_).first->second, idle_rounds_);
   over_ = idle_rounds_ >= kMostIdleRounds ||
-          (before > 0 && (kMostIdleRounds - idle_rounds_) % (idle_rounds_ - before) == 0);
+          (period > 0 && (kMostIdleRounds - idle_rounds_) % period == 0);
   return over_;
 }
 

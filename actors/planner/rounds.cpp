@@ -139,10 +139,16 @@ class Round {
   }
 
   void nominate_again(Entry& entry) {
-    if (preemptor_.may_preempt(*entry.queue))
-      preemptor_.search_for(gang_of(entry), builder_.placed_gangs());
-    entry.nomination =
-        nominator_.nominate_again(*entry.workload, *entry.queue, books(), entry.nomination);
+    const auto again = [&](std::set<GangId> spared) {
+      if (preemptor_.may_preempt(*entry.queue))
+        preemptor_.search_for(gang_of(entry), std::move(spared));
+      return nominator_.nominate_again(*entry.workload, *entry.queue, books(), entry.nomination);
+    };
+    // Listing the gangs of this round is slow, and matters only to an entry that does not fit.
+    Nomination next = again({});
+    if (next.mode != Mode::kFit && preemptor_.may_preempt(*entry.queue))
+      next = again(builder_.placed_gangs());
+    entry.nomination = std::move(next);
   }
 
   /// Tests the entry on the running books without all victims so far and its own, and may nominate

@@ -82,10 +82,8 @@ void AdmissionReader::read_usage(reader::Value value, const std::string& path,
 void AdmissionReader::take_reclaimed(const solver::PodSet& pod_set,
                                      PodSetAssignment& assignment) const {
   const auto reclaimed = reclaimable_.find(assignment.name);
-  // The engine shrinks an elastic gang itself.
-  if (reclaimed == reclaimable_.end() && workload_.elastic) return;
-  const std::int64_t left = std::max<std::int64_t>(
-      0, pod_set.count - (reclaimed == reclaimable_.end() ? 0 : reclaimed->second));
+  if (reclaimed == reclaimable_.end()) return;
+  const std::int64_t left = std::max<std::int64_t>(0, pod_set.count - reclaimed->second);
   if (left < assignment.count) assignment.usage = scaled(assignment.usage, left, assignment.count);
 }
 
@@ -272,6 +270,17 @@ Amounts request_of_use(const PodSetAssignment& assignment) {
     request.set(use.resource, use.value / assignment.count + (rest ? 1 : 0));
   }
   return request;
+}
+
+void fit_usage_to_spec(core::Workload& workload) {
+  const auto& reclaimable = workload.status.reclaimable;
+  for (PodSetAssignment& held : workload.status.admission->pod_sets) {
+    const solver::PodSet* asked = find_pod_set(workload, held.name);
+    if (asked != nullptr && !asked->request.empty() && asked->count < held.count &&
+        std::ranges::find(reclaimable, held.name, &core::ReclaimablePods::pod_set) ==
+            reclaimable.end())
+      held.usage = scaled(held.usage, asked->count, held.count);
+  }
 }
 
 core::Admission read_admission(ReadContext& context, const ObjectHeader& header,

@@ -28,4 +28,7 @@ const solver::PodSet* find_pod_set(const core::Workload& workload, const std::st
 /// not say how many pods that are.
 topology::Amounts request_of_use(const core::PodSetAssignment& assignment);
 
+/// As in Kueue, an admission holds quota for no more pods than the spec has.
+void fit_usage_to_spec(core::Workload& workload);
+
 }  // namespace tessera::ingest

@@ -311,6 +311,7 @@ void WorkloadReader::read() {
   const bool broken = header_.faulty || context_.error_count() != errors_before;
   const bool holds = workload_.status.admission && !workload_.gang.pod_sets.empty();
   if (broken && !holds) return;
+  if (holds && !broken && !workload_.elastic) fit_usage_to_spec(workload_);
   if (holds) take_requests_of_admission(broken);
   context_.workload_objects.emplace_back(header_, std::move(workload_));
 }

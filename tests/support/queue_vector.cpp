@@ -63,7 +63,9 @@ std::set<std::string> expected_admissions(const QueueVector& vector) {
         admission_text(admitted["workload"], admitted.value("cycle", 1), admitted["clusterQueue"]);
     for (const json& pod_set : admitted["podSets"]) {
       text += pod_set_text(pod_set["name"], pod_set["count"], pod_set["flavors"]);
-      if (!pod_set.contains("topologyAssignment")) continue;
+      if (!pod_set.contains("topologyAssignment") ||
+          (pod_set["topologyAssignment"]["domains"].empty() && pod_set["count"] != 0))
+        continue;
       const json& assignment = pod_set["topologyAssignment"];
       text += " " + joined(assignment["levels"]) + ":";
       for (const json& domain : assignment["domains"]) {

@@ -23,7 +23,6 @@ TEST(RoundsEnd, AreNotOverBeforeTheFirst) {
 TEST(RoundsEnd, AreOverWhenTheScanRecordsRepeat) {
   RoundsEnd rounds;
   rounds.begin_round();
-  EXPECT_FALSE(rounds.are_over(windows("a"))) << "the first round counts as a move";
   rounds.begin_round();
   EXPECT_FALSE(rounds.are_over(windows("a")));
   EXPECT_FALSE(rounds.are_over(windows("b")));

@@ -138,7 +138,10 @@ TEST(Reservation, OfABlockedHeadHoldsForItsRoundOnly) {
 }
 
 TEST(Reservation, IsNotMadeByAQueueThatReclaimsFromAny) {
-  Inventory inventory = blocked_head({"f1"}).build();
+  ClusterBuilder builder = blocked_head({"f1"});
+  builder.queue("c", {"f1"}, 0, "co").stop = StopPolicy::kHold;  // its gangs are no candidates
+  Inventory inventory = builder.build();
+  inventory.workloads[test::find(inventory, "j")].status.admission->cluster_queue = "c";
   inventory.cluster_queues[0].preemption.within_cohort = PreemptionPolicy::Whom::kAny;
   EXPECT_EQ(rounds_text(inventory), "1 y f1, head inadmissible 1");
 }

@@ -22,7 +22,7 @@ struct KaiActions : testing::Test {
     inventory = builder.build();
   }
 
-  std::string evictions(config::KaiAction action, std::int64_t now = 100) const {
+  std::string evictions(config::KaiAction action, std::int64_t now = 90) const {
     core::EngineOptions options;
     options.profile.kai_actions = action;
     options.now = now;

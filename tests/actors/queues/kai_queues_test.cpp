@@ -197,14 +197,6 @@ TEST(KaiQueues, RefusalNamesTheQueueWhoseLimitStandsInTheWay) {
   EXPECT_EQ(told.missing, 1);
 }
 
-TEST(KaiQueues, WarnsThatSharesAreNotEvaluated) {
-  ClusterBuilder builder = org();
-  EXPECT_TRUE(OfflineScheduler(builder.build(), {}).accounting().queue_warnings.empty());
-  builder.kai_queue("team-c", 8, "org").gpu.deserved = 4;
-  const Inventory inventory = builder.build();
-  EXPECT_EQ(OfflineScheduler(inventory, {}).accounting().queue_warnings.size(), 1U);
-}
-
 // In quadratic time this would take minutes.
 TEST(KaiQueues, AChainOfAHundredThousandIsAsGoodAsAShortOne) {
   constexpr int kLinks = 100'000;

@@ -25,13 +25,13 @@ spec:
     flavors: [{name: f, resources: [{name: nvidia.com/gpu, nominalQuota: 8}]}]
 )";
 
-/// A gang of 8 GPUs runs for 100 s. From 50 s on, one of higher priority wants them for 10 s.
+/// A gang of 8 GPUs runs for 1,000 s. From 50 s on, one of higher priority wants them for 10 s.
 nlohmann::json preempted(int grace, int checkpoint) {
   nlohmann::json low = job("low", 2), high = job("high", 2);
   low["metadata"]["labels"] = high["metadata"]["labels"] = {{"kueue.x-k8s.io/queue-name", "q"}};
   low["spec"]["template"]["spec"]["terminationGracePeriodSeconds"] = grace;
   high["metadata"]["labels"]["kueue.x-k8s.io/priority-class"] = "high";
-  nlohmann::json first = nlohmann::json::parse(line(0, 100, low));
+  nlohmann::json first = nlohmann::json::parse(line(0, 1000, low));
   if (checkpoint > 0) first["checkpointSeconds"] = checkpoint;
   const Scratch scratch;
   const Answer run = tessera(simulate(
@@ -44,18 +44,18 @@ nlohmann::json preempted(int grace, int checkpoint) {
 TEST(SimulatedPreemption, AVictimHoldsItsNodesForItsGracePeriodAndStartsFromNothing) {
   const nlohmann::json report = preempted(5, 0);
   EXPECT_EQ(report["evictionsByReason"], nlohmann::json({{"InClusterQueue", 1}}));
-  EXPECT_EQ(report["makespanSeconds"], 50 + 5 + 10 + 100);
-  EXPECT_EQ(report["lostGpuSeconds"], 8 * 50);
+  EXPECT_EQ(report["makespanSeconds"], 50 + 5 + 10 + 1000);
+  EXPECT_EQ(report["lostGpuSeconds"], 8 * 55);
 }
 
 TEST(SimulatedPreemption, AVictimKeepsTheWorkUpToItsLastCheckpoint) {
   const nlohmann::json report = preempted(0, 20);
-  EXPECT_EQ(report["makespanSeconds"], 50 + 10 + 60);
+  EXPECT_EQ(report["makespanSeconds"], 50 + 10 + 960);
   EXPECT_EQ(report["lostGpuSeconds"], 8 * 10);
 }
 
 TEST(SimulatedPreemption, TheProfileBoundsTheGracePeriod) {
-  EXPECT_EQ(preempted(9999, 0)["makespanSeconds"], 50 + 600 + 10 + 100);
+  EXPECT_EQ(preempted(9999, 0)["makespanSeconds"], 50 + 600 + 10 + 1000);
 }
 
 }  // namespace
