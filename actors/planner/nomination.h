@@ -12,7 +12,7 @@
 
 #include "actors/flavors/flavor_scan.h"
 #include "actors/planner/planner.h"
-#include "actors/preemption/preemptor.h"
+#include "actors/planner/preemptor.h"
 
 namespace tessera::core {
 

@@ -2,7 +2,7 @@
 // The turns of the gangs for which room is held. They come before all other gangs of a plan.
 #pragma once
 
-#include "actors/preemption/preemptor.h"
+#include "actors/planner/preemptor.h"
 
 namespace tessera::core {
 

@@ -5,10 +5,10 @@
 #include <tuple>
 
 #include "actors/planner/as_planned.h"
+#include "actors/planner/fair_order.h"
 #include "actors/planner/growth.h"
 #include "actors/planner/nomination.h"
 #include "actors/planner/promised.h"
-#include "actors/preemption/fair_order.h"
 
 namespace tessera::core {
 namespace {

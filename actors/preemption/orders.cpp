@@ -5,8 +5,6 @@
 #include <numeric>
 #include <unordered_set>
 
-#include "actors/preemption/search.h"
-
 namespace tessera::core {
 namespace {
 
@@ -164,6 +162,15 @@ const Candidates& Orders::rest() {
   std::sort(all.begin(), all.end());
   for (const Stake& each : all) rest_.push_back(each.candidate);
   return rest_;
+}
+
+/// Whole seconds, so that sums are exact in any order.
+double lost_work(const Candidate& candidate, std::int64_t now) {
+  constexpr std::int64_t kSecond = 1'000'000'000;
+  const Holder& holder = *candidate.holder;
+  if (candidate.evicting || holder.since >= now) return 0;
+  const std::int64_t seconds = topology::saturating_sub(now, holder.since) / kSecond;
+  return static_cast<double>(seconds) * static_cast<double>(holder.gpus);
 }
 
 }  // namespace tessera::core

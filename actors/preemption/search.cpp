@@ -202,15 +202,6 @@ class FewestSearch {
 
 }  // namespace
 
-/// Whole seconds, so that sums are exact in any order.
-double lost_work(const Candidate& candidate, std::int64_t now) {
-  constexpr std::int64_t kSecond = 1'000'000'000;
-  const Holder& holder = *candidate.holder;
-  if (candidate.evicting || holder.since >= now) return 0;
-  const std::int64_t seconds = topology::saturating_sub(now, holder.since) / kSecond;
-  return static_cast<double>(seconds) * static_cast<double>(holder.gpus);
-}
-
 Chosen victims_as_kueue(Rules& rules, Overlay& overlay) {
   Chosen chosen;
   for (const bool borrows : rules.attempts()) {

@@ -21,7 +21,4 @@ Chosen victims_as_kueue(Rules& rules, Overlay& overlay);
 /// more.
 Chosen fewest_victims(Rules& rules, Overlay& overlay, std::int64_t now, std::int64_t steps);
 
-/// GPU seconds. 0 if a time is unknown, or if it is being evicted anyway.
-double lost_work(const Candidate& candidate, std::int64_t now);
-
 }  // namespace tessera::core

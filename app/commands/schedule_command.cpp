@@ -205,7 +205,7 @@ void tell_without_nodes(const core::OfflineScheduler& engine,
                         const std::vector<Decision>& decisions, Messages& messages) {
   for (const Decision& decision : decisions) {
     if (decision.outcome == Outcome::kPlaced &&
-        std::ranges::any_of(decision.pod_sets, [](const auto& each) {
+        std::any_of(decision.pod_sets.begin(), decision.pod_sets.end(), [](const auto& each) {
           return each.count > 0 && !each.topology_flavor.empty() && each.placement.empty();
         }))
       messages.warning(ingest::full_name(engine.workload(decision.workload)) +

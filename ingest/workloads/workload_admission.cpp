@@ -277,8 +277,8 @@ void fit_usage_to_spec(core::Workload& workload) {
   for (PodSetAssignment& held : workload.status.admission->pod_sets) {
     const solver::PodSet* asked = find_pod_set(workload, held.name);
     if (asked != nullptr && !asked->request.empty() && asked->count < held.count &&
-        std::ranges::find(reclaimable, held.name, &core::ReclaimablePods::pod_set) ==
-            reclaimable.end())
+        std::none_of(reclaimable.begin(), reclaimable.end(),
+                     [&](const auto& each) { return each.pod_set == held.name; }))
       held.usage = scaled(held.usage, asked->count, held.count);
   }
 }

@@ -10,7 +10,6 @@
 #include "output/json/json_text.h"
 #include "output/json/placed_assignment.h"
 #include "output/json/pod_set_json.h"
-#include "output/json/workload_json.h"
 #include "output/text/binding_text.h"
 #include "output/text/decision_text.h"
 #include "output/text/explanation.h"

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "ingest/annotations/annotation_keys.h"
+#include "output/json/placed_assignment.h"
 
 namespace tessera::output {
 namespace {
@@ -127,6 +128,20 @@ Json pod_set_json(const solver::PodSet& pod_set, bool layer_list) {
   Json request = topology_request_json(pod_set, layer_list);
   if (!request.empty()) out["topologyRequest"] = std::move(request);
   return out;
+}
+
+Json admission_json(const core::Admission& admission, AssignmentVersion version, SliceForm form) {
+  Json list = Json::array();
+  for (const core::PodSetAssignment& pod_set : admission.pod_sets) {
+    Json& out = list.emplace_back(Json{{"name", pod_set.name},
+                                       {"flavors", flavors_json(pod_set.flavors)},
+                                       {"resourceUsage", amounts_json(pod_set.usage)},
+                                       {"count", pod_set.count}});
+    if (!pod_set.levels.empty())
+      out["topologyAssignment"] = assignment_json(assignment_of(pod_set), version, form);
+    if (pod_set.delayed) out["delayedTopologyRequest"] = "Pending";
+  }
+  return Json{{"clusterQueue", admission.cluster_queue}, {"podSetAssignments", std::move(list)}};
 }
 
 }  // namespace tessera::output

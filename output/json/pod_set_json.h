@@ -10,6 +10,7 @@
 
 #include "model/assignment.h"
 #include "model/workload.h"
+#include "output/json/assignment_json.h"
 #include "solver/gang/gang.h"
 
 namespace tessera::output {
@@ -27,5 +28,9 @@ nlohmann::ordered_json flavors_json(const core::ResourceFlavors& flavors);
 
 /// {"cpu": "1500m", ...}
 nlohmann::ordered_json amounts_json(const topology::Amounts& amounts);
+
+/// status.admission
+nlohmann::ordered_json admission_json(const core::Admission& admission, AssignmentVersion version,
+                                      SliceForm form = SliceForm::kByHostnamePrefix);
 
 }  // namespace tessera::output

@@ -285,20 +285,6 @@ Json workload_json(const ClusterView& cluster, const Decision& decision,
   return out;
 }
 
-Json admission_json(const core::Admission& admission, AssignmentVersion version, SliceForm form) {
-  Json list = Json::array();
-  for (const core::PodSetAssignment& pod_set : admission.pod_sets) {
-    Json& out = list.emplace_back(Json{{"name", pod_set.name},
-                                       {"flavors", flavors_json(pod_set.flavors)},
-                                       {"resourceUsage", amounts_json(pod_set.usage)},
-                                       {"count", pod_set.count}});
-    if (!pod_set.levels.empty())
-      out["topologyAssignment"] = assignment_json(assignment_of(pod_set), version, form);
-    if (pod_set.delayed) out["delayedTopologyRequest"] = "Pending";
-  }
-  return Json{{"clusterQueue", admission.cluster_queue}, {"podSetAssignments", std::move(list)}};
-}
-
 Json victim_workload_json(const ClusterView& cluster, std::span<const core::Eviction> evictions,
                           const WorkloadJsonOptions& options) {
   const core::Eviction& first = evictions.front();

@@ -35,9 +35,6 @@ nlohmann::ordered_json workload_json(const core::ClusterView& cluster,
                                      const core::Decision& decision, const core::Evidence& evidence,
                                      const WorkloadJsonOptions& options);
 
-/// status.admission
-nlohmann::ordered_json admission_json(const core::Admission& admission, AssignmentVersion version,
-                                      SliceForm form = SliceForm::kByHostnamePrefix);
 /// An admitted Workload of the input that is to be evicted. `evictions`: its own, at least one.
 nlohmann::ordered_json victim_workload_json(const core::ClusterView& cluster,
                                             std::span<const core::Eviction> evictions,

@@ -9,7 +9,6 @@
 #include "output/text/preemption_text.h"
 #include "output/text/refusal_text.h"
 #include "output/text/rejection_text.h"
-#include "output/text/replacement_text.h"
 #include "topology/text/wording.h"
 
 namespace tessera::output {

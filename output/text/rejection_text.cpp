@@ -7,6 +7,7 @@
 #include "output/text/kueue_text.h"
 #include "output/text/names.h"
 #include "topology/text/nearest.h"
+#include "topology/text/wording.h"
 
 namespace tessera::output {
 namespace {
@@ -154,6 +155,31 @@ std::string clear_rejection(const core::ClusterView& cluster, const FlavorReject
       return flavor + " was not its choice for " + r.resource.str() + " when the round began";
   }
   return {};
+}
+
+std::string lacking_text(const solver::Refusal& refusal, const topology::TopologySpec* topology) {
+  using solver::Obstacle;
+  if (refusal.obstacle == Obstacle::kStaleDomain)
+    return "its other pods are on " + refusal.level_a.str() + ", which is not usable either";
+  if (refusal.obstacle == Obstacle::kTreeBounded)
+    return "no place was found within the steps of the search";
+  if (topology != nullptr && refusal.obstacle == Obstacle::kDomainShort)
+    return level_name(*topology, refusal.level) + " " + refusal.level_b.str() + " needs " +
+           counted(refusal.need, "pod", "pods") + ", has room for " + std::to_string(refusal.fits);
+  if (refusal.obstacle == Obstacle::kNoneFits || refusal.obstacle == Obstacle::kSomeFit)
+    return "it needs " + counted(refusal.need * refusal.slice_size, "pod", "pods") +
+           ", and its topology request leaves room for " +
+           std::to_string(refusal.fits * refusal.slice_size);
+  return "the domains that its topology request allows lack the room";
+}
+
+std::string failure_text(const core::ClusterView& cluster, const core::FlavorRejection& rejection) {
+  const topology::TopologySpec* topology = topology_of(cluster, rejection.flavor);
+  if (cluster.profile().messages == config::Messages::kKueue && topology != nullptr)
+    return kueue_rejection(cluster, rejection);
+  if (!rejection.refusal || solver::is_invalid(rejection.refusal->obstacle))
+    return clear_rejection(cluster, rejection);
+  return lacking_text(*rejection.refusal, topology);
 }
 
 }  // namespace tessera::output

@@ -28,4 +28,10 @@ std::string absent_text(const core::ClusterView& cluster, const std::string& kin
                         const std::string& namespace_name, const std::string& name,
                         const std::string& said);
 
+/// Why pods find no place beside those that their gang keeps: "rack nvl-2 needs 2 pods, has room
+/// for 1". `topology` is that of the rejection's flavor, or null.
+std::string lacking_text(const solver::Refusal& refusal, const topology::TopologySpec* topology);
+/// The same, in the words that the profile asks for.
+std::string failure_text(const core::ClusterView& cluster, const core::FlavorRejection& rejection);
+
 }  // namespace tessera::output

@@ -86,31 +86,6 @@ std::string broken_line(const core::Inventory& inventory, std::size_t workload,
          printable(by_cause(found[0], words)) + "\n";
 }
 
-std::string lacking_text(const solver::Refusal& refusal, const topology::TopologySpec* topology) {
-  using solver::Obstacle;
-  if (refusal.obstacle == Obstacle::kStaleDomain)
-    return "its other pods are on " + refusal.level_a.str() + ", which is not usable either";
-  if (refusal.obstacle == Obstacle::kTreeBounded)
-    return "no place was found within the steps of the search";
-  if (topology != nullptr && refusal.obstacle == Obstacle::kDomainShort)
-    return level_name(*topology, refusal.level) + " " + refusal.level_b.str() + " needs " +
-           counted(refusal.need, "pod", "pods") + ", has room for " + std::to_string(refusal.fits);
-  if (refusal.obstacle == Obstacle::kNoneFits || refusal.obstacle == Obstacle::kSomeFit)
-    return "it needs " + counted(refusal.need * refusal.slice_size, "pod", "pods") +
-           ", and its topology request leaves room for " +
-           std::to_string(refusal.fits * refusal.slice_size);
-  return "the domains that its topology request allows lack the room";
-}
-
-std::string failure_text(const core::ClusterView& cluster, const core::FlavorRejection& rejection) {
-  const topology::TopologySpec* topology = topology_of(cluster, rejection.flavor);
-  if (cluster.profile().messages == config::Messages::kKueue && topology != nullptr)
-    return kueue_rejection(cluster, rejection);
-  if (!rejection.refusal || solver::is_invalid(rejection.refusal->obstacle))
-    return clear_rejection(cluster, rejection);
-  return lacking_text(*rejection.refusal, topology);
-}
-
 core::Reason failure_reason(const core::Replacement& replacement) {
   return replacement.hosts.empty() ? core::Reason::kTopologyFit : core::Reason::kNodeHealth;
 }

@@ -10,6 +10,7 @@
 #include "actors/engine/offline_scheduler.h"
 #include "actors/explain/broken_gangs.h"
 #include "output/text/decision_table.h"
+#include "output/text/rejection_text.h"
 
 namespace tessera::output {
 
@@ -23,11 +24,6 @@ std::string broken_warning(const core::Inventory& inventory,
 std::string broken_line(const core::Inventory& inventory, std::size_t workload,
                         std::int64_t now_seconds);
 
-/// Why pods find no place beside those that their gang keeps: "rack nvl-2 needs 2 pods, has room
-/// for 1". `topology` is that of the rejection's flavor, or null.
-std::string lacking_text(const solver::Refusal& refusal, const topology::TopologySpec* topology);
-/// The same, in the words that the profile asks for.
-std::string failure_text(const core::ClusterView& cluster, const core::FlavorRejection& rejection);
 /// NodeHealth, or TopologyFit for a second pass.
 core::Reason failure_reason(const core::Replacement& replacement);
 

@@ -13,7 +13,6 @@
 #include "output/json/assignment_json.h"
 #include "output/json/placed_assignment.h"
 #include "output/json/pod_set_json.h"
-#include "output/json/workload_json.h"
 #include "server/api/api_json.h"
 #include "server/api/item.h"
 #include "server/objects/canonical_text.h"

@@ -9,7 +9,6 @@
 #include "ingest/link/topologies.h"
 #include "model/resize.h"
 #include "server/objects/follow_pods.h"
-#include "server/objects/gang_update.h"
 
 namespace tessera::live {
 namespace {
@@ -377,7 +376,9 @@ Observation WorkloadStore::observe(const std::string& key) const {
 Observation WorkloadStore::observe_recovery(const std::string& key) const {
   const GangPtr gang = find(key);
   const auto pods = pods_.find(key);
-  const bool unready = watches_recovery_ && (gang->ready_withdrawn || !lost_hosts(*gang).empty() ||
+  const bool has_lost_host = std::any_of(gang->broken.begin(), gang->broken.end(),
+                                         [](const auto& each) { return each.lost; });
+  const bool unready = watches_recovery_ && (gang->ready_withdrawn || has_lost_host ||
                                              (pods != pods_.end() && pods->second.unready > 0));
   if (unready == (gang->unready_since != INT64_MIN)) return Observation::kNone;
   return unready ? Observation::kPodsUnready : Observation::kPodsReady;

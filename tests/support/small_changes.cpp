@@ -136,6 +136,9 @@ std::string apply(const Remedy& remedy, std::size_t workload, std::size_t pod_se
       return raise(inventory, refused.queue, remedy.subject);
     case Remedy::Kind::kDrop:
       return "a flat gang has no exclusive or spread rule to drop";
+    case Remedy::Kind::kPolicy:
+    case Remedy::Kind::kHead:
+      return "these gangs have no priorities, so none can preempt";
   }
   return "unknown";
 }

@@ -68,7 +68,7 @@ struct Scene {
     const auto free = free_gpus(gone);
     for (std::size_t host = 0; host < free.size(); ++host)
       room.at(host / kRackHosts) += free[host] / pod_gpus;
-    return std::ranges::max(room) >= pods;
+    return std::max(room[0], room[1]) >= pods;
   }
   std::int64_t usage(std::size_t queue, unsigned gone) const {
     std::int64_t sum = 0;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "actors/preemption/fair_order.h"
+#include "actors/planner/fair_order.h"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "actors/preemption/preemptor.h"
+#include "actors/planner/preemptor.h"
 
 #include <algorithm>
 

@@ -2,7 +2,7 @@
 // The order of the heads of queues under Kueue's fair sharing and under KAI's shares.
 #pragma once
 
-#include "actors/preemption/preemptor.h"
+#include "actors/planner/preemptor.h"
 #include "actors/quota/tournament.h"
 
 namespace tessera::core {
