@@ -105,7 +105,7 @@ VictimOracle Preemptor::oracle(const PlanQueue& queue) {
   return out;
 }
 
-Preemption Preemptor::choose(Rules& rules, Overlay& overlay) {
+Preemption Preemptor::choose(Rules& rules, Overlay& overlay) const {
   const config::Profile& profile = context_.options->profile;
   Chosen chosen = profile.victims == config::Victims::kKueue
                       ? victims_as_kueue(rules, overlay)

@@ -63,7 +63,7 @@ class Preemptor {
   ClusterUsage& books() const { return context_.worlds->current(); }
   Contest contest_of(Overlay& overlay) const;
   std::unique_ptr<Rules> kueue_rules(const Contest& contest, const PlanQueue& queue);
-  Preemption choose(Rules& rules, Overlay& overlay);
+  Preemption choose(Rules& rules, Overlay& overlay) const;
   Preemption search_kai(const Demand& demand);
   bool place_again(const Demand& demand, const Candidates& victims, std::vector<Admission>& places);
   Admission admission_for(const Workload& workload, const PlanQueue& queue,

@@ -51,6 +51,7 @@ class Orders {
     std::int64_t gangs = 0;
     double lost = 0;
     std::size_t begin = 0, end = 0;
+    // NOLINTNEXTLINE(modernize-use-nullptr): the 0 is in the comparison that the compiler writes
     friend auto operator<=>(const Scope&, const Scope&) = default;
   };
 

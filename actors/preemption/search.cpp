@@ -35,6 +35,7 @@ struct Cost {
   Cost with(const Candidate& more, std::int64_t now) const {
     return {gangs + (more.evicting ? 0 : 1), lost + lost_work(more, now), members + 1};
   }
+  // NOLINTNEXTLINE(modernize-use-nullptr): the 0 is in the comparison that the compiler writes
   friend auto operator<=>(const Cost&, const Cost&) = default;
 };
 

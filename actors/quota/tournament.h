@@ -22,6 +22,7 @@ class Tournament {
     std::array<std::int64_t, 4> ranks{};
     Share share = {}, second_share = {};
     std::array<std::int64_t, 4> ties{};
+    // NOLINTNEXTLINE(modernize-use-nullptr): the 0 is in the comparison that the compiler writes
     friend auto operator<=>(const Bid&, const Bid&) = default;
   };
   /// What `node` bids for an entry of a queue at or below it.
