@@ -272,7 +272,7 @@ std::string table(core::OfflineScheduler& engine, const Answer& answer, const Se
   const auto evidence_of = [&engine](const Decision& refused) {
     return engine.explain(refused, core::Depth::kReason);
   };
-  const std::string replaced =
+  std::string replaced =
       answer.replaced.empty() ? "" : output::replacement_table(engine, answer.replaced, options);
   if (answer.decisions.empty()) return replaced;
   const std::vector<core::Eviction>& evictions = engine.evicted().all;

@@ -61,7 +61,7 @@ std::function<void(std::int64_t)> failure_source(std::span<const topology::NodeR
   const double begin = gap(first);
   return [nodes, plan, take = std::move(take), gap, bits = first,
           next = begin](std::int64_t until) mutable {
-    for (; next <= seconds(until); next += gap(bits)) {
+    while (next <= seconds(until)) {
       const auto& node =
           nodes[random::uniform_int_distribution<std::size_t>(0, nodes.size() - 1)(bits)];
       std::string name = output::json_line(nlohmann::ordered_json(node.name.str()));
@@ -69,6 +69,7 @@ std::function<void(std::int64_t)> failure_source(std::span<const topology::NodeR
       take(R"({"time":)" + std::to_string(static_cast<std::int64_t>(next)) +
            R"(,"nodeFailure":{"node":)" + name + R"(,"downSeconds":)" +
            output::seconds_text(plan.repair) + "}}\n");
+      next += gap(bits);
     }
   };
 }

@@ -130,7 +130,7 @@ Packing pack_again(core::Inventory inventory, const std::vector<std::string>& wo
     queue.stop = core::StopPolicy::kNone;
   options.ignore_quota = true;
   Packing out{options.profile.name, {}};
-  core::OfflineScheduler engine(std::move(inventory), std::move(options));
+  core::OfflineScheduler engine(std::move(inventory), options);
   for (const std::string& key : workloads) {
     if (positions[key] != SIZE_MAX) engine.run({positions[key]});
   }

@@ -277,8 +277,8 @@ std::string text(const core::OfflineScheduler& engine,
   return text;
 }
 
-std::string schedule(const core::Inventory& inventory, core::EngineOptions options) {
-  core::OfflineScheduler engine(inventory, std::move(options));
+std::string schedule(const core::Inventory& inventory, const core::EngineOptions& options) {
+  core::OfflineScheduler engine(inventory, options);
   const std::vector<core::Decision> decisions = engine.run(waiting(inventory));
   return text(engine, decisions);
 }

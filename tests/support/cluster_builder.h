@@ -84,6 +84,6 @@ std::vector<std::size_t> waiting(const core::Inventory& inventory);
 std::string text(const core::OfflineScheduler& engine,
                  const std::vector<core::Decision>& decisions);
 /// The decisions of a new engine over `inventory` that plans everything that waits.
-std::string schedule(const core::Inventory& inventory, core::EngineOptions options = {});
+std::string schedule(const core::Inventory& inventory, const core::EngineOptions& options = {});
 
 }  // namespace tessera::test

@@ -26,8 +26,8 @@ EngineOptions kueue_rounds() {
 
 /// "2 w f1": w was placed in round 2 on f1; "w active 3 lost": it waits, last evaluated in round 3,
 /// where it lost the place that it was to get. There is one entry for each decision.
-std::string rounds_text(const Inventory& inventory, EngineOptions options = kueue_rounds()) {
-  OfflineScheduler engine(inventory, std::move(options));
+std::string rounds_text(const Inventory& inventory, const EngineOptions& options = kueue_rounds()) {
+  OfflineScheduler engine(inventory, options);
   std::string text;
   for (const Decision& decision : engine.run(test::waiting(inventory))) {
     const std::string& name = inventory.workloads[decision.workload].name;
