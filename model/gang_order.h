@@ -18,7 +18,7 @@ struct GangOrder {
   enum class What : std::uint8_t {
     kAdopt,    // take over what an earlier leader recorded
     kEvict,    // the gang keeps its nodes until kStopped
-    kStopped,  // no pod of the evicted gang runs or can still be released
+    kStopped,  // no pod that the gang has lost runs or can still be released
     kActivate,
     kDeactivate,
     kAvoidNothing,
@@ -34,7 +34,7 @@ struct GangOrder {
   std::int64_t requeue_at = INT64_MIN;
   std::vector<std::string> avoid = {};  // names of nodes
   // kAdopt.
-  std::shared_ptr<const Admission> admission = {};
+  std::shared_ptr<const Admission> admission = {}, shed = {};
   std::shared_ptr<const Promise> promise = {};
   std::int64_t requeues = 0;
   bool evicting = false, started = false, active = true;

@@ -63,7 +63,8 @@ struct Evict {
   bool pods_run = false;  // true: it keeps what it holds until PodsGone
   EvictionReason reason = EvictionReason::kRequested;
 };
-/// The last pod of a workload that is being evicted ended: it gives back what it holds.
+/// The last pod of a workload that is being evicted ended: it gives back what it holds. Or the
+/// last of the pods that a preemptor has taken from it ended: it gives those back.
 struct PodsGone {
   GangId gang{};
 };

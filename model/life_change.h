@@ -39,6 +39,7 @@ struct LifeChange {
     kSuspended,  // it waits in no queue until it is resumed
     kResumed,
     kEvicting,  // it keeps what it holds until its pods are gone (CycleRecord::evicted)
+    kShrunk,    // the pods that a preemptor has taken from it are gone
   } kind = Kind::kStarted;
   GangId gang{};
   // kEvicting:

@@ -19,6 +19,11 @@ struct Victim {
   bool already = false;  // it was being evicted before
   /// Of a consolidation: where it starts again.
   std::shared_ptr<const Promise> promise = {};
+  /// The only pods that it loses (surplus.h). Null: it is evicted whole.
+  std::shared_ptr<const Admission> shed = {};
+
+  /// What it loses.
+  Admitted lost() const { return {held.gang, held.workload, shed ? shed : held.admission, {}}; }
 };
 
 struct Preemption {

@@ -50,6 +50,8 @@ struct Eviction {
   bool begins = true;    // nobody had chosen it before
   std::int64_t pods = 0, gpus = 0;
   std::int64_t ran = -1;  // -1: unknown
+  /// Of a gang that loses only `pods` of its pods.
+  std::shared_ptr<const Admission> keeps = {};
 };
 
 }  // namespace tessera::core

@@ -61,10 +61,12 @@ struct WorkloadState {
   std::int64_t unready_since = INT64_MIN;  // as of WorkloadStatus
   bool ready_withdrawn = false;            // its condition PodsReady was true, and is not now
   bool evicting = false;
-  bool stopped = false;  // of a managed gang that is being evicted: GangOrder::What::kStopped
+  bool stopped = false;  // of a managed gang that loses pods: GangOrder::What::kStopped
   std::optional<EvictionReason> eviction;  // the last one, until it is admitted again
   std::optional<PreemptedBy> preempted;    // if that was a preemption
   std::shared_ptr<const Promise> promise;
+  /// What a preemptor has taken from `admission`. The gang holds it until these pods are gone.
+  std::shared_ptr<const Admission> shed;
   bool deactivated = false;  // its pods were late too often, or somebody else holds it back
   std::int64_t requeues = 0, requeue_at = INT64_MIN;
   std::vector<std::string> avoid;      // nodes that its next placement leaves out

@@ -69,6 +69,7 @@ struct WorkloadStatus {
   /// Of a workload that waits: what it has besides QuotaReserved and Admitted. For `-o json`.
   std::vector<WorkloadCondition> conditions;
   std::shared_ptr<const Promise> promise;
+  std::shared_ptr<const Admission> shed;  // the part of `admission` that a preemptor has taken
 
   /// As Admitted::since.
   std::int64_t held_since() const { return admitted_at == INT64_MIN ? INT64_MAX : admitted_at; }

@@ -276,6 +276,13 @@ Held ClusterUsage::held_of(const Workload& workload, const Admission& admission,
   return held;
 }
 
+Held ClusterUsage::held_of_part(const Workload& workload, const Admission& part) {
+  Accounting unused;
+  Held held = held_of(workload, part, {}, unused);
+  held.claims.clear();
+  return held;
+}
+
 void ClusterUsage::add_quota(QuotaNode queue, const ResourceFlavors& flavors, const Amounts& usage,
                              Held& held) const {
   for (const auto& [resource, flavor] : flavors) {

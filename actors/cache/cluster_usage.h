@@ -120,6 +120,8 @@ class ClusterUsage {
   Held release(GangId gang);
   /// The room and quota of a decision that was placed on these books.
   Held held_of(const Workload& workload, const Decision& decision);
+  /// The same of some pods of an admitted gang. The gang's other pods keep its exclusive domains.
+  Held held_of_part(const Workload& workload, const Admission& part);
   /// These two change capacity and quota, but not who holds what. A search undoes each of its
   /// calls.
   void take(const Held& held);

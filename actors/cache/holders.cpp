@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/cache/holders.h"
 
+#include "model/surplus.h"
+
 namespace tessera::core {
 
 void Holders::note(const Admitted& admitted) {
@@ -14,6 +16,8 @@ void Holders::note(const Admitted& admitted) {
         holder.columns.push_back(*column);
     }
   }
+  holder.surplus = surplus_of(*admitted.workload, *admitted.admission).pods();
+  if (holder.surplus > 0) ++with_surplus_;
   count_guaranteed(holder, 1);
   by_gang_[admitted.gang] = by_queue_[*queue].insert(std::move(holder)).first;
 }
@@ -21,6 +25,7 @@ void Holders::note(const Admitted& admitted) {
 void Holders::forget(GangId gang) {
   const auto known = by_gang_.extract(gang);
   if (!known) return;
+  if (known.mapped()->surplus > 0) --with_surplus_;
   count_guaranteed(*known.mapped(), -1);
   by_queue_.at(known.mapped()->queue).erase(known.mapped());
 }

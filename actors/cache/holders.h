@@ -19,6 +19,7 @@ struct Holder {
   Admitted admitted;
   QuotaNode queue{};
   std::vector<QuotaColumn> columns = {};  // that its admission names, whatever the amount
+  std::int64_t surplus = 0;               // pods beyond its minimum
 
   /// The lower priority first, then the later admission.
   bool operator<(const Holder& other) const {
@@ -39,6 +40,7 @@ class Holders {
   void forget(GangId gang);
 
   const std::set<Holder>& of(QuotaNode queue) const;
+  bool any_has_surplus() const { return with_surplus_ > 0; }
   /// What gangs that are not preemptible hold at or below a KAI Queue.
   KaiAmounts guaranteed(QuotaNode queue) const;
 
@@ -49,6 +51,7 @@ class Holders {
   std::unordered_map<QuotaNode, std::set<Holder>> by_queue_;
   std::unordered_map<GangId, std::set<Holder>::const_iterator> by_gang_;
   std::unordered_map<QuotaNode, Amounts> guaranteed_;
+  std::size_t with_surplus_ = 0;
 };
 
 }  // namespace tessera::core

@@ -85,7 +85,7 @@ Cycle::Cycle(std::shared_ptr<const Definitions> definitions, config::Rounds orde
   for (const HeldAtStart& held : held_at_start(definitions_->inventory)) {
     gangs_.adopt(held.admitted);
     gangs_.put_in_queue(held.admitted.gang, queue_of(*held.admitted.admission));
-    if (held.admitted.workload->status.evicted) promises_.note_eviction(held.admitted.gang);
+    promises_.adopt(held.admitted);
     if (!limits.state_grows) continue;
     offer_growth(held.admitted.gang);
     ask_repair(held.admitted.gang);
@@ -180,6 +180,9 @@ void Cycle::take(Input& input) {
           const LifeStep step = gangs_.take(each);
           if (step.next == LifeStep::Next::kWaits) take_promise(step.gang, *each.workload);
           apply(step, *record_);
+        } else if constexpr (std::is_same_v<Each, PodsGone>) {
+          end_shedding(each.gang);
+          apply(gangs_.take(each), *record_);
         } else if constexpr (std::is_constructible_v<LifeInput, Each>) {
           apply(gangs_.take(each), *record_);
         } else if constexpr (std::is_same_v<Each, Advance>) {
@@ -205,7 +208,7 @@ void Cycle::take_submit(Submit& input) {
     gangs_.put_in_queue(held.gang, queue_of(*held.admission));
     tracks_.wake_sleepers();
     step.gang = held.gang;
-    if (input.workload->status.evicted) promises_.note_eviction(held.gang);
+    promises_.adopt(held);
     if (limits_.state_grows || !input.workload->replaces.empty())
       step.next = LifeStep::Next::kGrows;
     if (limits_.state_grows) ask_repair(held.gang);
@@ -231,6 +234,20 @@ void Cycle::end_promise(GangId id) {
   tracks_.wake_sleepers();
   repairs_.wake();
   promises_.wake();
+}
+
+/// If the gang was losing pods to a preemptor, it holds only the others from now on.
+void Cycle::end_shedding(GangId id) {
+  const auto shed = promises_.state().shedding.find(id);
+  if (shed == promises_.state().shedding.end()) return;
+  const Gang& gang = *gangs_.find(id);
+  tracks_.note_freed(gang.queue, shed->second.get());
+  LifeStep step = gangs_.shrink(id, *shed->second);
+  if (!limits_.state_grows) step.next = LifeStep::Next::kStays;
+  next_.shrunk.emplace_back(id, gang.admission);
+  promises_.end_eviction(id);
+  promises_.wake();
+  apply(step, *record_);
 }
 
 void Cycle::take_time(const Advance& input) {
@@ -308,6 +325,7 @@ void Cycle::leave(const LifeStep& step) {
   if (step.left == LifeStep::Left::kHoldings) {
     repairs_.forget(step.gang);
     std::erase_if(next_.adopted, [&](const Admitted& each) { return each.gang == step.gang; });
+    std::erase_if(next_.shrunk, [&](const auto& each) { return each.first == step.gang; });
     if (!planted(PlantedBug::kSkippedRelease)) next_.released.push_back(step.gang);
     // An exclusive domain may hold hosts of flavors that the gang did not use.
     if (step.owned_domains) tracks_.wake_sleepers();
@@ -376,7 +394,7 @@ void Cycle::follow_base(GangId id, CycleRecord& record) {
 void Cycle::offer_growth(GangId id) {
   const Gang& gang = *gangs_.find(id);
   if (!gang.grows || gang.queue == Gang::kNoQueue || !may_grow(*gang.workload, order_)) return;
-  if (is_vetoed(id)) return;
+  if (is_vetoed(id) || promises_.state().shedding.contains(id)) return;
   tracks_.submit(gang.queue, {id, gang.workload, INT64_MIN, gang.evicted_at, true});
 }
 
@@ -448,7 +466,8 @@ void Cycle::on_queue_lost(std::uint32_t queue) {
     const Gang& gang = *gangs_.find(id);
     if (gang.queue != queue) continue;
     if (gang.live()) {
-      const bool offered = gang.grows && may_grow(*gang.workload, order_);
+      const bool offered = gang.grows && may_grow(*gang.workload, order_) &&
+                           !promises_.state().shedding.contains(id);
       if (offered) waiting.push_back({id, gang.workload, INT64_MIN, gang.evicted_at, true});
       continue;
     }
@@ -471,15 +490,16 @@ void Cycle::plan() {
   if (limits_.pods_ready && limits_.pods_ready->block_admission) request->most_placed = 1;
   choose_windows(*request);
   const bool has_heads = !request->windows.empty();
-  if (!request->released.empty() || !request->updates.empty() || request->definitions) {
+  const bool frees = !request->released.empty() || !request->shrunk.empty();
+  if (frees || !request->updates.empty() || request->definitions) {
     repairs_.wake();
     promises_.wake();
   }
   if (!plan_is_void_ && !stopped_ && !gangs_.blocks_admission())
     promises_.add_due(gangs_, request->windows);
   request->replacements = repairs_.take_due(gangs_);
-  if (request->windows.empty() && request->released.empty() && request->updates.empty() &&
-      request->adopted.empty() && request->replacements.empty() && !request->definitions) {
+  if (request->windows.empty() && !frees && request->updates.empty() && request->adopted.empty() &&
+      request->replacements.empty() && !request->definitions) {
     next_.asked = std::move(request->asked);
     return take_plan(std::make_shared<PlanReply>());
   }
@@ -616,12 +636,15 @@ void Cycle::take_preemptions(const Plan& plan, CycleRecord& record) {
     for (const Victim& victim : refused.preemption->victims) {
       const GangId id = victim.held.gang;
       if (promises_.state().evicting.contains(id)) continue;
-      promises_.note_eviction(id, refused.gang);
+      promises_.note_eviction(id, refused.gang, victim.shed);
       rounds_.note_move();
       if (is_held) promises_.note_history(id, refused.gang);
       if (is_held && victim.promise) promises_.give(id, victim.held.workload, victim.promise);
-      if (limits_.evictions == CycleLimits::Evictions::kReal)
+      if (victim.shed) {
+        apply(gangs_.begin_to_shed(id), record);
+      } else if (limits_.evictions == CycleLimits::Evictions::kReal) {
         apply(gangs_.take(Evict{id, INT64_MIN, true, EvictionReason::kPreempted}), record);
+      }
     }
   }
 }

@@ -114,6 +114,7 @@ class Cycle {
   void ask_repair(GangId id);
   void take_promise(GangId id, const Workload& workload);
   void end_promise(GangId id);
+  void end_shedding(GangId id);
   bool is_vetoed(GangId id) const;
   std::uint32_t queue_of(const Admission& admission) const;
   std::size_t items_wanted(std::size_t queues) const;

@@ -22,20 +22,33 @@ void Promises::give(GangId gang, std::shared_ptr<const Workload> workload,
 
 bool Promises::forget(GangId gang) { return has(gang) && edit().promises.erase(gang) > 0; }
 
-void Promises::note_eviction(GangId victim, GangId preemptor) {
+void Promises::note_eviction(GangId victim, GangId preemptor,
+                             std::shared_ptr<const Admission> shed) {
   edit().evicting.emplace(victim, preemptor);
+  edit().shedding.erase(victim);
+  if (shed) edit().shedding.emplace(victim, std::move(shed));
+}
+
+void Promises::adopt(const Admitted& held) {
+  const WorkloadStatus& status = held.workload->status;
+  if (status.evicted || status.shed)
+    note_eviction(held.gang, kNoGang, status.evicted ? nullptr : status.shed);
 }
 
 void Promises::end_eviction(GangId victim) {
-  if (state_->evicting.contains(victim)) edit().evicting.erase(victim);
+  if (!state_->evicting.contains(victim)) return;
+  edit().evicting.erase(victim);
+  edit().shedding.erase(victim);
 }
 
 void Promises::end_evictions_for(GangId preemptor) {
   if (state_->evicting.empty()) return;
   PreemptionState& state = edit();
   std::erase_if(state.evicting, [&](const auto& each) {
-    if (each.second == preemptor) state.promises.erase(each.first);
-    return each.second == preemptor;
+    if (each.second != preemptor) return false;
+    state.promises.erase(each.first);
+    state.shedding.erase(each.first);
+    return true;
   });
 }
 

@@ -26,7 +26,11 @@ class Promises {
   /// False: the gang had none.
   bool forget(GangId gang);
 
-  void note_eviction(GangId victim, GangId preemptor = kNoGang);
+  /// `shed`: it loses only these pods.
+  void note_eviction(GangId victim, GangId preemptor = kNoGang,
+                     std::shared_ptr<const Admission> shed = nullptr);
+  /// Notes the eviction that the status of an admitted gang tells of, if any.
+  void adopt(const Admitted& held);
   void end_eviction(GangId victim);
   /// Where evictions are only supposed, they end with their preemptor.
   void end_evictions_for(GangId preemptor);

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "model/codec/record_text.h"
+#include "model/grown.h"
 
 namespace tessera::core {
 namespace {
@@ -50,9 +51,13 @@ OfflineRun settle_run(LocalEngine& engine) {
     std::multimap<std::string, GangId> by_name;
     for (const auto& [gang, by] : evicting)
       by_name.emplace(engine.cycle().look().gangs.find(gang)->workload->key(), gang);
-    std::erase_if(run.placed, [&](const auto& each) { return evicting.contains(each.gang); });
+    const auto& shedding = engine.cycle().look().preemptions.shedding;
+    std::erase_if(run.placed, [&](const auto& each) {
+      return evicting.contains(each.gang) && !shedding.contains(each.gang);
+    });
     std::vector<Input> ends;
-    for (const auto& [name, gang] : by_name) ends.emplace_back(Evict{gang});
+    for (const auto& [name, gang] : by_name)
+      ends.push_back(shedding.contains(gang) ? Input(PodsGone{gang}) : Evict{gang});
     engine.submit(std::move(ends));
   }
   engine.stop_planning();
@@ -77,10 +82,12 @@ std::vector<Eviction> evictions_of(const OfflineRun& run, const Positions& posit
             {positions.at(held.gang), positions.at(refused.gang), held.admission->cluster_queue,
              path_of(ledger, held.admission->cluster_queue), path_of(ledger, refused.cluster_queue),
              victim.reason, refused.round ? refused.round->round : run.passes[r], already,
-             !victim.already, held.admission->pods(), held.gpus(),
+             !victim.already, victim.lost().admission->pods(), victim.lost().gpus(),
              held.since == INT64_MAX
                  ? -1
                  : std::max<std::int64_t>(0, topology::saturating_sub(now, held.since))});
+        if (victim.shed)
+          all.back().keeps = std::make_shared<Admission>(unmerged(*held.admission, *victim.shed));
       }
     }
   }

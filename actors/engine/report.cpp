@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "actors/planner/as_planned.h"
+#include "actors/planner/refit.h"
 #include "actors/queues/admission_checks.h"
 
 namespace tessera::core {
@@ -101,6 +102,14 @@ std::vector<Decision> Report::placed() {
     placed.decision.workload = positions_->at(placed.gang);
     if (workload(placed.gang).gang.is_tree()) trees.emplace(placed.gang, decisions.size());
     decisions.push_back(std::move(placed.decision));
+  }
+  for (const auto& record : run_->records) {
+    for (const LifeChange& change : record->changes) {
+      if (change.kind != LifeChange::Kind::kShrunk || !trees.contains(change.gang)) continue;
+      const Admitted& held = engine_->planner().worlds().live().at(change.gang);
+      decisions[trees[change.gang]].pod_sets =
+          Refit(engine_->planner().context(), *held.workload, *held.admission).decided();
+    }
   }
   return decisions;
 }

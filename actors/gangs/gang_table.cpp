@@ -193,6 +193,19 @@ void GangTable::replace(GangId id, std::shared_ptr<const Admission> admission) {
   if (now_ != INT64_MIN) await_pods(entry, now_);
 }
 
+LifeStep GangTable::begin_to_shed(GangId id) {
+  LifeStep out{id};
+  stop_growing(gangs_.at(id), out);
+  return out;
+}
+
+LifeStep GangTable::shrink(GangId id, const Admission& shed) {
+  Gang& gang = gangs_.at(id);
+  gang.admission = std::make_shared<const Admission>(unmerged(*gang.admission, shed));
+  gang.grows = true;
+  return {.gang = id, .changes = {{LifeChange::Kind::kShrunk, id}}, .next = LifeStep::Next::kGrows};
+}
+
 void GangTable::note_unready(GangId id) {
   if (rule_ && rule_->block_admission) awaited_.insert(id);
 }

@@ -94,6 +94,10 @@ class GangTable {
   void admit(const Admitted& admitted);
   /// The gang holds this in place of what it held.
   void replace(GangId id, std::shared_ptr<const Admission> admission);
+  /// A preemptor has taken pods from the gang, which does not grow until they are gone.
+  LifeStep begin_to_shed(GangId id);
+  /// They are gone.
+  LifeStep shrink(GangId id, const Admission& shed);
   /// True if `blockAdmission` is set, and the pods of an admitted gang are not ready.
   bool blocks_admission();
   /// Voids an admission: the gang waits again, and what it did in that admission is void too. Or

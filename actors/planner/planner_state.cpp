@@ -183,17 +183,20 @@ std::vector<Replacement> PlannerState::book_facts(const PlanRequest& request, Ou
     worlds().admit(held, unused);
     untold.insert(held.gang);
   };
+  const auto exchange = [&](GangId gang, const std::shared_ptr<const Admission>& admission) {
+    Admitted held = worlds().live().at(gang);
+    held.admission = admission;
+    release(gang);
+    adopt(held);
+  };
   for (const GangId gang : request.released) release(gang);
   for (const Admitted& held : request.adopted) adopt(held);
+  for (const auto& [gang, keeps] : request.shrunk) exchange(gang, keeps);
   book_promises(context());
   std::vector<Replacement> replacements;
   for (const Replace& asked : request.replacements) {
     const Replacement& found = replacements.emplace_back(plan_replacement(context(), asked));
-    if (!found.admission) continue;
-    Admitted held = worlds().live().at(asked.gang);
-    held.admission = found.admission;
-    release(asked.gang);
-    adopt(held);
+    if (found.admission) exchange(asked.gang, found.admission);
   }
   if (outgoing == nullptr) return replacements;
   for (const GangId gang : untold) outgoing->adopt(gang, worlds().current().held().at(gang));

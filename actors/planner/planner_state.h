@@ -31,7 +31,9 @@ struct PlanRequest {
   std::vector<Input> updates;                      // of nodes and pods, in order
   std::shared_ptr<const Definitions> definitions;  // new ones; null: as before
   bool new_books = false;                          // they have other flavors, topologies or quota
-  std::vector<Admitted> adopted;      // booked after the releases, whether they fit or not
+  std::vector<Admitted> adopted;  // booked after the releases, whether they fit or not
+  /// What these gangs keep. It is booked after the adoptions.
+  std::vector<std::pair<GangId, std::shared_ptr<const Admission>>> shrunk;
   std::vector<Replace> replacements;  // planned after these, in this order
   /// By queue, and then the promised ones. None: only the rest is applied.
   std::vector<Window> windows;

@@ -19,6 +19,8 @@ struct PreemptionState {
   };
   /// The gangs that are being evicted, each with its preemptor or kNoGang.
   std::map<GangId, GangId> evicting;
+  /// Those of them that lose only these pods.
+  std::map<GangId, std::shared_ptr<const Admission>> shedding;
   std::map<GangId, Promised> promises;
   /// (victim, preemptor), since the last change from outside.
   std::set<std::pair<GangId, GangId>> history;

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/planner/as_planned.h"
+#include "model/surplus.h"
 
 namespace tessera::core {
 namespace {
@@ -29,7 +30,7 @@ Demand Preemptor::demand_of(const Workload& workload, const PlanQueue& queue,
 }
 
 Preemptor::Preemptor(const PlanContext& context)
-    : context_(context), fair_shares_(books().ledger()) {
+    : context_(context), fair_shares_(books().ledger()), shedding_(state_in(context).shedding) {
   // The requests of the queues are those from before the plan, so their usage must be too.
   if (context.options->profile.kai_actions != 0) kai_shares();
 }
@@ -59,14 +60,24 @@ void Preemptor::search_for(GangId gang, std::set<GangId> spared) {
   spared_.merge(above);
 }
 
-Contest Preemptor::contest_of(Overlay& overlay) const {
+Contest Preemptor::contest_of(Overlay& overlay, bool only_surplus) const {
   Contest contest{&overlay, context_.definitions, &context_.worlds->holders(),
                   &state_in(context_).evicting, spared_};
   contest.spared.insert(gone_.begin(), gone_.end());
   contest.by_room = context_.options->profile.victims == config::Victims::kFewest &&
                     overlay.demand().view != nullptr;
+  for (const auto& [gang, shed] : shedding_) contest.spared.insert(gang);
   contest.now = context_.now;
+  contest.only_surplus = only_surplus;
   return contest;
+}
+
+/// Unless room is held, the gang would grow back into it. In rounds it would never grow again.
+bool Preemptor::may_shrink() const {
+  const config::Profile& profile = context_.options->profile;
+  return profile.victims == config::Victims::kFewest && profile.hold &&
+         profile.rounds == config::Rounds::kSequential &&
+         context_.worlds->holders().any_has_surplus();
 }
 
 std::unique_ptr<Rules> Preemptor::kueue_rules(const Contest& contest, const PlanQueue& queue) {
@@ -105,19 +116,32 @@ VictimOracle Preemptor::oracle(const PlanQueue& queue) {
   return out;
 }
 
-Preemption Preemptor::choose(Rules& rules, Overlay& overlay) const {
+/// Nobody is evicted whole if the surplus pods of gangs are enough.
+Preemption Preemptor::choose(const Demand& demand, const MakeRules& make, bool shrinks) const {
+  for (bool only_surplus = shrinks;; only_surplus = false) {
+    Overlay overlay(books(), demand);
+    const Contest contest = contest_of(overlay, only_surplus);
+    Preemption found = choose(*make(contest), overlay, shrinks);
+    if (!found.victims.empty() || !only_surplus) return found;
+  }
+}
+
+Preemption Preemptor::choose(Rules& rules, Overlay& overlay, bool shrinks) const {
   const config::Profile& profile = context_.options->profile;
   Chosen chosen = profile.victims == config::Victims::kKueue
                       ? victims_as_kueue(rules, overlay)
                       : fewest_victims(rules, overlay, context_.now, profile.victim_steps);
   Preemption found;
   if (chosen.victims.empty()) return found;
+  if (shrinks) spare_pods(chosen, overlay);
   for (Candidate& each : chosen.victims) overlay.take_off(each);
   std::optional<PodSetDecisions> placed = overlay.demand().place();
   overlay.restore_all();
   if (!placed) return found;
   for (const Candidate& each : chosen.victims)
-    found.victims.push_back({each.holder->admitted, each.reason, each.evicting});
+    found.victims.push_back(
+        {each.holder->admitted, each.reason, each.evicting, nullptr,
+         each.shed == nullptr ? nullptr : std::make_shared<Admission>(*each.shed)});
   found.pod_sets = *std::move(placed);
   found.bounded = chosen.bounded;
   return found;
@@ -125,9 +149,8 @@ Preemption Preemptor::choose(Rules& rules, Overlay& overlay) const {
 
 Preemption Preemptor::search(const PlanQueue& queue, const Demand& demand) {
   books().open_locks(demand.workload->gang);
-  Overlay overlay(books(), demand);
-  const Contest contest = contest_of(overlay);
-  return choose(*kueue_rules(contest, queue), overlay);
+  return choose(
+      demand, [&](const Contest& contest) { return kueue_rules(contest, queue); }, may_shrink());
 }
 
 Preemption Preemptor::search_whole(const Workload& workload, const PlanQueue& queue) {
@@ -158,8 +181,6 @@ Preemption Preemptor::search_kai(const Demand& demand) {
   for (const config::KaiAction action :
        {config::kConsolidate, config::kReclaim, config::kPreempt}) {
     if ((context_.options->profile.kai_actions & action) == 0) continue;
-    Overlay overlay(books(), demand);
-    const Contest contest = contest_of(overlay);
     std::map<GangId, Admission> moves;  // of the last set that was accepted
     const auto places_all = [&](const Candidates& victims) {
       std::vector<Admission> places;
@@ -168,8 +189,10 @@ Preemption Preemptor::search_kai(const Demand& demand) {
         moves[victims[i]->holder->admitted.gang] = std::move(places[i]);
       return true;
     };
-    Preemption found =
-        choose(*kai_rules(contest, {action, &kai_shares(), places_all, &retry_at_}), overlay);
+    const auto rules = [&](const Contest& contest) {
+      return kai_rules(contest, {action, &kai_shares(), places_all, &retry_at_});
+    };
+    Preemption found = choose(demand, rules, action != config::kConsolidate && may_shrink());
     for (Victim& victim : found.victims) {
       if (const auto move = moves.find(victim.held.gang); move != moves.end())
         victim.promise = std::make_shared<Promise>(Promise{move->second, {}});
@@ -275,6 +298,7 @@ std::shared_ptr<const Preemption> Preemptor::commit(GangId gang, const Workload&
   books().promise(gang, workload, found.promise->admission);
   for (Victim& victim : found.victims) {
     claimed_->insert(victim.held.gang);
+    if (victim.shed) shedding_[victim.held.gang] = victim.shed;
     if (!victim.promise) continue;
     victim.promise =
         std::make_shared<Promise>(Promise{victim.promise->admission, found.promise->waits_for});
@@ -287,12 +311,21 @@ std::shared_ptr<const Preemption> Preemptor::commit(GangId gang, const Workload&
 Preemptor::Gone::Gone(Preemptor& of, const Workload& preemptor, std::set<GangId> gangs) : of_(of) {
   of.books().open_locks(preemptor.gang);
   of.gone_ = std::move(gangs);
-  for (const GangId gang : of.gone_) of.books().give_back(of.books().held().at(gang));
+  for (const GangId gang : of.gone_) {
+    const auto shed = of.shedding_.find(gang);
+    if (shed == of.shedding_.end()) {
+      of.books().give_back(of.books().held().at(gang));
+      continue;
+    }
+    const Admitted& held = of.context_.worlds->live().at(gang);
+    of.books().give_back(parts_[gang] = of.books().held_of_part(
+                             *held.workload, last_ranks(*held.admission, *shed->second)));
+  }
 }
 
 Preemptor::Gone::~Gone() {
   for (const GangId gang : std::exchange(of_.gone_, {}))
-    of_.books().take(of_.books().held().at(gang));
+    of_.books().take(parts_.contains(gang) ? parts_[gang] : of_.books().held().at(gang));
 }
 
 const KaiShares& Preemptor::kai_shares() {

@@ -50,6 +50,7 @@ class Preemptor {
 
    private:
     Preemptor& of_;
+    std::map<GangId, Held> parts_;  // of those that lose only some pods
   };
 
   /// Why a gang that is not preemptible exceeds what its KAI Queues deserve. Empty: it does not.
@@ -61,9 +62,12 @@ class Preemptor {
 
  private:
   ClusterUsage& books() const { return context_.worlds->current(); }
-  Contest contest_of(Overlay& overlay) const;
+  Contest contest_of(Overlay& overlay, bool only_surplus = false) const;
+  bool may_shrink() const;
   std::unique_ptr<Rules> kueue_rules(const Contest& contest, const PlanQueue& queue);
-  Preemption choose(Rules& rules, Overlay& overlay) const;
+  using MakeRules = std::function<std::unique_ptr<Rules>(const Contest&)>;
+  Preemption choose(const Demand& demand, const MakeRules& make, bool shrinks) const;
+  Preemption choose(Rules& rules, Overlay& overlay, bool shrinks) const;
   Preemption search_kai(const Demand& demand);
   bool place_again(const Demand& demand, const Candidates& victims, std::vector<Admission>& places);
   Admission admission_for(const Workload& workload, const PlanQueue& queue,
@@ -73,6 +77,7 @@ class Preemptor {
 
   const PlanContext& context_;
   FairShares fair_shares_;
+  std::map<GangId, std::shared_ptr<const Admission>> shedding_;  // with the victims of this plan
   std::optional<KaiShares> kai_shares_;
   std::optional<std::set<GangId>> claimed_;
   std::set<GangId> spared_, gone_;

@@ -116,6 +116,10 @@ class SequentialPlan {
   /// Adds to what the gang holds. If it still wants more then, it is a head again: those of higher
   /// priority, and those that hold nothing yet, come first.
   bool grow(const Head& now) {
+    if (preemptor_.claimed().contains((*windows_)[now.window].items[now.item].gang)) {
+      builder_.refuse_growth(now.window, now.item);  // it is a victim of this plan
+      return false;
+    }
     if (!plan_growth(*context_, *windows_, now.window, now.item, builder_)) return false;
     offer_growth(now.window, now.item);
     return true;

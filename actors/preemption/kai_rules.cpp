@@ -103,7 +103,7 @@ class KaiRules final : public Rules {
           (terms_.action == config::kConsolidate && (evicting || asks_for_locks(workload))))
         continue;
       const std::int64_t until = topology::saturating_add(holder.since, protection);
-      if (protection > 0 && until > contest().now && !evicting) {
+      if (protection > 0 && !contest().only_surplus && until > contest().now && !evicting) {
         *terms_.retry_at = std::min(*terms_.retry_at, until);
       } else {
         add_candidate(holder, 0);

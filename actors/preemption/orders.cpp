@@ -168,7 +168,7 @@ const Candidates& Orders::rest() {
 double lost_work(const Candidate& candidate, std::int64_t now) {
   constexpr std::int64_t kSecond = 1'000'000'000;
   const Holder& holder = *candidate.holder;
-  if (candidate.evicting || holder.since >= now) return 0;
+  if (candidate.evicting || candidate.shed != nullptr || holder.since >= now) return 0;
   const std::int64_t seconds = topology::saturating_sub(now, holder.since) / kSecond;
   return static_cast<double>(seconds) * static_cast<double>(holder.gpus);
 }

@@ -71,7 +71,7 @@ class Orders {
   Candidates rest_;
 };
 
-/// GPU seconds. 0 if a time is unknown, or if it is being evicted anyway.
+/// GPU seconds. 0 if a time is unknown, if it goes on running, or if it is being evicted anyway.
 double lost_work(const Candidate& candidate, std::int64_t now);
 
 }  // namespace tessera::core

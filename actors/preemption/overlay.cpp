@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <unordered_set>
 
+#include "model/surplus.h"
+
 namespace tessera::core {
 
 /// The search for one pod set finds a placement whenever there is one, so it need not be repeated.
@@ -13,6 +15,23 @@ Overlay::Overlay(ClusterUsage& books, const Demand& demand)
       keeps_placements_(demand.workload->gang.pod_sets.size() == 1 &&
                         !demand.workload->gang.is_tree() && !books.cluster().mixes_leaves() &&
                         !books.spares().any()) {}
+
+/// If an admission leaves open where its pods run, it is not known what some of them would free.
+std::int64_t Overlay::surplus(const Holder& holder) const {
+  return holder.surplus == 0 || books_.held().at(holder.admitted.gang).follows_pods
+             ? 0
+             : holder.surplus;
+}
+
+void Overlay::take_only(Candidate& candidate, std::int64_t pods) {
+  const Admitted& gang = candidate.holder->admitted;
+  auto& [shed, held] =
+      parts_.emplace_back(surplus_of(*gang.workload, *gang.admission, pods), Held{});
+  held = books_.held_of_part(*gang.workload, shed);
+  candidate.shed = &shed;
+  candidate.held = &held;
+  placed_on_.reset();
+}
 
 void Overlay::take_off(Candidate& candidate) {
   candidate.off = true;

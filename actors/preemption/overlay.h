@@ -6,6 +6,7 @@
 // when it ends. Taking a gang off costs what that gang holds.
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <optional>
 #include <vector>
@@ -39,6 +40,7 @@ struct Candidate {
   std::uint8_t list = 0;  // its rules tell their kinds of candidates apart by it
   PreemptionReason reason = PreemptionReason::kInClusterQueue;  // of the last time it was allowed
   bool off = false;
+  const Admission* shed = nullptr;  // it loses only these pods, which `held` stands for
 };
 using Candidates = std::vector<Candidate*>;
 
@@ -53,6 +55,11 @@ class Overlay {
   const Demand& demand() const { return demand_; }
   ClusterUsage& books() { return books_; }
   Ledger& ledger() { return books_.scratch_ledger(); }
+
+  /// How many pods the gang can lose and still run.
+  std::int64_t surplus(const Holder& holder) const;
+  /// Makes a candidate that is on the books stand for that many of these pods, or a few more.
+  void take_only(Candidate& candidate, std::int64_t pods);
 
   /// The candidate outlives this.
   void take_off(Candidate& candidate);
@@ -75,6 +82,7 @@ class Overlay {
  private:
   ClusterUsage& books_;
   const Demand& demand_;
+  std::deque<std::pair<Admission, Held>> parts_;
   Candidates touched_;
   std::int64_t tests_ = 0;
   // A placement stays possible until a gang returns to one of its cells.

@@ -40,8 +40,12 @@ void Rules::add_candidates(QuotaNode queue, PreemptionPolicy::Whom whom, std::ui
 void Rules::add_candidate(const Holder& holder, std::uint8_t list) {
   const GangId gang = holder.admitted.gang;
   if (contest_.spared.contains(gang)) return;
+  if (contest_.only_surplus &&
+      (contest_.overlay->surplus(holder) == 0 || contest_.evicting->contains(gang)))
+    return;
   candidates_.push_back({&holder, &contest_.overlay->books().held().at(gang),
                          contest_.evicting->contains(gang), list});
+  if (contest_.only_surplus) contest_.overlay->take_only(candidates_.back(), holder.surplus);
 }
 
 bool Rules::goes_before(const Candidate& a, const Candidate& b) {

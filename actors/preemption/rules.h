@@ -24,6 +24,7 @@ struct Contest {
   /// A gang that holds room on the preemptor's nodes counts, even if it uses no contested quota.
   bool by_room = false;
   std::int64_t now = INT64_MIN;
+  bool only_surplus = false;  // a candidate stands for its pods beyond its minimum
 };
 
 class Rules {

@@ -2,6 +2,7 @@
 #include "actors/preemption/search.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "actors/preemption/orders.h"
 #include "topology/closed_cells.h"
@@ -163,6 +164,7 @@ class FewestSearch {
     const std::int64_t racks = emptied_racks(set);
     if ((cost == best_cost_ && racks <= best_racks_) || !rules_.accepts(set)) return;
     best_.victims = copies_of(set);
+    best_.borrows = borrows_;
     best_cost_ = cost;
     best_racks_ = racks;
   }
@@ -217,6 +219,27 @@ Chosen victims_as_kueue(Rules& rules, Overlay& overlay) {
 
 Chosen fewest_victims(Rules& rules, Overlay& overlay, std::int64_t now, std::int64_t steps) {
   return FewestSearch(rules, overlay, now, steps).run();
+}
+
+void spare_pods(Chosen& chosen, Overlay& overlay) {
+  for (Candidate& each : chosen.victims) overlay.take_off(each);
+  for (Candidate& each : chosen.victims) {
+    const std::int64_t surplus = each.evicting ? 0 : overlay.surplus(*each.holder);
+    if (surplus == 0) continue;
+    Candidate best = each;
+    for (std::int64_t too_few = 0, enough = surplus + 1; too_few + 1 < enough;) {
+      const std::int64_t pods = std::midpoint(too_few, enough);
+      overlay.restore(each);
+      overlay.take_only(each, pods);
+      overlay.take_off(each);
+      const bool fits = overlay.fits(chosen.borrows);
+      (fits ? enough : too_few) = pods;
+      if (fits) best = each;
+    }
+    overlay.restore(each);
+    overlay.take_off(each = best);
+  }
+  overlay.restore_all();
 }
 
 }  // namespace tessera::core

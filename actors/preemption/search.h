@@ -10,6 +10,7 @@ namespace tessera::core {
 struct Chosen {
   std::vector<Candidate> victims;  // none: no set was found
   bool bounded = false;
+  bool borrows = true;  // the attempt of the rules in which they were found
 };
 
 /// Takes candidates in the order of the rules until the preemptor fits, and then puts back each
@@ -20,5 +21,8 @@ Chosen victims_as_kueue(Rules& rules, Overlay& overlay);
 /// than 16 candidates that matter, it tests twice as many sets as the other policy, and `steps`
 /// more.
 Chosen fewest_victims(Rules& rules, Overlay& overlay, std::int64_t now, std::int64_t steps);
+
+/// Leaves each victim with pods beyond its minimum as many pods as the preemptor can do without.
+void spare_pods(Chosen& chosen, Overlay& overlay);
 
 }  // namespace tessera::core

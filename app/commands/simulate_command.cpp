@@ -79,6 +79,14 @@ class DecisionLog : public core::SimulationObserver {
            .workload = workload.key(),
            .released = true});
   }
+  void shrunk(std::int64_t now, const core::Admitted& lost) override {
+    write({.time = now,
+           .seq = ++seq_,
+           .gang = core::index(lost.gang),
+           .workload = lost.workload->key(),
+           .admission = lost.admission.get(),
+           .shrunk = true});
+  }
   void finished(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
     write({now, ++seq_, core::index(gang), workload.key(), nullptr});
   }
@@ -127,6 +135,9 @@ class Listener : public core::SimulationObserver {
   }
   void released(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
     if (log_ != nullptr) log_->released(now, gang, workload);
+  }
+  void shrunk(std::int64_t now, const core::Admitted& lost) override {
+    if (log_ != nullptr) log_->shrunk(now, lost);
   }
   void finished(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
     if (log_ != nullptr) log_->finished(now, gang, workload);

@@ -80,6 +80,7 @@ class Simulation {
   void evict(const LifeChange& change);
   void preempt(const RefusedWorkload& by, const Victim& victim);
   void stop(std::size_t at, std::int64_t end, SimulatedEviction& eviction);
+  void shrink(GangId id);
   void count(const SimulatedEviction& eviction);
   std::int64_t saved_by(std::size_t at, std::int64_t time) const;
   void add_events(std::size_t at);
@@ -101,6 +102,7 @@ class Simulation {
   const std::int64_t max_grace_;
   /// Preempted gangs, also of the state, by the end of their grace period.
   std::map<std::pair<std::int64_t, GangId>, std::shared_ptr<const Workload>> in_grace_;
+  std::map<GangId, Admitted> shed_;  // the pods that some of them lose, while the others go on
   std::unordered_map<Symbol, std::vector<std::size_t>> by_host_;  // also gangs that have left it
   std::size_t arrived_ = 0;                                       // of trace_
   std::size_t known_ = 0;  // of the arrived, those whose ids are known
@@ -135,7 +137,8 @@ std::vector<Input> Simulation::inputs() {
        in_grace_.erase(in_grace_.begin())) {
     const auto& [key, workload] = *in_grace_.begin();
     inputs.emplace_back(PodsGone{key.second});
-    if (observer_ != nullptr) observer_->released(now_, key.second, *workload);
+    if (observer_ != nullptr && !shed_.contains(key.second))
+      observer_->released(now_, key.second, *workload);
   }
   if (has_outages_)
     outages_.advance(now_, inputs,
@@ -287,8 +290,21 @@ void Simulation::count(const SimulatedEviction& eviction) {
   if (observer_ != nullptr) observer_->evicted(now_, eviction);
 }
 
+void Simulation::shrink(GangId id) {
+  const Admitted& lost = shed_.at(id);
+  if (const std::optional<std::size_t> at = position(id)) {
+    Gang& gang = gangs_[*at];
+    gang.growths.emplace_back(now_, -lost.gpus());
+    if (gang.admission)
+      gang.admission =
+          std::make_shared<const Admission>(unmerged(*gang.admission, *lost.admission));
+  }
+  if (observer_ != nullptr) observer_->shrunk(now_, lost);
+}
+
 /// Unless the gang is preempted, its pods end at once.
 void Simulation::evict(const LifeChange& change) {
+  if (change.kind == LifeChange::Kind::kShrunk) return shrink(change.gang);
   const std::optional<std::size_t> at = position(change.gang);
   if (!at || change.kind != LifeChange::Kind::kEvicting ||
       change.reason == EvictionReason::kPreempted)
@@ -306,6 +322,12 @@ void Simulation::preempt(const RefusedWorkload& by, const Victim& victim) {
   const Admitted& held = victim.held;
   const std::int64_t end =
       topology::saturating_add(now_, std::min(max_grace_, held.workload->grace_seconds * kSecond));
+  shed_.erase(held.gang);
+  if (victim.shed) {
+    shed_[held.gang] = victim.lost();
+    in_grace_[{end, held.gang}] = held.workload;
+    return;
+  }
   SimulatedEviction eviction{held.gang, held.workload.get(),
                              std::string(preemption_name(victim.reason)), by.workload->key()};
   const std::optional<std::size_t> at = position(held.gang);

@@ -96,6 +96,8 @@ class SimulationObserver {
   virtual void evicted(std::int64_t /*now*/, const SimulatedEviction& /*eviction*/) {}
   /// The grace period of a preempted gang is over.
   virtual void released(std::int64_t /*now*/, GangId /*gang*/, const Workload& /*workload*/) {}
+  /// The pods that a preemptor has taken from a gang are gone.
+  virtual void shrunk(std::int64_t /*now*/, const Admitted& /*lost*/) {}
   virtual void replaced(std::int64_t /*now*/, const Replacement& /*replacement*/,
                         const Workload& /*workload*/) {}
   virtual void finished(std::int64_t /*now*/, GangId /*gang*/, const Workload& /*workload*/) {}

@@ -48,9 +48,9 @@ static_assert(kNames<solver::CauseCount::Kind>.size() ==
               values_up_to(solver::CauseCount::Kind::kDomain));
 
 template <>
-inline constexpr std::array<std::string_view, 4> kNames<LifeChange::Kind> = {"Started", "Suspended",
-                                                                             "Resumed", "Evicting"};
-static_assert(kNames<LifeChange::Kind>.size() == values_up_to(LifeChange::Kind::kEvicting));
+inline constexpr std::array<std::string_view, 5> kNames<LifeChange::Kind> = {
+    "Started", "Suspended", "Resumed", "Evicting", "Shrunk"};
+static_assert(kNames<LifeChange::Kind>.size() == values_up_to(LifeChange::Kind::kShrunk));
 
 template <>
 inline constexpr std::array<std::string_view, 9> kNames<EvictionReason> = {
@@ -116,7 +116,8 @@ template <>
 inline constexpr auto kFields<Victim> = fields<Victim>(field("already", &Victim::already),
                                                        field("held", &Victim::held),
                                                        field("promise", &Victim::promise),
-                                                       field("reason", &Victim::reason));
+                                                       field("reason", &Victim::reason),
+                                                       field("shed", &Victim::shed));
 
 template <>
 inline constexpr auto kFields<Preemption> =

@@ -55,10 +55,10 @@ inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
     field("reason", &WorkloadState::reason), field("replaced", &WorkloadState::replaced),
     field("requeueAt", &WorkloadState::requeue_at, INT64_MIN),
     field("requeues", &WorkloadState::requeues), field("runs", &WorkloadState::runs),
-    field("since", &WorkloadState::since), field("source", &WorkloadState::source),
-    field("started", &WorkloadState::started), field("stopped", &WorkloadState::stopped),
-    field("stored", &WorkloadState::stored), field("suspended", &WorkloadState::suspended),
-    field("theirs", &WorkloadState::theirs),
+    field("shed", &WorkloadState::shed), field("since", &WorkloadState::since),
+    field("source", &WorkloadState::source), field("started", &WorkloadState::started),
+    field("stopped", &WorkloadState::stopped), field("stored", &WorkloadState::stored),
+    field("suspended", &WorkloadState::suspended), field("theirs", &WorkloadState::theirs),
     field("unreadySince", &WorkloadState::unready_since, INT64_MIN),
     field("version", &WorkloadState::version), field("workload", &WorkloadState::workload));
 template <>
@@ -71,9 +71,9 @@ inline constexpr auto kFields<GangOrder> = fields<GangOrder>(
     field("admissions", &GangOrder::admissions), field("avoid", &GangOrder::avoid),
     field("evicting", &GangOrder::evicting), field("promise", &GangOrder::promise),
     field("reason", &GangOrder::reason), field("requeueAt", &GangOrder::requeue_at, INT64_MIN),
-    field("requeues", &GangOrder::requeues), field("started", &GangOrder::started),
-    field("uid", &GangOrder::uid), field("what", &GangOrder::what),
-    field("workload", &GangOrder::workload));
+    field("requeues", &GangOrder::requeues), field("shed", &GangOrder::shed),
+    field("started", &GangOrder::started), field("uid", &GangOrder::uid),
+    field("what", &GangOrder::what), field("workload", &GangOrder::workload));
 template <>
 inline constexpr auto kFields<StoredObject> = fields<StoredObject>(
     field("anew", &StoredObject::anew), field("apiVersion", &StoredObject::api_version),

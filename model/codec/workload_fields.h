@@ -139,7 +139,7 @@ inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
     field("reclaimable", &WorkloadStatus::reclaimable),
     field("replacesPods", &WorkloadStatus::replaces_pods),
     field("requeueAt", &WorkloadStatus::requeue_at, INT64_MIN),
-    field("requeues", &WorkloadStatus::requeues),
+    field("requeues", &WorkloadStatus::requeues), field("shed", &WorkloadStatus::shed),
     field("unhealthyNodes", &WorkloadStatus::unhealthy_nodes),
     field("unreadySince", &WorkloadStatus::unready_since, INT64_MIN));
 

@@ -31,6 +31,7 @@ std::string seconds_text(std::int64_t nanoseconds) {
 std::string decision_line(const LoggedDecision& decision) {
   Json rest{{"seq", decision.seq}, {"gang", decision.gang}, {"workload", decision.workload}};
   rest["event"] = decision.replaced               ? "Replaced"
+                  : decision.shrunk               ? "Shrunk"
                   : decision.admission != nullptr ? "Admitted"
                   : decision.released             ? "Released"
                   : decision.evicted              ? "Evicted"

@@ -21,14 +21,16 @@ struct LoggedDecision {
   bool grows = false;     // the admission is what a gang tree gets besides: "grows": true
   bool replaced = false;  // the admission is all that the gang holds after a replacement
   bool released = false;  // the grace period of a preempted gang is over
+  bool shrunk = false;    // the admission is what a preemptor has taken from the gang
   // Of an eviction.
   std::string by = {}, reason = {};
   double lost_seconds = 0;
 };
 
 /// {"time": seconds, "seq", "gang", "workload", "event":
-/// "Admitted"|"Replaced"|"Evicted"|"Released"|"Finished", "assignment": {podSet: topologyAssignment
-/// in v1beta2}}, with the end of the line. Pod sets without a topology have no assignment.
+/// "Admitted"|"Replaced"|"Shrunk"|"Evicted"|"Released"|"Finished", "assignment": {podSet:
+/// topologyAssignment in v1beta2}}, with the end of the line. Pod sets without a topology have no
+/// assignment.
 std::string decision_line(const LoggedDecision& decision);
 
 /// "12", "0.25": seconds, exact.

@@ -183,6 +183,7 @@ void add_evictions(const ClusterView& cluster, std::span<const core::Eviction> a
                                 {"origin", by.origin.display()},
                                 {"reason", core::preemption_name(each.reason)},
                                 {"round", each.round}});
+    if (each.keeps) out["evictions"].back()["keepsPods"] = each.keeps->pods();
   }
 }
 
@@ -198,6 +199,7 @@ void add_preemption(const ClusterView& cluster, const Decision& decision, Json& 
                              {"pods", each.pods},
                              {"round", each.round},
                              {"already", each.already}});
+    if (each.keeps) out["evicts"].back()["keepsPods"] = each.keeps->pods();
   }
   add_evictions(cluster, decision.evictions, out);
   if (!decision.preemption) return;

@@ -218,6 +218,7 @@ Json placed_status(Json admission, bool admitted, const std::string& since) {
 /// In place of the conditions of an earlier eviction. `released`: it waits again.
 void add_eviction(const ClusterView& cluster, const core::Eviction& eviction, bool released,
                   const std::string& now, Json& status) {
+  if (eviction.keeps) return;
   const std::string message = kueue_eviction_text(cluster, eviction);
   std::erase_if(status["conditions"].get_ref<Json::array_t&>(), [](const Json& each) {
     return each["type"] == "Evicted" || each["type"] == "Preempted" || each["type"] == "Requeued";
@@ -287,8 +288,8 @@ Json workload_json(const ClusterView& cluster, const Decision& decision,
 
 Json victim_workload_json(const ClusterView& cluster, std::span<const core::Eviction> evictions,
                           const WorkloadJsonOptions& options) {
-  const core::Eviction& first = evictions.front();
-  Json out = replaced_json(cluster, first.victim, {}, options);
+  const core::Eviction& first = evictions.front().keeps ? evictions.back() : evictions.front();
+  Json out = replaced_json(cluster, first.victim, {.admission = first.keeps}, options);
   out["metadata"]["annotations"][kExplanationKey] =
       victim_json(cluster, evictions).dump(-1, ' ', false, Json::error_handler_t::replace);
   if (!first.already) return add_eviction(cluster, first, false, options.now, out["status"]), out;

@@ -28,12 +28,20 @@ std::string preempting_text(const core::Preemption& preemption) {
   if (preemption.victims.empty()) return "starts when " + awaited_text(*preemption.promise);
   std::vector<std::shared_ptr<const core::Workload>> names;
   std::int64_t pods = 0;
+  std::string shrinks;
   for (const core::Victim& each : preemption.victims) {
+    if (each.shed) {
+      shrinks += (shrinks.empty() ? "takes " : ", ") + counted(each.shed->pods(), "pod", "pods") +
+                 " from " + each.held.workload->origin.display();
+      continue;
+    }
     names.push_back(each.held.workload);
     pods += each.held.admission->pods();
   }
-  return "evicts " + counted(std::ssize(names), "gang", "gangs") + ", " +
-         counted(pods, "pod", "pods") + ": " + victims_text(names);
+  if (names.empty()) return shrinks;
+  return (shrinks.empty() ? "" : shrinks + "; ") + "evicts " +
+         counted(std::ssize(names), "gang", "gangs") + ", " + counted(pods, "pod", "pods") + ": " +
+         victims_text(names);
 }
 
 std::string awaited_text(const core::Promise& promise) {
@@ -49,7 +57,8 @@ std::string victim_lines(const core::ClusterView& cluster,
                          std::span<const core::Eviction> evictions) {
   std::string out;
   for (const core::Eviction& each : evictions)
-    out += printable(evicted_text(cluster.workload(each.by).origin.display(), each.reason)) +
+    out += (each.keeps ? counted(each.pods, "pod ", "pods ") : "") +
+           printable(evicted_text(cluster.workload(each.by).origin.display(), each.reason)) +
            ": held until its pods end\n";
   return out;
 }
@@ -95,7 +104,9 @@ std::string eviction_table(const core::ClusterView& cluster, std::span<const cor
                each.ran < 0 ? "-" : age_text(each.ran / kNanosOfSecond),
                cluster.workload(each.by).origin.display(),
                std::string(core::preemption_name(each.reason)) +
-                   (each.already ? " (being evicted already)" : "")});
+                   (each.keeps     ? " (surplus pods only)"
+                    : each.already ? " (being evicted already)"
+                                   : "")});
   }
   return table.text(headers);
 }
@@ -104,9 +115,10 @@ EvictionTotals total(std::span<const core::Eviction> all) {
   EvictionTotals totals;
   for (const core::Eviction& each : all) {
     if (!each.begins) continue;
-    ++totals.gangs;
     totals.pods += each.pods;
     totals.gpus = topology::saturating_add(totals.gpus, each.gpus);
+    if (each.keeps) continue;
+    ++totals.gangs;
     const std::int64_t seconds = std::max<std::int64_t>(0, each.ran) / kNanosOfSecond;
     totals.lost_gpu_seconds += static_cast<double>(seconds) * static_cast<double>(each.gpus);
   }

@@ -72,7 +72,7 @@ std::vector<Json> conditions_of(const WorkloadState& gang) {
                       : "It has given its nodes back",
         moved ? gang.queued_at : gang.since);
   }
-  if (gang.preempted) {
+  if (gang.preempted && (gang.evicting || !gang.shed)) {
     add("Preempted", true, std::string(core::preemption_name(gang.preempted->reason)),
         "Preempted to accommodate " + gang.preempted->workload, gang.since);
   }

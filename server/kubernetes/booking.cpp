@@ -68,8 +68,16 @@ Booking::Seating Booking::seat(const std::map<std::string, Pod*>& members) const
   }
   Counts leaving(nodes_.size());
   std::vector<std::pair<Place, Pod*>> waiting;
-  for (const auto& [name, pod] : members) {
-    const Place place = place_of(*pod);
+  std::vector<std::pair<Place, Pod*>> all;
+  all.reserve(members.size());
+  for (const auto& [name, pod] : members) all.emplace_back(place_of(*pod), pod);
+  // Of the pods on one node, those of the admission's ranks get the places.
+  std::stable_partition(all.begin(), all.end(), [&](const auto& each) {
+    return each.first.pod_set != SIZE_MAX &&
+           each.first.rank < std::ssize(nodes_[each.first.pod_set]);
+  });
+  for (const auto& [place, pod] : all) {
+    if (pod->released()) out.placeless.push_back(pod);
     if (place.pod_set == SIZE_MAX) continue;
     if (!pod->released()) {
       if (!pod->terminating) waiting.emplace_back(place, pod);
@@ -79,6 +87,7 @@ Booking::Seating Booking::seat(const std::map<std::string, Pod*>& members) const
                open != out.open[place.pod_set].end() && open->second > 0) {
       --open->second;
       --out.open_places;
+      out.placeless.pop_back();
     }
   }
   if (!waiting.empty()) out.targets = targets_of(std::move(waiting), out.open, leaving);

@@ -30,6 +30,7 @@ class Booking {
     /// The places without a released pod.
     Counts open;
     std::int64_t open_places = 0;
+    std::vector<Pod*> placeless;  // released pods that terminate, or for which no place is left
   };
 
   Booking(std::shared_ptr<const core::Workload> workload,

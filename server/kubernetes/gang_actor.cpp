@@ -257,6 +257,23 @@ void GangActor::recall_pods() {
   }
 }
 
+/// Ends the pods that a preemptor has taken from the gang.
+void GangActor::shed_pods() {
+  const std::vector<Pod*> placeless = start_.booking->seat(members()).placeless;
+  bool gone = placeless.empty();
+  for (const Pod* pod : placeless) {
+    if (!pod->terminating && calls_->may_send(pod->uid) &&
+        confirmation_.covers(std::max(record_.current()->seen, pod->seen)))
+      calls_->send(pod->uid, {evict_request(*pod), &pod_resource(), pod->name, true});
+  }
+  for (const auto& [name, pod] : members()) {
+    if (pod->released() || pod->claim.empty()) continue;
+    fence_.stop(*pod);  // its release may be to a place that the gang has lost
+    gone = false;
+  }
+  if (gone && !gang_->stopped) order(What::kStopped);
+}
+
 void GangActor::evict(const Census& pods) {
   const EvictionReason reason = gang_->eviction.value_or(EvictionReason::kWithdrawn);
   GangStatus status = start_.status;
@@ -318,6 +335,7 @@ void GangActor::start(const Census& pods) {
   const Lane lane = fence_.inherited() && pods.waiting == 0 ? Lane::kBackground : Lane::kUrgent;
   if (!record(start_.status, lane) || !fence_.stop_inherited(members())) return;
   if (job != nullptr && !resume(*job)) return;
+  if (gang_->shed) return shed_pods();
   if (!gang_->broken.empty() || !gang_->moves.empty()) recall_pods();
   if (!lacks_pods) release(pods);
 }
@@ -338,6 +356,11 @@ void GangActor::note_delay(bool lacks_pods, std::int64_t surplus) {
     status.message = lacks_pods
                          ? "its nodes are booked, but the Job has not created all its pods"
                          : "it has more pods than its admission has places, and the others wait";
+  }
+  if (gang_->shed) {
+    status.reason = core::eviction_name(EvictionReason::kPreempted);
+    status.message = counted(gang_->shed->pods(), "pod is ", "pods are ") +
+                     eviction_meaning(*gang_, EvictionReason::kPreempted);
   }
   if (gang_->reason == core::Reason::kNodeHealth) {
     status.reason = core::reason_name(gang_->reason);

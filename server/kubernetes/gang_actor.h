@@ -85,6 +85,7 @@ class GangActor {
   void announce_moves();
   bool is_broken(const std::string& node) const;
   void recall_pods();
+  void shed_pods();
   void evict(const Census& pods);
   void stop_pods();
   void start(const Census& pods);

@@ -153,13 +153,15 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
     if (!gang.avoid.empty()) state["avoidNodes"] = gang.avoid;
   }
   // The schema lets requeueState have any field, so no upgrade of the definition is needed.
+  const auto packed_json = [](const core::Admission& admission) {
+    return Json(output::admission_json(admission, output::AssignmentVersion::kV1Beta2,
+                                       output::SliceForm::kPacked));
+  };
   if (gang.promise) {
-    out["requeueState"]["promise"] = {
-        {"admission",
-         Json(output::admission_json(gang.promise->admission, output::AssignmentVersion::kV1Beta2,
-                                     output::SliceForm::kPacked))},
-        {"waitsFor", gang.promise->waits_for}};
+    out["requeueState"]["promise"] = {{"admission", packed_json(gang.promise->admission)},
+                                      {"waitsFor", gang.promise->waits_for}};
   }
+  if (gang.shed) out["requeueState"]["shed"]["admission"] = packed_json(*gang.shed);
   const std::string text = api::text_of(out);
   // "admission" is the first of the keys in their order.
   return status.admission.empty() ? text
@@ -205,6 +207,7 @@ core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState&
                       gang.admissions};
   out.active = record.active;
   out.admission = admission_in(status);
+  out.shed = admission_in(requeue["shed"]);
   out.evicting = record.phase == "Evicting";
   out.reason = eviction_named(record.reason);
   out.requeues = std::clamp<std::int64_t>(requeue["count"].integer().value_or(0), 0, INT32_MAX);

@@ -9,6 +9,7 @@
 #include "ingest/workloads/workload_admission.h"
 #include "ingest/workloads/workload_status.h"
 #include "model/codec/record_text.h"
+#include "model/grown.h"
 #include "model/resize.h"
 #include "server/objects/resizing.h"
 #include "server/objects/workload_store.h"
@@ -114,6 +115,7 @@ void follow_size(core::WorkloadState& gang, core::Workload& kept, const core::Wo
   kept = std::move(resized);
   auto admission = std::make_shared<core::Admission>(core::cut_to(kept, *gang.admission));
   if (admission->pods() < gang.admission->pods()) ++gang.admissions;
+  if (!joins) gang.shed = nullptr;  // the pod sets may be others now
   gang.admission = std::move(admission);
   gang.moves.clear();
 }
@@ -210,7 +212,8 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.requeue_at = std::max(status.requeue_at, gang.requeue_at);
   status.promise = gang.promise;
   if (!gang.admission) return avoid_nodes(gang.avoid, out), out;
-  status.admission = *gang.admission;
+  status.admission = gang.shed ? core::merged(*gang.admission, *gang.shed) : *gang.admission;
+  status.shed = gang.shed;
   status.quota_reserved = true;
   status.admitted_at = gang.since;
   status.pods_ready = gang.started;

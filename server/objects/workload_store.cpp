@@ -61,7 +61,7 @@ std::size_t bytes_of(const core::Workload& workload) {
 }
 
 void release(core::WorkloadState& gang, std::int64_t now) {
-  gang.admission = nullptr;
+  gang.admission = gang.shed = nullptr;
   gang.checks.clear();
   gang.broken.clear();
   gang.moves.clear();
@@ -277,7 +277,7 @@ void WorkloadStore::follow_pods(const Nodes& nodes) {
   for (const std::string& key : std::exchange(with_new_pods_, {})) {
     const GangPtr gang = find(key);
     const auto pods = pods_.find(key);
-    if (!may_run(gang) || gang->theirs || pods == pods_.end()) continue;
+    if (!may_run(gang) || gang->theirs || gang->shed || pods == pods_.end()) continue;
     if (auto moved =
             admission_at_pods(*gang, {pods->second.bound.begin(), pods->second.bound.end()}, nodes))
       edit(key).admission = std::move(moved);
@@ -294,7 +294,7 @@ bool WorkloadStore::take(const core::GangOrder& order, std::int64_t now) {
   due_.insert(order.workload);
   gang.workload = std::make_shared<core::Workload>(*gang.workload);  // so the engine hears of it
   if (order.what == kStopped) {
-    gang.stopped = gang.evicting;
+    gang.stopped = gang.evicting || gang.shed;
   } else if (order.what == kActivate || order.what == kDeactivate) {
     gang.deactivated = order.what == kDeactivate;
     gang.requeues = 0;
@@ -310,6 +310,7 @@ bool WorkloadStore::take(const core::GangOrder& order, std::int64_t now) {
   if (!order.admission) return true;
   release(gang, now);
   gang.admission = order.admission;
+  gang.shed = order.shed;
   if (!order.evicting) follow_adopted_size(gang);
   gang.cluster_queue = order.admission->cluster_queue;
   ++gang.admissions;
@@ -349,7 +350,8 @@ bool WorkloadStore::awaits_acknowledgement(const std::string& key) const {
   if (awaits_orders_) return !find(key)->stopped;
   if (!awaits_acknowledgements_ || is_of_load_test(*find(key)->workload)) return false;
   const auto before = touched_.find(key);
-  return open_evicts_.contains(key) || (before != touched_.end() && may_run(before->second));
+  return open_evicts_.contains(key) || (before != touched_.end() && may_run(before->second) &&
+                                        (find(key)->evicting || !before->second->shed));
 }
 
 Observation WorkloadStore::observe(const std::string& key) const {
@@ -365,6 +367,10 @@ Observation WorkloadStore::observe(const std::string& key) const {
   });
   if (failed) return kCheckFailed;
   if (status.evicted) return kNone;
+  if (gang->shed && !awaits_acknowledgement(key) &&
+      (awaits_orders_ || pods == pods_.end() ||
+       std::ssize(pods->second.bound) <= gang->admission->pods()))
+    return kShedPodsGone;
   if (gang->started) return observe_recovery(key);
   const std::int64_t admitted = gang->admission->pods();
   return status.pods_ready || (pods != pods_.end() && pods->second.ready >= admitted) ? kPodsReady

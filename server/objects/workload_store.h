@@ -47,7 +47,8 @@ enum class Observation : std::uint8_t {
   kPodsUnready,  // after they were ready
   kDeactivated,  // spec.active is false, or its admission was rejected
   kCheckFailed,
-  kPodsGone,  // it is being evicted, has no bound pod, and the eviction is acknowledged
+  kPodsGone,      // it is being evicted, has no bound pod, and the eviction is acknowledged
+  kShedPodsGone,  // the same for the pods that a preemptor has taken from it
 };
 
 class WorkloadStore {

@@ -12,6 +12,7 @@
 #include "model/codec/record_text.h"
 #include "model/grown.h"
 #include "model/held_at_start.h"
+#include "model/surplus.h"
 #include "output/text/preemption_text.h"
 #include "output/text/replacement_text.h"
 
@@ -347,6 +348,9 @@ void EngineFeed::take(const core::LifeChange& change, std::int64_t now) {
   if (change.kind == kStarted) gang.started = true;
   if (change.kind == kSuspended && gang.workload->active) gang.deactivated = true;
   if (change.kind == kSuspended) gang.promise = nullptr;
+  if (change.kind == kShrunk) gang.shed = nullptr;
+  if (change.kind == kShrunk) gang.preempted.reset();
+  if (change.kind == kShrunk || change.kind == kEvicting) gang.stopped = false;
   if (change.kind != kEvicting) return;
   gang.evicting = true;
   gang.eviction = change.reason;
@@ -378,6 +382,13 @@ void EngineFeed::take(const core::RefusedWorkload& refused) {
     core::WorkloadState& gang = gangs_.edit(keys_.at(victim.held.gang));
     gang.preempted = {key->second, refused.workload->origin.display(), victim.reason};
     if (preemption->is_held) gang.promise = victim.promise;
+    if (!victim.shed) continue;
+    gang.admission =
+        std::make_shared<const core::Admission>(core::unmerged(*gang.admission, *victim.shed));
+    gang.shed = victim.shed;
+    gang.theirs = false;
+    gang.moves.clear();
+    ++gang.admissions;
   }
 }
 
@@ -393,6 +404,12 @@ void EngineFeed::take(const core::Replacement& replacement, std::int64_t now) {
   if (!replacement.admission) return;
   core::WorkloadState& gang = gangs_.edit(key);
   const bool second_pass = std::exchange(gang.admission, replacement.admission)->is_delayed();
+  if (gang.shed) {
+    gang.shed =
+        std::make_shared<const core::Admission>(core::last_ranks(*gang.admission, *gang.shed));
+    gang.admission =
+        std::make_shared<const core::Admission>(core::unmerged(*gang.admission, *gang.shed));
+  }
   ++gang.admissions;
   gang.theirs = false;
   gang.reason = core::Reason::kNone;

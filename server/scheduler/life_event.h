@@ -24,6 +24,8 @@ struct LifeEvent {
   std::string_view name() const;
   /// False: the receiver of effects does not hear of it.
   bool is_effect() const { return !live::is_of_load_test(*gang->workload); }
+  /// True if nodes stay booked until it is acknowledged.
+  bool stops_pods() const { return what == What::kEvict || (what == What::kAdmit && gang->shed); }
 };
 
 /// `before` or `after` is null if the gang is new or gone. They have one uid.

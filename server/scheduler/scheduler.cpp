@@ -167,7 +167,7 @@ bool Scheduler::follow(const core::GangOrder& order) {
 }
 
 void Scheduler::open_effect(const LifeEvent& effect) {
-  if (effects_.emplace(effect.id, effect).second && effect.what == LifeEvent::What::kEvict)
+  if (effects_.emplace(effect.id, effect).second && effect.stops_pods())
     objects_.gangs().count_evict(effect.gang->workload->key(), 1);
 }
 
@@ -178,7 +178,7 @@ std::optional<Acknowledgement> Scheduler::close_effect(std::uint64_t id, bool re
   const core::WorkloadState& told = *closed.mapped().gang;
   const std::string key = told.workload->key();
   Acknowledgement done{id};
-  if (closed.mapped().what == LifeEvent::What::kEvict) done.stopped = key;
+  if (closed.mapped().stops_pods()) done.stopped = key;
   // The rejection of an earlier admission says nothing about the present one.
   const live::GangPtr gang = rejected ? objects_.gangs().find(key) : nullptr;
   if (live::may_run(gang) && gang->workload->uid == told.workload->uid && gang->since == told.since)

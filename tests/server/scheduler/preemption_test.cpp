@@ -104,6 +104,47 @@ TEST_P(Preempting, APromiseOfANodeThatIsGoneEnds) {
 
 INSTANTIATE_TEST_SUITE_P(Engines, Preempting, testing::Bool());
 
+/// A PyTorchJob of four workers, of which it needs one, fills the first rack.
+struct Shrinking : testing::TestWithParam<bool>, Contested {
+  Shrinking() : Contested(GetParam()) {
+    EXPECT_EQ(write(R"({apiVersion: kubeflow.org/v1, kind: PyTorchJob,
+      metadata: {name: elastic, labels: {kueue.x-k8s.io/queue-name: q}},
+      spec: {elasticPolicy: {minReplicas: 1}, pytorchReplicaSpecs: {Worker: {replicas: 4, template:
+        {spec: {containers: [{name: pytorch, resources: {limits: {nvidia.com/gpu: 4}}}]}}}}}})"),
+              200);
+    add("keeps", 4, 2);
+  }
+  void TearDown() override { expect_replay(); }
+  std::int64_t pods() { return gang("pytorchjob-elastic")->admission->pods(); }
+};
+
+TEST_P(Shrinking, OnlyTheNeededPodsGoAndTheirRoomIsHeldUntilTheyAreGone) {
+  add("high", 2, 1);
+  EXPECT_EQ(pods(), 2);
+  const server::LifeEvent told = events.back();
+  ASSERT_TRUE(told.stops_pods());
+  take_snapshot();
+  restart();
+  add("small", 1, 0);
+  EXPECT_EQ(nodes("job-high") + nodes("job-small"), "");
+  scheduler->acknowledge(told.id, now);
+  settle();
+  EXPECT_EQ(nodes("job-high") + nodes("job-small"), "n2 n3 ");
+  remove(job_yaml("small", 1));
+  remove(job_yaml("high", 2));
+  EXPECT_EQ(pods(), 4);
+  EXPECT_FALSE(end_eviction());
+}
+
+TEST_P(Shrinking, TheGangIsEvictedWholeIfItsSurplusIsNotEnough) {
+  add("high", 4, 1);
+  EXPECT_EQ(pods(), 4);
+  EXPECT_TRUE(end_eviction());
+  EXPECT_EQ(nodes("job-high"), "n0 n1 n2 n3 ");
+}
+
+INSTANTIATE_TEST_SUITE_P(Engines, Shrinking, testing::Bool());
+
 /// Fails if a node is booked twice. Once `at_rest`, also if a gang waits for room that it could
 /// have or take.
 void audit(const Contested& served, const std::map<std::string, std::pair<int, unsigned>>& jobs,
