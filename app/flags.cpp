@@ -12,6 +12,7 @@
 #include "config/duration.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/timestamp.h"
+#include "server/http/clocks.h"
 #include "topology/nodes/integer.h"
 
 namespace tessera::app {
@@ -163,7 +164,7 @@ void add_trace_options(CLI::App& command, ingest::TraceOptions& options) {
 
 void add_profile_flag(CLI::App& command, InputFlags& flags) {
   command.add_option("--profile", flags.profile,
-                     "Profile of the configuration (built in: default, kueue-0.19)");
+                     "Profile of the configuration (built in: default, kueue-0.19, backfill)");
 }
 
 void add_profiles_flag(CLI::App& command, InputFlags& flags, std::vector<std::string>& names) {
@@ -174,7 +175,7 @@ void add_profiles_flag(CLI::App& command, InputFlags& flags, std::vector<std::st
   command
       .add_option_function<std::vector<std::string>>(
           "--profile", take,
-          "Profile of the configuration (built in: default, kueue-0.19); may repeat")
+          "Profile of the configuration (built in: default, kueue-0.19, backfill); may repeat")
       ->allow_extra_args(false);
 }
 
@@ -217,14 +218,16 @@ Messages start_messages(const RunFlags& flags) {
 
 void add_now_flag(CLI::App& command, std::string& now) {
   command
-      .add_option(
-          "--now", now,
-          "The time up to which admitted gangs have run (default: the latest time in the input)")
+      .add_option("--now", now,
+                  "The time up to which admitted gangs have run (default: the clock for a server "
+                  "or a cluster, else the latest time in the input)")
       ->type_name("TIME");
 }
 
-std::int64_t read_now(const std::string& now) {
-  if (now.empty()) return INT64_MIN;
+std::int64_t read_now(const std::string& now, const InputFlags& input) {
+  if (now.empty())
+    return input.reads_server() || input.reads_kubernetes() ? now_seconds() * 1'000'000'000
+                                                            : INT64_MIN;
   const std::optional<std::int64_t> time = ingest::parse_timestamp(now);
   if (!time)
     throw UsageError("--now: " + ingest::in_quotes(now) +

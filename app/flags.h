@@ -94,6 +94,6 @@ Messages start_messages(const RunFlags& flags);
 
 void add_now_flag(CLI::App& command, std::string& now);
 /// As EngineOptions::now. Throws UsageError.
-std::int64_t read_now(const std::string& now);
+std::int64_t read_now(const std::string& now, const InputFlags& input);
 
 }  // namespace tessera::app

@@ -25,4 +25,11 @@ Profile kueue_0_19_profile() {
   return profile;
 }
 
+Profile backfill_profile() {
+  Profile profile;
+  profile.name = "backfill";
+  profile.backfill = true;
+  return profile;
+}
+
 }  // namespace tessera::config

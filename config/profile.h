@@ -32,6 +32,8 @@ enum class FairStrategy { kFinalShare, kInitialShare };
 /// Bits of Profile::kai_actions.
 enum KaiAction : std::uint8_t { kAllocate = 1, kReclaim = 2, kPreempt = 4, kConsolidate = 8 };
 
+inline constexpr std::int64_t kNanosPerHour = 3'600'000'000'000;
+
 struct Profile {
   std::string name = "default";
   Algorithm required = Algorithm::kBestFit;
@@ -71,6 +73,10 @@ struct Profile {
   std::int64_t kai_actions = 0;
   /// Victims that are chosen twice in a round are chosen anew.
   bool recompute_on_overlap = true;
+  /// Gangs are ordered by due time, and the first that is blocked gets a reservation.
+  bool backfill = false;
+  std::int64_t limit_weight = 2, work_weight = 20, large_gpus = 64;
+  std::int64_t head_start = 48 * kNanosPerHour, no_limit_delay = 24 * kNanosPerHour;
   Messages messages = Messages::kClear;
   /// Workloads planned in one cycle of sequential order.
   std::int64_t batch = 256;
@@ -83,9 +89,13 @@ struct Profile {
   std::int64_t index_max_keys = 32;
   /// A key ends when no cycle has used it for so many cycles.
   std::int64_t index_max_age_cycles = 10'000;
+
+  /// Kueue's rounds have an order of their own.
+  bool contradicts_itself() const { return backfill && rounds == Rounds::kKueue; }
 };
 
 Profile default_profile();
 Profile kueue_0_19_profile();
+Profile backfill_profile();
 
 }  // namespace tessera::config

@@ -104,6 +104,41 @@ std::vector<ProfileField> change_fields() {
   };
 }
 
+ProfileField tuned(ProfileField of_numbers, std::vector<std::int64_t> values) {
+  of_numbers.tried = std::move(values);
+  return of_numbers;
+}
+
+std::vector<ProfileField> backfill_fields() {
+  const auto time = [](std::string path, std::int64_t Profile::*member,
+                       std::vector<std::int64_t> hours) {
+    constexpr std::int64_t kYear = 8760 * kNanosPerHour;
+    for (std::int64_t& each : hours) each *= kNanosPerHour;
+    return tuned(
+        in_form(ProfileField::Form::kDuration, number(std::move(path), member, {0, kYear})),
+        std::move(hours));
+  };
+  return {
+      about(
+          tuned(flag("backfill.enabled", &Profile::backfill)),
+          "Order gangs by due time, reserve hosts for the first that is blocked, and lend them to "
+          "gangs that end in time. Not with rounds: Kueue."),
+      about(
+          tuned(number("backfill.limitWeight", &Profile::limit_weight, {0, 100}), {0, 1, 2, 4, 8}),
+          "A gang is due this many times its limit after its arrival."),
+      about(tuned(number("backfill.workWeight", &Profile::work_weight, {0, 1000}),
+                  {0, 10, 20, 50, 100}),
+            "It is due later by this many times its limit, times its share of all GPUs."),
+      about(tuned(number("backfill.largeGpus", &Profile::large_gpus, {0, 1'000'000'000}),
+                  {8, 32, 64, 256}),
+            "A gang with more GPUs is large."),
+      about(time("backfill.headStart", &Profile::head_start, {0, 12, 24, 48, 96}),
+            "A large gang with a limit is due this much earlier."),
+      about(time("backfill.noLimitDelay", &Profile::no_limit_delay, {6, 24, 72}),
+            "A gang without a limit is due this long after its arrival."),
+  };
+}
+
 std::vector<ProfileField> engine_fields() {
   return {
       about(choice("podUsage", &Profile::pod_usage, {"All", "KueueNonTas"}),
@@ -164,6 +199,7 @@ const std::vector<ProfileField>& profile_fields() {
   static const std::vector<ProfileField> kFields = [] {
     std::vector<ProfileField> all = placement_fields();
     for (ProfileField& each : change_fields()) all.push_back(std::move(each));
+    for (ProfileField& each : backfill_fields()) all.push_back(std::move(each));
     for (ProfileField& each : engine_fields()) all.push_back(std::move(each));
     return all;
   }();

@@ -58,7 +58,7 @@ struct Settings {
 /// The name that `name` stands for: "kueue" is short for "kueue-0.19".
 std::string_view full_profile_name(std::string_view name);
 
-/// Built-in settings: profiles `default` and `kueue-0.19`.
+/// Built-in settings: profiles `default`, `kueue-0.19` and `backfill`.
 Settings built_in_settings();
 
 struct LoadedSettings {

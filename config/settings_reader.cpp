@@ -193,29 +193,8 @@ void SettingsReader::read_fields(Value value, const std::string& path, const std
       unknown(v, path, names);
       continue;
     }
-    if (const auto read = read_field(v, field, *known)) draft.values.emplace_back(known, *read);
+    if (const auto read = profile_value(v, field, *known)) draft.values.emplace_back(known, *read);
   }
-}
-
-std::optional<std::int64_t> SettingsReader::read_field(Value value, const std::string& path,
-                                                       const ProfileField& field) {
-  if (field.form == ProfileField::Form::kPlain)
-    return field.range ? number(value, path, *field.range) : choice(value, path, field.choices);
-  if (field.form == ProfileField::Form::kList) {
-    std::int64_t bits = 0;
-    std::size_t i = 0;
-    for (Value each : entries(value, path)) {
-      if (const auto bit = choice(each, numbered(path, i++), field.choices)) bits |= 1 << *bit;
-    }
-    return bits;
-  }
-  const std::string written = text(value, path);
-  const std::optional<std::int64_t> time = parse_duration(written);
-  if (time && *time <= field.range->most) return time;
-  if (!written.empty())
-    report(value, path,
-           "\"" + written + "\" is not a time from 0s to " + duration_text(field.range->most));
-  return std::nullopt;
 }
 
 void SettingsReader::read_fair_sharing(Value value, const std::string& path) {
@@ -260,7 +239,10 @@ void SettingsReader::read_profile(Value value, const std::string& path) {
   if (built_in && !value["extends"] &&
       std::all_of(draft.values.begin(), draft.values.end(), as_built_in))
     return;
-  if (built_in)
+  // Files may have had a profile of that name before it was built in.
+  if (built_in && built_in->backfill) {
+    std::erase_if(loaded_.settings.profiles, [](const Profile& each) { return each.backfill; });
+  } else if (built_in)
     return report(value, path + ".name",
                   "profile \"" + draft.name +
                       "\" is built in and keeps its meaning: choose another name and extend it");
@@ -310,7 +292,13 @@ void SettingsReader::resolve_profiles(const std::vector<std::string>& names) {
     for (const auto& [field, value] : draft.values) field->set(*made[at], value);
   }
   for (std::size_t i = built_in; i < made.size(); ++i) {
-    if (made[i]) loaded_.settings.profiles.push_back(*std::move(made[i]));
+    if (made[i] && made[i]->contradicts_itself()) {
+      Where where = drafts_[i - built_in].where;
+      where.field += ".backfill.enabled";
+      error({ErrorCode::kInvalidInput, "needs rounds: Sequential", where});
+    } else if (made[i]) {
+      loaded_.settings.profiles.push_back(*std::move(made[i]));
+    }
   }
 
   Speller speller;
@@ -332,7 +320,8 @@ void SettingsReader::resolve_profiles(const std::vector<std::string>& names) {
 }
 
 LoadedSettings SettingsReader::finish() && {
-  std::vector<std::string> names{"default", "kueue-0.19"};
+  std::vector<std::string> names;
+  for (const Profile& profile : loaded_.settings.profiles) names.push_back(profile.name);
   for (const Draft& draft : drafts_) names.push_back(draft.name);
   resolve_profiles(names);
   const std::set<std::string_view> all(names.begin(), names.end());

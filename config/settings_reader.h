@@ -41,8 +41,6 @@ class SettingsReader : public ValueReader {
   void read_kinds(reader::Value value, const std::string& path);
   void read_kai(reader::Value value, const std::string& path);
   void read_kind_defaults(reader::Value value, const std::string& path);
-  std::optional<std::int64_t> read_field(reader::Value value, const std::string& path,
-                                         const ProfileField& field);
   void read_fair_sharing(reader::Value value, const std::string& path);
   void read_pods_ready(reader::Value value, const std::string& path);
   void read_requeuing(reader::Value value, const std::string& path, PodsReady& rule);

@@ -144,4 +144,25 @@ std::optional<double> ValueReader::seconds(Value value, const std::string& field
   return std::nullopt;
 }
 
+std::optional<std::int64_t> ValueReader::profile_value(reader::Value value, const std::string& path,
+                                                       const ProfileField& field) {
+  if (field.form == ProfileField::Form::kPlain)
+    return field.range ? number(value, path, *field.range) : choice(value, path, field.choices);
+  if (field.form == ProfileField::Form::kList) {
+    std::int64_t bits = 0;
+    std::size_t i = 0;
+    for (reader::Value each : entries(value, path)) {
+      if (const auto bit = choice(each, numbered(path, i++), field.choices)) bits |= 1 << *bit;
+    }
+    return bits;
+  }
+  const std::string written = text(value, path);
+  const std::optional<std::int64_t> time = parse_duration(written);
+  if (time && *time <= field.range->most) return time;
+  if (!written.empty())
+    report(value, path,
+           "\"" + written + "\" is not a time from 0s to " + duration_text(field.range->most));
+  return std::nullopt;
+}
+
 }  // namespace tessera::config

@@ -41,6 +41,9 @@ class ValueReader : public reader::Sink {
                                      const std::vector<std::string>& choices);
   std::optional<double> real(reader::Value value, const std::string& field, double least,
                              double most);
+  /// In the form that the field has.
+  std::optional<std::int64_t> profile_value(reader::Value value, const std::string& path,
+                                            const ProfileField& field);
   /// Of a number or a duration.
   std::optional<double> seconds(reader::Value value, const std::string& field);
 

@@ -36,12 +36,15 @@ class Writer {
     if (settings_.kinds != built_in.kinds || options_.effective) write(settings_.kinds);
     if (!settings_.fair_sharing.empty()) write(settings_.fair_sharing);
     if (settings_.pods_ready) write(*settings_.pods_ready);
-    line(settings_.profiles.size() == built_in.profiles.size() && !options_.effective
-             ? "profiles: []"
-             : "profiles:");
-    for (const Profile& profile : settings_.profiles) {
-      const bool from_file = built_in.find_profile(profile.name) == nullptr;
-      if (from_file || options_.effective) write(profile, from_file);
+    const auto is_from_file = [&](const Profile& profile) {
+      const Profile* same = built_in.find_profile(profile.name);
+      return same == nullptr || !differences(*same, profile).empty();
+    };
+    const auto& all = settings_.profiles;
+    line(options_.effective || std::any_of(all.begin(), all.end(), is_from_file) ? "profiles:"
+                                                                                 : "profiles: []");
+    for (const Profile& profile : all) {
+      if (is_from_file(profile) || options_.effective) write(profile, is_from_file(profile));
     }
     if (!settings_.profile_rules.empty()) line("profileRules:");
     for (const ProfileRule& rule : settings_.profile_rules) write(rule);

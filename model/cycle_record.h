@@ -36,6 +36,14 @@ struct RefusedWorkload {
   std::uint32_t placed_before = 0;               // workloads placed before it in its cycle
 };
 
+/// When the holder of a reservation is to start. That may be overdue.
+struct ReservedStart {
+  GangId gang{};
+  std::int64_t time = 0;
+  bool is_guess = false;  // the last gang that it waits for has no limit
+  friend bool operator==(const ReservedStart&, const ReservedStart&) = default;
+};
+
 /// A workload that is known from this cycle on.
 struct Submitted {
   GangId gang{};
@@ -55,6 +63,8 @@ struct CycleRecord {
   std::vector<RefusedWorkload> refused;   // in plan order
   std::uint32_t planned = 0;              // placed by the plan, also behind that prefix
   std::array<std::uint8_t, 32> hash{};    // SHA-256 over the decisions up to here
+  /// Of all holders, if that is news. They follow from the state, so they are no decision.
+  std::optional<std::vector<ReservedStart>> starts = {};
 
   /// The number of the last input; below `first_input`: there is none.
   std::uint64_t last_input() const { return first_input + inputs.size() - 1; }

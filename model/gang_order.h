@@ -36,7 +36,7 @@ struct GangOrder {
   // kAdopt.
   std::shared_ptr<const Admission> admission = {}, shed = {};
   std::shared_ptr<const Promise> promise = {};
-  std::int64_t requeues = 0;
+  std::int64_t requeues = 0, admitted_at = INT64_MIN;
   bool evicting = false, started = false, active = true;
 };
 

@@ -7,7 +7,7 @@ namespace tessera::core {
 namespace {
 
 // In the order of enum Reason.
-constexpr std::array<std::string_view, 27> kReasonNames = {"-",
+constexpr std::array<std::string_view, 28> kReasonNames = {"-",
                                                            "TopologyFit",
                                                            "Quota",
                                                            "QuotaParent",
@@ -33,6 +33,7 @@ constexpr std::array<std::string_view, 27> kReasonNames = {"-",
                                                            "Backoff",
                                                            "LimitRange",
                                                            "Preempting",
+                                                           "Reserved",
                                                            "Invalid"};
 static_assert(kReasonNames.size() == static_cast<std::size_t>(Reason::kInvalid) + 1);
 

@@ -34,6 +34,7 @@ enum class Reason {
   kBackoff,
   kLimitRange,
   kPreempting,
+  kReserved,
   kInvalid,
 };
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "topology/nodes/locks.h"
 #include "topology/text/wording.h"
 
 namespace tessera::core {
@@ -32,6 +33,15 @@ std::int64_t Workload::total_gpus() const {
     gpus = topology::saturating_add(gpus, topology::saturating_mul(per_pod, pod_set.count));
   }
   return gpus;
+}
+
+bool asks_for_locks(const Workload& workload) {
+  const auto& all = workload.gang.pod_sets;
+  return std::any_of(all.begin(), all.end(), [](const solver::PodSet& each) {
+    return std::any_of(
+        each.request.begin(), each.request.end(),
+        [](const topology::Amount& amount) { return topology::is_lock(amount.resource); });
+  });
 }
 
 }  // namespace tessera::core

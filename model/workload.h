@@ -8,6 +8,7 @@
 // never looks at a clock.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -70,6 +71,8 @@ struct Workload {
   std::optional<bool> preemptible;
   /// In a KAI Queue: it evicts nobody until this long after its creation.
   std::int64_t preemption_delay = 0;
+  /// The longest that it says it will run, from its admission. Nothing enforces it. 0: it has none.
+  std::int64_t limit = 0;
   /// Label kueue.x-k8s.io/job-uid of a Workload.
   std::string job_uid;
   /// LimitRanges have been applied to the requests: they are not applied again.
@@ -95,5 +98,16 @@ struct Workload {
   /// Total of `nvidia.com/gpu` over all pods.
   std::int64_t total_gpus() const;
 };
+
+/// The smaller of two limits, of which 0 or less is none.
+inline std::int64_t smaller_limit(std::int64_t a, std::int64_t b) {
+  return a > 0 && b > 0 ? std::min(a, b) : std::max<std::int64_t>({a, b, 0});
+}
+/// A limit of that many seconds. More than 68 years count as that.
+inline std::int64_t limit_of_seconds(std::optional<std::int64_t> seconds) {
+  return std::clamp<std::int64_t>(seconds.value_or(0), 0, INT32_MAX) * 1'000'000'000;
+}
+
+bool asks_for_locks(const Workload& workload);
 
 }  // namespace tessera::core

@@ -66,7 +66,7 @@ tessera_tests(ingest LINK tessera_test_support
   ingest/kinds/declared ingest/groups ingest/link ingest/slurm ingest/tables ingest/load output/text output/json output/views)
 tessera_tests(actors LINK tessera_test_support tessera_simulate
   FOLDERS actors/capacity actors/quota actors/queues actors/gangs actors/cache actors/flavors actors/planner actors/cycle
-  actors/explain actors/engine actors/preemption)
+  actors/explain actors/engine actors/preemption+actors/timeline)
 tessera_tests(runtime FOLDERS actors/runtime LINK tessera_engine_test_support)
 tessera_tests(server FOLDERS server/journal server/objects server/scheduler server/service server/http server/kubernetes
   LINK tessera_test_support tessera_server PkgConfig::SQLITE)

@@ -118,11 +118,13 @@ void ClusterCache::admit(const Admitted& admitted, Accounting& accounting) {
 }
 
 void ClusterCache::grow(const Decision& decision, const Admitted& added) {
+  tell_goes(added.gang);
   current_->grow(added.gang, *added.workload, decision);
   note_growth(added);
 }
 
 void ClusterCache::grow(const Admitted& added, Accounting& accounting) {
+  tell_goes(added.gang);
   current_->grow(added.gang, *added.workload, *added.admission, accounting);
   note_growth(added);
 }
@@ -140,6 +142,7 @@ Held ClusterCache::retract(GangId gang) {
   const std::shared_ptr<const Admission> added = std::move(growths->second.back());
   growths->second.pop_back();
   if (growths->second.empty()) growths_.erase(growths);
+  tell_goes(gang);
   Held held = current_->shrink(gang);
   Admitted rest = state_.live.at(gang);
   rest.admission = std::make_shared<const Admission>(unmerged(*rest.admission, *added));
@@ -150,6 +153,7 @@ Held ClusterCache::retract(GangId gang) {
 void ClusterCache::note_live(const Admitted& admitted) {
   state_.live.insert_or_assign(admitted.gang, admitted);
   if (holders_) holders_->note(admitted);
+  if (watcher_ != nullptr) watcher_->came(admitted, current_->held().at(admitted.gang));
   if (gang_of_) (*gang_of_)[admitted.workload->key()] = admitted.gang;
   if (!pods_of_.empty()) recount(pods_of(admitted.workload->key()), &admitted);
 }
@@ -164,8 +168,17 @@ Held ClusterCache::release(GangId gang) {
   }
   state_.live.erase(at);
   if (holders_) holders_->forget(gang);
+  tell_goes(gang);
   growths_.erase(gang);
   return current_->release(gang);
+}
+
+void ClusterCache::tell_goes(GangId gang) {
+  if (watcher_ != nullptr) watcher_->goes(gang);
+}
+
+void ClusterCache::tell_change() {
+  if (watcher_ != nullptr) watcher_->changed();
 }
 
 const Holders& ClusterCache::holders() {
@@ -200,6 +213,7 @@ void ClusterCache::as_if_healthy(topology::NodeId node,
       std::swap(state_.own_nodes[topology::index(node)], other);
       cluster_->update_node(node, other, current_->scratch_capacity(), current_->live_index());
     };
+    tell_change();
     exchange();
     look(*current_);
     exchange();
@@ -232,6 +246,7 @@ bool ClusterCache::counts_by_domain() const {
 }
 
 void ClusterCache::forget_other_worlds() {
+  tell_change();
   empty_ = nullptr;
   domain_levels_.clear();
   broken_.reset();
@@ -357,6 +372,7 @@ void ClusterCache::recount(const std::vector<const PodRecord*>& pods, const Admi
   const auto& now = current_->others().counted;
   for (std::size_t i = 0; i < pods.size(); ++i) {
     const bool counts = now.count({pods[i]->namespace_name, pods[i]->name}) > 0;
+    if (before[i].has_value() != counts || !pods[i]->kai_queue.empty()) tell_change();
     if (before[i].has_value() == counts) continue;
     touched_.push_back(before[i] ? *before[i] : *cluster_->find_node(pods[i]->node.view()));
   }
@@ -387,6 +403,7 @@ ClusterCache::Followed ClusterCache::update_pod(const PodRecord& record) {
     return followed;
   }
   const std::optional<topology::NodeId> node = current_->count_pod(record, profile_.pod_usage);
+  tell_change();
   // A bound pod never moves. If it is on another node, it is another pod with the same name.
   if (node && followed.node && *node != *followed.node) touched_.push_back(*followed.node);
   return {true, node ? node : followed.node};
@@ -409,6 +426,7 @@ ClusterCache::Followed ClusterCache::delete_pod(const PodKey& key) {
     return {false, std::nullopt};
   if (!record.kai_queue.empty()) current_->count_quota(record, false);
   const Followed followed{true, current_->discount_pod(record)};
+  if (followed.node || !record.kai_queue.empty()) tell_change();
   if (const Admitted* admitted = assigned(record)) {
     if (current_->held().at(admitted->gang).follows_pods) return {false, std::nullopt};
     recount_near(record, *admitted);

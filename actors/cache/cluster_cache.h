@@ -47,6 +47,17 @@ WorldState state_of(const std::shared_ptr<const Inventory>& inventory, bool live
 /// What becomes of the levels that a gang has from a ComputeDomain (actors/planner/as_planned.h).
 enum class DomainLevels : std::uint8_t { kRequired, kPreferred, kNone };
 
+/// Hears of each change of the current world, except promises.
+class UsageWatcher {
+ public:
+  virtual ~UsageWatcher() = default;
+  /// `held` stays as it is until the gang goes. A gang that grows goes, and comes again.
+  virtual void came(const Admitted& gang, const Held& held) = 0;
+  virtual void goes(GangId gang) = 0;
+  /// Nodes have changed, or what pods use by themselves.
+  virtual void changed() = 0;
+};
+
 class ClusterCache {
  public:
   /// `flavors`, `topologies` and the nodes of `state` outlive the worlds.
@@ -83,6 +94,8 @@ class ClusterCache {
   /// All workloads that hold something.
   const std::unordered_map<GangId, Admitted>& live() const { return state_.live; }
   const Holders& holders();
+  /// The watcher outlives all later changes.
+  void watch(UsageWatcher& watcher) { watcher_ = &watcher; }
   /// What the usable nodes have, without what pods outside all queues use.
   const KaiAmounts& kai_total();
 
@@ -112,6 +125,8 @@ class ClusterCache {
   /// Spares and claims know the hosts of their domains.
   bool counts_by_domain() const;
   void forget_other_worlds();
+  void tell_goes(GangId gang);
+  void tell_change();
   void index_pod(const PodRecord& pod);
   void note_live(const Admitted& admitted);
   void note_growth(const Admitted& added);
@@ -149,6 +164,7 @@ class ClusterCache {
   std::span<const topology::TopologySpec> topologies_;
   config::Profile profile_;
   solver::IndexLimits index_;
+  UsageWatcher* watcher_ = nullptr;
   Ledger idle_;  // no quota is in use
   std::unique_ptr<Cluster> cluster_;
   std::unique_ptr<ClusterUsage> current_;

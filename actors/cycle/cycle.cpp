@@ -72,14 +72,16 @@ bool may_replace(const Input& input) {
 
 }  // namespace
 
-Cycle::Cycle(std::shared_ptr<const Definitions> definitions, config::Rounds order,
+Cycle::Cycle(std::shared_ptr<const Definitions> definitions, const EngineOptions& options,
              const CycleLimits& limits, CyclePorts& ports)
     : definitions_(std::move(definitions)),
-      order_(order),
+      order_(options.profile.rounds),
       limits_(limits),
       ports_(&ports),
       inputs_(limits.inputs, enough_inputs(limits)),
       gangs_(limits.pods_ready),
+      dues_(options.profile, definitions_->inventory->nodes),
+      supposed_time_(options.now),
       pipeline_(ports, limits.in_flight, counters_) {
   tracks_.reset(definitions_);
   for (const HeldAtStart& held : held_at_start(definitions_->inventory)) {
@@ -194,6 +196,8 @@ void Cycle::take(Input& input) {
         } else if constexpr (std::is_same_v<Each, Hold>) {
           held_ = true;
         } else {
+          if constexpr (std::is_same_v<Each, NodeUpdate>) dues_.note(each.record);
+          if constexpr (std::is_same_v<Each, NodeDelete>) dues_.forget(each.name);
           next_.updates.emplace_back(each);  // of a node or pod: the planner follows it
           tracks_.wake_sleepers();
         }
@@ -365,7 +369,7 @@ void Cycle::enter(GangId id, CycleRecord& record) {
     const std::uint32_t queue = definitions_->position(*entry.queue);
     gangs_.put_in_queue(id, queue);
     if (promises_.has(id)) return;
-    return tracks_.submit(queue, {id, gang.workload, gang.not_before, gang.evicted_at});
+    return tracks_.submit(queue, waiting_of(id, gang));
   }
   outside_[id] = entry;
   RefusedWorkload refused;
@@ -375,6 +379,17 @@ void Cycle::enter(GangId id, CycleRecord& record) {
   refused.reason = entry.reason;
   refused.detail = entry.detail;
   record.refused.push_back(std::move(refused));
+}
+
+/// A gang without a time of creation comes first in its queue, but has not waited for ever.
+Waiting Cycle::waiting_of(GangId id, const Gang& gang) const {
+  const std::int64_t since = gang.evicted_at.value_or(gang.workload->created);
+  return {id,
+          gang.workload,
+          gang.live() ? INT64_MIN : gang.not_before,
+          gang.evicted_at,
+          gang.live(),
+          dues_.of(*gang.workload, since == INT64_MIN ? time() : since)};
 }
 
 /// If the gang is a base gang that begins or stops to wait, the gangs that depend on it enter anew.
@@ -395,7 +410,7 @@ void Cycle::offer_growth(GangId id) {
   const Gang& gang = *gangs_.find(id);
   if (!gang.grows || gang.queue == Gang::kNoQueue || !may_grow(*gang.workload, order_)) return;
   if (is_vetoed(id) || promises_.state().shedding.contains(id)) return;
-  tracks_.submit(gang.queue, {id, gang.workload, INT64_MIN, gang.evicted_at, true});
+  tracks_.submit(gang.queue, waiting_of(id, gang));
 }
 
 /// Notes what the status of an adopted gang asks for.
@@ -443,6 +458,7 @@ void Cycle::send_step(std::uint32_t queue, std::size_t most) {
   step->cycle = cycle_;
   step->now = gangs_.now();
   step->most = most;
+  if (dues_.enabled()) step->due_by = time();
   ++counters_.messages;
   ports_->to_queue(queue, std::move(step));
 }
@@ -468,11 +484,10 @@ void Cycle::on_queue_lost(std::uint32_t queue) {
     if (gang.live()) {
       const bool offered = gang.grows && may_grow(*gang.workload, order_) &&
                            !promises_.state().shedding.contains(id);
-      if (offered) waiting.push_back({id, gang.workload, INT64_MIN, gang.evicted_at, true});
+      if (offered) waiting.push_back(waiting_of(id, gang));
       continue;
     }
-    if (!promises_.has(id))
-      waiting.push_back({id, gang.workload, gang.not_before, gang.evicted_at});
+    if (!promises_.has(id)) waiting.push_back(waiting_of(id, gang));
   }
   tracks_.restore(queue, std::move(waiting));
   if (phase_ == Phase::kWindows && asked_.count(queue) > 0 && windows_.count(queue) == 0) {
@@ -498,13 +513,15 @@ void Cycle::plan() {
   if (!plan_is_void_ && !stopped_ && !gangs_.blocks_admission())
     promises_.add_due(gangs_, request->windows);
   request->replacements = repairs_.take_due(gangs_);
-  if (request->windows.empty() && !frees && request->updates.empty() && request->adopted.empty() &&
-      request->replacements.empty() && !request->definitions) {
+  const bool has_other_holders = tracks_.take_blocked_change();
+  if (request->windows.empty() && !frees && !has_other_holders && request->updates.empty() &&
+      request->adopted.empty() && request->replacements.empty() && !request->definitions) {
     next_.asked = std::move(request->asked);
     return take_plan(std::make_shared<PlanReply>());
   }
   request->now = gangs_.now();
   request->preemptions = promises_.share();
+  request->blocked = tracks_.blocked();
   if (has_heads) {
     ++plans_;
     ++counters_.cycles;
@@ -587,6 +604,8 @@ void Cycle::hand_over(Plan& plan, CycleRecord& record) {
   const bool pauses = limits_.evictions == CycleLimits::Evictions::kPaused && !plan.queues.empty();
   const std::vector<GangId> without_promise = take_promised_turns(plan);
   tracks_.hand_over(std::move(plan.queues), plan.admitted.size());
+  tracks_.follow_reservations(plan);
+  record.starts = std::move(plan.starts);
   for (const GangId id : without_promise) {
     if (gangs_.find(id)->live()) {
       offer_growth(id);

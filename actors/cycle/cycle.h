@@ -27,6 +27,7 @@
 #include "actors/cycle/repairs.h"
 #include "actors/cycle/rounds_end.h"
 #include "actors/gangs/gang_table.h"
+#include "actors/timeline/due_times.h"
 #include "model/engine_counters.h"
 
 namespace tessera::core {
@@ -52,7 +53,7 @@ struct CycleLimits {
 class Cycle {
  public:
   /// `ports` outlive the cycle. Workloads that hold something from the start are live.
-  Cycle(std::shared_ptr<const Definitions> definitions, config::Rounds order,
+  Cycle(std::shared_ptr<const Definitions> definitions, const EngineOptions& options,
         const CycleLimits& limits, CyclePorts& ports);
 
   /// Takes all inputs of one instant.
@@ -72,6 +73,11 @@ class Cycle {
   std::int64_t next_deadline() const;
   /// From now on inputs are applied, but nothing is planned.
   void stop_planning() { stopped_ = true; }
+  /// As EngineOptions::now.
+  void suppose_time(std::int64_t now) { supposed_time_ = now; }
+  /// The gang as its queue gets it.
+  Waiting waiting_of(GangId id, const Gang& gang) const;
+
   CycleNumber number() const { return cycle_; }
   /// True while queues make windows that will probably lead to a plan: until they answer, the
   /// planner has nothing to do.
@@ -116,6 +122,7 @@ class Cycle {
   void end_promise(GangId id);
   void end_shedding(GangId id);
   bool is_vetoed(GangId id) const;
+  std::int64_t time() const { return std::max<std::int64_t>({gangs_.now(), supposed_time_, 0}); }
   std::uint32_t queue_of(const Admission& admission) const;
   std::size_t items_wanted(std::size_t queues) const;
   void send_step(std::uint32_t queue, std::size_t most);
@@ -152,6 +159,8 @@ class Cycle {
   BaseGangs bases_;
   RoundsEnd rounds_;
   Repairs repairs_;
+  DueTimes dues_;
+  std::int64_t supposed_time_;
   Promises promises_;
   std::int64_t retry_at_ = INT64_MAX;  // see Plan
   std::set<std::uint32_t> blocked_;    // queues that wait for `blockAdmission`

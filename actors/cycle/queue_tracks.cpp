@@ -14,6 +14,7 @@ void QueueTracks::reset(std::shared_ptr<const Definitions> definitions) {
   tracks_.resize(definitions_->queues.size());
   touched_.clear();
   waiting_ = 0;
+  blocked_.clear();
   freed_ = {};  // all waiting gangs are submitted again
   for (std::size_t q = 0; q < tracks_.size(); ++q) {
     const std::optional<QuotaNode>& quota = definitions_->queues[q]->quota;
@@ -100,6 +101,28 @@ void QueueTracks::wake_all() {
   }
 }
 
+void QueueTracks::follow_reservations(const Plan& plan) {
+  for (const auto& [queue, gang] : plan.lapsed) {
+    tracks_[queue].next.lapsed.push_back(gang);
+    touched_.insert(queue);
+  }
+  for (std::uint32_t q = 0; plan.reservations_changed && q < tracks_.size(); ++q) {
+    if (!tracks_[q].holds_back && !tracks_[q].waits_for_placement) continue;
+    tracks_[q].next.reservations_changed = true;
+    touched_.insert(q);
+  }
+}
+
+std::vector<Blocked> QueueTracks::blocked() const {
+  std::vector<Blocked> all;
+  for (const auto& [queue, own] : blocked_) all.insert(all.end(), own.begin(), own.end());
+  std::sort(all.begin(), all.end(), [](const Blocked& a, const Blocked& b) {
+    if (plans_before(a.item.order(), b.item.order())) return true;
+    return !plans_before(b.item.order(), a.item.order()) && a.item.gang < b.item.gang;
+  });
+  return all;
+}
+
 void QueueTracks::wake_due(std::int64_t now) {
   for (std::uint32_t q = 0; q < tracks_.size(); ++q) {
     if (tracks_[q].next_deadline <= now) touched_.insert(q);
@@ -122,6 +145,16 @@ void QueueTracks::note(const Window& window) {
   track.sleepers = window.sleepers;
   track.waits_for_placement = window.waits_for_placement;
   track.next_deadline = window.next_deadline;
+  track.holds_back = window.holds_back;
+  if (window.blocked.empty() && !blocked_.contains(window.queue)) return;
+  std::vector<Blocked>& own = blocked_[window.queue];
+  const auto is_same = [](const Blocked& a, const Blocked& b) {
+    return a.item.workload == b.item.workload && a.item.gang == b.item.gang;
+  };
+  if (!std::equal(own.begin(), own.end(), window.blocked.begin(), window.blocked.end(), is_same))
+    blocked_changed_ = true;
+  own = window.blocked;
+  if (own.empty()) blocked_.erase(window.queue);
 }
 
 std::int64_t QueueTracks::next_deadline() const {

@@ -41,7 +41,13 @@ class QueueTracks {
   void wake_sleepers();
   /// Anything that was refused may fit now.
   void wake_all();
-  /// Touches the queues with a back-off that has ended.
+  /// Tells the queues what a plan has found out about reservations.
+  void follow_reservations(const Plan& plan);
+  /// The gangs that may be holders, in the order of planning.
+  std::vector<Blocked> blocked() const;
+  /// True if those are others than at the last call.
+  bool take_blocked_change() { return std::exchange(blocked_changed_, false); }
+  /// Touches the queues with a back-off that has ended, or a gang that has become due.
   void wake_due(std::int64_t now);
 
   /// Queues that will get a message.
@@ -55,14 +61,14 @@ class QueueTracks {
 
   /// Gangs in all queues, by their last windows.
   std::size_t waiting() const { return waiting_; }
-  /// The earliest end of a back-off in the queues.
+  /// The earliest end of a back-off in the queues, or due time.
   std::int64_t next_deadline() const;
 
  private:
   static constexpr std::uint32_t kNoTree = UINT32_MAX;
   struct Track {
     std::uint32_t tree = kNoTree;  // root of the queue's tree in the ledger
-    bool sleepers = false, waits_for_placement = false;
+    bool sleepers = false, waits_for_placement = false, holds_back = false;
     std::int64_t next_deadline = INT64_MAX;
     std::size_t waiting = 0;
     QueueStep next;
@@ -83,6 +89,8 @@ class QueueTracks {
   std::set<std::uint32_t> touched_;
   std::size_t waiting_ = 0;
   Freed freed_;
+  std::map<std::uint32_t, std::vector<Blocked>> blocked_;  // by queue; no list is empty
+  bool blocked_changed_ = false;
 };
 
 }  // namespace tessera::core

@@ -15,7 +15,7 @@ LocalEngine::LocalEngine(EngineStart start, const CycleLimits& limits)
       shared_planner_(std::move(start.planner)),
       queues_(make_queues(*definitions_, planner_.options().profile.rounds)),
       owners_(planner_.make_owners()),
-      cycle_(definitions_, planner_.options().profile.rounds, limits, *this) {}
+      cycle_(definitions_, planner_.options(), limits, *this) {}
 
 void LocalEngine::submit(std::vector<Input> inputs) { cycle_.submit(std::move(inputs)); }
 

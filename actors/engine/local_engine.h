@@ -34,6 +34,11 @@ class LocalEngine : public Engine, private CyclePorts {
   const std::vector<std::shared_ptr<QueueState>>& queues() const { return queues_; }
   const Owners& owners() const { return *owners_; }
   const Cycle& cycle() const { return cycle_; }
+  /// Changes EngineOptions::now.
+  void suppose_time(std::int64_t now) {
+    planner_.suppose_time(now);
+    cycle_.suppose_time(now);
+  }
   void stop_planning() { cycle_.stop_planning(); }
   /// A decision without Decision::workload, since this engine knows gangs, not positions in an
   /// inventory.

@@ -11,6 +11,7 @@
 #include "actors/explain/ending.h"
 #include "actors/explain/explain.h"
 #include "actors/explain/node_causes.h"
+#include "actors/explain/outlook.h"
 #include "actors/explain/planner_view.h"
 #include "actors/explain/preemption_advice.h"
 #include "actors/explain/remedies.h"
@@ -79,6 +80,7 @@ class OfflineScheduler::State {
 
   std::vector<Decision> run(const std::vector<std::size_t>& to_place) {
     told_.clear();
+    outlook_.reset();
     if (holders_) holders_->ending.books.reset();
     std::vector<Input> inputs;
     std::set<std::size_t> slices;
@@ -98,18 +100,25 @@ class OfflineScheduler::State {
     add_evictions(decisions);
     if (!slices.empty()) add_slices(gangs, slices, decisions);
     end_waiting(gangs, decisions);
+    waiting_.clear();
+    for (const Decision& each : decisions) {
+      if (lacks_room_or_quota(each)) waiting_.push_back(each.workload);
+    }
     return decisions;
   }
 
   bool stands_alone(const Workload& workload) const {
     const PlanQueue* queue = definitions_->directory.enter(workload).queue;
-    return options().profile.rounds != config::Rounds::kKueue && workload.base_gang.empty() &&
+    return options().profile.rounds != config::Rounds::kKueue && !options().profile.backfill &&
+           workload.base_gang.empty() &&
            (queue == nullptr || queue->strategy == QueueStrategy::kBestEffortFifo) &&
            engine_.cycle().look().preemptions.evicting.empty();
   }
 
   bool follow(const InventoryChanges& changes) {
     if (!may_follow(changes)) return false;
+    outlook_.reset();
+    waiting_.clear();
     if (!placed_.empty()) holders_.reset();
     std::set<std::size_t> pods = live_->pods_near(changes);
     if (holders_) {
@@ -136,7 +145,28 @@ class OfflineScheduler::State {
     if (depth == Depth::kRemedies && decision.outcome == Outcome::kWaits)
       add_preemption_advice(engine_.planner().context(), inventory_->workloads[decision.workload],
                             decision, evidence);
+    if (depth == Depth::kRemedies && lacks_room_or_quota(decision)) {
+      if (!outlook_) reserve_for({});
+      outlook_->explain(waiting_of(decision.workload), decision.reason, evidence);
+    }
     return evidence;
+  }
+
+  void suppose_time(std::int64_t now) {
+    outlook_.reset();
+    engine_.suppose_time(now);
+  }
+
+  void reserve_for(std::vector<std::size_t> positions) {
+    if (options().profile.backfill)
+      positions.insert(positions.end(), waiting_.begin(), waiting_.end());
+    std::vector<Waiting> waiting;
+    waiting.reserve(positions.size());
+    for (const std::size_t position : positions) waiting.push_back(waiting_of(position));
+    outlook_.emplace(engine_.planner().context(), waiting);
+  }
+  std::vector<ReservedHosts> reserved() const {
+    return outlook_ ? outlook_->reserved() : std::vector<ReservedHosts>();
   }
 
   Evidence explain_refusal(const Decision& decision, Depth depth) {
@@ -206,6 +236,17 @@ class OfflineScheduler::State {
     Evidence evidence;
     std::optional<topology::DomainId> contested;
   };
+
+  static bool lacks_room_or_quota(const Decision& decision) {
+    return decision.outcome == Outcome::kWaits && !decision.preemption && !decision.grows_from &&
+           (!decision.rejections.empty() || decision.reason == Reason::kReserved);
+  }
+
+  Waiting waiting_of(std::size_t position) const {
+    Gang gang;
+    gang.workload = {inventory_, &inventory_->workloads[position]};
+    return engine_.cycle().waiting_of(kNoGang, gang);
+  }
 
   /// Exclusive groups own domains from the start, and without queues each name of one is defined.
   bool may_follow(const InventoryChanges& changes) const {
@@ -373,6 +414,8 @@ class OfflineScheduler::State {
   Judge judge_;          // nodes and definitions never change here, so its best cases stay
   Positions positions_;  // of gangs that were submitted or hold something from the start
   PlannerView view_;
+  std::vector<std::size_t> waiting_;  // positions, after the last run
+  std::optional<StartOutlook> outlook_;
 };
 
 OfflineScheduler::OfflineScheduler(std::shared_ptr<const Inventory> inventory,
@@ -407,6 +450,11 @@ bool OfflineScheduler::stands_alone(std::size_t workload) const {
 
 bool OfflineScheduler::follow(const InventoryChanges& changes) { return state_->follow(changes); }
 
+void OfflineScheduler::suppose_time(std::int64_t now) { state_->suppose_time(now); }
+void OfflineScheduler::reserve_for(const std::vector<std::size_t>& waiting) {
+  state_->reserve_for(waiting);
+}
+std::vector<ReservedHosts> OfflineScheduler::reserved() const { return state_->reserved(); }
 Evidence OfflineScheduler::explain(const Decision& decision, Depth depth) {
   return state_->explain(decision, depth);
 }

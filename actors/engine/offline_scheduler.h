@@ -64,6 +64,11 @@ class OfflineScheduler : public ClusterView {
   /// be used any more.
   bool follow(const InventoryChanges& changes);
 
+  /// Changes EngineOptions::now for later runs and explanations.
+  void suppose_time(std::int64_t now);
+  /// Finds the reservations as if these workloads waited too, without planning them.
+  void reserve_for(const std::vector<std::size_t>& waiting);
+
   /// The evidence of a refusal of the last run, on the state after that run.
   Evidence explain(const Decision& decision, Depth depth);
 
@@ -78,6 +83,8 @@ class OfflineScheduler : public ClusterView {
   const topology::Capacity& capacity() const override;
   /// Admitted workloads of the input and those placed by run().
   std::vector<Holding> holdings() const override;
+  /// After reserve_for(), or an explanation with remedies.
+  std::vector<ReservedHosts> reserved() const override;
 
  private:
   class State;

@@ -190,13 +190,17 @@ const RefusedWorkload& Report::refusal(const PlanQueue& queue, GangId gang) {
   auto& [refused, admitted_before] = refused_.at(gang);
   PlannerState& planner = engine_->planner();
   const bool in_rounds = planner.options().profile.rounds == config::Rounds::kKueue;
-  if (in_rounds || refused.reason != Reason::kNone || admitted_before == admitted_) return refused;
+  const bool was_evaluated = refused.reason == Reason::kNone || refused.reason == Reason::kReserved;
+  if (in_rounds || !was_evaluated || admitted_before == admitted_) return refused;
   admitted_before = admitted_;
   const QuotaRule rule =
       planner.options().ignore_quota ? QuotaRule::kIgnore : QuotaRule::kAvailable;
   const AsPlanned planned(*refused.workload, queue, planner.context());
   Attempt attempt = planner.planner().evaluate(*planned, queue, planner.worlds().current(), rule);
-  if (!attempt.placed) refused.attempt = std::move(attempt);
+  if (attempt.placed) return refused;
+  refused.attempt = std::move(attempt);
+  refused.reason = Reason::kNone;
+  refused.detail.clear();
   return refused;
 }
 

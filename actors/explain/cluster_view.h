@@ -27,6 +27,13 @@ struct Holding {
   std::int64_t pods = 0;
 };
 
+/// The hosts that are reserved for a waiting gang.
+struct ReservedHosts {
+  std::shared_ptr<const Workload> holder;
+  std::int64_t start = 0;
+  std::vector<topology::CellId> cells;
+};
+
 class ClusterView {
  public:
   ClusterView() = default;
@@ -51,6 +58,7 @@ class ClusterView {
   virtual const topology::Capacity& capacity() const = 0;
   /// Everything booked now.
   virtual std::vector<Holding> holdings() const = 0;
+  virtual std::vector<ReservedHosts> reserved() const { return {}; }
 };
 
 }  // namespace tessera::core

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "model/decision.h"
 #include "model/gang_id.h"
 #include "model/workload.h"
 #include "solver/trees/tree_reasons.h"
@@ -125,6 +126,22 @@ struct TreeEvidence {
   bool exhaustive = true;                        // proved; false: the search ran out of steps
 };
 
+/// When a gang that lacks only room should start. Times are nanoseconds.
+struct EstimatedStart {
+  std::int64_t time = 0, now = 0;
+  bool is_guess = false;                                         // a gang in its way has no limit
+  bool reserved = false;                                         // it is the holder of these hosts
+  std::vector<std::shared_ptr<const Workload>> in_the_way = {};  // the last to end first
+  std::vector<PodSetDecision> pod_sets = {};                     // empty: it follows a holder
+};
+
+/// What keeps a gang with the reason Reserved from starting.
+struct HeldBack {
+  std::shared_ptr<const Workload> holder;
+  std::int64_t until = 0;
+  std::int64_t longest_limit = 0;  // seconds with which it would start now; 0: there are none
+};
+
 /// How much of the evidence is made. kReason: what binds, and the nodes left out if they are the
 /// reason: all that a row of a table tells. kFacts: also the nodes by cause, kMostNamedNodes of
 /// each by name, and who holds the room. kRemedies: also the names of all nodes, and remedies, each
@@ -149,6 +166,9 @@ struct Evidence {
   std::vector<Blocker> blockers;
   std::vector<Remedy> remedies;
   bool preempts_in_vain = false;  // its queue allows evictions, and none that it allows would help
+  // Only at kRemedies.
+  std::optional<EstimatedStart> start;
+  std::optional<HeldBack> held_back;
 };
 
 }  // namespace tessera::core

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/planner/as_planned.h"
+#include "actors/planner/backfill.h"
 #include "actors/planner/refit.h"
 #include "actors/planner/request_fault.h"
 
@@ -100,6 +101,17 @@ bool plan_growth(const PlanContext& context, const std::vector<Window>& windows,
   const std::int64_t start = context.clock();
   const PlanQueue& queue = *context.definitions->queues[windows[window].queue];
   Attempt attempt = evaluate_growth(context, *gang.workload, queue, *held);
+  if (attempt.placed && context.options->profile.backfill) {
+    const std::int64_t since = context.worlds->live().at(gang.gang).since;
+    QueueOrder order = gang.order();
+    order.grows = true;
+    const auto again = [&] { return evaluate_growth(context, *gang.workload, queue, *held); };
+    if (context.backfill->keep_off(context.backfill->borrower(order, since), attempt, again) !=
+        nullptr) {
+      builder.refuse_growth(window, item, true);
+      return false;
+    }
+  }
   if (!attempt.placed || !grows_in_place(context, *held, attempt.pod_sets) ||
       grows_too_far(*gang.workload, *held, attempt.pod_sets)) {
     builder.refuse_growth(window, item);

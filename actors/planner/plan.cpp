@@ -134,12 +134,13 @@ const Admission* PlanBuilder::held_by(const WindowItem& item) const {
                                                              : nullptr;
 }
 
-void PlanBuilder::refuse_growth(std::size_t window, std::size_t item) {
+void PlanBuilder::refuse_growth(std::size_t window, std::size_t item, bool reserved) {
   TurnOutcome outcome;
   outcome.turn = Turn::kRefused;
   outcome.grows = true;
   outcome.evaluated = (*windows_)[window].items[item].gang;
   outcome.hope = hope_of_growth(*context_);
+  outcome.hope.placements = reserved;
   turn(window, item, std::move(outcome));
   ++plan_.solves;
 }

@@ -38,8 +38,15 @@ struct Plan {
   std::vector<RefusedWorkload> refused;   // evaluated or unplanned; in plan order
   std::vector<QueueOutcomes> queues;      // by queue
   std::uint64_t solves = 0;
-  std::int64_t retry_at = INT64_MAX;  // from then on a refused gang may be allowed to evict
+  std::int64_t retry_at =
+      INT64_MAX;  // from then on a refused gang may be allowed to evict, or to backfill
+  // With backfill.
+  bool reservations_changed = false;
+  std::optional<std::vector<ReservedStart>> starts = {};      // as of CycleRecord
+  std::vector<std::pair<std::uint32_t, GangId>> lapsed = {};  // by queue, as of QueueStep
 };
+
+class Backfill;
 
 /// What planning works on.
 struct PlanContext {
@@ -51,6 +58,12 @@ struct PlanContext {
   std::int64_t now = INT64_MIN;
   const PreemptionState* preemptions = nullptr;  // null: nobody is evicted or promised anything
   const std::map<std::string, Amounts>* asked = nullptr;  // Window::asked, by KAI Queue
+  Backfill* backfill = nullptr;
+
+  /// The time from which limits count. `now` is a little later in an engine without a clock.
+  std::int64_t time() const {
+    return std::max<std::int64_t>(0, options->now != INT64_MIN ? options->now : now);
+  }
 
   QuotaRule rule() const {
     return options->ignore_quota ? QuotaRule::kIgnore : QuotaRule::kAvailable;
@@ -71,7 +84,8 @@ class PlanBuilder {
   void grow(std::size_t window, std::size_t item, std::vector<PodSetDecision> added,
             std::int64_t nanoseconds);
   /// The workload, which is placed, cannot grow now. No record tells this.
-  void refuse_growth(std::size_t window, std::size_t item);
+  /// `reserved`: it could on hosts that are reserved.
+  void refuse_growth(std::size_t window, std::size_t item, bool reserved = false);
   /// What the workload holds, if it is placed, holds its minimum only, and may grow; null: not so.
   const Admission* held_by(const WindowItem& item) const;
   /// An evaluation refused the workload.

@@ -152,12 +152,13 @@ PlanReply PlannerState::step(const PlanRequest& request) {
     lay_out_shards();
     reply.owners = make_owners();
   }
-  if (!request.windows.empty()) {
+  if (!request.windows.empty() || options_.profile.backfill) {
     PlanContext limited = context();
     limited.most_placed = request.most_placed;
     reply.plan = request.round > 0
                      ? plan_round(limited, request.cycle, request.round, request.windows)
-                     : plan_in_sequence(limited, request.cycle, request.windows, request.most);
+                     : plan_in_sequence(limited, request.cycle, request.windows, request.most,
+                                        request.blocked);
   }
   if (!options_.profile.hold) worlds().current().end_promises();
   reply.plan.cycle = request.cycle;
@@ -235,7 +236,10 @@ bool PlannerState::follow(const PlanRequest& request) {
     throw BrokenInvariant("nodes, pods or definitions change in an engine that is not live");
   }
   touched_.clear();
-  if (request.definitions) definitions_ = request.definitions;
+  if (request.definitions) {
+    definitions_ = request.definitions;
+    model_->backfill.forget_searches();
+  }
   for (const Input& update : request.updates) in_place = follow(update) && in_place;
   if (!in_place) {
     WorldState state = worlds().take_state();

@@ -17,6 +17,7 @@
 #include "actors/cache/cluster_cache.h"
 #include "actors/capacity/owner_step.h"
 #include "actors/capacity/shard_state.h"
+#include "actors/planner/backfill.h"
 #include "actors/planner/outgoing.h"
 #include "actors/planner/plan.h"
 #include "actors/quota/root_state.h"
@@ -43,6 +44,7 @@ struct PlanRequest {
   std::int64_t now = INT64_MIN;
   std::shared_ptr<const PreemptionState> preemptions;
   std::map<std::string, Amounts> asked;  // Window::asked of the KAI Queues that have answered
+  std::vector<Blocked> blocked;          // of all queues, in the order of planning
 };
 
 /// A node whose cells belong to another shard from now on.
@@ -91,9 +93,11 @@ class PlannerState {
   /// The hashes that the owners should have.
   const OwnerHashes& hashes() const { return hashes_; }
   PlanContext context() {
-    return {definitions_.get(), &model_->planner, &model_->worlds, &options_, SIZE_MAX, now_,
-            preemptions_.get(), &asked_};
+    return {definitions_.get(), &model_->planner, &model_->worlds,  &options_, SIZE_MAX, now_,
+            preemptions_.get(), &asked_,          &model_->backfill};
   }
+  /// Changes EngineOptions::now.
+  void suppose_time(std::int64_t now) { options_.now = now; }
 
  private:
   /// Everything that is made anew when definitions change, or when nodes or pods change so that the
@@ -101,9 +105,10 @@ class PlannerState {
   struct Model {
     Model(std::shared_ptr<const Definitions> from, const EngineOptions& options, WorldState state,
           Accounting& accounting);
-    std::shared_ptr<const Definitions> definitions;  // the other two point into them
+    std::shared_ptr<const Definitions> definitions;  // the others point into them
     ClusterCache worlds;
     Planner planner;
+    Backfill backfill{worlds};
   };
 
   std::vector<Replacement> book_facts(const PlanRequest& request, Outgoing* outgoing);

@@ -107,7 +107,7 @@ void book_promises(const PlanContext& context) {
 
 void plan_promised(const PlanContext& context, const std::vector<Window>& windows,
                    Preemptor& preemptor, PlanBuilder& builder) {
-  if (!windows.back().promised) return;
+  if (windows.empty() || !windows.back().promised) return;
   PromisedTurns turns(context, windows, builder);
   ClusterUsage& books = context.worlds->current();
   std::vector<std::size_t> waiting;

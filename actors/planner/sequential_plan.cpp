@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "actors/planner/as_planned.h"
+#include "actors/planner/backfill.h"
 #include "actors/planner/fair_order.h"
 #include "actors/planner/growth.h"
 #include "actors/planner/nomination.h"
@@ -16,9 +17,12 @@ namespace {
 
 class SequentialPlan {
  public:
-  SequentialPlan(const PlanContext& context, const std::vector<Window>& windows)
+  SequentialPlan(const PlanContext& context, const std::vector<Window>& windows,
+                 std::span<const Blocked> blocked)
       : context_(&context),
         windows_(&windows),
+        blocked_(blocked),
+        backfill_(context.options->profile.backfill ? context.backfill : nullptr),
         builder_(context, windows),
         preemptor_(context),
         tournament_(fair_order(context, preemptor_, contenders_)) {
@@ -27,12 +31,14 @@ class SequentialPlan {
 
   Plan run(CycleNumber cycle, std::size_t most) {
     plan_promised(*context_, *windows_, preemptor_, builder_);
+    if (backfill_ != nullptr) backfill_->begin(*context_);
     for (std::size_t w = 0; w < windows_->size(); ++w) {
       if (!(*windows_)[w].items.empty() && !(*windows_)[w].promised) offer(w, 0);
     }
     for (std::size_t planned = 0; !heads_.empty() && planned < most && !builder_.is_full();
          ++planned) {
       const Head head = take_head();
+      if (!reserve_before(&head.order)) break;
       if (head.again) {
         // Nothing behind a refused head of a StrictFIFO queue is planned.
         if (!standing_[head.window].blocked) grow(head);
@@ -40,6 +46,7 @@ class SequentialPlan {
         break;
       }
     }
+    if (backfill_ != nullptr) return finish_with_reservations(cycle);
     return builder_.finish(cycle, preemptor_.retry_at());
   }
 
@@ -51,9 +58,10 @@ class SequentialPlan {
   };
   struct Standing {
     const PlanQueue* queue;
-    std::map<std::uint32_t, Refused> refused;  // by shape
-    std::optional<std::size_t> contends = {};  // its item in the tournament
-    bool blocked = false;                      // StrictFIFO: its head was refused
+    std::map<std::uint32_t, Refused> refused;             // by shape
+    std::optional<std::size_t> contends = {};             // its item in the tournament
+    bool blocked = false;                                 // StrictFIFO: its head was refused
+    std::map<std::uint32_t, TurnOutcome> held_back = {};  // by shape
   };
   /// The next item of a window, or one that this plan has placed and that may grow.
   struct Head {
@@ -93,6 +101,33 @@ class SequentialPlan {
     if (top.order.grows || !is_ordered_fairly(*context_, queue)) return top;
     const std::size_t winner = tournament_.take(*queue.quota);
     return head(winner, *standing_[winner].contends);
+  }
+
+  /// Gives the gangs that were refused earlier their turn to reserve, up to that place in the order
+  /// or all. False: one of them cannot, and its queue must first say who is next.
+  bool reserve_before(const QueueOrder* order) {
+    for (;
+         !blocked_.empty() && (order == nullptr || plans_before(blocked_[0].item.order(), *order));
+         blocked_ = blocked_.subspan(1)) {
+      if (!backfill_->consider(blocked_[0]))
+        lapsed_.emplace_back(blocked_[0].queue, blocked_[0].item.gang);
+    }
+    return lapsed_.empty();
+  }
+
+  /// Admissions can move a reservation. The gangs that it has held back then have another turn.
+  Plan finish_with_reservations(CycleNumber cycle) {
+    const bool moved = builder_.placed() > 0 && backfill_->refresh();
+    reserve_before(nullptr);
+    Plan plan = builder_.finish(cycle, std::min(retry_at_, preemptor_.retry_at()));
+    plan.lapsed = std::move(lapsed_);
+    backfill_->report(plan);
+    for (QueueOutcomes& queue : plan.queues) {
+      for (TurnOutcome& outcome : queue.outcomes) {
+        if (moved && outcome.turn == Turn::kReserved) outcome.turn = Turn::kNotReached;
+      }
+    }
+    return plan;
   }
 
   /// Plans the next item of a window. False: the plan ends here, for instance because the next in
@@ -146,7 +181,16 @@ class SequentialPlan {
     }
     const auto alike = standing.refused.find(item.shape);
     if (alike != standing.refused.end() && still_stands(alike->second)) {
+      reserve(window, item, alike->second.hope);
       builder_.turn(window, at, refusal(alike->second));
+      return false;
+    }
+    const auto held_back = standing.held_back.find(item.shape);
+    const std::int64_t limit = item.workload->limit;
+    if (held_back != standing.held_back.end() &&
+        (limit == 0 || limit > held_back->second.longest_limit)) {
+      retry_when_in_time(limit, held_back->second.longest_limit);
+      builder_.turn(window, at, held_back->second);
       return false;
     }
     return evaluate(window, at);
@@ -159,6 +203,7 @@ class SequentialPlan {
     const AsPlanned planned(*item.workload, *standing.queue, *context_);
     Attempt attempt =
         context_->planner->evaluate(*planned, *standing.queue, books(), context_->rule());
+    if (attempt.placed && is_held_back(window, at, *planned, attempt)) return false;
     const std::int64_t nanoseconds = context_->clock() - start;
     RefusedWorkload told;
     if (attempt.placed)
@@ -170,7 +215,7 @@ class SequentialPlan {
     }
     const bool preempts =
         !attempt.placed && !attempt.invalid() && preemptor_.may_preempt(*standing.queue);
-    if (preempts) told.preemption = preempt(item.gang, *planned, *standing.queue);
+    if (preempts) told.preemption = preempt(item, *planned, *standing.queue);
     if (ends_) return false;
     Refused refused{item.gang, builder_.placed(),
                     hope_of(*item.workload, *standing.queue, attempt, *context_)};
@@ -179,6 +224,9 @@ class SequentialPlan {
     told.reason = told.preemption  ? Reason::kPreempting
                   : attempt.placed ? Reason::kQuota
                                    : Reason::kNone;
+    refused.hope.reserves =
+        backfill_ != nullptr && told.reason == Reason::kNone && waits_for_ends(attempt);
+    reserve(window, item, refused.hope);
     if (!attempt.placed) told.attempt = std::move(attempt);
     told.nanoseconds = context_->clock() - start;
     if (told.preemption && told.preemption->is_held) {
@@ -192,25 +240,74 @@ class SequentialPlan {
     return false;
   }
 
+  static bool waits_for_ends(const Attempt& attempt) {
+    return !attempt.invalid() &&
+           std::any_of(attempt.rejections.begin(), attempt.rejections.end(), [](const auto& each) {
+             return each.kind == FlavorRejection::Kind::kPlacement ||
+                    each.kind == FlavorRejection::Kind::kNoUnusedQuota;
+           });
+  }
+
+  void reserve(std::size_t window, const WindowItem& item, Hope& hope) {
+    if (hope.reserves && item.due <= context_->time())
+      hope.reserves = backfill_->consider({(*windows_)[window].queue, item, hope.flavors});
+  }
+
+  /// Refuses the gang if it fits only on reserved hosts. Otherwise the attempt is one that it may
+  /// take.
+  bool is_held_back(std::size_t window, std::size_t at, const Workload& planned, Attempt& attempt) {
+    if (backfill_ == nullptr || backfill_->reservations().empty()) return false;
+    const WindowItem& item = (*windows_)[window].items[at];
+    const Backfill::Borrower gang = backfill_->borrower(item.order(), INT64_MAX);
+    const Reservation* reservation = backfill_->keep_off(gang, attempt, [&] {
+      return context_->planner->evaluate(planned, *standing_[window].queue, books(),
+                                         context_->rule());
+    });
+    if (reservation == nullptr) return false;
+    TurnOutcome outcome;
+    outcome.turn = Turn::kReserved;
+    outcome.evaluated = item.gang;
+    outcome.longest_limit = backfill_->longest_limit(gang);
+    retry_when_in_time(planned.limit, outcome.longest_limit);
+    RefusedWorkload told;
+    told.reason = Reason::kReserved;
+    told.detail = reservation->holder.item.workload->origin.display();
+    builder_.refuse(window, at, std::move(told), standing_[window].held_back[item.shape] = outcome);
+    return true;
+  }
+
+  /// A start that is a guess recedes as fast as time passes, so any limit ends in time one day.
+  void retry_when_in_time(std::int64_t limit, std::int64_t longest) {
+    constexpr std::int64_t kSecond = 1'000'000'000;
+    const auto& all = backfill_->reservations();
+    if (limit > 0 &&
+        std::any_of(all.begin(), all.end(), [](const auto& each) { return each.start->is_guess; }))
+      retry_at_ = std::min(retry_at_, topology::saturating_add(context_->time(),
+                                                               std::max(limit - longest, kSecond)));
+  }
+
   /// It searches on the books as they will be when all victims so far are gone. A gang is not
   /// evicted by the plan that admits it, so that plan ends first.
-  std::shared_ptr<const Preemption> preempt(GangId gang, const Workload& workload,
+  std::shared_ptr<const Preemption> preempt(const WindowItem& item, const Workload& workload,
                                             const PlanQueue& queue) {
     std::optional<Preemption> found;
-    preemptor_.search_for(gang);
-    {
+    preemptor_.search_for(item.gang);
+    const auto search = [&] {
       const Preemptor::Gone gone(preemptor_, workload, preemptor_.claimed());
       found = Nominator(*context_->planner, context_->definitions->flavors, context_->rule(),
                         &preemptor_)
                   .preempt(workload, queue, books());
-    }
+    };
+    backfill_ == nullptr
+        ? search()
+        : backfill_->without_reserved(backfill_->borrower(item.order(), INT64_MAX), search);
     if (!found || (found->victims.empty() && preemptor_.claimed().empty()) ||
         !preemptor_.guarantee_fault(workload, queue, found->pod_sets).empty())
       return nullptr;
     const std::set<GangId> placed = builder_.placed_gangs();
     ends_ = std::any_of(found->victims.begin(), found->victims.end(),
                         [&](const Victim& each) { return placed.contains(each.held.gang); });
-    return ends_ ? nullptr : preemptor_.commit(gang, workload, queue, *std::move(found));
+    return ends_ ? nullptr : preemptor_.commit(item.gang, workload, queue, *std::move(found));
   }
 
   ClusterUsage& books() { return context_->worlds->current(); }
@@ -229,6 +326,10 @@ class SequentialPlan {
 
   const PlanContext* context_;
   const std::vector<Window>* windows_;
+  std::span<const Blocked> blocked_;  // those whose turn has not come
+  Backfill* backfill_;                // null: the profile has none
+  std::vector<std::pair<std::uint32_t, GangId>> lapsed_;
+  std::int64_t retry_at_ = INT64_MAX;
   PlanBuilder builder_;
   Preemptor preemptor_;
   std::vector<Contender> contenders_;  // by window
@@ -241,8 +342,9 @@ class SequentialPlan {
 }  // namespace
 
 Plan plan_in_sequence(const PlanContext& context, CycleNumber cycle,
-                      const std::vector<Window>& windows, std::size_t most) {
-  return SequentialPlan(context, windows).run(cycle, most);
+                      const std::vector<Window>& windows, std::size_t most,
+                      std::span<const Blocked> blocked) {
+  return SequentialPlan(context, windows, blocked).run(cycle, most);
 }
 
 }  // namespace tessera::core

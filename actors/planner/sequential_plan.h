@@ -16,6 +16,7 @@ namespace tessera::core {
 /// Plans the windows, at most `most` workloads; those not reached keep their turn. Stops early
 /// where the next in order may be one that a window does not show.
 Plan plan_in_sequence(const PlanContext& context, CycleNumber cycle,
-                      const std::vector<Window>& windows, std::size_t most);
+                      const std::vector<Window>& windows, std::size_t most,
+                      std::span<const Blocked> blocked = {});
 
 }  // namespace tessera::core

@@ -3,19 +3,11 @@
 #include <algorithm>
 
 #include "actors/preemption/rules.h"
-#include "topology/nodes/locks.h"
 
 namespace tessera::core {
 namespace {
 
 constexpr std::size_t kMostConsolidated = 16;
-
-bool asks_for_locks(const Workload& workload) {
-  const auto& all = workload.gang.pod_sets;
-  return std::any_of(all.begin(), all.end(), [](const solver::PodSet& each) {
-    return each.request != topology::without_locks(each.request);
-  });
-}
 
 class KaiRules final : public Rules {
  public:

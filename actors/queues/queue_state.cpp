@@ -42,16 +42,17 @@ void Wake::add_room(const std::vector<FlavorId>& freed) {
 
 bool plans_before(const QueueOrder& a, const QueueOrder& b) {
   const Workload &x = *a.workload, &y = *b.workload;
-  return std::tie(y.priority, a.grows, a.since, x.uid, x.namespace_name, x.name) <
-         std::tie(x.priority, b.grows, b.since, y.uid, y.namespace_name, y.name);
+  return std::tie(y.priority, a.grows, a.due, a.since, x.uid, x.namespace_name, x.name) <
+         std::tie(x.priority, b.grows, b.due, b.since, y.uid, y.namespace_name, y.name);
 }
 
 bool QueueState::Before::operator()(const Row* a, const Row* b) const {
   if (a->sticky != b->sticky) return a->sticky;
   if (a->priority != b->priority) return a->priority > b->priority;
   if (a->grows != b->grows) return b->grows;
+  if (a->due != b->due) return a->due < b->due;
   if (a->since != b->since) return a->since < b->since;
-  const QueueOrder x = a->waiting.order(), y = b->waiting.order();
+  const QueueOrder x{a->since, a->waiting.workload.get()}, y{b->since, b->waiting.workload.get()};
   if (plans_before(x, y)) return true;
   return !plans_before(y, x) && a->waiting.gang < b->waiting.gang;
 }
@@ -64,20 +65,29 @@ Window QueueState::step(const QueueStep& step) {
     last_cycle_ = step.cycle;
     moved_ = false;
     // Before the outcomes: a workload that they refuse was refused after these placements.
-    if (step.placed) wake_hoping_for_placements();
+    if (step.placed || step.reservations_changed) wake_hoping_for_placements();
+    if (step.reservations_changed) release_held_back();
     for (const TurnOutcome& outcome : step.outcomes) take_turn(outcome);
+    for (const GangId gang : step.lapsed) {
+      if (rows_.contains(gang)) rows_.at(gang).shape->hope.reserves = false;
+    }
     for (const GangId gang : step.removed) remove(gang);
     if (step.wake.any()) wake(step.wake);
     end_back_offs(step.now);
     for (const Waiting& waiting : step.submitted) submit(waiting, step.now);
   }
-  return window(step.most);
+  Window next = window(step.most);
+  if (step.due_by != INT64_MIN) add_blocked(step.due_by, next);
+  return next;
 }
 
 std::string QueueState::shape_text(const Waiting& waiting) const {
   // No other shape begins like this: they begin with a priority or with the length of a name.
   if (waiting.grows) return "grows " + core::text(waiting.gang);
   const Workload& workload = *waiting.workload;
+  // The first row of a shape is to be the first that is due.
+  if (waiting.due != INT64_MIN)
+    return shape_of(workload, *queue_) + std::to_string(workload.priority);
   return in_rounds() ? bulk_shape_of(workload, *queue_) : shape_of(workload, *queue_);
 }
 
@@ -98,6 +108,7 @@ void QueueState::submit(const Waiting& waiting, std::int64_t now) {
   row.priority = waiting.workload->priority;
   row.since = waiting.order().since;
   row.grows = waiting.grows;
+  if (!strict()) row.due = waiting.due;
   const auto [shape, first] = shapes_.try_emplace(shape_text(waiting));
   if (first) {
     shape->second.id = next_shape_++;
@@ -153,6 +164,7 @@ void QueueState::take_turn(const TurnOutcome& outcome) {
   Row& row = outcome.grows ? begin_to_grow(at->second) : at->second;
   if (outcome.turn == Turn::kAdmitted) return;  // it may grow again
   row.evaluated = outcome.evaluated;
+  if (outcome.turn == Turn::kReserved) return hold_back(row, outcome);
   if (outcome.turn == Turn::kNotNominated) {
     // A head that cannot be planned blocks a StrictFIFO queue, unless it is placed already.
     if (!strict() || row.grows) return set_aside(row);
@@ -163,6 +175,23 @@ void QueueState::take_turn(const TurnOutcome& outcome) {
   if (outcome.stale) return;
   row.shape->hope = outcome.hope;
   close(*row.shape, outcome.evaluated);
+}
+
+void QueueState::hold_back(Row& row, const TurnOutcome& outcome) {
+  if (outcome.evaluated != outcome.gang) return;  // that one has come first
+  holds_back_ = true;
+  const Rows& alike = row.shape->active;
+  for (auto each = alike.find(&row); each != alike.end(); ++each) {
+    const std::int64_t limit = (*each)->waiting.workload->limit;
+    if (*each != &row && limit > 0 && limit <= outcome.longest_limit) continue;
+    (*each)->held_back = held_back_;
+    (*each)->evaluated = outcome.gang;
+  }
+}
+
+void QueueState::release_held_back() {
+  ++held_back_;
+  holds_back_ = false;
 }
 
 /// The row of a gang that was placed. It stays as it is if the gang grew before.
@@ -256,6 +285,7 @@ void QueueState::wake_hoping_for_placements() {
 }
 
 void QueueState::wake(const Wake& wake) {
+  release_held_back();
   if (wake.quota) ++generation_;
   if (wake.all) {
     for (const GangId gang : blocked_) rows_.at(gang).blocked = false;
@@ -293,6 +323,36 @@ ScanRecord QueueState::record_of(const Row& row) const {
   return old ? ScanRecord{} : row.record;
 }
 
+WindowItem QueueState::item_of(const Row& row) const {
+  const Waiting& waiting = row.waiting;
+  return {waiting.gang,       waiting.workload, row.shape->id, record_of(row),
+          waiting.evicted_at, row.grows,        waiting.due};
+}
+
+/// Of the gangs that lack room in the same flavors, only one for each flavor can be a holder.
+void QueueState::add_blocked(std::int64_t now, Window& window) const {
+  std::vector<const Row*> due;
+  for (const Shape* shape : closed_) {
+    if (!shape->hope.reserves) continue;
+    std::size_t left = std::max<std::size_t>(1, shape->hope.flavors.size());
+    for (auto each = shape->active.begin(); each != shape->active.end() && left > 0;
+         ++each, --left) {
+      if (strict() && *each != *heads_.begin()) break;
+      const std::int64_t time = (*each)->waiting.due;
+      if (time <= now) due.push_back(*each);
+      if (time > now) window.next_deadline = std::min(window.next_deadline, time);
+    }
+  }
+  std::sort(due.begin(), due.end(), Before());
+  for (const Row* row : due) {
+    const std::vector<FlavorId>& flavors = row->shape->hope.flavors;
+    const auto taken = std::count_if(window.blocked.begin(), window.blocked.end(),
+                                     [&](const Blocked& each) { return each.flavors == flavors; });
+    if (taken < std::max<std::ptrdiff_t>(1, std::ssize(flavors)))
+      window.blocked.push_back({position_, item_of(*row), flavors});
+  }
+}
+
 /// Merges the rows of all shapes in the queue's order: starts from the head of each shape, and adds
 /// the next row of a shape when the row before it has been taken.
 Window QueueState::window(std::size_t most) const {
@@ -302,7 +362,8 @@ Window QueueState::window(std::size_t most) const {
   window.asked = asked_;
   window.next_deadline = next_deadline();
   window.waiting = rows_.size();
-  window.sleepers = !closed_.empty() || !aside_.empty() || !blocked_.empty();
+  window.sleepers = !closed_.empty() || !aside_.empty() || !blocked_.empty() || holds_back_;
+  window.holds_back = holds_back_;
   for (const auto& [gang, scan] : unfinished_) {
     window.unfinished += text(gang) + ':' + scan + ';';
   }
@@ -315,15 +376,17 @@ Window QueueState::window(std::size_t most) const {
     const bool from_heads =
         behind.empty() || (head != heads_.end() && Before()(*head, *behind.begin()));
     Row* row = from_heads ? *head : *behind.begin();
-    if (row->shape->closed || row->blocked) break;  // the blocked head of a StrictFIFO queue
+    if (row->shape->closed || row->blocked || (strict() && is_held_back(*row)))
+      break;  // the blocked head of a StrictFIFO queue
     if (window.items.size() == most) {
       window.more = true;
       break;
     }
     from_heads ? void(++head) : void(behind.erase(behind.begin()));
-    window.items.push_back({row->waiting.gang, row->waiting.workload, row->shape->id,
-                            record_of(*row), row->waiting.evicted_at, row->grows});
-    const auto next = row->shape->active.upper_bound(row);
+    if (!is_held_back(*row)) window.items.push_back(item_of(*row));
+    auto next = row->shape->active.upper_bound(row);
+    while (holds_back_ && !strict() && next != row->shape->active.end() && is_held_back(**next))
+      ++next;
     if (next != row->shape->active.end()) behind.insert(*next);
   }
   return window;
@@ -335,7 +398,8 @@ std::vector<QueueState::Standing> QueueState::standing() const {
   std::sort(rows.begin(), rows.end(), Before());
   std::vector<Standing> standing;
   for (const Row* row : rows) {
-    Standing each{row->waiting.gang, !row->aside && !row->blocked && !row->shape->closed,
+    Standing each{row->waiting.gang,
+                  !row->aside && !row->blocked && !row->shape->closed && !is_held_back(*row),
                   row->evaluated, row->grows};
     if (!each.active && !each.evaluated && row->shape->closed) {
       each.evaluated = row->shape->evaluated;

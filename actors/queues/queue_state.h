@@ -55,6 +55,8 @@ class QueueState {
   struct Row {
     Waiting waiting;
     std::int64_t priority = 0, since = 0;  // of QueueOrder; compared first: most rows differ here
+    std::int64_t due = INT64_MIN;          // of QueueOrder; a StrictFIFO queue keeps its own order
+    std::uint64_t held_back = 0;           // it waits for a reservation if this is held_back_
     Shape* shape = nullptr;
     bool grows = false;    // of QueueOrder
     bool sticky = false;   // it has evicted others, and comes first
@@ -88,6 +90,9 @@ class QueueState {
   void take_turn(const TurnOutcome& outcome);
   Row& begin_to_grow(Row& row);
   void take_turn_in_round(Row& row, const TurnOutcome& outcome);
+  void hold_back(Row& row, const TurnOutcome& outcome);
+  bool is_held_back(const Row& row) const { return row.held_back == held_back_; }
+  void release_held_back();
   void set_sticky(Row& row, bool sticky);
   void count_request(const Row& row, std::int64_t sign);
   void wake(const Wake& wake);
@@ -101,7 +106,9 @@ class QueueState {
   void lift_head(Shape& shape);
   void drop_head(Shape& shape);
   ScanRecord record_of(const Row& row) const;
+  WindowItem item_of(const Row& row) const;
   Window window(std::size_t most) const;
+  void add_blocked(std::int64_t now, Window& window) const;
 
   const PlanQueue* queue_;
   std::uint32_t position_;
@@ -118,7 +125,8 @@ class QueueState {
   std::map<GangId, std::string> unfinished_;             // scan records as texts
   std::set<GangId> blocked_;
   std::uint64_t generation_ = 0;  // releases so far in the queue's cohort tree
-  bool moved_ = false;
+  std::uint64_t held_back_ = 1;
+  bool moved_ = false, holds_back_ = false;
   GangId sticky_ = kNoGang;
   topology::Amounts asked_;  // see Window
 };

@@ -21,12 +21,13 @@
 namespace tessera::core {
 
 /// The order of planning: priority descending, those that hold nothing yet before
-/// those that grow, time, uid, namespace, name. `since`: queue-order time, which an eviction may
-/// move behind Workload::created.
+/// those that grow, due time, time, uid, namespace, name. `since`: queue-order time, which an
+/// eviction may move behind Workload::created.
 struct QueueOrder {
   std::int64_t since;
   const Workload* workload;
   bool grows = false;
+  std::int64_t due = INT64_MIN;  // without backfill, all have this
 };
 bool plans_before(const QueueOrder& a, const QueueOrder& b);
 
@@ -37,9 +38,10 @@ struct Waiting {
   std::int64_t not_before = INT64_MIN;          // end of its back-off
   std::optional<std::int64_t> evicted_at = {};  // its queue-order time, if not Workload::created
   bool grows = false;                           // it is placed, and wants more
+  std::int64_t due = INT64_MIN;                 // as of QueueOrder
 
   QueueOrder order() const {
-    return {evicted_at.value_or(workload->created), workload.get(), grows};
+    return {evicted_at.value_or(workload->created), workload.get(), grows, due};
   }
 };
 
@@ -50,6 +52,7 @@ struct Hope {
   bool placements = false;  // anything is placed: with several pod sets or groups of resources, an
                             // admission can make the search choose otherwise
   std::vector<FlavorId> flavors;  // room on nodes of these flavors comes free; ascending
+  bool reserves = false;          // with backfill: a reservation could help it
 };
 
 /// What changed, as one queue sees it.
@@ -72,10 +75,18 @@ struct WindowItem {
   ScanRecord record;        // `rounds: Kueue`
   std::optional<std::int64_t> evicted_at = {};  // as of Waiting
   bool grows = false;                           // as of Waiting
+  std::int64_t due = INT64_MIN;                 // as of Waiting
 
   QueueOrder order() const {
-    return {evicted_at.value_or(workload->created), workload.get(), grows};
+    return {evicted_at.value_or(workload->created), workload.get(), grows, due};
   }
+};
+
+/// A refused gang that may become the holder of a reservation.
+struct Blocked {
+  std::uint32_t queue = 0;
+  WindowItem item;
+  std::vector<FlavorId> flavors = {};  // as of Hope; empty: any
 };
 
 struct Window {
@@ -91,6 +102,9 @@ struct Window {
   bool moved = false;                      // since the last window something became inadmissible
   topology::Amounts asked;                 // of a KAI Queue: by the workloads that hold nothing
   std::string unfinished;                  // the unfinished scan records as a text, for comparison
+  // With backfill.
+  std::vector<Blocked> blocked = {};  // the first refused gangs that are due, in order
+  bool holds_back = false;            // some wait with the reason Reserved
 };
 
 /// What became of a workload of a window.
@@ -103,6 +117,7 @@ enum class Turn : std::uint8_t {
   kNotNominated,  // something other than room and quota forbids an evaluation
   kPreempting,    // rounds: it waits for its victims, as the first of its queue
   kPromised,      // it leaves its queue, since room is held for it
+  kReserved,      // it fits, but only on hosts that are reserved
 };
 
 struct TurnOutcome {
@@ -116,6 +131,9 @@ struct TurnOutcome {
   /// it could not grow.
   bool grows = false;
   ScanRecord record;  // rounds
+  /// kReserved: the same holds for those of its shape behind it, unless their limit is at most
+  /// this.
+  std::int64_t longest_limit = 0;
 };
 
 /// One message to a queue: what happened, in this order. The queue answers with a Window.
@@ -128,6 +146,10 @@ struct QueueStep {
   std::int64_t now = INT64_MIN;  // ends back-offs
   std::vector<Waiting> submitted;
   std::size_t most = SIZE_MAX;  // items wanted
+  // With backfill.
+  std::int64_t due_by = INT64_MIN;    // the time, also in an engine without a clock
+  bool reservations_changed = false;  // before the outcomes
+  std::vector<GangId> lapsed = {};    // of Window::blocked: no reservation could help them
 };
 
 }  // namespace tessera::core

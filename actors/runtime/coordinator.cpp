@@ -21,7 +21,7 @@ Coordinator::Coordinator(caf::actor_config& config, const Beginning& beginning, 
       options_(options),
       definitions_(beginning.definitions),
       order_(beginning.planner->options().profile.rounds),
-      cycle_(definitions_, order_, options.limits, *this) {
+      cycle_(definitions_, beginning.planner->options(), options.limits, *this) {
   if (hooks_->observer != nullptr) hooks_->observer->on_actor(id(), Role::kCoordinator);
   // Done before the planner belongs to another actor.
   const std::shared_ptr<core::Owners> owners = beginning.planner->make_owners();

@@ -82,7 +82,7 @@ int explain(const ExplainFlags& flags) {
 
   core::EngineOptions options = engine_options(session);
   options.ignore_quota = flags.ignore_quota;
-  options.now = read_now(flags.now);
+  options.now = read_now(flags.now, flags.input);
   core::OfflineScheduler engine(session.state(), options);
   tell_accounting(session, engine, engine.accounting(), list, flags.output, messages);
   tell_broken(session, messages);

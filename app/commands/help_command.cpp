@@ -47,6 +47,8 @@ constexpr ReasonRow kReasons[] = {
     {Reason::kAdmissionCheck, "PendingEvaluation", "Prolog"},
     {Reason::kBackoff, "-", "BeginTime"},
     {Reason::kLimitRange, "Misconfigured", "QOSMaxGRESPerJob"},
+    {Reason::kPreempting, "WaitingForPreemptedWorkloads", "Resources"},
+    {Reason::kReserved, "-", "Priority"},
     {Reason::kInvalid, "TopologyPlacementFailed, Misconfigured", "BadConstraints"},
 };
 

@@ -25,7 +25,7 @@ constexpr const char* kRackmapExamples =
 struct RackmapFlags {
   RunFlags run;
   InputFlags input;
-  std::string by = "gpus", level;
+  std::string by = "gpus", level, now;
   bool ascii = false, ignore_quota = false, no_headers = false;
 };
 
@@ -74,10 +74,12 @@ int rackmap(const RackmapFlags& flags) {
   const Session session = open_session(flags.run, flags.input, messages, exit);
   core::EngineOptions options = engine_options(session);
   options.ignore_quota = flags.ignore_quota;
+  options.now = read_now(flags.now, flags.input);
   core::OfflineScheduler engine(session.state(), options);
   tell_accounting(session, engine, engine.accounting(), session.input->to_place, {}, messages);
   tell_broken(session, messages);
   engine.run(session.input->to_place);
+  engine.reserve_for(session.input->waiting_state);
 
   const output::MapBy by = flags.by == "gang"     ? output::MapBy::kGang
                            : flags.by == "health" ? output::MapBy::kHealth
@@ -115,6 +117,7 @@ void add_rackmap(CLI::App& app, Run& run) {
       ->check(CLI::IsMember({"gpus", "gang", "health"}));
   command->add_option("--level", flags->level, "Level of the lines (default: above the host)");
   command->add_flag("--ignore-quota", flags->ignore_quota, "Place -f without checking quota");
+  add_now_flag(*command, flags->now);
   command->add_flag("--no-headers", flags->no_headers, "Without the first line and the legend");
   command->add_flag("--ascii", flags->ascii, "Only ASCII characters (always the case)");
   add_run_flags(*command, flags->run);

@@ -372,7 +372,7 @@ int schedule(const ScheduleFlags& flags) {
   Messages messages = start_messages(flags.run);
   ExitCode exit;
   const ingest::WhatIf what_if = what_if_of(flags);
-  const std::int64_t now = read_now(flags.now);
+  const std::int64_t now = read_now(flags.now, flags.input);
   InputFlags input = flags.input;
   input.keep_fields = flags.output.format == "json";
   if (flags.output.format == "patch") input.keep = ingest::Keep::kGangs;

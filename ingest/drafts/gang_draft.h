@@ -185,6 +185,7 @@ struct GangDraft {
   std::vector<Error> invalid;
   std::vector<std::string> not_honoured;
   std::string held_by, base_gang;  // as of core::Workload
+  std::int64_t limit = 0;          // the same, by the spec of its object
   JobProgress progress;
   KaiTerms kai;
   KueueTerms kueue;

@@ -180,6 +180,8 @@ GangDraft& Reading::add_gang(const SharedShape& shape, PodSpan members, std::str
   gang.kai.name = kai_name() + (replica.empty() ? "" : "-" + replica);
   gang.origin = {header->api_version, header->kind, header->name, header->uid, std::move(replica)};
   gang.kind = kind;
+  if (kind != nullptr && kind->limit != nullptr)
+    gang.limit = core::limit_of_seconds(kind->limit(root.value["spec"]));
   gang.dialect = dialect;
   gang.shape = shape;
   gang.invalid = findings.invalid;

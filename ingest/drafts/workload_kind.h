@@ -45,6 +45,8 @@ struct WorkloadKind {
   void (*prepare)(ReadContext&, const WorkloadKind&) = nullptr;
   /// The path of the field that suspends such an object. Empty: it cannot be suspended.
   std::vector<std::string_view> suspend = {};
+  /// The seconds that such an object may run, by its spec. Nothing: it has no limit.
+  std::optional<std::int64_t> (*limit)(reader::Value spec) = nullptr;
   std::string_view kai_class = "train";  // the priority class if none is named
   bool elastic = false;                  // Kueue takes it as an elastic job
   bool serving = false;         // it never ends: Kueue does not check a limit of its run time
@@ -55,6 +57,11 @@ struct WorkloadKind {
     return object.text() == "true";
   }
 };
+
+inline std::optional<std::int64_t> active_deadline(reader::Value spec) {
+  return spec["activeDeadlineSeconds"].integer();
+}
+
 using WorkloadKinds = std::vector<WorkloadKind>;
 
 }  // namespace tessera::ingest

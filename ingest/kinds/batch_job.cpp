@@ -141,18 +141,21 @@ void register_batch_job(WorkloadKinds& kinds) {
                    .named_by = job_of_labels,
                    .pod_name = job_pod_name,
                    .suspend = {"spec", "suspend"},
+                   .limit = active_deadline,
                    .elastic = true,
                    .building_block = true});
-  kinds.push_back({.group = "batch",
-                   .kind = "CronJob",
-                   .versions = {"v1"},
-                   .fields = R"(@object status spec{
+  kinds.push_back(
+      {.group = "batch",
+       .kind = "CronJob",
+       .versions = {"v1"},
+       .fields = R"(@object status spec{
         concurrencyPolicy failedJobsHistoryLimit jobTemplate{metadata{@metadata} spec{@jobSpec}}
         schedule startingDeadlineSeconds successfulJobsHistoryLimit suspend timeZone})",
-                   .owns = Owns::kWorkloads,
-                   .read = read_cron_job,
-                   .pod_name = job_pod_name,
-                   .building_block = true});
+       .owns = Owns::kWorkloads,
+       .read = read_cron_job,
+       .pod_name = job_pod_name,
+       .limit = [](reader::Value spec) { return active_deadline(spec["jobTemplate"]["spec"]); },
+       .building_block = true});
 }
 
 }  // namespace tessera::ingest

@@ -99,6 +99,17 @@ JobProgress jobset_progress(reader::Value status) {
   return progress;
 }
 
+/// Nothing unless all its Jobs have one.
+std::optional<std::int64_t> longest_deadline(reader::Value spec) {
+  std::optional<std::int64_t> longest;
+  for (reader::Value job = spec["replicatedJobs"].first(); job; job = job.next()) {
+    const std::optional<std::int64_t> own = active_deadline(job["template"]["spec"]);
+    if (own.value_or(0) <= 0) return std::nullopt;
+    longest = std::max(longest, own);
+  }
+  return longest;
+}
+
 }  // namespace
 
 std::vector<ReplicatedJob> read_replicated_jobs(Reading& in, const Cursor& spec) {
@@ -177,7 +188,8 @@ void register_jobset(WorkloadKinds& kinds) {
                    .progress = jobset_progress,
                    .named_by = [](const ObjectHeader& below) { return below.label(kJobSetLabel); },
                    .pod_name = jobset_pod_name,
-                   .suspend = {"spec", "suspend"}});
+                   .suspend = {"spec", "suspend"},
+                   .limit = longest_deadline});
 }
 
 }  // namespace tessera::ingest

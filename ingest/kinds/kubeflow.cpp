@@ -165,14 +165,16 @@ std::string_view mpi_job_of_labels(const ObjectHeader& below) {
 
 void register_kubeflow(WorkloadKinds& kinds) {
   for (const Framework& each : frameworks()) {
-    kinds.push_back({.group = "kubeflow.org",
-                     .kind = each.kind,
-                     .versions = {"v1"},
-                     .fields = each.fields,
-                     .read = read_kubeflow_job,
-                     .index_label = kReplicaIndex,
-                     .progress = kubeflow_progress,
-                     .suspend = {"spec", "runPolicy", "suspend"}});
+    kinds.push_back(
+        {.group = "kubeflow.org",
+         .kind = each.kind,
+         .versions = {"v1"},
+         .fields = each.fields,
+         .read = read_kubeflow_job,
+         .index_label = kReplicaIndex,
+         .progress = kubeflow_progress,
+         .suspend = {"spec", "runPolicy", "suspend"},
+         .limit = [](reader::Value spec) { return active_deadline(spec["runPolicy"]); }});
     if (each.kind != "MPIJob") continue;
     kinds.back().versions.emplace_back("v2beta1");
     kinds.back().named_by = mpi_job_of_labels;

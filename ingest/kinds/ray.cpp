@@ -249,6 +249,7 @@ void register_ray(WorkloadKinds& kinds) {
                      .progress = ray_progress,
                      .named_by = kind == "RayCluster" ? nullptr : maker_of_ray_cluster,
                      .suspend = {"spec", "suspend"},
+                     .limit = active_deadline,
                      .elastic = true});
   };
   add("RayCluster", kFields[0],

@@ -140,7 +140,8 @@ void register_train_job(WorkloadKinds& kinds) {
        .named_by =
            [](const ObjectHeader& below) { return below.label("jobset.sigs.k8s.io/jobset-name"); },
        .pod_name = jobset_pod_name,
-       .suspend = {"spec", "suspend"}});
+       .suspend = {"spec", "suspend"},
+       .limit = active_deadline});
   for (const bool namespaced : {false, true}) {
     kinds.push_back(
         {.group = kTrainerGroup,

@@ -228,6 +228,8 @@ void Linker::add_gang(GangDraft& gang) {
   }
   Linked& linked = linked_[gang.workload = *at];
   take_marks(gang, linked);
+  for (const std::int64_t limit : {gang.limit, limit_by_label(*gang.header)})
+    linked.workload.limit = core::smaller_limit(linked.workload.limit, limit);
   if (gang.header->role == Role::kRequest && (own || gang.subject->kind != "Pod"))
     linked.role = Role::kRequest;
   for (const OwnerForest::Node node : gang.subject == gang.header && gang.is_whole_object()

@@ -102,8 +102,8 @@ std::string form_of_job(Value job) {
 
 std::optional<TraceTimes> read_trace_times(ReadContext& context, const reader::Object& line) {
   const std::size_t errors = context.error_count();
-  const std::vector<std::string> known = {"time", "startSeconds", "runSeconds", "checkpointSeconds",
-                                          "workload"};
+  const std::vector<std::string> known = {
+      "time", "startSeconds", "runSeconds", "checkpointSeconds", "limitSeconds", "workload"};
   check_keys(context, line, known);
   const auto given = [&](std::string_view key) {
     return line.root[key] && !line.root[key].is(Type::kNull);
@@ -116,6 +116,7 @@ std::optional<TraceTimes> read_trace_times(ReadContext& context, const reader::O
   if (given("startSeconds")) times.start = read_seconds(context, line, "startSeconds").value_or(0);
   if (given("checkpointSeconds"))
     times.checkpoint = read_seconds(context, line, "checkpointSeconds").value_or(0);
+  if (given("limitSeconds")) times.limit = read_seconds(context, line, "limitSeconds").value_or(0);
   if (given("runSeconds")) times.run = read_seconds(context, line, "runSeconds").value_or(0);
   const Value workload = line.root["workload"];
   if (given("workload") && !workload.is(Type::kMap)) {
@@ -290,6 +291,7 @@ std::vector<core::Workload> Trace::link(ReadContext& context, const config::Kind
         workload.held_by.clear();
       }
       workload.created = line.times.arrival;
+      workload.limit = core::smaller_limit(workload.limit, line.times.limit);
       all.push_back(std::move(workload));
       line_of.push_back(i);
     }

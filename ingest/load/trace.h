@@ -31,7 +31,7 @@ struct TraceTimes {
   std::int64_t arrival = 0, start = 0, run = kRunsForEver;
   bool of_history = false;                    // its times are since the epoch
   std::optional<std::int64_t> observed = {};  // when it did start
-  std::int64_t checkpoint = 0;
+  std::int64_t checkpoint = 0, limit = 0;
 };
 
 /// The times of a line. Nothing, and an error, if a part of the line other than the workload is

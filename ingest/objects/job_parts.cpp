@@ -10,6 +10,8 @@
 #include "topology/nodes/integer.h"
 
 namespace tessera::ingest {
+constexpr const char* kLongestRun = "kueue.x-k8s.io/max-exec-time-seconds";
+
 std::string kai_queue_of(const ObjectHeader& header) {
   const auto kueue = header.labels.find(kQueueLabel);
   if (kueue != header.labels.end() && !kueue->second.empty()) return {};
@@ -18,6 +20,10 @@ std::string kai_queue_of(const ObjectHeader& header) {
     if (queue != header.labels.end() && !queue->second.empty()) return queue->second;
   }
   return {};
+}
+
+std::int64_t limit_by_label(const ObjectHeader& header) {
+  return core::limit_of_seconds(topology::parse_integer(header.label(kLongestRun)));
 }
 
 core::Workload start_workload(const ObjectHeader& header) {
@@ -34,6 +40,7 @@ core::Workload start_workload(const ObjectHeader& header) {
   workload.made = header.created;
   workload.where = header.where;
   workload.elastic = is_elastic(header);
+  workload.limit = limit_by_label(header);
   // Kueue copies the gate to the Workload that it makes of the object.
   workload.admission_gated_by = header.annotation(annotation::kAdmissionGatedBy);
   return workload;
@@ -83,7 +90,6 @@ void check_job_labels(const ReadContext& context, const ObjectHeader& header, re
       errors.invalid(labels[key], member("metadata.labels", key), name->second, fault);
     }
   }
-  constexpr const char* kLongestRun = "kueue.x-k8s.io/max-exec-time-seconds";
   const auto seconds = header.labels.find(kLongestRun);
   if (seconds == header.labels.end()) return;
   const std::optional<std::int64_t> number = topology::parse_integer(seconds->second);

@@ -24,6 +24,9 @@ inline constexpr std::size_t kMostKueuePodSets = 18;
 /// A workload without pods for the object of `header`.
 core::Workload start_workload(const ObjectHeader& header);
 
+/// As Workload::limit, by Kueue's label.
+std::int64_t limit_by_label(const ObjectHeader& header);
+
 /// The KAI Queue that the labels of an object name, if they name no queue of Kueue; else empty.
 std::string kai_queue_of(const ObjectHeader& header);
 

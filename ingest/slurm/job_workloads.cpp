@@ -213,6 +213,7 @@ core::Workload JobWorkloads::workload_of(Job& job) {
   workload.priority = job.priority;
   workload.made = workload.created = job.submitted.value_or(INT64_MIN);
   workload.queue = job.partition;
+  workload.limit = core::limit_of_seconds(job.seconds);
   solver::PodSet& plain = workload.gang.pod_sets.emplace_back();
   plain.name = "main";
   plain.count = std::max({job.nodes, std::ssize(job.running), std::int64_t{1}});

@@ -260,6 +260,8 @@ void WorkloadReader::read_spec(reader::Value spec) {
   if (terms == "preemptible" || terms == "non-preemptible")
     workload_.preemptible = terms == "preemptible";
   read_priority_class(spec);
+  workload_.limit = core::smaller_limit(
+      workload_.limit, core::limit_of_seconds(spec["maximumExecutionTimeSeconds"].integer()));
   const reader::Value pod_sets = context_.sequence(header_, spec, "podSets", "spec");
   const bool is_tree = bool(root_["metadata"]["annotations"][kCarriedGroups]);
   if (!is_tree) {

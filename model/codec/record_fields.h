@@ -14,7 +14,7 @@ inline constexpr auto kFields<CycleRecord> = fields<CycleRecord>(
     field("admitted", &CycleRecord::admitted), field("changes", &CycleRecord::changes),
     field("cycle", &CycleRecord::cycle), field("evicted", &CycleRecord::evicted),
     field("finished", &CycleRecord::finished), field("firstInput", &CycleRecord::first_input),
-    left_out(&CycleRecord::hash), left_out(&CycleRecord::inputs),
+    left_out(&CycleRecord::hash), left_out(&CycleRecord::starts), left_out(&CycleRecord::inputs),
     field("now", &CycleRecord::now, INT64_MIN), field("planned", &CycleRecord::planned),
     field("refused", &CycleRecord::refused), field("replacements", &CycleRecord::replacements));
 
@@ -57,6 +57,7 @@ inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
     field("requeues", &WorkloadState::requeues), field("runs", &WorkloadState::runs),
     field("shed", &WorkloadState::shed), field("since", &WorkloadState::since),
     field("source", &WorkloadState::source), field("started", &WorkloadState::started),
+    field("startsAt", &WorkloadState::starts_at, INT64_MIN),
     field("stopped", &WorkloadState::stopped), field("stored", &WorkloadState::stored),
     field("suspended", &WorkloadState::suspended), field("theirs", &WorkloadState::theirs),
     field("unreadySince", &WorkloadState::unready_since, INT64_MIN),
@@ -68,7 +69,8 @@ static_assert(kNames<GangOrder::What>.size() == values_up_to(GangOrder::What::kA
 template <>
 inline constexpr auto kFields<GangOrder> = fields<GangOrder>(
     field("active", &GangOrder::active, true), field("admission", &GangOrder::admission),
-    field("admissions", &GangOrder::admissions), field("avoid", &GangOrder::avoid),
+    field("admissions", &GangOrder::admissions),
+    field("admittedAt", &GangOrder::admitted_at, INT64_MIN), field("avoid", &GangOrder::avoid),
     field("evicting", &GangOrder::evicting), field("promise", &GangOrder::promise),
     field("reason", &GangOrder::reason), field("requeueAt", &GangOrder::requeue_at, INT64_MIN),
     field("requeues", &GangOrder::requeues), field("shed", &GangOrder::shed),

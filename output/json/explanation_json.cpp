@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <span>
 
+#include "ingest/fields/timestamp.h"
 #include "model/preemption.h"
 #include "output/json/assignment_json.h"
 #include "output/json/json_text.h"
@@ -210,6 +211,24 @@ void add_preemption(const ClusterView& cluster, const Decision& decision, Json& 
   if (decision.preemption->bounded) out["search"] = "bounded";
 }
 
+void add_start(const Evidence& evidence, Json& out) {
+  constexpr std::size_t kMostNamed = 64;
+  if (const auto& start = evidence.start) {
+    Json& own = out["estimatedStart"] = {{"time", ingest::timestamp_text(start->time)},
+                                         {"basis", start->is_guess ? "Guess" : "Limits"},
+                                         {"reserved", start->reserved},
+                                         {"after", Json::array()}};
+    for (std::size_t i = 0; i < std::min(kMostNamed, start->in_the_way.size()); ++i)
+      own["after"].push_back(start->in_the_way[i]->key());
+  }
+  if (const auto& held_back = evidence.held_back) {
+    out["reservation"] = {{"holder", held_back->holder->key()},
+                          {"origin", held_back->holder->origin.display()},
+                          {"start", ingest::timestamp_text(held_back->until)},
+                          {"longestLimitSeconds", held_back->longest_limit}};
+  }
+}
+
 Json explanation(const ClusterView& cluster, const Decision& decision, const Evidence& evidence,
                  MostListed most) {
   const core::Workload& workload = cluster.workload(decision.workload);
@@ -237,6 +256,7 @@ Json explanation(const ClusterView& cluster, const Decision& decision, const Evi
   const std::size_t pod_set =
       evidence.binding ? evidence.binding->pod_set : decision.failed_pod_set;
   if (pod_set < workload.gang.pod_sets.size()) out["podSet"] = workload.gang.pod_sets[pod_set].name;
+  add_start(evidence, out);
   add_evidence(cluster, decision, evidence, most, out);
   return out;
 }

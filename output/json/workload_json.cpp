@@ -98,6 +98,8 @@ Json spec_json(const core::Workload& workload, AssignmentVersion version) {
   Json out = Json::object();
   if (!workload.queue_is_kai) out["queueName"] = workload.queue;
   if (!workload.active) out["active"] = false;
+  if (workload.limit > 0)
+    out["maximumExecutionTimeSeconds"] = (workload.limit - 1) / 1'000'000'000 + 1;
   out["priority"] = workload.priority;
   if (!workload.priority_class.empty()) {
     if (version == AssignmentVersion::kV1Beta1) {

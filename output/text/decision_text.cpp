@@ -192,6 +192,8 @@ std::string reason_text(const ClusterView& cluster, const Decision& decision,
     case Reason::kBehindHead:
       if (decision.detail.empty()) return "its turn did not come in these rounds";
       return (decision.waits_in_rounds ? "behind " : "StrictFIFO: behind ") + decision.detail;
+    case Reason::kReserved:
+      return "it fits only on hosts that are reserved for " + decision.detail;
     case Reason::kInactive:
       return "spec.active is false";
     case Reason::kGated:
@@ -330,6 +332,7 @@ std::string kueue_reason(const ClusterView& cluster, const Decision& decision) {
     case Reason::kAdmissionCheck:
       return "PendingEvaluation";
     case Reason::kBackoff:
+    case Reason::kReserved:
     case Reason::kBehindHead:
       return "Pending";
     default:

@@ -11,6 +11,7 @@
 #include "output/text/preemption_text.h"
 #include "output/text/refusal_text.h"
 #include "output/text/rejection_text.h"
+#include "output/text/start_text.h"
 #include "output/text/table.h"
 #include "topology/nodes/locks.h"
 #include "topology/text/hostlist.h"
@@ -232,6 +233,12 @@ std::string refused_text(const ClusterView& cluster, const Decision& decision,
     if (!decision.evicts.empty()) out += eviction_table(cluster, decision.evicts, true);
     out += labelled("starts when", awaited_text(*decision.preemption->promise));
   }
+  if (evidence.start)
+    out += labelled(
+        evidence.start->reserved && !evidence.start->is_guess ? "starts by" : "starts about",
+        start_text(cluster, *evidence.start));
+  if (evidence.held_back && evidence.held_back->longest_limit > 0)
+    out += labelled("would start if", longest_limit_text(*evidence.held_back));
   if (view != nullptr && !evidence.levels.empty()) out += levels_table(*view, evidence);
   const std::string resource = evidence.binding ? evidence.binding->resource.str() : "";
   if (!resource.empty() && !topology::is_lock(evidence.binding->resource) &&

@@ -13,6 +13,8 @@ namespace {
 
 constexpr std::int64_t kNanosOfSecond = 1'000'000'000;
 
+}  // namespace
+
 std::vector<std::string> first_few(std::vector<std::string> names) {
   constexpr std::size_t kMost = 5;
   const std::size_t all = names.size();
@@ -21,8 +23,6 @@ std::vector<std::string> first_few(std::vector<std::string> names) {
   names.back() = std::to_string(all - kMost + 1) + " more";
   return names;
 }
-
-}  // namespace
 
 std::string preempting_text(const core::Preemption& preemption) {
   if (preemption.victims.empty()) return "starts when " + awaited_text(*preemption.promise);

@@ -19,6 +19,8 @@ std::string evicted_text(const std::string& origin, core::PreemptionReason reaso
 /// A line for each, of a gang that still holds its room.
 std::string victim_lines(const core::ClusterView& cluster,
                          std::span<const core::Eviction> evictions);
+/// Five names at most, of which the last may be "3 more".
+std::vector<std::string> first_few(std::vector<std::string> names);
 /// "job/a, job/b". Long lists are cut.
 std::string victims_text(const std::vector<std::shared_ptr<const core::Workload>>& victims);
 /// Kueue's message of the conditions Evicted and Preempted.

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cctype>
 #include <map>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -19,7 +20,7 @@ using topology::NodeId;
 using topology::NodeRecord;
 
 constexpr char kCordoned = '-', kDown = 'x', kDegraded = '!', kFree = '.', kMore = '+', kPods = '*',
-               kOthers = '#', kSpare = 'r', kOwned = '=';
+               kOthers = '#', kSpare = 'r', kOwned = '=', kReserved = '~';
 constexpr std::string_view kLetters = "abcdefghijklmnopqstuvwyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
 /// Workloads that hold each node: the first, and one more if there are several.
@@ -46,6 +47,8 @@ class RackMap {
   RackMap(const core::ClusterView& cluster, const Census& census, MapBy by)
       : cluster_(cluster), census_(census), by_(by) {
     if (by == MapBy::kGang) holders_ = holders(cluster);
+    for (const core::ReservedHosts& each : cluster.reserved())
+      reserved_.insert(each.cells.begin(), each.cells.end());
   }
 
   std::string text(std::size_t level, bool headers) {
@@ -93,7 +96,10 @@ class RackMap {
     if (by_ == MapBy::kHealth) return seen(kFree, "healthy");
     for (const topology::CellId cell : cluster_.capacity().cells().cells_of_node(host.node)) {
       const topology::Closure why = topology::closure_of(cluster_.capacity(), cell);
-      if (why == topology::Closure::kOpen || used > 0 || holders_.contains(host.node)) continue;
+      if (used > 0 || holders_.contains(host.node)) continue;
+      if (why == topology::Closure::kOpen && reserved_.contains(cell))
+        return seen(kReserved, "reserved");
+      if (why == topology::Closure::kOpen) continue;
       return seen(why == topology::Closure::kSpare ? kSpare : kOwned,
                   std::string(topology::closure_text(why)));
     }
@@ -167,6 +173,7 @@ class RackMap {
   const Census& census_;
   MapBy by_;
   std::map<NodeId, std::vector<std::size_t>> holders_;
+  std::set<topology::CellId> reserved_;
   std::map<std::size_t, char> letters_;               // by workload
   std::vector<std::pair<char, std::string>> legend_;  // in order of appearance
 };

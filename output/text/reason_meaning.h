@@ -63,6 +63,8 @@ constexpr std::string_view reason_meaning(core::Reason reason) {
       return "outside a limit of the namespace";
     case Reason::kPreempting:
       return "waits for evicted gangs to end";
+    case Reason::kReserved:
+      return "it fits only on hosts that are reserved for another gang";
     case Reason::kInvalid:
       return "the request contradicts itself";
   }

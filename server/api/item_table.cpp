@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
+#include "ingest/fields/timestamp.h"
 #include "output/text/names.h"
 #include "topology/text/hostlist.h"
 
@@ -48,6 +49,10 @@ std::string preemptor_cell(const core::WorkloadState& gang) {
   return gang.preempted ? gang.preempted->origin : "";
 }
 
+std::string start_cell(const core::WorkloadState& gang) {
+  return gang.starts_at == INT64_MIN ? "" : ingest::timestamp_text(gang.starts_at);
+}
+
 std::string entry_of(const Json& object, const char* path, const char* key) {
   const Json& map = at(object, path);
   const auto found = map.find(key);
@@ -74,7 +79,8 @@ std::vector<Column> columns_of(const live::ApiKind& kind) {
             {"Priority", of_gang<priority_cell>, true},
             {"Domain", of_gang<places_of>, true},
             {"Evicts", of_gang<evicts_cell>},
-            {"Evicted By", of_gang<preemptor_cell>, true}};
+            {"Evicted By", of_gang<preemptor_cell>, true},
+            {"Start", of_gang<start_cell>, true}};
   if (kind.part == live::ApiKind::Part::kNode)
     return {{"Status", node_status},
             {"GPUs", [](Of, In o) { return entry_of(o, "status.allocatable", "nvidia.com/gpu"); }},

@@ -205,7 +205,8 @@ void GangActor::follow_admission() {
   if (start_.booking && start_.booking->admission() == gang_->admission) return;
   const Booking& booking =
       start_.booking.emplace(gang_->workload, gang_->admission, shared_.mirror.nodes());
-  start_.status = {"Admitted", "", "", admission_text(*gang_->admission, booking.nodes()),
+  start_.status = {"Admitted", "", "",
+                   admission_text(*gang_->admission, gang_->since, booking.nodes()),
                    racks_of(*gang_->admission)};
   start_.nodes_checked = false;
   const GangRecord* old = record_.current();

@@ -108,7 +108,7 @@ Name record_name(const core::Workload& workload) {
   return {workload.namespace_name, ingest::with_hash(base, identity)};
 }
 
-std::string admission_text(const core::Admission& admission,
+std::string admission_text(const core::Admission& admission, std::int64_t since,
                            const std::vector<std::vector<std::string>>& nodes) {
   Json list = Json::array();
   for (std::size_t i = 0; i < admission.pod_sets.size(); ++i) {
@@ -122,8 +122,9 @@ std::string admission_text(const core::Admission& admission,
     out["nodes"] = packed(by_node(nodes[i]));
     out["topologyAssignment"] = packed(output::assignment_of(pod_set));
   }
-  return api::text_of(
-      {{"clusterQueue", admission.cluster_queue}, {"podSetAssignments", std::move(list)}});
+  return api::text_of({{"admittedAt", ingest::timestamp_text(since)},
+                       {"clusterQueue", admission.cluster_queue},
+                       {"podSetAssignments", std::move(list)}});
 }
 
 std::int64_t racks_of(const core::Admission& admission) {
@@ -161,6 +162,8 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
     out["requeueState"]["promise"] = {{"admission", packed_json(gang.promise->admission)},
                                       {"waitsFor", gang.promise->waits_for}};
   }
+  if (gang.starts_at != INT64_MIN)
+    out["requeueState"]["startsAt"] = ingest::timestamp_text(gang.starts_at);
   if (gang.shed) out["requeueState"]["shed"]["admission"] = packed_json(*gang.shed);
   const std::string text = api::text_of(out);
   // "admission" is the first of the keys in their order.
@@ -207,6 +210,8 @@ core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState&
                       gang.admissions};
   out.active = record.active;
   out.admission = admission_in(status);
+  out.admitted_at =
+      ingest::parse_timestamp(status["admission"]["admittedAt"].text()).value_or(INT64_MIN);
   out.shed = admission_in(requeue["shed"]);
   out.evicting = record.phase == "Evicting";
   out.reason = eviction_named(record.reason);
@@ -244,6 +249,9 @@ std::string as_workload(Value gang) {
     if (each.is_object()) each.erase("nodes");
   }
   out["status"]["conditions"][0] = {{"type", "QuotaReserved"}, {"status", "True"}};
+  if (held.contains("admittedAt"))
+    out["status"]["conditions"][0]["lastTransitionTime"] = Json(held["admittedAt"]);
+  out["status"]["admission"].erase("admittedAt");
   return api::text_of(out);
 }
 

@@ -37,7 +37,7 @@ struct GangStatus {
 };
 
 /// `nodes`: the names by rank, for each pod set.
-std::string admission_text(const core::Admission& admission,
+std::string admission_text(const core::Admission& admission, std::int64_t since,
                            const std::vector<std::vector<std::string>>& nodes);
 /// The domains of the level above the host that it uses; 0 if the admission does not say.
 std::int64_t racks_of(const core::Admission& admission);

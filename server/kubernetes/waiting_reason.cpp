@@ -17,6 +17,8 @@ std::string message_of(const core::WorkloadState& gang) {
   if (gang.message.empty()) return meaning;
   if (gang.reason == core::Reason::kInvalid || gang.reason == core::Reason::kPreempting)
     return gang.message;
+  if (gang.reason == core::Reason::kReserved)
+    return "it fits only on hosts that are reserved for " + gang.message;
   return (gang.reason == core::Reason::kGated ? "held by " : meaning + ": ") + gang.message;
 }
 

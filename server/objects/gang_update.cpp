@@ -91,6 +91,7 @@ core::Workload as_admitted(const core::WorkloadState& gang, const core::Workload
   core::Workload kept = *gang.workload;
   kept.active = read.active;
   kept.status = read.status;
+  kept.limit = read.limit;
   const bool named = read.priority_class != kept.priority_class || gang.stored ||
                      (gang.edits && gang.edits->priority);
   if (cause.changed && named) {

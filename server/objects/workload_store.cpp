@@ -308,7 +308,7 @@ bool WorkloadStore::take(const core::GangOrder& order, std::int64_t now) {
   gang.requeue_at = order.requeue_at;
   gang.promise = order.promise;
   if (!order.admission) return true;
-  release(gang, now);
+  release(gang, order.admitted_at > 0 ? std::min(order.admitted_at, now) : now);
   gang.admission = order.admission;
   gang.shed = order.shed;
   if (!order.evicting) follow_adopted_size(gang);

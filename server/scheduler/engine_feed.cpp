@@ -41,6 +41,7 @@ bool holds_otherwise(const core::WorkloadState& before, const core::WorkloadStat
                              after.workload->status.evicted != before.workload->status.evicted ||
                              live::lost_hosts(before) != live::lost_hosts(after) ||
                              before.workload->priority != after.workload->priority ||
+                             before.workload->limit != after.workload->limit ||
                              checks_differ(before, after) || booked(before) != booked(after));
 }
 
@@ -207,6 +208,7 @@ void EngineFeed::decide(Instant instant, const Turn& turn) {
       turn.now >= next_deadline()) {
     run(evicts ? end_evictions(std::move(instant), turn) : std::move(instant), turn);
     tell_unevaluated(std::exchange(told_, known_) != known_, turn);
+    tell_starts(is_new, turn.now);
   }
   gangs_.end_observations();
 }
@@ -250,6 +252,28 @@ void EngineFeed::run(Instant instant, const Turn& turn) {
                 std::move_iterator(instant.submits.end()));
   engine_->submit(std::move(inputs));
   for (const auto& record : engine_->settle()) take(*record, now);
+}
+
+/// A guess recedes with every turn, so it is told only when it has moved by a tenth. `all`: any
+/// gang may have a start from an earlier engine.
+void EngineFeed::tell_starts(bool all, std::int64_t now) {
+  std::set<std::string> stale = std::exchange(with_start_, {});
+  for (const live::GangPtr& gang : all ? gangs_.unadmitted() : std::vector<live::GangPtr>()) {
+    if (gang->starts_at != INT64_MIN) stale.insert(gang->workload->key());
+  }
+  for (const core::ReservedStart& start : starts_) {
+    const auto key = keys_.find(start.gang);
+    if (key == keys_.end()) continue;
+    stale.erase(*with_start_.insert(key->second).first);
+    const std::int64_t told = gangs_.find(key->second)->starts_at;
+    const std::int64_t slack = start.is_guess ? (start.time - now) / 10 : 0;
+    if (told < start.time - slack || told > start.time)
+      gangs_.edit(key->second).starts_at = start.time;
+  }
+  for (const std::string& key : stale) {
+    const live::GangPtr gang = gangs_.find(key);
+    if (gang && gang->starts_at != INT64_MIN) gangs_.edit(key).starts_at = INT64_MIN;
+  }
 }
 
 /// The engine evaluates only the first gang of a shape, and none behind a strict head. The others
@@ -318,6 +342,7 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
     gang.promise = nullptr;
     gang.avoid.clear();
   }
+  if (record.starts) starts_ = *record.starts;
   reopen_scaled_gangs(record);
 }
 
@@ -367,8 +392,10 @@ void EngineFeed::take(const core::RefusedWorkload& refused) {
   if (reason == core::Reason::kNone) {
     const core::PlanQueue& queue = known_->directory.queues().at(refused.cluster_queue);
     reason = core::plain_reason(queue, known_->ledger, refused.attempt);
-    shapes_[core::text_hash(shape_of(*refused.workload, queue))] = reason;
   }
+  if (refused.reason == core::Reason::kNone || reason == core::Reason::kReserved)
+    shapes_[core::text_hash(shape_of(
+        *refused.workload, known_->directory.queues().at(refused.cluster_queue)))] = reason;
   refused_.insert(refused.gang);
   const core::Preemption* preemption = refused.preemption.get();
   const auto promise = preemption != nullptr && preemption->is_held ? preemption->promise : nullptr;

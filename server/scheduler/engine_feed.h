@@ -65,6 +65,7 @@ class EngineFeed {
   void take(const core::RefusedWorkload& refused);
   void take(const core::Replacement& replacement, std::int64_t now);
   void reopen_scaled_gangs(const core::CycleRecord& record);
+  void tell_starts(bool all, std::int64_t now);
   void tell_unevaluated(bool all, const Turn& turn);
   void set_reason(const std::string& key, core::Reason reason, const std::string& message,
                   const std::string& queue);
@@ -74,6 +75,8 @@ class EngineFeed {
   live::WorkloadStore& gangs_;
   const bool orders_by_eviction_;
   std::unique_ptr<core::Engine> engine_;
+  std::vector<core::ReservedStart> starts_;                // the engine's last word
+  std::set<std::string> with_start_;                       // the gangs that have been told one
   bool decided_ = false;                                   // the engine has had an instant
   std::shared_ptr<const core::Definitions> known_, told_;  // the second: as of the last decision
   Places untold_;  // they differ from known_, and no gang uses them

@@ -148,6 +148,9 @@ Survey::~Survey() = default;
 
 bool Survey::follow(const StateChanges& changes, std::int64_t now) {
   seq_ = changes.seq;
+  planned_->engine.suppose_time(now);
+  // With backfill, the time changes decisions.
+  if (planned_->engine.profile().backfill) planned_->has_all = false;
   if (changes.gangs.empty() && changes.pods.empty()) return true;
   const auto& positions = planned_->inventory->workloads();
   core::InventoryChanges records;

@@ -45,7 +45,8 @@ config::Profile point_of(const Space& space, std::int64_t number) {
 std::vector<std::int64_t> read_axis(config::ValueReader& file, reader::Value value,
                                     const std::string& path, const config::ProfileField& field) {
   std::vector<std::int64_t> values;
-  if (value.is(reader::Type::kMap) && field.range) {
+  if (value.is(reader::Type::kMap) && field.range &&
+      field.form == config::ProfileField::Form::kPlain) {
     if (!file.is_map(value, path, {"min", "max", "step"}, {"min", "max"})) return {};
     const auto least = file.number(value["min"], path + ".min", *field.range);
     const auto most = file.number(value["max"], path + ".max",
@@ -60,9 +61,7 @@ std::vector<std::int64_t> read_axis(config::ValueReader& file, reader::Value val
     const bool is_list = value.is(reader::Type::kSequence);
     if (is_list && value.size() == 0) file.report(value, path, "the list is empty");
     for (const reader::Value each : is_list ? file.entries(value, path) : std::vector{value}) {
-      const auto read = field.range ? file.number(each, path, *field.range)
-                                    : file.choice(each, path, field.choices);
-      if (read) values.push_back(*read);
+      if (const auto read = file.profile_value(each, path, field)) values.push_back(*read);
     }
   }
   if (std::ssize(values) > kMostOnAxis)
@@ -76,7 +75,7 @@ void read_axes(config::ValueReader& file, reader::Value map, const std::string& 
   for (reader::Value value = map.first(); value; value = value.next()) {
     const std::string key = prefix + std::string(value.key());
     const config::ProfileField* field = config::find_profile_field(key);
-    if (field != nullptr && field->form != config::ProfileField::Form::kPlain) {
+    if (field != nullptr && field->form == config::ProfileField::Form::kList) {
       file.report(value, key, "cannot be tuned");
       continue;
     }
@@ -145,9 +144,13 @@ std::vector<config::Profile> draw_candidates(const Space& space, const config::S
   std::set<std::vector<std::int64_t>> seen;
   const auto take = [&](config::Profile profile) {
     std::vector<std::int64_t> values;
-    for (const config::ProfileField& field : config::profile_fields())
+    for (const config::ProfileField& field : config::profile_fields()) {
+      // Without backfill its other keys have no effect, and would only multiply the candidates.
+      if (!profile.backfill && field.path.starts_with("backfill."))
+        field.set(profile, field.get(config::default_profile()));
       values.push_back(field.get(profile));
-    if (out.size() == most || !seen.insert(values).second) return;
+    }
+    if (out.size() == most || profile.contradicts_itself() || !seen.insert(values).second) return;
     const auto named =
         std::find_if(settings.profiles.begin(), settings.profiles.end(),
                      [&](const auto& each) { return config::differences(each, profile).empty(); });

@@ -18,6 +18,7 @@ spec:
     - {name: Pods, type: integer, jsonPath: .status.pods}
     - {name: Racks, type: integer, jsonPath: .status.racks}
     - {name: Reason, type: string, jsonPath: .status.reason}
+    - {name: Start, type: string, jsonPath: .status.requeueState.startsAt}
     - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
     - {name: Message, type: string, jsonPath: .status.message, priority: 1}
     schema:
@@ -63,6 +64,6 @@ spec:
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               requeueState:
-                description: The back-off after an eviction, the nodes to avoid, and the room that is held for a preemptor.
+                description: The back-off after an eviction, the nodes to avoid, the state of a preemption, and the start of a reservation.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true

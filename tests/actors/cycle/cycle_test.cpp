@@ -18,7 +18,7 @@ class Hand {
     builder.hosts("b/r/h:4").flavor("f").queue("q", {"f"}, 4);
     cycle = std::make_unique<Cycle>(
         std::make_shared<const Definitions>(std::make_shared<const Inventory>(builder.build())),
-        config::Rounds::kSequential, CycleLimits{}, ports);
+        EngineOptions{}, CycleLimits{}, ports);
   }
   static Input submit(const std::string& name) {
     return Submit{std::make_shared<const Workload>(

@@ -54,6 +54,25 @@ TEST(SimulatedPreemption, AVictimKeepsTheWorkUpToItsLastCheckpoint) {
   EXPECT_EQ(report["lostGpuSeconds"], 8 * 10);
 }
 
+TEST(SimulatedPreemption, AnElasticGangLosesOnlyPodsAndGetsThemBack) {
+  nlohmann::json low = job("low", 2), high = job("high", 1);
+  low["metadata"]["labels"] = high["metadata"]["labels"] = {{"kueue.x-k8s.io/queue-name", "q"}};
+  high["metadata"]["labels"]["kueue.x-k8s.io/priority-class"] = "high";
+  low["apiVersion"] = "kubeflow.org/v1";
+  low["kind"] = "PyTorchJob";
+  low["spec"] = {{"elasticPolicy", {{"minReplicas", 1}}},
+                 {"pytorchReplicaSpecs",
+                  {{"Worker", {{"replicas", 2}, {"template", low["spec"]["template"]}}}}}};
+  const Scratch scratch;
+  const Answer run = tessera(simulate(
+      scratch, line(0, 1000, low) + line(50, 10, high),
+      {"-o", "json", "-C", scratch.file("q.yaml", "---" + std::string(kPreemptingQueue))}));
+  const nlohmann::json report = nlohmann::json::parse(run.out);
+  EXPECT_EQ(report["evictions"], 0) << run.err;
+  EXPECT_EQ(report["makespanSeconds"], 1000);
+  EXPECT_EQ(report["waitSeconds"]["max"], 30);
+}
+
 TEST(SimulatedPreemption, TheProfileBoundsTheGracePeriod) {
   EXPECT_EQ(preempted(9999, 0)["makespanSeconds"], 50 + 600 + 10 + 1000);
 }

@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/planner/backfill.h"
+
+#include <algorithm>
+
+#include "actors/planner/as_planned.h"
+#include "topology/closed_cells.h"
+
+namespace tessera::core {
+namespace {
+
+using Cells = std::vector<topology::CellId>;
+
+/// Keeps pods off the cells while it lives.
+class ClosedCells {
+ public:
+  ClosedCells(ClusterUsage& books, std::span<const topology::CellId> cells)
+      : books_(books), cells_(cells) {
+    close(1);
+  }
+  ClosedCells(const ClosedCells&) = delete;
+  ClosedCells& operator=(const ClosedCells&) = delete;
+  ~ClosedCells() { close(-1); }
+
+ private:
+  void close(std::int64_t times) {
+    for (const topology::CellId cell : cells_)
+      topology::close_cell(books_.scratch_capacity(), cell, topology::Closure::kExclusive, times);
+  }
+
+  ClusterUsage& books_;
+  std::span<const topology::CellId> cells_;
+};
+
+/// Of the placement's pods, and of the domains that it would own.
+Cells cells_of(const PlanContext& context, const Workload& workload,
+               const std::vector<PodSetDecision>& pod_sets) {
+  ClusterUsage& books = context.worlds->current();
+  const Held room = books.room_of(workload, pod_sets);
+  Cells cells;
+  cells.reserve(room.pods.size());
+  for (const Held::Pods& part : room.pods) cells.push_back(part.cell);
+  for (const auto& claim : books.claims().of(workload, room.pods, books.cluster())) {
+    for (const std::uint32_t host : claim->hosts) {
+      const auto own = books.capacity().cells().cells_of_node(topology::NodeId{host});
+      cells.insert(cells.end(), own.begin(), own.end());
+    }
+  }
+  return cells;
+}
+
+void sort_cells(Cells& cells) {
+  std::sort(cells.begin(), cells.end());
+  cells.erase(std::unique(cells.begin(), cells.end()), cells.end());
+}
+
+/// Another flavor may have cells of its own for the same hosts.
+Cells with_overlaps(Cells cells, const topology::CellMap& map) {
+  for (std::size_t i = cells.size(); i-- > 0;) {
+    for (const topology::NodeId node : map.nodes(cells[i])) {
+      for (const topology::CellId other : map.cells_of_node(node)) {
+        if (other != cells[i]) cells.push_back(other);
+      }
+    }
+  }
+  sort_cells(cells);
+  return cells;
+}
+
+bool uses(const ExpectedStart& start, const Flavor& flavor) {
+  return std::any_of(start.pod_sets.begin(), start.pod_sets.end(), [&](const PodSetDecision& each) {
+    return !each.placement.empty() && each.topology_flavor == flavor.record.name;
+  });
+}
+
+/// A guess recedes as time passes, and that is no news.
+bool same_reservations(const std::vector<Reservation>& a, const std::vector<Reservation>& b) {
+  return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](const auto& x, const auto& y) {
+    return x.holder.item.gang == y.holder.item.gang &&
+           (x.start == y.start ||
+            (x.start->cells == y.start->cells &&
+             (x.start->end == y.start->end || (x.start->is_guess && y.start->is_guess))));
+  });
+}
+
+}  // namespace
+
+void Backfill::begin(const PlanContext& context) {
+  context_ = &context;
+  timeline_.set_time(now_ = context.time());
+  reservations_.clear();
+}
+
+bool Backfill::has_holder(FlavorId flavor) const {
+  const Flavor& own = context_->definitions->flavors[index(flavor)];
+  return !own.topology ||
+         std::any_of(reservations_.begin(), reservations_.end(),
+                     [&](const Reservation& each) { return uses(*each.start, own); });
+}
+
+bool Backfill::consider(const Blocked& gang) {
+  if (gang.item.due > now_) return true;
+  const std::span<const Flavor> flavors = context_->definitions->flavors;
+  bool is_open = false;
+  for (std::uint32_t f = 0; f < flavors.size() && !is_open; ++f) {
+    is_open = !has_holder(FlavorId{f}) &&
+              (gang.flavors.empty() ||
+               std::binary_search(gang.flavors.begin(), gang.flavors.end(), FlavorId{f}));
+  }
+  if (!is_open) return true;
+  std::shared_ptr<const ExpectedStart> start = find(gang, closed_to({gang.item.order()}));
+  if (!start) return false;
+  for (std::uint32_t f = 0; f < flavors.size(); ++f) {
+    if (uses(*start, flavors[f]) && has_holder(FlavorId{f})) return true;
+  }
+  reservations_.push_back({gang, std::move(start)});
+  return true;
+}
+
+std::shared_ptr<const ExpectedStart> Backfill::estimate(const Blocked& gang, bool behind) {
+  return find(gang, behind ? closed_to({gang.item.order()}) : Cells());
+}
+
+std::shared_ptr<const ExpectedStart> Backfill::find(const Blocked& gang, Cells closed) {
+  const std::size_t future = reservations_.size();
+  if (found_.size() <= future) found_.resize(future + 1);
+  Found& last = found_[future];
+  const bool is_new = !last.start || gang.item.gang == kNoGang ||
+                      last.item.gang != gang.item.gang || last.item.workload != gang.item.workload;
+  if (is_new || last.closed != closed || !timeline_.stands(future)) {
+    auto start = search(gang, is_new, closed);
+    last = {gang.item, std::move(closed), std::move(start)};
+  }
+  return last.start;
+}
+
+/// Where quota and room are the same GPUs, a large gang lacks both. So it may lack quota now, as
+/// long as room is the last thing that it waits for.
+std::shared_ptr<const ExpectedStart> Backfill::search(const Blocked& gang, bool is_new,
+                                                      std::span<const topology::CellId> closed) {
+  const PlanQueue& queue = *context_->definitions->queues[gang.queue];
+  const AsPlanned planned(*gang.item.workload, queue, *context_);
+  const QuotaRule ever = context_->options->ignore_quota ? QuotaRule::kIgnore : QuotaRule::kMaximum;
+  ExpectedStart start;
+  std::optional<bool> lacks_room;  // when it was last refused
+  const auto fits = [&](ClusterUsage& books) {
+    const ClosedCells guard(books, closed);
+    Attempt attempt = context_->planner->evaluate(*planned, queue, books, context_->rule());
+    if (attempt.placed) start.pod_sets = std::move(attempt.pod_sets);
+    if (!attempt.placed)
+      lacks_room = attempt.refusal() != nullptr ||
+                   !context_->planner->evaluate(*planned, queue, books, ever).placed;
+    return attempt.placed;
+  };
+  ClusterUsage& current = context_->worlds->current();
+  // These two spare a walk along the whole timeline.
+  if (is_new &&
+      (fits(current) || lacks_room != true ||
+       !context_->planner->evaluate(*planned, queue, context_->worlds->empty(), ever).placed))
+    return nullptr;
+  if (asks_for_locks(*planned)) {  // a future cannot count a lock that it has no row for
+    current.open_locks(planned->gang);
+    timeline_.changed();
+  }
+  lacks_room.reset();
+  const std::optional<std::int64_t> end = timeline_.earliest(reservations_.size(), fits);
+  if (!end || (!lacks_room && fits(current)) || lacks_room != true) return nullptr;
+  start.end = *end;
+  start.is_guess = timeline_.is_guess(*end);
+  start.cells =
+      with_overlaps(cells_of(*context_, *planned, start.pod_sets), current.capacity().cells());
+  return start.cells.empty() ? nullptr : std::make_shared<const ExpectedStart>(std::move(start));
+}
+
+Backfill::Borrower Backfill::borrower(const QueueOrder& order, std::int64_t since) const {
+  const std::int64_t limit = order.workload->limit;
+  return {order, limit > 0 ? topology::saturating_add(std::min(since, now_), limit) : INT64_MAX};
+}
+
+bool Backfill::binds(const Reservation& reservation, const Borrower& gang) const {
+  return gang.end > time_of(*reservation.start) &&
+         !plans_before(gang.order, reservation.holder.item.order());
+}
+
+const Reservation* Backfill::in_the_way(const Borrower& gang, const Attempt& attempt) const {
+  for (const Reservation& each : reservations_) {
+    if (!binds(each, gang)) continue;
+    for (const topology::CellId cell :
+         cells_of(*context_, *gang.order.workload, attempt.pod_sets)) {
+      if (std::binary_search(each.start->cells.begin(), each.start->cells.end(), cell))
+        return &each;
+    }
+  }
+  return nullptr;
+}
+
+Cells Backfill::closed_to(const Borrower& gang) const {
+  Cells cells;
+  for (const Reservation& each : reservations_) {
+    if (binds(each, gang))
+      cells.insert(cells.end(), each.start->cells.begin(), each.start->cells.end());
+  }
+  if (reservations_.size() > 1) sort_cells(cells);
+  return cells;
+}
+
+void Backfill::without_reserved(const Borrower& gang, const std::function<void()>& search) {
+  if (reservations_.empty()) return search();
+  const Cells cells = closed_to(gang);
+  const ClosedCells guard(context_->worlds->current(), cells);
+  search();
+}
+
+const Reservation* Backfill::keep_off(const Borrower& gang, Attempt& attempt,
+                                      const std::function<Attempt()>& evaluate) {
+  const Reservation* reservation = in_the_way(gang, attempt);
+  if (reservation == nullptr) return nullptr;
+  without_reserved(gang, [&] { attempt = evaluate(); });
+  // An exclusive group may have pods beside reserved hosts, and own them.
+  return attempt.placed ? in_the_way(gang, attempt) : reservation;
+}
+
+std::int64_t Backfill::longest_limit(const Borrower& gang) const {
+  std::int64_t longest = 0;
+  for (const Reservation& each : reservations_) {
+    if (binds(each, gang))
+      longest = std::max(longest, topology::saturating_sub(time_of(*each.start), now_));
+  }
+  return longest;
+}
+
+bool Backfill::refresh() {
+  const std::vector<Reservation> before = std::exchange(reservations_, {});
+  for (const Reservation& each : before) consider(each.holder);
+  return !same_reservations(before, reservations_);
+}
+
+void Backfill::report(Plan& plan) {
+  plan.reservations_changed = is_new_ || !same_reservations(reported_, reservations_);
+  if (plan.reservations_changed) reported_ = reservations_;
+  std::vector<ReservedStart> starts;
+  starts.reserve(reservations_.size());
+  for (const Reservation& each : reservations_)
+    starts.push_back({each.holder.item.gang, each.start->end, each.start->is_guess});
+  if (starts != starts_ || is_new_) plan.starts = starts_ = std::move(starts);
+  is_new_ = false;
+}
+
+}  // namespace tessera::core

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+// Backfill: the reservations of a plan, and what they leave to the gangs behind their holders
+// (docs/internals/backfill.md).
+//
+// One owner: PlannerState. Each plan finds its reservations anew, in the order of planning. What
+// this keeps from one plan to the next only saves searches.
+#pragma once
+
+#include "actors/planner/plan.h"
+#include "actors/timeline/timeline.h"
+
+namespace tessera::core {
+
+/// When and where a waiting gang fits, if the admitted gangs end as expected.
+struct ExpectedStart {
+  std::int64_t end = 0;   // of the last gang that it waits for; it may be overdue
+  bool is_guess = false;  // that gang has no limit
+  std::vector<PodSetDecision> pod_sets = {};
+  std::vector<topology::CellId> cells = {};  // all that its hosts have, ascending
+};
+
+struct Reservation {
+  Blocked holder;
+  std::shared_ptr<const ExpectedStart> start;
+};
+
+class Backfill {
+ public:
+  /// `worlds` outlives this.
+  explicit Backfill(ClusterCache& worlds) : timeline_(worlds) {}
+
+  /// Begins without reservations. The context stays valid until the next begin() or the last use.
+  void begin(const PlanContext& context);
+  /// The definitions have changed.
+  void forget_searches() { found_.clear(); }
+  /// Makes the gang a holder if it is due and its flavor has none. Gangs come in the order of
+  /// planning. False: it is due, but room that admitted gangs hold is not what it waits for.
+  bool consider(const Blocked& gang);
+  const std::vector<Reservation>& reservations() const { return reservations_; }
+  std::int64_t time_of(const ExpectedStart& start) const { return std::max(start.end, now_); }
+
+  /// A gang at that place in the order, which is expected to end at `end`.
+  struct Borrower {
+    QueueOrder order;
+    std::int64_t end = INT64_MAX;
+  };
+  /// Of a gang that was admitted at `since`.
+  Borrower borrower(const QueueOrder& order, std::int64_t since) const;
+  /// If the placed attempt takes hosts that the gang may not use, `evaluate` looks for others.
+  /// Returns the reservation that leaves it none. Null: the attempt is one that it may take.
+  const Reservation* keep_off(const Borrower& gang, Attempt& attempt,
+                              const std::function<Attempt()>& evaluate);
+  /// Runs `search` with the hosts closed that the gang may not use.
+  void without_reserved(const Borrower& gang, const std::function<void()>& search);
+  /// With a longer limit than this, the gang is bound by all reservations that bind it now.
+  std::int64_t longest_limit(const Borrower& gang) const;
+
+  /// Brings the reservations up to date after admissions. True if one has changed.
+  bool refresh();
+  /// Tells the plan how the reservations differ from those of the last plan.
+  void report(Plan& plan);
+
+  /// The start of any gang that lacks only room. With `behind`, it keeps off reserved hosts.
+  std::shared_ptr<const ExpectedStart> estimate(const Blocked& gang, bool behind);
+  const Timeline& timeline() const { return timeline_; }
+
+ private:
+  /// The last search of one future.
+  struct Found {
+    WindowItem item;
+    std::vector<topology::CellId> closed;
+    std::shared_ptr<const ExpectedStart> start;
+  };
+
+  bool binds(const Reservation& reservation, const Borrower& gang) const;
+  const Reservation* in_the_way(const Borrower& gang, const Attempt& attempt) const;
+  std::vector<topology::CellId> closed_to(const Borrower& gang) const;
+  bool has_holder(FlavorId flavor) const;
+  std::shared_ptr<const ExpectedStart> find(const Blocked& gang,
+                                            std::vector<topology::CellId> closed);
+  std::shared_ptr<const ExpectedStart> search(const Blocked& gang, bool is_new,
+                                              std::span<const topology::CellId> closed);
+
+  Timeline timeline_;
+  const PlanContext* context_ = nullptr;
+  std::int64_t now_ = 0;
+  std::vector<Reservation> reservations_, reported_;
+  std::vector<ReservedStart> starts_;  // as reported
+  std::vector<Found> found_;           // by future
+  bool is_new_ = true;                 // it has reported nothing, but an earlier one may have
+};
+
+}  // namespace tessera::core

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/timeline/timeline.h"
+
+#include <algorithm>
+#include <numeric>
+
+namespace tessera::core {
+namespace {
+
+/// A gang without a limit is expected to run as long again as it has run, and at least this long.
+constexpr std::int64_t kShortestGuess = 60'000'000'000;
+
+}  // namespace
+
+void Timeline::set_time(std::int64_t now) {
+  const std::optional<std::int64_t> before = std::exchange(now_, now);
+  if (!before) {
+    for (const auto& [id, gang] : worlds_.live()) came(gang, worlds_.current().held().at(id));
+    worlds_.watch(*this);
+  } else if (*before != now && !lines_[kOpen].empty()) {
+    for (Future& future : futures_) future.stands = false;
+  }
+}
+
+void Timeline::came(const Admitted& gang, const Held& held) {
+  // An engine without a clock dates its own admissions one nanosecond after its time.
+  const bool is_now = gang.since == INT64_MAX || gang.since == topology::saturating_add(*now_, 1);
+  const std::int64_t since = is_now ? *now_ : std::max(gang.since, INT64_MIN + 2);
+  const std::int64_t limit = gang.workload->limit;
+  const Kind kind = limit > 0 ? kLimited : kOpen;
+  const std::int64_t key =
+      limit > 0 ? std::min(topology::saturating_add(since, limit), INT64_MAX - 1) : -since;
+  by_gang_[gang.gang] = {kind, lines_[kind].try_emplace({key, gang.gang}, &held).first};
+  for (Future& future : futures_) {
+    if (!future.books || key <= future.gone[kind]) continue;
+    future.books->take(held);
+    future.stands = false;
+  }
+}
+
+void Timeline::goes(GangId gang) {
+  const auto [kind, entry] = by_gang_.extract(gang).mapped();
+  const std::int64_t key = entry->first.first;
+  for (Future& future : futures_) {
+    if (future.books && key > future.gone[kind]) future.books->give_back(*entry->second);
+    if (end_of(kind, key) >= future.time) future.stands = false;
+  }
+  lines_[kind].erase(entry);
+}
+
+std::int64_t Timeline::end_of(Kind kind, std::int64_t key) const {
+  if (kind == kLimited) return key;
+  const std::int64_t ran = topology::saturating_add(*now_, key);
+  return std::min(topology::saturating_add(*now_, std::max(ran, kShortestGuess)), INT64_MAX - 1);
+}
+
+std::int64_t Timeline::key_of(Kind kind, std::int64_t time) const {
+  if (kind == kLimited || time >= INT64_MAX - 1) return time;
+  const std::int64_t left = topology::saturating_sub(time, *now_);
+  return left < kShortestGuess ? INT64_MIN : topology::saturating_sub(left, *now_);
+}
+
+Timeline::Line::const_iterator Timeline::after(Kind kind, std::int64_t key) const {
+  return lines_[kind].upper_bound(
+      {key, GangId{std::numeric_limits<std::underlying_type_t<GangId>>::max()}});
+}
+
+std::int64_t Timeline::last_end(Kind kind, std::int64_t time) const {
+  const auto next = after(kind, key_of(kind, time));
+  return next == lines_[kind].begin() ? INT64_MIN : end_of(kind, std::prev(next)->first.first);
+}
+
+std::int64_t Timeline::last_end(std::int64_t time) const {
+  return std::max(last_end(kLimited, time), last_end(kOpen, time));
+}
+
+std::int64_t Timeline::next_end(std::int64_t time) const {
+  std::int64_t first = INT64_MAX;
+  for (const Kind kind : {kLimited, kOpen}) {
+    const auto next = after(kind, key_of(kind, time));
+    if (next != lines_[kind].end()) first = std::min(first, end_of(kind, next->first.first));
+  }
+  return first;
+}
+
+void Timeline::move(Future& future, std::int64_t time) const {
+  for (const Kind kind : {kLimited, kOpen}) {
+    const std::int64_t to = key_of(kind, time), from = std::exchange(future.gone[kind], to);
+    const auto last = after(kind, std::max(from, to));
+    for (auto each = after(kind, std::min(from, to)); each != last; ++each)
+      from < to ? future.books->give_back(*each->second) : future.books->take(*each->second);
+  }
+  future.time = time;
+}
+
+/// Steps away from the last answer in doubling steps, and then bisects.
+std::optional<std::int64_t> Timeline::earliest(std::size_t future,
+                                               const std::function<bool(ClusterUsage&)>& fits) {
+  if (futures_.size() <= future) futures_.resize(future + 1);
+  Future& own = futures_[future];
+  const ClusterUsage& current = worlds_.current();
+  // Promises come and go without a word to the watcher.
+  if (!own.books || own.has_promises || current.has_promises()) {
+    own.books.emplace(current.without({}, {}));
+    own.gone = {INT64_MIN, INT64_MIN};
+    own.has_promises = current.has_promises();
+  }
+  std::int64_t too_early = INT64_MIN, enough = INT64_MAX, step = 0;
+  for (std::int64_t time = last_end(own.time);;) {
+    if (time > too_early) {
+      move(own, time);
+      (fits(*own.books) ? enough : too_early) = time;
+    }
+    const std::int64_t next = next_end(too_early);
+    if (next >= enough) break;
+    time = last_end(enough == INT64_MAX ? topology::saturating_add(next, step)
+                    : too_early == INT64_MIN
+                        ? std::max(next, topology::saturating_sub(last_end(enough - 1), step))
+                        : std::midpoint(next, enough - 1));
+    step = std::max(topology::saturating_add(step, step), kShortestGuess);
+  }
+  own.stands = enough != INT64_MAX;
+  if (!own.stands) return std::nullopt;
+  move(own, enough);
+  return enough;
+}
+
+bool Timeline::stands(std::size_t future) const {
+  return future < futures_.size() && futures_[future].stands && !futures_[future].has_promises &&
+         !worlds_.current().has_promises();
+}
+
+std::vector<GangId> Timeline::in_the_way(std::int64_t end,
+                                         std::span<const topology::CellId> cells) const {
+  const auto is_wanted = [&](const Held::Pods& part) {
+    return std::binary_search(cells.begin(), cells.end(), part.cell);
+  };
+  std::multimap<std::int64_t, GangId, std::greater<>> by_end;
+  for (const Kind kind : {kLimited, kOpen}) {
+    const auto last = after(kind, key_of(kind, end));
+    for (auto each = lines_[kind].begin(); each != last; ++each) {
+      if (std::any_of(each->second->pods.begin(), each->second->pods.end(), is_wanted))
+        by_end.emplace(end_of(kind, each->first.first), each->first.second);
+    }
+  }
+  std::vector<GangId> gangs;
+  gangs.reserve(by_end.size());
+  for (const auto& [time, gang] : by_end) gangs.push_back(gang);
+  return gangs;
+}
+
+}  // namespace tessera::core

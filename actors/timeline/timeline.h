@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+// Timeline: the admitted gangs in the order of their expected ends, and what is free at each of
+// these times (docs/internals/backfill.md).
+//
+// One owner: the planner. A **future** is a copy of the books without the gangs that end by some
+// time. It follows admissions and releases by deltas, so a search costs what lies between its
+// answer and the last one. Times are nanoseconds.
+#pragma once
+
+#include <array>
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+
+#include "actors/cache/cluster_cache.h"
+
+namespace tessera::core {
+
+class Timeline final : public UsageWatcher {
+ public:
+  /// `worlds` outlives this. It is watched from the first set_time() on.
+  explicit Timeline(ClusterCache& worlds) : worlds_(worlds) {}
+
+  /// Call it before the members below.
+  void set_time(std::int64_t now);
+
+  /// The first expected end at which `fits` holds; it may lie in the past. The last failure of
+  /// `fits` is that at the end before, if there is one, and its last success that at the answer.
+  /// Searches for different gangs use different futures, numbered from 0.
+  std::optional<std::int64_t> earliest(std::size_t future,
+                                       const std::function<bool(ClusterUsage&)>& fits);
+  /// True if nothing has happened since the last search in that future that could change its
+  /// answer.
+  bool stands(std::size_t future) const;
+  /// True if a gang without a limit is expected to end at that time.
+  bool is_guess(std::int64_t end) const { return last_end(kOpen, end) == end; }
+  /// The gangs that end by that time and hold one of these cells, which are ascending. The last to
+  /// end comes first.
+  std::vector<GangId> in_the_way(std::int64_t end, std::span<const topology::CellId> cells) const;
+
+  void came(const Admitted& gang, const Held& held) override;
+  void goes(GangId gang) override;
+  void changed() override { futures_.clear(); }
+
+ private:
+  /// Gangs with a limit have their end as a key. The others have their negated admission, which
+  /// gives the order of their ends at any time.
+  enum Kind : std::uint8_t { kLimited, kOpen };
+  using Line = std::map<std::pair<std::int64_t, GangId>, const Held*>;
+  struct Future {
+    std::optional<ClusterUsage> books;
+    std::array<std::int64_t, 2> gone = {INT64_MIN, INT64_MIN};  // the highest key that has ended
+    std::int64_t time = INT64_MIN;
+    bool stands = false, has_promises = false;
+  };
+
+  std::int64_t end_of(Kind kind, std::int64_t key) const;
+  /// The highest key that ends by that time.
+  std::int64_t key_of(Kind kind, std::int64_t time) const;
+  Line::const_iterator after(Kind kind, std::int64_t key) const;
+  /// At or before that time; INT64_MIN: there is none.
+  std::int64_t last_end(Kind kind, std::int64_t time) const;
+  std::int64_t last_end(std::int64_t time) const;
+  /// After that time; INT64_MAX: there is none.
+  std::int64_t next_end(std::int64_t time) const;
+  void move(Future& future, std::int64_t time) const;
+
+  ClusterCache& worlds_;
+  std::optional<std::int64_t> now_;
+  std::array<Line, 2> lines_;
+  std::unordered_map<GangId, std::pair<Kind, Line::iterator>> by_gang_;
+  std::deque<Future> futures_;
+};
+
+}  // namespace tessera::core
