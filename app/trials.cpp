@@ -67,6 +67,9 @@ class TrialWatch : public core::SimulationObserver {
   void released(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
     listener_.released(now, gang, workload);
   }
+  void shrunk(std::int64_t now, const core::Admitted& lost) override {
+    listener_.shrunk(now, lost);
+  }
   void finished(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
     listener_.finished(now, gang, workload);
   }

@@ -236,7 +236,7 @@ void SettingsReader::read_profile(Value value, const std::string& path) {
     return each.first->get(*built_in) == each.second;
   };
   // The file may spell out a built-in profile, as `config view --effective` does.
-  if (built_in && !value["extends"] &&
+  if (built_in && !value["extends"] && (!built_in->backfill || value["backfill"]["enabled"]) &&
       std::all_of(draft.values.begin(), draft.values.end(), as_built_in))
     return;
   // Files may have had a profile of that name before it was built in.

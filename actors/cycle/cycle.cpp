@@ -513,13 +513,15 @@ void Cycle::plan() {
   if (!plan_is_void_ && !stopped_ && !gangs_.blocks_admission())
     promises_.add_due(gangs_, request->windows);
   request->replacements = repairs_.take_due(gangs_);
-  const bool has_other_holders = tracks_.take_blocked_change();
-  if (request->windows.empty() && !frees && !has_other_holders && request->updates.empty() &&
+  // Expected ends without a limit move with the time.
+  const bool reserves_anew =
+      tracks_.take_blocked_change() || (tracks_.has_blocked() && planned_at_ != gangs_.now());
+  if (request->windows.empty() && !frees && !reserves_anew && request->updates.empty() &&
       request->adopted.empty() && request->replacements.empty() && !request->definitions) {
     next_.asked = std::move(request->asked);
     return take_plan(std::make_shared<PlanReply>());
   }
-  request->now = gangs_.now();
+  request->now = planned_at_ = gangs_.now();
   request->preemptions = promises_.share();
   request->blocked = tracks_.blocked();
   if (has_heads) {

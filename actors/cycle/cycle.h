@@ -161,6 +161,7 @@ class Cycle {
   Repairs repairs_;
   DueTimes dues_;
   std::int64_t supposed_time_;
+  std::int64_t planned_at_ = INT64_MIN;  // when the planner last had a request
   Promises promises_;
   std::int64_t retry_at_ = INT64_MAX;  // see Plan
   std::set<std::uint32_t> blocked_;    // queues that wait for `blockAdmission`

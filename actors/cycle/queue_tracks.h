@@ -45,6 +45,7 @@ class QueueTracks {
   void follow_reservations(const Plan& plan);
   /// The gangs that may be holders, in the order of planning.
   std::vector<Blocked> blocked() const;
+  bool has_blocked() const { return !blocked_.empty(); }
   /// True if those are others than at the last call.
   bool take_blocked_change() { return std::exchange(blocked_changed_, false); }
   /// Touches the queues with a back-off that has ended, or a gang that has become due.

@@ -21,14 +21,16 @@ std::vector<std::string> PlannerView::topology_flavors() const {
 
 std::vector<Holding> PlannerView::holdings() const {
   std::vector<Holding> holdings;
-  const auto& all_held = books().held();
-  for (const auto& [gang, held] : all_held) {
-    for (const Held::Pods& part : held.pods) {
-      holdings.push_back({positions_->at(gang), part.pod_set, part.cell, part.pods});
+  std::vector<std::pair<std::size_t, const Held*>> by_position;
+  by_position.reserve(books().held().size());
+  for (const auto& [gang, held] : books().held())
+    by_position.emplace_back(positions_->at(gang), &held);
+  std::sort(by_position.begin(), by_position.end());
+  for (const auto& [position, held] : by_position) {
+    for (const Held::Pods& part : held->pods) {
+      holdings.push_back({position, part.pod_set, part.cell, part.pods});
     }
   }
-  std::stable_sort(holdings.begin(), holdings.end(),
-                   [](const Holding& a, const Holding& b) { return a.workload < b.workload; });
   return holdings;
 }
 

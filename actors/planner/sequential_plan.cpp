@@ -115,13 +115,17 @@ class SequentialPlan {
     return lapsed_.empty();
   }
 
-  /// Admissions can move a reservation. The gangs that it has held back then have another turn.
+  /// Admissions can move a reservation. The gangs that it has held back then have another turn. So
+  /// they have if there are other flavors: one that fits no more may become the holder of those.
   Plan finish_with_reservations(CycleNumber cycle) {
-    const bool moved = builder_.placed() > 0 && backfill_->refresh();
+    const bool moved = builder_.placed() > 0 &&
+                       (backfill_->refresh() || (!backfill_->reservations().empty() &&
+                                                 context_->definitions->flavors.size() > 1));
     reserve_before(nullptr);
     Plan plan = builder_.finish(cycle, std::min(retry_at_, preemptor_.retry_at()));
     plan.lapsed = std::move(lapsed_);
     backfill_->report(plan);
+    plan.reservations_changed = plan.reservations_changed || moved;
     for (QueueOutcomes& queue : plan.queues) {
       for (TurnOutcome& outcome : queue.outcomes) {
         if (moved && outcome.turn == Turn::kReserved) outcome.turn = Turn::kNotReached;

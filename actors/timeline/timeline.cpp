@@ -135,12 +135,14 @@ std::vector<GangId> Timeline::in_the_way(std::int64_t end,
   const auto is_wanted = [&](const Held::Pods& part) {
     return std::binary_search(cells.begin(), cells.end(), part.cell);
   };
-  std::multimap<std::int64_t, GangId, std::greater<>> by_end;
+  std::multimap<std::pair<std::int64_t, std::string>, GangId> by_end;  // negated, and the name
   for (const Kind kind : {kLimited, kOpen}) {
     const auto last = after(kind, key_of(kind, end));
     for (auto each = lines_[kind].begin(); each != last; ++each) {
+      const auto [key, gang] = each->first;
       if (std::any_of(each->second->pods.begin(), each->second->pods.end(), is_wanted))
-        by_end.emplace(end_of(kind, each->first.first), each->first.second);
+        by_end.emplace(std::pair(-end_of(kind, key), worlds_.live().at(gang).workload->key()),
+                       gang);
     }
   }
   std::vector<GangId> gangs;

@@ -34,6 +34,13 @@ profiles:
     steps: 2000                     # sets that Fewest may test among more than 16 candidates
     kaiActions: []                  # any of Allocate, Reclaim, Preempt, Consolidate
   recomputeOnOverlap: true          # true: victims chosen twice in a round are chosen anew
+  backfill:                         # only with rounds: Sequential
+    enabled: false                  # true: gangs are ordered by due time, and the first blocked one reserves hosts
+    limitWeight: 2                  # a gang is due this many times its limit after its arrival
+    workWeight: 20                  # and later by this many times its limit, times its share of all GPUs
+    largeGpus: 64                   # a gang with more GPUs is large
+    headStart: 48h                  # a large gang with a limit is due this much earlier
+    noLimitDelay: 24h               # a gang without a limit is due this long after its arrival
   messages: Clear                   # Clear | Kueue: words of refusals
   batch: 256                        # 1..4096 workloads planned in one cycle of rounds: Sequential
   search:                           # long searches, with rounds: Sequential and while time goes on

@@ -191,6 +191,13 @@ std::string openapi_document(std::string_view version) {
   paths["/version"]["get"] = operation("The version");
   paths["/-/kinds"]["get"] = operation("All kinds in one list");
   paths["/-/usage"]["get"] = operation("What each queue holds, and what waits in it");
+  paths["/-/map"]["get"] =
+      operation("The racks and their hosts", {"flavor", "level", "domain", "workload", "after"});
+  paths["/-/workloads"]["get"] = operation(
+      "Workloads in brief, searched and sorted",
+      {"workload", "search", "queue", "result", "sort", "descending", "offset", "limit", "after"});
+  paths["/-/queues"]["get"] = operation("The tree of cohorts and queues", {"after"});
+  paths["/ui"]["get"] = operation("A page that shows the cluster");
   paths["/-/dump"]["get"] = operation("All objects as JSON lines");
   paths["/-/settings"]["get"] = operation("The settings that decisions depend on");
   paths["/-/journal"]["get"] = operation("Rows of the journal as JSON lines", {"from", "limit"});

@@ -24,13 +24,6 @@ std::string pods_cell(const core::WorkloadState& gang) {
   return std::to_string(held) + "/" + std::to_string(gang.workload->total_pods());
 }
 
-std::string reason_cell(const core::WorkloadState& gang) {
-  if (gang.evicting) return eviction_name(gang.eviction.value_or(core::EvictionReason::kRequested));
-  if (gang.admission && gang.reason != core::Reason::kNone) return waiting_reason(gang);
-  if (gang.admission && !gang.may_start()) return "AdmissionCheck";
-  return gang.waits() ? waiting_reason(gang) : "";
-}
-
 template <std::string (*cell)(const core::WorkloadState&)>
 std::string of_gang(const Item& item, const Json&) {
   return item.gang ? cell(*item.gang) : "";
@@ -75,7 +68,7 @@ std::vector<Column> columns_of(const live::ApiKind& kind) {
             {"Pods", of_gang<pods_cell>},
             {"GPUs", of_gang<gpus_cell>},
             {"Result", of_gang<state_of>},
-            {"Reason", of_gang<reason_cell>},
+            {"Reason", of_gang<reason_of>},
             {"Priority", of_gang<priority_cell>, true},
             {"Domain", of_gang<places_of>, true},
             {"Evicts", of_gang<evicts_cell>},
@@ -114,6 +107,13 @@ std::string state_of(const core::WorkloadState& gang) {
   return gang.reason == core::Reason::kInvalid ? "Invalid" : "Waits";
 }
 
+std::string reason_of(const core::WorkloadState& gang) {
+  if (gang.evicting) return eviction_name(gang.eviction.value_or(core::EvictionReason::kRequested));
+  if (gang.admission && gang.reason != core::Reason::kNone) return waiting_reason(gang);
+  if (gang.admission && !gang.may_start()) return "AdmissionCheck";
+  return gang.waits() ? waiting_reason(gang) : "";
+}
+
 std::string places_of(const core::WorkloadState& gang) {
   constexpr std::size_t kLongest = 200;
   std::vector<std::string> names;
@@ -149,7 +149,7 @@ std::string table_row(const Item& item, std::uint64_t version, std::int64_t now,
   for (const Column& each : columns_of(item.kind())) {
     std::string cell = each.cell(item, object);
     if (never != core::Reason::kNone && each.cell == of_gang<state_of>) cell = "Never";
-    if (never != core::Reason::kNone && each.cell == of_gang<reason_cell>)
+    if (never != core::Reason::kNone && each.cell == of_gang<reason_of>)
       cell = core::reason_name(never);
     cells.push_back(cell.empty() ? "-" : cell);
   }

@@ -21,6 +21,8 @@ std::string table_row(const Item& item, std::uint64_t version, std::int64_t now,
 
 /// Waits, Placed, Running, Evicting, Finished or Invalid.
 std::string state_of(const core::WorkloadState& gang);
+/// Why it waits or is evicted. Empty: it does neither.
+std::string reason_of(const core::WorkloadState& gang);
 /// Its hosts or other leaves, folded, and cut after 200 characters.
 std::string places_of(const core::WorkloadState& gang);
 

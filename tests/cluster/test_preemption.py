@@ -2,7 +2,7 @@
 """A Job of high priority takes a rack from two of low priority."""
 
 from cluster_case import KUEUE, ClusterCase
-from harness.manifests import GPU, HOST, QUEUE, RACK, ZONE, manifest, template
+from harness.manifests import GPU, HOST, QUEUE, RACK, ZONE, job, manifest, template
 
 
 class Preemption(ClusterCase):
@@ -50,3 +50,20 @@ class Preemption(ClusterCase):
         self.kubelets.finish(self.running(high, 4))
         for victim in victims:
             self.running(victim, 1)
+
+    def test_an_elastic_gang_loses_only_the_pods_that_are_needed(self):
+        self.add_rack("a", 4)
+        self.add_queue()
+        self.serve()
+        elastic = job(self.namespace, "elastic", 4, "gate", queue="main")
+        elastic["metadata"]["annotations"] = {"kai.scheduler/batch-min-member": "1"}
+        elastic["spec"]["backoffLimit"] = 10
+        elastic = self.create(elastic)
+        before = {pod["metadata"]["uid"] for pod in self.running(elastic, 4)}
+
+        high = self.add_job("high", 2, "gate", queue="main", priorityClassName="urgent")
+        started = self.running(high, 2)
+        self.assertIn("2 pods", self.event(elastic, "Preempted")["note"])
+        self.assertLess({pod["metadata"]["uid"] for pod in self.running(elastic, 2)}, before)
+        self.kubelets.finish(started)
+        self.running(elastic, 4)

@@ -15,9 +15,22 @@ LoadedSettings parse(const std::string& body) {
   return parse_settings(kHead + body, "config.yaml");
 }
 
+TEST(Settings, AFilesOwnProfileNamedBackfillKeepsItsMeaning) {
+  for (const std::string fields : {"", ", batch: 7"}) {
+    const LoadedSettings loaded = parse("profiles: [{name: backfill" + fields + "}]\n");
+    ASSERT_TRUE(loaded.errors.empty());
+    EXPECT_FALSE(loaded.settings.find_profile("backfill")->backfill);
+    const LoadedSettings again = parse_settings(view(loaded.settings, {}), "view");
+    EXPECT_TRUE(differences(*again.settings.find_profile("backfill"),
+                            *loaded.settings.find_profile("backfill"))
+                    .empty());
+  }
+}
+
 TEST(Settings, BuiltInProfilesAreTheDocumentedOnes) {
   const Settings settings = built_in_settings();
-  ASSERT_EQ(settings.profiles.size(), 2u);
+  ASSERT_EQ(settings.profiles.size(), 3u);
+  EXPECT_TRUE(settings.find_profile("backfill")->backfill);
   const Profile& kueue = *settings.find_profile("kueue");
   EXPECT_EQ(kueue.name, "kueue-0.19");
   EXPECT_EQ(kueue.messages, Messages::kKueue);
@@ -225,6 +238,8 @@ TEST(Settings, AMistakeNamesItsPlaceAndTheNearestName) {
       {"built-in names are kept", "profiles:\n- name: default\n  messages: Kueue\n",
        "config.yaml:4:3: profiles[0].name: profile \"default\" is built in and keeps its meaning: "
        "choose another name and extend it"},
+      {"backfill in rounds", "profiles:\n- {name: a, extends: backfill, rounds: Kueue}\n",
+       "config.yaml:4:3: profiles[0].backfill.enabled: needs rounds: Sequential"},
       {"a rule without its profile", "profileRules:\n- {queue: prod-*, profile: fast}\n",
        "config.yaml:4:28: profileRules[0].profile: no profile \"fast\""},
       {"host level above others",

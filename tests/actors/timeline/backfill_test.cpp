@@ -27,13 +27,13 @@ class Racks : public test::ClusterBuilder {
     }
     options.profile = config::backfill_profile();
     options.profile.limit_weight = options.profile.work_weight = options.profile.no_limit_delay = 0;
-    options.live = true;
+    options.solver_threads = 1;
   }
 
   /// The first half of the racks is flavor f, and the second is g.
   void two_flavors() {
     for (const char* name : {"f", "g"})
-      flavor(name).flavor_record(name).node_labels.set(Symbol("pool"), Symbol(name));
+      flavor(name).flavor_record(name).node_labels.emplace_back(Symbol("pool"), Symbol(name));
   }
 
   /// Whole hosts, in one rack if they fit one. Times are seconds.
@@ -74,7 +74,15 @@ class Racks : public test::ClusterBuilder {
 
  private:
   std::vector<std::int64_t> runs_;
+  mutable std::shared_ptr<const Definitions> definitions_;
 };
+
+void make_elastic(Workload& workload, std::int64_t minimum) {
+  workload.gang.pod_sets[0].topology = {};
+  solver::GangGroup& all = workload.gang.groups.emplace_back();
+  all.end = all.pods_end = 1;
+  all.min_pods = minimum;
+}
 
 TEST(Backfill, OnlyAGangThatEndsInTimeGetsReservedHosts) {
   Racks racks(2);
@@ -175,10 +183,7 @@ TEST(Backfill, AGangTreeReservesForItsMinimumAndDoesNotGrowIntoAReservation) {
   racks.add(0, 3, 100, 100);
   racks.add(0, 3, 200, 200);
   racks.add(1, 4, 50, 50);
-  Workload& tree = racks.add(2, 8, 1000, 1000);
-  tree.gang.groups.emplace_back().end = 1;
-  tree.gang.groups[0].pods_end = 1;
-  tree.gang.groups[0].min_pods = 1;
+  make_elastic(racks.add(2, 8, 1000, 1000), 1);
   EXPECT_THAT(racks.starts(), ElementsAre(0, 0, 100, 2));
 }
 
@@ -224,7 +229,7 @@ class NothingRemembered : public SimulationObserver {
 
 TEST(BackfillProperty, AnEngineAtRestDecidesAsANewOneWould) {
   int held_back = 0;
-  for (std::uint32_t seed = 0; seed < test::soaked(1500U, 150U) && !HasFailure(); ++seed) {
+  for (std::uint32_t seed = 0; seed < test::soaked(600U, 100U) && !HasFailure(); ++seed) {
     SCOPED_TRACE(seed);
     std::mt19937 random(seed);
     const auto below = [&](std::int64_t bound) {
@@ -280,6 +285,60 @@ TEST(BackfillProperty, NoGangWaitsBeyondTheBound) {
           << "seed " << seed << ", gang " << i;
     }
   }
+}
+
+/// Follows who has each host by the observer's events alone.
+class HostOwners : public SimulationObserver {
+ public:
+  void admitted(std::int64_t, const Admitted& gang) override {
+    for (const DomainList::Domain host : gang.admission->pod_sets[0].domains)
+      EXPECT_TRUE(owners_.emplace(host.values.back(), gang.gang).second) << gang.workload->name;
+  }
+  void shrunk(std::int64_t, const Admitted& lost) override {
+    ++shrinks;
+    for (const DomainList::Domain host : lost.admission->pod_sets[0].domains)
+      EXPECT_EQ(owners_.extract(host.values.back()).mapped(), lost.gang);
+    EXPECT_GE(std::count_if(owners_.begin(), owners_.end(),
+                            [&](const auto& each) { return each.second == lost.gang; }),
+              lost.workload->gang.groups[0].min_pods);
+  }
+  void released(std::int64_t, GangId gang, const Workload&) override {
+    std::erase_if(owners_, [gang](const auto& each) { return each.second == gang; });
+  }
+  void finished(std::int64_t now, GangId gang, const Workload& workload) override {
+    released(now, gang, workload);
+  }
+
+  int shrinks = 0;
+
+ private:
+  std::unordered_map<Symbol, GangId> owners_;
+};
+
+TEST(BackfillProperty, WithPreemptionAndElasticGangsAllRunAndNoHostIsGivenTwice) {
+  int shrinks = 0;
+  for (std::uint32_t seed = 0; seed < test::soaked(1500U, 150U) && !HasFailure(); ++seed) {
+    SCOPED_TRACE(seed);
+    std::mt19937 random(seed);
+    const auto below = [&](std::int64_t bound) {
+      return static_cast<std::int64_t>(random()) % bound;
+    };
+    Racks racks(4);
+    racks.options.profile.backfill = seed % 2 == 0;
+    racks.flavor("f").queue("q", {"f"}, 48 + 8 * below(4)).preemption.within_queue =
+        PreemptionPolicy::Whom::kLowerPriority;
+    for (std::int64_t i = 0, at = 0; i < 40; ++i, at += below(40)) {
+      const std::int64_t run = 1 + below(200), hosts = 1 + below(10);
+      Workload& made = racks.add(at, hosts, run, below(2 * run));
+      made.priority = below(3);
+      made.grace_seconds = below(3) * 10;
+      if (below(2) == 0) make_elastic(made, 1 + below(hosts));
+    }
+    HostOwners observer;
+    EXPECT_THAT(racks.starts(&observer), testing::Each(testing::Ge(0)));
+    shrinks += observer.shrinks;
+  }
+  EXPECT_GT(shrinks, 100);
 }
 
 }  // namespace

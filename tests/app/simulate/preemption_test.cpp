@@ -55,22 +55,26 @@ TEST(SimulatedPreemption, AVictimKeepsTheWorkUpToItsLastCheckpoint) {
 }
 
 TEST(SimulatedPreemption, AnElasticGangLosesOnlyPodsAndGetsThemBack) {
-  nlohmann::json low = job("low", 2), high = job("high", 1);
-  low["metadata"]["labels"] = high["metadata"]["labels"] = {{"kueue.x-k8s.io/queue-name", "q"}};
+  nlohmann::json low = job("low", 4), high = job("high", 1);
+  low["metadata"]["labels"] = high["metadata"]["labels"] = {{"kueue.x-k8s.io/queue-name", "gpu"}};
   high["metadata"]["labels"]["kueue.x-k8s.io/priority-class"] = "high";
-  low["apiVersion"] = "kubeflow.org/v1";
-  low["kind"] = "PyTorchJob";
-  low["spec"] = {{"elasticPolicy", {{"minReplicas", 1}}},
-                 {"pytorchReplicaSpecs",
-                  {{"Worker", {{"replicas", 2}, {"template", low["spec"]["template"]}}}}}};
+  low["metadata"]["annotations"]["kai.scheduler/batch-min-member"] = "1";
   const Scratch scratch;
-  const Answer run = tessera(simulate(
-      scratch, line(0, 1000, low) + line(50, 10, high),
-      {"-o", "json", "-C", scratch.file("q.yaml", "---" + std::string(kPreemptingQueue))}));
-  const nlohmann::json report = nlohmann::json::parse(run.out);
-  EXPECT_EQ(report["evictions"], 0) << run.err;
-  EXPECT_EQ(report["makespanSeconds"], 1000);
-  EXPECT_EQ(report["waitSeconds"]["max"], 30);
+  const Answer run = tessera({"simulate", "-C", source_file("examples/preemption/nodes.jsonl"),
+                              "-C", source_file("examples/preemption/queue.yaml"), "--trace",
+                              scratch.file("t.jsonl", line(0, 1000, low) + line(50, 10, high)),
+                              "--decisions", scratch.path("log")});
+  ASSERT_EQ(run.exit, 0) << run.err;
+  std::istringstream log(read_file(scratch.path("log")));
+  std::string events;
+  for (std::string text; std::getline(log, text);) {
+    const nlohmann::json each = nlohmann::json::parse(text);
+    events +=
+        each["time"].dump() + " " + each["event"].get<std::string>() + each["gang"].dump() + ", ";
+  }
+  EXPECT_EQ(events,
+            "0 Admitted1, 0 Admitted1, 80 Shrunk1, 80 Admitted2, 90 Finished2, 90 Admitted1, 1000 "
+            "Finished1, ");
 }
 
 TEST(SimulatedPreemption, TheProfileBoundsTheGracePeriod) {

@@ -201,9 +201,11 @@ TEST(Space, TheDefaultHasTheKeysThatTheSchemaMarks) {
   std::vector<std::string> keys;
   const Space space = default_space({});
   for (const Grid::Axis& axis : space.back().axes) keys.push_back(axis.field->path);
-  EXPECT_THAT(keys, testing::ElementsAre("algorithm.required", "algorithm.preferred",
-                                         "algorithm.unconstrained", "algorithm.trees",
-                                         "balancedPlacement"));
+  EXPECT_THAT(keys, testing::ElementsAre(
+                        "algorithm.required", "algorithm.preferred", "algorithm.unconstrained",
+                        "algorithm.trees", "balancedPlacement", "backfill.enabled",
+                        "backfill.limitWeight", "backfill.workWeight", "backfill.largeGpus",
+                        "backfill.headStart", "backfill.noLimitDelay"));
 }
 
 }  // namespace

@@ -191,11 +191,12 @@ TEST(GangRecord, GivesANewLeaderWhatWasBooked) {
   gang.requeues = 2;
   gang.requeue_at = served.now;
   gang.avoid = {"n7"};
-  const std::string status =
-      kubernetes::status_text(gang,
-                              {"Evicting", "BindTimeout", "a\n\"b\"",
-                               kubernetes::admission_text(*gang.admission, {{"n0.x", "n1.x"}}), 1},
-                              4);
+  const std::string status = kubernetes::status_text(
+      gang,
+      {"Evicting", "BindTimeout", "a\n\"b\"",
+       kubernetes::admission_text(*gang.admission, 1'800'000'000'000'000'000, {{"n0.x", "n1.x"}}),
+       1},
+      4);
   const std::string text =
       kubernetes::write_record(*gang.workload, {gang.workload->origin}, nullptr, false, status)
           .body;

@@ -104,18 +104,18 @@ TEST_P(Preempting, APromiseOfANodeThatIsGoneEnds) {
 
 INSTANTIATE_TEST_SUITE_P(Engines, Preempting, testing::Bool());
 
-/// A PyTorchJob of four workers, of which it needs one, fills the first rack.
+/// A Job of four pods, of which it needs one, fills the second rack.
 struct Shrinking : testing::TestWithParam<bool>, Contested {
   Shrinking() : Contested(GetParam()) {
-    EXPECT_EQ(write(R"({apiVersion: kubeflow.org/v1, kind: PyTorchJob,
-      metadata: {name: elastic, labels: {kueue.x-k8s.io/queue-name: q}},
-      spec: {elasticPolicy: {minReplicas: 1}, pytorchReplicaSpecs: {Worker: {replicas: 4, template:
-        {spec: {containers: [{name: pytorch, resources: {limits: {nvidia.com/gpu: 4}}}]}}}}}})"),
-              200);
     add("keeps", 4, 2);
+    std::string yaml =
+        job_yaml("elastic", 4, ", annotations: {kai.scheduler/batch-min-member: '1'}");
+    // Without Kueue's annotation it is read by KAI's rules, which have a minimum.
+    const std::string_view annotation = "kueue.x-k8s.io/podset-required-topology";
+    EXPECT_EQ(write(yaml.replace(yaml.find(annotation), annotation.size(), "note")), 200);
   }
   void TearDown() override { expect_replay(); }
-  std::int64_t pods() { return gang("pytorchjob-elastic")->admission->pods(); }
+  std::int64_t pods() { return gang("job-elastic")->admission->pods(); }
 };
 
 TEST_P(Shrinking, OnlyTheNeededPodsGoAndTheirRoomIsHeldUntilTheyAreGone) {
@@ -129,7 +129,7 @@ TEST_P(Shrinking, OnlyTheNeededPodsGoAndTheirRoomIsHeldUntilTheyAreGone) {
   EXPECT_EQ(nodes("job-high") + nodes("job-small"), "");
   scheduler->acknowledge(told.id, now);
   settle();
-  EXPECT_EQ(nodes("job-high") + nodes("job-small"), "n2 n3 ");
+  EXPECT_EQ(nodes("job-high") + nodes("job-small"), "n6 n7 ");
   remove(job_yaml("small", 1));
   remove(job_yaml("high", 2));
   EXPECT_EQ(pods(), 4);
@@ -140,7 +140,7 @@ TEST_P(Shrinking, TheGangIsEvictedWholeIfItsSurplusIsNotEnough) {
   add("high", 4, 1);
   EXPECT_EQ(pods(), 4);
   EXPECT_TRUE(end_eviction());
-  EXPECT_EQ(nodes("job-high"), "n0 n1 n2 n3 ");
+  EXPECT_EQ(nodes("job-high"), "n4 n5 n6 n7 ");
 }
 
 INSTANTIATE_TEST_SUITE_P(Engines, Shrinking, testing::Bool());
