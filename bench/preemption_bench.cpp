@@ -4,14 +4,11 @@
 #include <string>
 #include <vector>
 
-#include "actors/engine/local_engine.h"
+#include "bench/contest.h"
 #include "bench/rows.h"
-#include "bench/world.h"
 
 namespace tessera::bench {
 namespace {
-
-using topology::Symbol;
 
 struct ContestSpec {
   const char* name = "";
@@ -24,89 +21,16 @@ struct ContestSpec {
   config::Victims victims = config::Victims::kFewest;
 };
 
-core::Inventory contested_inventory(std::uint32_t nodes, int more_resources, std::uint32_t queues) {
-  core::Inventory inventory;
-  inventory.nodes = Cluster({WorldSpec::Shape::kNvl, nodes, 0}).nodes;
-  inventory.topologies.push_back(topology_of_worlds());
-  core::FlavorRecord& flavor = inventory.flavors.emplace_back();
-  flavor.name = "gb200";
-  flavor.topology = topology_of_worlds().name;
-  inventory.namespaces.push_back({"ns", {}});
-  core::ResourceGroup group{{topology::gpu_resource()}, {{flavor.name, {}}}};
-  for (int i = 0; i < more_resources; ++i)
-    group.covered.emplace_back("example.com/r" + std::to_string(i));
-  for (const Symbol resource : group.covered) {
-    group.flavors[0].resources.push_back({resource, 4 * std::int64_t{nodes} / queues, {}, {}});
-    for (topology::NodeRecord& node : inventory.nodes) node.allocatable.set(resource, 4);
+/// Gangs of consecutive trays hold every node. They began at different times.
+void fill(Contest& contest, const ContestSpec& spec) {
+  std::vector<core::Input> inputs{core::Advance{std::int64_t{1} << 50}};
+  for (std::uint32_t first = 0, i = 0; first < spec.nodes; first += spec.victim_pods, ++i) {
+    const auto workload =
+        contest.gang(std::min(spec.victim_pods, spec.nodes - first), i < spec.lower ? 0 : 1);
+    inputs.push_back(contest.running(workload, first, std::int64_t{i * 7919 % 10'007} << 32));
   }
-  for (std::uint32_t i = 0; i < queues; ++i) {
-    core::ClusterQueueRecord& queue = inventory.cluster_queues.emplace_back();
-    queue.name = "q" + std::to_string(10'000 + i);
-    queue.cohort = queues > 1 ? "all" : "";
-    queue.namespace_selector = topology::LabelSelector{};
-    queue.groups = {group};
-    queue.preemption.within_queue = core::PreemptionPolicy::Whom::kLowerPriority;
-    inventory.local_queues.push_back({"ns", queue.name, queue.name, core::StopPolicy::kNone});
-  }
-  inventory.has_queues = inventory.has_flavors = true;
-  return inventory;
+  contest.run(std::move(inputs));
 }
-
-class Contest {
- public:
-  Contest(core::Inventory inventory, const core::EngineOptions& options)
-      : inventory_(std::make_shared<const core::Inventory>(std::move(inventory))),
-        engine_(std::make_shared<const core::Definitions>(inventory_), options,
-                {.inputs = SIZE_MAX, .batch = SIZE_MAX}) {}
-
-  std::shared_ptr<core::Workload> gang(std::int64_t pods, std::int64_t priority,
-                                       std::size_t queue = 0) {
-    auto workload = std::make_shared<core::Workload>();
-    workload->namespace_name = "ns";
-    workload->created = ++made_;
-    workload->uid = workload->name = "gang-" + std::to_string(made_);
-    workload->queue = inventory_->cluster_queues[queue].name;
-    workload->priority = priority;
-    solver::PodSet& set = workload->gang.pod_sets.emplace_back();
-    set.name = "main";
-    set.count = pods;
-    set.topology.preferred = Symbol("rack");
-    for (const Symbol resource : inventory_->cluster_queues[queue].groups[0].covered)
-      set.request.set(resource, 4);
-    workload->quota_requests = {set.request};
-    return workload;
-  }
-
-  /// Gangs of consecutive trays hold every node. They began at different times.
-  void fill(const ContestSpec& spec) {
-    std::vector<core::Input> inputs{core::Advance{std::int64_t{1} << 50}};
-    for (std::uint32_t first = 0, i = 0; first < spec.nodes; first += spec.victim_pods, ++i) {
-      const std::uint32_t pods = std::min(spec.victim_pods, spec.nodes - first);
-      const auto workload = gang(pods, i < spec.lower ? 0 : 1);
-      const topology::Amounts& request = workload->quota_requests[0];
-      core::PodSetAssignment held{
-          "main", pods, {}, request.times(pods), {topology::hostname_label()}, {}};
-      for (const topology::Amount& amount : request)
-        held.flavors.set(amount.resource, Symbol("gb200"));
-      for (std::uint32_t n = 0; n < pods; ++n)
-        held.domains.add(std::span(&inventory_->nodes[first + n].name, 1), 1);
-      workload->status.admission = core::Admission{workload->queue, {std::move(held)}};
-      workload->status.admitted_at = std::int64_t{i * 7919 % 10'007} << 32;
-      inputs.emplace_back(core::Submit{workload, core::kNoGang, true});
-    }
-    run(std::move(inputs));
-  }
-
-  std::vector<std::shared_ptr<const core::CycleRecord>> run(std::vector<core::Input> inputs) {
-    engine_.submit(std::move(inputs));
-    return engine_.settle();
-  }
-
- private:
-  std::shared_ptr<const core::Inventory> inventory_;
-  core::LocalEngine engine_;
-  std::int64_t made_ = 0;
-};
 
 /// After each timing the preemptor ends, and new gangs take the places of its victims.
 void run_preemption(benchmark::State& state, const ContestSpec& spec) {
@@ -117,7 +41,7 @@ void run_preemption(benchmark::State& state, const ContestSpec& spec) {
   for (auto _ : state) {
     if (!contest || !spec.warm) {
       contest.emplace(contested_inventory(spec.nodes, spec.more_resources, 1), options);
-      contest->fill(spec);
+      fill(*contest, spec);
     }
     std::vector<core::Input> arrival{core::Submit{contest->gang(spec.pods, 1)}}, repair;
     std::vector<std::shared_ptr<const core::CycleRecord>> records;

@@ -62,6 +62,7 @@ constexpr TargetRow kTargets[] = {
     {"BM_Preemption", 100'000, "2,000 pods", {10'000, 0, 0}},
     {"BM_Preemption", 100'000, "20,000 pods", {80'000, 0, 0}},
     {"BM_Preemption", 100'000, "", {20, 0, 0}},
+    {"BM_Reservation", 0, "", {5'000, 0, 0}},
     {"BM_FairRound", 0, "", {20'000, 0, 0}},
     {"BM_EngineGang", 0, "", {4'000, 0, 0}},
     {"BM_EngineSimulation", 10'000, "tenth", {18, 0, 0}},
