@@ -18,11 +18,11 @@ PACKAGES := g++ cmake ninja-build ccache pkgconf libtbb-dev libjemalloc-dev nloh
   prometheus-cpp-dev libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev libsystemd-dev libcsv-dev libjs-chart.js \
   libgtest-dev libgmock-dev libbenchmark-dev
 # The packages that `clients`, `format`, `lint`, `sanitize`, `soak` and `tsan` need besides.
-DEV_PACKAGES := git clang clang-format clang-tidy libclang-rt-14-dev shellcheck curl python3 mypy
+DEV_PACKAGES := git clang clang-format clang-tidy libclang-rt-14-dev shellcheck curl python3 mypy python3-selenium
 
 .DEFAULT_GOAL := help
 .PHONY: help deps dev-deps program demo install package docs test crash streams clients bench bench-serve format lint sanitize soak tsan clean
-.PHONY: cluster-program cluster-demo cluster-test cluster-soak bench-cluster
+.PHONY: cluster-program cluster-demo cluster-test cluster-soak bench-cluster page-program page-test screenshot bench-page
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-13s %s\n", $$1, $$2}' Makefile
@@ -72,6 +72,21 @@ streams: deps ## compare 10,000 random streams of changes with a fresh load, in 
 clients: dev-deps program ## drive a server with curl, two versions of kubectl, the Python client and promtool; open a report in Chromium
 	.ci/clients build/release/app/tessera build/clients
 
+# Debian's Python has Debian's Selenium.
+PAGE_PYTHON := PYTHONPATH=tests/ui /usr/bin/python3 -B -u
+
+page-program: program
+	@.ci/install-packages chromium chromium-driver python3-selenium
+
+page-test: page-program ## test the server's page in headless Chromium
+	$(PAGE_PYTHON) -m unittest discover -v -s tests/ui
+
+screenshot: page-program ## make the README's picture of the page
+	$(PAGE_PYTHON) tests/ui/screenshot.py
+
+bench-page: page-program ## measure the page on 100,000 nodes with 40,000 gangs
+	$(PAGE_PYTHON) bench/page/page_bench.py
+
 # These targets run a Kubernetes control plane on loopback. Its programs come from KUBE_BIN or PATH, or are installed into
 # build/kube. TESSERA_BINARY names a program to use in place of the one that they would build.
 CLUSTER_PYTHON := PYTHONPATH=tests/cluster python3 -B -u
@@ -105,12 +120,13 @@ format: dev-deps ## lay out the tracked C++ files as .clang-format says, and the
 	git ls-files -z -- '*.h' '*.cpp' | xargs -0 clang-format -i
 	.ci/check-python --format
 
-lint: dev-deps ## check format, layout, dependencies, scripts, Python and clang-tidy's list
+lint: dev-deps ## check format, layout, dependencies, scripts, Python, the page's script and clang-tidy's list
 	git ls-files -z -- '*.h' '*.cpp' | xargs -0 clang-format --dry-run -Werror
 	.ci/check-layout
 	.ci/check-deps "$(PACKAGES) $(DEV_PACKAGES)"
 	.ci/check-scripts
 	.ci/check-python
+	.ci/check-page
 	cmake --preset release
 	LINT=$(LINT) .ci/tidy build/release $(JOBS)
 

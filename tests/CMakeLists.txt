@@ -58,7 +58,7 @@ target_link_libraries(tessera_engine_test_support PUBLIC tessera_test_support te
 
 tessera_tests(topology FOLDERS topology/text topology/nodes topology LINK tessera_topology)
 tessera_tests(solver FOLDERS solver/counting solver/choice solver/index solver/search solver/trees LINK tessera_test_support)
-tessera_tests(model FOLDERS model/document model/codec model/verify LINK tessera_test_support)
+tessera_tests(model FOLDERS model/document model/codec model/verify+model LINK tessera_test_support)
 tessera_tests(config FOLDERS config LINK tessera_ingest)
 # The tests of output/ read their input with the helpers of these.
 tessera_tests(ingest LINK tessera_test_support

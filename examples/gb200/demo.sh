@@ -23,3 +23,4 @@ run rackmap -q --by gang -C cluster -f jobs
 printf '\nThe binary: %s\nYour cluster:\n' "$binary"
 printf '  %s rackmap --live\n' "$binary"
 printf '  %s schedule --live -f your-job.yaml\n' "$binary"
+printf 'See the example cluster in a browser:\n  %s/page.sh %s\n' "$here" "$binary"

@@ -5,12 +5,9 @@
 #include <nlohmann/json.hpp>
 #include <string_view>
 
+#include "output/html/page.h"
 #include "output/json/json_text.h"
 #include "topology/text/printable.h"
-
-namespace tessera::embedded {
-std::string_view chart_js();
-}
 
 namespace tessera::output {
 namespace {
@@ -20,22 +17,11 @@ constexpr std::string_view kPageHead = R"(<!doctype html>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'">
-<style>
-body { font: 15px/1.5 system-ui, sans-serif; color: #1f2328; max-width: 78rem; margin: 1.5rem auto; padding: 0 1rem }
-h1 { font-size: 1.5rem; margin: 0 0 .5rem }
-h2 { font-size: 1rem; margin: 0 }
-pre { background: #f3f4f6; padding: .6rem; white-space: pre-wrap; overflow-wrap: anywhere }
-p { margin: .4rem 0 }
-table { display: block; overflow-x: auto; border-collapse: collapse; margin: 1rem 0; font-variant-numeric: tabular-nums }
-th, td { text-align: left; padding: .2rem .8rem; border-bottom: 1px solid #d8dee4 }
-th { font-size: .8rem; color: #57606a }
-.number { text-align: right; white-space: nowrap }
-.plots { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(30rem, 100%), 1fr)); gap: 1.5rem; margin-top: 1.5rem }
-.plots div { position: relative; height: 20rem }
-</style>
 )";
 
 constexpr std::string_view kDrawPlots = R"(
+Chart.defaults.color = getComputedStyle(document.body).color;
+Chart.defaults.borderColor = "#80808040";
 for (const canvas of document.querySelectorAll("canvas")) {
   new Chart(canvas, JSON.parse(canvas.dataset.plot));
 }
@@ -84,7 +70,7 @@ std::string table_html(const Table& table) {
 std::string plot_json(const Plot& plot) {
   using Tree = nlohmann::ordered_json;
   constexpr std::array kColors = {"#0072b2", "#d55e00", "#009e73", "#cc79a7",
-                                  "#e69f00", "#56b4e9", "#555555"};
+                                  "#e69f00", "#56b4e9", "#808080"};
   // The legend draws its line of 28 pixels forth and back. These dashes coincide on both ways.
   const std::array<std::vector<double>, 3> dashes = {{{}, {8, 4}, {2, 3.4}}};
   Tree out{{"type", "scatter"}};
@@ -95,7 +81,7 @@ std::string plot_json(const Plot& plot) {
     sets.push_back({{"label", printable(series.name)},
                     {"data", series.points},
                     {"borderColor", color},
-                    {"backgroundColor", plot.lines ? "#ffffff" : color},
+                    {"backgroundColor", plot.lines ? "#00000000" : color},
                     {"borderDash", dashes[series.dash % dashes.size()]},
                     {"borderWidth", 2},
                     {"showLine", plot.lines},
@@ -126,6 +112,7 @@ std::string Report::text(bool headers) const {
 
 std::string Report::html(const std::string& command) const {
   std::string out(kPageHead);
+  out.append("<style>\n").append(page_file("style.css")->bytes).append("</style>\n");
   out +=
       element("title", title) + "\n" + element("h1", title) + "\n" + element("pre", command) + "\n";
   for (const auto& part : parts) {
@@ -140,7 +127,9 @@ std::string Report::html(const std::string& command) const {
            "'></canvas></div></section>\n";
   }
   out += "</div>\n<script type=\"application/json\" id=\"tessera-data\">\n" + script_json(json);
-  out.append("</script>\n<script>\n").append(embedded::chart_js()).append("\n</script>\n<script>");
+  out.append("</script>\n<script>\n")
+      .append(page_file("chart.js")->bytes)
+      .append("\n</script>\n<script>");
   return out.append(kDrawPlots).append("</script>\n</html>\n");
 }
 

@@ -14,8 +14,10 @@
 #include "output/text/binding_text.h"
 #include "output/text/decision_text.h"
 #include "output/text/explanation.h"
+#include "output/text/names.h"
 #include "output/text/rejection_text.h"
 #include "output/text/replacement_text.h"
+#include "output/text/start_text.h"
 
 namespace tessera::output {
 namespace {
@@ -281,6 +283,36 @@ void append_names(const std::vector<topology::Symbol>& nodes, std::string& out) 
 Json explanation_json(const ClusterView& cluster, const Decision& decision,
                       const Evidence& evidence, std::size_t most_listed) {
   return explanation(cluster, decision, evidence, {most_listed, most_listed});
+}
+
+Json brief_explanation_json(const ClusterView& cluster, const Decision& decision,
+                            const Evidence& evidence) {
+  constexpr std::size_t kMostListed = 20;
+  Json out = explanation(cluster, decision, evidence, {kMostListed, kMostListed});
+  const topology::TopologySpec* topology = topology_of(cluster, evidence.flavor);
+  if (const solver::FlavorView* view = cluster.view(evidence.flavor, evidence.open)) {
+    for (std::size_t i = 0; i < evidence.levels.size(); ++i) {
+      if (const auto best = evidence.levels[i].best)
+        out["levels"][i]["bestName"] = domain_name(*view, *best);
+    }
+    for (std::size_t i = 0; i < out["blockedBy"].size(); ++i) {
+      if (const auto domain = evidence.blockers[i].domain)
+        out["blockedBy"][i]["domainName"] = domain_name(*view, *domain);
+    }
+  }
+  Json& sentences = out["sentences"] = {{"because", short_reason(cluster, decision, evidence)},
+                                        {"asks", Json::array()},
+                                        {"remedies", Json::array()}};
+  for (const solver::PodSet& each : cluster.workload(decision.workload).gang.pod_sets) {
+    if (sentences["asks"].size() < kMostListed)
+      sentences["asks"].push_back(each.name + ": " + asks_text(each, topology));
+  }
+  if (evidence.start) sentences["start"] = start_text(cluster, *evidence.start);
+  if (evidence.held_back && evidence.held_back->longest_limit > 0)
+    sentences["remedies"].push_back(longest_limit_text(*evidence.held_back));
+  for (const core::Remedy& each : evidence.remedies)
+    sentences["remedies"].push_back(remedy_text(each, topology));
+  return out;
 }
 
 std::string explanation_line(const ClusterView& cluster, const Decision& decision,

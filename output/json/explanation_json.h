@@ -23,7 +23,11 @@ nlohmann::ordered_json explanation_json(const core::ClusterView& cluster,
                                         const core::Decision& decision,
                                         const core::Evidence& evidence,
                                         std::size_t most_listed = SIZE_MAX);
-/// The same as one line of text.
+/// The same for people: with short lists, and with names and `sentences` as `explain` prints them.
+nlohmann::ordered_json brief_explanation_json(const core::ClusterView& cluster,
+                                              const core::Decision& decision,
+                                              const core::Evidence& evidence);
+/// All of it as one line of text.
 std::string explanation_line(const core::ClusterView& cluster, const core::Decision& decision,
                              const core::Evidence& evidence);
 /// Of an admitted workload after the search for the pods that it lacks.

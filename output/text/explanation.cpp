@@ -83,43 +83,6 @@ std::string shown_level(const topology::TopologySpec* topology, std::string_view
   return level ? level_name(*topology, *level) : std::string(label);
 }
 
-std::string remedy_text(const Remedy& remedy, const topology::TopologySpec* topology) {
-  std::string action;
-  switch (remedy.kind) {
-    case Remedy::Kind::kFinish:
-      action = remedy.subject +
-               (remedy.subject.find(" and ") == std::string::npos ? " finishes" : " finish");
-      break;
-    case Remedy::Kind::kUncordon:
-      action = "uncordon " + remedy.subject;
-      break;
-    case Remedy::Kind::kRepair:
-      action = "repair " + remedy.subject;
-      break;
-    case Remedy::Kind::kRelax:
-      action = "make " + shown_level(topology, remedy.subject) + " preferred instead of required";
-      break;
-    case Remedy::Kind::kTolerate:
-      action = "tolerate " + remedy.subject;
-      break;
-    case Remedy::Kind::kDrop:
-      action = "its groups do without " + remedy.subject;
-      break;
-    case Remedy::Kind::kPolicy:
-    case Remedy::Kind::kHead:
-      action = remedy.kind == Remedy::Kind::kHead ? "it is the head of its queue"
-                                                  : remedy.subject + " is LowerPriority";
-      action += ": preempts " + victims_text(remedy.evicts);
-      break;
-    case Remedy::Kind::kQuota:
-      action = "raise the quota of " + remedy.subject;
-      break;
-  }
-  if (remedy.enough) return "(checked) " + action;
-  return "(checked, not enough) " + action + ": " + std::to_string(remedy.fits) + " of " +
-         counted(remedy.need, "pod", "pods");
-}
-
 std::string levels_table(const solver::FlavorView& view, const Evidence& evidence) {
   using Align = Table::Align;
   Table table({{"LEVEL"},
@@ -275,6 +238,43 @@ std::string refused_text(const ClusterView& cluster, const Decision& decision,
 }
 
 }  // namespace
+
+std::string remedy_text(const Remedy& remedy, const topology::TopologySpec* topology) {
+  std::string action;
+  switch (remedy.kind) {
+    case Remedy::Kind::kFinish:
+      action = remedy.subject +
+               (remedy.subject.find(" and ") == std::string::npos ? " finishes" : " finish");
+      break;
+    case Remedy::Kind::kUncordon:
+      action = "uncordon " + remedy.subject;
+      break;
+    case Remedy::Kind::kRepair:
+      action = "repair " + remedy.subject;
+      break;
+    case Remedy::Kind::kRelax:
+      action = "make " + shown_level(topology, remedy.subject) + " preferred instead of required";
+      break;
+    case Remedy::Kind::kTolerate:
+      action = "tolerate " + remedy.subject;
+      break;
+    case Remedy::Kind::kDrop:
+      action = "its groups do without " + remedy.subject;
+      break;
+    case Remedy::Kind::kPolicy:
+    case Remedy::Kind::kHead:
+      action = remedy.kind == Remedy::Kind::kHead ? "it is the head of its queue"
+                                                  : remedy.subject + " is LowerPriority";
+      action += ": preempts " + victims_text(remedy.evicts);
+      break;
+    case Remedy::Kind::kQuota:
+      action = "raise the quota of " + remedy.subject;
+      break;
+  }
+  if (remedy.enough) return "(checked) " + action;
+  return "(checked, not enough) " + action + ": " + std::to_string(remedy.fits) + " of " +
+         counted(remedy.need, "pod", "pods");
+}
 
 std::string asks_text(const solver::PodSet& pod_set, const topology::TopologySpec* topology) {
   std::string out = counted(pod_set.count, "pod", "pods");

@@ -4,11 +4,9 @@
 #include <algorithm>
 #include <cctype>
 #include <map>
-#include <set>
 #include <string_view>
 #include <vector>
 
-#include "output/text/node_summary.h"
 #include "output/text/table.h"
 #include "topology/closed_cells.h"
 #include "topology/text/printable.h"
@@ -16,26 +14,9 @@
 namespace tessera::output {
 namespace {
 
-using topology::NodeId;
-using topology::NodeRecord;
-
 constexpr char kCordoned = '-', kDown = 'x', kDegraded = '!', kFree = '.', kMore = '+', kPods = '*',
                kOthers = '#', kSpare = 'r', kOwned = '=', kReserved = '~';
 constexpr std::string_view kLetters = "abcdefghijklmnopqstuvwyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
-
-/// Workloads that hold each node: the first, and one more if there are several.
-std::map<NodeId, std::vector<std::size_t>> holders(const core::ClusterView& cluster) {
-  std::map<NodeId, std::vector<std::size_t>> by_node;
-  for (const core::Holding& holding : cluster.holdings()) {
-    for (const NodeId node : cluster.capacity().cells().nodes(holding.cell)) {
-      std::vector<std::size_t>& list = by_node[node];
-      if (list.empty() || (list.size() == 1 && list.front() != holding.workload)) {
-        list.push_back(holding.workload);
-      }
-    }
-  }
-  return by_node;
-}
 
 /// Letters name workloads, except 'x' and 'r'.
 bool is_letter(char mark) {
@@ -45,11 +26,7 @@ bool is_letter(char mark) {
 class RackMap {
  public:
   RackMap(const core::ClusterView& cluster, const Census& census, MapBy by)
-      : cluster_(cluster), census_(census), by_(by) {
-    if (by == MapBy::kGang) holders_ = holders(cluster);
-    for (const core::ReservedHosts& each : cluster.reserved())
-      reserved_.insert(each.cells.begin(), each.cells.end());
-  }
+      : cluster_(cluster), census_(census), by_(by), uses_(host_uses(cluster)) {}
 
   std::string text(std::size_t level, bool headers) {
     const CensusLevel& shown = census_.levels[level];
@@ -88,34 +65,32 @@ class RackMap {
   }
 
   char mark(const Host& host) {
-    const NodeRecord& node = cluster_.nodes()[index(host.node)];
-    if (!node.ready) return seen(kDown, "down");
-    if (node.unschedulable) return seen(kCordoned, "cordoned");
-    if (by_ != MapBy::kGang && is_degraded(node)) return seen(kDegraded, "degraded");
+    const HostUse& use = uses_[index(host.node)];
+    if (use.health == HostUse::Health::kDown) return seen(kDown, "down");
+    if (use.health == HostUse::Health::kCordoned) return seen(kCordoned, "cordoned");
+    if (by_ != MapBy::kGang && use.health == HostUse::Health::kDegraded)
+      return seen(kDegraded, "degraded");
     const std::int64_t used = host.devices - host.free;
     if (by_ == MapBy::kHealth) return seen(kFree, "healthy");
-    for (const topology::CellId cell : cluster_.capacity().cells().cells_of_node(host.node)) {
-      const topology::Closure why = topology::closure_of(cluster_.capacity(), cell);
-      if (used > 0 || holders_.contains(host.node)) continue;
-      if (why == topology::Closure::kOpen && reserved_.contains(cell))
-        return seen(kReserved, "reserved");
-      if (why == topology::Closure::kOpen) continue;
-      return seen(why == topology::Closure::kSpare ? kSpare : kOwned,
-                  std::string(topology::closure_text(why)));
+    if (used == 0 && (by_ != MapBy::kGang || use.workload == HostUse::kNobody)) {
+      if (use.hold == HostUse::Hold::kReserved) return seen(kReserved, "reserved");
+      if (use.hold == HostUse::Hold::kSpare)
+        return seen(kSpare, std::string(closure_text(topology::Closure::kSpare)));
+      if (use.hold == HostUse::Hold::kExclusive)
+        return seen(kOwned, std::string(closure_text(topology::Closure::kExclusive)));
     }
-    if (by_ == MapBy::kGang) return gang(host, used);
+    if (by_ == MapBy::kGang) return gang(use, used);
     if (used == 0) return seen(kFree, "free");
     if (used > 9) return seen(kMore, "more than 9 in use");
     return static_cast<char>('0' + used);
   }
 
-  char gang(const Host& host, std::int64_t used) {
-    const auto found = holders_.find(host.node);
-    if (found == holders_.end()) {
+  char gang(const HostUse& use, std::int64_t used) {
+    if (use.workload == HostUse::kNobody) {
       return used > 0 ? seen(kPods, "other pods") : seen(kFree, "free");
     }
-    if (found->second.size() > 1) return seen(kMore, "several");
-    const std::size_t workload = found->second.front();
+    if (use.several) return seen(kMore, "several");
+    const std::size_t workload = use.workload;
     auto letter = letters_.find(workload);
     if (letter == letters_.end()) {
       if (letters_.size() == kLetters.size()) return seen(kOthers, "other gangs");
@@ -172,8 +147,7 @@ class RackMap {
   const core::ClusterView& cluster_;
   const Census& census_;
   MapBy by_;
-  std::map<NodeId, std::vector<std::size_t>> holders_;
-  std::set<topology::CellId> reserved_;
+  std::vector<HostUse> uses_;
   std::map<std::size_t, char> letters_;               // by workload
   std::vector<std::pair<char, std::string>> legend_;  // in order of appearance
 };

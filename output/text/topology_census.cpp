@@ -9,6 +9,7 @@
 #include "output/text/names.h"
 #include "output/text/node_summary.h"
 #include "solver/search/place.h"
+#include "topology/closed_cells.h"
 
 namespace tessera::output {
 namespace {
@@ -50,11 +51,19 @@ class CensusTaker {
 
   Census run() {
     list_hosts();
-    deal_leaves();
     make_levels();
     for (std::size_t i = 0; i < census_.hosts.size(); ++i) place_host(i);
     for (CensusLevel& level : census_.levels) sort_domains(level);
     for (std::size_t level = 1; level < census_.levels.size(); ++level) tell_apart(level);
+    return count(std::move(census_));
+  }
+
+  Census count(Census census) {
+    census_ = std::move(census);
+    deal_leaves();
+    for (CensusLevel& level : census_.levels) {
+      for (Domain& domain : level.domains) sum_up(domain);
+    }
     add_starts();
     return std::move(census_);
   }
@@ -72,10 +81,11 @@ class CensusTaker {
       host.devices = std::max<std::int64_t>(0, nodes_[i].allocatable.get(census_.device));
       census_.hosts.push_back(host);
     }
+    std::vector<std::string> names(nodes_.size());
+    for (const Host& host : census_.hosts)
+      names[index(host.node)] = node_name(nodes_[index(host.node)], HostNames::kHostnameLabel);
     std::sort(census_.hosts.begin(), census_.hosts.end(), [&](const Host& a, const Host& b) {
-      const std::string x = node_name(nodes_[index(a.node)], HostNames::kHostnameLabel);
-      const std::string y = node_name(nodes_[index(b.node)], HostNames::kHostnameLabel);
-      return std::tie(x, a.node) < std::tie(y, b.node);
+      return std::tie(names[index(a.node)], a.node) < std::tie(names[index(b.node)], b.node);
     });
   }
 
@@ -86,6 +96,7 @@ class CensusTaker {
       host_of[index(census_.hosts[i].node)] = i;
     const auto filter = shape_.filtered ? view_.filter_class(shape_.filter) : nullptr;
     for (std::uint32_t l = 0; l < view_.tree().leaf_count(); ++l) {
+      if (!view_.tree().shown(topology::LeafId{l})) continue;  // a live tree keeps unusable nodes
       const topology::CellId cell = view_.cells()[l];
       std::int64_t free = free_amount(cluster_, cell, census_.device);
       std::int64_t room = filter != nullptr && filter->verdict[l] != 0
@@ -93,6 +104,7 @@ class CensusTaker {
                               : room_on(cluster_, cell, shape_.own ? Shape{} : shape_);
       const auto leaf_nodes = view_.tree().nodes(topology::LeafId{l});
       for (const topology::NodeId node : leaf_nodes) {
+        if (!nodes_[index(node)].usable()) continue;
         Host& host = census_.hosts[host_of[index(node)]];
         host.in_tree = true;
         host.free = std::min(free, host.devices);
@@ -146,13 +158,20 @@ class CensusTaker {
       domain.name = flat_ ? "(all)" : shown_name(level, nodes_[index(host.node)], path.back());
       domains.push_back(std::move(domain));
     }
-    Domain& domain = domains[at->second];
-    domain.hosts.push_back(position);
-    if (!host.in_tree) return;
-    ++domain.usable;
-    domain.devices += host.devices;
-    domain.free += host.free;
-    if (host.room > 0) ++domain.whole;
+    domains[at->second].hosts.push_back(position);
+  }
+
+  void sum_up(Domain& domain) const {
+    domain.usable = domain.devices = domain.free = domain.whole = 0;
+    domain.starts = {};
+    for (const std::size_t position : domain.hosts) {
+      const Host& host = census_.hosts[position];
+      if (!host.in_tree) continue;
+      ++domain.usable;
+      domain.devices += host.devices;
+      domain.free += host.free;
+      if (host.room > 0) ++domain.whole;
+    }
   }
 
   std::string shown_name(std::size_t level, const NodeRecord& node, Symbol value) const {
@@ -256,6 +275,45 @@ std::vector<Census> take_census(const core::ClusterView& cluster, const Shape& s
     censuses.back().flavors = flavors;
   }
   return censuses;
+}
+
+void recount(const core::ClusterView& cluster, const Shape& shape, Census& census) {
+  CensusTaker taker(cluster, shape, census.flavors.front());
+  census = taker.count(std::move(census));
+}
+
+std::vector<HostUse> host_uses(const core::ClusterView& cluster) {
+  using enum HostUse::Health;
+  const topology::CellMap& cells = cluster.capacity().cells();
+  std::vector<HostUse> uses(cluster.nodes().size());
+  for (const core::ReservedHosts& each : cluster.reserved()) {
+    for (const topology::CellId cell : each.cells) {
+      for (const topology::NodeId node : cells.nodes(cell))
+        uses[index(node)].hold = HostUse::Hold::kReserved;
+    }
+  }
+  for (std::uint32_t n = 0; n < uses.size(); ++n) {
+    const NodeRecord& node = cluster.nodes()[n];
+    uses[n].health = !node.ready          ? kDown
+                     : node.unschedulable ? kCordoned
+                     : is_degraded(node)  ? kDegraded
+                                          : kHealthy;
+    for (const topology::CellId cell : cells.cells_of_node(topology::NodeId{n})) {
+      const topology::Closure why = topology::closure_of(cluster.capacity(), cell);
+      if (why == topology::Closure::kOpen) continue;
+      uses[n].hold =
+          why == topology::Closure::kSpare ? HostUse::Hold::kSpare : HostUse::Hold::kExclusive;
+      break;
+    }
+  }
+  for (const core::Holding& holding : cluster.holdings()) {
+    for (const topology::NodeId node : cells.nodes(holding.cell)) {
+      HostUse& use = uses[index(node)];
+      if (use.workload == HostUse::kNobody) use.workload = holding.workload;
+      use.several = use.several || use.workload != holding.workload;
+    }
+  }
+  return uses;
 }
 
 }  // namespace tessera::output

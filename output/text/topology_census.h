@@ -69,4 +69,22 @@ struct Census {
 /// By topology name, then by flavor.
 std::vector<Census> take_census(const core::ClusterView& cluster, const Shape& shape);
 
+/// Counts again what is free. The cluster has the nodes and flavors with which the census was
+/// taken.
+void recount(const core::ClusterView& cluster, const Shape& shape, Census& census);
+
+/// Who has a host, and why it takes no pods.
+struct HostUse {
+  enum class Health : std::uint8_t { kHealthy, kDegraded, kCordoned, kDown };
+  enum class Hold : std::uint8_t { kNone, kReserved, kSpare, kExclusive };
+  static constexpr std::size_t kNobody = SIZE_MAX;
+
+  Health health = Health::kHealthy;
+  Hold hold = Hold::kNone;
+  std::size_t workload = kNobody;  // the first that holds it, as Decision::workload
+  bool several = false;
+};
+/// By topology::NodeId.
+std::vector<HostUse> host_uses(const core::ClusterView& cluster);
+
 }  // namespace tessera::output

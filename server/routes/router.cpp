@@ -12,6 +12,7 @@
 #include "server/api/discovery.h"
 #include "server/http/clocks.h"
 #include "server/routes/browser_guard.h"
+#include "server/routes/page_routes.h"
 #include "server/routes/read_routes.h"
 #include "server/routes/state_routes.h"
 #include "server/routes/write_routes.h"
@@ -45,6 +46,9 @@ constexpr Route kRoutes[] = {
     {"/statez", Role::kViewer, read_statez},
     {"/metrics", Role::kViewer, read_metrics},
     {"/-/usage", Role::kViewer, read_usage},
+    {"/-/map", Role::kViewer, read_map},
+    {"/-/workloads", Role::kViewer, read_workloads},
+    {"/-/queues", Role::kViewer, read_queues},
     {"/-/dump", Role::kViewer, read_dump},
     {"/-/settings", Role::kViewer, read_setup},
     {"/-/journal", Role::kAdmin, read_journal},
@@ -159,6 +163,8 @@ bool Router::within_rate(const std::string& caller) {
 }
 
 std::optional<http::Response> Router::screen(const http::Request& head) {
+  if (is_page_path(head.path) && !only_metrics_ && !head.lacks_certificate)
+    return page_response(head);
   if (is_cross_origin(head))
     return refusal(403, "a web page of another origin may not use this server");
   if (is_health(head.path)) return std::nullopt;

@@ -33,30 +33,31 @@ void Diagnostics::ask(std::function<api::Answer<T>()> survey,
 }
 
 template <class Question>
-auto Diagnostics::with_survey(Question question) {
+auto Diagnostics::keeping(Question question) {
   constexpr std::int64_t kKeptFor = 60 * config::kNanosPerSecond;
-  std::unique_ptr<Survey> survey = std::move(survey_);  // a question that throws may spoil it
-  const std::optional<StateChanges> changes =
-      survey ? catalogue_.changes_since(survey->seq()) : std::nullopt;
-  if (!changes || !survey->follow(*changes, clock_.now())) survey = nullptr;
-  if (!survey) survey = std::make_unique<Survey>(catalogue_.state(true), clock_.now());
-  auto answer = question(*survey);
-  survey_ = std::move(survey);
   kept_until_ = steady_nanoseconds() + kKeptFor;
-  return answer;
+  try {
+    return question();
+  } catch (...) {
+    survey_.drop();  // the question may have spoilt it
+    throw;
+  }
 }
 
 void Diagnostics::drop_idle_survey() {
   if (steady_nanoseconds() < kept_until_) return;
   kept_until_ = INT64_MAX;
-  actor_.post([this] { survey_ = nullptr; });
+  actor_.post([this] {
+    survey_.drop();
+    overview_.drop();
+  });
 }
 
 void Diagnostics::explain(const std::string& key, bool json,
                           std::function<void(api::Answer<std::string>)> done) {
   ask<std::string>(
       [this, key, json] {
-        return with_survey([&](Survey& survey) { return survey.explain(key, json, clock_.now()); });
+        return keeping([&] { return survey_.up_to_date().explain(key, json, clock_.now()); });
       },
       std::move(done));
 }
@@ -65,7 +66,16 @@ void Diagnostics::summarize(std::set<std::string> keys,
                             std::function<void(api::Answer<Summaries>)> done) {
   ask<Summaries>(
       [this, keys = std::move(keys)] {
-        return with_survey([&](Survey& survey) { return survey.summarize(keys); });
+        return keeping([&] { return survey_.up_to_date().summarize(keys); });
+      },
+      std::move(done));
+}
+
+void Diagnostics::overview(OverviewQuestion question,
+                           std::function<void(api::Answer<std::string>)> done) {
+  ask<std::string>(
+      [this, question = std::move(question)] {
+        return keeping([&] { return overview_.answer(question); });
       },
       std::move(done));
 }

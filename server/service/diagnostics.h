@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "server/service/overview.h"
 #include "server/service/server_clock.h"
 #include "server/service/survey.h"
 #include "server/service/worker.h"
@@ -32,6 +33,8 @@ class Diagnostics {
   /// As NeverFits::among(). 429 if many wait.
   void judge(std::vector<live::GangPtr> waiting,
              std::function<void(api::Answer<NeverFits::Reasons>)> done);
+  /// As Overview::answer(). 429 if many wait.
+  void overview(OverviewQuestion question, std::function<void(api::Answer<std::string>)> done);
   /// Counting takes an engine. So a large cluster is counted at most every 15 s, and `done` does
   /// not wait for it.
   void count_room(const std::function<void()>& done);
@@ -45,15 +48,16 @@ class Diagnostics {
   template <class T>
   void ask(std::function<api::Answer<T>()> survey, std::function<void(api::Answer<T>)> done);
 
-  /// The survey is kept while it can follow the state.
+  /// What the question has used stays for a minute.
   template <class Question>
-  auto with_survey(Question question);
+  auto keeping(Question question);
 
   const WatchCache& catalogue_;
   ServerClock& clock_;
   // Of the actor.
   NeverFits never_fits_;
-  std::unique_ptr<Survey> survey_;
+  SharedSurvey survey_{catalogue_, clock_};
+  Overview overview_{catalogue_, survey_, never_fits_};
 
   std::mutex mutex_;  // of room_
   std::vector<FreeRoom> room_;

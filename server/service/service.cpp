@@ -414,6 +414,11 @@ void Service::summarize(std::set<std::string> keys,
   state_->surveys_.summarize(std::move(keys), std::move(done));
 }
 
+void Service::overview(OverviewQuestion question,
+                       std::function<void(api::Answer<std::string>)> done) {
+  state_->surveys_.overview(std::move(question), std::move(done));
+}
+
 void Service::judge(std::vector<live::GangPtr> waiting,
                     std::function<void(api::Answer<NeverFits::Reasons>)> done) {
   state_->surveys_.judge(std::move(waiting), std::move(done));

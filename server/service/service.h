@@ -19,6 +19,7 @@
 #include "server/service/intake.h"
 #include "server/service/liveness.h"
 #include "server/service/metrics.h"
+#include "server/service/overview.h"
 #include "server/service/survey.h"
 #include "server/service/watch_cache.h"
 
@@ -68,6 +69,8 @@ class Service {
   /// As NeverFits::among(). 429 if many wait.
   void judge(std::vector<live::GangPtr> waiting,
              std::function<void(api::Answer<NeverFits::Reasons>)> done);
+  /// As Overview::answer(). 429 if many wait.
+  void overview(OverviewQuestion question, std::function<void(api::Answer<std::string>)> done);
   /// `done` gets a function that makes the text.
   void metrics(std::function<void(std::function<std::string()>)> done);
 

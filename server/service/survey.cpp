@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <nlohmann/json.hpp>
 #include <set>
 
 #include "actors/capacity/state_hash.h"
@@ -129,9 +130,27 @@ struct Survey::Planned {
   /// Plans that gang, or all that wait. The last plan stays if it has the answer.
   void plan(std::optional<std::size_t> alone) {
     if (has_all) return;
+    is_counted = is_counted && !engine.profile().backfill;  // a plan ends the reservations
     if (!decisions.empty()) engine.follow({});
     has_all = !alone;
     decisions = alone ? engine.run({*alone}) : engine.run({waiting.begin(), waiting.end()});
+  }
+
+  /// Null: it was not evaluated.
+  const core::Decision* decision_of(std::size_t position) {
+    plan(engine.stands_alone(position) ? std::optional(position) : std::nullopt);
+    const auto found =
+        std::find_if(decisions.begin(), decisions.end(),
+                     [&](const core::Decision& each) { return each.workload == position; });
+    return found == decisions.end() ? nullptr : &*found;
+  }
+
+  /// The engine is as the state says again, and knows the reservations.
+  void take_plan_back() {
+    if (!decisions.empty()) engine.follow({});
+    decisions.clear();
+    has_all = false;
+    if (engine.profile().backfill) engine.reserve_for({waiting.begin(), waiting.end()});
   }
 
   std::shared_ptr<core::LiveInventory> inventory;
@@ -139,6 +158,11 @@ struct Survey::Planned {
   std::set<std::size_t> waiting;  // positions
   std::vector<core::Decision> decisions;
   bool has_all = false;  // `decisions` are those of all waiting gangs
+  // For the map. The nodes never change, so the censuses are only counted again.
+  std::optional<std::vector<output::Census>> censuses;
+  output::Shape shape;
+  std::vector<output::HostUse> uses;
+  bool is_counted = false;
 };
 
 Survey::Survey(const ClusterState& state, std::int64_t now)
@@ -150,7 +174,7 @@ bool Survey::follow(const StateChanges& changes, std::int64_t now) {
   seq_ = changes.seq;
   planned_->engine.suppose_time(now);
   // With backfill, the time changes decisions.
-  if (planned_->engine.profile().backfill) planned_->has_all = false;
+  if (planned_->engine.profile().backfill) planned_->has_all = planned_->is_counted = false;
   if (changes.gangs.empty() && changes.pods.empty()) return true;
   const auto& positions = planned_->inventory->workloads();
   core::InventoryChanges records;
@@ -165,7 +189,7 @@ bool Survey::follow(const StateChanges& changes, std::int64_t now) {
     if (gang && gang->waits()) planned_->waiting.insert(positions.at(key));
   }
   planned_->decisions.clear();
-  planned_->has_all = false;
+  planned_->has_all = planned_->is_counted = false;
   return true;
 }
 
@@ -176,16 +200,40 @@ api::Answer<std::string> Survey::explain(const std::string& key, bool json, std:
   core::OfflineScheduler& engine = planned_->engine;
   const std::size_t position = found->second;
   if (!planned_->waiting.contains(position)) return held_text(engine, position, json);
-  planned_->plan(engine.stands_alone(position) ? std::optional(position) : std::nullopt);
-  const auto decision =
-      std::find_if(planned_->decisions.begin(), planned_->decisions.end(),
-                   [&](const core::Decision& each) { return each.workload == position; });
-  if (decision == planned_->decisions.end())
-    return api::refuse(404, "workload " + key + " was not evaluated");
+  const core::Decision* decision = planned_->decision_of(position);
+  if (decision == nullptr) return api::refuse(404, "workload " + key + " was not evaluated");
   const core::Evidence evidence = engine.explain(*decision, core::Depth::kRemedies);
   return json ? output::explanation_line(engine, *decision, evidence)
               : output::explanation_text(engine, *decision, evidence,
                                          {.now_seconds = now / config::kNanosPerSecond});
+}
+
+nlohmann::ordered_json Survey::brief_explanation(const std::string& key) {
+  const auto found = planned_->inventory->workloads().find(key);
+  if (found == planned_->inventory->workloads().end() || !planned_->waiting.contains(found->second))
+    return nullptr;
+  const core::Decision* decision = planned_->decision_of(found->second);
+  if (decision == nullptr) return nullptr;
+  return output::brief_explanation_json(
+      planned_->engine, *decision, planned_->engine.explain(*decision, core::Depth::kRemedies));
+}
+
+void Survey::count_hosts() {
+  Planned& own = *planned_;
+  if (std::exchange(own.is_counted, true)) return;
+  own.take_plan_back();
+  own.uses = output::host_uses(own.engine);
+  if (own.censuses) {
+    for (output::Census& each : *own.censuses) output::recount(own.engine, own.shape, each);
+  } else {
+    own.shape = output::own_shape(own.engine.nodes());
+    own.censuses = output::take_census(own.engine, own.shape);
+  }
+}
+
+std::optional<nlohmann::ordered_json> Survey::map(const output::MapScope& scope) {
+  count_hosts();
+  return output::map_json(planned_->engine, *planned_->censuses, planned_->uses, scope);
 }
 
 Summaries Survey::summarize(const std::set<std::string>& keys) {
@@ -220,20 +268,27 @@ const std::string& shown_queue(const std::string& name) {
   return name.size() <= kLongestName ? name : kOther;
 }
 
+void QueueUsage::add_nominal(const std::vector<core::ResourceGroup>& groups) {
+  for (const core::ResourceGroup& group : groups) {
+    for (const core::FlavorQuotas& flavor : group.flavors) {
+      for (const core::ResourceQuota& each : flavor.resources)
+        quotas[{flavor.flavor, each.resource.str()}].nominal = each.nominal;
+    }
+  }
+}
+
 std::map<std::string, QueueUsage> queue_usage(const ClusterState& state) {
   const core::Inventory& definitions = *state.basis->definitions;
   std::map<std::string, QueueUsage> out;
-  for (const core::ClusterQueueRecord& queue : definitions.cluster_queues) {
-    QueueUsage& usage = out[queue.name];
-    for (const core::ResourceGroup& group : queue.groups) {
-      for (const core::FlavorQuotas& flavor : group.flavors) {
-        for (const core::ResourceQuota& each : flavor.resources)
-          usage.quotas[{flavor.flavor, each.resource.str()}].nominal = each.nominal;
-      }
-    }
-  }
+  for (const core::ClusterQueueRecord& queue : definitions.cluster_queues)
+    out[queue.name].add_nominal(queue.groups);
   for (const live::GangPtr& gang : state.gangs) {
-    if (gang->waits()) ++out[shown_queue(gang->cluster_queue)].pending[api::waiting_reason(*gang)];
+    if (gang->waits()) {
+      QueueUsage& usage = out[shown_queue(gang->cluster_queue)];
+      ++usage.pending[api::waiting_reason(*gang)];
+      usage.waiting_gpus =
+          topology::saturating_add(usage.waiting_gpus, gang->workload->total_gpus());
+    }
     if (!gang->admission) continue;
     QueueUsage& usage = out[shown_queue(gang->admission->cluster_queue)];
     ++usage.admitted;

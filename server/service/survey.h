@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "output/json/map_json.h"
 #include "server/api/api_error.h"
 #include "server/service/watch_cache.h"
 
@@ -37,6 +38,12 @@ class Survey {
   /// `kind: Explanation`, or the lines of `tessera explain`.
   api::Answer<std::string> explain(const std::string& key, bool json, std::int64_t now);
   Summaries summarize(const std::set<std::string>& keys);
+  /// As output::brief_explanation_json(). Null: the gang does not wait.
+  nlohmann::ordered_json brief_explanation(const std::string& key);
+  /// Counts what map() shows, unless that is up to date.
+  void count_hosts();
+  /// As output::map_json().
+  std::optional<nlohmann::ordered_json> map(const output::MapScope& scope);
 
  private:
   struct Planned;
@@ -71,7 +78,9 @@ struct QueueUsage {
     std::int64_t used = 0, reserved = 0;
     std::optional<std::int64_t> nominal;
   };
-  std::int64_t admitted = 0;
+  void add_nominal(const std::vector<core::ResourceGroup>& groups);
+
+  std::int64_t admitted = 0, waiting_gpus = 0;
   std::map<std::string, std::int64_t> pending;                  // by reason
   std::map<std::pair<std::string, std::string>, Quota> quotas;  // by flavor and resource
 };

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+// The tree of cohorts and queues, as a table and as a plot of GPUs.
+import { address, count, element, fill, link, meter, table } from "./dom.js";
+
+const GPU = "nvidia.com/gpu", MOST_BARS = 20;
+/** @type {Record<string, number | undefined>} */
+const SUFFIXES = { k: 1e3, M: 1e6, G: 1e9, T: 1e12, P: 1e15, E: 1e18 };
+
+/** @type {Chart | undefined} */
+let chart;
+
+/** Of a Kubernetes quantity that counts devices.
+ * @type {(quantity: string | undefined) => number} */
+const amount = (quantity = "0") => parseFloat(quantity) * (SUFFIXES[quantity.slice(-1)] ?? 1);
+
+/** @type {(queue: Queue, field: "used" | "nominal" | "borrowed") => number} */
+const gpus = ({ quotas }, field) => quotas.filter(({ resource }) => resource === GPU).reduce((sum, each) => sum + amount(each[field]), 0);
+
+/** @type {(queue: Queue) => string} */
+const nameOf = ({ name }) => name || "(no queue)";
+
+/** @type {(quota: Quota) => string} */
+function quotaText({ flavor, resource, used, nominal, borrowed }) {
+  const borrows = borrowed && borrowed !== "0" ? `, borrows ${borrowed}` : "";
+  return `${resource}${flavor && ` in ${flavor}`}: ${used}${nominal ? ` of ${nominal}` : ""}${borrows}`;
+}
+
+/** @type {(queue: Queue, isLeaf: boolean) => import("./dom.js").Child[]} */
+function row(queue, isLeaf) {
+  const { name, kind, depth, admitted, pending, waitingGpus, quotas } = queue;
+  const label = element("span", {}, depth > 0 && "\u2514 ",
+    isLeaf && name ? link(address("workloads", { queue: name }), name) : element("b", {}, nameOf(queue)));
+  label.style.paddingLeft = `${1.2 * Math.max(0, depth - 1)}rem`;
+  const hasQuota = quotas.some(({ resource, nominal }) => resource === GPU && nominal);
+  const onlyGpus = quotas.length === 1 && quotas[0].resource === GPU;
+  return [
+    label,
+    kind,
+    hasQuota ? count(gpus(queue, "nominal")) : "-",
+    count(gpus(queue, "used")),
+    hasQuota && meter(gpus(queue, "used"), gpus(queue, "nominal")),
+    hasQuota ? count(gpus(queue, "borrowed")) : "-",
+    count(admitted),
+    Object.entries(pending).map(([reason, number]) => `${count(number)} ${reason}`).join(", ") || "-",
+    count(waitingGpus),
+    element("div", { class: "faint" }, ...(onlyGpus ? [] : quotas).map((each) => element("div", {}, quotaText(each)))),
+  ];
+}
+
+/** @type {(leaves: Queue[], canvas: HTMLCanvasElement) => Chart} */
+function plot(leaves, canvas) {
+  Chart.defaults.color = getComputedStyle(document.body).color;
+  Chart.defaults.borderColor = "#80808040";
+  const datasets = [
+    { label: "Used within quota", backgroundColor: "#0072b2", data: leaves.map((each) => gpus(each, "used") - gpus(each, "borrowed")) },
+    { label: "Borrowed", backgroundColor: "#e69f00", data: leaves.map((each) => gpus(each, "borrowed")) },
+    { label: "Waiting", backgroundColor: "#00000000", borderColor: "#808080", borderWidth: 2, data: leaves.map((each) => each.waitingGpus) },
+  ];
+  const scales = { x: { stacked: true, title: { display: true, text: "GPUs" } }, y: { stacked: true } };
+  const options = { indexAxis: "y", animation: false, maintainAspectRatio: false, scales };
+  return new Chart(canvas, { type: "bar", data: { labels: leaves.map(nameOf), datasets }, options });
+}
+
+/** @type {View<QueueTree>} */
+export const queues = {
+  path: "-/queues",
+  sent: [],
+  title: () => "Queues",
+  draw({ items }, _, into) {
+    chart?.destroy();
+    chart = undefined;
+    const title = element("h1", {}, "Queues");
+    if (items.length === 0) return fill(into, title, element("p", {}, "The server has no queues and no workloads yet."));
+    /** @type {(queue: Queue, i: number) => boolean} */
+    const isLeaf = ({ kind, depth }, i) => kind !== "Cohort" && (items[i + 1]?.depth ?? 0) <= depth;
+    /** @type {(queue: Queue) => number} */
+    const demand = (queue) => gpus(queue, "used") + queue.waitingGpus;
+    const busiest = items.filter(isLeaf).sort((a, b) => demand(b) - demand(a)).slice(0, MOST_BARS);
+    const columns = ["Name", "Kind", "GPU quota", "GPUs used", "", "Borrowed", "Admitted", "Waiting", "GPUs waiting", "By resource"]
+      .map((head) => ({ head, number: /GPU|Borrowed|Admitted/.test(head) }));
+    const canvas = element("canvas", { role: "img", "aria-label": "GPUs by queue, as in the table" });
+    const frame = element("div", {}, canvas);
+    frame.style.height = `${6 + 1.8 * busiest.length}rem`;
+    fill(into, title, table(columns, items.map((each, i) => row(each, isLeaf(each, i)))),
+      element("h2", {}, busiest.length < MOST_BARS ? "GPUs by queue" : `GPUs of the ${MOST_BARS} busiest queues`),
+      element("div", { class: "plots" }, frame));
+    chart = plot(busiest, canvas);
+  },
+};
