@@ -98,6 +98,14 @@ class Page(unittest.TestCase):
         until(lambda: len(texts(self.browser, ".rack")) == 8)
         self.shows("zone-0003", "h1")
 
+    def test_blocks_can_be_ordered_by_free_gpus(self):
+        self.serve().run("apply", "-f", "-", text=tessera("generate", "cluster", "--racks", "160"))
+        self.server.apply(job("busy", 2))
+        self.open("racks")
+        until(lambda: texts(self.browser, ".tile b")[:1] == ["zone-0000"])
+        self.click("free")
+        until(lambda: texts(self.browser, ".tile b")[-1:] == ["zone-0000"])
+
     def test_a_submitted_job_appears_and_can_be_found_and_sorted(self):
         self.serve().load_example()
         self.open("workloads")

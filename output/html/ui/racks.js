@@ -160,7 +160,8 @@ function domains(data, parameters, unit) {
   const withHosts = data.domains.some(({ hosts }) => hosts);
   /** @type {Map<string | undefined, HTMLElement>} */
   const groups = new Map();
-  for (const domain of data.domains) {
+  const byFree = !withHosts && parameters.get("order") === "free";
+  for (const domain of byFree ? [...data.domains].sort((a, b) => b.free - a.free) : data.domains) {
     const group = groups.get(domain.parent) ?? element("div", { class: withHosts ? "racks" : "tiles" });
     groups.set(domain.parent, group);
     group.append(withHosts ? painter.rack(domain) : tile(domain, data.level ?? "", parameters));
@@ -178,9 +179,13 @@ function switches(data, parameters) {
   const colors = ["use", "gang", "health"].map((each) =>
     ({ text: each, href: address("racks", { by: each }, parameters), chosen: each === by }));
   const flavors = data.flavors.map((flavor) => ({ text: flavor, href: address("racks", { flavor, by }), chosen: flavor === data.flavor }));
+  const orders = ["name", "free"].map((order) =>
+    ({ text: order, href: address("racks", { order }, parameters), chosen: order === (parameters.get("order") ?? "name") }));
+  const withHosts = data.domains.some(({ hosts }) => hosts);
   const whole = address("racks", { level: "", domain: "", workload: "" }, parameters);
   return element("div", { class: "bar" },
-    data.domains.some(({ hosts }) => hosts) ? choices("Color by", colors) : `Open a ${data.level} to see its hosts.`,
+    withHosts ? choices("Color by", colors) : choices("Order by", orders),
+    !withHosts && `Open a ${data.level} to see its hosts.`,
     flavors.length > 1 && choices("Flavor", flavors),
     (parameters.has("domain") || parameters.has("workload")) && link(whole, "Show the whole cluster"));
 }

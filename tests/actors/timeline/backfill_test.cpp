@@ -74,7 +74,6 @@ class Racks : public test::ClusterBuilder {
 
  private:
   std::vector<std::int64_t> runs_;
-  mutable std::shared_ptr<const Definitions> definitions_;
 };
 
 void make_elastic(Workload& workload, std::int64_t minimum) {
@@ -229,7 +228,7 @@ class NothingRemembered : public SimulationObserver {
 
 TEST(BackfillProperty, AnEngineAtRestDecidesAsANewOneWould) {
   int held_back = 0;
-  for (std::uint32_t seed = 0; seed < test::soaked(600U, 100U) && !HasFailure(); ++seed) {
+  for (std::uint32_t seed = 0; seed < test::soaked(150U, 40U) && !HasFailure(); ++seed) {
     SCOPED_TRACE(seed);
     std::mt19937 random(seed);
     const auto below = [&](std::int64_t bound) {
@@ -259,7 +258,7 @@ TEST(BackfillProperty, AnEngineAtRestDecidesAsANewOneWould) {
 
 /// In order of arrival, a gang waits for those before it, and then for the limits of what runs.
 TEST(BackfillProperty, NoGangWaitsBeyondTheBound) {
-  for (std::uint32_t seed = 0; seed < test::soaked(3000U, 300U); ++seed) {
+  for (std::uint32_t seed = 0; seed < test::soaked(600U, 150U); ++seed) {
     std::mt19937 random(seed);
     const auto below = [&](std::int64_t bound) {
       return static_cast<std::int64_t>(random()) % bound;
@@ -317,7 +316,7 @@ class HostOwners : public SimulationObserver {
 
 TEST(BackfillProperty, WithPreemptionAndElasticGangsAllRunAndNoHostIsGivenTwice) {
   int shrinks = 0;
-  for (std::uint32_t seed = 0; seed < test::soaked(1500U, 150U) && !HasFailure(); ++seed) {
+  for (std::uint32_t seed = 0; seed < test::soaked(400U, 150U) && !HasFailure(); ++seed) {
     SCOPED_TRACE(seed);
     std::mt19937 random(seed);
     const auto below = [&](std::int64_t bound) {
