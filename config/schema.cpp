@@ -120,7 +120,7 @@ std::vector<ProfileField> backfill_fields() {
   };
   return {
       about(
-          tuned(flag("backfill.enabled", &Profile::backfill)),
+          flag("backfill.enabled", &Profile::backfill),
           "Order gangs by due time, reserve hosts for the first that is blocked, and lend them to "
           "gangs that end in time. Not with rounds: Kueue."),
       about(
@@ -132,7 +132,7 @@ std::vector<ProfileField> backfill_fields() {
       about(tuned(number("backfill.largeGpus", &Profile::large_gpus, {0, 1'000'000'000}),
                   {8, 32, 64, 256}),
             "A gang with more GPUs is large."),
-      about(time("backfill.headStart", &Profile::head_start, {0, 12, 24, 48, 96}),
+      about(time("backfill.headStart", &Profile::head_start, {0, 24, 48, 96, 192}),
             "A large gang with a limit is due this much earlier."),
       about(time("backfill.noLimitDelay", &Profile::no_limit_delay, {6, 24, 72}),
             "A gang without a limit is due this long after its arrival."),

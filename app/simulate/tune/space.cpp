@@ -103,10 +103,14 @@ Space default_space(const config::Profile& baseline) {
   Space space;
   for (const config::Profile& profile : config::built_in_settings().profiles)
     space.push_back({profile});
-  Grid& grid = space.emplace_back(Grid{baseline});
+  // The keys of backfill need a base on which they have an effect.
+  Grid placement{baseline}, backfill{baseline.backfill ? baseline : config::backfill_profile()};
   for (const config::ProfileField& field : config::profile_fields()) {
+    Grid& grid = field.path.starts_with("backfill.") ? backfill : placement;
     if (!field.tried.empty()) grid.axes.push_back({&field, field.tried});
   }
+  space.push_back(std::move(placement));
+  space.push_back(std::move(backfill));
   return space;
 }
 

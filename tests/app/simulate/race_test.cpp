@@ -200,12 +200,22 @@ TEST(Space, IsDrawnWithoutRepeatsAndWholeIfItIsSmall) {
 TEST(Space, TheDefaultHasTheKeysThatTheSchemaMarks) {
   std::vector<std::string> keys;
   const Space space = default_space({});
-  for (const Grid::Axis& axis : space.back().axes) keys.push_back(axis.field->path);
-  EXPECT_THAT(keys, testing::ElementsAre(
-                        "algorithm.required", "algorithm.preferred", "algorithm.unconstrained",
-                        "algorithm.trees", "balancedPlacement", "backfill.enabled",
-                        "backfill.limitWeight", "backfill.workWeight", "backfill.largeGpus",
-                        "backfill.headStart", "backfill.noLimitDelay"));
+  for (const Grid& grid : space) {
+    for (const Grid::Axis& axis : grid.axes) keys.push_back(axis.field->path);
+  }
+  EXPECT_THAT(keys, testing::ElementsAre("algorithm.required", "algorithm.preferred",
+                                         "algorithm.unconstrained", "algorithm.trees",
+                                         "balancedPlacement", "backfill.limitWeight",
+                                         "backfill.workWeight", "backfill.largeGpus",
+                                         "backfill.headStart", "backfill.noLimitDelay"));
+}
+
+TEST(Space, TheDefaultVariesBackfillBesideABaselineThatCannotHaveIt) {
+  const config::Settings settings = config::built_in_settings();
+  const auto drawn =
+      draw_candidates(default_space(*settings.find_profile("kueue-0.19")), settings, 24, 1);
+  EXPECT_GT(
+      std::count_if(drawn.begin(), drawn.end(), [](const auto& each) { return each.backfill; }), 8);
 }
 
 }  // namespace
