@@ -46,7 +46,7 @@ void add_result(const Decision& decision, ExitCode& exit) {
 }
 
 std::string answer_text(core::OfflineScheduler& engine, const Decision& decision,
-                        const OutputFlags& output) {
+                        const OutputFlags& output, std::int64_t present) {
   const core::Evidence evidence = engine.explain(decision, core::Depth::kRemedies);
   if (output.format == "json") {
     return output::json_text(output::explanation_json(engine, decision, evidence));
@@ -54,13 +54,13 @@ std::string answer_text(core::OfflineScheduler& engine, const Decision& decision
   output::ExplanationOptions options;
   options.fold_hosts = output.fold();
   options.node_names = output.format == "wide";
-  options.now_seconds = now_seconds();
+  options.now_seconds = present;
   return output::explanation_text(engine, decision, evidence, options);
 }
 
 /// The answer for a workload that is finished, admitted or running: there is nothing to plan.
 std::string settled_text(const core::OfflineScheduler& engine, std::size_t workload,
-                         const OutputFlags& output) {
+                         const OutputFlags& output, std::int64_t present) {
   const core::Inventory& inventory = engine.inventory();
   std::vector<core::Eviction> own = engine.evicted().all;
   std::erase_if(own, [&](const core::Eviction& each) { return each.victim != workload; });
@@ -68,8 +68,7 @@ std::string settled_text(const core::OfflineScheduler& engine, std::size_t workl
     return output::json_text(output::victim_json(engine, own));
   return printable(ingest::full_name(inventory.workloads[workload])) + " " +
          output::state_text(inventory, workload, output.fold()) + "\n" +
-         output::broken_line(inventory, workload, now_seconds()) +
-         output::victim_lines(engine, own);
+         output::broken_line(inventory, workload, present) + output::victim_lines(engine, own);
 }
 
 int explain(const ExplainFlags& flags) {
@@ -99,8 +98,9 @@ int explain(const ExplainFlags& flags) {
                                      [&](const Decision& d) { return d.workload == *workload; });
   const bool planned = decision != decisions.end();
   if (planned) add_result(*decision, exit);
-  const std::string text = planned ? answer_text(engine, *decision, flags.output)
-                                   : settled_text(engine, *workload, flags.output);
+  const std::int64_t present = flags.now.empty() ? now_seconds() : options.now / 1'000'000'000;
+  const std::string text = planned ? answer_text(engine, *decision, flags.output, present)
+                                   : settled_text(engine, *workload, flags.output, present);
   if (!write_stdout(text)) exit.add(Exit::kInternal);
   return finish(flags.run, messages, exit, flags.exit_zero);
 }

@@ -367,6 +367,17 @@ TEST(Explain, ListsOfNodesAreCappedUnlessWide) {
   EXPECT_GT(tessera({"explain", "j", "-C", cluster, "-f", jobs, "-o", "wide"}).out.size(), 20000u);
 }
 
+TEST(Explain, AgesAndStartsCountFromTheGivenTime) {
+  const Answer told =
+      tessera({"explain", "job/wide", "--profile", "backfill", "--now", "2026-01-01T10:30:00Z",
+               "-C", source_file("examples/preemption/nodes.jsonl"), "-C",
+               source_file("examples/preemption/queue.yaml"), "-C",
+               source_file("examples/backfill/running.yaml"), "-f",
+               source_file("examples/backfill/jobs.yaml")});
+  EXPECT_THAT(told.out, testing::HasSubstr("starts by 2026-01-01T12:00:00Z (in 1h30m)"));
+  EXPECT_THAT(told.out, testing::HasSubstr("created 30m0s ago"));
+}
+
 TEST(Help, NamesACommandOnce) {
   for (const char* command : {"schedule", "explain", "rackmap", "validate", "simulate"}) {
     const std::string text = tessera({"help", command}).out;
