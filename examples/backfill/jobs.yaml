@@ -1,14 +1,14 @@
-# A Job that needs the whole rack, and two later Jobs of one node. Their limits are 10 minutes, 6 hours and 1 hour.
+# A Job that needs the whole rack, and two later Jobs of one node. Their limits are 5 minutes, 6 hours and 1 hour.
 apiVersion: batch/v1
 kind: Job
 metadata:
   name: wide
-  creationTimestamp: "2026-01-01T08:30:00Z"
+  creationTimestamp: "2026-01-01T08:05:00Z"
   labels: {kueue.x-k8s.io/queue-name: gpu}
 spec:
   parallelism: 4
   completions: 4
-  activeDeadlineSeconds: 600
+  activeDeadlineSeconds: 300
   template:
     metadata:
       annotations: {kueue.x-k8s.io/podset-required-topology: nvidia.com/gpu.clique}

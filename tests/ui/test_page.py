@@ -136,8 +136,13 @@ class Page(unittest.TestCase):
     def test_queues_show_use_borrowing_and_waiting_work(self):
         cluster = tessera("generate", "cluster", "--racks", "2", "--queues", "2")
         self.serve().run("apply", "-f", "-", text=cluster)
-        queue = next(each for each in map(json.loads, cluster.splitlines()) if each["kind"] == "LocalQueue")
-        jobs = [job(name, size, queue["metadata"]["name"]) for name, size in (("a", 18), ("b", 2), ("c", 18))]
+        queue = next(
+            each for each in map(json.loads, cluster.splitlines()) if each["kind"] == "LocalQueue"
+        )
+        jobs = [
+            job(name, size, queue["metadata"]["name"])
+            for name, size in (("a", 18), ("b", 2), ("c", 18))
+        ]
         for each in jobs:
             each["metadata"]["namespace"] = queue["metadata"].get("namespace", "default")
             self.server.apply(each)
@@ -160,13 +165,28 @@ class Page(unittest.TestCase):
             "metadata": {
                 "name": "odd",
                 "ownerReferences": [
-                    {"apiVersion": "example.com/v1", "kind": "Thing", "name": markup, "uid": "1", "controller": True}
+                    {
+                        "apiVersion": "example.com/v1",
+                        "kind": "Thing",
+                        "name": markup,
+                        "uid": "1",
+                        "controller": True,
+                    }
                 ],
             },
-            "spec": {"podSets": [{"name": "main", "count": 1, "template": job("x", 1)["spec"]["template"]}]},
+            "spec": {
+                "podSets": [
+                    {"name": "main", "count": 1, "template": job("x", 1)["spec"]["template"]}
+                ]
+            },
         }
         self.server.apply(workload)
-        for view in ("racks?by=gang", "workloads", "workload?workload=default/odd", f"workload?workload={markup}"):
+        for view in (
+            "racks?by=gang",
+            "workloads",
+            "workload?workload=default/odd",
+            f"workload?workload={markup}",
+        ):
             self.open(view)
             self.shows(markup)
             self.assertEqual(texts(self.browser, "main img"), [])
