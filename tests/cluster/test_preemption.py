@@ -55,7 +55,8 @@ class Preemption(ClusterCase):
         self.add_rack("a", 4)
         self.add_queue()
         self.serve()
-        elastic = job(self.namespace, "elastic", 4, "gate", queue="main")
+        # Without Kueue's topology annotation, the Job is read by KAI's rules, which have a minimum.
+        elastic = job(self.namespace, "elastic", 4, "gate", queue="main", level=None)
         elastic["metadata"]["annotations"] = {"kai.scheduler/batch-min-member": "1"}
         elastic["spec"]["backoffLimit"] = 10
         elastic = self.create(elastic)
