@@ -6,6 +6,7 @@ import unittest
 
 from selenium.webdriver import ActionChains, Keys
 from selenium.webdriver.common.by import By
+
 from page_stage import Server, chromium, job, tessera, texts, until
 
 RACK = "nvidia.com/gpu.clique"
