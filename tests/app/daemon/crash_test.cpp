@@ -210,19 +210,26 @@ std::string contested_rack() {
 )" + rack_job("low", 1, 4, "");
 }
 
-TEST(Crash, APreemptionGoesOnAfterAKillAtEachOfItsSteps) {
+/// Each request goes to a server that dies at the failpoint, or else after its answer. Returns how
+/// many requests got no answer.
+int preempt_between_kills(const std::string& point, int count) {
   RunningServer server;
-  ASSERT_TRUE(server.start());
+  int unanswered = 0;
   const auto holders_after_kill = [&](const http::Request& request) {
-    EXPECT_LT(server.call(request).code, 300);
+    const bool started =
+        server.start({TESSERA_CRASH_SERVER, server.config, point, std::to_string(count), "none"});
+    const bool answered = started && server.call(request).code != 0;
+    unanswered += started && !answered ? 1 : 0;
     server.end(SIGKILL);
     EXPECT_TRUE(server.start());
+    if (!answered) server.call(request);  // refused if the first one was stored
     std::string names;
     const api::Json list = server.get(kAllWorkloads);
     for (const api::Json& each : list["items"])
       names += api::at(each, "status.admission").is_null()
                    ? ""
                    : api::text_at(each, "metadata.name") + " ";
+    server.end(SIGKILL);
     return names;
   };
   const std::string pods = "/api/v1/namespaces/default/pods";
@@ -239,6 +246,19 @@ TEST(Crash, APreemptionGoesOnAfterAKillAtEachOfItsSteps) {
   EXPECT_EQ(holders_after_kill({"POST", kJobsPath, {}, high}), "job-low ");
   EXPECT_EQ(holders_after_kill({"POST", kJobsPath, {}, rack_job("small", 1, 4, "")}), "job-low ");
   EXPECT_EQ(holders_after_kill({"DELETE", pods + "/p"}), "job-high ");
+  return unanswered;
+}
+
+TEST(Crash, APreemptionGoesOnAfterAKillAtEachOfItsSteps) {
+  EXPECT_EQ(preempt_between_kills("none", 0), 0);
+  for (const std::string point : {"append", "durable"}) {
+    int unanswered = 0;
+    for (int count = 1; count <= 3; ++count) {
+      SCOPED_TRACE(point + " " + std::to_string(count));
+      unanswered += preempt_between_kills(point, count);
+    }
+    EXPECT_GE(unanswered, 5) << point;
+  }
 }
 
 TEST(Crash, PowerCutsFindAStoreWithoutFsync) {
