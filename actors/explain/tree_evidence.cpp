@@ -207,6 +207,9 @@ Evidence explain_tree(const RefusedCase& refused, Depth depth) {
         posed->tree.problem,
         reasons.best ? solver::Scope{reasons.level, *reasons.best} : solver::Scope{});
     if (depth != Depth::kReason) told.hosts.assign(hosts.begin(), hosts.end());
+    // A live tree keeps unusable nodes. Who runs on them is not in the way.
+    const auto& nodes = books.cluster().nodes();
+    if (!never) std::erase_if(told.hosts, [&](std::uint32_t n) { return !nodes[n].usable(); });
   }
   told.exhaustive = rejection->refusal->obstacle == solver::Obstacle::kTreeDoesNotFit;
   if (!told.exhaustive && told.cause == TreeCause::kTogether) told.cause = TreeCause::kUnknown;
