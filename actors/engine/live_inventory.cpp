@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/engine/live_inventory.h"
 
+#include <algorithm>
+
 namespace tessera::core {
 
 LiveInventory::LiveInventory(Inventory inventory)
@@ -17,6 +19,14 @@ void LiveInventory::index_pod(std::size_t position) {
   const PodRecord& pod = inventory_->pods[position];
   pods_[{pod.namespace_name, pod.name}] = position;
   if (!pod.workload.empty()) pods_of_[pod.workload].insert(position);
+}
+
+topology::NodeRecord* LiveInventory::place_of(const topology::NodeRecord& node) const {
+  std::vector<topology::NodeRecord>& nodes = inventory_->nodes;
+  const auto at = std::partition_point(nodes.begin(), nodes.end(), [&](const auto& each) {
+    return each.name.view() < node.name.view();
+  });
+  return at != nodes.end() && at->name == node.name && at->labels == node.labels ? &*at : nullptr;
 }
 
 std::set<std::size_t> LiveInventory::pods_near(const InventoryChanges& changes) const {
@@ -41,10 +51,13 @@ bool LiveInventory::has_room(const InventoryChanges& changes) const {
   const auto fits = [](const auto& list, const auto& more) {
     return list.size() + more.size() <= list.capacity();
   };
-  return fits(inventory_->workloads, changes.workloads) && fits(inventory_->pods, changes.pods);
+  return fits(inventory_->workloads, changes.workloads) && fits(inventory_->pods, changes.pods) &&
+         std::all_of(changes.nodes.begin(), changes.nodes.end(),
+                     [&](const auto& node) { return place_of(node) != nullptr; });
 }
 
 void LiveInventory::apply(const InventoryChanges& changes) {
+  for (const topology::NodeRecord& node : changes.nodes) *place_of(node) = node;
   for (const auto& [key, workload] : changes.workloads) {
     workloads_.erase(key);
     if (!workload) continue;

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// LiveInventory: an Inventory whose workloads and bound pods change while an engine points at it.
+// LiveInventory: an Inventory whose workloads, pods and nodes change while an engine points at it.
 //
 // Records never move. A changed workload or pod gets a new position, out of a limited number. The
-// old workload stays as it is, and the old pod becomes empty. One thread at a time.
+// old workload stays as it is, and the old pod becomes empty. A node changes in its place, and
+// keeps its labels. One thread at a time.
 #pragma once
 
 #include <map>
@@ -12,6 +13,7 @@
 #include <string>
 #include <unordered_map>
 #include <utility>
+#include <vector>
 
 #include "model/inventory.h"
 
@@ -21,6 +23,7 @@ namespace tessera::core {
 struct InventoryChanges {
   std::map<std::string, std::optional<Workload>> workloads;                      // by key
   std::map<std::pair<std::string, std::string>, std::optional<PodRecord>> pods;  // namespace, name
+  std::vector<topology::NodeRecord> nodes;
 };
 
 class LiveInventory {
@@ -39,6 +42,8 @@ class LiveInventory {
 
  private:
   void index_pod(std::size_t position);
+  /// Null: there is no node with that name and those labels.
+  topology::NodeRecord* place_of(const topology::NodeRecord& node) const;
 
   std::shared_ptr<Inventory> inventory_;
   std::unordered_map<std::string, std::size_t> workloads_;

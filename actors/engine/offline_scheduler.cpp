@@ -126,6 +126,7 @@ class OfflineScheduler::State {
     }
     std::vector<Input> inputs = ends_of(changes);
     live_->apply(changes);
+    if (!changes.nodes.empty()) judge_.forget_best_cases();
     const std::vector<std::size_t> adopted = add_beginnings(changes, inputs);
     const std::uint64_t rebuilds = engine_.counters().rebuilds;
     engine_.submit(std::move(inputs));
@@ -325,9 +326,10 @@ class OfflineScheduler::State {
     return ends;
   }
 
-  /// Adds the pods and the admissions of applied changes. Returns the positions of the latter.
+  /// Adds the nodes, pods and admissions of applied changes. Returns the positions of the latter.
   std::vector<std::size_t> add_beginnings(const InventoryChanges& changes,
                                           std::vector<Input>& inputs) const {
+    for (const topology::NodeRecord& node : changes.nodes) inputs.emplace_back(NodeUpdate{node});
     for (const auto& [key, pod] : changes.pods)
       inputs.push_back(pod ? Input(PodUpdate{*pod}) : PodDelete{key.first, key.second});
     std::vector<std::size_t> adopted;
@@ -411,7 +413,7 @@ class OfflineScheduler::State {
   std::shared_ptr<const Inventory> inventory_;
   std::shared_ptr<const Definitions> definitions_;
   LocalEngine engine_;
-  Judge judge_;          // nodes and definitions never change here, so its best cases stay
+  Judge judge_;
   Positions positions_;  // of gangs that were submitted or hold something from the start
   PlannerView view_;
   std::vector<std::size_t> waiting_;  // positions, after the last run

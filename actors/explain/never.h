@@ -34,6 +34,8 @@ class Judge {
   /// Fills outcome, reason, evidence and never_rejections of `decision` from the attempt that
   /// refused it.
   void judge(const Workload& workload, const PlanQueue& queue, Attempt attempt, Decision& decision);
+  /// To be called when a node has changed.
+  void forget_best_cases() { best_cases_.clear(); }
 
  private:
   /// The answer that workloads of one shape get in the best case: every node healthy, nothing

@@ -43,10 +43,6 @@ class CensusTaker {
   CensusTaker(const core::ClusterView& cluster, const Shape& shape, const std::string& flavor)
       : cluster_(cluster), shape_(shape), view_(*cluster.view(flavor)), nodes_(cluster.nodes()) {
     census_.topology = view_.tree().topology();
-    const bool gpus = std::any_of(nodes_.begin(), nodes_.end(), [](const NodeRecord& node) {
-      return node.allocatable.get(topology::gpu_resource()) > 0;
-    });
-    census_.device = gpus ? topology::gpu_resource() : topology::pods_resource();
   }
 
   Census run() {
@@ -60,6 +56,7 @@ class CensusTaker {
 
   Census count(Census census) {
     census_ = std::move(census);
+    count_devices();
     deal_leaves();
     for (CensusLevel& level : census_.levels) {
       for (Domain& domain : level.domains) sum_up(domain);
@@ -75,11 +72,7 @@ class CensusTaker {
       if (node.cause == topology::LeftOut::kFlavorLabels) of_flavor[index(node.node)] = false;
     }
     for (std::uint32_t i = 0; i < nodes_.size(); ++i) {
-      if (!of_flavor[i]) continue;
-      Host host;
-      host.node = topology::NodeId{i};
-      host.devices = std::max<std::int64_t>(0, nodes_[i].allocatable.get(census_.device));
-      census_.hosts.push_back(host);
+      if (of_flavor[i]) census_.hosts.push_back({topology::NodeId{i}});
     }
     std::vector<std::string> names(nodes_.size());
     for (const Host& host : census_.hosts)
@@ -87,6 +80,17 @@ class CensusTaker {
     std::sort(census_.hosts.begin(), census_.hosts.end(), [&](const Host& a, const Host& b) {
       return std::tie(names[index(a.node)], a.node) < std::tie(names[index(b.node)], b.node);
     });
+  }
+
+  void count_devices() {
+    const bool gpus = std::any_of(nodes_.begin(), nodes_.end(), [](const NodeRecord& node) {
+      return node.allocatable.get(topology::gpu_resource()) > 0;
+    });
+    census_.device = gpus ? topology::gpu_resource() : topology::pods_resource();
+    for (Host& host : census_.hosts) {
+      const std::int64_t devices = nodes_[index(host.node)].allocatable.get(census_.device);
+      host = {.node = host.node, .devices = std::max<std::int64_t>(0, devices)};
+    }
   }
 
   /// Gives the hosts of each leaf what is free on the leaf.

@@ -69,8 +69,7 @@ struct Census {
 /// By topology name, then by flavor.
 std::vector<Census> take_census(const core::ClusterView& cluster, const Shape& shape);
 
-/// Counts again what is free. The cluster has the nodes and flavors with which the census was
-/// taken.
+/// Counts again. The cluster has the flavors, nodes and labels with which the census was taken.
 void recount(const core::ClusterView& cluster, const Shape& shape, Census& census);
 
 /// Who has a host, and why it takes no pods.

@@ -158,9 +158,8 @@ struct Survey::Planned {
   std::set<std::size_t> waiting;  // positions
   std::vector<core::Decision> decisions;
   bool has_all = false;  // `decisions` are those of all waiting gangs
-  // For the map. The nodes never change, so the censuses are only counted again.
+  // For the map. The nodes keep their labels, so the censuses are only counted again.
   std::optional<std::vector<output::Census>> censuses;
-  output::Shape shape;
   std::vector<output::HostUse> uses;
   bool is_counted = false;
 };
@@ -175,9 +174,13 @@ bool Survey::follow(const StateChanges& changes, std::int64_t now) {
   planned_->engine.suppose_time(now);
   // With backfill, the time changes decisions.
   if (planned_->engine.profile().backfill) planned_->has_all = planned_->is_counted = false;
-  if (changes.gangs.empty() && changes.pods.empty()) return true;
+  if (changes.gangs.empty() && changes.pods.empty() && changes.nodes.empty()) return true;
   const auto& positions = planned_->inventory->workloads();
   core::InventoryChanges records;
+  for (const auto& [name, node] : changes.nodes) {
+    if (!node) return false;
+    records.nodes.push_back(*node);
+  }
   for (const auto& [key, gang] : changes.gangs) {
     if (positions.contains(key)) planned_->waiting.erase(positions.at(key));
     records.workloads[key] = gang ? std::optional(workload_of(*gang, now)) : std::nullopt;
@@ -223,11 +226,11 @@ void Survey::count_hosts() {
   if (std::exchange(own.is_counted, true)) return;
   own.take_plan_back();
   own.uses = output::host_uses(own.engine);
+  const output::Shape shape = output::own_shape(own.engine.nodes());
   if (own.censuses) {
-    for (output::Census& each : *own.censuses) output::recount(own.engine, own.shape, each);
+    for (output::Census& each : *own.censuses) output::recount(own.engine, shape, each);
   } else {
-    own.shape = output::own_shape(own.engine.nodes());
-    own.censuses = output::take_census(own.engine, own.shape);
+    own.censuses = output::take_census(own.engine, shape);
   }
 }
 

@@ -25,7 +25,7 @@ namespace tessera::server {
 /// One sentence with numbers for each of these gangs that waits and was evaluated, by key.
 using Summaries = std::map<std::string, std::string>;
 
-/// An engine with a copy of a state, which follows later changes of gangs and pods. One owner.
+/// An engine with a copy of a state, which follows later changes. One owner.
 class Survey {
  public:
   /// `now`: nanoseconds since the epoch.

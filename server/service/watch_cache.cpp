@@ -44,10 +44,11 @@ void WatchCache::take(Commit& commit, std::size_t most_events) {
   for (const auto& [name, node] : commit.nodes) {
     const auto at = nodes_.insert_or_assign(nodes_.end(), name, node);
     if (!node) nodes_.erase(at);
+    touch("", name.str(), Of::kNode);
   }
   for (core::Input& input : commit.pods) take(input);
   for (const auto& [key, gang] : commit.unshown) {
-    touch(key.substr(0, key.find('/')), key.substr(key.find('/') + 1), false);
+    touch(key.substr(0, key.find('/')), key.substr(key.find('/') + 1), Of::kGang);
     unshown_.erase(key);
     if (gang) unshown_.emplace(key, gang);
   }
@@ -61,15 +62,16 @@ void WatchCache::take(Commit& commit, std::size_t most_events) {
   mark_.settled = commit.settled;
   mark_.nodes = nodes_.size();
   if (commit.basis) mark_.basis = commit.basis;
+  if (commit.basis) touches_since_ = commit.seq;
   if (commit.basis || !commit.nodes.empty()) mark_.cluster_seq = commit.seq;
 }
 
-void WatchCache::touch(const std::string& namespace_name, const std::string& name, bool of_pod) {
+void WatchCache::touch(const std::string& namespace_name, const std::string& name, Of of) {
   constexpr std::size_t kMostTouches = 16'384;
   if (mark_.seq == touches_since_) return;
-  touches_.push_back({mark_.seq, namespace_name, name, of_pod});
+  touches_.push_back({mark_.seq, namespace_name, name, of});
   if (touches_.size() <= kMostTouches) return;
-  touches_since_ = touches_.front().seq;
+  touches_since_ = std::max(touches_since_, touches_.front().seq);
   touches_.pop_front();
 }
 
@@ -79,7 +81,7 @@ void WatchCache::take(ItemChange& change, std::uint64_t hash, bool makes_event) 
   const auto at = shelf.entries.try_emplace(position(item.namespace_name(), item.name())).first;
   Entry& entry = at->second;
   if (change.gone && entry.item && entry.item.uid() != item.uid()) return;
-  if (item.kind().is_workload()) touch(item.namespace_name(), item.name(), false);
+  if (item.kind().is_workload()) touch(item.namespace_name(), item.name(), Of::kGang);
   Event event{change.version, std::move(entry.item), change.gone ? api::Item() : item};
   mark_.hash += hash - entry.hash;
   entry = {event.after, hash};
@@ -92,11 +94,11 @@ void WatchCache::take(ItemChange& change, std::uint64_t hash, bool makes_event) 
 
 void WatchCache::take(core::Input& input) {
   if (auto* pod = std::get_if<core::PodUpdate>(&input)) {
-    touch(pod->record.namespace_name, pod->record.name, true);
+    touch(pod->record.namespace_name, pod->record.name, Of::kPod);
     auto& kept = pods_[position(pod->record.namespace_name, pod->record.name)];
     kept = std::make_shared<core::PodRecord>(std::move(pod->record));
   } else if (const auto* ended = std::get_if<core::PodDelete>(&input)) {
-    touch(ended->namespace_name, ended->name, true);
+    touch(ended->namespace_name, ended->name, Of::kPod);
     pods_.erase(position(ended->namespace_name, ended->name));
   }
 }
@@ -185,12 +187,16 @@ live::GangPtr WatchCache::gang_of(const Touch& touch) const {
 
 std::optional<StateChanges> WatchCache::changes_since(std::uint64_t seq) const {
   const std::lock_guard lock(mutex_);
-  if (seq < std::max(touches_since_, mark_.cluster_seq)) return std::nullopt;
+  if (seq < touches_since_) return std::nullopt;
   StateChanges out{mark_.seq};
   for (auto each = touches_.rbegin(); each != touches_.rend() && each->seq > seq; ++each) {
-    if (each->of_pod) {
+    if (each->of == Of::kPod) {
       const auto pod = pods_.find(position(each->namespace_name, each->name));
       out.pods[{each->namespace_name, each->name}] = pod == pods_.end() ? nullptr : pod->second;
+    } else if (each->of == Of::kNode) {
+      const topology::Symbol name(each->name);
+      const auto node = nodes_.find(name);
+      out.nodes[name] = node == nodes_.end() ? nullptr : node->second;
     } else {
       out.gangs[each->namespace_name + "/" + each->name] = gang_of(*each);
     }

@@ -27,11 +27,12 @@ struct ClusterState {
   std::vector<std::shared_ptr<const core::PodRecord>> pods = {};
 };
 
-/// The gangs and bound pods that differ from an earlier ClusterState. Null: it is gone.
+/// The gangs, bound pods and nodes that differ from an earlier ClusterState. Null: it is gone.
 struct StateChanges {
   std::uint64_t seq = 0;
   std::map<std::string, live::GangPtr> gangs = {};  // by key
   std::map<std::pair<std::string, std::string>, std::shared_ptr<const core::PodRecord>> pods = {};
+  live::Nodes nodes = {};
 };
 
 /// 16 hex digits.
@@ -78,7 +79,7 @@ class WatchCache {
   std::vector<api::Item> all() const;
   /// Without `whole`: no nodes and no pods.
   ClusterState state(bool whole) const;
-  /// Nothing: nodes, definitions or settings have changed since `seq`, or too much else.
+  /// Nothing: definitions or settings have changed since `seq`, or too much else.
   std::optional<StateChanges> changes_since(std::uint64_t seq) const;
 
   /// Sorts by namespace, then by name.
@@ -94,13 +95,14 @@ class WatchCache {
     std::deque<Event> events;
     std::uint64_t dropped = 0;  // version of the last event that is gone
   };
+  enum class Of : std::uint8_t { kGang, kPod, kNode };
   struct Touch {
     std::uint64_t seq = 0;
     std::string namespace_name, name;
-    bool of_pod = false;  // else of a gang
+    Of of = Of::kGang;
   };
 
-  void touch(const std::string& namespace_name, const std::string& name, bool of_pod);
+  void touch(const std::string& namespace_name, const std::string& name, Of of);
   live::GangPtr gang_of(const Touch& touch) const;
   void take(ItemChange& change, std::uint64_t hash, bool makes_event);
   void take(core::Input& input);
@@ -117,7 +119,7 @@ class WatchCache {
   std::map<std::string, std::shared_ptr<const core::PodRecord>> pods_;
   std::map<std::string, live::GangPtr> unshown_;
   std::deque<Touch> touches_;
-  std::uint64_t touches_since_ = 0;  // they are complete after this row
+  std::uint64_t touches_since_ = 0;  // they tell all that has changed after this row
 };
 
 }  // namespace tessera::server

@@ -2,6 +2,7 @@
 // Random streams of changes with crashes, against the loader and the engine of `schedule`.
 #include <gtest/gtest.h>
 
+#include <nlohmann/json.hpp>
 #include <random>
 
 #include "actors/engine/offline_scheduler.h"
@@ -178,9 +179,36 @@ void run_stream(Served& served, std::mt19937 random) {
   served.settle();
 }
 
-/// What a survey says of each gang, as JSON and as text.
+void change_node(Served& served, std::mt19937& random) {
+  constexpr std::array kPatches = {
+      R"({"spec":{"unschedulable":true}})",
+      R"({"spec":{"taints":[{"key":"repair","effect":"NoSchedule"}]}})",
+      R"({"spec":null})",
+      R"({"status":{"conditions":[{"type":"Ready","status":"False"}]}})",
+      R"({"status":{"conditions":[{"type":"Ready","status":"True"}]}})",
+      R"({"status":{"allocatable":{"nvidia.com/gpu":3},"capacity":{"nvidia.com/gpu":4}}})",
+      R"({"status":{"allocatable":{"nvidia.com/gpu":8}}})",
+      R"({"status":{"allocatable":{"example.com/fpga":1}}})",
+      R"({"metadata":{"labels":{"nvidia.com/gpu.clique":"r0"}}})"};
+  const std::string node = node_yaml(static_cast<int>(random() % 32));
+  served.write(
+      node, {.verb = api::Write::Verb::kPatch, .patch = kPatches.at(random() % kPatches.size())});
+}
+
+/// A shared host names any one of its gangs, so that name is left out.
+std::string map_text(server::Survey& survey) {
+  nlohmann::ordered_json map = survey.map({}).value_or(nullptr);
+  for (auto& domain : map["domains"]) {
+    for (auto& host : domain["hosts"]) {
+      if (host.value("several", false)) host["workload"] = host["origin"] = nullptr;
+    }
+  }
+  return map.dump(1);
+}
+
+/// The map of a survey, and what it says of each gang, as JSON and as text.
 std::string explanations(server::Survey& survey, const Served& served) {
-  std::string text;
+  std::string text = map_text(survey);
   for (const live::GangPtr& gang : served.catalogue->state(true).gangs) {
     for (const bool json : {true, false})
       text += survey.explain(gang->workload->key(), json, served.now).value_or("none") + "\n";
@@ -256,7 +284,7 @@ TEST(Streams, AreDecidedAlikeInAReplayButNotByAnotherProfile) {
 }
 
 TEST(Streams, AreExplainedAlikeByASurveyThatFollowsThem) {
-  int followed = 0;
+  int followed = 0, with_nodes = 0;
   for (unsigned seed = 1; seed <= soaked(30U, 4U) && !HasFailure(); ++seed) {
     Served served;
     std::mt19937 random(seed);
@@ -264,6 +292,7 @@ TEST(Streams, AreExplainedAlikeByASurveyThatFollowsThem) {
     for (int step = 0; step < 400 && !HasFailure(); ++step) {
       change_something(served, random);
       if (step < 150) continue;
+      if (random() % 4 == 0) change_node(served, random);
       const auto changes = kept ? served.catalogue->changes_since(kept->seq()) : std::nullopt;
       if (!changes || !kept->follow(*changes, served.now)) {
         kept = std::make_unique<server::Survey>(served.catalogue->state(true), served.now);
@@ -271,6 +300,7 @@ TEST(Streams, AreExplainedAlikeByASurveyThatFollowsThem) {
         continue;
       }
       ++followed;
+      with_nodes += changes->nodes.empty() ? 0 : 1;
       // This one plans all waiting gangs together.
       server::Survey fresh(served.catalogue->state(true), served.now);
       fresh.summarize({});
@@ -279,6 +309,7 @@ TEST(Streams, AreExplainedAlikeByASurveyThatFollowsThem) {
     }
   }
   EXPECT_GT(followed, 100);
+  EXPECT_GT(with_nodes, 50);
 }
 
 TEST(Streams, EndWhereAFreshLoadStands) { run_streams(false, soaked(100U, 3U)); }
