@@ -39,7 +39,11 @@ class KaiRules final : public Rules {
   bool accepts(const Candidates& victims) override {
     if (terms_.action == config::kConsolidate)
       return victims.size() <= kMostConsolidated && terms_.places_all(victims);
-    return terms_.action == config::kPreempt ||
+    if (terms_.action == config::kPreempt) return true;
+    // A victim may have been allowed only after another one, which the search has spared since.
+    Candidates in_order = victims;
+    std::sort(in_order.begin(), in_order.end());
+    return allows_in_turn(in_order, true) &&
            std::all_of(victims.begin(), victims.end(),
                        [&](const Candidate* each) { return stays_fair(*each); });
   }

@@ -13,6 +13,16 @@ bool Rules::take_until_fit(bool borrows) {
   });
 }
 
+bool Rules::allows_in_turn(const Candidates& set, bool borrows) {
+  bool allowed = true;
+  for (const Candidate* each : set) contest_.overlay->move_quota(*each, 1);
+  for (Candidate* each : set) {
+    allowed = allowed && allows(*each, borrows);
+    contest_.overlay->move_quota(*each, -1);
+  }
+  return allowed;
+}
+
 void Rules::add_candidates(QuotaNode queue, PreemptionPolicy::Whom whom, std::uint8_t list) {
   using Whom = PreemptionPolicy::Whom;
   const PlanQueue* own = contest_.definitions->queue_of_node[static_cast<std::size_t>(queue)];

@@ -40,6 +40,8 @@ class Rules {
 
   /// True if the candidate may go next, on the ledger as it is. Sets its reason.
   virtual bool allows(Candidate& candidate, bool borrows) = 0;
+  /// Returns true if these candidates, which are off the books, may go one after the other.
+  bool allows_in_turn(const Candidates& set, bool borrows);
   /// The last word on a set that is off the books, and makes the preemptor fit.
   virtual bool accepts(const Candidates& /*victims*/) { return true; }
   /// Takes candidates off until the preemptor fits, and says whether it does.

@@ -135,7 +135,7 @@ class FewestSearch {
     if (open == 0) {
       Candidates set = pool;
       std::erase_if(set, [](const Candidate* each) { return !each->off; });
-      if (!set.empty() && is_allowed(set)) offer(set);
+      if (!set.empty() && rules_.allows_in_turn(set, borrows_)) offer(set);
       return;
     }
     Candidate& next = *pool[open - 1];
@@ -143,17 +143,6 @@ class FewestSearch {
     if (overlay_.fits(borrows_)) branch(pool, open - 1, cost);
     overlay_.take_off(next);
     branch(pool, open - 1, cost.with(next, now_));
-  }
-
-  /// True if the rules let them go one after the other.
-  bool is_allowed(const Candidates& set) {
-    bool allowed = true;
-    for (const Candidate* each : set) overlay_.move_quota(*each, 1);
-    for (Candidate* each : set) {
-      allowed = allowed && rules_.allows(*each, borrows_);
-      overlay_.move_quota(*each, -1);
-    }
-    return allowed;
   }
 
   /// The set is off the books.

@@ -274,25 +274,32 @@ struct PlainTree {
   ClusterBuilder builder;
 };
 
+/// Compares the engine with the oracle, and returns the number of victims.
+int check_kai_scene(unsigned seed) {
+  SCOPED_TRACE(seed);
+  Dice dice{std::mt19937(seed)};
+  const Scene scene(dice, PlainTree::kLeaves);
+  const PlainTree tree(dice, scene);
+  const core::Inventory inventory = tree.builder.build();
+  const core::Ledger ledger({}, {}, inventory.kai_queues);
+  std::map<core::QuotaNode, core::KaiAmounts> asked;
+  for (std::size_t i = PlainTree::kInner; i < tree.queues.size(); ++i)
+    asked[*ledger.queue(PlainTree::name(i))] = {0, 0, tree.queues[i].request};
+  const core::KaiShares shares(ledger, inventory.kai_queues, {0, 0, kRacks * kRackHosts * 4},
+                               asked);
+  for (std::size_t i = 0; i < tree.queues.size(); ++i)
+    EXPECT_EQ(shares.fair(*ledger.queue(PlainTree::name(i)))[2], tree.queues[i].fair) << i;
+  const auto serves = [&](unsigned set) { return set == 0 || tree.may_reclaim(scene, set); };
+  return scene.expect_best(scene.victims(tree.builder, true), serves);
+}
+
+TEST(VictimsOracle, AReclaimDoesNotRelyOnAVictimThatItSpares) { check_kai_scene(6846); }
+
 TEST(VictimsOracle, KaiSharesAndReclaimFollowTheirDefinition) {
-  const unsigned seeds = soaked(10'000U, 2000U);
+  const unsigned seeds = std::getenv("TESSERA_SOAK") != nullptr ? 100'000 : soaked(10'000U, 2000U);
   unsigned reclaims = 0;
   for (unsigned seed = 0; seed < seeds && !HasFailure(); ++seed) {
-    SCOPED_TRACE(seed);
-    Dice dice{std::mt19937(seed)};
-    const Scene scene(dice, PlainTree::kLeaves);
-    const PlainTree tree(dice, scene);
-    const core::Inventory inventory = tree.builder.build();
-    const core::Ledger ledger({}, {}, inventory.kai_queues);
-    std::map<core::QuotaNode, core::KaiAmounts> asked;
-    for (std::size_t i = PlainTree::kInner; i < tree.queues.size(); ++i)
-      asked[*ledger.queue(PlainTree::name(i))] = {0, 0, tree.queues[i].request};
-    const core::KaiShares shares(ledger, inventory.kai_queues, {0, 0, kRacks * kRackHosts * 4},
-                                 asked);
-    for (std::size_t i = 0; i < tree.queues.size(); ++i)
-      EXPECT_EQ(shares.fair(*ledger.queue(PlainTree::name(i)))[2], tree.queues[i].fair) << i;
-    const auto serves = [&](unsigned set) { return set == 0 || tree.may_reclaim(scene, set); };
-    reclaims += scene.expect_best(scene.victims(tree.builder, true), serves) > 0 ? 1U : 0U;
+    reclaims += check_kai_scene(seed) > 0 ? 1U : 0U;
   }
   EXPECT_GT(reclaims, seeds / 50);
 }
