@@ -27,6 +27,7 @@ void tell_names(const std::vector<std::string>& names, const std::string& what,
 
 void LeftWaiting::add(const core::EngineStart& start, std::span<const ingest::TraceEntry> trace,
                       SimulationReport& report) {
+  for (const auto& workload : report.result.ring) ring.push_back(ingest::full_name(*workload));
   if (report.result.waiting.empty() || report.result.stopped) return;
   std::vector<std::shared_ptr<const core::Workload>> workloads;
   for (const std::size_t i : report.result.waiting) workloads.push_back(trace[i].workload);
@@ -45,7 +46,8 @@ void LeftWaiting::add(const core::EngineStart& start, std::span<const ingest::Tr
 }
 
 void LeftWaiting::add(const LeftWaiting& other) {
-  for (const auto list : {&LeftWaiting::invalid, &LeftWaiting::never, &LeftWaiting::waits})
+  for (const auto list :
+       {&LeftWaiting::invalid, &LeftWaiting::never, &LeftWaiting::waits, &LeftWaiting::ring})
     (this->*list).insert((this->*list).end(), (other.*list).begin(), (other.*list).end());
 }
 
@@ -53,9 +55,10 @@ void LeftWaiting::tell(const std::string& where, Messages& messages, ExitCode& e
   tell_names(invalid, "invalid" + where + " (validate says why)", messages);
   tell_names(never, "can never fit" + where, messages);
   tell_names(waits, "still waiting at the end" + where, messages);
+  tell_names(ring, "are evicted again and again" + where + ", so the simulation stops", messages);
   if (!invalid.empty()) exit.add(Exit::kInvalid);
   if (!never.empty()) exit.add(Exit::kNever);
-  if (!waits.empty()) exit.add(Exit::kWaits);
+  if (!waits.empty() || !ring.empty()) exit.add(Exit::kWaits);
 }
 
 }  // namespace tessera::app

@@ -22,7 +22,7 @@ struct LeftWaiting {
   /// `where` follows the verb of each note: " under default".
   void tell(const std::string& where, Messages& messages, ExitCode& exit) const;
 
-  std::vector<std::string> invalid, never, waits;
+  std::vector<std::string> invalid, never, waits, ring;
 };
 
 }  // namespace tessera::app

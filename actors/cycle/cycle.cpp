@@ -143,7 +143,10 @@ bool Cycle::begin() {
   record_->cycle = ++cycle_;
   take_inputs();
   record_->now = gangs_.now();
-  if (held_) {
+  // A standby holds for ever, so held inputs are applied now and then, without planning.
+  constexpr int kMostHeldCycles = 8;
+  held_cycles_ = held_ ? (held_cycles_ + 1) % kMostHeldCycles : 0;
+  if (held_cycles_ != 0) {
     take_plan(std::make_shared<PlanReply>());  // queues and planner hear of the inputs later
   } else {
     send_steps();
@@ -255,6 +258,7 @@ void Cycle::end_shedding(GangId id) {
 }
 
 void Cycle::take_time(const Advance& input) {
+  if (input.now > gangs_.now()) promises_.end_instant();
   gangs_.advance(input.now);
   while (const std::optional<GangId> id = gangs_.pop_due()) apply(gangs_.fall_due(*id), *record_);
   tracks_.wake_due(gangs_.now());
@@ -510,9 +514,9 @@ void Cycle::plan() {
     repairs_.wake();
     promises_.wake();
   }
-  if (!plan_is_void_ && !stopped_ && !gangs_.blocks_admission())
+  if (!plan_is_void_ && !held_ && !stopped_ && !gangs_.blocks_admission())
     promises_.add_due(gangs_, request->windows);
-  request->replacements = repairs_.take_due(gangs_);
+  if (!held_) request->replacements = repairs_.take_due(gangs_);
   // Expected ends without a limit move with the time.
   const bool reserves_anew =
       tracks_.take_blocked_change() || (tracks_.has_blocked() && planned_at_ != gangs_.now());
@@ -536,7 +540,7 @@ void Cycle::plan() {
 
 /// Takes the windows that came, unless this cycle must not plan.
 void Cycle::choose_windows(PlanRequest& request) {
-  const bool not_now = plan_is_void_;
+  const bool not_now = plan_is_void_ || held_;
   const bool spent = stopped_ || (limits_.plans > 0 && plans_ >= limits_.plans);
   if (!not_now && spent) return;
   const bool over = !not_now && order_ == config::Rounds::kKueue && rounds_.are_over(windows_);
@@ -664,6 +668,7 @@ void Cycle::take_preemptions(const Plan& plan, CycleRecord& record) {
       if (victim.shed) {
         apply(gangs_.begin_to_shed(id), record);
       } else if (limits_.evictions == CycleLimits::Evictions::kReal) {
+        if (!is_held) promises_.note_repeat(id, refused.gang);
         apply(gangs_.take(Evict{id, INT64_MIN, true, EvictionReason::kPreempted}), record);
       }
     }

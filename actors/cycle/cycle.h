@@ -178,6 +178,7 @@ class Cycle {
   std::shared_ptr<PlanReply> planned_;
   std::map<GangId, int> vetoes_;  // placements that an owner refused since the last input
   bool held_ = false;             // the last instant had a Hold
+  int held_cycles_ = 0;  // held cycles whose inputs the planner and the queues have not received
   bool stopped_ = false;
   bool plan_is_void_ = false;  // the plan counts on room that was given back
 };

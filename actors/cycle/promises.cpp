@@ -52,6 +52,16 @@ void Promises::end_evictions_for(GangId preemptor) {
   });
 }
 
+void Promises::note_repeat(GangId victim, GangId preemptor) {
+  constexpr int kMostRepeats = 3;
+  if (++repeats_[{victim, preemptor}] >= kMostRepeats) note_history(victim, preemptor);
+}
+
+void Promises::end_instant() {
+  if (!repeats_.empty()) forget_history();
+  repeats_.clear();
+}
+
 void Promises::forget_history() {
   if (!state_->history.empty()) edit().history.clear();
 }

@@ -5,6 +5,7 @@
 // is freed or nodes change, until it starts or the planner says that its promise has lapsed.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -35,6 +36,12 @@ class Promises {
   /// Where evictions are only supposed, they end with their preemptor.
   void end_evictions_for(GangId preemptor);
   void note_history(GangId victim, GangId preemptor) { edit().history.emplace(victim, preemptor); }
+  /// Without `preemption.hold`, an eviction enters the history only when it is the third by that
+  /// preemptor of that victim in one instant. Otherwise gangs that end at once could evict each
+  /// other without end, and time would never advance.
+  void note_repeat(GangId victim, GangId preemptor);
+  /// Forgets what note_repeat() has recorded.
+  void end_instant();
   void forget_history();
 
   /// Something has changed that may let a promised gang start.
@@ -46,6 +53,7 @@ class Promises {
   PreemptionState& edit();
 
   std::shared_ptr<PreemptionState> state_ = std::make_shared<PreemptionState>();
+  std::map<std::pair<GangId, GangId>, int> repeats_;
   bool shared_ = false, due_ = false;
 };
 

@@ -9,6 +9,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "app/simulate/eviction_ring.h"
 #include "model/broken_invariant.h"
 #include "model/grown.h"
 #include "topology/nodes/amounts.h"
@@ -70,6 +71,7 @@ class Simulation {
   };
 
   std::int64_t next_instant();
+  bool only_ring_remains();
   std::vector<Input> inputs();
   void take(const CycleRecord& record);
   void learn(const Submitted& submitted);
@@ -109,6 +111,8 @@ class Simulation {
   std::unordered_map<GangId, std::size_t> positions_;
   std::priority_queue<Event, std::vector<Event>, std::greater<>> events_;
   std::vector<Share> evicted_;
+  EvictionRing ring_;
+  std::int64_t next_outside_ring_ = kNever;  // the time of the event that a ring waits for
   std::int64_t now_ = INT64_MIN;
   SimulationResult result_;
 };
@@ -125,6 +129,25 @@ std::int64_t Simulation::next_instant() {
   if (!in_grace_.empty()) next = std::min(next, in_grace_.begin()->first.first);
   if (begun && result_.finished < std::ssize(trace_)) next = std::min(next, outages_.next_change());
   return next;
+}
+
+/// Returns true if gangs evict each other in a ring, and no other event is left that could end it.
+bool Simulation::only_ring_remains() {
+  if (now_ >= next_outside_ring_) {
+    next_outside_ring_ = kNever;
+    ring_.look_again();
+  }
+  if (!ring_.is_found() || arrived_ < trace_.size() || next_outside_ring_ != kNever) return false;
+  std::int64_t& next = next_outside_ring_;
+  if (result_.finished < std::ssize(trace_)) next = outages_.next_change();
+  for (const Gang& gang : gangs_) {
+    if (gang.start && !gang.end && gang.end_at >= now_ && !ring_.contains(gang.id))
+      next = std::min(next, gang.end_at);
+  }
+  for (const auto& [due, workload] : in_grace_) {
+    if (!ring_.contains(due.second)) next = std::min(next, due.first);
+  }
+  return next == kNever;
 }
 
 std::vector<Input> Simulation::inputs() {
@@ -146,6 +169,7 @@ std::vector<Input> Simulation::inputs() {
   for (; arrived_ < trace_.size() && trace_[arrived_].at == now_; ++arrived_) {
     const Arrival& arrival = trace_[arrived_];
     inputs.emplace_back(Submit{arrival.workload});
+    ring_.note_progress();
   }
   return inputs;
 }
@@ -277,6 +301,7 @@ void Simulation::stop(std::size_t at, std::int64_t end, SimulatedEviction& evict
   Gang& gang = gangs_[at];
   const std::int64_t saved = saved_by(at, end);
   const std::int64_t since = saved > 0 ? gang.ready_at + saved : *gang.start + gang.lost_time;
+  if (saved > 0 && trace_[at].run != kNever) ring_.note_progress();
   count_loss(gang, since, end);
   eviction.lost_seconds = static_cast<double>(end - since) / 1e9;
   evicted_.push_back({*gang.start, end, gang.gpus});
@@ -322,6 +347,7 @@ void Simulation::preempt(const RefusedWorkload& by, const Victim& victim) {
   const Admitted& held = victim.held;
   const std::int64_t end =
       topology::saturating_add(now_, std::min(max_grace_, held.workload->grace_seconds * kSecond));
+  ring_.note_preemption(held.gang, held.workload);
   shed_.erase(held.gang);
   if (victim.shed) {
     shed_[held.gang] = victim.lost();
@@ -353,6 +379,7 @@ void Simulation::take(const CycleRecord& record) {
     if (!at) continue;
     gangs_.at(*at).end = now_;
     ++result_.finished;
+    ring_.note_progress();
     if (observer_ != nullptr) observer_->finished(now_, finished, *trace_[*at].workload);
   }
   for (const Admitted& admitted : record.admitted) admit(admitted);
@@ -391,6 +418,10 @@ SimulationResult Simulation::run(const ClusterGpus& cluster) {
     for (const auto& record : driver_.settle()) {
       take(*record);
       if (observer_ != nullptr) observer_->recorded(record);
+    }
+    if (only_ring_remains()) {
+      result_.ring = ring_.members();
+      break;
     }
   }
   gangs_.resize(arrived_);

@@ -76,6 +76,8 @@ struct SimulationResult {
   bool stopped = false;                 // by the observer; only the gangs that had arrived count
   std::array<std::uint8_t, 32> hash{};  // of the last record
   EngineCounters counters;
+  /// If it is not empty, the simulation ended because these gangs only evicted each other.
+  std::vector<std::shared_ptr<const Workload>> ring;
 
   std::int64_t lost_gpu_hours() const { return std::llround(lost_gpu_seconds / 3600); }
 };

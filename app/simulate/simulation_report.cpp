@@ -114,6 +114,7 @@ Json simulation_tree(const SimulationReport& report) {
            {"errors", report.errors},
            {"warnings", report.warnings}};
   if (report.comparison) out["history"] = comparison_json(*report.comparison);
+  for (const auto& workload : result.ring) out["evictionRing"].push_back(workload->key());
   if (result.stopped) out["interrupted"] = true;
   return out;
 }

@@ -61,6 +61,9 @@ class Life {
     const Gang* found = engine_->cycle().look().gangs.find(gang);
     return std::string(found != nullptr ? phase_name(found->phase) : "Finished");
   }
+  std::size_t pods_of_planner() const {
+    return engine_->planner().worlds().current().others().counted.size();
+  }
   /// GPUs in use for planner, shards, ledger and quota root, which must agree.
   std::int64_t gpus() const {
     const ClusterUsage& books = engine_->planner().worlds().current();
@@ -264,6 +267,21 @@ TEST(Lifecycle, NothingIsPlannedFromAHoldUntilTheNextInstant) {
   EXPECT_EQ(life.phase(kOther), "Pending");
   life.tell(Advance{0});
   EXPECT_EQ(life.phase(kOther), "Admitted");
+}
+
+TEST(Lifecycle, InputsDoNotPileUpDuringALongHold) {
+  Life life;
+  life.tell({Life::submit(kGang, 1), Hold{}});
+  for (std::size_t count = 1; count <= 50; ++count) {
+    PodRecord pod;
+    pod.name = "p" + std::to_string(count);
+    pod.node = topology::AskedText("h1");
+    life.tell({PodUpdate{pod}, Hold{}});
+    ASSERT_LT(count - life.pods_of_planner(), 8U);
+    ASSERT_EQ(life.phase(), "Pending");
+  }
+  life.tell(Advance{0});
+  EXPECT_EQ(life.phase(), "Admitted");
 }
 
 /// The first reason stands, and so does its back-off.
