@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/objects/pod_request.h"
 
+#include <unordered_map>
+
 #include "ingest/fields/field_text.h"
 
 namespace tessera::ingest {
@@ -69,6 +71,27 @@ PodResources read_pod_resources(FieldReader& context, const ObjectHeader& header
 topology::Amounts effective_request(FieldReader& context, const ObjectHeader& header,
                                     reader::Value spec, const std::string& path) {
   return read_pod_resources(context, header, spec, path).effective_request();
+}
+
+topology::Amounts request_in_use(reader::Value pod) {
+  FieldReader unused;  // The reader of the pod reports the faults of its spec.
+  PodResources resources = read_pod_resources(unused, {}, pod["spec"], "spec");
+  const auto raise = [&](std::vector<ContainerResources>& containers, reader::Value specs,
+                         reader::Value statuses) {
+    std::unordered_map<std::string_view, reader::Value> by_name;
+    for (reader::Value each = statuses.first(); each; each = each.next())
+      by_name.emplace(each["name"].text(), each);
+    reader::Value spec = specs.first();
+    for (std::size_t i = 0; i < containers.size() && !by_name.empty(); ++i, spec = spec.next()) {
+      const reader::Value status = by_name[spec["name"].text()];
+      topology::Amounts& requests = containers[i].requests = containers[i].asked();
+      requests.raise_to(unused.asked_amounts({}, status["resources"], "requests", "status"));
+      requests.raise_to(unused.asked_amounts({}, status, "allocatedResources", "status"));
+    }
+  };
+  raise(resources.containers, pod["spec"]["containers"], pod["status"]["containerStatuses"]);
+  raise(resources.inits, pod["spec"]["initContainers"], pod["status"]["initContainerStatuses"]);
+  return resources.effective_request();
 }
 
 }  // namespace tessera::ingest

@@ -23,4 +23,8 @@ PodResources read_pod_resources(FieldReader& context, const ObjectHeader& header
 topology::Amounts effective_request(FieldReader& context, const ObjectHeader& header,
                                     reader::Value spec, const std::string& path);
 
+/// Returns what a bound pod uses of its node. During a resize, each container counts with the
+/// larger of the requests in its spec and in its status.
+topology::Amounts request_in_use(reader::Value pod);
+
 }  // namespace tessera::ingest
