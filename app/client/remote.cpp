@@ -7,9 +7,11 @@
 #include <cstdlib>
 #include <cstring>
 #include <fstream>
+#include <iomanip>
 #include <nlohmann/json.hpp>
 #include <sstream>
 #include <thread>
+#include <utility>
 
 #include "app/console/file_writer.h"
 #include "app/console/terminal.h"
@@ -34,6 +36,15 @@ http::Target target_of(const ServerFlags& flags) {
   if (!file.empty() && !(std::ifstream(file) >> out.token))
     throw CommandError(Exit::kInvalid, file + ": holds no token, or cannot be read");
   return out;
+}
+
+/// Prints the text of a header `299 - "TEXT"`, unless it was the last one printed.
+void show_warning(const std::string& header) {
+  static std::string last;
+  if (header.empty() || std::exchange(last, header) == header) return;
+  std::string code, agent, text;
+  std::istringstream(header) >> code >> agent >> std::quoted(text);
+  std::fprintf(stderr, "warning   %s\n", printable(text).c_str());
 }
 
 }  // namespace
@@ -64,6 +75,7 @@ http::Response Remote::call(const http::Request& request, const http::Client::Pi
   const std::string& server = client_.target().server;
   for (int tries = 1;; ++tries) {
     Result<http::Response> response = client_.call(request, pieces);
+    if (response && request.method == "GET") show_warning(response->header("Warning"));
     if (response && response->code < 300) return *std::move(response);
     const int code = response ? response->code : 503;
     std::string message = response ? api::text_at(api::json_of(response->body), "message") : "";

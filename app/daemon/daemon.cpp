@@ -5,13 +5,12 @@
 #include <systemd/sd-daemon.h>
 #include <unistd.h>
 
-#include <chrono>
 #include <csignal>
 #include <cstdlib>
-#include <future>
 #include <mutex>
 #include <utility>
 
+#include "app/daemon/stop_watchdog.h"
 #include "server/http/clocks.h"
 #include "server/http/poster.h"
 #include "server/routes/router.h"
@@ -41,15 +40,16 @@ class Daemon {
 
   /// The lock comes first, so that a second server names the first, and not a port.
   Result<void> start(const TestHooks& hooks) {
-    liveness_ = hooks.service.liveness;
-    for (Router* each : {&api_, &metrics_}) each->watch(liveness_);
+    for (Router* each : {&api_, &metrics_}) each->watch(hooks.service.liveness);
     if (config_.cluster) {
-      connector_.emplace(*config_.cluster, config_.settings);
+      connector_.emplace();
       for (Router* each : {&api_, &metrics_})
-        each->follow_cluster([this] { return connector_->ready(); });
+        each->follow_cluster([this] { return connector_->status(); });
     }
     take_config();
     auto store = Journal::open(config_.settings.data_dir, hooks.store);
+    if (!store && sets_aside(store.error()))
+      store = Journal::open(config_.settings.data_dir, hooks.store);
     if (!store) return fail(store.error());
     if (Result<void> listening = listen(); !listening) return listening;
     ServiceOptions options = hooks.service;
@@ -62,11 +62,16 @@ class Daemon {
       for (const auto& each : listeners_) each->wake_streams();
     };
     if (connector_) options.on_commit = [this](Commit& commit) { connector_->take(commit); };
-    auto service =
-        Service::start(*std::move(store), config_.setup, config_.settings, std::move(options));
+    const auto start_with = [&](std::unique_ptr<Journal> journal) {
+      return Service::start(std::move(journal), config_.setup, config_.settings, options);
+    };
+    auto service = start_with(*std::move(store));
+    if (!service && sets_aside(service.error()))
+      service = Journal::open(config_.settings.data_dir, hooks.store).and_then(start_with);
     if (!service) return fail(service.error());
     service_ = *std::move(service);
-    if (connector_) connector_->start(*service_);
+    if (connector_)
+      connector_->start(*config_.cluster, config_.settings, *service_, options.liveness);
     for (Router* each : {&api_, &metrics_}) each->serve(service_.get());
     write_log(
         LogLevel::kInfo,
@@ -105,7 +110,7 @@ class Daemon {
     for (Router* each : {&api_, &metrics_}) each->serve(nullptr);
     poster_.stop();
     if (connector_) connector_->stop();
-    const bool whole = !service_ || stop_service();
+    const bool whole = !service_ || service_->stop();
     for (const auto& done : reloads_) done(fail(ErrorCode::kConflict, "the server stops"));
     listeners_.clear();
     service_ = nullptr;
@@ -113,15 +118,16 @@ class Daemon {
   }
 
  private:
-  /// A stalled engine never ends its turn. Ending the process then loses nothing that was answered.
-  bool stop_service() {
-    std::future<bool> stopped = std::async(std::launch::async, [this] { return service_->stop(); });
-    while (stopped.wait_for(std::chrono::milliseconds(200)) != std::future_status::ready) {
-      if (!liveness_->stalled(config_.settings.liveness_timeout)) continue;
-      write_log(LogLevel::kError, "stopped without a snapshot: the engine makes no progress");
-      std::_Exit(static_cast<int>(app::Exit::kInternal));
-    }
-    return stopped.get();
+  /// A replica in a cluster needs nothing from its journal. Returns true if the journal was damaged
+  /// and is out of the way now.
+  bool sets_aside(const Error& error) const {
+    if (!config_.cluster || error.code != ErrorCode::kInternal) return false;
+    const Result<std::string> folder = Journal::set_aside(config_.settings.data_dir);
+    write_log(LogLevel::kWarning,
+              folder ? "the journal is moved to " + *folder +
+                           ", and this replica starts empty. The fault was: " + error.text()
+                     : folder.error().text());
+    return folder.has_value();
   }
 
   void take_config() {
@@ -189,10 +195,9 @@ class Daemon {
   Router api_{[this](auto done) { ask_for_reload(std::move(done)); }};
   Router metrics_{nullptr, true, metrics_are_open()};
   http::Poster poster_;
-  std::optional<kubernetes::Connector> connector_;
+  std::optional<kubernetes::ClusterLink> connector_;
   std::vector<std::unique_ptr<http::Listener>> listeners_;
   std::unique_ptr<Service> service_;
-  std::shared_ptr<const Liveness> liveness_;
   std::mutex mutex_;
   std::vector<std::function<void(Result<void>)>> reloads_;  // of clients that wait
 };
@@ -218,9 +223,13 @@ app::Exit serve(const ServeFlags& flags, ServerConfig config, const TestHooks& h
   const sigset_t signals = our_signals();
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
   allow_many_files();
+  // Kubernetes sends SIGKILL after 30 seconds.
+  StopWatchdog watchdog(hooks.service.liveness, config.settings.liveness_timeout,
+                        25 * config::kNanosPerSecond);
   Daemon daemon(flags, std::move(config));
   const Result<void> started = daemon.start(hooks);
   if (started) daemon.run();
+  watchdog.note_stop();
   const bool whole = daemon.stop();
   if (!started) {
     write_log(LogLevel::kError, started.error().text());

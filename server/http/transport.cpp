@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstring>
 #include <deque>
 #include <map>
 #include <mutex>
@@ -18,6 +19,7 @@
 
 #include "server/http/clocks.h"
 #include "server/http/curl_setup.h"
+#include "server/http/no_proxy.h"
 
 namespace tessera::http {
 
@@ -47,13 +49,14 @@ class Transfer {
     }
     for (const std::string& line : exchange_.headers)
       headers_ = curl_slist_append(headers_, line.c_str());
+    if (exchange_.channel) use(*exchange_.channel);
     curl_easy_setopt(curl_, CURLOPT_HTTPHEADER, headers_);
     curl_easy_setopt(curl_, CURLOPT_TIMEOUT_MS, long{exchange_.timeout / kNanosPerMilli});
     curl_easy_setopt(curl_, CURLOPT_ERRORBUFFER, fault_.data());
     curl_easy_setopt(curl_, CURLOPT_WRITEFUNCTION, receive);
     curl_easy_setopt(curl_, CURLOPT_WRITEDATA, this);
     curl_easy_setopt(curl_, CURLOPT_PRIVATE, this);
-    if (exchange_.channel) use(*exchange_.channel);
+    if (exchange_.accepts_gzip) curl_easy_setopt(curl_, CURLOPT_ACCEPT_ENCODING, "gzip");
     curl_multi_add_handle(multi_, curl_);
   }
   ~Transfer() {
@@ -91,6 +94,7 @@ class Transfer {
       if (!pem.empty()) curl_easy_setopt(curl_, option, &blob);
     };
     set_pem(CURLOPT_CAINFO_BLOB, channel.authority);
+    set_pem(CURLOPT_PROXY_CAINFO_BLOB, channel.authority);
     set_pem(CURLOPT_SSLCERT_BLOB, channel.certificate);
     set_pem(CURLOPT_SSLKEY_BLOB, channel.key);
     if (!channel.authority.empty()) {
@@ -101,10 +105,28 @@ class Transfer {
       curl_easy_setopt(curl_, CURLOPT_SSL_VERIFYPEER, 0L);
       curl_easy_setopt(curl_, CURLOPT_SSL_VERIFYHOST, 0L);
     }
-    if (!channel.proxy.empty()) curl_easy_setopt(curl_, CURLOPT_PROXY, channel.proxy.c_str());
-    if (channel.connect_to.empty()) return;
-    connect_to_ = curl_slist_append(nullptr, ("::" + channel.connect_to).c_str());
+    if (!channel.server_name.empty()) use_server_name(channel.server_name);
+    if (channel.proxy.empty()) return;
+    curl_easy_setopt(curl_, CURLOPT_PROXY, channel.proxy.c_str());
+    curl_easy_setopt(curl_, CURLOPT_NOPROXY, "");
+  }
+
+  /// libcurl takes the name for TLS from the URL. The connection, the header Host and NO_PROXY must
+  /// still use the real host.
+  void use_server_name(const std::string& name) {
+    const std::string& url = exchange_.url;
+    const UrlParts real = parts_of(url);
+    const std::size_t path = std::min(url.find('/', std::strlen("https://")), url.size());
+    const bool is_ipv6 = name.find(':') != std::string::npos && name[0] != '[';
+    curl_easy_setopt(
+        curl_, CURLOPT_URL,
+        ("https://" + (is_ipv6 ? "[" + name + "]" : name) + ":" + real.port + url.substr(path))
+            .c_str());
+    connect_to_ = curl_slist_append(nullptr, ("::" + real.host + ":" + real.port).c_str());
     curl_easy_setopt(curl_, CURLOPT_CONNECT_TO, connect_to_);
+    headers_ = curl_slist_append(
+        headers_, ("Host: " + real.host + (real.port == "443" ? "" : ":" + real.port)).c_str());
+    curl_easy_setopt(curl_, CURLOPT_NOPROXY, skips_proxy(no_proxy_list(), real) ? "*" : "");
   }
 
   CURLM* multi_;

@@ -24,7 +24,7 @@ struct Channel {
   std::string authority;         // PEM; empty: the system's authorities
   std::string certificate, key;  // PEM, of the client
   bool insecure = false;         // the server's certificate is not verified
-  std::string connect_to;        // HOST:PORT, in place of that of the URL
+  std::string server_name;       // used for TLS in place of the URL's host
   std::string proxy;             // empty: the environment decides
 };
 
@@ -35,6 +35,7 @@ struct Exchange {
   std::shared_ptr<const Channel> channel = {};
   /// If it is set, it takes the body of a success as it arrives.
   std::function<void(std::string_view)> pieces = {};
+  bool accepts_gzip = false;
 };
 
 class Transport {

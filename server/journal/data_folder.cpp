@@ -96,6 +96,18 @@ bool DataFolder::writable() const {
          (access(journal().c_str(), W_OK) == 0 || errno == ENOENT);
 }
 
+std::string DataFolder::set_aside() const {
+  std::string aside = path_ + "/damaged";
+  make_folder(std::filesystem::absolute(aside), kFolderMode);
+  for (const char* name : {"/watermark", "/journal.db-wal", "/journal.db-shm", "/journal.db"}) {
+    unlink((aside + name).c_str());
+    if (rename((path_ + name).c_str(), (aside + name).c_str()) != 0 && errno != ENOENT)
+      throw StoreFault{std::string("the journal cannot be moved: ") + std::strerror(errno),
+                       ErrorCode::kNoRoom};
+  }
+  return aside;
+}
+
 std::uint64_t DataFolder::log_id() const {
   struct stat found = {};
   return stat((journal() + "-wal").c_str(), &found) == 0 ? found.st_ino : 0;

@@ -28,6 +28,8 @@ class DataFolder {
 
   std::string journal() const { return path_ + "/journal.db"; }
   bool writable() const;
+  /// See Journal::set_aside().
+  std::string set_aside() const;
   /// The inode of the write-ahead log; 0: there is none.
   std::uint64_t log_id() const;
   /// On its disk, for this user. Very many if that is not known.

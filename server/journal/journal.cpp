@@ -359,6 +359,12 @@ Result<std::unique_ptr<Journal>> Journal::open(const std::string& folder,
   return store;
 }
 
+Result<std::string> Journal::set_aside(const std::string& folder) try {
+  return DataFolder(folder, true).set_aside();
+} catch (const StoreFault& fault) {
+  return fail(fault.code, folder + ": " + fault.message);
+}
+
 Result<Stored> Journal::read(From from, const RowSink& take) {
   return state_->guarded([&] { return state_->read(from, take); });
 }

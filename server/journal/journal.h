@@ -39,6 +39,9 @@ class Journal {
   static Result<std::unique_ptr<Journal>> open(const std::string& folder,
                                                const JournalOptions& options = {});
   ~Journal();
+  /// Moves the files of a store that is not open into a subfolder, in place of any that were moved
+  /// there before. Returns that subfolder.
+  static Result<std::string> set_aside(const std::string& folder);
 
   enum class From : std::uint8_t { kLastSnapshot, kOldestRow };
   /// Hands over a snapshot, if one is needed, and all whole turns after it. Before any write.

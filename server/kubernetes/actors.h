@@ -1,36 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
-// Actors: the CAF actors of the connector. CAF stays behind this header.
-//
-// Any thread may call. All actors without a thread of their own share one thread, so they may share
-// objects without a lock. Times are nanoseconds.
+// Actors: the Runtime of the program, with CAF actors and the clocks of the machine. CAF stays
+// behind this header. Any thread may call.
 #pragma once
 
-#include <cstdint>
-#include <functional>
-#include <memory>
+#include "server/kubernetes/runtime.h"
+#include "server/service/liveness.h"
 
 namespace tessera::kubernetes {
 
-inline constexpr std::int64_t kMillisecond = 1'000'000, kSecond = 1000 * kMillisecond;
-
-/// It ends with its last owner.
-class Actor {
+class Actors final : public Runtime {
  public:
-  virtual ~Actor() = default;
-  virtual void post_after(std::int64_t delay, std::function<void()> call) = 0;
-  void post(std::function<void()> call) { post_after(0, std::move(call)); }
-};
-using ActorPtr = std::shared_ptr<Actor>;
+  /// `liveness` watches the thread that the actors share.
+  explicit Actors(
+      std::shared_ptr<server::Liveness> liveness = std::make_shared<server::Liveness>());
+  ~Actors() override;
 
-class Actors {
- public:
-  Actors();
-  ~Actors();
-
-  /// `name` outlives the actor.
-  ActorPtr spawn(const char* name, bool own_thread = false);
-  /// No call runs after it has returned. Later posts are dropped.
-  void stop();
+  ActorPtr spawn(const char* name, bool own_thread) override;
+  void stop() override;
+  std::int64_t now() override { return steady_nanoseconds(); }
+  std::int64_t wall_time() override { return tessera::wall_time(); }
+  std::int64_t random_up_to(std::int64_t most) override;
+  const std::string& identity() const override { return identity_; }
 
  private:
   struct Members;
@@ -38,6 +28,7 @@ class Actors {
   struct System;
   std::shared_ptr<Members> members_;
   std::unique_ptr<System> system_;
+  std::string identity_;
 };
 
 }  // namespace tessera::kubernetes

@@ -3,10 +3,7 @@
 
 #include <algorithm>
 #include <future>
-#include <random>
 
-#include "ingest/fields/timestamp.h"
-#include "server/http/clocks.h"
 #include "server/objects/canonical_text.h"
 #include "topology/nodes/integer.h"
 
@@ -36,25 +33,6 @@ Answer answer_of(Result<http::Response> response) {
 
 }  // namespace
 
-std::int64_t random_up_to(std::int64_t most) {
-  thread_local std::mt19937_64 random{std::random_device()()};
-  return std::uniform_int_distribution<std::int64_t>(0, most)(random);
-}
-
-std::string micro_time() {
-  const std::int64_t now = wall_time();
-  std::string text = ingest::timestamp_text(now);
-  text.back() = '.';
-  return text + std::to_string(1'000'000 + now % kSecond / 1000).substr(1) + "Z";
-}
-
-std::int64_t Backoff::next(const Answer& failure) {
-  constexpr int kMostDoublings = 7;
-  const std::int64_t pause =
-      std::min(100 * kMillisecond << std::min(failures_++, kMostDoublings), 8 * kSecond);
-  return std::max(pause, failure.retry_after) + random_up_to(pause / 4);
-}
-
 std::uint64_t ApiServer::send(Request request, std::function<void(Answer)> done) {
   auto hear = [this, verb = request.verb, resource = request.resource,
                done = std::move(done)](Result<http::Response> response) {
@@ -70,18 +48,13 @@ std::uint64_t ApiServer::send(Request request, std::function<void(Answer)> done)
                          std::move(request.body),  {"Accept: " + request.accept, "Expect:"},
                          request.timeout,          current.channel,
                          std::move(request.pieces)};
+      out.accepts_gzip = request.verb == "list" && credentials_->allows_compression();
       if (!out.body.empty()) out.headers.push_back("Content-Type: " + request.content_type);
       if (!current.token.empty()) out.headers.push_back("Authorization: Bearer " + current.token);
       return out;
     });
   };
   return transport_.send(lane, std::move(prepare), std::move(hear));
-}
-
-std::uint64_t ApiServer::send(Request request, ActorPtr actor, std::function<void(Answer&)> done) {
-  return send(std::move(request), [actor = std::move(actor), done = std::move(done)](Answer got) {
-    actor->post([done, answer = std::move(got)]() mutable { done(answer); });
-  });
 }
 
 Answer ApiServer::call(Request request) {

@@ -3,11 +3,9 @@
 
 #include <utility>
 
-#include "server/http/clocks.h"
-
 namespace tessera::kubernetes {
 
-void read_again(ApiServer& api, Sources& sources, const ActorPtr& actor, const Resource& resource,
+void read_again(ApiClient& api, Sources& sources, const ActorPtr& actor, const Resource& resource,
                 const Name& name, std::function<void(const Answer&)> done) {
   const Reflector* known = sources.find(resource);
   api.send({"get", resource.name(), resource.path(name.namespace_name, name.name)}, actor,
@@ -28,7 +26,7 @@ bool Calls::may_send(const std::string& purpose) {
 }
 
 bool Calls::is_past(std::int64_t time) {
-  if (steady_nanoseconds() >= time) return true;
+  if (now() >= time) return true;
   wake_at(time);
   return false;
 }
@@ -83,8 +81,8 @@ void Calls::finish(const std::string& purpose, std::uint64_t serial, const Answe
     Attempt& attempt = found->second;
     end(attempt);
     const bool first_conflict = answer.code == 409 && attempt.backoff.failures() == 0;
-    const std::int64_t pause = attempt.backoff.next(answer);
-    attempt.not_before = steady_nanoseconds() + (first_conflict ? 0 : pause);
+    const std::int64_t pause = attempt.backoff.next(runtime_, answer);
+    attempt.not_before = now() + (first_conflict ? 0 : pause);
     if (answer.ok()) attempts_.erase(found);
   }
   wake_();
@@ -98,7 +96,7 @@ void Calls::drop_background(const std::string& purpose) {
 }
 
 void Calls::sweep() {
-  const std::int64_t old = steady_nanoseconds() - 60 * kSecond;
+  const std::int64_t old = now() - 60 * kSecond;
   std::erase_if(attempts_, [&](const auto& each) {
     return each.second.number == 0 && each.second.not_before < old;
   });
@@ -107,13 +105,12 @@ void Calls::sweep() {
 void Calls::wake_at(std::int64_t time) {
   if (time >= due_) return;
   due_ = time;
-  actor_->post_after(std::max<std::int64_t>(0, time - steady_nanoseconds()),
-                     [weak = weak_from_this(), time] {
-                       const auto self = weak.lock();
-                       if (!self || self->due_ != time) return;
-                       self->due_ = INT64_MAX;
-                       self->wake_();
-                     });
+  actor_->post_after(std::max<std::int64_t>(0, time - now()), [weak = weak_from_this(), time] {
+    const auto self = weak.lock();
+    if (!self || self->due_ != time) return;
+    self->due_ = INT64_MAX;
+    self->wake_();
+  });
 }
 
 std::function<void()> Calls::in_actor(std::function<void()> call) {

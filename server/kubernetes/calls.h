@@ -27,8 +27,13 @@ class Calls : public std::enable_shared_from_this<Calls> {
   };
 
   /// `wake` runs in `actor` after each answer, and at the times of wake_at().
-  Calls(ApiServer& api, Sources& sources, ActorPtr actor, std::function<void()> wake)
-      : api_(api), sources_(sources), actor_(std::move(actor)), wake_(std::move(wake)) {}
+  Calls(Runtime& runtime, ApiClient& api, Sources& sources, ActorPtr actor,
+        std::function<void()> wake)
+      : runtime_(runtime),
+        api_(api),
+        sources_(sources),
+        actor_(std::move(actor)),
+        wake_(std::move(wake)) {}
 
   /// False while a request for that purpose is under way, or must not be repeated yet.
   bool may_send(const std::string& purpose);
@@ -41,6 +46,8 @@ class Calls : public std::enable_shared_from_this<Calls> {
   std::size_t in_background() const { return in_background_; }
   bool idle() const { return under_way_ == 0; }
 
+  Runtime& runtime() const { return runtime_; }
+  std::int64_t now() const { return runtime_.now(); }
   void wake() { wake_(); }
   /// If that steady time has not come yet, the actor wakes then.
   bool is_past(std::int64_t time);
@@ -62,7 +69,8 @@ class Calls : public std::enable_shared_from_this<Calls> {
   void finish(const std::string& purpose, std::uint64_t serial, const Answer& answer);
   void end(Attempt& attempt);
 
-  ApiServer& api_;
+  Runtime& runtime_;
+  ApiClient& api_;
   Sources& sources_;
   const ActorPtr actor_;
   const std::function<void()> wake_;
@@ -73,7 +81,7 @@ class Calls : public std::enable_shared_from_this<Calls> {
 };
 
 /// Reads the object again, and calls `done` in `actor` when the mirror has it.
-void read_again(ApiServer& api, Sources& sources, const ActorPtr& actor, const Resource& resource,
+void read_again(ApiClient& api, Sources& sources, const ActorPtr& actor, const Resource& resource,
                 const Name& name, std::function<void(const Answer&)> done);
 
 }  // namespace tessera::kubernetes

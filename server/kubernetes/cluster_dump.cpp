@@ -21,7 +21,7 @@ Answer call_patiently(ApiServer& api, const Request& request) {
     Answer answer = api.call(request);
     if ((answer.code != 429 && answer.code < 500) || backoff.failures() == kMostTries)
       return answer;
-    std::this_thread::sleep_for(std::chrono::nanoseconds(backoff.next(answer)));
+    std::this_thread::sleep_for(std::chrono::nanoseconds(backoff.next_exact(answer)));
   }
 }
 
@@ -52,10 +52,16 @@ Dumped dump_resource(ApiServer& api, const Resource& resource, const DumpSink& s
   return {};
 }
 
+/// A kind whose conversion webhook is down gets 429 or a server error.
+bool may_skip(const Resource& resource, int code) {
+  if (resource.is("", "Node")) return false;
+  return code == 403 || ((code == 429 || code >= 500) && resource != pod_resource());
+}
+
 }  // namespace
 
 Dumped dump_cluster(const Access& access, const DumpSink& sink) {
-  ApiServer api(std::make_shared<Credentials>(access), 1);
+  ApiServer api(std::make_shared<Credentials>(access, Credentials::kNoTimeout), 1);
   std::set<std::string> done;
   bool has_workloads = false;
   const DumpSink noting{
@@ -66,18 +72,22 @@ Dumped dump_cluster(const Access& access, const DumpSink& sink) {
       sink.skipped};
   for (std::size_t kinds = 0; kinds != live::api_kinds().size();) {
     kinds = live::api_kinds().size();
-    auto served = discover(api);
-    if (!served) return tl::unexpected(served.error());
-    served->push_back(gang_resource());
-    std::stable_partition(served->begin(), served->end(),
+    auto found = discover([&](const Request& request) { return call_patiently(api, request); });
+    if (!found) return tl::unexpected(found.error());
+    for (const Discovery::Failure& each : found->failures) {
+      if (done.insert(each.group + "/" + each.version).second) sink.skipped(each.text());
+    }
+    std::vector<Resource>& served = found->served;
+    served.push_back(gang_resource());
+    std::stable_partition(served.begin(), served.end(),
                           [](const Resource& each) { return each.kind == "ResourceInterface"; });
-    for (const Resource& resource : *served) {
+    for (const Resource& resource : served) {
       // Where Kueue runs, its own Workloads stand for the jobs.
       if (!done.insert(resource.name()).second || (resource == gang_resource() && has_workloads))
         continue;
       Dumped dumped = dump_resource(api, resource, noting);
       if (dumped || dumped.error().code == 404) continue;
-      if (dumped.error().code != 403 || resource.is("", "Node")) return dumped;
+      if (!may_skip(resource, dumped.error().code)) return dumped;
       sink.skipped(resource.name() + " are left out: " + dumped.error().message);
     }
   }

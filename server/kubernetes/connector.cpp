@@ -1,22 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/kubernetes/connector.h"
 
-#include <unistd.h>
-
 #include <algorithm>
-#include <array>
 #include <atomic>
-#include <climits>
 #include <mutex>
 #include <optional>
 #include <utility>
 
 #include "ingest/annotations/annotation_keys.h"
-#include "server/http/clocks.h"
 #include "server/kubernetes/gang_actors.h"
 #include "server/kubernetes/takeover.h"
 #include "server/service/log.h"
-#include "server/service/service.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -24,54 +18,22 @@ namespace {
 using server::LogLevel;
 using server::write_log;
 
-std::string new_identity() {
-  std::array<char, HOST_NAME_MAX + 1> host{};
-  gethostname(host.data(), HOST_NAME_MAX);
-  return host.data() +
-         ("_" + server::hash_text(static_cast<std::uint64_t>(random_up_to(INT64_MAX))));
-}
-
 }  // namespace
-
-/// Logs a missing permission once, and any other kind of failure once a minute. Any thread.
-class FailureLog {
- public:
-  void note(const std::string& verb, const std::string& resource, const Answer& answer) {
-    const bool is_routine =
-        answer.code == 409 || answer.code == 410 ||
-        (answer.code == 404 && verb != "list" && !resource.starts_with("leases")) ||
-        (answer.code == 404 && verb == "get");
-    if (answer.ok() || is_routine) return;
-    const bool of_server = answer.code == 0 || answer.code == 401 || answer.code >= 500;
-    const std::string what = verb + " " + resource;
-    const std::lock_guard lock(mutex_);
-    std::int64_t& quiet_until = quiet_[std::to_string(answer.code) + (of_server ? "" : what)];
-    if (steady_nanoseconds() < quiet_until) return;
-    quiet_until =
-        answer.code == 403 && !answer.rejected() ? INT64_MAX : steady_nanoseconds() + 60 * kSecond;
-    write_log(LogLevel::kWarning,
-              "cannot " + what + ": " + answer.message +
-                  (answer.code == 404 && resource == gang_resource().name()
-                       ? " (install the CustomResourceDefinition of the Helm chart)"
-                       : ""));
-  }
-
- private:
-  std::mutex mutex_;
-  std::map<std::string, std::int64_t> quiet_;
-};
 
 class Connector::State : public Mirror::Listener {
   friend class Connector;
 
  public:
-  State(ConnectorConfig config, config::ServerSettings settings)
-      : config_(std::move(config)), settings_(std::move(settings)) {}
+  State(Ports ports, config::ServerSettings settings)
+      : ports_(ports), settings_(std::move(settings)) {}
 
-  void on_change(const std::string& uid) override { gangs_->wake(uid); }
-  void on_record(const Name& name) override { gangs_->wake_record(name); }
-  void on_node_lost() override { gangs_->check_nodes(); }
-  void on_room() override { gangs_->wake_blocked(); }
+  void on_change(const std::string& uid) override { gangs_.wake(uid); }
+  void on_record(const Name& name) override {
+    stand_ins_.follow(name, term_);
+    gangs_.wake_record(name);
+  }
+  void on_node_lost() override { gangs_.check_nodes(); }
+  void on_room() override { gangs_.wake_blocked(); }
   void on_kinds() override {
     kinds_changed_ = true;
     actor_->post([this] { advance(); });
@@ -83,77 +45,81 @@ class Connector::State : public Mirror::Listener {
 
   bool observes() const { return settings_.mode == "Observe"; }
 
-  void start(server::Service& service) {
-    service_ = &service;
-    metrics_ = &service.meters();
-    metrics_->set_leader(false);
-    feed_.emplace(
-        Feed::Ports{service, actor_, [this] { advance(); }, std::bind_front(&State::report, this)});
-    mirror_.emplace(Mirror::Options{observes() ? "" : settings_.scheduler_name}, *feed_, *this);
-    sources_.emplace(
-        Sources::Ports{{api_, actor_, *mirror_, [this] { advance(); },
-                        [this](const Resource& each) { metrics_->count_relist(each.name()); }},
-                       actors_.spawn("discovery", true),
-                       std::bind_front(&State::follow_kueue, this)},
-        observes());
-    lease_.emplace(
-        settings_, identity_,
-        Lease::Ports{lease_api_, actors_.spawn("lease", true),
-                     [this](std::int64_t term) { actor_->post([this, term] { win(term); }); },
-                     std::bind_front(&State::lose, this)});
-    gangs_.emplace(actors_, actor_,
-                   Leadership{settings_,
-                              identity_,
-                              api_,
-                              *sources_,
-                              *mirror_,
-                              *feed_,
-                              *lease_,
-                              {service, actor_},
-                              *metrics_,
-                              service.catalogue().mark().basis->definitions});
-    calls_ = std::make_shared<Calls>(api_, *sources_, actor_, [this] { send_events(); });
-    started_ = true;
-    actor_->post([this] {
-      feed_->forget_recovered();
-      for (const live::Manifest& each : config_.queue_objects) mirror_->put_default(each);
-      sources_->discover();
-      tick(1);
-    });
-    if (!observes()) lease_->start();
+  void start(const std::vector<live::Manifest>& queue_objects) {
+    if (const auto basis = ports_.scheduler.basis()) follow(*basis);
+    feed_.forget_recovered();
+    for (const live::Manifest& each : queue_objects) mirror_.put_default(each);
+    sources_.discover();
+    tick(1);
+  }
+
+  void follow(const server::Basis& basis) {
+    gangs_.set_definitions(basis.definitions);
+    mirror_.configure(basis.settings);
+  }
+
+  /// Any thread may call.
+  std::string trouble() const {
+    if (std::string text = ports_.scheduler.trouble(); !text.empty()) return text;
+    const std::lock_guard lock(mutex_);
+    return sources_trouble_;
+  }
+
+  /// Reports which kinds can be read, to the Lease, the log, the metrics and the scheduler.
+  void check_sources() {
+    {
+      const std::lock_guard lock(mutex_);
+      sources_trouble_ = sources_.trouble();
+    }
+    const auto before = std::exchange(unavailable_, sources_.unavailable());
+    std::set<std::string> names;
+    for (const auto& [kind, failure] : unavailable_) {
+      names.insert(kind);
+      if (!before.contains(kind))
+        write_log(LogLevel::kWarning, kind + " are unavailable: " + failure);
+    }
+    for (const auto& [kind, failure] : before) {
+      if (!names.contains(kind)) write_log(LogLevel::kInfo, kind + " are no longer unavailable");
+    }
+    ports_.metrics.set_sources(sources_.ages(), std::move(names));
+    // A kind that has just been discovered counts as unreadable until its objects are known.
+    if (phase_ == Phase::kLeading && sources_.loaded() && sources_.visibility() != visibility_)
+      feed_.order({}, visibility_ = sources_.visibility(), [] {});
   }
 
   /// Takes the next step of the start or of a takeover, if all that was asked for is loaded.
   void advance() {
-    if (!feed_->idle()) return;
-    if (kinds_changed_ && sources_->loaded()) {
+    if (!feed_.idle()) return;
+    if (kinds_changed_ && sources_.loaded()) {
       kinds_changed_ = false;
       rediscover_ = true;  // discovery may learn of a new kind a little later than a watch does
-      return sources_->discover();
+      return sources_.discover();
     }
-    if (!sources_->loaded()) return;
+    if (!sources_.loaded()) return;
     const bool reads_otherwise =
-        std::exchange(knew_interfaces_, mirror_->has_interfaces()) != mirror_->has_interfaces();
-    if (!sources_->has_members() || phase_ == Phase::kWon || std::exchange(relists_, false) ||
+        std::exchange(knew_interfaces_, mirror_.has_interfaces()) != mirror_.has_interfaces();
+    if (!sources_.has_members() || phase_ == Phase::kWon || std::exchange(relists_, false) ||
         reads_otherwise) {
       if (phase_ == Phase::kWon) phase_ = Phase::kListing;
       relists_ = false;
-      return sources_->list_members();
+      // Competing from here on saves a first leader from listing all pods twice.
+      if (!sources_.has_members() && !observes()) lease_.start();
+      return sources_.list_members();
     }
     if (!ready_.exchange(true)) write_log(LogLevel::kInfo, "the cluster is loaded");
     if (phase_ != Phase::kListing) return;
     phase_ = Phase::kAdopting;
-    service_->set_sees_claims(sources_->shows_claims());
-    feed_->order(adoptions(*mirror_, gangs_->all()), true, [this] {
+    stand_ins_.add(gangs_.all(), sources_.unavailable());
+    feed_.order(adoptions(mirror_, gangs_.all()), visibility_ = sources_.visibility(), [this] {
       phase_ = Phase::kLeading;
-      gangs_->lead(term_);
+      gangs_.lead(term_);
       send_events();
     });
   }
 
   void win(std::int64_t term) {
-    write_log(LogLevel::kInfo, identity_ + " leads, in term " + std::to_string(term));
-    metrics_->set_leader(true);
+    write_log(LogLevel::kInfo,
+              ports_.runtime.identity() + " leads, in term " + std::to_string(term));
     term_ = term;
     phase_ = Phase::kWon;
     advance();
@@ -161,32 +127,41 @@ class Connector::State : public Mirror::Listener {
 
   void lose(const std::string& holder) {
     write_log(LogLevel::kError, "the Lease is lost" + (holder.empty() ? "" : " to " + holder));
-    metrics_->set_leader(false);
     deposed_ = true;
   }
 
+  void follow_lease(bool held) {
+    ports_.metrics.set_role(held ? server::ClusterRole::kLeader : server::ClusterRole::kStandby);
+    if (!held)
+      write_log(LogLevel::kWarning, "the Lease is not renewed, so this replica stops acting");
+    if (has_led_.exchange(true) && held) write_log(LogLevel::kInfo, "the Lease is renewed again");
+  }
+
   /// Kueue would resume the same jobs.
-  void follow_kueue(const std::vector<Resource>& served) {
-    const bool kueue = std::any_of(served.begin(), served.end(),
+  void follow_kueue(const Discovery& found) {
+    const bool kueue = found.hides(live::workload_kind()) ||
+                       std::any_of(found.served.begin(), found.served.end(),
                                    [](const Resource& each) { return each.stored->is_workload(); });
-    if (mirror_->set_resumes_queued(settings_.suspended_jobs == "Manage" ||
-                                    (settings_.suspended_jobs == "Auto" && !kueue)))
+    if (mirror_.set_resumes_queued(settings_.suspended_jobs == "Manage" ||
+                                   (settings_.suspended_jobs == "Auto" && !kueue)))
       relists_ = true;
   }
 
   void tick(std::int64_t seconds) {
     constexpr std::int64_t kBetweenDiscoveries = 300, kBetweenSweeps = 10;
-    if (std::exchange(rediscover_, false) || seconds % kBetweenDiscoveries == 0)
-      sources_->discover();
+    if (std::exchange(rediscover_, false) ||
+        seconds % (sources_.has_skipped_groups() ? kBetweenSweeps : kBetweenDiscoveries) == 0)
+      sources_.refresh();
+    check_sources();
     if (seconds % kBetweenSweeps == 0 && phase_ == Phase::kLeading) report_seatless();
     actor_->post_after(kSecond, [this, seconds] { tick(seconds + 1); });
   }
 
   void read_pod_again(const Name& name, Backoff backoff) {
-    read_again(api_, *sources_, actor_, pod_resource(), name,
+    read_again(ports_.api, sources_, actor_, pod_resource(), name,
                [this, name, backoff](const Answer& answer) mutable {
                  if (answer.ok() || answer.code == 404) return;
-                 const std::int64_t pause = backoff.next(answer);
+                 const std::int64_t pause = backoff.next(ports_.runtime, answer);
                  actor_->post_after(pause,
                                     [this, name, backoff] { read_pod_again(name, backoff); });
                });
@@ -211,8 +186,8 @@ class Connector::State : public Mirror::Listener {
 
   void report_seatless() {
     std::unordered_set<std::string> known;
-    for (const Pod* pod : mirror_->seatless()) {
-      if (steady_nanoseconds() - pod->since < 10 * kSecond) continue;
+    for (const auto& [key, pod] : mirror_.seatless()) {
+      if (ports_.runtime.now() - pod->since < 10 * kSecond) continue;
       known.insert(pod->uid);
       if (seatless_.contains(pod->uid)) continue;
       events_.add({pod->name.namespace_name,
@@ -226,69 +201,94 @@ class Connector::State : public Mirror::Listener {
   }
 
   void send_events() {
-    if (phase_ == Phase::kLeading) events_.send(*calls_);
-  }
-
-  ApiServer::Observer observer() {
-    return [this](const std::string& verb, const std::string& resource, const Answer& answer) {
-      metrics_->count_request(verb, answer.code);
-      failures_.note(verb, resource, answer);
-    };
+    if (phase_ == Phase::kLeading && lease_.is_held()) events_.send(*calls_);
   }
 
   // Any thread.
-  const ConnectorConfig config_;
+  const Ports ports_;
   const config::ServerSettings settings_;
-  const std::string identity_ = new_identity();
-  std::atomic<bool> started_ = false, ready_ = false, deposed_ = false;
-  server::Metrics* metrics_ = nullptr;
-  FailureLog failures_;
-  Actors actors_;
-  const ActorPtr actor_ = actors_.spawn("connector");
-  const std::shared_ptr<Credentials> credentials_ = std::make_shared<Credentials>(config_.access);
-  ApiServer api_{credentials_, static_cast<std::size_t>(settings_.max_requests_in_flight),
-                 observer()};
-  ApiServer lease_api_{credentials_, 1, observer()};
-  std::optional<Lease> lease_;
+  std::atomic<bool> ready_ = false, deposed_ = false, has_led_ = false;
+  mutable std::mutex mutex_;  // of sources_trouble_
+  std::string sources_trouble_;
+  const ActorPtr actor_ = ports_.runtime.spawn("connector", false);
+  Lease lease_{settings_,
+               {ports_.runtime, ports_.lease_api, ports_.runtime.spawn("lease", true),
+                [this](std::int64_t term) { actor_->post([this, term] { win(term); }); },
+                std::bind_front(&State::lose, this), std::bind_front(&State::follow_lease, this),
+                [this] { return trouble(); }}};
 
   // Of the shared thread.
-  std::optional<Feed> feed_;
-  std::optional<Mirror> mirror_;
-  server::Service* service_ = nullptr;
-  std::optional<Sources> sources_;
-  std::optional<GangActors> gangs_;
-  std::shared_ptr<Calls> calls_;
-  Events events_{identity_, 1000};
-  std::unordered_set<std::string> seatless_;  // uids of pods that have got their Event
+  Feed feed_{{ports_.runtime, ports_.scheduler, actor_, [this] { advance(); },
+              std::bind_front(&State::report, this)}};
+  Mirror mirror_{{observes() ? "" : settings_.scheduler_name}, ports_.runtime, feed_, *this};
+  Sources sources_{
+      {{ports_.runtime, ports_.api, actor_, mirror_, [this] { check_sources(), advance(); },
+        [this](const Resource& each) { ports_.metrics.count_relist(each.name()); }},
+       ports_.runtime.spawn("discovery", true),
+       std::bind_front(&State::follow_kueue, this)},
+      observes()};
+  GangActors gangs_{actor_,
+                    {settings_, ports_.runtime, ports_.api, sources_, mirror_, feed_, lease_,
+                     Summaries(ports_.runtime, ports_.scheduler, actor_), ports_.metrics,
+                     [this](Event event) { events_.add(std::move(event)), send_events(); }}};
+  StandIns stand_ins_{mirror_, feed_};
+  const std::shared_ptr<Calls> calls_ = std::make_shared<Calls>(
+      ports_.runtime, ports_.api, sources_, actor_, [this] { send_events(); });
+  Events events_{10'000};
+  std::map<std::string, std::string> unavailable_;  // as of the last check
+  server::Visibility visibility_;                   // as the scheduler knows it
+  std::unordered_set<std::string> seatless_;        // uids of pods that have got their Event
   Phase phase_ = Phase::kStandby;
   std::int64_t term_ = 0;
   bool kinds_changed_ = true, rediscover_ = false, relists_ = false, knew_interfaces_ = false;
 };
 
-Connector::Connector(ConnectorConfig config, const config::ServerSettings& settings)
-    : state_(std::make_unique<State>(std::move(config), settings)) {}
-Connector::~Connector() { stop(); }
+Connector::Connector(Ports ports, const config::ServerSettings& settings)
+    : state_(std::make_unique<State>(ports, settings)) {
+  ports.metrics.set_role(state_->observes() ? server::ClusterRole::kObserver
+                                            : server::ClusterRole::kStandby);
+}
+Connector::~Connector() = default;
 
 void Connector::take(server::Commit& commit) {
-  if (!state_->started_ || (commit.gangs.empty() && commit.seats.empty() && !commit.basis)) return;
+  if (commit.gangs.empty() && commit.seats.empty() && !commit.basis) return;
   state_->actor_->post([s = state_.get(), gangs = std::move(commit.gangs),
                         seats = std::move(commit.seats), basis = commit.basis] {
-    if (basis) s->gangs_->set_definitions(basis->definitions);
+    if (basis) s->follow(*basis);
     for (const server::Commit::GangChange& change : gangs)
-      s->gangs_->take(change.before, change.after);
-    for (const core::GangSeat& seat : seats) s->mirror_->seat(seat);
+      s->gangs_.take(change.before, change.after);
+    for (const core::GangSeat& seat : seats) s->mirror_.seat(seat);
   });
 }
 
-void Connector::start(server::Service& service) { state_->start(service); }
-bool Connector::ready() const { return state_->ready_; }
+void Connector::start(std::vector<live::Manifest> queue_objects) {
+  state_->actor_->post(
+      [s = state_.get(), objects = std::move(queue_objects)] { s->start(objects); });
+}
+
+ReplicaStatus Connector::status() const {
+  const bool leads = state_->lease_.is_held();
+  ReplicaStatus out{state_->observes() ? "observer"
+                    : leads            ? "leader"
+                                       : "standby",
+                    state_->lease_.holder(), state_->trouble()};
+  if (!leads && out.leader == state_->ports_.runtime.identity()) out.leader.clear();
+  if (!out.trouble.empty()) return out;
+  if (!state_->ready_) {
+    out.trouble = "the cluster is not loaded yet";
+  } else if (state_->has_led_ && !leads) {
+    out.trouble = "the Lease cannot be renewed";
+  }
+  return out;
+}
+
 bool Connector::deposed() const { return state_->deposed_; }
 
 void Connector::stop() {
-  state_->api_.stop();
-  state_->actors_.stop();
-  if (state_->started_.exchange(false) && !state_->observes()) state_->lease_->give_back();
-  state_->lease_api_.stop();
+  state_->ports_.api.stop();
+  state_->ports_.runtime.stop();
+  if (!state_->observes()) state_->lease_.give_back();
+  state_->ports_.lease_api.stop();
 }
 
 }  // namespace tessera::kubernetes

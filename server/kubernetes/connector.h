@@ -5,41 +5,41 @@
 //   API server -> [ reflectors ] -> mirror -> feed -> Service -> commits -> [ gang actors ] -> API
 //   server
 //
-// Any thread may call. It must outlive the service, and stop before it.
+// Any thread may call. It reaches the world only through its ports, which outlive it.
 #pragma once
 
 #include <memory>
 #include <vector>
 
 #include "config/server_settings.h"
-#include "server/kubernetes/kubeconfig.h"
-#include "server/objects/object.h"
-
-namespace tessera::server {
-class Service;
-struct Commit;
-}  // namespace tessera::server
+#include "server/kubernetes/api_client.h"
+#include "server/kubernetes/replica_status.h"
+#include "server/kubernetes/scheduler_port.h"
+#include "server/service/metrics.h"
 
 namespace tessera::kubernetes {
 
-struct ConnectorConfig {
-  Access access;
-  std::vector<live::Manifest> queue_objects;  // of kubernetes.queueFiles
-};
-
 class Connector {
  public:
-  Connector(ConnectorConfig config, const config::ServerSettings& settings);
+  struct Ports {
+    Runtime& runtime;
+    ApiClient& api;
+    ApiClient& lease_api;  // It has its own connections, so that a busy replica still renews.
+    SchedulerPort& scheduler;
+    server::Metrics& metrics;
+  };
+
+  Connector(Ports ports, const config::ServerSettings& settings);
   ~Connector();
 
-  /// For ServiceOptions::on_commit.
+  /// `queue_objects` are those of kubernetes.queueFiles.
+  void start(std::vector<live::Manifest> queue_objects);
+  /// Takes each commit of the scheduler when it is durable.
   void take(server::Commit& commit);
-  void start(server::Service& service);
-  /// The first lists are loaded.
-  bool ready() const;
+  ReplicaStatus status() const;
   /// This process led, and has found another holder of the Lease.
   bool deposed() const;
-  /// Stops writing, and then gives the Lease back.
+  /// Stops the runtime and the clients, and gives the Lease back.
   void stop();
 
  private:

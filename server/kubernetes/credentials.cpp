@@ -2,6 +2,8 @@
 #include "server/kubernetes/credentials.h"
 
 #include <fcntl.h>
+#include <openssl/err.h>
+#include <openssl/pem.h>
 #include <poll.h>
 #include <spawn.h>
 #include <sys/wait.h>
@@ -17,7 +19,7 @@
 #include "ingest/fields/timestamp.h"
 #include "server/api/api_json.h"
 #include "server/http/clocks.h"
-#include "server/kubernetes/actors.h"
+#include "server/kubernetes/runtime.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -59,7 +61,7 @@ int start_plugin(ExecPlugin plugin, int output, pid_t& child) {
 }
 
 /// What the plugin prints.
-Result<std::string> run_plugin(const ExecPlugin& plugin) {
+Result<std::string> run_plugin(const ExecPlugin& plugin, std::int64_t timeout) {
   constexpr std::size_t kMostBytes = std::size_t{1} << 20U;
   constexpr int kPollMilliseconds = 10;
   const auto failure = [&](const std::string& why) {
@@ -70,13 +72,17 @@ Result<std::string> run_plugin(const ExecPlugin& plugin) {
   pid_t child = 0;
   const int fault = start_plugin(plugin, ends[1], child);
   close(ends[1]);
-  if (fault != 0) return close(ends[0]), failure(std::strerror(fault));
-  const std::int64_t deadline = steady_nanoseconds() + 60 * kSecond;
+  if (fault != 0) {
+    close(ends[0]);
+    const bool has_hint = fault == ENOENT && !plugin.install_hint.empty();
+    return failure(std::strerror(fault) + (has_hint ? ". " + plugin.install_hint : ""));
+  }
+  const std::int64_t began = steady_nanoseconds();
   std::string text;
   int status = 0;
   bool ended = false;
   for (pollfd output{ends[0], POLLIN, 0};
-       steady_nanoseconds() < deadline && text.size() < kMostBytes;) {
+       steady_nanoseconds() - began < timeout && text.size() < kMostBytes;) {
     if (std::array<char, 4096> piece{}; poll(&output, 1, kPollMilliseconds) > 0) {
       const ssize_t size = read(ends[0], piece.data(), piece.size());
       if (size > 0) text.append(piece.data(), static_cast<std::size_t>(size));
@@ -91,17 +97,37 @@ Result<std::string> run_plugin(const ExecPlugin& plugin) {
   if (!ended) {
     kill(child, SIGKILL);
     waitpid(child, nullptr, 0);
-    return failure("it took more than a minute, or printed more than 1 MiB");
+    return failure(text.size() >= kMostBytes
+                       ? "it printed more than 1 MiB"
+                       : "it took more than " + std::to_string(timeout / kSecond) + " seconds");
   }
   if (status == 0) return text;
   return failure(WIFEXITED(status) ? "it ended with exit " + std::to_string(WEXITSTATUS(status))
                                    : "a signal ended it");
 }
 
+bool key_matches_certificate(const http::Channel& channel) {
+  const auto reader_of = [](const std::string& pem) {
+    return std::unique_ptr<BIO, decltype(&BIO_free)>(BIO_new_mem_buf(pem.c_str(), -1), BIO_free);
+  };
+  std::string no_password;  // Without one, OpenSSL would ask at the terminal.
+  X509* certificate =
+      PEM_read_bio_X509(reader_of(channel.certificate).get(), nullptr, nullptr, no_password.data());
+  EVP_PKEY* key =
+      PEM_read_bio_PrivateKey(reader_of(channel.key).get(), nullptr, nullptr, no_password.data());
+  const bool matches =
+      certificate != nullptr && key != nullptr && X509_check_private_key(certificate, key) == 1;
+  X509_free(certificate);
+  EVP_PKEY_free(key);
+  ERR_clear_error();
+  return matches;
+}
+
 }  // namespace
 
-Credentials::Credentials(Access access)
+Credentials::Credentials(Access access, std::int64_t plugin_timeout)
     : access_(std::move(access)),
+      plugin_timeout_(plugin_timeout),
       current_{access_.token, std::make_shared<http::Channel>(access_.channel)} {}
 
 Result<Credentials::Current> Credentials::get() {
@@ -123,16 +149,26 @@ void Credentials::expire() {
   expires_ = 0;
 }
 
+/// While only one of the two files has been replaced, the last pair stays.
+void Credentials::reload_certificate() {
+  if (access_.certificate_file.empty() && access_.key_file.empty()) return;
+  auto channel = std::make_shared<http::Channel>(*current_.channel);
+  channel->certificate = small_file(access_.certificate_file).value_or(channel->certificate);
+  channel->key = small_file(access_.key_file).value_or(channel->key);
+  if (key_matches_certificate(*channel)) current_.channel = std::move(channel);
+}
+
 Result<void> Credentials::renew() {
   if (!access_.exec) {
     // While the file is being replaced, the last token stays.
     std::string token;
     if (!access_.token_file.empty() && std::ifstream(access_.token_file) >> token)
       current_.token = token;
+    reload_certificate();
     expires_ = wall_time() + 60 * kSecond;
     return {};
   }
-  const Result<std::string> printed = run_plugin(*access_.exec);
+  const Result<std::string> printed = run_plugin(*access_.exec, plugin_timeout_);
   if (!printed) return fail(printed.error());
   const api::Json answer = api::json_of(*printed);
   const std::string token = api::text_at(answer, "status.token"),

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "server/kubernetes/kubeconfig.h"
+#include "server/kubernetes/runtime.h"
 
 namespace tessera::kubernetes {
 
@@ -20,17 +21,24 @@ class Credentials {
     std::shared_ptr<const http::Channel> channel;
   };
 
-  explicit Credentials(Access access);
+  /// A command waits for as long as its user needs to log in.
+  static constexpr std::int64_t kNoTimeout = INT64_MAX;
+
+  /// An exec plugin is killed after `plugin_timeout` nanoseconds.
+  explicit Credentials(Access access, std::int64_t plugin_timeout = 60 * kSecond);
 
   const std::string& server() const { return access_.server; }
+  bool allows_compression() const { return access_.allows_compression; }
   Result<Current> get();
   /// The server has answered 401, so the next get() renews them.
   void expire();
 
  private:
   Result<void> renew();
+  void reload_certificate();
 
   const Access access_;
+  const std::int64_t plugin_timeout_;
   std::mutex mutex_;
   Current current_;
   Result<void> renewal_;  // the last one

@@ -12,17 +12,19 @@ namespace {
 
 using Asked = tl::expected<void, Answer>;
 
-Asked get_document(ApiServer& api, const std::string& path, reader::Document& out) {
-  Answer answer = api.call({"get", "discovery", path});
+Asked get_document(const CallApi& call, const std::string& path, reader::Document& out) {
+  Answer answer =
+      call({.verb = "get", .resource = "discovery", .path = path, .timeout = 30 * kSecond});
   if (!answer.ok()) return tl::unexpected(std::move(answer));
   if (live::read_shallow(std::move(answer.body), out)) return {};
   return tl::unexpected(Answer{0, "", path + " does not answer as a Kubernetes API server does"});
 }
 
-Asked add_served(ApiServer& api, const std::string& group, const std::string& version,
+Asked add_served(const CallApi& call, const std::string& group, const std::string& version,
                  std::vector<Resource>& found) {
   reader::Document list;
-  Asked got = get_document(api, group.empty() ? "/api/v1" : "/apis/" + group + "/" + version, list);
+  Asked got =
+      get_document(call, group.empty() ? "/api/v1" : "/apis/" + group + "/" + version, list);
   if (!got) return got.error().code == 404 ? Asked() : got;
   for (reader::Value each = list.root()["resources"].first(); each; each = each.next()) {
     const std::string plural(each["name"].text());
@@ -39,19 +41,32 @@ Asked add_served(ApiServer& api, const std::string& group, const std::string& ve
 
 }  // namespace
 
-tl::expected<std::vector<Resource>, Answer> discover(ApiServer& api) {
+bool Discovery::hides(const live::ApiKind& kind) const {
+  return std::any_of(failures.begin(), failures.end(),
+                     [&](const Failure& each) {
+                       return each.group == kind.group && kind.takes(each.version);
+                     }) &&
+         std::none_of(served.begin(), served.end(),
+                      [&](const Resource& each) { return each.stored == &kind; });
+}
+
+tl::expected<Discovery, Answer> discover(const CallApi& call) {
   std::set<std::string> wanted;
   for (const live::ApiKind* kind : live::api_kinds()) wanted.insert(kind->group);
-  std::vector<Resource> found;
+  Discovery found;
   reader::Document groups;
-  Asked asked =
-      add_served(api, "", "v1", found).and_then([&] { return get_document(api, "/apis", groups); });
+  Asked asked = add_served(call, "", "v1", found.served).and_then([&] {
+    return get_document(call, "/apis", groups);
+  });
   for (reader::Value group = groups.root()["groups"].first(); asked && group;
        group = group.next()) {
     const std::string name(group["name"].text());
     if (!wanted.contains(name)) continue;
-    for (reader::Value each = group["versions"].first(); asked && each; each = each.next())
-      asked = add_served(api, name, std::string(each["version"].text()), found);
+    for (reader::Value each = group["versions"].first(); each; each = each.next()) {
+      const std::string version(each["version"].text());
+      if (const Asked added = add_served(call, name, version, found.served); !added)
+        found.failures.push_back({name, version, added.error().message});
+    }
   }
   return asked.map([&] { return found; });
 }

@@ -5,8 +5,6 @@
 #include <utility>
 
 #include "actors/capacity/state_hash.h"
-#include "server/http/clocks.h"
-#include "server/service/service.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -23,7 +21,7 @@ api::Write write_of(api::Write::Verb verb, live::Manifest manifest) {
 }  // namespace
 
 void Feed::forget_recovered() {
-  for (const api::Item& item : ports_.service.catalogue().all()) {
+  for (const api::Item& item : ports_.scheduler.recovered()) {
     if (!item.object) continue;
     live::Manifest names;
     names.api_version = item.object->api_version;
@@ -48,20 +46,22 @@ void Feed::erase(const std::string& key, live::Manifest manifest, Urgency urgenc
 }
 
 void Feed::add(const std::string& key, api::Write write, Urgency urgency) {
+  refused_.erase(key);
   writes_.insert_or_assign(key, std::move(write));
   urgent_ = urgent_ || urgency == Urgency::kSoon || writes_.size() >= kMostWrites;
   plan(0);
 }
 
-void Feed::order(std::vector<core::GangOrder> orders, bool lead, std::function<void()> done) {
-  orders_.push_back({std::move(orders), lead, std::move(done)});
+void Feed::order(std::vector<core::GangOrder> orders, std::optional<server::Visibility> lead,
+                 std::function<void()> done) {
+  orders_.push_back({std::move(orders), std::move(lead), std::move(done)});
   urgent_ = true;
   plan(0);
 }
 
 void Feed::plan(std::int64_t delay) {
   if (busy_) return;
-  const std::int64_t now = steady_nanoseconds();
+  const std::int64_t now = ports_.runtime.now();
   const std::int64_t due = std::max(now + delay, writes_.size() >= kMostWrites ? now
                                                  : urgent_ ? flushed_ + kLeastPause
                                                            : now + kLongestDelay);
@@ -75,7 +75,7 @@ void Feed::plan(std::int64_t delay) {
 void Feed::flush() {
   busy_ = true;
   due_ = INT64_MAX;
-  flushed_ = steady_nanoseconds();
+  flushed_ = ports_.runtime.now();
   auto sent = std::make_shared<Writes>();
   std::vector<api::Write> writes;
   std::size_t bytes = 0;
@@ -93,26 +93,48 @@ void Feed::flush() {
       orders_.insert(orders_.begin(), orders->begin(), orders->end());
       return end_batch(kSecond);
     }
-    auto result = results->begin();
-    for (const auto& [key, write] : *sent) {
-      const auto& written = *result++;
-      if (write.verb == api::Write::Verb::kDelete || (written && written->fault.empty())) continue;
-      ports_.fault(write.manifest, written ? written->fault : written.error().message);
-    }
+    take_results(*sent, results);
     send_orders(std::move(*orders));
   };
-  ports_.service.write(std::move(writes), bytes, [actor = ports_.actor, hear](server::Results got) {
-    actor->post([hear, results = std::move(got)] { hear(results); });
-  });
+  ports_.scheduler.write(std::move(writes), bytes,
+                         [actor = ports_.actor, hear](server::Results got) {
+                           actor->post([hear, results = std::move(got)] { hear(results); });
+                         });
+}
+
+void Feed::take_results(const Writes& sent, const server::Results& results) {
+  auto result = results->begin();
+  for (const auto& [key, write] : sent) {
+    const auto& written = *result++;
+    const bool was_refused = refused_.erase(key) > 0;
+    if (write.verb == api::Write::Verb::kDelete || (written && written->fault.empty())) continue;
+    const bool lacks_room = !written && written.error().code == 507;
+    if (lacks_room && !writes_.contains(key)) refused_.emplace(key, write);
+    if (!lacks_room || !was_refused)
+      ports_.fault(write.manifest, written ? written->fault : written.error().message);
+  }
+  if (refused_.empty()) {
+    refusals_ = {};
+  } else if (!std::exchange(retry_planned_, true)) {
+    ports_.actor->post_after(refusals_.next(ports_.runtime), [this] { retry_refused(); });
+  }
+}
+
+void Feed::retry_refused() {
+  // The batch in flight may hold these copies already.
+  if (busy_) return ports_.actor->post_after(kLeastPause, [this] { retry_refused(); });
+  retry_planned_ = false;
+  writes_.insert(refused_.begin(), refused_.end());
+  plan(0);
 }
 
 void Feed::send_orders(std::vector<Orders> all) {
   if (all.empty()) return end_batch(0);
   std::vector<core::GangOrder> orders;
-  bool lead = false;
+  std::optional<server::Visibility> lead;
   for (const Orders& each : all) {
     orders.insert(orders.end(), each.orders.begin(), each.orders.end());
-    lead = lead || each.lead;
+    if (each.lead) lead = each.lead;
   }
   // An order that the scheduler has taken already does no harm when it comes again.
   const auto hear = [this, all = std::move(all)](bool durable) {
@@ -120,9 +142,10 @@ void Feed::send_orders(std::vector<Orders> all) {
     for (std::size_t i = 0; durable && i < all.size(); ++i) all[i].done();
     end_batch(durable ? 0 : kSecond);
   };
-  ports_.service.order(std::move(orders), lead, [actor = ports_.actor, hear](bool durable) {
-    actor->post([hear, durable] { hear(durable); });
-  });
+  ports_.scheduler.order(std::move(orders), std::move(lead),
+                         [actor = ports_.actor, hear](bool durable) {
+                           actor->post([hear, durable] { hear(durable); });
+                         });
 }
 
 void Feed::end_batch(std::int64_t pause) {

@@ -15,18 +15,16 @@
 
 #include "model/gang_order.h"
 #include "server/api/write.h"
-#include "server/kubernetes/actors.h"
-
-namespace tessera::server {
-class Service;
-}
+#include "server/kubernetes/api_client.h"
+#include "server/kubernetes/scheduler_port.h"
 
 namespace tessera::kubernetes {
 
 class Feed {
  public:
   struct Ports {
-    server::Service& service;
+    Runtime& runtime;
+    SchedulerPort& scheduler;
     ActorPtr actor;
     std::function<void()> drained;
     /// The scheduler cannot read the object, or can make no gang of it.
@@ -44,13 +42,14 @@ class Feed {
   /// Only the names of `manifest` count.
   void erase(const std::string& key, live::Manifest manifest, Urgency urgency);
   /// `done` is called when the scheduler has acted, after the commit has been posted to the actor.
-  void order(std::vector<core::GangOrder> orders, bool lead, std::function<void()> done);
+  void order(std::vector<core::GangOrder> orders, std::optional<server::Visibility> lead,
+             std::function<void()> done);
   bool idle() const { return !busy_ && writes_.empty() && orders_.empty(); }
 
  private:
   struct Orders {
     std::vector<core::GangOrder> orders;
-    bool lead = false;
+    std::optional<server::Visibility> lead;
     std::function<void()> done;
   };
   using Writes = std::map<std::string, api::Write>;
@@ -58,14 +57,18 @@ class Feed {
   void add(const std::string& key, api::Write write, Urgency urgency);
   void plan(std::int64_t delay);
   void flush();
+  void take_results(const Writes& sent, const server::Results& results);
+  void retry_refused();
   void send_orders(std::vector<Orders> all);
   void end_batch(std::int64_t pause);
 
   const Ports ports_;
   std::unordered_map<std::string, std::uint64_t> hashes_;  // of the last copies
   Writes writes_;
+  Writes refused_;  // The scheduler had no room for these, so they are sent again.
+  Backoff refusals_;
   std::vector<Orders> orders_;
-  bool busy_ = false, urgent_ = false;
+  bool busy_ = false, urgent_ = false, retry_planned_ = false;
   std::int64_t flushed_ = 0, due_ = INT64_MAX;  // steady times
 };
 

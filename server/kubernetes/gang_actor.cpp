@@ -8,7 +8,6 @@
 #include "output/text/pod_names.h"
 #include "output/text/preemption_text.h"
 #include "server/api/item.h"
-#include "server/http/clocks.h"
 #include "server/objects/gang_update.h"
 #include "server/service/log.h"
 #include "topology/text/wording.h"
@@ -53,31 +52,38 @@ std::vector<topology::Toleration> flavor_tolerations(const core::Inventory& defi
   return all;
 }
 
+std::string admitted_note(const Name& gang, const core::Admission& admission, std::int64_t racks) {
+  return "gang " + gang.name + " is admitted with " + counted(admission.pods(), "pod", "pods") +
+         (racks > 0 ? " on " + counted(racks, "rack", "racks") : "") +
+         (admission.cluster_queue.empty() ? "" : " in queue " + admission.cluster_queue);
+}
+
 }  // namespace
 
 GangActor::GangActor(Leadership& shared, Name name, ActorPtr actor, bool inherited)
     : shared_(shared),
       actor_(std::move(actor)),
-      calls_(std::make_shared<Calls>(shared.api, shared.sources, actor_, [this] { wake(); })),
+      calls_(std::make_shared<Calls>(shared.runtime, shared.api, shared.sources, actor_,
+                                     [this] { wake(); })),
       confirmation_(shared.lease, shared.mirror, *calls_),
       record_(std::move(name), shared.term, shared.mirror, *calls_, confirmation_),
       fence_(*calls_, shared.term, inherited),
-      notices_(shared.identity),
-      changed_at_(steady_nanoseconds()) {
+      changed_at_(calls_->now()) {
   if (record_.current() != nullptr) notices_.assume(*record_.current());
 }
 
-GangActor::~GangActor() { shared_.blocked.erase(this); }
+GangActor::~GangActor() { shared_.blocked.erase(record_.name().key()); }
 
 void GangActor::set_gang(live::GangPtr gang) {
   if ((gang ? gang->workload->uid : "") != (gang_ ? gang_->workload->uid : "")) {
-    changed_at_ = steady_nanoseconds();
+    changed_at_ = calls_->now();
     active_.reset();
   }
   if (!gang || !gang->admission || gang->since != start_.admitted_at) {
     start_ = {gang && gang->admission ? gang->since : INT64_MIN};
     why_evicted_.clear();
     trouble_.clear();
+    if (gang && gang->admission) record_.forget_refusal();
   }
   had_gang_ = had_gang_ || gang;
   gang_ = std::move(gang);
@@ -94,14 +100,14 @@ void GangActor::wake() {
   constexpr std::int64_t kRestFactor = 20;
   idle_ = false;
   if (std::exchange(woken_, true)) return;
-  const std::int64_t rest = rests_until_ - steady_nanoseconds();
+  const std::int64_t rest = rests_until_ - calls_->now();
   actor_->post_after(
       rest < kMillisecond ? 0 : std::min(rest, kSecond), [this, weak = std::weak_ptr(calls_)] {
         if (weak.expired()) return;
         woken_ = false;
         const std::int64_t pods = gang_ ? std::ssize(members()) : 0;
-        rests_until_ = steady_nanoseconds() + kRestFactor * pods * 1000;  // a pod takes about 1 us
-        shared_.blocked.erase(this);
+        rests_until_ = calls_->now() + kRestFactor * pods * 1000;  // a pod takes about 1 us
+        shared_.blocked.erase(record_.name().key());
         calls_->sweep();
         if (!ordering_) reconcile();
         confirmation_.use_up();
@@ -120,6 +126,7 @@ GangActor::Census GangActor::census() const {
 }
 
 void GangActor::reconcile() {
+  if (!shared_.lease.is_held()) return calls_->wake_at(calls_->now() + kSecond);
   const GangRecord* old = record_.current();
   if (gang_ && gang_->finished()) {
     if (old == nullptr || old->phase == "Finished" || record({"Finished"}, Lane::kBackground))
@@ -156,13 +163,15 @@ bool GangActor::follow_activity() {
     // The scheduler has given up on a gang whose pods were late too often.
     record_.deactivate(*gang_->workload);
   } else {
+    active_.reset();  // The user may change spec.active again before the order has its effect.
     order(wanted ? What::kActivate : What::kDeactivate);
   }
   return false;
 }
 
 void GangActor::wait(const Census& pods) {
-  fence_.stop_all(members());
+  // The record keeps its admission until no release can arrive, so that a new leader fences too.
+  if (!fence_.stop_all(members())) return;
   if (!gang_->deactivated && (gang_->runs || gang_->reason == core::Reason::kNone)) {
     if (record_.current() != nullptr && calls_->is_past(changed_at_ + kSettleTime) &&
         pods.released > 0)
@@ -175,7 +184,9 @@ void GangActor::wait(const Census& pods) {
     return order(What::kAvoidNothing);
   if (!calls_->is_past(changed_at_ + kSettleTime)) return;
   const std::optional<GangStatus> status =
-      waiting_reason_.status(*gang_, shared_.summaries, *calls_);
+      gang_->reason == core::Reason::kBackoff && !record_.refusal().empty()
+          ? GangStatus{"Waiting", "Invalid", record_.refusal()}
+          : waiting_reason_.status(*gang_, shared_.summaries, *calls_);
   if (!status) return;
   record(*status, Lane::kBackground);
   tell(*status);
@@ -214,13 +225,18 @@ void GangActor::follow_admission() {
   if (!gang_->moves.empty()) announce_moves();
 }
 
+void GangActor::announce(std::string reason, std::string note, bool warning) {
+  const std::vector<core::Origin> owners = record_.owners(*gang_->workload);
+  if (owners.empty()) return;
+  notices_.announce(
+      {record_.name().namespace_name, owners.front(), std::move(reason), std::move(note), warning},
+      *calls_);
+}
+
 void GangActor::announce_moves() {
   constexpr std::size_t kLongestNote = 800;  // the API server takes 1 kB
   const core::Workload& workload = *gang_->workload;
-  const std::vector<core::Origin> owners = record_.owners(workload);
-  if (owners.empty()) return;
-  Event event{record_.name().namespace_name, owners.front()};
-  event.reason = "NodeReplaced";
+  std::string note;
   const NodeRoom& room = shared_.mirror.nodes();
   std::int64_t untold = 0;
   for (const core::Move& move : gang_->moves) {
@@ -231,13 +247,13 @@ void GangActor::announce_moves() {
       const std::string text = "pod " + output::pod_name(workload, p, move.rank + told) +
                                " moves from " + room.of_host(move.from.str()) + " to " +
                                room.of_host(move.to.str());
-      if (event.note.size() + text.size() > kLongestNote) break;
-      event.note += (event.note.empty() ? "" : "; ") + text;
+      if (note.size() + text.size() > kLongestNote) break;
+      note += (note.empty() ? "" : "; ") + text;
     }
     untold += move.pods - told;
   }
-  if (untold > 0) event.note += "; " + counted(untold, "more pod moves", "more pods move");
-  notices_.announce(std::move(event));
+  if (untold > 0) note += "; " + counted(untold, "more pod moves", "more pods move");
+  announce("NodeReplaced", std::move(note), true);
 }
 
 /// True if the scheduler will take the gang's pods off that node as soon as none runs there.
@@ -281,11 +297,12 @@ void GangActor::evict(const Census& pods) {
   status.phase = "Evicting";
   status.reason = core::eviction_name(reason);
   status.message = why_evicted_.empty() ? eviction_meaning(*gang_, reason) : why_evicted_;
-  tell(status);
+  const bool refused = !record_.refusal().empty() && pods.released == 0;
+  if (!refused) tell(status);
   status.message += trouble_;
   // Nothing can start without a record, so a gang without one needs none to be withdrawn.
-  const bool recorded =
-      (record_.current() == nullptr && pods.released == 0) || record(status, Lane::kUrgent);
+  const bool recorded = refused || (record_.current() == nullptr && pods.released == 0) ||
+                        record(status, Lane::kUrgent);
   if (!recorded || !fence_.stop_all(members())) return;
   if (pods.released > 0) return stop_pods();
   if (!gang_->stopped) order(What::kStopped);
@@ -315,6 +332,7 @@ void GangActor::stop_pods() {
 
 void GangActor::start(const Census& pods) {
   start_.began = start_.began || pods.released > 0;
+  if (!record_.refusal().empty() && !start_.began) return give_way();
   if (withdraw(pods)) return;
   if (!gang_->may_start()) {
     const GangStatus status{"Waiting", "AdmissionCheck",
@@ -328,13 +346,19 @@ void GangActor::start(const Census& pods) {
                                   ? 0
                                   : std::min(start_.booking->places(), job->pods_left);
   const bool lacks_pods = pods.waiting < needed;
-  note_delay(lacks_pods, job == nullptr || !job->resource.is("batch", "Job")
-                             ? pods.waiting + pods.running - start_.booking->places()
-                         : gang_->workload->elastic
-                             ? gang_->workload->total_pods() - gang_->admission->pods()
-                             : 0);
+  note_delay(lacks_pods && start_.recorded,
+             job == nullptr || !job->resource.is("batch", "Job")
+                 ? pods.waiting + pods.running - start_.booking->places()
+             : gang_->workload->elastic ? gang_->workload->total_pods() - gang_->admission->pods()
+                                        : 0);
   const Lane lane = fence_.inherited() && pods.waiting == 0 ? Lane::kBackground : Lane::kUrgent;
-  if (!record(start_.status, lane) || !fence_.stop_inherited(members())) return;
+  if (!record(start_.status, lane)) return;
+  if (!std::exchange(start_.recorded, true) && !fence_.inherited()) {
+    refused_admissions_ = 0;
+    announce("Admitted", admitted_note(record_.name(), *gang_->admission, start_.status.racks),
+             false);
+  }
+  if (!fence_.stop_inherited(members())) return;
   if (job != nullptr && !resume(*job)) return;
   if (gang_->shed) return shed_pods();
   if (!gang_->broken.empty() || !gang_->moves.empty()) recall_pods();
@@ -350,7 +374,7 @@ void GangActor::note_delay(bool lacks_pods, std::int64_t surplus) {
   if (!lacks_pods && surplus <= 0) {
     start_.delayed_since = 0;
   } else if (start_.delayed_since == 0) {
-    start_.delayed_since = steady_nanoseconds();
+    start_.delayed_since = calls_->now();
   }
   if (start_.delayed_since != 0 && calls_->is_past(start_.delayed_since + kPatience)) {
     status.reason = lacks_pods ? "MinMembers" : "Partial";
@@ -368,7 +392,17 @@ void GangActor::note_delay(bool lacks_pods, std::int64_t surplus) {
     status.message = "it waits for a node in place of " + joined(live::lost_hosts(*gang_)) + ": " +
                      gang_->message;
   }
-  tell(status);
+  tell(record_.refusal().empty() ? status : GangStatus{"Admitted", "Invalid", record_.refusal()});
+}
+
+/// Gives back the nodes of an admission that cannot be recorded. The gang tries again later.
+void GangActor::give_way() {
+  constexpr int kMostDoublings = 6;
+  tell({"Waiting", "Invalid", record_.refusal()});
+  core::GangOrder eviction;
+  eviction.requeue_at = shared_.runtime.wall_time() +
+                        (5 * kSecond << std::min(refused_admissions_++, kMostDoublings));
+  order_eviction(EvictionReason::kWithdrawn, record_.refusal(), std::move(eviction));
 }
 
 /// Orders the eviction of a gang that cannot go on. True if it has.
@@ -412,9 +446,10 @@ bool GangActor::time_out(const std::string& node, std::int64_t since, const std:
   core::GangOrder eviction;
   eviction.avoid = {node};
   eviction.requeue_at =
-      wall_time() + std::min(kLongestBackoff, topology::saturating_mul(
-                                                  timeout, std::int64_t{1} << std::min(
-                                                               gang_->requeues, kMostDoublings)));
+      shared_.runtime.wall_time() +
+      std::min(kLongestBackoff,
+               topology::saturating_mul(
+                   timeout, std::int64_t{1} << std::min(gang_->requeues, kMostDoublings)));
   order_eviction(EvictionReason::kBindTimeout, why + node, std::move(eviction));
   return true;
 }
@@ -426,9 +461,9 @@ bool GangActor::resume(const Job& job) {
       !confirmation_.covers(std::max(record_.current()->seen, job.seen)))
     return false;
   Result<Request> request = resume_request(job, *gang_->workload, shared_.settings.scheduler_name);
-  const auto refuse = [&mirror = shared_.mirror, resource = job.resource,
-                       name = job.name](const std::string& why) {
-    mirror.refuse(resource, name, "the job cannot be resumed: " + why);
+  const auto refuse = [&mirror = shared_.mirror, resource = job.resource, name = job.name,
+                       version = job.version](const std::string& why) {
+    mirror.refuse(resource, name, version, "the job cannot be resumed: " + why);
   };
   if (!request) {
     refuse(request.error().message);
@@ -446,7 +481,7 @@ void GangActor::release(const Census& pods) {
   if (pods.waiting == 0 && (start_.complete || pods.running < start_.booking->places())) return;
   Booking::Seating seating = start_.booking->seat(members());
   if (seating.open_places == 0 && !std::exchange(start_.complete, true) && start_.releases) {
-    shared_.metrics.time_release(wall_time() - gang_->since);
+    shared_.metrics.time_release(shared_.runtime.wall_time() - gang_->since);
     withdrawals_ = {};
   }
   const std::uint64_t recorded = record_.current()->seen;
@@ -471,7 +506,8 @@ std::vector<Booking::Target> GangActor::with_room(std::vector<Booking::Target> t
     if (pod.claim == target.node) return false;
     if (!pod.other_gates.empty() || is_broken(target.node)) return true;
     topology::Amounts& besides = taken[target.node];
-    if (!target.behind_own && shared_.mirror.nodes().has_room(target.node, pod.request, besides))
+    if (!target.behind_own &&
+        shared_.mirror.nodes().has_room(target.node, pod.request, besides, !pod.binds))
       return besides.add(pod.request), false;
     all = false;
     if (!target.behind_own) full = target.node;
@@ -480,11 +516,11 @@ std::vector<Booking::Target> GangActor::with_room(std::vector<Booking::Target> t
                    {nominate_request(pod, target.node), &pod_resource(), pod.name});
     return true;
   });
-  if (!all) shared_.blocked.insert(this);
+  if (!all) shared_.blocked.emplace(record_.name().key(), this);
   if (full.empty()) {
     start_.blocked_since = 0;
   } else {
-    if (start_.blocked_since == 0) start_.blocked_since = steady_nanoseconds();
+    if (start_.blocked_since == 0) start_.blocked_since = calls_->now();
     if (time_out(full, start_.blocked_since, "there is no room on node ")) return {};
   }
   if (!all && !start_.began) targets.clear();
@@ -499,14 +535,21 @@ void GangActor::release(const Booking::Target& target) {
   const bool binds = request.verb == "create";
   shared_.mirror.claim(pod, target.node);
   start_.releases = true;
-  calls_->send(
-      pod.uid,
-      {std::move(request), &pod_resource(), pod.name, false,
-       [&mirror = shared_.mirror, binds, name = pod.name, uid = pod.uid](const Answer& answer) {
-         if (answer.ok() && binds) mirror.note_bound(name, uid);
-         if (answer.rejected())
-           mirror.refuse(pod_resource(), name, "a pod cannot be released: " + answer.message);
-       }});
+  calls_->send(pod.uid, {std::move(request), &pod_resource(), pod.name, false,
+                         [&shared = shared_, binds, name = pod.name, uid = pod.uid,
+                          version = pod.version, node = target.node](const Answer& answer) {
+                           if (answer.ok() && binds) {
+                             shared.mirror.note_bound(name, uid);
+                             shared.announce({name.namespace_name,
+                                              {"v1", "Pod", name.name, uid},
+                                              "Scheduled",
+                                              "assigned " + name.key() + " to " + node,
+                                              false});
+                           }
+                           if (answer.rejected())
+                             shared.mirror.refuse(pod_resource(), name, version,
+                                                  "a pod cannot be released: " + answer.message);
+                         }});
 }
 
 void GangActor::order(What what, core::GangOrder order) {
@@ -515,21 +558,21 @@ void GangActor::order(What what, core::GangOrder order) {
   order.uid = gang_->workload->uid;
   order.admissions = gang_->admissions;
   ordering_ = true;
-  shared_.feed.order({std::move(order)}, false, calls_->in_actor([this] {
+  shared_.feed.order({std::move(order)}, std::nullopt, calls_->in_actor([this] {
     ordering_ = false;
     wake();
   }));
 }
 
 void GangActor::order_eviction(EvictionReason reason, std::string why, core::GangOrder eviction) {
-  server::write_log(server::LogLevel::kInfo,
+  server::write_log(server::LogLevel::kDebug,
                     "gang " + record_.name().key() + " is evicted: " + why);
   why_evicted_ = std::move(why);
   eviction.reason = reason;
   // If the scheduler places it again where it cannot go, that must not become a busy loop.
-  const std::int64_t pause = withdrawals_.next();
+  const std::int64_t pause = withdrawals_.next(shared_.runtime);
   if (withdrawals_.failures() > 2)
-    eviction.requeue_at = std::max(eviction.requeue_at, wall_time() + pause);
+    eviction.requeue_at = std::max(eviction.requeue_at, shared_.runtime.wall_time() + pause);
   order(What::kEvict, std::move(eviction));
 }
 

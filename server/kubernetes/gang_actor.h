@@ -7,10 +7,10 @@
 // leader has such actors, and they share one thread with the mirror.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
-#include <unordered_set>
 
 #include "server/kubernetes/booking.h"
 #include "server/kubernetes/fence.h"
@@ -26,19 +26,21 @@ class GangActor;
 /// What all gang actors share.
 struct Leadership {
   const config::ServerSettings& settings;
-  const std::string& identity;
-  ApiServer& api;
+  Runtime& runtime;
+  ApiClient& api;
   Sources& sources;
   Mirror& mirror;
   Feed& feed;
   Lease& lease;
   Summaries summaries;
   server::Metrics& metrics;
-  std::shared_ptr<const core::Inventory> definitions;
+  /// Sends an Event about a pod.
+  std::function<void(Event)> announce;
+  std::shared_ptr<const core::Inventory> definitions = {};
   std::int64_t term = 0;
   /// Ends the actor of that record, which has nothing left to do.
   std::function<void(const Name&)> idle = {};
-  std::unordered_set<GangActor*> blocked = {};  // they wait for room on a node
+  std::map<std::string, GangActor*> blocked = {};  // they wait for room on a node
 };
 
 class GangActor {
@@ -69,6 +71,7 @@ class GangActor {
     bool resumed = false;   // its job was seen not suspended
     bool began = false;     // a pod was released
     bool releases = false;  // this actor has sent a release
+    bool recorded = false;  // its Gang has shown this admission
     bool complete = false, nodes_checked = false;
     std::int64_t delayed_since = 0;  // steady time; 0: its pods match its places
     std::int64_t blocked_since = 0;  // steady time; 0: no pod lacks room
@@ -82,6 +85,7 @@ class GangActor {
   void wait(const Census& pods);
   void stop_strays(const Census& pods);
   void follow_admission();
+  void announce(std::string reason, std::string note, bool warning);
   void announce_moves();
   bool is_broken(const std::string& node) const;
   void recall_pods();
@@ -90,6 +94,7 @@ class GangActor {
   void stop_pods();
   void start(const Census& pods);
   void note_delay(bool lacks_pods, std::int64_t surplus);
+  void give_way();
   bool withdraw(const Census& pods);
   bool time_out(const std::string& node, std::int64_t since, const std::string& why);
   bool resume(const Job& job);
@@ -118,6 +123,7 @@ class GangActor {
   bool idle_ = false, woken_ = false, ordering_ = false, had_gang_ = false, adopted_late_ = false;
   std::int64_t changed_at_ = 0, rests_until_ = 0;  // steady times
   Backoff withdrawals_;
+  int refused_admissions_ = 0;  // in a row
 };
 
 }  // namespace tessera::kubernetes

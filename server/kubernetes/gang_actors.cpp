@@ -3,8 +3,8 @@
 
 namespace tessera::kubernetes {
 
-GangActors::GangActors(Actors& actors, ActorPtr parent, Leadership shared)
-    : actors_(actors), parent_(std::move(parent)), shared_(std::move(shared)) {
+GangActors::GangActors(ActorPtr parent, Leadership shared)
+    : parent_(std::move(parent)), shared_(std::move(shared)) {
   shared_.idle = [this](const Name& name) {
     parent_->post([this, key = name.key()] {
       const auto found = running_.find(key);
@@ -49,8 +49,8 @@ void GangActors::follow(const std::string& key, bool inherited) {
     if ((!gang || !gang->managed || gang->finished()) && shared_.mirror.record(name) == nullptr)
       return;
     actor = running_
-                .emplace(key, std::make_unique<GangActor>(shared_, name, actors_.spawn("gang"),
-                                                          inherited))
+                .emplace(key, std::make_unique<GangActor>(
+                                  shared_, name, shared_.runtime.spawn("gang", false), inherited))
                 .first;
   }
   actor->second->set_gang(gang);
@@ -65,7 +65,7 @@ void GangActors::wake(const std::string& uid) {
 }
 
 void GangActors::wake_blocked() {
-  for (GangActor* actor : shared_.blocked) actor->wake();
+  for (const auto& [key, actor] : shared_.blocked) actor->wake();
 }
 
 void GangActors::check_nodes() {

@@ -14,7 +14,7 @@ namespace tessera::kubernetes {
 
 class GangActors {
  public:
-  GangActors(Actors& actors, ActorPtr parent, Leadership shared);
+  GangActors(ActorPtr parent, Leadership shared);
 
   /// A gang has changed. One of the two is null if it came or went.
   void take(const live::GangPtr& before, const live::GangPtr& after);
@@ -35,7 +35,6 @@ class GangActors {
  private:
   void follow(const std::string& key, bool inherited = false);
 
-  Actors& actors_;
   const ActorPtr parent_;
   Leadership shared_;
   bool leads_ = false;

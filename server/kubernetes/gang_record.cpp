@@ -122,9 +122,14 @@ std::string admission_text(const core::Admission& admission, std::int64_t since,
     out["nodes"] = packed(by_node(nodes[i]));
     out["topologyAssignment"] = packed(output::assignment_of(pod_set));
   }
-  return api::text_of({{"admittedAt", ingest::timestamp_text(since)},
-                       {"clusterQueue", admission.cluster_queue},
-                       {"podSetAssignments", std::move(list)}});
+  Json all{{"admittedAt", ingest::timestamp_text(since)},
+           {"clusterQueue", admission.cluster_queue},
+           {"podSetAssignments", std::move(list)}};
+  // By default etcd takes 1.5 MiB. The margin is for the rest of the Gang.
+  constexpr std::size_t kMostBytes = std::size_t{1536 - 24} * 1024;
+  if (std::string text = api::text_of(all); text.size() <= kMostBytes) return text;
+  for (Json& each : all["podSetAssignments"]) each.erase("nodes");
+  return api::text_of(all);
 }
 
 std::int64_t racks_of(const core::Admission& admission) {
@@ -253,6 +258,18 @@ std::string as_workload(Value gang) {
     out["status"]["conditions"][0]["lastTransitionTime"] = Json(held["admittedAt"]);
   out["status"]["admission"].erase("admittedAt");
   return api::text_of(out);
+}
+
+std::optional<live::Manifest> stand_in_for(const Name& name, const GangRecord& record) {
+  reader::Document document;
+  live::read_shallow(R"({"status":)" + record.status + "}", document);
+  Json workload = api::json_of(as_workload(document.root()));
+  if (workload.is_null()) return std::nullopt;
+  workload["metadata"] = {{"namespace", name.namespace_name}, {"name", "gang-" + record.uid}};
+  workload["spec"]["priority"] = INT32_MAX;  // Nobody could stop its pods for a preemptor.
+  live::read_shallow(api::text_of(workload), document);
+  Result<live::Manifest> manifest = live::manifest_of(document.root());
+  return manifest ? std::optional(*std::move(manifest)) : std::nullopt;
 }
 
 }  // namespace tessera::kubernetes

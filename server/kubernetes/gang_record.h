@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "model/gang_order.h"
-#include "server/kubernetes/api_server.h"
+#include "server/kubernetes/api_client.h"
 #include "server/kubernetes/resource.h"
 #include "server/objects/workload_store.h"
 
@@ -36,7 +36,7 @@ struct GangStatus {
   std::int64_t racks = 0;
 };
 
-/// `nodes`: the names by rank, for each pod set.
+/// `nodes`: the names by rank, for each pod set. They are left out if etcd could not store them.
 std::string admission_text(const core::Admission& admission, std::int64_t since,
                            const std::vector<std::vector<std::string>>& nodes);
 /// The domains of the level above the host that it uses; 0 if the admission does not say.
@@ -55,5 +55,9 @@ core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState&
 
 /// The admission of a Gang as a Workload of Kueue, which the loader can read. Empty: it has none.
 std::string as_workload(reader::Value gang);
+
+/// Returns a Workload without an owner that holds the record's nodes and quota, or nothing if the
+/// record has no admission. It stands in for a job that cannot be listed.
+std::optional<live::Manifest> stand_in_for(const Name& name, const GangRecord& record);
 
 }  // namespace tessera::kubernetes

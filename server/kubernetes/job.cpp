@@ -2,6 +2,7 @@
 #include "server/kubernetes/job.h"
 
 #include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
 #include <set>
 
@@ -30,6 +31,21 @@ bool names_tessera(reader::Value value, const std::string& scheduler_name) {
       return true;
   }
   return false;
+}
+
+/// Returns true if `managedBy` names a controller other than the kind's own, such as MultiKueue.
+/// The pods of such a job run in another cluster.
+bool is_managed_elsewhere(reader::Value spec) {
+  constexpr std::array<std::string_view, 7> kLocalControllers = {
+      "kubernetes.io/job-controller",
+      "jobset.sigs.k8s.io/jobset-controller",
+      "kubeflow.org/training-operator",
+      "kubeflow.org/mpi-operator",
+      "trainer.kubeflow.org/trainjob-controller",
+      "ray.io/kuberay-operator",
+      "workload.codeflare.dev/appwrapper-controller"};
+  const std::string_view name = (spec["managedBy"] ? spec : spec["runPolicy"])["managedBy"].text();
+  return !name.empty() && std::count(kLocalControllers.begin(), kLocalControllers.end(), name) == 0;
 }
 
 Json::json_pointer suspend_pointer(const Job& job) {
@@ -117,6 +133,7 @@ Job job_of(const Resource& resource, const Name& name, reader::Value object,
                                : metadata["annotations"][kSuspendedAnnotation] ||
                                      (resumes_queued &&
                                       !metadata["labels"][ingest::kQueueLabel].text().empty());
+  if (is_managed_elsewhere(spec)) job.managed = false;
   if (const auto completions = spec["completions"].integer();
       completions && resource.is("batch", "Job"))
     job.pods_left = *completions - object["status"]["succeeded"].integer().value_or(0);

@@ -8,7 +8,7 @@
 
 #include "model/document/value.h"
 #include "model/workload.h"
-#include "server/kubernetes/api_server.h"
+#include "server/kubernetes/api_client.h"
 #include "server/kubernetes/resource.h"
 
 namespace tessera::kubernetes {

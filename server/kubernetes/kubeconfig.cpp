@@ -27,17 +27,12 @@ std::string variable(const char* name) {
   return value == nullptr ? "" : value;
 }
 
-Result<std::string> small_file(const std::string& path) {
-  constexpr std::size_t kMostBytes = std::size_t{16} << 20U;
-  std::ifstream file(path);
-  std::string text;
-  for (std::array<char, 4096> piece{}; file && text.size() <= kMostBytes;)
-    text.append(piece.data(),
-                static_cast<std::size_t>(file.read(piece.data(), piece.size()).gcount()));
-  if (file.eof()) return text;
-  return fail(
-      ErrorCode::kInvalidInput,
-      path + ": " + (text.size() > kMostBytes ? "is larger than 16 MiB" : std::strerror(errno)));
+std::string encoded(const std::string& bytes) {
+  std::string out((bytes.size() + 2) / 3 * 4, '\0');
+  EVP_EncodeBlock(reinterpret_cast<unsigned char*>(out.data()),
+                  reinterpret_cast<const unsigned char*>(bytes.data()),
+                  static_cast<int>(bytes.size()));
+  return out;
 }
 
 /// Empty if `text` is not base64.
@@ -68,6 +63,10 @@ struct Section {
     return fail(ErrorCode::kInvalidInput, std::move(message),
                 {file, static_cast<int>(at.line), static_cast<int>(at.column), "",
                  path.empty() ? key : path + "." + key});
+  }
+  /// Returns the file that KEY names, unless KEY-data overrides it.
+  std::string pem_file(const std::string& key) const {
+    return text(key).empty() || !text(key + "-data").empty() ? "" : beside_file(text(key));
   }
   /// From KEY-data, or from the file that KEY names.
   Result<void> read_pem(const std::string& key, std::string& out) const {
@@ -111,11 +110,27 @@ Result<void> read_cluster(const Section& cluster, Access& out) {
     return cluster.fault("server", "must be a URL such as https://192.0.2.1:6443");
   out.channel.insecure = cluster.text("insecure-skip-tls-verify") == "true";
   out.channel.proxy = cluster.text("proxy-url");
-  if (const std::string name = cluster.text("tls-server-name"); secure && !name.empty()) {
-    out.channel.connect_to = url.host + ":" + url.port;
-    out.server = "https://" + name + ":" + url.port + (url.path == "/" ? "" : url.path);
-  }
+  if (secure) out.channel.server_name = cluster.text("tls-server-name");
+  out.allows_compression = cluster.text("disable-compression") != "true";
   return cluster.read_pem("certificate-authority", out.channel.authority);
+}
+
+/// Returns what an exec plugin with provideClusterInfo gets.
+api::Json cluster_info(const Section& cluster, const Access& access) {
+  api::Json info{{"insecure-skip-tls-verify", access.channel.insecure}};
+  for (const char* key : {"server", "tls-server-name", "proxy-url"}) {
+    if (!cluster.text(key).empty()) info[key] = cluster.text(key);
+  }
+  if (!access.channel.authority.empty())
+    info["certificate-authority-data"] = encoded(access.channel.authority);
+  if (!access.allows_compression) info["disable-compression"] = true;
+  for (Value each = cluster.value["extensions"].first(); each; each = each.next()) {
+    if (each["name"].text() != "client.authentication.k8s.io/exec" || !each["extension"]) continue;
+    std::string text;
+    live::append_json(each["extension"], text);
+    info["config"] = api::json_of(text);
+  }
+  return info;
 }
 
 Result<void> read_exec(const Section& exec, const Section& cluster, Access& out) {
@@ -135,14 +150,9 @@ Result<void> read_exec(const Section& exec, const Section& cluster, Access& out)
         std::string(each["name"].text()).append("=").append(each["value"].text()));
   api::Json info{
       {"apiVersion", version}, {"kind", "ExecCredential"}, {"spec", {{"interactive", false}}}};
-  if (exec.text("provideClusterInfo") == "true") {
-    api::Json& told =
-        info["spec"]["cluster"] = {{"insecure-skip-tls-verify", out.channel.insecure}};
-    for (const char* key :
-         {"server", "tls-server-name", "certificate-authority-data", "proxy-url"}) {
-      if (!cluster.text(key).empty()) told[key] = cluster.text(key);
-    }
-  }
+  if (exec.text("provideClusterInfo") == "true")
+    info["spec"]["cluster"] = cluster_info(cluster, out);
+  plugin.install_hint = exec.text("installHint");
   plugin.environment.push_back("KUBERNETES_EXEC_INFO=" + api::text_of(info));
   return {};
 }
@@ -159,13 +169,18 @@ Result<void> read_user(const Section& user, const Section& cluster, Access& out)
   if (!read) return read;
   if (channel.certificate.empty() != channel.key.empty())
     return user.fault(channel.key.empty() ? "client-key" : "client-certificate", "is missing");
+  out.certificate_file = user.pem_file("client-certificate");
+  out.key_file = user.pem_file("client-key");
   out.token = user.text("token");
   if (!user.text("tokenFile").empty()) {
     out.token_file = user.beside_file(user.text("tokenFile"));
     if (const auto token = small_file(out.token_file); !token)
       return user.fault("tokenFile", token.error().message);
   }
-  if (user.value["exec"].size() == 0) return {};
+  // As in kubectl, any other credential wins over a plugin.
+  if (user.value["exec"].size() == 0 || !out.token.empty() || !out.token_file.empty() ||
+      !channel.certificate.empty())
+    return {};
   return read_exec({user.value["exec"], user.file, user.path + ".exec"}, cluster, out);
 }
 
@@ -193,6 +208,19 @@ Result<Access> access_of(const std::vector<Section>& files, std::string name) {
 }
 
 }  // namespace
+
+Result<std::string> small_file(const std::string& path) {
+  constexpr std::size_t kMostBytes = std::size_t{16} << 20U;
+  std::ifstream file(path);
+  std::string text;
+  for (std::array<char, 4096> piece{}; file && text.size() <= kMostBytes;)
+    text.append(piece.data(),
+                static_cast<std::size_t>(file.read(piece.data(), piece.size()).gcount()));
+  if (file.eof()) return text;
+  return fail(
+      ErrorCode::kInvalidInput,
+      path + ": " + (text.size() > kMostBytes ? "is larger than 16 MiB" : std::strerror(errno)));
+}
 
 Result<Access> read_kubeconfig(const std::vector<std::string>& files, const std::string& context) {
   std::deque<reader::Document> documents;

@@ -16,12 +16,16 @@ namespace tessera::kubernetes {
 struct ExecPlugin {
   std::vector<std::string> command;      // with its arguments
   std::vector<std::string> environment;  // NAME=VALUE, besides that of this process
+  std::string install_hint;
 };
 
 struct Access {
   std::string server;  // a URL without a final slash
   http::Channel channel;
   std::string token, token_file;
+  std::string certificate_file,
+      key_file;  // They are empty if the kubeconfig holds the data itself.
+  bool allows_compression = true;
   std::optional<ExecPlugin> exec;
 };
 
@@ -33,5 +37,8 @@ Result<Access> read_kubeconfig(const std::vector<std::string>& files, const std:
 std::vector<std::string> default_kubeconfigs();
 
 Result<Access> in_cluster_access();
+
+/// Reads a file of at most 16 MiB.
+Result<std::string> small_file(const std::string& path);
 
 }  // namespace tessera::kubernetes

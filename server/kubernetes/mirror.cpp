@@ -5,7 +5,6 @@
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/drafts/workload_kind.h"
 #include "ingest/objects/job_parts.h"
-#include "server/http/clocks.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -54,6 +53,9 @@ void Mirror::put(const Resource& resource, const Name& name, Value object) {
     const NodeRoom::Change change = nodes_.put(name.name, object);
     if (change == NodeRoom::Change::kLost) listener_.on_node_lost();
     if (change == NodeRoom::Change::kOther) listener_.on_room();
+  } else if (resource.kind == "ResourceSlice") {
+    nodes_.put_slice(name.name, object);
+    listener_.on_room();
   } else if (resource.kind == "ResourceInterface") {
     has_interfaces_ = true;
     listener_.on_kinds();
@@ -72,6 +74,8 @@ void Mirror::erase(const Resource& resource, const Name& name) {
   } else if (resource.stored->part == live::ApiKind::Part::kNode) {
     nodes_.erase(name.name);
     listener_.on_node_lost();
+  } else if (resource.kind == "ResourceSlice") {
+    nodes_.put_slice(name.name, {});
   } else if (const auto job = jobs_.extract(key)) {
     listener_.on_change(job.mapped().uid);
   }
@@ -90,9 +94,9 @@ void Mirror::unfeed(const Resource& resource, const Name& name) {
 }
 
 void Mirror::add(Pod& pod) {
-  nodes_.add(pod.used_node(), pod.request);
+  nodes_.add(pod.used_node(), pod.usage());
   if (pod.gang.empty()) {
-    if (pod.managed && !pod.released() && !pod.terminating) seatless_.insert(&pod);
+    if (pod.managed && !pod.released() && !pod.terminating) seatless_[pod.name.key()] = &pod;
     return;
   }
   members_[pod.gang][pod.name.name] = &pod;
@@ -100,9 +104,9 @@ void Mirror::add(Pod& pod) {
 }
 
 void Mirror::remove(Pod& pod) {
-  nodes_.subtract(pod.used_node(), pod.request);
+  nodes_.subtract(pod.used_node(), pod.usage());
   if (!pod.used_node().empty()) listener_.on_room();
-  seatless_.erase(&pod);
+  if (pod.managed) seatless_.erase(pod.name.key());
   const auto members = members_.find(pod.gang);
   if (members == members_.end()) return;
   members->second.erase(pod.name.name);
@@ -113,7 +117,7 @@ void Mirror::remove(Pod& pod) {
 void Mirror::put_pod(const Name& name, Value object) {
   Pod pod = pod_of(name, object, options_.scheduler_name);
   pod.seen = tick_;
-  pod.since = steady_nanoseconds();
+  pod.since = runtime_.now();
   const auto [at, is_new] = pods_.try_emplace(name.key());
   Pod& kept = at->second;
   if (!is_new) remove(kept);
@@ -149,7 +153,7 @@ void Mirror::feed_pod(Pod& pod, Value object) {
     how.keeps_owners = !has_unknown_controller(object);
   }
   if (pod.managed && !pod.released()) {
-    pod.refusal = refusal(key, [&] { return trimmed_pod(pod, object, how); });
+    pod.refusal = refusal(key, pod.version, [&] { return trimmed_pod(pod, object, how); });
     if (pod.refusal.empty() && pod.binds) pod.refusal = why_not_bindable(pod, object);
     how.refused = pod.refusal;
   }
@@ -195,23 +199,27 @@ void Mirror::put_job(const Resource& resource, const Name& name, Value object) {
   Trimming how{.keeps_spec = has_interfaces_};
   if (owns == ingest::Owns::kGangs || owns == ingest::Owns::kMembers)
     how.scheduled = job.managed ? "true" : job.suspended ? "false" : "";
-  const std::string refused = refusal(key, [&] { return trimmed(resource, object, how); });
+  const std::string refused =
+      refusal(key, job.version, [&] { return trimmed(resource, object, how); });
   how.refused = refused;
   job.refused = !refused.empty();
   feed_.put(key, trimmed(resource, object, how), Feed::Urgency::kSoon);
   listener_.on_change((jobs_[key] = std::move(job)).uid);
 }
 
-void Mirror::refuse(const Resource& resource, const Name& name, std::string why) {
-  refusals_[resource.stored->key(name.namespace_name, name.name)] = {std::move(why)};
+void Mirror::refuse(const Resource& resource, const Name& name, std::string version,
+                    std::string why) {
+  refusals_[resource.stored->key(name.namespace_name, name.name)] = {std::move(version),
+                                                                     std::move(why)};
 }
 
-std::string Mirror::refusal(const std::string& key, const std::function<live::Manifest()>& trim) {
+std::string Mirror::refusal(const std::string& key, const std::string& version,
+                            const std::function<live::Manifest()>& trim) {
   const auto found = refusals_.find(key);
   if (found == refusals_.end()) return {};
   const live::Manifest now = trim();
   const std::uint64_t hash = core::text_hash(now.uid + now.body.metadata + now.body.spec);
-  if (found->second.hash == 0) found->second.hash = hash;
+  if (found->second.hash == 0 && found->second.version == version) found->second.hash = hash;
   if (found->second.hash == hash) return found->second.why;
   refusals_.erase(found);
   return {};
@@ -227,8 +235,8 @@ void Mirror::seat(const core::GangSeat& seat) {
 }
 
 void Mirror::claim(Pod& pod, const std::string& node) {
-  nodes_.subtract(pod.claim, pod.request);
-  nodes_.add(pod.claim = node, pod.request);
+  nodes_.subtract(pod.claim, pod.usage());
+  nodes_.add(pod.claim = node, pod.usage());
 }
 
 void Mirror::note_bound(const Name& name, const std::string& uid) {

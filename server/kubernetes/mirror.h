@@ -46,8 +46,8 @@ class Mirror : public ObjectSink {
   };
   using Members = std::map<std::string, Pod*>;  // by name
 
-  Mirror(Options options, Feed& feed, Listener& listener)
-      : options_(std::move(options)), feed_(feed), listener_(listener) {}
+  Mirror(Options options, Runtime& runtime, Feed& feed, Listener& listener)
+      : options_(std::move(options)), runtime_(runtime), feed_(feed), listener_(listener) {}
 
   /// An object of the configuration. It counts while the cluster has none of that name.
   void put_default(const live::Manifest& manifest);
@@ -57,6 +57,9 @@ class Mirror : public ObjectSink {
   bool set_resumes_queued(bool resumes) {
     return std::exchange(options_.resumes_queued, resumes) != resumes;
   }
+  void configure(std::shared_ptr<const config::Settings> settings) {
+    nodes_.configure(std::move(settings));
+  }
   bool has_interfaces() const { return has_interfaces_; }
 
   void seat(const core::GangSeat& seat);
@@ -64,15 +67,17 @@ class Mirror : public ObjectSink {
   void claim(Pod& pod, const std::string& node);
   /// The API server has bound the pod to the node of its claim.
   void note_bound(const Name& name, const std::string& uid);
-  /// From its next reading until it changes, the object makes its gang Invalid.
-  void refuse(const Resource& resource, const Name& name, std::string why);
+  /// From its next reading until it changes, the object makes its gang Invalid. That holds only if
+  /// it still has the `version`
+  /// that the rejected request was made for: a JSON patch that arrives twice gets 422, not 409.
+  void refuse(const Resource& resource, const Name& name, std::string version, std::string why);
 
   /// Grows with each object that is read.
   std::uint64_t tick() const { return tick_; }
   const NodeRoom& nodes() const { return nodes_; }
   const Members& members(const std::string& gang_uid) const;
   /// Managed pods that wait, and belong to no gang.
-  const std::unordered_set<Pod*>& seatless() const { return seatless_; }
+  const Members& seatless() const { return seatless_; }
   /// Null: there is none. So below.
   const Job* job(const std::string& namespace_name, const core::Origin& origin) const;
   const Job* job(const core::Workload& workload) const {
@@ -83,7 +88,7 @@ class Mirror : public ObjectSink {
 
  private:
   struct Refusal {
-    std::string why;
+    std::string version, why;
     std::uint64_t hash = 0;  // of the trimmed object; 0: it has not been read since
   };
 
@@ -94,10 +99,12 @@ class Mirror : public ObjectSink {
   void remove(Pod& pod);
   void put_job(const Resource& resource, const Name& name, reader::Value object);
   void put_volume_claim(const Name& name, reader::Value object);
-  std::string refusal(const std::string& key, const std::function<live::Manifest()>& trim);
+  std::string refusal(const std::string& key, const std::string& version,
+                      const std::function<live::Manifest()>& trim);
   void unfeed(const Resource& resource, const Name& name);
 
   Options options_;
+  Runtime& runtime_;
   Feed& feed_;
   Listener& listener_;
   std::uint64_t tick_ = 0;
@@ -114,7 +121,7 @@ class Mirror : public ObjectSink {
   std::map<std::string, live::Manifest> defaults_;
 
   std::unordered_map<std::string, Members> members_;  // by the uid of the gang
-  std::unordered_set<Pod*> seatless_;
+  Members seatless_;                                  // by Name::key()
 };
 
 }  // namespace tessera::kubernetes

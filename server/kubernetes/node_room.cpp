@@ -6,6 +6,8 @@
 
 #include "ingest/fields/conditions.h"
 #include "ingest/fields/field_reader.h"
+#include "ingest/link/claims.h"
+#include "ingest/objects/device_objects.h"
 #include "topology/nodes/labels.h"
 #include "topology/nodes/node_record.h"
 
@@ -40,6 +42,12 @@ void NodeRoom::erase(const std::string& name) {
   if (node.used.get(topology::pods_resource()) == 0) nodes_.erase(found);
 }
 
+void NodeRoom::put_slice(const std::string& name, reader::Value slice) {
+  ingest::ReadContext read;
+  if (slice) ingest::read_resource_slice(read, {}, slice);
+  devices_.set(name, read.slices.empty() ? std::nullopt : std::optional(read.slices[0]));
+}
+
 void NodeRoom::add(const std::string& name, const topology::Amounts& request) {
   if (!name.empty()) nodes_[name].used.add(request);
 }
@@ -63,15 +71,19 @@ bool NodeRoom::usable(const std::string& name) const {
 }
 
 bool NodeRoom::has_room(const std::string& name, const topology::Amounts& request,
-                        const topology::Amounts& besides) const {
+                        const topology::Amounts& besides, bool uses_slices) const {
   const auto found = nodes_.find(name);
   if (found == nodes_.end() || !found->second.usable) return false;
   const Node& node = found->second;
+  topology::NodeRecord offered;
+  offered.allocatable = node.allocatable;
+  if (const auto slices = devices_.slices_of(name); uses_slices && settings_ && !slices.empty())
+    ingest::add_devices(slices, *settings_, offered);
   return std::all_of(request.begin(), request.end(), [&](const topology::Amount& each) {
     const std::int64_t used =
         topology::saturating_add(node.used.get(each.resource), besides.get(each.resource));
     return each.value == 0 ||
-           topology::saturating_add(used, each.value) <= node.allocatable.get(each.resource);
+           topology::saturating_add(used, each.value) <= offered.allocatable.get(each.resource);
   });
 }
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/kubernetes/notices.h"
 
-#include "server/http/clocks.h"
-
 namespace tessera::kubernetes {
 
 namespace {
@@ -26,7 +24,8 @@ void Events::add(Event event) {
 
 void Events::send(Calls& calls) {
   if (waiting_.empty() || !calls.may_send("event")) return;
-  calls.send("event", {.request = event_request(waiting_.front().second, reporter_),
+  calls.send("event", {.request = event_request(waiting_.front().second, calls.runtime().identity(),
+                                                calls.runtime().wall_time()),
                        .answered = [this, number = waiting_.front().first](const Answer& answer) {
                          const bool ends = answer.ok() || answer.rejected() || answer.code == 403 ||
                                            answer.code == 404;
@@ -45,10 +44,10 @@ void Notices::tell(const GangStatus& status, Event event, Calls& calls) {
   } else if (status.reason != reason_ ||
              (status.message != message_ && !has_numbers(status.reason))) {
     const auto last = told_.find(status.reason);
-    if (last != told_.end() && steady_nanoseconds() < last->second + 60 * kSecond) {
+    if (last != told_.end() && calls.now() < last->second + 60 * kSecond) {
       calls.wake_at(last->second + 60 * kSecond);
     } else {
-      told_[status.reason] = steady_nanoseconds();
+      told_[status.reason] = calls.now();
       event.reason = reason_ = status.reason;
       event.note = message_ = status.message;
       event.warning = status.phase == "Evicting" || status.reason == "Invalid";
@@ -68,7 +67,8 @@ void Notices::write_conditions(const Mirror::Members& members, Calls& calls) con
     if (pod->released() || pod->terminating || pod->condition == message ||
         !calls.may_send(pod->status_purpose()))
       continue;
-    calls.send(pod->status_purpose(), {condition_request(*pod, message, lacks_capacity(reason_)),
+    calls.send(pod->status_purpose(), {condition_request(*pod, message, lacks_capacity(reason_),
+                                                         calls.runtime().wall_time()),
                                        &pod_resource(), pod->name});
   }
 }

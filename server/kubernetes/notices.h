@@ -18,13 +18,12 @@ namespace tessera::kubernetes {
 class Events {
  public:
   /// Of more than `most`, the oldest are dropped.
-  Events(std::string reporter, std::size_t most) : reporter_(std::move(reporter)), most_(most) {}
+  explicit Events(std::size_t most) : most_(most) {}
   void add(Event event);
   /// Sends the next one, if it may.
   void send(Calls& calls);
 
  private:
-  const std::string reporter_;
   const std::size_t most_;
   std::deque<std::pair<std::uint64_t, Event>> waiting_;  // by their numbers
   std::uint64_t numbers_ = 0;
@@ -32,20 +31,21 @@ class Events {
 
 class Notices {
  public:
-  explicit Notices(std::string reporter) : events_(std::move(reporter), 8) {}
-
   /// An earlier leader has told this already.
   void assume(const GangRecord& record);
   /// The gang has that reason now; an empty one means none. Each reason is told at most once a
   /// minute. `event` is filled in but for reason and note.
   void tell(const GangStatus& status, Event event, Calls& calls);
-  /// An event that changes no reason. The next tell() sends it.
-  void announce(Event event) { events_.add(std::move(event)); }
+  /// An event that changes no reason.
+  void announce(Event event, Calls& calls) {
+    events_.add(std::move(event));
+    events_.send(calls);
+  }
   /// Brings the conditions of pods that wait up to what was told, a few at a time.
   void write_conditions(const Mirror::Members& members, Calls& calls) const;
 
  private:
-  Events events_;
+  Events events_{8};
   std::string reason_, message_;              // as told
   std::map<std::string, std::int64_t> told_;  // steady times, by reason
 };

@@ -22,6 +22,7 @@ struct Pod {
   Name name;
   std::string uid, version;
   topology::Amounts request;  // with its slot of the resource "pods"
+  topology::Amounts in_use;   // set only while its status shows more than `request`
   bool has_claims = false;    // their devices are not in `request`
   std::string node;           // that it is bound or restricted to; empty: it is not released
   bool bound = false, terminating = false, ready = false;
@@ -47,6 +48,7 @@ struct Pod {
   bool released() const { return !node.empty(); }
   /// For Calls. All other writes to the pod have its uid as their purpose.
   std::string status_purpose() const { return uid + "/status"; }
+  const topology::Amounts& usage() const { return in_use.empty() ? request : in_use; }
   /// Empty: none.
   const std::string& used_node() const { return released() ? node : claim; }
 };

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "ingest/fields/timestamp.h"
 #include "output/json/pod_set_json.h"
 #include "server/api/api_json.h"
-#include "server/http/clocks.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -87,7 +87,8 @@ Request evict_request(const Pod& pod) {
                  {"deleteOptions", {{"preconditions", {{"uid", pod.uid}}}}}});
 }
 
-Request condition_request(const Pod& pod, const std::string& message, bool lacks_capacity) {
+Request condition_request(const Pod& pod, const std::string& message, bool lacks_capacity,
+                          std::int64_t wall_time) {
   const bool gated = pod.gated || !pod.other_gates.empty();
   const Json condition{{"type", "PodScheduled"},
                        {"status", "False"},
@@ -95,7 +96,7 @@ Request condition_request(const Pod& pod, const std::string& message, bool lacks
                                   : lacks_capacity ? "Unschedulable"
                                                    : "Waiting"},
                        {"message", message},
-                       {"lastTransitionTime", now_text()}};
+                       {"lastTransitionTime", ingest::timestamp_text(wall_time)}};
   return status_patch(pod, {{"conditions", Json::array({condition})}});
 }
 
@@ -103,7 +104,7 @@ Request nominate_request(const Pod& pod, const std::string& node) {
   return status_patch(pod, {{"nominatedNodeName", node.empty() ? Json() : Json(node)}});
 }
 
-Request event_request(const Event& event, const std::string& reporter) {
+Request event_request(const Event& event, const std::string& reporter, std::int64_t wall_time) {
   // A character that is cut in two grows to three bytes.
   constexpr std::size_t kLongestNote = 1020, kLongestReporter = 128;
   const core::Origin& object = event.regarding;
@@ -113,7 +114,7 @@ Request event_request(const Event& event, const std::string& reporter) {
                  {"uid", object.uid}};
   if (!event.namespace_name.empty()) regarding["namespace"] = event.namespace_name;
   const Json body{{"metadata", {{"generateName", "tessera-"}}},
-                  {"eventTime", micro_time()},
+                  {"eventTime", micro_time(wall_time)},
                   {"reportingController", "tessera.dev/scheduler"},
                   {"reportingInstance", reporter.substr(0, kLongestReporter)},
                   {"action", "Scheduling"},

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// The writes to pods, and Events (docs/reference/kubernetes.md). Pure, but for the time.
+// The writes to pods, and Events (docs/reference/kubernetes.md). Pure.
 #pragma once
 
 #include <span>
 #include <string>
 
 #include "model/workload.h"
-#include "server/kubernetes/api_server.h"
+#include "server/kubernetes/api_client.h"
 #include "server/kubernetes/pod.h"
 
 namespace tessera::kubernetes {
@@ -19,7 +19,8 @@ Request release_request(const Pod& pod, const std::string& node, const std::stri
 Request fence_request(const Pod& pod, std::int64_t term);
 Request evict_request(const Pod& pod);
 /// Sets PodScheduled to False. `lacks_capacity`: an autoscaler should add nodes for the pod.
-Request condition_request(const Pod& pod, const std::string& message, bool lacks_capacity);
+Request condition_request(const Pod& pod, const std::string& message, bool lacks_capacity,
+                          std::int64_t wall_time);
 Request nominate_request(const Pod& pod, const std::string& node);
 
 struct Event {
@@ -28,6 +29,6 @@ struct Event {
   std::string reason = {}, note = {};
   bool warning = true;
 };
-Request event_request(const Event& event, const std::string& reporter);
+Request event_request(const Event& event, const std::string& reporter, std::int64_t wall_time);
 
 }  // namespace tessera::kubernetes

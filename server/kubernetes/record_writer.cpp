@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/kubernetes/record_writer.h"
 
-#include "server/http/clocks.h"
-
 namespace tessera::kubernetes {
 namespace {
 
@@ -30,13 +28,18 @@ bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& stat
   if (!may_write()) return false;
   Request request = write_record(*gang.workload, all, old, old == nullptr || old->active, text);
   request.lane = lane;
-  const auto answered = [this, text](const Answer& answer) {
+  const auto answered = [this, text, admits = !status.admission.empty()](const Answer& answer) {
+    if (admits && (answer.rejected() || answer.code == 403)) {
+      refusal_ = "its Gang cannot be written: " + answer.message;
+      ++refusals_;
+    }
     if (!answer.ok()) return;
+    if (admits) forget_refusal();
     // A schema that drops a field must not cause a busy loop.
     if (current() != nullptr && current()->status == text) {
       rewrites_ = {};
     } else {
-      next_write_ = steady_nanoseconds() + rewrites_.next();
+      next_write_ = calls_.now() + rewrites_.next(calls_.runtime());
     }
   };
   calls_.send(kRecordPurpose, {std::move(request), &gang_resource(), name_, false, answered});

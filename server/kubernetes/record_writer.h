@@ -24,6 +24,9 @@ class RecordWriter {
   const GangRecord* current() const { return mirror_.record(name_); }
   /// True if the Gang has that status, and no write of it is under way.
   bool write(const core::WorkloadState& gang, const GangStatus& status, Lane lane);
+  /// Returns the API server's message if it keeps refusing an admission, or else an empty text.
+  std::string refusal() const { return refusals_ >= kMostRefusals ? refusal_ : ""; }
+  void forget_refusal() { refusals_ = 0; }
   /// The Gang exists. So below.
   void deactivate(const core::Workload& workload);
   void remove();
@@ -31,6 +34,9 @@ class RecordWriter {
   std::vector<core::Origin> owners(const core::Workload& workload) const;
 
  private:
+  /// An API server that is starting may refuse a request that it accepts a moment later.
+  static constexpr int kMostRefusals = 3;
+
   bool may_write();
 
   const Name name_;
@@ -38,6 +44,8 @@ class RecordWriter {
   const Mirror& mirror_;
   Calls& calls_;
   Confirmation& confirmation_;
+  std::string refusal_;
+  int refusals_ = 0;
   Backoff rewrites_;
   std::int64_t next_write_ = 0;  // a steady time
 };

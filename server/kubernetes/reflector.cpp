@@ -3,7 +3,6 @@
 
 #include <utility>
 
-#include "server/http/clocks.h"
 #include "server/http/curl_setup.h"
 #include "server/kubernetes/discovery.h"
 #include "server/objects/canonical_text.h"
@@ -60,7 +59,7 @@ void Reflector::interrupt() {
 
 void Reflector::later(const Answer& failure, std::function<void()> call) {
   interrupt();
-  ports_.actor->post_after(backoff_.next(failure), guarded(std::move(call)));
+  ports_.actor->post_after(backoff_.next(ports_.runtime, failure), guarded(std::move(call)));
 }
 
 void Reflector::set_state(State state) {
@@ -86,6 +85,7 @@ void Reflector::end() {
 }
 
 void Reflector::ask_page(const std::string& after) {
+  asked_at_ = ports_.runtime.now();
   Request request = list_request(resource_, after);
   request.lane = Lane::kUnlimited;
   ask_for_less(resource_, "PartialObjectMetadataList", request);
@@ -103,9 +103,11 @@ void Reflector::take_page(const std::string& after, Answer& answer) {
   if (!answer.ok() || !live::read_shallow(std::move(answer.body), page) ||
       page.root()["metadata"]["resourceVersion"].text().empty()) {
     later(answer, [this, after] { ask_page(after); });
-    if (answer.code == 403 || answer.code == 404) set_state(State::kUnavailable);
-    return;
+    return note_failed_list(answer);
   }
+  failed_lists_ = 0;
+  failure_.clear();
+  heard_at_ = ports_.runtime.now();
   const reader::Value metadata = page.root()["metadata"];
   const std::string next(metadata["continue"].text());
   if (!next.empty() && early.empty()) ask_page(next);
@@ -119,6 +121,16 @@ void Reflector::take_page(const std::string& after, Answer& answer) {
     known_.at(name.key()).listed = true;
   }
   if (next.empty()) end_list(metadata["resourceVersion"].text());
+}
+
+void Reflector::note_failed_list(const Answer& answer) {
+  constexpr int kMostFailures = 4;
+  const bool hung = ports_.runtime.now() - asked_at_ >= 20 * kSecond;
+  // A refused connection or credential says nothing about this kind.
+  if ((answer.code == 0 && !hung) || answer.code == 401) return;
+  if (++failed_lists_ < kMostFailures && !hung && answer.code != 403 && answer.code != 404) return;
+  failure_ = answer.message.empty() ? "the list is malformed" : answer.message;
+  set_state(State::kUnavailable);
 }
 
 void Reflector::end_list(std::string_view version) {
@@ -135,25 +147,39 @@ void Reflector::end_list(std::string_view version) {
 }
 
 void Reflector::watch() {
-  const std::int64_t seconds = 300 + random_up_to(300), began = steady_nanoseconds();
+  const std::int64_t seconds = 25 + ports_.runtime.random_up_to(10), began = ports_.runtime.now();
   Request request{"watch", resource_.name(),
                   resource_.path() + "?watch=true&allowWatchBookmarks=true&resourceVersion=" +
                       http::escaped(version_) + "&timeoutSeconds=" + std::to_string(seconds)};
   request.lane = Lane::kUnlimited;
-  request.timeout = (seconds + 30) * kSecond;  // a dead connection looks like a quiet one
+  request.timeout = (seconds + 10) * kSecond;  // a dead connection looks like a quiet one
   ask_for_less(resource_, "PartialObjectMetadata", request);
   request.pieces = [actor = ports_.actor, take = guarded([this](const auto& bytes) {
                                             take_bytes(bytes);
                                           })](std::string_view piece) {
     actor->post([take, bytes = std::string(piece)] { take(bytes); });
   };
-  request_ = ports_.api.send(
-      std::move(request), ports_.actor, guarded([this, began](Answer& answer) {
-        request_ = 0;
-        if (steady_nanoseconds() - began > 10 * kSecond) backoff_ = {};
-        const bool lost = answer.code == 410 || answer.code == 404 || answer.code == 504;
-        later(answer, [this, lost] { lost ? restart_list() : watch(); });
-      }));
+  request_ = ports_.api.send(std::move(request), ports_.actor,
+                             guarded([this, began, seconds](Answer& answer) {
+                               end_watch(answer, ports_.runtime.now() - began, seconds * kSecond);
+                             }));
+}
+
+/// `asked` is the time after which the server should have ended the watch.
+void Reflector::end_watch(const Answer& answer, std::int64_t lasted, std::int64_t asked) {
+  request_ = 0;
+  if (lasted > 10 * kSecond) {
+    backoff_ = {};
+    if (answer.ok()) {
+      heard_at_ = ports_.runtime.now();
+      interrupt();
+      return watch();
+    }
+  }
+  // After any other failure, lists keep the objects current even if no watch ever works.
+  const bool resumes = answer.ok() || answer.code == 401 || answer.code == 429 || answer.code == 0;
+  const bool lists = !resumes || lasted >= asked || age() > 2 * asked;
+  later(answer, [this, lists] { lists ? restart_list() : watch(); });
 }
 
 void Reflector::take_bytes(const std::string& bytes) {
@@ -174,6 +200,7 @@ bool Reflector::take_event(std::string line) {
   const std::string_view version = object["metadata"]["resourceVersion"].text();
   if (type == "ERROR" || version.empty()) return false;
   version_ = version;
+  heard_at_ = ports_.runtime.now();
   backoff_ = {};
   if (type == "BOOKMARK") return true;
   const Name name = name_of(object);

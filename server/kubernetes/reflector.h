@@ -12,7 +12,7 @@
 #include <unordered_map>
 
 #include "model/document/value.h"
-#include "server/kubernetes/api_server.h"
+#include "server/kubernetes/api_client.h"
 #include "server/kubernetes/resource.h"
 
 namespace tessera::kubernetes {
@@ -28,11 +28,12 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
  public:
   enum class State : std::uint8_t {
     kListing,      // since the last call of list()
-    kUnavailable,  // forbidden or not served; it tries again
+    kUnavailable,  // forbidden, not served, or several lists have failed; it tries again
     kListed,
   };
   struct Ports {
-    ApiServer& api;
+    Runtime& runtime;
+    ApiClient& api;
     ActorPtr actor;
     ObjectSink& sink;
     std::function<void()> state_changed;
@@ -44,6 +45,11 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
 
   const Resource& resource() const { return resource_; }
   State state() const { return state_; }
+  /// Returns true from the time that it becomes unavailable until it gets a page again.
+  bool is_failing() const { return !failure_.empty(); }
+  const std::string& failure() const { return failure_; }
+  /// Returns the time since the server last sent a page or an event, or ended a watch normally.
+  std::int64_t age() const { return ports_.runtime.now() - heard_at_; }
   /// Lists from the first page, and then watches.
   void list();
   /// The same in another version of the resource. The objects stay meanwhile.
@@ -74,7 +80,9 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
   void ask_page(const std::string& after);
   void take_page(const std::string& after, Answer& answer);
   void end_list(std::string_view version);
+  void note_failed_list(const Answer& answer);
   void watch();
+  void end_watch(const Answer& answer, std::int64_t lasted, std::int64_t asked);
   void take_bytes(const std::string& bytes);
   bool take_event(std::string line);
   void put(const Name& name, reader::Value object);
@@ -87,6 +95,9 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
   std::string version_;                           // up to which all changes are known
   std::uint64_t lists_ = 0, epoch_ = 0, request_ = 0;
   Backoff backoff_;
+  int failed_lists_ = 0;  // in a row
+  std::string failure_;
+  std::int64_t asked_at_ = 0, heard_at_ = ports_.runtime.now();
   std::string unread_;  // the beginning of a line of the watch
   reader::Document document_;
 };

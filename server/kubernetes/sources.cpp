@@ -4,7 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "server/kubernetes/discovery.h"
+#include "server/objects/unreadable_queues.h"
+#include "server/service/log.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -21,26 +22,51 @@ bool is_essential(const Resource& resource) {
 }  // namespace
 
 void Sources::discover() {
-  if (std::exchange(asking_, true)) {
-    ask_again_ = true;
-    return;
-  }
+  awaited_ = true;
+  ask_again_ = asking_;
+  refresh();
+}
+
+void Sources::refresh() {
+  if (std::exchange(asking_, true)) return;
   ports_.asker->post([this] {
-    ports_.reflector.actor->post([this, found = kubernetes::discover(ports_.reflector.api)] {
-      if (found) return take(*found);
-      ports_.reflector.actor->post_after(backoff_.next(found.error()), [this] {
+    const auto call = [this](Request request) {
+      return ports_.reflector.api.call(std::move(request));
+    };
+    ports_.reflector.actor->post([this, found = kubernetes::discover(call)] {
+      // A group is skipped only if it fails twice.
+      if (found && (found->failures.size() <= found_.failures.size() || backoff_.failures() > 0))
+        return take(*found);
+      const std::int64_t pause =
+          backoff_.next(ports_.reflector.runtime, found ? Answer() : found.error());
+      ports_.reflector.actor->post_after(pause, [this] {
         asking_ = ask_again_ = false;
-        discover();
+        refresh();
       });
     });
   });
 }
 
-void Sources::take(std::vector<Resource> served) {
+void Sources::take(Discovery found) {
   backoff_ = {};
-  asking_ = false;
-  ports_.discovered(served);
-  wanted_ = std::move(served);
+  asking_ = awaited_ = false;
+  for (const Discovery::Failure& failure : found.failures) {
+    const auto is_of_it = [&](const auto& each) {
+      return each.group == failure.group && each.version == failure.version;
+    };
+    if (std::none_of(found_.failures.begin(), found_.failures.end(), is_of_it))
+      server::write_log(server::LogLevel::kWarning, failure.text());
+    // Its kinds stay as they were, because their objects have not been deleted.
+    for (const Resource& known : found_.served) {
+      if (!is_of_it(known)) continue;
+      std::erase_if(found.served,
+                    [&](const Resource& each) { return each.stored == known.stored; });
+      found.served.push_back(known);
+    }
+  }
+  found_ = std::move(found);
+  ports_.discovered(found_);
+  wanted_ = found_.served;
   wanted_.push_back(
       {"apiextensions.k8s.io", "v1", "CustomResourceDefinition", "customresourcedefinitions"});
   if (!observes_) {
@@ -83,7 +109,7 @@ void Sources::list_members() {
 }
 
 bool Sources::loaded() const {
-  return !asking_ && !reflectors_.empty() &&
+  return !awaited_ && !reflectors_.empty() &&
          std::all_of(reflectors_.begin(), reflectors_.end(), [](const auto& each) {
            const Reflector::State state = each.second->state();
            return state == Reflector::State::kListed || (state == Reflector::State::kUnavailable &&
@@ -91,12 +117,46 @@ bool Sources::loaded() const {
          });
 }
 
-bool Sources::shows_claims() const {
-  return std::none_of(reflectors_.begin(), reflectors_.end(), [](const auto& each) {
-    const live::ApiKind* kind = each.second->resource().stored;
-    return kind != nullptr && kind->is_claim() &&
-           each.second->state() == Reflector::State::kUnavailable;
-  });
+std::string Sources::trouble() const {
+  constexpr std::int64_t kStaleAge = 90 * kSecond;
+  for (const auto& [name, reflector] : reflectors_) {
+    if (!is_essential(reflector->resource())) continue;
+    if (reflector->is_failing()) return name + " cannot be listed: " + reflector->failure();
+    if (reflector->age() > kStaleAge) return name + " have not been read for 90 seconds";
+  }
+  return {};
+}
+
+std::map<std::string, std::string> Sources::unavailable() const {
+  std::map<std::string, std::string> all;
+  for (const auto& [name, reflector] : reflectors_) {
+    if (reflector->state() != Reflector::State::kUnavailable && !reflector->is_failing()) continue;
+    const live::ApiKind* kind = reflector->resource().stored;
+    all[kind == nullptr ? name : kind->resource()] = reflector->failure();
+  }
+  if (!has_skipped_groups()) return all;
+  for (const live::ApiKind* kind : live::api_kinds()) {
+    if (found_.hides(*kind)) all[kind->resource()] = "the discovery of its group fails";
+  }
+  return all;
+}
+
+server::Visibility Sources::visibility() const {
+  server::Visibility out;
+  const std::map<std::string, std::string> missing = unavailable();
+  if (missing.empty()) return out;
+  for (const live::ApiKind* kind : live::api_kinds()) {
+    if (!missing.contains(kind->resource())) continue;
+    if (kind->is_claim()) out.sees_claims = false;
+    if (live::defines_queues(*kind)) out.unreadable.insert(kind->resource());
+  }
+  return out;
+}
+
+std::map<std::string, std::int64_t> Sources::ages() const {
+  std::map<std::string, std::int64_t> all;
+  for (const auto& [name, reflector] : reflectors_) all[name] = reflector->age();
+  return all;
 }
 
 Reflector* Sources::find(const Resource& resource) const {

@@ -12,7 +12,9 @@
 #include <string>
 #include <vector>
 
+#include "server/kubernetes/discovery.h"
 #include "server/kubernetes/reflector.h"
+#include "server/scheduler/setup.h"
 
 namespace tessera::kubernetes {
 
@@ -22,7 +24,7 @@ class Sources {
     Reflector::Ports reflector;
     ActorPtr asker;  // with a thread of its own, which may wait for answers
     /// Called before any reflector starts for the resources that were found.
-    std::function<void(const std::vector<Resource>&)> discovered;
+    std::function<void(const Discovery&)> discovered;
   };
 
   /// An observer reads Kueue's Workloads. A scheduler reads Gangs and volume claims instead.
@@ -30,24 +32,33 @@ class Sources {
 
   /// Asks which kinds are served. The first call starts everything.
   void discover();
+  /// Asks again. Unlike discover(), it does not make loaded() wait for the answer.
+  void refresh();
+  bool has_skipped_groups() const { return !found_.failures.empty(); }
   /// Lists jobs, pods and Gangs from now on; if it does so already, it lists them again.
   void list_members();
   bool has_members() const { return members_; }
   /// Nothing is being discovered or listed, and nodes, pods and Gangs are available.
   bool loaded() const;
-  /// False if a kind of claim is served but may not be read.
-  bool shows_claims() const;
+  /// Says why nodes, pods or Gangs are not known as they are now, or returns an empty text.
+  std::string trouble() const;
+  /// Returns the kinds that cannot be listed or discovered, each with the failure.
+  std::map<std::string, std::string> unavailable() const;
+  server::Visibility visibility() const;
+  /// Returns Reflector::age() of each kind.
+  std::map<std::string, std::int64_t> ages() const;
   /// Null: the resource is not watched.
   Reflector* find(const Resource& resource) const;
 
  private:
-  void take(std::vector<Resource> served);
+  void take(Discovery found);
   void follow();
 
   const Ports ports_;
   const bool observes_;
-  bool asking_ = false, ask_again_ = false, members_ = false;
+  bool asking_ = false, awaited_ = false, ask_again_ = false, members_ = false;
   Backoff backoff_;
+  Discovery found_;
   std::vector<Resource> wanted_;
   std::map<std::string, std::shared_ptr<Reflector>> reflectors_;  // by Resource::name()
 };

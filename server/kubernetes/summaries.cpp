@@ -4,9 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "server/http/clocks.h"
-#include "server/service/service.h"
-
 namespace tessera::kubernetes {
 
 void Summaries::ask(const std::string& key, std::function<void(const std::string&)> done) {
@@ -20,16 +17,15 @@ void Summaries::send() {
   std::set<std::string> keys;
   for (const auto& [key, done] : waiting_) keys.insert(key);
   const auto hear = [this, asked = std::exchange(waiting_, {}),
-                     began = steady_nanoseconds()](server::Summaries texts) {
+                     began = runtime_.now()](SchedulerPort::Texts texts) {
     constexpr std::int64_t kRestFactor = 20;
     for (const auto& [key, done] : asked) done(texts[key]);
-    actor_->post_after(std::min(kRestFactor * (steady_nanoseconds() - began), 60 * kSecond),
+    actor_->post_after(std::min(kRestFactor * (runtime_.now() - began), 60 * kSecond),
                        [this] { send(); });
   };
-  service_.summarize(
-      std::move(keys), [actor = actor_, hear](const api::Answer<server::Summaries>& got) {
-        actor->post([hear, texts = got.value_or(server::Summaries())] { hear(texts); });
-      });
+  scheduler_.summarize(std::move(keys), [actor = actor_, hear](SchedulerPort::Texts got) {
+    actor->post([hear, texts = std::move(got)] { hear(texts); });
+  });
 }
 
 }  // namespace tessera::kubernetes

@@ -10,18 +10,15 @@
 #include <map>
 #include <string>
 
-#include "server/kubernetes/actors.h"
-
-namespace tessera::server {
-class Service;
-}
+#include "server/kubernetes/runtime.h"
+#include "server/kubernetes/scheduler_port.h"
 
 namespace tessera::kubernetes {
 
 class Summaries {
  public:
-  Summaries(server::Service& service, ActorPtr actor)
-      : service_(service), actor_(std::move(actor)) {}
+  Summaries(Runtime& runtime, SchedulerPort& scheduler, ActorPtr actor)
+      : runtime_(runtime), scheduler_(scheduler), actor_(std::move(actor)) {}
 
   /// `done` gets an empty text if there is nothing to say. It replaces an earlier one for that key.
   void ask(const std::string& key, std::function<void(const std::string&)> done);
@@ -29,7 +26,8 @@ class Summaries {
  private:
   void send();
 
-  server::Service& service_;
+  Runtime& runtime_;
+  SchedulerPort& scheduler_;
   const ActorPtr actor_;
   std::map<std::string, std::function<void(const std::string&)>> waiting_;
   bool busy_ = false;

@@ -72,4 +72,27 @@ std::vector<core::GangOrder> adoptions(
   return orders;
 }
 
+void StandIns::add(const std::unordered_map<std::string, live::GangPtr>& gangs,
+                   const std::map<std::string, std::string>& unavailable) {
+  for (const auto& [key, record] : mirror_.records()) {
+    if (gangs.contains(key)) continue;
+    const live::ApiKind* kind = live::find_api_kind(
+        ingest::split_api_version(record.owner.api_version).group, record.owner.kind);
+    if (kind == nullptr || !unavailable.contains(kind->resource())) continue;
+    if (const auto workload = stand_in_for(Name::of_key(key), record))
+      feed_.put(live::workload_kind().key(workload->namespace_name, workload->name),
+                workloads_[key] = *workload, Feed::Urgency::kSoon);
+  }
+}
+
+void StandIns::follow(const Name& record, std::int64_t term) {
+  const GangRecord* current = mirror_.record(record);
+  if (current != nullptr && current->term != term && !current->owner.kind.empty()) return;
+  if (const auto ended = workloads_.extract(record.key())) {
+    const live::Manifest& workload = ended.mapped();
+    feed_.erase(live::workload_kind().key(workload.namespace_name, workload.name), workload,
+                Feed::Urgency::kSoon);
+  }
+}
+
 }  // namespace tessera::kubernetes

@@ -178,6 +178,21 @@ std::string spec_as_created(const Pod& pod, Value object, bool whole) {
   return spec;
 }
 
+/// Returns the members of a pod's status. Those of its containers matter only during a resize.
+std::string pod_status(const Pod& pod, Value object) {
+  if (has_ended(object))
+    return R"(,"phase":)" + live::json_string(object["status"]["phase"].text());
+  std::string status = pod.ready ? R"(,"conditions":[{"status":"True","type":"Ready"}])" : "";
+  if (pod.in_use.empty()) return status;
+  const Keeps keeps = [](const Place& place) {
+    return !place.in_item ||
+           is_one_of(place.value.key(), {"name", "resources", "allocatedResources"});
+  };
+  for (const char* key : {"containerStatuses", "initContainerStatuses"})
+    append_kept({{}, object["status"][key]}, keeps, status);
+  return status;
+}
+
 }  // namespace
 
 live::Manifest trimmed(const Resource& resource, Value object, const Trimming& how) {
@@ -223,12 +238,7 @@ live::Manifest trimmed_pod(const Pod& pod, Value object, const Trimming& how) {
   out.bound = pod.released();
   if (out.bound) spec += R"(,"nodeName":)" + live::json_string(pod.node);
   append_map("spec", spec, out.body.spec);
-  if (has_ended(object)) {
-    out.body.status =
-        R"(,"status":{"phase":)" + live::json_string(object["status"]["phase"].text()) + "}";
-  } else if (pod.ready) {
-    out.body.status = R"(,"status":{"conditions":[{"status":"True","type":"Ready"}]})";
-  }
+  append_map("status", pod_status(pod, object), out.body.status);
   return out;
 }
 

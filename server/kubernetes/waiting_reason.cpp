@@ -5,7 +5,6 @@
 
 #include "output/text/reason_meaning.h"
 #include "server/api/item.h"
-#include "server/http/clocks.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -32,7 +31,7 @@ std::optional<GangStatus> WaitingReason::status(const core::WorkloadState& gang,
   if (!gang.message.empty() || gang.reason == core::Reason::kBackoff ||
       gang.reason == core::Reason::kBehindHead)
     return status;
-  const std::int64_t now = steady_nanoseconds();
+  const std::int64_t now = calls.now();
   const auto subject = std::tuple(gang.reason, gang.generation, gang.since);
   if (std::tie(reason_, generation_, since_) != subject) {
     std::tie(reason_, generation_, since_) = subject;

@@ -141,6 +141,7 @@ void ClusterObjects::set_definition(const Object& object, bool deleted) {
     add_api_kind(document->group, document->kind, document->version);
   redefines_ = true;
   if (of_claims) return;
+  if (!unreadable_.empty() && defines_queues(*object.kind)) stale_.all = true;
   if (kind.kind == "LimitRange") {
     stale_.namespaces.insert(object.namespace_name);
   } else if (is_class && !was_default && !is_default_class(object.name)) {

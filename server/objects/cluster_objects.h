@@ -20,6 +20,7 @@
 #include "server/objects/family_reader.h"
 #include "server/objects/node_devices.h"
 #include "server/objects/node_samples.h"
+#include "server/objects/unreadable_queues.h"
 
 namespace tessera::live {
 
@@ -57,6 +58,11 @@ class ClusterObjects {
   ClusterObjects();
   /// `assigns_nodes`: see assign_every_pod_a_node().
   void configure(std::shared_ptr<const config::Settings> settings, bool assigns_nodes = false);
+  /// Names the kinds that define queues and cannot be listed. A change needs configure() too.
+  void set_unreadable(std::set<std::string> kinds) { unreadable_ = std::move(kinds); }
+  std::string unreadable_queue_of(const core::Workload& workload) const {
+    return unreadable_queue(workload, read_.inventory, unreadable_);
+  }
 
   /// Null: the node is gone.
   void set_node(topology::Symbol name, NodePtr record);
@@ -106,6 +112,7 @@ class ClusterObjects {
   topology::CarriedLabels further_levels_;  // as of ReadContext
   /// The definitions without the levels that gangs add to a derived topology.
   std::shared_ptr<const core::Inventory> settled_ = std::make_shared<core::Inventory>();
+  std::set<std::string> unreadable_;
   Stale stale_;
   std::unique_ptr<FamilyReader> reader_;
   std::shared_ptr<const core::Inventory> definitions_ = settled_;

@@ -21,14 +21,20 @@ std::vector<topology::Symbol> NodeDevices::set(const std::string& name,
   return nodes;
 }
 
+std::vector<ingest::SliceObject> NodeDevices::slices_of(std::string_view node) const {
+  std::vector<ingest::SliceObject> all;
+  if (const auto found = slices_.find(node); found != slices_.end()) {
+    for (const auto& [name, slice] : found->second) all.push_back(slice);
+  }
+  return all;
+}
+
 NodePtr NodeDevices::equip(topology::Symbol name, NodePtr bare, const config::Settings& settings) {
-  const auto of_node = slices_.find(name.view());
-  if (!bare || of_node == slices_.end()) {
+  const std::vector<ingest::SliceObject> slices = slices_of(name.view());
+  if (!bare || slices.empty()) {
     if (!bare_.empty()) bare_.erase(name.str());
     return bare;
   }
-  std::vector<ingest::SliceObject> slices;
-  for (const auto& [slice_name, slice] : of_node->second) slices.push_back(slice);
   auto node = std::make_shared<topology::NodeRecord>(*bare);
   ingest::add_devices(slices, settings, *node);
   bare_[name.str()] = std::move(bare);

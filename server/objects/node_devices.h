@@ -2,7 +2,7 @@
 // NodeDevices: the ResourceSlices of a server, by node.
 //
 // A cluster has some slices for each node, so they are no definitions: a change of one touches only
-// its node. One owner: ClusterObjects.
+// its node. Each object has one owner.
 #pragma once
 
 #include <map>
@@ -24,6 +24,7 @@ class NodeDevices {
   std::vector<topology::Symbol> set(const std::string& name,
                                     std::optional<ingest::SliceObject> slice);
 
+  std::vector<ingest::SliceObject> slices_of(std::string_view node) const;
   /// The node with its devices. `bare` is its record as it was read; null: it is gone.
   NodePtr equip(topology::Symbol name, NodePtr bare, const config::Settings& settings);
 

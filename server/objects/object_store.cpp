@@ -429,6 +429,7 @@ std::string ObjectStore::take_gang(Linked::Gang read, const std::string& key) {
   if (const std::string_view missing = awaits_claims_ ? "" : ingest::missing_claim(workload);
       !missing.empty() && workload.held_by.starts_with(missing))
     workload.held_by.clear();
+  if (workload.held_by.empty()) workload.held_by = cluster_.unreadable_queue_of(workload);
   Entry& source = *entries_.at(read.source);
   const auto pending = pending_.find(&source);
   Cause cause = pending == pending_.end() ? Cause() : pending->second.cause;

@@ -60,4 +60,11 @@ tl::unexpected<api::ApiError> not_found(const Resource& resource) {
                     resource.name});
 }
 
+std::string warning_header(std::string text) {
+  constexpr std::size_t kLongest = 400;
+  text.resize(std::min(text.size(), kLongest));
+  for (char& c : text) c = c < ' ' || c > '~' ? '?' : c;
+  return "299 - " + live::json_string(text);
+}
+
 }  // namespace tessera::server

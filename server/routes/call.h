@@ -9,6 +9,7 @@
 #include <string>
 
 #include "server/http/message.h"
+#include "server/kubernetes/replica_status.h"
 #include "server/routes/tokens.h"
 #include "server/service/service.h"
 
@@ -28,6 +29,7 @@ struct Call {
   const config::ServerSettings& settings;
   /// False once the token is revoked. It may be kept as long as the router lives.
   std::function<bool()> is_known = {};
+  kubernetes::ReplicaStatus replica = {};  // It is empty outside a cluster.
 
   void answer(http::Response response) const;
   /// 403 unless the caller has that role.
@@ -44,6 +46,8 @@ using Routed = api::Answer<void>;
 
 /// A metav1.Status, with Retry-After where a repeat may help.
 http::Response error_response(const api::ApiError& error);
+/// Returns the value of a header Warning (RFC 7234), as kubectl shows it.
+std::string warning_header(std::string text);
 std::optional<std::uint64_t> number_of(std::string_view text);
 /// 404 in kubectl's words.
 tl::unexpected<api::ApiError> not_found(const Resource& resource);

@@ -35,6 +35,20 @@ Routed send_text(const Call& call, const std::string& text) {
   return call.need("GET").map([&] { call.answer({200, text + "\n"}); });
 }
 
+/// Adds a warning to the response, which `tessera get`, kubectl and the page show.
+http::Respond as_standby(const http::Respond& respond, const std::string& leader) {
+  const std::string warning =
+      warning_header("this replica is a standby and does not show the leader's decisions; " +
+                     (leader.empty() ? "no leader is known" : "the leader is " + leader));
+  return [respond, warning](std::function<http::Response()> make) {
+    respond([warning, make = std::move(make)] {
+      http::Response response = make();
+      response.headers.emplace_back("Warning", warning);
+      return response;
+    });
+  };
+}
+
 struct Route {
   std::string_view path;
   Role role;
@@ -140,7 +154,7 @@ http::Response Router::refusal(int code, const std::string& message) {
 
 api::Answer<Caller> Router::caller_of(const http::Request& request) {
   const std::shared_ptr<const Rules> now = rules();
-  const bool any_host = only_metrics_ && cluster_loaded_;
+  const bool any_host = only_metrics_ && replica_;
   if ((open_ || now->settings.tokens_file.empty()) && !any_host &&
       !names_this_machine(request, now->own_names))
     return api::refuse(403,
@@ -181,13 +195,15 @@ void Router::handle(http::Request request, const http::Respond& respond) {
     respond([response] { return response; });
   };
   const std::shared_lock lock(service_mutex_);
-  if (is_health(request.path) && liveness_ &&
-      liveness_->stalled(rules()->settings.liveness_timeout))
-    return answer(refusal(503, "the engine makes no progress (server.livenessTimeout)"));
+  if (is_health(request.path) && liveness_) {
+    if (const char* stall = liveness_->stalled(rules()->settings.liveness_timeout))
+      return answer(refusal(503, stall + std::string(" (server.livenessTimeout)")));
+  }
   if (service_ == nullptr && request.path != "/livez")
     return answer(refusal(503, "the server starts or stops"));
-  if (request.path == "/readyz" && cluster_loaded_ && !cluster_loaded_())
-    return answer(refusal(503, "the cluster is not loaded yet"));
+  const auto replica = replica_ && service_ != nullptr ? replica_() : kubernetes::ReplicaStatus();
+  if (request.path == "/readyz" && !replica.trouble.empty())
+    return answer(refusal(503, replica.trouble));
   if (is_health(request.path))
     return answer(request.method == "GET" || request.method == "HEAD"
                       ? http::Response{200, "ok\n", "text/plain"}
@@ -196,7 +212,11 @@ void Router::handle(http::Request request, const http::Respond& respond) {
   const std::string asked = request.method + " " + request.path;
   const Routed routed = caller_of(request).and_then([&](Caller caller) {
     write_log(LogLevel::kDebug, asked + (caller.name.empty() ? "" : " by " + caller.name));
-    Call call{std::move(request), respond, std::move(caller), *service_, now->settings};
+    const http::Respond warning =
+        replica.role == "standby" ? as_standby(respond, replica.leader) : nullptr;
+    Call call{std::move(request), warning ? warning : respond, std::move(caller), *service_,
+              now->settings};
+    call.replica = replica;
     call.is_known = [this, token = call.request.token] {
       return open_ || rules()->tokens.find(token).has_value();
     };

@@ -27,11 +27,12 @@ class Router : public http::Handler {
       : reload_(std::move(reload)), only_metrics_(only_metrics), open_(open) {}
 
   void configure(config::ServerSettings settings, Tokens tokens);
-  /// Before the first request. Health fails while `liveness` says that the engine has stalled.
+  /// Before the first request. Health fails while `liveness` says that a thread has stalled.
   void watch(std::shared_ptr<const Liveness> liveness) { liveness_ = std::move(liveness); }
-  /// Before the first request, in a Kubernetes cluster. The server is not ready until `loaded` says
-  /// so, and the metrics listener takes any Host.
-  void follow_cluster(std::function<bool()> loaded) { cluster_loaded_ = std::move(loaded); }
+  /// Before the first request, in a Kubernetes cluster. The metrics listener then takes any Host.
+  void follow_cluster(std::function<kubernetes::ReplicaStatus()> status) {
+    replica_ = std::move(status);
+  }
   /// Null: none. Returns when no route uses the earlier one any more.
   void serve(Service* service);
 
@@ -57,7 +58,7 @@ class Router : public http::Handler {
   const std::shared_ptr<void> watches_ = std::make_shared<char>();
   std::shared_ptr<const Liveness> liveness_;
 
-  std::function<bool()> cluster_loaded_;
+  std::function<kubernetes::ReplicaStatus()> replica_;
   std::shared_mutex service_mutex_;
   Service* service_ = nullptr;
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "server/http/listener.h"
-#include "server/kubernetes/connector.h"
+#include "server/kubernetes/cluster_link.h"
 #include "server/routes/tokens.h"
 #include "server/scheduler/setup.h"
 

@@ -70,9 +70,13 @@ std::string usage_text(const std::string& name, const QueueUsage& usage) {
 Routed read_statez(Call& call) {
   const bool settled = call.service.settled();  // first: then the mark is at least as new
   const WatchCache::Mark mark = call.service.catalogue().mark();
+  const std::string replica = call.replica.role.empty()
+                                  ? ""
+                                  : R"(,"role":)" + live::json_string(call.replica.role) +
+                                        R"(,"leader":)" + live::json_string(call.replica.leader);
   call.answer({200, R"({"seq":)" + std::to_string(mark.seq) + R"(,"settled":)" +
                         (settled ? "true" : "false") + R"(,"hash":")" + hash_text(mark.hash) +
-                        "\"}\n"});
+                        "\"" + replica + "}\n"});
   return {};
 }
 

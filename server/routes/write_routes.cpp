@@ -128,14 +128,6 @@ Routed read_delete_options(const http::Request& request, Write& write) {
                   [&](reader::Value options) { return api::take_delete_options(options, write); });
 }
 
-/// RFC 7234, as kubectl prints it.
-std::string warning_header(std::string text) {
-  constexpr std::size_t kLongest = 400;
-  text.resize(std::min(text.size(), kLongest));
-  for (char& c : text) c = c < ' ' || c > '~' ? '?' : c;
-  return "299 - " + json_string(text);
-}
-
 http::Response written_response(const Results& results, const std::string& api_version,
                                 bool warns) {
   if (!results) return error_response(results.error());

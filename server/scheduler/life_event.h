@@ -17,9 +17,11 @@ struct LifeEvent {
 
   std::uint64_t id = 0;  // rises with time: twice the number of its row, plus 1 for kAdmit
   What what = What::kAdmit;
-  live::GangPtr gang = {};  // as it was then; kEvict: with the admission that it loses
-  bool grows = false;       // kAdmit: it runs already, and its assignment has changed
-  std::int64_t waited = 0;  // kAdmit: nanoseconds, never below 0
+  live::GangPtr gang = {};     // as it was then; kEvict: with the admission that it loses
+  bool grows = false;          // kAdmit: it runs already, and its assignment has changed
+  std::int64_t waited = 0;     // kAdmit: nanoseconds, never below 0
+  bool adopted = false;        // kAdmit: an earlier leader has admitted it
+  std::string preemptor = {};  // kEvict: the key of the gang that it is evicted for, if any
 
   std::string_view name() const;
   /// False: the receiver of effects does not hear of it.

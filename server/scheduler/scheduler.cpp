@@ -70,11 +70,12 @@ Result<void> Scheduler::configure(Setup setup) {
   if (settings->find_profile(setup.profile) == nullptr)
     return fail(ErrorCode::kInvalidInput, "there is no profile \"" + setup.profile + "\"");
   if (settings != settings_ || setup.manages_pods() != setup_.manages_pods() ||
-      setup.sees_claims != setup_.sees_claims)
+      setup.visibility != setup_.visibility)
     objects_.cluster().configure(settings_ = settings, setup.manages_pods());
   setup_ = std::move(setup);
   objects_.queue_only_managed(setup_.manages_pods());
-  objects_.await_claims(setup_.sees_claims);
+  objects_.await_claims(setup_.visibility.sees_claims);
+  objects_.cluster().set_unreadable(setup_.visibility.unreadable);
   objects_.gangs().await_orders(setup_.manages_pods());
   objects_.gangs().watch_recovery(settings_->pods_ready &&
                                   settings_->pods_ready->recovery_timeout > 0);
@@ -212,9 +213,12 @@ Commit Scheduler::settle(std::int64_t now, bool all) {
   now_ = std::max(now_, now);
   if (now_ >= (feed_ ? std::min(feed_->next_deadline(), hosts_.next_deadline()) : engine_due_))
     turn();
-  while (!objects_.settled() &&
-         (all || now_ >= turn_due_.value_or(0) || !objects_.gangs().settled()))
+  // Each eviction that ends at once takes a turn. A longer chain continues in the next call.
+  constexpr int kMostTurns = 256;
+  for (int turns = 0; turns < kMostTurns && !objects_.settled(); ++turns) {
+    if (!all && now_ < turn_due_.value_or(0) && objects_.gangs().settled()) break;
     turn();
+  }
   if (!commit_.rows.empty() && commit_.rows.back().kind != kBoundary) end_turn();
   std::stable_sort(commit_.items.begin(), commit_.items.end(),
                    [](const ItemChange& a, const ItemChange& b) { return a.version < b.version; });
@@ -336,6 +340,8 @@ void Scheduler::note_gang(const live::GangPtr& before, const live::GangPtr& afte
   if (is_shown_finished(after)) finished_.emplace(after->since, after->workload->key());
   for (LifeEvent& event : life_events(before, after, seq)) {
     if (setup_.effects && event.is_effect()) open_effect(event);
+    event.adopted = event.what == LifeEvent::What::kAdmit && !event.grows &&
+                    setup_.manages_pods() && after->since < now_;
     commit_.events.push_back(std::move(event));
   }
 }

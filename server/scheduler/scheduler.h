@@ -62,7 +62,7 @@ class Scheduler {
   /// large PodGroup that stays incomplete wait a second for another change.
   Commit settle(std::int64_t now, bool all = false);
 
-  /// Only after recover(), or after a settle() that has settled.
+  /// Only after recover(), or after settle() with `all`.
   Snapshot snapshot();
   /// Of the last row.
   std::uint64_t seq() const { return seq_; }

@@ -7,6 +7,7 @@
 #include "actors/engine/local_engine.h"
 #include "config/view.h"
 #include "server/objects/object.h"
+#include "topology/text/wording.h"
 
 namespace tessera::server {
 
@@ -28,7 +29,9 @@ Setup Setup::of_row(std::string_view body) {
     out.configuration = each.root["configuration"].text();
     out.profile = each.root["profile"].text();
     out.effects = bool(each.root["effects"]);
-    out.sees_claims = !each.root["claimsHidden"];
+    out.visibility.sees_claims = !each.root["claimsHidden"];
+    for (reader::Value kind = each.root["unreadable"].first(); kind; kind = kind.next())
+      out.visibility.unreadable.emplace(kind.text());
     out.writer = each.root["writer"].text();
     const auto named =
         std::find(kClusterRoles.begin(), kClusterRoles.end(), each.root["role"].text());
@@ -39,6 +42,8 @@ Setup Setup::of_row(std::string_view body) {
 }
 
 std::string Setup::row_body(const config::Settings& settings) const {
+  std::vector<std::string> kinds;
+  for (const std::string& each : visibility.unreadable) kinds.push_back(live::json_string(each));
   return R"({"configuration":)" + live::json_string(configuration) + R"(,"effective":)" +
          live::json_string(config::view(settings, {.effective = true, .server = false})) +
          (effects ? R"(,"effects":true)" : "") + R"(,"profile":)" + live::json_string(profile) +
@@ -46,7 +51,8 @@ std::string Setup::row_body(const config::Settings& settings) const {
               ? ""
               : R"(,"role":)" +
                     live::json_string(kClusterRoles.at(static_cast<std::size_t>(role)))) +
-         (sees_claims ? "" : R"(,"claimsHidden":true)") + R"(,"writer":)" +
+         (kinds.empty() ? "" : R"(,"unreadable":[)" + joined(kinds, ",") + "]") +
+         (visibility.sees_claims ? "" : R"(,"claimsHidden":true)") + R"(,"writer":)" +
          live::json_string(writer) + "}";
 }
 

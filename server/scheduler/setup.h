@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -18,13 +19,21 @@ namespace tessera::server {
 /// What a server does in a Kubernetes cluster.
 enum class ClusterRole : std::uint8_t { kNone, kObserver, kStandby, kLeader };
 
+/// What a leader cannot read of its cluster.
+struct Visibility {
+  bool sees_claims = true;  // false: the cluster does not show its claims, so no gang waits for one
+  /// The kinds that define queues and cannot be listed, such as "queues.scheduling.run.ai".
+  std::set<std::string> unreadable = {};
+  friend bool operator==(const Visibility&, const Visibility&) = default;
+};
+
 struct Setup {
   std::string configuration;  // the text of a file, without the server's parts
   std::string profile = "default";
   bool effects = false;     // somebody is told of admissions, evictions and ends
   std::string writer = {};  // version of the program
   ClusterRole role = ClusterRole::kNone;
-  bool sees_claims = true;  // false: the cluster does not show its claims, so no gang waits for one
+  Visibility visibility = {};
 
   /// False: no gang is admitted.
   bool places() const { return role == ClusterRole::kNone || role == ClusterRole::kLeader; }

@@ -27,7 +27,7 @@ Result<void> Intake::configure(Setup setup, const config::ServerSettings& settin
   setup.writer = scheduler_->setup().writer;
   if (started_) {
     setup.role = scheduler_->setup().role;
-    setup.sees_claims = scheduler_->setup().sees_claims;
+    setup.visibility = scheduler_->setup().visibility;
   }
   if (!started_ || setup != scheduler_->setup()) {
     if (Result<void> done = scheduler_->start(std::move(setup), now); !done) return done;
@@ -44,13 +44,14 @@ void Intake::write(std::vector<api::Write> writes, std::function<void(Results)> 
       {scheduler_->write(std::move(writes), now, bounds_of(settings_)), std::move(done)});
 }
 
-void Intake::order(const std::vector<core::GangOrder>& orders, bool lead, bool sees_claims,
-                   std::int64_t now) {
+void Intake::order(const std::vector<core::GangOrder>& orders,
+                   const std::optional<Visibility>& lead, std::int64_t now) {
   for (const core::GangOrder& each : orders) scheduler_->order(each, now);
   if (!lead) return;
   Setup setup = scheduler_->setup();
   setup.role = ClusterRole::kLeader;
-  setup.sees_claims = sees_claims;
+  setup.visibility = *lead;
+  if (setup == scheduler_->setup()) return;
   (void)scheduler_->start(std::move(setup), now);  // it cannot fail: its settings are in force
 }
 

@@ -48,7 +48,7 @@ class Intake {
   }
   std::size_t open_effects() const { return scheduler_->open_effects(); }
   /// As Service::order().
-  void order(const std::vector<core::GangOrder>& orders, bool lead, bool sees_claims,
+  void order(const std::vector<core::GangOrder>& orders, const std::optional<Visibility>& lead,
              std::int64_t now);
   /// `done` gets the state at the end of this turn; null if that is not durable.
   void take_snapshot(std::function<void(std::shared_ptr<Snapshot>)> done);

@@ -8,6 +8,7 @@
 #include <prometheus/text_serializer.h>
 
 #include <array>
+#include <atomic>
 #include <mutex>
 
 #include "output/text/topology_census.h"
@@ -103,6 +104,20 @@ struct Metrics::State {
                             &waits.Add({{"queue", label}}, buckets)};
   }
 
+  void add_sources(Registry& scrape) {
+    const auto age =
+        gauges_of(scrape, "kubernetes_watch_age_seconds",
+                  "Time since the API server last showed that the view of a kind is current.");
+    const auto missing =
+        gauges_of(scrape, "kubernetes_resource_unavailable", "1 while a kind cannot be listed.");
+    const std::lock_guard lock(mutex);
+    for (const auto& [resource, nanoseconds] : watch_ages) {
+      age({{"resource", resource}}, seconds(nanoseconds));
+      missing({{"resource", resource}}, 0);
+    }
+    for (const std::string& resource : unavailable) missing({{"resource", resource}}, 1);
+  }
+
   std::string version;
   Registry registry;
   std::array<prometheus::Histogram*, 3> times{
@@ -136,6 +151,9 @@ struct Metrics::State {
       family(prometheus::BuildGauge(), registry, "kubernetes_leader", "1 if this replica leads.");
   std::mutex mutex;
   std::map<std::string, Queue> queues;
+  std::map<std::string, std::int64_t> watch_ages;
+  std::set<std::string> unavailable;
+  std::atomic<ClusterRole> role = ClusterRole::kNone;
 };
 
 Metrics::Metrics(std::string version) : state_(std::make_unique<State>()) {
@@ -183,8 +201,16 @@ void Metrics::time_release(std::int64_t nanoseconds) {
       .Observe(seconds(nanoseconds));
 }
 
-void Metrics::set_leader(bool leads) {
-  state_->leader.Add({}).Set(leads ? 1 : 0);
+void Metrics::set_sources(std::map<std::string, std::int64_t> ages,
+                          std::set<std::string> unavailable) {
+  const std::lock_guard lock(state_->mutex);
+  state_->watch_ages = std::move(ages);
+  state_->unavailable = std::move(unavailable);
+}
+
+void Metrics::set_role(ClusterRole role) {
+  state_->role = role;
+  state_->leader.Add({}).Set(role == ClusterRole::kLeader ? 1 : 0);
   state_->relists.Add({{"resource", "pods"}});  // a counter that begins at 0 shows its first step
 }
 
@@ -194,8 +220,11 @@ std::string Metrics::text(const Gauges& gauges) const {
     if (!name.empty()) state_->queue(name);
   }
   Registry now;
-  add_queues(gauges.queues, now);
-  add_room(gauges, now);
+  if (state_->role != ClusterRole::kStandby) {
+    add_queues(gauges.queues, now);
+    add_room(gauges, now);
+  }
+  state_->add_sources(now);
   const auto depth = gauges_of(now, "mailbox_depth", "Messages that wait for an actor.");
   for (const auto& [actor, count] : gauges.mailboxes) depth({{"actor", actor}}, count);
   gauges_of(now, "store_writable", "0 while the journal cannot be written.")({}, gauges.writable);

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -38,7 +39,10 @@ class Metrics {
   void count_request(const std::string& verb, int code);
   void count_relist(const std::string& resource);
   void time_release(std::int64_t nanoseconds);
-  void set_leader(bool leads);
+  /// A standby leaves out the gauges about the cluster, so that sums over replicas are right.
+  void set_role(ClusterRole role);
+  /// Both name resources. The ages are those of their watches, in nanoseconds.
+  void set_sources(std::map<std::string, std::int64_t> ages, std::set<std::string> unavailable);
   /// The text format.
   std::string text(const Gauges& gauges) const;
 

@@ -10,6 +10,7 @@
 
 #include "server/http/clocks.h"
 #include "server/service/committer.h"
+#include "server/service/decision_log.h"
 #include "server/service/diagnostics.h"
 #include "server/service/effects.h"
 #include "server/service/engines.h"
@@ -89,7 +90,10 @@ class Service::State : public Committer::Listener {
 
   void on_durable(Commit& commit) override {
     catalogue_.take(commit, static_cast<std::size_t>(settings()->watch_events));
-    for (const LifeEvent& event : commit.events) metrics_.count(event);
+    for (const LifeEvent& event : commit.events) {
+      metrics_.count(event);
+      decisions_.add(event, committed_at_);
+    }
     if (commit.tells_events) effects_.deliver(std::move(commit.events));
     if (commit.basis && !commit.tells_events) effects_.forget();
     if (options_.on_commit) options_.on_commit(commit);
@@ -244,6 +248,7 @@ class Service::State : public Committer::Listener {
     journal_actor_.post_after(kJournalTick, [this] {
       if (finished_) return;
       surveys_.drop_idle_survey();
+      decisions_.advance(steady_nanoseconds());
       if (!writable_) commit_soon();
       // No snapshot can follow rows that are not durable, so the last one must do.
       if (!writable_ && cleanup_ == Cleanup::kSaves) cleanup_ = Cleanup::kDeletes;
@@ -295,7 +300,6 @@ class Service::State : public Committer::Listener {
   std::atomic<std::int64_t> open_changes_ = 0, open_bytes_ = 0;  // taken, and not answered yet
   std::atomic<std::int64_t> unread_ = 0;  // requests that the reader has not handed on
   std::atomic<bool> writable_ = true, reloaded_ = true, saves_ = false, mirrors_cluster_ = false;
-  std::atomic<bool> sees_claims_ = true;
   std::atomic<bool> makes_room_ = false;  // the disk is nearly full until the cleanup ends
 
   // Of the intake.
@@ -305,6 +309,7 @@ class Service::State : public Committer::Listener {
 
   // Of the journal.
   std::optional<Committer> committer_;
+  DecisionLog decisions_{[](const std::string& line) { write_log(LogLevel::kInfo, line); }};
   bool commit_open_ = false, crowded_ = false, compacts_ = false, finished_ = false;
   std::int64_t committed_at_ = 0;  // when the last commit began
   std::int64_t journal_ticks_ = 0;
@@ -368,10 +373,11 @@ void Service::write(std::vector<api::Write> writes, std::size_t bytes,
   });
 }
 
-void Service::order(std::vector<core::GangOrder> orders, bool lead,
+void Service::order(std::vector<core::GangOrder> orders, std::optional<Visibility> lead,
                     std::function<void(bool)> done) {
-  state_->in_turn([s = state_.get(), orders = std::move(orders), lead, done = std::move(done)] {
-    s->intake_->order(orders, lead, s->sees_claims_, s->clock_.now());
+  state_->in_turn([s = state_.get(), orders = std::move(orders), lead = std::move(lead),
+                   done = std::move(done)] {
+    s->intake_->order(orders, lead, s->clock_.now());
     s->intake_->write(
         {}, [done](const Results& results) { done(results.has_value()); }, s->clock_.now());
   });
@@ -389,8 +395,6 @@ void Service::reload(const Setup& setup, const config::ServerSettings& settings)
   const std::lock_guard lock(s->mutex_);
   s->settings_ = std::make_shared<config::ServerSettings>(settings);
 }
-
-void Service::set_sees_claims(bool sees) { state_->sees_claims_ = sees; }
 
 void Service::note_refused_reload() { state_->reloaded_ = false; }
 
@@ -453,6 +457,7 @@ bool Service::stop() {
   s->journal_actor_.run([&] {
     s->committer_->store().checkpoint(true);
     whole = s->committer_->is_durable();
+    s->decisions_.advance(INT64_MAX);
     s->finished_ = true;
   });
   s->surveys_.actor().run([] {});

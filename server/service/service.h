@@ -52,9 +52,9 @@ class Service {
   void write(std::vector<api::Write> writes, std::size_t bytes, std::function<void(Results)> done);
   /// For the Kubernetes connector. With `lead`, a standby begins to place gangs after the orders.
   /// `done` gets false if the journal could not be written.
-  void order(std::vector<core::GangOrder> orders, bool lead, std::function<void(bool)> done);
-  /// Before the orders with `lead`: see Setup::sees_claims.
-  void set_sees_claims(bool sees);
+  void order(std::vector<core::GangOrder> orders, std::optional<Visibility> lead,
+             std::function<void(bool)> done);
+
   /// Returns when they are in force.
   void reload(const Setup& setup, const config::ServerSettings& settings);
   void note_refused_reload();

@@ -54,11 +54,11 @@ class Server:
         (self.folder / "config").write_text(json.dumps(head | {"server": server} | keys))
         self.start()
 
-    def start(self) -> None:
+    def start(self, *flags: str) -> None:
         files = [f"--config={self.folder}/config", f"--data-dir={self.folder}/data"]
         log = self.folder / "log"
         with log.open("w") as output:
-            command = [BINARY, "serve", "--profile", self.profile, *files]
+            command = [BINARY, "serve", "--profile", self.profile, *files, *flags]
             self.process = subprocess.Popen(command, stderr=output)
         until(lambda: "ready at" in log.read_text() or self.process.poll() is not None)
         if self.process.poll() is not None:

@@ -2,6 +2,7 @@
 """The page in Chromium, against a real server (docs/guide/page.md)."""
 
 import json
+import socket
 import unittest
 
 from selenium.webdriver import ActionChains, Keys
@@ -53,6 +54,20 @@ class Page(unittest.TestCase):
         starts = [sum(int(row[5].split("/")[i]) for row in rows) for i in range(3)]
         self.assertEqual(list(map(int, figures[2:5])), starts)
         return "".join(row[1] for row in rows)
+
+    def test_a_standby_says_that_it_is_one(self):
+        silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        cluster = {"server": f"http://127.0.0.1:{silent.getsockname()[1]}"}
+        config = {
+            "current-context": "c",
+            "contexts": [{"name": "c", "context": {"cluster": "k"}}],
+            "clusters": [{"name": "k", "cluster": cluster}],
+        }
+        self.serve().stop()
+        (self.server.folder / "kubeconfig").write_text(json.dumps(config))
+        self.server.start(f"--kubeconfig={self.server.folder}/kubeconfig")
+        self.open("workloads")
+        self.shows("this replica is a standby", "#notice")
 
     def test_the_map_agrees_with_rackmap(self):
         self.serve().load_example()

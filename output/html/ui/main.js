@@ -57,6 +57,7 @@ class Visit {
       askForToken();
       return false;
     }
+    if (response.ok) showWarning(response.headers.get("Warning") ?? "");
     if (response.status === 429) report("The server is busy");
     else if (!response.ok) report("Error", `The server answers: ${body.message}.`);
     else if (body) this.draw(body);
@@ -87,6 +88,17 @@ function report(status, trouble = "") {
   if (byId("trouble").textContent !== trouble) fill(byId("trouble"), trouble);
   byId("trouble").hidden = !trouble;
   document.querySelector("main")?.classList.toggle("stale", trouble !== "");
+}
+
+/**
+ * A standby says in this header that it is one, and names the leader.
+ * @type {(header: string) => void}
+ */
+function showWarning(header) {
+  const warning = /^299 - "(.*)"$/.exec(header)?.[1]?.replace(/\\(.)/g, "$1");
+  const text = warning ? `Note: ${warning}.` : "";
+  if (byId("notice").textContent !== text) fill(byId("notice"), text);
+  byId("notice").hidden = !text;
 }
 
 /** @type {() => void} */

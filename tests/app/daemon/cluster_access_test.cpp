@@ -6,8 +6,10 @@
 
 #include <csignal>
 #include <filesystem>
+#include <fstream>
 #include <future>
 
+#include "server/http/no_proxy.h"
 #include "server/kubernetes/credentials.h"
 #include "tests/app/daemon/running_server.h"
 #include "tests/server/http/mock_server.h"
@@ -67,8 +69,8 @@ TEST_F(Kubeconfig, TheFirstFileThatDefinesANameWins) {
 TEST_F(Kubeconfig, HonoursTheServerNameAndSendsNoTokenOverPlainHttp) {
   const kubernetes::Access named =
       access(file("", "server: 'https://127.0.0.1:6443/k/', tls-server-name: api.test"));
-  EXPECT_EQ(named.server, "https://api.test:6443/k");
-  EXPECT_EQ(named.channel.connect_to, "127.0.0.1:6443");
+  EXPECT_EQ(named.server, "https://127.0.0.1:6443/k");
+  EXPECT_EQ(named.channel.server_name, "api.test");
   EXPECT_EQ(access(file("token: t", "server: 'http://127.0.0.1:1'")).token, "");
 }
 
@@ -97,6 +99,91 @@ TEST_F(Kubeconfig, AnExecPluginGetsItsArgumentsWithoutAShell) {
   EXPECT_THAT(token_of("echo SECRET"),
               testing::EndsWith("no ExecCredential with a token or certificate"));
   EXPECT_THAT(token_of("exec yes"), HasSubstr("more than 1 MiB"));
+}
+
+constexpr const char* kExec = "exec: {apiVersion: client.authentication.k8s.io/v1, command: ";
+
+TEST_F(Kubeconfig, AMissingPluginShowsItsHintUnlessATokenWins) {
+  const std::string missing = kExec + std::string("./absent, installHint: 'Ask your admin'}");
+  EXPECT_THAT(kubernetes::Credentials(access(file(missing))).get().error().message,
+              HasSubstr("Ask your admin"));
+  EXPECT_EQ(kubernetes::Credentials(access(file("token: t, " + missing))).get().value().token, "t");
+}
+
+TEST_F(Kubeconfig, APluginGetsTheAuthorityOfAFileAndItsExtension) {
+  scratch.file("ca", "-----BEGIN X\n");
+  const std::string info =
+      access(file(kExec + std::string("x, provideClusterInfo: true}"),
+                  "server: 'https://127.0.0.1:1', certificate-authority: ca, extensions: [{name: "
+                  "client.authentication.k8s.io/exec, extension: {audience: us}}]"))
+          .exec->environment.back();
+  EXPECT_THAT(info, HasSubstr(R"("certificate-authority-data":"LS0tLS1CRUdJTiBYCg==")"));
+  EXPECT_THAT(info, HasSubstr(R"("config":{"audience":"us"})"));
+}
+
+TEST_F(Kubeconfig, APluginIsKilledOnlyIfThereIsATimeLimit) {
+  using kubernetes::Credentials;
+  const auto plugin =
+      access(file(kExec + std::string(R"(echo, args: ['{"status":{"token":"t"}}']})")));
+  EXPECT_THAT(Credentials(plugin, 0).get().error().message, HasSubstr("it took more than"));
+  EXPECT_EQ(Credentials(plugin, Credentials::kNoTimeout).get().value().token, "t");
+}
+
+TEST_F(Kubeconfig, ARenewedCertificateIsUsedOnceItsKeyIsThereToo) {
+  for (const std::string name : {"old", "new"}) {
+    const std::string command = "openssl req -x509 -noenc -newkey ed25519 -subj /CN=x -out " +
+                                scratch.path(name + ".crt") + " -keyout " +
+                                scratch.path(name + ".key");
+    ASSERT_EQ(std::system(command.c_str()), 0);
+  }
+  kubernetes::Credentials credentials(
+      access(file("client-certificate: old.crt, client-key: old.key")));
+  const auto after_replacing = [&](const std::string& suffix) {
+    std::filesystem::rename(scratch.path("new" + suffix), scratch.path("old" + suffix));
+    credentials.expire();
+    return credentials.get()->channel->certificate;
+  };
+  const std::string first = credentials.get()->channel->certificate;
+  EXPECT_EQ(after_replacing(".crt"), first);
+  EXPECT_NE(after_replacing(".key"), first);
+}
+
+TEST(NoProxy, MatchesAddressesBlocksDomainsAndPorts) {
+  const std::tuple<const char*, const char*, bool> cases[] = {
+      {"*", "api.test", true},
+      {"a, API.test", "api.test", true},
+      {"test", "api.test", true},
+      {".api.test", "api.test", false},
+      {"pi.test", "api.test", false},
+      {"api.test:6443", "api.test", true},
+      {"api.test:1", "api.test", false},
+      {"192.0.2.0/25", "192.0.2.127", true},
+      {"192.0.2.0/25", "192.0.2.128", false},
+      {"192.0.2.0/99", "192.0.2.0", false},
+      {"2001:db8::/32", "[2001:db8::1]", true},
+      {"2001:db8::1", "[2001:db8::1]", true},
+      {",", "api.test", false}};
+  for (const auto& [list, host, skips] : cases)
+    EXPECT_EQ(http::skips_proxy(list, {host, "6443"}), skips) << list << " for " << host;
+}
+
+TEST_F(Kubeconfig, AReplicaSetsADamagedJournalAsideAndSaysThatItIsAStandby) {
+  const MockServer silent;
+  const std::string kubeconfig = file("", "server: '" + silent.url() + "'");
+  RunningServer server;
+  const std::vector<std::string> command{TESSERA_BINARY, "serve",        "--config",
+                                         server.config,  "--kubeconfig", kubeconfig};
+  ASSERT_TRUE(server.start(command));
+  // The first fault shows when the journal is opened, and the second when it is read.
+  for (const auto& [name, bytes] :
+       {std::pair("/journal.db", "no database"), std::pair("/watermark", "999 0 999")}) {
+    ASSERT_EQ(server.end(SIGTERM), 0);
+    std::ofstream(server.data + name) << bytes;
+    ASSERT_TRUE(server.start(command)) << server.log;
+    EXPECT_EQ(kubernetes::small_file(server.data + "/damaged" + name).value_or(""), bytes);
+  }
+  EXPECT_THAT(server.run({"get", "nodes"}).err, HasSubstr("warning   this replica is a standby"));
+  EXPECT_EQ(server.call({"GET", "/readyz"}).code, 503);
 }
 
 TEST_F(Kubeconfig, ServeRefusesAConfigurationThatCannotWorkInACluster) {

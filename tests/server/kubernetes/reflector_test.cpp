@@ -10,6 +10,8 @@
 #include <future>
 #include <mutex>
 
+#include "server/kubernetes/actors.h"
+#include "server/kubernetes/api_server.h"
 #include "tests/server/http/mock_server.h"
 
 namespace tessera::test {
@@ -82,13 +84,13 @@ class Reflecting : public testing::Test, kubernetes::ObjectSink {
   std::condition_variable changed_;
   std::deque<std::string> told_;
   kubernetes::Actors actors_;
-  kubernetes::ActorPtr actor_ = actors_.spawn("test");
+  kubernetes::ActorPtr actor_ = actors_.spawn("test", false);
   kubernetes::ApiServer api_{std::make_shared<kubernetes::Credentials>(access()), 1};
 
  public:
   const std::shared_ptr<kubernetes::Reflector> reflector = std::make_shared<kubernetes::Reflector>(
       kubernetes::pod_resource(),
-      kubernetes::Reflector::Ports{api_, actor_, *this, [] {}, [](const Resource&) {}});
+      kubernetes::Reflector::Ports{actors_, api_, actor_, *this, [] {}, [](const Resource&) {}});
 };
 
 TEST_F(Reflecting, AWatchResumesAndANewListShowsDeletions) {

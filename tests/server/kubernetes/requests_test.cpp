@@ -2,6 +2,7 @@
 // What the connector writes to pods, jobs and Gangs, and what the scheduler sees of it.
 #include <gmock/gmock.h>
 
+#include "actors/capacity/state_hash.h"
 #include "server/api/patch.h"
 #include "server/kubernetes/gang_record.h"
 #include "server/kubernetes/job.h"
@@ -223,6 +224,30 @@ TEST(GangRecord, AnUnreadableAdmissionBooksNothing) {
     const auto record =
         kubernetes::record_of(parsed(std::string("{status: {admission: ") + admission + "}}"));
     EXPECT_FALSE(adoption_of(record, gang).admission) << admission;
+  }
+}
+
+TEST(GangRecord, LeavesOutTheNodesOnlyIfEtcdCouldNotStoreThem) {
+  for (const int count : {30'000, 50'000}) {
+    core::Admission admission;
+    core::PodSetAssignment& pods = admission.pod_sets.emplace_back();
+    pods.name = "main";
+    pods.count = count;
+    pods.levels = {topology::hostname_label()};
+    std::vector<std::string> nodes;
+    for (int i = 0; i < count; ++i) {
+      nodes.push_back("hyperpod-i-0" + server::hash_text(core::text_hash(std::to_string(i))));
+      pods.domains.add(std::array{topology::Symbol(nodes.back())}, 1);
+    }
+    kubernetes::GangRecord record;
+    record.status = R"({"admission":)" + kubernetes::admission_text(admission, 0, {nodes}) + "}";
+    EXPECT_LT(record.status.size(), 1'500'000U);
+    EXPECT_EQ(record.status.find(R"("nodes")") != std::string::npos, count == 30'000);
+    core::WorkloadState gang;
+    gang.workload = std::make_shared<core::Workload>();
+    const core::GangOrder order = adoption_of(record, gang);
+    ASSERT_TRUE(order.admission);
+    EXPECT_TRUE(live::holdings_text(*order.admission) == live::holdings_text(admission));
   }
 }
 

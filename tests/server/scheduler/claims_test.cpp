@@ -62,7 +62,7 @@ TEST_F(ServedClaims, AGangOfAClusterWaitsForItsTemplate) {
 
 TEST_F(ServedClaims, NoGangWaitsForATemplateThatTheServerMayNotRead) {
   tell(claiming_job("a", 2, ", annotations: {tessera.dev/scheduled: 'true'}"));
-  setup.sees_claims = false;
+  setup.visibility.sees_claims = false;
   ASSERT_TRUE(scheduler->start(setup, now));
   settle();
   EXPECT_EQ(nodes("job-a"), "n0 ");  // the claim is not counted, so the pods share a node
