@@ -38,9 +38,9 @@ function(tessera_tests name)
   # Tests that wait until each of many threads had a turn get the machine for themselves.
   set(alone "*AllThreads.*:*IndexThreads.*:*IndexChurnThreads.*")
   gtest_discover_tests(${name}_tests WORKING_DIRECTORY ${CMAKE_SOURCE_DIR} DISCOVERY_TIMEOUT 60
-    TEST_FILTER "-${alone}" TEST_LIST ${name}_tests_shared PROPERTIES TIMEOUT ${test_timeout})
+    TEST_FILTER "-${alone}" TEST_LIST ${name}_tests_shared PROPERTIES LABELS ${name} TIMEOUT ${test_timeout})
   gtest_discover_tests(${name}_tests WORKING_DIRECTORY ${CMAKE_SOURCE_DIR} DISCOVERY_TIMEOUT 60
-    TEST_FILTER "${alone}" TEST_LIST ${name}_tests_alone PROPERTIES TIMEOUT ${test_timeout} RUN_SERIAL ON)
+    TEST_FILTER "${alone}" TEST_LIST ${name}_tests_alone PROPERTIES LABELS ${name} TIMEOUT ${test_timeout} RUN_SERIAL ON)
 endfunction()
 
 folder_sources(support support support/trees)
@@ -70,6 +70,7 @@ tessera_tests(actors LINK tessera_test_support tessera_simulate
 tessera_tests(runtime FOLDERS actors/runtime LINK tessera_engine_test_support)
 tessera_tests(server FOLDERS server/journal server/objects server/scheduler server/service server/http server/kubernetes
   LINK tessera_test_support tessera_server PkgConfig::SQLITE)
+tessera_tests(simulation FOLDERS server/simulation server/simulation/checks LINK tessera_server tessera_malloc)
 # The folders that ask for planted bugs, once more with them. They are whole groups: where a group is one source, the linker
 # would else take a second copy from the libraries.
 # A sanitizer has nothing to find there that it does not find in the folders themselves.
@@ -94,7 +95,7 @@ add_dependencies(app_tests tessera crash_server)
 
 # To optimize tests takes longer than to run them. Only those with loops of their own are optimized, and lightly.
 set(plain model_tests config_tests ingest_tests actors_tests runtime_tests server_tests app_tests)
-set(looping topology_tests solver_tests tessera_test_support tessera_engine_test_support)
+set(looping topology_tests solver_tests tessera_test_support tessera_engine_test_support simulation_tests)
 foreach(target IN LISTS plain looping)
   if(target IN_LIST plain OR TESSERA_SANITIZE_LIGHTLY)
     target_compile_options(${target} PRIVATE -O0)

@@ -3,7 +3,7 @@
 //
 // Read by tests that repeat something for many seeds or steps. `make test` repeats the whole. A
 // sanitizer makes a step ten times as slow, so `make sanitize` repeats a part. `make soak` sets
-// TESSERA_SOAK and repeats the whole under the sanitizer too. CI sets TESSERA_SEEDS=few. A part
+// TESSERA_SOAK and repeats the whole under the sanitizer too. SEEDS=few asks for a part, which
 // begins with the same seeds as the whole.
 #pragma once
 

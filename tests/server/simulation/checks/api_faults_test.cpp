@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+// Kinds that cannot be read, writes that cannot succeed, stale watches and newer fields.
+#include <gmock/gmock.h>
+
+#include "tests/server/simulation/checks/cluster_fixture.h"
+
+namespace tessera::simulation {
+namespace {
+
+using ApiFaults = ClusterFixture;
+
+TEST_F(ApiFaults, AKindWhoseWebhookIsDownStopsNoOther) {
+  Replica &leader = serve(), &standby = serve();
+  refuse({"/jobsets"}, 500, "conversion webhook failed");
+  leader.terminate();
+  add_job({"train", 2});
+  run(10);
+  EXPECT_THAT(running("train"), SizeIs(2));
+  EXPECT_THAT(standby.metrics(), HasSubstr(R"(unavailable{resource="jobsets.jobset.x-k8s.io"} 1)"));
+  EXPECT_EQ(serve().status().trouble, "");
+  allow_all();
+  run(15);
+  EXPECT_THAT(standby.metrics(), HasSubstr(R"(unavailable{resource="jobsets.jobset.x-k8s.io"} 0)"));
+}
+
+TEST_F(ApiFaults, TheGangsOfAnUnavailableKindKeepTheirQuota) {
+  add_queue("a", 12);
+  add_job({"train", 2});
+  serve().terminate();
+  const auto pods = running("train");
+  refuse({"/jobs?"}, 500);
+  serve();
+  for (const char* name : {"fits", "waits"}) server.put("pods", pod_manifest({name}));
+  run(30);
+  EXPECT_THAT(running("fits"), SizeIs(1));
+  EXPECT_EQ(gang_status("waits")["reason"], "Quota");
+  allow_all();
+  run(30);
+  EXPECT_EQ(running("train"), pods);
+  EXPECT_THAT(running("waits"), IsEmpty());
+  controllers.finish_job("train");
+  run(5);
+  EXPECT_THAT(running("waits"), SizeIs(1));
+}
+
+TEST_F(ApiFaults, AGangWaitsWhileAPartOfItsQueueCannotBeRead) {
+  const std::pair<std::string, std::string> cases[] = {{"queues?", "clusterqueues"},
+                                                       {"localqueues", "localqueues"},
+                                                       {"resourceflavors", "resourceflavors"},
+                                                       {"topologies", "topologies"},
+                                                       {"get /apis/kueue", "clusterqueues"}};
+  for (const auto& [refused, kind] : cases) {
+    SCOPED_TRACE(refused);
+    refuse({refused, "/apis/kueue"}, 403);
+    add_job({"train", 2});
+    Replica& replica = serve();
+    EXPECT_THAT(running("train"), IsEmpty());
+    EXPECT_THAT(text(gang_status("train"), {"message"}), HasSubstr(kind + ".kueue.x-k8s.io"));
+    allow_all();
+    run(20);
+    EXPECT_THAT(running("train"), SizeIs(2));
+    replica.terminate();
+    server.erase("jobs", "train");
+    run(30);
+  }
+}
+
+TEST_F(ApiFaults, AGroupThatFailsDiscoveryIsSkippedAndKeepsItsKnownObjects) {
+  refuse({"get /apis/jobset"}, 503);
+  add_job({"train", 2});
+  EXPECT_EQ(serve().status().trouble, "");
+  const auto pods = running("train");
+  EXPECT_THAT(pods, SizeIs(2));
+  refuse({"get /apis/batch/v1 "}, 503);
+  run(400);
+  EXPECT_EQ(running("train"), pods);
+  EXPECT_EQ(gang_status("train")["phase"], "Admitted");
+}
+
+TEST_F(ApiFaults, AnAdmissionThatCannotBeRecordedGivesItsNodesBack) {
+  serve();
+  for (const Answer& answer : {Answer{403, "", "exceeded quota"},
+                               Answer{500, "admission", "etcdserver: request is too large"}}) {
+    const std::string job = "refused" + std::to_string(answer.code);
+    refuse({"/gangs", job, answer.body}, answer.code, answer.message);
+    add_job({job, 4, Way::kSuspend});
+    run(30);
+    add_job({"next", 4});
+    run(10);
+    EXPECT_THAT(running("next"), SizeIs(4));
+    EXPECT_THAT(events(job), HasSubstr("Invalid: its Gang cannot be written: " + answer.message));
+    EXPECT_THAT(events(job), Not(HasSubstr("MinMembers")));
+    allow_all();
+    server.erase("jobs", "next");
+    run(120);
+    EXPECT_THAT(running(job), SizeIs(4));
+    server.erase("jobs", job);
+  }
+}
+
+TEST_F(ApiFaults, AKindThatCannotBeWatchedIsListedAgain) {
+  refuse({"watch", "/nodes"}, 403);
+  serve();
+  add_rack("large", 5);
+  add_queue("a", 20);
+  add_job({"train", 5});
+  run(15);
+  EXPECT_THAT(running("train"), SizeIs(5));
+}
+
+TEST_F(ApiFaults, ASilentWatchShowsInItsAgeAndEndsWithin45Seconds) {
+  network.silent_watches = true;
+  const Replica& replica = serve();
+  add_job({"train", 2});
+  run(25);
+  EXPECT_THAT(replica.metrics(),
+              testing::ContainsRegex(R"(watch_age_seconds.resource="pods". 2[89])"));
+  run(17);
+  EXPECT_THAT(running("train"), SizeIs(2));
+}
+
+TEST_F(ApiFaults, AHealthyWatchCausesNoList) {
+  serve();
+  network.log.clear();
+  run(600);
+  EXPECT_EQ(network.log.find(" list "), std::string::npos);
+}
+
+TEST_F(ApiFaults, GpusThatOnlyAResourceSliceShowsCountForARelease) {
+  server.patch("nodes", "r-0", {{"status", {{"allocatable", {{kGpu, nullptr}}}}}});
+  Json slice = named("gpus");
+  slice["spec"] = {{"nodeName", "r-0"}, {"driver", "gpu.nvidia.com"}, {"pool", {{"name", "r-0"}}}};
+  for (const char* name : {"a", "b", "c", "d"})
+    slice["spec"]["devices"].push_back(
+        {{"name", name}, {"attributes", {{"type", {{"string", "gpu"}}}}}});
+  server.put("resourceslices", slice);
+  add_job({"train", 4});
+  serve();
+  EXPECT_THAT(running("train"), SizeIs(4));
+}
+
+TEST_F(ApiFaults, APodThatShrinksUsesItsOldRequestUntilItsStatusFollows) {
+  for (const char* kind : {"clusterqueues", "localqueues"}) server.erase(kind, "a");
+  for (const char* node : {"r-1", "r-2", "r-3"}) server.erase("nodes", node);
+  const auto cores = [](const char* count) {
+    return Json::array({{{"name", "main"}, {"resources", {{"requests", {{"cpu", count}}}}}}});
+  };
+  Json resized = named("resized"), large = pod_manifest({"large", 1, Way::kBind});
+  resized["spec"] = {{"nodeName", "r-0"}, {"containers", cores("10")}};
+  resized["status"]["containerStatuses"] = cores("140");
+  large["spec"]["containers"] = cores("100");
+  server.put("pods", resized);
+  server.put("pods", large);
+  serve();
+  EXPECT_EQ(gang_status("large")["phase"], "Waiting");
+  server.patch("pods", "resized", {{"status", {{"containerStatuses", cores("10")}}}});
+  run(5);
+  EXPECT_THAT(running("large"), SizeIs(1));
+}
+
+TEST_F(ApiFaults, AJobThatRunsInAnotherClusterIsLeftAlone) {
+  for (const auto& [name, controller] : {std::pair("far", "kueue.x-k8s.io/multikueue"),
+                                         std::pair("near", "kubernetes.io/job-controller")}) {
+    Json job = job_manifest({name, 4, Way::kSuspend});
+    job["spec"]["managedBy"] = controller;
+    server.put("jobs", job);
+  }
+  serve();
+  EXPECT_TRUE(gang_status("far").is_null());
+  EXPECT_THAT(running("near"), SizeIs(4));
+}
+
+TEST_F(ApiFaults, AResumptionThatArrivesTwiceDoesNotMakeItsJobInvalid) {
+  Json job = job_manifest({"train", 2, Way::kSuspend});
+  job["metadata"]["annotations"]["tessera.dev/suspended"] = "true";
+  server.put("jobs", job);
+  network.intercept = [this](const Request& request) {
+    if (request.verb == "patch") server.handle(request);
+    return std::nullopt;
+  };
+  serve();
+  EXPECT_THAT(running("train"), SizeIs(2));
+}
+
+TEST_F(ApiFaults, AHoldThatIsLiftedAtOnceDoesNotStay) {
+  add_job({"train", 2});
+  serve();
+  for (std::int64_t held = 0; held < 30; held += 3) {
+    for (const bool active : {false, true}) {
+      server.patch("gangs", server.all("gangs").begin()->first, {{"spec", {{"active", active}}}});
+      loop.run_for(held * kMillisecond);
+    }
+    run(30);
+    ASSERT_THAT(running("train"), SizeIs(2)) << held << " ms";
+  }
+}
+
+}  // namespace
+}  // namespace tessera::simulation

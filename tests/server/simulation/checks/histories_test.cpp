@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+// Random histories keep the guarantees, repeat from their seeds, and find planted bugs.
+#include <gmock/gmock.h>
+
+#include <fstream>
+
+#include "tests/server/simulation/history.h"
+#include "tests/support/soak.h"
+
+namespace tessera::simulation {
+namespace {
+
+std::uint64_t from_environment(const char* name, std::uint64_t otherwise) {
+  const char* value = std::getenv(name);
+  return value == nullptr ? otherwise : std::stoull(value);
+}
+
+TEST(Histories, KeepTheGuarantees) {
+  const std::uint64_t first = from_environment("TESSERA_FIRST_HISTORY", 1),
+                      count = from_environment("TESSERA_HISTORIES", test::soaked(300U, 20U));
+  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+    const Outcome outcome = run_history(seed);
+    if (!outcome.violation.empty()) ADD_FAILURE() << "seed " << seed << ": " << outcome.violation;
+    if (const char* path = std::getenv("TESSERA_HISTORY_LOG")) std::ofstream(path) << outcome.log;
+  }
+}
+
+TEST(Histories, RepeatTheirLogsFromTheSeed) {
+  std::vector<std::string> logs;
+  for (std::uint64_t seed = 0; seed < test::soaked(30U, 3U); ++seed)
+    logs.push_back(run_history(seed).log);
+  for (std::uint64_t seed = logs.size(); seed-- > 0;)
+    EXPECT_TRUE(run_history(seed).log == logs[seed]) << "seed " << seed;
+  EXPECT_TRUE(logs[0] != logs[1]);
+}
+
+TEST(Histories, ReachTheHardCases) {
+  std::set<std::string> missing = {R"("reason":"Preempted")",
+                                   R"("reason":"NodeReplaced")",
+                                   R"("reason":"NodeFailures")",
+                                   R"("reason":"Reserved")",
+                                   R"("reason":"Partial")",
+                                   R"("term":3)",
+                                   "tessera.dev/term",
+                                   "/binding 409",
+                                   "/eviction 201",
+                                   "&continue="};
+  for (std::uint64_t seed = 1; seed <= 1000 && !missing.empty(); ++seed) {
+    const std::string log = run_history(seed).log;
+    std::erase_if(missing,
+                  [&](const std::string& each) { return log.find(each) != std::string::npos; });
+  }
+  EXPECT_THAT(missing, testing::IsEmpty());
+}
+
+bool breaks_safety(PlantedBug bug) {
+  for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
+    const std::string violation = run_history(seed, bug).violation;
+    if (!violation.starts_with("unsafe")) continue;
+    std::cout << "seed " << seed << ": " << violation << "\n";
+    return run_history(seed).violation.empty();
+  }
+  return false;
+}
+
+TEST(PlantedConnectorBugs, NoFenceIsFound) { EXPECT_TRUE(breaks_safety(PlantedBug::kNoFence)); }
+TEST(PlantedConnectorBugs, NoLeaseConfirmationIsFound) {
+  EXPECT_TRUE(breaks_safety(PlantedBug::kNoConfirmation));
+}
+TEST(PlantedConnectorBugs, NoAdoptionIsFound) {
+  EXPECT_TRUE(breaks_safety(PlantedBug::kNoAdoption));
+}
+
+}  // namespace
+}  // namespace tessera::simulation

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/server/simulation/cluster.h"
+
+#include "server/service/log.h"
+
+namespace tessera::simulation {
+
+Cluster::Cluster(std::uint64_t seed) : loop(seed) { tessera::server::configure_log("off", "text"); }
+
+void Cluster::add_rack(const std::string& rack, std::int64_t nodes) {
+  for (std::int64_t i = 0; i < nodes; ++i)
+    server.put("nodes", node_manifest(rack + "-" + std::to_string(i), rack));
+}
+
+void Cluster::add_queue(const std::string& name, std::int64_t gpus, bool in_cohort) {
+  Json topology = named("racks"), flavor = named("gpu"), local = named(name);
+  for (const char* label : {kRackLabel, "kubernetes.io/hostname"})
+    topology["spec"]["levels"].push_back({{"nodeLabel", label}});
+  flavor["spec"] = {{"topologyName", "racks"}, {"nodeLabels", {{"pool", "gpu"}}}};
+  local["spec"]["clusterQueue"] = name;
+  server.put("topologies", topology);
+  server.put("resourceflavors", flavor);
+  server.put("clusterqueues", cluster_queue_manifest(name, gpus, in_cohort));
+  server.put("localqueues", local);
+}
+
+Replica& Cluster::start(ReplicaOptions options) {
+  return replicas.emplace_back(network, "replica-" + std::to_string(replicas.size()),
+                               std::move(options));
+}
+
+std::set<std::string> Cluster::running(const std::string& owner) {
+  std::set<std::string> names = controllers.pods_of(owner);
+  names.insert(owner);
+  std::erase_if(names,
+                [&](const std::string& name) { return !is_running(server.get("pods", name)); });
+  return names;
+}
+
+Json Cluster::gang_status(const std::string& owner) {
+  for (const auto& [name, gang] : server.all("gangs")) {
+    if (owner_of(gang) == owner) return gang["status"];
+  }
+  return {};
+}
+
+std::string Cluster::events(const std::string& name) {
+  std::string lines;
+  for (const auto& [key, event] : server.all("events")) {
+    if (text(event, {"regarding", "name"}) == name)
+      lines += text(event, {"reason"}) + ": " + text(event, {"note"}) + "\n";
+  }
+  return lines;
+}
+
+}  // namespace tessera::simulation

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+// Start here. Cluster: a whole simulated cluster, for random histories and for directed tests
+// (docs/internals/simulation.md).
+#pragma once
+
+#include <deque>
+
+#include "tests/server/simulation/checker.h"
+#include "tests/server/simulation/controllers.h"
+#include "tests/server/simulation/replica.h"
+
+namespace tessera::simulation {
+
+struct Cluster {
+  explicit Cluster(std::uint64_t seed = 1);
+
+  /// The nodes of rack "r" are "r-0", "r-1" and so on.
+  void add_rack(const std::string& rack, std::int64_t nodes);
+  /// Adds a ClusterQueue and a LocalQueue of that name, with their flavor and topology.
+  void add_queue(const std::string& name, std::int64_t gpus, bool in_cohort = false);
+  void add_job(const JobSpec& job) { server.put("jobs", job_manifest(job)); }
+  Replica& start(ReplicaOptions options = {});
+  void run(std::int64_t seconds) { loop.run_for(seconds * kSecond); }
+
+  /// Returns the running pods of a Job, or the pod of that name if it runs.
+  std::set<std::string> running(const std::string& owner);
+  /// Returns null if the owner has no Gang.
+  Json gang_status(const std::string& owner);
+  /// Returns a line "REASON: NOTE" for each Event about that object.
+  std::string events(const std::string& name);
+
+  EventLoop loop;
+  FakeApiServer server{loop};
+  Network network{loop, server};
+  Controllers controllers{loop, server};
+  Checker checker{network};
+  std::deque<Replica>
+      replicas;  // Those that have ended stay, because their requests may still arrive.
+};
+
+}  // namespace tessera::simulation

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/server/simulation/manifests.h"
+
+#include <array>
+#include <ctime>
+
+namespace tessera::simulation {
+
+const Json& field(const Json& object, Path path) {
+  static const Json kNull;
+  const Json* at = &object;
+  for (const std::string_view key : path) {
+    if (at->is_array() && !at->empty()) at = &at->front();
+    const auto found = at->find(key);
+    if (found == at->end()) return kNull;
+    at = &*found;
+  }
+  return *at;
+}
+
+const std::string& text(const Json& object, Path path) {
+  static const std::string kEmpty;
+  const Json& value = field(object, path);
+  return value.is_string() ? value.get_ref<const std::string&>() : kEmpty;
+}
+
+std::int64_t number(const Json& object, Path path) {
+  const Json& value = field(object, path);
+  if (value.is_string()) return std::stoll(value.get<std::string>());
+  return value.is_null() ? 0 : value.get<std::int64_t>();
+}
+
+std::string timestamp(std::int64_t wall_time) {
+  const std::time_t seconds = wall_time / 1'000'000'000;
+  std::tm parts{};
+  std::array<char, 32> out{};
+  std::strftime(out.data(), out.size(), "%FT%TZ", gmtime_r(&seconds, &parts));
+  return out.data();
+}
+
+bool has_ended(const Json& pod) {
+  const std::string& phase = text(pod, {"status", "phase"});
+  return phase == "Succeeded" || phase == "Failed";
+}
+
+bool is_running(const Json& pod) {
+  return text(pod, {"status", "phase"}) == "Running" && !is_terminating(pod);
+}
+
+bool is_usable(const Json& node) {
+  return text(node, {"status", "conditions", "status"}) == "True" &&
+         field(node, {"spec", "unschedulable"}) != true;
+}
+
+std::int64_t gpus_of(const Json& pod) {
+  return number(pod, {"spec", "containers", "resources", "limits", kGpu});
+}
+
+std::string node_of(const Json& pod) {
+  if (has_ended(pod) || is_gated(pod)) return {};
+  if (const std::string& bound = text(pod, {"spec", "nodeName"}); !bound.empty()) return bound;
+  const Json& names = field(
+      pod, {"spec", "affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution",
+            "nodeSelectorTerms", "matchFields", "values"});
+  return names.empty() ? "" : names[0].get<std::string>();
+}
+
+Json named(const std::string& name) { return {{"metadata", {{"name", name}}}}; }
+
+Json node_manifest(const std::string& name, const std::string& rack) {
+  Json node = named(name);
+  node["metadata"]["labels"] = {
+      {"kubernetes.io/hostname", name}, {kRackLabel, rack}, {"pool", "gpu"}};
+  node["status"]["allocatable"] = {
+      {"cpu", "144"}, {"pods", "110"}, {kGpu, std::to_string(kGpusPerNode)}};
+  node["status"]["conditions"][0] = {{"type", "Ready"}, {"status", "True"}};
+  return node;
+}
+
+Json pod_manifest(const JobSpec& pod) {
+  Json out = named(pod.name);
+  if (!pod.queue.empty()) out["metadata"]["labels"][kQueueLabel] = pod.queue;
+  Json& spec = out["spec"];
+  spec["containers"][0] = {{"name", "main"},
+                           {"resources", {{"limits", {{kGpu, std::to_string(pod.gpus)}}}}}};
+  if (pod.way == Way::kGate) spec["schedulingGates"][0]["name"] = "tessera.dev/gang";
+  if (pod.way == Way::kBind) spec["schedulerName"] = "tessera";
+  if (!pod.priority_class.empty()) spec["priorityClassName"] = pod.priority_class;
+  return out;
+}
+
+Json job_manifest(const JobSpec& job) {
+  Json out = pod_manifest(job), pod;
+  pod["metadata"]["annotations"]["kueue.x-k8s.io/podset-required-topology"] = kRackLabel;
+  pod["spec"] = out["spec"];
+  out["spec"] = {{"parallelism", job.pods},
+                 {"completions", job.pods},
+                 {"completionMode", "Indexed"},
+                 {"suspend", job.way == Way::kSuspend},
+                 {"template", pod}};
+  if (job.limit_seconds > 0)
+    out["metadata"]["labels"]["kueue.x-k8s.io/max-exec-time-seconds"] =
+        std::to_string(job.limit_seconds);
+  return out;
+}
+
+Json cluster_queue_manifest(const std::string& name, std::int64_t gpus, bool in_cohort) {
+  Json queue = named(name);
+  Json& spec = queue["spec"];
+  spec["namespaceSelector"] = Json::object();
+  spec["preemption"]["withinClusterQueue"] = "LowerPriority";
+  if (in_cohort) {
+    spec["cohortName"] = "all";
+    spec["preemption"]["reclaimWithinCohort"] = "Any";
+  }
+  Json& group = spec["resourceGroups"][0];
+  group["coveredResources"][0] = kGpu;
+  group["flavors"][0]["name"] = "gpu";
+  group["flavors"][0]["resources"][0] = {{"name", kGpu}, {"nominalQuota", gpus}};
+  return queue;
+}
+
+}  // namespace tessera::simulation

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// Builds and reads the objects of a simulated cluster. It shares no code with the product.
+#pragma once
+
+#include <nlohmann/json.hpp>
+#include <string>
+
+namespace tessera::simulation {
+
+using Json = nlohmann::json;
+
+inline constexpr const char* kGpu = "nvidia.com/gpu";
+inline constexpr const char* kRackLabel = "nvidia.com/gpu.clique";
+inline constexpr const char* kQueueLabel = "kueue.x-k8s.io/queue-name";
+inline constexpr const char* kIndexLabel = "batch.kubernetes.io/job-completion-index";
+inline constexpr std::int64_t kGpusPerNode = 4;
+
+using Path = std::initializer_list<std::string_view>;
+/// Returns null if the field is absent. A list on the way stands for its first item.
+const Json& field(const Json& object, Path path);
+/// These return an empty text and 0 if the field is absent.
+const std::string& text(const Json& object, Path path);
+std::int64_t number(const Json& object, Path path);
+std::string timestamp(std::int64_t wall_time);
+
+inline const std::string& name_of(const Json& object) { return text(object, {"metadata", "name"}); }
+inline const std::string& owner_of(const Json& object) {
+  return text(object, {"metadata", "ownerReferences", "name"});
+}
+inline bool is_terminating(const Json& pod) {
+  return !text(pod, {"metadata", "deletionTimestamp"}).empty();
+}
+inline bool is_gated(const Json& pod) { return !field(pod, {"spec", "schedulingGates"}).empty(); }
+inline std::int64_t index_of(const Json& pod) {
+  return number(pod, {"metadata", "labels", kIndexLabel});
+}
+inline bool is_complete(const Json& job) {
+  return text(job, {"status", "conditions", "type"}) == "Complete";
+}
+bool has_ended(const Json& pod);
+bool is_running(const Json& pod);
+bool is_usable(const Json& node);
+/// Takes a pod or a template.
+std::int64_t gpus_of(const Json& pod);
+/// Returns the node that a pod is bound or restricted to, until the pod has ended.
+std::string node_of(const Json& pod);
+
+/// How the pods of a Job reach Tessera.
+enum class Way : std::uint8_t { kGate, kBind, kSuspend };
+
+/// An Indexed Job whose pods require one rack.
+struct JobSpec {
+  std::string name;
+  std::int64_t pods = 1;
+  Way way = Way::kGate;
+  std::string queue = "a";
+  std::int64_t gpus = kGpusPerNode;
+  std::string priority_class = {};
+  std::int64_t limit_seconds = 0;
+};
+
+Json named(const std::string& name);
+Json node_manifest(const std::string& name, const std::string& rack);
+Json job_manifest(const JobSpec& job);
+/// Returns a pod without an owner.
+Json pod_manifest(const JobSpec& pod);
+Json cluster_queue_manifest(const std::string& name, std::int64_t gpus, bool in_cohort);
+
+}  // namespace tessera::simulation

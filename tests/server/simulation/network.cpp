@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/server/simulation/network.h"
+
+#include <algorithm>
+
+namespace tessera::simulation {
+
+namespace {
+
+/// Returns the pod unchanged. A leading zero makes its version look new to the connector.
+Answer pretend_fence(FakeApiServer& server, const Request& request) {
+  Json pod = server.get("pods", Target(request.path).name);
+  if (pod.is_null()) return {404};
+  pod["metadata"]["resourceVersion"] = "0" + text(pod, {"metadata", "resourceVersion"});
+  return {200, pod.dump()};
+}
+
+}  // namespace
+
+void Network::deliver_late_requests() {
+  for (auto& each : std::exchange(late_requests, {})) loop.after(0, std::move(each));
+}
+
+std::uint64_t Connection::send(Request request, std::function<void(Answer)> done) {
+  const std::uint64_t id = ++last_id_;
+  open_[id] = std::move(done);
+  if (own_lease_ && request.verb == "get") return answer_after(0, id, *own_lease_), id;
+
+  answer_after(request.timeout, id, {0, "", "timeout"});
+  const std::int64_t late_rate =
+      network_.rates.late + (request.resource.starts_with("pods") && !request.body.empty()
+                                 ? network_.rates.late_to_pod
+                                 : 0);
+  std::int64_t delay = std::max<std::int64_t>(0, stalled_until_ - loop_.now()) + latency();
+  const auto arrive = [this, id,
+                       pending = std::make_shared<std::optional<Request>>(std::move(request))] {
+    if (const auto taken = std::exchange(*pending, std::nullopt)) deliver(id, *taken);
+  };
+  if (loop_.percent(late_rate)) {
+    answer_after(loop_.between(0, 20 * kSecond), id, {0, "", "connection reset"});
+    delay += loop_.between(0, 40 * kSecond);
+    network_.late_requests.emplace_back(arrive);
+  }
+  loop_.after(delay, arrive);
+  return id;
+}
+
+void Connection::deliver(std::uint64_t id, const Request& request) {
+  if (request.verb == "watch") return open_watch(id, request);
+  if (loop_.percent(network_.rates.repeated)) call(request);
+  Answer answer = call(request);
+  if (loop_.percent(network_.rates.lost_response)) answer = {0, "", "connection reset"};
+  answer_after(latency(), id, std::move(answer));
+}
+
+std::optional<Answer> Connection::refusal(const Request& request) {
+  if (loop_.percent(network_.rates.refused))
+    return loop_.percent(50) ? Answer{429, "", "too many requests", kSecond}
+                             : Answer{500, "", "internal error"};
+  return network_.intercept ? network_.intercept(request) : std::nullopt;
+}
+
+Answer Connection::call(Request request) {
+  const std::optional<Answer> refused = refusal(request);
+  const bool skips_fence = network_.bug == PlantedBug::kNoFence &&
+                           request.body.find("tessera.dev/term") != std::string::npos;
+  Answer answer = refused       ? *refused
+                  : skips_fence ? pretend_fence(network_.server, request)
+                                : network_.server.handle(request);
+  network_.note(process_.identity() + " " + request.verb + " " + request.path + " " +
+                std::to_string(answer.code) + " " + request.body);
+  if (request.body.empty()) return answer;
+  if (request.resource.starts_with("pods") || request.resource.starts_with("jobs"))
+    ++network_.workload_writes;
+  if (network_.bug == PlantedBug::kNoConfirmation && request.resource.starts_with("leases"))
+    own_lease_ = answer.ok() ? std::optional(answer) : std::nullopt;
+  return answer;
+}
+
+void Connection::open_watch(std::uint64_t id, const Request& request) {
+  if (const auto refused = refusal(request)) return answer_after(latency(), id, *refused);
+  network_.note(process_.identity() + " watch " + request.path);
+  struct Stream {
+    std::function<void(std::string_view)> pieces;
+    std::int64_t last_delivery = 0;
+    bool open = true;
+  };
+  const auto stream = std::make_shared<Stream>(Stream{request.pieces});
+  const auto next_delay = [this, stream] {
+    const std::int64_t lag =
+        loop_.percent(network_.rates.lagging_watch) ? loop_.between(0, 15 * kSecond) : 0;
+    stream->last_delivery = std::max(stream->last_delivery, loop_.now() + latency() + lag);
+    return stream->last_delivery - loop_.now();
+  };
+  network_.server.watch(request, [=, this](const std::string& line) {
+    stream->open = stream->open && open_.contains(id) && !network_.silent_watches;
+    if (!stream->open) return false;
+    stream->open = !loop_.percent(network_.rates.broken_watch);
+    loop_.after(next_delay(),
+                [this, id, stream, bytes = stream->open ? line : line.substr(0, line.size() / 2)] {
+                  if (open_.contains(id)) stream->pieces(bytes);
+                });
+    if (!stream->open) answer_after(next_delay(), id, {0, "", "connection reset"});
+    return stream->open;
+  });
+  loop_.after(std::stoll(Target(request.path).query["timeoutSeconds"]) * kSecond, [=, this] {
+    if (std::exchange(stream->open, false) && !network_.silent_watches)
+      answer_after(next_delay(), id, {200});
+  });
+}
+
+void Connection::answer_after(std::int64_t delay, std::uint64_t id, Answer answer) {
+  loop_.after(delay, [this, id, answer = std::move(answer)]() mutable {
+    if (const auto done = open_.extract(id)) done.mapped()(std::move(answer));
+  });
+}
+
+}  // namespace tessera::simulation

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+// Network: what lies between the replicas and the API server, with its faults and the log of all
+// requests. Connection is one ApiClient of one replica.
+#pragma once
+
+#include <optional>
+
+#include "tests/server/simulation/fake_api_server.h"
+
+namespace tessera::simulation {
+
+/// Bugs that the simulation must find. They are planted in the ports, so the product has no hook.
+enum class PlantedBug : std::uint8_t {
+  kNone,
+  kNoFence,         // A fence only reads its pod.
+  kNoConfirmation,  // A leader reads the Lease from its memory.
+  kNoAdoption,      // A new leader ignores the recorded admissions.
+};
+
+/// Each is a percentage of the requests, or of the events of watches.
+struct FaultRates {
+  std::int64_t refused = 0;      // with 429 or 500
+  std::int64_t late = 0;         // It arrives long after its connection has failed.
+  std::int64_t late_to_pod = 0;  // This is added for writes to pods.
+  std::int64_t repeated = 0, lost_response = 0, lagging_watch = 0, broken_watch = 0;
+};
+
+struct Network {
+  void note(const std::string& line) {
+    log += std::to_string(loop.now() / kMillisecond) + " " + line + "\n";
+  }
+  /// Lets the late requests arrive now, because this is a bad moment for them.
+  void deliver_late_requests();
+
+  EventLoop& loop;
+  FakeApiServer& server;
+  FaultRates rates = {};
+  PlantedBug bug = PlantedBug::kNone;
+  /// A test can answer a request in place of the server.
+  std::function<std::optional<Answer>(const Request&)> intercept = {};
+  bool silent_watches = false;  // They stay open, but deliver nothing.
+  std::vector<std::function<void()>> late_requests = {};
+  std::string log = {};
+  std::int64_t workload_writes = 0;  // requests that would change a pod or a Job
+};
+
+class Connection final : public kubernetes::ApiClient {
+ public:
+  Connection(Network& network, Process& process)
+      : network_(network), loop_(network.loop), process_(process) {}
+
+  using ApiClient::send;
+  std::uint64_t send(Request request, std::function<void(Answer)> done) override;
+  Answer call(Request request) override;
+  void cancel(std::uint64_t id) override { open_.erase(id); }
+  void stop() override { open_.clear(); }
+
+  /// Holds back the requests that are sent during that time, and then delivers them.
+  void stall(std::int64_t duration) { stalled_until_ = loop_.now() + duration; }
+
+ private:
+  std::int64_t latency() { return loop_.between(kMillisecond, 10 * kMillisecond); }
+  std::optional<Answer> refusal(const Request& request);
+  void deliver(std::uint64_t id, const Request& request);
+  void open_watch(std::uint64_t id, const Request& request);
+  void answer_after(std::int64_t delay, std::uint64_t id, Answer answer);
+
+  Network& network_;
+  EventLoop& loop_;
+  Process& process_;
+  std::map<std::uint64_t, std::function<void(Answer)>> open_;
+  std::uint64_t last_id_ = 0;
+  std::int64_t stalled_until_ = 0;
+  std::optional<Answer> own_lease_;  // for PlantedBug::kNoConfirmation
+};
+
+}  // namespace tessera::simulation

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/server/simulation/replica.h"
+
+#include <stdexcept>
+
+namespace tessera::simulation {
+
+/// Under the profile `reserving`, a blocked gang gets its reservation at once.
+constexpr const char* kConfiguration = R"(
+apiVersion: tessera.dev/v1alpha1
+kind: Configuration
+threads: {solver: 1}
+profiles: [{name: reserving, extends: backfill, backfill: {limitWeight: 0, workWeight: 0, noLimitDelay: 0s}}]
+)";
+
+Replica::Replica(Network& network, const std::string& identity, ReplicaOptions options)
+    : network_(network), options_(std::move(options)), process_(network.loop, identity) {
+  const auto require = [](const Result<void>& result) {
+    if (!result) throw std::runtime_error(result.error().text());
+  };
+  auto scheduler = std::make_unique<server::Scheduler>();
+  require(scheduler->recover(options_.journal, false));
+  for (const server::ItemChange& each : scheduler->everything().items)
+    recovered_.push_back(each.item);
+  server::Setup setup{kConfiguration, options_.profile};
+  setup.role = server::ClusterRole::kStandby;
+  require(intake_.emplace(std::move(scheduler), 0, arrivals_)
+              .configure(setup, options_.settings, process_.wall_time()));
+  // The connector of a real server starts after the first turn, and reads only its basis.
+  end_turn();
+  if (!options_.disk_full) {
+    undurable_.back().commit.gangs.clear();
+    undurable_.back().commit.seats.clear();
+  }
+  commit();
+  connector_.start({});
+  tick();
+}
+
+void Replica::kill() {
+  process_.stop();
+  api_.stop();
+  lease_api_.stop();
+}
+
+void Replica::write(std::vector<api::Write> writes, std::size_t,
+                    std::function<void(server::Results)> done) {
+  if (!writable_) return done(server::outcome_unknown());
+  arrivals_.stamp(writes, process_.wall_time());
+  intake_->write(std::move(writes), std::move(done), process_.wall_time());
+  end_turn();
+}
+
+void Replica::order(std::vector<core::GangOrder> orders, std::optional<server::Visibility> lead,
+                    std::function<void(bool)> done) {
+  if (network_.bug == PlantedBug::kNoAdoption)
+    std::erase_if(orders,
+                  [](const auto& each) { return each.what == core::GangOrder::What::kAdopt; });
+  intake_->order(orders, lead, process_.wall_time());
+  intake_->write(
+      {}, [done = std::move(done)](const server::Results& results) { done(results.has_value()); },
+      process_.wall_time());
+  end_turn();
+}
+
+void Replica::tick() {
+  if (connector_.deposed()) return terminate();
+  writable_ ? end_turn() : commit();
+  process_.after(500 * kMillisecond, [this] { tick(); });
+}
+
+void Replica::end_turn() {
+  server::Parcel parcel = intake_->end_turn(process_.wall_time(), server::Intake::Save::kNo);
+  if (parcel.commit.rows.empty() && parcel.replies.empty()) return;
+  undurable_.push_back(std::move(parcel));
+  process_.after(process_.random_up_to(20 * kMillisecond), [this] { commit(); });
+}
+
+/// As in a real server, rows that cannot be written stay, and their clients hear of a failure.
+void Replica::commit() {
+  if (undurable_.empty()) return;
+  writable_ = !options_.disk_full;
+  for (server::Parcel& each : undurable_) {
+    if (writable_) {
+      std::move(each.commit.rows.begin(), each.commit.rows.end(),
+                std::back_inserter(options_.journal));
+      connector_.take(each.commit);
+    }
+    for (const server::Reply& reply : std::exchange(each.replies, {})) reply(writable_);
+  }
+  if (writable_) undurable_.clear();
+}
+
+}  // namespace tessera::simulation

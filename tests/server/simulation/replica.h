@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// Replica: one simulated process of `tessera serve`, with the real connector, intake and engine.
+// Its journal is a list of rows in memory.
+#pragma once
+
+#include "server/kubernetes/connector.h"
+#include "tests/server/simulation/network.h"
+
+namespace tessera::simulation {
+
+struct ReplicaOptions {
+  std::string profile = "default";
+  config::ServerSettings settings = {};
+  server::Rows journal = {};  // of an earlier process
+  bool disk_full = false;
+};
+
+class Replica final : private kubernetes::SchedulerPort {
+ public:
+  Replica(Network& network, const std::string& identity, ReplicaOptions options);
+
+  void kill();
+  /// Stops as after SIGTERM.
+  void terminate() { connector_.stop(); }
+  void set_disk_full(bool full) { options_.disk_full = full; }
+
+  Process& process() { return process_; }
+  Connection& api() { return api_; }
+  Connection& lease_api() { return lease_api_; }
+  kubernetes::ReplicaStatus status() const { return connector_.status(); }
+  bool leads() const { return process_.alive() && status().role == "leader"; }
+  std::string metrics() const { return metrics_.text({}); }
+  const server::Rows& journal() const { return options_.journal; }
+
+ private:
+  std::vector<api::Item> recovered() override { return recovered_; }
+  std::shared_ptr<const server::Basis> basis() override { return nullptr; }
+  std::string trouble() override { return writable_ ? "" : "the journal cannot be written"; }
+  void write(std::vector<api::Write> writes, std::size_t bytes,
+             std::function<void(server::Results)> done) override;
+  void order(std::vector<core::GangOrder> orders, std::optional<server::Visibility> lead,
+             std::function<void(bool)> done) override;
+  /// The explaining engine takes part in no decision, so it is left out.
+  void summarize(std::set<std::string>, std::function<void(Texts)> done) override { done({}); }
+
+  void tick();
+  void end_turn();
+  void commit();
+
+  Network& network_;
+  ReplicaOptions options_;
+  Process process_;
+  Connection api_{network_, process_}, lease_api_{network_, process_};
+  server::Metrics metrics_{"simulation"};
+  server::Arrivals arrivals_;
+  std::optional<server::Intake> intake_;
+  std::vector<api::Item> recovered_;
+  std::vector<server::Parcel> undurable_;
+  bool writable_ = true;
+  kubernetes::Connector connector_{{process_, api_, lease_api_, *this, metrics_},
+                                   options_.settings};
+};
+
+}  // namespace tessera::simulation
