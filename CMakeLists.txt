@@ -50,8 +50,12 @@ if(TESSERA_SANITIZE_LIGHTLY)
   add_compile_options(-fno-sanitize=null,alignment,vptr,pointer-overflow,object-size,function
     -fsanitize-address-outline-instrumentation)
 endif()
-# gold comes with binutils, and links faster.
-add_link_options(-fuse-ld=gold)
+# gold links faster, but Debian 13 does not install it.
+include(CheckLinkerFlag)
+check_linker_flag(CXX -fuse-ld=gold TESSERA_HAS_GOLD)
+if(TESSERA_HAS_GOLD)
+  add_link_options(-fuse-ld=gold)
+endif()
 
 add_library(tessera_warnings INTERFACE)
 target_compile_options(tessera_warnings INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion $<$<BOOL:${TESSERA_WERROR}>:-Werror>
@@ -147,4 +151,6 @@ if(TESSERA_TESTS)
 endif()
 if(TESSERA_BENCH)
   add_subdirectory(bench)
+elseif(TESSERA_TESTS)
+  add_subdirectory(bench EXCLUDE_FROM_ALL)  # CI compiles and lints the benchmarks in this build.
 endif()

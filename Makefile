@@ -4,12 +4,9 @@
 JOBS ?= $(shell nproc)
 FUZZ_SECONDS ?= 60
 PREFIX ?= /usr/local
-# GNU make defines LINT itself.
-ifeq ($(origin LINT),default)
-LINT := whole
-endif
 SEEDS ?= usual
 MINUTES ?= 20
+HISTORIES ?= 2000
 export TESSERA_SEEDS = $(SEEDS)
 
 # The Debian packages that building and testing need. .ci/check-deps compares this list with the CMake files.
@@ -17,17 +14,17 @@ PACKAGES := g++ cmake ninja-build ccache pkgconf libtbb-dev libjemalloc-dev nloh
   libexpected-dev robin-map-dev rapidjson-dev libcli11-dev zlib1g-dev libre2-dev libzstd-dev libsqlite3-dev libcaf-dev libssl-dev openssl libspdlog-dev \
   prometheus-cpp-dev libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev libsystemd-dev libcsv-dev libjs-chart.js \
   libgtest-dev libgmock-dev libbenchmark-dev
-# The packages that `clients`, `format`, `lint`, `sanitize`, `soak` and `tsan` need besides.
+# The packages that `check`, `clients`, `format`, `lint`, `sanitize`, `soak` and `tsan` need besides.
 DEV_PACKAGES := git clang clang-format clang-tidy libclang-rt-14-dev shellcheck curl python3 mypy python3-selenium
 
 .DEFAULT_GOAL := help
-.PHONY: help deps dev-deps program demo install package docs test crash streams clients bench bench-serve format lint sanitize soak tsan clean
+.PHONY: help deps dev-deps program demo install package docs test crash streams histories clients bench bench-serve format check lint sanitize soak tsan clean
 .PHONY: cluster-program cluster-demo cluster-test cluster-soak bench-cluster page-program page-test screenshot bench-page
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-13s %s\n", $$1, $$2}' Makefile
 	@echo "Variables: PREFIX=$(PREFIX), JOBS=$(JOBS) (parallel jobs), FUZZ_SECONDS=$(FUZZ_SECONDS) (each fuzz target of sanitize),"
-	@echo "  LINT=$(LINT) (quick: only folders that changed lately), SEEDS=$(SEEDS) (few: the long tests repeat less, and sanitize leaves out the longest)"
+	@echo "  SEEDS=$(SEEDS) (few: the long tests repeat less, and sanitize leaves out the longest)"
 
 deps: ## install the Debian packages that are missing (needs root only then)
 	@.ci/install-packages $(PACKAGES)
@@ -56,7 +53,7 @@ docs: program ## generate the references of the command line and of the configur
 test: deps ## build everything and run every test
 	cmake --preset release
 	cmake --build --preset release --parallel $(JOBS)
-	@ctest --preset release --parallel $(JOBS)
+	@.ci/ctest --preset release --parallel $(JOBS)
 
 crash: deps ## kill a loaded server 500 times, and cut its power 500 times
 	cmake --preset release
@@ -66,8 +63,14 @@ crash: deps ## kill a loaded server 500 times, and cut its power 500 times
 streams: deps ## compare 10,000 random streams of changes with a fresh load, in two halves (25 minutes)
 	cmake --preset release
 	cmake --build --preset release --parallel $(JOBS) --target server_tests
-	printf '1\n5001\n' | xargs -P $(JOBS) -I FIRST env TESSERA_FIRST_STREAM=FIRST TESSERA_STREAMS=5000 \
+	printf '1\n5001\n' | xargs -P $(JOBS) -I @ env TESSERA_FIRST_STREAM=@ TESSERA_STREAMS=5000 \
 	  build/release/tests/server_tests --gtest_filter=Streams.EndWhereAFreshLoadStands
+
+histories: deps ## run at least HISTORIES simulated histories of a cluster, in JOBS parts
+	cmake --preset release
+	cmake --build --preset release --parallel $(JOBS) --target simulation_tests
+	each=$$((($(HISTORIES) + $(JOBS) - 1) / $(JOBS))); seq 1 $$each $(HISTORIES) | xargs -P $(JOBS) -I @ \
+	  env TESSERA_FIRST_HISTORY=@ TESSERA_HISTORIES=$$each build/release/tests/simulation_tests --gtest_filter=Histories.KeepTheGuarantees
 
 clients: dev-deps program ## drive a server with curl, two versions of kubectl, the Python client and promtool; open a report in Chromium
 	.ci/clients build/release/app/tessera build/clients
@@ -120,36 +123,39 @@ format: dev-deps ## lay out the tracked C++ files as .clang-format says, and the
 	git ls-files -z -- '*.h' '*.cpp' | xargs -0 clang-format -i
 	.ci/check-python --format
 
-lint: dev-deps ## check format, layout, dependencies, scripts, Python, the page's script and clang-tidy's list
-	git ls-files -z -- '*.h' '*.cpp' | xargs -0 clang-format --dry-run -Werror
+check: dev-deps ## run the fast checks: format, layout, dependencies, scripts, Python and the page's script
+	git ls-files -z -- '*.h' '*.cpp' | xargs -0 -P $(JOBS) -n 200 clang-format --dry-run -Werror
 	.ci/check-layout
 	.ci/check-deps "$(PACKAGES) $(DEV_PACKAGES)"
 	.ci/check-scripts
 	.ci/check-python
 	.ci/check-page
+
+lint: check ## run the fast checks and clang-tidy
 	cmake --preset release
-	LINT=$(LINT) .ci/tidy build/release $(JOBS)
+	.ci/tidy.py build/release --jobs $(JOBS)
 
 sanitize: dev-deps ## run the tests and the fuzz targets under ASan and UBSan
 	cmake --preset asan
 	cmake --build --preset asan --parallel $(JOBS)
-	ctest --preset asan --parallel $(JOBS) $(if $(filter few,$(SEEDS)),-E "$$(grep -v '^#' .ci/long-tests | paste -sd '|')")
+	.ci/ctest --preset asan --parallel $(JOBS) $(if $(filter few,$(SEEDS)),-E "$$(grep -v '^#' .ci/long-tests | paste -sd '|')")
 	.ci/fuzz build/asan $(FUZZ_SECONDS) $(JOBS)
 
 soak: dev-deps ## run what sanitize runs, with every check of UBSan, every seed and ten times the fuzzing (hours)
 	cmake --preset soak
 	cmake --build --preset soak --parallel $(JOBS)
-	TESSERA_SOAK=1 ctest --preset soak --parallel $(JOBS)
+	TESSERA_SOAK=1 .ci/ctest --preset soak --parallel $(JOBS)
 	.ci/fuzz build/soak $$((10 * $(FUZZ_SECONDS))) $(JOBS)
 
 tsan: export TSAN_OPTIONS = halt_on_error=1 suppressions=$(CURDIR)/.ci/tsan-suppressions
-tsan: dev-deps ## run the tests of the engine and of the server under ThreadSanitizer; builds a CAF with ThreadSanitizer first
+tsan: dev-deps ## run the tests of the engine, the server and a failover under ThreadSanitizer; builds a CAF with ThreadSanitizer first
 	.ci/tsan-caf build/tsan/caf $(JOBS)
 	cmake --preset tsan
 	cmake --build --preset tsan --parallel $(JOBS) --target actors_tests runtime_tests app_tests
 	build/tsan/tests/actors_tests
 	build/tsan/tests/runtime_tests
 	build/tsan/tests/app_tests --gtest_filter='Routes.*:Serve.*'
+	$(MAKE) cluster-test TESSERA_BINARY=build/tsan/app/tessera TESTS=standby_keeps_the_bookings
 
 clean: ## remove every build folder
 	rm -rf build

@@ -1,0 +1,143 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Runs clang-tidy on each unity group of a build that has no cached pass.
+
+A pass is cached by the hash of the group's own sources and headers, its flags and the rules. The
+most recently changed groups come first. Each source of a library is also compiled alone, because
+it must not depend on the includes of its neighbors.
+"""
+
+import argparse
+import hashlib
+import json
+import os
+import re
+import shlex
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[1]
+CACHE = Path(os.environ.get("XDG_CACHE_HOME", Path.home() / ".cache")) / "tessera-tidy"
+CACHE_SECONDS = 30 * 86400
+EXEMPT = {ROOT / line for line in (ROOT / ".ci/tidy-exempt").read_text().splitlines()}
+
+
+@dataclass
+class Group:
+    source: Path
+    members: list[Path]
+    flags: list[str]
+
+    def name(self) -> str:
+        paths = {each.parent for each in self.members} if len(self.members) > 1 else self.members
+        return "+".join(sorted(str(each.relative_to(ROOT)) for each in paths))
+
+    def files(self) -> list[Path]:
+        headers = {header for each in self.members for header in each.parent.glob("*.h")}
+        return sorted({*self.members, *headers})
+
+    def key(self, rules: str) -> str:
+        flags = shlex.join(self.flags).replace(str(ROOT), "")
+        parts = [rules, flags, *(each.read_text() for each in self.files())]
+        return hashlib.sha256("\0".join(parts).encode()).hexdigest()
+
+
+def output(*command: str) -> str:
+    return subprocess.run(command, cwd=ROOT, check=True, capture_output=True, text=True).stdout
+
+
+def groups(build: Path) -> Iterator[Group]:
+    for entry in json.loads((build / "compile_commands.json").read_text()):
+        if "tessera_planted.dir" in entry["command"]:  # This is a second build of other groups.
+            continue
+        words = shlex.split(entry["command"].replace("-isystem ", "-isystem"))
+        flags = [word for word in words if word.startswith(("-D", "-I", "-std=", "-isystem", "-m"))]
+        source = Path(entry["file"])
+        members = [source]
+        if source.parent.name == "Unity":
+            members = [Path(name) for name in re.findall('#include "(.*)"', source.read_text())]
+        if members[0].is_relative_to(ROOT / "bench"):
+            yield from (Group(each, [each], flags) for each in members if each not in EXEMPT)
+        elif not members[0].is_relative_to(build):
+            yield Group(source, members, flags)
+
+
+def recency() -> dict[Path, int]:
+    """Ranks files by their last change. Uncommitted changes come first."""
+    changed = output("git", "diff", "--name-only", "HEAD")
+    changed += output("git", "log", "--format=", "--name-only")
+    return {ROOT / name: rank for rank, name in enumerate(dict.fromkeys(changed.split()))}
+
+
+def findings(group: Group, template_flag: str, deadline: float | None) -> str:
+    flags = [*group.flags, template_flag]
+    tidy = ["clang-tidy", "--quiet", "--checks=-bugprone-suspicious-include"]
+    if group.source.is_relative_to(ROOT / "bench"):
+        checked = [re.escape(str(each)) for each in group.files() if each not in EXEMPT]
+        tidy.append("--header-filter=" + "|".join(checked))
+    commands = [[*tidy, str(group.source), "--", *flags]]
+    if not group.members[0].is_relative_to(ROOT / "tests"):
+        alone = ["clang++", "-fsyntax-only", "-Wunused", "-Werror", *flags]
+        commands += [[*alone, str(each)] for each in group.members if each != group.source]
+    for command in commands:
+        timeout = None if deadline is None else max(0.0, deadline - time.time())
+        done = subprocess.run(command, capture_output=True, text=True, timeout=timeout)
+        if done.returncode != 0:
+            return done.stdout or done.stderr or f"{command[0]} ended with {done.returncode}\n"
+    return ""
+
+
+def check(group: Group, rules: str, deadline: float | None) -> str:
+    """Prints the findings, and returns the outcome."""
+    mark = CACHE / group.key(rules)
+    if mark.exists():
+        return "cached"
+    found = ""
+    try:
+        # Skipping unused templates saves a fifth of the time, but can cause false findings.
+        if found := findings(group, "-fdelayed-template-parsing", deadline):
+            found = findings(group, "-fno-delayed-template-parsing", deadline)
+        outcome = "failed" if found else "clean"
+    except subprocess.TimeoutExpired:
+        outcome = "not run"
+    if outcome == "clean":
+        mark.touch()
+    print(f"{found}clang-tidy: {group.name()}: {outcome}", flush=True)
+    return outcome
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("build", type=Path)
+    parser.add_argument("paths", nargs="*", help="check only groups with a file below these paths")
+    parser.add_argument("--jobs", type=int, default=os.cpu_count())
+    parser.add_argument("--until", type=float, help="stop at this time, in seconds since the epoch")
+    options = parser.parse_args()
+    CACHE.mkdir(parents=True, exist_ok=True)
+    for mark in CACHE.iterdir():
+        if mark.stat().st_mtime < time.time() - CACHE_SECONDS:
+            mark.unlink()
+    version = re.findall(r"version \S+", output("clang-tidy", "--version"))[0]
+    rules = version + (ROOT / ".clang-tidy").read_text()
+    paths = [Path(each).resolve() for each in options.paths] or [ROOT]
+    chosen = [
+        group
+        for group in groups(options.build.resolve())
+        if any(each.is_relative_to(path) for each in group.members for path in paths)
+    ]
+    ranks = recency()
+    chosen.sort(key=lambda group: min(ranks.get(each, 0) for each in group.files()))
+    with ThreadPoolExecutor(options.jobs) as pool:
+        outcomes = list(pool.map(lambda group: check(group, rules, options.until), chosen))
+    counts = (f"{outcomes.count(each)} {each}" for each in ("cached", "clean", "failed", "not run"))
+    print(f"clang-tidy: {len(chosen)} groups: {', '.join(counts)}")
+    return int("failed" in outcomes)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
