@@ -120,6 +120,7 @@ GangActor::Census GangActor::census() const {
     out.released += pod->released() ? 1 : 0;
     if (pod->terminating) continue;
     ++(pod->released() ? out.running : out.waiting);
+    out.on_nodes += shared_.mirror.nodes().exists(pod->used_node()) ? 1 : 0;
     if (!pod->other_gates.empty() || !pod->refusal.empty()) out.held = pod;
   }
   return out;
@@ -485,9 +486,11 @@ void GangActor::release(const Census& pods) {
     withdrawals_ = {};
   }
   const std::uint64_t recorded = record_.current()->seen;
+  // A late release may have put a pod on a node that the gang has left. That pod uses quota too.
+  std::int64_t allowed = start_.booking->places() - pods.on_nodes;
   for (const Booking::Target& target : with_room(std::move(seating.targets))) {
     Pod& pod = *target.pod;
-    if (!calls_->may_send(pod.uid)) continue;
+    if (!calls_->may_send(pod.uid) || (pod.claim.empty() && allowed-- <= 0)) continue;
     if (!pod.claim.empty() && pod.claim != target.node) {
       fence_.stop(pod);
     } else if (confirmation_.covers(std::max(recorded, pod.seen))) {

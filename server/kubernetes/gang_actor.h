@@ -61,6 +61,7 @@ class GangActor {
   /// The pods of the gang, counted.
   struct Census {
     std::int64_t released = 0, running = 0, waiting = 0;  // running: released and not terminating
+    std::int64_t on_nodes = 0;  // These run on a node that exists, or their release is in flight.
     const Pod* held = nullptr;  // one that another gate or a refusal holds
   };
   /// What holds for one admission.

@@ -67,7 +67,7 @@ void Reflector::set_state(State state) {
 }
 
 void Reflector::list() {
-  state_ = State::kListing;
+  if (!is_failing()) state_ = State::kListing;  // A takeover does not wait for another timeout.
   restart_list();
 }
 

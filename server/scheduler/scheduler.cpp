@@ -263,9 +263,11 @@ void Scheduler::turn() {
   } else if (feed_) {
     feed_->follow(std::move(derived.inputs), turn);
   } else {
+    // A standby gives gangs no reasons, so a leader must give them all one.
     feed_ = std::make_unique<EngineFeed>(
         objects_, make_, EngineSetup(*settings_, *settings_->find_profile(setup_.profile)), turn,
-        cluster.definitions || !objects_.gangs().touched().empty());
+        cluster.definitions || setup_.role == ClusterRole::kLeader ||
+            !objects_.gangs().touched().empty());
   }
   if (setup_.places()) hosts_.note_admissions(objects_, now_);
   write_gangs();

@@ -55,9 +55,10 @@ void Checker::check_release(const Json& pod) {
   if (free_quota(queue, used) < 0) report(what + " exceeds the quota of " + queue);
 }
 
-/// Tessera does not charge a pod that is terminating, or that its Job no longer wants.
+/// Tessera does not charge a pod that is terminating, whose node is deleted, or that its Job no
+/// longer wants.
 std::string Checker::queue_of(const Json& pod) {
-  if (is_terminating(pod)) return {};
+  if (is_terminating(pod) || server_.get("nodes", node_of(pod)).is_null()) return {};
   if (owner_of(pod).empty()) return text(pod, {"metadata", "labels", kQueueLabel});
   const Json& job = server_.get("jobs", owner_of(pod));
   return index_of(pod) < number(job, {"spec", "parallelism"})

@@ -27,6 +27,7 @@ class History : public Cluster {
     for (std::int64_t i = loop.between(0, 3); i > 0; --i) sometime([this] { harm_node(); });
     for (std::int64_t i = loop.between(0, 3); i > 0; --i) sometime([this] { harm_replica(); });
     if (loop.percent(30)) sometime([this] { server.compact(); });
+    if (loop.percent(30)) sometime([this] { deny_a_kind(); });
     keep_replicas_running();
     run(kFaultySeconds);
     come_to_rest();
@@ -104,6 +105,20 @@ class History : public Cluster {
     });
   }
 
+  /// Refuses the lists and watches of one kind for a while, or the writes of Gangs.
+  void deny_a_kind() {
+    const auto kind = loop.one_of<std::string>({"jobs", "pods", "kueue", "gangs"});
+    network.note("the API server suffers a denial of " + kind);
+    network.intercept = [kind](const Request& request) -> std::optional<Answer> {
+      const bool reads = request.verb == "list" || request.verb == "watch";
+      if (request.resource.find(kind) == std::string::npos ||
+          (kind == "gangs" ? request.body.empty() : !reads))
+        return std::nullopt;
+      return Answer{403, "", "forbidden"};
+    };
+    sometime([this] { network.intercept = nullptr; });
+  }
+
   void harm_replica() {
     Replica& replica = *current_.at(current_[0]->leads() == loop.percent(85) ? 0 : 1);
     if (!replica.process().alive() || replica.process().paused()) return;
@@ -161,6 +176,7 @@ class History : public Cluster {
     network.note("the faults stop");
     resting_ = true;
     network.rates = {};
+    network.intercept = nullptr;
     for (const std::string& node : nodes_) {
       controllers.repair_node(node);
       if (!is_usable(server.get("nodes", node)))

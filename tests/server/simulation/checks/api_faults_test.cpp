@@ -195,5 +195,25 @@ TEST_F(ApiFaults, AHoldThatIsLiftedAtOnceDoesNotStay) {
   }
 }
 
+TEST_F(ApiFaults, ALateReleaseToAReplacedNodeStaysWithinTheQuota) {
+  add_queue("a", 4);
+  serve();
+  refuse({"/binding"}, 500);
+  add_job({"train", 1, Way::kBind});
+  run(2);
+  const std::string pod = *controllers.pods_of("train").begin();
+  refuse({"/pods/" + pod}, 500);
+  server.patch("nodes", "r-0", {{"spec", {{"unschedulable", true}}}});
+  run(2);
+  server.patch(
+      "pods", pod,
+      {{"metadata", {{"annotations", {{"tessera.dev/gang", server.all("gangs").begin()->first}}}}},
+       {"spec", {{"nodeName", "r-0"}}}});
+  allow_all();
+  server.patch("jobs", "train", {{"spec", {{"parallelism", 2}, {"completions", 2}}}});
+  run(60);
+  EXPECT_THAT(running("train"), SizeIs(1));
+}
+
 }  // namespace
 }  // namespace tessera::simulation

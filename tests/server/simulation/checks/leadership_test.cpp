@@ -121,5 +121,11 @@ TEST_F(Leadership, AnAdmissionAndEachBindingGetOneEventAcrossAFailover) {
   EXPECT_EQ(events("train-1-2"), "Scheduled: assigned ml/train-1-2 to r-1\n");
 }
 
+TEST_F(Leadership, EqualJobsThatWaitedForTheFirstLeaderAllGetAReason) {
+  for (const char* name : {"one", "two"}) add_job({name, 5});
+  serve();
+  for (const char* name : {"one", "two"}) EXPECT_EQ(gang_status(name)["reason"], "Quota") << name;
+}
+
 }  // namespace
 }  // namespace tessera::simulation
