@@ -44,7 +44,8 @@ std::vector<ServerField> listener_fields() {
           "server.allowedHosts", &Server::allowed_hosts,
           "Further names, separated by spaces, under which a listener without tokens answers."),
       number_field("server.livenessTimeout", kTime, &Server::liveness_timeout,
-                   "/livez fails while one scheduling turn has taken longer than this."),
+                   "/livez fails while one scheduling turn, or one step of the Kubernetes "
+                   "connector, has taken longer than this."),
       at_start(text_field("server.tls.certFile", &Server::cert_file,
                           "The server's certificate, as PEM. It turns TLS on.")),
       at_start(text_field("server.tls.keyFile", &Server::key_file, "Its key, as PEM.")),
@@ -137,8 +138,9 @@ std::vector<ServerField> kubernetes_fields() {
       text_field("kubernetes.leaderElection.namespace", &Server::lease_namespace,
                  "The namespace of the Lease."),
       text_field("kubernetes.leaderElection.name", &Server::lease_name, "The name of the Lease."),
-      number_field("kubernetes.leaderElection.leaseDuration", kTime, &Server::lease_duration,
-                   "A standby takes over when the Lease has not changed for this long."),
+      number_field(
+          "kubernetes.leaderElection.leaseDuration", kTime, &Server::lease_duration,
+          "A standby takes over when this replica has not renewed the Lease for this long."),
       number_field("kubernetes.leaderElection.retryPeriod", kTime, &Server::retry_period,
                    "How often the leader renews the Lease, and a standby reads it.")};
   for (ServerField& each : fields) each.needs_restart = true;
