@@ -41,7 +41,7 @@ class Connector::State : public Mirror::Listener {
   void on_stale_pod(const Name& name) override { read_pod_again(name, {}); }
 
  private:
-  enum class Phase : std::uint8_t { kStandby, kWon, kListing, kAdopting, kLeading };
+  enum class Phase : std::uint8_t { kStandby, kWon, kListing, kListed, kAdopting, kLeading };
 
   bool observes() const { return settings_.mode == "Observe"; }
 
@@ -107,7 +107,12 @@ class Connector::State : public Mirror::Listener {
       return sources_.list_members();
     }
     if (!ready_.exchange(true)) write_log(LogLevel::kInfo, "the cluster is loaded");
-    if (phase_ != Phase::kListing) return;
+    if (phase_ == Phase::kListing) {
+      phase_ = Phase::kListed;
+      sources_.drop_unlisted_members();
+      return advance();
+    }
+    if (phase_ != Phase::kListed) return;
     phase_ = Phase::kAdopting;
     stand_ins_.add(gangs_.all(), sources_.unavailable());
     feed_.order(adoptions(mirror_, gangs_.all()), visibility_ = sources_.visibility(), [this] {

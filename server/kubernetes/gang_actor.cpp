@@ -202,6 +202,8 @@ void GangActor::stop_strays(const Census& pods) {
   const bool requeues = job != nullptr && job->suspendable && old != nullptr &&
                         (old->has_admission || old->phase == "Evicting");
   if (!fence_.stop_all(members())) return;
+  // The pods may belong to the admitted gang of an owner that cannot be listed.
+  if (old == nullptr && !gang_->workload->held_by.empty()) return;
   if (pods.waiting == 0 && !requeues && !gang_->deactivated) {
     if (old != nullptr)
       record({"Waiting", "Gated", "its pods run without an admission"}, Lane::kBackground);

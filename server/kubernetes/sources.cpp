@@ -108,6 +108,15 @@ void Sources::list_members() {
   follow();
 }
 
+void Sources::drop_unlisted_members() {
+  for (const auto& [name, reflector] : reflectors_) {
+    if (!is_member(reflector->resource()) || reflector->state() == Reflector::State::kListed)
+      continue;
+    reflector->end();
+    reflector->list();
+  }
+}
+
 bool Sources::loaded() const {
   return !awaited_ && !reflectors_.empty() &&
          std::all_of(reflectors_.begin(), reflectors_.end(), [](const auto& each) {

@@ -19,6 +19,16 @@ std::set<std::string> recorded_nodes(const Json& gang) {
   return nodes;
 }
 
+/// A release can arrive after its node was replaced. The replacement then stays booked and empty.
+bool any_pod_is_misplaced(FakeApiServer& server) {
+  return std::any_of(server.all("pods").begin(), server.all("pods").end(), [&](const auto& each) {
+    const Json& pod = each.second;
+    const Json& gang =
+        server.get("gangs", text(pod, {"metadata", "annotations", "tessera.dev/gang"}));
+    return is_running(pod) && !recorded_nodes(gang).contains(node_of(pod));
+  });
+}
+
 }  // namespace
 
 Checker::Checker(Network& network) : network_(network), server_(network.server) {
@@ -110,6 +120,7 @@ void Checker::check_progress() {
     running[owner_of(pod)] += is_running(pod) ? 1 : 0;
   std::map<std::string, Json> statuses;
   for (const auto& [name, gang] : server_.all("gangs")) statuses[owner_of(gang)] = gang["status"];
+  const bool has_misplaced_pod = any_pod_is_misplaced(server_);
   std::set<std::string> holders;  // Their reservations may hold back other gangs that fit.
   for (const auto& [name, status] : statuses) {
     if (!text(status, {"requeueState", "startsAt"}).empty()) holders.insert(name);
@@ -126,7 +137,8 @@ void Checker::check_progress() {
              " admitted pods");
     if (phase != "Admitted" && (phase != "Waiting" || reason == "Preempting"))
       report(what + " has not settled");
-    if (admitted == 0 && holders.size() == holders.count(name) && fits(job, used))
+    if (admitted == 0 && !has_misplaced_pod && holders.size() == holders.count(name) &&
+        fits(job, used))
       report(what + " fits");
   }
 }

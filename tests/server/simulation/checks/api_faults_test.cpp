@@ -215,5 +215,50 @@ TEST_F(ApiFaults, ALateReleaseToAReplacedNodeStaysWithinTheQuota) {
   EXPECT_THAT(running("train"), SizeIs(1));
 }
 
+TEST_F(ApiFaults, ANewLeaderDoesNotTrustItsOldCopyOfAJob) {
+  add_job({"train", 2, Way::kSuspend});
+  Replica& leader = serve();
+  refuse({"watch", "/jobs"}, 429);
+  serve();
+  refuse({"/jobs?"}, 500);
+  server.patch("jobs", "train", {{"spec", {{"parallelism", 3}, {"completions", 3}}}});
+  run(10);
+  const auto pods = running("train");
+  ASSERT_THAT(pods, SizeIs(3));
+  leader.terminate();
+  run(60);
+  EXPECT_EQ(number(gang_status("train"), {"admission", "podSetAssignments", "count"}), 3);
+  allow_all();
+  run(30);
+  EXPECT_EQ(running("train"), pods);
+  EXPECT_EQ(gang_status("train")["term"], 2);
+}
+
+TEST_F(ApiFaults, TheJobsOfAnUnavailableJobSetKeepRunning) {
+  Json job = job_manifest({"set-workers-0", 2}), set = named("set");
+  set["metadata"]["labels"] = job["metadata"]["labels"];
+  set["spec"]["replicatedJobs"][0] = {{"name", "workers"}, {"template", {{"spec", job["spec"]}}}};
+  server.put("jobsets", set);
+  job["metadata"]["ownerReferences"][0] = {{"apiVersion", "jobset.x-k8s.io/v1alpha2"},
+                                           {"kind", "JobSet"},
+                                           {"name", "set"},
+                                           {"uid", server.get("jobsets", "set")["metadata"]["uid"]},
+                                           {"controller", true}};
+  job["spec"]["template"]["metadata"]["labels"] = job["metadata"]["labels"] = {
+      {"jobset.sigs.k8s.io/replicatedjob-name", "workers"}, {"jobset.sigs.k8s.io/job-index", "0"}};
+  server.put("jobs", job);
+  serve().terminate();
+  const auto pods = running("set-workers-0");
+  ASSERT_THAT(pods, SizeIs(2));
+  refuse({"/jobsets"}, 500);
+  serve();
+  server.delete_pod(*pods.begin());
+  run(60);
+  allow_all();
+  run(30);
+  EXPECT_THAT(running("set-workers-0"),
+              testing::AllOf(SizeIs(2), testing::Contains(*pods.rbegin())));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
