@@ -55,7 +55,7 @@ void LeftWaiting::tell(const std::string& where, Messages& messages, ExitCode& e
   tell_names(invalid, "invalid" + where + " (validate says why)", messages);
   tell_names(never, "can never fit" + where, messages);
   tell_names(waits, "still waiting at the end" + where, messages);
-  tell_names(ring, "are evicted again and again" + where + ", so the simulation stops", messages);
+  tell_names(ring, "form a ring of evictions" + where + ", so the simulation stops", messages);
   if (!invalid.empty()) exit.add(Exit::kInvalid);
   if (!never.empty()) exit.add(Exit::kNever);
   if (!waits.empty() || !ring.empty()) exit.add(Exit::kWaits);

@@ -141,11 +141,11 @@ bool Simulation::only_ring_remains() {
   std::int64_t& next = next_outside_ring_;
   if (result_.finished < std::ssize(trace_)) next = outages_.next_change();
   for (const Gang& gang : gangs_) {
-    if (gang.start && !gang.end && gang.end_at >= now_ && !ring_.contains(gang.id))
+    if (gang.start && !gang.end && gang.end_at >= now_ && !ring_.has_victim(gang.id))
       next = std::min(next, gang.end_at);
   }
   for (const auto& [due, workload] : in_grace_) {
-    if (!ring_.contains(due.second)) next = std::min(next, due.first);
+    if (!ring_.has_victim(due.second)) next = std::min(next, due.first);
   }
   return next == kNever;
 }
@@ -347,7 +347,7 @@ void Simulation::preempt(const RefusedWorkload& by, const Victim& victim) {
   const Admitted& held = victim.held;
   const std::int64_t end =
       topology::saturating_add(now_, std::min(max_grace_, held.workload->grace_seconds * kSecond));
-  ring_.note_preemption(held.gang, held.workload);
+  ring_.note_preemption(held.gang, held.workload, by.gang, by.workload);
   shed_.erase(held.gang);
   if (victim.shed) {
     shed_[held.gang] = victim.lost();

@@ -83,7 +83,7 @@ TEST(EvictionRings, AServerComesToRestAndLogsItsDecisions) {
 TEST(EvictionRings, ASimulationStopsAndNamesTheGangsIfOnlyTheRingRemains) {
   const Answer run = simulate_ring(ring_trace(30));
   EXPECT_EQ(run.exit, 7);
-  EXPECT_THAT(run.err, testing::HasSubstr("3 are evicted again and again"));
+  EXPECT_THAT(run.err, testing::HasSubstr("3 form a ring of evictions"));
   EXPECT_EQ(nlohmann::json::parse(run.out)["evictionRing"],
             nlohmann::json({"default/job-a", "default/job-b", "default/job-c"}));
 }
