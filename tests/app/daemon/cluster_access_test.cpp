@@ -178,6 +178,7 @@ TEST_F(Kubeconfig, AReplicaSetsADamagedJournalAsideAndSaysThatItIsAStandby) {
   for (const auto& [name, bytes] :
        {std::pair("/journal.db", "no database"), std::pair("/watermark", "999 0 999")}) {
     ASSERT_EQ(server.end(SIGTERM), 0);
+    std::filesystem::remove(server.data + "/journal.db-wal");  // It could repair the file.
     std::ofstream(server.data + name) << bytes;
     ASSERT_TRUE(server.start(command)) << server.log;
     EXPECT_EQ(kubernetes::small_file(server.data + "/damaged" + name).value_or(""), bytes);
