@@ -3,16 +3,26 @@
 
 import http.client
 import json
+import unittest
 from contextlib import closing
 
-from cluster_case import ClusterCase
 from harness.api import JSON, MERGE_PATCH
+from harness.control_plane import control_plane
+from harness.polling import until
 from harness.programs import ROOT
 
 METHODS = {"create": "POST", "update": "PUT", "patch": "PATCH", "delete": "DELETE"}
 
 
-class ApiModel(ClusterCase):
+class ApiModel(unittest.TestCase):
+    def setUp(self):
+        """It has an API server of its own, so that no controller or kubelet changes an object."""
+        plane = self.enterContext(control_plane())
+        self.api = plane.api
+        plane.add_namespace("ml")
+        plane.client("kubectl", "create", "-f", str(ROOT / "deploy/chart/crds/gangs.yaml"))
+        until("Gangs", lambda: self.api.code("GET", "/apis/tessera.dev/v1alpha1/gangs") == 200)
+
     def send(self, verb, path, body):
         patch = "application/json-patch+json" if isinstance(body, list) else MERGE_PATCH
         headers = {
@@ -27,10 +37,9 @@ class ApiModel(ClusterCase):
             return answer.status, json.load(answer)
 
     def test_a_real_server_answers_the_table_of_requests(self):
-        self.created.append(self.path("batch/v1", "Job"))
         kept = ""
         for line in (ROOT / "tests/data/api-requests.jsonl").read_text().splitlines():
-            row = json.loads(line.replace("$NAMESPACE", self.namespace).replace("$KEPT", kept))
+            row = json.loads(line.replace("$KEPT", kept))
             code, answer = self.send(row["verb"], row["path"], row.get("body"))
             with self.subTest(row["about"]):
                 self.assertEqual(code, row["code"], answer)

@@ -13,19 +13,18 @@ TEST(FakeApiServer, AnswersTheTableAsARealServerDoes) {
   EventLoop loop(1);
   FakeApiServer server(loop);
   std::ifstream table(TESSERA_TEST_DATA "/api-requests.jsonl");
-  std::map<std::string, std::string> variables{{"$NAMESPACE", "ml"}};
+  constexpr std::string_view kVariable = "$KEPT";
+  std::string kept;
   int rows = 0;
   for (std::string line; std::getline(table, line); ++rows) {
-    for (const auto& [name, value] : variables) {
-      for (std::size_t at = 0; (at = line.find(name)) != std::string::npos;)
-        line.replace(at, name.size(), value);
-    }
+    if (const std::size_t at = line.find(kVariable); at != std::string::npos)
+      line.replace(at, kVariable.size(), kept);
     const Json row = Json::parse(line);
     const Answer answer = server.handle({text(row, {"verb"}), "", text(row, {"path"}),
                                          row.contains("body") ? row["body"].dump() : ""});
     ASSERT_EQ(answer.code, number(row, {"code"})) << row["about"];
     if (row.contains("keep"))
-      variables["$KEPT"] = text(Json::parse(answer.body), {"metadata", text(row, {"keep"})});
+      kept = text(Json::parse(answer.body), {"metadata", text(row, {"keep"})});
   }
   EXPECT_GT(rows, 30);
 }
