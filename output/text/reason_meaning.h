@@ -8,6 +8,7 @@
 
 namespace tessera::output {
 
+// NOLINTNEXTLINE(readability-function-size): in one switch, the compiler finds a missing reason
 constexpr std::string_view reason_meaning(core::Reason reason) {
   using core::Reason;
   switch (reason) {
