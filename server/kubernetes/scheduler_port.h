@@ -22,7 +22,7 @@ class SchedulerPort {
 
   /// Returns the objects that the scheduler has recovered from its journal.
   virtual std::vector<api::Item> recovered() = 0;
-  /// Returns null until the first commit is durable.
+  /// Returns the settings and definitions at the start, or null if a commit will bring them.
   virtual std::shared_ptr<const server::Basis> basis() = 0;
   /// Says why the scheduler cannot work, or returns an empty text.
   virtual std::string trouble() = 0;

@@ -71,7 +71,13 @@ class Service::State : public Committer::Listener {
     journal_actor_.run([&] {
       if (!started) return;
       if (setup.effects) effects_.deliver(std::move(open));
-      committer_->add(intake_->end_turn(clock_.now(), Intake::Save::kNo));
+      Parcel first = intake_->end_turn(clock_.now(), Intake::Save::kNo);
+      // Reads need settings, even if a new journal cannot take its first row.
+      if (!catalogue_.mark().basis) {
+        found.basis = first.commit.basis;
+        catalogue_.take(found, 0);
+      }
+      committer_->add(std::move(first));
       committer_->commit();
     });
     if (!started) return started;

@@ -407,5 +407,17 @@ TEST(Completion, CompletesCommandsAndFlagsInBash) {
   EXPECT_EQ(execute({"/bin/bash"}, script).out, "verify\n--data-dir\n");
 }
 
+TEST(NewServer, AnswersReadsIfItsFirstRowCannotBeWritten) {
+  RunningServer server;
+  ASSERT_TRUE(server.start(
+      {"/bin/sh", "-c",
+       "trap '' XFSZ; ulimit -f 0; exec " TESSERA_BINARY " serve --config " + server.config}))
+      << server.log;
+  EXPECT_THAT(server.call({"GET", "/metrics"}).body,
+              testing::HasSubstr("\ntessera_store_writable 0"));
+  for (const char* path : {"/-/settings", "/-/usage", "/-/queues", "/-/workloads", "/-/map"})
+    EXPECT_EQ(server.call({"GET", path}).code, 200) << path;
+}
+
 }  // namespace
 }  // namespace tessera::app_test
