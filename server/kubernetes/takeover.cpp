@@ -87,7 +87,9 @@ void StandIns::add(const std::unordered_map<std::string, live::GangPtr>& gangs,
 
 void StandIns::follow(const Name& record, std::int64_t term) {
   const GangRecord* current = mirror_.record(record);
-  if (current != nullptr && current->term != term && !current->owner.kind.empty()) return;
+  if (current != nullptr && current->has_admission && current->term != term &&
+      !current->owner.kind.empty())
+    return;
   if (const auto ended = workloads_.extract(record.key())) {
     const live::Manifest& workload = ended.mapped();
     feed_.erase(live::workload_kind().key(workload.namespace_name, workload.name), workload,

@@ -25,7 +25,8 @@ class StandIns {
   /// Books each recorded admission that has no gang, if its owner is of an `unavailable` kind.
   void add(const std::unordered_map<std::string, live::GangPtr>& gangs,
            const std::map<std::string, std::string>& unavailable);
-  /// Ends the booking once the Gang is gone, or the leader of that term has rewritten it.
+  /// Ends the booking once the Gang or its admission is gone, or the leader of that term has
+  /// rewritten it.
   void follow(const Name& record, std::int64_t term);
 
  private:

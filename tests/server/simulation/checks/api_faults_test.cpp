@@ -260,5 +260,19 @@ TEST_F(ApiFaults, TheJobsOfAnUnavailableJobSetKeepRunning) {
               testing::AllOf(SizeIs(2), testing::Contains(*pods.rbegin())));
 }
 
+TEST_F(ApiFaults, TheBookingOfAnUnavailableJobEndsWithALateWriteOfTheOldLeader) {
+  add_job({"train", 4});
+  serve().terminate();
+  refuse({"/jobs?"}, 403);
+  serve();
+  controllers.finish_job("train");
+  server.patch("gangs", server.all("gangs").begin()->first,
+               {{"status", {{"phase", "Finished"}, {"admission", nullptr}}}});
+  allow_all();
+  add_job({"next", 4});
+  run(30);
+  EXPECT_THAT(running("next"), SizeIs(4));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
