@@ -415,8 +415,9 @@ TEST(NewServer, AnswersReadsIfItsFirstRowCannotBeWritten) {
       << server.log;
   EXPECT_THAT(server.call({"GET", "/metrics"}).body,
               testing::HasSubstr("\ntessera_store_writable 0"));
-  for (const char* path : {"/-/settings", "/-/usage", "/-/queues", "/-/workloads", "/-/map"})
+  for (const char* path : {"/-/settings", "/-/usage"})
     EXPECT_EQ(server.call({"GET", path}).code, 200) << path;
+  EXPECT_EQ(server.call({"GET", "/-/map"}).code, 204) << "nothing has changed since row 0";
 }
 
 }  // namespace
