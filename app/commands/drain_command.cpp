@@ -2,6 +2,7 @@
 // drain: closes the nodes of a server, and says what that means for the gangs on them.
 #include <algorithm>
 #include <map>
+#include <nlohmann/json.hpp>
 #include <set>
 
 #include "app/client/batch_sender.h"
