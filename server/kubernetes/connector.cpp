@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "ingest/annotations/annotation_keys.h"
-#include "server/kubernetes/gang_actors.h"
-#include "server/kubernetes/takeover.h"
+#include "server/kubernetes/acting/gang_actors.h"
+#include "server/kubernetes/acting/takeover.h"
 #include "server/service/log.h"
 
 namespace tessera::kubernetes {

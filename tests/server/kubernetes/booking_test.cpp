@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which pod goes to which node.
-#include "server/kubernetes/booking.h"
+#include "server/kubernetes/acting/booking.h"
 
 #include <random>
 

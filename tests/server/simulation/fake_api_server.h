@@ -9,7 +9,7 @@
 #include <memory>
 #include <vector>
 
-#include "server/kubernetes/api_client.h"
+#include "server/kubernetes/ports/api_client.h"
 #include "tests/server/simulation/event_loop.h"
 #include "tests/server/simulation/manifests.h"
 
