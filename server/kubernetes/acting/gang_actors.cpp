@@ -5,6 +5,12 @@ namespace tessera::kubernetes {
 
 GangActors::GangActors(ActorPtr parent, Leadership shared)
     : parent_(std::move(parent)), shared_(std::move(shared)) {
+  shared_.is_recorded = [this](const std::string& uid) {
+    const auto keys = keys_.find(uid);
+    if (uid.empty() || keys == keys_.end()) return false;
+    const GangRecord* record = shared_.mirror.record(Name::of_key(*keys->second.begin()));
+    return record != nullptr && record->has_admission;
+  };
   shared_.idle = [this](const Name& name) {
     parent_->post([this, key = name.key()] {
       const auto found = running_.find(key);
@@ -13,7 +19,25 @@ GangActors::GangActors(ActorPtr parent, Leadership shared)
   };
 }
 
+void GangActors::configure(const server::Basis& basis) {
+  shared_.profile = *basis.settings->find_profile(basis.setup.profile);
+  shared_.waits_for_ready = basis.settings->pods_ready.has_value();
+}
+
+void GangActors::count_queued(const live::GangPtr& gang, bool comes) {
+  if (!gang || !gang->waits() || gang->deactivated) return;
+  const auto count = [comes](std::unordered_multiset<std::string>& keys, const std::string& key) {
+    if (comes) keys.insert(key);
+    if (!comes) keys.extract(key);
+  };
+  count(shared_.queued, gang->workload->key());
+  if (!gang->promise) return;
+  for (const std::string& victim : gang->promise->waits_for) count(shared_.awaited, victim);
+}
+
 void GangActors::take(const live::GangPtr& before, const live::GangPtr& after) {
+  count_queued(before, false);
+  count_queued(after, true);
   const core::Workload& workload = *(after ? after : before)->workload;
   const std::string key = record_name(workload).key();
   if (after) {
@@ -56,11 +80,31 @@ void GangActors::follow(const std::string& key, bool inherited) {
   actor->second->set_gang(gang);
 }
 
-void GangActors::wake(const std::string& uid) {
+void GangActors::wake_record(const Name& name) {
+  const auto actor = running_.find(name.key());
+  actor == running_.end() ? follow(name.key()) : actor->second->wake();
+}
+
+void GangActors::wake(const std::string& uid, bool all_pods) {
+  for_each_of(uid, [&](GangActor& actor) { actor.wake(all_pods); });
+}
+
+void GangActors::note_pod(const Pod& pod) {
+  for_each_of(pod.gang, [&](GangActor& actor) { actor.note_pod(pod); });
+}
+
+void GangActors::wake_namespace(const std::string& name) {
+  const std::string prefix = name.empty() ? "" : name + "/";
+  for (const auto& [key, actor] : running_) {
+    if (key.starts_with(prefix)) actor->wake(true);
+  }
+}
+
+void GangActors::for_each_of(const std::string& uid, const std::function<void(GangActor&)>& call) {
   const auto keys = keys_.find(uid);
   if (keys == keys_.end()) return;
   for (const std::string& key : keys->second) {
-    if (const auto actor = running_.find(key); actor != running_.end()) actor->second->wake();
+    if (const auto actor = running_.find(key); actor != running_.end()) call(*actor->second);
   }
 }
 
@@ -68,8 +112,8 @@ void GangActors::wake_blocked() {
   for (const auto& [key, actor] : shared_.blocked) actor->wake();
 }
 
-void GangActors::check_nodes() {
-  for (const auto& [key, actor] : running_) actor->check_nodes();
+void GangActors::note_node(topology::Symbol host) {
+  for (const auto& [key, actor] : running_) actor->note_node(host);
 }
 
 }  // namespace tessera::kubernetes

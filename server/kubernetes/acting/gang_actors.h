@@ -18,22 +18,25 @@ class GangActors {
 
   /// A gang has changed. One of the two is null if it came or went.
   void take(const live::GangPtr& before, const live::GangPtr& after);
-  void set_definitions(std::shared_ptr<const core::Inventory> definitions) {
-    shared_.definitions = std::move(definitions);
-  }
+  void configure(const server::Basis& basis);
   /// By the keys of their records.
   const std::unordered_map<std::string, live::GangPtr>& all() const { return gangs_; }
   /// Until this call there are no actors.
   void lead(std::int64_t term);
 
   /// `uid`: of a gang, or of the job of some.
-  void wake(const std::string& uid);
-  void wake_record(const Name& name) { follow(name.key()); }
+  void wake(const std::string& uid, bool all_pods);
+  /// An empty name stands for all namespaces.
+  void wake_namespace(const std::string& name);
+  void note_pod(const Pod& pod);
+  void wake_record(const Name& name);
   void wake_blocked();
-  void check_nodes();
+  void note_node(topology::Symbol host);
 
  private:
   void follow(const std::string& key, bool inherited = false);
+  void count_queued(const live::GangPtr& gang, bool comes);
+  void for_each_of(const std::string& uid, const std::function<void(GangActor&)>& call);
 
   const ActorPtr parent_;
   Leadership shared_;

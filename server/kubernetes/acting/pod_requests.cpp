@@ -55,10 +55,10 @@ void add_tolerations(const Pod& pod, std::span<const topology::Toleration> toler
 
 }  // namespace
 
-Request release_request(const Pod& pod, const std::string& node, const std::string& gang,
+Request release_request(const Pod& pod, const std::string& node,
+                        const std::map<std::string, std::string>& annotations,
                         std::span<const topology::Toleration> tolerations) {
-  Json body{
-      {"metadata", {{"resourceVersion", pod.version}, {"annotations", {{kGangAnnotation, gang}}}}}};
+  Json body{{"metadata", {{"resourceVersion", pod.version}, {"annotations", annotations}}}};
   add_tolerations(pod, tolerations, body);
   if (pod.gated) body["spec"]["schedulingGates"] = Json::array();
   if (!pod.binds)

@@ -2,6 +2,7 @@
 // The writes to pods, and Events (docs/reference/kubernetes.md). Pure.
 #pragma once
 
+#include <map>
 #include <span>
 #include <string>
 
@@ -13,7 +14,8 @@ namespace tessera::kubernetes {
 
 /// The next request that releases the pod to `node`: a patch or a binding. A pod that Tessera binds
 /// first needs a patch if it has the gate or lacks the tolerations of its flavor.
-Request release_request(const Pod& pod, const std::string& node, const std::string& gang,
+Request release_request(const Pod& pod, const std::string& node,
+                        const std::map<std::string, std::string>& annotations,
                         std::span<const topology::Toleration> tolerations);
 /// Gives the pod a new version, so that no release that is still on its way can arrive.
 Request fence_request(const Pod& pod, std::int64_t term);

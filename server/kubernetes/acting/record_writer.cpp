@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/kubernetes/acting/record_writer.h"
 
+#include "server/service/log.h"
+
 namespace tessera::kubernetes {
 namespace {
 
@@ -16,9 +18,14 @@ bool RecordWriter::may_write() {
 }
 
 bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& status, Lane lane) {
-  const std::string text = status_text(gang, status, term_);
+  if (calls_.is_under_way(kRecordPurpose) && lane != Lane::kUrgent) return false;
+  const std::string rest = status_text(gang, status, term_, schema_has_ready_);
   const GangRecord* old = current();
-  if (old != nullptr && old->status == text && !calls_.is_under_way(kRecordPurpose)) return true;
+  if (old != nullptr && !calls_.is_under_way(kRecordPurpose)) {
+    const auto wanted = std::tie(old->version, status.admission, rest);
+    if (matched_ != wanted && old->status == with_admission(status, rest)) matched_ = wanted;
+    if (matched_ == wanted) return true;
+  }
   const Job* job = mirror_.job(*gang.workload);
   const std::vector<core::Origin> all = owners(*gang.workload);
   // The garbage collector would delete it again at once.
@@ -26,15 +33,21 @@ bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& stat
     return false;
   if (lane == Lane::kUrgent) calls_.drop_background(kRecordPurpose);
   if (!may_write()) return false;
+  const std::string text = with_admission(status, rest);
   Request request = write_record(*gang.workload, all, old, old == nullptr || old->active, text);
   request.lane = lane;
-  const auto answered = [this, text, admits = !status.admission.empty()](const Answer& answer) {
+  const auto answered = [this, text, admits = status.admission != nullptr](const Answer& answer) {
     if (admits && (answer.rejected() || answer.code == 403)) {
       refusal_ = "its Gang cannot be written: " + answer.message;
       ++refusals_;
     }
     if (!answer.ok()) return;
     if (admits) forget_refusal();
+    if (admits && current() != nullptr && current()->has_admission && current()->term == term_ &&
+        current()->ready.empty() && std::exchange(schema_has_ready_, false))
+      server::write_log(server::LogLevel::kWarning,
+                        "the installed definition of Gang lacks status.ready, so the column READY "
+                        "is missing: apply crds/gangs.yaml of the chart, and restart Tessera");
     // A schema that drops a field must not cause a busy loop.
     if (current() != nullptr && current()->status == text) {
       rewrites_ = {};

@@ -6,16 +6,17 @@
 #include <vector>
 
 #include "server/kubernetes/acting/confirmation.h"
+#include "server/kubernetes/acting/leadership.h"
 
 namespace tessera::kubernetes {
 
 class RecordWriter {
  public:
-  RecordWriter(Name name, std::int64_t term, const Mirror& mirror, Calls& calls,
-               Confirmation& confirmation)
+  RecordWriter(Name name, Leadership& shared, Calls& calls, Confirmation& confirmation)
       : name_(std::move(name)),
-        term_(term),
-        mirror_(mirror),
+        term_(shared.term),
+        schema_has_ready_(shared.schema_has_ready),
+        mirror_(shared.mirror),
         calls_(calls),
         confirmation_(confirmation) {}
 
@@ -41,11 +42,15 @@ class RecordWriter {
 
   const Name name_;
   const std::int64_t term_;
+  bool& schema_has_ready_;
   const Mirror& mirror_;
   Calls& calls_;
   Confirmation& confirmation_;
   std::string refusal_;
   int refusals_ = 0;
+  /// These are the version and the two parts of the status that last matched. They save comparing a
+  /// large admission.
+  std::tuple<std::string, std::shared_ptr<const std::string>, std::string> matched_;
   Backoff rewrites_;
   std::int64_t next_write_ = 0;  // a steady time
 };

@@ -5,37 +5,27 @@
 #include <tuple>
 
 #include "ingest/workloads/workload_admission.h"
-#include "server/kubernetes/acting/booking.h"
+#include "server/kubernetes/acting/supervisor.h"
+#include "topology/nodes/locks.h"
 
 namespace tessera::kubernetes {
 namespace {
 
 using Booked = std::unordered_map<std::string, topology::Amounts>;  // by node
 
-/// The pod sets of a gang that is made of its pods, or that may grow, differ from time to time.
-bool matches_request(const core::WorkloadState& gang, const core::Admission& admission) {
-  const solver::Gang& asked = gang.workload->gang;
-  if (gang.of_pods || asked.is_tree()) return true;
-  return admission.pod_sets.size() == asked.pod_sets.size() &&
-         std::all_of(admission.pod_sets.begin(), admission.pod_sets.end(), [&](const auto& held) {
-           return ingest::find_pod_set(*gang.workload, held.name) != nullptr;
-         });
-}
-
-/// Adds the places of the booking that no released pod has. Unless it `must`, it does so only if
-/// all of them fit.
-bool book(const Booking& booking, const Mirror::Members& members, const NodeRoom& room, bool must,
-          Booked& booked) {
-  const Booking::Seating seating = booking.seat(members);
+/// Adds the slots that no released pod has. Unless it `must`, it does so only if all of them fit.
+bool book(const core::Admission& admission, const Mirror::Members& members, const NodeRoom& room,
+          bool must, Booked& booked) {
+  std::unordered_map<std::string, std::int64_t> released;
+  for (const auto& [name, pod] : members) ++released[pod->node];
   Booked with;
-  for (std::size_t i = 0; i < seating.open.size(); ++i) {
-    for (const auto& [place, count] : seating.open[i]) {
-      const std::string node(place);
-      const topology::Amounts request = booking.request(i).times(count);
-      topology::Amounts& used = with.try_emplace(node, booked[node]).first->second;
-      if (!must && !room.has_room(node, request, used)) return false;
-      used.add(request);
-    }
+  for (const core::Slot& slot : core::slots_of(admission)) {
+    const std::string node = room.of_host(slot.host);
+    if (slot.wanted || released[node]-- > 0) continue;
+    const topology::Amounts request = topology::without_locks(slot.charged->request);
+    topology::Amounts& used = with.try_emplace(node, booked[node]).first->second;
+    if (!must && room.room_for(node, request, used) != core::NodeSpace::kNow) return false;
+    used.add(request);
   }
   for (auto& [node, used] : with) booked[node] = std::move(used);
   return true;
@@ -61,13 +51,16 @@ std::vector<core::GangOrder> adoptions(
     const core::WorkloadState& gang = *gangs.at(key);
     const Mirror::Members& members = mirror.members(gang.workload->uid);
     core::GangOrder& adoption = orders.emplace_back(adoption_of(mirror.records().at(key), gang));
+    adoption.facts = facts_of(mirror, gang, adoption.admission != nullptr);
+    if (mirror.records().at(key).message.starts_with(kHeldByMissingPods) && !adoption.admission)
+      adoption.facts->held_by = kHeldByMissingPods;
     if (!adoption.admission || adoption.evicting) continue;
-    adoption.started = std::any_of(members.begin(), members.end(),
-                                   [](const auto& each) { return each.second->ready; });
+    const auto held = std::make_shared<core::Admission>(
+        core::with_all_runs(*gang.workload, {}, *adoption.admission));
+    if (mirror.queues().complete(*gang.workload, mirror.nodes().by_host(), *held))
+      adoption.admission = held;
     adoption.reason = core::EvictionReason::kWithdrawn;
-    adoption.evicting = !matches_request(gang, *adoption.admission) ||
-                        !book({gang.workload, adoption.admission, mirror.nodes()}, members,
-                              mirror.nodes(), released, booked);
+    adoption.evicting = !book(*held, members, mirror.nodes(), released, booked);
   }
   return orders;
 }

@@ -76,7 +76,7 @@ void Feed::flush() {
   busy_ = true;
   due_ = INT64_MAX;
   flushed_ = ports_.runtime.now();
-  auto sent = std::make_shared<Writes>();
+  const auto sent = sent_ = std::make_shared<Writes>();
   std::vector<api::Write> writes;
   std::size_t bytes = 0;
   while (!writes_.empty() && writes.size() < kMostWrites) {
@@ -150,6 +150,7 @@ void Feed::send_orders(std::vector<Orders> all) {
 
 void Feed::end_batch(std::int64_t pause) {
   busy_ = false;
+  sent_ = nullptr;
   idle() ? ports_.drained() : plan(pause);
 }
 

@@ -44,6 +44,10 @@ class Feed {
   /// `done` is called when the scheduler has acted, after the commit has been posted to the actor.
   void order(std::vector<core::GangOrder> orders, std::optional<server::Visibility> lead,
              std::function<void()> done);
+  /// Returns true if the scheduler has not answered the last copy of that object yet.
+  bool is_pending(const std::string& key) const {
+    return writes_.contains(key) || (sent_ && sent_->contains(key));
+  }
   bool idle() const { return !busy_ && writes_.empty() && orders_.empty(); }
 
  private:
@@ -65,6 +69,7 @@ class Feed {
   const Ports ports_;
   std::unordered_map<std::string, std::uint64_t> hashes_;  // of the last copies
   Writes writes_;
+  std::shared_ptr<Writes> sent_;
   Writes refused_;  // The scheduler had no room for these, so they are sent again.
   Backoff refusals_;
   std::vector<Orders> orders_;

@@ -15,6 +15,7 @@
 #include "output/json/pod_set_json.h"
 #include "server/api/api_json.h"
 #include "server/api/item.h"
+#include "server/kubernetes/reading/admission_record.h"
 #include "server/objects/canonical_text.h"
 #include "topology/text/wording.h"
 
@@ -30,39 +31,25 @@ Json json_of_value(Value value) {
   return api::json_of(text);
 }
 
-Json packed(const output::Assignment& assignment) {
-  return output::assignment_json(assignment, output::AssignmentVersion::kV1Beta2,
-                                 output::SliceForm::kPacked);
+void read_progress(Value written, GangRecord& out) {
+  for (std::size_t i = 0; i < core::kWaitNames.size(); ++i)
+    out.progress.waits.at(i) = std::max<std::int64_t>(
+        0, ingest::parse_timestamp(written["waits"][core::kWaitNames.at(i)].text()).value_or(0));
+  out.progress.size = written["size"].integer().value_or(0);
+  out.progress.ran = written["ran"].text() == "true";
+  out.started = written["started"].text() == "true";
 }
 
-output::Assignment by_node(const std::vector<std::string>& nodes) {
-  output::Assignment out{{"metadata.name"}, {}};
-  for (const std::string& node : nodes) {
-    if (out.domains.empty() || out.domains.back().values[0] != node)
-      out.domains.push_back({{node}});
-    ++out.domains.back().pods;
+Json progress_json(const GangStatus& status, std::int64_t slots) {
+  Json out;
+  for (std::size_t i = 0; i < core::kWaitNames.size(); ++i) {
+    if (const std::int64_t since = status.progress.waits.at(i))
+      out["waits"][core::kWaitNames.at(i)] = ingest::timestamp_text(since);
   }
+  if (status.progress.size != slots) out["size"] = status.progress.size;
+  if (status.progress.ran) out["ran"] = true;
+  if (status.started) out["started"] = true;
   return out;
-}
-
-/// Of one pod set. No cluster has so many, and each takes memory.
-constexpr std::int64_t kMostRecordedPods = 5'000'000;
-
-/// Null if it cannot be read.
-std::shared_ptr<const core::Admission> admission_in(Value status) {
-  if (!status["admission"].is(reader::Type::kMap)) return nullptr;
-  ingest::ReadContext context;
-  core::Workload unknown;
-  core::Admission admission = ingest::read_admission(context, {}, status["admission"], {}, unknown);
-  if (!context.errors.empty()) return nullptr;
-  for (const core::PodSetAssignment& pod_set : admission.pod_sets) {
-    std::int64_t pods = 0;
-    for (const auto domain : pod_set.domains) pods += domain.pods;
-    if (pods > std::min(pod_set.count, kMostRecordedPods) ||
-        (pods > 0 && pod_set.levels.back() != topology::hostname_label()))
-      return nullptr;
-  }
-  return std::make_shared<core::Admission>(std::move(admission));
 }
 
 core::EvictionReason eviction_named(const std::string& name) {
@@ -95,63 +82,38 @@ GangRecord record_of(Value object) {
   out.reason = status["reason"].text();
   out.message = status["message"].text();
   out.term = status["term"].integer().value_or(0);
-  out.racks = status["racks"].integer().value_or(0);
+  out.terms = terms_in(status["admission"]);
+  out.ready = status["ready"].text();
+  read_progress(status["requeueState"]["progress"], out);
+  out.cluster_queue = status["admission"]["clusterQueue"].text();
+  for (Value each = status["admission"]["podSetAssignments"].first(); each; each = each.next()) {
+    std::string text;
+    for (Value own = each["flavors"].first(); own; own = own.next())
+      text.append(",").append(own.key()).append("=").append(own.text());
+    if (!text.empty()) out.flavors.insert(text.substr(1));
+  }
   return out;
 }
 
-Name record_name(const core::Workload& workload) {
-  const core::Origin& origin = workload.origin;
+Name record_name(const std::string& namespace_name, const core::Origin& origin) {
   std::string base = lower_case(origin.kind + "-" + origin.name +
                                 (origin.replica.empty() ? "" : "-" + origin.replica));
   const std::string identity = origin.uid + "/" + base;
   if (!ingest::object_name_faults(base).empty()) base = ingest::dns_label(base);
-  return {workload.namespace_name, ingest::with_hash(base, identity)};
-}
-
-std::string admission_text(const core::Admission& admission, std::int64_t since,
-                           const std::vector<std::vector<std::string>>& nodes) {
-  Json list = Json::array();
-  for (std::size_t i = 0; i < admission.pod_sets.size(); ++i) {
-    const core::PodSetAssignment& pod_set = admission.pod_sets[i];
-    Json& out = list.emplace_back();
-    out["name"] = pod_set.name;
-    out["count"] = pod_set.count;
-    if (!pod_set.flavors.empty()) out["flavors"] = output::flavors_json(pod_set.flavors);
-    if (!pod_set.usage.empty()) out["resourceUsage"] = output::amounts_json(pod_set.usage);
-    if (nodes[i].empty()) continue;
-    out["nodes"] = packed(by_node(nodes[i]));
-    out["topologyAssignment"] = packed(output::assignment_of(pod_set));
-  }
-  Json all{{"admittedAt", ingest::timestamp_text(since)},
-           {"clusterQueue", admission.cluster_queue},
-           {"podSetAssignments", std::move(list)}};
-  // By default etcd takes 1.5 MiB. The margin is for the rest of the Gang.
-  constexpr std::size_t kMostBytes = std::size_t{1536 - 24} * 1024;
-  if (std::string text = api::text_of(all); text.size() <= kMostBytes) return text;
-  for (Json& each : all["podSetAssignments"]) each.erase("nodes");
-  return api::text_of(all);
-}
-
-std::int64_t racks_of(const core::Admission& admission) {
-  std::set<std::string> racks;
-  for (const core::PodSetAssignment& pod_set : admission.pod_sets) {
-    for (const auto domain : pod_set.domains) {
-      std::string path;
-      for (const topology::Symbol value : domain.values.first(domain.values.size() - 1))
-        path.append(value.view()) += '/';
-      if (!path.empty()) racks.insert(std::move(path));
-    }
-  }
-  return std::ssize(racks);
+  return {namespace_name, ingest::with_hash(base, identity)};
 }
 
 std::string status_text(const core::WorkloadState& gang, const GangStatus& status,
-                        std::int64_t term) {
+                        std::int64_t term, bool has_ready) {
   constexpr std::size_t kLongestMessage = 4096;
   Json out{{"phase", status.phase}, {"pods", gang.workload->total_pods()}, {"term", term}};
   if (!gang.workload->queue.empty()) out["queue"] = gang.workload->queue;
   if (!status.reason.empty()) out["reason"] = status.reason;
   if (!status.message.empty()) out["message"] = status.message.substr(0, kLongestMessage);
+  std::int64_t wanted = gang.workload->total_pods();
+  for (const core::FinishedPods& each : gang.facts.finished) wanted -= each.count;
+  if (has_ready && !gang.finished())
+    out["ready"] = std::to_string(status.ready) + "/" + std::to_string(wanted);
   if (status.racks > 0) out["racks"] = status.racks;
   if (gang.requeues > 0) {
     Json& state = out["requeueState"] = {{"count", gang.requeues}};
@@ -160,8 +122,7 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
   }
   // The schema lets requeueState have any field, so no upgrade of the definition is needed.
   const auto packed_json = [](const core::Admission& admission) {
-    return Json(output::admission_json(admission, output::AssignmentVersion::kV1Beta2,
-                                       output::SliceForm::kPacked));
+    return api::json_of(part_text(admission));
   };
   if (gang.promise) {
     out["requeueState"]["promise"] = {{"admission", packed_json(gang.promise->admission)},
@@ -170,10 +131,16 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
   if (gang.starts_at != INT64_MIN)
     out["requeueState"]["startsAt"] = ingest::timestamp_text(gang.starts_at);
   if (gang.shed) out["requeueState"]["shed"]["admission"] = packed_json(*gang.shed);
-  const std::string text = api::text_of(out);
+  if (status.admission) {
+    if (Json progress = progress_json(status, gang.admission->pods()); !progress.is_null())
+      out["requeueState"]["progress"] = std::move(progress);
+  }
+  return api::text_of(out);
+}
+
+std::string with_admission(const GangStatus& status, const std::string& text) {
   // "admission" is the first of the keys in their order.
-  return status.admission.empty() ? text
-                                  : R"({"admission":)" + status.admission + "," + text.substr(1);
+  return status.admission ? R"({"admission":)" + *status.admission + "," + text.substr(1) : text;
 }
 
 Request write_record(const core::Workload& workload, const std::vector<core::Origin>& owners,
@@ -214,7 +181,12 @@ core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState&
   core::GangOrder out{core::GangOrder::What::kAdopt, gang.workload->key(), gang.workload->uid,
                       gang.admissions};
   out.active = record.active;
-  out.admission = admission_in(status);
+  const std::shared_ptr<core::Admission> admission = admission_in(status);
+  if (admission) infer_slots(*gang.workload, *admission);
+  out.admission = admission;
+  out.terms = record.terms;
+  // An upgrade that turns waitForPodsReady on must not evict what an older version admitted.
+  out.started = record.started || !out.terms;
   out.admitted_at =
       ingest::parse_timestamp(status["admission"]["admittedAt"].text()).value_or(INT64_MIN);
   out.shed = admission_in(requeue["shed"]);
@@ -252,11 +224,13 @@ std::string as_workload(Value gang) {
   Json& held = out["status"]["admission"] = json_of_value(gang["status"]["admission"]);
   for (Json& each : held["podSetAssignments"]) {
     if (each.is_object()) each.erase("nodes");
+    if (each.is_object()) each.erase("slots");
   }
   out["status"]["conditions"][0] = {{"type", "QuotaReserved"}, {"status", "True"}};
   if (held.contains("admittedAt"))
     out["status"]["conditions"][0]["lastTransitionTime"] = Json(held["admittedAt"]);
   out["status"]["admission"].erase("admittedAt");
+  out["status"]["admission"].erase("terms");
   return api::text_of(out);
 }
 

@@ -3,9 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "actors/gangs/deadlines.h"
 #include "model/gang_order.h"
 #include "server/kubernetes/ports/api_client.h"
 #include "server/kubernetes/ports/resource.h"
@@ -20,29 +22,38 @@ struct GangRecord {
   std::string status;    // as status_text() would write it
   core::Origin owner;    // the first
   bool active = true, has_admission = false;
-  std::string phase, reason, message;
-  std::int64_t term = 0, racks = 0;
+  std::string phase, reason, message, cluster_queue;
+  std::set<std::string> flavors;  // These are the flavors_text() of its assignments.
+  std::string ready;
+  std::optional<core::AdmittedTerms> terms;
+  core::GangProgress progress;
+  bool started = false;
+  std::int64_t term = 0;
   std::uint64_t seen = 0;  // Mirror::tick() when this version was read
 };
 
 GangRecord record_of(reader::Value object);
 
 /// Where the record of that workload belongs. Every replica finds the same name.
-Name record_name(const core::Workload& workload);
+Name record_name(const std::string& namespace_name, const core::Origin& origin);
+inline Name record_name(const core::Workload& workload) {
+  return record_name(workload.namespace_name, workload.origin);
+}
 
 struct GangStatus {
   std::string phase, reason = {}, message = {};
-  std::string admission = {};  // admission_text(); empty: none
-  std::int64_t racks = 0;
+  std::shared_ptr<const std::string> admission = {};  // admission_text(), or null
+  std::int64_t racks = 0, ready = 0;
+  core::GangProgress progress = {};
+  bool started = false;
 };
 
-/// `nodes`: the names by rank, for each pod set. They are left out if etcd could not store them.
-std::string admission_text(const core::Admission& admission, std::int64_t since,
-                           const std::vector<std::vector<std::string>>& nodes);
-/// The domains of the level above the host that it uses; 0 if the admission does not say.
-std::int64_t racks_of(const core::Admission& admission);
+/// Leaves the admission out, which can be large. `has_ready` is false for the schema of version
+/// 0.6.
 std::string status_text(const core::WorkloadState& gang, const GangStatus& status,
-                        std::int64_t term);
+                        std::int64_t term, bool has_ready = true);
+/// Adds the admission to a status_text().
+std::string with_admission(const GangStatus& status, const std::string& text);
 
 /// Creates the record, or updates `old` if that is not null.
 Request write_record(const core::Workload& workload, const std::vector<core::Origin>& owners,

@@ -8,11 +8,13 @@
 
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/drafts/workload_kind.h"
+#include "ingest/fields/conditions.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/objects/job_parts.h"
 #include "server/api/api_json.h"
 #include "server/kubernetes/reading/pod.h"
 #include "server/objects/object.h"
+#include "topology/nodes/integer.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -46,6 +48,38 @@ bool is_managed_elsewhere(reader::Value spec) {
       "workload.codeflare.dev/appwrapper-controller"};
   const std::string_view name = (spec["managedBy"] ? spec : spec["runPolicy"])["managedBy"].text();
   return !name.empty() && std::count(kLocalControllers.begin(), kLocalControllers.end(), name) == 0;
+}
+
+Completions completions_of(reader::Value spec, reader::Value status) {
+  const std::int64_t parallelism = spec["parallelism"].integer().value_or(1);
+  const std::int64_t all = spec["completions"].integer().value_or(parallelism);
+  Completions out{all - status["succeeded"].integer().value_or(0),
+                  std::string(status["failedIndexes"].text()),
+                  spec["completionMode"].text() == "Indexed", all > parallelism};
+  for (const auto& [first, last] : ranges_in(out.indexes)) out.left -= last - first + 1;
+  out.succeeded = std::min(parallelism, status["succeeded"].integer().value_or(0));
+  out.indexes.append(",").append(status["completedIndexes"].text());
+  if (out.left >= std::min(all, parallelism)) out.left = INT64_MAX;
+  // It gets its final condition only when its last pod is gone, which a dead node can delay.
+  if (out.left < 0 || ingest::condition_is_true(status, "FailureTarget") ||
+      ingest::condition_is_true(status, "SuccessCriteriaMet"))
+    out.left = 0;
+  return out;
+}
+
+/// An evicted pod that never had a node has the condition DisruptionTarget, and no exit code.
+std::int64_t spare_failures_of(reader::Value spec, reader::Value status) {
+  for (reader::Value rule = spec["podFailurePolicy"]["rules"].first(); rule; rule = rule.next()) {
+    for (reader::Value each = rule["onPodConditions"].first(); each; each = each.next()) {
+      if (each["type"].text() == "DisruptionTarget" && rule["action"].text() != "Count")
+        return rule["action"].text() == "Ignore" ? INT64_MAX : 0;
+    }
+  }
+  constexpr std::int64_t kUsualLimit = 6;
+  const std::int64_t limit = std::min(spec["backoffLimit"].integer().value_or(kUsualLimit),
+                                      spec["backoffLimitPerIndex"].integer().value_or(INT32_MAX));
+  return limit - status["failed"].integer().value_or(0) -
+         status["uncountedTerminatedPods"]["failed"].size();
 }
 
 Json::json_pointer suspend_pointer(const Job& job) {
@@ -129,16 +163,31 @@ Job job_of(const Resource& resource, const Name& name, reader::Value object,
   job.suspendable = kind != nullptr && !kind->suspend.empty();
   job.suspended = job.suspendable && kind->is_suspended(object);
   job.terminating = !metadata["deletionTimestamp"].text().empty();
+  job.queued = job.suspendable && resumes_queued && !is_managed_elsewhere(spec) &&
+               !metadata["labels"][ingest::kQueueLabel].text().empty();
   job.managed = !job.suspended ? names_tessera(spec, scheduler_name)
-                               : metadata["annotations"][kSuspendedAnnotation] ||
-                                     (resumes_queued &&
-                                      !metadata["labels"][ingest::kQueueLabel].text().empty());
+                               : metadata["annotations"][kSuspendedAnnotation] || job.queued;
   if (is_managed_elsewhere(spec)) job.managed = false;
-  if (const auto completions = spec["completions"].integer();
-      completions && resource.is("batch", "Job"))
-    job.pods_left = *completions - object["status"]["succeeded"].integer().value_or(0);
+  if (resource.is("batch", "Job")) {
+    job.completions = completions_of(spec, object["status"]);
+    job.spare_failures = spare_failures_of(spec, object["status"]);
+  }
+  job.max_exec_time =
+      core::limit_of_seconds(topology::parse_integer(metadata["labels"][kMaxExecTimeLabel].text()));
   if (job.suspended && job.managed) live::append_json(object, job.text);
   return job;
+}
+
+std::vector<std::pair<std::int64_t, std::int64_t>> ranges_in(std::string_view text) {
+  std::vector<std::pair<std::int64_t, std::int64_t>> ranges;
+  while (!text.empty()) {
+    const std::string_view range = text.substr(0, text.find(','));
+    text.remove_prefix(std::min(text.size(), range.size() + 1));
+    const auto first = topology::parse_integer(range.substr(0, range.find('-'))),
+               last = topology::parse_integer(range.substr(range.find('-') + 1));
+    if (first && last && *first <= *last && *last <= INT32_MAX) ranges.emplace_back(*first, *last);
+  }
+  return ranges;
 }
 
 Request suspend_request(const Job& job) {

@@ -23,7 +23,36 @@ bool has_unknown_controller(Value pod) {
   return true;
 }
 
+/// An owner reference may only tie two lifetimes together. Such an object is a workload of its own.
+bool is_made_by_its_owner(const Resource& resource, Value object) {
+  const Value labels = object["metadata"]["labels"];
+  for (Value owner = object["metadata"]["ownerReferences"].first(); owner; owner = owner.next()) {
+    const std::string_view kind = owner["kind"].text();
+    const bool makes_only_pods = kind == "Job" || kind == "StatefulSet" || kind == "ReplicaSet";
+    if (resource == pod_resource()
+            ? !makes_only_pods || owner["controller"].text() == "true" ||
+                  !labels[ingest::kQueueLabel]
+            : !makes_only_pods && (kind != "Pod" || resource.kind == "StatefulSet") &&
+                  (owner["controller"].text() == "true" || !labels[ingest::kQueueLabel]))
+      return true;
+  }
+  return false;
+}
+
+template <class Map>
+const typename Map::mapped_type& entry_or_empty(const Map& map, const std::string& key) {
+  static const typename Map::mapped_type kEmpty{};
+  const auto found = map.find(key);
+  return found == map.end() ? kEmpty : found->second;
+}
+
 }  // namespace
+
+bool Mirror::configure(const server::Basis& basis) {
+  nodes_.configure(basis.settings);
+  has_locks_ = basis.settings->profile_for().pod_constraints;
+  return queues_.set(basis.definitions);
+}
 
 void Mirror::put_default(const live::Manifest& manifest) {
   const std::string key =
@@ -34,12 +63,7 @@ void Mirror::put_default(const live::Manifest& manifest) {
 
 void Mirror::put(const Resource& resource, const Name& name, Value object) {
   ++tick_;
-  if (resource.kind == "CustomResourceDefinition") return listener_.on_kinds();
-  if (resource.kind == "PersistentVolumeClaim") return put_volume_claim(name, object);
-  if (resource == gang_resource()) {
-    (records_[name.key()] = record_of(object)).seen = tick_;
-    return listener_.on_record(name);
-  }
+  if (resource.stored == nullptr) return put_unstored(resource, name, object);
   if (resource.stored->is_pod()) return put_pod(name, object);
   // The template of a pod's own claim says all that counts, and a cluster has one for each pod.
   if (resource.kind == "ResourceClaim" &&
@@ -50,9 +74,7 @@ void Mirror::put(const Resource& resource, const Name& name, Value object) {
   feed_.put(resource.stored->key(name.namespace_name, name.name),
             trimmed(resource, object, {.keeps_spec = has_interfaces_}), Feed::Urgency::kSoon);
   if (resource.stored->part == live::ApiKind::Part::kNode) {
-    const NodeRoom::Change change = nodes_.put(name.name, object);
-    if (change == NodeRoom::Change::kLost) listener_.on_node_lost();
-    if (change == NodeRoom::Change::kOther) listener_.on_room();
+    put_node(name.name, object);
   } else if (resource.kind == "ResourceSlice") {
     nodes_.put_slice(name.name, object);
     listener_.on_room();
@@ -62,22 +84,48 @@ void Mirror::put(const Resource& resource, const Name& name, Value object) {
   }
 }
 
-void Mirror::erase(const Resource& resource, const Name& name) {
+/// Takes an object that the scheduler does not read. An absent value erases it.
+void Mirror::put_unstored(const Resource& resource, const Name& name, Value object) {
   if (resource.kind == "CustomResourceDefinition") return listener_.on_kinds();
-  if (resource.kind == "PersistentVolumeClaim") return put_volume_claim(name, {});
-  if (resource == gang_resource()) return records_.erase(name.key()), listener_.on_record(name);
+  if (resource == gang_resource()) {
+    if (object) (records_[name.key()] = record_of(object)).seen = tick_;
+    if (!object) records_.erase(name.key());
+    return listener_.on_record(name);
+  }
+  if (resource.kind != "PodDisruptionBudget")
+    return read_again(volumes_.put(resource, name, object));
+  const Budget budget{PodSelector(object["spec"]["selector"]),
+                      object["status"]["disruptionsAllowed"].integer().value_or(0)};
+  std::map<std::string, Budget>& all = budgets_[name.namespace_name];
+  if (std::exchange(all[name.name], budget) != budget) listener_.on_budget(name.namespace_name);
+  if (!object) all.erase(name.name);
+  if (all.empty()) budgets_.erase(name.namespace_name);
+}
+
+void Mirror::put_node(const std::string& name, Value object) {
+  const topology::NodeRecord* old = nodes_.find(name);
+  const auto host = old == nullptr ? std::nullopt : std::optional(old->hostname());
+  if (!object) nodes_.erase(name);
+  if (object && !nodes_.put(name, object)) return;
+  if (host) listener_.on_node(*host);
+  listener_.on_room();
+}
+
+void Mirror::erase(const Resource& resource, const Name& name) {
+  if (resource.stored == nullptr) return put_unstored(resource, name, {});
   const std::string key = resource.stored->key(name.namespace_name, name.name);
-  refusals_.erase(key);
   if (resource.stored->is_pod()) {
-    if (const auto pod = pods_.find(name.key()); pod != pods_.end())
-      remove(pod->second), pods_.erase(pod);
+    note_success(name, nullptr, {});
+    if (auto gone = pods_.extract(name.key())) {
+      remove(gone.mapped());
+      count_neighbor(gone.mapped(), -1);
+    }
   } else if (resource.stored->part == live::ApiKind::Part::kNode) {
-    nodes_.erase(name.name);
-    listener_.on_node_lost();
+    put_node(name.name, {});
   } else if (resource.kind == "ResourceSlice") {
     nodes_.put_slice(name.name, {});
   } else if (const auto job = jobs_.extract(key)) {
-    listener_.on_change(job.mapped().uid);
+    listener_.on_change(job.mapped().uid, true);
   }
   const auto fallback = defaults_.find(key);
   fallback == defaults_.end() ? unfeed(resource, name) : put_default(fallback->second);
@@ -94,46 +142,153 @@ void Mirror::unfeed(const Resource& resource, const Name& name) {
 }
 
 void Mirror::add(Pod& pod) {
-  nodes_.add(pod.used_node(), pod.usage());
-  if (pod.gang.empty()) {
-    if (pod.managed && !pod.released() && !pod.terminating) seatless_[pod.name.key()] = &pod;
-    return;
-  }
+  nodes_.add(pod.used_node(), pod.usage(), pod.leaves());
+  if (pod.managed && !pod.released() && !pod.terminating) waiting_[pod.name.key()] = &pod;
+  if (pod.ends_at != 0 && pod.released()) terminating_[pod.name.key()] = &pod;
+  if (!pod.record.empty())
+    released_[Name{pod.name.namespace_name, pod.record}.key()].live[pod.name.name] = &pod;
+  if (pod.gang.empty()) return;
   members_[pod.gang][pod.name.name] = &pod;
-  listener_.on_change(pod.gang);
+  listener_.on_pod(pod);
 }
 
 void Mirror::remove(Pod& pod) {
-  nodes_.subtract(pod.used_node(), pod.usage());
+  nodes_.subtract(pod.used_node(), pod.usage(), pod.leaves());
   if (!pod.used_node().empty()) listener_.on_room();
-  if (pod.managed) seatless_.erase(pod.name.key());
+  if (pod.managed) waiting_.erase(pod.name.key());
+  if (pod.terminating) terminating_.erase(pod.name.key());
+  if (!pod.record.empty()) {
+    const auto own = released_.find(Name{pod.name.namespace_name, pod.record}.key());
+    own->second.live.erase(pod.name.name);
+    if (own->second.live.empty() && own->second.succeeded.empty()) released_.erase(own);
+  }
   const auto members = members_.find(pod.gang);
   if (members == members_.end()) return;
   members->second.erase(pod.name.name);
   if (members->second.empty()) members_.erase(members);
-  listener_.on_change(pod.gang);
+  listener_.on_pod(pod);
 }
 
 void Mirror::put_pod(const Name& name, Value object) {
   Pod pod = pod_of(name, object, options_.scheduler_name);
   pod.seen = tick_;
   pod.since = runtime_.now();
+  std::tie(pod.overdue, pod.abandoned) = lateness(pod);
   const auto [at, is_new] = pods_.try_emplace(name.key());
   Pod& kept = at->second;
   if (!is_new) remove(kept);
-  if (kept.uid == pod.uid && pod.managed) {
-    std::tie(pod.gang, pod.pod_set, pod.rank) = std::tie(kept.gang, kept.pod_set, kept.rank);
-    // A release names the version that it was made for, so it cannot arrive after another version.
-    if (kept.version == pod.version)
-      std::tie(pod.claim, pod.node, pod.bound) = std::tie(kept.claim, kept.node, kept.bound);
-    if (kept.released() == pod.released()) pod.since = kept.since;
-  }
-  feed_pod(pod, object);
-  if (has_ended(object)) {
+  if (!pod.record.empty() && (kept.uid != pod.uid || kept.charge.cluster_queue.empty()))
+    pod.charge = trusted_charge(pod);
+  if (kept.uid == pod.uid) inherit(kept, pod);
+  const Pod old = std::exchange(kept, std::move(pod));
+  const bool ended = has_ended(object);
+  const bool moves = ended || old.uid != kept.uid || old.used_node() != kept.used_node() ||
+                     old.labels != kept.labels;
+  if (moves) count_neighbor(old, -1);
+  if (moves && !ended) count_neighbor(kept, 1);
+  feed_pod(kept, object);
+  // A pod that is deleted may exit with 0 although its work is not done.
+  const bool succeeded = !kept.terminating && object["status"]["phase"].text() == "Succeeded";
+  note_success(name, &kept,
+               succeeded ? object["metadata"]["annotations"][kSlotAnnotation].text() : "");
+  if (ended) {
     pods_.erase(at);
   } else {
-    add(kept = std::move(pod));
+    add(kept);
   }
+}
+
+void Mirror::inherit(const Pod& old, Pod& pod) {
+  // A user who edits the annotations of a running pod does not take it out of its queue.
+  if (old.managed && old.released() && pod.bound) {
+    pod.managed = true;
+    if (!old.record.empty()) pod.record = old.record;
+  }
+  if (!old.charge.cluster_queue.empty()) pod.charge = old.charge;
+  if (!pod.managed && !pod.bound) return;
+  std::tie(pod.gang, pod.pod_set, pod.rank, pod.shape, pod.since) =
+      std::tie(old.gang, old.pod_set, old.rank, old.shape, old.since);
+  // A release names the version that it was made for, so it cannot arrive after another version.
+  if (old.version == pod.version)
+    std::tie(pod.claim, pod.node, pod.bound) = std::tie(old.claim, old.node, old.bound);
+}
+
+/// A user can edit the annotations of a pod, but not the status of its Gang.
+Charge Mirror::trusted_charge(const Pod& pod) const {
+  const GangRecord* gang = record({pod.name.namespace_name, pod.record});
+  if (gang == nullptr || gang->flavors.empty())
+    return queues_.may_use(pod.name.namespace_name, pod.charge.cluster_queue) ? pod.charge
+                                                                              : Charge();
+  return {gang->cluster_queue, gang->flavors.contains(pod.charge.flavors)
+                                   ? pod.charge.flavors
+                                   : *gang->flavors.rbegin()};
+}
+
+/// Returns whether the pod is overdue, and whether it is abandoned.
+std::pair<bool, bool> Mirror::lateness(const Pod& pod) const {
+  constexpr std::int64_t kCleanUp =
+      10 * kSecond;  // A kubelet needs a moment after it has killed the containers.
+  if (pod.ends_at == 0) return {false, false};
+  const std::int64_t late = runtime_.wall_time() - pod.ends_at;
+  const bool abandoned = late >= 0 && !nodes_.is_ready(pod.node);
+  return {abandoned || late >= kCleanUp, abandoned};
+}
+
+void Mirror::check_terminating() {
+  for (const auto& [key, pod] : terminating_) {
+    if (lateness(*pod) != std::pair(pod->overdue, pod->abandoned) &&
+        !std::exchange(pod->stale, true))
+      listener_.on_stale(pod_resource(), pod->name);
+  }
+}
+
+/// An empty `slot` means that the pod has not succeeded.
+void Mirror::note_success(const Name& name, const Pod* pod, std::string_view slot) {
+  if (const auto known = succeeded_.extract(name.key())) {
+    Released& own = released_.at(known.mapped());
+    own.succeeded.erase(name.name);
+    if (own.live.empty() && own.succeeded.empty()) released_.erase(known.mapped());
+  }
+  if (slot.empty()) return;
+  released_[succeeded_[name.key()] = Name{name.namespace_name, pod->record}.key()]
+      .succeeded[name.name] = slot;
+  if (!pod->gang.empty()) listener_.on_change(pod->gang, true);
+}
+
+void Mirror::count_neighbor(const Pod& pod, int sign) {
+  Neighbors::Change change = neighbors_.count(pod, sign);
+  for (const PodTerm& term : change.terms) {
+    for (const auto& [key, other] : waiting_) {
+      if (term.selects(other->name.namespace_name, other->labels) &&
+          !holds_lock(other->repels, term))
+        change.readers.insert(key);
+    }
+  }
+  read_again(change.readers);
+}
+
+void Mirror::read_again(const std::set<std::string>& readers) {
+  for (const std::string& key : readers) {
+    const auto pod = waiting_.find(key);
+    if (pod != waiting_.end() && !std::exchange(pod->second->stale, true))
+      listener_.on_stale(pod_resource(), pod->second->name);
+    if (const auto job = jobs_.find(key); job != jobs_.end())
+      listener_.on_stale(job->second.resource, job->second.name);
+  }
+}
+
+void Mirror::set_unreadable(const std::set<std::string>& resources) {
+  if (volumes_.set_unreadable(resources)) read_again(volumes_.forget());
+}
+
+void Mirror::refresh_constraints() {
+  read_again(volumes_.forget());
+  read_again(neighbors_.forget());
+}
+
+bool Mirror::is_current(const Pod& pod) const {
+  return !pod.stale &&
+         !feed_.is_pending(live::pod_kind().key(pod.name.namespace_name, pod.name.name));
 }
 
 void Mirror::feed_pod(Pod& pod, Value object) {
@@ -148,49 +303,37 @@ void Mirror::feed_pod(Pod& pod, Value object) {
   Trimming how{.keeps_spec = has_interfaces_,
 
                .waiting_pods = observes};
-  if (pod.managed) {
-    how.scheduled = "true";
-    how.keeps_owners = !has_unknown_controller(object);
-  }
-  if (pod.managed && !pod.released()) {
-    pod.refusal = refusal(key, pod.version, [&] { return trimmed_pod(pod, object, how); });
-    if (pod.refusal.empty() && pod.binds) pod.refusal = why_not_bindable(pod, object);
-    how.refused = pod.refusal;
-  }
-  feed_.put(key, trimmed_pod(pod, object, how),
-            pod.managed && pod.released() ? Feed::Urgency::kLater : Feed::Urgency::kSoon);
-}
-
-std::string Mirror::why_not_bindable(const Pod& pod, Value object) {
-  std::string needs = needs_of_kube_scheduler(object);
-  for (const std::string& claim : volume_claims(object)) {
-    const std::string key = Name{pod.name.namespace_name, claim}.key();
-    if (!needs.empty() || bound_claims_.contains(key)) continue;
-    needs = "the unbound volume claim " + claim;
-    awaited_claims_[key].insert(pod.name.name);
-  }
-  if (needs.empty()) return {};
-  return "a pod has " + needs + ", which needs kube-scheduler: use the scheduling gate " +
-         std::string(ingest::kSchedulingGate) +
-         " instead of schedulerName: " + options_.scheduler_name;
-}
-
-void Mirror::put_volume_claim(const Name& name, Value object) {
-  if (object["status"]["phase"].text() != "Bound") {
-    bound_claims_.erase(name.key());
-    return;
-  }
-  bound_claims_.insert(name.key());
-  const auto awaited = awaited_claims_.extract(name.key());
-  if (!awaited) return;
-  for (const std::string& pod : awaited.mapped())
-    listener_.on_stale_pod({name.namespace_name, pod});
+  if (!pod.managed) return feed_.put(key, trimmed_pod(pod, object, how), Feed::Urgency::kSoon);
+  how.scheduled = "true";
+  how.keeps_owners =
+      !has_unknown_controller(object) && is_made_by_its_owner(pod_resource(), object);
+  if (!pod.abandoned)
+    std::tie(how.cluster_queue, how.flavors) =
+        std::tie(pod.charge.cluster_queue, pod.charge.flavors);
+  const auto trim = [&](const std::string& refusal) {
+    how.refused = refusal;
+    return trimmed_pod(pod, object, how);
+  };
+  feed_.put(key, constrained_pod(surroundings(), pod, object, trim),
+            pod.released() ? Feed::Urgency::kLater : Feed::Urgency::kSoon);
 }
 
 void Mirror::put_job(const Resource& resource, const Name& name, Value object) {
   const std::string key = resource.stored->key(name.namespace_name, name.name);
   Job job = job_of(resource, name, object, options_.scheduler_name, options_.resumes_queued);
   job.seen = tick_;
+  const Job* old =
+      this->job(name.namespace_name, {resource.api_version(), resource.kind, name.name, job.uid});
+  if (!job.suspended && !job.managed) {
+    const GangRecord* gang =
+        job.queued
+            ? record(record_name(name.namespace_name, {"", resource.kind, name.name, job.uid}))
+            : nullptr;
+    job.escaped = job.managed = old != nullptr
+                                    ? old->escaped || (old->suspended && old->managed && job.queued)
+                                    : gang != nullptr && gang->phase != "Finished";
+  }
+  const bool progress = old == nullptr || old->completions != job.completions;
   const ingest::WorkloadKind* kind = ingest::find_workload_kind(resource.group, resource.kind);
   const ingest::Owns owns = kind == nullptr ? ingest::Owns::kGangs : kind->owns;
   // Reading a Deployment with all its pods at each change of one would cost much, and change
@@ -199,44 +342,47 @@ void Mirror::put_job(const Resource& resource, const Name& name, Value object) {
   Trimming how{.keeps_spec = has_interfaces_};
   if (owns == ingest::Owns::kGangs || owns == ingest::Owns::kMembers)
     how.scheduled = job.managed ? "true" : job.suspended ? "false" : "";
-  const std::string refused =
-      refusal(key, job.version, [&] { return trimmed(resource, object, how); });
-  how.refused = refused;
-  job.refused = !refused.empty();
-  feed_.put(key, trimmed(resource, object, how), Feed::Urgency::kSoon);
-  listener_.on_change((jobs_[key] = std::move(job)).uid);
-}
-
-void Mirror::refuse(const Resource& resource, const Name& name, std::string version,
-                    std::string why) {
-  refusals_[resource.stored->key(name.namespace_name, name.name)] = {std::move(version),
-                                                                     std::move(why)};
-}
-
-std::string Mirror::refusal(const std::string& key, const std::string& version,
-                            const std::function<live::Manifest()>& trim) {
-  const auto found = refusals_.find(key);
-  if (found == refusals_.end()) return {};
-  const live::Manifest now = trim();
-  const std::uint64_t hash = core::text_hash(now.uid + now.body.metadata + now.body.spec);
-  if (found->second.hash == 0 && found->second.version == version) found->second.hash = hash;
-  if (found->second.hash == hash) return found->second.why;
-  refusals_.erase(found);
-  return {};
+  if (owns == ingest::Owns::kGangs || owns == ingest::Owns::kPods)
+    how.keeps_owners = is_made_by_its_owner(resource, object);
+  const auto trim = [&](const std::string& refusal) {
+    how.refused = refusal;
+    return trimmed(resource, object, how);
+  };
+  feed_.put(key,
+            job.managed && owns == ingest::Owns::kGangs
+                ? constrained_job(surroundings(), job, key, object, trim)
+                : trim(""),
+            Feed::Urgency::kSoon);
+  listener_.on_change((jobs_[key] = std::move(job)).uid, progress);
 }
 
 void Mirror::seat(const core::GangSeat& seat) {
   const auto found = pods_.find(Name{seat.namespace_name, seat.pod}.key());
-  if (found == pods_.end() || found->second.uid != seat.pod_uid || !found->second.managed) return;
+  if (found == pods_.end() || found->second.uid != seat.pod_uid ||
+      !(found->second.managed || found->second.bound))
+    return;
   Pod& pod = found->second;
   remove(pod);
   std::tie(pod.gang, pod.pod_set, pod.rank) = std::tie(seat.gang, seat.pod_set, seat.rank);
+  if (!core::same_shape(last_shape_, seat.shape)) last_shape_ = seat.shape;
+  pod.shape = last_shape_;
   add(pod);
 }
 
 void Mirror::claim(Pod& pod, const std::string& node) {
-  nodes_.subtract(pod.claim, pod.usage());
+  if (!pod.claim.empty()) return;
   nodes_.add(pod.claim = node, pod.usage());
+  count_neighbor(pod, 1);
+}
+
+void Mirror::drop_claim(const Name& name, const std::string& version) {
+  const auto found = pods_.find(name.key());
+  if (found == pods_.end() || found->second.version != version) return;
+  Pod& pod = found->second;
+  remove(pod);
+  count_neighbor(pod, -1);
+  pod.claim.clear();
+  add(pod);
 }
 
 void Mirror::note_bound(const Name& name, const std::string& uid) {
@@ -244,19 +390,29 @@ void Mirror::note_bound(const Name& name, const std::string& uid) {
   if (found == pods_.end() || found->second.uid != uid || found->second.claim.empty()) return;
   found->second.node = found->second.claim;
   found->second.bound = true;
+  waiting_.erase(found->first);
 }
 
 const Mirror::Members& Mirror::members(const std::string& gang_uid) const {
-  static const Members kNone;
-  const auto found = members_.find(gang_uid);
-  return found == members_.end() ? kNone : found->second;
+  return entry_or_empty(members_, gang_uid);
+}
+
+const std::map<std::string, Mirror::Budget>& Mirror::budgets(
+    const std::string& namespace_name) const {
+  return entry_or_empty(budgets_, namespace_name);
+}
+
+const Mirror::Released& Mirror::released(const Name& record) const {
+  return entry_or_empty(released_, record.key());
 }
 
 const Job* Mirror::job(const std::string& namespace_name, const core::Origin& origin) const {
   const live::ApiKind* kind = kind_named(origin.api_version, origin.kind);
   if (kind == nullptr) return nullptr;
   const auto found = jobs_.find(kind->key(namespace_name, origin.name));
-  return found == jobs_.end() || found->second.uid != origin.uid ? nullptr : &found->second;
+  return found == jobs_.end() || (!origin.uid.empty() && found->second.uid != origin.uid)
+             ? nullptr
+             : &found->second;
 }
 
 const GangRecord* Mirror::record(const Name& name) const {

@@ -3,6 +3,7 @@
 
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/conditions.h"
+#include "ingest/fields/timestamp.h"
 #include "ingest/objects/pod_request.h"
 #include "ingest/objects/pod_template.h"
 #include "server/objects/object.h"
@@ -13,6 +14,30 @@ namespace {
 using reader::Value;
 
 constexpr const char* kRequiredDuringScheduling = "requiredDuringSchedulingIgnoredDuringExecution";
+
+void read_managed(Value object, Pod& pod) {
+  const Value annotations = object["metadata"]["annotations"], status = object["status"];
+  pod.can_succeed = object["spec"]["restartPolicy"].text() != "Always";
+  for (Value owner = object["metadata"]["ownerReferences"].first(); owner; owner = owner.next()) {
+    if (owner["controller"].text() != "true") continue;
+    pod.has_controller = true;
+    if (owner["apiVersion"].text() == "batch/v1") pod.job = owner["name"].text();
+  }
+  if (!pod.released()) return;
+  pod.record = annotations[kGangAnnotation].text();
+  pod.charge = {std::string(annotations[ingest::annotation::kClusterQueue].text()),
+                std::string(annotations[ingest::annotation::kFlavors].text())};
+  for (Value each = status["conditions"].first(); each && !pod.bound; each = each.next()) {
+    if (each["reason"].text() == "Unschedulable") pod.trouble = each["message"].text();
+  }
+  for (const char* list : {"containerStatuses", "initContainerStatuses"}) {
+    for (Value each = status[list].first(); each; each = each.next()) {
+      const std::string_view reason = each["state"]["waiting"]["reason"].text();
+      if (!reason.empty() && reason != "ContainerCreating" && reason != "PodInitializing")
+        pod.trouble = reason;
+    }
+  }
+}
 
 void read_unreleased(Value object, Pod& pod) {
   const Value spec = object["spec"], status = object["status"];
@@ -70,17 +95,21 @@ Pod pod_of(const Name& name, Value object, const std::string& scheduler_name) {
     used.set(topology::pods_resource(), 1);
     if (used != pod.request) pod.in_use = std::move(used);
   }
-  pod.has_claims = spec["resourceClaims"].size() > 0;
   pod.node = spec["nodeName"].text();
   pod.bound = pod.released();
   pod.terminating = !metadata["deletionTimestamp"].text().empty();
   if (scheduler_name.empty()) return pod;
+  if (pod.terminating)
+    pod.ends_at = ingest::parse_timestamp(metadata["deletionTimestamp"].text()).value_or(0);
+  pod.labels = packed_labels(metadata["labels"]);
+  pod.repels = required_pod_terms(name.namespace_name, spec["affinity"]["podAntiAffinity"]);
   pod.gated = has_our_gate(spec["schedulingGates"]);
   pod.binds = spec["schedulerName"].text() == scheduler_name;
   if (!pod.bound && !pod.binds) pod.node = restricted_node(object);
   pod.managed =
       pod.gated || pod.binds || (pod.released() && metadata["annotations"][kGangAnnotation]);
-  pod.ready = pod.managed && ingest::condition_is_true(object["status"], "Ready");
+  if (pod.managed) read_managed(object, pod);
+  pod.ready = ingest::condition_is_true(object["status"], "Ready");
   if (pod.managed && !pod.released()) read_unreleased(object, pod);
   return pod;
 }
@@ -97,12 +126,12 @@ std::string needs_of_kube_scheduler(Value pod) {
   return {};
 }
 
-std::vector<std::string> volume_claims(Value pod) {
+std::vector<std::string> volume_claims(Value pod, bool with_ephemeral) {
   std::vector<std::string> names;
   for (Value volume = pod["spec"]["volumes"].first(); volume; volume = volume.next()) {
     if (const Value claim = volume["persistentVolumeClaim"])
       names.emplace_back(claim["claimName"].text());
-    if (volume["ephemeral"])
+    if (with_ephemeral && volume["ephemeral"])
       names.push_back(
           std::string(pod["metadata"]["name"].text()).append("-").append(volume["name"].text()));
   }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "server/kubernetes/reading/volumes.h"
 #include "server/objects/unreadable_queues.h"
 #include "server/service/log.h"
 
@@ -73,7 +74,8 @@ void Sources::take(Discovery found) {
     std::erase_if(wanted_,
                   [](const Resource& each) { return each.stored == &live::workload_kind(); });
     wanted_.push_back(gang_resource());
-    wanted_.push_back({"", "v1", "PersistentVolumeClaim", "persistentvolumeclaims"});
+    wanted_.push_back({"policy", "v1", "PodDisruptionBudget", "poddisruptionbudgets"});
+    wanted_.insert(wanted_.end(), Volumes::resources().begin(), Volumes::resources().end());
   }
   follow();
   if (std::exchange(ask_again_, false)) return discover();
@@ -90,7 +92,8 @@ void Sources::follow() {
     return true;
   });
   for (const Resource& resource : wanted_) {
-    if (is_member(resource) && !members_) continue;
+    // How a job or a pod is read depends on its Gang.
+    if (is_member(resource) && !members_ && resource != gang_resource()) continue;
     std::shared_ptr<Reflector>& reflector = reflectors_[resource.name()];
     if (!reflector) {
       (reflector = std::make_shared<Reflector>(resource, ports_.reflector))->list();

@@ -27,7 +27,8 @@ class Sources {
     std::function<void(const Discovery&)> discovered;
   };
 
-  /// An observer reads Kueue's Workloads. A scheduler reads Gangs and volume claims instead.
+  /// An observer reads Kueue's Workloads. A scheduler reads Gangs, volumes and disruption budgets
+  /// instead.
   Sources(Ports ports, bool observes) : ports_(std::move(ports)), observes_(observes) {}
 
   /// Asks which kinds are served. The first call starts everything.

@@ -100,12 +100,15 @@ live::Manifest with_metadata(const Resource& resource, Value object, const Trimm
                     ingest::annotation::kLwsExclusive, ingest::annotation::kLwsSubgroupExclusive,
                     ingest::annotation::kLwsSubgroupType})) &&
         !is_one_of(key, {"kubectl.kubernetes.io/last-applied-configuration", kGangAnnotation,
-                         kFenceAnnotation, kTolerationsAnnotation, ingest::annotation::kScheduled,
-                         ingest::annotation::kRefused}))
+                         kFenceAnnotation, kTolerationsAnnotation, kSlotAnnotation,
+                         ingest::annotation::kClusterQueue, ingest::annotation::kFlavors,
+                         ingest::annotation::kScheduled, ingest::annotation::kRefused}))
       append_all(each, annotations);
   }
   for (const auto& [key, value] : {std::pair(ingest::annotation::kScheduled, how.scheduled),
-                                   std::pair(ingest::annotation::kRefused, how.refused)}) {
+                                   std::pair(ingest::annotation::kRefused, how.refused),
+                                   std::pair(ingest::annotation::kClusterQueue, how.cluster_queue),
+                                   std::pair(ingest::annotation::kFlavors, how.flavors)}) {
     if (!value.empty())
       annotations += "," + live::json_string(key) + ":" + live::json_string(value);
   }
@@ -182,7 +185,8 @@ std::string spec_as_created(const Pod& pod, Value object, bool whole) {
 std::string pod_status(const Pod& pod, Value object) {
   if (has_ended(object))
     return R"(,"phase":)" + live::json_string(object["status"]["phase"].text());
-  std::string status = pod.ready ? R"(,"conditions":[{"status":"True","type":"Ready"}])" : "";
+  std::string status =
+      pod.managed && pod.ready ? R"(,"conditions":[{"status":"True","type":"Ready"}])" : "";
   if (pod.in_use.empty()) return status;
   const Keeps keeps = [](const Place& place) {
     return !place.in_item ||

@@ -17,6 +17,7 @@ struct Trimming {
   std::string_view scheduled = {}, refused = {};  // the annotations of these names; empty: none
   bool keeps_spec = false;  // a ResourceInterface may read any field of a job or pod
   bool keeps_owners = true;
+  std::string_view cluster_queue = {}, flavors = {};  // These are annotations too.
   bool waiting_pods = false;  // also pods that are not managed may have to be placed
 };
 
