@@ -184,6 +184,7 @@ class Connector::State : public Mirror::Listener {
       sources_.refresh();
     check_sources();
     mirror_.check_terminating();
+    stand_ins_.sweep();
     if (seconds % kBetweenDiscoveries == 0) mirror_.refresh_constraints();
     if (seconds % kBetweenSweeps == 0 && phase_ == Phase::kLeading) report_seatless();
     actor_->post_after(kSecond, [this, seconds] { tick(seconds + 1); });

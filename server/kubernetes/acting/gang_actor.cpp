@@ -234,7 +234,7 @@ void GangActor::refresh_status(std::int64_t ready) {
 void GangActor::describe_trouble() {
   constexpr std::int64_t kPatience = 10 * kSecond;
   Trouble trouble = trouble_of(*gang_, supervisor_.slots(), shared_.mirror.nodes(), true);
-  if (trouble.reason.empty() && supervisor_.census().lacks_pods)
+  if (trouble.reason.empty() && start_.recorded && supervisor_.census().lacks_pods)
     trouble = {"MinMembers", std::string("its nodes are booked, but ") + kHeldByMissingPods};
   // A large gang that is starting always has some pod that is not bound yet.
   const std::int64_t advance = supervisor_.census().bound;

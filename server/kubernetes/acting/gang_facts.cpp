@@ -25,10 +25,9 @@ void add_indexes(const std::string& indexes, const solver::Gang& gang, RanksByPo
 
 /// Other kinds than Job may run a finished rank again after an eviction, and do not say what has
 /// finished once its pod is deleted.
-RanksByPodSet finished_ranks(const Mirror& mirror, const core::WorkloadState& gang,
-                             const Job* batch_job, bool admitted) {
+RanksByPodSet succeeded_ranks(const Mirror& mirror, const core::WorkloadState& gang,
+                              const Job* batch_job, bool admitted) {
   RanksByPodSet ranks;
-  if (batch_job != nullptr) add_indexes(batch_job->completions.indexes, gang.workload->gang, ranks);
   if (!admitted) return ranks;
   for (const auto& [pod, slot] : mirror.released(record_name(*gang.workload)).succeeded) {
     const std::size_t slash = slot.rfind('/');
@@ -47,8 +46,8 @@ std::vector<core::FinishedPods> finished_pods(const Mirror& mirror, const core::
   const Job* job = mirror.job(*gang.workload);
   if (job != nullptr && !job->resource.is("batch", "Job")) job = nullptr;
   const Completions completions = job == nullptr ? Completions() : job->completions;
-  RanksByPodSet ranks = finished_ranks(mirror, gang, job, admitted);
-  if (ranks.empty() && completions.left == INT64_MAX) return {};
+  RanksByPodSet ranks = succeeded_ranks(mirror, gang, job, admitted);
+  if (ranks.empty() && completions.left == INT64_MAX && completions.indexes.size() <= 1) return {};
   const PodPlaces places(gang);
   std::vector<std::int64_t> live(pod_sets.size());
   for (const auto& [name, pod] : mirror.members(gang.workload->uid)) {
@@ -57,15 +56,16 @@ std::vector<core::FinishedPods> finished_pods(const Mirror& mirror, const core::
     ++live[p];
     ranks[pod_sets[p].name].erase(rank);
   }
+  add_indexes(completions.indexes, gang.workload->gang, ranks);
   std::vector<core::FinishedPods> all;
   for (std::size_t p = 0; p < pod_sets.size(); ++p) {
     const solver::PodSet& pods = pod_sets[p];
     const std::set<std::int64_t>& own = ranks[pods.name];
     core::FinishedPods finished{pods.name, 0, {own.begin(), own.lower_bound(pods.count)}};
-    finished.count = std::max(completions.in_turns ? 0 : std::ssize(finished.ranks),
-                              pods.count - completions.left);
-    if (!completions.indexed)
-      finished.count = std::max<std::int64_t>(0, std::min(finished.count, pods.count - live[p]));
+    if (!completions.in_turns)
+      finished.count = std::min(std::ssize(finished.ranks),
+                                completions.indexed ? pods.count : pods.count - live[p]);
+    finished.count = std::max<std::int64_t>({0, finished.count, pods.count - completions.left});
     if (finished.count > 0 || !finished.ranks.empty()) all.push_back(std::move(finished));
   }
   std::sort(all.begin(), all.end(),

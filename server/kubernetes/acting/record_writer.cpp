@@ -43,7 +43,7 @@ bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& stat
     }
     if (!answer.ok()) return;
     if (admits) forget_refusal();
-    if (admits && current() != nullptr && current()->has_admission && current()->term == term_ &&
+    if (current() != nullptr && current()->phase != "Finished" && current()->term == term_ &&
         current()->ready.empty() && std::exchange(schema_has_ready_, false))
       server::write_log(server::LogLevel::kWarning,
                         "the installed definition of Gang lacks status.ready, so the column READY "

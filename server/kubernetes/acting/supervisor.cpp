@@ -463,8 +463,10 @@ Directive Supervisor::stop(const core::WorkloadState& gang, std::vector<const Po
   }
   if (gang.stopped) return {.holds = true};
   if (pods.empty()) return {.order = order_to(What::kStopped), .holds = true};
-  if (running > 0 || run_.stopped_at == 0) run_.stopped_at = running > 0 ? 0 : calls_.now();
-  if (running == 0 && !gang.shed && calls_.is_past(run_.stopped_at + kUsualStop)) {
+  // The empty slots are kept while the eviction may still be cancelled.
+  const bool is_final = running == 0 || condition.stop_is_requested;
+  if (!is_final || run_.stopped_at == 0) run_.stopped_at = is_final ? calls_.now() : 0;
+  if (is_final && !gang.shed && calls_.is_past(run_.stopped_at + kUsualStop)) {
     std::map<std::string, std::int64_t> on_node;
     for (const Pod* pod : pods) ++on_node[pod->node];
     std::vector<core::Slot> slots = core::slots_of(*gang.admission);

@@ -72,9 +72,11 @@ void StandIns::add(const std::unordered_map<std::string, live::GangPtr>& gangs,
     const live::ApiKind* kind = live::find_api_kind(
         ingest::split_api_version(record.owner.api_version).group, record.owner.kind);
     if (kind == nullptr || !unavailable.contains(kind->resource())) continue;
-    if (const auto workload = stand_in_for(Name::of_key(key), record))
-      feed_.put(live::workload_kind().key(workload->namespace_name, workload->name),
-                workloads_[key] = *workload, Feed::Urgency::kSoon);
+    const auto workload = stand_in_for(Name::of_key(key), record);
+    if (!workload) continue;
+    mirror_.set_stand_in(Name::of_key(key), true);
+    feed_.put(live::workload_kind().key(workload->namespace_name, workload->name),
+              workloads_[key] = *workload, Feed::Urgency::kSoon);
   }
 }
 
@@ -83,11 +85,20 @@ void StandIns::follow(const Name& record, std::int64_t term) {
   if (current != nullptr && current->has_admission && current->term != term &&
       !current->owner.kind.empty())
     return;
-  if (const auto ended = workloads_.extract(record.key())) {
-    const live::Manifest& workload = ended.mapped();
+  if (ending_.insert(workloads_.extract(record.key())).inserted)
+    mirror_.set_stand_in(record, false);
+}
+
+void StandIns::sweep() {
+  std::erase_if(ending_, [&](const auto& each) {
+    const auto& [key, workload] = each;
+    const Mirror::Members& pods = mirror_.released(Name::of_key(key)).live;
+    if (std::any_of(pods.begin(), pods.end(), [](const auto& pod) { return pod.second->stale; }))
+      return false;
     feed_.erase(live::workload_kind().key(workload.namespace_name, workload.name), workload,
                 Feed::Urgency::kSoon);
-  }
+    return true;
+  });
 }
 
 }  // namespace tessera::kubernetes

@@ -20,7 +20,7 @@ std::vector<core::GangOrder> adoptions(const Mirror& mirror,
 /// Keeps the nodes and quota of Gangs booked while the kind of their owner cannot be listed.
 class StandIns {
  public:
-  StandIns(const Mirror& mirror, Feed& feed) : mirror_(mirror), feed_(feed) {}
+  StandIns(Mirror& mirror, Feed& feed) : mirror_(mirror), feed_(feed) {}
 
   /// Books each recorded admission that has no gang, if its owner is of an `unavailable` kind.
   void add(const std::unordered_map<std::string, live::GangPtr>& gangs,
@@ -28,11 +28,13 @@ class StandIns {
   /// Ends the booking once the Gang or its admission is gone, or the leader of that term has
   /// rewritten it.
   void follow(const Name& record, std::int64_t term);
+  /// Removes the bookings that have ended, once their pods are charged by themselves again.
+  void sweep();
 
  private:
-  const Mirror& mirror_;
+  Mirror& mirror_;
   Feed& feed_;
-  std::unordered_map<std::string, live::Manifest> workloads_;  // by the key of the record
+  std::unordered_map<std::string, live::Manifest> workloads_, ending_;  // by the key of the record
 };
 
 }  // namespace tessera::kubernetes

@@ -234,6 +234,15 @@ std::pair<bool, bool> Mirror::lateness(const Pod& pod) const {
   return {abandoned || late >= kCleanUp, abandoned};
 }
 
+void Mirror::set_stand_in(const Name& record, bool exists) {
+  if (exists) stand_ins_.insert(record.key());
+  if (!exists) stand_ins_.erase(record.key());
+  for (const auto& [name, pod] : released(record).live) {
+    pod->stale = true;
+    listener_.on_stale(pod_resource(), pod->name);
+  }
+}
+
 void Mirror::check_terminating() {
   for (const auto& [key, pod] : terminating_) {
     if (lateness(*pod) != std::pair(pod->overdue, pod->abandoned) &&
@@ -307,7 +316,7 @@ void Mirror::feed_pod(Pod& pod, Value object) {
   how.scheduled = "true";
   how.keeps_owners =
       !has_unknown_controller(object) && is_made_by_its_owner(pod_resource(), object);
-  if (!pod.abandoned)
+  if (!pod.abandoned && !stand_ins_.contains(Name{pod.name.namespace_name, pod.record}.key()))
     std::tie(how.cluster_queue, how.flavors) =
         std::tie(pod.charge.cluster_queue, pod.charge.flavors);
   const auto trim = [&](const std::string& refusal) {

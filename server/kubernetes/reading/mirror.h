@@ -76,6 +76,8 @@ class Mirror : public ObjectSink {
   /// Returns true if a queue or a flavor has come or gone.
   bool configure(const server::Basis& basis);
   void set_unreadable(const std::set<std::string>& resources);
+  /// While a stand-in holds the quota of a Gang, its pods use none by themselves.
+  void set_stand_in(const Name& record, bool exists);
   /// Notices the pods whose grace period has ended.
   void check_terminating();
   /// Reads all objects again whose copies depend on others, and so forgets those that are gone.
@@ -143,6 +145,7 @@ class Mirror : public ObjectSink {
   std::unordered_map<std::string, Pod> pods_;
   std::unordered_map<std::string, GangRecord> records_;
   std::unordered_map<std::string, Released> released_;
+  std::unordered_set<std::string> stand_ins_;
   std::unordered_map<std::string, std::string> succeeded_;  // The values are keys of `released_`.
   // By live::ApiKind::key().
   std::unordered_map<std::string, Job> jobs_;
