@@ -13,7 +13,7 @@ NextStep next_step(const GangCondition& gang, const WaitLimits& limits, std::int
     std::int64_t& since = progress.since(wait);
     since = !holds ? 0 : since == 0 ? now : std::min(since, now);
   };
-  follow(Wait::kPods, !gang.runs && gang.lacks_pods);
+  follow(Wait::kPods, gang.runs ? gang.has_idle_slots : gang.lacks_pods);
   follow(Wait::kBinding, gang.has_unbound);
   follow(Wait::kSlots,
          gang.lacks_slots && !(gang.runs && gang.most_nodes_unready && !gang.lost_for_good));
@@ -38,7 +38,7 @@ NextStep next_step(const GangCondition& gang, const WaitLimits& limits, std::int
        may_evict && (gang.lost_for_good || (gang.lost_node && limits.evicts_on_failure)), kMoment,
        GangStep::kEvict},
       {Wait::kSlots, may_evict && limits.max_wait > 0, limits.max_wait, GangStep::kEvict},
-      {Wait::kPods, true, timeout, GangStep::kBackOff},
+      {Wait::kPods, true, timeout, gang.runs ? GangStep::kFreeIdleSlots : GangStep::kBackOff},
       {Wait::kBinding, gang.unbound_on_broken_node && !gang.recall_fails_job, 0, GangStep::kRecall},
       {Wait::kBinding, restarts && !gang.has_added_pods, timeout, GangStep::kRestart},
       {Wait::kBinding, !restarts, timeout, GangStep::kRecall},

@@ -27,8 +27,9 @@ struct GangProgress {
 };
 
 struct GangCondition {
-  bool runs = false;         // A pod is released, and does not terminate.
-  bool lacks_pods = false;   // Too few pods exist for it to start.
+  bool runs = false;            // A pod is released, and does not terminate.
+  bool lacks_pods = false;      // Too few pods exist for it to start.
+  bool has_idle_slots = false;  // It runs, and can do without the slots whose pods do not appear.
   bool lacks_slots = false;  // It is below its minimum, because slots are missing, open or held up.
   bool tried_moving = false;   // The planner has found no hosts for its open slots.
   bool lost_for_good = false;  // The node of an open slot was deleted or drained.
@@ -54,9 +55,10 @@ enum class GangStep : std::uint8_t {
   kGoOn,
   kPlaceAnew,  // It gives its nodes back, and stops no pod.
   kBackOff,    // The same, but it then waits for a backoff.
-  kRecall,     // Its unbound pods are evicted, and their slots move.
-  kRestart,    // It is suspended, and placed anew after a backoff.
-  kEvict,      // It is queued again without a backoff.
+  kFreeIdleSlots,
+  kRecall,   // Its unbound pods are evicted, and their slots move.
+  kRestart,  // It is suspended, and placed anew after a backoff.
+  kEvict,    // It is queued again without a backoff.
   kUseEvictionApi,
   kCancel,
 };

@@ -257,7 +257,8 @@ const std::set<GangId>& Preemptor::claimed() {
   claimed_.emplace();
   for (auto each = state.evicting.begin(); !names.empty() && each != state.evicting.end(); ++each) {
     const auto live = context_.worlds->live().find(each->first);
-    if (live != context_.worlds->live().end() && names.contains(live->second.workload->key()))
+    if (live != context_.worlds->live().end() && names.contains(live->second.workload->key()) &&
+        live->second.workload->status.protection != Protection::kFull)
       claimed_->insert(each->first);
   }
   return *claimed_;

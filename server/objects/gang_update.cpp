@@ -249,8 +249,8 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.requeue_at = std::max(status.requeue_at, gang.requeue_at);
   status.promise = gang.promise;
   status.protection = gang.facts.protection;
+  if (out.held_by.empty()) out.held_by = gang.facts.held_by;
   if (!gang.admission) {
-    if (out.held_by.empty()) out.held_by = gang.facts.held_by;
     if (gang.managed) core::leave_out_finished(gang.facts, nullptr, out.gang);
     for (solver::PodSet& pods : out.gang.pod_sets) core::avoid_nodes(gang.avoid, pods.filter);
     return out;

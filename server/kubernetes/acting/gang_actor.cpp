@@ -145,8 +145,8 @@ void GangActor::wait() {
   announced_ = false;
   // Admission plugins add tolerations only to pods. The gate keeps those from starting.
   const Job* job = suspendable_job(shared_.mirror, *gang_->workload);
-  if (job != nullptr && job->managed && gang_->reason == core::Reason::kTaint &&
-      job->resource.kind != "AppWrapper")
+  if (job != nullptr && job->managed && job->suspended && job->resource.kind != "AppWrapper" &&
+      may_lack_tolerations(shared_.mirror, *gang_))
     writer_.resume(*job, *gang_->workload);
   std::optional<GangStatus> status = waiting_status();
   if (!status) return;
@@ -180,7 +180,7 @@ void GangActor::run() {
       std::exchange(announced_moves_, gang_->admissions) != gang_->admissions &&
       supervisor_.began())
     announce("NodeReplaced", moves_note(*gang_, shared_.mirror.nodes()), true);
-  Directive directive = supervisor_.admitted(*gang_, denial(), start_.recorded);
+  Directive directive = supervisor_.admitted(*gang_, denial(), announced_);
   if (!gang_->may_start() && !directive.order) {
     const GangStatus status{"Waiting", "AdmissionCheck",
                             "its queue has admission checks, which need Kueue"};
@@ -234,7 +234,8 @@ void GangActor::refresh_status(std::int64_t ready) {
 void GangActor::describe_trouble() {
   constexpr std::int64_t kPatience = 10 * kSecond;
   Trouble trouble = trouble_of(*gang_, supervisor_.slots(), shared_.mirror.nodes(), true);
-  if (trouble.reason.empty() && start_.recorded && supervisor_.census().lacks_pods)
+  if (trouble.reason.empty() && start_.recorded &&
+      (supervisor_.census().lacks_pods || supervisor_.census().has_idle_slots))
     trouble = {"MinMembers", std::string("its nodes are booked, but ") + kHeldByMissingPods};
   // A large gang that is starting always has some pod that is not bound yet.
   const std::int64_t advance = supervisor_.census().bound;

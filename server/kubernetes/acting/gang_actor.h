@@ -76,7 +76,8 @@ class GangActor {
   std::string why_evicted_;
   std::optional<bool> active_;  // spec.active as the scheduler last heard it
   bool idle_ = false, woken_ = false, ordering_ = false, had_gang_ = false;
-  bool announced_;  // An earlier leader has sent the Event of this admission.
+  bool announced_;  // This leader or an earlier one has recorded the admission, and has sent its
+                    // Event.
   std::int64_t changed_at_ = 0, rests_until_ = 0, announced_moves_ = 0;
 };
 

@@ -110,6 +110,17 @@ const Job* suspendable_job(const Mirror& mirror, const core::Workload& workload)
   return job != nullptr && job->suspendable && workload.origin.replica.empty() ? job : nullptr;
 }
 
+bool may_lack_tolerations(const Mirror& mirror, const core::WorkloadState& gang) {
+  if (gang.reason != core::Reason::kTopologyFit) return gang.reason == core::Reason::kTaint;
+  for (const solver::PodSet& pods : gang.workload->gang.pod_sets) {
+    for (const topology::Amount& each : pods.request) {
+      const topology::Taint* taint = mirror.nodes().taint_with_key(each.resource);
+      if (taint != nullptr && !mirror.queues().tolerates(*taint, pods.filter)) return true;
+    }
+  }
+  return false;
+}
+
 core::GangFacts facts_of(const Mirror& mirror, const core::WorkloadState& gang, bool admitted) {
   return {finished_pods(mirror, gang, admitted),
           admitted ? protection_of(mirror, *gang.workload) : core::Protection::kNone};

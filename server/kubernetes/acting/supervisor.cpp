@@ -182,6 +182,8 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
   core::GangCondition condition = condition_of(gang, !order || repeats);
   condition.lacks_pods = census_.lacks_pods && recorded && !census_.terminating;
   const GangStep step = step_for(condition);
+  if (step == GangStep::kFreeIdleSlots)
+    return order ? Directive{std::move(order)} : free_idle_slots(gang);
   if (step != GangStep::kGoOn && step != GangStep::kRecall) return eviction(gang, step, condition);
   if (!opens) run_.openings = 0;
   if (!order) return go_on(gang, step, condition);
@@ -213,13 +215,15 @@ void Supervisor::count_pods(const core::WorkloadState& gang) {
     pods.running += pod.used_node().empty() ? 0 : 1;
     pods.bound += has_slot && pod.bound ? 1 : 0;
     pods.ready += has_slot && pod.ready ? 1 : 0;
-    if (pod.released() && !pod.bound && pod.has_controller) pods.unbound.push_back(&pod);
+    if (pod.released() && !pod.bound && !pod.controller.empty()) pods.unbound.push_back(&pod);
   }
   const bool needs_all = !run_.began && makes_all_pods_at_once(*gang.workload);
   pods.lacks_pods =
       pods.seated < pods.slots &&
       (pods.seated == 0 ||
        (needs_all && !core::meets_minimum(gang.workload->gang, slots_.facts(), review.seated)));
+  pods.has_idle_slots =
+      makes_all_pods_at_once(*gang.workload) && pods.seated < pods.slots && !pods.terminating;
   core::GangProgress& progress = run_.progress;
   if (progress.size == 0 || !run_.began || pods.bound == pods.slots)
     progress.size = std::max(progress.size, pods.slots);
@@ -251,6 +255,24 @@ Directive Supervisor::withdrawal(const core::WorkloadState& gang, const std::str
   return give_back(denial);
 }
 
+/// The gang does not grow again until one of its pods waits for a slot.
+Directive Supervisor::free_idle_slots(const core::WorkloadState& gang) {
+  slots_.reset();
+  slots_.review(gang, *gang.admission, true, run_.avoided);
+  const core::SlotReview& review = slots_.result();
+  if (review.changed) return {revision(gang, true)};
+  std::vector<core::Slot> kept;
+  for (const std::size_t s : review.slot_of) {
+    if (s != core::kNoPosition) kept.push_back(review.slots[s]);
+  }
+  Directive out{order_to(What::kRevise)};
+  out.order->admission =
+      std::make_shared<core::Admission>(core::with_slots(*gang.admission, std::move(kept)));
+  out.order->facts.emplace(gang.facts).held_by = kHeldByMissingPods;
+  run_.progress.since(Wait::kPods) = 0;
+  return out;
+}
+
 /// The scheduler may not know why the gang cannot start, so repeated attempts back off.
 Directive Supervisor::give_back(std::string why) {
   constexpr int kMostDoublings = 6;
@@ -269,6 +291,9 @@ std::optional<core::GangOrder> Supervisor::revision(const core::WorkloadState& g
   if (!is_whole && protection == gang.facts.protection) return std::nullopt;
   core::GangOrder order = order_to(What::kRevise);
   order.facts = {slots_.facts().finished, protection};
+  if (std::count(review.steps.begin(), review.steps.end(), core::PodStep::kAwaitSlot) == 0 &&
+      run_.began)
+    order.facts->held_by = gang.facts.held_by;
   const auto held = std::make_shared<core::Admission>(
       review.changed ? core::with_slots(*gang.admission, review.slots) : *gang.admission);
   if (mirror_.queues().complete(*gang.workload, mirror_.nodes().by_host(), *held) ||
@@ -296,6 +321,9 @@ core::GangCondition Supervisor::condition_of(const core::WorkloadState& gang, bo
        sum_of(review.sound) <
            std::min(run_.progress.size, workload.total_pods() - finished_in(slots_.facts())));
   out.tried_moving = is_final;
+  out.has_idle_slots = census_.has_idle_slots && job != nullptr && !job->completions.in_turns &&
+                       (census_.seated >= run_.progress.size ||
+                        core::meets_minimum(workload.gang, slots_.facts(), review.seated));
   for (const core::Slot& slot : review.slots) {
     if (!slot.wanted) continue;
     const topology::NodeRecord* node = slots_.view().node_of(slot.host);
@@ -435,11 +463,20 @@ Directive Supervisor::evicting(const core::WorkloadState& gang) {
   std::vector<const Pod*> pods;
   for (const auto& [name, pod] : mirror_.members(gang.workload->uid)) {
     if (pod->released() && !pod->overdue) pods.push_back(pod);
-    if (!is_late || gang.deactivated || !pod->runs() || pod->bound || pod->has_controller) continue;
+    if (!is_late || gang.deactivated || !pod->runs() || pod->bound || !pod->controller.empty())
+      continue;
     condition.stop_is_needed = false;  // Nothing would create this pod again.
     spared_until_ = calls_.now() + shared_.settings.bind_timeout;
   }
-  return stop(gang, std::move(pods), condition);
+  // A preemptor must not count on a gang whose pods cannot be stopped.
+  core::GangOrder report = order_to(What::kReport);
+  core::Protection& protection = report.facts.emplace(gang.facts).protection;
+  if (condition.stop_is_requested && !writer_.outcome().stop_refusal.empty())
+    protection = core::Protection::kFull;
+  if (std::none_of(pods.begin(), pods.end(), [](const Pod* pod) { return pod->runs(); }))
+    protection = core::Protection::kNone;
+  return protection != gang.facts.protection ? Directive{std::move(report)}
+                                             : stop(gang, std::move(pods), condition);
 }
 
 /// The gang keeps the slots of these pods until they are gone or overdue.

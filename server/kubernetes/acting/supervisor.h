@@ -21,6 +21,7 @@ struct Directive {
 struct Census {
   std::int64_t slots = 0, seated = 0, waiting = 0, running = 0, bound = 0, ready = 0;
   bool terminating = false, needs_room = false, lacks_pods = false;
+  bool has_idle_slots = false;           // It is a Job with fewer pods than slots.
   std::vector<const Pod*> unbound = {};  // A controller would create these again.
 };
 
@@ -65,6 +66,7 @@ class Supervisor {
   Directive withdrawal(const core::WorkloadState& gang, const std::string& denial);
   Directive eviction(const core::WorkloadState& gang, core::GangStep step,
                      const core::GangCondition& condition);
+  Directive free_idle_slots(const core::WorkloadState& gang);
   Directive give_back(std::string why);
   Directive go_on(const core::WorkloadState& gang, core::GangStep step,
                   const core::GangCondition& condition);
@@ -90,6 +92,6 @@ class Supervisor {
 
 /// This is GangFacts::held_by after a gang's pods have failed to appear.
 inline constexpr const char* kHeldByMissingPods =
-    "its controller has not created the pods that it needs to start";
+    "its controller has not created the pods that it needs";
 
 }  // namespace tessera::kubernetes

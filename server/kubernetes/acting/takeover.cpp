@@ -45,6 +45,8 @@ std::vector<core::GangOrder> adoptions(
                        record.term, key);
   }
   std::sort(order.rbegin(), order.rend());
+  std::int64_t last_term = 0;
+  for (const auto& [key, record] : mirror.records()) last_term = std::max(last_term, record.term);
   std::vector<core::GangOrder> orders;
   Booked booked;
   for (const auto& [released, term, key] : order) {
@@ -60,7 +62,9 @@ std::vector<core::GangOrder> adoptions(
     if (mirror.queues().complete(*gang.workload, mirror.nodes().by_host(), *held))
       adoption.admission = held;
     adoption.reason = core::EvictionReason::kWithdrawn;
-    adoption.evicting = !book(*held, members, mirror.nodes(), released, booked);
+    // A deposed leader may have written it after its successor gave the quota to another gang.
+    adoption.evicting =
+        (!released && term < last_term) || !book(*held, members, mirror.nodes(), released, booked);
   }
   return orders;
 }

@@ -12,8 +12,8 @@
 namespace tessera::kubernetes {
 
 /// An order for each record that has a gang. Gangs with a released pod are booked first, and then
-/// the others by descending term. One of the others that no longer fits is evicted. `gangs`: by the
-/// key of their records.
+/// the others by descending term. One of the others that no longer fits, or is not of the last
+/// term, is evicted. `gangs`: by the key of their records.
 std::vector<core::GangOrder> adoptions(const Mirror& mirror,
                                        const std::unordered_map<std::string, live::GangPtr>& gangs);
 

@@ -157,6 +157,9 @@ void Mirror::remove(Pod& pod) {
   if (!pod.used_node().empty()) listener_.on_room();
   if (pod.managed) waiting_.erase(pod.name.key());
   if (pod.terminating) terminating_.erase(pod.name.key());
+  if (!adopters_.empty()) {
+    if (const auto adopter = adopters_.extract(pod.name.key())) read_again({adopter.mapped()});
+  }
   if (!pod.record.empty()) {
     const auto own = released_.find(Name{pod.name.namespace_name, pod.record}.key());
     own->second.live.erase(pod.name.name);
@@ -327,6 +330,23 @@ void Mirror::feed_pod(Pod& pod, Value object) {
             pod.released() ? Feed::Urgency::kLater : Feed::Urgency::kSoon);
 }
 
+/// A StatefulSet that is created again adopts the pods of its predecessor, so it must not preempt
+/// others to get nodes. Returns why it waits, or an empty text.
+std::string Mirror::awaited_orphan(const Job& job, const std::string& key, Value spec) {
+  if (!job.managed || !job.resource.is("apps", "StatefulSet")) return {};
+  const std::int64_t first = spec["ordinals"]["start"].integer().value_or(0);
+  const std::int64_t count =
+      std::min(spec["replicas"].integer().value_or(1), std::ssize(pods_) + 1);
+  for (std::int64_t i = first; i < first + count; ++i) {
+    const auto pod = pods_.find(job.name.key() + "-" + std::to_string(i));
+    if (pod == pods_.end() || !pod->second.managed || !pod->second.runs()) continue;
+    if (pod->second.controller == job.uid) break;
+    adopters_[pod->first] = key;
+    return "pod " + pod->second.name.name + " exists, and the StatefulSet has not adopted it";
+  }
+  return {};
+}
+
 void Mirror::put_job(const Resource& resource, const Name& name, Value object) {
   const std::string key = resource.stored->key(name.namespace_name, name.name);
   Job job = job_of(resource, name, object, options_.scheduler_name, options_.resumes_queued);
@@ -353,8 +373,9 @@ void Mirror::put_job(const Resource& resource, const Name& name, Value object) {
     how.scheduled = job.managed ? "true" : job.suspended ? "false" : "";
   if (owns == ingest::Owns::kGangs || owns == ingest::Owns::kPods)
     how.keeps_owners = is_made_by_its_owner(resource, object);
+  const std::string orphan = awaited_orphan(job, key, object["spec"]);
   const auto trim = [&](const std::string& refusal) {
-    how.refused = refusal;
+    how.refused = refusal.empty() ? orphan : refusal;
     return trimmed(resource, object, how);
   };
   feed_.put(key,

@@ -121,6 +121,7 @@ class Mirror : public ObjectSink {
   void count_neighbor(const Pod& pod, int sign);
   void note_success(const Name& name, const Pod* pod, std::string_view slot);
   void read_again(const std::set<std::string>& readers);
+  std::string awaited_orphan(const Job& job, const std::string& key, reader::Value spec);
   void put_unstored(const Resource& resource, const Name& name, reader::Value object);
   void put_node(const std::string& name, reader::Value object);
   Surroundings surroundings() {
@@ -146,6 +147,7 @@ class Mirror : public ObjectSink {
   std::unordered_map<std::string, GangRecord> records_;
   std::unordered_map<std::string, Released> released_;
   std::unordered_set<std::string> stand_ins_;
+  std::unordered_map<std::string, std::string> adopters_;   // The values are keys of `jobs_`.
   std::unordered_map<std::string, std::string> succeeded_;  // The values are keys of `released_`.
   // By live::ApiKind::key().
   std::unordered_map<std::string, Job> jobs_;

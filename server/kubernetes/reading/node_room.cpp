@@ -40,6 +40,7 @@ bool NodeRoom::put(const std::string& name, reader::Value node) {
   if (find(name) != nullptr && parts(*find(name)) == parts(record)) return false;
   erase(name);
   by_host_[record.hostname()].insert(name);
+  for (const topology::Taint& each : record.taints) taints_[each.key] = each;
   ready_lead_ += record.ready ? 1 : -1;
   nodes_[name].record = std::move(record);
   return true;

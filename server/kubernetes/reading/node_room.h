@@ -38,6 +38,10 @@ class NodeRoom {
   bool usable(const std::string& name) const {
     return find(name) != nullptr && find(name)->usable();
   }
+  /// Returns null unless a node has or had such a taint.
+  const topology::Taint* taint_with_key(topology::Symbol key) const {
+    return taints_.contains(key) ? &taints_.at(key) : nullptr;
+  }
   bool most_are_unready() const { return ready_lead_ < 0; }
   /// `besides` counts as used too. `uses_slices` is false for a pod that kube-scheduler will not
   /// see, because only kube-scheduler allocates the devices of ResourceSlices.
@@ -60,6 +64,7 @@ class NodeRoom {
 
   std::unordered_map<std::string, Node> nodes_;
   std::unordered_map<topology::Symbol, std::set<std::string>> by_host_;
+  std::unordered_map<topology::Symbol, topology::Taint> taints_;
   std::int64_t ready_lead_ = 0;  // This many more nodes are ready than are not.
   live::NodeDevices devices_;
   std::shared_ptr<const config::Settings> settings_;

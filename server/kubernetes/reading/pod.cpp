@@ -20,7 +20,7 @@ void read_managed(Value object, Pod& pod) {
   pod.can_succeed = object["spec"]["restartPolicy"].text() != "Always";
   for (Value owner = object["metadata"]["ownerReferences"].first(); owner; owner = owner.next()) {
     if (owner["controller"].text() != "true") continue;
-    pod.has_controller = true;
+    pod.controller = owner["uid"].text();
     if (owner["apiVersion"].text() == "batch/v1") pod.job = owner["name"].text();
   }
   if (!pod.released()) return;

@@ -49,7 +49,8 @@ struct Pod {
   std::string job;  // This is the name of the batch Job that controls it.
   std::string
       trouble;  // It says why a released pod is not bound, or why a container does not start.
-  bool has_controller = false, can_succeed = false;
+  std::string controller;  // This is its uid.
+  bool can_succeed = false;
 
   // Of a managed pod that is not released.
   std::vector<std::string> other_gates;

@@ -117,6 +117,14 @@ topology::NodeFilter QueueCatalog::filter_of(const core::PodSetAssignment& held)
   return filter;
 }
 
+bool QueueCatalog::tolerates(const topology::Taint& taint, const topology::NodeFilter& pod) const {
+  const std::vector<core::Flavor>& all = definitions().flavors;
+  return std::any_of(all.begin(), all.end(), [&](const core::Flavor& each) {
+    return topology::first_untolerated({taint}, pod.tolerations, each.record.tolerations) ==
+           nullptr;
+  });
+}
+
 std::int64_t QueueCatalog::racks_of(const core::Admission& admission,
                                     const core::NodeOfHost& node_of) const {
   std::set<std::string> racks;

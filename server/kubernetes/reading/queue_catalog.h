@@ -21,6 +21,8 @@ class QueueCatalog {
                 core::Admission& admission) const;
   /// Returns the node labels and the tolerations of the flavors of an assignment.
   topology::NodeFilter filter_of(const core::PodSetAssignment& held) const;
+  /// Returns true if the pod or any flavor tolerates the taint.
+  bool tolerates(const topology::Taint& taint, const topology::NodeFilter& pod) const;
   /// Returns the number of domains that the admission uses at the level above the host.
   std::int64_t racks_of(const core::Admission& admission, const core::NodeOfHost& node_of) const;
 

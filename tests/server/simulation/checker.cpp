@@ -245,8 +245,9 @@ void Checker::check_workload(const Json& owner, const Json& gang, bool may_be_pa
   const std::int64_t runs = running(name_of(owner)), slots = slots_in(gang);
   if (wanted_pods(owner) == 0 && slots == 0) return;
   // A gang that runs may lack pods that it can do without, and a service may lack any.
-  const bool may_lack =
-      runs > 0 && !reason.empty() && (is_service(owner) || runs >= past_[name_of(owner)].least);
+  const bool may_lack = runs > 0 && !reason.empty() &&
+                        (is_service(owner) || runs >= past_[name_of(owner)].least ||
+                         workloads_.is_limited(name_of(owner)));
   if (runs > slots || (runs < slots && !may_lack))
     report(5,
            what + " runs " + std::to_string(runs) + " pods in " + std::to_string(slots) + " slots");

@@ -80,7 +80,8 @@ class History : public Cluster {
     if (job.gpus < kGpusPerNode && loop.percent(20))
       workloads.inject(
           name, [](Json& pod) { pod["spec"]["containers"][0]["resources"]["limits"][kGpu] = "4"; });
-    loop.percent(25) ? start_service(job) : start_job(job);
+    if (loop.percent(12)) job.minimum = loop.between(1, job.pods);
+    job.minimum == 0 && loop.percent(25) ? start_service(job) : start_job(job);
     maybe(30, [=, this] {
       workloads.resize(name, loop.between(std::max<std::int64_t>(1, job.minimum), rack_size_));
     });
@@ -104,7 +105,6 @@ class History : public Cluster {
 
   void start_job(JobSpec job) {
     const std::string name = job.name;
-    if (loop.percent(15)) job.minimum = loop.between(1, job.pods);
     if (loop.percent(15)) job.more_completions = loop.between(1, 3);
     Json manifest = job_manifest(job);
     const bool indexed = loop.percent(85);

@@ -211,5 +211,17 @@ TEST_F(Deadlines, TheTimeLimitCanBeEnforcedAlways) {
   EXPECT_THAT(says("short"), StartsWith("Waiting Inactive"));
 }
 
+TEST_F(Deadlines, AnElasticJobGivesBackTheSlotsWhosePodsDoNotAppear) {
+  workloads.limit_pods("train", 2);
+  add_job({.name = "train", .pods = 4, .minimum = 2});
+  serve();
+  add_job({"next", 1});
+  run(130);
+  EXPECT_THAT(running("next"), SizeIs(1));
+  workloads.limit_pods("train", 4);
+  run(5);
+  EXPECT_THAT(running("train"), SizeIs(3));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
