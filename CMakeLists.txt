@@ -50,10 +50,10 @@ if(TESSERA_SANITIZE_LIGHTLY)
   add_compile_options(-fno-sanitize=null,alignment,vptr,pointer-overflow,object-size,function
     -fsanitize-address-outline-instrumentation)
 endif()
-# gold links faster, but Debian 13 does not install it. With a sanitizer it prints a hundred warnings for each program.
+# gold links faster, but Debian 13 does not install it.
 include(CheckLinkerFlag)
 check_linker_flag(CXX -fuse-ld=gold TESSERA_HAS_GOLD)
-if(TESSERA_HAS_GOLD AND NOT TESSERA_SANITIZE)
+if(TESSERA_HAS_GOLD)
   add_link_options(-fuse-ld=gold)
 endif()
 

@@ -16,4 +16,4 @@ target_link_libraries(tessera_app PRIVATE PkgConfig::SYSTEMD Boost::headers)
 add_executable(tessera main.cpp)
 target_link_libraries(tessera PRIVATE tessera_warnings tessera_app tessera_malloc)
 # Leaves out unused code and folds equal functions, so that the program starts under a low limit on its address space.
-target_link_options(tessera PRIVATE LINKER:--gc-sections,--icf=safe)
+target_link_options(tessera PRIVATE LINKER:--gc-sections $<$<BOOL:${TESSERA_HAS_GOLD}>:LINKER:--icf=safe>)
