@@ -30,10 +30,6 @@ struct GangFacts {
   friend bool operator==(const GangFacts&, const GangFacts&) = default;
 };
 
-/// Lowers the counts and minima of the gang by its finished pods. It keeps at least the pods of
-/// `held`, or whole slices if that is null.
-void leave_out_finished(const GangFacts& facts, const Admission* held, solver::Gang& gang);
-
 struct AdmittedTerms {
   std::string queue, priority_class;
   bool queue_is_kai = false;

@@ -43,4 +43,8 @@ void avoid_nodes(const std::vector<std::string>& nodes, topology::NodeFilter& fi
 /// Returns the size of the largest slices, or 1 if there are none.
 std::int64_t slice_size(const solver::PodSet& pods);
 
+/// Lowers the counts and minima of the gang by its finished pods. It keeps at least the pods of
+/// `held`, or whole slices if that is null.
+void leave_out_finished(const GangFacts& facts, const Admission* held, solver::Gang& gang);
+
 }  // namespace tessera::core

@@ -77,6 +77,7 @@ bool stands_for(const Workload& holder, const PodRecord& pod) {
 }
 
 bool has_domains(const Admission& admission) {
+  if (admission.pods() == 0) return true;  // Each pod of such a gang must count by itself.
   return std::any_of(admission.pod_sets.begin(), admission.pod_sets.end(),
                      [](const PodSetAssignment& each) { return !each.domains.empty(); });
 }

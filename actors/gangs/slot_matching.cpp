@@ -36,9 +36,16 @@ class SlotMatcher {
   SlotMatching run() {
     for (const State state : {State::kReleased, State::kReleasing}) {
       seat_all(state, [&](const ObservedPod& pod) { return slot_on_host(pod, true); });
-      seat_all(state, [&](const ObservedPod& pod) { return slot_on_host(pod, false); });
-      if (state == State::kReleased && !view_.sheds)
+      seat_all(state, [&](const ObservedPod& pod) {
+        const bool needs_rank = !view_.takes_turns && pod.rank >= 0 && own_slot(pod) == kNoPosition;
+        return needs_rank ? kNoPosition : slot_on_host(pod, false);
+      });
+      if (view_.sheds) continue;
+      if (state == State::kReleased)
         seat_all(state, [&](const ObservedPod& pod) { return adopt(pod); });
+      // The ranks of pods can change before the gang's size does. No slot is freed under such a
+      // pod.
+      seat_all(state, [&](const ObservedPod& pod) { return slot_on_host(pod, false); });
     }
     for (const ObservedPod& pod : view_.pods) {
       if (pod.state != State::kTerminating) continue;
@@ -86,7 +93,6 @@ class SlotMatcher {
              may_join(pod, out_.slots[s].pod_set);
     };
     if (own) return serves(own_slot(pod)) ? own_slot(pod) : kNoPosition;
-    if (!view_.takes_turns && pod.rank >= 0 && own_slot(pod) == kNoPosition) return kNoPosition;
     std::size_t best = kNoPosition;
     const auto cost = [&](std::size_t s) {
       return std::pair(out_.slots[s].wanted != nullptr,

@@ -3,7 +3,6 @@
 
 #include "model/grown.h"
 #include "model/slots.h"
-#include "server/objects/workload_store.h"
 
 namespace tessera::live {
 namespace {
@@ -122,6 +121,17 @@ void settle_slots(core::WorkloadState& gang) {
   for (const auto& [host, pods] : open)
     gang.broken.push_back(
         {.host = host, .cause = core::BrokenHost::Cause::kListed, .pods = pods, .lost = true});
+}
+
+void release(core::WorkloadState& gang, std::int64_t now) {
+  gang.admission = gang.shed = nullptr;
+  gang.checks.clear();
+  gang.broken.clear();
+  gang.moves.clear();
+  gang.unready_since = gang.lost_since = INT64_MIN;
+  gang.ready_withdrawn = gang.overdue = false;
+  gang.theirs = gang.started = gang.evicting = gang.stopped = false;
+  gang.since = now;
 }
 
 }  // namespace tessera::live

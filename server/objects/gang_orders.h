@@ -15,4 +15,7 @@ void follow_order(const core::GangOrder& order, core::WorkloadState& gang, std::
 /// as lost.
 void settle_slots(core::WorkloadState& gang);
 
+/// The gang gives back what it holds.
+void release(core::WorkloadState& gang, std::int64_t now);
+
 }  // namespace tessera::live

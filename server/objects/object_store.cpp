@@ -10,6 +10,7 @@
 #include "ingest/fields/api_names.h"
 #include "ingest/link/claims.h"
 #include "model/codec/record_text.h"
+#include "server/objects/gang_orders.h"
 #include "server/objects/resizing.h"
 
 namespace tessera::live {

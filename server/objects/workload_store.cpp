@@ -48,17 +48,6 @@ std::size_t bytes_of(const core::Workload& workload) {
   return kGang + workload.queue.size() + kPodSet * workload.gang.pod_sets.size();
 }
 
-void release(core::WorkloadState& gang, std::int64_t now) {
-  gang.admission = gang.shed = nullptr;
-  gang.checks.clear();
-  gang.broken.clear();
-  gang.moves.clear();
-  gang.unready_since = gang.lost_since = INT64_MIN;
-  gang.ready_withdrawn = gang.overdue = false;
-  gang.theirs = gang.started = gang.evicting = gang.stopped = false;
-  gang.since = now;
-}
-
 bool is_of_load_test(const core::Workload& workload) {
   const auto selects_test_nodes = [](const solver::PodSet& pods) {
     const auto& selector = pods.filter.node_selector;

@@ -26,9 +26,6 @@ namespace tessera::live {
 
 using GangPtr = std::shared_ptr<const core::WorkloadState>;
 
-/// The gang gives back what it holds.
-void release(core::WorkloadState& gang, std::int64_t now);
-
 /// What a gang counts in the limit on all objects: about the size of its Workload.
 std::size_t bytes_of(const core::Workload& workload);
 /// True if the receiver of effects has been told, or will be, to run the gang's pods.

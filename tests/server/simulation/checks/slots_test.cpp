@@ -203,5 +203,31 @@ TEST_F(Slots, TheSchemaAndPermissionsOfTheLastReleaseAreEnough) {
   EXPECT_THAT(replica.metrics(), HasSubstr(R"(unavailable{resource="persistentvolumes"} 1)"));
 }
 
+TEST_F(Slots, RunningPodsKeepTheirQuotaWhenASweepGetsOnePodForEachIndex) {
+  add_queue("a", 8);
+  add_job({.name = "sweep", .pods = 2, .more_completions = 3});
+  serve();
+  for (const int index : {0, 1}) workloads.finish_pod(pod("sweep", index));
+  run(5);
+  add_job({"next", 1});
+  run(5);
+  const auto before = running("sweep");
+  workloads.patch("sweep", {{"spec", {{"parallelism", 5}}}});
+  run(30);
+  EXPECT_THAT(running("sweep"), AllOf(SizeIs(2), before));
+  EXPECT_THAT(running("next"), SizeIs(0));
+}
+
+TEST_F(Slots, TheLastPodOfAnElasticJobRunsElsewhereAfterItsRackIsLost) {
+  add_job({.name = "train", .pods = 2, .minimum = 1});
+  serve();
+  add_rack("s", 4);
+  workloads.finish_pod(pod("train", 0));
+  run(5);
+  for (const char* name : {"r-0", "r-1", "r-2", "r-3"}) server.erase("nodes", name);
+  run(60);
+  EXPECT_THAT(nodes("train"), ElementsAre("s-0"));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
