@@ -10,7 +10,6 @@
 #include "ingest/fields/api_names.h"
 #include "ingest/link/claims.h"
 #include "model/codec/record_text.h"
-#include "server/objects/gang_orders.h"
 #include "server/objects/resizing.h"
 
 namespace tessera::live {
@@ -414,7 +413,7 @@ ObjectStore::Names ObjectStore::end_gangs(const Family& family, const Linked& li
       const bool there = entry->object && entry->object->uid == gang->workload->origin.uid;
       const bool unreadable = there && (!linked.refused.empty() ||
                                         (!entry->object->kind->built_in && linked.gangs.empty()));
-      if (gang->admission && !gang->stored && ((gang->of_pods && !only_managed_) || unreadable)) {
+      if (gang->admission && !gang->stored && (gang->of_pods || unreadable)) {
         unread.push_back(key);
       } else {
         gangs_.erase(key);
@@ -534,9 +533,7 @@ void ObjectStore::take_seats(std::vector<core::GangSeat> seats, const Names& ren
     if (!gang) continue;
     seat.gang = gang->workload->uid;
     const std::uint64_t hash =
-        core::text_hash(seat.pod_uid + seat.gang + seat.pod_set + " " + std::to_string(seat.rank)) +
-        core::amounts_hash(seat.shape->request) + core::amounts_hash(seat.shape->quota) +
-        seat.shape->filter.hash();
+        core::text_hash(seat.pod_uid + seat.gang + seat.pod_set + " " + std::to_string(seat.rank));
     if (std::exchange(entries_.at(pod_kind().key(seat.namespace_name, seat.pod))->seat, hash) !=
         hash)
       derived_.seats.push_back(std::move(seat));

@@ -7,7 +7,7 @@
 
 #include <csignal>
 
-#include "server/kubernetes/ports/actors.h"
+#include "server/kubernetes/actors.h"
 
 namespace tessera::app_test {
 namespace {

@@ -20,7 +20,6 @@ class Kubelets:
 
     def __init__(self, api: Api) -> None:
         self.overbooked: dict[str, str] = {}
-        self.slow: set[str] = set()  # Pods with these uids terminate only when `remove` is called.
         self._api = api
         self._lock = threading.RLock()
         self._pods: dict[str, Json] = {}
@@ -46,9 +45,6 @@ class Kubelets:
     def finish(self, pods: Iterable[Json]) -> None:
         for pod in pods:
             self._writes.put((pod, "Succeeded"))
-
-    def remove(self, pod: Json) -> None:
-        self._writes.put((pod, "Gone"))
 
     def _follow(self) -> None:
         while not self._stopped.is_set():
@@ -85,12 +81,10 @@ class Kubelets:
             self._gpus[node].pop(uid, None)
         elif not (before and node_of(before)):
             self._admit(pod)
-        if uid in self.slow:
-            return
         if pod["metadata"].get("deletionGracePeriodSeconds") or (
             "deletionTimestamp" in pod["metadata"] and not has_ended(pod)
         ):
-            self.remove(pod)
+            self._writes.put((pod, "Gone"))
 
     def _admit(self, pod: Json) -> None:
         limits = (each["resources"].get("limits", {}) for each in pod["spec"]["containers"])
