@@ -63,6 +63,8 @@ struct Profile {
   ReplacedNodes replaced_nodes = ReplacedNodes::kAll;
   ReplacementPlace replacement_place = ReplacementPlace::kSame;
   ReplacementFailure replacement_failure = ReplacementFailure::kWait;
+  /// Nanoseconds for which a gang may lack a node before it is evicted. 0 means no limit.
+  std::int64_t replacement_max_wait = 600'000'000'000;
   Victims victims = Victims::kFewest;
   /// Room and quota are held for a preemptor until its victims are gone.
   bool hold = true;

@@ -131,7 +131,15 @@ std::vector<ServerField> kubernetes_fields() {
        .type = kList,
        .list = &Server::queue_files},
       number_field("kubernetes.bindTimeout", kTime, &Server::bind_timeout,
-                   "A gang is evicted if one of its pods cannot reach its node for this long."),
+                   "How long pods may take to appear, to be bound, or to begin to stop."),
+      text_field("kubernetes.enforceMaxExecTime", &Server::max_exec_time,
+                 "Whether a gang that has passed its max-exec-time-seconds is deactivated only "
+                 "when it blocks a reservation, or always, as in Kueue.",
+                 {"WhenBlocking", "Always"}),
+      text_field("kubernetes.podsReadyScope", &Server::pods_ready_scope,
+                 "The gangs that the timeout of waitForPodsReady applies to. BatchJobs leaves out "
+                 "services and plain pods.",
+                 {"All", "BatchJobs"}),
       number_field(
           "kubernetes.maxRequestsInFlight", kCount, &Server::max_requests_in_flight,
           "The most requests to the API server at once, not counting watches and the Lease."),

@@ -40,6 +40,7 @@ struct ServerSettings {
 
   std::string mode = "Schedule", scheduler_name = "tessera", suspended_jobs = "Auto";
   std::vector<std::string> queue_files;
+  std::string max_exec_time = "WhenBlocking", pods_ready_scope = "All";
   std::int64_t bind_timeout = 120 * kNanosPerSecond, max_requests_in_flight = 32;
   std::string lease_namespace = "tessera-system", lease_name = "tessera";
   std::int64_t lease_duration = 15 * kNanosPerSecond, retry_period = 2 * kNanosPerSecond;

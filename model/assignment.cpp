@@ -16,6 +16,13 @@ void ResourceFlavors::set(Symbol resource, Symbol flavor) {
   }
 }
 
+bool Admission::has_open_slots() const {
+  return std::any_of(pod_sets.begin(), pod_sets.end(), [](const PodSetAssignment& each) {
+    return std::any_of(each.slots.begin(), each.slots.end(),
+                       [](const SlotRun& run) { return run.wanted != nullptr; });
+  });
+}
+
 bool ResourceFlavors::has(Symbol resource) const {
   return std::any_of(entries_.begin(), entries_.end(),
                      [resource](const Entry& entry) { return entry.resource == resource; });

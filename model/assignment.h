@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/pod_shape.h"
 #include "topology/nodes/amounts.h"
 #include "topology/nodes/node_record.h"
 
@@ -99,6 +100,14 @@ class DomainList {
   std::vector<std::int64_t> pods_;
 };
 
+/// Slots with consecutive ranks and equal charges (slots.h).
+struct SlotRun {
+  std::int64_t rank = 0, count = 0;
+  ShapePtr charged = {};
+  /// If this is set, the slots are open: they keep their quota, but need a host for such a pod.
+  ShapePtr wanted = {};
+};
+
 /// What an admitted workload holds for one pod set.
 struct PodSetAssignment {
   std::string name;
@@ -108,6 +117,10 @@ struct PodSetAssignment {
   std::vector<Symbol> levels;  // node labels, of the topologyAssignment; empty: none
   DomainList domains;
   bool delayed = false;  // it has quota, and gets its domains when its nodes are provisioned
+
+  /// These describe its first pods, in the order of `domains`. Any further pod has the request of
+  /// the pod set. Only gangs in a cluster have them.
+  std::vector<SlotRun> slots = {};
 
   bool names_hosts() const {
     return !levels.empty() && levels.back() == topology::hostname_label();
@@ -123,6 +136,7 @@ struct Admission {
     for (const PodSetAssignment& each : pod_sets) sum = topology::saturating_add(sum, each.count);
     return sum;
   }
+  bool has_open_slots() const;
   bool is_delayed() const {
     return std::any_of(pod_sets.begin(), pod_sets.end(), [](const auto& p) { return p.delayed; });
   }

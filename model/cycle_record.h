@@ -40,7 +40,8 @@ struct RefusedWorkload {
 struct ReservedStart {
   GangId gang{};
   std::int64_t time = 0;
-  bool is_guess = false;  // the last gang that it waits for has no limit
+  bool is_guess = false;             // the last gang that it waits for has no limit
+  std::vector<GangId> overdue = {};  // Once `time` has come, these gangs are still in its way.
   friend bool operator==(const ReservedStart&, const ReservedStart&) = default;
 };
 

@@ -5,10 +5,12 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "model/assignment.h"
+#include "model/gang_facts.h"
 #include "model/life_change.h"
 #include "model/promise.h"
 
@@ -22,6 +24,10 @@ struct GangOrder {
     kActivate,
     kDeactivate,
     kAvoidNothing,
+    kReport,   // Only the facts change.
+    kRevise,   // The gang holds `admission` and `shed` from now on, or nothing if both are null.
+    kCancel,   // The gang keeps the pods that it was to lose.
+    kStarted,  // Its pods count as ready.
   };
 
   What what = What::kAdopt;
@@ -33,11 +39,13 @@ struct GangOrder {
   EvictionReason reason = EvictionReason::kRequested;
   std::int64_t requeue_at = INT64_MIN;
   std::vector<std::string> avoid = {};  // names of nodes
-  // kAdopt.
+  // kAdopt, and in part kRevise.
   std::shared_ptr<const Admission> admission = {}, shed = {};
   std::shared_ptr<const Promise> promise = {};
   std::int64_t requeues = 0, admitted_at = INT64_MIN;
   bool evicting = false, started = false, active = true;
+  std::optional<AdmittedTerms> terms = {};
+  std::optional<GangFacts> facts = {};  // Any order may carry them.
 };
 
 }  // namespace tessera::core

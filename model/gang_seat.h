@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <string>
 
+#include "model/pod_shape.h"
+
 namespace tessera::core {
 
 struct GangSeat {
@@ -13,6 +15,7 @@ struct GangSeat {
   std::string gang;        // from the linking step, the workload's key; from the server, its uid
   std::string pod_set;     // empty: unknown
   std::int64_t rank = -1;  // in the pod set; -1: it has none
+  ShapePtr shape = {};
   friend bool operator==(const GangSeat&, const GangSeat&) = default;
 };
 

@@ -5,6 +5,7 @@
 #include <span>
 
 #include "model/broken_invariant.h"
+#include "model/slots.h"
 
 namespace tessera::core {
 namespace {
@@ -77,6 +78,8 @@ void add(const PodSetAssignment& added, PodSetAssignment& held) {
     held.domains = domains.list();
     held.levels.erase(held.levels.begin(), held.levels.end() - static_cast<std::ptrdiff_t>(levels));
   }
+  if (pods_in(held.slots) == held.count)
+    held.slots.insert(held.slots.end(), added.slots.begin(), added.slots.end());
   held.count += added.count;
   for (const auto& [resource, flavor] : added.flavors) held.flavors.set(resource, flavor);
   held.usage.add(added.usage);
@@ -90,6 +93,7 @@ void subtract(const PodSetAssignment& added, PodSetAssignment& held) {
   domains.take(pods);
   held.domains = domains.list();
   held.count -= added.count;
+  held.slots = runs_between(held.slots, 0, held.count);
   held.usage.subtract(added.usage);
 }
 

@@ -114,6 +114,13 @@ struct NamespaceRecord {
   topology::Labels labels;
 };
 
+/// The quota that a pod which Tessera has released uses while no slot stands for it.
+struct PodCharge {
+  std::string cluster_queue;
+  ResourceFlavors flavors = {};
+  Amounts quota = {};
+};
+
 /// A bound, unfinished pod: use of its node unless its workload's assignment is in the input.
 struct PodRecord {
   std::string namespace_name, name;
@@ -128,6 +135,9 @@ struct PodRecord {
   topology::AskedText exclusive_label = {};
   bool exclusive_in_all_namespaces = false;
   bool terminating = false;
+  std::shared_ptr<const PodCharge> charge = {};
+
+  bool uses_quota() const { return charge || !kai_queue.empty(); }
 };
 
 /// An object that could not be read: an error names what is wrong with it.

@@ -3,6 +3,8 @@
 
 #include <unordered_map>
 
+#include "model/slots.h"
+
 namespace tessera::core {
 namespace {
 
@@ -69,8 +71,7 @@ class Shedding {
     const solver::GangGroup& group = gang_.groups[g];
     for (std::uint32_t p = group.pods_end; p-- > group.pods_begin && wanted_ > 0;) {
       const solver::PodSet& pods = gang_.pod_sets[p];
-      const auto& layers = pods.topology.layers;
-      const std::int64_t slice = layers.empty() ? 1 : std::max<std::int64_t>(1, layers[0].size);
+      const std::int64_t slice = slice_size(pods);
       const std::int64_t slices =
           std::min(std::min(slack(g), left_[pods.name]) / slice, (wanted_ - 1) / slice + 1);
       if (slices > 0) shed(g, pods.name, slices * slice);
@@ -100,7 +101,7 @@ class Shedding {
 }  // namespace
 
 Admission surplus_of(const Workload& workload, const Admission& held, std::int64_t pods) {
-  if (!workload.gang.is_tree() || held.is_delayed()) return {};
+  if (!workload.gang.is_tree() || held.is_delayed() || held.has_open_slots()) return {};
   return last_ranks(held, Shedding(workload.gang, held, pods).run());
 }
 
@@ -112,9 +113,15 @@ Admission last_ranks(const Admission& held, const Admission& like) {
     if (count <= 0) continue;
     PodSetAssignment& part = last.pod_sets.emplace_back(
         PodSetAssignment{own.name, count, own.flavors, {}, own.levels, {}});
-    for (const topology::Amount& use : own.usage)
-      part.usage.set(use.resource, use.value / own.count * count);
     std::int64_t kept = own.count - count;
+    part.slots = runs_between(own.slots, kept, own.count);
+    if (const std::int64_t without_run = own.count - pods_in(own.slots); without_run > 0) {
+      const Amounts of_runs = usage_of(own.slots, own.flavors);
+      for (const auto& [resource, amount] : own.usage)
+        part.usage.set(resource, (amount - of_runs.get(resource)) / without_run *
+                                     std::min(count, without_run));
+    }
+    part.usage.add(usage_of(part.slots, own.flavors));
     for (const DomainList::Domain domain : own.domains) {
       if (domain.pods > kept) part.domains.add(domain.values, domain.pods - kept);
       kept = std::max<std::int64_t>(0, kept - domain.pods);

@@ -5,7 +5,7 @@ namespace tessera::core {
 
 bool wants_more(const Workload& workload, const Admission& held) {
   if ((!workload.gang.is_tree() && !workload.elastic) || held.is_delayed()) return false;
-  return held.pods() < workload.total_pods();
+  return held.pods() < workload.total_pods() && !held.has_open_slots();
 }
 
 }  // namespace tessera::core

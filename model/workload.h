@@ -71,7 +71,7 @@ struct Workload {
   std::optional<bool> preemptible;
   /// In a KAI Queue: it evicts nobody until this long after its creation.
   std::int64_t preemption_delay = 0;
-  /// The longest that it says it will run, from its admission. Nothing enforces it. 0: it has none.
+  /// The longest that it says it will run, from its admission. 0: it has none.
   std::int64_t limit = 0;
   /// Label kueue.x-k8s.io/job-uid of a Workload.
   std::string job_uid;

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "model/broken_hosts.h"
+#include "model/gang_facts.h"
 #include "model/life_change.h"
 #include "model/reason.h"
 #include "model/replacement.h"
@@ -47,6 +48,8 @@ struct WorkloadState {
   bool suspended = false;  // its job is
   bool managed = false;    // Tessera schedules its pods in a Kubernetes cluster
 
+  GangFacts facts;
+
   // What it holds.
   std::shared_ptr<const Admission> admission;
   std::vector<std::string> checks;  // admission checks that the admission needs
@@ -60,6 +63,8 @@ struct WorkloadState {
   bool started = false;                    // all its pods were ready
   std::int64_t unready_since = INT64_MIN;  // as of WorkloadStatus
   bool ready_withdrawn = false;            // its condition PodsReady was true, and is not now
+  std::int64_t lost_since = INT64_MIN;     // as of WorkloadStatus
+  bool overdue = false;  // It has passed its limit, and a reservation waits for its nodes.
   bool evicting = false;
   bool stopped = false;  // of a managed gang that loses pods: GangOrder::What::kStopped
   std::optional<EvictionReason> eviction;  // the last one, until it is admitted again

@@ -47,6 +47,13 @@ struct ReclaimablePods {
   std::optional<std::int64_t> asked_min;  // spec.podSets[].minCount
 };
 
+/// How disruption budgets protect an admitted gang from preemptors.
+enum class Protection : std::uint8_t {
+  kNone,
+  kLastResort,  // It is a victim only if the other gangs are not enough.
+  kFull,        // Its pods cannot all be stopped, so it is no victim.
+};
+
 /// A workload with `admission` holds its quota and domains. A finished one holds nothing and is
 /// not placed.
 struct WorkloadStatus {
@@ -66,6 +73,9 @@ struct WorkloadStatus {
   bool replaces_pods = false;           // condition WaitingForReplacementPods is True
   std::vector<ReclaimablePods> reclaimable;
   std::vector<std::string> unhealthy_nodes;
+  std::int64_t lost_since =
+      INT64_MIN;  // It has had unhealthy nodes since this time, if that is known.
+  Protection protection = Protection::kNone;
   /// Of a workload that waits: what it has besides QuotaReserved and Admitted. For `-o json`.
   std::vector<WorkloadCondition> conditions;
   std::shared_ptr<const Promise> promise;

@@ -174,6 +174,7 @@ Held ClusterCache::release(GangId gang) {
 }
 
 void ClusterCache::tell_goes(GangId gang) {
+  parts_.erase(gang);
   if (watcher_ != nullptr) watcher_->goes(gang);
 }
 
@@ -349,11 +350,12 @@ const Admitted* ClusterCache::assigned(const PodRecord& pod) {
   return admitted != nullptr && has_domains(*admitted->admission) ? admitted : nullptr;
 }
 
-void ClusterCache::recount(const std::vector<const PodRecord*>& pods, const Admitted* admitted) {
+void ClusterCache::recount(const std::vector<const PodRecord*>& pods, const Admitted* admitted,
+                           const Held* near) {
   std::vector<std::optional<topology::NodeId>> before;
   for (const PodRecord* pod : pods) {
     before.push_back(current_->discount_pod(*pod));
-    if (!pod->kai_queue.empty())
+    if (!pod->kai_queue.empty() && !pod->charge)
       current_->count_quota(*pod, admitted == nullptr || !stands_for(*admitted->workload, *pod));
   }
   const bool stood_for = admitted != nullptr && has_domains(*admitted->admission) &&
@@ -364,14 +366,16 @@ void ClusterCache::recount(const std::vector<const PodRecord*>& pods, const Admi
     const std::set<const PodRecord*> seats(to_seat.begin(), to_seat.end());
     std::erase_if(counted, [&seats](const PodRecord* pod) { return seats.count(pod) > 0; });
     const std::vector<const PodRecord*> strays =
-        find_strays(*cluster_, current_->held().at(admitted->gang), *admitted->workload,
-                    *admitted->admission, to_seat);
+        find_strays(*cluster_, near != nullptr ? *near : current_->held().at(admitted->gang),
+                    *admitted->workload, *admitted->admission, to_seat);
     counted.insert(counted.end(), strays.begin(), strays.end());
   }
   for (const PodRecord* pod : counted) current_->count_pod(*pod, profile_.pod_usage);
   const auto& now = current_->others().counted;
   for (std::size_t i = 0; i < pods.size(); ++i) {
     const bool counts = now.count({pods[i]->namespace_name, pods[i]->name}) > 0;
+    if (pods[i]->charge)
+      current_->count_quota(*pods[i], admitted == nullptr || (stood_for && counts));
     if (before[i].has_value() != counts || !pods[i]->kai_queue.empty()) tell_change();
     if (before[i].has_value() == counts) continue;
     touched_.push_back(before[i] ? *before[i] : *cluster_->find_node(pods[i]->node.view()));
@@ -379,7 +383,29 @@ void ClusterCache::recount(const std::vector<const PodRecord*>& pods, const Admi
 }
 
 void ClusterCache::recount_near(const PodRecord& pod, const Admitted& admitted) {
-  const std::vector<Held::Pods>& parts = current_->held().at(admitted.gang).pods;
+  const Held& held = current_->held().at(admitted.gang);
+  const std::vector<Held::Pods>& parts = held.pods;
+  const auto [at, is_new] = parts_.try_emplace(admitted.gang);
+  PartsByCell& known = at->second;
+  for (std::size_t i = 0; is_new && i < parts.size(); ++i) {
+    known.parts.emplace(parts[i].cell, parts[i]);
+    known.samples.emplace(held.requests[parts[i].pod_set].get(), parts[i]);
+    known.on_hosts = known.on_hosts && cluster_->cells()->is_host(parts[i].cell) &&
+                     cluster_->cells()->nodes(parts[i].cell).size() == 1;
+  }
+  if (const auto node = cluster_->find_node(pod.node.view()); node && known.on_hosts) {
+    Held near;
+    const auto add = [&](const Held::Pods& part, std::int64_t pods) {
+      near.pods.push_back({part.cell, static_cast<std::uint32_t>(near.requests.size()), pods});
+      near.requests.push_back(held.requests[part.pod_set]);
+    };
+    for (const auto& [request, part] : known.samples) add(part, 0);
+    for (const topology::CellId cell : cluster_->cells()->cells_of_node(*node)) {
+      for (auto [each, end] = known.parts.equal_range(cell); each != end; ++each)
+        add(each->second, each->second.pods);
+    }
+    return recount(pods_of(pod.workload, pod.node.view()), &admitted, &near);
+  }
   const bool by_node = std::all_of(parts.begin(), parts.end(), [&](const Held::Pods& part) {
     return cluster_->cells()->nodes(part.cell).size() == 1;
   });
@@ -393,7 +419,7 @@ ClusterCache::Followed ClusterCache::update_pod(const PodRecord& record) {
   state_.pods.insert_or_assign(key, record);
   index_pod(record);
   if (stale_ || !followed.in_place || !record.exclusive_label.empty()) return {false, std::nullopt};
-  if (!record.kai_queue.empty()) {
+  if (record.uses_quota()) {
     const Admitted* held = holder(record);
     current_->count_quota(record, held == nullptr || !stands_for(*held->workload, record));
   }
@@ -424,7 +450,7 @@ ClusterCache::Followed ClusterCache::delete_pod(const PodKey& key) {
   }
   if (stale_ || state_.exclusive.contains(record.workload) || !record.exclusive_label.empty())
     return {false, std::nullopt};
-  if (!record.kai_queue.empty()) current_->count_quota(record, false);
+  if (record.uses_quota()) current_->count_quota(record, false);
   const Followed followed{true, current_->discount_pod(record)};
   if (followed.node || !record.kai_queue.empty()) tell_change();
   if (const Admitted* admitted = assigned(record)) {

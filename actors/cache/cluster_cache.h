@@ -141,7 +141,9 @@ class ClusterCache {
   /// The workload of the pod, if it has an assignment and the pod counts by where it runs.
   const Admitted* assigned(const PodRecord& pod);
   /// Counts these pods of one workload again. `admitted`: what it holds now, if anything.
-  void recount(const std::vector<const PodRecord*>& pods, const Admitted* admitted);
+  /// `near` may stand in for its holdings.
+  void recount(const std::vector<const PodRecord*>& pods, const Admitted* admitted,
+               const Held* near = nullptr);
   /// Counts those pods again on which a pod that came or went has a bearing.
   void recount_near(const PodRecord& pod, const Admitted& admitted);
   bool is_live() const { return !state_.own_nodes.empty(); }
@@ -159,6 +161,13 @@ class ClusterCache {
   std::unordered_map<GangId, std::vector<std::shared_ptr<const Admission>>> growths_;
   /// By workload, those of state_.live. Made when the first pod changes.
   std::optional<std::unordered_map<std::string, GangId>> gang_of_;
+  /// The holdings of a gang by cell, so that one pod's change costs the same in a gang of any size.
+  struct PartsByCell {
+    std::multimap<topology::CellId, Held::Pods> parts;
+    std::map<const PodRequest*, Held::Pods> samples;  // There is one part for each request.
+    bool on_hosts = true;
+  };
+  std::unordered_map<GangId, PartsByCell> parts_;
   std::vector<topology::NodeId> touched_;
   std::span<const Flavor> flavors_;
   std::span<const topology::TopologySpec> topologies_;

@@ -77,6 +77,7 @@ bool stands_for(const Workload& holder, const PodRecord& pod) {
 }
 
 bool has_domains(const Admission& admission) {
+  if (admission.pods() == 0) return true;  // Each pod of such a gang must count by itself.
   return std::any_of(admission.pod_sets.begin(), admission.pod_sets.end(),
                      [](const PodSetAssignment& each) { return !each.domains.empty(); });
 }
@@ -94,7 +95,8 @@ void ClusterUsage::count_pods(const std::map<std::pair<std::string, std::string>
   }
   std::set<std::string> unknown;
   for (const auto& [key, pod] : pods) {
-    if (!pod.kai_queue.empty()) count_quota(pod, !stands_for(holders, pod));
+    if (pod.uses_quota())
+      count_quota(pod, !stands_for(holders, pod) || (pod.charge && others_.counted.contains(key)));
     // An assignment counts in place of its pods, except under Kueue's rule.
     const bool stood_for = rule == config::PodUsage::kAll && stands_for(assigned, pod);
     if (stood_for && others_.counted.count(key) == 0) {
@@ -178,18 +180,26 @@ std::optional<topology::NodeId> ClusterUsage::discount_pod(const PodRecord& pod)
 }
 
 void ClusterUsage::count_quota(const PodRecord& pod, bool counts) {
-  const std::optional<QuotaNode> queue = ledger_.queue(pod.kai_queue.str());
+  const std::optional<QuotaNode> queue =
+      ledger_.queue(pod.charge ? pod.charge->cluster_queue : pod.kai_queue.str());
   const std::pair key(pod.namespace_name, pod.name);
   if (!queue || counts == others_.quota.contains(key)) return;
   if (!counts) others_.quota.erase(key);
-  for (const topology::Amount& amount : pod.request) {
+  Held use;
+  if (pod.charge) {
+    add_quota(*queue, pod.charge->flavors, pod.charge->quota, use);
+  } else {
     // The flavor does not matter: a KAI Queue counts all flavors together.
-    const std::optional<QuotaColumn> column = ledger_.column(*queue, Symbol(), amount.resource);
-    if (!column) continue;
-    counts ? ledger_.add(*queue, *column, amount.value)
-           : ledger_.remove(*queue, *column, amount.value);
-    quota_moves_.push_back({*queue, *column, counts ? amount.value : -amount.value});
-    if (counts) others_.quota[key].push_back(quota_moves_.back());
+    for (const auto& [resource, amount] : pod.request) {
+      if (const auto column = ledger_.column(*queue, Symbol(), resource))
+        use.quota.push_back({*queue, *column, amount});
+    }
+  }
+  for (const Held::Quota& part : use.quota) {
+    counts ? ledger_.add(*queue, part.column, part.amount)
+           : ledger_.remove(*queue, part.column, part.amount);
+    quota_moves_.push_back({*queue, part.column, counts ? part.amount : -part.amount});
+    if (counts) others_.quota[key].push_back(part);
   }
 }
 
@@ -264,16 +274,31 @@ Held ClusterUsage::held_of(const Workload& workload, const Admission& admission,
     add_quota(*queue, assignment.flavors, usage, held);
   }
   if (has_domains(admission)) {
-    Seating seating =
-        seat(Places(*cluster_, flavors_), *cluster_, workload, admission, held.requests, pods);
-    held.pods = std::move(seating.pods);
-    held.claims = claims_.of(workload, held.pods, *cluster_);
+    add_variants(workload, admission, held);
+    Seating seating = seat(Places(*cluster_, flavors_), *cluster_, workload, admission, held, pods);
+    held.pods = seating.pods;
+    for (Held::Pods& part : seating.pods) part.pod_set = held.pod_set_of(part);
+    held.claims = claims_.of(workload, seating.pods, *cluster_);
     held.follows_pods = seating.follows_pods;
     for (const PodRecord* stray : seating.strays) count_pod(*stray, config::PodUsage::kAll);
     std::move(seating.mismatches.begin(), seating.mismatches.end(),
               std::back_inserter(accounting.mismatches));
   }
   return held;
+}
+
+void ClusterUsage::add_variants(const Workload& workload, const Admission& admission, Held& held) {
+  for (std::size_t i = 0; i < admission.pod_sets.size(); ++i) {
+    for (const SlotRun& run : admission.pod_sets[i].slots) {
+      const auto pod_set =
+          static_cast<std::uint32_t>(pod_set_of(workload, admission.pod_sets[i], i));
+      if (pod_set >= workload.gang.pod_sets.size() ||
+          request_position(held, pod_set, run.charged->request) < held.requests.size())
+        continue;
+      held.requests.push_back(intern(run.charged->request));
+      held.variants.push_back(pod_set);
+    }
+  }
 }
 
 Held ClusterUsage::held_of_part(const Workload& workload, const Admission& part) {

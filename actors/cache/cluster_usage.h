@@ -142,6 +142,7 @@ class ClusterUsage {
   void add_quota(QuotaNode queue, const ResourceFlavors& flavors, const Amounts& usage,
                  Held& held) const;
   bool may_claim(const Workload& workload, const Held& wanted, const Claims::List& own) const;
+  void add_variants(const Workload& workload, const Admission& admission, Held& held);
   void count_use(const PodRecord& pod, topology::NodeId node, int sign);
   void book_lock(Symbol lock);
 

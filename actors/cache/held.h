@@ -57,6 +57,14 @@ struct Held {
   /// The admission leaves open on which node a pod runs, and its bound pods say it: `pods` changes
   /// with them.
   bool follows_pods = false;
+  /// A slot that was charged for another request than that of its pod set refers to one of the last
+  /// `requests`. These are the pod sets of those.
+  std::vector<std::uint32_t> variants = {};
+
+  std::uint32_t pod_set_of(const Pods& part) const {
+    const std::size_t pod_sets = requests.size() - variants.size();
+    return part.pod_set < pod_sets ? part.pod_set : variants[part.pod_set - pod_sets];
+  }
 };
 
 /// What pods use that no admission stands for: pods without a workload, and pods that run where the
@@ -65,7 +73,7 @@ struct OthersUse {
   std::map<topology::NodeId, topology::Amounts> pods;  // without locks
   std::unordered_map<topology::Symbol, std::map<topology::NodeId, std::int64_t>> locks;
   std::set<std::pair<std::string, std::string>> counted;  // (namespace, name)
-  std::map<std::pair<std::string, std::string>, std::vector<Held::Quota>> quota;  // of KAI Queues
+  std::map<std::pair<std::string, std::string>, std::vector<Held::Quota>> quota;
 };
 
 }  // namespace tessera::core

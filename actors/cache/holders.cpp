@@ -18,6 +18,8 @@ void Holders::note(const Admitted& admitted) {
   }
   holder.surplus = surplus_of(*admitted.workload, *admitted.admission).pods();
   if (holder.surplus > 0) ++with_surplus_;
+  holder.protection = admitted.workload->status.protection;
+  if (holder.protection == Protection::kLastResort) ++last_resorts_;
   count_guaranteed(holder, 1);
   by_gang_[admitted.gang] = by_queue_[*queue].insert(std::move(holder)).first;
 }
@@ -26,6 +28,7 @@ void Holders::forget(GangId gang) {
   const auto known = by_gang_.extract(gang);
   if (!known) return;
   if (known.mapped()->surplus > 0) --with_surplus_;
+  if (known.mapped()->protection == Protection::kLastResort) --last_resorts_;
   count_guaranteed(*known.mapped(), -1);
   by_queue_.at(known.mapped()->queue).erase(known.mapped());
 }

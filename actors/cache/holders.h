@@ -21,6 +21,8 @@ struct Holder {
   std::vector<QuotaColumn> columns = {};  // that its admission names, whatever the amount
   std::int64_t surplus = 0;               // pods beyond its minimum
 
+  Protection protection = Protection::kNone;
+
   /// The lower priority first, then the later admission.
   bool operator<(const Holder& other) const {
     if (priority != other.priority) return priority < other.priority;
@@ -41,6 +43,7 @@ class Holders {
 
   const std::set<Holder>& of(QuotaNode queue) const;
   bool any_has_surplus() const { return with_surplus_ > 0; }
+  bool any_is_last_resort() const { return last_resorts_ > 0; }
   /// What gangs that are not preemptible hold at or below a KAI Queue.
   KaiAmounts guaranteed(QuotaNode queue) const;
 
@@ -51,7 +54,7 @@ class Holders {
   std::unordered_map<QuotaNode, std::set<Holder>> by_queue_;
   std::unordered_map<GangId, std::set<Holder>::const_iterator> by_gang_;
   std::unordered_map<QuotaNode, Amounts> guaranteed_;
-  std::size_t with_surplus_ = 0;
+  std::size_t with_surplus_ = 0, last_resorts_ = 0;
 };
 
 }  // namespace tessera::core

@@ -41,7 +41,7 @@ class Seater {
          std::span<const std::shared_ptr<const PodRequest>> requests)
       : places_(&places), cluster_(&cluster), workload_(&workload), requests_(requests) {}
 
-  void add(const PodSetAssignment& assignment, std::uint32_t pod_set);
+  void add(const PodSetAssignment& assignment, std::uint32_t pod_set, const Held& held);
   void seat_pods(const Admission& admission, std::span<const PodRecord* const> pods);
   Seating book();
 
@@ -61,6 +61,8 @@ class Seater {
     std::int64_t pods = 0;
   };
 
+  void add_domain(const PodSetAssignment& assignment, std::size_t number, std::uint32_t pod_set,
+                  std::int64_t pods);
   void seat_pod(Domain& domain, NodeId node);
   bool sits_on_unusable(const PodRecord& pod, NodeId node);
   void book(const Domain& domain);
@@ -81,26 +83,38 @@ class Seater {
   Seating seating_;
 };
 
-void Seater::add(const PodSetAssignment& assignment, std::uint32_t pod_set) {
+/// An open slot holds no room.
+void Seater::add(const PodSetAssignment& assignment, std::uint32_t pod_set, const Held& held) {
+  auto run = assignment.slots.begin();
+  std::int64_t used = 0;
   for (std::size_t number = 0; number < assignment.domains.size(); ++number) {
-    const DomainList::Domain domain = assignment.domains[number];
-    domains_.push_back({places_->find(assignment, domain),
-                        pod_set,
-                        domain.pods,
-                        Symbol(),
-                        {},
-                        &assignment,
-                        number,
-                        domain.pods});
-    Domain& added = domains_.back();
-    const bool by_pods = added.place.cell ? !cluster_->cells()->is_host(*added.place.cell) &&
-                                                cluster_->mixes_leaves()
-                                          : added.place.usable;
-    seating_.follows_pods = seating_.follows_pods || by_pods;
-    if (added.place.of_its_flavor) continue;  // nothing to tell
-    if (!assignment.flavors.empty()) added.flavor = assignment.flavors.begin()->flavor;
-    added.text = domain_text(domain);
+    std::int64_t left = assignment.domains[number].pods;
+    while (left > 0 && run != assignment.slots.end()) {
+      const std::int64_t pods = std::min(left, run->count - used);
+      if (!run->wanted)
+        add_domain(assignment, number, request_position(held, pod_set, run->charged->request),
+                   pods);
+      left -= pods;
+      used = (used + pods) % run->count;
+      if (used == 0) ++run;
+    }
+    if (left > 0 || assignment.slots.empty()) add_domain(assignment, number, pod_set, left);
   }
+}
+
+void Seater::add_domain(const PodSetAssignment& assignment, std::size_t number,
+                        std::uint32_t pod_set, std::int64_t pods) {
+  const DomainList::Domain domain = assignment.domains[number];
+  domains_.push_back(
+      {places_->find(assignment, domain), pod_set, pods, Symbol(), {}, &assignment, number, pods});
+  Domain& added = domains_.back();
+  const bool by_pods =
+      added.place.cell ? !cluster_->cells()->is_host(*added.place.cell) && cluster_->mixes_leaves()
+                       : added.place.usable;
+  seating_.follows_pods = seating_.follows_pods || by_pods;
+  if (added.place.of_its_flavor) return;  // nothing to tell
+  if (!assignment.flavors.empty()) added.flavor = assignment.flavors.begin()->flavor;
+  added.text = domain_text(domain);
 }
 
 /// A pod that runs on a known node of a domain above hosts holds that node.
@@ -238,15 +252,23 @@ std::size_t pod_set_of(const Workload& workload, const PodSetAssignment& assignm
   return position;
 }
 
+std::uint32_t request_position(const Held& held, std::uint32_t pod_set, const Amounts& request) {
+  if (held.requests[pod_set]->request == request) return pod_set;
+  auto position = static_cast<std::uint32_t>(held.requests.size() - held.variants.size());
+  for (const std::uint32_t each : held.variants) {
+    if (each == pod_set && held.requests[position]->request == request) break;
+    ++position;
+  }
+  return position;
+}
+
 Seating seat(const Places& places, const Cluster& cluster, const Workload& workload,
-             const Admission& admission,
-             std::span<const std::shared_ptr<const PodRequest>> requests,
-             std::span<const PodRecord* const> pods) {
-  Seater seater(places, cluster, workload, requests);
+             const Admission& admission, const Held& held, std::span<const PodRecord* const> pods) {
+  Seater seater(places, cluster, workload, held.requests);
   for (std::size_t i = 0; i < admission.pod_sets.size(); ++i) {
     const std::size_t pod_set = pod_set_of(workload, admission.pod_sets[i], i);
-    if (pod_set >= requests.size()) continue;
-    seater.add(admission.pod_sets[i], static_cast<std::uint32_t>(pod_set));
+    if (pod_set >= workload.gang.pod_sets.size()) continue;
+    seater.add(admission.pod_sets[i], static_cast<std::uint32_t>(pod_set), held);
   }
   seater.seat_pods(admission, pods);
   return seater.book();

@@ -25,12 +25,10 @@ struct Seating {
   std::vector<Mismatch> mismatches;
 };
 
-/// `requests`: by pod set of the workload. `pods`: the bound pods of the workload that count by
+/// `held` has the requests and their variants. `pods`: the bound pods of the workload that count by
 /// where they run, by name.
 Seating seat(const Places& places, const Cluster& cluster, const Workload& workload,
-             const Admission& admission,
-             std::span<const std::shared_ptr<const PodRequest>> requests,
-             std::span<const PodRecord* const> pods);
+             const Admission& admission, const Held& held, std::span<const PodRecord* const> pods);
 
 /// The strays among `pods` of a workload that holds `held` for `admission`. If each part is on a
 /// host, the strays of one node depend on the pods of that node only.
@@ -42,6 +40,10 @@ std::vector<const PodRecord*> find_strays(const Cluster& cluster, const Held& he
 /// that ran before are in no pod set: they stand for themselves.
 std::vector<const PodRecord*> pods_to_seat(const Workload& workload,
                                            std::span<const PodRecord* const> pods);
+
+/// Returns the position in Held::requests for such a pod of that pod set, or their number if none
+/// matches.
+std::uint32_t request_position(const Held& held, std::uint32_t pod_set, const Amounts& request);
 
 /// The pod set of `workload` that an assignment is about: by name, else by position.
 std::size_t pod_set_of(const Workload& workload, const PodSetAssignment& assignment,

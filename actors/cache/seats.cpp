@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "model/slots.h"
+
 namespace tessera::core {
 namespace {
 
@@ -59,6 +61,9 @@ std::vector<std::uint32_t> Seats::take(std::span<const PodRecord* const> pods) {
       const auto node = cluster_->find_node(pod.node.view());
       if (!node) continue;
       taken[i] = find(*node, exact ? &pod.request : nullptr);
+      // A pod that has outgrown its slot counts by itself until the slot is charged again.
+      if (taken[i] != kNone && pod.charge && exceeds(pod.request, *seats_[taken[i]].request))
+        taken[i] = kNone;
       if (taken[i] != kNone) --seats_[taken[i]].left;
     }
   }

@@ -80,6 +80,7 @@ Cycle::Cycle(std::shared_ptr<const Definitions> definitions, const EngineOptions
       ports_(&ports),
       inputs_(limits.inputs, enough_inputs(limits)),
       gangs_(limits.pods_ready),
+      repairs_(options.profile.replacement_max_wait),
       dues_(options.profile, definitions_->inventory->nodes),
       supposed_time_(options.now),
       pipeline_(ports, limits.in_flight, counters_) {
@@ -426,7 +427,9 @@ void Cycle::ask_repair(GangId id) {
   const bool second_pass =
       gang.queue != Gang::kNoQueue && gang.admission->is_delayed() &&
       open_checks(*gang.workload, *definitions_->queues[gang.queue], *gang.admission).empty();
-  if (second_pass || !asked.hosts.empty()) repairs_.ask(std::move(asked));
+  if (second_pass || !asked.hosts.empty())
+    repairs_.ask(std::move(asked),
+                 gang.admission->has_open_slots() ? INT64_MAX : gang.workload->status.lost_since);
 }
 
 /// If planner and owners disagree by a fault, the same plan would be made and refused for ever.
@@ -677,7 +680,12 @@ void Cycle::take_preemptions(const Plan& plan, CycleRecord& record) {
 
 void Cycle::take_replacements(Plan& plan, CycleRecord& record) {
   for (Replacement& each : plan.replacements) {
+    const bool had_open_slots =
+        each.admission && gangs_.find(each.gang)->admission->has_open_slots();
     if (each.admission) gangs_.replace(each.gang, each.admission);
+    if (had_open_slots) offer_growth(each.gang);
+    if (each.result == Replacement::Result::kFailed && repairs_.is_overdue(each.gang, gangs_.now()))
+      each.evicts = true;
     if (repairs_.note(each, gangs_.now())) record.replacements.push_back(std::move(each));
   }
 }

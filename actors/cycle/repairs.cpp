@@ -7,7 +7,16 @@
 
 namespace tessera::core {
 
-void Repairs::ask(Replace asked) { open_[asked.gang] = {std::move(asked.hosts)}; }
+void Repairs::ask(Replace asked, std::int64_t since) {
+  Open& open = open_[asked.gang];
+  if (!open.hosts.empty()) since = open.since;
+  open = {.hosts = std::move(asked.hosts), .since = since};
+}
+
+std::int64_t Repairs::limit_of(const Open& open) const {
+  if (max_wait_ == 0 || open.hosts.empty() || open.since == INT64_MIN) return INT64_MAX;
+  return topology::saturating_add(open.since, max_wait_);
+}
 
 void Repairs::wake() {
   for (auto& [gang, open] : open_) open.due = true;
@@ -20,6 +29,8 @@ std::vector<Replace> Repairs::take_due(const GangTable& gangs) {
   });
   std::vector<std::pair<QueueOrder, GangId>> order;
   for (auto& [id, open] : open_) {
+    if (open.since == INT64_MIN) open.since = gangs.now();
+    open.due = open.due || limit_of(open) <= gangs.now();
     if (open.not_before > gangs.now() || !std::exchange(open.due, false)) continue;
     const Gang& gang = *gangs.find(id);
     order.push_back({{gang.evicted_at.value_or(gang.workload->created), gang.workload.get()}, id});
@@ -36,7 +47,7 @@ bool Repairs::note(const Replacement& result, std::int64_t now) {
   constexpr std::int64_t kFirstPause = 1'000'000'000, kLongestPause = 30 * kFirstPause;
   constexpr int kMostDoublings = 5;
   if (result.result != Replacement::Result::kFailed || result.evicts) {
-    forget(result.gang);
+    if (!result.admission || !result.admission->has_open_slots()) forget(result.gang);
     return true;
   }
   Open& open = open_.at(result.gang);
@@ -50,6 +61,7 @@ bool Repairs::note(const Replacement& result, std::int64_t now) {
 std::int64_t Repairs::next_deadline(std::int64_t now) const {
   std::int64_t next = INT64_MAX;
   for (const auto& [gang, open] : open_) {
+    if (limit_of(open) > now) next = std::min(next, limit_of(open));
     if (open.due && open.not_before > now) next = std::min(next, open.not_before);
   }
   return next;

@@ -18,8 +18,12 @@ namespace tessera::core {
 
 class Repairs {
  public:
-  /// In place of what the gang asked for before. No hosts: a second pass.
-  void ask(Replace asked);
+  /// `max_wait` is replacement.maxWait.
+  explicit Repairs(std::int64_t max_wait) : max_wait_(max_wait) {}
+
+  /// In place of what the gang asked for before. No hosts: a second pass. `since` is when it began
+  /// to lack hosts, if that was before now. INT64_MAX turns the limit off.
+  void ask(Replace asked, std::int64_t since = INT64_MIN);
   void forget(GangId gang) { open_.erase(gang); }
   bool empty() const { return open_.empty(); }
   /// Something has changed that may help.
@@ -29,6 +33,8 @@ class Repairs {
   std::vector<Replace> take_due(const GangTable& gangs);
   /// Takes the result of a try. False: it is the same failure as before.
   bool note(const Replacement& result, std::int64_t now);
+  /// Returns true if the gang has lacked hosts for as long as it may.
+  bool is_overdue(GangId gang, std::int64_t now) const { return limit_of(open_.at(gang)) <= now; }
   /// INT64_MAX: none.
   std::int64_t next_deadline(std::int64_t now) const;
 
@@ -37,8 +43,11 @@ class Repairs {
     std::vector<Symbol> hosts;
     bool due = true;
     int failures = 0;
-    std::int64_t not_before = INT64_MIN;
+    std::int64_t not_before = INT64_MIN, since = INT64_MIN;
   };
+  std::int64_t limit_of(const Open& open) const;
+
+  std::int64_t max_wait_;
   std::map<GangId, Open> open_;
 };
 

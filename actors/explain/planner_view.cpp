@@ -28,7 +28,7 @@ std::vector<Holding> PlannerView::holdings() const {
   std::sort(by_position.begin(), by_position.end());
   for (const auto& [position, held] : by_position) {
     for (const Held::Pods& part : held->pods) {
-      holdings.push_back({position, part.pod_set, part.cell, part.pods});
+      holdings.push_back({position, held->pod_set_of(part), part.cell, part.pods});
     }
   }
   return holdings;

@@ -188,9 +188,10 @@ void GangTable::admit(const Admitted& admitted) {
 void GangTable::replace(GangId id, std::shared_ptr<const Admission> admission) {
   Entry& entry = *gangs_.find(id);
   Gang& gang = entry.second;
-  if (!std::exchange(gang.admission, std::move(admission))->is_delayed()) return;
+  const auto before = std::exchange(gang.admission, std::move(admission));
+  if (!before->is_delayed() && !before->has_open_slots()) return;
   gang.grows = wants_more(*gang.workload, *gang.admission);
-  if (now_ != INT64_MIN) await_pods(entry, now_);
+  if (now_ != INT64_MIN && before->is_delayed()) await_pods(entry, now_);
 }
 
 LifeStep GangTable::begin_to_shed(GangId id) {

@@ -240,8 +240,11 @@ void Backfill::report(Plan& plan) {
   if (plan.reservations_changed) reported_ = reservations_;
   std::vector<ReservedStart> starts;
   starts.reserve(reservations_.size());
-  for (const Reservation& each : reservations_)
+  for (const Reservation& each : reservations_) {
     starts.push_back({each.holder.item.gang, each.start->end, each.start->is_guess});
+    if (each.start->end <= now_)
+      starts.back().overdue = timeline_.in_the_way(each.start->end, each.start->cells);
+  }
   if (starts != starts_ || is_new_) plan.starts = starts_ = std::move(starts);
   is_new_ = false;
 }

@@ -196,8 +196,11 @@ std::vector<Replacement> PlannerState::book_facts(const PlanRequest& request, Ou
   book_promises(context());
   std::vector<Replacement> replacements;
   for (const Replace& asked : request.replacements) {
-    const Replacement& found = replacements.emplace_back(plan_replacement(context(), asked));
-    if (found.admission) exchange(asked.gang, found.admission);
+    for (bool goes_on = true; goes_on;) {
+      const Replacement& found = replacements.emplace_back(plan_replacement(context(), asked));
+      if (found.admission) exchange(asked.gang, found.admission);
+      goes_on = found.admission && found.admission->has_open_slots();
+    }
   }
   if (outgoing == nullptr) return replacements;
   for (const GangId gang : untold) outgoing->adopt(gang, worlds().current().held().at(gang));

@@ -118,12 +118,19 @@ VictimOracle Preemptor::oracle(const PlanQueue& queue) {
 
 /// Nobody is evicted whole if the surplus pods of gangs are enough.
 Preemption Preemptor::choose(const Demand& demand, const MakeRules& make, bool shrinks) const {
-  for (bool only_surplus = shrinks;; only_surplus = false) {
-    Overlay overlay(books(), demand);
-    const Contest contest = contest_of(overlay, only_surplus);
-    Preemption found = choose(*make(contest), overlay, shrinks);
-    if (!found.victims.empty() || !only_surplus) return found;
+  for (const Protection overrides : {Protection::kNone, Protection::kLastResort}) {
+    if (overrides == Protection::kLastResort && !context_.worlds->holders().any_is_last_resort())
+      break;
+    for (const bool only_surplus : {true, false}) {
+      if (only_surplus && !shrinks) continue;
+      Overlay overlay(books(), demand);
+      Contest contest = contest_of(overlay, only_surplus);
+      contest.overrides = overrides;
+      Preemption found = choose(*make(contest), overlay, shrinks);
+      if (!found.victims.empty()) return found;
+    }
   }
+  return {};
 }
 
 Preemption Preemptor::choose(Rules& rules, Overlay& overlay, bool shrinks) const {
@@ -250,7 +257,8 @@ const std::set<GangId>& Preemptor::claimed() {
   claimed_.emplace();
   for (auto each = state.evicting.begin(); !names.empty() && each != state.evicting.end(); ++each) {
     const auto live = context_.worlds->live().find(each->first);
-    if (live != context_.worlds->live().end() && names.contains(live->second.workload->key()))
+    if (live != context_.worlds->live().end() && names.contains(live->second.workload->key()) &&
+        live->second.workload->status.protection != Protection::kFull)
       claimed_->insert(each->first);
   }
   return *claimed_;

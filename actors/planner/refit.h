@@ -26,12 +26,19 @@ class Refit {
   /// Opens further ranks behind those of a pod set.
   void add(std::size_t pod_set, std::int64_t pods, const PodSetFlavors& flavors);
 
+  /// Replaces the ranks of a pod set that has a flavor.
+  void set_ranks(std::size_t pod_set, solver::Ranks ranks) {
+    ranks_[pod_set] = std::move(ranks);
+    unknown_[pod_set] = hidden_[pod_set] = std::nullopt;
+  }
+
   /// By pod set of the workload.
   const std::vector<solver::Ranks>& ranks() const { return ranks_; }
   const FlavorChoice& choice() const { return choice_; }
   const topology::DomainTree& tree(std::size_t pod_set) const {
     return targets_[pod_set].view->tree();
   }
+  std::optional<topology::DomainId> rack_of(const topology::DomainTree& tree, Symbol host) const;
   /// True if kept pods are on a domain that takes no pods.
   bool is_stale() const {
     return std::any_of(hidden_.begin(), hidden_.end(),
@@ -48,7 +55,6 @@ class Refit {
  private:
   void take(std::size_t pod_set, const PodSetAssignment& held, std::span<const Symbol> lost);
   void use(std::size_t pod_set, FlavorId flavor, bool open);
-  std::optional<topology::DomainId> rack_of(const topology::DomainTree& tree, Symbol host) const;
   std::optional<solver::Answer> search_flat(std::span<const std::int64_t> counts);
   std::optional<solver::Answer> search_one(std::size_t pod_set);
   solver::Answer search_tree(const solver::Gang& tree);

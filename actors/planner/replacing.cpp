@@ -6,6 +6,7 @@
 #include "actors/cache/seating.h"
 #include "actors/planner/as_planned.h"
 #include "actors/planner/refit.h"
+#include "actors/planner/slot_moves.h"
 #include "model/broken_hosts.h"
 #include "topology/closed_cells.h"
 
@@ -193,12 +194,47 @@ void search_replacement(const PlanContext& context, const Admitted& held, const 
       context.planner->rejection_of(std::get<solver::Refusal>(std::move(answer)), refit.choice());
 }
 
+/// Moves the open slots of the first round that succeeds. Whoever opened them decides what follows
+/// a failure.
+void move_slots(const PlanContext& context, const Admitted& held, Replacement& out) {
+  const auto& queues = context.definitions->directory.queues();
+  const auto queue = queues.find(held.admission->cluster_queue);
+  std::optional<AsPlanned> planned;
+  if (queue != queues.end()) planned.emplace(*held.workload, queue->second, context);
+  const ReplacementRoom room(context, held, {});
+  out.result = Replacement::Result::kFailed;
+  std::vector<Symbol> lost = out.hosts;
+  std::erase_if(lost, [&](Symbol host) {
+    const auto node = node_of_host(context, host);
+    return node && context.worlds->nodes()[topology::index(*node)].usable();
+  });
+  const bool too_many =
+      lost.size() > 1 && context.options->profile.replaced_nodes == config::ReplacedNodes::kFirst;
+  for (std::size_t round = 0;; ++round) {
+    SlotMoves moves(planned ? **planned : *held.workload, *held.admission, round);
+    if (moves.empty()) return;
+    out.rejection = moves.charge(context, planned ? queue->second : PlanQueue());
+    if (out.rejection) continue;
+    Refit refit(context, moves.workload(), *held.admission);
+    moves.open_ranks(refit);
+    solver::Answer answer = too_many ? stale_refusal(0, lost[1]) : refit.search();
+    if (auto* placement = std::get_if<solver::Placement>(&answer))
+      return moves.take(refit, std::move(*placement), out);
+    out.rejection =
+        context.planner->rejection_of(std::get<solver::Refusal>(std::move(answer)), refit.choice());
+  }
+}
+
 }  // namespace
 
 Replacement plan_replacement(const PlanContext& context, const Replace& asked) {
   const Admitted& held = context.worlds->live().at(asked.gang);
   Replacement out{asked.gang};
   out.hosts = hosts_held(*held.admission, asked.hosts);
+  if (held.admission->has_open_slots()) {
+    move_slots(context, held, out);
+    return out;
+  }
   // Nothing makes a single pod anew, so another node would stay empty.
   const bool one_pod = held.workload->origin.kind == "Pod" && !held.workload->of_pod_group;
   if (held.admission->is_delayed() || (!out.hosts.empty() && !one_pod))

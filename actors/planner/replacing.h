@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // plan_replacement(): gives an admitted gang other hosts for its lost pods, or its first hosts if
-// its topology was delayed. It needs no quota and evicts nobody else.
+// its topology was delayed. It evicts nobody else, and needs quota only for an open slot that wants
+// more than it was charged.
 //
 // Called by PlannerState before it plans the windows. Leaves the books as they were.
 #pragma once

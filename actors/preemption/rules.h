@@ -25,6 +25,7 @@ struct Contest {
   bool by_room = false;
   std::int64_t now = INT64_MIN;
   bool only_surplus = false;  // a candidate stands for its pods beyond its minimum
+  Protection overrides = Protection::kLastResort;  // A gang with more protection is no candidate.
 };
 
 class Rules {

@@ -2,8 +2,8 @@
 #include "app/client/live_cluster.h"
 
 #include "app/console/command_error.h"
-#include "server/kubernetes/cluster_dump.h"
-#include "server/kubernetes/resource.h"
+#include "server/kubernetes/ports/resource.h"
+#include "server/kubernetes/reading/cluster_dump.h"
 
 namespace tessera::app {
 

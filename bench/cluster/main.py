@@ -6,6 +6,7 @@ It imports the harness of the cluster tests, so run it with PYTHONPATH=tests/clu
 
 import argparse
 
+from event import event
 from harness.control_plane import control_plane
 from harness.programs import tessera_binary
 from latency import latency
@@ -13,7 +14,7 @@ from rates import bind, gate
 from stage import Stage
 from start import start
 
-ROWS = {"bind": bind, "gate": gate, "latency": latency, "start": start}
+ROWS = {"bind": bind, "gate": gate, "latency": latency, "event": event, "start": start}
 
 
 def main() -> None:

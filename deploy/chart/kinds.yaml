@@ -3,7 +3,7 @@
 
 # Tessera lists and watches these.
 read:
-  "": [limitranges, namespaces, nodes, persistentvolumeclaims, pods]
+  "": [limitranges, namespaces, nodes, persistentvolumeclaims, persistentvolumes, pods]
   amlarc.azureml.com: [amljobs]
   apiextensions.k8s.io: [customresourcedefinitions]
   apps: [deployments, replicasets, statefulsets]
@@ -22,6 +22,7 @@ read:
   leaderworkerset.x-k8s.io: [leaderworkersets]
   node.k8s.io: [runtimeclasses]
   nvidia.com: [dynamographdeployments]
+  policy: [poddisruptionbudgets]
   ray.io: [rayclusters, rayjobs, rayservices]
   resource.k8s.io: [resourceclaims, resourceclaimtemplates, resourceslices]
   resource.nvidia.com: [computedomains]
@@ -34,6 +35,7 @@ read:
   scheduling.x-k8s.io: [podgroups]
   serving.knative.dev: [configurations, revisions, services]
   sparkoperator.k8s.io: [sparkapplications]
+  storage.k8s.io: [storageclasses]
   tessera.dev: [gangs]
   topology.volcano.sh: [hypernodes]
   trainer.kubeflow.org: [clustertrainingruntimes, trainingruntimes, trainjobs]

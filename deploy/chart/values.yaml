@@ -23,6 +23,10 @@ config:
   kubernetes:
     schedulerName: tessera
 
+# A batch job whose pods are not ready this long after its admission is evicted and queued again.
+# Set it to "" to wait for ever. It has no effect if you set config.waitForPodsReady.
+podsReadyTimeout: 30m
+
 # File names and their text: queues, flavors, topologies, priority classes and ResourceInterfaces.
 # Objects in the cluster win over these. Example: --set-file 'queueFiles.queues\.yaml=queues.yaml'
 queueFiles: {}

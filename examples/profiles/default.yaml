@@ -27,6 +27,7 @@ profiles:
     nodes: All                      # All | First: any number, or one by Kueue's rules
     prefer: Same                    # Same | Any: the rack of the lost node first, or the best fit
     onFailure: Wait                 # Wait | Evict
+    maxWait: 10m                    # the limit of Wait; 0s means no limit
   preemption:                       # where the queues' policies allow it
     victims: Fewest                 # Fewest | Kueue
     hold: true                      # true: room is held for a preemptor until its victims are gone

@@ -27,6 +27,7 @@ profiles:
     nodes: First                    # All | First: any number, or one by Kueue's rules
     prefer: Any                     # Same | Any: the rack of the lost node first, or the best fit
     onFailure: Evict                # Wait | Evict
+    maxWait: 10m                    # the limit of Wait; 0s means no limit
   preemption:                       # where the queues' policies allow it
     victims: Kueue                  # Fewest | Kueue
     hold: false                     # true: room is held for a preemptor until its victims are gone

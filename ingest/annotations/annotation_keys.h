@@ -47,6 +47,9 @@ inline constexpr std::string_view kLwsSubgroupType =
 /// says why the object cannot start.
 inline constexpr std::string_view kScheduled = "tessera.dev/scheduled";
 inline constexpr std::string_view kRefused = "tessera.dev/refused";
+/// A released pod is charged to this queue and these flavors, written as "cpu=a,memory=a".
+inline constexpr std::string_view kClusterQueue = "tessera.dev/cluster-queue",
+                                  kFlavors = "tessera.dev/flavors";
 }  // namespace annotation
 
 /// Tessera's own scheduling gate, which holds back no gang.

@@ -8,6 +8,7 @@
 #include "ingest/kinds/registry.h"
 #include "ingest/link/caps.h"
 #include "ingest/link/claims.h"
+#include "ingest/link/managed_gangs.h"
 #include "ingest/link/node_check.h"
 #include "ingest/link/settle_requests.h"
 #include "ingest/link/topologies.h"
@@ -19,14 +20,6 @@ namespace {
 template <class T>
 void sort_by_name(std::vector<T>& records) {
   std::sort(records.begin(), records.end(), [](const T& a, const T& b) { return a.name < b.name; });
-}
-
-/// In a cluster, pods cannot start before the objects of their claims exist, and only these say
-/// which nodes will do.
-void wait_for_claims(core::Workload& workload) {
-  const std::string_view missing = ingest::missing_claim(workload);
-  if (!missing.empty() && workload.held_by.empty())
-    workload.held_by = std::string(missing) + ", which does not exist yet";
 }
 
 }  // namespace
@@ -74,9 +67,7 @@ ingest::LinkedWorkloads Batch::link(ingest::Keep keep) {
   if (linked.grouping) settle_requests(context_, *linked.grouping);
   if (keep < ingest::Keep::kEverything)
     settle_requests(context_, settings_, context_.inventory.workloads);
-  for (std::size_t i = 0; i < linked.marks.size(); ++i) {
-    if (linked.marks[i].managed) wait_for_claims(context_.inventory.workloads[i]);
-  }
+  settle_managed_gangs(context_, settings_, linked);
   return linked;
 }
 

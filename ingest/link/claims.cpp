@@ -179,6 +179,14 @@ bool count_needs(const ReadContext& context, const config::Settings& settings,
   return true;
 }
 
+topology::Amounts request_of_needs(const ReadContext& context, const config::Settings& settings,
+                                   const core::Workload& workload, const PodNeeds& needs,
+                                   std::int64_t pods) {
+  if (needs.empty() || !settings.profile_for(workload.queue, workload.origin.kind).pod_constraints)
+    return {};
+  return counted_needs(context, settings.resources, workload.namespace_name, needs, pods).request;
+}
+
 std::string_view missing_claim(const core::Workload& workload) {
   for (const std::string_view phrase : workload.not_honoured) {
     if (phrase.starts_with(kClaimsOf) && phrase.ends_with(kLacksClaim))

@@ -30,6 +30,11 @@ void count_needs_of_pods(ReadContext& context, const config::Settings& settings)
 bool count_needs(const ReadContext& context, const config::Settings& settings,
                  core::Workload& workload);
 
+/// Returns what the needs of one pod of the workload add to its request.
+topology::Amounts request_of_needs(const ReadContext& context, const config::Settings& settings,
+                                   const core::Workload& workload, const PodNeeds& needs,
+                                   std::int64_t pods);
+
 /// The first object that a claim of the workload names and that is missing, such as
 /// "ResourceClaimTemplate gpus". Empty: none.
 std::string_view missing_claim(const core::Workload& workload);

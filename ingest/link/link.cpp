@@ -34,14 +34,14 @@ struct Linked {
   bool of_pods = false;      // its pod sets are the given pods that wait
   std::size_t position = 0;  // in the result
   JobMarks marks = {};
-  bool released = false;    // a managed pod of it has a node
+  bool released = false;    // a pod of it has a node, and does not terminate
   bool left_alone = false;  // it is suspended, and not for Tessera to resume
 };
 
 void take_refusal(const ObjectHeader& header, core::Workload& workload) {
   const std::string_view why = header.annotation(annotation::kRefused);
   if (!why.empty() && workload.invalid.empty())
-    workload.invalid.push_back({ErrorCode::kInvalidInput, std::string(why)});
+    workload.invalid.push_back({ErrorCode::kConflict, std::string(why)});
 }
 
 void take_marks(const GangDraft& gang, Linked& linked) {
@@ -240,7 +240,7 @@ void Linker::add_gang(GangDraft& gang) {
   }
   for (const GangMember& each : gang.members) {
     members_[position(*each.pod)] = {at, own && each.leaf != nullptr};
-    if (each.pod->managed && each.leaf != nullptr) {
+    if ((each.pod->managed || linked.marks.managed) && each.leaf != nullptr) {
       Member& member = members_[position(*each.pod)];
       std::tie(member.pod_set, member.rank) = seat_of(*gang.shape, each, linked.workload);
     }
@@ -262,7 +262,6 @@ void Linker::add_managed_pod(std::size_t at, std::size_t owner) {
   Linked& linked = linked_[owner];
   managed_.emplace_back(at, owner);
   linked.marks.managed = true;
-  linked.released = linked.released || !pod.record.node.empty();
   if (pod.header.deleted) return;
   take_refusal(pod.header, linked.workload);
   if (pod.has_other_gate() && linked.workload.held_by.empty())
@@ -289,6 +288,8 @@ void Linker::add_pod(std::size_t at) {
   pod_owners_.push_back(owner);
   if (owner) {
     Linked& linked = linked_[*owner];
+    linked.released = linked.released || !pod.header.deleted;
+    if (linked.marks.managed && !pod.managed) managed_.emplace_back(at, *owner);
     // A pod that is going away is no member any more: no admission stands for it.
     const bool member = !pod.header.deleted && (pod_groups_.in_leaf(at) || members_[at].in_leaf);
     if (linked.of_pods && linked.workload.gang.is_tree() && !member) pod_owners_.back().reset();
@@ -450,6 +451,9 @@ LinkedWorkloads Linker::link(const config::KindSettings& settings) {
                             context_.inventory.workloads[linked_[owner].position].key(),
                             member.of ? member.pod_set : std::string(pod.label(kLeafLabel)),
                             member.rank});
+    const PodObject& own = context_.pods[at];
+    result.seated.push_back({linked_[owner].position, own.managed ? own.asked : nullptr, own.in_use,
+                             pod.deleted, linked_[owner].of_pods});
   }
   if (keep_ != Keep::kNothing) keep_grouping(*(result.grouping = grouping));
   context_.jobs.clear();

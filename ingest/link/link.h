@@ -25,6 +25,15 @@ struct JobMarks {
   bool managed = false;                    // Tessera schedules it in a Kubernetes cluster
 };
 
+/// What the pod of a seat asks for, before its claims are counted.
+struct SeatedPod {
+  std::size_t workload = 0;
+  std::shared_ptr<const PodSetReading>
+      asked;  // It is null for a pod that Tessera does not schedule.
+  topology::Amounts in_use;
+  bool terminating = false, has_own_pod_set = false;
+};
+
 /// Positions in inventory.workloads, ascending.
 struct LinkedWorkloads {
   std::vector<std::size_t>
@@ -34,8 +43,9 @@ struct LinkedWorkloads {
   std::vector<std::size_t> settled_request;  // the other workloads of -f
   std::shared_ptr<Grouping> grouping;        // null with Keep::kNothing
   std::vector<JobMarks> marks;               // of each workload
-  std::vector<core::GangSeat> seats;         // of the pods that are managed
+  std::vector<core::GangSeat> seats;         // of the pods of managed gangs
   bool has_pods = false;                     // in any phase
+  std::vector<SeatedPod> seated = {};        // There is one for each seat.
 };
 
 /// Fills inventory.workloads and inventory.pods, sorted; empties jobs, workload_objects and pods.

@@ -27,6 +27,20 @@ std::shared_ptr<const PodSetReading> read_asked(ReadContext& context, const Obje
                                                  : nullptr;
 }
 
+/// Linking adds the amounts.
+std::shared_ptr<const core::PodCharge> read_charge(const ObjectHeader& header) {
+  core::PodCharge charge{std::string(header.annotation(annotation::kClusterQueue))};
+  if (charge.cluster_queue.empty()) return nullptr;
+  for (std::string_view rest = header.annotation(annotation::kFlavors); !rest.empty();) {
+    const std::string_view pair = rest.substr(0, rest.find(','));
+    rest.remove_prefix(std::min(rest.size(), pair.size() + 1));
+    if (const std::size_t at = pair.find('='); at != std::string_view::npos)
+      charge.flavors.set(topology::Symbol(pair.substr(0, at)),
+                         topology::Symbol(pair.substr(at + 1)));
+  }
+  return std::make_shared<core::PodCharge>(std::move(charge));
+}
+
 /// Of a bound pod. Null if it holds no claim and no lock.
 std::shared_ptr<const PodNeeds> read_held_needs(ReadContext& context, const ObjectHeader& header,
                                                 reader::Value root) {
@@ -78,6 +92,7 @@ void read_pod(ReadContext& context, const ObjectHeader& header, reader::Value ro
       if (auto used = request_in_use(root); used != pod.record.request)
         pod.in_use = std::move(used);
     }
+    if (pod.managed) pod.record.charge = read_charge(header);
     if (!pod.ended) pod.needs = read_held_needs(context, header, root);
   } else if (header.faulty) {
     return;

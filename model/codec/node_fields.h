@@ -98,7 +98,14 @@ inline constexpr auto kFields<topology::TopologySpec> = fields<topology::Topolog
     field("unlabelled", &topology::TopologySpec::unlabelled));
 
 template <>
+inline constexpr auto kFields<PodCharge> = fields<PodCharge>(field("clusterQueue",
+                                                                   &PodCharge::cluster_queue),
+                                                             field("flavors", &PodCharge::flavors),
+                                                             field("quota", &PodCharge::quota));
+
+template <>
 inline constexpr auto kFields<PodRecord> = fields<PodRecord>(
+    field("charge", &PodRecord::charge),
     field("exclusiveInAllNamespaces", &PodRecord::exclusive_in_all_namespaces),
     field("exclusiveLabel", &PodRecord::exclusive_label), field("kaiQueue", &PodRecord::kai_queue),
     field("name", &PodRecord::name), field("namespace", &PodRecord::namespace_name),

@@ -153,6 +153,7 @@ template <class T>
 bool read_value(std::string_view& text, T& out) {
   return CanonicalReader(text).read(out);
 }
+template bool read_value(std::string_view&, AdmittedTerms&);
 template bool read_value(std::string_view&, GangOrder&);
 template bool read_value(std::string_view&, StoredObject&);
 template bool read_value(std::string_view&, WorkloadState&);

@@ -39,16 +39,34 @@ inline constexpr auto kFields<PreemptedBy> = fields<PreemptedBy>(
     field("workload", &PreemptedBy::workload));
 
 template <>
+inline constexpr auto kFields<FinishedPods> = fields<FinishedPods>(
+    field("count", &FinishedPods::count), field("podSet", &FinishedPods::pod_set),
+    field("ranks", &FinishedPods::ranks));
+
+template <>
+inline constexpr auto kFields<GangFacts> =
+    fields<GangFacts>(field("finished", &GangFacts::finished), field("heldBy", &GangFacts::held_by),
+                      field("protection", &GangFacts::protection));
+
+template <>
+inline constexpr auto kFields<AdmittedTerms> = fields<AdmittedTerms>(
+    field("levels", &AdmittedTerms::levels), field("priority", &AdmittedTerms::priority),
+    field("priorityClass", &AdmittedTerms::priority_class), field("queue", &AdmittedTerms::queue),
+    field("queueIsKai", &AdmittedTerms::queue_is_kai));
+
+template <>
 inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
     field("admission", &WorkloadState::admission), field("admissions", &WorkloadState::admissions),
     field("avoid", &WorkloadState::avoid), field("broken", &WorkloadState::broken),
     field("checks", &WorkloadState::checks), field("clusterQueue", &WorkloadState::cluster_queue),
     field("deactivated", &WorkloadState::deactivated), field("edits", &WorkloadState::edits),
     field("evicting", &WorkloadState::evicting), field("eviction", &WorkloadState::eviction),
-    field("expired", &WorkloadState::expired), field("generation", &WorkloadState::generation, 1),
-    field("given", &WorkloadState::given), field("managed", &WorkloadState::managed),
-    field("message", &WorkloadState::message), field("moves", &WorkloadState::moves),
-    field("ofPods", &WorkloadState::of_pods), field("preempted", &WorkloadState::preempted),
+    field("expired", &WorkloadState::expired), field("facts", &WorkloadState::facts),
+    field("generation", &WorkloadState::generation, 1), field("given", &WorkloadState::given),
+    field("lostSince", &WorkloadState::lost_since, INT64_MIN),
+    field("managed", &WorkloadState::managed), field("message", &WorkloadState::message),
+    field("moves", &WorkloadState::moves), field("ofPods", &WorkloadState::of_pods),
+    field("overdue", &WorkloadState::overdue), field("preempted", &WorkloadState::preempted),
     field("promise", &WorkloadState::promise),
     field("queuedAt", &WorkloadState::queued_at, INT64_MIN),
     field("readyWithdrawn", &WorkloadState::ready_withdrawn),
@@ -63,18 +81,20 @@ inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
     field("unreadySince", &WorkloadState::unready_since, INT64_MIN),
     field("version", &WorkloadState::version), field("workload", &WorkloadState::workload));
 template <>
-inline constexpr std::array<std::string_view, 6> kNames<GangOrder::What> = {
-    "Adopt", "Evict", "Stopped", "Activate", "Deactivate", "AvoidNothing"};
-static_assert(kNames<GangOrder::What>.size() == values_up_to(GangOrder::What::kAvoidNothing));
+inline constexpr std::array<std::string_view, 10> kNames<GangOrder::What> = {
+    "Adopt",        "Evict",  "Stopped", "Activate", "Deactivate",
+    "AvoidNothing", "Report", "Revise",  "Cancel",   "Started"};
+static_assert(kNames<GangOrder::What>.size() == values_up_to(GangOrder::What::kStarted));
 template <>
 inline constexpr auto kFields<GangOrder> = fields<GangOrder>(
     field("active", &GangOrder::active, true), field("admission", &GangOrder::admission),
     field("admissions", &GangOrder::admissions),
     field("admittedAt", &GangOrder::admitted_at, INT64_MIN), field("avoid", &GangOrder::avoid),
-    field("evicting", &GangOrder::evicting), field("promise", &GangOrder::promise),
-    field("reason", &GangOrder::reason), field("requeueAt", &GangOrder::requeue_at, INT64_MIN),
-    field("requeues", &GangOrder::requeues), field("shed", &GangOrder::shed),
-    field("started", &GangOrder::started), field("uid", &GangOrder::uid),
+    field("evicting", &GangOrder::evicting), field("facts", &GangOrder::facts),
+    field("promise", &GangOrder::promise), field("reason", &GangOrder::reason),
+    field("requeueAt", &GangOrder::requeue_at, INT64_MIN), field("requeues", &GangOrder::requeues),
+    field("shed", &GangOrder::shed), field("started", &GangOrder::started),
+    field("terms", &GangOrder::terms), field("uid", &GangOrder::uid),
     field("what", &GangOrder::what), field("workload", &GangOrder::workload));
 template <>
 inline constexpr auto kFields<StoredObject> = fields<StoredObject>(

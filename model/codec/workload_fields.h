@@ -102,11 +102,27 @@ inline constexpr auto kFields<solver::Gang> = fields<solver::Gang>(
     field("groups", &solver::Gang::groups), field("podSets", &solver::Gang::pod_sets));
 
 template <>
+inline constexpr auto kFields<PodShape> = fields<PodShape>(field("filter", &PodShape::filter),
+                                                           field("quota", &PodShape::quota),
+                                                           field("request", &PodShape::request));
+
+template <>
+inline constexpr auto kFields<SlotRun> = fields<SlotRun>(field("charged", &SlotRun::charged),
+                                                         field("count", &SlotRun::count),
+                                                         field("rank", &SlotRun::rank),
+                                                         field("wanted", &SlotRun::wanted));
+
+template <>
+inline constexpr std::array<std::string_view, 3> kNames<Protection> = {"None", "LastResort",
+                                                                       "Full"};
+static_assert(kNames<Protection>.size() == values_up_to(Protection::kFull));
+
+template <>
 inline constexpr auto kFields<PodSetAssignment> = fields<PodSetAssignment>(
     field("count", &PodSetAssignment::count), field("delayed", &PodSetAssignment::delayed),
     field("domains", &PodSetAssignment::domains), field("flavors", &PodSetAssignment::flavors),
     field("levels", &PodSetAssignment::levels), field("name", &PodSetAssignment::name),
-    field("usage", &PodSetAssignment::usage));
+    field("slots", &PodSetAssignment::slots), field("usage", &PodSetAssignment::usage));
 
 template <>
 inline constexpr auto kFields<Admission> = fields<Admission>(
@@ -133,8 +149,10 @@ inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
     field("admittedAt", &WorkloadStatus::admitted_at, INT64_MIN),
     field("backsOff", &WorkloadStatus::backs_off), field("checks", &WorkloadStatus::checks),
     field("conditions", &WorkloadStatus::conditions), field("evicted", &WorkloadStatus::evicted),
-    field("finished", &WorkloadStatus::finished), field("podsReady", &WorkloadStatus::pods_ready),
-    field("promise", &WorkloadStatus::promise),
+    field("finished", &WorkloadStatus::finished),
+    field("lostSince", &WorkloadStatus::lost_since, INT64_MIN),
+    field("podsReady", &WorkloadStatus::pods_ready), field("promise", &WorkloadStatus::promise),
+    field("protection", &WorkloadStatus::protection),
     field("quotaReserved", &WorkloadStatus::quota_reserved),
     field("reclaimable", &WorkloadStatus::reclaimable),
     field("replacesPods", &WorkloadStatus::replaces_pods),

@@ -59,7 +59,8 @@ Fixed changes_of_fixed(live::ObjectStore& objects, const live::Object& before,
   std::map<std::string, std::string> held;  // keys by identity
   for (std::string& key : objects.gangs().of_source(before.key())) {
     const live::GangPtr gang = objects.gangs().find(key);
-    if (gang->admission && !gang->evicting)
+    // In a cluster, the slots of a gang follow every change of its objects.
+    if (gang->admission && !gang->evicting && !gang->managed)
       held[live::identity_of(*gang->workload, gang->stored)] = std::move(key);
   }
   if (held.empty()) return out;
@@ -73,7 +74,7 @@ Fixed changes_of_fixed(live::ObjectStore& objects, const live::Object& before,
     const std::string field = live::fixed_field_that_differs(asked[identity], each.workload);
     if (field.empty()) continue;
     const live::GangPtr gang = objects.gangs().find(held[identity]);
-    if ((gang->managed || asked[identity].elastic) && !gang->theirs &&
+    if (asked[identity].elastic && !gang->theirs &&
         core::differs_only_in_size(asked[identity], each.workload) &&
         !live::is_made_of_pods(each.workload)) {
       out.resizes = true;

@@ -3,10 +3,10 @@
 
 #include <mutex>
 
-#include "server/kubernetes/actors.h"
-#include "server/kubernetes/api_server.h"
 #include "server/kubernetes/connector.h"
-#include "server/kubernetes/resource.h"
+#include "server/kubernetes/ports/actors.h"
+#include "server/kubernetes/ports/api_server.h"
+#include "server/kubernetes/ports/resource.h"
 #include "server/service/log.h"
 #include "server/service/service.h"
 

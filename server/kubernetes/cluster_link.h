@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "config/server_settings.h"
-#include "server/kubernetes/kubeconfig.h"
-#include "server/kubernetes/replica_status.h"
+#include "server/kubernetes/leading/replica_status.h"
+#include "server/kubernetes/ports/kubeconfig.h"
 #include "server/objects/object.h"
 #include "server/service/liveness.h"
 

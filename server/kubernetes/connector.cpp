@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "ingest/annotations/annotation_keys.h"
-#include "server/kubernetes/gang_actors.h"
-#include "server/kubernetes/takeover.h"
+#include "server/kubernetes/acting/gang_actors.h"
+#include "server/kubernetes/acting/takeover.h"
 #include "server/service/log.h"
 
 namespace tessera::kubernetes {
@@ -27,18 +27,24 @@ class Connector::State : public Mirror::Listener {
   State(Ports ports, config::ServerSettings settings)
       : ports_(ports), settings_(std::move(settings)) {}
 
-  void on_change(const std::string& uid) override { gangs_.wake(uid); }
+  void on_change(const std::string& uid, bool progress) override { gangs_.wake(uid, progress); }
+  void on_pod(const Pod& pod) override { gangs_.note_pod(pod); }
+  void on_budget(const std::string& namespace_name) override {
+    gangs_.wake_namespace(namespace_name);
+  }
   void on_record(const Name& name) override {
     stand_ins_.follow(name, term_);
     gangs_.wake_record(name);
   }
-  void on_node_lost() override { gangs_.check_nodes(); }
+  void on_node(topology::Symbol host) override { gangs_.note_node(host); }
   void on_room() override { gangs_.wake_blocked(); }
   void on_kinds() override {
     kinds_changed_ = true;
     actor_->post([this] { advance(); });
   }
-  void on_stale_pod(const Name& name) override { read_pod_again(name, {}); }
+  void on_stale(const Resource& resource, const Name& name) override {
+    refresh(resource, name, {});
+  }
 
  private:
   enum class Phase : std::uint8_t { kStandby, kWon, kListing, kListed, kAdopting, kLeading };
@@ -54,8 +60,25 @@ class Connector::State : public Mirror::Listener {
   }
 
   void follow(const server::Basis& basis) {
-    gangs_.set_definitions(basis.definitions);
-    mirror_.configure(basis.settings);
+    gangs_.configure(basis);
+    if (mirror_.configure(basis)) gangs_.wake_namespace("");
+    definitions_ = basis.definitions;
+    had_queues_ = had_queues_ || (ready_ && definitions_->has_queues);
+  }
+
+  /// Queues that are deleted are usually about to be applied again, so quota stays on. A new
+  /// process learns that there were queues from the flavors and the Gangs.
+  server::Visibility visibility() {
+    const auto& records = mirror_.records();
+    if (phase_ == Phase::kAdopting && definitions_->has_flavors)
+      had_queues_ =
+          had_queues_ || std::any_of(records.begin(), records.end(), [](const auto& each) {
+            return each.second.reason.starts_with("Quota") ||
+                   each.second.reason.starts_with("Queue");
+          });
+    server::Visibility out = sources_.visibility();
+    out.expects_queues = had_queues_;
+    return out;
   }
 
   /// Any thread may call.
@@ -81,10 +104,11 @@ class Connector::State : public Mirror::Listener {
     for (const auto& [kind, failure] : before) {
       if (!names.contains(kind)) write_log(LogLevel::kInfo, kind + " are no longer unavailable");
     }
+    mirror_.set_unreadable(names);
     ports_.metrics.set_sources(sources_.ages(), std::move(names));
     // A kind that has just been discovered counts as unreadable until its objects are known.
-    if (phase_ == Phase::kLeading && sources_.loaded() && sources_.visibility() != visibility_)
-      feed_.order({}, visibility_ = sources_.visibility(), [] {});
+    if (phase_ == Phase::kLeading && sources_.loaded() && visibility() != visibility_)
+      feed_.order({}, visibility_ = visibility(), [] {});
   }
 
   /// Takes the next step of the start or of a takeover, if all that was asked for is loaded.
@@ -107,6 +131,7 @@ class Connector::State : public Mirror::Listener {
       return sources_.list_members();
     }
     if (!ready_.exchange(true)) write_log(LogLevel::kInfo, "the cluster is loaded");
+    had_queues_ = had_queues_ || definitions_->has_queues;
     if (phase_ == Phase::kListing) {
       phase_ = Phase::kListed;
       sources_.drop_unlisted_members();
@@ -115,7 +140,7 @@ class Connector::State : public Mirror::Listener {
     if (phase_ != Phase::kListed) return;
     phase_ = Phase::kAdopting;
     stand_ins_.add(gangs_.all(), sources_.unavailable());
-    feed_.order(adoptions(mirror_, gangs_.all()), visibility_ = sources_.visibility(), [this] {
+    feed_.order(adoptions(mirror_, gangs_.all()), visibility_ = visibility(), [this] {
       phase_ = Phase::kLeading;
       gangs_.lead(term_);
       send_events();
@@ -158,17 +183,20 @@ class Connector::State : public Mirror::Listener {
         seconds % (sources_.has_skipped_groups() ? kBetweenSweeps : kBetweenDiscoveries) == 0)
       sources_.refresh();
     check_sources();
+    mirror_.check_terminating();
+    stand_ins_.sweep();
+    if (seconds % kBetweenDiscoveries == 0) mirror_.refresh_constraints();
     if (seconds % kBetweenSweeps == 0 && phase_ == Phase::kLeading) report_seatless();
     actor_->post_after(kSecond, [this, seconds] { tick(seconds + 1); });
   }
 
-  void read_pod_again(const Name& name, Backoff backoff) {
-    read_again(ports_.api, sources_, actor_, pod_resource(), name,
-               [this, name, backoff](const Answer& answer) mutable {
+  void refresh(const Resource& resource, const Name& name, Backoff backoff) {
+    read_again(ports_.api, sources_, actor_, resource, name,
+               [this, resource, name, backoff](const Answer& answer) mutable {
                  if (answer.ok() || answer.code == 404) return;
                  const std::int64_t pause = backoff.next(ports_.runtime, answer);
-                 actor_->post_after(pause,
-                                    [this, name, backoff] { read_pod_again(name, backoff); });
+                 actor_->post_after(
+                     pause, [this, resource, name, backoff] { refresh(resource, name, backoff); });
                });
   }
 
@@ -191,8 +219,8 @@ class Connector::State : public Mirror::Listener {
 
   void report_seatless() {
     std::unordered_set<std::string> known;
-    for (const auto& [key, pod] : mirror_.seatless()) {
-      if (ports_.runtime.now() - pod->since < 10 * kSecond) continue;
+    for (const auto& [key, pod] : mirror_.waiting()) {
+      if (!pod->gang.empty() || ports_.runtime.now() - pod->since < 10 * kSecond) continue;
       known.insert(pod->uid);
       if (seatless_.contains(pod->uid)) continue;
       events_.add({pod->name.namespace_name,
@@ -243,6 +271,8 @@ class Connector::State : public Mirror::Listener {
   std::map<std::string, std::string> unavailable_;  // as of the last check
   server::Visibility visibility_;                   // as the scheduler knows it
   std::unordered_set<std::string> seatless_;        // uids of pods that have got their Event
+  std::shared_ptr<const core::Inventory> definitions_ = std::make_shared<core::Inventory>();
+  bool had_queues_ = false;
   Phase phase_ = Phase::kStandby;
   std::int64_t term_ = 0;
   bool kinds_changed_ = true, rediscover_ = false, relists_ = false, knew_interfaces_ = false;

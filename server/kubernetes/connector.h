@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "config/server_settings.h"
-#include "server/kubernetes/api_client.h"
-#include "server/kubernetes/replica_status.h"
-#include "server/kubernetes/scheduler_port.h"
+#include "server/kubernetes/leading/replica_status.h"
+#include "server/kubernetes/ports/api_client.h"
+#include "server/kubernetes/ports/scheduler_port.h"
 #include "server/service/metrics.h"
 
 namespace tessera::kubernetes {

@@ -216,8 +216,8 @@ bool ClusterObjects::caps_flavors() const {
 void ClusterObjects::redefine(bool labels_nodes, ClusterChanges& changes) {
   ingest::ReadContext context = read_;
   core::Inventory& inventory = context.inventory;
-  const bool has_queues = !inventory.cluster_queues.empty() || !inventory.local_queues.empty() ||
-                          !inventory.kai_queues.empty();
+  const bool has_queues = expects_queues_ || !inventory.cluster_queues.empty() ||
+                          !inventory.local_queues.empty() || !inventory.kai_queues.empty();
   const bool has_topology = inventory.topologies.size() + context.kai_topologies.size() > 0;
   const bool derives = !has_topology && settings_->topologies.empty();
   samples_by_ = derives ? NodeSamples::By::kPlace : NodeSamples::By::kSort;

@@ -60,6 +60,8 @@ class ClusterObjects {
   void configure(std::shared_ptr<const config::Settings> settings, bool assigns_nodes = false);
   /// Names the kinds that define queues and cannot be listed. A change needs configure() too.
   void set_unreadable(std::set<std::string> kinds) { unreadable_ = std::move(kinds); }
+  /// If this is set, quota stays on while no queue exists. A change needs configure() too.
+  void expect_queues(bool expects) { expects_queues_ = expects; }
   std::string unreadable_queue_of(const core::Workload& workload) const {
     return unreadable_queue(workload, read_.inventory, unreadable_);
   }
@@ -105,7 +107,7 @@ class ClusterObjects {
   ingest::ReadContext read_;  // definitions as they were read
   std::map<decltype(ingest::Shelf::remove), std::vector<std::string>>
       keys_;  // of each list's records
-  bool assigns_nodes_ = false, redefines_ = false;
+  bool assigns_nodes_ = false, expects_queues_ = false, redefines_ = false;
   bool needs_all_nodes_ = false;  // the definitions were not settled on the samples
   NodeSamples::By samples_by_ = NodeSamples::By::kSort;
   std::vector<topology::NamedLevel> named_;

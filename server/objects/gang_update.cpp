@@ -11,6 +11,8 @@
 #include "model/codec/record_text.h"
 #include "model/grown.h"
 #include "model/resize.h"
+#include "model/slots.h"
+#include "server/objects/gang_orders.h"
 #include "server/objects/resizing.h"
 #include "server/objects/workload_store.h"
 
@@ -72,19 +74,6 @@ bool take_given(core::WorkloadState& gang, const core::WorkloadStatus& status, s
   return true;
 }
 
-void avoid_nodes(const std::vector<std::string>& nodes, core::Workload& workload) {
-  if (nodes.empty()) return;
-  for (solver::PodSet& pod_set : workload.gang.pod_sets) {
-    if (!pod_set.filter.required) pod_set.filter.required.emplace(1);
-    for (topology::NodeSelectorTerm& term : *pod_set.filter.required) {
-      for (const std::string& node : nodes)
-        term.fields.push_back({topology::AskedText("metadata.name"),
-                               topology::LabelOperator::kNotIn,
-                               {topology::AskedText(node)}});
-    }
-  }
-}
-
 /// An admitted gang keeps its request, and its priority unless its own object names another.
 core::Workload as_admitted(const core::WorkloadState& gang, const core::Workload& read,
                            Cause cause) {
@@ -121,6 +110,51 @@ void follow_size(core::WorkloadState& gang, core::Workload& kept, const core::Wo
   gang.moves.clear();
 }
 
+/// In a cluster, a gang keeps its slots whatever its objects say. The connector revises them.
+void follow_objects(const core::WorkloadState& gang, core::Workload& kept,
+                    const core::Workload& read) {
+  const auto is_malformed = [](const Error& each) { return each.code != ErrorCode::kConflict; };
+  const auto runs = [](const solver::GangGroup& each) { return !each.running.empty(); };
+  if (gang.evicting || std::any_of(read.invalid.begin(), read.invalid.end(), is_malformed)) return;
+  kept.invalid.clear();
+  kept.held_by.clear();
+  // A pod that has ended is missing from such a reading, but its successor is expected.
+  if (is_made_of_pods(kept) ||
+      std::any_of(read.gang.groups.begin(), read.gang.groups.end(), runs)) {
+    add_new_members(kept, read);
+  } else if (!gang.of_pods || read.total_pods() > kept.total_pods()) {
+    follow_template(kept, read);
+  }
+}
+
+void ask_for_missing_slots(const core::GangFacts& facts, core::Workload& workload) {
+  const core::Admission& held = *workload.status.admission;
+  core::leave_out_finished(facts, &held, workload.gang);
+  for (std::size_t p = 0; !workload.gang.is_tree() &&
+                          p < std::min(held.pod_sets.size(), workload.gang.pod_sets.size());
+       ++p) {
+    const solver::PodSet& pods = workload.gang.pod_sets[p];
+    workload.elastic =
+        workload.elastic || held.pod_sets[p].count < pods.min_count.value_or(pods.count);
+  }
+}
+
+bool has_same_pod_sets(const core::Workload& a, const core::Workload& b) {
+  return std::equal(a.gang.pod_sets.begin(), a.gang.pod_sets.end(), b.gang.pod_sets.begin(),
+                    b.gang.pod_sets.end(),
+                    [](const auto& x, const auto& y) { return x.name == y.name; });
+}
+
+/// A gang that asks for something else forgets what its old request has caused.
+void start_afresh(core::WorkloadState& gang, const core::Workload& asked, Cause cause) {
+  gang.promise = nullptr;
+  // In a cluster, spec.active holds a gang, and its request also changes when its pods come and go.
+  if (cause.has_connector && gang.workload->queue == asked.queue) return;
+  gang.deactivated = gang.deactivated && cause.has_connector;
+  gang.requeues = 0;
+  gang.requeue_at = INT64_MIN;
+}
+
 }  // namespace
 
 std::string holdings_text(const core::Admission& admission) {
@@ -148,9 +182,10 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
   status.quota_reserved = false;
   status.evicted = status.evicted && gang.theirs;  // who gave the admission also ends it
   status.finished = status.finished || gang.replaced;
+  const bool has_slots = cause.has_connector && !gang.stored;
   if (gang.admission && !given) {
     core::Workload kept = as_admitted(gang, workload, cause);
-    follow_size(gang, kept, workload, cause);
+    has_slots ? follow_objects(gang, kept, workload) : follow_size(gang, kept, workload, cause);
     gang.ready_withdrawn =
         !status.pods_ready && (gang.ready_withdrawn || gang.workload->status.pods_ready);
     workload = std::move(kept);
@@ -170,14 +205,15 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
     return moved || (gang.stored && cause.changed);
   const bool asks_anew =
       old && (old->active != workload.active || !fixed_field_that_differs(*old, workload).empty());
-  if (asks_anew) {
-    gang.promise = nullptr;
-    gang.deactivated = false;
-    gang.requeues = 0;
-    gang.requeue_at = INT64_MIN;
-  }
+  if (asks_anew) start_afresh(gang, workload, cause);
   if (asks_anew || (old && old->priority != workload.priority)) ++gang.generation;
   gang.workload = std::make_shared<core::Workload>(std::move(workload));
+  if (!has_slots || !gang.admission) return true;
+  if (!has_same_pod_sets(*old, *gang.workload)) {
+    gang.shed = nullptr;
+    ++gang.admissions;
+  }
+  settle_slots(gang);
   return true;
 }
 
@@ -212,8 +248,16 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.requeues = std::max(status.requeues, gang.requeues);
   status.requeue_at = std::max(status.requeue_at, gang.requeue_at);
   status.promise = gang.promise;
-  if (!gang.admission) return avoid_nodes(gang.avoid, out), out;
+  status.protection = gang.facts.protection;
+  if (out.held_by.empty()) out.held_by = gang.facts.held_by;
+  if (!gang.admission) {
+    if (gang.managed) core::leave_out_finished(gang.facts, nullptr, out.gang);
+    for (solver::PodSet& pods : out.gang.pod_sets) core::avoid_nodes(gang.avoid, pods.filter);
+    return out;
+  }
   status.admission = gang.shed ? core::merged(*gang.admission, *gang.shed) : *gang.admission;
+  if (gang.managed) ask_for_missing_slots(gang.facts, out);
+  status.lost_since = gang.lost_since;
   status.shed = gang.shed;
   status.quota_reserved = true;
   status.admitted_at = gang.since;

@@ -10,6 +10,7 @@
 #include "ingest/fields/api_names.h"
 #include "ingest/link/claims.h"
 #include "model/codec/record_text.h"
+#include "server/objects/gang_orders.h"
 #include "server/objects/resizing.h"
 
 namespace tessera::live {
@@ -413,7 +414,7 @@ ObjectStore::Names ObjectStore::end_gangs(const Family& family, const Linked& li
       const bool there = entry->object && entry->object->uid == gang->workload->origin.uid;
       const bool unreadable = there && (!linked.refused.empty() ||
                                         (!entry->object->kind->built_in && linked.gangs.empty()));
-      if (gang->admission && !gang->stored && (gang->of_pods || unreadable)) {
+      if (gang->admission && !gang->stored && ((gang->of_pods && !only_managed_) || unreadable)) {
         unread.push_back(key);
       } else {
         gangs_.erase(key);
@@ -533,7 +534,9 @@ void ObjectStore::take_seats(std::vector<core::GangSeat> seats, const Names& ren
     if (!gang) continue;
     seat.gang = gang->workload->uid;
     const std::uint64_t hash =
-        core::text_hash(seat.pod_uid + seat.gang + seat.pod_set + " " + std::to_string(seat.rank));
+        core::text_hash(seat.pod_uid + seat.gang + seat.pod_set + " " + std::to_string(seat.rank)) +
+        core::amounts_hash(seat.shape->request) + core::amounts_hash(seat.shape->quota) +
+        seat.shape->filter.hash();
     if (std::exchange(entries_.at(pod_kind().key(seat.namespace_name, seat.pod))->seat, hash) !=
         hash)
       derived_.seats.push_back(std::move(seat));

@@ -71,6 +71,20 @@ bool resize(core::Workload& kept, const core::Workload& read) {
   return true;
 }
 
+void follow_template(core::Workload& kept, const core::Workload& read) {
+  solver::Gang gang = read.gang;
+  if (!gang.is_tree()) {
+    kept.elastic = kept.elastic || kept.gang.is_tree() || kept.total_pods() != read.total_pods();
+    for (solver::PodSet& each : gang.pod_sets) {
+      const solver::PodSet* old = ingest::find_pod_set(kept, each.name);
+      if (old != nullptr && !kept.gang.is_tree()) each.topology = old->topology;
+    }
+  }
+  kept.gang = std::move(gang);
+  kept.quota_requests = read.quota_requests;
+  kept.templates = read.templates;
+}
+
 bool add_new_members(core::Workload& kept, const core::Workload& read) {
   if (kept.gang.groups.size() != read.gang.groups.size()) return false;
   std::unordered_set<std::string> known;

@@ -13,6 +13,10 @@ bool is_made_of_pods(const core::Workload& workload);
 /// filters. False: nothing has changed.
 bool resize(core::Workload& kept, const core::Workload& read);
 
+/// `kept` gets the pod sets and groups of `read` with their requests, as a forecast of new pods. It
+/// keeps the levels that it was admitted with.
+void follow_template(core::Workload& kept, const core::Workload& read);
+
 /// `kept` gets the pods by which a group of `read` is larger. Any other new pod takes the place of
 /// one that has ended. False: nothing has changed.
 bool add_new_members(core::Workload& kept, const core::Workload& read);

@@ -9,6 +9,7 @@
 #include "ingest/link/topologies.h"
 #include "model/resize.h"
 #include "server/objects/follow_pods.h"
+#include "server/objects/gang_orders.h"
 
 namespace tessera::live {
 namespace {
@@ -40,35 +41,11 @@ std::uint64_t place_hash(const std::string& namespace_name, const std::string& q
   return core::text_hash(namespace_name) + (queue.empty() ? 0 : 31 * core::text_hash(queue));
 }
 
-/// Its job may have been resized since the admission was recorded.
-void follow_adopted_size(core::WorkloadState& gang) {
-  if (gang.of_pods || gang.workload->gang.is_tree()) return;
-  const auto workload = std::make_shared<core::Workload>(*gang.workload);
-  const auto held = std::make_shared<core::Admission>(core::cut_to(*workload, *gang.admission));
-  for (std::size_t p = 0; p < held->pod_sets.size(); ++p) {
-    const solver::PodSet& asked = workload->gang.pod_sets[p];
-    if (held->pod_sets[p].count < asked.min_count.value_or(asked.count)) workload->elastic = true;
-  }
-  gang.workload = workload;
-  gang.admission = held;
-}
-
 }  // namespace
 
 std::size_t bytes_of(const core::Workload& workload) {
   constexpr std::size_t kGang = 400, kPodSet = 600;
   return kGang + workload.queue.size() + kPodSet * workload.gang.pod_sets.size();
-}
-
-void release(core::WorkloadState& gang, std::int64_t now) {
-  gang.admission = gang.shed = nullptr;
-  gang.checks.clear();
-  gang.broken.clear();
-  gang.moves.clear();
-  gang.unready_since = INT64_MIN;
-  gang.ready_withdrawn = false;
-  gang.theirs = gang.started = gang.evicting = gang.stopped = false;
-  gang.since = now;
 }
 
 bool is_of_load_test(const core::Workload& workload) {
@@ -223,15 +200,11 @@ void WorkloadStore::count_pod(const core::PodRecord& pod, bool ready, int sign) 
 
 void WorkloadStore::note_new_pod(const std::string& key) {
   const GangPtr gang = find(key);
-  if (may_run(gang) && !gang->theirs && !gang->managed) with_new_pods_.insert(key);
+  if (may_run(gang) && !gang->theirs && !awaits_orders_) with_new_pods_.insert(key);
 }
 
 void WorkloadStore::note_ended_pod(const core::PodRecord& pod) {
-  const GangPtr gang = find(pod.workload);
-  if (!may_run(gang)) return;
-  ended_pods_.emplace(pod.workload, pod.node.str());
-  // A Job without indexes chooses itself which pods end when it shrinks.
-  if (gang->managed && gang->workload->elastic) with_new_pods_.insert(pod.workload);
+  if (may_run(find(pod.workload))) ended_pods_.emplace(pod.workload, pod.node.str());
 }
 
 std::unordered_set<std::string_view> WorkloadStore::nodes_in_use(const std::string& key) const {
@@ -285,39 +258,11 @@ void WorkloadStore::follow_pods(const Nodes& nodes) {
 }
 
 bool WorkloadStore::take(const core::GangOrder& order, std::int64_t now) {
-  using enum core::GangOrder::What;
   const GangPtr old = find(order.workload);
-  if (!old || old->workload->uid != order.uid || old->admissions != order.admissions ||
-      old->finished())
-    return false;
-  core::WorkloadState& gang = edit(order.workload);
+  if (!old || !applies_to(order, *old)) return false;
   due_.insert(order.workload);
-  gang.workload = std::make_shared<core::Workload>(*gang.workload);  // so the engine hears of it
-  if (order.what == kStopped) {
-    gang.stopped = gang.evicting || gang.shed;
-  } else if (order.what == kActivate || order.what == kDeactivate) {
-    gang.deactivated = order.what == kDeactivate;
-    gang.requeues = 0;
-    gang.requeue_at = INT64_MIN;
-  } else {
-    gang.avoid = order.avoid;
-  }
-  if (order.what != kAdopt) return true;
-  gang.deactivated = !order.active;
-  gang.requeues = order.requeues;
-  gang.requeue_at = order.requeue_at;
-  gang.promise = order.promise;
-  if (!order.admission) return true;
-  release(gang, order.admitted_at > 0 ? std::min(order.admitted_at, now) : now);
-  gang.admission = order.admission;
-  gang.shed = order.shed;
-  if (!order.evicting) follow_adopted_size(gang);
-  gang.cluster_queue = order.admission->cluster_queue;
-  ++gang.admissions;
-  gang.runs = false;
-  gang.started = order.started;
-  gang.evicting = order.evicting;
-  if (order.evicting) gang.eviction = order.reason;
+  if (order.what == core::GangOrder::What::kStarted) reported_ready_.insert(order.workload);
+  follow_order(order, edit(order.workload), now);
   return true;
 }
 
@@ -359,7 +304,9 @@ Observation WorkloadStore::observe(const std::string& key) const {
   const GangPtr gang = find(key);
   if (!gang || !gang->admission) return kNone;
   const auto pods = pods_.find(key);
-  if (gang->evicting) return pods != pods_.end() || awaits_acknowledgement(key) ? kNone : kPodsGone;
+  if (gang->evicting)
+    return (pods != pods_.end() && !awaits_orders_) || awaits_acknowledgement(key) ? kNone
+                                                                                   : kPodsGone;
   if (!gang->workload->active || gang->deactivated || rejected_.contains(key)) return kDeactivated;
   const core::WorkloadStatus& status = gang->workload->status;
   const bool failed = std::any_of(status.checks.begin(), status.checks.end(), [](const auto& each) {
@@ -373,8 +320,10 @@ Observation WorkloadStore::observe(const std::string& key) const {
     return kShedPodsGone;
   if (gang->started) return observe_recovery(key);
   const std::int64_t admitted = gang->admission->pods();
-  return status.pods_ready || (pods != pods_.end() && pods->second.ready >= admitted) ? kPodsReady
-                                                                                      : kNone;
+  return status.pods_ready || reported_ready_.contains(key) ||
+                 (pods != pods_.end() && pods->second.ready >= admitted)
+             ? kPodsReady
+             : kNone;
 }
 
 /// A pod that is missing may have succeeded, so only its lost host or its successor shows a
@@ -403,6 +352,7 @@ std::map<std::string, Observation> WorkloadStore::observations() const {
 void WorkloadStore::end_observations() {
   due_.clear();
   rejected_.clear();
+  reported_ready_.clear();
 }
 
 void WorkloadStore::end_turn() {

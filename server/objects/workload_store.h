@@ -26,9 +26,6 @@ namespace tessera::live {
 
 using GangPtr = std::shared_ptr<const core::WorkloadState>;
 
-/// The gang gives back what it holds.
-void release(core::WorkloadState& gang, std::int64_t now);
-
 /// What a gang counts in the limit on all objects: about the size of its Workload.
 std::size_t bytes_of(const core::Workload& workload);
 /// True if the receiver of effects has been told, or will be, to run the gang's pods.
@@ -103,6 +100,7 @@ class WorkloadStore {
   void await_acknowledgements(bool awaits);
   /// Whether an eviction ends only with the order kStopped.
   void await_orders(bool awaits) { awaits_orders_ = awaits; }
+  bool awaits_orders() const { return awaits_orders_; }
   /// Whether it matters that the pods of a gang that has started stop being ready.
   void watch_recovery(bool watches) { watches_recovery_ = watches; }
   /// An `evict` effect of that gang was opened (1) or acknowledged (-1).
@@ -140,7 +138,7 @@ class WorkloadStore {
   HashMap<std::string, Pods> pods_;
   std::map<std::string, GangPtr> touched_;
   std::set<std::string> due_;  // gangs that may have an observation
-  std::set<std::string> rejected_, with_new_pods_;
+  std::set<std::string> rejected_, reported_ready_, with_new_pods_;
   std::unordered_map<std::string, int> open_evicts_;
   bool awaits_acknowledgements_ = false, awaits_orders_ = false, watches_recovery_ = false;
   std::set<std::pair<std::string, std::string>> ended_pods_;

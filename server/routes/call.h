@@ -9,7 +9,7 @@
 #include <string>
 
 #include "server/http/message.h"
-#include "server/kubernetes/replica_status.h"
+#include "server/kubernetes/leading/replica_status.h"
 #include "server/routes/tokens.h"
 #include "server/service/service.h"
 

@@ -13,7 +13,7 @@
 #include "config/profile_rules.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/reader/load_settings.h"
-#include "server/kubernetes/queue_files.h"
+#include "server/kubernetes/reading/queue_files.h"
 #include "topology/text/nearest.h"
 
 namespace tessera::server {

@@ -15,6 +15,7 @@
 #include "model/surplus.h"
 #include "output/text/preemption_text.h"
 #include "output/text/replacement_text.h"
+#include "server/objects/gang_orders.h"
 
 namespace tessera::server {
 namespace {
@@ -37,12 +38,13 @@ bool holds_otherwise(const core::WorkloadState& before, const core::WorkloadStat
   const auto booked = [](const core::WorkloadState& gang) {
     return core::text_of_value(*live::engine_form(gang)->status.admission);
   };
-  return after.admission && (after.admission != before.admission ||
-                             after.workload->status.evicted != before.workload->status.evicted ||
-                             live::lost_hosts(before) != live::lost_hosts(after) ||
-                             before.workload->priority != after.workload->priority ||
-                             before.workload->limit != after.workload->limit ||
-                             checks_differ(before, after) || booked(before) != booked(after));
+  return after.admission &&
+         (after.admission != before.admission ||
+          after.workload->status.evicted != before.workload->status.evicted ||
+          live::lost_hosts(before) != live::lost_hosts(after) ||
+          before.workload->priority != after.workload->priority ||
+          before.workload->limit != after.workload->limit || before.facts != after.facts ||
+          checks_differ(before, after) || booked(before) != booked(after));
 }
 
 std::string preempting_message(const core::Promise& promise) {
@@ -209,6 +211,7 @@ void EngineFeed::decide(Instant instant, const Turn& turn) {
     run(evicts ? end_evictions(std::move(instant), turn) : std::move(instant), turn);
     tell_unevaluated(std::exchange(told_, known_) != known_, turn);
     tell_starts(is_new, turn.now);
+    if (gangs_.awaits_orders()) mark_overdue(turn.now);
   }
   gangs_.end_observations();
 }
@@ -276,6 +279,18 @@ void EngineFeed::tell_starts(bool all, std::int64_t now) {
   }
 }
 
+void EngineFeed::mark_overdue(std::int64_t now) {
+  next_start_ = INT64_MAX;
+  for (const core::ReservedStart& start : starts_) {
+    if (start.time > now && !start.is_guess) next_start_ = std::min(next_start_, start.time);
+    for (const core::GangId id : start.overdue) {
+      const auto key = keys_.find(id);
+      const live::GangPtr gang = key == keys_.end() ? nullptr : gangs_.find(key->second);
+      if (live::may_run(gang) && !gang->overdue) gangs_.edit(key->second).overdue = true;
+    }
+  }
+}
+
 /// The engine evaluates only the first gang of a shape, and none behind a strict head. The others
 /// get a reason when they enter their queue. `all`: all gangs have entered anew.
 void EngineFeed::tell_unevaluated(bool all, const Turn& turn) {
@@ -330,6 +345,7 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
     gang.admission = admitted.grows ? std::make_shared<const core::Admission>(
                                           core::merged(*gang.admission, *admitted.admission))
                                     : admitted.admission;
+    if (gang.managed) live::settle_slots(gang);
     if (admitted.grows) continue;
     gang.reason = core::Reason::kNone;
     gang.message.clear();
@@ -410,9 +426,12 @@ void EngineFeed::take(const core::RefusedWorkload& refused) {
     gang.preempted = {key->second, refused.workload->origin.display(), victim.reason};
     if (preemption->is_held) gang.promise = victim.promise;
     if (!victim.shed) continue;
+    gang.shed =
+        gang.managed
+            ? std::make_shared<core::Admission>(core::last_ranks(*gang.admission, *victim.shed))
+            : victim.shed;
     gang.admission =
-        std::make_shared<const core::Admission>(core::unmerged(*gang.admission, *victim.shed));
-    gang.shed = victim.shed;
+        std::make_shared<const core::Admission>(core::unmerged(*gang.admission, *gang.shed));
     gang.theirs = false;
     gang.moves.clear();
     ++gang.admissions;
@@ -421,7 +440,10 @@ void EngineFeed::take(const core::RefusedWorkload& refused) {
 
 void EngineFeed::take(const core::Replacement& replacement, std::int64_t now) {
   const std::string& key = keys_.at(replacement.gang);
-  if (const auto& failure = replacement.rejection) {
+  if (const auto& failure = replacement.rejection; failure && !failure->refusal) {
+    set_reason(key, core::Reason::kQuota, "its queue and flavor have no quota for the new request",
+               gangs_.find(key)->cluster_queue);
+  } else if (failure) {
     const auto flavor = core::find_flavor(known_->flavors, failure->flavor);
     const auto* topology = flavor ? &known_->flavors[index(*flavor)].topology.value() : nullptr;
     set_reason(key, output::failure_reason(replacement),
@@ -442,6 +464,8 @@ void EngineFeed::take(const core::Replacement& replacement, std::int64_t now) {
   gang.reason = core::Reason::kNone;
   gang.message.clear();
   std::erase_if(gang.broken, [](const core::BrokenHost& each) { return each.lost; });
+  gang.lost_since = INT64_MIN;
+  if (gangs_.awaits_orders()) live::settle_slots(gang);
   if (second_pass) {
     gang.since = now;
   } else {

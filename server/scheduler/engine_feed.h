@@ -41,7 +41,7 @@ class EngineFeed {
              const Turn& turn, bool changed);
   /// Hands over `inputs` and the touched gangs, and lets the engine decide.
   void follow(std::vector<core::Input> inputs, const Turn& turn);
-  std::int64_t next_deadline() const { return engine_->next_deadline(); }
+  std::int64_t next_deadline() const { return std::min(engine_->next_deadline(), next_start_); }
 
  private:
   /// The inputs of one instant. Its time goes between the two parts.
@@ -66,6 +66,7 @@ class EngineFeed {
   void take(const core::Replacement& replacement, std::int64_t now);
   void reopen_scaled_gangs(const core::CycleRecord& record);
   void tell_starts(bool all, std::int64_t now);
+  void mark_overdue(std::int64_t now);
   void tell_unevaluated(bool all, const Turn& turn);
   void set_reason(const std::string& key, core::Reason reason, const std::string& message,
                   const std::string& queue);
@@ -75,9 +76,10 @@ class EngineFeed {
   live::WorkloadStore& gangs_;
   const bool orders_by_eviction_;
   std::unique_ptr<core::Engine> engine_;
-  std::vector<core::ReservedStart> starts_;                // the engine's last word
-  std::set<std::string> with_start_;                       // the gangs that have been told one
-  bool decided_ = false;                                   // the engine has had an instant
+  std::vector<core::ReservedStart> starts_;  // the engine's last word
+  std::set<std::string> with_start_;         // the gangs that have been told one
+  std::int64_t next_start_ = INT64_MAX;  // At this time, gangs may begin to block a reservation.
+  bool decided_ = false;                 // the engine has had an instant
   std::shared_ptr<const core::Definitions> known_, told_;  // the second: as of the last decision
   Places untold_;  // they differ from known_, and no gang uses them
   live::HashMap<std::string, core::GangId> ids_;

@@ -22,14 +22,11 @@ struct PodsThere {
   bool ended = false;  // one was seen to end while the host was broken
 };
 
-bool is_lost(const BrokenHost& host, const core::WorkloadState& gang, PodsThere pods,
-             std::int64_t now) {
-  // In a cluster, it is Kubernetes that ends the pods when their time is over.
-  if (host.cause == Cause::kGone || (!gang.managed && now >= deadline_of(host))) return true;
+bool is_lost(const BrokenHost& host, PodsThere pods, std::int64_t now) {
+  if (host.cause == Cause::kGone || now >= deadline_of(host)) return true;
   if (pods.run) return false;
   if (host.cause == Cause::kNotReady || host.cause == Cause::kTaint) return true;
-  // Only a cluster shows all pods, so that no pod means that none runs.
-  return pods.ended || (gang.managed && host.cause != Cause::kTimedTaint);
+  return pods.ended;
 }
 
 bool has_timed(const std::vector<topology::Toleration>& tolerations) {
@@ -79,8 +76,7 @@ void HostWatch::mark(const std::string& key, live::ObjectStore& objects,
                                   [&](const BrokenHost& each) { return each.host == host.host; });
     const bool known = old != gang->broken.end();
     // A fact may come before its nodes, and another scheduler's admission is taken as it is.
-    if (!known && ((host.cause == Cause::kGone && !gang->managed &&
-                    !changes.lost_hosts.contains(host.host)) ||
+    if (!known && ((host.cause == Cause::kGone && !changes.lost_hosts.contains(host.host)) ||
                    (gang->theirs && !changes.changed_hosts.contains(host.host))))
       continue;
     if (host.seconds) host.since = known && old->seconds ? old->since : now;
@@ -88,10 +84,14 @@ void HostWatch::mark(const std::string& key, live::ObjectStore& objects,
     const std::string name = node == nullptr ? "" : node->name.str();
     const bool ended = objects.gangs().ended_pods().contains({key, name}) ||
                        (known && old->lost && old->cause == host.cause);
-    host.lost = is_lost(host, *gang, {in_use.contains(name), ended}, now);
+    host.lost = is_lost(host, {in_use.contains(name), ended}, now);
     if (!host.lost && host.seconds && deadline_of(host) > now) due_.emplace(deadline_of(host), key);
     marks.push_back(host);
   }
+  const bool lacks =
+      std::any_of(marks.begin(), marks.end(), [](const BrokenHost& each) { return each.lost; });
+  if (lacks != (gang->lost_since != INT64_MIN))
+    objects.gangs().edit(key).lost_since = lacks ? now : INT64_MIN;
   if (marks == gang->broken) return;
   core::WorkloadState& changed = objects.gangs().edit(key);
   changed.broken = std::move(marks);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // HostWatch: marks the broken hosts of admitted gangs, and decides when their pods are lost
-// (docs/guide/node-failures.md). The engine then replaces those pods.
+// (docs/guide/node-failures.md). The engine then replaces those pods. In a cluster, the connector
+// opens their slots instead.
 //
 // One owner: Scheduler. The marks are part of each gang's state, and this keeps only their
 // deadlines. A turn looks only at the gangs that its changes concern.

@@ -10,6 +10,7 @@
 #include "ingest/fields/object_header.h"
 #include "ingest/reader/load_settings.h"
 #include "model/codec/record_text.h"
+#include "server/objects/gang_orders.h"
 #include "server/scheduler/evictions.h"
 #include "server/scheduler/row_bodies.h"
 
@@ -76,6 +77,7 @@ Result<void> Scheduler::configure(Setup setup) {
   objects_.queue_only_managed(setup_.manages_pods());
   objects_.await_claims(setup_.visibility.sees_claims);
   objects_.cluster().set_unreadable(setup_.visibility.unreadable);
+  objects_.cluster().expect_queues(setup_.visibility.expects_queues);
   objects_.gangs().await_orders(setup_.manages_pods());
   objects_.gangs().watch_recovery(settings_->pods_ready &&
                                   settings_->pods_ready->recovery_timeout > 0);
@@ -249,7 +251,7 @@ void Scheduler::turn() {
   };
   if (setup_.places()) {
     objects_.gangs().replace_slices(now_);
-    hosts_.mark(objects_, cluster, now_, !feed_);
+    if (!setup_.manages_pods()) hosts_.mark(objects_, cluster, now_, !feed_);
   }
   EngineFeed::Turn turn{now_, setup_.places(),
                         evictions_for(cluster, objects_.gangs(), setup_.places()), read_again};
@@ -269,7 +271,7 @@ void Scheduler::turn() {
         cluster.definitions || setup_.role == ClusterRole::kLeader ||
             !objects_.gangs().touched().empty());
   }
-  if (setup_.places()) hosts_.note_admissions(objects_, now_);
+  if (setup_.role == ClusterRole::kNone) hosts_.note_admissions(objects_, now_);
   write_gangs();
   end_turn();
 }

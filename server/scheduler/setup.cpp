@@ -32,6 +32,7 @@ Setup Setup::of_row(std::string_view body) {
     out.visibility.sees_claims = !each.root["claimsHidden"];
     for (reader::Value kind = each.root["unreadable"].first(); kind; kind = kind.next())
       out.visibility.unreadable.emplace(kind.text());
+    out.visibility.expects_queues = bool(each.root["expectsQueues"]);
     out.writer = each.root["writer"].text();
     const auto named =
         std::find(kClusterRoles.begin(), kClusterRoles.end(), each.root["role"].text());
@@ -52,6 +53,7 @@ std::string Setup::row_body(const config::Settings& settings) const {
               : R"(,"role":)" +
                     live::json_string(kClusterRoles.at(static_cast<std::size_t>(role)))) +
          (kinds.empty() ? "" : R"(,"unreadable":[)" + joined(kinds, ",") + "]") +
+         (visibility.expects_queues ? R"(,"expectsQueues":true)" : "") +
          (visibility.sees_claims ? "" : R"(,"claimsHidden":true)") + R"(,"writer":)" +
          live::json_string(writer) + "}";
 }

@@ -24,6 +24,8 @@ struct Visibility {
   bool sees_claims = true;  // false: the cluster does not show its claims, so no gang waits for one
   /// The kinds that define queues and cannot be listed, such as "queues.scheduling.run.ai".
   std::set<std::string> unreadable = {};
+  bool expects_queues =
+      false;  // The cluster has had queues, so their absence does not turn quota off.
   friend bool operator==(const Visibility&, const Visibility&) = default;
 };
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs random Jobs while the leader is killed and paused and the API server restarts."""
+"""Runs random Jobs with preemption and backfill while nodes, the leader and the API server fail."""
 
 import argparse
 import random
@@ -7,23 +7,26 @@ import signal
 import sys
 import time
 from collections import Counter
+from contextlib import suppress
 from dataclasses import dataclass
 
 from harness import chart, manifests
-from harness.api import path_of
+from harness.api import STRATEGIC_PATCH, ApiError, Json, collection_of, collection_path, path_of
 from harness.control_plane import ControlPlane, control_plane
 from harness.kubelets import Kubelets
-from harness.polling import pause
+from harness.polling import pause, until
 from harness.programs import tessera_binary
 from harness.replica import Replica
 
 NAMESPACE = "soak"
+GANGS = collection_path("tessera.dev/v1alpha1", "Gang", NAMESPACE)
 RACKS, RACK_SIZE = 4, 8
 MOST_JOBS = 14  # These ask for more than the cluster has, so some always wait.
 # Kubernetes' own controllers can take a minute to recover from a restart of the API server.
 STALL_SECONDS = 180
 DEPOSED = 5
-COUNTS = ["gangs", "pods", "kills", "pauses", "restarts"]
+COUNTS = ["gangs", "pods", "kills", "pauses", "restarts", "node failures"]
+EVENTS = ["Preempted", "Reserved", "NodeReplaced"]
 FAULTS = ["overbooked nodes", "half-released gangs", "gangs that fit but never started"]
 
 
@@ -44,15 +47,24 @@ class Soak:
         self.gangs: dict[str, Gang] = {}
         self.replicas: list[Replica] = []
         self.paused: dict[Replica, float] = {}  # when each continues
+        self.failed_nodes: dict[str, float] = {}  # This holds the time at which each returns.
 
     def submit(self) -> None:
         """Every Job fits an empty rack, so every Job must start in the end."""
         name, size = f"job-{self.counts['gangs']}", self.random.randint(1, RACK_SIZE)
         way = self.random.choice(["gate", "bind", "suspend"])
-        job = manifests.job(NAMESPACE, name, size, way, gpus=self.random.choice([1, 2, 4, 4]))
-        job["spec"]["ttlSecondsAfterFinished"] = 10
+        job = manifests.job(
+            NAMESPACE, name, size, way, "main", gpus=self.random.choice([1, 2, 4, 4])
+        )
+        job["spec"] |= {"ttlSecondsAfterFinished": 10, "backoffLimit": 1000}
+        if self.random.random() < 0.2:
+            job["spec"]["template"]["spec"]["priorityClassName"] = "urgent"
+        seconds = self.random.uniform(2, 20)
+        if self.random.random() < 0.8:
+            limit = str(round(seconds) + 2)
+            job["metadata"]["labels"]["kueue.x-k8s.io/max-exec-time-seconds"] = limit
         self.plane.api.create(job)
-        self.gangs[name] = Gang(path_of(job), size, self.random.uniform(2, 20))
+        self.gangs[name] = Gang(path_of(job), size, seconds)
         self.counts.update(gangs=1, pods=size)
 
     def cancel(self) -> None:
@@ -81,7 +93,41 @@ class Soak:
             else:
                 replica.process.require_alive()
         while len(self.replicas) < 2:
-            self.replicas.append(Replica(self.plane).serve())
+            replica = Replica(self.plane)
+            config = self.plane.kubeconfig(
+                replica.folder.name, {"token": self.plane.token("tessera")}
+            )
+            self.replicas.append(replica.serve(f"--kubeconfig={config}", "--profile=backfill"))
+
+    def set_ready(self, node: str, status: str) -> None:
+        body = {"status": {"conditions": [{"type": "Ready", "status": status}]}}
+        self.plane.api.call("PATCH", f"/api/v1/nodes/{node}/status", body, STRATEGIC_PATCH)
+
+    def fail_node(self) -> None:
+        """Marks a node that is in use as unreachable, and deletes its pods."""
+        pods = list(filter(manifests.is_running, self.kubelets.pods(NAMESPACE)))
+        if not pods:
+            return
+        node = manifests.node_of(self.random.choice(pods))
+        self.set_ready(node, "Unknown")
+        self.failed_nodes[node] = time.monotonic() + self.random.uniform(5, 40)
+        for pod in pods:
+            if manifests.node_of(pod) == node:
+                self.plane.api.delete(path_of(pod | {"apiVersion": "v1", "kind": "Pod"}))
+        self.counts["node failures"] += 1
+
+    def repair_nodes(self) -> None:
+        for node, due in list(self.failed_nodes.items()):
+            if time.monotonic() > due:
+                self.set_ready(node, "True")
+                del self.failed_nodes[node]
+
+    def reactivate_gangs(self) -> None:
+        """A fault can delay a gang past its time limit, and Tessera may then deactivate it."""
+        with suppress(ApiError):  # Gangs are not served just after a restart of the API server.
+            for gang in self.plane.api.items(GANGS):
+                if not gang["spec"]["active"]:
+                    self.plane.api.patch(gang, {"spec": {"active": True}})
 
     def disturb(self) -> None:
         """Submits a Job first, so that the fault tends to hit a gang that is being released."""
@@ -105,11 +151,15 @@ class Soak:
         end, next_fault = time.monotonic() + seconds, time.monotonic() + 10
         while time.monotonic() < end:
             self.keep_two_replicas()
+            self.repair_nodes()
+            self.reactivate_gangs()
             self.finish_due_gangs()
             if len(self.gangs) < MOST_JOBS:
                 self.submit()
             elif self.random.random() < 0.03:
                 self.cancel()
+            if self.random.random() < 0.02:
+                self.fail_node()
             if time.monotonic() > next_fault:
                 self.disturb()
                 next_fault = time.monotonic() + self.random.uniform(5, 25)
@@ -120,6 +170,8 @@ class Soak:
         progress = time.monotonic()
         while self.gangs and time.monotonic() < progress + STALL_SECONDS:
             self.keep_two_replicas()
+            self.repair_nodes()
+            self.reactivate_gangs()
             if self.finish_due_gangs():
                 progress = time.monotonic()
             pause(0.5)
@@ -132,6 +184,20 @@ class Soak:
         for node, pod in self.kubelets.overbooked.items():
             print(f"{pod} overbooked {node}")
         self.counts[FAULTS[0]] = len(self.kubelets.overbooked)
+        events = self.plane.api.items(collection_path("v1", "Event", NAMESPACE))
+        self.counts.update(event["reason"] for event in events)
+
+
+def add_queue(plane: ControlPlane) -> None:
+    for item in manifests.preempting_queue(NAMESPACE, RACKS * RACK_SIZE * manifests.GPUS_PER_NODE):
+        if item["kind"] != "PriorityClass":
+            scope = "Namespaced" if "namespace" in item["metadata"] else "Cluster"
+            plane.api.create(manifests.definition(item["apiVersion"], item["kind"], scope))
+        create_once_served(plane, item)
+
+
+def create_once_served(plane: ControlPlane, item: Json) -> None:
+    until(item["kind"], lambda: plane.api.code("POST", collection_of(item), item) // 100 == 2)
 
 
 def main() -> int:
@@ -146,6 +212,7 @@ def main() -> int:
         plane.start_controllers()
         plane.start_scheduler()
         plane.add_namespace(NAMESPACE)
+        add_queue(plane)
         for number in range(RACKS):
             for node in manifests.rack(f"rack-{number}", RACK_SIZE):
                 plane.api.create(node)
@@ -156,7 +223,7 @@ def main() -> int:
         finally:
             for replica in soak.replicas:
                 replica.stop()
-    for name in COUNTS + FAULTS:
+    for name in COUNTS + EVENTS + FAULTS:
         print(f"{soak.counts[name]:6}  {name}")
     return int(any(soak.counts[name] for name in FAULTS))
 

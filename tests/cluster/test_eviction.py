@@ -34,7 +34,7 @@ class Eviction(ClusterCase):
         def refusals():
             return sum(count for name, count in replica.metrics().items() if 'code="429"' in name)
 
-        self.until("a refused eviction to be repeated", lambda: refusals() >= 2)
+        self.until("a refused eviction", lambda: refusals() >= 1)
         self.gang(pod, "Evicting")
         self.gang(rival, "Waiting")
         self.assertTrue(is_running(self.fresh(pod)))

@@ -1,23 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """A Job of high priority takes a rack from two of low priority."""
 
-from cluster_case import KUEUE, ClusterCase
-from harness.manifests import GPU, HOST, QUEUE, RACK, ZONE, job, manifest, template
+from cluster_case import ClusterCase
+from harness.manifests import QUEUE, job, manifest, preempting_queue, template
 
 
 class Preemption(ClusterCase):
     def add_queue(self):
-        quotas = [{"name": "cpu", "nominalQuota": "1000"}, {"name": GPU, "nominalQuota": "100"}]
-        group = {"coveredResources": ["cpu", GPU], "flavors": [{"name": "gb", "resources": quotas}]}
-        queue = {"namespaceSelector": {}, "resourceGroups": [group]}
-        queue["preemption"] = {"withinClusterQueue": "LowerPriority"}
-        levels = [{"nodeLabel": label} for label in (RACK, HOST)]
-        flavor = {"nodeLabels": {ZONE: "zone-a"}, "topologyName": "racks"}
-        self.create(manifest(KUEUE, "Topology", "racks", spec={"levels": levels}))
-        self.create(manifest(KUEUE, "ResourceFlavor", "gb", spec=flavor))
-        self.create(manifest(KUEUE, "ClusterQueue", "team", spec=queue))
-        self.add(KUEUE, "LocalQueue", "main", spec={"clusterQueue": "team"})
-        self.create(manifest("scheduling.k8s.io/v1", "PriorityClass", "urgent", value=1000))
+        for each in preempting_queue(self.namespace, 100):
+            self.create(each)
 
     def test_pods_are_released_after_those_of_the_victims_even_by_a_new_leader(self):
         self.add_rack("a", 4)
@@ -28,15 +19,19 @@ class Preemption(ClusterCase):
         victims = [self.add_job(name, 1, "suspend") for name in ("a", "c")]
         for victim in victims:
             self.running(victim, 1)
-        # A third victim is slow: its disruption budget delays the eviction.
+        # A third victim has a disruption budget at first, and is slow to terminate.
         slow = manifest("v1", "Pod", "b", self.namespace, **template("b", "bind", level=None))
         slow["metadata"]["labels"][QUEUE] = "main"
-        self.running(self.create(slow), 1)
+        slow["spec"]["terminationGracePeriodSeconds"] = 600
+        [slow] = self.running(self.create(slow), 1)
+        self.kubelets.slow.add(slow["metadata"]["uid"])
         spec = {"minAvailable": 1, "selector": {"matchLabels": {"app": "b"}}}
         budget = self.add("policy/v1", "PodDisruptionBudget", "keep", spec=spec)
         self.until("the budget", lambda: self.fresh(budget)["status"]["currentHealthy"] == 1)
 
         high = self.add_job("high", 4, "gate", queue="main", priorityClassName="urgent")
+        self.gang(high, "Waiting", "TopologyFit")
+        self.api.patch(budget, {"spec": {"minAvailable": 0}})
         self.assertRegex(self.event(high, "Preempting")["note"], "job-a.*job-c")
         self.assertIn("high", self.event(victims[1], "Preempted")["note"])
         self.gang(victims[0], "Waiting")
@@ -46,7 +41,7 @@ class Preemption(ClusterCase):
         self.gang(high, "Waiting", "Preempting")
         self.assert_none_released(high)
 
-        self.api.patch(budget, {"spec": {"minAvailable": 0}})
+        self.kubelets.remove(slow)
         self.kubelets.finish(self.running(high, 4))
         for victim in victims:
             self.running(victim, 1)

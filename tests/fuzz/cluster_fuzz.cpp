@@ -6,9 +6,9 @@
 #include <cstdlib>
 #include <string>
 
-#include "server/kubernetes/gang_record.h"
-#include "server/kubernetes/job.h"
-#include "server/kubernetes/trim.h"
+#include "server/kubernetes/reading/gang_record.h"
+#include "server/kubernetes/reading/job.h"
+#include "server/kubernetes/reading/trim.h"
 #include "server/objects/canonical_text.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -16,6 +16,7 @@ spec:
     - {name: Phase, type: string, jsonPath: .status.phase}
     - {name: Queue, type: string, jsonPath: .status.queue}
     - {name: Pods, type: integer, jsonPath: .status.pods}
+    - {name: Ready, type: string, jsonPath: .status.ready}
     - {name: Racks, type: integer, jsonPath: .status.racks}
     - {name: Reason, type: string, jsonPath: .status.reason}
     - {name: Start, type: string, jsonPath: .status.requeueState.startsAt}
@@ -53,6 +54,9 @@ spec:
               pods:
                 description: The number of pods in the gang.
                 type: integer
+              ready:
+                description: The number of ready pods and of pods that have not finished, as in 3/4.
+                type: string
               racks:
                 description: The number of racks that the admission uses.
                 type: integer
@@ -64,6 +68,6 @@ spec:
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               requeueState:
-                description: The back-off after an eviction, the nodes to avoid, the state of a preemption, and the start of a reservation.
+                description: The back-off after an eviction, the nodes to avoid, the state of a preemption, the start of a reservation, and the deadlines of an admission.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true

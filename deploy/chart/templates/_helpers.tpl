@@ -33,5 +33,9 @@ labels: {{- include "tessera.labels" . | nindent 2 }}
 {{- $lease := dict "namespace" .Release.Namespace "name" .Release.Name }}
 {{- $derived := dict "apiVersion" "tessera.dev/v1alpha1" "kind" "Configuration" }}
 {{- $_ := set $derived "kubernetes" (dict "leaderElection" $lease "queueFiles" $files) }}
+{{- if and .Values.podsReadyTimeout (not .Values.config.waitForPodsReady) (eq .Values.mode "schedule") }}
+{{- $_ := set $derived "waitForPodsReady" (dict "timeout" .Values.podsReadyTimeout) }}
+{{- $_ := set $derived.kubernetes "podsReadyScope" "BatchJobs" }}
+{{- end }}
 {{- mergeOverwrite $derived (deepCopy .Values.config) | toYaml }}
 {{- end }}

@@ -10,7 +10,7 @@
 #include <future>
 
 #include "server/http/no_proxy.h"
-#include "server/kubernetes/credentials.h"
+#include "server/kubernetes/ports/credentials.h"
 #include "tests/app/daemon/running_server.h"
 #include "tests/server/http/mock_server.h"
 #include "topology/cores.h"

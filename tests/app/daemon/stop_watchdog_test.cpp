@@ -7,7 +7,7 @@
 
 #include <csignal>
 
-#include "server/kubernetes/actors.h"
+#include "server/kubernetes/ports/actors.h"
 
 namespace tessera::app_test {
 namespace {

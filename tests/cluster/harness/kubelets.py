@@ -20,6 +20,7 @@ class Kubelets:
 
     def __init__(self, api: Api) -> None:
         self.overbooked: dict[str, str] = {}
+        self.slow: set[str] = set()  # Pods with these uids terminate only when `remove` is called.
         self._api = api
         self._lock = threading.RLock()
         self._pods: dict[str, Json] = {}
@@ -45,6 +46,9 @@ class Kubelets:
     def finish(self, pods: Iterable[Json]) -> None:
         for pod in pods:
             self._writes.put((pod, "Succeeded"))
+
+    def remove(self, pod: Json) -> None:
+        self._writes.put((pod, "Gone"))
 
     def _follow(self) -> None:
         while not self._stopped.is_set():
@@ -81,10 +85,12 @@ class Kubelets:
             self._gpus[node].pop(uid, None)
         elif not (before and node_of(before)):
             self._admit(pod)
+        if uid in self.slow:
+            return
         if pod["metadata"].get("deletionGracePeriodSeconds") or (
             "deletionTimestamp" in pod["metadata"] and not has_ended(pod)
         ):
-            self._writes.put((pod, "Gone"))
+            self.remove(pod)
 
     def _admit(self, pod: Json) -> None:
         limits = (each["resources"].get("limits", {}) for each in pod["spec"]["containers"])

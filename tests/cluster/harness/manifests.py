@@ -77,6 +77,24 @@ def job(
     return manifest("batch/v1", "Job", name, namespace, metadata=metadata, spec=spec)
 
 
+def preempting_queue(namespace: str, gpus: int) -> list[Json]:
+    """The LocalQueue `main` with all its parts, and the PriorityClass `urgent`, which preempts."""
+    quotas = [{"name": "cpu", "nominalQuota": "10000"}, {"name": GPU, "nominalQuota": str(gpus)}]
+    group = {"coveredResources": ["cpu", GPU], "flavors": [{"name": "gb", "resources": quotas}]}
+    preemption = {"withinClusterQueue": "LowerPriority"}
+    queue = {"namespaceSelector": {}, "resourceGroups": [group], "preemption": preemption}
+    levels = [{"nodeLabel": label} for label in (RACK, HOST)]
+    flavor = {"nodeLabels": {ZONE: "zone-a"}, "topologyName": "racks"}
+    kueue = "kueue.x-k8s.io/v1beta2"
+    return [
+        manifest(kueue, "Topology", "racks", spec={"levels": levels}),
+        manifest(kueue, "ResourceFlavor", "gb", spec=flavor),
+        manifest(kueue, "ClusterQueue", "team", spec=queue),
+        manifest(kueue, "LocalQueue", "main", namespace, spec={"clusterQueue": "team"}),
+        manifest("scheduling.k8s.io/v1", "PriorityClass", "urgent", value=1000),
+    ]
+
+
 def child(owner: Json, api_version: str, kind: str, name: str, body: Json, labels: Json) -> Json:
     """An object that `owner` controls, made from a template `body` and further labels."""
     reference = {key: owner[key] for key in ("apiVersion", "kind")} | {"controller": True}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The order in which lists, watches and the answers to writes count.
-#include "server/kubernetes/reflector.h"
+#include "server/kubernetes/reading/reflector.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -10,8 +10,8 @@
 #include <future>
 #include <mutex>
 
-#include "server/kubernetes/actors.h"
-#include "server/kubernetes/api_server.h"
+#include "server/kubernetes/ports/actors.h"
+#include "server/kubernetes/ports/api_server.h"
 #include "tests/server/http/mock_server.h"
 
 namespace tessera::test {

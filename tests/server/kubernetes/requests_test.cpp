@@ -4,10 +4,11 @@
 
 #include "actors/capacity/state_hash.h"
 #include "server/api/patch.h"
-#include "server/kubernetes/gang_record.h"
-#include "server/kubernetes/job.h"
-#include "server/kubernetes/pod_requests.h"
-#include "server/kubernetes/trim.h"
+#include "server/kubernetes/acting/pod_requests.h"
+#include "server/kubernetes/reading/admission_record.h"
+#include "server/kubernetes/reading/gang_record.h"
+#include "server/kubernetes/reading/job.h"
+#include "server/kubernetes/reading/trim.h"
 #include "server/objects/gang_update.h"
 #include "tests/server/kubernetes/objects.h"
 #include "tests/server/scheduler/served.h"
@@ -69,7 +70,9 @@ TEST(Release, ChangesNothingButTheNodeInTheSchedulersCopy) {
                     "[{weight: 1, preference: "
                     "{matchFields: [{key: metadata.name, operator: In, values: [y]}]}}]}}")}) {
     const Json gated = cluster_pod(", schedulingGates: [{name: tessera.dev/gang}]" + spec);
-    Json released = patched(gated, release_request(facts_of(gated), "n1", "g", kFlavorTolerations));
+    Json released =
+        patched(gated, release_request(facts_of(gated), "n1", {{kubernetes::kGangAnnotation, "g"}},
+                                       kFlavorTolerations));
     released["spec"].erase("schedulingGates");  // as the API server writes an empty list
     EXPECT_EQ(facts_of(released).node, "n1") << spec;
     EXPECT_TRUE(facts_of(released).managed && !facts_of(released).bound);
@@ -89,10 +92,12 @@ TEST(Release, TheCopyOfAPodHasItsLabelsButNotItsEnvironment) {
 
 TEST(Release, APodWithTheGateAndOurNameIsUngatedAndThenBound) {
   Json pod = cluster_pod(", schedulerName: tessera, schedulingGates: [{name: tessera.dev/gang}]");
-  pod = patched(pod, release_request(facts_of(pod), "n1", "g", kFlavorTolerations));
+  pod = patched(pod, release_request(facts_of(pod), "n1", {{kubernetes::kGangAnnotation, "g"}},
+                                     kFlavorTolerations));
   EXPECT_FALSE(pod["spec"].contains("affinity"));  // so it can still go to another node
   EXPECT_FALSE(facts_of(pod).released());
-  const kubernetes::Request bind = release_request(facts_of(pod), "n1", "g", kFlavorTolerations);
+  const kubernetes::Request bind = release_request(
+      facts_of(pod), "n1", {{kubernetes::kGangAnnotation, "g"}}, kFlavorTolerations);
   EXPECT_EQ(bind.path, "/api/v1/namespaces/ml/pods/p/binding");
   EXPECT_EQ(
       api::json_of(bind.body),
@@ -192,12 +197,10 @@ TEST(GangRecord, GivesANewLeaderWhatWasBooked) {
   gang.requeues = 2;
   gang.requeue_at = served.now;
   gang.avoid = {"n7"};
-  const std::string status = kubernetes::status_text(
-      gang,
-      {"Evicting", "BindTimeout", "a\n\"b\"",
-       kubernetes::admission_text(*gang.admission, 1'800'000'000'000'000'000, {{"n0.x", "n1.x"}}),
-       1},
-      4);
+  const kubernetes::GangStatus shown{
+      "Evicting", "BindTimeout", "a\n\"b\"",
+      std::make_shared<std::string>(kubernetes::admission_text(gang, {})), 1};
+  const std::string status = with_admission(shown, status_text(gang, shown, 4));
   const std::string text =
       kubernetes::write_record(*gang.workload, {gang.workload->origin}, nullptr, false, status)
           .body;
@@ -239,12 +242,13 @@ TEST(GangRecord, LeavesOutTheNodesOnlyIfEtcdCouldNotStoreThem) {
       nodes.push_back("hyperpod-i-0" + server::hash_text(core::text_hash(std::to_string(i))));
       pods.domains.add(std::array{topology::Symbol(nodes.back())}, 1);
     }
-    kubernetes::GangRecord record;
-    record.status = R"({"admission":)" + kubernetes::admission_text(admission, 0, {nodes}) + "}";
-    EXPECT_LT(record.status.size(), 1'500'000U);
-    EXPECT_EQ(record.status.find(R"("nodes")") != std::string::npos, count == 30'000);
     core::WorkloadState gang;
     gang.workload = std::make_shared<core::Workload>();
+    gang.admission = std::make_shared<core::Admission>(admission);
+    kubernetes::GangRecord record;
+    record.status = R"({"admission":)" + kubernetes::admission_text(gang, {}) + "}";
+    EXPECT_LT(record.status.size(), 1'500'000U);
+    EXPECT_EQ(record.status.find(R"("nodes")") != std::string::npos, count == 30'000);
     const core::GangOrder order = adoption_of(record, gang);
     ASSERT_TRUE(order.admission);
     EXPECT_TRUE(live::holdings_text(*order.admission) == live::holdings_text(admission));

@@ -90,6 +90,31 @@ TEST_P(NodeFailures, ANodeThatReturnsEndsTheWaitAndADeletedOneEvicts) {
   EXPECT_EQ(effects(), "admit evict admit ");
 }
 
+TEST_P(NodeFailures, TheWaitForANodeEndsAfterMaxWaitDespiteRestarts) {
+  write(job_yaml("a", 4));
+  set_ready(1, "False");
+  pass(300);
+  restart();
+  pass(200);
+  take_snapshot();
+  restart();
+  pass(99);
+  EXPECT_EQ(nodes("job-a"), "n0 n1 n2 n3 ");
+  pass(1);
+  EXPECT_EQ(nodes("job-a"), "n4 n5 n6 n7 ");
+}
+
+TEST_P(NodeFailures, EachLossOfANodeHasItsOwnMaxWait) {
+  write(job_yaml("a", 4));
+  for (int loss = 0; loss < 2; ++loss) {
+    set_ready(1, "False");
+    pass(599);
+    set_ready(1, "True");
+  }
+  pass(600);
+  EXPECT_EQ(effects(), "admit ");
+}
+
 TEST_P(NodeFailures, APodThatRunsKeepsItsNode) {
   write(job_yaml("a", 2));
   write(pod_yaml("p", "a", "n0"));

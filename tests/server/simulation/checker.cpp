@@ -19,31 +19,36 @@ std::set<std::string> recorded_nodes(const Json& gang) {
   return nodes;
 }
 
-/// A release can arrive after its node was replaced. The replacement then stays booked and empty.
-bool any_pod_is_misplaced(FakeApiServer& server) {
-  return std::any_of(server.all("pods").begin(), server.all("pods").end(), [&](const auto& each) {
-    const Json& pod = each.second;
-    const Json& gang =
-        server.get("gangs", text(pod, {"metadata", "annotations", "tessera.dev/gang"}));
-    return is_running(pod) && !recorded_nodes(gang).contains(node_of(pod));
-  });
+std::int64_t slots_in(const Json& gang) {
+  return number(gang, {"status", "admission", "podSetAssignments", "count"});
 }
 
 }  // namespace
 
-Checker::Checker(Network& network) : network_(network), server_(network.server) {
-  // Only a release makes the usage of a node or a queue grow.
-  server_.observe([this](const std::string& resource, const Json& before, const Json& after) {
-    if (resource == "gangs" && !after.is_null()) note_record(after);
-    if (resource == "pods" && !before.is_null() && node_of(before).empty() &&
-        !node_of(after).empty())
-      check_release(after);
-  });
+Checker::Checker(Network& network, Workloads& workloads)
+    : network_(network), server_(network.server), workloads_(workloads) {
+  server_.observe(std::bind_front(&Checker::follow, this));
 }
 
-void Checker::report(const std::string& violation) {
+void Checker::follow(const std::string& resource, const Json& before, const Json& after) {
+  const Json& object = after.is_null() ? before : after;
+  if (resource == "gangs" && !after.is_null()) note_record(after);
+  if (resource == "gangs" && field(before, {"spec", "active"}) == false)
+    past_[owner_of(before)].asked_to_stop = network_.loop.now();
+  if (resource == "jobs" || resource == "statefulsets") note_workload(name_of(object));
+  if (resource == "nodes" && !before.is_null() && rack_of(before) != rack_of(after)) {
+    changed_nodes_.insert(name_of(before));
+    for (const auto& [name, past] : past_) note_workload(name);
+  }
+  if (resource != "pods") return;
+  note_workload(app_of(object));
+  if (after.is_null()) charged_.erase(name_of(before));
+  if (!before.is_null() && node_of(before).empty() && !node_of(after).empty()) check_release(after);
+}
+
+void Checker::report(int guarantee, const std::string& violation) {
   network_.note("VIOLATION " + violation);
-  if (violation_.empty()) violation_ = violation;
+  if (violation_.empty()) violation_ = "guarantee " + std::to_string(guarantee) + ": " + violation;
 }
 
 /// What a deposed leader writes does not count, because its successor may never read it.
@@ -51,38 +56,126 @@ void Checker::note_record(const Json& gang) {
   if (number(gang, {"status", "term"}) <
       number(server_.get("leases", "tessera"), {"spec", "leaseTransitions"}))
     return;
-  std::set<std::string> nodes = recorded_nodes(gang);
-  nodes.empty() ? recorded_[name_of(gang)].clear() : recorded_[name_of(gang)].merge(nodes);
+  Recorded& own = recorded_[name_of(gang)];
+  if (field(gang, {"status", "admission"}).is_null()) own = {};
+  own.nodes.merge(recorded_nodes(gang));
+  own.queue = text(gang, {"status", "admission", "clusterQueue"});
+  own.slots = std::max(own.slots, slots_in(gang));
+}
+
+std::int64_t Checker::running(const std::string& name) {
+  const std::set<std::string> pods = workloads_.pods_of(name);
+  return std::count_if(pods.begin(), pods.end(), [&](const std::string& each) {
+    const Json& pod = server_.get("pods", each);
+    return is_running(pod) && !server_.get("nodes", node_of(pod)).is_null();
+  });
+}
+
+/// INT64_MAX stands for a state that still lasts.
+void Checker::note_workload(const std::string& name) {
+  const Json& owner = workloads_.owner(name);
+  Past& past = past_[name];
+  const auto note = [&](std::int64_t& last, bool holds) {
+    last = holds ? INT64_MAX : std::min(last, network_.loop.now());
+  };
+  const std::int64_t runs = running(name);
+  std::int64_t succeeded = 0;  // The Job may not have counted these yet.
+  bool has_unbound = false;
+  for (const std::string& each : workloads_.pods_of(name)) {
+    const Json& pod = server_.get("pods", each);
+    succeeded += text(pod, {"status", "phase"}) == "Succeeded" ? 1 : 0;
+    has_unbound = has_unbound || (!node_of(pod).empty() && text(pod, {"spec", "nodeName"}).empty());
+  }
+  const std::string& claim =
+      text(owner, {"spec", "template", "spec", "volumes", "persistentVolumeClaim", "claimName"});
+  note(past.waited, runs < wanted_pods(owner) && claim != "missing");
+  note(past.lacked_pods, is_service(owner) ? runs == 0 : runs < least_pods(owner) || has_unbound);
+  if (owner.is_null()) return;
+  past.least = std::min(past.least, least_pods(owner) - succeeded);
+  past.priority =
+      number(server_.get("priorityclasses",
+                         text(owner, {"spec", "template", "spec", "priorityClassName"})),
+             {"value"});
+  past.queues.insert(text(owner, {"metadata", "labels", kQueueLabel}));
+}
+
+bool Checker::may_use(const Json& pod, const Json& node) {
+  const std::string& claim = text(pod, {"spec", "volumes", "persistentVolumeClaim", "claimName"});
+  if (claim.empty() || node.is_null()) return true;
+  const Json& rule =
+      field(server_.get("persistentvolumes", claim),
+            {"spec", "nodeAffinity", "required", "nodeSelectorTerms", "matchExpressions"});
+  if (rule.is_null()) return !server_.get("persistentvolumeclaims", claim).is_null();
+  return rule[0]["values"][0] == text(node, {"metadata", "labels", text(rule, {"key"})});
 }
 
 void Checker::check_release(const Json& pod) {
-  const std::string node = node_of(pod), queue = queue_of(pod);
-  const std::string what = "unsafe: the release of " + name_of(pod) + " to " + node;
-  if (!recorded_[text(pod, {"metadata", "annotations", "tessera.dev/gang"})].contains(node))
-    report(what + " has no recorded admission");
+  const std::string node = node_of(pod), what = "the release of " + name_of(pod) + " to " + node;
+  const Recorded& gang = recorded_[text(pod, {"metadata", "annotations", "tessera.dev/gang"})];
+  charged_[name_of(pod)] = gang.queue;
   Usage used = usage();
-  if (used.by_node[node] > kGpusPerNode) report(what + " overbooks the node");
-  if (free_quota(queue, used) < 0) report(what + " exceeds the quota of " + queue);
+  if (!gang.nodes.contains(node)) report(1, what + " has no recorded admission");
+  if (used.by_node[node] > kGpusPerNode) report(1, what + " overbooks the node");
+  if (!may_use(pod, server_.get("nodes", node))) report(1, what + " cannot reach its volume");
+  if (free_quota(gang.queue, used) < 0) report(2, what + " exceeds the quota of " + gang.queue);
+  if (!workloads_.owner(owner_of(pod)).is_null()) check_siblings(pod, what, gang.slots);
 }
 
-/// Tessera does not charge a pod that is terminating, whose node is deleted, or that its Job no
-/// longer wants.
-std::string Checker::queue_of(const Json& pod) {
-  if (is_terminating(pod) || server_.get("nodes", node_of(pod)).is_null()) return {};
-  if (owner_of(pod).empty()) return text(pod, {"metadata", "labels", kQueueLabel});
-  const Json& job = server_.get("jobs", owner_of(pod));
-  return index_of(pod) < number(job, {"spec", "parallelism"})
-             ? text(job, {"metadata", "labels", kQueueLabel})
-             : "";
+void Checker::check_siblings(const Json& pod, const std::string& what, std::int64_t slots) {
+  std::set<std::string> racks;
+  std::int64_t released = 0;
+  for (const std::string& name : workloads_.pods_of(app_of(pod))) {
+    const Json& each = server_.get("pods", name);
+    if (node_of(each).empty() || is_terminating(each)) continue;
+    ++released;
+    if (index_of(each) < size_of(workloads_.owner(app_of(pod))))
+      racks.insert(rack_of(server_.get("nodes", node_of(each))));
+  }
+  const bool has_slices =
+      field(pod, {"metadata", "annotations"}).contains("kueue.x-k8s.io/podset-slice-size");
+  if (racks.size() > 1 && changed_nodes_.empty() && !has_slices)
+    report(1, what + " leaves the required rack");
+  if (released == 1 && slots < past_[app_of(pod)].least)
+    report(4, what + " starts a gang with " + std::to_string(slots) + " slots");
 }
 
+void Checker::check_stops(std::int64_t lag) {
+  lag_ = lag;
+  network_.audit = [this](const Request& request) {
+    if (request.resource == "jobs.batch" &&
+        request.body.find(R"("suspend":true)") != std::string::npos)
+      check_stop(Target(request.path).name);
+    if (request.resource != "pods/eviction") return;
+    const Json& pod = server_.get("pods", Target(request.path).name);
+    if (is_running(pod)) check_stop(app_of(pod));
+  };
+}
+
+void Checker::check_stop(const std::string& name) {
+  const std::int64_t recently = network_.loop.now() - lag_;
+  const Past& own = past_[name];
+  if (running(name) == 0 || std::max(own.lacked_pods, own.asked_to_stop) >= recently) return;
+  for (const auto& [key, gang] : server_.all("gangs")) {
+    if (owner_of(gang).starts_with(name) && gang["spec"]["active"] == false) return;
+  }
+  const bool has_cohort = !text(server_.get("clusterqueues", "a"), {"spec", "cohortName"}).empty();
+  for (const auto& [other, rival] : past_) {
+    const bool reclaims = has_cohort && (rival.queues != own.queues || own.queues.size() > 1);
+    if (other != name && rival.waited >= recently && (rival.priority > own.priority || reclaims))
+      return;
+  }
+  report(3, name + " is stopped, although it is whole and nobody may preempt it");
+}
+
+/// A replacement may start while its predecessor terminates, or is on a node that was deleted.
 Checker::Usage Checker::usage() {
   Usage used;
   for (const auto& [name, pod] : server_.all("pods")) {
     const std::string node = node_of(pod);
     if (node.empty()) continue;
     used.by_node[node] += gpus_of(pod);
-    used.by_queue[queue_of(pod)] += gpus_of(pod);
+    const bool may_be_replaced = is_terminating(pod) || changed_nodes_.contains(node);
+    used.by_queue[may_be_replaced ? "replaced " + charged_[name] : charged_[name]] += gpus_of(pod);
   }
   return used;
 }
@@ -100,47 +193,76 @@ std::int64_t Checker::free_quota(const std::string& queue, Usage& used) {
   return free;
 }
 
-bool Checker::fits(const Json& job, Usage& used) {
-  const std::int64_t pods = number(job, {"spec", "parallelism"}),
-                     gpus = gpus_of(job["spec"]["template"]);
-  if (free_quota(text(job, {"metadata", "labels", kQueueLabel}), used) < pods * gpus) return false;
+bool Checker::fits(const Json& owner, Usage& used) {
+  const Json pod = workloads_.next_pod(owner, 0);
+  const std::string& queue = text(owner, {"metadata", "labels", kQueueLabel});
+  std::int64_t gpus = gpus_of(pod);
+  for (const std::string& name : workloads_.pods_of(name_of(owner))) {
+    if (is_terminating(server_.get("pods", name))) return false;
+    gpus = std::max(gpus, gpus_of(server_.get("pods", name)));
+  }
+  if (workloads_.is_limited(name_of(owner)) || server_.get("localqueues", queue).is_null() ||
+      free_quota(queue, used) < least_pods(owner) * gpus)
+    return false;
   std::map<std::string, std::int64_t> room;  // in pods, by rack
   for (const auto& [name, node] : server_.all("nodes")) {
-    if (is_usable(node))
-      room[text(node, {"metadata", "labels", kRackLabel})] +=
-          (kGpusPerNode - used.by_node[name]) / gpus;
+    if (is_usable(node) && may_use(pod, node))
+      room[rack_of(node)] +=
+          (number(node, {"status", "allocatable", kGpu}) - used.by_node[name]) / gpus;
   }
   return std::any_of(room.begin(), room.end(),
-                     [&](const auto& each) { return each.second >= pods; });
+                     [&](const auto& each) { return each.second >= least_pods(owner); });
 }
 
 void Checker::check_progress() {
-  std::map<std::string, std::int64_t> running;
-  for (const auto& [name, pod] : server_.all("pods"))
-    running[owner_of(pod)] += is_running(pod) ? 1 : 0;
-  std::map<std::string, Json> statuses;
-  for (const auto& [name, gang] : server_.all("gangs")) statuses[owner_of(gang)] = gang["status"];
-  const bool has_misplaced_pod = any_pod_is_misplaced(server_);
-  std::set<std::string> holders;  // Their reservations may hold back other gangs that fit.
-  for (const auto& [name, status] : statuses) {
-    if (!text(status, {"requeueState", "startsAt"}).empty()) holders.insert(name);
+  std::map<std::string, Json> gangs;
+  // A reservation, or the empty slot of a service, may hold back another gang that fits.
+  std::set<std::string> holders;
+  for (const auto& [name, gang] : server_.all("gangs")) {
+    const std::string& owner = owner_of(gang);
+    gangs[owner] = gang;
+    if (!text(gang, {"status", "requeueState", "startsAt"}).empty() ||
+        (!workloads_.owner(owner).is_null() && slots_in(gang) > running(owner)))
+      holders.insert(owner);
   }
+  for (const auto& [name, pod] : server_.all("pods")) {
+    if (node_of(pod).empty() && !has_ended(pod) &&
+        text(gangs[owner_of(pod).empty() ? name : owner_of(pod)], {"status", "reason"}).empty())
+      report(6, "pod " + name + " waits without a reason");
+  }
+  changed_nodes_.clear();
   Usage used = usage();
-  for (const auto& [name, job] : server_.all("jobs")) {
-    if (is_complete(job)) continue;
-    const Json& status = statuses[name];
-    const std::string &phase = text(status, {"phase"}), &reason = text(status, {"reason"});
-    const std::string what = "stuck: " + name + " (" + phase + ", " + reason + ")";
-    const std::int64_t admitted = number(status, {"admission", "podSetAssignments", "count"});
-    if (running[name] != admitted)
-      report(what + " runs " + std::to_string(running[name]) + " of " + std::to_string(admitted) +
-             " admitted pods");
-    if (phase != "Admitted" && (phase != "Waiting" || reason == "Preempting"))
-      report(what + " has not settled");
-    if (admitted == 0 && !has_misplaced_pod && holders.size() == holders.count(name) &&
-        fits(job, used))
-      report(what + " fits");
+  for (const char* resource : {"jobs", "statefulsets"}) {
+    for (const auto& [name, owner] : server_.all(resource))
+      check_workload(owner, gangs[name], holders.size() > holders.count(name), used);
   }
+}
+
+void Checker::check_workload(const Json& owner, const Json& gang, bool may_be_passed, Usage& used) {
+  const std::string &phase = text(gang, {"status", "phase"}),
+                    &reason = text(gang, {"status", "reason"});
+  const std::string what = name_of(owner) + " (" + phase + ", " + reason + ")";
+  const std::int64_t runs = running(name_of(owner)), slots = slots_in(gang);
+  if (wanted_pods(owner) == 0 && slots == 0) return;
+  // A gang that runs may lack pods that it can do without, and a service may lack any.
+  const bool may_lack = runs > 0 && !reason.empty() &&
+                        (is_service(owner) || runs >= past_[name_of(owner)].least ||
+                         workloads_.is_limited(name_of(owner)));
+  if (runs > slots || (runs < slots && !may_lack))
+    report(5,
+           what + " runs " + std::to_string(runs) + " pods in " + std::to_string(slots) + " slots");
+  if (slots > wanted_pods(owner)) report(5, what + " holds slots that it cannot use");
+  // Only its owner can resolve a conflict between spec.active and a budget.
+  const bool is_kept =
+      reason == "Deactivated" && !server_.get("poddisruptionbudgets", name_of(owner)).is_null();
+  if (phase != "Admitted" && !is_kept && (phase != "Waiting" || reason == "Preempting"))
+    report(5, what + " has not settled");
+  if (slots == 0 && !may_be_passed && gang.is_object() && gang["spec"]["active"] == true &&
+      fits(owner, used))
+    report(5, what + " fits");
+  if (text(gang, {"status", "ready"}) !=
+      std::to_string(runs) + "/" + std::to_string(wanted_pods(owner)))
+    report(6, what + " shows " + text(gang, {"status", "ready"}) + " as ready");
 }
 
 }  // namespace tessera::simulation

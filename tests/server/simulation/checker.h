@@ -1,23 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checker: verifies the guarantees of the connector from the objects of the API server alone. It
-// shares no code with the product.
+// Checker: verifies the seven guarantees from the objects of the API server alone. It shares no
+// code with the product.
 #pragma once
 
-#include <set>
-
 #include "tests/server/simulation/network.h"
+#include "tests/server/simulation/workloads.h"
 
 namespace tessera::simulation {
 
 class Checker {
  public:
-  /// From now on it checks safety after each write.
-  explicit Checker(Network& network);
+  /// From now on it checks guarantees 1, 2 and 4 at each release.
+  Checker(Network& network, Workloads& workloads);
 
-  /// Checks a cluster that has come to rest: no gang is half released, and each one that fits runs.
+  /// From now on it checks guarantee 3. `lag` is how far the leader's knowledge may be behind.
+  void check_stops(std::int64_t lag);
+  /// Checks guarantees 5 and 6 in a cluster that has come to rest.
   void check_progress();
-  void report(const std::string& violation);
-  /// Returns the first violation, or an empty text. Those of safety begin with "unsafe".
+  void report(int guarantee, const std::string& violation);
+  /// Returns the first violation, which begins with "guarantee N", or an empty text.
   const std::string& violation() const { return violation_; }
 
  private:
@@ -25,18 +26,40 @@ class Checker {
   struct Usage {
     std::map<std::string, std::int64_t> by_node, by_queue;
   };
+  /// What a Gang has held since it last had no admission.
+  struct Recorded {
+    std::set<std::string> nodes;
+    std::string queue;
+    std::int64_t slots = 0;
+  };
+  /// What is known of a workload's past. Each time is the last at which that was true.
+  struct Past {
+    std::int64_t least = INT64_MAX, priority = 0;
+    std::int64_t waited = INT64_MIN, lacked_pods = INT64_MIN, asked_to_stop = INT64_MIN;
+    std::set<std::string> queues;
+  };
 
+  void follow(const std::string& resource, const Json& before, const Json& after);
   void note_record(const Json& gang);
+  void note_workload(const std::string& name);
   void check_release(const Json& pod);
+  void check_siblings(const Json& pod, const std::string& what, std::int64_t slots);
+  void check_stop(const std::string& name);
+  void check_workload(const Json& owner, const Json& gang, bool may_be_passed, Usage& used);
+  bool may_use(const Json& pod, const Json& node);
+  std::int64_t running(const std::string& name);
   Usage usage();
-  std::string queue_of(const Json& pod);
   std::int64_t free_quota(const std::string& queue, Usage& used);
-  bool fits(const Json& job, Usage& used);
+  bool fits(const Json& owner, Usage& used);
 
   Network& network_;
   FakeApiServer& server_;
-  /// By the name of a Gang, the nodes that it has had since it last had no admission.
-  std::map<std::string, std::set<std::string>> recorded_;
+  Workloads& workloads_;
+  std::map<std::string, Recorded> recorded_;    // by the name of the Gang
+  std::map<std::string, std::string> charged_;  // This has the queue of each released pod.
+  std::map<std::string, Past> past_;
+  std::set<std::string> changed_nodes_;  // They have changed their rack, or were deleted.
+  std::int64_t lag_ = 0;
   std::string violation_;
 };
 

@@ -24,13 +24,24 @@ void Cluster::add_queue(const std::string& name, std::int64_t gpus, bool in_coho
   server.put("localqueues", local);
 }
 
+void Cluster::add_volume(const std::string& claim, const std::string& label,
+                         const std::string& value) {
+  Json volume = named(claim), own = named(claim);
+  volume["spec"]["nodeAffinity"]["required"]["nodeSelectorTerms"][0]["matchExpressions"][0] = {
+      {"key", label}, {"operator", "In"}, {"values", Json::array({value})}};
+  own["spec"]["volumeName"] = claim;
+  own["status"]["phase"] = "Bound";
+  server.put("persistentvolumes", volume);
+  server.put("persistentvolumeclaims", own);
+}
+
 Replica& Cluster::start(ReplicaOptions options) {
   return replicas.emplace_back(network, "replica-" + std::to_string(replicas.size()),
                                std::move(options));
 }
 
 std::set<std::string> Cluster::running(const std::string& owner) {
-  std::set<std::string> names = controllers.pods_of(owner);
+  std::set<std::string> names = workloads.pods_of(owner);
   names.insert(owner);
   std::erase_if(names,
                 [&](const std::string& name) { return !is_running(server.get("pods", name)); });

@@ -19,6 +19,11 @@ struct Cluster {
   /// Adds a ClusterQueue and a LocalQueue of that name, with their flavor and topology.
   void add_queue(const std::string& name, std::int64_t gpus, bool in_cohort = false);
   void add_job(const JobSpec& job) { server.put("jobs", job_manifest(job)); }
+  void add_stateful_set(const JobSpec& set) {
+    server.put("statefulsets", stateful_set_manifest(set));
+  }
+  /// Adds a bound claim whose volume only the nodes with that label can reach.
+  void add_volume(const std::string& claim, const std::string& label, const std::string& value);
   Replica& start(ReplicaOptions options = {});
   void run(std::int64_t seconds) { loop.run_for(seconds * kSecond); }
 
@@ -33,7 +38,8 @@ struct Cluster {
   FakeApiServer server{loop};
   Network network{loop, server};
   Controllers controllers{loop, server};
-  Checker checker{network};
+  Workloads workloads{loop, server, controllers};
+  Checker checker{network, workloads};
   std::deque<Replica>
       replicas;  // Those that have ended stay, because their requests may still arrive.
 };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Controllers: small models of the Job controller, the garbage collector, kube-scheduler, the node
+// Controllers: small models of kube-scheduler, the node
 // controller and the kubelets. Each reacts to a change after a random delay.
 #pragma once
 
@@ -16,19 +16,19 @@ class Controllers {
   /// The kubelet stops at once. Later the node is not ready, and its pods stay Terminating.
   void fail_node(const std::string& name);
   void repair_node(const std::string& name);
-  /// Lets all pods of the Job succeed, if all of them run.
-  void finish_job(const std::string& name);
-  /// Returns the names of the pods that the Job owns.
-  std::set<std::string> pods_of(const std::string& job) { return pods_by_job_[job]; }
+  bool is_dead(const std::string& node) const { return dead_nodes_.contains(node); }
+  /// The node offers this many GPUs from now on. If they are fewer, its pods fail.
+  void set_gpus(const std::string& node, std::int64_t gpus);
+  /// Cordons the node, and evicts its pods as their budgets allow until it is uncordoned.
+  void drain(const std::string& node);
+  /// kube-scheduler binds nothing to such a node, for a reason that Tessera cannot see.
+  void set_unbindable(const std::string& node, bool unbindable);
+  /// A pod on such a node never becomes ready.
+  void lose_image(const std::string& node) { without_image_.insert(node); }
 
  private:
-  using Step = void (Controllers::*)(const std::string& name);
-
   void follow(const std::string& resource, const Json& before, const Json& after);
-  void queue(Step step, const std::string& name, std::int64_t delay);
-  void sync_job(const std::string& name);
-  void create_pod(const Json& job, std::int64_t index);
-  void collect_garbage(const std::string& job);
+  void queue(const std::string& name, std::int64_t delay);
   void sync_pod(const std::string& name);
   void schedule(const Json& pod);
   std::vector<std::string> pods_on(const std::string& node);
@@ -36,9 +36,7 @@ class Controllers {
 
   EventLoop& loop_;
   FakeApiServer& server_;
-  std::set<std::string> dead_nodes_, queued_;
-  std::map<std::string, std::set<std::string>> pods_by_job_;
-  std::int64_t pods_created_ = 0;
+  std::set<std::string> dead_nodes_, unbindable_, without_image_, queued_;
 };
 
 }  // namespace tessera::simulation

@@ -7,7 +7,7 @@
 #include <random>
 #include <vector>
 
-#include "server/kubernetes/runtime.h"
+#include "server/kubernetes/ports/runtime.h"
 
 namespace tessera::simulation {
 

@@ -18,6 +18,10 @@ const std::map<std::string, ServedKind>& served_kinds() {
       {"nodes", {"v1", "Node"}},
       {"pods", {"v1", "Pod", true}},
       {"persistentvolumeclaims", {"v1", "PersistentVolumeClaim", true}},
+      {"persistentvolumes", {"v1", "PersistentVolume"}},
+      {"storageclasses", {"storage.k8s.io/v1", "StorageClass"}},
+      {"poddisruptionbudgets", {"policy/v1", "PodDisruptionBudget", true}},
+      {"statefulsets", {"apps/v1", "StatefulSet", true}},
       {"jobs", {"batch/v1", "Job", true}},
       {"jobsets", {"jobset.x-k8s.io/v1alpha2", "JobSet", true}},
       {"priorityclasses", {"scheduling.k8s.io/v1", "PriorityClass"}},
@@ -107,9 +111,12 @@ Answer FakeApiServer::handle(const Request& request) {
   const Json& old = get(target.resource, target.name);
   if (old.is_null()) return {404, "", "not found"};
   if (request.verb == "get") return {200, stores_[target.resource].texts[target.name]};
+  if (target.query.contains("dryRun")) return {200, stores_[target.resource].texts[target.name]};
   if (target.subresource == "binding") return bind(old, body);
   if (const bool evicts = target.subresource == "eviction"; evicts || request.verb == "delete") {
     if (!meets(old, (evicts ? body["deleteOptions"] : body)["preconditions"])) return conflict();
+    if (evicts && !take_disruption(old))
+      return {429, "", "the eviction would violate the pod's disruption budget"};
     target.resource == "pods" ? delete_pod(target.name) : erase(target.resource, target.name);
     return {evicts ? 201 : 200, R"({"kind":"Status"})"};
   }
@@ -241,11 +248,21 @@ void FakeApiServer::erase(const std::string& resource, const std::string& name) 
   publish(resource, gone.mapped(), {}, gone.mapped().dump());
 }
 
+bool FakeApiServer::take_disruption(const Json& pod) {
+  const Json& budget = get("poddisruptionbudgets", app_of(pod));
+  if (budget.is_null() || !is_running(pod)) return true;
+  const std::int64_t allowed = number(budget, {"status", "disruptionsAllowed"});
+  if (allowed > 0)
+    patch("poddisruptionbudgets", app_of(pod), {{"status", {{"disruptionsAllowed", allowed - 1}}}});
+  return allowed > 0;
+}
+
 void FakeApiServer::delete_pod(const std::string& name) {
   const Json& pod = get("pods", name);
   if (text(pod, {"spec", "nodeName"}).empty() || has_ended(pod)) return erase("pods", name);
   if (!is_terminating(pod))
-    patch("pods", name, {{"metadata", {{"deletionTimestamp", timestamp(loop_.wall_time())}}}});
+    patch("pods", name,
+          {{"metadata", {{"deletionTimestamp", timestamp(loop_.wall_time() + 10 * kSecond)}}}});
 }
 
 void FakeApiServer::publish(const std::string& resource, const Json& before, const Json& after,

@@ -9,7 +9,7 @@
 #include <memory>
 #include <vector>
 
-#include "server/kubernetes/api_client.h"
+#include "server/kubernetes/ports/api_client.h"
 #include "tests/server/simulation/event_loop.h"
 #include "tests/server/simulation/manifests.h"
 
@@ -56,6 +56,9 @@ class FakeApiServer {
   void erase(const std::string& resource, const std::string& name);
   /// A pod that is bound and has not ended only becomes Terminating.
   void delete_pod(const std::string& name);
+  /// Returns false if a budget forbids the eviction of the pod. A budget has the name of the app
+  /// that it selects.
+  bool take_disruption(const Json& pod);
   /// An observer must not change any object.
   void observe(Observer observer) { observers_.push_back(std::move(observer)); }
 

@@ -19,15 +19,21 @@ class History : public Cluster {
 
   void play() {
     build_cluster();
-    const auto rate = [this] { return loop.one_of<std::int64_t>({0, 0, 0, 1, 4, 15}); };
+    // Without faults of the network and the replicas, it is known what the leader knew at each
+    // moment.
+    calm_ = loop.percent(35);
+    checker.check_stops((calm_ ? 2 : 3600) * kSecond);
+    const auto rate = [this] { return calm_ ? 0 : loop.one_of<std::int64_t>({0, 0, 0, 1, 4, 15}); };
     network.rates = {rate(), rate(), 4 * rate(), rate(), rate(), rate(), rate()};
     strike_rate_ = rate();
     for (std::int64_t i = loop.between(2, 12); i > 0; --i)
       sometime([this, i] { submit("job" + std::to_string(i)); });
     for (std::int64_t i = loop.between(0, 3); i > 0; --i) sometime([this] { harm_node(); });
-    for (std::int64_t i = loop.between(0, 3); i > 0; --i) sometime([this] { harm_replica(); });
+    for (std::int64_t i = calm_ ? 0 : loop.between(0, 3); i > 0; --i)
+      sometime([this] { harm_replica(); });
     if (loop.percent(30)) sometime([this] { server.compact(); });
-    if (loop.percent(30)) sometime([this] { deny_a_kind(); });
+    if (!calm_ && loop.percent(30)) sometime([this] { deny_a_kind(); });
+    if (loop.percent(10)) sometime([this] { freeze_pods(); });
     keep_replicas_running();
     run(kFaultySeconds);
     come_to_rest();
@@ -48,9 +54,11 @@ class History : public Cluster {
       server.put("priorityclasses", priority);
     }
     server.set_page_size(loop.one_of<std::size_t>({5, 500}));
-    options_.profile = loop.one_of<std::string>({"default", "reserving"});
+    options_.profile = loop.one_of<std::string>({"hasty", "reserving"});
     options_.settings.lease_duration = loop.one_of<std::int64_t>({5, 15}) * kSecond;
-    options_.settings.bind_timeout = 20 * kSecond;
+    options_.settings.bind_timeout =
+        (network.bug == PlantedBug::kNoDeadline ? 1'000'000 : 20) * kSecond;
+    add_volume("zonal", "zone", "r1");
   }
 
   /// Runs the event after a random delay, unless the faults have stopped by then.
@@ -61,24 +69,95 @@ class History : public Cluster {
   }
 
   void submit(const std::string& name) {
-    const JobSpec job{name,
-                      loop.between(1, rack_size_),
-                      loop.one_of<Way>({Way::kGate, Way::kBind, Way::kSuspend}),
-                      loop.one_of<std::string>({"a", "a", "b"}),
-                      loop.one_of<std::int64_t>({2, 4, 4}),
-                      "p" + std::to_string(loop.between(1, 3)),
-                      loop.one_of<std::int64_t>({0, 3600, 7200})};
-    add_job(job);
-    if (loop.percent(50)) sometime([=, this] { controllers.finish_job(name); });
-    if (loop.percent(20)) sometime([=, this] { server.erase("jobs", name); });
-    if (loop.percent(30)) sometime([=, this] { resize(name); });
-    if (loop.percent(20)) sometime([=, this] { delete_a_pod(name); });
+    JobSpec job{name,
+                loop.between(1, rack_size_),
+                loop.one_of<Way>({Way::kGate, Way::kBind, Way::kSuspend}),
+                loop.one_of<std::string>({"a", "a", "b"}),
+                loop.one_of<std::int64_t>({2, 4, 4}),
+                "p" + std::to_string(loop.between(1, 3)),
+                loop.one_of<std::int64_t>({0, 0, 15, 3600, 7200})};
+    if (loop.percent(15)) job.claim = loop.one_of<std::string>({"zonal", "zonal", "missing"});
+    if (job.gpus < kGpusPerNode && loop.percent(20))
+      workloads.inject(
+          name, [](Json& pod) { pod["spec"]["containers"][0]["resources"]["limits"][kGpu] = "4"; });
+    if (loop.percent(12)) job.minimum = loop.between(1, job.pods);
+    job.minimum == 0 && loop.percent(25) ? start_service(job) : start_job(job);
+    maybe(30, [=, this] {
+      workloads.resize(name, loop.between(std::max<std::int64_t>(1, job.minimum), rack_size_));
+    });
+    maybe(20, [=, this] { server.delete_pod(any_pod_of(name)); });
+    maybe(15, [=, this] { workloads.add_budget(name, loop.between(0, 1)); });
+    maybe(30, [=, this] { server.erase("poddisruptionbudgets", name); });
+    maybe(10, [=, this] {
+      workloads.patch(
+          name,
+          {{"metadata", {{"labels", {{kQueueLabel, loop.one_of<std::string>({"b", "none"})}}}}}});
+    });
+    maybe(10, [=, this] { delete_gang(name); });
+    maybe(15, [=, this] {
+      server.erase(is_service(workloads.owner(name)) ? "statefulsets" : "jobs", name);
+    });
   }
 
-  void resize(const std::string& job) {
-    const std::int64_t pods = loop.between(1, rack_size_);
-    if (!is_complete(server.get("jobs", job)))
-      server.patch("jobs", job, {{"spec", {{"parallelism", pods}, {"completions", pods}}}});
+  void maybe(std::int64_t percent, std::function<void()> event) {
+    if (loop.percent(percent)) sometime(std::move(event));
+  }
+
+  void start_job(JobSpec job) {
+    const std::string name = job.name;
+    if (loop.percent(15)) job.more_completions = loop.between(1, 3);
+    Json manifest = job_manifest(job);
+    const bool indexed = loop.percent(85);
+    if (!indexed) manifest["spec"]["completionMode"] = "NonIndexed";
+    if (loop.percent(30)) manifest["spec"]["backoffLimit"] = 0;
+    if (loop.percent(8)) workloads.limit_pods(name, loop.between(0, job.pods - 1));
+    server.put("jobs", manifest);
+    maybe(50, [=, this] { workloads.limit_pods(name, INT64_MAX); });
+    maybe(40, [=, this] { workloads.finish_job(name); });
+    for (int i = 0; i < 3; ++i)
+      maybe(20,
+            [=, this] { workloads.finish_pod(any_pod_of(name), !indexed || loop.percent(80)); });
+    maybe(5, [=, this] { workloads.fail_job(name); });
+    maybe(5, [=, this] { workloads.orphan(name); });
+    maybe(10, [=, this] {
+      if (calm_ && text(gang_status(name), {"phase"}) == "Waiting")
+        workloads.patch(name, {{"spec", {{"suspend", false}}}});
+    });
+  }
+
+  void start_service(JobSpec set) {
+    const std::string name = set.name;
+    if (set.way == Way::kSuspend) set.way = Way::kGate;
+    Json manifest = stateful_set_manifest(set);
+    if (loop.percent(50)) manifest["spec"]["podManagementPolicy"] = "Parallel";
+    server.put("statefulsets", manifest);
+    maybe(40, [=, this] { workloads.roll(name, loop.one_of<std::int64_t>({1, 2, 4})); });
+    maybe(30, [=, this] { workloads.add_budget(name, loop.between(0, 1)); });
+    maybe(10, [=, this] {
+      const Json again = workloads.owner(name);
+      if (again.is_null()) return;
+      workloads.orphan(name);
+      sometime([=, this] { server.put("statefulsets", again); }, 10 * kSecond);
+    });
+  }
+
+  std::string any_pod_of(const std::string& name) {
+    const std::set<std::string> pods = workloads.pods_of(name);
+    return pods.empty() ? "" : loop.one_of<std::string>({pods.begin(), pods.end()});
+  }
+
+  /// Without its Gang, a new leader cannot know of a release that is on its way, so all pods run.
+  void delete_gang(const std::string& owner) {
+    if (!calm_ && std::ssize(running(owner)) < wanted_pods(workloads.owner(owner))) return;
+    for (const auto& [name, gang] : server.all("gangs")) {
+      if (owner_of(gang) == owner) return server.erase("gangs", name);
+    }
+  }
+
+  void freeze_pods() {
+    network.note("the API server suffers a change freeze");
+    network.denies_releases = true;
+    sometime([this] { network.denies_releases = false; }, 30 * kSecond);
   }
 
   void hold(const std::string& gang) {
@@ -90,15 +169,24 @@ class History : public Cluster {
     loop.after(loop.between(0, 30 * kSecond), [=] { set_active(true); });
   }
 
-  void delete_a_pod(const std::string& job) {
-    const std::set<std::string> pods = controllers.pods_of(job);
-    if (!pods.empty()) server.delete_pod(loop.one_of<std::string>({pods.begin(), pods.end()}));
-  }
-
   void harm_node() {
     const std::string node = loop.one_of(nodes_);
-    if (loop.percent(25)) return server.patch("nodes", node, {{"spec", {{"unschedulable", true}}}});
-    network.note("node " + node + " dies");
+    const auto harm = loop.one_of<std::string>({"a cordon", "a drain", "a failed GPU",
+                                                "another rack", "refused bindings",
+                                                "a new registration", "death", "death", "death"});
+    network.note("node " + node + " suffers " + harm);
+    if (harm == "a cordon") server.patch("nodes", node, {{"spec", {{"unschedulable", true}}}});
+    if (harm == "a drain") controllers.drain(node);
+    if (harm == "a failed GPU") controllers.set_gpus(node, kGpusPerNode - 1);
+    if (harm == "another rack")
+      server.patch("nodes", node, {{"metadata", {{"labels", {{kRackLabel, "other"}}}}}});
+    if (harm == "refused bindings") controllers.set_unbindable(node, true);
+    if (const Json old = server.get("nodes", node);
+        harm == "a new registration" && is_usable(old) && !controllers.is_dead(node)) {
+      server.erase("nodes", node);
+      sometime([=, this] { server.put("nodes", old); }, 5 * kSecond);
+    }
+    if (harm != "death") return;
     controllers.fail_node(node);
     sometime([=, this] {
       loop.percent(50) ? controllers.repair_node(node) : server.erase("nodes", node);
@@ -149,7 +237,9 @@ class History : public Cluster {
     if (resource == "pods")
       state += " " + node_of(after) + (is_terminating(after) ? " terminating" : "");
     if (resource == "nodes" && !is_usable(after)) state += " unusable";
-    if (resource == "jobs" || resource == "clusterqueues") state += after.dump();
+    if (resource == "jobs" || resource == "statefulsets" || resource == "poddisruptionbudgets" ||
+        resource == "clusterqueues")
+      state += after.dump();
     network.note(resource + "/" + name_of(after.is_null() ? before : after) + " " + state);
     if (resource != "gangs") return;
     if (state == "Waiting" && text(before, {"status", "phase"}) == "Evicting")
@@ -177,7 +267,12 @@ class History : public Cluster {
     resting_ = true;
     network.rates = {};
     network.intercept = nullptr;
+    network.denies_releases = false;
     for (const std::string& node : nodes_) {
+      controllers.set_unbindable(node, false);
+      if (text(server.get("nodes", node), {"status", "conditions", "status"}) == "Unknown" &&
+          node == nodes_[0] && nodes_.size() > 2)
+        continue;  // It stays dead.
       controllers.repair_node(node);
       if (!is_usable(server.get("nodes", node)))
         server.patch("nodes", node, {{"spec", {{"unschedulable", nullptr}}}});
@@ -186,16 +281,20 @@ class History : public Cluster {
     for (int period = 0; period < kMostPeriods; ++period) {
       const std::int64_t before = network.workload_writes;
       run(kPeriodSeconds);
-      if (network.workload_writes == before) return checker.check_progress();
+      const auto& gangs = server.all("gangs");
+      const bool backs_off = std::any_of(gangs.begin(), gangs.end(), [](const auto& each) {
+        return text(each.second, {"status", "reason"}) == "Backoff";
+      });
+      if (network.workload_writes == before && !backs_off) return checker.check_progress();
     }
-    checker.report("restless: the writes to pods and Jobs do not end");
+    checker.report(7, "the writes do not end");
   }
 
   ReplicaOptions options_;
   std::array<Replica*, 2> current_{};
   std::vector<std::string> nodes_;
   std::int64_t rack_size_ = 0, strike_rate_ = 0;
-  bool resting_ = false;
+  bool calm_ = false, resting_ = false;
 };
 
 }  // namespace
@@ -205,7 +304,7 @@ Outcome run_history(std::uint64_t seed, PlantedBug bug) {
   try {
     history.play();
   } catch (const std::exception& error) {
-    history.checker.report(std::string("crash: ") + error.what());
+    return {std::string("crash: ") + error.what(), std::move(history.network.log)};
   }
   return {history.checker.violation(), std::move(history.network.log)};
 }

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <ctime>
+#include <sstream>
 
 namespace tessera::simulation {
 
@@ -38,6 +39,32 @@ std::string timestamp(std::int64_t wall_time) {
   return out.data();
 }
 
+std::set<std::int64_t> finished_indexes(const Json& job) {
+  std::set<std::int64_t> indexes;
+  for (const char* key : {"completedIndexes", "failedIndexes"}) {
+    if (text(job, {"status", key}).empty()) continue;
+    std::istringstream list(text(job, {"status", key}));
+    for (std::string each; std::getline(list, each, ',');) indexes.insert(std::stoll(each));
+  }
+  return indexes;
+}
+
+std::int64_t wanted_pods(const Json& owner) {
+  if (is_service(owner)) return size_of(owner);
+  if (!field(owner, {"status", "conditions"}).empty()) return 0;
+  return std::min(size_of(owner),
+                  number(owner, {"spec", "completions"}) - std::ssize(finished_indexes(owner)));
+}
+
+std::int64_t least_pods(const Json& owner) {
+  const std::int64_t minimum = number(
+                         owner, {"metadata", "annotations", "kai.scheduler/batch-min-member"}),
+                     wanted = wanted_pods(owner);
+  return minimum == 0
+             ? wanted
+             : std::min(wanted, std::max<std::int64_t>(1, minimum - size_of(owner) + wanted));
+}
+
 bool has_ended(const Json& pod) {
   const std::string& phase = text(pod, {"status", "phase"});
   return phase == "Succeeded" || phase == "Failed";
@@ -70,7 +97,7 @@ Json named(const std::string& name) { return {{"metadata", {{"name", name}}}}; }
 Json node_manifest(const std::string& name, const std::string& rack) {
   Json node = named(name);
   node["metadata"]["labels"] = {
-      {"kubernetes.io/hostname", name}, {kRackLabel, rack}, {"pool", "gpu"}};
+      {"kubernetes.io/hostname", name}, {kRackLabel, rack}, {"pool", "gpu"}, {"zone", rack}};
   node["status"]["allocatable"] = {
       {"cpu", "144"}, {"pods", "110"}, {kGpu, std::to_string(kGpusPerNode)}};
   node["status"]["conditions"][0] = {{"type", "Ready"}, {"status", "True"}};
@@ -83,6 +110,9 @@ Json pod_manifest(const JobSpec& pod) {
   Json& spec = out["spec"];
   spec["containers"][0] = {{"name", "main"},
                            {"resources", {{"limits", {{kGpu, std::to_string(pod.gpus)}}}}}};
+  out["metadata"]["labels"]["app"] = pod.name;
+  if (!pod.claim.empty())
+    spec["volumes"][0] = {{"name", "data"}, {"persistentVolumeClaim", {{"claimName", pod.claim}}}};
   if (pod.way == Way::kGate) spec["schedulingGates"][0]["name"] = "tessera.dev/gang";
   if (pod.way == Way::kBind) spec["schedulerName"] = "tessera";
   if (!pod.priority_class.empty()) spec["priorityClassName"] = pod.priority_class;
@@ -92,15 +122,30 @@ Json pod_manifest(const JobSpec& pod) {
 Json job_manifest(const JobSpec& job) {
   Json out = pod_manifest(job), pod;
   pod["metadata"]["annotations"]["kueue.x-k8s.io/podset-required-topology"] = kRackLabel;
+  pod["metadata"]["labels"]["app"] = job.name;
   pod["spec"] = out["spec"];
+  if (job.minimum > 0) {
+    pod["metadata"].erase("annotations");
+    out["metadata"]["annotations"] = {
+        {"kai.scheduler/batch-min-member", std::to_string(job.minimum)},
+        {"kai.scheduler/topology", "racks"},
+        {"kai.scheduler/topology-required-placement", kRackLabel}};
+  }
   out["spec"] = {{"parallelism", job.pods},
-                 {"completions", job.pods},
+                 {"completions", job.pods + job.more_completions},
                  {"completionMode", "Indexed"},
                  {"suspend", job.way == Way::kSuspend},
                  {"template", pod}};
   if (job.limit_seconds > 0)
     out["metadata"]["labels"]["kueue.x-k8s.io/max-exec-time-seconds"] =
         std::to_string(job.limit_seconds);
+  return out;
+}
+
+Json stateful_set_manifest(const JobSpec& set) {
+  Json out = job_manifest(set);
+  out["spec"] = {{"replicas", set.pods}, {"template", out["spec"]["template"]}};
+  out["spec"]["template"]["spec"]["restartPolicy"] = "Always";
   return out;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <nlohmann/json.hpp>
+#include <set>
 #include <string>
 
 namespace tessera::simulation {
@@ -27,6 +28,17 @@ inline const std::string& name_of(const Json& object) { return text(object, {"me
 inline const std::string& owner_of(const Json& object) {
   return text(object, {"metadata", "ownerReferences", "name"});
 }
+/// Returns the name of the workload that made the pod, even if that no longer owns it.
+inline const std::string& app_of(const Json& pod) {
+  return text(pod, {"metadata", "labels", "app"});
+}
+inline const std::string& rack_of(const Json& node) {
+  return text(node, {"metadata", "labels", kRackLabel});
+}
+inline bool is_service(const Json& owner) { return text(owner, {"kind"}) == "StatefulSet"; }
+inline std::int64_t size_of(const Json& owner) {
+  return number(owner, {"spec", is_service(owner) ? "replicas" : "parallelism"});
+}
 inline bool is_terminating(const Json& pod) {
   return !text(pod, {"metadata", "deletionTimestamp"}).empty();
 }
@@ -37,6 +49,12 @@ inline std::int64_t index_of(const Json& pod) {
 inline bool is_complete(const Json& job) {
   return text(job, {"status", "conditions", "type"}) == "Complete";
 }
+/// Returns the indexes of a Job that have succeeded or have failed for good.
+std::set<std::int64_t> finished_indexes(const Json& job);
+/// Returns the number of pods that a Job or StatefulSet still wants at once, and the least that it
+/// can work with.
+std::int64_t wanted_pods(const Json& owner);
+std::int64_t least_pods(const Json& owner);
 bool has_ended(const Json& pod);
 bool is_running(const Json& pod);
 bool is_usable(const Json& node);
@@ -57,11 +75,15 @@ struct JobSpec {
   std::int64_t gpus = kGpusPerNode;
   std::string priority_class = {};
   std::int64_t limit_seconds = 0;
+  std::int64_t minimum = 0;  // 0 means all pods.
+  std::int64_t more_completions = 0;
+  std::string claim = {};
 };
 
 Json named(const std::string& name);
 Json node_manifest(const std::string& name, const std::string& rack);
 Json job_manifest(const JobSpec& job);
+Json stateful_set_manifest(const JobSpec& set);
 /// Returns a pod without an owner.
 Json pod_manifest(const JobSpec& pod);
 Json cluster_queue_manifest(const std::string& name, std::int64_t gpus, bool in_cohort);

@@ -17,6 +17,10 @@ Answer pretend_fence(FakeApiServer& server, const Request& request) {
 
 }  // namespace
 
+void hide(std::string_view key, std::string& text) {
+  for (std::size_t at = 0; (at = text.find(key, at)) != std::string::npos;) text[at + 1] = 'x';
+}
+
 void Network::deliver_late_requests() {
   for (auto& each : std::exchange(late_requests, {})) loop.after(0, std::move(each));
 }
@@ -57,11 +61,16 @@ std::optional<Answer> Connection::refusal(const Request& request) {
   if (loop_.percent(network_.rates.refused))
     return loop_.percent(50) ? Answer{429, "", "too many requests", kSecond}
                              : Answer{500, "", "internal error"};
+  if (network_.denies_releases &&
+      (request.resource == "pods" || request.resource == "pods/binding") && !request.body.empty())
+    return Answer{422, "", "denied by a change freeze"};
   return network_.intercept ? network_.intercept(request) : std::nullopt;
 }
 
 Answer Connection::call(Request request) {
   const std::optional<Answer> refused = refusal(request);
+  if (!refused && network_.audit) network_.audit(request);
+  if (network_.bug == PlantedBug::kRewritesGangs) hide("\"racks\"", request.body);
   const bool skips_fence = network_.bug == PlantedBug::kNoFence &&
                            request.body.find("tessera.dev/term") != std::string::npos;
   Answer answer = refused       ? *refused
@@ -69,9 +78,10 @@ Answer Connection::call(Request request) {
                                 : network_.server.handle(request);
   network_.note(process_.identity() + " " + request.verb + " " + request.path + " " +
                 std::to_string(answer.code) + " " + request.body);
+  if (network_.bug == PlantedBug::kNoVolumeAffinity && request.resource == "persistentvolumes")
+    hide("nodeAffinity", answer.body);
   if (request.body.empty()) return answer;
-  if (request.resource.starts_with("pods") || request.resource.starts_with("jobs"))
-    ++network_.workload_writes;
+  if (!request.resource.starts_with("leases")) ++network_.workload_writes;
   if (network_.bug == PlantedBug::kNoConfirmation && request.resource.starts_with("leases"))
     own_lease_ = answer.ok() ? std::optional(answer) : std::nullopt;
   return answer;

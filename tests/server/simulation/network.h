@@ -15,7 +15,18 @@ enum class PlantedBug : std::uint8_t {
   kNoFence,         // A fence only reads its pod.
   kNoConfirmation,  // A leader reads the Lease from its memory.
   kNoAdoption,      // A new leader ignores the recorded admissions.
+  // There is one of these for each guarantee, in their order.
+  kNoVolumeAffinity,  // The node affinity of volumes is not read.
+  kNoPodCharge,       // A pod without a slot uses no quota.
+  kEvictsForOneSlot,  // Each change of slots evicts the gang.
+  kIgnoresMinimum,    // Each Job is taken to work with one pod.
+  kNoDeadline,        // bindTimeout never ends.
+  kNoReason,          // The reason of a gang that lacks quota is lost.
+  kRewritesGangs,     // A field of each Gang is lost, and written again.
 };
+
+/// Misspells each occurrence of the key.
+void hide(std::string_view key, std::string& text);
 
 /// Each is a percentage of the requests, or of the events of watches.
 struct FaultRates {
@@ -38,10 +49,13 @@ struct Network {
   PlantedBug bug = PlantedBug::kNone;
   /// A test can answer a request in place of the server.
   std::function<std::optional<Answer>(const Request&)> intercept = {};
-  bool silent_watches = false;  // They stay open, but deliver nothing.
+  /// It is called before a request takes effect.
+  std::function<void(const Request&)> audit = {};
+  bool denies_releases = false;  // An admission policy denies changes to pods.
+  bool silent_watches = false;   // They stay open, but deliver nothing.
   std::vector<std::function<void()>> late_requests = {};
   std::string log = {};
-  std::int64_t workload_writes = 0;  // requests that would change a pod or a Job
+  std::int64_t workload_writes = 0;  // requests that would change anything but the Lease
 };
 
 class Connection final : public kubernetes::ApiClient {

@@ -4,14 +4,38 @@
 #include <stdexcept>
 
 namespace tessera::simulation {
+namespace {
 
 /// Under the profile `reserving`, a blocked gang gets its reservation at once.
 constexpr const char* kConfiguration = R"(
 apiVersion: tessera.dev/v1alpha1
 kind: Configuration
 threads: {solver: 1}
-profiles: [{name: reserving, extends: backfill, backfill: {limitWeight: 0, workWeight: 0, noLimitDelay: 0s}}]
+profiles:
+- {name: hasty, extends: default, replacement: {maxWait: 40s}}
+- {name: reserving, extends: backfill, replacement: {maxWait: 40s},
+   backfill: {limitWeight: 0, workWeight: 0, noLimitDelay: 0s}}
 )";
+
+void plant(PlantedBug bug, live::Manifest& copy) {
+  std::string& metadata = copy.body.metadata;
+  if (bug == PlantedBug::kNoPodCharge) hide("cluster-queue", metadata);
+  const std::size_t at = metadata.find("\"tessera.dev/scheduled");
+  if (bug == PlantedBug::kIgnoresMinimum && copy.kind == "Job" && at != std::string::npos &&
+      metadata.find("min-member") == std::string::npos)
+    metadata.insert(at, R"("kueue.x-k8s.io/job-min-parallelism":"1",)");
+}
+
+void plant(PlantedBug bug, server::Commit& commit) {
+  for (auto& [before, after] : commit.gangs) {
+    if (bug != PlantedBug::kNoReason || !after || after->reason != core::Reason::kQuota) continue;
+    const auto silent = std::make_shared<core::WorkloadState>(*after);
+    silent->reason = core::Reason::kNone;
+    after = silent;
+  }
+}
+
+}  // namespace
 
 Replica::Replica(Network& network, const std::string& identity, ReplicaOptions options)
     : network_(network), options_(std::move(options)), process_(network.loop, identity) {
@@ -22,7 +46,7 @@ Replica::Replica(Network& network, const std::string& identity, ReplicaOptions o
   require(scheduler->recover(options_.journal, false));
   for (const server::ItemChange& each : scheduler->everything().items)
     recovered_.push_back(each.item);
-  server::Setup setup{kConfiguration, options_.profile};
+  server::Setup setup{kConfiguration + options_.configuration, options_.profile};
   setup.role = server::ClusterRole::kStandby;
   require(intake_.emplace(std::move(scheduler), 0, arrivals_)
               .configure(setup, options_.settings, process_.wall_time()));
@@ -46,6 +70,7 @@ void Replica::kill() {
 void Replica::write(std::vector<api::Write> writes, std::size_t,
                     std::function<void(server::Results)> done) {
   if (!writable_) return done(server::outcome_unknown());
+  for (api::Write& each : writes) plant(network_.bug, each.manifest);
   arrivals_.stamp(writes, process_.wall_time());
   intake_->write(std::move(writes), std::move(done), process_.wall_time());
   end_turn();
@@ -56,6 +81,12 @@ void Replica::order(std::vector<core::GangOrder> orders, std::optional<server::V
   if (network_.bug == PlantedBug::kNoAdoption)
     std::erase_if(orders,
                   [](const auto& each) { return each.what == core::GangOrder::What::kAdopt; });
+  for (core::GangOrder& each : orders) {
+    if (network_.bug != PlantedBug::kEvictsForOneSlot ||
+        each.what != core::GangOrder::What::kRevise || each.evicting)
+      continue;
+    each.what = core::GangOrder::What::kEvict;
+  }
   intake_->order(orders, lead, process_.wall_time());
   intake_->write(
       {}, [done = std::move(done)](const server::Results& results) { done(results.has_value()); },
@@ -84,6 +115,7 @@ void Replica::commit() {
     if (writable_) {
       std::move(each.commit.rows.begin(), each.commit.rows.end(),
                 std::back_inserter(options_.journal));
+      plant(network_.bug, each.commit);
       connector_.take(each.commit);
     }
     for (const server::Reply& reply : std::exchange(each.replies, {})) reply(writable_);

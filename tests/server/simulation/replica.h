@@ -13,6 +13,7 @@ struct ReplicaOptions {
   config::ServerSettings settings = {};
   server::Rows journal = {};  // of an earlier process
   bool disk_full = false;
+  std::string configuration = {};  // These are further lines of the file.
 };
 
 class Replica final : private kubernetes::SchedulerPort {

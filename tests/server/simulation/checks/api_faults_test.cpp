@@ -38,7 +38,7 @@ TEST_F(ApiFaults, TheGangsOfAnUnavailableKindKeepTheirQuota) {
   run(30);
   EXPECT_EQ(running("train"), pods);
   EXPECT_THAT(running("waits"), IsEmpty());
-  controllers.finish_job("train");
+  workloads.finish_job("train");
   run(5);
   EXPECT_THAT(running("waits"), SizeIs(1));
 }
@@ -201,7 +201,7 @@ TEST_F(ApiFaults, ALateReleaseToAReplacedNodeStaysWithinTheQuota) {
   refuse({"/binding"}, 500);
   add_job({"train", 1, Way::kBind});
   run(2);
-  const std::string pod = *controllers.pods_of("train").begin();
+  const std::string pod = *workloads.pods_of("train").begin();
   refuse({"/pods/" + pod}, 500);
   server.patch("nodes", "r-0", {{"spec", {{"unschedulable", true}}}});
   run(2);
@@ -244,8 +244,10 @@ TEST_F(ApiFaults, TheJobsOfAnUnavailableJobSetKeepRunning) {
                                            {"name", "set"},
                                            {"uid", server.get("jobsets", "set")["metadata"]["uid"]},
                                            {"controller", true}};
-  job["spec"]["template"]["metadata"]["labels"] = job["metadata"]["labels"] = {
-      {"jobset.sigs.k8s.io/replicatedjob-name", "workers"}, {"jobset.sigs.k8s.io/job-index", "0"}};
+  job["spec"]["template"]["metadata"]["labels"] =
+      job["metadata"]["labels"] = {{"jobset.sigs.k8s.io/replicatedjob-name", "workers"},
+                                   {"jobset.sigs.k8s.io/job-index", "0"},
+                                   {"app", "set-workers-0"}};
   server.put("jobs", job);
   serve().terminate();
   const auto pods = running("set-workers-0");
@@ -265,7 +267,7 @@ TEST_F(ApiFaults, TheBookingOfAnUnavailableJobEndsWithALateWriteOfTheOldLeader) 
   serve().terminate();
   refuse({"/jobs?"}, 403);
   serve();
-  controllers.finish_job("train");
+  workloads.finish_job("train");
   server.patch("gangs", server.all("gangs").begin()->first,
                {{"status", {{"phase", "Finished"}, {"admission", nullptr}}}});
   allow_all();

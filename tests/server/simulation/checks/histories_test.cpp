@@ -44,7 +44,12 @@ TEST(Histories, ReachTheHardCases) {
                                    "tessera.dev/term",
                                    "/binding 409",
                                    "/eviction 201",
-                                   "&continue="};
+                                   "&continue=",
+                                   "/eviction 429",
+                                   "dryRun=All 422",
+                                   "EvictionCancelled",
+                                   R"("reason":"BindTimeout")",
+                                   R"("reason":"Terminating")"};
   for (std::uint64_t seed = 1; seed <= 1000 && !missing.empty(); ++seed) {
     const std::string log = run_history(seed).log;
     std::erase_if(missing,
@@ -53,22 +58,48 @@ TEST(Histories, ReachTheHardCases) {
   EXPECT_THAT(missing, testing::IsEmpty());
 }
 
-bool breaks_safety(PlantedBug bug) {
+bool breaks(int guarantee, PlantedBug bug) {
   for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
     const std::string violation = run_history(seed, bug).violation;
-    if (!violation.starts_with("unsafe")) continue;
+    if (!violation.starts_with("guarantee " + std::to_string(guarantee))) continue;
     std::cout << "seed " << seed << ": " << violation << "\n";
     return run_history(seed).violation.empty();
   }
   return false;
 }
 
-TEST(PlantedConnectorBugs, NoFenceIsFound) { EXPECT_TRUE(breaks_safety(PlantedBug::kNoFence)); }
+TEST(PlantedConnectorBugs, NoFenceIsFound) { EXPECT_TRUE(breaks(1, PlantedBug::kNoFence)); }
 TEST(PlantedConnectorBugs, NoLeaseConfirmationIsFound) {
-  EXPECT_TRUE(breaks_safety(PlantedBug::kNoConfirmation));
+  EXPECT_TRUE(breaks(1, PlantedBug::kNoConfirmation));
 }
-TEST(PlantedConnectorBugs, NoAdoptionIsFound) {
-  EXPECT_TRUE(breaks_safety(PlantedBug::kNoAdoption));
+TEST(PlantedConnectorBugs, NoAdoptionIsFound) { EXPECT_TRUE(breaks(1, PlantedBug::kNoAdoption)); }
+
+TEST(PlantedConnectorBugs, NoVolumeAffinityBreaksGuarantee1) {
+  EXPECT_TRUE(breaks(1, PlantedBug::kNoVolumeAffinity));
+}
+
+TEST(PlantedConnectorBugs, NoPodChargeBreaksGuarantee2) {
+  EXPECT_TRUE(breaks(2, PlantedBug::kNoPodCharge));
+}
+
+TEST(PlantedConnectorBugs, EvictsForOneSlotBreaksGuarantee3) {
+  EXPECT_TRUE(breaks(3, PlantedBug::kEvictsForOneSlot));
+}
+
+TEST(PlantedConnectorBugs, IgnoresMinimumBreaksGuarantee4) {
+  EXPECT_TRUE(breaks(4, PlantedBug::kIgnoresMinimum));
+}
+
+TEST(PlantedConnectorBugs, NoDeadlineBreaksGuarantee5) {
+  EXPECT_TRUE(breaks(5, PlantedBug::kNoDeadline));
+}
+
+TEST(PlantedConnectorBugs, NoReasonBreaksGuarantee6) {
+  EXPECT_TRUE(breaks(6, PlantedBug::kNoReason));
+}
+
+TEST(PlantedConnectorBugs, RewritesGangsBreaksGuarantee7) {
+  EXPECT_TRUE(breaks(7, PlantedBug::kRewritesGangs));
 }
 
 }  // namespace

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+// The table of the states in which a gang holds nodes without working, each with its deadline and
+// its next step (docs/reference/guarantees.md). GangTable keeps the deadline of waitForPodsReady.
+//
+// It is pure. Times are nanoseconds since the epoch.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+namespace tessera::core {
+
+enum class Wait : std::uint8_t { kPods, kBinding, kSlots, kStop };
+inline constexpr std::array<std::string_view, 4> kWaitNames = {"pods", "binding", "slots", "stop"};
+
+/// What the deadlines of one admission depend on. The Gang records it, so a failover restarts none.
+struct GangProgress {
+  std::array<std::int64_t, kWaitNames.size()> waits{};  // Each is when that wait began, or 0.
+  /// The number of slots with which the gang was admitted or last ran. Later slots never cause its
+  /// eviction.
+  std::int64_t size = 0;
+  bool ran = false;  // All pods that had a slot were bound at the same time.
+
+  std::int64_t& since(Wait wait) { return waits.at(static_cast<std::size_t>(wait)); }
+  friend bool operator==(const GangProgress&, const GangProgress&) = default;
+};
+
+struct GangCondition {
+  bool runs = false;            // A pod is released, and does not terminate.
+  bool lacks_pods = false;      // Too few pods exist for it to start.
+  bool has_idle_slots = false;  // It runs, and can do without the slots whose pods do not appear.
+  bool lacks_slots = false;  // It is below its minimum, because slots are missing, open or held up.
+  bool tried_moving = false;   // The planner has found no hosts for its open slots.
+  bool lost_for_good = false;  // The node of an open slot was deleted or drained.
+  bool lost_node = false;
+  bool keeps_pods = false;  // It is a service, or its pods cannot all be stopped.
+  bool most_nodes_unready = false;
+
+  bool has_unbound = false;  // It has released pods that a controller would create again.
+  bool unbound_on_broken_node = false;
+  bool can_suspend = false, recall_fails_job = false, has_added_pods = false;
+
+  bool stops = false;  // It is being evicted, or loses some pods, and these still run.
+  bool stop_is_needed = true, stop_is_blocked = false, stop_is_requested = false;
+};
+
+struct WaitLimits {
+  std::int64_t bind_timeout = 0;
+  std::int64_t max_wait = 0;  // 0 means no limit.
+  bool evicts_on_failure = false;
+};
+
+enum class GangStep : std::uint8_t {
+  kGoOn,
+  kPlaceAnew,  // It gives its nodes back, and stops no pod.
+  kBackOff,    // The same, but it then waits for a backoff.
+  kFreeIdleSlots,
+  kRecall,   // Its unbound pods are evicted, and their slots move.
+  kRestart,  // It is suspended, and placed anew after a backoff.
+  kEvict,    // It is queued again without a backoff.
+  kUseEvictionApi,
+  kCancel,
+};
+
+struct NextStep {
+  GangStep step = GangStep::kGoOn;
+  std::int64_t due = INT64_MAX;  // The answer can change by itself at this time.
+};
+
+/// Starts and ends the waits of `progress`. The caller restarts a wait by setting it to 0.
+NextStep next_step(const GangCondition& gang, const WaitLimits& limits, std::int64_t now,
+                   GangProgress& progress);
+
+}  // namespace tessera::core

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+// The rules of a gang, applied to its slots: its minimum and its required domains.
+#pragma once
+
+#include <map>
+
+#include "actors/gangs/slot_matching.h"
+
+namespace tessera::core {
+
+/// `pods` are by pod set. Finished pods count too.
+bool meets_minimum(const solver::Gang& gang, const GangFacts& facts,
+                   std::span<const std::int64_t> pods);
+
+/// Extends the marked slots by the rest of their slices, and of the groups that fall below their
+/// minimum. Returns false if the gang cannot do without them.
+bool extend_to_whole_groups(const GangView& view, std::span<const Slot> slots,
+                            std::vector<bool>& dropped);
+
+using NodeLabels = decltype(topology::NodeFilter::node_selector);
+
+/// Nodes can change their domain. Where slots that must share a domain no longer do, this returns
+/// for each of them the labels of the domain with most of their running pods.
+std::map<std::size_t, NodeLabels> disputed_domains(const GangView& view,
+                                                   const SlotMatching& matching);
+
+}  // namespace tessera::core

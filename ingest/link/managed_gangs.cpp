@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "ingest/link/managed_gangs.h"
+
+#include <map>
+#include <set>
+
+#include "ingest/link/claims.h"
+#include "ingest/link/settle_requests.h"
+#include "ingest/objects/pod_template.h"
+
+namespace tessera::ingest {
+namespace {
+
+/// Pods cannot start before the objects of their claims exist, and only these say which nodes will
+/// do.
+void check_device_claims(core::Workload& workload) {
+  const std::string_view missing = missing_claim(workload);
+  if (!missing.empty() && workload.held_by.empty())
+    workload.held_by = std::string(missing) + ", which does not exist yet";
+  for (const std::string& phrase : workload.not_honoured) {
+    if (phrase.starts_with("allocationMode All in ") || phrase.starts_with("firstAvailable in "))
+      workload.invalid.push_back(
+          {ErrorCode::kConflict, "spec.resourceClaims: " + phrase +
+                                     " cannot be counted: request an exact number of devices"});
+  }
+}
+
+/// Returns null if the pod has no node.
+core::PodRecord* bound_pod_of(const core::GangSeat& seat, std::vector<core::PodRecord>& pods) {
+  const auto key = std::tie(seat.namespace_name, seat.pod);
+  const auto found = std::partition_point(pods.begin(), pods.end(), [&](const auto& pod) {
+    return std::tie(pod.namespace_name, pod.name) < key;
+  });
+  return found != pods.end() && std::tie(found->namespace_name, found->name) == key ? &*found
+                                                                                    : nullptr;
+}
+
+/// If waiting pods differ, the pod set takes their largest requests and the filter of the first.
+void follow_waiting_pod(const core::PodShape& shape, bool is_first, std::size_t p,
+                        core::Workload& workload) {
+  solver::PodSet& pods = workload.gang.pod_sets[p];
+  if (is_first) {
+    pods.filter = shape.filter;
+    pods.request = workload.quota_requests[p] = {};
+  }
+  pods.request.raise_to(shape.request);
+  workload.quota_requests[p].raise_to(shape.quota);
+}
+
+void settle_seats(ReadContext& context, const config::Settings& settings, LinkedWorkloads& linked) {
+  std::map<std::size_t, std::map<std::string_view, std::size_t>>
+      positions;  // by workload and pod set
+  std::set<const solver::PodSet*> followed;
+  for (std::size_t i = 0; i < linked.seats.size(); ++i) {
+    core::GangSeat& seat = linked.seats[i];
+    const SeatedPod& pod = linked.seated[i];
+    core::Workload& workload = context.inventory.workloads[pod.workload];
+    auto& by_name = positions[pod.workload];
+    for (std::size_t p = by_name.size(); p < workload.gang.pod_sets.size(); ++p)
+      by_name.emplace(workload.gang.pod_sets[p].name, p);
+    const auto named = by_name.find(seat.pod_set);
+    solver::PodSet* pods =
+        named == by_name.end() ? nullptr : &workload.gang.pod_sets[named->second];
+    core::PodRecord* record = bound_pod_of(seat, context.inventory.pods);
+    core::PodShape shape;
+    if (pod.asked) {
+      shape = {pod.asked->pod_set.request, {}, pod.asked->pod_set.filter};
+      shape.request.raise_to(pod.in_use);
+      shape.request.add(request_of_needs(context, settings, workload,
+                                         context.pod_resources[pod.asked->spec.resources].needs,
+                                         pods == nullptr ? 1 : pods->count));
+      if (record != nullptr) record->request = shape.request;
+    } else if (record != nullptr) {
+      shape.request = record->request;
+    }
+    shape.quota = quota_request(shape.request, settings.resources);
+    // The pod sets of a gang that is made of its pods have their shapes already.
+    if (pods != nullptr && pod.asked && !pod.terminating && !pod.has_own_pod_set) {
+      if (record == nullptr)
+        follow_waiting_pod(shape, followed.insert(pods).second, named->second, workload);
+      if (!followed.contains(pods)) pods->filter.tolerations = shape.filter.tolerations;
+    }
+    seat.shape = i > 0 && *linked.seats[i - 1].shape == shape
+                     ? linked.seats[i - 1].shape
+                     : std::make_shared<core::PodShape>(std::move(shape));
+  }
+}
+
+}  // namespace
+
+void settle_managed_gangs(ReadContext& context, const config::Settings& settings,
+                          LinkedWorkloads& linked) {
+  for (std::size_t i = 0; i < linked.marks.size(); ++i) {
+    if (linked.marks[i].managed) check_device_claims(context.inventory.workloads[i]);
+  }
+  settle_seats(context, settings, linked);
+  for (core::PodRecord& pod : context.inventory.pods) {
+    if (!pod.charge) continue;
+    auto charge = std::make_shared<core::PodCharge>(*pod.charge);
+    charge->quota = quota_request(pod.request, settings.resources);
+    charge->quota.set(topology::pods_resource(), 1);
+    pod.charge = std::move(charge);
+  }
+}
+
+}  // namespace tessera::ingest

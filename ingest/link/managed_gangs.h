@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+// The last step of linking for the gangs that Tessera schedules in a cluster, where a template is
+// only a forecast of the pods.
+#pragma once
+
+#include "config/settings.h"
+#include "ingest/link/link.h"
+
+namespace tessera::ingest {
+
+/// Gives each seat the shape of its pod, each pod set the shape of its waiting pods, and each
+/// released pod its charge. A gang whose claims cannot be counted is held or refused.
+void settle_managed_gangs(ReadContext& context, const config::Settings& settings,
+                          LinkedWorkloads& linked);
+
+}  // namespace tessera::ingest

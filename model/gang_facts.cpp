@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "model/gang_facts.h"
+
+namespace tessera::core {
+
+const FinishedPods& GangFacts::finished_of(const std::string& pod_set) const {
+  static const FinishedPods kNone;
+  const auto found =
+      std::partition_point(finished.begin(), finished.end(),
+                           [&](const FinishedPods& each) { return each.pod_set < pod_set; });
+  return found != finished.end() && found->pod_set == pod_set ? *found : kNone;
+}
+
+}  // namespace tessera::core

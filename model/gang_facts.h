@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+// GangFacts: what the Kubernetes connector knows about a gang beyond its objects. AdmittedTerms:
+// what an admission depends on, as its Gang records it. Both are values that the journal stores.
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "model/workload.h"
+
+namespace tessera::core {
+
+/// The pods of one pod set that will not run again.
+struct FinishedPods {
+  std::string pod_set;
+  std::int64_t count = 0;                // The pod set needs this many slots fewer.
+  std::vector<std::int64_t> ranks = {};  // They ascend.
+
+  bool has(std::int64_t rank) const { return std::binary_search(ranks.begin(), ranks.end(), rank); }
+  friend bool operator==(const FinishedPods&, const FinishedPods&) = default;
+};
+
+struct GangFacts {
+  std::vector<FinishedPods> finished = {};  // They are sorted by pod set.
+  Protection protection = Protection::kNone;
+  std::string held_by = {};  // It says why a waiting gang could not start if it were admitted.
+
+  const FinishedPods& finished_of(const std::string& pod_set) const;
+  friend bool operator==(const GangFacts&, const GangFacts&) = default;
+};
+
+struct AdmittedTerms {
+  std::string queue, priority_class;
+  bool queue_is_kai = false;
+  std::int64_t priority = 0;
+  std::vector<solver::TopologyRequest> levels =
+      {};  // There is one for each assignment of a flat gang.
+};
+
+}  // namespace tessera::core

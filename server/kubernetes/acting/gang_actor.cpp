@@ -1,0 +1,326 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/acting/gang_actor.h"
+
+#include <algorithm>
+
+#include "server/kubernetes/acting/gang_messages.h"
+#include "server/kubernetes/reading/admission_record.h"
+#include "server/service/log.h"
+
+namespace tessera::kubernetes {
+namespace {
+
+/// A job and its pods arrive one by one. Until then, why the gang waits is not worth a write.
+constexpr std::int64_t kSettleTime = 250 * kMillisecond;
+
+}  // namespace
+
+GangActor::GangActor(Leadership& shared, Name name, ActorPtr actor, bool inherited)
+    : shared_(shared),
+      actor_(std::move(actor)),
+      calls_(std::make_shared<Calls>(shared.runtime, shared.api, shared.sources, actor_,
+                                     [this] { wake(); })),
+      confirmation_(shared.lease, shared.mirror, *calls_),
+      record_(std::move(name), shared, *calls_, confirmation_),
+      writer_(shared, *calls_, confirmation_, record_),
+      supervisor_(shared, *calls_, writer_, inherited ? record_.current() : nullptr),
+      fence_(*calls_, shared.term, inherited),
+      announced_(inherited),
+      changed_at_(calls_->now()) {
+  if (record_.current() != nullptr) notices_.assume(*record_.current());
+}
+
+GangActor::~GangActor() { shared_.blocked.erase(record_.name().key()); }
+
+void GangActor::set_gang(live::GangPtr gang) {
+  if ((gang ? gang->workload->uid : "") != (gang_ ? gang_->workload->uid : "")) {
+    changed_at_ = calls_->now();
+    active_.reset();
+  }
+  const std::int64_t admitted_at = gang && gang->admission ? gang->since : INT64_MIN;
+  const bool is_other = admitted_at != start_.admitted_at;
+  if (is_other && start_.admitted_at != INT64_MIN) {
+    supervisor_.end_admission();
+    announced_ = false;
+  }
+  if (is_other) start_ = {admitted_at};
+  if (live::may_run(gang) && (is_other || gang_->evicting)) {
+    writer_.forget_outcome();
+    record_.forget_refusal();
+    why_evicted_.clear();
+  }
+  had_gang_ = had_gang_ || gang;
+  gang_ = std::move(gang);
+  wake(true);
+}
+
+void GangActor::note_pod(const Pod& pod) {
+  supervisor_.slots().note_pod(pod.name.name);
+  wake();
+}
+
+void GangActor::note_node(topology::Symbol host) {
+  if (gang_ && gang_->admission && supervisor_.slots().has_host(host)) wake(true);
+}
+
+/// The actor rests between two passes in proportion to the number of pods that it has looked at.
+void GangActor::wake(bool all_pods) {
+  constexpr std::int64_t kRestPerPod = 20'000;
+  idle_ = false;
+  if (all_pods) supervisor_.slots().reset();
+  if (std::exchange(woken_, true)) return;
+  const std::int64_t rest = rests_until_ - calls_->now();
+  actor_->post_after(rest < kMillisecond ? 0 : std::min(rest, kSecond),
+                     [this, weak = std::weak_ptr(calls_)] {
+                       if (weak.expired()) return;
+                       woken_ = false;
+                       if (ordering_) return confirmation_.use_up();
+                       shared_.blocked.erase(record_.name().key());
+                       calls_->sweep();
+                       const core::GangView& view = supervisor_.slots().view();
+                       const std::size_t pods = live::may_run(gang_)
+                                                    ? std::max(view.pods.size(), view.slots.size())
+                                                : gang_ ? members().size()
+                                                        : 0;
+                       rests_until_ = calls_->now() + kRestPerPod * static_cast<std::int64_t>(pods);
+                       reconcile();
+                       confirmation_.use_up();
+                     });
+}
+
+void GangActor::reconcile() {
+  if (!shared_.lease.is_held()) return calls_->wake_at(calls_->now() + kSecond);
+  const GangRecord* old = record_.current();
+  if (gang_ && gang_->finished()) {
+    if (old == nullptr || old->phase == "Finished" || record({"Finished"}, Lane::kBackground))
+      retire();
+    return;
+  }
+  if (!gang_ || (!gang_->managed && !gang_->admission)) return forget();
+  if (!follow_activity()) return;
+
+  if (!fence_.stop_inherited(members())) return;
+  if (!gang_->admission) return wait();
+  gang_->evicting ? evict() : run();
+}
+
+void GangActor::forget() {
+  constexpr std::int64_t kPause = 2 * kSecond;
+  const GangRecord* old = record_.current();
+  if (old == nullptr) return calls_->idle() ? retire() : void();
+  // Its job may be of a kind that cannot be listed now. If the job is gone, the garbage collector
+  // deletes the record, and is usually first anyway.
+  const bool is_void = had_gang_ || old->owner.kind.empty() || old->owner.kind == "Pod" ||
+                       shared_.mirror.job(record_.name().namespace_name, old->owner) != nullptr;
+  if (!is_void || !calls_->is_past(changed_at_ + kPause)) return;
+  // A new leader learns from the record which queue its pods are charged to.
+  for (const auto& [name, pod] : shared_.mirror.released(record_.name()).live) {
+    if (!pod->abandoned && !shared_.is_recorded(pod->gang))
+      return calls_->wake_at(calls_->now() + kPause);
+  }
+  record_.remove();
+}
+
+/// Keeps spec.active and the scheduler in step. False: they are not yet.
+bool GangActor::follow_activity() {
+  const GangRecord* old = record_.current();
+  const bool wanted = old == nullptr || old->active;
+  if (wanted != gang_->deactivated) return active_ = wanted, true;
+  if (wanted && active_ == true && old != nullptr) {
+    // The scheduler has given up on a gang whose pods were late too often.
+    record_.deactivate(*gang_->workload);
+  } else {
+    active_.reset();  // The user may change spec.active again before the order has its effect.
+    order({wanted ? core::GangOrder::What::kActivate : core::GangOrder::What::kDeactivate, {}, {}});
+  }
+  return false;
+}
+
+void GangActor::wait() {
+  // The record keeps its admission until no release can arrive, so that a new leader fences too.
+  if (!fence_.stop_all(members())) return;
+  writer_.test_denial(*gang_->workload);
+  carry_out(supervisor_.waiting(*gang_, record_.current()));
+  if (ordering_ || !calls_->is_past(changed_at_ + kSettleTime)) return;
+  announced_ = false;
+  // Admission plugins add tolerations only to pods. The gate keeps those from starting.
+  const Job* job = suspendable_job(shared_.mirror, *gang_->workload);
+  if (job != nullptr && job->managed && job->suspended && job->resource.kind != "AppWrapper" &&
+      may_lack_tolerations(shared_.mirror, *gang_))
+    writer_.resume(*job, *gang_->workload);
+  std::optional<GangStatus> status = waiting_status();
+  if (!status) return;
+  const auto stuck = std::find_if(members().begin(), members().end(), [](const auto& each) {
+    return each.second->overdue && each.second->released();
+  });
+  if (stuck != members().end()) status->message += "; " + overdue_text(*stuck->second);
+  record(*status, Lane::kBackground);
+  tell(*status);
+  notices_.write_conditions(members(), *calls_);
+}
+
+std::optional<GangStatus> GangActor::waiting_status() {
+  const bool backs_off = gang_->reason == core::Reason::kBackoff;
+  if (gang_->deactivated || gang_->reason == core::Reason::kInvalid)
+    return waiting_reason_.status(*gang_, shared_.summaries, *calls_);
+  if (gang_->runs && record_.current() != nullptr)
+    return GangStatus{"Waiting", "Gated", "pods of an earlier admission still run"};
+  if (gang_->runs || gang_->reason == core::Reason::kNone) return std::nullopt;
+  if (gang_->facts.held_by == kHeldByMissingPods)
+    return GangStatus{"Waiting", "MinMembers", kHeldByMissingPods};
+  if (!denial().empty() && (backs_off || !gang_->facts.held_by.empty()))
+    return GangStatus{"Waiting", "Invalid", denial()};
+  std::optional<GangStatus> status = waiting_reason_.status(*gang_, shared_.summaries, *calls_);
+  if (status && backs_off && !why_evicted_.empty()) status->message += ": " + why_evicted_;
+  return status;
+}
+
+void GangActor::run() {
+  if (!gang_->moves.empty() &&
+      std::exchange(announced_moves_, gang_->admissions) != gang_->admissions &&
+      supervisor_.began())
+    announce("NodeReplaced", moves_note(*gang_, shared_.mirror.nodes()), true);
+  Directive directive = supervisor_.admitted(*gang_, denial(), announced_);
+  if (!gang_->may_start() && !directive.order) {
+    const GangStatus status{"Waiting", "AdmissionCheck",
+                            "its queue has admission checks, which need Kueue"};
+    record(status, Lane::kBackground);
+    return tell(status);
+  }
+  if (!directive.holds) return carry_out(std::move(directive));
+  const Census& pods = supervisor_.census();
+  if (pods.needs_room) shared_.blocked.emplace(record_.name().key(), this);
+  if (writer_.outcome().sent_release && pods.waiting == 0 && pods.running >= pods.slots &&
+      !std::exchange(start_.complete, true))
+    shared_.metrics.time_release(shared_.runtime.wall_time() - gang_->since);
+  refresh_status(pods.ready);
+  describe_trouble();
+  const bool can_wait =
+      (start_.recorded || announced_) && pods.waiting == 0 && pods.running > 0 && !gang_->shed;
+  if (!record(start_.status, can_wait ? Lane::kBackground : Lane::kUrgent)) return;
+  if (!std::exchange(start_.recorded, true)) calls_->wake_at(calls_->now() + kSecond);
+  if (!std::exchange(announced_, true))
+    announce("Admitted", admitted_note(record_.name(), *gang_->admission, start_.status.racks),
+             false);
+  const Job* job = shared_.mirror.job(*gang_->workload);
+  if (job != nullptr && (job->terminating || !writer_.resume(*job, *gang_->workload)))
+    directive.releases = false;
+  carry_out(std::move(directive));
+}
+
+/// The progress of a gang changes with each pod, so it is written at a rate that falls with the
+/// size of the Gang.
+void GangActor::refresh_status(std::int64_t ready) {
+  GangStatus& status = start_.status;
+  const bool is_new = std::exchange(start_.shown, gang_->admission) != gang_->admission;
+  if (is_new) {
+    status.admission =
+        std::make_shared<std::string>(admission_text(*gang_, shared_.mirror.nodes()));
+    status.racks =
+        shared_.mirror.queues().racks_of(*gang_->admission, shared_.mirror.nodes().by_host());
+  }
+  auto shown = std::tie(status.ready, status.progress, status.started);
+  const auto actual = std::tie(ready, supervisor_.progress(), gang_->started);
+  if (shown != actual && !is_new) {
+    if (start_.outdated_since == 0) start_.outdated_since = calls_->now();
+    if (!calls_->is_past(start_.outdated_since + 2 * kSecond +
+                         gang_->admission->pods() * 3 * kMillisecond))
+      return;
+  }
+  shown = actual;
+  start_.outdated_since = 0;
+}
+
+void GangActor::describe_trouble() {
+  constexpr std::int64_t kPatience = 10 * kSecond;
+  Trouble trouble = trouble_of(*gang_, supervisor_.slots(), shared_.mirror.nodes(), true);
+  if (trouble.reason.empty() && start_.recorded &&
+      (supervisor_.census().lacks_pods || supervisor_.census().has_idle_slots))
+    trouble = {"MinMembers", std::string("its nodes are booked, but ") + kHeldByMissingPods};
+  // A large gang that is starting always has some pod that is not bound yet.
+  const std::int64_t advance = supervisor_.census().bound;
+  if (trouble.reason.empty() ||
+      (std::exchange(start_.bound, advance) < advance && trouble.reason != "Partial"))
+    start_.delayed_since = 0;
+  if (!trouble.reason.empty() && start_.delayed_since == 0) start_.delayed_since = calls_->now();
+  if (!trouble.reason.empty() && !calls_->is_past(start_.delayed_since + kPatience))
+    trouble = trouble_of(*gang_, supervisor_.slots(), shared_.mirror.nodes(), false);
+  if (!writer_.denial().empty() && supervisor_.census().waiting > 0)
+    trouble = {"Invalid", writer_.denial()};
+  GangStatus& status = start_.status;
+  std::tie(status.phase, status.reason, status.message) =
+      std::tuple("Admitted", trouble.reason, trouble.message);
+  tell(record_.refusal().empty() ? status : GangStatus{"Admitted", "Invalid", record_.refusal()});
+}
+
+void GangActor::evict() {
+  const bool is_fenced = fence_.stop_all(members());
+  Directive directive = is_fenced ? supervisor_.evicting(*gang_) : Directive{.holds = true};
+  if (!directive.holds) return carry_out(std::move(directive));
+  const core::EvictionReason reason = gang_->eviction.value_or(core::EvictionReason::kWithdrawn);
+  refresh_status(std::count_if(members().begin(), members().end(), [](const auto& each) {
+    return each.second->runs() && each.second->ready;
+  }));
+  GangStatus status = start_.status;
+  status.phase = "Evicting";
+  status.reason = core::eviction_name(reason);
+  status.message = why_evicted_.empty() ? eviction_meaning(*gang_, reason) : why_evicted_;
+  const bool has_no_pods = directive.order.has_value(),
+             refused = !record_.refusal().empty() && has_no_pods;
+  tell(refused ? GangStatus{"Waiting", "Invalid", record_.refusal()} : status);
+  if (!writer_.outcome().stop_refusal.empty())
+    status.message += "; " + writer_.outcome().stop_refusal;
+  // Nothing can start without a record, so a gang without one needs none to be withdrawn.
+  if (refused || (record_.current() == nullptr && has_no_pods) || record(status, Lane::kUrgent))
+    carry_out(std::move(directive));
+}
+
+void GangActor::carry_out(Directive directive) {
+  if (!directive.why.empty()) why_evicted_ = std::move(directive.why);
+  if (directive.order) return order(*std::move(directive.order));
+  if (directive.deactivates) record_.deactivate(*gang_->workload);
+  if (directive.suspends) writer_.suspend(*shared_.mirror.job(*gang_->workload));
+  for (const Pod* pod : directive.fence) fence_.stop(*pod);
+  for (const Pod* pod : directive.evict) writer_.evict(*pod);
+  if (directive.releases)
+    writer_.release(supervisor_.slots(), *gang_->admission, supervisor_.census().running == 0);
+}
+
+void GangActor::order(core::GangOrder order) {
+  using enum core::GangOrder::What;
+  order.workload = gang_->workload->key();
+  order.uid = gang_->workload->uid;
+  order.admissions = gang_->admissions;
+  if (order.what != kAdopt) order.evicting = gang_->evicting;
+  if (order.what == kEvict)
+    server::write_log(server::LogLevel::kDebug,
+                      "gang " + record_.name().key() + " is evicted: " + why_evicted_);
+  if (order.what == kCancel) {
+    const std::string& refusal = writer_.outcome().stop_refusal;
+    announce("EvictionCancelled",
+             "the gang keeps its nodes: " +
+                 (refusal.empty() ? "its pods need not stop any more" : refusal),
+             false);
+    writer_.forget_outcome();
+  }
+  ordering_ = true;
+  shared_.feed.order({std::move(order)}, std::nullopt, calls_->in_actor([this] {
+    ordering_ = false;
+    wake(true);
+  }));
+}
+
+void GangActor::announce(std::string reason, std::string note, bool warning) {
+  const std::vector<core::Origin> owners = record_.owners(*gang_->workload);
+  if (owners.empty()) return;
+  notices_.announce(
+      {record_.name().namespace_name, owners.front(), std::move(reason), std::move(note), warning},
+      *calls_);
+}
+
+void GangActor::tell(const GangStatus& status) {
+  const std::vector<core::Origin> all = record_.owners(*gang_->workload);
+  if (!all.empty()) notices_.tell(status, {record_.name().namespace_name, all.front()}, *calls_);
+}
+
+}  // namespace tessera::kubernetes

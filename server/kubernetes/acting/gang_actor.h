@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+// GangActor: the actor of one gang in a cluster. It does all the writes for that gang
+// (docs/internals/kubernetes.md).
+//
+// Whenever something about the gang changes, it asks its Supervisor what is to be done, and sends
+// the orders and requests that are missing. Only a leader has such actors, and they share one
+// thread with the mirror.
+#pragma once
+
+#include "server/kubernetes/acting/fence.h"
+#include "server/kubernetes/acting/notices.h"
+#include "server/kubernetes/acting/supervisor.h"
+#include "server/kubernetes/acting/waiting_reason.h"
+
+namespace tessera::kubernetes {
+
+class GangActor {
+ public:
+  /// `inherited`: an earlier leader may still have releases of this gang on their way.
+  GangActor(Leadership& shared, Name name, ActorPtr actor, bool inherited);
+  ~GangActor();
+
+  /// Null: the record has no gang.
+  void set_gang(live::GangPtr gang);
+  /// With `all_pods`, the next review leaves no pod out.
+  void wake(bool all_pods = false);
+  void note_pod(const Pod& pod);
+  void note_node(topology::Symbol host);
+  /// It has said so, and has not been woken since.
+  bool is_idle() const { return idle_; }
+
+ private:
+  /// What holds for one admission. Times are steady.
+  struct Start {
+    std::int64_t admitted_at = INT64_MIN;
+    std::shared_ptr<const core::Admission> shown = {};
+    GangStatus status = {};
+    bool recorded = false, complete = false;
+    std::int64_t delayed_since = 0, outdated_since = 0, bound = 0;
+  };
+
+  void reconcile();
+  void retire() { idle_ = true, shared_.idle(record_.name()); }
+  void forget();
+  bool follow_activity();
+  void wait();
+  std::optional<GangStatus> waiting_status();
+  void run();
+  void describe_trouble();
+  void evict();
+  void refresh_status(std::int64_t ready);
+  void carry_out(Directive directive);
+
+  bool record(const GangStatus& status, Lane lane) { return record_.write(*gang_, status, lane); }
+  std::string denial() const {
+    return record_.refusal().empty() ? writer_.denial() : record_.refusal();
+  }
+  void order(core::GangOrder order);
+  void announce(std::string reason, std::string note, bool warning);
+  void tell(const GangStatus& status);
+  const Mirror::Members& members() const { return shared_.mirror.members(gang_->workload->uid); }
+
+  Leadership& shared_;
+  const ActorPtr actor_;
+  const std::shared_ptr<Calls> calls_;
+  Confirmation confirmation_;
+  RecordWriter record_;
+  WorkloadWriter writer_;
+  Supervisor supervisor_;
+  Fence fence_;
+  Notices notices_;
+  WaitingReason waiting_reason_;
+
+  live::GangPtr gang_;
+  Start start_;
+  std::string why_evicted_;
+  std::optional<bool> active_;  // spec.active as the scheduler last heard it
+  bool idle_ = false, woken_ = false, ordering_ = false, had_gang_ = false;
+  bool announced_;  // This leader or an earlier one has recorded the admission, and has sent its
+                    // Event.
+  std::int64_t changed_at_ = 0, rests_until_ = 0, announced_moves_ = 0;
+};
+
+}  // namespace tessera::kubernetes

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/acting/gang_actors.h"
+
+namespace tessera::kubernetes {
+
+GangActors::GangActors(ActorPtr parent, Leadership shared)
+    : parent_(std::move(parent)), shared_(std::move(shared)) {
+  shared_.is_recorded = [this](const std::string& uid) {
+    const auto keys = keys_.find(uid);
+    if (uid.empty() || keys == keys_.end()) return false;
+    const GangRecord* record = shared_.mirror.record(Name::of_key(*keys->second.begin()));
+    return record != nullptr && record->has_admission;
+  };
+  shared_.idle = [this](const Name& name) {
+    parent_->post([this, key = name.key()] {
+      const auto found = running_.find(key);
+      if (found != running_.end() && found->second->is_idle()) running_.erase(found);
+    });
+  };
+}
+
+void GangActors::configure(const server::Basis& basis) {
+  shared_.profile = *basis.settings->find_profile(basis.setup.profile);
+  shared_.waits_for_ready = basis.settings->pods_ready.has_value();
+}
+
+void GangActors::count_queued(const live::GangPtr& gang, bool comes) {
+  if (!gang || !gang->waits() || gang->deactivated) return;
+  const auto count = [comes](std::unordered_multiset<std::string>& keys, const std::string& key) {
+    if (comes) keys.insert(key);
+    if (!comes) keys.extract(key);
+  };
+  count(shared_.queued, gang->workload->key());
+  if (!gang->promise) return;
+  for (const std::string& victim : gang->promise->waits_for) count(shared_.awaited, victim);
+}
+
+void GangActors::take(const live::GangPtr& before, const live::GangPtr& after) {
+  count_queued(before, false);
+  count_queued(after, true);
+  const core::Workload& workload = *(after ? after : before)->workload;
+  const std::string key = record_name(workload).key();
+  if (after) {
+    gangs_[key] = after;
+    keys_[workload.uid].insert(key);
+    keys_[workload.origin.uid].insert(key);
+    return follow(key);
+  }
+  keys_.erase(workload.uid);
+  // A new gang may have taken the record over already.
+  const auto known = gangs_.find(key);
+  if (known == gangs_.end() || known->second->workload->uid != workload.uid) return;
+  if (std::set<std::string>& keys = keys_[workload.origin.uid]; keys.erase(key), keys.empty())
+    keys_.erase(workload.origin.uid);
+  gangs_.erase(known);
+  follow(key);
+}
+
+void GangActors::lead(std::int64_t term) {
+  shared_.term = term;
+  leads_ = true;
+  for (const auto& [key, record] : shared_.mirror.records()) follow(key, record.has_admission);
+  for (const auto& [key, gang] : gangs_) follow(key);
+}
+
+void GangActors::follow(const std::string& key, bool inherited) {
+  if (!leads_) return;
+  const auto known = gangs_.find(key);
+  const live::GangPtr gang = known == gangs_.end() ? nullptr : known->second;
+  auto actor = running_.find(key);
+  if (actor == running_.end()) {
+    const Name name = Name::of_key(key);
+    if ((!gang || !gang->managed || gang->finished()) && shared_.mirror.record(name) == nullptr)
+      return;
+    actor = running_
+                .emplace(key, std::make_unique<GangActor>(
+                                  shared_, name, shared_.runtime.spawn("gang", false), inherited))
+                .first;
+  }
+  actor->second->set_gang(gang);
+}
+
+void GangActors::wake_record(const Name& name) {
+  const auto actor = running_.find(name.key());
+  actor == running_.end() ? follow(name.key()) : actor->second->wake();
+}
+
+void GangActors::wake(const std::string& uid, bool all_pods) {
+  for_each_of(uid, [&](GangActor& actor) { actor.wake(all_pods); });
+}
+
+void GangActors::note_pod(const Pod& pod) {
+  for_each_of(pod.gang, [&](GangActor& actor) { actor.note_pod(pod); });
+}
+
+void GangActors::wake_namespace(const std::string& name) {
+  const std::string prefix = name.empty() ? "" : name + "/";
+  for (const auto& [key, actor] : running_) {
+    if (key.starts_with(prefix)) actor->wake(true);
+  }
+}
+
+void GangActors::for_each_of(const std::string& uid, const std::function<void(GangActor&)>& call) {
+  const auto keys = keys_.find(uid);
+  if (keys == keys_.end()) return;
+  for (const std::string& key : keys->second) {
+    if (const auto actor = running_.find(key); actor != running_.end()) call(*actor->second);
+  }
+}
+
+void GangActors::wake_blocked() {
+  for (const auto& [key, actor] : shared_.blocked) actor->wake();
+}
+
+void GangActors::note_node(topology::Symbol host) {
+  for (const auto& [key, actor] : running_) actor->note_node(host);
+}
+
+}  // namespace tessera::kubernetes

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/acting/gang_facts.h"
+
+#include <set>
+
+#include "topology/nodes/integer.h"
+
+namespace tessera::kubernetes {
+namespace {
+
+using RanksByPodSet = std::map<std::string, std::set<std::int64_t>>;
+
+/// The pod sets of a Job divide its indexes in their order.
+void add_indexes(const std::string& indexes, const solver::Gang& gang, RanksByPodSet& ranks) {
+  const auto ranges = ranges_in(indexes);
+  std::int64_t begin = 0;
+  for (const solver::PodSet& pods : gang.pod_sets) {
+    for (const auto& [first, last] : ranges) {
+      for (std::int64_t i = std::max(first, begin); i <= last && i < begin + pods.count; ++i)
+        ranks[pods.name].insert(i - begin);
+    }
+    begin += pods.count;
+  }
+}
+
+/// Other kinds than Job may run a finished rank again after an eviction, and do not say what has
+/// finished once its pod is deleted.
+RanksByPodSet succeeded_ranks(const Mirror& mirror, const core::WorkloadState& gang,
+                              const Job* batch_job, bool admitted) {
+  RanksByPodSet ranks;
+  if (!admitted) return ranks;
+  for (const auto& [pod, slot] : mirror.released(record_name(*gang.workload)).succeeded) {
+    const std::size_t slash = slot.rfind('/');
+    if (const auto rank = topology::parse_integer(slot.substr(slash + 1)); rank >= 0)
+      ranks[slot.substr(0, slash)].insert(*rank);
+  }
+  for (const core::FinishedPods& each : gang.facts.finished) {
+    if (batch_job == nullptr) ranks[each.pod_set].insert(each.ranks.begin(), each.ranks.end());
+  }
+  return ranks;
+}
+
+std::vector<core::FinishedPods> finished_pods(const Mirror& mirror, const core::WorkloadState& gang,
+                                              bool admitted) {
+  const std::vector<solver::PodSet>& pod_sets = gang.workload->gang.pod_sets;
+  const Job* job = mirror.job(*gang.workload);
+  if (job != nullptr && !job->resource.is("batch", "Job")) job = nullptr;
+  const Completions completions = job == nullptr ? Completions() : job->completions;
+  RanksByPodSet ranks = succeeded_ranks(mirror, gang, job, admitted);
+  if (ranks.empty() && completions.left == INT64_MAX && completions.indexes.size() <= 1) return {};
+  const PodPlaces places(gang);
+  std::vector<std::int64_t> live(pod_sets.size());
+  for (const auto& [name, pod] : mirror.members(gang.workload->uid)) {
+    const auto [p, rank] = places.of(*pod);
+    if (p == core::kNoPosition || pod->terminating) continue;
+    ++live[p];
+    ranks[pod_sets[p].name].erase(rank);
+  }
+  add_indexes(completions.indexes, gang.workload->gang, ranks);
+  std::vector<core::FinishedPods> all;
+  for (std::size_t p = 0; p < pod_sets.size(); ++p) {
+    const solver::PodSet& pods = pod_sets[p];
+    const std::set<std::int64_t>& own = ranks[pods.name];
+    core::FinishedPods finished{pods.name, 0, {own.begin(), own.lower_bound(pods.count)}};
+    if (!completions.in_turns)
+      finished.count = std::min(std::ssize(finished.ranks),
+                                completions.indexed ? pods.count : pods.count - live[p]);
+    finished.count = std::max<std::int64_t>({0, finished.count, pods.count - completions.left});
+    if (finished.count > 0 || !finished.ranks.empty()) all.push_back(std::move(finished));
+  }
+  std::sort(all.begin(), all.end(),
+            [](const auto& a, const auto& b) { return a.pod_set < b.pod_set; });
+  return all;
+}
+
+/// A budget cannot prevent the suspension of a job.
+core::Protection protection_of(const Mirror& mirror, const core::Workload& workload) {
+  for (const auto& [name, budget] : mirror.budgets(workload.namespace_name)) {
+    std::int64_t left = budget.allowed;
+    for (const auto& [own, pod] : mirror.members(workload.uid)) {
+      if (pod->runs() && pod->ready && budget.selector.matches(pod->labels) && left-- <= 0)
+        return suspendable_job(mirror, workload) == nullptr ? core::Protection::kFull
+                                                            : core::Protection::kLastResort;
+    }
+  }
+  return core::Protection::kNone;
+}
+
+}  // namespace
+
+PodPlaces::PodPlaces(const core::WorkloadState& gang) : workload_(gang.workload) {
+  const std::vector<solver::PodSet>& all = workload_->gang.pod_sets;
+  for (std::size_t p = 0; p < all.size(); ++p) {
+    // The pod sets of a pod group have no lasting names.
+    if (!gang.of_pods) pod_sets_.emplace(all[p].name, p);
+    std::int64_t rank = 0;
+    for (const std::string& pod : all[p].pods) named_.try_emplace(pod, p, rank++);
+  }
+}
+
+std::pair<std::size_t, std::int64_t> PodPlaces::of(const Pod& pod) const {
+  if (const auto named = named_.find(pod.name.name); named != named_.end()) return named->second;
+  if (const auto known = pod_sets_.find(pod.pod_set); known != pod_sets_.end())
+    return {known->second, pod.rank};
+  return {workload_->gang.pod_sets.size() == 1 ? 0 : core::kNoPosition, -1};
+}
+
+const Job* suspendable_job(const Mirror& mirror, const core::Workload& workload) {
+  const Job* job = mirror.job(workload);
+  return job != nullptr && job->suspendable && workload.origin.replica.empty() ? job : nullptr;
+}
+
+bool may_lack_tolerations(const Mirror& mirror, const core::WorkloadState& gang) {
+  if (gang.reason != core::Reason::kTopologyFit) return gang.reason == core::Reason::kTaint;
+  for (const solver::PodSet& pods : gang.workload->gang.pod_sets) {
+    for (const topology::Amount& each : pods.request) {
+      const topology::Taint* taint = mirror.nodes().taint_with_key(each.resource);
+      if (taint != nullptr && !mirror.queues().tolerates(*taint, pods.filter)) return true;
+    }
+  }
+  return false;
+}
+
+core::GangFacts facts_of(const Mirror& mirror, const core::WorkloadState& gang, bool admitted) {
+  return {finished_pods(mirror, gang, admitted),
+          admitted ? protection_of(mirror, *gang.workload) : core::Protection::kNone};
+}
+
+}  // namespace tessera::kubernetes

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds in the mirror what the scheduler cannot read from the copies of objects: which ranks of a
+// gang have finished, and how disruption budgets protect it.
+#pragma once
+
+#include "model/workload_state.h"
+#include "server/kubernetes/reading/mirror.h"
+
+namespace tessera::kubernetes {
+
+/// Finds the pod set and the rank of each pod of a workload.
+class PodPlaces {
+ public:
+  explicit PodPlaces(const core::WorkloadState& gang);
+  /// The pod set is core::kNoPosition if it is unknown.
+  std::pair<std::size_t, std::int64_t> of(const Pod& pod) const;
+
+ private:
+  std::shared_ptr<const core::Workload> workload_;
+  std::unordered_map<std::string_view, std::size_t> pod_sets_;
+  std::unordered_map<std::string_view, std::pair<std::size_t, std::int64_t>> named_;
+};
+
+/// Returns the job if suspending it stops this gang and no other, or else null.
+const Job* suspendable_job(const Mirror& mirror, const core::Workload& workload);
+
+/// Returns true if a waiting gang may fit with the tolerations that admission plugins add, such as
+/// one for each extended resource.
+bool may_lack_tolerations(const Mirror& mirror, const core::WorkloadState& gang);
+
+/// `admitted` is true if the gang has an admission or is about to take one over.
+core::GangFacts facts_of(const Mirror& mirror, const core::WorkloadState& gang, bool admitted);
+
+}  // namespace tessera::kubernetes

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/acting/gang_messages.h"
+
+#include "ingest/workloads/workload_admission.h"
+#include "output/text/pod_names.h"
+#include "output/text/preemption_text.h"
+#include "topology/text/wording.h"
+
+namespace tessera::kubernetes {
+namespace {
+
+Trouble open_slots_trouble(const core::WorkloadState& gang, const SlotTracker& slots,
+                           const NodeRoom& nodes) {
+  constexpr std::size_t kMostNamed = 8;
+  std::set<std::string> names;
+  for (const core::Slot& slot : slots.result().slots) {
+    if (slot.wanted && names.size() < kMostNamed) names.insert(nodes.of_host(slot.host));
+  }
+  if (names.empty()) return {};
+  const std::vector<core::PodStep>& steps = slots.result().steps;
+  const auto i = static_cast<std::size_t>(
+      std::find(steps.begin(), steps.end(), core::PodStep::kAwaitHost) - steps.begin());
+  const std::string who = i < steps.size() ? "pod " + slots.pods()[i]->name.name : "it";
+  if (gang.reason == core::Reason::kQuota)
+    return {"Quota", who + " waits, because " + gang.message};
+  return {"NodeHealth", who + " waits for a node in place of " +
+                            joined(std::vector(names.begin(), names.end())) +
+                            (gang.message.empty() ? "" : ": " + gang.message)};
+}
+
+Trouble delay_of(const Pod& pod, core::PodStep step) {
+  const std::string who = "pod " + pod.name.name;
+  if (step == core::PodStep::kAwaitSlot)
+    return {"Partial", "it has more pods than slots, so " + who + " waits"};
+  if (step == core::PodStep::kAwaitRoom || step == core::PodStep::kAwaitPredecessor)
+    return {"Terminating", who + " waits for a pod that is terminating on its node"};
+  if (pod.runs() && !pod.bound) return {"Unbound", unbound_text(pod)};
+  return {};
+}
+
+}  // namespace
+
+std::string eviction_meaning(const core::WorkloadState& gang, core::EvictionReason reason) {
+  switch (reason) {
+    case core::EvictionReason::kPreempted:
+      return gang.preempted ? output::evicted_text(gang.preempted->workload, gang.preempted->reason)
+                            : "evicted for another gang";
+    case core::EvictionReason::kDeactivated:
+      return "the gang is not active";
+    case core::EvictionReason::kPodsReadyTimeout:
+      return "its pods were not ready in time";
+    case core::EvictionReason::kNodeFailures:
+      return "one of its nodes is lost and cannot be replaced";
+    case core::EvictionReason::kClusterQueueStopped:
+    case core::EvictionReason::kLocalQueueStopped:
+      return "its queue is drained";
+    default:
+      return "its admission cannot be carried out";
+  }
+}
+
+std::string admitted_note(const Name& gang, const core::Admission& admission, std::int64_t racks) {
+  return "gang " + gang.name + " is admitted with " + counted(admission.pods(), "pod", "pods") +
+         (racks > 0 ? " on " + counted(racks, "rack", "racks") : "") +
+         (admission.cluster_queue.empty() ? "" : " in queue " + admission.cluster_queue);
+}
+
+std::string moves_note(const core::WorkloadState& gang, const NodeRoom& room) {
+  constexpr std::size_t kLongestNote = 800;  // the API server takes 1 kB
+  const core::Workload& workload = *gang.workload;
+  std::string note;
+  std::int64_t untold = 0;
+  for (const core::Move& move : gang.moves) {
+    const solver::PodSet* pods = ingest::find_pod_set(workload, move.pod_set);
+    std::int64_t told = 0;
+    for (; pods != nullptr && told < move.pods; ++told) {
+      const auto p = static_cast<std::size_t>(pods - workload.gang.pod_sets.data());
+      const std::string text = "pod " + output::pod_name(workload, p, move.rank + told) +
+                               " moves from " + room.of_host(move.from) + " to " +
+                               room.of_host(move.to);
+      if (note.size() + text.size() > kLongestNote) break;
+      note += (note.empty() ? "" : "; ") + text;
+    }
+    untold += move.pods - told;
+  }
+  if (untold > 0) note += "; " + counted(untold, "more pod moves", "more pods move");
+  return note;
+}
+
+std::string unbound_text(const Pod& pod) {
+  return "kube-scheduler has not bound pod " + pod.name.name + " to node " + pod.node +
+         (pod.trouble.empty() ? "" : ": " + pod.trouble);
+}
+
+std::string overdue_text(const Pod& pod) {
+  return "pod " + pod.name.name + " is still terminating on node " + pod.node +
+         (pod.abandoned ? ", which is not ready; if the node is shut down, give it the taint "
+                          "node.kubernetes.io/out-of-service"
+                        : " after its grace period");
+}
+
+Trouble trouble_of(const core::WorkloadState& gang, const SlotTracker& slots, const NodeRoom& nodes,
+                   bool has_lasted) {
+  if (gang.shed) {
+    const std::string pods = counted(gang.shed->pods(), "pod is ", "pods are ");
+    if (gang.preempted)
+      return {"Preempted", pods + eviction_meaning(gang, core::EvictionReason::kPreempted)};
+    return {"Shrinking", pods + "stopped, because the gang has lost a part of its nodes"};
+  }
+  Trouble found = open_slots_trouble(gang, slots, nodes);
+  for (const Pod* pod : slots.pods()) {
+    if (!found.reason.empty() || pod->terminating) continue;
+    if (!pod->refusal.empty())
+      found = {"Invalid", "pod " + pod->name.name + " waits: " + pod->refusal};
+    if (!pod->other_gates.empty())
+      found = {"Gated", "pod " + pod->name.name + " has another scheduling gate"};
+    if (pod->bound && !pod->trouble.empty())
+      found = {"PodsNotReady", "pod " + pod->name.name + " on node " + pod->node +
+                                   " is not ready: " + pod->trouble};
+  }
+  for (const Pod* pod : slots.outsiders()) {
+    if (!pod->overdue) continue;
+    return found.reason.empty() ? Trouble{"Terminating", overdue_text(*pod)}
+                                : Trouble{found.reason, found.message + "; " + overdue_text(*pod)};
+  }
+  if (!has_lasted) return found;
+  for (std::size_t i = 0; found.reason.empty() && i < slots.pods().size(); ++i)
+    found = delay_of(*slots.pods()[i], slots.result().steps[i]);
+  for (const Pod* pod : slots.outsiders()) {
+    if (found.reason.empty() && !pod->released()) found = delay_of(*pod, core::PodStep::kAwaitSlot);
+  }
+  for (std::size_t p = 0; found.reason.empty() && !gang.workload->gang.is_tree() &&
+                          p < gang.admission->pod_sets.size();
+       ++p) {
+    if (gang.admission->pod_sets[p].count < slots.view().wanted(p))
+      found = {"Partial", "it asks for more pods than it has slots"};
+  }
+  return found;
+}
+
+}  // namespace tessera::kubernetes

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// The reasons and messages of a gang that holds nodes (docs/reference/kubernetes.md).
+#pragma once
+
+#include "server/kubernetes/acting/slot_tracker.h"
+
+namespace tessera::kubernetes {
+
+std::string admitted_note(const Name& gang, const core::Admission& admission, std::int64_t racks);
+std::string moves_note(const core::WorkloadState& gang, const NodeRoom& room);
+std::string eviction_meaning(const core::WorkloadState& gang, core::EvictionReason reason);
+std::string unbound_text(const Pod& pod);
+std::string overdue_text(const Pod& pod);
+
+struct Trouble {
+  std::string reason, message;  // Both are empty if the gang works.
+};
+
+/// Returns what most keeps the gang from working. Unless it `has_lasted`, that leaves out what is
+/// usual for a short time.
+Trouble trouble_of(const core::WorkloadState& gang, const SlotTracker& slots, const NodeRoom& nodes,
+                   bool has_lasted);
+
+}  // namespace tessera::kubernetes

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// Leadership: what the actors of all gangs share. They run on the thread of the mirror.
+#pragma once
+
+#include <unordered_set>
+
+#include "server/kubernetes/acting/calls.h"
+#include "server/kubernetes/acting/pod_requests.h"
+#include "server/kubernetes/acting/summaries.h"
+#include "server/kubernetes/leading/lease.h"
+#include "server/kubernetes/reading/mirror.h"
+#include "server/service/metrics.h"
+
+namespace tessera::kubernetes {
+
+class GangActor;
+
+struct Leadership {
+  const config::ServerSettings& settings;
+  Runtime& runtime;
+  ApiClient& api;
+  Sources& sources;
+  Mirror& mirror;
+  Feed& feed;
+  Lease& lease;
+  Summaries summaries;
+  server::Metrics& metrics;
+  /// Sends an Event about a pod.
+  std::function<void(Event)> announce;
+  config::Profile profile = {};
+  bool waits_for_ready = false;  // waitForPodsReady is configured.
+  bool schema_has_ready = true;  // The installed definition of Gang has status.ready.
+  std::int64_t term = 0;
+  /// Ends the actor of that record, which has nothing left to do.
+  std::function<void(const Name&)> idle = {};
+  /// Returns true if the gang of that uid has a recorded admission.
+  std::function<bool(const std::string&)> is_recorded = {};
+  std::map<std::string, GangActor*> blocked = {};  // They wait for room on a node.
+  /// These are the keys of the gangs that are queued, and of the victims that those wait for.
+  std::unordered_multiset<std::string> queued = {}, awaited = {};
+};
+
+}  // namespace tessera::kubernetes

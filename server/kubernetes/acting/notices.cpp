@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/acting/notices.h"
+
+namespace tessera::kubernetes {
+
+namespace {
+
+bool lacks_capacity(const std::string& reason) {
+  return reason == "TopologyFit" || reason == "NodeSelector" || reason == "Affinity" ||
+         reason == "Taint" || reason == "Exclusive" || reason == "Spread";
+}
+
+/// Such a message changes with the cluster, which is not worth a write to each pod.
+bool has_numbers(const std::string& reason) {
+  return lacks_capacity(reason) || reason.starts_with("Quota");
+}
+
+}  // namespace
+
+void Events::add(Event event) {
+  waiting_.emplace_back(++numbers_, std::move(event));
+  if (waiting_.size() > most_) waiting_.pop_front();
+}
+
+void Events::send(Calls& calls) {
+  if (waiting_.empty() || !calls.may_send("event")) return;
+  calls.send("event", {.request = event_request(waiting_.front().second, calls.runtime().identity(),
+                                                calls.runtime().wall_time()),
+                       .answered = [this, number = waiting_.front().first](const Answer& answer) {
+                         const bool ends = answer.ok() || answer.rejected() || answer.code == 403 ||
+                                           answer.code == 404;
+                         if (ends && waiting_.front().first == number) waiting_.pop_front();
+                       }});
+}
+
+void Notices::assume(const GangRecord& record) {
+  reason_ = record.reason;
+  message_ = record.message;
+}
+
+void Notices::tell(const GangStatus& status, Event event, Calls& calls) {
+  if (status.reason.empty()) {
+    reason_.clear();
+  } else if (status.reason != reason_ ||
+             (status.message != message_ && !has_numbers(status.reason))) {
+    const auto last = told_.find(status.reason);
+    if (last != told_.end() && calls.now() < last->second + 60 * kSecond) {
+      calls.wake_at(last->second + 60 * kSecond);
+    } else {
+      told_[status.reason] = calls.now();
+      event.reason = reason_ = status.reason;
+      event.note = message_ = status.message;
+      event.warning = status.phase == "Evicting" || status.reason == "Invalid";
+      events_.add(std::move(event));
+    }
+  }
+  events_.send(calls);
+}
+
+void Notices::write_conditions(const Mirror::Members& members, Calls& calls) const {
+  constexpr std::size_t kAtOnce = 8, kLongest = 1000;
+  if (reason_.empty()) return;
+  std::string message = reason_ + ": " + message_;
+  if (message.size() > kLongest) message.resize(message.rfind(' ', kLongest));
+  for (const auto& [name, pod] : members) {
+    if (calls.in_background() >= kAtOnce) return;
+    if (pod->released() || pod->terminating || pod->condition == message ||
+        !calls.may_send(pod->status_purpose()))
+      continue;
+    calls.send(pod->status_purpose(), {condition_request(*pod, message, lacks_capacity(reason_),
+                                                         calls.runtime().wall_time()),
+                                       &pod_resource(), pod->name});
+  }
+}
+
+}  // namespace tessera::kubernetes

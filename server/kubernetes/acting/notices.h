@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+// Notices: tells users why a gang waits or is evicted, by an Event on its job and by the condition
+// PodScheduled of its pods. One owner: the gang's actor.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <string>
+
+#include "server/kubernetes/acting/calls.h"
+#include "server/kubernetes/acting/pod_requests.h"
+#include "server/kubernetes/reading/mirror.h"
+
+namespace tessera::kubernetes {
+
+/// Events that wait to be sent. Each is tried until it arrives or is rejected.
+class Events {
+ public:
+  /// Of more than `most`, the oldest are dropped.
+  explicit Events(std::size_t most) : most_(most) {}
+  void add(Event event);
+  /// Sends the next one, if it may.
+  void send(Calls& calls);
+
+ private:
+  const std::size_t most_;
+  std::deque<std::pair<std::uint64_t, Event>> waiting_;  // by their numbers
+  std::uint64_t numbers_ = 0;
+};
+
+class Notices {
+ public:
+  /// An earlier leader has told this already.
+  void assume(const GangRecord& record);
+  /// The gang has that reason now; an empty one means none. Each reason is told at most once a
+  /// minute. `event` is filled in but for reason and note.
+  void tell(const GangStatus& status, Event event, Calls& calls);
+  /// An event that changes no reason.
+  void announce(Event event, Calls& calls) {
+    events_.add(std::move(event));
+    events_.send(calls);
+  }
+  /// Brings the conditions of pods that wait up to what was told, a few at a time.
+  void write_conditions(const Mirror::Members& members, Calls& calls) const;
+
+ private:
+  Events events_{8};
+  std::string reason_, message_;              // as told
+  std::map<std::string, std::int64_t> told_;  // steady times, by reason
+};
+
+}  // namespace tessera::kubernetes

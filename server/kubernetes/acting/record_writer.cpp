@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/acting/record_writer.h"
+
+#include "server/service/log.h"
+
+namespace tessera::kubernetes {
+namespace {
+
+constexpr const char* kRecordPurpose = "record";
+
+}  // namespace
+
+/// A record of a later term may be that of a successor, unless the Lease says otherwise.
+bool RecordWriter::may_write() {
+  const GangRecord* old = current();
+  return calls_.may_send(kRecordPurpose) && calls_.is_past(next_write_) &&
+         (old == nullptr || old->term <= term_ || confirmation_.covers(old->seen));
+}
+
+bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& status, Lane lane) {
+  if (calls_.is_under_way(kRecordPurpose) && lane != Lane::kUrgent) return false;
+  const std::string rest = status_text(gang, status, term_, schema_has_ready_);
+  const GangRecord* old = current();
+  if (old != nullptr && !calls_.is_under_way(kRecordPurpose)) {
+    const auto wanted = std::tie(old->version, status.admission, rest);
+    if (matched_ != wanted && old->status == with_admission(status, rest)) matched_ = wanted;
+    if (matched_ == wanted) return true;
+  }
+  const Job* job = mirror_.job(*gang.workload);
+  const std::vector<core::Origin> all = owners(*gang.workload);
+  // The garbage collector would delete it again at once.
+  if (old == nullptr && (all.empty() || (job == nullptr ? !gang.of_pods : job->terminating)))
+    return false;
+  if (lane == Lane::kUrgent) calls_.drop_background(kRecordPurpose);
+  if (!may_write()) return false;
+  const std::string text = with_admission(status, rest);
+  Request request = write_record(*gang.workload, all, old, old == nullptr || old->active, text);
+  request.lane = lane;
+  const auto answered = [this, text, admits = status.admission != nullptr](const Answer& answer) {
+    if (admits && (answer.rejected() || answer.code == 403)) {
+      refusal_ = "its Gang cannot be written: " + answer.message;
+      ++refusals_;
+    }
+    if (!answer.ok()) return;
+    if (admits) forget_refusal();
+    if (current() != nullptr && current()->phase != "Finished" && current()->term == term_ &&
+        current()->ready.empty() && std::exchange(schema_has_ready_, false))
+      server::write_log(server::LogLevel::kWarning,
+                        "the installed definition of Gang lacks status.ready, so the column READY "
+                        "is missing: apply crds/gangs.yaml of the chart, and restart Tessera");
+    // A schema that drops a field must not cause a busy loop.
+    if (current() != nullptr && current()->status == text) {
+      rewrites_ = {};
+    } else {
+      next_write_ = calls_.now() + rewrites_.next(calls_.runtime());
+    }
+  };
+  calls_.send(kRecordPurpose, {std::move(request), &gang_resource(), name_, false, answered});
+  return false;
+}
+
+void RecordWriter::deactivate(const core::Workload& workload) {
+  if (may_write())
+    calls_.send(kRecordPurpose, {write_record(workload, {}, current(), false, current()->status),
+                                 &gang_resource(), name_});
+}
+
+void RecordWriter::remove() {
+  if (!may_write()) return;
+  Request request = delete_record(name_, *current());
+  request.lane = Lane::kBackground;
+  calls_.send(kRecordPurpose, {std::move(request), &gang_resource(), name_, true});
+}
+
+std::vector<core::Origin> RecordWriter::owners(const core::Workload& workload) const {
+  constexpr std::size_t kMost = 64;
+  if (!workload.origin.uid.empty()) return {workload.origin};
+  std::vector<core::Origin> pods;
+  for (const auto& [name, pod] : mirror_.members(workload.uid)) {
+    pods.push_back({"v1", "Pod", name, pod->uid});
+    if (pods.size() == kMost) break;
+  }
+  return pods;
+}
+
+}  // namespace tessera::kubernetes

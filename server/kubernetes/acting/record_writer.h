@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+// RecordWriter: the writes to one Gang object. One owner: the gang's actor.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "server/kubernetes/acting/confirmation.h"
+#include "server/kubernetes/acting/leadership.h"
+
+namespace tessera::kubernetes {
+
+class RecordWriter {
+ public:
+  RecordWriter(Name name, Leadership& shared, Calls& calls, Confirmation& confirmation)
+      : name_(std::move(name)),
+        term_(shared.term),
+        schema_has_ready_(shared.schema_has_ready),
+        mirror_(shared.mirror),
+        calls_(calls),
+        confirmation_(confirmation) {}
+
+  const Name& name() const { return name_; }
+  /// Null: the Gang does not exist.
+  const GangRecord* current() const { return mirror_.record(name_); }
+  /// True if the Gang has that status, and no write of it is under way.
+  bool write(const core::WorkloadState& gang, const GangStatus& status, Lane lane);
+  /// Returns the API server's message if it keeps refusing an admission, or else an empty text.
+  std::string refusal() const { return refusals_ >= kMostRefusals ? refusal_ : ""; }
+  void forget_refusal() { refusals_ = 0; }
+  /// The Gang exists. So below.
+  void deactivate(const core::Workload& workload);
+  void remove();
+  /// The workload, or the first pods of a pod group.
+  std::vector<core::Origin> owners(const core::Workload& workload) const;
+
+ private:
+  /// An API server that is starting may refuse a request that it accepts a moment later.
+  static constexpr int kMostRefusals = 3;
+
+  bool may_write();
+
+  const Name name_;
+  const std::int64_t term_;
+  bool& schema_has_ready_;
+  const Mirror& mirror_;
+  Calls& calls_;
+  Confirmation& confirmation_;
+  std::string refusal_;
+  int refusals_ = 0;
+  /// These are the version and the two parts of the status that last matched. They save comparing a
+  /// large admission.
+  std::tuple<std::string, std::shared_ptr<const std::string>, std::string> matched_;
+  Backoff rewrites_;
+  std::int64_t next_write_ = 0;  // a steady time
+};
+
+}  // namespace tessera::kubernetes

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/acting/slot_tracker.h"
+
+namespace tessera::kubernetes {
+
+void SlotTracker::note_pod(const std::string& name) {
+  if (!is_partial_) return;
+  other_pods_.insert(name);
+  if (auto slot = steady_.extract(name)) {
+    --steady_counts_[slot.mapped().pod_set];
+    other_slots_.push_back(std::move(slot.mapped()));
+  }
+}
+
+bool SlotTracker::review(const core::WorkloadState& gang, const core::Admission& held, bool began,
+                         std::vector<std::string> avoided_nodes) {
+  view_.workload = gang.workload.get();
+  view_.began = began;
+  view_.avoided_nodes = std::move(avoided_nodes);
+  if (is_partial_) look(*gang.workload);
+  const bool is_whole = !is_partial_ || result_.needs_whole_view;
+  if (is_whole) {
+    start_over(gang, held);
+    look(*gang.workload);
+  }
+  is_partial_ = !result_.needs_whole_view;
+  if (is_partial_) set_steady_aside();
+  return is_whole;
+}
+
+void SlotTracker::start_over(const core::WorkloadState& gang, const core::Admission& held) {
+  const Job* job = mirror_.job(*gang.workload);
+  places_.emplace(gang);
+  facts_ = facts_of(mirror_, gang, true);
+  steady_.clear();
+  steady_counts_.assign(held.pod_sets.size(), 0);
+  other_slots_ = core::slots_of(held);
+  hosts_.clear();
+  for (const core::Slot& slot : other_slots_) hosts_.insert(slot.host);
+  other_pods_.clear();
+  for (const auto& [name, pod] : mirror_.members(gang.workload->uid))
+    other_pods_.insert(other_pods_.end(), name);
+  view_.facts = &facts_;
+  view_.flavors.clear();
+  for (const core::PodSetAssignment& each : held.pod_sets)
+    view_.flavors.push_back(mirror_.queues().filter_of(each));
+  view_.node_of = mirror_.nodes().by_host();
+  view_.sheds = gang.shed != nullptr;
+  view_.takes_turns = job == nullptr || !(job->resource.is("apps", "StatefulSet") ||
+                                          (job->completions.indexed && !job->completions.in_turns));
+}
+
+void SlotTracker::look(const core::Workload& workload) {
+  const Mirror::Members& members = mirror_.members(workload.uid);
+  view_.slots = other_slots_;
+  view_.left_out = steady_counts_;
+  steady_in_view_ = std::ssize(steady_);
+  view_.pods.clear();
+  pods_.clear();
+  outsiders_.clear();
+  std::erase_if(other_pods_, [&](const std::string& name) {
+    const auto found = members.find(name);
+    if (found != members.end()) observe(*found->second);
+    return found == members.end();
+  });
+  std::unordered_map<topology::Symbol, topology::Amounts> taken;
+  view_.take_room = [&](std::size_t i, topology::Symbol host) {
+    const Pod& pod = *pods_[i];
+    const core::NodeSpace room = mirror_.nodes().room_for(mirror_.nodes().of_host(host),
+                                                          pod.request, taken[host], !pod.binds);
+    if (room != core::NodeSpace::kNever) taken[host].add(pod.request);
+    return room;
+  };
+  result_ = core::review_slots(view_);
+  view_.take_room = nullptr;
+}
+
+void SlotTracker::observe(Pod& pod) {
+  using enum core::ObservedPod::State;
+  const auto [pod_set, rank] = places_->of(pod);
+  if (pod.terminating && !pod.released()) return;
+  const bool is_out_of_range = rank < 0 && !view_.takes_turns &&
+                               (label_in(pod.labels, "apps.kubernetes.io/pod-index") ||
+                                label_in(pod.labels, "batch.kubernetes.io/job-completion-index"));
+  if (pod.overdue || is_out_of_range) return outsiders_.push_back(&pod);
+  core::ObservedPod seen{pod.terminating     ? kTerminating
+                         : pod.released()    ? kReleased
+                         : pod.claim.empty() ? kWaiting
+                                             : kReleasing,
+                         pod_set, rank, pod.shape};
+  if (const topology::NodeRecord* node = mirror_.nodes().find(pod.used_node()))
+    seen.host = node->hostname();
+  seen.held = seen.state == kWaiting && (!pod.other_gates.empty() || !pod.refusal.empty());
+  if (pod.own_nodes) {
+    const auto shape = std::make_shared<core::PodShape>(*pod.shape);
+    shape->filter.required = pod.own_nodes;
+    seen.shape = shape;
+    seen.has_own_nodes = true;
+  }
+  view_.pods.push_back(std::move(seen));
+  pods_.push_back(&pod);
+}
+
+void SlotTracker::set_steady_aside() {
+  std::vector<bool> is_steady(view_.slots.size());
+  for (std::size_t i = 0; i < pods_.size(); ++i) {
+    const std::size_t s = result_.slot_of[i];
+    if (s == core::kNoPosition || !pods_[i]->ready || !pods_[i]->bound) continue;
+    is_steady[s] = true;
+    steady_.emplace(pods_[i]->name.name, view_.slots[s]);
+    ++steady_counts_[view_.slots[s].pod_set];
+    other_pods_.erase(pods_[i]->name.name);
+  }
+  other_slots_.clear();
+  for (std::size_t s = 0; s < is_steady.size(); ++s) {
+    if (!is_steady[s]) other_slots_.push_back(view_.slots[s]);
+  }
+}
+
+}  // namespace tessera::kubernetes

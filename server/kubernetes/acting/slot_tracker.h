@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+// SlotTracker: shows the pods of one gang to review_slots(). It leaves out those that run and are
+// ready until they change, so that one pod's event costs the same in a gang of any size.
+#pragma once
+
+#include <unordered_set>
+
+#include "actors/gangs/slot_review.h"
+#include "server/kubernetes/acting/gang_facts.h"
+
+namespace tessera::kubernetes {
+
+class SlotTracker {
+ public:
+  explicit SlotTracker(const Mirror& mirror) : mirror_(mirror) {}
+
+  void note_pod(const std::string& name);
+  /// The next review looks at all pods.
+  void reset() { is_partial_ = false; }
+  bool has_host(topology::Symbol host) const { return hosts_.contains(host); }
+
+  /// The results are valid until the mirror changes. Returns true if it has looked at all pods.
+  bool review(const core::WorkloadState& gang, const core::Admission& held, bool began,
+              std::vector<std::string> avoided_nodes);
+
+  const core::GangFacts& facts() const { return facts_; }
+  const core::GangView& view() const { return view_; }
+  const core::SlotReview& result() const { return result_; }
+  /// These correspond to the pods of the view.
+  const std::vector<Pod*>& pods() const { return pods_; }
+  /// These are overdue, or their rank is out of range, so they can have no slot.
+  const std::vector<Pod*>& outsiders() const { return outsiders_; }
+  /// Returns the number of pods that the view leaves out.
+  std::int64_t steady() const { return steady_in_view_; }
+
+ private:
+  void start_over(const core::WorkloadState& gang, const core::Admission& held);
+  void look(const core::Workload& workload);
+  void observe(Pod& pod);
+  void set_steady_aside();
+
+  const Mirror& mirror_;
+  std::optional<PodPlaces> places_;
+  core::GangFacts facts_;
+  std::unordered_set<topology::Symbol> hosts_;
+  bool is_partial_ = false;
+  std::unordered_map<std::string, core::Slot> steady_;  // by the name of the pod
+  std::vector<std::int64_t> steady_counts_;
+  std::set<std::string> other_pods_;
+  std::vector<core::Slot> other_slots_;
+
+  core::GangView view_;
+  core::SlotReview result_;
+  std::vector<Pod*> pods_, outsiders_;
+  std::int64_t steady_in_view_ = 0;
+};
+
+}  // namespace tessera::kubernetes

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/acting/takeover.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "ingest/workloads/workload_admission.h"
+#include "server/kubernetes/acting/supervisor.h"
+#include "topology/nodes/locks.h"
+
+namespace tessera::kubernetes {
+namespace {
+
+using Booked = std::unordered_map<std::string, topology::Amounts>;  // by node
+
+/// Adds the slots that no released pod has. Unless it `must`, it does so only if all of them fit.
+bool book(const core::Admission& admission, const Mirror::Members& members, const NodeRoom& room,
+          bool must, Booked& booked) {
+  std::unordered_map<std::string, std::int64_t> released;
+  for (const auto& [name, pod] : members) ++released[pod->node];
+  Booked with;
+  for (const core::Slot& slot : core::slots_of(admission)) {
+    const std::string node = room.of_host(slot.host);
+    if (slot.wanted || released[node]-- > 0) continue;
+    const topology::Amounts request = topology::without_locks(slot.charged->request);
+    topology::Amounts& used = with.try_emplace(node, booked[node]).first->second;
+    if (!must && room.room_for(node, request, used) != core::NodeSpace::kNow) return false;
+    used.add(request);
+  }
+  for (auto& [node, used] : with) booked[node] = std::move(used);
+  return true;
+}
+
+}  // namespace
+
+std::vector<core::GangOrder> adoptions(
+    const Mirror& mirror, const std::unordered_map<std::string, live::GangPtr>& gangs) {
+  std::vector<std::tuple<bool, std::int64_t, std::string>> order;  // released, term, key
+  for (const auto& [key, record] : mirror.records()) {
+    const auto gang = gangs.find(key);
+    if (gang == gangs.end() || gang->second->finished()) continue;
+    const Mirror::Members& members = mirror.members(gang->second->workload->uid);
+    order.emplace_back(std::any_of(members.begin(), members.end(),
+                                   [](const auto& each) { return each.second->released(); }),
+                       record.term, key);
+  }
+  std::sort(order.rbegin(), order.rend());
+  std::int64_t last_term = 0;
+  for (const auto& [key, record] : mirror.records()) last_term = std::max(last_term, record.term);
+  std::vector<core::GangOrder> orders;
+  Booked booked;
+  for (const auto& [released, term, key] : order) {
+    const core::WorkloadState& gang = *gangs.at(key);
+    const Mirror::Members& members = mirror.members(gang.workload->uid);
+    core::GangOrder& adoption = orders.emplace_back(adoption_of(mirror.records().at(key), gang));
+    adoption.facts = facts_of(mirror, gang, adoption.admission != nullptr);
+    if (mirror.records().at(key).message.starts_with(kHeldByMissingPods) && !adoption.admission)
+      adoption.facts->held_by = kHeldByMissingPods;
+    if (!adoption.admission || adoption.evicting) continue;
+    const auto held = std::make_shared<core::Admission>(
+        core::with_all_runs(*gang.workload, {}, *adoption.admission));
+    if (mirror.queues().complete(*gang.workload, mirror.nodes().by_host(), *held))
+      adoption.admission = held;
+    adoption.reason = core::EvictionReason::kWithdrawn;
+    // A deposed leader may have written it after its successor gave the quota to another gang.
+    adoption.evicting =
+        (!released && term < last_term) || !book(*held, members, mirror.nodes(), released, booked);
+  }
+  return orders;
+}
+
+void StandIns::add(const std::unordered_map<std::string, live::GangPtr>& gangs,
+                   const std::map<std::string, std::string>& unavailable) {
+  for (const auto& [key, record] : mirror_.records()) {
+    if (gangs.contains(key)) continue;
+    const live::ApiKind* kind = live::find_api_kind(
+        ingest::split_api_version(record.owner.api_version).group, record.owner.kind);
+    if (kind == nullptr || !unavailable.contains(kind->resource())) continue;
+    const auto workload = stand_in_for(Name::of_key(key), record);
+    if (!workload) continue;
+    mirror_.set_stand_in(Name::of_key(key), true);
+    feed_.put(live::workload_kind().key(workload->namespace_name, workload->name),
+              workloads_[key] = *workload, Feed::Urgency::kSoon);
+  }
+}
+
+void StandIns::follow(const Name& record, std::int64_t term) {
+  const GangRecord* current = mirror_.record(record);
+  if (current != nullptr && current->has_admission && current->term != term &&
+      !current->owner.kind.empty())
+    return;
+  if (ending_.insert(workloads_.extract(record.key())).inserted)
+    mirror_.set_stand_in(record, false);
+}
+
+void StandIns::sweep() {
+  std::erase_if(ending_, [&](const auto& each) {
+    const auto& [key, workload] = each;
+    const Mirror::Members& pods = mirror_.released(Name::of_key(key)).live;
+    if (std::any_of(pods.begin(), pods.end(), [](const auto& pod) { return pod.second->stale; }))
+      return false;
+    feed_.erase(live::workload_kind().key(workload.namespace_name, workload.name), workload,
+                Feed::Urgency::kSoon);
+    return true;
+  });
+}
+
+}  // namespace tessera::kubernetes

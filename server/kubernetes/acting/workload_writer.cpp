@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/acting/workload_writer.h"
+
+#include "ingest/annotations/annotation_keys.h"
+
+namespace tessera::kubernetes {
+namespace {
+
+constexpr const char *kJobPurpose = "job", *kDryRun = "?dryRun=All";
+constexpr const char *kNoRelease = "a pod cannot be released: ",
+                     *kNoResume = "the job cannot be resumed: ";
+
+bool is_denial(const Answer& answer) { return answer.rejected() || answer.code == 403; }
+
+}  // namespace
+
+bool WorkloadWriter::may_send(const std::string& purpose, std::uint64_t seen) {
+  const GangRecord* record = record_.current();
+  return calls_.may_send(purpose) &&
+         confirmation_.covers(std::max(seen, record == nullptr ? 0 : record->seen));
+}
+
+void WorkloadWriter::note_start(const Answer& answer, const char* what) {
+  if (answer.ok()) denials_ = 0;
+  if (is_denial(answer) && denials_ < kMostDenials) {
+    ++denials_;
+    denial_ = what + answer.message;
+  }
+}
+
+void WorkloadWriter::note_stop(const Answer& answer) {
+  if (is_denial(answer) || answer.message.find("isruption") != std::string::npos)
+    outcome_.stop_refusal = answer.message;
+}
+
+void WorkloadWriter::test_denial(const core::Workload& workload) {
+  if (denial().empty()) return;
+  if (const Job* job = shared_.mirror.job(workload);
+      job != nullptr && job->suspended && job->managed) {
+    resume(*job, workload, true);
+    return;
+  }
+  const Mirror::Members& members = shared_.mirror.members(workload.uid);
+  const auto found = members.find(denied_pod_);
+  if (found == members.end() || found->second->released()) {
+    denials_ = 0;
+  } else if (const Pod& pod = *found->second; calls_.may_send(pod.uid)) {
+    Request request = release_request(pod, denied_node_, {{kGangAnnotation, record_.name().name}},
+                                      denied_tolerations_);
+    request.path += kDryRun;
+    calls_.send(pod.uid, {.request = std::move(request), .answered = [this](const Answer& answer) {
+                            note_start(answer, kNoRelease);
+                          }});
+  }
+}
+
+bool WorkloadWriter::resume(const Job& job, const core::Workload& workload, bool dry_run) {
+  if (!job.suspended) return outcome_.resumed = true;
+  if (!may_send(kJobPurpose, job.seen)) return false;
+  Result<Request> request = resume_request(job, workload, shared_.settings.scheduler_name);
+  if (!request) {
+    if (std::exchange(denials_, kMostDenials) < kMostDenials) calls_.wake();
+    denial_ = kNoResume + request.error().message;
+    return false;
+  }
+  if (dry_run) request->path += kDryRun;
+  outcome_.sent_resume = true;
+  calls_.send(kJobPurpose, {*std::move(request), dry_run ? nullptr : &job.resource, job.name, false,
+                            [this](const Answer& answer) { note_start(answer, kNoResume); }});
+  return false;
+}
+
+void WorkloadWriter::suspend(const Job& job) {
+  if (job.suspended || !may_send(kJobPurpose, job.seen)) return;
+  outcome_.sent_suspend = true;
+  calls_.send(kJobPurpose, {suspend_request(job), &job.resource, job.name, false,
+                            [this](const Answer& answer) { note_stop(answer); }});
+}
+
+void WorkloadWriter::evict(const Pod& pod) {
+  const auto& budgets = shared_.mirror.budgets(pod.name.namespace_name);
+  const auto forbids = [&](const auto& each) {
+    return each.second.allowed <= 0 && each.second.selector.matches(pod.labels);
+  };
+  // After one refusal, it waits until the budget changes.
+  if (!outcome_.stop_refusal.empty() && pod.ready &&
+      std::any_of(budgets.begin(), budgets.end(), forbids))
+    return;
+  if (pod.runs() && may_send(pod.uid, pod.seen))
+    calls_.send(pod.uid, {evict_request(pod), &pod_resource(), pod.name, true,
+                          [this](const Answer& answer) { note_stop(answer); }});
+}
+
+void WorkloadWriter::release(const SlotTracker& slots, const core::Admission& held, bool together) {
+  using enum core::PodStep;
+  const core::SlotReview& review = slots.result();
+  const auto is_current = [&](const Pod& pod) {
+    if (!pod.claim.empty() || shared_.mirror.is_current(pod)) return true;
+    calls_.wake_at(calls_.now() + 30 * kMillisecond);
+    return false;
+  };
+  bool all = true;
+  for (std::size_t i = 0; i < review.steps.size(); ++i) {
+    const Pod& pod = *slots.pods()[i];
+    if (together && review.steps[i] == kRelease) all = all && is_current(pod);
+    if (review.steps[i] != kAwaitRoom && review.steps[i] != kAwaitPredecessor) continue;
+    all = false;
+    const std::string node = shared_.mirror.nodes().of_host(review.slots[review.slot_of[i]].host);
+    if (pod.gated && pod.nominated != node && calls_.may_send(pod.status_purpose()))
+      calls_.send(pod.status_purpose(), {nominate_request(pod, node), &pod_resource(), pod.name});
+  }
+  for (std::size_t i = 0; (all || !together) && i < review.steps.size(); ++i) {
+    Pod& pod = *slots.pods()[i];
+    if (review.steps[i] == kRelease && !calls_.is_under_way(pod.uid) && is_current(pod) &&
+        may_send(pod.uid, pod.seen))
+      release(pod, slots, held, i);
+  }
+}
+
+void WorkloadWriter::release(Pod& pod, const SlotTracker& slots, const core::Admission& held,
+                             std::size_t position) {
+  const core::Slot& slot = slots.result().slots[slots.result().slot_of[position]];
+  const core::PodSetAssignment& pod_set = held.pod_sets[slot.pod_set];
+  const bool is_first = pod.claim.empty();
+  const std::string node = is_first ? shared_.mirror.nodes().of_host(slot.host) : pod.claim;
+  std::map<std::string, std::string> annotations{{kGangAnnotation, record_.name().name}};
+  annotations.emplace(ingest::annotation::kClusterQueue, held.cluster_queue);
+  annotations.emplace(ingest::annotation::kFlavors, flavors_text(pod_set.flavors));
+  const Job* owner = shared_.mirror.job(pod.name.namespace_name, {"batch/v1", "Job", pod.job, ""});
+  const std::int64_t rank = slots.view().pods[position].rank;
+  if (pod.can_succeed && (owner == nullptr || !owner->completions.in_turns))
+    annotations[kSlotAnnotation] = pod_set.name + "/" + std::to_string(rank < 0 ? slot.rank : rank);
+  const auto& tolerations = slots.view().flavors[slot.pod_set].tolerations;
+  Request request = release_request(pod, node, annotations, tolerations);
+  shared_.mirror.claim(pod, node);
+  outcome_.sent_release = true;
+  const auto answered = [this, is_first, node, tolerations, binds = request.verb == "create",
+                         name = pod.name, uid = pod.uid,
+                         version = pod.version](const Answer& answer) {
+    note_start(answer, kNoRelease);
+    if (is_denial(answer))
+      std::tie(denied_pod_, denied_node_, denied_tolerations_) =
+          std::tie(name.name, node, tolerations);
+    if (is_denial(answer) && is_first) shared_.mirror.drop_claim(name, version);
+    if (!answer.ok() || !binds) return;
+    shared_.mirror.note_bound(name, uid);
+    shared_.announce({name.namespace_name,
+                      {"v1", "Pod", name.name, uid},
+                      "Scheduled",
+                      "assigned " + name.key() + " to " + node,
+                      false});
+  };
+  calls_.send(pod.uid, {std::move(request), &pod_resource(), pod.name, false, answered});
+}
+
+}  // namespace tessera::kubernetes

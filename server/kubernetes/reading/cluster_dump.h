@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads a cluster once, for the commands that answer without a server. It sends only GET requests.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <tl/expected.hpp>
+
+#include "server/kubernetes/ports/api_server.h"
+
+namespace tessera::kubernetes {
+
+struct DumpSink {
+  /// A text for the loader: one page of a list, or one object.
+  std::function<void(const std::string& resource, std::string_view text, std::size_t objects)> page;
+  /// A kind could not be listed, and the others go on.
+  std::function<void(const std::string& warning)> skipped;
+};
+
+/// Hands over all objects that Tessera reads, and the admissions of its Gangs as Workloads. Fails
+/// if the server does not answer, or if nodes cannot be listed. Waits for the answers.
+tl::expected<void, Answer> dump_cluster(const Access& access, const DumpSink& sink);
+
+}  // namespace tessera::kubernetes

@@ -1,0 +1,246 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/reading/constraints.h"
+
+#include <nlohmann/json.hpp>
+
+#include "ingest/annotations/annotation_keys.h"
+#include "ingest/objects/job_parts.h"
+#include "ingest/objects/node_filter_reader.h"
+#include "server/api/api_json.h"
+#include "server/objects/canonical_text.h"
+
+namespace tessera::kubernetes {
+namespace {
+
+using api::Json;
+using reader::Value;
+
+constexpr const char* kHardRules = "requiredDuringSchedulingIgnoredDuringExecution";
+
+Json& node_terms_in(Json& spec) {
+  return spec["affinity"]["nodeAffinity"][kHardRules]["nodeSelectorTerms"];
+}
+
+/// Returns the nodeSelectorTerms that match the nodes which both lists match. Null matches all.
+Json both_terms(const Json& first, const Json& second) {
+  if (first.is_null() || second.is_null() || first == second)
+    return first.is_null() ? second : first;
+  Json all = Json::array();
+  for (const Json& one : first) {
+    for (const Json& other : second) {
+      Json& term = all.emplace_back(one);
+      for (const char* key : {"matchExpressions", "matchFields"}) {
+        for (const Json& rule : api::at(other, key)) term[key].push_back(rule);
+      }
+    }
+  }
+  return all;
+}
+
+/// Reads the constraints of one pod or pod template.
+class ConstraintReader {
+ public:
+  ConstraintReader(const Surroundings& around, const Name& name, std::string reader, Value pod)
+      : around_(around),
+        namespace_(name.namespace_name),
+        reader_(std::move(reader)),
+        pod_(pod),
+        labels_(packed_labels(pod["metadata"]["labels"])) {}
+
+  /// One pod on each node meets any skew over hostnames.
+  void read_spread() {
+    for (Value each = pod_["spec"]["topologySpreadConstraints"].first(); each; each = each.next()) {
+      if (each["whenUnsatisfiable"].text() != "DoNotSchedule" || !each["labelSelector"]) continue;
+      std::string text;
+      live::append_json(each, text);
+      Json rule = api::json_of(text);
+      if (each["topologyKey"].text() != topology::hostname_label().view() || !around_.has_locks ||
+          (is_pod() && !PodSelector(each["labelSelector"]).matches(labels_)))
+        return refuse(
+            "spec.topologySpreadConstraints: DoNotSchedule is supported only over "
+            "kubernetes.io/hostname, for a selector that matches the pod: use ScheduleAnyway");
+      apart_.push_back({{"labelSelector", rule["labelSelector"]},
+                        {"topologyKey", rule["topologyKey"]},
+                        {"matchLabelKeys", rule.value("matchLabelKeys", Json::array())}});
+    }
+  }
+
+  /// With `may_come`, the job's controller creates claims once it runs.
+  void read_volumes(bool binds, bool may_come) {
+    for (const std::string& claim : volume_claims(pod_, is_pod())) {
+      const Volumes::Access access = around_.volumes.access({namespace_, claim}, reader_);
+      if (binds && !access.bound) refuse_binding("the unbound volume claim " + claim);
+      if (!access.fault.empty() && !may_come)
+        refuse("spec.volumes: the volume claim " + claim + " " + access.fault);
+      if (access.terms.empty()) continue;
+      // The pods of a StatefulSet have different volumes. Those that share a domain also share a
+      // zone.
+      const bool shares_zone = pod_["metadata"]["annotations"][ingest::annotation::kRequired] &&
+                               access.terms.find("zone\"") != std::string::npos;
+      const bool is_own = is_pod() &&
+                          claim.find(pod_["metadata"]["name"].text()) != std::string::npos &&
+                          !is_alone();
+      require(api::json_of(access.terms), is_own && !shares_zone);
+    }
+  }
+
+  void read_neighbors() {
+    const Value affinity = pod_["spec"]["affinity"];
+    const std::vector<PodTerm> repels = required_pod_terms(namespace_, affinity["podAntiAffinity"]);
+    for (const PodTerm& term : repels) {
+      if (!is_readable(term, "podAntiAffinity")) continue;
+      const bool of_itself = term.selects(namespace_, labels_);
+      if (of_itself && is_pod() && !is_alone() && !holds_lock(repels, term))
+        refuse(
+            "spec.affinity.podAntiAffinity: the pods of a gang can avoid each other only by "
+            "kubernetes.io/hostname");
+      require(term.topology_key, "NotIn",
+              around_.neighbors.selected_by(term, of_itself || !is_pod(), reader_));
+    }
+    if (!is_pod()) return;  // A controller adds labels that a template lacks.
+    for (const auto& [key, domains] : around_.neighbors.repelling(namespace_, labels_, repels))
+      require(key, "NotIn", domains);
+    for (const PodTerm& term : required_pod_terms(namespace_, affinity["podAffinity"])) {
+      if (!is_readable(term, "podAffinity")) continue;
+      const Neighbors::Domains& domains = around_.neighbors.selected_by(term, false, reader_);
+      if (domains.empty() && !term.selects(namespace_, labels_))
+        refuse("spec.affinity.podAffinity: no pod that it selects has a node");
+      require(term.topology_key, "In", domains);
+    }
+  }
+
+  void refuse_binding(const std::string& needs) {
+    if (needs.empty()) return;
+    refuse("a pod has " + needs + ", which needs kube-scheduler: use the scheduling gate " +
+           std::string(ingest::kSchedulingGate) +
+           " instead of schedulerName: " + around_.scheduler_name);
+  }
+
+  const std::string& refusal() const { return refusal_; }
+
+  /// `path` leads to the pod's spec.
+  void write(const std::string& path, live::Manifest& copy) const {
+    if ((shared_.is_null() && apart_.is_null()) || copy.body.spec.empty()) return;
+    try {
+      Json all = api::json_of("{" + copy.body.spec.substr(1) + "}");
+      Json& spec = all.at(Json::json_pointer(path));
+      if (!shared_.is_null()) node_terms_in(spec) = both_terms(node_terms_in(spec), shared_);
+      for (const Json& term : apart_)
+        spec["affinity"]["podAntiAffinity"][kHardRules].push_back(term);
+      const std::string text = api::text_of(all);
+      copy.body.spec = "," + text.substr(1, text.size() - 2);
+    } catch (const Json::exception&) {
+      return;  // The template is malformed, which the scheduler reports.
+    }
+  }
+
+  /// Returns the whole node affinity of a pod whose copy lacks a part of it.
+  std::optional<std::vector<topology::NodeSelectorTerm>> own_nodes(
+      const std::string& written) const {
+    if (own_.is_null()) return std::nullopt;
+    Json spec;
+    node_terms_in(spec) = both_terms(api::json_of(written), both_terms(shared_, own_));
+    reader::Document document;
+    live::read_shallow(api::text_of(spec), document);
+    ingest::ReadContext unused;
+    return ingest::read_node_filter(unused, {}, document.root(), "spec").required;
+  }
+
+ private:
+  bool is_pod() const { return !pod_["metadata"]["uid"].text().empty(); }
+  bool is_in_group() const { return label_in(labels_, ingest::kPodGroupNameLabel).has_value(); }
+  bool is_alone() const {
+    const std::string_view owner = pod_["metadata"]["ownerReferences"].first()["kind"].text();
+    return !is_in_group() && (owner.empty() || owner == "ReplicaSet");
+  }
+
+  void refuse(std::string why) {
+    if (refusal_.empty()) refusal_ = std::move(why);
+  }
+
+  bool is_readable(const PodTerm& term, const std::string& field) {
+    if (term.needs_namespace_labels)
+      refuse("spec.affinity." + field +
+             ": a namespaceSelector with labels is not supported: list the namespaces");
+    return !term.needs_namespace_labels && (is_pod() || !term.has_label_keys);
+  }
+
+  /// The pods of a pod group must keep equal copies, or they would be placed as separate roles.
+  void require(const Json& terms, bool is_own) {
+    constexpr std::size_t kMostTerms = 64;
+    Json& all = is_own || is_in_group() ? own_ : shared_;
+    if (all != terms && all.size() * terms.size() > kMostTerms)
+      return refuse("spec.volumes: their node affinities combine to more than 64 terms");
+    all = both_terms(all, terms);
+  }
+
+  void require(const std::string& key, const char* op, const Neighbors::Domains& values) {
+    if (values.empty()) return;
+    Json terms;
+    terms[0]["matchExpressions"][0] = {{"key", key}, {"operator", op}, {"values", values}};
+    require(terms, false);
+  }
+
+  const Surroundings& around_;
+  std::string namespace_, reader_;
+  Value pod_;
+  std::string labels_, refusal_;
+  Json shared_, own_, apart_;
+};
+
+void find_templates(Value at, const std::string& path,
+                    std::vector<std::pair<std::string, Value>>& found) {
+  if (at["spec"]["containers"]) {
+    found.emplace_back(path + "/spec", at);
+    return;
+  }
+  std::size_t position = 0;
+  for (Value each = at.first(); each; each = each.next(), ++position) {
+    if (each.size() > 0)
+      find_templates(
+          each,
+          path + "/" +
+              (at.is(reader::Type::kMap) ? std::string(each.key()) : std::to_string(position)),
+          found);
+  }
+}
+
+}  // namespace
+
+live::Manifest constrained_pod(const Surroundings& around, Pod& pod, Value object,
+                               const Trim& trim) {
+  ConstraintReader constraints(around, pod.name, pod.name.key(), object);
+  constraints.read_spread();
+  if (!pod.released() && !has_ended(object)) {
+    if (pod.binds) constraints.refuse_binding(needs_of_kube_scheduler(object));
+    constraints.read_volumes(pod.binds, false);
+    constraints.read_neighbors();
+    pod.refusal = constraints.refusal();
+    pod.own_nodes = constraints.own_nodes(pod.terms);
+  }
+  live::Manifest copy = trim(pod.refusal);
+  constraints.write("/spec", copy);
+  return copy;
+}
+
+live::Manifest constrained_job(const Surroundings& around, const Job& job,
+                               const std::string& reader, Value object, const Trim& trim) {
+  const Value spec = object["spec"];
+  std::vector<std::pair<std::string, Value>> templates;
+  find_templates(spec, "/spec", templates);
+  std::vector<ConstraintReader> all;
+  std::string refusal;
+  for (const auto& [path, pod] : templates) {
+    ConstraintReader& constraints = all.emplace_back(around, job.name, reader, pod);
+    constraints.read_spread();
+    constraints.read_volumes(
+        false, spec["volumeClaimTemplates"] || spec["volumeClaimPolicies"] || spec["components"]);
+    if (job.suspended) constraints.read_neighbors();
+    if (refusal.empty()) refusal = constraints.refusal();
+  }
+  live::Manifest copy = trim(refusal);
+  for (std::size_t i = 0; i < all.size(); ++i) all[i].write(templates[i].first, copy);
+  return copy;
+}
+
+}  // namespace tessera::kubernetes

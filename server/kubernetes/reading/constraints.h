@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// The hard constraints of a pod that depend on other objects, or that the scheduler does not read.
+// Each is written into the trimmed copy in a form that the solver knows, or is refused
+// (docs/reference/guarantees.md).
+#pragma once
+
+#include "server/kubernetes/reading/job.h"
+#include "server/kubernetes/reading/neighbors.h"
+#include "server/kubernetes/reading/volumes.h"
+#include "server/objects/object.h"
+
+namespace tessera::kubernetes {
+
+struct Surroundings {
+  Volumes& volumes;
+  Neighbors& neighbors;
+  const std::string& scheduler_name;
+  bool has_locks = true;  // The profile has podConstraints.
+};
+
+/// Returns the copy of an object. Its argument says why the object cannot start, or is empty.
+using Trim = std::function<live::Manifest(const std::string& refusal)>;
+
+/// Also sets the refusal and the own nodes of a waiting pod. Its key is the reader of what it
+/// depends on.
+live::Manifest constrained_pod(const Surroundings& around, Pod& pod, reader::Value object,
+                               const Trim& trim);
+/// Does the same for each pod template of a job.
+live::Manifest constrained_job(const Surroundings& around, const Job& job,
+                               const std::string& reader, reader::Value object, const Trim& trim);
+
+}  // namespace tessera::kubernetes

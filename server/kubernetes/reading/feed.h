@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+// Feed: hands the copies of objects and the orders about gangs to the scheduler, one batch at a
+// time.
+//
+// A copy that equals the last one is dropped, and of several that wait only the last is sent. An
+// order follows all copies that were put before it. All calls come from actors that share a thread.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "model/gang_order.h"
+#include "server/api/write.h"
+#include "server/kubernetes/ports/api_client.h"
+#include "server/kubernetes/ports/scheduler_port.h"
+
+namespace tessera::kubernetes {
+
+class Feed {
+ public:
+  struct Ports {
+    Runtime& runtime;
+    SchedulerPort& scheduler;
+    ActorPtr actor;
+    std::function<void()> drained;
+    /// The scheduler cannot read the object, or can make no gang of it.
+    std::function<void(const live::Manifest&, const std::string& why)> fault;
+  };
+  /// A change that no pod waits for may wait for others, which saves the journal a commit.
+  enum class Urgency : std::uint8_t { kSoon, kLater };
+
+  explicit Feed(Ports ports) : ports_(std::move(ports)) {}
+
+  /// Deletes what the scheduler has recovered from its journal: the cluster is the truth.
+  void forget_recovered();
+  /// `key`: as of live::ApiKind::key().
+  void put(const std::string& key, live::Manifest manifest, Urgency urgency);
+  /// Only the names of `manifest` count.
+  void erase(const std::string& key, live::Manifest manifest, Urgency urgency);
+  /// `done` is called when the scheduler has acted, after the commit has been posted to the actor.
+  void order(std::vector<core::GangOrder> orders, std::optional<server::Visibility> lead,
+             std::function<void()> done);
+  /// Returns true if the scheduler has not answered the last copy of that object yet.
+  bool is_pending(const std::string& key) const {
+    return writes_.contains(key) || (sent_ && sent_->contains(key));
+  }
+  bool idle() const { return !busy_ && writes_.empty() && orders_.empty(); }
+
+ private:
+  struct Orders {
+    std::vector<core::GangOrder> orders;
+    std::optional<server::Visibility> lead;
+    std::function<void()> done;
+  };
+  using Writes = std::map<std::string, api::Write>;
+
+  void add(const std::string& key, api::Write write, Urgency urgency);
+  void plan(std::int64_t delay);
+  void flush();
+  void take_results(const Writes& sent, const server::Results& results);
+  void retry_refused();
+  void send_orders(std::vector<Orders> all);
+  void end_batch(std::int64_t pause);
+
+  const Ports ports_;
+  std::unordered_map<std::string, std::uint64_t> hashes_;  // of the last copies
+  Writes writes_;
+  std::shared_ptr<Writes> sent_;
+  Writes refused_;  // The scheduler had no room for these, so they are sent again.
+  Backoff refusals_;
+  std::vector<Orders> orders_;
+  bool busy_ = false, urgent_ = false, retry_planned_ = false;
+  std::int64_t flushed_ = 0, due_ = INT64_MAX;  // steady times
+};
+
+}  // namespace tessera::kubernetes

@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/reading/gang_record.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "ingest/annotations/annotation_keys.h"
+#include "ingest/drafts/shapes.h"
+#include "ingest/fields/api_names.h"
+#include "ingest/fields/timestamp.h"
+#include "ingest/workloads/workload_admission.h"
+#include "output/json/assignment_json.h"
+#include "output/json/placed_assignment.h"
+#include "output/json/pod_set_json.h"
+#include "server/api/api_json.h"
+#include "server/api/item.h"
+#include "server/kubernetes/reading/admission_record.h"
+#include "server/objects/canonical_text.h"
+#include "topology/text/wording.h"
+
+namespace tessera::kubernetes {
+namespace {
+
+using api::Json;
+using reader::Value;
+
+Json json_of_value(Value value) {
+  std::string text;
+  if (value) live::append_json(value, text);
+  return api::json_of(text);
+}
+
+void read_progress(Value written, GangRecord& out) {
+  for (std::size_t i = 0; i < core::kWaitNames.size(); ++i)
+    out.progress.waits.at(i) = std::max<std::int64_t>(
+        0, ingest::parse_timestamp(written["waits"][core::kWaitNames.at(i)].text()).value_or(0));
+  out.progress.size = written["size"].integer().value_or(0);
+  out.progress.ran = written["ran"].text() == "true";
+  out.started = written["started"].text() == "true";
+}
+
+Json progress_json(const GangStatus& status, std::int64_t slots) {
+  Json out;
+  for (std::size_t i = 0; i < core::kWaitNames.size(); ++i) {
+    if (const std::int64_t since = status.progress.waits.at(i))
+      out["waits"][core::kWaitNames.at(i)] = ingest::timestamp_text(since);
+  }
+  if (status.progress.size != slots) out["size"] = status.progress.size;
+  if (status.progress.ran) out["ran"] = true;
+  if (status.started) out["started"] = true;
+  return out;
+}
+
+core::EvictionReason eviction_named(const std::string& name) {
+  for (auto each = core::EvictionReason::kRequested; each < core::EvictionReason::kWithdrawn;
+       each = static_cast<core::EvictionReason>(static_cast<int>(each) + 1)) {
+    if (core::eviction_name(each) == name) return each;
+  }
+  return core::EvictionReason::kWithdrawn;
+}
+
+}  // namespace
+
+GangRecord record_of(Value object) {
+  const Value metadata = object["metadata"], status = object["status"];
+  GangRecord out;
+  out.uid = metadata["uid"].text();
+  out.version = metadata["resourceVersion"].text();
+  Json kept = Json::object();
+  for (const char* key : {"labels", "annotations", "finalizers", "ownerReferences"}) {
+    if (metadata[key]) kept[key] = json_of_value(metadata[key]);
+  }
+  out.metadata = api::text_of(kept);
+  out.status = api::text_of(json_of_value(status));
+  const Value owner = metadata["ownerReferences"].first();
+  out.owner = {std::string(owner["apiVersion"].text()), std::string(owner["kind"].text()),
+               std::string(owner["name"].text()), std::string(owner["uid"].text())};
+  out.active = object["spec"]["active"].text() != "false";
+  out.has_admission = status["admission"].size() > 0;
+  out.phase = status["phase"].text();
+  out.reason = status["reason"].text();
+  out.message = status["message"].text();
+  out.term = status["term"].integer().value_or(0);
+  out.terms = terms_in(status["admission"]);
+  out.ready = status["ready"].text();
+  read_progress(status["requeueState"]["progress"], out);
+  out.cluster_queue = status["admission"]["clusterQueue"].text();
+  for (Value each = status["admission"]["podSetAssignments"].first(); each; each = each.next()) {
+    std::string text;
+    for (Value own = each["flavors"].first(); own; own = own.next())
+      text.append(",").append(own.key()).append("=").append(own.text());
+    if (!text.empty()) out.flavors.insert(text.substr(1));
+  }
+  return out;
+}
+
+Name record_name(const std::string& namespace_name, const core::Origin& origin) {
+  std::string base = lower_case(origin.kind + "-" + origin.name +
+                                (origin.replica.empty() ? "" : "-" + origin.replica));
+  const std::string identity = origin.uid + "/" + base;
+  if (!ingest::object_name_faults(base).empty()) base = ingest::dns_label(base);
+  return {namespace_name, ingest::with_hash(base, identity)};
+}
+
+std::string status_text(const core::WorkloadState& gang, const GangStatus& status,
+                        std::int64_t term, bool has_ready) {
+  constexpr std::size_t kLongestMessage = 4096;
+  Json out{{"phase", status.phase}, {"pods", gang.workload->total_pods()}, {"term", term}};
+  if (!gang.workload->queue.empty()) out["queue"] = gang.workload->queue;
+  if (!status.reason.empty()) out["reason"] = status.reason;
+  if (!status.message.empty()) out["message"] = status.message.substr(0, kLongestMessage);
+  std::int64_t wanted = gang.workload->total_pods();
+  for (const core::FinishedPods& each : gang.facts.finished) wanted -= each.count;
+  if (has_ready && !gang.finished())
+    out["ready"] = std::to_string(status.ready) + "/" + std::to_string(wanted);
+  if (status.racks > 0) out["racks"] = status.racks;
+  if (gang.requeues > 0) {
+    Json& state = out["requeueState"] = {{"count", gang.requeues}};
+    if (gang.requeue_at != INT64_MIN) state["requeueAt"] = ingest::timestamp_text(gang.requeue_at);
+    if (!gang.avoid.empty()) state["avoidNodes"] = gang.avoid;
+  }
+  // The schema lets requeueState have any field, so no upgrade of the definition is needed.
+  const auto packed_json = [](const core::Admission& admission) {
+    return api::json_of(part_text(admission));
+  };
+  if (gang.promise) {
+    out["requeueState"]["promise"] = {{"admission", packed_json(gang.promise->admission)},
+                                      {"waitsFor", gang.promise->waits_for}};
+  }
+  if (gang.starts_at != INT64_MIN)
+    out["requeueState"]["startsAt"] = ingest::timestamp_text(gang.starts_at);
+  if (gang.shed) out["requeueState"]["shed"]["admission"] = packed_json(*gang.shed);
+  if (status.admission) {
+    if (Json progress = progress_json(status, gang.admission->pods()); !progress.is_null())
+      out["requeueState"]["progress"] = std::move(progress);
+  }
+  return api::text_of(out);
+}
+
+std::string with_admission(const GangStatus& status, const std::string& text) {
+  // "admission" is the first of the keys in their order.
+  return status.admission ? R"({"admission":)" + *status.admission + "," + text.substr(1) : text;
+}
+
+Request write_record(const core::Workload& workload, const std::vector<core::Origin>& owners,
+                     const GangRecord* old, bool active, const std::string& status) {
+  const Name name = record_name(workload);
+  Json metadata = old != nullptr ? api::json_of(old->metadata) : Json::object();
+  metadata["name"] = name.name;
+  if (old != nullptr) metadata["resourceVersion"] = old->version;
+  if (!workload.origin.replica.empty())
+    metadata["annotations"][ingest::annotation::kComponentIndex] = workload.origin.replica;
+  if (!owners.empty()) metadata["ownerReferences"] = Json::array();
+  for (const core::Origin& each : owners) {
+    metadata["ownerReferences"].push_back({{"apiVersion", each.api_version},
+                                           {"kind", each.kind},
+                                           {"name", each.name},
+                                           {"uid", each.uid}});
+  }
+  const Resource& gangs = gang_resource();
+  const std::string head = api::text_of({{"apiVersion", gangs.api_version()},
+                                         {"kind", gangs.kind},
+                                         {"metadata", std::move(metadata)},
+                                         {"spec", {{"active", active}}}});
+  return {old != nullptr ? "update" : "create", gangs.name(),
+          gangs.path(name.namespace_name, old != nullptr ? name.name : ""),
+          R"({"status":)" + status + "," + head.substr(1)};
+}
+
+Request delete_record(const Name& name, const GangRecord& record) {
+  return {"delete", gang_resource().name(), gang_resource().path(name.namespace_name, name.name),
+          api::text_of(
+              {{"preconditions", {{"uid", record.uid}, {"resourceVersion", record.version}}}})};
+}
+
+core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState& gang) {
+  reader::Document document;
+  live::read_shallow(record.status, document);
+  const Value status = document.root(), requeue = status["requeueState"];
+  core::GangOrder out{core::GangOrder::What::kAdopt, gang.workload->key(), gang.workload->uid,
+                      gang.admissions};
+  out.active = record.active;
+  const std::shared_ptr<core::Admission> admission = admission_in(status);
+  if (admission) infer_slots(*gang.workload, *admission);
+  out.admission = admission;
+  out.terms = record.terms;
+  // An upgrade that turns waitForPodsReady on must not evict what an older version admitted.
+  out.started = record.started || !out.terms;
+  out.admitted_at =
+      ingest::parse_timestamp(status["admission"]["admittedAt"].text()).value_or(INT64_MIN);
+  out.shed = admission_in(requeue["shed"]);
+  out.evicting = record.phase == "Evicting";
+  out.reason = eviction_named(record.reason);
+  out.requeues = std::clamp<std::int64_t>(requeue["count"].integer().value_or(0), 0, INT32_MAX);
+  out.requeue_at = ingest::parse_timestamp(requeue["requeueAt"].text()).value_or(INT64_MIN);
+  for (Value node = requeue["avoidNodes"].first(); node; node = node.next())
+    out.avoid.emplace_back(node.text());
+  if (const auto promised = admission_in(requeue["promise"])) {
+    core::Promise promise{*promised, {}};
+    for (Value key = requeue["promise"]["waitsFor"].first(); key; key = key.next())
+      promise.waits_for.emplace_back(key.text());
+    out.promise = std::make_shared<core::Promise>(std::move(promise));
+  }
+  return out;
+}
+
+std::string as_workload(Value gang) {
+  const std::shared_ptr<const core::Admission> admission = admission_in(gang["status"]);
+  if (!admission) return {};
+  Json out{{"apiVersion", "kueue.x-k8s.io/v1beta2"}, {"kind", "Workload"}};
+  for (const char* key :
+       {"name", "namespace", "annotations", "ownerReferences", "creationTimestamp"}) {
+    if (gang["metadata"][key]) out["metadata"][key] = json_of_value(gang["metadata"][key]);
+  }
+  out["spec"]["queueName"] = gang["status"]["queue"].text();
+  for (const core::PodSetAssignment& each : admission->pod_sets) {
+    Json& pod_set =
+        out["spec"]["podSets"].emplace_back(Json{{"name", each.name}, {"count", each.count}});
+    pod_set["template"]["spec"]["containers"][0] = {
+        {"name", "main"},
+        {"resources", {{"requests", Json(output::amounts_json(ingest::request_of_use(each)))}}}};
+  }
+  Json& held = out["status"]["admission"] = json_of_value(gang["status"]["admission"]);
+  for (Json& each : held["podSetAssignments"]) {
+    if (each.is_object()) each.erase("nodes");
+    if (each.is_object()) each.erase("slots");
+  }
+  out["status"]["conditions"][0] = {{"type", "QuotaReserved"}, {"status", "True"}};
+  if (held.contains("admittedAt"))
+    out["status"]["conditions"][0]["lastTransitionTime"] = Json(held["admittedAt"]);
+  out["status"]["admission"].erase("admittedAt");
+  out["status"]["admission"].erase("terms");
+  return api::text_of(out);
+}
+
+std::optional<live::Manifest> stand_in_for(const Name& name, const GangRecord& record) {
+  reader::Document document;
+  live::read_shallow(R"({"status":)" + record.status + "}", document);
+  Json workload = api::json_of(as_workload(document.root()));
+  if (workload.is_null()) return std::nullopt;
+  workload["metadata"] = {{"namespace", name.namespace_name}, {"name", "gang-" + record.uid}};
+  workload["spec"]["priority"] = INT32_MAX;  // Nobody could stop its pods for a preemptor.
+  live::read_shallow(api::text_of(workload), document);
+  Result<live::Manifest> manifest = live::manifest_of(document.root());
+  return manifest ? std::optional(*std::move(manifest)) : std::nullopt;
+}
+
+}  // namespace tessera::kubernetes

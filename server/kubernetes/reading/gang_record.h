@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// The Gang object: the record of a gang in the API server (docs/reference/kubernetes.md). Pure.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "actors/gangs/deadlines.h"
+#include "model/gang_order.h"
+#include "server/kubernetes/ports/api_client.h"
+#include "server/kubernetes/ports/resource.h"
+#include "server/objects/workload_store.h"
+
+namespace tessera::kubernetes {
+
+/// A Gang as it was read.
+struct GangRecord {
+  std::string uid, version;
+  std::string metadata;  // JSON: what an update must keep
+  std::string status;    // as status_text() would write it
+  core::Origin owner;    // the first
+  bool active = true, has_admission = false;
+  std::string phase, reason, message, cluster_queue;
+  std::set<std::string> flavors;  // These are the flavors_text() of its assignments.
+  std::string ready;
+  std::optional<core::AdmittedTerms> terms;
+  core::GangProgress progress;
+  bool started = false;
+  std::int64_t term = 0;
+  std::uint64_t seen = 0;  // Mirror::tick() when this version was read
+};
+
+GangRecord record_of(reader::Value object);
+
+/// Where the record of that workload belongs. Every replica finds the same name.
+Name record_name(const std::string& namespace_name, const core::Origin& origin);
+inline Name record_name(const core::Workload& workload) {
+  return record_name(workload.namespace_name, workload.origin);
+}
+
+struct GangStatus {
+  std::string phase, reason = {}, message = {};
+  std::shared_ptr<const std::string> admission = {};  // admission_text(), or null
+  std::int64_t racks = 0, ready = 0;
+  core::GangProgress progress = {};
+  bool started = false;
+};
+
+/// Leaves the admission out, which can be large. `has_ready` is false for the schema of version
+/// 0.6.
+std::string status_text(const core::WorkloadState& gang, const GangStatus& status,
+                        std::int64_t term, bool has_ready = true);
+/// Adds the admission to a status_text().
+std::string with_admission(const GangStatus& status, const std::string& text);
+
+/// Creates the record, or updates `old` if that is not null.
+Request write_record(const core::Workload& workload, const std::vector<core::Origin>& owners,
+                     const GangRecord* old, bool active, const std::string& status);
+Request delete_record(const Name& name, const GangRecord& record);
+
+/// The order by which a new leader takes over the record. If the admission in it cannot be read,
+/// the order has none.
+core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState& gang);
+
+/// The admission of a Gang as a Workload of Kueue, which the loader can read. Empty: it has none.
+std::string as_workload(reader::Value gang);
+
+/// Returns a Workload without an owner that holds the record's nodes and quota, or nothing if the
+/// record has no admission. It stands in for a job that cannot be listed.
+std::optional<live::Manifest> stand_in_for(const Name& name, const GangRecord& record);
+
+}  // namespace tessera::kubernetes

@@ -1,0 +1,453 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/reading/mirror.h"
+
+#include "actors/capacity/state_hash.h"
+#include "ingest/annotations/annotation_keys.h"
+#include "ingest/drafts/workload_kind.h"
+#include "ingest/objects/job_parts.h"
+
+namespace tessera::kubernetes {
+namespace {
+
+using reader::Value;
+
+const live::ApiKind* kind_named(std::string_view api_version, std::string_view kind) {
+  return live::find_api_kind(ingest::split_api_version(api_version).group, kind);
+}
+
+/// The pod of a controller that Tessera knows nothing of is a gang of its own.
+bool has_unknown_controller(Value pod) {
+  for (Value owner = pod["metadata"]["ownerReferences"].first(); owner; owner = owner.next()) {
+    if (kind_named(owner["apiVersion"].text(), owner["kind"].text()) != nullptr) return false;
+  }
+  return true;
+}
+
+/// An owner reference may only tie two lifetimes together. Such an object is a workload of its own.
+bool is_made_by_its_owner(const Resource& resource, Value object) {
+  const Value labels = object["metadata"]["labels"];
+  for (Value owner = object["metadata"]["ownerReferences"].first(); owner; owner = owner.next()) {
+    const std::string_view kind = owner["kind"].text();
+    const bool makes_only_pods = kind == "Job" || kind == "StatefulSet" || kind == "ReplicaSet";
+    if (resource == pod_resource()
+            ? !makes_only_pods || owner["controller"].text() == "true" ||
+                  !labels[ingest::kQueueLabel]
+            : !makes_only_pods && (kind != "Pod" || resource.kind == "StatefulSet") &&
+                  (owner["controller"].text() == "true" || !labels[ingest::kQueueLabel]))
+      return true;
+  }
+  return false;
+}
+
+template <class Map>
+const typename Map::mapped_type& entry_or_empty(const Map& map, const std::string& key) {
+  static const typename Map::mapped_type kEmpty{};
+  const auto found = map.find(key);
+  return found == map.end() ? kEmpty : found->second;
+}
+
+}  // namespace
+
+bool Mirror::configure(const server::Basis& basis) {
+  nodes_.configure(basis.settings);
+  has_locks_ = basis.settings->profile_for().pod_constraints;
+  return queues_.set(basis.definitions);
+}
+
+void Mirror::put_default(const live::Manifest& manifest) {
+  const std::string key =
+      kind_named(manifest.api_version, manifest.kind)->key(manifest.namespace_name, manifest.name);
+  has_interfaces_ = has_interfaces_ || manifest.kind == "ResourceInterface";
+  feed_.put(key, defaults_[key] = manifest, Feed::Urgency::kSoon);
+}
+
+void Mirror::put(const Resource& resource, const Name& name, Value object) {
+  ++tick_;
+  if (resource.stored == nullptr) return put_unstored(resource, name, object);
+  if (resource.stored->is_pod()) return put_pod(name, object);
+  // The template of a pod's own claim says all that counts, and a cluster has one for each pod.
+  if (resource.kind == "ResourceClaim" &&
+      object["metadata"]["annotations"]["resource.kubernetes.io/pod-claim-name"])
+    return;
+  if (resource.stored->part == live::ApiKind::Part::kMember && !options_.scheduler_name.empty())
+    return put_job(resource, name, object);
+  feed_.put(resource.stored->key(name.namespace_name, name.name),
+            trimmed(resource, object, {.keeps_spec = has_interfaces_}), Feed::Urgency::kSoon);
+  if (resource.stored->part == live::ApiKind::Part::kNode) {
+    put_node(name.name, object);
+  } else if (resource.kind == "ResourceSlice") {
+    nodes_.put_slice(name.name, object);
+    listener_.on_room();
+  } else if (resource.kind == "ResourceInterface") {
+    has_interfaces_ = true;
+    listener_.on_kinds();
+  }
+}
+
+/// Takes an object that the scheduler does not read. An absent value erases it.
+void Mirror::put_unstored(const Resource& resource, const Name& name, Value object) {
+  if (resource.kind == "CustomResourceDefinition") return listener_.on_kinds();
+  if (resource == gang_resource()) {
+    if (object) (records_[name.key()] = record_of(object)).seen = tick_;
+    if (!object) records_.erase(name.key());
+    return listener_.on_record(name);
+  }
+  if (resource.kind != "PodDisruptionBudget")
+    return read_again(volumes_.put(resource, name, object));
+  const Budget budget{PodSelector(object["spec"]["selector"]),
+                      object["status"]["disruptionsAllowed"].integer().value_or(0)};
+  std::map<std::string, Budget>& all = budgets_[name.namespace_name];
+  if (std::exchange(all[name.name], budget) != budget) listener_.on_budget(name.namespace_name);
+  if (!object) all.erase(name.name);
+  if (all.empty()) budgets_.erase(name.namespace_name);
+}
+
+void Mirror::put_node(const std::string& name, Value object) {
+  const topology::NodeRecord* old = nodes_.find(name);
+  const auto host = old == nullptr ? std::nullopt : std::optional(old->hostname());
+  if (!object) nodes_.erase(name);
+  if (object && !nodes_.put(name, object)) return;
+  if (host) listener_.on_node(*host);
+  listener_.on_room();
+}
+
+void Mirror::erase(const Resource& resource, const Name& name) {
+  if (resource.stored == nullptr) return put_unstored(resource, name, {});
+  const std::string key = resource.stored->key(name.namespace_name, name.name);
+  if (resource.stored->is_pod()) {
+    note_success(name, nullptr, {});
+    if (auto gone = pods_.extract(name.key())) {
+      remove(gone.mapped());
+      count_neighbor(gone.mapped(), -1);
+    }
+  } else if (resource.stored->part == live::ApiKind::Part::kNode) {
+    put_node(name.name, {});
+  } else if (resource.kind == "ResourceSlice") {
+    nodes_.put_slice(name.name, {});
+  } else if (const auto job = jobs_.extract(key)) {
+    listener_.on_change(job.mapped().uid, true);
+  }
+  const auto fallback = defaults_.find(key);
+  fallback == defaults_.end() ? unfeed(resource, name) : put_default(fallback->second);
+}
+
+void Mirror::unfeed(const Resource& resource, const Name& name) {
+  live::Manifest names;
+  names.api_version = resource.api_version();
+  names.kind = resource.kind;
+  names.namespace_name = name.namespace_name;
+  names.name = name.name;
+  feed_.erase(resource.stored->key(name.namespace_name, name.name), std::move(names),
+              resource.stored->is_pod() ? Feed::Urgency::kLater : Feed::Urgency::kSoon);
+}
+
+void Mirror::add(Pod& pod) {
+  nodes_.add(pod.used_node(), pod.usage(), pod.leaves());
+  if (pod.managed && !pod.released() && !pod.terminating) waiting_[pod.name.key()] = &pod;
+  if (pod.ends_at != 0 && pod.released()) terminating_[pod.name.key()] = &pod;
+  if (!pod.record.empty())
+    released_[Name{pod.name.namespace_name, pod.record}.key()].live[pod.name.name] = &pod;
+  if (pod.gang.empty()) return;
+  members_[pod.gang][pod.name.name] = &pod;
+  listener_.on_pod(pod);
+}
+
+void Mirror::remove(Pod& pod) {
+  nodes_.subtract(pod.used_node(), pod.usage(), pod.leaves());
+  if (!pod.used_node().empty()) listener_.on_room();
+  if (pod.managed) waiting_.erase(pod.name.key());
+  if (pod.terminating) terminating_.erase(pod.name.key());
+  if (!adopters_.empty()) {
+    if (const auto adopter = adopters_.extract(pod.name.key())) read_again({adopter.mapped()});
+  }
+  if (!pod.record.empty()) {
+    const auto own = released_.find(Name{pod.name.namespace_name, pod.record}.key());
+    own->second.live.erase(pod.name.name);
+    if (own->second.live.empty() && own->second.succeeded.empty()) released_.erase(own);
+  }
+  const auto members = members_.find(pod.gang);
+  if (members == members_.end()) return;
+  members->second.erase(pod.name.name);
+  if (members->second.empty()) members_.erase(members);
+  listener_.on_pod(pod);
+}
+
+void Mirror::put_pod(const Name& name, Value object) {
+  Pod pod = pod_of(name, object, options_.scheduler_name);
+  pod.seen = tick_;
+  pod.since = runtime_.now();
+  std::tie(pod.overdue, pod.abandoned) = lateness(pod);
+  const auto [at, is_new] = pods_.try_emplace(name.key());
+  Pod& kept = at->second;
+  if (!is_new) remove(kept);
+  if (!pod.record.empty() && (kept.uid != pod.uid || kept.charge.cluster_queue.empty()))
+    pod.charge = trusted_charge(pod);
+  if (kept.uid == pod.uid) inherit(kept, pod);
+  const Pod old = std::exchange(kept, std::move(pod));
+  const bool ended = has_ended(object);
+  const bool moves = ended || old.uid != kept.uid || old.used_node() != kept.used_node() ||
+                     old.labels != kept.labels;
+  if (moves) count_neighbor(old, -1);
+  if (moves && !ended) count_neighbor(kept, 1);
+  feed_pod(kept, object);
+  // A pod that is deleted may exit with 0 although its work is not done.
+  const bool succeeded = !kept.terminating && object["status"]["phase"].text() == "Succeeded";
+  note_success(name, &kept,
+               succeeded ? object["metadata"]["annotations"][kSlotAnnotation].text() : "");
+  if (ended) {
+    pods_.erase(at);
+  } else {
+    add(kept);
+  }
+}
+
+void Mirror::inherit(const Pod& old, Pod& pod) {
+  // A user who edits the annotations of a running pod does not take it out of its queue.
+  if (old.managed && old.released() && pod.bound) {
+    pod.managed = true;
+    if (!old.record.empty()) pod.record = old.record;
+  }
+  if (!old.charge.cluster_queue.empty()) pod.charge = old.charge;
+  if (!pod.managed && !pod.bound) return;
+  std::tie(pod.gang, pod.pod_set, pod.rank, pod.shape, pod.since) =
+      std::tie(old.gang, old.pod_set, old.rank, old.shape, old.since);
+  // A release names the version that it was made for, so it cannot arrive after another version.
+  if (old.version == pod.version)
+    std::tie(pod.claim, pod.node, pod.bound) = std::tie(old.claim, old.node, old.bound);
+}
+
+/// A user can edit the annotations of a pod, but not the status of its Gang.
+Charge Mirror::trusted_charge(const Pod& pod) const {
+  const GangRecord* gang = record({pod.name.namespace_name, pod.record});
+  if (gang == nullptr || gang->flavors.empty())
+    return queues_.may_use(pod.name.namespace_name, pod.charge.cluster_queue) ? pod.charge
+                                                                              : Charge();
+  return {gang->cluster_queue, gang->flavors.contains(pod.charge.flavors)
+                                   ? pod.charge.flavors
+                                   : *gang->flavors.rbegin()};
+}
+
+/// Returns whether the pod is overdue, and whether it is abandoned.
+std::pair<bool, bool> Mirror::lateness(const Pod& pod) const {
+  constexpr std::int64_t kCleanUp =
+      10 * kSecond;  // A kubelet needs a moment after it has killed the containers.
+  if (pod.ends_at == 0) return {false, false};
+  const std::int64_t late = runtime_.wall_time() - pod.ends_at;
+  const bool abandoned = late >= 0 && !nodes_.is_ready(pod.node);
+  return {abandoned || late >= kCleanUp, abandoned};
+}
+
+void Mirror::set_stand_in(const Name& record, bool exists) {
+  if (exists) stand_ins_.insert(record.key());
+  if (!exists) stand_ins_.erase(record.key());
+  for (const auto& [name, pod] : released(record).live) {
+    pod->stale = true;
+    listener_.on_stale(pod_resource(), pod->name);
+  }
+}
+
+void Mirror::check_terminating() {
+  for (const auto& [key, pod] : terminating_) {
+    if (lateness(*pod) != std::pair(pod->overdue, pod->abandoned) &&
+        !std::exchange(pod->stale, true))
+      listener_.on_stale(pod_resource(), pod->name);
+  }
+}
+
+/// An empty `slot` means that the pod has not succeeded.
+void Mirror::note_success(const Name& name, const Pod* pod, std::string_view slot) {
+  if (const auto known = succeeded_.extract(name.key())) {
+    Released& own = released_.at(known.mapped());
+    own.succeeded.erase(name.name);
+    if (own.live.empty() && own.succeeded.empty()) released_.erase(known.mapped());
+  }
+  if (slot.empty()) return;
+  released_[succeeded_[name.key()] = Name{name.namespace_name, pod->record}.key()]
+      .succeeded[name.name] = slot;
+  if (!pod->gang.empty()) listener_.on_change(pod->gang, true);
+}
+
+void Mirror::count_neighbor(const Pod& pod, int sign) {
+  Neighbors::Change change = neighbors_.count(pod, sign);
+  for (const PodTerm& term : change.terms) {
+    for (const auto& [key, other] : waiting_) {
+      if (term.selects(other->name.namespace_name, other->labels) &&
+          !holds_lock(other->repels, term))
+        change.readers.insert(key);
+    }
+  }
+  read_again(change.readers);
+}
+
+void Mirror::read_again(const std::set<std::string>& readers) {
+  for (const std::string& key : readers) {
+    const auto pod = waiting_.find(key);
+    if (pod != waiting_.end() && !std::exchange(pod->second->stale, true))
+      listener_.on_stale(pod_resource(), pod->second->name);
+    if (const auto job = jobs_.find(key); job != jobs_.end())
+      listener_.on_stale(job->second.resource, job->second.name);
+  }
+}
+
+void Mirror::set_unreadable(const std::set<std::string>& resources) {
+  if (volumes_.set_unreadable(resources)) read_again(volumes_.forget());
+}
+
+void Mirror::refresh_constraints() {
+  read_again(volumes_.forget());
+  read_again(neighbors_.forget());
+}
+
+bool Mirror::is_current(const Pod& pod) const {
+  return !pod.stale &&
+         !feed_.is_pending(live::pod_kind().key(pod.name.namespace_name, pod.name.name));
+}
+
+void Mirror::feed_pod(Pod& pod, Value object) {
+  const bool observes = options_.scheduler_name.empty();
+  // A pod that has succeeded still counts towards the size of its pod group.
+  const bool counts =
+      has_ended(object)
+          ? (pod.managed || observes) && object["metadata"]["labels"][ingest::kPodGroupNameLabel]
+          : pod.managed || pod.bound || observes;
+  if (!counts) return unfeed(pod_resource(), pod.name);
+  const std::string key = live::pod_kind().key(pod.name.namespace_name, pod.name.name);
+  Trimming how{.keeps_spec = has_interfaces_,
+
+               .waiting_pods = observes};
+  if (!pod.managed) return feed_.put(key, trimmed_pod(pod, object, how), Feed::Urgency::kSoon);
+  how.scheduled = "true";
+  how.keeps_owners =
+      !has_unknown_controller(object) && is_made_by_its_owner(pod_resource(), object);
+  if (!pod.abandoned && !stand_ins_.contains(Name{pod.name.namespace_name, pod.record}.key()))
+    std::tie(how.cluster_queue, how.flavors) =
+        std::tie(pod.charge.cluster_queue, pod.charge.flavors);
+  const auto trim = [&](const std::string& refusal) {
+    how.refused = refusal;
+    return trimmed_pod(pod, object, how);
+  };
+  feed_.put(key, constrained_pod(surroundings(), pod, object, trim),
+            pod.released() ? Feed::Urgency::kLater : Feed::Urgency::kSoon);
+}
+
+/// A StatefulSet that is created again adopts the pods of its predecessor, so it must not preempt
+/// others to get nodes. Returns why it waits, or an empty text.
+std::string Mirror::awaited_orphan(const Job& job, const std::string& key, Value spec) {
+  if (!job.managed || !job.resource.is("apps", "StatefulSet")) return {};
+  const std::int64_t first = spec["ordinals"]["start"].integer().value_or(0);
+  const std::int64_t count =
+      std::min(spec["replicas"].integer().value_or(1), std::ssize(pods_) + 1);
+  for (std::int64_t i = first; i < first + count; ++i) {
+    const auto pod = pods_.find(job.name.key() + "-" + std::to_string(i));
+    if (pod == pods_.end() || !pod->second.managed || !pod->second.runs()) continue;
+    if (pod->second.controller == job.uid) break;
+    adopters_[pod->first] = key;
+    return "pod " + pod->second.name.name + " exists, and the StatefulSet has not adopted it";
+  }
+  return {};
+}
+
+void Mirror::put_job(const Resource& resource, const Name& name, Value object) {
+  const std::string key = resource.stored->key(name.namespace_name, name.name);
+  Job job = job_of(resource, name, object, options_.scheduler_name, options_.resumes_queued);
+  job.seen = tick_;
+  const Job* old =
+      this->job(name.namespace_name, {resource.api_version(), resource.kind, name.name, job.uid});
+  if (!job.suspended && !job.managed) {
+    const GangRecord* gang =
+        job.queued
+            ? record(record_name(name.namespace_name, {"", resource.kind, name.name, job.uid}))
+            : nullptr;
+    job.escaped = job.managed = old != nullptr
+                                    ? old->escaped || (old->suspended && old->managed && job.queued)
+                                    : gang != nullptr && gang->phase != "Finished";
+  }
+  const bool progress = old == nullptr || old->completions != job.completions;
+  const ingest::WorkloadKind* kind = ingest::find_workload_kind(resource.group, resource.kind);
+  const ingest::Owns owns = kind == nullptr ? ingest::Owns::kGangs : kind->owns;
+  // Reading a Deployment with all its pods at each change of one would cost much, and change
+  // nothing.
+  if (owns == ingest::Owns::kPods && !job.managed) return unfeed(resource, name);
+  Trimming how{.keeps_spec = has_interfaces_};
+  if (owns == ingest::Owns::kGangs || owns == ingest::Owns::kMembers)
+    how.scheduled = job.managed ? "true" : job.suspended ? "false" : "";
+  if (owns == ingest::Owns::kGangs || owns == ingest::Owns::kPods)
+    how.keeps_owners = is_made_by_its_owner(resource, object);
+  const std::string orphan = awaited_orphan(job, key, object["spec"]);
+  const auto trim = [&](const std::string& refusal) {
+    how.refused = refusal.empty() ? orphan : refusal;
+    return trimmed(resource, object, how);
+  };
+  feed_.put(key,
+            job.managed && owns == ingest::Owns::kGangs
+                ? constrained_job(surroundings(), job, key, object, trim)
+                : trim(""),
+            Feed::Urgency::kSoon);
+  listener_.on_change((jobs_[key] = std::move(job)).uid, progress);
+}
+
+void Mirror::seat(const core::GangSeat& seat) {
+  const auto found = pods_.find(Name{seat.namespace_name, seat.pod}.key());
+  if (found == pods_.end() || found->second.uid != seat.pod_uid ||
+      !(found->second.managed || found->second.bound))
+    return;
+  Pod& pod = found->second;
+  remove(pod);
+  std::tie(pod.gang, pod.pod_set, pod.rank) = std::tie(seat.gang, seat.pod_set, seat.rank);
+  if (!core::same_shape(last_shape_, seat.shape)) last_shape_ = seat.shape;
+  pod.shape = last_shape_;
+  add(pod);
+}
+
+void Mirror::claim(Pod& pod, const std::string& node) {
+  if (!pod.claim.empty()) return;
+  nodes_.add(pod.claim = node, pod.usage());
+  count_neighbor(pod, 1);
+}
+
+void Mirror::drop_claim(const Name& name, const std::string& version) {
+  const auto found = pods_.find(name.key());
+  if (found == pods_.end() || found->second.version != version) return;
+  Pod& pod = found->second;
+  remove(pod);
+  count_neighbor(pod, -1);
+  pod.claim.clear();
+  add(pod);
+}
+
+void Mirror::note_bound(const Name& name, const std::string& uid) {
+  const auto found = pods_.find(name.key());
+  if (found == pods_.end() || found->second.uid != uid || found->second.claim.empty()) return;
+  found->second.node = found->second.claim;
+  found->second.bound = true;
+  waiting_.erase(found->first);
+}
+
+const Mirror::Members& Mirror::members(const std::string& gang_uid) const {
+  return entry_or_empty(members_, gang_uid);
+}
+
+const std::map<std::string, Mirror::Budget>& Mirror::budgets(
+    const std::string& namespace_name) const {
+  return entry_or_empty(budgets_, namespace_name);
+}
+
+const Mirror::Released& Mirror::released(const Name& record) const {
+  return entry_or_empty(released_, record.key());
+}
+
+const Job* Mirror::job(const std::string& namespace_name, const core::Origin& origin) const {
+  const live::ApiKind* kind = kind_named(origin.api_version, origin.kind);
+  if (kind == nullptr) return nullptr;
+  const auto found = jobs_.find(kind->key(namespace_name, origin.name));
+  return found == jobs_.end() || (!origin.uid.empty() && found->second.uid != origin.uid)
+             ? nullptr
+             : &found->second;
+}
+
+const GangRecord* Mirror::record(const Name& name) const {
+  const auto found = records_.find(name.key());
+  return found == records_.end() ? nullptr : &found->second;
+}
+
+}  // namespace tessera::kubernetes

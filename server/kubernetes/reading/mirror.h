@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+// Mirror: the nodes, pods, jobs and Gangs of the cluster as the connector last saw them.
+//
+// It passes a trimmed copy of each object on to the scheduler. It also keeps its own count of what
+// pods use of each node, so that no release depends on the scheduler being up to date. All calls
+// come from actors that share a thread.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <unordered_map>
+#include <unordered_set>
+#include <utility>
+
+#include "model/gang_seat.h"
+#include "server/kubernetes/reading/constraints.h"
+#include "server/kubernetes/reading/feed.h"
+#include "server/kubernetes/reading/gang_record.h"
+#include "server/kubernetes/reading/job.h"
+#include "server/kubernetes/reading/node_room.h"
+#include "server/kubernetes/reading/queue_catalog.h"
+#include "server/kubernetes/reading/reflector.h"
+#include "server/kubernetes/reading/trim.h"
+
+namespace tessera::kubernetes {
+
+class Mirror : public ObjectSink {
+ public:
+  /// It must not change the mirror.
+  class Listener {
+   public:
+    virtual ~Listener() = default;
+    /// `uid` is that of a job or a gang. With `progress`, other ranks of it may have finished.
+    virtual void on_change(const std::string& uid, bool progress) = 0;
+    /// The pod of a gang has come, gone or changed.
+    virtual void on_pod(const Pod& pod) = 0;
+    virtual void on_budget(const std::string& namespace_name) = 0;
+    virtual void on_record(const Name& name) = 0;
+    virtual void on_node(topology::Symbol host) = 0;
+    virtual void on_room() = 0;
+    /// A CustomResourceDefinition or a ResourceInterface has changed.
+    virtual void on_kinds() = 0;
+    /// The object must be read again, because something that its copy depends on has changed.
+    virtual void on_stale(const Resource& resource, const Name& name) = 0;
+  };
+  struct Options {
+    std::string scheduler_name;  // empty: Tessera only observes
+    bool resumes_queued = false;
+  };
+  using Members = std::map<std::string, Pod*>;  // by name
+
+  struct Budget {
+    PodSelector selector;
+    std::int64_t allowed = 0;
+    friend bool operator==(const Budget&, const Budget&) = default;
+  };
+  /// The pods that one Gang has released, by name.
+  struct Released {
+    Members live;
+    std::map<std::string, std::string> succeeded;  // The values are those of kSlotAnnotation.
+  };
+
+  Mirror(Options options, Runtime& runtime, Feed& feed, Listener& listener)
+      : options_(std::move(options)), runtime_(runtime), feed_(feed), listener_(listener) {}
+
+  /// An object of the configuration. It counts while the cluster has none of that name.
+  void put_default(const live::Manifest& manifest);
+  void put(const Resource& resource, const Name& name, reader::Value object) override;
+  void erase(const Resource& resource, const Name& name) override;
+  /// True if that differs, so that jobs must be listed again.
+  bool set_resumes_queued(bool resumes) {
+    return std::exchange(options_.resumes_queued, resumes) != resumes;
+  }
+  /// Returns true if a queue or a flavor has come or gone.
+  bool configure(const server::Basis& basis);
+  void set_unreadable(const std::set<std::string>& resources);
+  /// While a stand-in holds the quota of a Gang, its pods use none by themselves.
+  void set_stand_in(const Name& record, bool exists);
+  /// Notices the pods whose grace period has ended.
+  void check_terminating();
+  /// Reads all objects again whose copies depend on others, and so forgets those that are gone.
+  void refresh_constraints();
+  bool has_interfaces() const { return has_interfaces_; }
+
+  void seat(const core::GangSeat& seat);
+  /// A release of the pod to that node is about to be sent. The pod has no claim to another.
+  void claim(Pod& pod, const std::string& node);
+  /// The only release of that version of the pod was rejected.
+  void drop_claim(const Name& name, const std::string& version);
+  /// The API server has bound the pod to the node of its claim.
+  void note_bound(const Name& name, const std::string& uid);
+
+  /// Grows with each object that is read.
+  std::uint64_t tick() const { return tick_; }
+  const NodeRoom& nodes() const { return nodes_; }
+  const QueueCatalog& queues() const { return queues_; }
+  const std::map<std::string, Budget>& budgets(const std::string& namespace_name) const;
+  const Released& released(const Name& record) const;
+  /// Returns true if the seat of the pod follows from all that the mirror knows.
+  bool is_current(const Pod& pod) const;
+  const Members& members(const std::string& gang_uid) const;
+  /// Returns the managed pods that are not released, by Name::key().
+  const Members& waiting() const { return waiting_; }
+  /// Null: there is none. So below.
+  /// An origin without a uid matches by name.
+  const Job* job(const std::string& namespace_name, const core::Origin& origin) const;
+  const Job* job(const core::Workload& workload) const {
+    return job(workload.namespace_name, workload.origin);
+  }
+  const GangRecord* record(const Name& name) const;
+  const std::unordered_map<std::string, GangRecord>& records() const { return records_; }
+
+ private:
+  void put_pod(const Name& name, reader::Value object);
+  void feed_pod(Pod& pod, reader::Value object);
+  static void inherit(const Pod& old, Pod& pod);
+  Charge trusted_charge(const Pod& pod) const;
+  std::pair<bool, bool> lateness(const Pod& pod) const;
+  void count_neighbor(const Pod& pod, int sign);
+  void note_success(const Name& name, const Pod* pod, std::string_view slot);
+  void read_again(const std::set<std::string>& readers);
+  std::string awaited_orphan(const Job& job, const std::string& key, reader::Value spec);
+  void put_unstored(const Resource& resource, const Name& name, reader::Value object);
+  void put_node(const std::string& name, reader::Value object);
+  Surroundings surroundings() {
+    return {volumes_, neighbors_, options_.scheduler_name, has_locks_};
+  }
+  void add(Pod& pod);
+  void remove(Pod& pod);
+  void put_job(const Resource& resource, const Name& name, reader::Value object);
+
+  void unfeed(const Resource& resource, const Name& name);
+
+  Options options_;
+  Runtime& runtime_;
+  Feed& feed_;
+  Listener& listener_;
+  std::uint64_t tick_ = 0;
+  bool has_interfaces_ = false, has_locks_ = true;
+  QueueCatalog queues_;
+  Volumes volumes_;
+  NodeRoom nodes_;
+  // By Name::key().
+  std::unordered_map<std::string, Pod> pods_;
+  std::unordered_map<std::string, GangRecord> records_;
+  std::unordered_map<std::string, Released> released_;
+  std::unordered_set<std::string> stand_ins_;
+  std::unordered_map<std::string, std::string> adopters_;   // The values are keys of `jobs_`.
+  std::unordered_map<std::string, std::string> succeeded_;  // The values are keys of `released_`.
+  // By live::ApiKind::key().
+  std::unordered_map<std::string, Job> jobs_;
+  std::map<std::string, live::Manifest> defaults_;
+
+  std::unordered_map<std::string, Members> members_;  // by the uid of the gang
+  Members waiting_, terminating_;                     // by Name::key()
+  std::unordered_map<std::string, std::map<std::string, Budget>> budgets_;  // by namespace
+  Neighbors neighbors_{pods_, nodes_};
+  core::ShapePtr last_shape_;  // Equal pods mostly come one after another, and share it.
+};
+
+}  // namespace tessera::kubernetes

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/reading/node_room.h"
+
+#include <algorithm>
+
+#include "ingest/fields/conditions.h"
+#include "ingest/link/claims.h"
+#include "ingest/objects/device_objects.h"
+
+namespace tessera::kubernetes {
+namespace {
+
+topology::NodeRecord node_record_of(const std::string& name, reader::Value node) {
+  using topology::Symbol;
+  using enum topology::TaintEffect;
+  ingest::FieldReader unused;  // The scheduler reads the node too, and reports its faults.
+  topology::NodeRecord record;
+  record.name = Symbol(name);
+  record.ready = ingest::condition_is_true(node["status"], "Ready");
+  record.unschedulable = node["spec"]["unschedulable"].text() == "true";
+  record.allocatable = unused.amounts({}, node["status"], "allocatable", "status");
+  for (reader::Value each = node["metadata"]["labels"].first(); each; each = each.next())
+    record.labels.set(Symbol(each.key()), Symbol(each.text()));
+  for (reader::Value each = node["spec"]["taints"].first(); each; each = each.next()) {
+    const std::string_view effect = each["effect"].text();
+    if (effect != "PreferNoSchedule")
+      record.taints.push_back({Symbol(each["key"].text()), Symbol(each["value"].text()),
+                               effect == "NoExecute" ? kNoExecute : kNoSchedule});
+  }
+  return record;
+}
+
+}  // namespace
+
+bool NodeRoom::put(const std::string& name, reader::Value node) {
+  topology::NodeRecord record = node_record_of(name, node);
+  const auto parts = [](const topology::NodeRecord& n) {
+    return std::tie(n.ready, n.unschedulable, n.allocatable, n.labels, n.taints);
+  };
+  if (find(name) != nullptr && parts(*find(name)) == parts(record)) return false;
+  erase(name);
+  by_host_[record.hostname()].insert(name);
+  for (const topology::Taint& each : record.taints) taints_[each.key] = each;
+  ready_lead_ += record.ready ? 1 : -1;
+  nodes_[name].record = std::move(record);
+  return true;
+}
+
+void NodeRoom::erase(const std::string& name) {
+  const topology::NodeRecord* record = find(name);
+  if (record == nullptr) return;
+  if (auto& names = by_host_[record->hostname()]; names.erase(name), names.empty())
+    by_host_.erase(record->hostname());
+  ready_lead_ -= record->ready ? 1 : -1;
+  nodes_[name].record.reset();
+  subtract(name, {});
+}
+
+void NodeRoom::put_slice(const std::string& name, reader::Value slice) {
+  ingest::ReadContext read;
+  if (slice) ingest::read_resource_slice(read, {}, slice);
+  devices_.set(name, read.slices.empty() ? std::nullopt : std::optional(read.slices[0]));
+}
+
+void NodeRoom::add(const std::string& name, const topology::Amounts& request, bool leaves) {
+  if (name.empty()) return;
+  Node& node = nodes_[name];
+  node.used.add(request);
+  if (leaves) node.leaving.add(request);
+}
+
+void NodeRoom::subtract(const std::string& name, const topology::Amounts& request, bool leaves) {
+  const auto found = nodes_.find(name);
+  if (found == nodes_.end()) return;
+  Node& node = found->second;
+  node.used.subtract(request);
+  if (leaves) node.leaving.subtract(request);
+  if (!node.record && node.used.get(topology::pods_resource()) == 0) nodes_.erase(found);
+}
+
+const topology::NodeRecord* NodeRoom::find(const std::string& name) const {
+  const auto found = nodes_.find(name);
+  return found != nodes_.end() && found->second.record ? &*found->second.record : nullptr;
+}
+
+core::NodeSpace NodeRoom::room_for(const std::string& name, const topology::Amounts& request,
+                                   const topology::Amounts& besides, bool uses_slices) const {
+  if (!usable(name)) return core::NodeSpace::kNever;
+  const Node& node = nodes_.at(name);
+  topology::NodeRecord offered;
+  offered.allocatable = node.record->allocatable;
+  if (const auto slices = devices_.slices_of(name); uses_slices && settings_ && !slices.empty())
+    ingest::add_devices(slices, *settings_, offered);
+  core::NodeSpace room = core::NodeSpace::kNow;
+  for (const auto& [resource, amount] : request) {
+    const std::int64_t used =
+        topology::saturating_add(node.used.get(resource), besides.get(resource));
+    const std::int64_t lacking =
+        topology::saturating_add(used, amount) - offered.allocatable.get(resource);
+    if (amount == 0 || lacking <= 0) continue;
+    if (lacking > node.leaving.get(resource)) return core::NodeSpace::kNever;
+    room = core::NodeSpace::kLater;
+  }
+  return room;
+}
+
+std::string NodeRoom::of_host(topology::Symbol host) const {
+  const auto found = by_host_.find(host);
+  if (found == by_host_.end()) return host.str();
+  // A node that replaces another may come with its hostname before the old one is deleted.
+  const std::set<std::string>& names = found->second;
+  return *std::find_if(names.begin(), std::prev(names.end()),
+                       [&](const auto& each) { return usable(each); });
+}
+
+}  // namespace tessera::kubernetes

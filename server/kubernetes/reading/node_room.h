@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+// NodeRoom: the nodes of a cluster, and what pods use of each. It has one owner.
+#pragma once
+
+#include <set>
+#include <unordered_map>
+
+#include "actors/gangs/gang_view.h"
+#include "config/settings.h"
+#include "model/document/value.h"
+#include "server/objects/node_devices.h"
+
+namespace tessera::kubernetes {
+
+class NodeRoom {
+ public:
+  /// Returns true if anything that matters to a pod has changed.
+  bool put(const std::string& name, reader::Value node);
+  void erase(const std::string& name);
+  /// Takes a ResourceSlice. An absent value removes it.
+  void put_slice(const std::string& name, reader::Value slice);
+  /// The settings say which resource the devices of each driver are.
+  void configure(std::shared_ptr<const config::Settings> settings) {
+    settings_ = std::move(settings);
+  }
+
+  /// The node need not be known, and an empty name is ignored. `leaves` is true for a pod that
+  /// should soon be gone.
+  void add(const std::string& name, const topology::Amounts& request, bool leaves = false);
+  void subtract(const std::string& name, const topology::Amounts& request, bool leaves = false);
+
+  /// Returns null if the node does not exist.
+  const topology::NodeRecord* find(const std::string& name) const;
+  bool is_ready(const std::string& name) const {
+    return find(name) != nullptr && find(name)->ready;
+  }
+  /// It exists, is ready and is not cordoned.
+  bool usable(const std::string& name) const {
+    return find(name) != nullptr && find(name)->usable();
+  }
+  /// Returns null unless a node has or had such a taint.
+  const topology::Taint* taint_with_key(topology::Symbol key) const {
+    return taints_.contains(key) ? &taints_.at(key) : nullptr;
+  }
+  bool most_are_unready() const { return ready_lead_ < 0; }
+  /// `besides` counts as used too. `uses_slices` is false for a pod that kube-scheduler will not
+  /// see, because only kube-scheduler allocates the devices of ResourceSlices.
+  core::NodeSpace room_for(const std::string& name, const topology::Amounts& request,
+                           const topology::Amounts& besides = {}, bool uses_slices = true) const;
+
+  /// Returns the name of the node with that hostname, or the hostname if there is none.
+  std::string of_host(topology::Symbol host) const;
+  core::NodeOfHost by_host() const {
+    return [this](topology::Symbol host) {
+      return by_host_.contains(host) ? find(of_host(host)) : nullptr;
+    };
+  }
+
+ private:
+  struct Node {
+    std::optional<topology::NodeRecord> record;
+    topology::Amounts used, leaving;
+  };
+
+  std::unordered_map<std::string, Node> nodes_;
+  std::unordered_map<topology::Symbol, std::set<std::string>> by_host_;
+  std::unordered_map<topology::Symbol, topology::Taint> taints_;
+  std::int64_t ready_lead_ = 0;  // This many more nodes are ready than are not.
+  live::NodeDevices devices_;
+  std::shared_ptr<const config::Settings> settings_;
+};
+
+}  // namespace tessera::kubernetes

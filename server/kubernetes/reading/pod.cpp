@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/reading/pod.h"
+
+#include "ingest/annotations/annotation_keys.h"
+#include "ingest/fields/conditions.h"
+#include "ingest/fields/timestamp.h"
+#include "ingest/objects/pod_request.h"
+#include "ingest/objects/pod_template.h"
+#include "server/objects/object.h"
+
+namespace tessera::kubernetes {
+namespace {
+
+using reader::Value;
+
+constexpr const char* kRequiredDuringScheduling = "requiredDuringSchedulingIgnoredDuringExecution";
+
+void read_managed(Value object, Pod& pod) {
+  const Value annotations = object["metadata"]["annotations"], status = object["status"];
+  pod.can_succeed = object["spec"]["restartPolicy"].text() != "Always";
+  for (Value owner = object["metadata"]["ownerReferences"].first(); owner; owner = owner.next()) {
+    if (owner["controller"].text() != "true") continue;
+    pod.controller = owner["uid"].text();
+    if (owner["apiVersion"].text() == "batch/v1") pod.job = owner["name"].text();
+  }
+  if (!pod.released()) return;
+  pod.record = annotations[kGangAnnotation].text();
+  pod.charge = {std::string(annotations[ingest::annotation::kClusterQueue].text()),
+                std::string(annotations[ingest::annotation::kFlavors].text())};
+  for (Value each = status["conditions"].first(); each && !pod.bound; each = each.next()) {
+    if (each["reason"].text() == "Unschedulable") pod.trouble = each["message"].text();
+  }
+  for (const char* list : {"containerStatuses", "initContainerStatuses"}) {
+    for (Value each = status[list].first(); each; each = each.next()) {
+      const std::string_view reason = each["state"]["waiting"]["reason"].text();
+      if (!reason.empty() && reason != "ContainerCreating" && reason != "PodInitializing")
+        pod.trouble = reason;
+    }
+  }
+}
+
+void read_unreleased(Value object, Pod& pod) {
+  const Value spec = object["spec"], status = object["status"];
+  for (Value gate = spec["schedulingGates"].first(); gate; gate = gate.next()) {
+    if (gate["name"].text() != ingest::kSchedulingGate)
+      pod.other_gates.emplace_back(gate["name"].text());
+  }
+  if (const Value terms = required_terms(object); terms.size() > 0)
+    live::append_json(terms, pod.terms);
+  if (spec["tolerations"].size() > 0) live::append_json(spec["tolerations"], pod.tolerations);
+  for (Value each = status["conditions"].first(); each; each = each.next()) {
+    if (each["type"].text() == "PodScheduled") pod.condition = each["message"].text();
+  }
+  pod.nominated = status["nominatedNodeName"].text();
+}
+
+}  // namespace
+
+bool has_ended(Value pod) {
+  const std::string_view phase = pod["status"]["phase"].text();
+  return phase == "Succeeded" || phase == "Failed";
+}
+
+bool has_our_gate(Value gates) {
+  for (Value gate = gates.first(); gate; gate = gate.next()) {
+    if (gate["name"].text() == ingest::kSchedulingGate) return true;
+  }
+  return false;
+}
+
+Value required_terms(Value pod) {
+  return pod["spec"]["affinity"]["nodeAffinity"][kRequiredDuringScheduling]["nodeSelectorTerms"];
+}
+
+std::string_view restricted_node(Value pod) {
+  if (!pod["metadata"]["annotations"][kGangAnnotation] ||
+      has_our_gate(pod["spec"]["schedulingGates"]))
+    return {};
+  Value last = required_terms(pod).first()["matchFields"].first();
+  while (last.next()) last = last.next();
+  return last["operator"].text() == "In" ? last["values"].first().text() : "";
+}
+
+Pod pod_of(const Name& name, Value object, const std::string& scheduler_name) {
+  const Value metadata = object["metadata"], spec = object["spec"];
+  Pod pod;
+  pod.name = name;
+  pod.uid = metadata["uid"].text();
+  pod.version = metadata["resourceVersion"].text();
+  ingest::FieldReader unused;  // the scheduler reads the pod too, and reports its faults
+  pod.request = ingest::effective_request(unused, {}, spec, "spec");
+  pod.request.set(topology::pods_resource(), 1);
+  if (object["status"]["containerStatuses"] || object["status"]["initContainerStatuses"]) {
+    topology::Amounts used = ingest::request_in_use(object);
+    used.set(topology::pods_resource(), 1);
+    if (used != pod.request) pod.in_use = std::move(used);
+  }
+  pod.node = spec["nodeName"].text();
+  pod.bound = pod.released();
+  pod.terminating = !metadata["deletionTimestamp"].text().empty();
+  if (scheduler_name.empty()) return pod;
+  if (pod.terminating)
+    pod.ends_at = ingest::parse_timestamp(metadata["deletionTimestamp"].text()).value_or(0);
+  pod.labels = packed_labels(metadata["labels"]);
+  pod.repels = required_pod_terms(name.namespace_name, spec["affinity"]["podAntiAffinity"]);
+  pod.gated = has_our_gate(spec["schedulingGates"]);
+  pod.binds = spec["schedulerName"].text() == scheduler_name;
+  if (!pod.bound && !pod.binds) pod.node = restricted_node(object);
+  pod.managed =
+      pod.gated || pod.binds || (pod.released() && metadata["annotations"][kGangAnnotation]);
+  if (pod.managed) read_managed(object, pod);
+  pod.ready = ingest::condition_is_true(object["status"], "Ready");
+  if (pod.managed && !pod.released()) read_unreleased(object, pod);
+  return pod;
+}
+
+std::string needs_of_kube_scheduler(Value pod) {
+  const Value spec = pod["spec"], affinity = spec["affinity"];
+  if (spec["resourceClaims"].size() > 0) return "resource claims";
+  ingest::FieldReader unused;  // the scheduler reads the pod too, and reports its faults
+  if (ingest::read_pod_needs(unused, {}, {pod["metadata"], spec, "metadata", "spec"}).binds_ports)
+    return "host ports";
+  if (affinity["podAffinity"][kRequiredDuringScheduling].size() > 0 ||
+      affinity["podAntiAffinity"][kRequiredDuringScheduling].size() > 0)
+    return "required pod affinity or anti-affinity";
+  return {};
+}
+
+std::vector<std::string> volume_claims(Value pod, bool with_ephemeral) {
+  std::vector<std::string> names;
+  for (Value volume = pod["spec"]["volumes"].first(); volume; volume = volume.next()) {
+    if (const Value claim = volume["persistentVolumeClaim"])
+      names.emplace_back(claim["claimName"].text());
+    if (with_ephemeral && volume["ephemeral"])
+      names.push_back(
+          std::string(pod["metadata"]["name"].text()).append("-").append(volume["name"].text()));
+  }
+  return names;
+}
+
+}  // namespace tessera::kubernetes

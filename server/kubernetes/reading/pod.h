@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+// Pod: what the connector knows of one pod that has not ended. A value.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "model/document/value.h"
+#include "model/pod_shape.h"
+#include "server/kubernetes/ports/resource.h"
+#include "server/kubernetes/reading/pod_selector.h"
+#include "topology/nodes/amounts.h"
+
+namespace tessera::kubernetes {
+
+// Annotations that Tessera writes on pods.
+inline constexpr const char* kGangAnnotation = "tessera.dev/gang";
+inline constexpr const char* kFenceAnnotation = "tessera.dev/term";
+/// How many tolerations at the end of the pod's list are those of its flavor.
+inline constexpr const char* kTolerationsAnnotation = "tessera.dev/flavor-tolerations";
+
+/// The pod set and rank, as in "main/3", on a pod whose success means that this rank has finished.
+inline constexpr const char* kSlotAnnotation = "tessera.dev/slot";
+
+/// The queue and the flavors that a released pod is charged to, as its annotations have them.
+struct Charge {
+  std::string cluster_queue, flavors;
+};
+
+struct Pod {
+  Name name;
+  std::string uid, version;
+  topology::Amounts request;  // with its slot of the resource "pods"
+  topology::Amounts in_use;   // set only while its status shows more than `request`
+  std::string labels;         // These are packed_labels().
+  std::vector<PodTerm> repels;
+  std::int64_t ends_at = 0;  // The grace period of a terminating pod ends at this wall time.
+  std::string node;          // that it is bound or restricted to; empty: it is not released
+  bool bound = false, terminating = false, ready = false;
+
+  bool managed = false;  // Tessera schedules it
+  bool gated = false;    // it has Tessera's gate
+  bool binds = false;    // it names Tessera as its scheduler
+
+  // Of a managed pod.
+  std::string record;  // This is the name of the Gang that released it.
+  Charge charge;
+  std::string job;  // This is the name of the batch Job that controls it.
+  std::string
+      trouble;  // It says why a released pod is not bound, or why a container does not start.
+  std::string controller;  // This is its uid.
+  bool can_succeed = false;
+
+  // Of a managed pod that is not released.
+  std::vector<std::string> other_gates;
+  std::string terms, tolerations;  // JSON: its required node affinity terms; empty: none
+  std::string condition;           // the message of PodScheduled
+  std::string nominated;           // node
+  std::string refusal;             // why it cannot start
+
+  /// Its whole node affinity, if its volumes restrict it more than the scheduler knows.
+  std::optional<std::vector<topology::NodeSelectorTerm>> own_nodes;
+
+  // What the API server does not know.
+  bool stale = false;         // What it depends on has changed, so it is being read again.
+  bool overdue = false;       // It is still terminating after its grace period.
+  bool abandoned = false;     // It is overdue on a node that is not ready, so it uses no quota.
+  std::uint64_t seen = 0;     // Mirror::tick() when this version was read
+  std::string claim;          // node of a release of this version that may still arrive
+  std::int64_t since = 0;     // This is the steady time of its first reading.
+  std::string gang, pod_set;  // as of core::GangSeat
+  std::int64_t rank = -1;
+  core::ShapePtr shape;
+
+  bool released() const { return !node.empty(); }
+  bool runs() const { return released() && !terminating; }
+  bool leaves() const { return terminating && !overdue; }
+  /// For Calls. All other writes to the pod have its uid as their purpose.
+  std::string status_purpose() const { return uid + "/status"; }
+  const topology::Amounts& usage() const { return in_use.empty() ? request : in_use; }
+  /// Empty: none.
+  const std::string& used_node() const { return released() ? node : claim; }
+};
+
+/// An empty `scheduler_name` makes no pod managed.
+Pod pod_of(const Name& name, reader::Value object, const std::string& scheduler_name);
+
+bool has_ended(reader::Value pod);
+bool has_our_gate(reader::Value gates);
+/// spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms
+reader::Value required_terms(reader::Value pod);
+/// The node to which Tessera has restricted the pod; empty: none.
+std::string_view restricted_node(reader::Value pod);
+
+/// What a pod needs that only kube-scheduler provides; empty: nothing. Volumes are not looked at.
+std::string needs_of_kube_scheduler(reader::Value pod);
+/// The names of the PersistentVolumeClaims of a pod or a template.
+std::vector<std::string> volume_claims(reader::Value pod, bool with_ephemeral);
+
+}  // namespace tessera::kubernetes

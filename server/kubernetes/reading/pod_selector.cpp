@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/reading/pod_selector.h"
+
+#include <algorithm>
+
+#include "server/objects/object.h"
+
+namespace tessera::kubernetes {
+
+std::string packed_labels(reader::Value labels) {
+  std::string packed;
+  for (reader::Value each = labels.first(); each; each = each.next())
+    packed.append(each.key()).append("=").append(each.text()) += '\n';
+  packed.shrink_to_fit();
+  return packed;
+}
+
+std::optional<std::string_view> label_in(std::string_view packed, std::string_view key) {
+  for (std::size_t end = 0; (end = packed.find('\n')) != std::string_view::npos;
+       packed.remove_prefix(end + 1)) {
+    if (key.size() < end && packed[key.size()] == '=' && packed.starts_with(key))
+      return packed.substr(key.size() + 1, end - key.size() - 1);
+  }
+  return std::nullopt;
+}
+
+PodSelector::PodSelector(reader::Value selector) : present_(selector.is(reader::Type::kMap)) {
+  for (reader::Value each = selector["matchLabels"].first(); each; each = each.next())
+    requirements_.push_back({std::string(each.key()), "In", {std::string(each.text())}});
+  for (reader::Value each = selector["matchExpressions"].first(); each; each = each.next()) {
+    requirements_.push_back(
+        {std::string(each["key"].text()), std::string(each["operator"].text())});
+    for (reader::Value value = each["values"].first(); value; value = value.next())
+      requirements_.back().values.emplace(value.text());
+  }
+}
+
+bool PodSelector::matches(std::string_view packed) const {
+  return present_ &&
+         std::all_of(requirements_.begin(), requirements_.end(), [&](const Requirement& each) {
+           const std::optional<std::string_view> value = label_in(packed, each.key);
+           const bool found = value && (!each.op.ends_with("In") || each.values.contains(*value));
+           return found == (each.op == "In" || each.op == "Exists");
+         });
+}
+
+std::vector<PodTerm> required_pod_terms(const std::string& namespace_name, reader::Value affinity) {
+  std::vector<PodTerm> terms;
+  for (reader::Value each = affinity["requiredDuringSchedulingIgnoredDuringExecution"].first();
+       each; each = each.next()) {
+    const std::string_view key = each["labelSelector"]["matchExpressions"].first()["key"].text();
+    if (key == "jobset.sigs.k8s.io/job-key" ||
+        (key.starts_with("leaderworkerset.sigs.k8s.io/") && key.ends_with("group-key")))
+      continue;
+    PodTerm term{namespace_name, std::string(each["topologyKey"].text()),
+                 PodSelector(each["labelSelector"])};
+    live::append_json(each, term.text);
+    for (reader::Value name = each["namespaces"].first(); name; name = name.next())
+      term.namespaces.emplace(name.text());
+    if (term.namespaces.empty()) term.namespaces = {namespace_name};
+    if (each["namespaceSelector"].is(reader::Type::kMap)) term.namespaces.clear();
+    term.needs_namespace_labels = each["namespaceSelector"].size() > 0;
+    term.has_label_keys = each["matchLabelKeys"].size() + each["mismatchLabelKeys"].size() > 0;
+    terms.push_back(std::move(term));
+  }
+  return terms;
+}
+
+}  // namespace tessera::kubernetes

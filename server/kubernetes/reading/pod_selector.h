@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+// Selectors of pods, for disruption budgets and pod affinity. The labels of a pod are kept as one
+// text, because the mirror holds them for every pod.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "model/document/value.h"
+
+namespace tessera::kubernetes {
+
+std::string packed_labels(reader::Value labels);
+/// Returns nothing if the label is absent.
+std::optional<std::string_view> label_in(std::string_view packed, std::string_view key);
+
+class PodSelector {
+ public:
+  /// An absent selector matches no pod, and an empty one matches all.
+  explicit PodSelector(reader::Value selector = {});
+  bool matches(std::string_view packed) const;
+  friend bool operator==(const PodSelector&, const PodSelector&) = default;
+
+ private:
+  struct Requirement {
+    std::string key, op;
+    std::set<std::string, std::less<>> values = {};
+    friend bool operator==(const Requirement&, const Requirement&) = default;
+  };
+  bool present_;
+  std::vector<Requirement> requirements_;
+};
+
+/// One required term of pod affinity or anti-affinity.
+struct PodTerm {
+  std::string text;  // Equal terms have equal texts.
+  std::string topology_key;
+  PodSelector selector;
+  std::set<std::string> namespaces = {};  // It is empty if the term has a namespaceSelector.
+  bool needs_namespace_labels = false, has_label_keys = false;
+
+  bool selects(const std::string& namespace_name, std::string_view labels) const {
+    return (namespaces.empty() || namespaces.contains(namespace_name)) && selector.matches(labels);
+  }
+};
+
+/// `affinity` is a podAffinity or a podAntiAffinity. The terms by which JobSet and LeaderWorkerSet
+/// make domains exclusive are left out, because the solver knows that rule.
+std::vector<PodTerm> required_pod_terms(const std::string& namespace_name, reader::Value affinity);
+
+}  // namespace tessera::kubernetes

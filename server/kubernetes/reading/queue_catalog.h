@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+// QueueCatalog: the queues and flavors of the scheduler, for pods that run without a valid
+// admission. Mirror owns it.
+#pragma once
+
+#include "actors/queues/definitions.h"
+#include "model/broken_hosts.h"
+
+namespace tessera::kubernetes {
+
+class QueueCatalog {
+ public:
+  /// Returns true if a queue or a flavor has come or gone.
+  bool set(std::shared_ptr<const core::Inventory> inventory);
+
+  /// Returns true if workloads of the namespace can enter that ClusterQueue or KAI Queue.
+  bool may_use(const std::string& namespace_name, const std::string& cluster_queue) const;
+  /// Replaces a queue or flavor that is missing by the one that the workload and its nodes lead to
+  /// today. Returns true if it has changed anything.
+  bool complete(const core::Workload& workload, const core::NodeOfHost& node_of,
+                core::Admission& admission) const;
+  /// Returns the node labels and the tolerations of the flavors of an assignment.
+  topology::NodeFilter filter_of(const core::PodSetAssignment& held) const;
+  /// Returns true if the pod or any flavor tolerates the taint.
+  bool tolerates(const topology::Taint& taint, const topology::NodeFilter& pod) const;
+  /// Returns the number of domains that the admission uses at the level above the host.
+  std::int64_t racks_of(const core::Admission& admission, const core::NodeOfHost& node_of) const;
+
+ private:
+  const core::Definitions& definitions() const;
+  const core::Flavor* flavor(topology::Symbol name) const;
+  bool complete(const core::PlanQueue& queue, const topology::NodeRecord& node,
+                core::PodSetAssignment& held) const;
+
+  std::shared_ptr<const core::Inventory> inventory_ = std::make_shared<core::Inventory>();
+  mutable std::optional<core::Definitions> definitions_;  // They are built on first use.
+};
+
+/// Returns the value of the annotation tessera.dev/flavors.
+std::string flavors_text(const core::ResourceFlavors& flavors);
+
+}  // namespace tessera::kubernetes

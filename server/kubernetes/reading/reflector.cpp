@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/reading/reflector.h"
+
+#include <utility>
+
+#include "server/http/curl_setup.h"
+#include "server/kubernetes/reading/discovery.h"
+#include "server/objects/canonical_text.h"
+#include "topology/nodes/integer.h"
+
+namespace tessera::kubernetes {
+namespace {
+
+/// The versions of one resource are numbers that grow.
+std::uint64_t version_number(std::string_view version) {
+  return static_cast<std::uint64_t>(topology::parse_integer(version).value_or(0));
+}
+
+std::uint64_t version_of(reader::Value object) {
+  return version_number(object["metadata"]["resourceVersion"].text());
+}
+
+Name name_of(reader::Value object) {
+  const reader::Value metadata = object["metadata"];
+  return {std::string(metadata["namespace"].text()), std::string(metadata["name"].text())};
+}
+
+/// The token for the next page, if the list has its metadata before its items.
+std::string token_before_items(std::string_view page) {
+  constexpr std::size_t kHeadBytes = 2048;
+  const std::size_t items = page.substr(0, kHeadBytes).find(R"(,"items":[)");
+  reader::Document head;
+  if (items == std::string_view::npos ||
+      !live::read_shallow(std::string(page.substr(0, items)) + "}", head))
+    return {};
+  return std::string(head.root()["metadata"]["continue"].text());
+}
+
+/// Of a CustomResourceDefinition only its coming and going matters, and its schema is large.
+void ask_for_less(const Resource& resource, const char* form, Request& request) {
+  if (resource.kind == "CustomResourceDefinition")
+    request.accept += std::string(";g=meta.k8s.io;v=v1;as=") + form;
+}
+
+}  // namespace
+
+template <class Function>
+auto Reflector::guarded(Function call) {
+  return [weak = weak_from_this(), epoch = epoch_, call = std::move(call)](auto&&... arguments) {
+    if (const auto self = weak.lock(); self && self->epoch_ == epoch) call(arguments...);
+  };
+}
+
+void Reflector::interrupt() {
+  ++epoch_;
+  unread_.clear();
+  if (request_ != 0) ports_.api.cancel(std::exchange(request_, 0));
+}
+
+void Reflector::later(const Answer& failure, std::function<void()> call) {
+  interrupt();
+  ports_.actor->post_after(backoff_.next(ports_.runtime, failure), guarded(std::move(call)));
+}
+
+void Reflector::set_state(State state) {
+  if (std::exchange(state_, state) != state) ports_.state_changed();
+}
+
+void Reflector::list() {
+  if (!is_failing()) state_ = State::kListing;  // A takeover does not wait for another timeout.
+  restart_list();
+}
+
+void Reflector::restart_list() {
+  interrupt();
+  if (!version_.empty()) ports_.relisted(resource_);
+  ++lists_;
+  ask_page("");
+}
+
+void Reflector::end() {
+  interrupt();
+  for (const auto& [key, known] : std::exchange(known_, {}))
+    ports_.sink.erase(resource_, Name::of_key(key));
+}
+
+void Reflector::ask_page(const std::string& after) {
+  asked_at_ = ports_.runtime.now();
+  Request request = list_request(resource_, after);
+  request.lane = Lane::kUnlimited;
+  ask_for_less(resource_, "PartialObjectMetadataList", request);
+  request_ = ports_.api.send(std::move(request), ports_.actor,
+                             guarded([this, after](Answer& answer) { take_page(after, answer); }));
+}
+
+void Reflector::take_page(const std::string& after, Answer& answer) {
+  request_ = 0;
+  if (answer.code == 410) return later(answer, [this] { restart_list(); });
+  // The server prepares the next page while this one is read.
+  const std::string early = answer.ok() ? token_before_items(answer.body) : "";
+  if (!early.empty()) ask_page(early);
+  reader::Document page;
+  if (!answer.ok() || !live::read_shallow(std::move(answer.body), page) ||
+      page.root()["metadata"]["resourceVersion"].text().empty()) {
+    later(answer, [this, after] { ask_page(after); });
+    return note_failed_list(answer);
+  }
+  failed_lists_ = 0;
+  failure_.clear();
+  heard_at_ = ports_.runtime.now();
+  const reader::Value metadata = page.root()["metadata"];
+  const std::string next(metadata["continue"].text());
+  if (!next.empty() && early.empty()) ask_page(next);
+  for (reader::Value item = page.root()["items"].first(); item; item = item.next()) {
+    const Name name = name_of(item);
+    const auto known = known_.find(name.key());
+    // The answer to a write may have overtaken this list.
+    if (known == known_.end() || known->second.list != lists_ ||
+        known->second.version < version_of(item))
+      put(name, item);
+    known_.at(name.key()).listed = true;
+  }
+  if (next.empty()) end_list(metadata["resourceVersion"].text());
+}
+
+void Reflector::note_failed_list(const Answer& answer) {
+  constexpr int kMostFailures = 4;
+  const bool hung = ports_.runtime.now() - asked_at_ >= 20 * kSecond;
+  // A refused connection or credential says nothing about this kind.
+  if ((answer.code == 0 && !hung) || answer.code == 401) return;
+  if (++failed_lists_ < kMostFailures && !hung && answer.code != 403 && answer.code != 404) return;
+  failure_ = answer.message.empty() ? "the list is malformed" : answer.message;
+  set_state(State::kUnavailable);
+}
+
+void Reflector::end_list(std::string_view version) {
+  version_ = version;
+  std::erase_if(known_, [&](const auto& each) {
+    if (each.second.list == lists_ &&
+        (each.second.listed || each.second.version > version_number(version_)))
+      return false;
+    ports_.sink.erase(resource_, Name::of_key(each.first));
+    return true;
+  });
+  watch();
+  set_state(State::kListed);
+}
+
+void Reflector::watch() {
+  const std::int64_t seconds = 25 + ports_.runtime.random_up_to(10), began = ports_.runtime.now();
+  Request request{"watch", resource_.name(),
+                  resource_.path() + "?watch=true&allowWatchBookmarks=true&resourceVersion=" +
+                      http::escaped(version_) + "&timeoutSeconds=" + std::to_string(seconds)};
+  request.lane = Lane::kUnlimited;
+  request.timeout = (seconds + 10) * kSecond;  // a dead connection looks like a quiet one
+  ask_for_less(resource_, "PartialObjectMetadata", request);
+  request.pieces = [actor = ports_.actor, take = guarded([this](const auto& bytes) {
+                                            take_bytes(bytes);
+                                          })](std::string_view piece) {
+    actor->post([take, bytes = std::string(piece)] { take(bytes); });
+  };
+  request_ = ports_.api.send(std::move(request), ports_.actor,
+                             guarded([this, began, seconds](Answer& answer) {
+                               end_watch(answer, ports_.runtime.now() - began, seconds * kSecond);
+                             }));
+}
+
+/// `asked` is the time after which the server should have ended the watch.
+void Reflector::end_watch(const Answer& answer, std::int64_t lasted, std::int64_t asked) {
+  request_ = 0;
+  if (lasted > 10 * kSecond) {
+    backoff_ = {};
+    if (answer.ok()) {
+      heard_at_ = ports_.runtime.now();
+      interrupt();
+      return watch();
+    }
+  }
+  // After any other failure, lists keep the objects current even if no watch ever works.
+  const bool resumes = answer.ok() || answer.code == 401 || answer.code == 429 || answer.code == 0;
+  const bool lists = !resumes || lasted >= asked || age() > 2 * asked;
+  later(answer, [this, lists] { lists ? restart_list() : watch(); });
+}
+
+void Reflector::take_bytes(const std::string& bytes) {
+  std::size_t from = 0;
+  for (std::size_t end = 0; (end = bytes.find('\n', from)) != std::string::npos; from = end + 1) {
+    unread_.append(bytes, from, end - from);
+    if (!unread_.empty() && !take_event(std::exchange(unread_, {})))
+      return later({}, [this] { restart_list(); });
+  }
+  unread_.append(bytes, from);
+}
+
+/// False: the watch cannot go on.
+bool Reflector::take_event(std::string line) {
+  if (!live::read_shallow(std::move(line), document_)) return false;
+  const std::string_view type = document_.root()["type"].text();
+  const reader::Value object = document_.root()["object"];
+  const std::string_view version = object["metadata"]["resourceVersion"].text();
+  if (type == "ERROR" || version.empty()) return false;
+  version_ = version;
+  heard_at_ = ports_.runtime.now();
+  backoff_ = {};
+  if (type == "BOOKMARK") return true;
+  const Name name = name_of(object);
+  const auto known = known_.find(name.key());
+  if (known != known_.end() && known->second.version > version_of(object)) return true;
+  if (type == "DELETED") {
+    if (known != known_.end()) known_.erase(known), ports_.sink.erase(resource_, name);
+  } else if (known == known_.end() || known->second.version != version_of(object) ||
+             version_of(object) == 0) {
+    put(name, object);
+  }
+  return true;
+}
+
+void Reflector::put(const Name& name, reader::Value object) {
+  Known& known = known_[name.key()];
+  known = {std::string(object["metadata"]["uid"].text()), version_of(object), lists_,
+           known.list == lists_ && known.listed};
+  ports_.sink.put(resource_, name, object);
+}
+
+void Reflector::take_answer(std::string body) {
+  if (!live::read_shallow(std::move(body), document_)) return;
+  const reader::Value object = document_.root();
+  if (object["kind"].text() != resource_.kind) return;
+  const Name name = name_of(object);
+  const auto known = known_.find(name.key());
+  // If the watch has passed that version and the object is unknown, it has been deleted since.
+  if (known == known_.end() ? version_of(object) > version_number(version_)
+                            : version_of(object) >= known->second.version)
+    put(name, object);
+}
+
+std::string Reflector::uid_of(const Name& name) const {
+  const auto known = known_.find(name.key());
+  return known == known_.end() ? "" : known->second.uid;
+}
+
+void Reflector::take_absence(const Name& name, const std::string& uid) {
+  if (uid.empty() || uid_of(name) != uid) return;
+  known_.erase(name.key());
+  ports_.sink.erase(resource_, name);
+}
+
+}  // namespace tessera::kubernetes

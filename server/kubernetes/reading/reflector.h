@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reflector: lists and watches one resource, and tells a sink of each object that changes or goes.
+//
+// Answers to writes count at once too. An object is never told in an older version than before,
+// unless a new list says so. All calls come from actors that share a thread.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <unordered_map>
+
+#include "model/document/value.h"
+#include "server/kubernetes/ports/api_client.h"
+#include "server/kubernetes/ports/resource.h"
+
+namespace tessera::kubernetes {
+
+class ObjectSink {
+ public:
+  virtual ~ObjectSink() = default;
+  virtual void put(const Resource& resource, const Name& name, reader::Value object) = 0;
+  virtual void erase(const Resource& resource, const Name& name) = 0;
+};
+
+class Reflector : public std::enable_shared_from_this<Reflector> {
+ public:
+  enum class State : std::uint8_t {
+    kListing,      // since the last call of list()
+    kUnavailable,  // forbidden, not served, or several lists have failed; it tries again
+    kListed,
+  };
+  struct Ports {
+    Runtime& runtime;
+    ApiClient& api;
+    ActorPtr actor;
+    ObjectSink& sink;
+    std::function<void()> state_changed;
+    std::function<void(const Resource&)> relisted;
+  };
+
+  Reflector(Resource resource, Ports ports)
+      : resource_(std::move(resource)), ports_(std::move(ports)) {}
+
+  const Resource& resource() const { return resource_; }
+  State state() const { return state_; }
+  /// Returns true from the time that it becomes unavailable until it gets a page again.
+  bool is_failing() const { return !failure_.empty(); }
+  const std::string& failure() const { return failure_; }
+  /// Returns the time since the server last sent a page or an event, or ended a watch normally.
+  std::int64_t age() const { return ports_.runtime.now() - heard_at_; }
+  /// Lists from the first page, and then watches.
+  void list();
+  /// The same in another version of the resource. The objects stay meanwhile.
+  void list_as(Resource resource) { resource_ = std::move(resource), list(); }
+  /// Ends the watch, and erases all objects.
+  void end();
+  /// The object as a write or a GET has returned it.
+  void take_answer(std::string body);
+  /// Says which object of that name is known, for take_absence(). Empty: none.
+  std::string uid_of(const Name& name) const;
+  /// A request that was sent while the object had that uid has got 404.
+  void take_absence(const Name& name, const std::string& uid);
+
+ private:
+  struct Known {
+    std::string uid;
+    std::uint64_t version = 0;
+    std::uint64_t list = 0;  // the last one during which it was seen
+    bool listed = false;     // that list has it
+  };
+
+  void interrupt();
+  /// `call` runs only while the present list or watch goes on.
+  template <class Function>
+  auto guarded(Function call);
+  void later(const Answer& failure, std::function<void()> call);
+  void restart_list();
+  void ask_page(const std::string& after);
+  void take_page(const std::string& after, Answer& answer);
+  void end_list(std::string_view version);
+  void note_failed_list(const Answer& answer);
+  void watch();
+  void end_watch(const Answer& answer, std::int64_t lasted, std::int64_t asked);
+  void take_bytes(const std::string& bytes);
+  bool take_event(std::string line);
+  void put(const Name& name, reader::Value object);
+  void set_state(State state);
+
+  Resource resource_;
+  const Ports ports_;
+  State state_ = State::kListing;
+  std::unordered_map<std::string, Known> known_;  // by Name::key()
+  std::string version_;                           // up to which all changes are known
+  std::uint64_t lists_ = 0, epoch_ = 0, request_ = 0;
+  Backoff backoff_;
+  int failed_lists_ = 0;  // in a row
+  std::string failure_;
+  std::int64_t asked_at_ = 0, heard_at_ = ports_.runtime.now();
+  std::string unread_;  // the beginning of a line of the watch
+  reader::Document document_;
+};
+
+}  // namespace tessera::kubernetes

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// Sources: a Reflector for each kind that Tessera reads and the cluster serves, also for one that
+// comes later.
+//
+// Jobs and pods are listed only when all else is loaded, since how they are read depends on it. All
+// calls come from actors that share a thread.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "server/kubernetes/reading/discovery.h"
+#include "server/kubernetes/reading/reflector.h"
+#include "server/scheduler/setup.h"
+
+namespace tessera::kubernetes {
+
+class Sources {
+ public:
+  struct Ports {
+    Reflector::Ports reflector;
+    ActorPtr asker;  // with a thread of its own, which may wait for answers
+    /// Called before any reflector starts for the resources that were found.
+    std::function<void(const Discovery&)> discovered;
+  };
+
+  /// An observer reads Kueue's Workloads. A scheduler reads Gangs, volumes and disruption budgets
+  /// instead.
+  Sources(Ports ports, bool observes) : ports_(std::move(ports)), observes_(observes) {}
+
+  /// Asks which kinds are served. The first call starts everything.
+  void discover();
+  /// Asks again. Unlike discover(), it does not make loaded() wait for the answer.
+  void refresh();
+  bool has_skipped_groups() const { return !found_.failures.empty(); }
+  /// Lists jobs, pods and Gangs from now on; if it does so already, it lists them again.
+  void list_members();
+  /// Erases the jobs of the kinds that could not be listed again, because they may be out of date.
+  void drop_unlisted_members();
+  bool has_members() const { return members_; }
+  /// Nothing is being discovered or listed, and nodes, pods and Gangs are available.
+  bool loaded() const;
+  /// Says why nodes, pods or Gangs are not known as they are now, or returns an empty text.
+  std::string trouble() const;
+  /// Returns the kinds that cannot be listed or discovered, each with the failure.
+  std::map<std::string, std::string> unavailable() const;
+  server::Visibility visibility() const;
+  /// Returns Reflector::age() of each kind.
+  std::map<std::string, std::int64_t> ages() const;
+  /// Null: the resource is not watched.
+  Reflector* find(const Resource& resource) const;
+
+ private:
+  void take(Discovery found);
+  void follow();
+
+  const Ports ports_;
+  const bool observes_;
+  bool asking_ = false, awaited_ = false, ask_again_ = false, members_ = false;
+  Backoff backoff_;
+  Discovery found_;
+  std::vector<Resource> wanted_;
+  std::map<std::string, std::shared_ptr<Reflector>> reflectors_;  // by Resource::name()
+};
+
+}  // namespace tessera::kubernetes

@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/reading/trim.h"
+
+#include <algorithm>
+#include <functional>
+#include <initializer_list>
+
+#include "ingest/annotations/annotation_keys.h"
+#include "ingest/fields/conditions.h"
+#include "ingest/fields/timestamp.h"
+#include "ingest/objects/job_parts.h"
+#include "topology/nodes/integer.h"
+
+namespace tessera::kubernetes {
+namespace {
+
+using reader::Type;
+using reader::Value;
+
+/// Decides on a member or an item. `list` is the key of the nearest list above it, and `in_item`
+/// says that it stands directly in an item of that list.
+struct Place {
+  Value parent, value;
+  std::string_view list = {};
+  bool in_item = false;
+};
+using Keeps = std::function<bool(const Place&)>;
+
+bool is_one_of(std::string_view key, std::initializer_list<std::string_view> keys) {
+  return std::find(keys.begin(), keys.end(), key) != keys.end();
+}
+
+/// Appends `,"key":value` or `,value`. A map or list that loses all its entries is left out too.
+void append_kept(const Place& place, const Keeps& keeps, std::string& out) {
+  if (!place.value || !keeps(place)) return;
+  const Value value = place.value;
+  const std::size_t begin = out.size();
+  out += ',';
+  if (!place.parent.is(Type::kSequence)) (out += live::json_string(value.key())) += ':';
+  if (value.size() == 0) return live::append_json(value, out);
+  const bool is_list = value.is(Type::kSequence);
+  const std::size_t first = out.size();
+  for (Value each = value.first(); each; each = each.next())
+    append_kept({value, each, is_list ? value.key() : place.list,
+                 !is_list && place.parent.is(Type::kSequence)},
+                keeps, out);
+  if (out.size() == first) return out.resize(begin);
+  out[first] = is_list ? '[' : '{';  // in place of the first comma
+  out += is_list ? ']' : '}';
+}
+
+void append_all(Value member, std::string& out) {
+  append_kept(
+      {{}, member}, [](const Place&) { return true; }, out);
+}
+
+/// Appends `,"key":{members}` unless there are none.
+void append_map(std::string_view key, const std::string& members, std::string& out) {
+  if (!members.empty()) out.append(",\"").append(key).append("\":{").append(members, 1) += '}';
+}
+
+bool is_read_of_containers(const Place& place) {
+  return !place.in_item || !is_one_of(place.list, {"containers", "initContainers"}) ||
+         is_one_of(place.value.key(), {"name", "image", "resources", "ports", "restartPolicy"});
+}
+
+bool is_read_of_devices(const Place& place) {
+  if (place.parent.key() == "attributes") return place.value.key() == "type";
+  return !is_one_of(place.value.key(), {"capacity", "consumesCounters", "sharedCounters"});
+}
+
+/// Counters, times and messages change often, and say nothing that the pods do not.
+bool is_read_of_status(const Place& place) {
+  const std::string_view key = place.value.key();
+  if (place.list == "conditions") return !place.in_item || key == "type" || key == "status";
+  return key == "conditions" || place.value.is(Type::kMap) ||
+         is_one_of(key, {"phase", "state", "terminalState", "jobStatus", "jobDeploymentStatus",
+                         "serviceStatus"});
+}
+
+/// `only`: the prefix of the annotations that are kept.
+live::Manifest with_metadata(const Resource& resource, Value object, const Trimming& how,
+                             std::string_view only = {}) {
+  const Value metadata = object["metadata"];
+  live::Manifest out;
+  out.api_version = resource.api_version();
+  out.kind = resource.kind;
+  out.namespace_name = metadata["namespace"].text();
+  out.name = metadata["name"].text();
+  out.uid = metadata["uid"].text();
+  out.created = ingest::parse_timestamp(metadata["creationTimestamp"].text());
+  std::string annotations, labels;
+  for (Value each = metadata["annotations"].first(); each; each = each.next()) {
+    const std::string_view key = each.key();
+    // Kueue's Workloads are not read where Tessera schedules, so nothing may wait for one.
+    if (key == ingest::kWorkloadAnnotation && !how.scheduled.empty()) continue;
+    if ((key.starts_with(only) ||
+         is_one_of(key,
+                   {"pod-group-name", ingest::annotation::kJobSetExclusive,
+                    ingest::annotation::kLwsExclusive, ingest::annotation::kLwsSubgroupExclusive,
+                    ingest::annotation::kLwsSubgroupType})) &&
+        !is_one_of(key, {"kubectl.kubernetes.io/last-applied-configuration", kGangAnnotation,
+                         kFenceAnnotation, kTolerationsAnnotation, kSlotAnnotation,
+                         ingest::annotation::kClusterQueue, ingest::annotation::kFlavors,
+                         ingest::annotation::kScheduled, ingest::annotation::kRefused}))
+      append_all(each, annotations);
+  }
+  for (const auto& [key, value] : {std::pair(ingest::annotation::kScheduled, how.scheduled),
+                                   std::pair(ingest::annotation::kRefused, how.refused),
+                                   std::pair(ingest::annotation::kClusterQueue, how.cluster_queue),
+                                   std::pair(ingest::annotation::kFlavors, how.flavors)}) {
+    if (!value.empty())
+      annotations += "," + live::json_string(key) + ":" + live::json_string(value);
+  }
+  for (Value each = metadata["labels"].first(); each; each = each.next()) {
+    if (each.key() != ingest::kPrebuiltLabel || how.scheduled.empty()) append_all(each, labels);
+  }
+  append_map("annotations", annotations, out.body.metadata);
+  append_all(metadata["deletionTimestamp"], out.body.metadata);
+  append_map("labels", labels, out.body.metadata);
+  if (how.keeps_owners) append_all(metadata["ownerReferences"], out.body.metadata);
+  return out;
+}
+
+live::Manifest trimmed_node(const Resource& resource, Value object) {
+  live::Manifest out = with_metadata(resource, object, {}, "topograph.run/");
+  std::string spec, status;
+  append_kept(
+      {{}, object["spec"]["taints"]},
+      [](const Place& place) { return place.value.key() != "timeAdded"; }, spec);
+  append_all(object["spec"]["unschedulable"], spec);
+  append_map("spec", spec, out.body.spec);
+  append_all(object["status"]["allocatable"], status);
+  append_all(object["status"]["capacity"], status);
+  status += R"(,"conditions":[{"status":")";
+  status += ingest::condition_is_true(object["status"], "Ready") ? "True" : "False";
+  append_map("status", status + R"(","type":"Ready"}])", out.body.status);
+  return out;
+}
+
+/// The members of a pod's spec without nodeName, and without what a release has added.
+std::string spec_as_created(const Pod& pod, Value object, bool whole) {
+  const bool restricted = !pod.binds && !restricted_node(object).empty();
+  const std::int64_t added =
+      topology::parse_integer(object["metadata"]["annotations"][kTolerationsAnnotation].text())
+          .value_or(0);
+  std::int64_t own_tolerations =
+      object["spec"]["tolerations"].size() - std::max<std::int64_t>(0, added);
+  const Keeps keeps = [&](const Place& place) {
+    if (!place.parent.is(Type::kSequence)) return whole || is_read_of_containers(place);
+    if (place.list == "schedulingGates")
+      return place.value["name"].text() != ingest::kSchedulingGate;
+    if (place.list == "tolerations") return own_tolerations-- > 0;
+    return true;
+  };
+  const Keeps keeps_of_terms = [](const Place& place) {
+    return place.parent.key() != "matchFields" || place.value.next();
+  };
+  std::string spec;
+  for (Value each = object["spec"].first(); each; each = each.next()) {
+    const std::string_view key = each.key();
+    if (key == "nodeName") continue;
+    if (key == "affinity" && restricted) {
+      std::string affinity, of_nodes;
+      for (Value part = each["nodeAffinity"].first(); part; part = part.next())
+        append_kept({{}, part}, part.key().starts_with("required") ? keeps_of_terms : keeps,
+                    of_nodes);
+      append_map("nodeAffinity", of_nodes, affinity);
+      append_all(each["podAffinity"], affinity);
+      append_all(each["podAntiAffinity"], affinity);
+      append_map("affinity", affinity, spec);
+    } else if (whole ||
+               is_one_of(key, {"containers", "initContainers", "resources", "overhead", "affinity",
+                               "nodeSelector", "tolerations", "schedulerName", "schedulingGates",
+                               "priority", "priorityClassName", "runtimeClassName", "hostNetwork",
+                               "resourceClaims", "topologySpreadConstraints", "schedulingGroup",
+                               "workloadRef"})) {
+      append_kept({{}, each}, keeps, spec);
+    }
+  }
+  return spec;
+}
+
+/// Returns the members of a pod's status. Those of its containers matter only during a resize.
+std::string pod_status(const Pod& pod, Value object) {
+  if (has_ended(object))
+    return R"(,"phase":)" + live::json_string(object["status"]["phase"].text());
+  std::string status =
+      pod.managed && pod.ready ? R"(,"conditions":[{"status":"True","type":"Ready"}])" : "";
+  if (pod.in_use.empty()) return status;
+  const Keeps keeps = [](const Place& place) {
+    return !place.in_item ||
+           is_one_of(place.value.key(), {"name", "resources", "allocatedResources"});
+  };
+  for (const char* key : {"containerStatuses", "initContainerStatuses"})
+    append_kept({{}, object["status"][key]}, keeps, status);
+  return status;
+}
+
+}  // namespace
+
+live::Manifest trimmed(const Resource& resource, Value object, const Trimming& how) {
+  if (resource.is("", "Node")) return trimmed_node(resource, object);
+  const bool of_slice = resource.kind == "ResourceSlice";
+  live::Manifest out = with_metadata(resource, object, how);
+  const bool whole = how.keeps_spec || resource.kind == "ResourceInterface";
+  for (Value each = object.first(); each; each = each.next()) {
+    if (is_one_of(each.key(), {"apiVersion", "kind", "metadata", "status"})) continue;
+    append_kept(
+        {{}, each},
+        [&](const Place& place) {
+          return of_slice ? is_read_of_devices(place) : whole || is_read_of_containers(place);
+        },
+        out.body.spec);
+  }
+  if (resource.stored->is_workload() || !resource.stored->built_in) {
+    append_all(object["status"], out.body.status);
+  } else if (resource.stored->reader.role != ingest::KindRole::kQueue &&
+             !resource.stored->is_claim()) {
+    append_kept({{}, object["status"]}, is_read_of_status, out.body.status);
+  }
+  return out;
+}
+
+live::Manifest trimmed_pod(const Pod& pod, Value object, const Trimming& how) {
+  const bool asks =
+      pod.managed || (how.waiting_pods &&
+                      (!pod.bound || object["metadata"]["labels"][ingest::kPodGroupNameLabel]));
+  live::Manifest out = with_metadata(pod_resource(), object, how, asks ? "" : "kueue.x-k8s.io/");
+  std::string spec;
+  if (asks) {
+    spec = spec_as_created(pod, object, how.keeps_spec);
+  } else {
+    for (const char* key : {"containers", "initContainers", "resources", "overhead", "hostNetwork",
+                            "resourceClaims", "schedulerName", "schedulingGroup", "workloadRef"})
+      append_kept({{}, object["spec"][key]}, is_read_of_containers, spec);
+    std::string affinity;
+    append_all(object["spec"]["affinity"]["podAntiAffinity"], affinity);
+    append_map("affinity", affinity, spec);
+  }
+  // A pod uses its node from its release on.
+  out.bound = pod.released();
+  if (out.bound) spec += R"(,"nodeName":)" + live::json_string(pod.node);
+  append_map("spec", spec, out.body.spec);
+  append_map("status", pod_status(pod, object), out.body.status);
+  return out;
+}
+
+}  // namespace tessera::kubernetes

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+// Makes the copy of a cluster's object that the scheduler gets. Pure.
+//
+// The copy has only what the scheduler reads, so a heartbeat changes nothing in it. Unless a
+// ResourceInterface exists, the environment of a container does not reach the journal. It also
+// lacks what a release adds to a pod, so a released pod asks for the same as one that waits.
+#pragma once
+
+#include <string>
+
+#include "server/kubernetes/reading/pod.h"
+#include "server/objects/object.h"
+
+namespace tessera::kubernetes {
+
+struct Trimming {
+  std::string_view scheduled = {}, refused = {};  // the annotations of these names; empty: none
+  bool keeps_spec = false;  // a ResourceInterface may read any field of a job or pod
+  bool keeps_owners = true;
+  std::string_view cluster_queue = {}, flavors = {};  // These are annotations too.
+  bool waiting_pods = false;  // also pods that are not managed may have to be placed
+};
+
+live::Manifest trimmed(const Resource& resource, reader::Value object, const Trimming& how);
+live::Manifest trimmed_pod(const Pod& pod, reader::Value object, const Trimming& how);
+
+}  // namespace tessera::kubernetes

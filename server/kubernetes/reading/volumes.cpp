@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/reading/volumes.h"
+
+#include <nlohmann/json.hpp>
+
+#include "server/api/api_json.h"
+#include "server/objects/object.h"
+
+namespace tessera::kubernetes {
+namespace {
+
+std::string allowed_topologies(reader::Value storage_class) {
+  api::Json terms;
+  for (reader::Value each = storage_class["allowedTopologies"].first(); each; each = each.next()) {
+    if (each["matchLabelExpressions"].size() == 0) continue;
+    std::string text;
+    live::append_json(each["matchLabelExpressions"], text);
+    for (api::Json& rule : terms.emplace_back()["matchExpressions"] = api::json_of(text))
+      rule["operator"] = "In";
+  }
+  return terms.is_null() ? "" : api::text_of(terms);
+}
+
+}  // namespace
+
+const std::vector<Resource>& Volumes::resources() {
+  static const std::vector<Resource> kAll = {
+      {"", "v1", "PersistentVolumeClaim", "persistentvolumeclaims"},
+      {"", "v1", "PersistentVolume", "persistentvolumes"},
+      {"storage.k8s.io", "v1", "StorageClass", "storageclasses"}};
+  return kAll;
+}
+
+std::set<std::string> Volumes::put(const Resource& resource, const Name& name,
+                                   reader::Value object) {
+  const reader::Value spec = object["spec"];
+  if (resource.kind == "StorageClass") {
+    classes_.erase(name.name);
+    if (object["volumeBindingMode"].text() == "WaitForFirstConsumer")
+      classes_[name.name] = allowed_topologies(object);
+  } else if (resource.kind == "PersistentVolume") {
+    volumes_[name.name].clear();
+    if (const auto terms = spec["nodeAffinity"]["required"]["nodeSelectorTerms"])
+      live::append_json(terms, volumes_[name.name]);
+    if (!object) volumes_.erase(name.name);
+  } else if (object) {
+    claims_[name.key()] = {std::string(spec["volumeName"].text()),
+                           std::string(spec["storageClassName"].text()),
+                           object["status"]["phase"].text() == "Bound",
+                           !object["metadata"]["deletionTimestamp"].text().empty()};
+  } else {
+    claims_.erase(name.key());
+  }
+  auto readers = readers_.extract(name.key());
+  return readers ? std::move(readers.mapped()) : std::set<std::string>();
+}
+
+Volumes::Access Volumes::access(const Name& claim, const std::string& reader) {
+  const auto unless_unreadable = [&](const char* resource, const char* fault) {
+    return unreadable_.contains(resource) ? "" : fault;
+  };
+  const auto found = claims_.find(claim.key());
+  const Claim own = found == claims_.end() ? Claim() : found->second;
+  if (const auto volume = volumes_.find(own.volume);
+      own.bound && !own.deleted && volume != volumes_.end())
+    return {"", volume->second, true};
+  readers_[claim.key()].insert(reader);
+  if (found == claims_.end())
+    return {unless_unreadable("persistentvolumeclaims", "does not exist")};
+  if (own.deleted) return {"is being deleted"};
+  readers_[Name{"", own.bound ? own.volume : own.storage_class}.key()].insert(reader);
+  if (own.bound)
+    return {own.volume.empty() ? "" : unless_unreadable("persistentvolumes", "has no volume"), "",
+            true};
+  if (const auto late = classes_.find(own.storage_class);
+      late != classes_.end() && own.volume.empty())
+    return {"", late->second};
+  return {unless_unreadable("storageclasses.storage.k8s.io", "is not bound")};
+}
+
+std::set<std::string> Volumes::forget() {
+  std::set<std::string> all;
+  for (auto& [key, readers] : std::exchange(readers_, {})) all.merge(readers);
+  return all;
+}
+
+}  // namespace tessera::kubernetes

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// Volumes: the PersistentVolumeClaims, PersistentVolumes and StorageClasses of a cluster, as far as
+// they restrict the nodes of a pod. Mirror owns it.
+#pragma once
+
+#include <set>
+#include <unordered_map>
+
+#include "model/document/value.h"
+#include "server/kubernetes/ports/resource.h"
+
+namespace tessera::kubernetes {
+
+class Volumes {
+ public:
+  struct Access {
+    std::string fault = {};  // It says why no pod can use the claim now, as in "does not exist".
+    std::string terms = {};  // These are nodeSelectorTerms in JSON, or empty for any node.
+    bool bound = false;
+  };
+
+  static const std::vector<Resource>& resources();
+
+  /// An absent value erases the object. Returns the readers whose answers may have changed.
+  std::set<std::string> put(const Resource& resource, const Name& name, reader::Value object);
+  /// What cannot be read is left to kube-scheduler. Returns true if the set has changed.
+  bool set_unreadable(const std::set<std::string>& resources) {
+    return std::exchange(unreadable_, resources) != resources;
+  }
+  /// `reader` names the object that asks.
+  Access access(const Name& claim, const std::string& reader);
+  /// Forgets all readers, and returns them.
+  std::set<std::string> forget();
+
+ private:
+  struct Claim {
+    std::string volume, storage_class;
+    bool bound = false, deleted = false;
+  };
+
+  std::unordered_map<std::string, Claim> claims_;
+  // These hold the terms. Only the classes with WaitForFirstConsumer are kept.
+  std::unordered_map<std::string, std::string> volumes_, classes_;
+  std::unordered_map<std::string, std::set<std::string>> readers_;  // They are by Name::key().
+  std::set<std::string> unreadable_;
+};
+
+}  // namespace tessera::kubernetes

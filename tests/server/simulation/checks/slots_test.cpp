@@ -1,0 +1,233 @@
+// SPDX-License-Identifier: Apache-2.0
+// Single slots move, follow their pods and are freed, and quota follows pods.
+#include "tests/server/simulation/checks/cluster_fixture.h"
+
+namespace tessera::simulation {
+namespace {
+
+using Slots = ClusterFixture;
+
+TEST_F(Slots, AFailedGpuMovesOnePod) {
+  add_job({"train", 3});
+  serve();
+  const std::string first = pod("train", 0), last = pod("train", 2);
+  controllers.set_gpus("r-1", 3);
+  run(5);
+  EXPECT_EQ(node(pod("train", 1)), "r-3");
+  EXPECT_THAT(running("train"), AllOf(Contains(first), Contains(last)));
+  EXPECT_EQ(gang_status("train")["ready"], "3/3");
+}
+
+TEST_F(Slots, APodLeavesANodeThatHasChangedItsRack) {
+  add_stateful_set({"db", 2});
+  serve();
+  fail_over();
+  server.patch("nodes", "r-0", {{"metadata", {{"labels", {{kRackLabel, "other"}}}}}});
+  server.delete_pod("db-0");
+  run(30);
+  EXPECT_THAT(nodes("db"), ElementsAre("r-1", "r-2"));
+}
+
+TEST_F(Slots, ASliceWithAFinishedRankStaysInItsRack) {
+  add_rack("s", 4);
+  add_queue("a", 32);
+  Json job = job_manifest({"train", 6});
+  job["spec"]["template"]["metadata"]["annotations"] = {
+      {"kueue.x-k8s.io/podset-slice-required-topology", kRackLabel},
+      {"kueue.x-k8s.io/podset-slice-size", "3"}};
+  server.put("jobs", job);
+  serve();
+  workloads.finish_pod(pod("train", 1));
+  workloads.finish_pod(pod("train", 4));
+  run(5);
+  server.erase("nodes", "s-1");
+  server.erase("nodes", node(pod("train", 3)));
+  run(30);
+  EXPECT_THAT(nodes("train"), ElementsAre("r-0", "r-2", "s-2", "s-3"));
+  EXPECT_EQ(field(gang_status("train"), {"admission", "podSetAssignments", "slots", "ranks"}),
+            "0,2-3,5");
+}
+
+TEST_F(Slots, AFinishedRankGivesBackItsNodeAndStaysFinished) {
+  add_job({"train", 4});
+  serve();
+  workloads.finish_pod(pod("train", 1));
+  run(2);
+  fail_over();
+  add_job({"next", 1});
+  run(5);
+  EXPECT_THAT(nodes("next"), ElementsAre("r-1"));
+  EXPECT_EQ(gang_status("train")["ready"], "3/3");
+}
+
+TEST_F(Slots, AnElasticJobShrinksByAnyRankAndGrowsBack) {
+  add_job({.name = "train", .pods = 4, .minimum = 2});
+  serve();
+  const std::string lost = node(pod("train", 0)), kept = pod("train", 3);
+  controllers.fail_node(lost);
+  run(700);
+  EXPECT_THAT(running("train"), AllOf(SizeIs(3), Contains(kept)));
+  controllers.repair_node(lost);
+  run(30);
+  EXPECT_EQ(node(pod("train", 0)), lost);
+}
+
+TEST_F(Slots, ARollWaitsForQuotaWithOnePodDown) {
+  add_queue("a", 6);
+  add_stateful_set({"db", 3, Way::kBind, "a", 1});
+  serve();
+  workloads.roll("db", 4);
+  run(60);
+  fail_over();
+  run(700);
+  EXPECT_THAT(running("db"), ElementsAre("db-0", "db-2"));
+  EXPECT_THAT(says("db"), StartsWith("Admitted Quota: pod db-1 waits"));
+  add_queue("a", 12);
+  run(60);
+  EXPECT_EQ(number(gang_status("db"), {"admission", "podSetAssignments", "resourceUsage", kGpu}),
+            12);
+  EXPECT_THAT(running("db"), SizeIs(3));
+}
+
+TEST_F(Slots, EditedAnnotationsDoNotFreeTheQuotaOfOrphans) {
+  add_queue("a", 8);
+  add_queue("b", 8);
+  add_job({"first", 2});
+  serve().terminate();
+  for (const std::string& name : running("first"))
+    server.patch("pods", name,
+                 {{"metadata", {{"annotations", {{"tessera.dev/cluster-queue", "b"}}}}}});
+  workloads.orphan("first");
+  add_job({"second", 2});
+  serve();
+  run(30);
+  fail_over();
+  EXPECT_THAT(says("second"), StartsWith("Waiting Quota"));
+  EXPECT_THAT(server.all("gangs"), SizeIs(3));
+  workloads.finish_job("first");
+  run(5);
+  EXPECT_THAT(running("second"), SizeIs(2));
+}
+
+TEST_F(Slots, TheTerminatingPodsOfADeletedJobUseQuotaUntilTheyAreAbandoned) {
+  add_queue("a", 4);
+  add_job({"first", 1});
+  serve();
+  add_job({"second", 1});
+  controllers.fail_node("r-0");
+  server.erase("jobs", "first");
+  run(8);
+  EXPECT_THAT(running("second"), IsEmpty());
+  run(8);
+  EXPECT_THAT(running("second"), SizeIs(1));
+}
+
+TEST_F(Slots, APodThatIsResizedInPlaceIsChargedItsNewSize) {
+  add_queue("a", 4);
+  server.put("pods", pod_manifest({.name = "first", .gpus = 1}));
+  serve().terminate();
+  server.patch(
+      "pods", "first",
+      {{"spec",
+        {{"containers", pod_manifest({.name = "first", .gpus = 3})["spec"]["containers"]}}}});
+  server.put("pods", pod_manifest({.name = "large", .gpus = 2}));
+  server.put("pods", pod_manifest({.name = "small", .gpus = 1}));
+  serve();
+  EXPECT_THAT(running("large"), IsEmpty());
+  EXPECT_THAT(running("small"), SizeIs(1));
+}
+
+TEST_F(Slots, AJobThatIsResumedWhileNoServerRunsIsSuspendedAgain) {
+  add_job({"train", 5, Way::kSuspend});
+  serve().terminate();
+  workloads.patch("train", {{"spec", {{"suspend", false}}}});
+  serve();
+  EXPECT_EQ(field(server.get("jobs", "train"), {"spec", "suspend"}), true);
+}
+
+TEST_F(Slots, QuotaStaysOnWithoutQueuesAlsoAfterAFailover) {
+  add_queue("a", 4);
+  add_job({"train", 2});
+  serve();
+  server.erase("localqueues", "a");
+  server.erase("clusterqueues", "a");
+  run(5);
+  fail_over();
+  EXPECT_THAT(says("train"), StartsWith("Waiting QueueMissing"));
+}
+
+TEST_F(Slots, AGangOutlivesItsPriorityClass) {
+  add_job(urgent(4));
+  serve();
+  const auto pods = running("urgent");
+  server.erase("priorityclasses", "high");
+  Json middle = named("middle");
+  middle["value"] = 10;
+  server.put("priorityclasses", middle);
+  add_job({.name = "rival", .priority_class = "middle"});
+  fail_over();
+  fail_over();
+  EXPECT_EQ(running("urgent"), pods);
+}
+
+TEST_F(Slots, AJobThatAnotherJobOwnsIsAGangOfItsOwn) {
+  add_job({"driver", 1});
+  Json child = job_manifest({"workers", 2});
+  child["metadata"]["ownerReferences"] =
+      workloads.next_pod(workloads.owner("driver"), 0)["metadata"]["ownerReferences"];
+  server.put("jobs", child);
+  serve();
+  EXPECT_EQ(gang_status("workers")["ready"], "2/2");
+}
+
+TEST_F(Slots, TheSchemaAndPermissionsOfTheLastReleaseAreEnough) {
+  network.intercept = [this](Request request) -> std::optional<Answer> {
+    if (request.resource == "persistentvolumes" || request.resource.ends_with(".policy") ||
+        request.resource.starts_with("storage"))
+      return Answer{403, "", "forbidden"};
+    if (!request.resource.starts_with("gangs") || request.body.empty()) return std::nullopt;
+    Json gang = Json::parse(request.body);
+    gang["status"].erase("ready");
+    request.body = gang.dump();
+    return server.handle(request);
+  };
+  add_volume("data", "zone", "r");
+  add_job({.name = "large", .pods = 9});
+  const Replica& replica = serve();
+  const std::int64_t writes = network.workload_writes;
+  run(60);
+  EXPECT_EQ(network.workload_writes, writes);
+  add_job({.name = "train", .pods = 2, .claim = "data"});
+  run(5);
+  EXPECT_THAT(running("train"), SizeIs(2));
+  EXPECT_THAT(replica.metrics(), HasSubstr(R"(unavailable{resource="persistentvolumes"} 1)"));
+}
+
+TEST_F(Slots, RunningPodsKeepTheirQuotaWhenASweepGetsOnePodForEachIndex) {
+  add_queue("a", 8);
+  add_job({.name = "sweep", .pods = 2, .more_completions = 3});
+  serve();
+  for (const int index : {0, 1}) workloads.finish_pod(pod("sweep", index));
+  run(5);
+  add_job({"next", 1});
+  run(5);
+  const auto before = running("sweep");
+  workloads.patch("sweep", {{"spec", {{"parallelism", 5}}}});
+  run(30);
+  EXPECT_THAT(running("sweep"), AllOf(SizeIs(2), before));
+  EXPECT_THAT(running("next"), SizeIs(0));
+}
+
+TEST_F(Slots, TheLastPodOfAnElasticJobRunsElsewhereAfterItsRackIsLost) {
+  add_job({.name = "train", .pods = 2, .minimum = 1});
+  serve();
+  add_rack("s", 4);
+  workloads.finish_pod(pod("train", 0));
+  run(5);
+  for (const char* name : {"r-0", "r-1", "r-2", "r-3"}) server.erase("nodes", name);
+  run(60);
+  EXPECT_THAT(nodes("train"), ElementsAre("s-0"));
+}
+
+}  // namespace
+}  // namespace tessera::simulation

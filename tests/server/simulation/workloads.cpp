@@ -1,0 +1,221 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/server/simulation/workloads.h"
+
+namespace tessera::simulation {
+namespace {
+
+Json reference_to(const Json& owner) {
+  return Json::array({{{"apiVersion", owner["apiVersion"]},
+                       {"kind", owner["kind"]},
+                       {"name", name_of(owner)},
+                       {"uid", owner["metadata"]["uid"]},
+                       {"controller", true}}});
+}
+
+}  // namespace
+
+Workloads::Workloads(EventLoop& loop, FakeApiServer& server, const Controllers& nodes)
+    : loop_(loop), server_(server), nodes_(nodes) {
+  server.observe(std::bind_front(&Workloads::follow, this));
+}
+
+const Json& Workloads::owner(const std::string& name) {
+  const Json& job = server_.get("jobs", name);
+  return job.is_null() ? server_.get("statefulsets", name) : job;
+}
+
+void Workloads::patch(const std::string& name, const Json& change) {
+  server_.patch(is_service(owner(name)) ? "statefulsets" : "jobs", name, change);
+}
+
+void Workloads::follow(const std::string& resource, const Json& before, const Json& after) {
+  const Json& object = after.is_null() ? before : after;
+  if (resource == "gangs" && before.is_null()) queue(owner_of(object));
+  if (resource == "jobs" || resource == "statefulsets" || resource == "poddisruptionbudgets")
+    queue(name_of(object));
+  if (resource != "pods") return;
+  if (before.is_null()) pods_[app_of(object)].insert(name_of(object));
+  if (after.is_null()) pods_[app_of(object)].erase(name_of(object));
+  queue(app_of(object));
+}
+
+void Workloads::queue(const std::string& name) {
+  if (!queued_.insert(name).second) return;
+  loop_.after(loop_.between(0, 500 * kMillisecond), [=, this] {
+    queued_.erase(name);
+    collect_garbage(name);
+    if (!owner(name).is_null()) is_service(owner(name)) ? sync_stateful_set(name) : sync_job(name);
+    sync_budget(name);
+  });
+}
+
+void Workloads::collect_garbage(const std::string& name) {
+  const auto is_garbage = [&](const Json& object) {
+    const std::string& kind = text(object, {"metadata", "ownerReferences", "kind"});
+    return (kind == "Job" || kind == "StatefulSet") && owner_of(object) == name &&
+           text(object, {"metadata", "ownerReferences", "uid"}) !=
+               text(owner(name), {"metadata", "uid"});
+  };
+  for (const std::string& pod : pods_of(name)) {
+    if (is_garbage(server_.get("pods", pod))) server_.delete_pod(pod);
+  }
+  for (const auto& [own, gang] : server_.all("gangs")) {
+    if (!is_garbage(gang)) continue;
+    queue(name);
+    return server_.erase("gangs", own);
+  }
+}
+
+void Workloads::count_finished(const std::string& name) {
+  const std::int64_t completions = number(owner(name), {"spec", "completions"});
+  auto& finished = finished_[name];
+  if (finished.empty()) return;
+  finished.erase(finished.lower_bound(completions), finished.end());
+  Json status{{"completedIndexes", ""}, {"failedIndexes", ""}};
+  status["succeeded"] =
+      std::count_if(finished.begin(), finished.end(), [](const auto& each) { return each.second; });
+  for (const auto& [index, succeeded] : finished) {
+    auto& list = status[succeeded ? "completedIndexes" : "failedIndexes"].get_ref<std::string&>();
+    list.append(list.empty() ? "" : ",").append(std::to_string(index));
+  }
+  if (std::ssize(finished) == completions)
+    status["conditions"][0] = {{"type", "Complete"}, {"status", "True"}};
+  patch(name, {{"status", status}});
+}
+
+void Workloads::sync_job(const std::string& name) {
+  count_finished(name);
+  const Json& job = owner(name);
+  const std::int64_t wanted = job["spec"]["suspend"] == true ? 0 : wanted_pods(job);
+  if (wanted > 0 && field(job, {"status", "startTime"}).is_null())
+    patch(name, {{"status", {{"startTime", timestamp(loop_.wall_time())}}}});
+  std::set<std::int64_t> active;
+  for (const std::string& each : pods_of(name)) {
+    const Json& pod = server_.get("pods", each);
+    if (has_ended(pod) || is_terminating(pod)) continue;
+    if (index_of(pod) >= number(job, {"spec", "completions"}) || std::ssize(active) == wanted) {
+      server_.delete_pod(each);
+    } else {
+      active.insert(index_of(pod));
+    }
+  }
+  const std::int64_t most = is_limited(name) ? std::min(wanted, limits_[name]) : wanted;
+  for (std::int64_t index = 0; std::ssize(active) < most; ++index) {
+    if (finished_[name].contains(index) || !active.insert(index).second) continue;
+    create_pod(job, index);
+    if (loop_.percent(20)) return;  // The other pods come with the next batch.
+  }
+}
+
+void Workloads::sync_stateful_set(const std::string& name) {
+  const Json& set = owner(name);
+  for (const std::string& each : pods_of(name)) {
+    const Json& pod = server_.get("pods", each);
+    if (owner_of(pod).empty())
+      server_.patch("pods", each, {{"metadata", {{"ownerReferences", reference_to(set)}}}});
+    if (has_ended(pod) || index_of(pod) >= size_of(set)) server_.delete_pod(each);
+  }
+  std::string outdated;
+  bool all_run = true;
+  for (std::int64_t index = 0; index < size_of(set); ++index) {
+    const Json& pod = server_.get("pods", name + "-" + std::to_string(index));
+    if (field(pod, {"metadata", "labels", "revision"}) !=
+        field(set, {"spec", "template", "metadata", "labels", "revision"}))
+      outdated = name_of(pod);
+    if (pod.is_null() && (all_run || text(set, {"spec", "podManagementPolicy"}) == "Parallel"))
+      create_pod(set, index);
+    all_run = all_run && is_running(pod);
+  }
+  if (all_run) server_.delete_pod(outdated);
+}
+
+void Workloads::sync_budget(const std::string& name) {
+  const Json& budget = server_.get("poddisruptionbudgets", name);
+  if (budget.is_null()) return;
+  std::int64_t allowed = number(budget, {"spec", "maxUnavailable"}) - size_of(owner(name));
+  for (const std::string& pod : pods_[name])
+    allowed += is_running(server_.get("pods", pod)) ? 1 : 0;
+  server_.patch("poddisruptionbudgets", name,
+                {{"status", {{"disruptionsAllowed", std::max<std::int64_t>(0, allowed)}}}});
+}
+
+Json Workloads::next_pod(const Json& owner, std::int64_t index) {
+  Json pod = owner["spec"]["template"];
+  Json& metadata = pod["metadata"];
+  metadata["name"] = name_of(owner) + "-" + std::to_string(index) +
+                     (is_service(owner) ? "" : "-" + std::to_string(pods_created_));
+  metadata["labels"][kIndexLabel] = metadata["labels"]["apps.kubernetes.io/pod-index"] =
+      std::to_string(index);
+  if (text(owner, {"spec", "completionMode"}) == "NonIndexed")
+    metadata["name"] = name_of(owner) + "-x" + std::to_string(pods_created_ * 7919 % 10007);
+  metadata["ownerReferences"] = reference_to(owner);
+  pod["status"]["phase"] = "Pending";
+  if (webhooks_.contains(name_of(owner))) webhooks_[name_of(owner)](pod);
+  return pod;
+}
+
+void Workloads::create_pod(const Json& owner, std::int64_t index) {
+  ++pods_created_;
+  server_.put("pods", next_pod(owner, index));
+}
+
+void Workloads::finish_pod(const std::string& pod, bool succeeds) {
+  const Json& own = server_.get("pods", pod);
+  if (!is_running(own) || nodes_.is_dead(node_of(own)) || is_service(owner(app_of(own)))) return;
+  finished_[app_of(own)][index_of(own)] = succeeds;
+  server_.patch(
+      "pods", pod,
+      {{"status", {{"phase", succeeds ? "Succeeded" : "Failed"}, {"conditions", nullptr}}}});
+}
+
+void Workloads::finish_job(const std::string& name) {
+  for (const std::string& pod : pods_of(name)) finish_pod(pod);
+}
+
+void Workloads::fail_job(const std::string& name) {
+  Json status;
+  status["conditions"][0] = {{"type", "FailureTarget"}, {"status", "True"}};
+  if (wanted_pods(owner(name)) > 0) server_.patch("jobs", name, {{"status", status}});
+}
+
+void Workloads::resize(const std::string& name, std::int64_t pods) {
+  const Json& own = owner(name);
+  if (wanted_pods(own) == 0) return;
+  Json spec{{is_service(own) ? "replicas" : "parallelism", pods}};
+  if (text(own, {"spec", "completionMode"}) == "Indexed" &&
+      size_of(own) == number(own, {"spec", "completions"}))
+    spec["completions"] = pods;
+  patch(name, {{"spec", spec}});
+  if (spec.contains("completions")) count_finished(name);
+}
+
+void Workloads::roll(const std::string& name, std::int64_t gpus) {
+  Json pod;
+  pod["spec"]["containers"] = pod_manifest({.name = name, .gpus = gpus})["spec"]["containers"];
+  pod["metadata"]["labels"]["revision"] = std::to_string(++pods_created_);
+  server_.patch("statefulsets", name, {{"spec", {{"template", pod}}}});
+}
+
+void Workloads::orphan(const std::string& name) {
+  const Json change{{"metadata", {{"ownerReferences", nullptr}}}};
+  patch(name, {{"metadata", {{"deletionTimestamp", timestamp(loop_.wall_time())}}}});
+  for (const std::string& pod : pods_of(name)) server_.patch("pods", pod, change);
+  for (const auto& [own, gang] : server_.all("gangs")) {
+    if (owner_of(gang) == name) server_.patch("gangs", own, change);
+  }
+  server_.erase(is_service(owner(name)) ? "statefulsets" : "jobs", name);
+}
+
+void Workloads::add_budget(const std::string& name, std::int64_t max_unavailable) {
+  Json budget = named(name);
+  budget["spec"] = {{"maxUnavailable", max_unavailable},
+                    {"selector", {{"matchLabels", {{"app", name}}}}}};
+  server_.put("poddisruptionbudgets", budget);
+}
+
+void Workloads::limit_pods(const std::string& name, std::int64_t most) {
+  limits_[name] = most;
+  queue(name);
+}
+
+}  // namespace tessera::simulation

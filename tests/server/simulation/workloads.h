@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// Workloads: small models of the controllers of Jobs, StatefulSets and disruption budgets, of the
+// garbage collector, and of admission plugins. Each reacts to a change after a random delay.
+#pragma once
+
+#include "tests/server/simulation/controllers.h"
+
+namespace tessera::simulation {
+
+class Workloads {
+ public:
+  Workloads(EventLoop& loop, FakeApiServer& server, const Controllers& nodes);
+
+  /// Returns the Job or the StatefulSet, or null.
+  const Json& owner(const std::string& name);
+  void patch(const std::string& name, const Json& change);
+  /// Returns the names of the pods that a workload of this name has made.
+  std::set<std::string> pods_of(const std::string& name) { return pods_[name]; }
+
+  /// Ends a running pod of a Job. If it fails, its index has failed for good.
+  void finish_pod(const std::string& pod, bool succeeds = true);
+  void finish_job(const std::string& name);
+  void fail_job(const std::string& name);
+  void resize(const std::string& name, std::int64_t pods);
+  /// Changes the template of a StatefulSet, which then replaces its pods one by one.
+  void roll(const std::string& name, std::int64_t gpus);
+  /// Deletes the workload without its pods.
+  void orphan(const std::string& name);
+  void add_budget(const std::string& name, std::int64_t max_unavailable);
+
+  /// No more than this many pods of the workload can exist, as under a ResourceQuota.
+  void limit_pods(const std::string& name, std::int64_t most);
+  bool is_limited(const std::string& name) {
+    return limits_.contains(name) && limits_[name] < wanted_pods(owner(name));
+  }
+  /// Changes each new pod of the workload, as a webhook does.
+  void inject(const std::string& name, std::function<void(Json&)> change) {
+    webhooks_[name] = std::move(change);
+  }
+  /// Returns the pod that the workload would create.
+  Json next_pod(const Json& owner, std::int64_t index);
+
+ private:
+  void follow(const std::string& resource, const Json& before, const Json& after);
+  void queue(const std::string& name);
+  void collect_garbage(const std::string& name);
+  void count_finished(const std::string& name);
+  void sync_job(const std::string& name);
+  void sync_stateful_set(const std::string& name);
+  void sync_budget(const std::string& name);
+  void create_pod(const Json& owner, std::int64_t index);
+
+  EventLoop& loop_;
+  FakeApiServer& server_;
+  const Controllers& nodes_;
+  std::set<std::string> queued_;
+  std::map<std::string, std::set<std::string>> pods_;
+  std::map<std::string, std::map<std::int64_t, bool>>
+      finished_;  // True means that the index has succeeded.
+  std::map<std::string, std::int64_t> limits_;
+  std::map<std::string, std::function<void(Json&)>> webhooks_;
+  std::int64_t pods_created_ = 0;
+};
+
+}  // namespace tessera::simulation
