@@ -32,6 +32,14 @@ TEST(SimulatedOutages, AGangThatWaitsLosesTheOutageAndOneThatIsEvictedItsWork) {
   EXPECT_EQ(evicts["makespanSeconds"], 150);
 }
 
+TEST(SimulatedOutages, AGangWaitsNoLongerThanMaxWait) {
+  const nlohmann::json waits = with_failure(599, "default"), evicts = with_failure(601, "default");
+  EXPECT_EQ(waits["evictions"], 0);
+  EXPECT_EQ(waits["makespanSeconds"], 699);
+  EXPECT_EQ(evicts["evictions"], 1);
+  EXPECT_EQ(evicts["makespanSeconds"], 741);
+}
+
 TEST(SimulatedOutages, NoGangWaitsForANodeThatNeverReturns) {
   const nlohmann::json report = with_failure(nullptr, "default");
   EXPECT_EQ(report["evictions"], 1);

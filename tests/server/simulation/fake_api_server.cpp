@@ -232,6 +232,14 @@ std::string FakeApiServer::put(const std::string& resource, Json object) {
   return store.texts[name];
 }
 
+void FakeApiServer::restore(const std::string& resource, Json object) {
+  const std::string name = name_of(object);
+  Store& store = stores_[resource];
+  object["metadata"]["resourceVersion"] = std::to_string(++version_);
+  const Json& kept = store.objects[name] = std::move(object);
+  publish(resource, {}, kept, store.texts[name] = kept.dump());
+}
+
 void FakeApiServer::patch(const std::string& resource, const std::string& name,
                           const Json& change) {
   Json object = get(resource, name);

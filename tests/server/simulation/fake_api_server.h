@@ -51,6 +51,8 @@ class FakeApiServer {
   const Json& get(const std::string& resource, const std::string& name);
   /// Creates or replaces an object, and returns its text.
   std::string put(const std::string& resource, Json object);
+  /// Adds an object of another cluster, which keeps its uid.
+  void restore(const std::string& resource, Json object);
   /// Applies a merge patch if the object exists.
   void patch(const std::string& resource, const std::string& name, const Json& change);
   void erase(const std::string& resource, const std::string& name);
