@@ -290,6 +290,7 @@ void Mirror::read_again(const std::set<std::string>& readers) {
 }
 
 void Mirror::set_unreadable(const std::set<std::string>& resources) {
+  if (resources.contains("resourceflavors.kueue.x-k8s.io")) queues_.expect_flavors();
   if (volumes_.set_unreadable(resources)) read_again(volumes_.forget());
 }
 

@@ -64,7 +64,9 @@ bool QueueCatalog::complete(const core::Workload& workload, const core::NodeOfHo
     any.groups[0].flavors.push_back(core::FlavorId{f});
   const auto queue = directory.queues().find(admission.cluster_queue);
   bool changed = admission.cluster_queue != before;
+  const bool keeps_flavors = expects_flavors_ && !inventory_->has_flavors;
   for (core::PodSetAssignment& held : admission.pod_sets) {
+    if (keeps_flavors && held.flavors.begin() != held.flavors.end()) continue;
     const topology::NodeRecord* node = nullptr;
     for (std::size_t i = 0; node == nullptr && i < held.domains.size(); ++i)
       node = node_of(held.domains[i].values.back());

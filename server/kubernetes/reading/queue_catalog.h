@@ -25,6 +25,8 @@ class QueueCatalog {
   bool tolerates(const topology::Taint& taint, const topology::NodeFilter& pod) const;
   /// Returns the number of domains that the admission uses at the level above the host.
   std::int64_t racks_of(const core::Admission& admission, const core::NodeOfHost& node_of) const;
+  /// The flavors cannot be listed. Until one is known, admissions keep the flavors that they name.
+  void expect_flavors() { expects_flavors_ = true; }
 
  private:
   const core::Definitions& definitions() const;
@@ -34,6 +36,7 @@ class QueueCatalog {
 
   std::shared_ptr<const core::Inventory> inventory_ = std::make_shared<core::Inventory>();
   mutable std::optional<core::Definitions> definitions_;  // They are built on first use.
+  bool expects_flavors_ = false;
 };
 
 /// Returns the value of the annotation tessera.dev/flavors.

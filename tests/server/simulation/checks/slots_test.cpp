@@ -229,5 +229,20 @@ TEST_F(Slots, TheLastPodOfAnElasticJobRunsElsewhereAfterItsRackIsLost) {
   EXPECT_THAT(nodes("train"), ElementsAre("s-0"));
 }
 
+TEST_F(Slots, KeepTheirFlavorWhileANewLeaderCannotListFlavors) {
+  add_queue("a", 8);
+  add_job({"first", 2});
+  serve();
+  refuse({"kueue.x-k8s.io/v1beta2/"}, 403);
+  fail_over();
+  add_job({"second", 2});
+  run(60);
+  EXPECT_EQ(text(gang_status("first"), {"admission", "podSetAssignments", "flavors", kGpu}), "gpu");
+  allow_all();
+  run(120);
+  EXPECT_THAT(running("first"), SizeIs(2));
+  EXPECT_THAT(says("second"), StartsWith("Waiting Quota"));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
