@@ -115,7 +115,7 @@ void follow_objects(const core::WorkloadState& gang, core::Workload& kept,
                     const core::Workload& read) {
   const auto is_malformed = [](const Error& each) { return each.code != ErrorCode::kConflict; };
   const auto runs = [](const solver::GangGroup& each) { return !each.running.empty(); };
-  if (gang.evicting || std::any_of(read.invalid.begin(), read.invalid.end(), is_malformed)) return;
+  if (std::any_of(read.invalid.begin(), read.invalid.end(), is_malformed)) return;
   kept.invalid.clear();
   kept.held_by.clear();
   // A pod that has ended is missing from such a reading, but its successor is expected.

@@ -262,6 +262,9 @@ void GangActor::evict() {
     return each.second->runs() && each.second->ready;
   }));
   GangStatus status = start_.status;
+  if (reason == core::EvictionReason::kPodsReadyTimeout && why_evicted_.empty())
+    why_evicted_ =
+        eviction_meaning(*gang_, reason) + (status.message.empty() ? "" : "; " + status.message);
   status.phase = "Evicting";
   status.reason = core::eviction_name(reason);
   status.message = why_evicted_.empty() ? eviction_meaning(*gang_, reason) : why_evicted_;

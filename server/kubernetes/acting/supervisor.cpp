@@ -320,8 +320,12 @@ core::GangCondition Supervisor::condition_of(const core::WorkloadState& gang, bo
       (!run_.began ||
        sum_of(review.sound) <
            std::min(run_.progress.size, workload.total_pods() - finished_in(slots_.facts())));
-  // Finished pods can meet the minimum, but without a single host the remaining ones never run.
-  if (!out.runs && !review.slots.empty() && sum_of(review.sound) == 0) out.lacks_slots = true;
+  // Finished pods and empty slots can meet the minimum, although no pod that exists has a host.
+  const auto hostless =
+      std::count(review.steps.begin(), review.steps.end(), core::PodStep::kAwaitHost);
+  if (!out.runs && !review.slots.empty() &&
+      (sum_of(review.sound) == 0 || (hostless > 0 && hostless == census_.seated)))
+    out.lacks_slots = true;
   out.tried_moving = is_final;
   out.has_idle_slots = census_.has_idle_slots && job != nullptr && !job->completions.in_turns &&
                        (census_.seated >= run_.progress.size ||

@@ -62,7 +62,15 @@ void Controllers::sync_pod(const std::string& name) {
   const std::string& node = text(pod, {"spec", "nodeName"});
   if (node.empty()) return schedule(pod);
   const bool is_orphan = server_.get("nodes", node).is_null();
-  if (!is_orphan && dead_nodes_.contains(node)) return;
+  if (!is_orphan && dead_nodes_.contains(node)) {
+    // A pod that is bound late is evicted like those that were there when the node died.
+    if (text(pod, {"status", "phase"}) == "Pending" && !is_terminating(pod))
+      loop_.after(30 * kSecond, [=, this] {
+        if (is_dead(text(server_.get("pods", name), {"spec", "nodeName"})))
+          server_.delete_pod(name);
+      });
+    return;
+  }
   if (is_orphan || is_terminating(pod)) {
     if (has_ended(pod)) return server_.erase("pods", name);
     server_.patch("pods", name, {{"status", {{"phase", "Failed"}, {"conditions", nullptr}}}});

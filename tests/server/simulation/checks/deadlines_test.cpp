@@ -85,6 +85,7 @@ TEST_F(Deadlines, OnlyBatchJobsMustGetReadyUnderTheChartsScope) {
   fail_over(options);
   run(20);
   EXPECT_THAT(events("train"), HasSubstr("PodsReadyTimeout"));
+  EXPECT_THAT(says("train"), AllOf(StartsWith("Waiting Backoff"), HasSubstr("ImagePullBackOff")));
   EXPECT_THAT(says("db"), StartsWith("Admitted"));
   EXPECT_EQ(gang_status("db")["ready"], "0/1");
 }
@@ -221,6 +222,31 @@ TEST_F(Deadlines, AnElasticJobGivesBackTheSlotsWhosePodsDoNotAppear) {
   workloads.limit_pods("train", 4);
   run(5);
   EXPECT_THAT(running("train"), SizeIs(3));
+}
+
+TEST_F(Deadlines, AGangThatIsResizedDuringACancelledEvictionKeepsItsNewSize) {
+  add_stateful_set({"db", 3});
+  serve();
+  refuse({"/eviction"}, 500);
+  add_job(urgent(2));
+  run(10);
+  ASSERT_THAT(says("db"), StartsWith("Evicting"));
+  workloads.resize("db", 4);
+  run(3);
+  server.erase("jobs", "urgent");
+  run(5);
+  EXPECT_THAT(running("db"), SizeIs(4));
+}
+
+TEST_F(Deadlines, AnElasticJobIsPlacedAnewIfOnlyItsEmptySlotsHaveHosts) {
+  add_rack("s", 6);
+  add_job({.name = "train", .pods = 3, .minimum = 1});
+  workloads.inject("train", [](Json& pod) { pod["spec"]["nodeSelector"]["zone"] = "s"; });
+  workloads.limit_pods("train", 0);
+  serve();
+  workloads.limit_pods("train", 1);
+  run(10);
+  EXPECT_THAT(nodes("train"), ElementsAre(StartsWith("s-")));
 }
 
 }  // namespace
