@@ -64,6 +64,17 @@ bool is_from_outside(const Input& input) {
          std::holds_alternative<NodeDelete>(input) || std::holds_alternative<Redefine>(input);
 }
 
+/// No quota can be checked for slots whose flavor is not known, for example while flavors cannot be
+/// listed.
+bool has_slots_of_unknown_flavor(const Admission& admission, const Definitions& definitions) {
+  for (const PodSetAssignment& held : admission.pod_sets) {
+    for (const auto& each : held.flavors) {
+      if (!held.slots.empty() && !find_flavor(definitions.flavors, each.flavor.view())) return true;
+    }
+  }
+  return false;
+}
+
 /// A replacement cannot be retracted, so it is not planned on top of a plan that may become void.
 bool may_replace(const Input& input) {
   const auto* submit = std::get_if<Submit>(&input);
@@ -415,6 +426,7 @@ void Cycle::offer_growth(GangId id) {
   const Gang& gang = *gangs_.find(id);
   if (!gang.grows || gang.queue == Gang::kNoQueue || !may_grow(*gang.workload, order_)) return;
   if (is_vetoed(id) || promises_.state().shedding.contains(id)) return;
+  if (has_slots_of_unknown_flavor(*gang.admission, *definitions_)) return;
   tracks_.submit(gang.queue, waiting_of(id, gang));
 }
 

@@ -244,5 +244,20 @@ TEST_F(Slots, KeepTheirFlavorWhileANewLeaderCannotListFlavors) {
   EXPECT_THAT(says("second"), StartsWith("Waiting Quota"));
 }
 
+TEST_F(Slots, AreNotAddedWhileTheirQuotaCannotBeListed) {
+  add_queue("a", 12);
+  add_job({.name = "train", .pods = 2, .minimum = 1});
+  serve();
+  refuse({"kueue.x-k8s.io/v1beta2/"}, 403);
+  replicas.back().terminate();
+  workloads.resize("train", 4);
+  serve();
+  run(60);
+  EXPECT_THAT(running("train"), SizeIs(2));
+  allow_all();
+  run(120);
+  EXPECT_THAT(running("train"), SizeIs(3));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
