@@ -305,22 +305,31 @@ void EngineFeed::tell_unevaluated(bool all, const Turn& turn) {
                            ? shapes_.find(core::text_hash(shape_of(*workload, *entry.queue)))
                            : shapes_.end();
     if (sweeps && shape != shapes_.end()) in_use.insert(*shape);
-    if (refused_.contains(ids_.at(key)) || (!all && gang->reason != core::Reason::kNone)) return;
+    const bool backs_off = workload->status.requeue_at > turn.now;
+    if (backs_off) backoffs_.emplace(workload->status.requeue_at, key);
+    const bool lacks_reason =
+        gang->reason == core::Reason::kNone ||
+        (gang->reason == core::Reason::kBackoff && !backs_off && !workload->status.backs_off);
+    if (refused_.contains(ids_.at(key)) || (!all && !lacks_reason)) return;
     if (gang->promise && entry.stands)
       return set_reason(key, core::Reason::kPreempting, preempting_message(*gang->promise),
                         entry.queue->name);
     set_reason(key,
-               !entry.stands                            ? entry.reason
-               : !turn.places                           ? core::Reason::kNone
-               : workload->status.requeue_at > turn.now ? core::Reason::kBackoff
-               : shape != shapes_.end()                 ? shape->second
-                                                        : core::Reason::kBehindHead,
+               !entry.stands            ? entry.reason
+               : !turn.places           ? core::Reason::kNone
+               : backs_off              ? core::Reason::kBackoff
+               : shape != shapes_.end() ? shape->second
+                                        : core::Reason::kBehindHead,
                entry.stands ? "" : entry.detail, entry.queue != nullptr ? entry.queue->name : "");
   };
   if (all || sweeps) {
     for (const live::GangPtr& gang : gangs_.unadmitted()) tell(gang->workload->key(), gang);
   } else {
     for (const auto& [key, before] : gangs_.touched()) tell(key, gangs_.find(key));
+  }
+  while (!backoffs_.empty() && backoffs_.begin()->first <= turn.now) {
+    const std::string key = backoffs_.extract(backoffs_.begin()).value().second;
+    tell(key, gangs_.find(key));
   }
   if (sweeps) shapes_ = std::move(in_use);
   refused_.clear();

@@ -78,6 +78,8 @@ class EngineFeed {
   std::unique_ptr<core::Engine> engine_;
   std::vector<core::ReservedStart> starts_;  // the engine's last word
   std::set<std::string> with_start_;         // the gangs that have been told one
+  /// The end and the key of each backoff that a gang shows as its reason.
+  std::set<std::pair<std::int64_t, std::string>> backoffs_;
   std::int64_t next_start_ = INT64_MAX;  // At this time, gangs may begin to block a reservation.
   bool decided_ = false;                 // the engine has had an instant
   std::shared_ptr<const core::Definitions> known_, told_;  // the second: as of the last decision

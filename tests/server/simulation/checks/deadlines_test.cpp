@@ -249,5 +249,19 @@ TEST_F(Deadlines, AnElasticJobIsPlacedAnewIfOnlyItsEmptySlotsHaveHosts) {
   EXPECT_THAT(nodes("train"), ElementsAre(StartsWith("s-")));
 }
 
+TEST_F(Deadlines, AGangBehindOneOfItsShapeGetsANewReasonAfterItsBackoff) {
+  controllers.lose_image("r-0");
+  add_job({"late", 4});
+  serve({.configuration = "waitForPodsReady: {timeout: 1m}"});
+  add_stateful_set({.name = "db", .claim = "local"});
+  add_volume("local", "kubernetes.io/hostname", "r-1");
+  run(5);
+  add_job({"same", 4});
+  run(70);
+  EXPECT_THAT(says("late"), StartsWith("Waiting Backoff"));
+  run(120);
+  EXPECT_THAT(says("late"), StartsWith("Waiting Quota"));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
