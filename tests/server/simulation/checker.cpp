@@ -81,15 +81,20 @@ void Checker::note_workload(const std::string& name) {
   const std::int64_t runs = running(name);
   std::int64_t succeeded = 0;  // The Job may not have counted these yet.
   bool has_unbound = false;
+  std::int64_t staying = runs;  // The controller is about to delete the pods that were scaled away.
+  const std::int64_t ranks =
+      number(owner, {"spec", is_service(owner) ? "replicas" : "completions"});
   for (const std::string& each : workloads_.pods_of(name)) {
     const Json& pod = server_.get("pods", each);
+    staying -= !owner.is_null() && is_running(pod) && index_of(pod) >= ranks ? 1 : 0;
     succeeded += text(pod, {"status", "phase"}) == "Succeeded" ? 1 : 0;
     has_unbound = has_unbound || (!node_of(pod).empty() && text(pod, {"spec", "nodeName"}).empty());
   }
   const std::string& claim =
       text(owner, {"spec", "template", "spec", "volumes", "persistentVolumeClaim", "claimName"});
   note(past.waited, runs < wanted_pods(owner) && claim != "missing");
-  note(past.lacked_pods, is_service(owner) ? runs == 0 : runs < least_pods(owner) || has_unbound);
+  note(past.lacked_pods,
+       is_service(owner) ? staying <= 0 : staying < least_pods(owner) || has_unbound);
   if (owner.is_null()) return;
   past.least = std::min(past.least, least_pods(owner) - succeeded);
   past.priority =

@@ -60,9 +60,9 @@ std::int64_t least_pods(const Json& owner) {
   const std::int64_t minimum = number(
                          owner, {"metadata", "annotations", "kai.scheduler/batch-min-member"}),
                      wanted = wanted_pods(owner);
-  return minimum == 0
-             ? wanted
-             : std::min(wanted, std::max<std::int64_t>(1, minimum - size_of(owner) + wanted));
+  if (minimum == 0) return wanted;
+  const std::int64_t size = std::min(size_of(owner), number(owner, {"spec", "completions"}));
+  return std::min(wanted, std::max<std::int64_t>(1, minimum - size + wanted));
 }
 
 bool has_ended(const Json& pod) {
