@@ -421,13 +421,17 @@ void Cycle::follow_base(GangId id, CycleRecord& record) {
   }
 }
 
+bool Cycle::can_offer_growth(GangId id) const {
+  const Gang& gang = *gangs_.find(id);
+  return gang.grows && gang.queue != Gang::kNoQueue && may_grow(*gang.workload, order_) &&
+         !is_vetoed(id) && !promises_.state().shedding.contains(id) &&
+         !has_slots_of_unknown_flavor(*gang.admission, *definitions_);
+}
+
 /// The queue whose quota the gang holds offers it again.
 void Cycle::offer_growth(GangId id) {
   const Gang& gang = *gangs_.find(id);
-  if (!gang.grows || gang.queue == Gang::kNoQueue || !may_grow(*gang.workload, order_)) return;
-  if (is_vetoed(id) || promises_.state().shedding.contains(id)) return;
-  if (has_slots_of_unknown_flavor(*gang.admission, *definitions_)) return;
-  tracks_.submit(gang.queue, waiting_of(id, gang));
+  if (can_offer_growth(id)) tracks_.submit(gang.queue, waiting_of(id, gang));
 }
 
 /// Notes what the status of an adopted gang asks for.
@@ -500,13 +504,8 @@ void Cycle::on_queue_lost(std::uint32_t queue) {
   for (const GangId id : gangs_.ids()) {
     const Gang& gang = *gangs_.find(id);
     if (gang.queue != queue) continue;
-    if (gang.live()) {
-      const bool offered = gang.grows && may_grow(*gang.workload, order_) &&
-                           !promises_.state().shedding.contains(id);
-      if (offered) waiting.push_back(waiting_of(id, gang));
-      continue;
-    }
-    if (!promises_.has(id)) waiting.push_back(waiting_of(id, gang));
+    if (gang.live() ? can_offer_growth(id) : !promises_.has(id))
+      waiting.push_back(waiting_of(id, gang));
   }
   tracks_.restore(queue, std::move(waiting));
   if (phase_ == Phase::kWindows && asked_.count(queue) > 0 && windows_.count(queue) == 0) {

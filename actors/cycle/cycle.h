@@ -116,6 +116,7 @@ class Cycle {
   void leave(const LifeStep& step);
   void enter(GangId id, CycleRecord& record);
   void follow_base(GangId id, CycleRecord& record);
+  bool can_offer_growth(GangId id) const;
   void offer_growth(GangId id);
   void ask_repair(GangId id);
   void take_promise(GangId id, const Workload& workload);
