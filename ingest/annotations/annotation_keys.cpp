@@ -68,6 +68,10 @@ constexpr std::string_view kJobAnnotations[] = {annotation::kAdmissionGatedBy,
                                                 annotation::kCompletionsEqual, annotation::kElastic,
                                                 annotation::kMinParallelism};
 
+/// The connector adds these to each pod, so a search for similar keys would be costly.
+constexpr std::string_view kConnectorKeys[] = {annotation::kScheduled, annotation::kRefused,
+                                               annotation::kClusterQueue, annotation::kFlavors};
+
 /// Keys that Kueue reads from pods that no job owns.
 constexpr std::string_view kPodGroupLabel = "kueue.x-k8s.io/pod-group-name";
 constexpr std::string_view kPodGroupCount = "kueue.x-k8s.io/pod-group-total-count";
@@ -111,7 +115,7 @@ void warn_misspelt(FieldReader& context, const ObjectHeader& header, reader::Val
     }
     const bool ours =
         key.starts_with("tessera.dev/") || key.starts_with(kPrefix) || key.starts_with(kKaiPrefix);
-    if (!ours || is_in(key, known)) continue;
+    if (!ours || is_in(key, known) || is_in(key, kConnectorKeys)) continue;
     if (is_in(key, other)) {
       context.warning(header, v, member(path, key),
                       labels ? "has no effect as a label: it is an annotation"
