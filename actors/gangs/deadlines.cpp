@@ -33,7 +33,7 @@ NextStep next_step(const GangCondition& gang, const WaitLimits& limits, std::int
       {Wait::kStop, gang.stop_is_blocked && !gang.stop_is_requested,
        gang.can_suspend ? 2 * timeout : timeout, GangStep::kCancel},
       {Wait::kStop, true, gang.can_suspend ? timeout : 0, GangStep::kUseEvictionApi},
-      {Wait::kSlots, !gang.runs && gang.tried_moving, 0, GangStep::kPlaceAnew},
+      {Wait::kSlots, !gang.runs && !gang.may_run && gang.tried_moving, 0, GangStep::kPlaceAnew},
       {Wait::kSlots,
        may_evict && (gang.lost_for_good || (gang.lost_node && limits.evicts_on_failure)), kMoment,
        GangStep::kEvict},

@@ -28,6 +28,7 @@ struct GangProgress {
 
 struct GangCondition {
   bool runs = false;            // A pod is released, and does not terminate.
+  bool may_run = false;         // The node of a pod was deleted, but may register again.
   bool lacks_pods = false;      // Too few pods exist for it to start.
   bool has_idle_slots = false;  // It runs, and can do without the slots whose pods do not appear.
   bool lacks_slots = false;  // It is below its minimum, because slots are missing, open or held up.

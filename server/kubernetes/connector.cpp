@@ -32,7 +32,9 @@ class Connector::State : public Mirror::Listener {
   void on_budget(const std::string& namespace_name) override {
     gangs_.wake_namespace(namespace_name);
   }
-  void on_record(const Name& name) override {
+  void on_record(const Name& name, bool admits) override {
+    // The old leader may have used quota that ended pods freed after this one listed them.
+    if (admits && (phase_ == Phase::kListing || phase_ == Phase::kListed)) phase_ = Phase::kWon;
     stand_ins_.follow(name, term_);
     gangs_.wake_record(name);
   }
@@ -77,7 +79,7 @@ class Connector::State : public Mirror::Listener {
                    each.second.reason.starts_with("Queue");
           });
     server::Visibility out = sources_.visibility();
-    out.expects_queues = had_queues_;
+    out.expects_queues = had_queues_ || (definitions_->has_flavors && !out.unreadable.empty());
     return out;
   }
 
@@ -96,15 +98,17 @@ class Connector::State : public Mirror::Listener {
     }
     const auto before = std::exchange(unavailable_, sources_.unavailable());
     std::set<std::string> names;
+    Volumes::Unreadable unreadable;
     for (const auto& [kind, failure] : unavailable_) {
       names.insert(kind);
+      unreadable[kind] = sources_.is_denied(kind);
       if (!before.contains(kind))
         write_log(LogLevel::kWarning, kind + " are unavailable: " + failure);
     }
     for (const auto& [kind, failure] : before) {
       if (!names.contains(kind)) write_log(LogLevel::kInfo, kind + " are no longer unavailable");
     }
-    mirror_.set_unreadable(names);
+    mirror_.set_unreadable(unreadable);
     ports_.metrics.set_sources(sources_.ages(), std::move(names));
     // A kind that has just been discovered counts as unreadable until its objects are known.
     if (phase_ == Phase::kLeading && sources_.loaded() && visibility() != visibility_)

@@ -209,6 +209,7 @@ void Supervisor::count_pods(const core::WorkloadState& gang) {
                lost_node = pod.bound && mirror_.nodes().find(pod.node) == nullptr;
     pods.terminating = pods.terminating || pod.terminating;
     pods.needs_room = pods.needs_room || lost_node || review.steps[i] == core::PodStep::kAwaitRoom;
+    pods.on_deleted_node = pods.on_deleted_node || (lost_node && !pod.terminating);
     if (pod.terminating || lost_node) continue;
     run_.began = run_.began || pod.released();
     pods.waiting += pod.released() ? 0 : 1;
@@ -315,6 +316,7 @@ core::GangCondition Supervisor::condition_of(const core::WorkloadState& gang, bo
   const Job* job = suspendable_job(mirror_, workload);
   core::GangCondition out;
   out.runs = census_.running > 0;
+  out.may_run = census_.on_deleted_node;
   out.lacks_slots =
       !core::meets_minimum(workload.gang, slots_.facts(), review.sound) &&
       (!run_.began ||
@@ -456,12 +458,15 @@ Directive Supervisor::shedding(const core::WorkloadState& gang) {
 Directive Supervisor::evicting(const core::WorkloadState& gang) {
   const Job* job = suspendable_job(mirror_, *gang.workload);
   const EvictionReason reason = gang.eviction.value_or(EvictionReason::kWithdrawn);
-  const bool is_late = reason == EvictionReason::kPodsReadyTimeout ||
-                       reason == EvictionReason::kBindTimeout ||
-                       reason == EvictionReason::kNodeFailures;
+  const Job* owner = mirror_.job(*gang.workload);
+  const bool gives_up = reason == EvictionReason::kPodsReadyTimeout ||
+                        reason == EvictionReason::kBindTimeout ||
+                        reason == EvictionReason::kNodeFailures ||
+                        (reason == EvictionReason::kWithdrawn && job == nullptr &&
+                         (owner == nullptr || !owner->suspended));
   core::GangCondition condition{.can_suspend = job != nullptr};
   condition.stop_is_requested =
-      gang.deactivated || (!is_late && reason != EvictionReason::kPreempted);
+      gang.deactivated || (!gives_up && reason != EvictionReason::kPreempted);
   if (!gang.deactivated && !writer_.outcome().sent_suspend && (job == nullptr || !job->suspended))
     condition.stop_is_needed = reason == EvictionReason::kPreempted
                                    ? is_awaited(gang)
@@ -469,7 +474,7 @@ Directive Supervisor::evicting(const core::WorkloadState& gang) {
   std::vector<const Pod*> pods;
   for (const auto& [name, pod] : mirror_.members(gang.workload->uid)) {
     if (pod->released() && !pod->overdue) pods.push_back(pod);
-    if (!is_late || gang.deactivated || !pod->runs() || pod->bound || !pod->controller.empty())
+    if (!gives_up || gang.deactivated || !pod->runs() || pod->bound || !pod->controller.empty())
       continue;
     condition.stop_is_needed = false;  // Nothing would create this pod again.
     spared_until_ = calls_.now() + shared_.settings.bind_timeout;

@@ -21,6 +21,7 @@ struct Directive {
 struct Census {
   std::int64_t slots = 0, seated = 0, waiting = 0, running = 0, bound = 0, ready = 0;
   bool terminating = false, needs_room = false, lacks_pods = false;
+  bool on_deleted_node = false;          // A pod that does not terminate is bound there.
   bool has_idle_slots = false;           // It is a Job with fewer pods than slots.
   std::vector<const Pod*> unbound = {};  // A controller would create these again.
 };

@@ -91,6 +91,7 @@ GangRecord record_of(Value object) {
     for (Value own = each["flavors"].first(); own; own = own.next())
       text.append(",").append(own.key()).append("=").append(own.text());
     if (!text.empty()) out.flavors.insert(text.substr(1));
+    if (each["resourceUsage"]) live::append_json(each["resourceUsage"], out.usage);
   }
   return out;
 }

@@ -24,6 +24,7 @@ struct GangRecord {
   bool active = true, has_admission = false;
   std::string phase, reason, message, cluster_queue;
   std::set<std::string> flavors;  // These are the flavors_text() of its assignments.
+  std::string usage;              // This joins the resourceUsage of its assignments.
   std::string ready;
   std::optional<core::AdmittedTerms> terms;
   core::GangProgress progress;

@@ -88,9 +88,12 @@ void Mirror::put(const Resource& resource, const Name& name, Value object) {
 void Mirror::put_unstored(const Resource& resource, const Name& name, Value object) {
   if (resource.kind == "CustomResourceDefinition") return listener_.on_kinds();
   if (resource == gang_resource()) {
-    if (object) (records_[name.key()] = record_of(object)).seen = tick_;
+    GangRecord& record = records_[name.key()];
+    const GangRecord old = std::exchange(record, record_of(object));
+    record.seen = tick_;
+    const bool admits = record.has_admission && record.usage != old.usage;
     if (!object) records_.erase(name.key());
-    return listener_.on_record(name);
+    return listener_.on_record(name, admits);
   }
   if (resource.kind != "PodDisruptionBudget")
     return read_again(volumes_.put(resource, name, object));
@@ -289,7 +292,7 @@ void Mirror::read_again(const std::set<std::string>& readers) {
   }
 }
 
-void Mirror::set_unreadable(const std::set<std::string>& resources) {
+void Mirror::set_unreadable(const Volumes::Unreadable& resources) {
   if (resources.contains("resourceflavors.kueue.x-k8s.io")) queues_.expect_flavors();
   if (volumes_.set_unreadable(resources)) read_again(volumes_.forget());
 }

@@ -37,7 +37,8 @@ class Mirror : public ObjectSink {
     /// The pod of a gang has come, gone or changed.
     virtual void on_pod(const Pod& pod) = 0;
     virtual void on_budget(const std::string& namespace_name) = 0;
-    virtual void on_record(const Name& name) = 0;
+    /// With `admits`, the Gang holds other quota than before.
+    virtual void on_record(const Name& name, bool admits) = 0;
     virtual void on_node(topology::Symbol host) = 0;
     virtual void on_room() = 0;
     /// A CustomResourceDefinition or a ResourceInterface has changed.
@@ -75,7 +76,7 @@ class Mirror : public ObjectSink {
   }
   /// Returns true if a queue or a flavor has come or gone.
   bool configure(const server::Basis& basis);
-  void set_unreadable(const std::set<std::string>& resources);
+  void set_unreadable(const Volumes::Unreadable& resources);
   /// While a stand-in holds the quota of a Gang, its pods use none by themselves.
   void set_stand_in(const Name& record, bool exists);
   /// Notices the pods whose grace period has ended.

@@ -128,7 +128,9 @@ void Reflector::note_failed_list(const Answer& answer) {
   const bool hung = ports_.runtime.now() - asked_at_ >= 20 * kSecond;
   // A refused connection or credential says nothing about this kind.
   if ((answer.code == 0 && !hung) || answer.code == 401) return;
-  if (++failed_lists_ < kMostFailures && !hung && answer.code != 403 && answer.code != 404) return;
+  const bool denied = answer.code == 403 || answer.code == 404;
+  if (++failed_lists_ < kMostFailures && !hung && !denied) return;
+  denied_ = denied || is_denied();
   failure_ = answer.message.empty() ? "the list is malformed" : answer.message;
   set_state(State::kUnavailable);
 }

@@ -48,6 +48,8 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
   /// Returns true from the time that it becomes unavailable until it gets a page again.
   bool is_failing() const { return !failure_.empty(); }
   const std::string& failure() const { return failure_; }
+  /// Returns true if it fails because the kind is forbidden or not served, which can last.
+  bool is_denied() const { return is_failing() && denied_; }
   /// Returns the time since the server last sent a page or an event, or ended a watch normally.
   std::int64_t age() const { return ports_.runtime.now() - heard_at_; }
   /// Lists from the first page, and then watches.
@@ -97,6 +99,7 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
   Backoff backoff_;
   int failed_lists_ = 0;  // in a row
   std::string failure_;
+  bool denied_ = false;
   std::int64_t asked_at_ = 0, heard_at_ = ports_.runtime.now();
   std::string unread_;  // the beginning of a line of the watch
   reader::Document document_;

@@ -153,6 +153,11 @@ std::map<std::string, std::string> Sources::unavailable() const {
   return all;
 }
 
+bool Sources::is_denied(const std::string& kind) const {
+  const auto found = reflectors_.find(kind);
+  return found != reflectors_.end() && found->second->is_denied();
+}
+
 server::Visibility Sources::visibility() const {
   server::Visibility out;
   const std::map<std::string, std::string> missing = unavailable();

@@ -47,6 +47,8 @@ class Sources {
   std::string trouble() const;
   /// Returns the kinds that cannot be listed or discovered, each with the failure.
   std::map<std::string, std::string> unavailable() const;
+  /// Takes a key of unavailable(), and returns true if that kind is forbidden or not served.
+  bool is_denied(const std::string& kind) const;
   server::Visibility visibility() const;
   /// Returns Reflector::age() of each kind.
   std::map<std::string, std::int64_t> ages() const;

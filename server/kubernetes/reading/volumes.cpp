@@ -56,8 +56,11 @@ std::set<std::string> Volumes::put(const Resource& resource, const Name& name,
 }
 
 Volumes::Access Volumes::access(const Name& claim, const std::string& reader) {
-  const auto unless_unreadable = [&](const char* resource, const char* fault) {
-    return unreadable_.contains(resource) ? "" : fault;
+  const auto unless_unreadable = [&](const std::string& resource,
+                                     const char* fault) -> std::string {
+    const auto denied = unreadable_.find(resource);
+    if (denied == unreadable_.end()) return fault;
+    return denied->second ? "" : "is not known while " + resource + " cannot be listed";
   };
   const auto found = claims_.find(claim.key());
   const Claim own = found == claims_.end() ? Claim() : found->second;

@@ -3,6 +3,7 @@
 // they restrict the nodes of a pod. Mirror owns it.
 #pragma once
 
+#include <map>
 #include <set>
 #include <unordered_map>
 
@@ -19,12 +20,16 @@ class Volumes {
     bool bound = false;
   };
 
+  /// The kinds that cannot be listed, each with whether Tessera lacks the permission. Such a kind
+  /// is left to kube-scheduler. For any other, a pod waits until the list works again.
+  using Unreadable = std::map<std::string, bool>;
+
   static const std::vector<Resource>& resources();
 
   /// An absent value erases the object. Returns the readers whose answers may have changed.
   std::set<std::string> put(const Resource& resource, const Name& name, reader::Value object);
-  /// What cannot be read is left to kube-scheduler. Returns true if the set has changed.
-  bool set_unreadable(const std::set<std::string>& resources) {
+  /// Returns true if that has changed.
+  bool set_unreadable(const Unreadable& resources) {
     return std::exchange(unreadable_, resources) != resources;
   }
   /// `reader` names the object that asks.
@@ -42,7 +47,7 @@ class Volumes {
   // These hold the terms. Only the classes with WaitForFirstConsumer are kept.
   std::unordered_map<std::string, std::string> volumes_, classes_;
   std::unordered_map<std::string, std::set<std::string>> readers_;  // They are by Name::key().
-  std::set<std::string> unreadable_;
+  Unreadable unreadable_;
 };
 
 }  // namespace tessera::kubernetes

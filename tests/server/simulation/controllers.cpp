@@ -14,7 +14,8 @@ void Controllers::follow(const std::string& resource, const Json& before, const 
   const std::string& name = name_of(object);
 
   if (resource == "nodes") {
-    for (const std::string& pod : pods_on(name)) queue(pod, loop_.between(0, 10 * kSecond));
+    for (const std::string& pod : pods_on(name))
+      queue(pod, (after.is_null() ? orphan_delay_ : 0) + loop_.between(0, 10 * kSecond));
   }
   if (resource != "pods") return;
 

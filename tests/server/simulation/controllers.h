@@ -25,6 +25,8 @@ class Controllers {
   void set_unbindable(const std::string& node, bool unbindable);
   /// A pod on such a node never becomes ready.
   void lose_image(const std::string& node) { without_image_.insert(node); }
+  /// The pods of a deleted node stay at least this long.
+  void set_orphan_delay(std::int64_t delay) { orphan_delay_ = delay; }
 
  private:
   void follow(const std::string& resource, const Json& before, const Json& after);
@@ -37,6 +39,7 @@ class Controllers {
   EventLoop& loop_;
   FakeApiServer& server_;
   std::set<std::string> dead_nodes_, unbindable_, without_image_, queued_;
+  std::int64_t orphan_delay_ = 0;
 };
 
 }  // namespace tessera::simulation

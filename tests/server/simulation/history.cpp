@@ -195,14 +195,16 @@ class History : public Cluster {
 
   /// Refuses the lists and watches of one kind for a while, or the writes of Gangs.
   void deny_a_kind() {
-    const auto kind = loop.one_of<std::string>({"jobs", "pods", "kueue", "gangs"});
+    const auto kind = loop.one_of<std::string>({"jobs", "pods", "kueue", "gangs", "topologies",
+                                                "queues", "resourceflavors", "persistent"});
     network.note("the API server suffers a denial of " + kind);
     network.intercept = [kind](const Request& request) -> std::optional<Answer> {
       const bool reads = request.verb == "list" || request.verb == "watch";
       if (request.resource.find(kind) == std::string::npos ||
           (kind == "gangs" ? request.body.empty() : !reads))
         return std::nullopt;
-      return Answer{403, "", "forbidden"};
+      // Without the permission to read volumes, Tessera leaves them to kube-scheduler.
+      return kind == "persistent" ? Answer{500, "", "unavailable"} : Answer{403, "", "forbidden"};
     };
     sometime([this] { network.intercept = nullptr; });
   }

@@ -276,5 +276,22 @@ TEST_F(ApiFaults, TheBookingOfAnUnavailableJobEndsWithALateWriteOfTheOldLeader) 
   EXPECT_THAT(running("next"), SizeIs(4));
 }
 
+TEST_F(ApiFaults, APodWaitsWhileItsClaimOrVolumeCannotBeListed) {
+  add_volume("data", "kubernetes.io/hostname", "r-2");
+  for (const std::string kind : {"persistentvolumeclaims", "persistentvolumes"}) {
+    refuse({"/" + kind + "?"}, 500);
+    add_job({.name = "train", .claim = "data"});
+    Replica& replica = serve();
+    run(30);
+    EXPECT_THAT(says("train"), HasSubstr("data is not known while " + kind + " cannot be listed"));
+    allow_all();
+    run(20);
+    EXPECT_THAT(nodes("train"), ElementsAre("r-2"));
+    replica.terminate();
+    server.erase("jobs", "train");
+    run(30);
+  }
+}
+
 }  // namespace
 }  // namespace tessera::simulation

@@ -263,5 +263,20 @@ TEST_F(Deadlines, AGangBehindOneOfItsShapeGetsANewReasonAfterItsBackoff) {
   EXPECT_THAT(says("late"), StartsWith("Waiting Quota"));
 }
 
+TEST_F(Deadlines, AServiceKeepsItsOnlyPodWhileItsNodeRegistersAgain) {
+  add_stateful_set({"db", 1});
+  add_job({"rest", 3});
+  serve();
+  const Json old = server.get("nodes", node("db-0"));
+  const Json uid = server.get("pods", "db-0")["metadata"]["uid"];
+  controllers.set_orphan_delay(40 * kSecond);
+  server.erase("nodes", name_of(old));
+  run(10);
+  server.put("nodes", old);
+  run(60);
+  EXPECT_EQ(field(server.get("pods", "db-0"), {"metadata", "uid"}), uid);
+  EXPECT_EQ(says("db"), "Admitted : ");
+}
+
 }  // namespace
 }  // namespace tessera::simulation

@@ -127,5 +127,24 @@ TEST_F(Leadership, EqualJobsThatWaitedForTheFirstLeaderAllGetAReason) {
   for (const char* name : {"one", "two"}) EXPECT_EQ(gang_status(name)["reason"], "Quota") << name;
 }
 
+TEST_F(Leadership, ANewLeaderListsPodsAgainIfTheOldOneAdmitsMeanwhile) {
+  add_job({"train", 1});
+  Replica &leader = serve(), &standby = serve();
+  Json late = server.all("gangs").begin()->second;
+  late["status"]["admission"]["podSetAssignments"][0]["resourceUsage"][kGpu] = "8";
+  int lists_of_pods = 0;
+  network.intercept = [&](const Request& request) -> std::optional<Answer> {
+    if (request.verb == "list" && request.resource == "pods" && ++lists_of_pods == 1)
+      loop.after(100 * kMillisecond, [&] { server.put("gangs", late); });
+    if (request.verb != "list" || !request.resource.starts_with("jobsets")) return std::nullopt;
+    return Answer{429};
+  };
+  leader.terminate();
+  run(10);
+  EXPECT_TRUE(standby.leads());
+  EXPECT_EQ(lists_of_pods, 2);
+  EXPECT_EQ(gang_status("train")["term"], 2);
+}
+
 }  // namespace
 }  // namespace tessera::simulation

@@ -244,19 +244,34 @@ TEST_F(Slots, KeepTheirFlavorWhileANewLeaderCannotListFlavors) {
   EXPECT_THAT(says("second"), StartsWith("Waiting Quota"));
 }
 
-TEST_F(Slots, AreNotAddedWhileTheirQuotaCannotBeListed) {
+/// A new leader cannot list the kinds whose path contains the parameter.
+struct UnlistedQuota : ClusterFixture, testing::WithParamInterface<const char*> {
+  void fail_over_after(const std::function<void()>& change) {
+    serve().terminate();
+    refuse({"kueue.x-k8s.io/v1beta2/", GetParam()}, 403);
+    change();
+    serve();
+    run(60);
+    allow_all();
+    run(120);
+  }
+};
+INSTANTIATE_TEST_SUITE_P(Slots, UnlistedQuota,
+                         testing::Values("kueue", "queues", "clusterqueues", "localqueues",
+                                         "resourceflavors", "topologies"));
+
+TEST_P(UnlistedQuota, IsNotExceededByGrowth) {
   add_queue("a", 12);
   add_job({.name = "train", .pods = 2, .minimum = 1});
-  serve();
-  refuse({"kueue.x-k8s.io/v1beta2/"}, 403);
-  replicas.back().terminate();
-  workloads.resize("train", 4);
-  serve();
-  run(60);
-  EXPECT_THAT(running("train"), SizeIs(2));
-  allow_all();
-  run(120);
+  fail_over_after([this] { workloads.resize("train", 4); });
   EXPECT_THAT(running("train"), SizeIs(3));
+}
+
+TEST_P(UnlistedQuota, IsNotExceededByARoll) {
+  add_queue("a", 6);
+  add_stateful_set({"db", 3, Way::kBind, "a", 1});
+  fail_over_after([this] { workloads.roll("db", 4); });
+  EXPECT_THAT(running("db"), ElementsAre("db-0", "db-2"));
 }
 
 }  // namespace
