@@ -13,6 +13,7 @@
 #include "ingest/groups/pod_groups.h"
 #include "ingest/link/exclusive_pods.h"
 #include "ingest/link/expected_members.h"
+#include "ingest/link/managed_gangs.h"
 #include "ingest/link/names.h"
 #include "ingest/link/shown_gangs.h"
 #include "ingest/link/unplaced_pods.h"
@@ -44,6 +45,18 @@ void take_refusal(const ObjectHeader& header, core::Workload& workload) {
     workload.invalid.push_back({ErrorCode::kConflict, std::string(why)});
 }
 
+/// In a cluster, only the pods show when another controller removes the gate of their template.
+void hold_for_template_gates(const GangDraft& gang, core::Workload& workload) {
+  const auto is_live = [](const GangMember& each) {
+    return !each.pod->ended && !each.pod->header.deleted;
+  };
+  for (const std::string& phrase : workload.not_honoured) {
+    if (workload.held_by.empty() && phrase.starts_with("scheduling gate ") &&
+        std::none_of(gang.members.begin(), gang.members.end(), is_live))
+      workload.held_by = phrase + std::string(kOfPodTemplate);
+  }
+}
+
 void take_marks(const GangDraft& gang, Linked& linked) {
   const std::string_view scheduled = gang.header->annotation(annotation::kScheduled);
   linked.marks.active = linked.marks.active || gang.progress.active;
@@ -51,6 +64,7 @@ void take_marks(const GangDraft& gang, Linked& linked) {
   linked.marks.managed = linked.marks.managed || scheduled == "true";
   linked.left_alone = scheduled == "false";
   take_refusal(*gang.header, linked.workload);
+  if (scheduled == "true") hold_for_template_gates(gang, linked.workload);
 }
 
 /// The pod set of a member, and its rank there.

@@ -143,10 +143,9 @@ void GangActor::wait() {
   carry_out(supervisor_.waiting(*gang_, record_.current()));
   if (ordering_ || !calls_->is_past(changed_at_ + kSettleTime)) return;
   announced_ = false;
-  // Admission plugins add tolerations only to pods. The gate keeps those from starting.
+  // The gate keeps these pods from starting.
   const Job* job = suspendable_job(shared_.mirror, *gang_->workload);
-  if (job != nullptr && job->managed && job->suspended && job->resource.kind != "AppWrapper" &&
-      may_lack_tolerations(shared_.mirror, *gang_))
+  if (job != nullptr && job->managed && job->suspended && needs_its_pods(shared_.mirror, *gang_))
     writer_.resume(*job, *gang_->workload);
   std::optional<GangStatus> status = waiting_status();
   if (!status) return;
@@ -234,19 +233,19 @@ void GangActor::refresh_status(std::int64_t ready) {
 void GangActor::describe_trouble() {
   constexpr std::int64_t kPatience = 10 * kSecond;
   Trouble trouble = trouble_of(*gang_, supervisor_.slots(), shared_.mirror.nodes(), true);
+  const Census& pods = supervisor_.census();
   if (trouble.reason.empty() && start_.recorded &&
-      (supervisor_.census().lacks_pods || supervisor_.census().has_idle_slots))
+      (pods.lacks_pods || pods.has_idle_slots || pods.misses_pods))
     trouble = {"MinMembers", std::string("its nodes are booked, but ") + kHeldByMissingPods};
   // A large gang that is starting always has some pod that is not bound yet.
-  const std::int64_t advance = supervisor_.census().bound;
+  const std::int64_t advance = pods.bound;
   if (trouble.reason.empty() ||
       (std::exchange(start_.bound, advance) < advance && trouble.reason != "Partial"))
     start_.delayed_since = 0;
   if (!trouble.reason.empty() && start_.delayed_since == 0) start_.delayed_since = calls_->now();
   if (!trouble.reason.empty() && !calls_->is_past(start_.delayed_since + kPatience))
     trouble = trouble_of(*gang_, supervisor_.slots(), shared_.mirror.nodes(), false);
-  if (!writer_.denial().empty() && supervisor_.census().waiting > 0)
-    trouble = {"Invalid", writer_.denial()};
+  if (!writer_.denial().empty() && pods.waiting > 0) trouble = {"Invalid", writer_.denial()};
   GangStatus& status = start_.status;
   std::tie(status.phase, status.reason, status.message) =
       std::tuple("Admitted", trouble.reason, trouble.message);

@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "ingest/link/managed_gangs.h"
 #include "topology/nodes/integer.h"
 
 namespace tessera::kubernetes {
@@ -110,7 +111,11 @@ const Job* suspendable_job(const Mirror& mirror, const core::Workload& workload)
   return job != nullptr && job->suspendable && workload.origin.replica.empty() ? job : nullptr;
 }
 
-bool may_lack_tolerations(const Mirror& mirror, const core::WorkloadState& gang) {
+bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang) {
+  if (gang.reason == core::Reason::kGated)
+    return gang.workload->held_by.ends_with(ingest::kOfPodTemplate);
+  // The pods of an AppWrapper may come without the gate.
+  if (gang.workload->origin.kind == "AppWrapper") return false;
   if (gang.reason != core::Reason::kTopologyFit) return gang.reason == core::Reason::kTaint;
   for (const solver::PodSet& pods : gang.workload->gang.pod_sets) {
     for (const topology::Amount& each : pods.request) {

@@ -24,9 +24,9 @@ class PodPlaces {
 /// Returns the job if suspending it stops this gang and no other, or else null.
 const Job* suspendable_job(const Mirror& mirror, const core::Workload& workload);
 
-/// Returns true if a waiting gang may fit with the tolerations that admission plugins add, such as
-/// one for each extended resource.
-bool may_lack_tolerations(const Mirror& mirror, const core::WorkloadState& gang);
+/// Returns true if only its pods can show that a waiting gang may start. They may lose another
+/// controller's gate, or get tolerations from admission plugins.
+bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang);
 
 /// `admitted` is true if the gang has an admission or is about to take one over.
 core::GangFacts facts_of(const Mirror& mirror, const core::WorkloadState& gang, bool admitted);

@@ -225,6 +225,9 @@ void Supervisor::count_pods(const core::WorkloadState& gang) {
        (needs_all && !core::meets_minimum(gang.workload->gang, slots_.facts(), review.seated)));
   pods.has_idle_slots =
       makes_all_pods_at_once(*gang.workload) && pods.seated < pods.slots && !pods.terminating;
+  for (std::size_t p = 0; pods.ready == pods.seated && p < review.seated.size(); ++p) {
+    if (review.seated[p] > 0 && review.seated[p] < review.sound[p]) pods.misses_pods = true;
+  }
   core::GangProgress& progress = run_.progress;
   if (progress.size == 0 || !run_.began || pods.bound == pods.slots)
     progress.size = std::max(progress.size, pods.slots);

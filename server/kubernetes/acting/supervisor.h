@@ -23,6 +23,7 @@ struct Census {
   bool terminating = false, needs_room = false, lacks_pods = false;
   bool on_deleted_node = false;          // A pod that does not terminate is bound there.
   bool has_idle_slots = false;           // It is a Job with fewer pods than slots.
+  bool misses_pods = false;              // A pod set has only some pods, and all are ready.
   std::vector<const Pod*> unbound = {};  // A controller would create these again.
 };
 

@@ -65,13 +65,20 @@ class ConstraintReader {
     }
   }
 
-  /// With `may_come`, the job's controller creates claims once it runs.
-  void read_volumes(bool binds, bool may_come) {
+  /// With `may_come`, the job's controller creates claims once it runs. `pods` are made from a
+  /// template at once.
+  void read_volumes(bool binds, bool may_come, std::int64_t pods = 1) {
     for (const std::string& claim : volume_claims(pod_, is_pod())) {
       const Volumes::Access access = around_.volumes.access({namespace_, claim}, reader_);
       if (binds && !access.bound) refuse_binding("the unbound volume claim " + claim);
       if (!access.fault.empty() && !may_come)
         refuse("spec.volumes: the volume claim " + claim + " " + access.fault);
+      if (access.single && pods > 1)
+        refuse("spec.volumes: the volume claim " + claim +
+               " is ReadWriteOncePod, but several pods mount it");
+      if (!access.user.empty() && access.user != pod_["metadata"]["name"].text())
+        refuse("spec.volumes: the volume claim " + claim + " is ReadWriteOncePod, and pod " +
+               access.user + " uses it");
       if (access.terms.empty()) continue;
       // The pods of a StatefulSet have different volumes. Those that share a domain also share a
       // zone.
@@ -188,12 +195,21 @@ class ConstraintReader {
   Json shared_, own_, apart_;
 };
 
-void find_templates(Value at, const std::string& path,
-                    std::vector<std::pair<std::string, Value>>& found) {
+struct Template {
+  std::string path;  // It leads to the pod's spec.
+  Value pod;
+  std::int64_t pods = 1;
+};
+
+/// `pods` is the count that the parent of `at` gives.
+void find_templates(Value at, const std::string& path, std::int64_t pods,
+                    std::vector<Template>& found) {
   if (at["spec"]["containers"]) {
-    found.emplace_back(path + "/spec", at);
+    found.push_back({path + "/spec", at, pods});
     return;
   }
+  pods = (at["parallelism"] ? at["parallelism"] : at["replicas"]).integer().value_or(1);
+  pods = std::min(pods, at["completions"].integer().value_or(pods));
   std::size_t position = 0;
   for (Value each = at.first(); each; each = each.next(), ++position) {
     if (each.size() > 0)
@@ -201,7 +217,7 @@ void find_templates(Value at, const std::string& path,
           each,
           path + "/" +
               (at.is(reader::Type::kMap) ? std::string(each.key()) : std::to_string(position)),
-          found);
+          pods, found);
   }
 }
 
@@ -226,20 +242,21 @@ live::Manifest constrained_pod(const Surroundings& around, Pod& pod, Value objec
 live::Manifest constrained_job(const Surroundings& around, const Job& job,
                                const std::string& reader, Value object, const Trim& trim) {
   const Value spec = object["spec"];
-  std::vector<std::pair<std::string, Value>> templates;
-  find_templates(spec, "/spec", templates);
+  std::vector<Template> templates;
+  find_templates(spec, "/spec", 1, templates);
   std::vector<ConstraintReader> all;
   std::string refusal;
-  for (const auto& [path, pod] : templates) {
+  for (const auto& [path, pod, pods] : templates) {
     ConstraintReader& constraints = all.emplace_back(around, job.name, reader, pod);
     constraints.read_spread();
     constraints.read_volumes(
-        false, spec["volumeClaimTemplates"] || spec["volumeClaimPolicies"] || spec["components"]);
+        false, spec["volumeClaimTemplates"] || spec["volumeClaimPolicies"] || spec["components"],
+        pods);
     if (job.suspended) constraints.read_neighbors();
     if (refusal.empty()) refusal = constraints.refusal();
   }
   live::Manifest copy = trim(refusal);
-  for (std::size_t i = 0; i < all.size(); ++i) all[i].write(templates[i].first, copy);
+  for (std::size_t i = 0; i < all.size(); ++i) all[i].write(templates[i].path, copy);
   return copy;
 }
 

@@ -29,12 +29,17 @@ bool is_made_by_its_owner(const Resource& resource, Value object) {
   for (Value owner = object["metadata"]["ownerReferences"].first(); owner; owner = owner.next()) {
     const std::string_view kind = owner["kind"].text();
     const bool makes_only_pods = kind == "Job" || kind == "StatefulSet" || kind == "ReplicaSet";
-    if (resource == pod_resource()
-            ? !makes_only_pods || owner["controller"].text() == "true" ||
-                  !labels[ingest::kQueueLabel]
-            : !makes_only_pods && (kind != "Pod" || resource.kind == "StatefulSet") &&
-                  (owner["controller"].text() == "true" || !labels[ingest::kQueueLabel]))
+    const bool has_own_queue = bool(labels[ingest::kQueueLabel]);
+    const bool is_controlled = owner["controller"].text() == "true" || !has_own_queue;
+    if (kind == "Pod") {
+      // A leader of a LeaderWorkerSet owns its workers, and a Spark driver its executors.
+      if (resource == pod_resource() ? !has_own_queue || labels["spark-role"]
+                                     : resource.kind == "StatefulSet" && is_controlled)
+        return true;
+    } else if (resource == pod_resource() ? !makes_only_pods || is_controlled
+                                          : !makes_only_pods && is_controlled) {
       return true;
+    }
   }
   return false;
 }
@@ -122,6 +127,7 @@ void Mirror::erase(const Resource& resource, const Name& name) {
     if (auto gone = pods_.extract(name.key())) {
       remove(gone.mapped());
       count_neighbor(gone.mapped(), -1);
+      note_volumes(gone.mapped(), false);
     }
   } else if (resource.stored->part == live::ApiKind::Part::kNode) {
     put_node(name.name, {});
@@ -192,6 +198,8 @@ void Mirror::put_pod(const Name& name, Value object) {
                      old.labels != kept.labels;
   if (moves) count_neighbor(old, -1);
   if (moves && !ended) count_neighbor(kept, 1);
+  if (old.uid != kept.uid) note_volumes(old, false);
+  note_volumes(kept, !ended && kept.runs());
   feed_pod(kept, object);
   // A pod that is deleted may exit with 0 although its work is not done.
   const bool succeeded = !kept.terminating && object["status"]["phase"].text() == "Succeeded";
@@ -280,6 +288,11 @@ void Mirror::count_neighbor(const Pod& pod, int sign) {
     }
   }
   read_again(change.readers);
+}
+
+void Mirror::note_volumes(const Pod& pod, bool runs) {
+  for (const std::string& claim : pod.volume_claims)
+    read_again(volumes_.use({pod.name.namespace_name, claim}, pod.name.name, runs));
 }
 
 void Mirror::read_again(const std::set<std::string>& readers) {

@@ -120,6 +120,7 @@ class Mirror : public ObjectSink {
   Charge trusted_charge(const Pod& pod) const;
   std::pair<bool, bool> lateness(const Pod& pod) const;
   void count_neighbor(const Pod& pod, int sign);
+  void note_volumes(const Pod& pod, bool runs);
   void note_success(const Name& name, const Pod* pod, std::string_view slot);
   void read_again(const std::set<std::string>& readers);
   std::string awaited_orphan(const Job& job, const std::string& key, reader::Value spec);

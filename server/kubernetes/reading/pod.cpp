@@ -103,6 +103,7 @@ Pod pod_of(const Name& name, Value object, const std::string& scheduler_name) {
     pod.ends_at = ingest::parse_timestamp(metadata["deletionTimestamp"].text()).value_or(0);
   pod.labels = packed_labels(metadata["labels"]);
   pod.repels = required_pod_terms(name.namespace_name, spec["affinity"]["podAntiAffinity"]);
+  pod.volume_claims = volume_claims(object, false);
   pod.gated = has_our_gate(spec["schedulingGates"]);
   pod.binds = spec["schedulerName"].text() == scheduler_name;
   if (!pod.bound && !pod.binds) pod.node = restricted_node(object);

@@ -35,6 +35,7 @@ struct Pod {
   topology::Amounts in_use;   // set only while its status shows more than `request`
   std::string labels;         // These are packed_labels().
   std::vector<PodTerm> repels;
+  std::vector<std::string> volume_claims;
   std::int64_t ends_at = 0;  // The grace period of a terminating pod ends at this wall time.
   std::string node;          // that it is bound or restricted to; empty: it is not released
   bool bound = false, terminating = false, ready = false;

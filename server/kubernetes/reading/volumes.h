@@ -18,6 +18,8 @@ class Volumes {
     std::string fault = {};  // It says why no pod can use the claim now, as in "does not exist".
     std::string terms = {};  // These are nodeSelectorTerms in JSON, or empty for any node.
     bool bound = false;
+    bool single = false;    // Its access mode is ReadWriteOncePod.
+    std::string user = {};  // This pod runs with such a claim.
   };
 
   /// The kinds that cannot be listed, each with whether Tessera lacks the permission. Such a kind
@@ -32,6 +34,8 @@ class Volumes {
   bool set_unreadable(const Unreadable& resources) {
     return std::exchange(unreadable_, resources) != resources;
   }
+  /// Notes whether a pod runs with a claim. Returns readers, as put() does.
+  std::set<std::string> use(const Name& claim, const std::string& pod, bool runs);
   /// `reader` names the object that asks.
   Access access(const Name& claim, const std::string& reader);
   /// Forgets all readers, and returns them.
@@ -40,10 +44,13 @@ class Volumes {
  private:
   struct Claim {
     std::string volume, storage_class;
-    bool bound = false, deleted = false;
+    bool bound = false, deleted = false, single = false;
   };
 
+  std::set<std::string> take_readers(const Name& name);
+
   std::unordered_map<std::string, Claim> claims_;
+  std::unordered_map<std::string, std::set<std::string>> users_;  // These are pods, by claim.
   // These hold the terms. Only the classes with WaitForFirstConsumer are kept.
   std::unordered_map<std::string, std::string> volumes_, classes_;
   std::unordered_map<std::string, std::set<std::string>> readers_;  // They are by Name::key().

@@ -122,7 +122,8 @@ void Workloads::sync_stateful_set(const std::string& name) {
     if (field(pod, {"metadata", "labels", "revision"}) !=
         field(set, {"spec", "template", "metadata", "labels", "revision"}))
       outdated = name_of(pod);
-    if (pod.is_null() && (all_run || text(set, {"spec", "podManagementPolicy"}) == "Parallel"))
+    if (pod.is_null() && !(is_limited(name) && index >= limits_[name]) &&
+        (all_run || text(set, {"spec", "podManagementPolicy"}) == "Parallel"))
       create_pod(set, index);
     all_run = all_run && is_running(pod);
   }

@@ -130,5 +130,63 @@ TEST_F(Constraints, ASuspendedJobGetsTheTolerationThatAdmissionAdds) {
   EXPECT_THAT(running("train"), SizeIs(2)) << says("train");
 }
 
+TEST_F(Constraints, TheZoneLabelOfAVolumeCounts) {
+  constexpr const char* kZone = "topology.kubernetes.io/zone";
+  for (const char* name : {"r-0", "r-1", "r-2", "r-3"})
+    server.patch("nodes", name, {{"metadata", {{"labels", {{kZone, name}}}}}});
+  add_volume("data", "zone", "r");
+  server.patch("persistentvolumes", "data",
+               {{"metadata", {{"labels", {{kZone, "r-1__r-3"}}}}}, {"spec", nullptr}});
+  add_job({.name = "train", .pods = 2, .claim = "data"});
+  serve();
+  EXPECT_THAT(nodes("train"), ElementsAre("r-1", "r-3"));
+}
+
+TEST_F(Constraints, AClaimForOnePodIsNotShared) {
+  add_volume("data", "zone", "r");
+  server.patch("persistentvolumeclaims", "data",
+               {{"spec", {{"accessModes", Json::array({"ReadWriteOncePod"})}}}});
+  add_job({.name = "pair", .pods = 2, .claim = "data"});
+  add_job({.name = "first", .claim = "data"});
+  serve();
+  EXPECT_THAT(says("pair"), AllOf(StartsWith("Waiting Invalid"), HasSubstr("several pods")));
+  add_job({.name = "second", .way = Way::kSuspend, .claim = "data"});
+  run(5);
+  EXPECT_THAT(says("second"), HasSubstr("ReadWriteOncePod, and pod " + pod("first", 0)));
+  server.delete_pod(pod("first", 0));
+  server.erase("jobs", "second");
+  fail_over();
+  run(15);
+  EXPECT_THAT(running("first"), SizeIs(1));
+  add_job({.name = "third", .claim = "data"});
+  run(5);
+  EXPECT_THAT(says("third"), StartsWith("Waiting Invalid"));
+  workloads.finish_job("first");
+  run(5);
+  EXPECT_THAT(running("third"), SizeIs(1));
+}
+
+TEST_F(Constraints, APreemptorWithAnotherGateEvictsOnlyWhenThatIsRemoved) {
+  add_job({"low", 4});
+  serve();
+  for (const Way way : {Way::kGate, Way::kSuspend}) {
+    const auto spared = running("low");
+    Json job = job_manifest(urgent(2, way));
+    job["spec"]["template"]["spec"]["schedulingGates"].push_back({{"name", "example.com/data"}});
+    server.put("jobs", job);
+    run(30);
+    EXPECT_THAT(running("low"), AllOf(SizeIs(4), spared));
+    EXPECT_THAT(says("urgent"), AllOf(StartsWith("Waiting Gated"), HasSubstr("example.com/data")));
+    for (const std::string& name : workloads.pods_of("urgent"))
+      server.patch(
+          "pods", name,
+          {{"spec", {{"schedulingGates", Json::array({{{"name", "tessera.dev/gang"}}})}}}});
+    run(30);
+    EXPECT_THAT(running("urgent"), SizeIs(2));
+    server.erase("jobs", "urgent");
+    run(30);
+  }
+}
+
 }  // namespace
 }  // namespace tessera::simulation

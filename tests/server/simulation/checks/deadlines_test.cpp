@@ -278,5 +278,17 @@ TEST_F(Deadlines, AServiceKeepsItsOnlyPodWhileItsNodeRegistersAgain) {
   EXPECT_EQ(says("db"), "Admitted : ");
 }
 
+TEST_F(Deadlines, AServiceWhoseControllerCannotCreateAPodSaysSo) {
+  workloads.limit_pods("db", 2);
+  add_stateful_set({"db", 3});
+  serve();
+  run(600);
+  EXPECT_THAT(running("db"), SizeIs(2));
+  EXPECT_THAT(says("db"), StartsWith("Admitted MinMembers"));
+  workloads.limit_pods("db", 3);
+  run(5);
+  EXPECT_EQ(says("db"), "Admitted : ");
+}
+
 }  // namespace
 }  // namespace tessera::simulation

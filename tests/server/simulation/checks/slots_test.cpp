@@ -274,5 +274,21 @@ TEST_P(UnlistedQuota, IsNotExceededByARoll) {
   EXPECT_THAT(running("db"), ElementsAre("db-0", "db-2"));
 }
 
+TEST_F(Slots, APodThatAMemberOwnsIsAGangOfItsOwn) {
+  add_job({"driver", 1});
+  serve();
+  const Json& parent = server.get("pods", pod("driver", 0));
+  Json child = pod_manifest({"child"});
+  child["metadata"]["ownerReferences"][0] = {{"apiVersion", "v1"},
+                                             {"kind", "Pod"},
+                                             {"name", name_of(parent)},
+                                             {"uid", parent["metadata"]["uid"]},
+                                             {"controller", true}};
+  server.put("pods", child);
+  run(5);
+  EXPECT_THAT(running("child"), SizeIs(1));
+  EXPECT_EQ(says("driver"), "Admitted : ");
+}
+
 }  // namespace
 }  // namespace tessera::simulation
