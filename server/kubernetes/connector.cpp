@@ -156,7 +156,10 @@ class Connector::State : public Mirror::Listener {
               ports_.runtime.identity() + " leads, in term " + std::to_string(term));
     term_ = term;
     phase_ = Phase::kWon;
-    advance();
+    if (ready_) return advance();
+    // The first list may have begun too early. It starts again now, and not after its last page.
+    phase_ = Phase::kListing;
+    sources_.list_members();
   }
 
   void lose(const std::string& holder) {

@@ -146,5 +146,17 @@ TEST_F(Leadership, ANewLeaderListsPodsAgainIfTheOldOneAdmitsMeanwhile) {
   EXPECT_EQ(gang_status("train")["term"], 2);
 }
 
+TEST_F(Leadership, AFirstLeaderReadsOnlyOneListOfPodsToItsEnd) {
+  server.set_page_size(1);
+  for (int i = 0; i < 20; ++i) server.put("pods", pod_manifest({"web" + std::to_string(i)}));
+  int pages = 0;
+  network.intercept = [&](const Request& request) {
+    pages += request.verb == "list" && request.resource == "pods" ? 1 : 0;
+    return std::nullopt;
+  };
+  EXPECT_TRUE(serve().leads());
+  EXPECT_THAT(pages, AllOf(testing::Ge(20), testing::Lt(30)));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
