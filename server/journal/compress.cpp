@@ -11,9 +11,12 @@ namespace tessera::live {
 std::string compress(std::string_view plain) {
   thread_local std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context(ZSTD_createCCtx(),
                                                                             ZSTD_freeCCtx);
+  // A negative level skips the Huffman tables, which take most of the time for a short text.
+  constexpr std::size_t kShortBytes = 1536;
+  const int level = plain.size() < kShortBytes ? -1 : 1;
   std::string room(ZSTD_compressBound(plain.size()), '\0');
   const std::size_t size =
-      ZSTD_compressCCtx(context.get(), room.data(), room.size(), plain.data(), plain.size(), 1);
+      ZSTD_compressCCtx(context.get(), room.data(), room.size(), plain.data(), plain.size(), level);
   if (ZSTD_isError(size) != 0) throw std::bad_alloc();
   return room.substr(0, size);
 }
