@@ -191,6 +191,7 @@ class Connector::State : public Mirror::Listener {
       sources_.refresh();
     check_sources();
     mirror_.check_terminating();
+    mirror_.check_deleted_jobs();
     stand_ins_.sweep();
     if (seconds % kBetweenDiscoveries == 0) mirror_.refresh_constraints();
     if (seconds % kBetweenSweeps == 0 && phase_ == Phase::kLeading) report_seatless();

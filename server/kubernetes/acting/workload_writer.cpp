@@ -132,7 +132,7 @@ void WorkloadWriter::release(Pod& pod, const SlotTracker& slots, const core::Adm
     annotations[kSlotAnnotation] = pod_set.name + "/" + std::to_string(rank < 0 ? slot.rank : rank);
   const auto& tolerations = slots.view().flavors[slot.pod_set].tolerations;
   Request request = release_request(pod, node, annotations, tolerations);
-  shared_.mirror.claim(pod, node);
+  shared_.mirror.claim(pod, node, slots.view().workload->origin.uid);
   outcome_.sent_release = true;
   const auto answered = [this, is_first, node, tolerations, binds = request.verb == "create",
                          name = pod.name, uid = pod.uid,

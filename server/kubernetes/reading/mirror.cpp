@@ -135,9 +135,29 @@ void Mirror::erase(const Resource& resource, const Name& name) {
     nodes_.put_slice(name.name, {});
   } else if (const auto job = jobs_.extract(key)) {
     listener_.on_change(job.mapped().uid, true);
+    keep_if_claiming(key, job.mapped());
   }
+  if (deleted_jobs_.contains(key)) return;
   const auto fallback = defaults_.find(key);
   fallback == defaults_.end() ? unfeed(resource, name) : put_default(fallback->second);
+}
+
+void Mirror::keep_if_claiming(const std::string& key, const Job& job) {
+  if (claiming_.contains(job.uid)) deleted_jobs_.try_emplace(key, job);
+}
+
+void Mirror::check_deleted_jobs() {
+  std::erase_if(deleted_jobs_, [&](const auto& each) {
+    const auto& [key, job] = each;
+    const Members& pods = entry_or_empty(claiming_, job.uid);
+    for (const auto& [name, pod] : pods) {
+      if (!std::exchange(pod->stale, true)) listener_.on_stale(pod_resource(), pod->name);
+    }
+    if (!pods.empty()) return false;
+    jobs_.contains(key) ? listener_.on_stale(job.resource, job.name)
+                        : unfeed(job.resource, job.name);
+    return true;
+  });
 }
 
 void Mirror::unfeed(const Resource& resource, const Name& name) {
@@ -153,6 +173,7 @@ void Mirror::unfeed(const Resource& resource, const Name& name) {
 void Mirror::add(Pod& pod) {
   nodes_.add(pod.used_node(), pod.usage(), pod.leaves());
   if (pod.managed && !pod.released() && !pod.terminating) waiting_[pod.name.key()] = &pod;
+  if (!pod.claim.empty()) claiming_[pod.claimant][pod.name.key()] = &pod;
   if (pod.ends_at != 0 && pod.released()) terminating_[pod.name.key()] = &pod;
   if (!pod.record.empty())
     released_[Name{pod.name.namespace_name, pod.record}.key()].live[pod.name.name] = &pod;
@@ -166,6 +187,11 @@ void Mirror::remove(Pod& pod) {
   if (!pod.used_node().empty()) listener_.on_room();
   if (pod.managed) waiting_.erase(pod.name.key());
   if (pod.terminating) terminating_.erase(pod.name.key());
+  if (!pod.claim.empty()) {
+    Members& claiming = claiming_[pod.claimant];
+    claiming.erase(pod.name.key());
+    if (claiming.empty()) claiming_.erase(pod.claimant);
+  }
   if (!adopters_.empty()) {
     if (const auto adopter = adopters_.extract(pod.name.key())) read_again({adopter.mapped()});
   }
@@ -224,7 +250,8 @@ void Mirror::inherit(const Pod& old, Pod& pod) {
       std::tie(old.gang, old.pod_set, old.rank, old.shape, old.since);
   // A release names the version that it was made for, so it cannot arrive after another version.
   if (old.version == pod.version)
-    std::tie(pod.claim, pod.node, pod.bound) = std::tie(old.claim, old.node, old.bound);
+    std::tie(pod.claim, pod.claimant, pod.node, pod.bound) =
+        std::tie(old.claim, old.claimant, old.node, old.bound);
 }
 
 /// A user can edit the annotations of a pod, but not the status of its Gang.
@@ -379,6 +406,9 @@ void Mirror::put_job(const Resource& resource, const Name& name, Value object) {
                                     ? old->escaped || (old->suspended && old->managed && job.queued)
                                     : gang != nullptr && gang->phase != "Finished";
   }
+  if (const auto known = jobs_.find(key); old == nullptr && known != jobs_.end())
+    keep_if_claiming(key, known->second);
+  if (deleted_jobs_.contains(key)) return void(jobs_[key] = std::move(job));
   const bool progress = old == nullptr || old->completions != job.completions;
   const ingest::WorkloadKind* kind = ingest::find_workload_kind(resource.group, resource.kind);
   const ingest::Owns owns = kind == nullptr ? ingest::Owns::kGangs : kind->owns;
@@ -416,8 +446,9 @@ void Mirror::seat(const core::GangSeat& seat) {
   add(pod);
 }
 
-void Mirror::claim(Pod& pod, const std::string& node) {
+void Mirror::claim(Pod& pod, const std::string& node, const std::string& job_uid) {
   if (!pod.claim.empty()) return;
+  claiming_[pod.claimant = job_uid][pod.name.key()] = &pod;
   nodes_.add(pod.claim = node, pod.usage());
   count_neighbor(pod, 1);
 }

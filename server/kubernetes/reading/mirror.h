@@ -81,13 +81,16 @@ class Mirror : public ObjectSink {
   void set_stand_in(const Name& record, bool exists);
   /// Notices the pods whose grace period has ended.
   void check_terminating();
+  /// The scheduler charges a pod only once it sees the release. Until then, the pod's job stays in
+  /// the scheduler even if it was deleted. This passes on the deletions that need not wait longer.
+  void check_deleted_jobs();
   /// Reads all objects again whose copies depend on others, and so forgets those that are gone.
   void refresh_constraints();
   bool has_interfaces() const { return has_interfaces_; }
 
   void seat(const core::GangSeat& seat);
   /// A release of the pod to that node is about to be sent. The pod has no claim to another.
-  void claim(Pod& pod, const std::string& node);
+  void claim(Pod& pod, const std::string& node, const std::string& job_uid);
   /// The only release of that version of the pod was rejected.
   void drop_claim(const Name& name, const std::string& version);
   /// The API server has bound the pod to the node of its claim.
@@ -133,6 +136,7 @@ class Mirror : public ObjectSink {
   void remove(Pod& pod);
   void put_job(const Resource& resource, const Name& name, reader::Value object);
 
+  void keep_if_claiming(const std::string& key, const Job& job);
   void unfeed(const Resource& resource, const Name& name);
 
   Options options_;
@@ -153,10 +157,12 @@ class Mirror : public ObjectSink {
   std::unordered_map<std::string, std::string> succeeded_;  // The values are keys of `released_`.
   // By live::ApiKind::key().
   std::unordered_map<std::string, Job> jobs_;
+  std::map<std::string, Job> deleted_jobs_;
   std::map<std::string, live::Manifest> defaults_;
 
-  std::unordered_map<std::string, Members> members_;  // by the uid of the gang
-  Members waiting_, terminating_;                     // by Name::key()
+  std::unordered_map<std::string, Members> members_;   // by the uid of the gang
+  std::unordered_map<std::string, Members> claiming_;  // by Pod::claimant
+  Members waiting_, terminating_;                      // by Name::key()
   std::unordered_map<std::string, std::map<std::string, Budget>> budgets_;  // by namespace
   Neighbors neighbors_{pods_, nodes_};
   core::ShapePtr last_shape_;  // Equal pods mostly come one after another, and share it.

@@ -69,6 +69,7 @@ struct Pod {
   bool abandoned = false;     // It is overdue on a node that is not ready, so it uses no quota.
   std::uint64_t seen = 0;     // Mirror::tick() when this version was read
   std::string claim;          // node of a release of this version that may still arrive
+  std::string claimant;       // This is the uid of the job for which that release was sent.
   std::int64_t since = 0;     // This is the steady time of its first reading.
   std::string gang, pod_set;  // as of core::GangSeat
   std::int64_t rank = -1;

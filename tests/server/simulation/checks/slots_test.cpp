@@ -290,5 +290,22 @@ TEST_F(Slots, APodThatAMemberOwnsIsAGangOfItsOwn) {
   EXPECT_EQ(says("driver"), "Admitted : ");
 }
 
+TEST_F(Slots, APodWhoseBindingIsNotSeenYetKeepsTheQuotaOfItsDeletedJob) {
+  add_queue("a", 4);
+  add_job({"first", 1, Way::kBind});
+  run(1);
+  refuse({"watch", "/pods"}, 429);
+  serve();
+  ASSERT_THAT(running("first"), SizeIs(1));
+  add_job({"second", 1, Way::kSuspend});
+  workloads.orphan("first");
+  run(10);
+  EXPECT_THAT(says("second"), StartsWith("Waiting Quota"));
+  allow_all();
+  workloads.finish_job("first");
+  run(20);
+  EXPECT_THAT(running("second"), SizeIs(1));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
