@@ -13,9 +13,9 @@
 #include "ingest/groups/pod_groups.h"
 #include "ingest/link/exclusive_pods.h"
 #include "ingest/link/expected_members.h"
-#include "ingest/link/managed_gangs.h"
 #include "ingest/link/names.h"
 #include "ingest/link/shown_gangs.h"
+#include "ingest/link/template_gates.h"
 #include "ingest/link/unplaced_pods.h"
 #include "ingest/link/unsized.h"
 #include "ingest/link/workload_index.h"
@@ -43,18 +43,6 @@ void take_refusal(const ObjectHeader& header, core::Workload& workload) {
   const std::string_view why = header.annotation(annotation::kRefused);
   if (!why.empty() && workload.invalid.empty())
     workload.invalid.push_back({ErrorCode::kConflict, std::string(why)});
-}
-
-/// In a cluster, only the pods show when another controller removes the gate of their template.
-void hold_for_template_gates(const GangDraft& gang, core::Workload& workload) {
-  const auto is_live = [](const GangMember& each) {
-    return !each.pod->ended && !each.pod->header.deleted;
-  };
-  for (const std::string& phrase : workload.not_honoured) {
-    if (workload.held_by.empty() && phrase.starts_with("scheduling gate ") &&
-        std::none_of(gang.members.begin(), gang.members.end(), is_live))
-      workload.held_by = phrase + std::string(kOfPodTemplate);
-  }
 }
 
 void take_marks(const GangDraft& gang, Linked& linked) {

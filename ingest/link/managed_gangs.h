@@ -8,9 +8,6 @@
 
 namespace tessera::ingest {
 
-/// This ends Workload::held_by while a gang lacks the pods that would show its scheduling gates.
-inline constexpr std::string_view kOfPodTemplate = " of its pod template";
-
 /// Gives each seat the shape of its pod, each pod set the shape of its waiting pods, and each
 /// released pod its charge. A gang whose claims cannot be counted is held or refused.
 void settle_managed_gangs(ReadContext& context, const config::Settings& settings,

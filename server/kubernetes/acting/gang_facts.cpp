@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "ingest/link/managed_gangs.h"
+#include "ingest/link/template_gates.h"
 #include "topology/nodes/integer.h"
 
 namespace tessera::kubernetes {
