@@ -141,6 +141,11 @@ void GangActor::wait() {
   if (!fence_.stop_all(members())) return;
   writer_.test_denial(*gang_->workload);
   carry_out(supervisor_.waiting(*gang_, record_.current()));
+  // A pod on a deleted node can be adopted only when that node has registered again.
+  if (std::any_of(members().begin(), members().end(), [&](const auto& each) {
+        return each.second->runs() && shared_.mirror.nodes().find(each.second->node) == nullptr;
+      }))
+    shared_.blocked.emplace(record_.name().key(), this);
   if (ordering_ || !calls_->is_past(changed_at_ + kSettleTime)) return;
   announced_ = false;
   // The gate keeps these pods from starting.

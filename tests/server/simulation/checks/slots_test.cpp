@@ -307,5 +307,18 @@ TEST_F(Slots, APodWhoseBindingIsNotSeenYetKeepsTheQuotaOfItsDeletedJob) {
   EXPECT_THAT(running("second"), SizeIs(1));
 }
 
+TEST_F(Slots, APodOnADeletedNodeIsAdoptedWhenTheNodeRegistersAgain) {
+  add_stateful_set({"db", 1});
+  serve().terminate();
+  const Json old = server.get("nodes", node("db-0"));
+  controllers.set_orphan_delay(40 * kSecond);
+  server.erase("nodes", name_of(old));
+  server.erase("gangs", server.all("gangs").begin()->first);
+  serve();
+  server.put("nodes", old);
+  run(10);
+  EXPECT_EQ(says("db"), "Admitted : ");
+}
+
 }  // namespace
 }  // namespace tessera::simulation
