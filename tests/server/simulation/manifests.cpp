@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/server/simulation/manifests.h"
 
+#include <algorithm>
 #include <array>
 #include <ctime>
-#include <sstream>
 
 namespace tessera::simulation {
 
@@ -39,21 +39,14 @@ std::string timestamp(std::int64_t wall_time) {
   return out.data();
 }
 
-std::set<std::int64_t> finished_indexes(const Json& job) {
-  std::set<std::int64_t> indexes;
-  for (const char* key : {"completedIndexes", "failedIndexes"}) {
-    if (text(job, {"status", key}).empty()) continue;
-    std::istringstream list(text(job, {"status", key}));
-    for (std::string each; std::getline(list, each, ',');) indexes.insert(std::stoll(each));
-  }
-  return indexes;
-}
-
 std::int64_t wanted_pods(const Json& owner) {
   if (is_service(owner)) return size_of(owner);
   if (!field(owner, {"status", "conditions"}).empty()) return 0;
-  return std::min(size_of(owner),
-                  number(owner, {"spec", "completions"}) - std::ssize(finished_indexes(owner)));
+  const std::string& failed = text(owner, {"status", "failedIndexes"});
+  const std::int64_t finished =
+      number(owner, {"status", "succeeded"}) +
+      (failed.empty() ? 0 : 1 + std::count(failed.begin(), failed.end(), ','));
+  return std::min(size_of(owner), number(owner, {"spec", "completions"}) - finished);
 }
 
 std::int64_t least_pods(const Json& owner) {

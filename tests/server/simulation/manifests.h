@@ -49,8 +49,6 @@ inline std::int64_t index_of(const Json& pod) {
 inline bool is_complete(const Json& job) {
   return text(job, {"status", "conditions", "type"}) == "Complete";
 }
-/// Returns the indexes of a Job that have succeeded or have failed for good.
-std::set<std::int64_t> finished_indexes(const Json& job);
 /// Returns the number of pods that a Job or StatefulSet still wants at once, and the least that it
 /// can work with.
 std::int64_t wanted_pods(const Json& owner);

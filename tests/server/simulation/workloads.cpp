@@ -78,6 +78,8 @@ void Workloads::count_finished(const std::string& name) {
     auto& list = status[succeeded ? "completedIndexes" : "failedIndexes"].get_ref<std::string&>();
     list.append(list.empty() ? "" : ",").append(std::to_string(index));
   }
+  if (text(owner(name), {"spec", "completionMode"}) == "NonIndexed")
+    status["completedIndexes"] = status["failedIndexes"] = nullptr;
   if (std::ssize(finished) == completions)
     status["conditions"][0] = {{"type", "Complete"}, {"status", "True"}};
   patch(name, {{"status", status}});
