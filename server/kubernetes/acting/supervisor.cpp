@@ -48,13 +48,18 @@ std::vector<std::string> nodes_of(const std::vector<const Pod*>& pods) {
   return {nodes.begin(), nodes.end()};
 }
 
+/// A pod without a slot is charged only once the scheduler has seen its release. The response to a
+/// fence shows a binding that the watch has not delivered yet.
 std::vector<const Pod*> pods_to_fence(const SlotTracker& slots) {
   std::vector<const Pod*> pods;
   for (std::size_t i = 0; i < slots.pods().size(); ++i) {
-    if (slots.result().steps[i] == core::PodStep::kFence) pods.push_back(slots.pods()[i]);
+    const Pod* pod = slots.pods()[i];
+    if (slots.result().steps[i] == core::PodStep::kFence ||
+        (slots.result().slot_of[i] == core::kNoPosition && !pod->claim.empty()))
+      pods.push_back(pod);
   }
   std::copy_if(slots.outsiders().begin(), slots.outsiders().end(), std::back_inserter(pods),
-               [](const Pod* pod) { return !pod->released() && !pod->claim.empty(); });
+               [](const Pod* pod) { return !pod->claim.empty(); });
   return pods;
 }
 

@@ -320,5 +320,22 @@ TEST_F(Slots, APodOnADeletedNodeIsAdoptedWhenTheNodeRegistersAgain) {
   EXPECT_EQ(says("db"), "Admitted : ");
 }
 
+TEST_F(Slots, APodWhoseBindingIsNotSeenYetKeepsItsQuotaWhenItIsScaledAway) {
+  add_queue("a", 8);
+  add_job({"first", 2, Way::kBind});
+  run(2);
+  refuse({"watch", "/pods"}, 429);
+  serve();
+  ASSERT_THAT(running("first"), SizeIs(2));
+  add_job({"second", 1, Way::kSuspend});
+  workloads.resize("first", 1);
+  loop.run_for(300 * kMillisecond);
+  ASSERT_THAT(workloads.pods_of("first"), SizeIs(2));
+  EXPECT_THAT(says("second"), Not(StartsWith("Admitted")));
+  allow_all();
+  run(40);
+  EXPECT_THAT(running("second"), SizeIs(1));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
