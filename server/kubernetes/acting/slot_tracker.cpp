@@ -28,6 +28,14 @@ bool SlotTracker::review(const core::WorkloadState& gang, const core::Admission&
   return is_whole;
 }
 
+const std::vector<core::Slot>& SlotTracker::with_adopted(const core::WorkloadState& gang,
+                                                         const core::Admission& held) {
+  reset();
+  review(gang, held, true, {});
+  reset();
+  return result_.slots;
+}
+
 void SlotTracker::start_over(const core::WorkloadState& gang, const core::Admission& held) {
   const Job* job = mirror_.job(*gang.workload);
   places_.emplace(gang);

@@ -22,6 +22,9 @@ class SlotTracker {
   /// The results are valid until the mirror changes. Returns true if it has looked at all pods.
   bool review(const core::WorkloadState& gang, const core::Admission& held, bool began,
               std::vector<std::string> avoided_nodes);
+  /// Reviews all pods, and returns the slots of `held` together with those that they adopt.
+  const std::vector<core::Slot>& with_adopted(const core::WorkloadState& gang,
+                                              const core::Admission& held);
 
   const core::GangFacts& facts() const { return facts_; }
   const core::GangView& view() const { return view_; }

@@ -148,10 +148,7 @@ bool Supervisor::lacks_pods(const core::WorkloadState& gang, const core::GangFac
 Directive Supervisor::adopt(const core::WorkloadState& gang) {
   const core::Workload& workload = *gang.workload;
   core::Admission held = core::with_all_runs(workload, {}, {});
-  slots_.reset();
-  slots_.review(gang, held, true, {});
-  slots_.reset();
-  if (slots_.result().slots.empty()) return {};
+  if (slots_.with_adopted(gang, held).empty()) return {};
   core::GangOrder order = order_to(What::kAdopt);
   const auto charged = std::find_if(slots_.pods().begin(), slots_.pods().end(), [](const Pod* pod) {
     return !pod->charge.cluster_queue.empty();
@@ -498,6 +495,29 @@ Directive Supervisor::evicting(const core::WorkloadState& gang) {
                                              : stop(gang, std::move(pods), condition);
 }
 
+/// Returns nothing if the gang already holds exactly the slots that these pods use.
+std::optional<core::GangOrder> Supervisor::keep_used_slots(const core::WorkloadState& gang,
+                                                           const std::vector<const Pod*>& pods) {
+  const auto used_among = [&](std::vector<core::Slot> slots) {
+    std::map<std::string, std::int64_t> on_node;
+    for (const Pod* pod : pods) ++on_node[pod->node];
+    std::erase_if(slots, [&](const core::Slot& slot) {
+      return slot.wanted || on_node[mirror_.nodes().of_host(slot.host)]-- <= 0;
+    });
+    return slots;
+  };
+  std::vector<core::Slot> used = used_among(core::slots_of(*gang.admission)), adopted;
+  if (used.size() < pods.size()) adopted = used_among(slots_.with_adopted(gang, *gang.admission));
+  const bool adopts = adopted.size() > used.size();
+  if (!adopts && std::ssize(used) == gang.admission->pods()) return std::nullopt;
+  const auto held = std::make_shared<core::Admission>(
+      core::with_slots(*gang.admission, std::move(adopts ? adopted : used)));
+  mirror_.queues().complete(*gang.workload, mirror_.nodes().by_host(), *held);
+  core::GangOrder order = order_to(What::kRevise);
+  order.admission = held;
+  return order;
+}
+
 /// The gang keeps the slots of these pods until they are gone or overdue.
 Directive Supervisor::stop(const core::WorkloadState& gang, std::vector<const Pod*> pods,
                            core::GangCondition condition) {
@@ -523,17 +543,9 @@ Directive Supervisor::stop(const core::WorkloadState& gang, std::vector<const Po
   const bool is_final = running == 0 || condition.stop_is_requested;
   if (!is_final || run_.stopped_at == 0) run_.stopped_at = is_final ? calls_.now() : 0;
   if (is_final && !gang.shed && calls_.is_past(run_.stopped_at + kUsualStop)) {
-    std::map<std::string, std::int64_t> on_node;
-    for (const Pod* pod : pods) ++on_node[pod->node];
-    std::vector<core::Slot> slots = core::slots_of(*gang.admission);
-    if (std::erase_if(slots, [&](const core::Slot& slot) {
-          return slot.wanted || on_node[mirror_.nodes().of_host(slot.host)]-- <= 0;
-        }) > 0) {
-      Directive out{order_to(What::kRevise)};
-      out.order->admission =
-          std::make_shared<core::Admission>(core::with_slots(*gang.admission, std::move(slots)));
+    if (std::optional<core::GangOrder> order = keep_used_slots(gang, pods)) {
       run_.stopped_at = calls_.now();
-      return out;
+      return {std::move(order)};
     }
   }
   if (step != GangStep::kUseEvictionApi) pods.clear();

@@ -75,6 +75,8 @@ class Supervisor {
   bool counts_as_ready(const core::WorkloadState& gang) const;
   bool has_run_too_long(const core::WorkloadState& gang);
   Directive shedding(const core::WorkloadState& gang);
+  std::optional<core::GangOrder> keep_used_slots(const core::WorkloadState& gang,
+                                                 const std::vector<const Pod*>& pods);
   Directive stop(const core::WorkloadState& gang, std::vector<const Pod*> pods,
                  core::GangCondition condition);
   bool is_awaited(const core::WorkloadState& gang) const;

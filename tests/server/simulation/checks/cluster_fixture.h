@@ -70,6 +70,11 @@ struct ClusterFixture : testing::Test, Cluster {
     return text(status, {"phase"}) + " " + text(status, {"reason"}) + ": " +
            text(status, {"message"});
   }
+  void set_active(const std::string& owner, bool active) {
+    for (const auto& [name, gang] : server.all("gangs")) {
+      if (owner_of(gang) == owner) server.patch("gangs", name, {{"spec", {{"active", active}}}});
+    }
+  }
   void allow_all() { network.intercept = nullptr; }
   std::string holder() { return text(server.get("leases", "tessera"), {"spec", "holderIdentity"}); }
 };

@@ -337,5 +337,22 @@ TEST_F(Slots, APodWhoseBindingIsNotSeenYetKeepsItsQuotaWhenItIsScaledAway) {
   EXPECT_THAT(running("second"), SizeIs(1));
 }
 
+TEST_F(Slots, AGangWhoseEvictionIsBlockedStillAdoptsItsPods) {
+  add_stateful_set({"db", 1});
+  workloads.add_budget("db", 0);
+  serve();
+  const Json old = server.get("nodes", node("db-0"));
+  const Json held = gang_status("db")["admission"];
+  controllers.set_orphan_delay(40 * kSecond);
+  server.erase("nodes", name_of(old));
+  run(1);
+  set_active("db", false);
+  run(10);
+  server.put("nodes", old);
+  run(10);
+  EXPECT_THAT(says("db"), StartsWith("Evicting Deactivated"));
+  EXPECT_EQ(gang_status("db")["admission"], held);
+}
+
 }  // namespace
 }  // namespace tessera::simulation
