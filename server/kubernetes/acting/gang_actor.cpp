@@ -5,6 +5,7 @@
 
 #include "server/kubernetes/acting/gang_messages.h"
 #include "server/kubernetes/reading/admission_record.h"
+#include "server/objects/gang_orders.h"
 #include "server/service/log.h"
 
 namespace tessera::kubernetes {
@@ -12,6 +13,17 @@ namespace {
 
 /// A job and its pods arrive one by one. Until then, why the gang waits is not worth a write.
 constexpr std::int64_t kSettleTime = 250 * kMillisecond;
+
+/// Returns true if the order frees quota that the workload could ask for again. Ranks that have
+/// finished do not return.
+bool is_reduction(const core::GangOrder& order, const core::WorkloadState& gang) {
+  if (order.what != core::GangOrder::What::kRevise || !order.admission) return false;
+  if (order.facts && order.facts->finished != gang.facts.finished) return false;
+  const auto &before = gang.admission->pod_sets, &after = order.admission->pod_sets;
+  return !std::equal(
+      before.begin(), before.end(), after.begin(), after.end(),
+      [](const auto& old, const auto& now) { return !core::exceeds(old.usage, now.usage); });
+}
 
 }  // namespace
 
@@ -90,6 +102,8 @@ void GangActor::wake(bool all_pods) {
 
 void GangActor::reconcile() {
   if (!shared_.lease.is_held()) return calls_->wake_at(calls_->now() + kSecond);
+  if (reduction_ && gang_ && live::applies_to(reduction_->order, *gang_)) return record_reduction();
+  reduction_.reset();
   const GangRecord* old = record_.current();
   if (gang_ && gang_->finished()) {
     if (old == nullptr || old->phase == "Finished" || record({"Finished"}, Lane::kBackground))
@@ -212,17 +226,18 @@ void GangActor::run() {
   carry_out(std::move(directive));
 }
 
+void GangActor::show_admission(const core::WorkloadState& gang, GangStatus& status) const {
+  const NodeRoom& nodes = shared_.mirror.nodes();
+  status.admission = std::make_shared<std::string>(admission_text(gang, nodes));
+  status.racks = shared_.mirror.queues().racks_of(*gang.admission, nodes.by_host());
+}
+
 /// The progress of a gang changes with each pod, so it is written at a rate that falls with the
 /// size of the Gang.
 void GangActor::refresh_status(std::int64_t ready) {
   GangStatus& status = start_.status;
   const bool is_new = std::exchange(start_.shown, gang_->admission) != gang_->admission;
-  if (is_new) {
-    status.admission =
-        std::make_shared<std::string>(admission_text(*gang_, shared_.mirror.nodes()));
-    status.racks =
-        shared_.mirror.queues().racks_of(*gang_->admission, shared_.mirror.nodes().by_host());
-  }
+  if (is_new) show_admission(*gang_, status);
   auto shown = std::tie(status.ready, status.progress, status.started);
   const auto actual = std::tie(ready, supervisor_.progress(), gang_->started);
   if (shown != actual && !is_new) {
@@ -310,6 +325,40 @@ void GangActor::order(core::GangOrder order) {
              false);
     writer_.forget_outcome();
   }
+  if (is_reduction(order, *gang_)) return begin_reduction(std::move(order));
+  send(std::move(order));
+}
+
+/// A new leader trusts every slot that a Gang lists. The Gang must therefore give a slot up before
+/// the scheduler can pass its quota to another gang.
+void GangActor::begin_reduction(core::GangOrder order) {
+  core::WorkloadState after = *gang_;
+  live::follow_order(order, after, shared_.runtime.wall_time());
+  GangStatus status{.phase = after.evicting ? "Evicting" : "Admitted",
+                    .ready = after.evicting ? start_.status.ready : supervisor_.census().ready,
+                    .progress = supervisor_.progress(),
+                    .started = after.started};
+  if (const GangRecord* old = record_.current(); old != nullptr && old->phase == status.phase)
+    std::tie(status.reason, status.message) = std::tie(old->reason, old->message);
+  if (after.evicting && after.eviction) status.reason = core::eviction_name(*after.eviction);
+  show_admission(after, status);
+  reduction_ =
+      std::make_unique<Reduction>(Reduction{std::move(order), std::move(after), std::move(status)});
+  record_reduction();
+}
+
+/// A gang without a running pod gives its nodes back even if its Gang cannot be written.
+void GangActor::record_reduction() {
+  const GangRecord* old = record_.current();
+  const bool gives_up = !record_.refusal().empty() &&
+                        std::none_of(members().begin(), members().end(),
+                                     [](const auto& each) { return each.second->runs(); });
+  if (old == nullptr || !old->has_admission || gives_up ||
+      record_.write(reduction_->gang, reduction_->status, Lane::kUrgent))
+    send(std::move(std::exchange(reduction_, nullptr)->order));
+}
+
+void GangActor::send(core::GangOrder order) {
   ordering_ = true;
   shared_.feed.order({std::move(order)}, std::nullopt, calls_->in_actor([this] {
     ordering_ = false;

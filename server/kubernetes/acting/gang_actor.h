@@ -39,6 +39,13 @@ class GangActor {
     std::int64_t delayed_since = 0, outdated_since = 0, bound = 0;
   };
 
+  /// An order that frees quota, and the state of the gang after it.
+  struct Reduction {
+    core::GangOrder order;
+    core::WorkloadState gang;
+    GangStatus status;
+  };
+
   void reconcile();
   void retire() { idle_ = true, shared_.idle(record_.name()); }
   void forget();
@@ -48,6 +55,7 @@ class GangActor {
   void run();
   void describe_trouble();
   void evict();
+  void show_admission(const core::WorkloadState& gang, GangStatus& status) const;
   void refresh_status(std::int64_t ready);
   void carry_out(Directive directive);
 
@@ -56,6 +64,9 @@ class GangActor {
     return record_.refusal().empty() ? writer_.denial() : record_.refusal();
   }
   void order(core::GangOrder order);
+  void begin_reduction(core::GangOrder order);
+  void record_reduction();
+  void send(core::GangOrder order);
   void announce(std::string reason, std::string note, bool warning);
   void tell(const GangStatus& status);
   const Mirror::Members& members() const { return shared_.mirror.members(gang_->workload->uid); }
@@ -73,6 +84,7 @@ class GangActor {
 
   live::GangPtr gang_;
   Start start_;
+  std::unique_ptr<Reduction> reduction_;  // It waits until the Gang shows it.
   std::string why_evicted_;
   std::optional<bool> active_;  // spec.active as the scheduler last heard it
   bool idle_ = false, woken_ = false, ordering_ = false, had_gang_ = false;

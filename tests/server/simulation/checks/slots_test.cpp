@@ -354,5 +354,40 @@ TEST_F(Slots, AGangWhoseEvictionIsBlockedStillAdoptsItsPods) {
   EXPECT_EQ(gang_status("db")["admission"], held);
 }
 
+/// The Gang of "db" cannot be written while it gives up a slot that another gang waits for.
+struct UnrecordedReduction : ClusterFixture {
+  UnrecordedReduction() {
+    add_queue("a", 12);
+    add_stateful_set({"db", 3});
+    serve();
+    add_job({"next", 1});
+  }
+  void fail_over_after(const std::function<void()>& undo) {
+    run(30);
+    replicas.back().terminate();
+    allow_all();
+    undo();
+    serve();
+    run(30);
+    EXPECT_THAT(running("db"), SizeIs(3));
+    EXPECT_THAT(says("next"), StartsWith("Waiting Quota"));
+  }
+};
+
+TEST_F(UnrecordedReduction, ByScalingFreesNoQuota) {
+  refuse({"update", "/gangs/statefulset-db"}, 500);
+  workloads.resize("db", 2);
+  fail_over_after([this] { workloads.resize("db", 3); });
+}
+
+TEST_F(UnrecordedReduction, ByABlockedEvictionFreesNoQuota) {
+  workloads.add_budget("db", 1);
+  run(1);
+  set_active("db", false);
+  run(1);
+  refuse({"update", "/gangs/statefulset-db"}, 500);
+  fail_over_after([this] { set_active("db", true); });
+}
+
 }  // namespace
 }  // namespace tessera::simulation
