@@ -25,6 +25,8 @@ struct GangFacts {
   std::vector<FinishedPods> finished = {};  // They are sorted by pod set.
   Protection protection = Protection::kNone;
   std::string held_by = {};  // It says why a waiting gang could not start if it were admitted.
+  /// The time limit that its label first gave this admission, in nanoseconds, or 0.
+  std::int64_t max_exec_time = 0;
 
   const FinishedPods& finished_of(const std::string& pod_set) const;
   friend bool operator==(const GangFacts&, const GangFacts&) = default;

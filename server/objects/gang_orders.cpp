@@ -74,10 +74,10 @@ bool applies_to(const core::GangOrder& order, const core::WorkloadState& gang) {
 void follow_order(const core::GangOrder& order, core::WorkloadState& gang, std::int64_t now) {
   const auto workload = std::make_shared<core::Workload>(*gang.workload);
   gang.workload = workload;  // The engine hears of a gang whose workload is another object.
+  if (order.what == OrderKind::kAdopt) adopt_record(order, gang, now);
   if (order.facts) gang.facts = *order.facts;
   switch (order.what) {
     case OrderKind::kAdopt:
-      adopt_record(order, gang, now);
       if (!order.admission) return;
       if (order.terms) restore_terms(*order.terms, *order.admission, *workload);
       return hold_slots(order.admission, order.shed, gang);
@@ -125,6 +125,7 @@ void settle_slots(core::WorkloadState& gang) {
 
 void release(core::WorkloadState& gang, std::int64_t now) {
   gang.admission = gang.shed = nullptr;
+  gang.facts.max_exec_time = 0;
   gang.checks.clear();
   gang.broken.clear();
   gang.moves.clear();

@@ -257,6 +257,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   }
   status.admission = gang.shed ? core::merged(*gang.admission, *gang.shed) : *gang.admission;
   if (gang.managed) ask_for_missing_slots(gang.facts, out);
+  out.limit = core::smaller_limit(out.limit, gang.facts.max_exec_time);
   status.lost_since = gang.lost_since;
   status.shed = gang.shed;
   status.quota_reserved = true;

@@ -126,9 +126,24 @@ bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang) {
   return false;
 }
 
+std::int64_t labeled_limit(const Mirror& mirror, const core::Workload& workload) {
+  if (workload.limit == 0) return 0;
+  if (const Job* job = mirror.job(workload); job != nullptr && job->max_exec_time > 0)
+    return job->max_exec_time;
+  const Mirror::Members& members = mirror.members(workload.uid);
+  if (members.empty()) return 0;
+  return core::limit_of_seconds(topology::parse_integer(
+      label_in(members.begin()->second->labels, kMaxExecTimeLabel).value_or("")));
+}
+
 core::GangFacts facts_of(const Mirror& mirror, const core::WorkloadState& gang, bool admitted) {
-  return {finished_pods(mirror, gang, admitted),
-          admitted ? protection_of(mirror, *gang.workload) : core::Protection::kNone};
+  core::GangFacts facts{finished_pods(mirror, gang, admitted)};
+  if (!admitted) return facts;
+  facts.protection = protection_of(mirror, *gang.workload);
+  // The gang may have got reserved nodes because of its limit, so its owner cannot raise that.
+  facts.max_exec_time = gang.facts.max_exec_time > 0 ? gang.facts.max_exec_time
+                                                     : labeled_limit(mirror, *gang.workload);
+  return facts;
 }
 
 }  // namespace tessera::kubernetes

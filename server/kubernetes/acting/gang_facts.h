@@ -28,6 +28,9 @@ const Job* suspendable_job(const Mirror& mirror, const core::Workload& workload)
 /// controller's gate, or get tolerations from admission plugins.
 bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang);
 
+/// Returns the present value of the label max-exec-time-seconds in nanoseconds, or 0.
+std::int64_t labeled_limit(const Mirror& mirror, const core::Workload& workload);
+
 /// `admitted` is true if the gang has an admission or is about to take one over.
 core::GangFacts facts_of(const Mirror& mirror, const core::WorkloadState& gang, bool admitted);
 

@@ -7,7 +7,6 @@
 #include "ingest/kinds/registry.h"
 #include "server/kubernetes/acting/gang_messages.h"
 #include "server/kubernetes/reading/admission_record.h"
-#include "topology/nodes/integer.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -296,7 +295,7 @@ std::optional<core::GangOrder> Supervisor::revision(const core::WorkloadState& g
       calls_.is_past(spared_until_) ? slots_.facts().protection : core::Protection::kFull;
   if (!is_whole && protection == gang.facts.protection) return std::nullopt;
   core::GangOrder order = order_to(What::kRevise);
-  order.facts = {slots_.facts().finished, protection};
+  order.facts.emplace(slots_.facts()).protection = protection;
   if (std::count(review.steps.begin(), review.steps.end(), core::PodStep::kAwaitSlot) == 0 &&
       run_.began)
     order.facts->held_by = gang.facts.held_by;
@@ -432,14 +431,9 @@ bool Supervisor::counts_as_ready(const core::WorkloadState& gang) const {
 }
 
 bool Supervisor::has_run_too_long(const core::WorkloadState& gang) {
-  if (gang.workload->limit == 0 || (!gang.overdue && shared_.settings.max_exec_time != "Always"))
-    return false;
-  const Job* job = mirror_.job(*gang.workload);
-  const Mirror::Members& members = mirror_.members(gang.workload->uid);
-  std::int64_t limit = job == nullptr ? 0 : job->max_exec_time;
-  if (limit == 0 && !members.empty())
-    limit = core::limit_of_seconds(topology::parse_integer(
-        label_in(members.begin()->second->labels, kMaxExecTimeLabel).value_or("")));
+  if (!gang.overdue && shared_.settings.max_exec_time != "Always") return false;
+  const std::int64_t limit =
+      core::smaller_limit(gang.facts.max_exec_time, labeled_limit(mirror_, *gang.workload));
   return limit > 0 &&
          calls_.is_past(calls_.now() + (gang.since + limit - shared_.runtime.wall_time()));
 }

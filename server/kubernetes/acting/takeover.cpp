@@ -54,6 +54,7 @@ std::vector<core::GangOrder> adoptions(
     const Mirror::Members& members = mirror.members(gang.workload->uid);
     core::GangOrder& adoption = orders.emplace_back(adoption_of(mirror.records().at(key), gang));
     adoption.facts = facts_of(mirror, gang, adoption.admission != nullptr);
+    adoption.facts->max_exec_time = mirror.records().at(key).max_exec_time;
     if (mirror.records().at(key).message.starts_with(kHeldByMissingPods) && !adoption.admission)
       adoption.facts->held_by = kHeldByMissingPods;
     if (!adoption.admission || adoption.evicting) continue;

@@ -38,15 +38,17 @@ void read_progress(Value written, GangRecord& out) {
   out.progress.size = written["size"].integer().value_or(0);
   out.progress.ran = written["ran"].text() == "true";
   out.started = written["started"].text() == "true";
+  out.max_exec_time = core::limit_of_seconds(written["maxExecTimeSeconds"].integer());
 }
 
-Json progress_json(const GangStatus& status, std::int64_t slots) {
+Json progress_json(const GangStatus& status, const core::WorkloadState& gang) {
   Json out;
   for (std::size_t i = 0; i < core::kWaitNames.size(); ++i) {
     if (const std::int64_t since = status.progress.waits.at(i))
       out["waits"][core::kWaitNames.at(i)] = ingest::timestamp_text(since);
   }
-  if (status.progress.size != slots) out["size"] = status.progress.size;
+  if (status.progress.size != gang.admission->pods()) out["size"] = status.progress.size;
+  if (gang.facts.max_exec_time > 0) out["maxExecTimeSeconds"] = gang.facts.max_exec_time / kSecond;
   if (status.progress.ran) out["ran"] = true;
   if (status.started) out["started"] = true;
   return out;
@@ -133,7 +135,7 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
     out["requeueState"]["startsAt"] = ingest::timestamp_text(gang.starts_at);
   if (gang.shed) out["requeueState"]["shed"]["admission"] = packed_json(*gang.shed);
   if (status.admission) {
-    if (Json progress = progress_json(status, gang.admission->pods()); !progress.is_null())
+    if (Json progress = progress_json(status, gang); !progress.is_null())
       out["requeueState"]["progress"] = std::move(progress);
   }
   return api::text_of(out);
@@ -186,6 +188,7 @@ core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState&
   if (admission) infer_slots(*gang.workload, *admission);
   out.admission = admission;
   out.terms = record.terms;
+  out.facts.emplace(gang.facts).max_exec_time = record.max_exec_time;
   // An upgrade that turns waitForPodsReady on must not evict what an older version admitted.
   out.started = record.started || !out.terms;
   out.admitted_at =

@@ -93,6 +93,9 @@ class History : public Cluster {
           name,
           {{"metadata", {{"labels", {{kQueueLabel, loop.one_of<std::string>({"b", "none"})}}}}}});
     });
+    maybe(5, [=, this] {
+      workloads.patch(name, {{"metadata", {{"labels", {{kLimitLabel, nullptr}}}}}});
+    });
     maybe(10, [=, this] { delete_gang(name); });
     maybe(15, [=, this] {
       server.erase(is_service(workloads.owner(name)) ? "statefulsets" : "jobs", name);

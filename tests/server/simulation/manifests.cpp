@@ -130,8 +130,7 @@ Json job_manifest(const JobSpec& job) {
                  {"suspend", job.way == Way::kSuspend},
                  {"template", pod}};
   if (job.limit_seconds > 0)
-    out["metadata"]["labels"]["kueue.x-k8s.io/max-exec-time-seconds"] =
-        std::to_string(job.limit_seconds);
+    out["metadata"]["labels"][kLimitLabel] = std::to_string(job.limit_seconds);
   return out;
 }
 

@@ -13,6 +13,7 @@ using Json = nlohmann::json;
 inline constexpr const char* kGpu = "nvidia.com/gpu";
 inline constexpr const char* kRackLabel = "nvidia.com/gpu.clique";
 inline constexpr const char* kQueueLabel = "kueue.x-k8s.io/queue-name";
+inline constexpr const char* kLimitLabel = "kueue.x-k8s.io/max-exec-time-seconds";
 inline constexpr const char* kIndexLabel = "batch.kubernetes.io/job-completion-index";
 inline constexpr std::int64_t kGpusPerNode = 4;
 

@@ -201,6 +201,23 @@ TEST_F(Deadlines, AGangMayPassItsTimeLimitUntilItBlocksAReservation) {
   EXPECT_THAT(events("short"), HasSubstr("max-exec-time-seconds"));
 }
 
+TEST_F(Deadlines, ARemovedTimeLimitHoldsUntilTheNextAdmission) {
+  add_job({.name = "short", .limit_seconds = 30});
+  serve({"reserving"});
+  workloads.patch("short", {{"metadata", {{"labels", {{kLimitLabel, nullptr}}}}}});
+  run(5);
+  fail_over({"reserving"});
+  add_job({"wide", 4});
+  run(60);
+  EXPECT_THAT(running("wide"), SizeIs(4));
+  workloads.finish_job("wide");
+  set_active("short", true);
+  run(10);
+  add_job({"later", 4});
+  run(100);
+  EXPECT_THAT(running("short"), SizeIs(1));
+}
+
 TEST_F(Deadlines, TheTimeLimitCanBeEnforcedAlways) {
   add_job({.name = "short", .limit_seconds = 60});
   ReplicaOptions options;
