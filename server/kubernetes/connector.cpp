@@ -275,7 +275,7 @@ class Connector::State : public Mirror::Listener {
   StandIns stand_ins_{mirror_, feed_};
   const std::shared_ptr<Calls> calls_ = std::make_shared<Calls>(
       ports_.runtime, ports_.api, sources_, actor_, [this] { send_events(); });
-  Events events_{10'000};
+  Events events_{10'000, 16};
   std::map<std::string, std::string> unavailable_;  // as of the last check
   server::Visibility visibility_;                   // as the scheduler knows it
   std::unordered_set<std::string> seatless_;        // uids of pods that have got their Event

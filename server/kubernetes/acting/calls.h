@@ -44,6 +44,7 @@ class Calls : public std::enable_shared_from_this<Calls> {
   /// Forgets the pauses of purposes that nobody has asked for lately.
   void sweep();
   std::size_t in_background() const { return in_background_; }
+  bool has_urgent() const { return under_way_ > in_background_; }
   bool idle() const { return under_way_ == 0; }
 
   Runtime& runtime() const { return runtime_; }

@@ -75,29 +75,41 @@ void GangActor::note_node(topology::Symbol host) {
   if (gang_ && gang_->admission && supervisor_.slots().has_host(host)) wake(true);
 }
 
-/// The actor rests between two passes in proportion to the number of pods that it has looked at.
+/// Once the release of every pod is sent, one pass after the last response is enough.
+bool GangActor::awaits_responses() {
+  constexpr std::int64_t kLongestWait = 250 * kMillisecond;
+  const Census& pods = supervisor_.census();
+  return live::may_run(gang_) && pods.waiting > 0 && pods.running >= pods.slots &&
+         calls_->has_urgent() && !calls_->is_past(passed_at_ + kLongestWait);
+}
+
 void GangActor::wake(bool all_pods) {
-  constexpr std::int64_t kRestPerPod = 20'000;
   idle_ = false;
   if (all_pods) supervisor_.slots().reset();
-  if (std::exchange(woken_, true)) return;
+  if (woken_ || (!all_pods && awaits_responses())) return;
+  woken_ = true;
   const std::int64_t rest = rests_until_ - calls_->now();
   actor_->post_after(rest < kMillisecond ? 0 : std::min(rest, kSecond),
                      [this, weak = std::weak_ptr(calls_)] {
                        if (weak.expired()) return;
                        woken_ = false;
-                       if (ordering_) return confirmation_.use_up();
-                       shared_.blocked.erase(record_.name().key());
-                       calls_->sweep();
-                       const core::GangView& view = supervisor_.slots().view();
-                       const std::size_t pods = live::may_run(gang_)
-                                                    ? std::max(view.pods.size(), view.slots.size())
-                                                : gang_ ? members().size()
-                                                        : 0;
-                       rests_until_ = calls_->now() + kRestPerPod * static_cast<std::int64_t>(pods);
-                       reconcile();
+                       if (!ordering_) pass();
                        confirmation_.use_up();
                      });
+}
+
+/// The actor rests between two passes in proportion to the number of pods that it has looked at.
+void GangActor::pass() {
+  constexpr std::int64_t kRestPerPod = 20'000;
+  shared_.blocked.erase(record_.name().key());
+  calls_->sweep();
+  const core::GangView& view = supervisor_.slots().view();
+  const std::size_t pods = live::may_run(gang_) ? std::max(view.pods.size(), view.slots.size())
+                           : gang_              ? members().size()
+                                                : 0;
+  passed_at_ = calls_->now();
+  rests_until_ = passed_at_ + kRestPerPod * static_cast<std::int64_t>(pods);
+  reconcile();
 }
 
 void GangActor::reconcile() {

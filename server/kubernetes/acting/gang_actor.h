@@ -46,6 +46,8 @@ class GangActor {
     GangStatus status;
   };
 
+  bool awaits_responses();
+  void pass();
   void reconcile();
   void retire() { idle_ = true, shared_.idle(record_.name()); }
   void forget();
@@ -90,7 +92,7 @@ class GangActor {
   bool idle_ = false, woken_ = false, ordering_ = false, had_gang_ = false;
   bool announced_;  // This leader or an earlier one has recorded the admission, and has sent its
                     // Event.
-  std::int64_t changed_at_ = 0, rests_until_ = 0, announced_moves_ = 0;
+  std::int64_t changed_at_ = 0, passed_at_ = 0, rests_until_ = 0, announced_moves_ = 0;
 };
 
 }  // namespace tessera::kubernetes

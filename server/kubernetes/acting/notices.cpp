@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/kubernetes/acting/notices.h"
 
+#include <algorithm>
+
 namespace tessera::kubernetes {
 
 namespace {
@@ -18,19 +20,31 @@ bool has_numbers(const std::string& reason) {
 }  // namespace
 
 void Events::add(Event event) {
-  waiting_.emplace_back(++numbers_, std::move(event));
+  waiting_.push_back(std::move(event));
   if (waiting_.size() > most_) waiting_.pop_front();
 }
 
 void Events::send(Calls& calls) {
-  if (waiting_.empty() || !calls.may_send("event")) return;
-  calls.send("event", {.request = event_request(waiting_.front().second, calls.runtime().identity(),
-                                                calls.runtime().wall_time()),
-                       .answered = [this, number = waiting_.front().first](const Answer& answer) {
-                         const bool ends = answer.ok() || answer.rejected() || answer.code == 403 ||
-                                           answer.code == 404;
-                         if (ends && waiting_.front().first == number) waiting_.pop_front();
-                       }});
+  // They go in batches, because a single request costs more in thread wake-ups than in work.
+  const bool begins_batch = std::none_of(sending_.begin(), sending_.end(),
+                                         [](const auto& each) { return each.has_value(); });
+  for (std::size_t i = 0; i < sending_.size(); ++i) {
+    std::optional<Event>& event = sending_[i];
+    if (begins_batch && !waiting_.empty()) {
+      event = std::move(waiting_.front());
+      waiting_.pop_front();
+    }
+    if (!event) continue;
+    const std::string purpose = "event " + std::to_string(i);
+    if (!calls.may_send(purpose)) continue;
+    const auto answered = [&event](const Answer& answer) {
+      if (answer.ok() || answer.rejected() || answer.code == 403 || answer.code == 404)
+        event.reset();
+    };
+    calls.send(purpose, {.request = event_request(*event, calls.runtime().identity(),
+                                                  calls.runtime().wall_time()),
+                         .answered = answered});
+  }
 }
 
 void Notices::assume(const GangRecord& record) {

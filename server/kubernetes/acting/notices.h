@@ -17,16 +17,16 @@ namespace tessera::kubernetes {
 /// Events that wait to be sent. Each is tried until it arrives or is rejected.
 class Events {
  public:
-  /// Of more than `most`, the oldest are dropped.
-  explicit Events(std::size_t most) : most_(most) {}
+  /// Of more than `most`, the oldest are dropped. They keep their order only if `at_once` is 1.
+  explicit Events(std::size_t most, std::size_t at_once = 1) : most_(most), sending_(at_once) {}
   void add(Event event);
-  /// Sends the next one, if it may.
+  /// Sends the next ones, if it may.
   void send(Calls& calls);
 
  private:
   const std::size_t most_;
-  std::deque<std::pair<std::uint64_t, Event>> waiting_;  // by their numbers
-  std::uint64_t numbers_ = 0;
+  std::deque<Event> waiting_;
+  std::vector<std::optional<Event>> sending_;
 };
 
 class Notices {

@@ -31,6 +31,14 @@ Json json_of_value(Value value) {
   return api::json_of(text);
 }
 
+/// Returns the text that api::text_of() would write. The two writers differ only in how they escape
+/// control characters.
+std::string text_as_written(Value value) {
+  std::string text;
+  live::append_json(value, text);
+  return text.find("\\u00") == std::string::npos ? text : api::text_of(api::json_of(text));
+}
+
 void read_progress(Value written, GangRecord& out) {
   for (std::size_t i = 0; i < core::kWaitNames.size(); ++i)
     out.progress.waits.at(i) = std::max<std::int64_t>(
@@ -69,12 +77,14 @@ GangRecord record_of(Value object) {
   GangRecord out;
   out.uid = metadata["uid"].text();
   out.version = metadata["resourceVersion"].text();
-  Json kept = Json::object();
+  out.metadata = "{";
   for (const char* key : {"labels", "annotations", "finalizers", "ownerReferences"}) {
-    if (metadata[key]) kept[key] = json_of_value(metadata[key]);
+    if (!metadata[key]) continue;
+    out.metadata.append(out.metadata.size() > 1 ? ",\"" : "\"").append(key).append("\":");
+    live::append_json(metadata[key], out.metadata);
   }
-  out.metadata = api::text_of(kept);
-  out.status = api::text_of(json_of_value(status));
+  out.metadata += '}';
+  out.status = text_as_written(status);
   const Value owner = metadata["ownerReferences"].first();
   out.owner = {std::string(owner["apiVersion"].text()), std::string(owner["kind"].text()),
                std::string(owner["name"].text()), std::string(owner["uid"].text())};
