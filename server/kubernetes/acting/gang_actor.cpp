@@ -118,6 +118,8 @@ void GangActor::reconcile() {
   reduction_.reset();
   const GangRecord* old = record_.current();
   if (gang_ && gang_->finished()) {
+    // Its pods can outlive it, and none of them may start on a node that it has given back.
+    if (!fence_.stop_all(members())) return;
     if (old == nullptr || old->phase == "Finished" || record({"Finished"}, Lane::kBackground))
       retire();
     return;

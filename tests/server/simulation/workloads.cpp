@@ -43,6 +43,7 @@ void Workloads::queue(const std::string& name) {
   if (!queued_.insert(name).second) return;
   loop_.after(loop_.between(0, 500 * kMillisecond), [=, this] {
     queued_.erase(name);
+    if (stopped_.contains(name)) return;
     collect_garbage(name);
     if (!owner(name).is_null()) is_service(owner(name)) ? sync_stateful_set(name) : sync_job(name);
     sync_budget(name);

@@ -39,6 +39,8 @@ class Workloads {
   }
   /// Returns the pod that the workload would create.
   Json next_pod(const Json& owner, std::int64_t index);
+  /// From now on nothing creates or deletes the pods of that workload.
+  void stop_controller(const std::string& name) { stopped_.insert(name); }
 
  private:
   void follow(const std::string& resource, const Json& before, const Json& after);
@@ -53,7 +55,7 @@ class Workloads {
   EventLoop& loop_;
   FakeApiServer& server_;
   const Controllers& nodes_;
-  std::set<std::string> queued_;
+  std::set<std::string> queued_, stopped_;
   std::map<std::string, std::set<std::string>> pods_;
   std::map<std::string, std::map<std::int64_t, bool>>
       finished_;  // True means that the index has succeeded.

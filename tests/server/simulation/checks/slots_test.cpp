@@ -328,10 +328,11 @@ TEST_F(Slots, APodWhoseBindingIsNotSeenYetKeepsItsQuotaWhenItIsScaledAway) {
   serve();
   ASSERT_THAT(running("first"), SizeIs(2));
   add_job({"second", 1, Way::kSuspend});
+  workloads.stop_controller("first");
   workloads.resize("first", 1);
-  loop.run_for(300 * kMillisecond);
-  ASSERT_THAT(workloads.pods_of("first"), SizeIs(2));
-  EXPECT_THAT(says("second"), Not(StartsWith("Admitted")));
+  run(10);
+  EXPECT_THAT(says("second"), StartsWith("Waiting Quota"));
+  server.delete_pod(pod("first", 1));
   allow_all();
   run(40);
   EXPECT_THAT(running("second"), SizeIs(1));
@@ -387,6 +388,24 @@ TEST_F(UnrecordedReduction, ByABlockedEvictionFreesNoQuota) {
   run(1);
   refuse({"update", "/gangs/statefulset-db"}, 500);
   fail_over_after([this] { set_active("db", true); });
+}
+
+TEST_F(Slots, AReleaseCannotArriveAfterItsJobHasFinished) {
+  add_job({"train", 1});
+  std::optional<Request> late;
+  network.intercept = [&](const Request& request) -> std::optional<Answer> {
+    if (request.body.find("schedulingGates") == std::string::npos) return std::nullopt;
+    late = request;
+    return Answer{0, "", "connection reset"};
+  };
+  serve();
+  Json status;
+  status["conditions"][0] = {{"type", "Failed"}, {"status", "True"}};
+  workloads.stop_controller("train");
+  workloads.patch("train", {{"status", status}});
+  run(30);
+  EXPECT_THAT(says("train"), StartsWith("Finished"));
+  EXPECT_EQ(server.handle(late.value()).code, 409);
 }
 
 }  // namespace
