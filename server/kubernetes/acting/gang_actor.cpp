@@ -363,6 +363,7 @@ void GangActor::begin_reduction(core::GangOrder order) {
 
 /// A gang without a running pod gives its nodes back even if its Gang cannot be written.
 void GangActor::record_reduction() {
+  if (!record_.refusal().empty()) tell({reduction_->status.phase, "Invalid", record_.refusal()});
   const GangRecord* old = record_.current();
   const bool gives_up = !record_.refusal().empty() &&
                         std::none_of(members().begin(), members().end(),

@@ -376,9 +376,10 @@ struct UnrecordedReduction : ClusterFixture {
 };
 
 TEST_F(UnrecordedReduction, ByScalingFreesNoQuota) {
-  refuse({"update", "/gangs/statefulset-db"}, 500);
+  refuse({"update", "/gangs/statefulset-db"}, 403, "frozen");
   workloads.resize("db", 2);
   fail_over_after([this] { workloads.resize("db", 3); });
+  EXPECT_THAT(events("db"), HasSubstr("its Gang cannot be written: frozen"));
 }
 
 TEST_F(UnrecordedReduction, ByABlockedEvictionFreesNoQuota) {
