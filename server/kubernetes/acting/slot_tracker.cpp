@@ -125,4 +125,31 @@ void SlotTracker::set_steady_aside() {
   }
 }
 
+std::vector<core::Slot> slots_used_by(const std::vector<const Pod*>& pods,
+                                      const std::vector<core::Slot>& slots, const PodPlaces& places,
+                                      const NodeRoom& nodes) {
+  std::map<std::string, std::vector<core::Slot>> unused;  // by node
+  for (const core::Slot& slot : slots) {
+    if (!slot.wanted) unused[nodes.of_host(slot.host)].push_back(slot);
+  }
+  std::vector<core::Slot> used;
+  std::vector<const Pod*> left = pods;
+  enum class Match : std::uint8_t { kRank, kPodSet, kNode };
+  for (const Match match : {Match::kRank, Match::kPodSet, Match::kNode}) {
+    std::erase_if(left, [&](const Pod* pod) {
+      const auto place = places.of(*pod);
+      std::vector<core::Slot>& here = unused[pod->node];
+      const auto slot = std::find_if(here.begin(), here.end(), [&](const core::Slot& each) {
+        return match == Match::kNode || (each.pod_set == place.first &&
+                                         (match == Match::kPodSet || each.rank == place.second));
+      });
+      if (slot == here.end()) return false;
+      used.push_back(*slot);
+      here.erase(slot);
+      return true;
+    });
+  }
+  return used;
+}
+
 }  // namespace tessera::kubernetes

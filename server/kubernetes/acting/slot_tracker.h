@@ -58,4 +58,10 @@ class SlotTracker {
   std::int64_t steady_in_view_ = 0;
 };
 
+/// Returns one slot for each released pod whose node has one. A pod gets the slot of its own rank
+/// if that is on its node.
+std::vector<core::Slot> slots_used_by(const std::vector<const Pod*>& pods,
+                                      const std::vector<core::Slot>& slots, const PodPlaces& places,
+                                      const NodeRoom& nodes);
+
 }  // namespace tessera::kubernetes

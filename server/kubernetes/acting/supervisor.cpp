@@ -492,13 +492,8 @@ Directive Supervisor::evicting(const core::WorkloadState& gang) {
 /// Returns nothing if the gang already holds exactly the slots that these pods use.
 std::optional<core::GangOrder> Supervisor::keep_used_slots(const core::WorkloadState& gang,
                                                            const std::vector<const Pod*>& pods) {
-  const auto used_among = [&](std::vector<core::Slot> slots) {
-    std::map<std::string, std::int64_t> on_node;
-    for (const Pod* pod : pods) ++on_node[pod->node];
-    std::erase_if(slots, [&](const core::Slot& slot) {
-      return slot.wanted || on_node[mirror_.nodes().of_host(slot.host)]-- <= 0;
-    });
-    return slots;
+  const auto used_among = [&](const std::vector<core::Slot>& slots) {
+    return slots_used_by(pods, slots, PodPlaces(gang), mirror_.nodes());
   };
   std::vector<core::Slot> used = used_among(core::slots_of(*gang.admission)), adopted;
   if (used.size() < pods.size()) adopted = used_among(slots_.with_adopted(gang, *gang.admission));

@@ -409,5 +409,21 @@ TEST_F(Slots, AReleaseCannotArriveAfterItsJobHasFinished) {
   EXPECT_EQ(server.handle(late.value()).code, 409);
 }
 
+TEST_F(Slots, ABlockedEvictionKeepsTheRankThatStillRunsOnASharedNode) {
+  add_queue("a", 4);
+  add_stateful_set({"db", 2, Way::kGate, "a", 2});
+  serve();
+  ASSERT_EQ(node("db-0"), node("db-1"));
+  refuse({"db-1/eviction"}, 429);
+  set_active("db", false);
+  add_job({"next", 1, Way::kGate, "a", 2});
+  run(40);
+  EXPECT_EQ(text(gang_status("db"), {"admission", "podSetAssignments", "slots", "ranks"}), "1");
+  set_active("db", true);
+  run(20);
+  EXPECT_THAT(running("next"), SizeIs(1));
+  EXPECT_THAT(running("db"), ElementsAre("db-1"));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
