@@ -6,6 +6,7 @@
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/annotations/foreign_requests.h"
 #include "ingest/objects/job_parts.h"
+#include "ingest/objects/pod_flavors.h"
 #include "ingest/objects/pod_request.h"
 #include "ingest/objects/pod_template.h"
 
@@ -31,13 +32,7 @@ std::shared_ptr<const PodSetReading> read_asked(ReadContext& context, const Obje
 std::shared_ptr<const core::PodCharge> read_charge(const ObjectHeader& header) {
   core::PodCharge charge{std::string(header.annotation(annotation::kClusterQueue))};
   if (charge.cluster_queue.empty()) return nullptr;
-  for (std::string_view rest = header.annotation(annotation::kFlavors); !rest.empty();) {
-    const std::string_view pair = rest.substr(0, rest.find(','));
-    rest.remove_prefix(std::min(rest.size(), pair.size() + 1));
-    if (const std::size_t at = pair.find('='); at != std::string_view::npos)
-      charge.flavors.set(topology::Symbol(pair.substr(0, at)),
-                         topology::Symbol(pair.substr(at + 1)));
-  }
+  charge.flavors = flavors_in(header.annotation(annotation::kFlavors));
   return std::make_shared<core::PodCharge>(std::move(charge));
 }
 

@@ -4,6 +4,8 @@
 #include <set>
 
 #include "ingest/link/template_gates.h"
+#include "ingest/objects/pod_flavors.h"
+#include "model/slots.h"
 #include "topology/nodes/integer.h"
 
 namespace tessera::kubernetes {
@@ -124,6 +126,24 @@ bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang) {
     }
   }
   return false;
+}
+
+bool complete_admission(const Mirror& mirror, const core::WorkloadState& gang,
+                        core::Admission& admission) {
+  bool changed = false;
+  if (mirror.queues().awaits_flavors()) {
+    const PodPlaces places(gang);
+    for (const auto& [name, pod] : mirror.members(gang.workload->uid)) {
+      const std::size_t p = places.of(*pod).first;
+      if (p >= admission.pod_sets.size()) continue;
+      core::PodSetAssignment& held = admission.pod_sets[p];
+      if (held.slots.empty() || !held.flavors.empty()) continue;
+      held.flavors = ingest::flavors_in(pod->charge.flavors);
+      held.usage = core::usage_of(held.slots, held.flavors);
+      changed = changed || !held.flavors.empty();
+    }
+  }
+  return mirror.queues().complete(*gang.workload, mirror.nodes().by_host(), admission) || changed;
 }
 
 std::int64_t labeled_limit(const Mirror& mirror, const core::Workload& workload) {

@@ -28,6 +28,11 @@ const Job* suspendable_job(const Mirror& mirror, const core::Workload& workload)
 /// controller's gate, or get tolerations from admission plugins.
 bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang);
 
+/// Gives an admission the queue and flavors that it lacks, and returns true if it lacked any. While
+/// flavors cannot be listed, adopted pods keep those that they are charged to.
+bool complete_admission(const Mirror& mirror, const core::WorkloadState& gang,
+                        core::Admission& admission);
+
 /// Returns the present value of the label max-exec-time-seconds in nanoseconds, or 0.
 std::int64_t labeled_limit(const Mirror& mirror, const core::Workload& workload);
 

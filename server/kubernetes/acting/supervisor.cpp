@@ -159,7 +159,7 @@ Directive Supervisor::adopt(const core::WorkloadState& gang) {
     if (order.terms) order.terms->levels.clear();
   }
   held = core::with_slots(held, slots_.result().slots);
-  mirror_.queues().complete(workload, mirror_.nodes().by_host(), held);
+  complete_admission(mirror_, gang, held);
   order.admission = std::make_shared<core::Admission>(std::move(held));
   order.facts = slots_.facts();
   order.active = !gang.deactivated;
@@ -301,8 +301,7 @@ std::optional<core::GangOrder> Supervisor::revision(const core::WorkloadState& g
     order.facts->held_by = gang.facts.held_by;
   const auto held = std::make_shared<core::Admission>(
       review.changed ? core::with_slots(*gang.admission, review.slots) : *gang.admission);
-  if (mirror_.queues().complete(*gang.workload, mirror_.nodes().by_host(), *held) ||
-      review.changed) {
+  if (complete_admission(mirror_, gang, *held) || review.changed) {
     order.admission = held;
     if (!review.shed.empty())
       order.shed =
@@ -501,7 +500,7 @@ std::optional<core::GangOrder> Supervisor::keep_used_slots(const core::WorkloadS
   if (!adopts && std::ssize(used) == gang.admission->pods()) return std::nullopt;
   const auto held = std::make_shared<core::Admission>(
       core::with_slots(*gang.admission, std::move(adopts ? adopted : used)));
-  mirror_.queues().complete(*gang.workload, mirror_.nodes().by_host(), *held);
+  complete_admission(mirror_, gang, *held);
   core::GangOrder order = order_to(What::kRevise);
   order.admission = held;
   return order;

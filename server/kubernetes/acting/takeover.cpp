@@ -60,8 +60,7 @@ std::vector<core::GangOrder> adoptions(
     if (!adoption.admission || adoption.evicting) continue;
     const auto held = std::make_shared<core::Admission>(
         core::with_all_runs(*gang.workload, {}, *adoption.admission));
-    if (mirror.queues().complete(*gang.workload, mirror.nodes().by_host(), *held))
-      adoption.admission = held;
+    if (complete_admission(mirror, gang, *held)) adoption.admission = held;
     adoption.reason = core::EvictionReason::kWithdrawn;
     // A deposed leader may have written it after its successor gave the quota to another gang.
     adoption.evicting =

@@ -2,6 +2,7 @@
 #include "server/kubernetes/acting/workload_writer.h"
 
 #include "ingest/annotations/annotation_keys.h"
+#include "ingest/objects/pod_flavors.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -125,7 +126,7 @@ void WorkloadWriter::release(Pod& pod, const SlotTracker& slots, const core::Adm
   const std::string node = is_first ? shared_.mirror.nodes().of_host(slot.host) : pod.claim;
   std::map<std::string, std::string> annotations{{kGangAnnotation, record_.name().name}};
   annotations.emplace(ingest::annotation::kClusterQueue, held.cluster_queue);
-  annotations.emplace(ingest::annotation::kFlavors, flavors_text(pod_set.flavors));
+  annotations.emplace(ingest::annotation::kFlavors, ingest::flavors_text(pod_set.flavors));
   const Job* owner = shared_.mirror.job(pod.name.namespace_name, {"batch/v1", "Job", pod.job, ""});
   const std::int64_t rank = slots.view().pods[position].rank;
   if (pod.can_succeed && (owner == nullptr || !owner->completions.in_turns))

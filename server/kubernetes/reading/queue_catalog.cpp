@@ -64,9 +64,8 @@ bool QueueCatalog::complete(const core::Workload& workload, const core::NodeOfHo
     any.groups[0].flavors.push_back(core::FlavorId{f});
   const auto queue = directory.queues().find(admission.cluster_queue);
   bool changed = admission.cluster_queue != before;
-  const bool keeps_flavors = expects_flavors_ && !inventory_->has_flavors;
   for (core::PodSetAssignment& held : admission.pod_sets) {
-    if (keeps_flavors && held.flavors.begin() != held.flavors.end()) continue;
+    if (awaits_flavors() && held.flavors.begin() != held.flavors.end()) continue;
     const topology::NodeRecord* node = nullptr;
     for (std::size_t i = 0; node == nullptr && i < held.domains.size(); ++i)
       node = node_of(held.domains[i].values.back());
@@ -147,13 +146,6 @@ std::int64_t QueueCatalog::racks_of(const core::Admission& admission,
     }
   }
   return std::ssize(racks);
-}
-
-std::string flavors_text(const core::ResourceFlavors& flavors) {
-  std::string text;
-  for (const auto& [resource, flavor] : flavors)
-    text.append(text.empty() ? "" : ",").append(resource.view()).append("=").append(flavor.view());
-  return text;
 }
 
 }  // namespace tessera::kubernetes

@@ -27,6 +27,7 @@ class QueueCatalog {
   std::int64_t racks_of(const core::Admission& admission, const core::NodeOfHost& node_of) const;
   /// The flavors cannot be listed. Until one is known, admissions keep the flavors that they name.
   void expect_flavors() { expects_flavors_ = true; }
+  bool awaits_flavors() const { return expects_flavors_ && !inventory_->has_flavors; }
 
  private:
   const core::Definitions& definitions() const;
@@ -38,8 +39,5 @@ class QueueCatalog {
   mutable std::optional<core::Definitions> definitions_;  // They are built on first use.
   bool expects_flavors_ = false;
 };
-
-/// Returns the value of the annotation tessera.dev/flavors.
-std::string flavors_text(const core::ResourceFlavors& flavors);
 
 }  // namespace tessera::kubernetes

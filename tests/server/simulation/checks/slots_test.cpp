@@ -267,6 +267,17 @@ TEST_P(UnlistedQuota, IsNotExceededByGrowth) {
   EXPECT_THAT(running("train"), SizeIs(3));
 }
 
+TEST_P(UnlistedQuota, IsNotExceededBesideAdoptedPods) {
+  add_queue("a", 8);
+  add_stateful_set({"db", 2});
+  fail_over_after([this] {
+    workloads.orphan("db");
+    add_job({"next", 2});
+  });
+  EXPECT_THAT(running("db"), SizeIs(2));
+  EXPECT_THAT(says("next"), StartsWith("Waiting Quota"));
+}
+
 TEST_P(UnlistedQuota, IsNotExceededByARoll) {
   add_queue("a", 6);
   add_stateful_set({"db", 3, Way::kBind, "a", 1});
