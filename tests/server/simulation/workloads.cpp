@@ -30,7 +30,12 @@ void Workloads::patch(const std::string& name, const Json& change) {
 
 void Workloads::follow(const std::string& resource, const Json& before, const Json& after) {
   const Json& object = after.is_null() ? before : after;
-  if (resource == "gangs" && before.is_null()) queue(owner_of(object));
+  // An update can give an orphan a reference to an owner that no longer exists.
+  const auto is_owned = [](const Json& each) {
+    return !text(each, {"metadata", "ownerReferences", "uid"}).empty();
+  };
+  if (resource == "gangs" && (before.is_null() || (!is_owned(before) && is_owned(after))))
+    queue(owner_of(object));
   if (resource == "jobs" || resource == "statefulsets" || resource == "poddisruptionbudgets")
     queue(name_of(object));
   if (resource != "pods") return;
