@@ -18,7 +18,10 @@ constexpr std::int64_t kSettleTime = 250 * kMillisecond;
 /// finished do not return.
 bool is_reduction(const core::GangOrder& order, const core::WorkloadState& gang) {
   if (order.what != core::GangOrder::What::kRevise || !order.admission) return false;
-  if (order.facts && order.facts->finished != gang.facts.finished) return false;
+  if (order.facts && order.facts->finished != gang.facts.finished &&
+      gang.admission->pods() - order.admission->pods() <=
+          std::max<std::int64_t>(0, finished_in(*order.facts) - finished_in(gang.facts)))
+    return false;
   const auto &before = gang.admission->pod_sets, &after = order.admission->pod_sets;
   return !std::equal(
       before.begin(), before.end(), after.begin(), after.end(),

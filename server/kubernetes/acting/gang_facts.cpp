@@ -156,6 +156,12 @@ std::int64_t labeled_limit(const Mirror& mirror, const core::Workload& workload)
       label_in(members.begin()->second->labels, kMaxExecTimeLabel).value_or("")));
 }
 
+std::int64_t finished_in(const core::GangFacts& facts) {
+  std::int64_t pods = 0;
+  for (const core::FinishedPods& each : facts.finished) pods += each.count;
+  return pods;
+}
+
 core::GangFacts facts_of(const Mirror& mirror, const core::WorkloadState& gang, bool admitted) {
   core::GangFacts facts{finished_pods(mirror, gang, admitted)};
   if (!admitted) return facts;

@@ -38,5 +38,7 @@ std::int64_t labeled_limit(const Mirror& mirror, const core::Workload& workload)
 
 /// `admitted` is true if the gang has an admission or is about to take one over.
 core::GangFacts facts_of(const Mirror& mirror, const core::WorkloadState& gang, bool admitted);
+/// Returns the number of pods that have finished.
+std::int64_t finished_in(const core::GangFacts& facts);
 
 }  // namespace tessera::kubernetes

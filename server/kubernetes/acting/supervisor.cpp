@@ -32,12 +32,6 @@ std::int64_t sum_of(const std::vector<std::int64_t>& counts) {
   return std::reduce(counts.begin(), counts.end());
 }
 
-std::int64_t finished_in(const core::GangFacts& facts) {
-  std::int64_t pods = 0;
-  for (const core::FinishedPods& each : facts.finished) pods += each.count;
-  return pods;
-}
-
 /// A longer list would make the Gang large, and each search slow.
 std::vector<std::string> nodes_of(const std::vector<const Pod*>& pods) {
   constexpr std::size_t kMostNodes = 64;
