@@ -58,6 +58,9 @@ void GangActors::take(const live::GangPtr& before, const live::GangPtr& after) {
 
 void GangActors::lead(std::int64_t term) {
   shared_.term = term;
+  shared_.inherited_pods.emplace(
+      shared_.mirror, gangs_,
+      std::make_shared<Calls>(shared_.runtime, shared_.api, shared_.sources, parent_, [] {}), term);
   leads_ = true;
   for (const auto& [key, record] : shared_.mirror.records()) follow(key, record.has_admission);
   for (const auto& [key, gang] : gangs_) follow(key);

@@ -7,6 +7,7 @@
 #include "server/kubernetes/acting/calls.h"
 #include "server/kubernetes/acting/pod_requests.h"
 #include "server/kubernetes/acting/summaries.h"
+#include "server/kubernetes/acting/takeover.h"
 #include "server/kubernetes/leading/lease.h"
 #include "server/kubernetes/reading/mirror.h"
 #include "server/service/metrics.h"
@@ -31,6 +32,7 @@ struct Leadership {
   bool waits_for_ready = false;  // waitForPodsReady is configured.
   bool schema_has_ready = true;  // The installed definition of Gang has status.ready.
   std::int64_t term = 0;
+  std::optional<InheritedPods> inherited_pods = {};  // It is set when this replica starts to lead.
   /// Ends the actor of that record, which has nothing left to do.
   std::function<void(const Name&)> idle = {};
   /// Returns true if the gang of that uid has a recorded admission.

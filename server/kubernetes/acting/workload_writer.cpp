@@ -95,6 +95,9 @@ void WorkloadWriter::evict(const Pod& pod) {
 void WorkloadWriter::release(const SlotTracker& slots, const core::Admission& held, bool together) {
   using enum core::PodStep;
   const core::SlotReview& review = slots.result();
+  if (std::count(review.steps.begin(), review.steps.end(), kRelease) > 0 &&
+      shared_.inherited_pods && !shared_.inherited_pods->fence_unbooked())
+    return calls_.wake_at(calls_.now() + 100 * kMillisecond);
   const auto is_current = [&](const Pod& pod) {
     if (!pod.claim.empty() || shared_.mirror.is_current(pod)) return true;
     calls_.wake_at(calls_.now() + 30 * kMillisecond);

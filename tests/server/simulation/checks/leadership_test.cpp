@@ -158,5 +158,64 @@ TEST_F(Leadership, AFirstLeaderReadsOnlyOneListOfPodsToItsEnd) {
   EXPECT_THAT(pages, AllOf(testing::Ge(20), testing::Lt(30)));
 }
 
+/// The old leader has sent the releases of the Job "old", and they have not arrived yet.
+struct LateReleases : ClusterFixture {
+  LateReleases() {
+    serve();
+    network.intercept = [this](const Request& request) -> std::optional<Answer> {
+      if (request.resource != "pods" || request.verb != "patch") return std::nullopt;
+      late.push_back(request);
+      return Answer{0, "", "connection reset"};
+    };
+    add_job({"old", 4, Way::kGate});
+    run(5);
+    replicas.back().terminate();
+    run(1);
+    allow_all();
+    workloads.stop_controller("old");
+    add_job({"new", 4});
+  }
+  void expect_conflicts(std::size_t pods = 4) {
+    EXPECT_THAT(running("new"), SizeIs(pods));
+    EXPECT_THAT(late, Not(IsEmpty()));
+    for (const Request& each : late) EXPECT_EQ(server.handle(each).code, 409);
+  }
+  std::vector<Request> late;
+};
+
+TEST_F(LateReleases, FailIfTheirJobIsDeletedBeforeTheTakeover) {
+  server.erase("jobs", "old");
+  serve();
+  expect_conflicts();
+}
+
+TEST_F(LateReleases, FailIfTheirJobWasDeletedAfterOnePodHadStarted) {
+  EXPECT_EQ(server.handle(late.front()).code, 200);
+  server.erase("jobs", "old");
+  workloads.resize("new", 3);
+  serve();
+  expect_conflicts(3);
+}
+
+TEST_F(LateReleases, FailIfTheirJobIsDeletedWhileItsPodsAreBeingFenced) {
+  refuse({"patch", "/pods/old-"}, 500);
+  serve();
+  server.erase("jobs", "old");
+  run(10);
+  EXPECT_THAT(running("new"), IsEmpty());
+  allow_all();
+  run(20);
+  expect_conflicts();
+}
+
+TEST_F(LateReleases, HoldUpOtherGangsForAMinuteAtMost) {
+  server.erase("jobs", "old");
+  refuse({"patch", "/pods/old-"}, 500);
+  serve();
+  EXPECT_THAT(running("new"), IsEmpty());
+  run(60);
+  EXPECT_THAT(running("new"), SizeIs(4));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
