@@ -125,6 +125,15 @@ function(tessera_library name)
   endif()
 endfunction()
 
+# link_optimized_first(PROGRAM [library...]): puts the engine, the readers and these libraries before the program's own objects.
+# The linker keeps the first copy of each template, such as the members of std::string, so a lightly optimized object would
+# otherwise slow all libraries down. The program must link the libraries as usual too.
+function(link_optimized_first program)
+  set(libraries tessera_solver tessera_topology tessera_model tessera_reader tessera_actors tessera_ingest ${ARGN})
+  list(TRANSFORM libraries REPLACE ".+" "$<TARGET_FILE:\\0>")
+  target_link_options(${program} PRIVATE LINKER:--whole-archive ${libraries} LINKER:--no-whole-archive)
+endfunction()
+
 # tessera_embed(TARGET NAME FILE): gives the target a function tessera::embedded::NAME(), which returns the bytes of the file.
 function(tessera_embed target name file)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})

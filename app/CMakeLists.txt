@@ -16,4 +16,5 @@ target_link_libraries(tessera_app PRIVATE PkgConfig::SYSTEMD Boost::headers)
 add_executable(tessera main.cpp)
 target_link_libraries(tessera PRIVATE tessera_warnings tessera_app tessera_malloc)
 # Leaves out unused code and folds equal functions, so that the program starts under a low limit on its address space.
+link_optimized_first(tessera tessera_runtime tessera_server tessera_output tessera_simulate)
 target_link_options(tessera PRIVATE LINKER:--gc-sections $<$<BOOL:${TESSERA_HAS_GOLD}>:LINKER:--icf=safe>)
