@@ -121,6 +121,8 @@ function(tessera_library name)
       INCLUDE_DIRECTORIES $<TARGET_PROPERTY:${name},INCLUDE_DIRECTORIES>
       COMPILE_DEFINITIONS $<TARGET_PROPERTY:${name},COMPILE_DEFINITIONS>
       COMPILE_OPTIONS "$<TARGET_PROPERTY:${name},COMPILE_OPTIONS>;$<$<CONFIG:Release>:-O1>")
+    # The copied include directories do not say which are system directories, such as that of a CAF outside /usr.
+    target_link_libraries(${name}_cold PRIVATE ${arg_LINK})
     target_sources(${name} PRIVATE $<TARGET_OBJECTS:${name}_cold>)
   endif()
 endfunction()
