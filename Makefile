@@ -60,7 +60,7 @@ crash: deps ## kill a loaded server 500 times, and cut its power 500 times
 	cmake --build --preset release --parallel $(JOBS) --target app_tests
 	TESSERA_CRASHES=500 build/release/tests/app_tests --gtest_filter='Crash.*'
 
-streams: deps ## compare 10,000 random streams of changes with a fresh load, in two halves (25 minutes)
+streams: deps ## compare 10,000 random streams of changes with a fresh load, in two halves
 	cmake --preset release
 	cmake --build --preset release --parallel $(JOBS) --target server_tests
 	printf '1\n5001\n' | xargs -P $(JOBS) -I @ env TESSERA_FIRST_STREAM=@ TESSERA_STREAMS=5000 \

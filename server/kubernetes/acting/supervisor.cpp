@@ -170,6 +170,12 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
   count_pods(gang);
   if (Directive out = withdrawal(gang, denial); out.order) return out;
   if (gang.shed) return shedding(gang);
+  // Growth never preempts and never reserves nodes, so a gang that holds nothing is queued again.
+  if (census_.slots == 0 && census_.running == 0 && census_.waiting > 0 &&
+      gang.admission->pods() == 0 &&
+      !core::meets_minimum(gang.workload->gang, slots_.facts(), slots_.result().sound))
+    return evict_for(EvictionReason::kWithdrawn,
+                     "it was scaled up from zero, so it is queued again");
   // The planner and the mirror may disagree about a node, which must not become a busy loop.
   constexpr int kMostOpenings = 4;
   std::optional<core::GangOrder> order = revision(gang, is_whole);

@@ -436,5 +436,35 @@ TEST_F(Slots, ABlockedEvictionKeepsTheRankThatStillRunsOnASharedNode) {
   EXPECT_THAT(running("db"), ElementsAre("db-1"));
 }
 
+TEST_F(Slots, AJobThatWasScaledToZeroIsQueuedAgainAndCanPreempt) {
+  serve();
+  add_job(urgent(3));
+  run(5);
+  workloads.patch("urgent", {{"spec", {{"parallelism", 0}}}});
+  add_job({"other", 2});
+  run(20);
+  EXPECT_THAT(running("other"), SizeIs(2));
+  workloads.patch("urgent", {{"spec", {{"parallelism", 3}}}});
+  run(30);
+  EXPECT_THAT(running("urgent"), SizeIs(3)) << says("urgent");
+}
+
+TEST_F(Slots, AJobThatWasScaledToZeroReturnsToOneRackAndUsesQuota) {
+  add_rack("s", 4);
+  serve();
+  add_job({"train", 3});
+  run(5);
+  for (const int pods : {0, 3}) {
+    workloads.patch("train", {{"spec", {{"parallelism", pods}}}});
+    run(20);
+  }
+  const std::multiset<std::string> used = nodes("train");
+  ASSERT_THAT(used, SizeIs(3));
+  EXPECT_EQ(used.begin()->front(), used.rbegin()->front());
+  add_job({"other", 2});
+  run(10);
+  EXPECT_THAT(says("other"), StartsWith("Waiting Quota"));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
