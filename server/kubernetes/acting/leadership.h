@@ -5,9 +5,9 @@
 #include <unordered_set>
 
 #include "server/kubernetes/acting/calls.h"
+#include "server/kubernetes/acting/inherited_pods.h"
 #include "server/kubernetes/acting/pod_requests.h"
 #include "server/kubernetes/acting/summaries.h"
-#include "server/kubernetes/acting/takeover.h"
 #include "server/kubernetes/leading/lease.h"
 #include "server/kubernetes/reading/mirror.h"
 #include "server/service/metrics.h"
