@@ -173,9 +173,13 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
   // Growth never preempts and never reserves nodes, so a gang that holds nothing is queued again.
   if (census_.slots == 0 && census_.running == 0 && census_.waiting > 0 &&
       gang.admission->pods() == 0 &&
-      !core::meets_minimum(gang.workload->gang, slots_.facts(), slots_.result().sound))
-    return evict_for(EvictionReason::kWithdrawn,
-                     "it was scaled up from zero, so it is queued again");
+      !core::meets_minimum(gang.workload->gang, slots_.facts(), slots_.result().sound)) {
+    Directive out =
+        evict_for(EvictionReason::kWithdrawn, "it was scaled up from zero, so it is queued again");
+    // With an outdated count of finished pods, it would be admitted without a slot again.
+    out.order->facts = facts_of(mirror_, gang, false);
+    return out;
+  }
   // The planner and the mirror may disagree about a node, which must not become a busy loop.
   constexpr int kMostOpenings = 4;
   std::optional<core::GangOrder> order = revision(gang, is_whole);
