@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "ingest/drafts/gang_draft.h"
+#include "ingest/drafts/kind_control.h"
 
 namespace tessera::ingest {
 
@@ -51,6 +52,13 @@ struct WorkloadKind {
   bool elastic = false;                  // Kueue takes it as an elastic job
   bool serving = false;         // it never ends: Kueue does not check a limit of its run time
   bool building_block = false;  // under KAI's rules an unknown owner above it is the workload
+
+  /// The keys of the status that `read` and `progress` use, at any depth. The copy of a cluster's
+  /// object has only these, its phase and its conditions.
+  std::vector<std::string_view> status_keys = {};
+  /// A counter of the status that is only compared with zero. The copy has at most 1.
+  std::string_view status_flag = {};
+  KindControl control = {};
 
   bool is_suspended(reader::Value object) const {
     for (const std::string_view key : suspend) object = object[key];

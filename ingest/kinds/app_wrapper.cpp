@@ -2,6 +2,7 @@
 // AppWrapper: one gang of all its components. Each is read by the rule of its own kind, unless the
 // wrapper declares its pod sets.
 #include <memory>
+#include <nlohmann/json.hpp>
 
 #include "ingest/drafts/shapes.h"
 #include "ingest/kinds/registry.h"
@@ -130,6 +131,30 @@ JobProgress app_wrapper_progress(reader::Value status) {
   return {phase == "Running", phase == "Succeeded" || phase == "Failed"};
 }
 
+/// Components cannot change, so the controller merges podSetInfos into their templates. It lists
+/// the pod sets that it has inferred in the status.
+ResumeStep gate_app_wrapper(nlohmann::json& wrapper, const Gating& how) {
+  using nlohmann::json;
+  json inferred = wrapper.value(json::json_pointer("/status/componentStatus"), json::array());
+  const std::string name = wrapper["metadata"].value("name", "");
+  std::size_t position = 0, number = 0;
+  for (json& component : wrapper["spec"]["components"]) {
+    json& status = inferred[position++];
+    std::size_t pod_sets = component.value("podSets", json()).size();
+    if (pod_sets == 0) {
+      if (status.is_null() && component.dump().find(R"("containers":)") != std::string::npos)
+        return ResumeStep::kWait;
+      pod_sets = status["podSets"].size();
+    }
+    for (std::size_t i = 0; i < pod_sets; ++i) {
+      json& info = component["podSetInfos"][i];
+      info["labels"][kPodSetLabel] = name + "-" + std::to_string(number++);
+      add_gate(info, how.scheduler_name);
+    }
+  }
+  return ResumeStep::kResume;
+}
+
 }  // namespace
 
 void register_app_wrapper(WorkloadKinds& kinds) {
@@ -148,7 +173,14 @@ void register_app_wrapper(WorkloadKinds& kinds) {
            },
        .pod_name = [](const core::Origin&, const solver::PodSet& pods,
                       std::int64_t rank) { return pods.name + "-" + std::to_string(rank); },
-       .suspend = {"spec", "suspend"}});
+       .suspend = {"spec", "suspend"},
+       .control = {.controllers = {"workload.codeflare.dev/appwrapper-controller"},
+                   .gate = gate_app_wrapper,
+                   .gate_advice = "add the gate to its pod template, or list that template in the "
+                                  "podSets of its component",
+                   .claims_field = "components",
+                   .is_batch = true,
+                   .may_lack_gate = true}});
 }
 
 }  // namespace tessera::ingest

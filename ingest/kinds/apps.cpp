@@ -11,6 +11,8 @@
 namespace tessera::ingest {
 namespace {
 
+constexpr std::string_view kPodIndexLabel = "apps.kubernetes.io/pod-index";
+
 /// `one_suffices`: unless an annotation says more, one pod is needed and the others ride along.
 void add_one_gang_of_replicas(Reading& in, GangShape shape, bool one_suffices) {
   GroupDraft& all = make_root_leaf(shape);
@@ -29,7 +31,7 @@ void read_stateful_set(Reading& in) {
   PodRole& role = add_role(in, shape, "main", spec.count("replicas").value_or(1),
                            template_parts(in, spec.map("template")));
   role.segmented_by_index = false;  // KAI knows no index label for it
-  set_index(role, "apps.kubernetes.io/pod-index");
+  set_index(role, kPodIndexLabel);
   if (const auto start = spec.map("ordinals").count("start"); start > 0)
     set_first_index(in, role, *start, true);
   add_one_gang_of_replicas(in, std::move(shape), in.kai());
@@ -101,6 +103,10 @@ JobProgress replicas_progress(reader::Value status) {
   return {status["readyReplicas"].integer() > 0, false};
 }
 
+std::pair<std::int64_t, std::int64_t> stateful_set_ordinals(reader::Value spec) {
+  return {spec["ordinals"]["start"].integer().value_or(0), spec["replicas"].integer().value_or(1)};
+}
+
 }  // namespace
 
 void register_apps(WorkloadKinds& kinds) {
@@ -115,7 +121,14 @@ void register_apps(WorkloadKinds& kinds) {
                    .progress = replicas_progress,
                    .pod_name = replica_pod_name,
                    .serving = true,
-                   .building_block = true});
+                   .building_block = true,
+                   .status_flag = "readyReplicas",
+                   .control = {.ordinals = stateful_set_ordinals,
+                               .rank_label = kPodIndexLabel,
+                               .claims_field = "volumeClaimTemplates",
+                               .makes_only_pods = true,
+                               .may_be_made_for_pod = true,
+                               .has_stable_pods = true}});
   kinds.push_back({.group = "apps",
                    .kind = "Deployment",
                    .versions = {"v1"},
@@ -128,7 +141,8 @@ void register_apps(WorkloadKinds& kinds) {
                    .pod_name = replica_pod_name,
                    .kai_class = "inference",
                    .serving = true,
-                   .building_block = true});
+                   .building_block = true,
+                   .status_keys = {"replicas"}});
   kinds.push_back({.group = "apps",
                    .kind = "ReplicaSet",
                    .versions = {"v1"},
@@ -139,7 +153,10 @@ void register_apps(WorkloadKinds& kinds) {
                    .progress = replicas_progress,
                    .pod_name = replica_pod_name,
                    .serving = true,
-                   .building_block = true});
+                   .building_block = true,
+                   .status_keys = {"replicas"},
+                   .status_flag = "readyReplicas",
+                   .control = {.makes_only_pods = true}});
   kinds.push_back({.group = "apps", .kind = "DaemonSet", .owns = Owns::kPods});
   kinds.push_back({.group = "", .kind = "ReplicationController", .owns = Owns::kPods});
 }

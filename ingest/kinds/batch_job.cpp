@@ -2,6 +2,8 @@
 // Job and CronJob of batch/v1: one role "main".
 #include "ingest/kinds/batch_job.h"
 
+#include <nlohmann/json.hpp>
+
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/conditions.h"
 #include "ingest/fields/field_text.h"
@@ -116,6 +118,50 @@ std::string job_pod_name(const core::Origin& origin, const solver::PodSet&, std:
   return origin.name + "-" + std::to_string(rank);
 }
 
+Completions completions_of(reader::Value job) {
+  const reader::Value spec = job["spec"], status = job["status"];
+  const std::int64_t parallelism = spec["parallelism"].integer().value_or(1);
+  const std::int64_t all = spec["completions"].integer().value_or(parallelism);
+  Completions out{all - status["succeeded"].integer().value_or(0),
+                  std::string(status["failedIndexes"].text()),
+                  spec["completionMode"].text() == "Indexed", all > parallelism};
+  for (const auto& [first, last] : ranges_in(out.indexes)) out.left -= last - first + 1;
+  out.succeeded = std::min(parallelism, status["succeeded"].integer().value_or(0));
+  out.indexes.append(",").append(status["completedIndexes"].text());
+  if (out.left >= std::min(all, parallelism)) out.left = INT64_MAX;
+  // It gets its final condition only when its last pod is gone, which a dead node can delay.
+  if (out.left < 0 || condition_is_true(status, "FailureTarget") ||
+      condition_is_true(status, "SuccessCriteriaMet"))
+    out.left = 0;
+  return out;
+}
+
+/// An evicted pod that never had a node has the condition DisruptionTarget, and no exit code.
+std::int64_t spare_failures_of(reader::Value job) {
+  const reader::Value spec = job["spec"], status = job["status"];
+  for (reader::Value rule = spec["podFailurePolicy"]["rules"].first(); rule; rule = rule.next()) {
+    for (reader::Value each = rule["onPodConditions"].first(); each; each = each.next()) {
+      if (each["type"].text() == "DisruptionTarget" && rule["action"].text() != "Count")
+        return rule["action"].text() == "Ignore" ? INT64_MAX : 0;
+    }
+  }
+  constexpr std::int64_t kUsualLimit = 6;
+  const std::int64_t limit = std::min(spec["backoffLimit"].integer().value_or(kUsualLimit),
+                                      spec["backoffLimitPerIndex"].integer().value_or(INT32_MAX));
+  return limit - status["failed"].integer().value_or(0) -
+         status["uncountedTerminatedPods"]["failed"].size();
+}
+
+/// The template of a Job that has a start time cannot change.
+ResumeStep gate_job(nlohmann::json& job, const Gating& how) {
+  const nlohmann::json before = job["spec"];
+  gate_templates(job, how);
+  if (job["spec"] == before || !job.contains("status") || !job["status"].contains("startTime"))
+    return ResumeStep::kResume;
+  job["status"] = {{"startTime", nullptr}};
+  return ResumeStep::kWriteStatus;
+}
+
 }  // namespace
 
 JobSize read_job_size(Reading& in, const Cursor& spec, bool indexed) {
@@ -143,7 +189,14 @@ void register_batch_job(WorkloadKinds& kinds) {
                    .suspend = {"spec", "suspend"},
                    .limit = active_deadline,
                    .elastic = true,
-                   .building_block = true});
+                   .building_block = true,
+                   .control = {.controllers = {"kubernetes.io/job-controller"},
+                               .gate = gate_job,
+                               .completions = completions_of,
+                               .spare_failures = spare_failures_of,
+                               .rank_label = kCompletionIndexLabel,
+                               .makes_only_pods = true,
+                               .makes_all_pods_at_once = true}});
   kinds.push_back(
       {.group = "batch",
        .kind = "CronJob",

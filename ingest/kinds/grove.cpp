@@ -408,14 +408,18 @@ void register_grove(WorkloadKinds& kinds) {
          .pod_name = [](const core::Origin&, const solver::PodSet& pods,
                         std::int64_t rank) { return pods.name + "-" + std::to_string(rank); }});
   }
-  kinds.push_back({.group = "scheduler.grove.io",
-                   .kind = "PodGang",
-                   .versions = {"v1alpha1"},
-                   .owns = Owns::kMembers,
-                   .read = read_pod_gang,
-                   .named_by = [](const ObjectHeader& below) {
-                     return below.kind == "Pod" ? below.label(kPodGangLabel) : "";
-                   }});
+  kinds.push_back(
+      {.group = "scheduler.grove.io",
+       .kind = "PodGang",
+       .versions = {"v1alpha1"},
+       .owns = Owns::kMembers,
+       .read = read_pod_gang,
+       .named_by =
+           [](const ObjectHeader& below) {
+             return below.kind == "Pod" ? below.label(kPodGangLabel) : "";
+           },
+       .control = {.gate_advice = "Grove removes the gate, so set both kubernetes.schedulerName "
+                                  "and the schedulerName of each clique to kai-scheduler"}});
   for (const char* kind : {"PodClique", "PodCliqueScalingGroup"})
     kinds.push_back({.group = "grove.io", .kind = kind, .read = [](Reading&) {}});
   for (const char* kind : {"ClusterTopologyBinding", "ClusterTopology"})

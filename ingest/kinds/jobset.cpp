@@ -189,7 +189,11 @@ void register_jobset(WorkloadKinds& kinds) {
                    .named_by = [](const ObjectHeader& below) { return below.label(kJobSetLabel); },
                    .pod_name = jobset_pod_name,
                    .suspend = {"spec", "suspend"},
-                   .limit = longest_deadline});
+                   .limit = longest_deadline,
+                   .status_keys = {"terminalState"},
+                   .control = {.controllers = {"jobset.sigs.k8s.io/jobset-controller"},
+                               .claims_field = "volumeClaimPolicies",
+                               .is_batch = true}});
 }
 
 }  // namespace tessera::ingest

@@ -174,7 +174,9 @@ void register_kubeflow(WorkloadKinds& kinds) {
          .index_label = kReplicaIndex,
          .progress = kubeflow_progress,
          .suspend = {"spec", "runPolicy", "suspend"},
-         .limit = [](reader::Value spec) { return active_deadline(spec["runPolicy"]); }});
+         .limit = [](reader::Value spec) { return active_deadline(spec["runPolicy"]); },
+         .control = {.controllers = {"kubeflow.org/training-operator", "kubeflow.org/mpi-operator"},
+                     .counts_old_pods = true}});
     if (each.kind != "MPIJob") continue;
     kinds.back().versions.emplace_back("v2beta1");
     kinds.back().named_by = mpi_job_of_labels;

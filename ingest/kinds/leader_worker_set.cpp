@@ -300,7 +300,8 @@ void register_leader_worker_set(WorkloadKinds& kinds) {
                          return below.label("leaderworkerset.sigs.k8s.io/name");
                        },
                    .pod_name = lws_pod_name,
-                   .serving = true});
+                   .serving = true,
+                   .status_keys = {"replicas", "readyReplicas", "updatedReplicas"}});
 }
 
 }  // namespace tessera::ingest

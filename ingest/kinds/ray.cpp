@@ -206,7 +206,7 @@ JobProgress ray_progress(reader::Value status) {
   const std::string_view job = status["jobDeploymentStatus"].text();
   return {job == "Running" || status["state"].text() == "ready" ||
               status["serviceStatus"].text() == "Running",
-          job == "Complete" || job == "Failed"};
+          job == "Complete" || job == "Failed" || job == "ValidationFailed"};
 }
 
 /// KubeRay names the cluster of a job or service "<name>-<five letters>".
@@ -215,6 +215,14 @@ std::string_view maker_of_ray_cluster(const ObjectHeader& below) {
   const std::size_t old = cluster.rfind("-raycluster-"), dash = cluster.rfind('-');
   if (dash == std::string_view::npos || dash + 6 != cluster.size()) return {};
   return cluster.substr(0, std::min(old, dash));
+}
+
+/// KubeRay fails a suspended job that keeps or borrows its cluster, and ignores the suspension of
+/// one that waits for its user.
+bool can_suspend_ray_job(reader::Value job) {
+  const reader::Value spec = job["spec"];
+  return spec["shutdownAfterJobFinishes"].text() == "true" && spec["clusterSelector"].size() == 0 &&
+         (spec["submissionMode"].text() != "InteractiveMode" || !spec["jobId"].text().empty());
 }
 
 }  // namespace
@@ -241,20 +249,27 @@ void register_ray(WorkloadKinds& kinds) {
         suspend upgradeStrategy rayClusterConfig)" +
                                             kCluster + "}"};
   const auto add = [&](std::string_view kind, std::string_view fields, void (*read)(Reading&)) {
-    kinds.push_back({.group = "ray.io",
-                     .kind = kind,
-                     .versions = {"v1", "v1alpha1"},
-                     .fields = fields,
-                     .read = read,
-                     .progress = ray_progress,
-                     .named_by = kind == "RayCluster" ? nullptr : maker_of_ray_cluster,
-                     .suspend = {"spec", "suspend"},
-                     .limit = active_deadline,
-                     .elastic = true});
+    kinds.push_back(
+        {.group = "ray.io",
+         .kind = kind,
+         .versions = {"v1", "v1alpha1"},
+         .fields = fields,
+         .read = read,
+         .progress = ray_progress,
+         .named_by = kind == "RayCluster" ? nullptr : maker_of_ray_cluster,
+         .suspend = {"spec", "suspend"},
+         .limit = active_deadline,
+         .elastic = true,
+         .status_keys = {"state", "jobStatus", "jobDeploymentStatus", "serviceStatus",
+                         "rayClusterName", "activeServiceStatus", "pendingServiceStatus"},
+         .control = {.controllers = {"ray.io/kuberay-operator"}}});
   };
   add("RayCluster", kFields[0],
       [](Reading& in) { add_ray_gang(in, ray_shape(in, in.root.map("spec")), in.pods); });
   add("RayJob", kFields[1], read_ray_job);
+  kinds.back().control.can_suspend = can_suspend_ray_job;
+  kinds.back().control.gate_advice =
+      "add the gate to each pod template, including spec.submitterPodTemplate";
   add("RayService", kFields[2], read_ray_service);
   kinds.back().suspend = {"spec", "rayClusterConfig", "suspend"};
 }

@@ -187,4 +187,10 @@ bool makes_workloads(const KindReader& kind) {
   return kind.role == KindRole::kJob || kind.role == KindRole::kWorkload;
 }
 
+const KindControl& control_of(std::string_view api_version, std::string_view kind) {
+  static const KindControl kDefaults;
+  const WorkloadKind* known = find_workload_kind(split_api_version(api_version).group, kind);
+  return known == nullptr ? kDefaults : known->control;
+}
+
 }  // namespace tessera::ingest

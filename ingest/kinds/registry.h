@@ -61,4 +61,13 @@ const WorkloadKinds& workload_kinds();
 /// Null if the kind is not known.
 const WorkloadKind* find_workload_kind(std::string_view group, std::string_view kind);
 
+/// Returns the defaults if the kind is not known.
+const KindControl& control_of(std::string_view api_version, std::string_view kind);
+inline const KindControl& control_of(const core::Workload& workload) {
+  return control_of(workload.origin.api_version, workload.origin.kind);
+}
+inline bool is_batch_job(const core::Workload& workload) {
+  return workload.origin.kind.ends_with("Job") || control_of(workload).is_batch;
+}
+
 }  // namespace tessera::ingest

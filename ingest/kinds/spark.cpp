@@ -2,6 +2,7 @@
 // SparkApplication: a driver and its executors, with the requests that Spark gives their pods. KAI
 // has no rule for it: its pods are one group.
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "ingest/drafts/shapes.h"
 #include "ingest/fields/field_text.h"
@@ -165,6 +166,18 @@ JobProgress spark_progress(reader::Value status) {
   return {state == "RUNNING", state == "COMPLETED" || state == "FAILED"};
 }
 
+ResumeStep gate_spark(nlohmann::json& application, const Gating& how) {
+  for (const std::string name : {"driver", "executor"}) {
+    nlohmann::json& role = application["spec"][name];
+    if (role.is_object() && role.value("schedulerName", "") == how.scheduler_name) continue;
+    nlohmann::json& pod_spec = role["template"]["spec"];
+    if (!pod_spec.contains("containers"))
+      pod_spec["containers"][0]["name"] = "spark-kubernetes-" + name;
+    add_gate(pod_spec, how.scheduler_name);
+  }
+  return ResumeStep::kResume;
+}
+
 }  // namespace
 
 void register_spark(WorkloadKinds& kinds) {
@@ -173,7 +186,12 @@ void register_spark(WorkloadKinds& kinds) {
                    .versions = {"v1beta2"},
                    .read = read_spark_application,
                    .progress = spark_progress,
-                   .suspend = {"spec", "suspend"}});
+                   .suspend = {"spec", "suspend"},
+                   .status_keys = {"applicationState", "state"},
+                   .control = {.gate = gate_spark,
+                               .helper_label = "spark-role",
+                               .is_batch = true,
+                               .is_sized_by_pods = true}});
 }
 
 }  // namespace tessera::ingest

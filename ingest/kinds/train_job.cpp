@@ -2,6 +2,7 @@
 // TrainJob of Kubeflow Trainer v2: the JobSet of its runtime, with its patches and its number of
 // nodes.
 #include <algorithm>
+#include <nlohmann/json.hpp>
 #include <set>
 
 #include "ingest/fields/conditions.h"
@@ -120,6 +121,30 @@ void read_train_job(Reading& in) {
                        "' not found");
 }
 
+/// Its templates are those of its runtime. Its patches to them can change only while it stays
+/// suspended.
+ResumeStep gate_train_job(nlohmann::json& job, const Gating& how) {
+  constexpr const char* kManager = "tessera.dev/scheduler";
+  nlohmann::json& patches = job["spec"]["runtimePatches"];
+  for (const nlohmann::json& each : patches) {
+    if (each.value("manager", "") == kManager) return ResumeStep::kResume;
+  }
+  nlohmann::json& patch = patches.emplace_back();
+  patch["manager"] = kManager;
+  const solver::Gang& gang = how.workload.gang;
+  std::set<std::string> names;
+  for (const solver::PodSet& pods : gang.pod_sets)
+    names.insert(
+        pods.name.substr(0, gang.is_tree() ? pods.name.find("-replica-") : std::string::npos));
+  for (const std::string& name : names) {
+    nlohmann::json& child =
+        patch["trainingRuntimeSpec"]["template"]["spec"]["replicatedJobs"].emplace_back();
+    child["name"] = name;
+    add_gate(child["template"]["spec"]["template"]["spec"], how.scheduler_name);
+  }
+  return ResumeStep::kWriteSpec;
+}
+
 }  // namespace
 
 void register_train_job(WorkloadKinds& kinds) {
@@ -141,7 +166,9 @@ void register_train_job(WorkloadKinds& kinds) {
            [](const ObjectHeader& below) { return below.label("jobset.sigs.k8s.io/jobset-name"); },
        .pod_name = jobset_pod_name,
        .suspend = {"spec", "suspend"},
-       .limit = active_deadline});
+       .limit = active_deadline,
+       .control = {.controllers = {"trainer.kubeflow.org/trainjob-controller"},
+                   .gate = gate_train_job}});
   for (const bool namespaced : {false, true}) {
     kinds.push_back(
         {.group = kTrainerGroup,

@@ -199,7 +199,8 @@ void register_volcano(WorkloadKinds& kinds) {
             totalPartitions}]
         ttlSecondsAfterFinished volumes})",
                    .read = read_volcano_job,
-                   .progress = volcano_progress});
+                   .progress = volcano_progress,
+                   .status_keys = {"state"}});
   kinds.push_back({.group = "scheduling.volcano.sh",
                    .kind = "PodGroup",
                    .versions = {"v1beta1"},

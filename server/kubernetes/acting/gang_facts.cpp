@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "ingest/kinds/registry.h"
 #include "ingest/link/template_gates.h"
 #include "ingest/objects/pod_flavors.h"
 #include "model/slots.h"
@@ -15,7 +16,7 @@ using RanksByPodSet = std::map<std::string, std::set<std::int64_t>>;
 
 /// The pod sets of a Job divide its indexes in their order.
 void add_indexes(const std::string& indexes, const solver::Gang& gang, RanksByPodSet& ranks) {
-  const auto ranges = ranges_in(indexes);
+  const auto ranges = ingest::ranges_in(indexes);
   std::int64_t begin = 0;
   for (const solver::PodSet& pods : gang.pod_sets) {
     for (const auto& [first, last] : ranges) {
@@ -47,8 +48,8 @@ std::vector<core::FinishedPods> finished_pods(const Mirror& mirror, const core::
                                               bool admitted) {
   const std::vector<solver::PodSet>& pod_sets = gang.workload->gang.pod_sets;
   const Job* job = mirror.job(*gang.workload);
-  if (job != nullptr && !job->resource.is("batch", "Job")) job = nullptr;
-  const Completions completions = job == nullptr ? Completions() : job->completions;
+  if (job != nullptr && job->control->completions == nullptr) job = nullptr;
+  const auto completions = job == nullptr ? ingest::Completions() : job->completions;
   RanksByPodSet ranks = succeeded_ranks(mirror, gang, job, admitted);
   if (ranks.empty() && completions.left == INT64_MAX && completions.indexes.size() <= 1) return {};
   const PodPlaces places(gang);
@@ -116,8 +117,7 @@ const Job* suspendable_job(const Mirror& mirror, const core::Workload& workload)
 bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang) {
   if (gang.reason == core::Reason::kGated)
     return gang.workload->held_by.ends_with(ingest::kOfPodTemplate);
-  // The pods of an AppWrapper may come without the gate.
-  if (gang.workload->origin.kind == "AppWrapper") return false;
+  if (ingest::control_of(*gang.workload).may_lack_gate) return false;
   if (gang.reason != core::Reason::kTopologyFit) return gang.reason == core::Reason::kTaint;
   for (const solver::PodSet& pods : gang.workload->gang.pod_sets) {
     for (const topology::Amount& each : pods.request) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/kubernetes/acting/slot_tracker.h"
 
+#include "ingest/kinds/registry.h"
+
 namespace tessera::kubernetes {
 
 void SlotTracker::note_pod(const std::string& name) {
@@ -54,7 +56,7 @@ void SlotTracker::start_over(const core::WorkloadState& gang, const core::Admiss
     view_.flavors.push_back(mirror_.queues().filter_of(each));
   view_.node_of = mirror_.nodes().by_host();
   view_.sheds = gang.shed != nullptr;
-  view_.takes_turns = job == nullptr || !(job->resource.is("apps", "StatefulSet") ||
+  view_.takes_turns = job == nullptr || !(job->control->has_stable_pods ||
                                           (job->completions.indexed && !job->completions.in_turns));
 }
 
@@ -88,8 +90,7 @@ void SlotTracker::observe(Pod& pod) {
   const auto [pod_set, rank] = places_->of(pod);
   if (pod.terminating && !pod.released()) return;
   const bool is_out_of_range = rank < 0 && !view_.takes_turns &&
-                               (label_in(pod.labels, "apps.kubernetes.io/pod-index") ||
-                                label_in(pod.labels, "batch.kubernetes.io/job-completion-index"));
+                               label_in(pod.labels, ingest::control_of(*view_.workload).rank_label);
   if (pod.overdue || is_out_of_range) return outsiders_.push_back(&pod);
   core::ObservedPod seen{pod.terminating     ? kTerminating
                          : pod.released()    ? kReleased

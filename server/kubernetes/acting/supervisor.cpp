@@ -64,12 +64,7 @@ std::int64_t doubled(std::int64_t first, std::int64_t times) {
 
 /// The pods of other kinds may come only after the first ones run.
 bool makes_all_pods_at_once(const core::Workload& workload) {
-  return workload.origin.kind == "Job" && workload.origin.api_version == "batch/v1";
-}
-
-bool is_batch_job(const core::Origin& origin) {
-  return origin.kind.ends_with("Job") || origin.kind == "JobSet" ||
-         origin.kind == "SparkApplication" || origin.kind == "AppWrapper";
+  return ingest::control_of(workload).makes_all_pods_at_once;
 }
 
 }  // namespace
@@ -346,8 +341,8 @@ core::GangCondition Supervisor::condition_of(const core::WorkloadState& gang, bo
                         core::drain_taint(*node) != nullptr;
     out.lost_node = out.lost_node || node == nullptr || !node->usable() || !node->taints.empty();
   }
-  out.keeps_pods =
-      workload.origin.kind == "StatefulSet" || gang.facts.protection == core::Protection::kFull;
+  out.keeps_pods = ingest::control_of(workload).has_stable_pods ||
+                   gang.facts.protection == core::Protection::kFull;
   out.most_nodes_unready = nodes.most_are_unready();
   out.has_unbound = !census_.unbound.empty();
   out.unbound_on_broken_node =
@@ -422,7 +417,7 @@ Directive Supervisor::go_on(const core::WorkloadState& gang, GangStep step,
 /// The scheduler itself sees when each slot has a ready pod. A pod set without any pod may come
 /// later.
 bool Supervisor::counts_as_ready(const core::WorkloadState& gang) const {
-  if (shared_.settings.pods_ready_scope != "All" && !is_batch_job(gang.workload->origin))
+  if (shared_.settings.pods_ready_scope != "All" && !ingest::is_batch_job(*gang.workload))
     return census_.bound > 0;
   const Job* job = mirror_.job(*gang.workload);
   if (job != nullptr && makes_all_pods_at_once(*gang.workload))

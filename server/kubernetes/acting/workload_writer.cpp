@@ -58,16 +58,18 @@ void WorkloadWriter::test_denial(const core::Workload& workload) {
 bool WorkloadWriter::resume(const Job& job, const core::Workload& workload, bool dry_run) {
   if (!job.suspended) return outcome_.resumed = true;
   if (!may_send(kJobPurpose, job.seen)) return false;
-  Result<Request> request = resume_request(job, workload, shared_.settings.scheduler_name);
+  auto request = resume_request(job, workload, shared_.settings.scheduler_name);
   if (!request) {
     if (std::exchange(denials_, kMostDenials) < kMostDenials) calls_.wake();
     denial_ = kNoResume + request.error().message;
     return false;
   }
-  if (dry_run) request->path += kDryRun;
+  if (!*request) return false;
+  if (dry_run) (*request)->path += kDryRun;
   outcome_.sent_resume = true;
-  calls_.send(kJobPurpose, {*std::move(request), dry_run ? nullptr : &job.resource, job.name, false,
-                            [this](const Answer& answer) { note_start(answer, kNoResume); }});
+  calls_.send(kJobPurpose,
+              {**std::move(request), dry_run ? nullptr : &job.resource, job.name, false,
+               [this](const Answer& answer) { note_start(answer, kNoResume); }});
   return false;
 }
 
@@ -130,9 +132,8 @@ void WorkloadWriter::release(Pod& pod, const SlotTracker& slots, const core::Adm
   std::map<std::string, std::string> annotations{{kGangAnnotation, record_.name().name}};
   annotations.emplace(ingest::annotation::kClusterQueue, held.cluster_queue);
   annotations.emplace(ingest::annotation::kFlavors, ingest::flavors_text(pod_set.flavors));
-  const Job* owner = shared_.mirror.job(pod.name.namespace_name, {"batch/v1", "Job", pod.job, ""});
   const std::int64_t rank = slots.view().pods[position].rank;
-  if (pod.can_succeed && (owner == nullptr || !owner->completions.in_turns))
+  if (pod.can_succeed && !shared_.mirror.runs_in_turns(pod.controller))
     annotations[kSlotAnnotation] = pod_set.name + "/" + std::to_string(rank < 0 ? slot.rank : rank);
   const auto& tolerations = slots.view().flavors[slot.pod_set].tolerations;
   Request request = release_request(pod, node, annotations, tolerations);

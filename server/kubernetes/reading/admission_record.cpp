@@ -55,7 +55,7 @@ std::vector<core::SlotRun> slots_in(Value list, ingest::FieldReader& context) {
     const core::ShapePtr charged = core::charge_for(shape);
     shape.filter.required.emplace(1);
     const auto wanted = each["open"] ? std::make_shared<core::PodShape>(std::move(shape)) : nullptr;
-    for (const auto& [first, last] : ranges_in(each["ranks"].text()))
+    for (const auto& [first, last] : ingest::ranges_in(each["ranks"].text()))
       runs.push_back({first, last - first + 1, charged, wanted});
   }
   return runs;

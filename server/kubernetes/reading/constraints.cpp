@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "ingest/annotations/annotation_keys.h"
+#include "ingest/kinds/registry.h"
 #include "ingest/objects/job_parts.h"
 #include "ingest/objects/node_filter_reader.h"
 #include "server/api/api_json.h"
@@ -157,8 +158,10 @@ class ConstraintReader {
   bool is_pod() const { return !pod_["metadata"]["uid"].text().empty(); }
   bool is_in_group() const { return label_in(labels_, ingest::kPodGroupNameLabel).has_value(); }
   bool is_alone() const {
-    const std::string_view owner = pod_["metadata"]["ownerReferences"].first()["kind"].text();
-    return !is_in_group() && (owner.empty() || owner == "ReplicaSet");
+    const Value owner = pod_["metadata"]["ownerReferences"].first();
+    const ingest::WorkloadKind* kind = ingest::find_workload_kind(
+        ingest::split_api_version(owner["apiVersion"].text()).group, owner["kind"].text());
+    return !is_in_group() && (!owner || (kind != nullptr && kind->owns == ingest::Owns::kPods));
   }
 
   void refuse(std::string why) {
@@ -249,9 +252,7 @@ live::Manifest constrained_job(const Surroundings& around, const Job& job,
   for (const auto& [path, pod, pods] : templates) {
     ConstraintReader& constraints = all.emplace_back(around, job.name, reader, pod);
     constraints.read_spread();
-    constraints.read_volumes(
-        false, spec["volumeClaimTemplates"] || spec["volumeClaimPolicies"] || spec["components"],
-        pods);
+    constraints.read_volumes(false, static_cast<bool>(spec[job.control->claims_field]), pods);
     if (job.suspended) constraints.read_neighbors();
     if (refusal.empty()) refusal = constraints.refusal();
   }

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string>
 
+#include "ingest/drafts/kind_control.h"
 #include "model/document/value.h"
 #include "model/workload.h"
 #include "server/kubernetes/ports/api_client.h"
@@ -13,26 +14,18 @@
 
 namespace tessera::kubernetes {
 
-/// How far a batch Job has come.
-struct Completions {
-  std::int64_t left = INT64_MAX;  // No more pods than this will run at once.
-  std::string indexes = {};       // These have succeeded or have failed for good, as in "0-3,7".
-  bool indexed = false;
-  bool in_turns = false;  // It has more completions than pods, so a slot serves one after another.
-  std::int64_t succeeded = 0;  // It stops counting at the parallelism.
-  friend bool operator==(const Completions&, const Completions&) = default;
-};
-
 struct Job {
   Resource resource;
   Name name;
   std::string uid, version;
+  const ingest::KindControl* control = nullptr;
+  std::string owner_uid = {};
   bool suspendable = false, suspended = false, terminating = false;
   bool managed = false;  // its pods will be managed; if it is suspended, Tessera may resume it
   /// It waited for Tessera, and somebody else has resumed it without the gate.
   bool escaped = false;
   bool queued = false;  // It has a queue label that permits Tessera to resume it.
-  Completions completions = {};
+  ingest::Completions completions = {};
   std::int64_t spare_failures = 0;  // It survives the eviction of this many pods.
   std::int64_t max_exec_time = 0;
   std::string text = {};   // all of it, if it is suspended and managed
@@ -45,13 +38,11 @@ Job job_of(const Resource& resource, const Name& name, reader::Value object,
 
 inline constexpr std::string_view kMaxExecTimeLabel = "kueue.x-k8s.io/max-exec-time-seconds";
 
-/// Returns the first and last number of each range in a text such as "0-3,7".
-std::vector<std::pair<std::int64_t, std::int64_t>> ranges_in(std::string_view text);
-
 Request suspend_request(const Job& job);
 /// The next request on the way to a resumed job whose pods have Tessera's gate. Some kinds need
-/// two. Fails if the job does not have the shape of its kind.
-Result<Request> resume_request(const Job& job, const core::Workload& workload,
-                               const std::string& scheduler_name);
+/// two. Fails if the job does not have the shape of its kind, and returns no request while its
+/// controller must act first.
+Result<std::optional<Request>> resume_request(const Job& job, const core::Workload& workload,
+                                              const std::string& scheduler_name);
 
 }  // namespace tessera::kubernetes

@@ -23,18 +23,28 @@ bool has_unknown_controller(Value pod) {
   return true;
 }
 
+bool has_helper_label(Value labels) {
+  const ingest::WorkloadKinds& kinds = ingest::workload_kinds();
+  return std::any_of(kinds.begin(), kinds.end(), [&](const ingest::WorkloadKind& each) {
+    return !each.control.helper_label.empty() && labels[each.control.helper_label];
+  });
+}
+
 /// An owner reference may only tie two lifetimes together. Such an object is a workload of its own.
 bool is_made_by_its_owner(const Resource& resource, Value object) {
   const Value labels = object["metadata"]["labels"];
   for (Value owner = object["metadata"]["ownerReferences"].first(); owner; owner = owner.next()) {
     const std::string_view kind = owner["kind"].text();
-    const bool makes_only_pods = kind == "Job" || kind == "StatefulSet" || kind == "ReplicaSet";
+    const bool makes_only_pods =
+        ingest::control_of(owner["apiVersion"].text(), kind).makes_only_pods;
     const bool has_own_queue = bool(labels[ingest::kQueueLabel]);
     const bool is_controlled = owner["controller"].text() == "true" || !has_own_queue;
     if (kind == "Pod") {
       // A leader of a LeaderWorkerSet owns its workers, and a Spark driver its executors.
-      if (resource == pod_resource() ? !has_own_queue || labels["spark-role"]
-                                     : resource.kind == "StatefulSet" && is_controlled)
+      if (resource == pod_resource()
+              ? !has_own_queue || has_helper_label(labels)
+              : ingest::control_of(resource.api_version(), resource.kind).may_be_made_for_pod &&
+                    is_controlled)
         return true;
     } else if (resource == pod_resource() ? !makes_only_pods || is_controlled
                                           : !makes_only_pods && is_controlled) {
@@ -135,6 +145,7 @@ void Mirror::erase(const Resource& resource, const Name& name) {
     nodes_.put_slice(name.name, {});
   } else if (const auto job = jobs_.extract(key)) {
     listener_.on_change(job.mapped().uid, true);
+    in_turns_.erase(job.mapped().uid);
     keep_if_claiming(key, job.mapped());
   }
   if (deleted_jobs_.contains(key)) return;
@@ -377,16 +388,16 @@ void Mirror::feed_pod(Pod& pod, Value object) {
 /// A StatefulSet that is created again adopts the pods of its predecessor, so it must not preempt
 /// others to get nodes. Returns why it waits, or an empty text.
 std::string Mirror::awaited_orphan(const Job& job, const std::string& key, Value spec) {
-  if (!job.managed || !job.resource.is("apps", "StatefulSet")) return {};
-  const std::int64_t first = spec["ordinals"]["start"].integer().value_or(0);
-  const std::int64_t count =
-      std::min(spec["replicas"].integer().value_or(1), std::ssize(pods_) + 1);
+  if (!job.managed || job.control->ordinals == nullptr) return {};
+  const auto [first, replicas] = job.control->ordinals(spec);
+  const std::int64_t count = std::min(replicas, std::ssize(pods_) + 1);
   for (std::int64_t i = first; i < first + count; ++i) {
     const auto pod = pods_.find(job.name.key() + "-" + std::to_string(i));
     if (pod == pods_.end() || !pod->second.managed || !pod->second.runs()) continue;
     if (pod->second.controller == job.uid) break;
     adopters_[pod->first] = key;
-    return "pod " + pod->second.name.name + " exists, and the StatefulSet has not adopted it";
+    return "pod " + pod->second.name.name + " exists, and the " + job.resource.kind +
+           " has not adopted it";
   }
   return {};
 }
@@ -395,6 +406,8 @@ void Mirror::put_job(const Resource& resource, const Name& name, Value object) {
   const std::string key = resource.stored->key(name.namespace_name, name.name);
   Job job = job_of(resource, name, object, options_.scheduler_name, options_.resumes_queued);
   job.seen = tick_;
+  if (const auto known = jobs_.find(key); known != jobs_.end()) in_turns_.erase(known->second.uid);
+  if (job.completions.in_turns) in_turns_.insert(job.uid);
   const Job* old =
       this->job(name.namespace_name, {resource.api_version(), resource.kind, name.name, job.uid});
   if (!job.suspended && !job.managed) {

@@ -113,6 +113,8 @@ class Mirror : public ObjectSink {
   const Job* job(const core::Workload& workload) const {
     return job(workload.namespace_name, workload.origin);
   }
+  /// Returns Completions::in_turns of the job with that uid.
+  bool runs_in_turns(const std::string& uid) const { return in_turns_.contains(uid); }
   const GangRecord* record(const Name& name) const;
   const std::unordered_map<std::string, GangRecord>& records() const { return records_; }
 
@@ -160,6 +162,7 @@ class Mirror : public ObjectSink {
   std::map<std::string, Job> deleted_jobs_;
   std::map<std::string, live::Manifest> defaults_;
 
+  std::unordered_set<std::string> in_turns_;
   std::unordered_map<std::string, Members> members_;   // by the uid of the gang
   std::unordered_map<std::string, Members> claiming_;  // by Pod::claimant
   Members waiting_, terminating_;                      // by Name::key()

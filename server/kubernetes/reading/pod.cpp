@@ -19,9 +19,7 @@ void read_managed(Value object, Pod& pod) {
   const Value annotations = object["metadata"]["annotations"], status = object["status"];
   pod.can_succeed = object["spec"]["restartPolicy"].text() != "Always";
   for (Value owner = object["metadata"]["ownerReferences"].first(); owner; owner = owner.next()) {
-    if (owner["controller"].text() != "true") continue;
-    pod.controller = owner["uid"].text();
-    if (owner["apiVersion"].text() == "batch/v1") pod.job = owner["name"].text();
+    if (owner["controller"].text() == "true") pod.controller = owner["uid"].text();
   }
   if (!pod.released()) return;
   pod.record = annotations[kGangAnnotation].text();

@@ -47,7 +47,6 @@ struct Pod {
   // Of a managed pod.
   std::string record;  // This is the name of the Gang that released it.
   Charge charge;
-  std::string job;  // This is the name of the batch Job that controls it.
   std::string
       trouble;  // It says why a released pod is not bound, or why a container does not start.
   std::string controller;  // This is its uid.

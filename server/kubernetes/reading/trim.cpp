@@ -8,6 +8,7 @@
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/conditions.h"
 #include "ingest/fields/timestamp.h"
+#include "ingest/kinds/registry.h"
 #include "ingest/objects/job_parts.h"
 #include "topology/nodes/integer.h"
 
@@ -70,12 +71,26 @@ bool is_read_of_devices(const Place& place) {
 }
 
 /// Counters, times and messages change often, and say nothing that the pods do not.
-bool is_read_of_status(const Place& place) {
-  const std::string_view key = place.value.key();
-  if (place.list == "conditions") return !place.in_item || key == "type" || key == "status";
-  return key == "conditions" || place.value.is(Type::kMap) ||
-         is_one_of(key, {"phase", "state", "terminalState", "jobStatus", "jobDeploymentStatus",
-                         "serviceStatus"});
+std::string trimmed_status(const Resource& resource, Value status) {
+  static const ingest::WorkloadKind kOther{};
+  const ingest::WorkloadKind* known = ingest::find_workload_kind(resource.group, resource.kind);
+  const ingest::WorkloadKind& kind = known == nullptr ? kOther : *known;
+  const Keeps keeps = [&](const Place& place) {
+    const std::string_view key = place.value.key();
+    if (place.list == "conditions") return !place.in_item || key == "type" || key == "status";
+    return place.parent.is(Type::kSequence) || key == "conditions" || key == "phase" ||
+           std::count(kind.status_keys.begin(), kind.status_keys.end(), key) > 0;
+  };
+  std::string members;
+  for (Value each = status.first(); each; each = each.next()) {
+    append_kept({status, each}, keeps, members);
+    if (each.key() == kind.status_flag && each.integer() > 0)
+      members += "," + live::json_string(each.key()) + ":1";
+  }
+  // Any status of a wrapper shows that its operator has created its workloads.
+  if (members.empty() && status.size() > 0 && kind.owns == ingest::Owns::kWorkloads)
+    return R"(,"conditions":[])";
+  return members;
 }
 
 /// `only`: the prefix of the annotations that are kept.
@@ -217,7 +232,7 @@ live::Manifest trimmed(const Resource& resource, Value object, const Trimming& h
     append_all(object["status"], out.body.status);
   } else if (resource.stored->reader.role != ingest::KindRole::kQueue &&
              !resource.stored->is_claim()) {
-    append_kept({{}, object["status"]}, is_read_of_status, out.body.status);
+    append_map("status", trimmed_status(resource, object["status"]), out.body.status);
   }
   return out;
 }

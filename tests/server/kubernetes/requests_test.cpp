@@ -125,7 +125,7 @@ struct Resuming : testing::Test {
                                 "tessera", true);
     };
     for (requests = 0; facts().suspended && requests < 5; ++requests)
-      job = patched(job, resume_request(facts(), workload, "tessera").value());
+      job = patched(job, resume_request(facts(), workload, "tessera").value().value());
     EXPECT_TRUE(facts().managed) << kind;
     const Json running = job;
     job = patched(job, suspend_request(facts()));
