@@ -10,6 +10,10 @@ namespace tessera::core {
 /// True if the pod sets and groups that both have differ in nothing but their number of pods.
 bool differs_only_in_size(const Workload& a, const Workload& b);
 
+/// A gang at its minimum size may be flat, and a tree above it. A pod set can have another name in
+/// each form. Returns the admission of `before` with the names of `after`.
+Admission with_new_names(const Workload& before, const Workload& after, Admission held);
+
 /// What `workload` keeps of `held`: the lowest ranks. It has an entry for each of its pod sets, in
 /// their order.
 Admission cut_to(const Workload& workload, const Admission& held);

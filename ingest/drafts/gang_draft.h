@@ -114,8 +114,9 @@ struct GangShape {
   std::vector<PodRole> roles;
   GroupDraft root;
   std::string role_label;  // the label that tells the role of a pod; empty: there is none
-  bool last_role_takes_rest = false;  // else a pod of no role is refused
-  bool flat_in_kai = false;           // KAI has no subGroups for its roles
+  std::map<const PodObject*, std::size_t> role_of_pod;  // These pods need no such label.
+  bool last_role_takes_rest = false;                    // else a pod of no role is refused
+  bool flat_in_kai = false;                             // KAI has no subGroups for its roles
   /// Adds what the controller adds besides the labels of role and index. May be empty.
   std::function<void(const core::Origin&, ExpectedPod&)> describe;
 };

@@ -62,6 +62,8 @@ class LeafFinder {
 
  private:
   std::size_t role_of(const PodObject& pod) {
+    if (const auto known = shape_.role_of_pod.find(&pod); known != shape_.role_of_pod.end())
+      return known->second;
     const auto found = by_label_.find(lower_case(pod.header.label(shape_.role_label)));
     if (found != by_label_.end()) return found->second;
     if (shape_.last_role_takes_rest && !leaves_.empty() && !leaves_.back().empty())
@@ -137,9 +139,19 @@ void Reading::overlay(reader::Value metadata) {
   ObjectHeader& made = input.store.headers.emplace_back(*header);
   for (auto v = metadata["labels"].first(); v; v = v.next())
     made.labels[std::string(v.key())] = v.text();
-  for (auto v = metadata["annotations"].first(); v; v = v.next())
-    made.annotations[std::string(v.key())] = v.text();
+  for (auto v = metadata["annotations"].first(); v; v = v.next()) {
+    if (v.key() != annotation::kScheduled || !made.annotations.contains(v.key()))
+      made.annotations[std::string(v.key())] = v.text();
+  }
   header = &made;
+}
+
+bool Reading::is_scheduled() const {
+  const std::span<const OwnerForest::Node> below = input.owners.below(node);
+  return header->annotations.contains(annotation::kScheduled) ||
+         std::any_of(below.begin(), below.end(), [&](OwnerForest::Node each) {
+           return input.owners.header(each).annotations.contains(annotation::kScheduled);
+         });
 }
 
 std::vector<OwnerForest::Node> Reading::children(std::string_view of_kind) const {

@@ -73,6 +73,8 @@ class Reading {
   /// From now on the labels and annotations of `metadata` count as those of the object.
   void overlay(reader::Value metadata);
 
+  /// Returns true if Tessera schedules the object, or anything below it, in a cluster.
+  bool is_scheduled() const;
   /// The objects of a kind directly below.
   std::vector<OwnerForest::Node> children(std::string_view of_kind) const;
   /// `pods` by the value of a label; without the label: under "".

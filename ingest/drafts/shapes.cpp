@@ -49,7 +49,11 @@ void wait_with_counts(Reading& in) {
            says(fault, "must be a numeric value");
   };
   const bool parsed = std::none_of(faults.begin(), faults.end(), unparsed);
-  if (parsed && !in.wrapped) return;
+  // A gang that runs stays valid when it is scaled down.
+  const auto is_released = [](const PodObject* pod) { return pod->released; };
+  if (faults.empty() ||
+      (parsed && !in.wrapped && std::none_of(in.pods.begin(), in.pods.end(), is_released)))
+    return;
   const auto counts = std::stable_partition(faults.begin(), faults.end(), [&](const Error& fault) {
     return !says(fault, "than pod set count") && (parsed || !says(fault, "can only define groups"));
   });

@@ -202,8 +202,10 @@ DraftedWorkload workload_of_draft(ReadContext& context, GangDraft& gang) {
     add_flat_pod_sets(shape, workload);
   } else {
     // Pods that run count towards the minima, and hold the domains of their groups.
-    const auto runs = [](const GangMember& each) {
-      return each.leaf != nullptr && !each.pod->record.node.empty();
+    // In a cluster, such pods are adopted into slots instead.
+    const bool has_slots = gang.header->annotation(annotation::kScheduled) == "true";
+    const auto runs = [&](const GangMember& each) {
+      return !has_slots && each.leaf != nullptr && !each.pod->record.node.empty();
     };
     out.of_pods = gang.members_only ||
                   std::any_of(gang.members.begin(), gang.members.end(), runs) ||

@@ -65,13 +65,29 @@ void graft(const GangShape& part, const std::string& name, GangShape& shape) {
   shape.roles.insert(shape.roles.end(), part.roles.begin(), part.roles.end());
 }
 
-void add_component(Reading& in, const Cursor& component, GangShape& shape) {
+/// Returns the pods below the object that was created from a component.
+PodList pods_of_component(const Reading& in, reader::Value object, std::string_view created_name) {
+  const OwnerForest& owners = in.input.owners;
+  const std::string_view name =
+      created_name.empty() ? object["metadata"]["name"].text() : created_name;
+  PodList pods;
+  for (const OwnerForest::Node child : in.children(object["kind"].text())) {
+    if (owners.header(child).name != name) continue;
+    for (const OwnerForest::Node each : owners.below(child)) {
+      if (owners.job(each) == nullptr && !owners.pod(each).ended) pods.push_back(&owners.pod(each));
+    }
+  }
+  return pods;
+}
+
+void add_component(Reading& in, const Cursor& component, reader::Value status, GangShape& shape) {
   const Cursor object = component.map("template");
   const std::string version = object.text("apiVersion");
   const WorkloadKind* kind =
       find_workload_kind(split_api_version(version).group, object.text("kind"));
   Reading inner(in.input, in.node, *in.header, kind, in.dialect);
   inner.wrapped = true;
+  inner.pods = pods_of_component(in, object.value, status["name"].text());
   inner.root = inner.at(object.value, object.path);
   inner.overlay(object.value["metadata"]);
   if (component.value["podSets"].size() > 0) {
@@ -81,8 +97,16 @@ void add_component(Reading& in, const Cursor& component, GangShape& shape) {
   } else if (kind != nullptr && kind->read != nullptr && kind->owns != Owns::kMembers) {
     kind->read(inner);
   }
-  for (const GangDraft& gang : inner.gangs)
+  const std::size_t first_role = shape.roles.size();
+  for (const GangDraft& gang : inner.gangs) {
+    for (const GangMember& each : gang.members) {
+      if (each.leaf != nullptr) shape.role_of_pod[each.pod] = shape.roles.size() + each.leaf->role;
+    }
     graft(*gang.shape, "component-" + std::to_string(shape.root.children.size()), shape);
+  }
+  if (shape.roles.size() == first_role + 1) {
+    for (const PodObject* pod : inner.pods) shape.role_of_pod[pod] = first_role;
+  }
   const auto append = [](auto& to, const auto& from) {
     to.insert(to.end(), from.begin(), from.end());
   };
@@ -105,11 +129,13 @@ void note_what_kueue_sees(Reading& in, PodRole& role) {
 }
 
 void read_app_wrapper(Reading& in) {
-  if (in.kai() && in.input.owners.below(in.node).size() > 1) return in.hand_off();
+  if (in.kai() && in.input.owners.below(in.node).size() > 1 && !in.is_scheduled())
+    return in.hand_off();
   const Cursor spec = in.root.map("spec");
   GangShape shape;
+  reader::Value status = in.root.value["status"]["componentStatus"].first();
   for (const Cursor& component : spec.list("components")) {
-    add_component(in, component, shape);
+    add_component(in, component, std::exchange(status, status.next()), shape);
     const std::size_t faults = in.findings.invalid.size();
     checked_replicas(component, 1, shape);
     if (in.findings.invalid.size() > faults ||
@@ -174,6 +200,7 @@ void register_app_wrapper(WorkloadKinds& kinds) {
        .pod_name = [](const core::Origin&, const solver::PodSet& pods,
                       std::int64_t rank) { return pods.name + "-" + std::to_string(rank); },
        .suspend = {"spec", "suspend"},
+       .status_keys = {"componentStatus", "name"},
        .control = {.controllers = {"workload.codeflare.dev/appwrapper-controller"},
                    .gate = gate_app_wrapper,
                    .gate_advice = "add the gate to its pod template, or list that template in the "

@@ -46,12 +46,28 @@ SharedTopology pack_constraint(Reading& in, const Cursor& of) {
   return levels;
 }
 
-void add_pod_group(Reading& in, const Cursor& group, GangShape& shape) {
-  PodRole& role = add_given_role(shape, group.text("name"));
+const JobObject* clique_of(const Reading& in, const Cursor& group) {
+  const OwnerForest& owners = in.input.owners;
+  const OwnerForest::Node node =
+      owners.find("grove.io", "PodClique", in.header->namespace_name, group.value["name"].text());
+  return node != OwnerForest::kNone && owners.job(node)->root()["spec"]["podSpec"]
+             ? owners.job(node)
+             : nullptr;
+}
+
+PodRole& add_clique_role(Reading& in, const JobObject& clique, GangShape& shape) {
+  const Cursor spec = in.at(clique).map("spec");
+  return add_role(in, shape, clique.header.name, spec.count("replicas").value_or(1),
+                  {in.at({}, {}), spec.map("podSpec")});
+}
+
+void add_pod_group(Reading& in, const Cursor& group, bool from_clique, GangShape& shape) {
+  PodRole& role = from_clique ? add_clique_role(in, *clique_of(in, group), shape)
+                              : add_given_role(shape, group.text("name"));
   set_index(role, kCliqueIndex);
   const Cursor pods = group["podReferences"], least = group["minReplicas"];
   if (!pods.value.is(reader::Type::kSequence)) pods.invalid("must list the pods of the group");
-  for (reader::Value pod = pods.value.first(); pod; pod = pod.next()) {
+  for (reader::Value pod = pods.value.first(); pod && !from_clique; pod = pod.next()) {
     if (pod["namespace"] && pod["namespace"].text() != in.header->namespace_name) {
       in.at(pod, item(pods.path, role.pods.pods.size()))["namespace"].invalid(
           "must be the namespace of the gang");
@@ -61,6 +77,7 @@ void add_pod_group(Reading& in, const Cursor& group, GangShape& shape) {
   if (!least) least.invalid("the pods that the group needs");
   GroupDraft& leaf = add_leaf(shape);
   leaf.min_pods = least.number(1).value_or(1);
+  if (from_clique) leaf.min_pods = std::min(leaf.min_pods, leaf.count);
   leaf.topology = pack_constraint(in, group);
 }
 
@@ -76,9 +93,15 @@ void read_pod_gang(Reading& in) {
       at["name"].refuse("Duplicate value: " + ingest::in_quotes(known->first) +
                         ": also the name of " + known->second);
   };
-  for (const Cursor& group : spec.list("podgroups")) {
+  // In a cluster, the gang keeps its size and its slots while Grove replaces its pods.
+  const std::vector<Cursor> groups = spec.list("podgroups");
+  const bool from_cliques =
+      in.is_scheduled() && std::all_of(groups.begin(), groups.end(), [&](const Cursor& each) {
+        return clique_of(in, each) != nullptr;
+      });
+  for (const Cursor& group : groups) {
     check_name(group);
-    add_pod_group(in, group, shape);
+    add_pod_group(in, group, from_cliques, shape);
   }
   std::vector<GroupDraft>& top = shape.root.children;
   for (const Cursor& config : spec.list("topologyConstraintGroupConfigs")) {
@@ -108,6 +131,7 @@ void read_pod_gang(Reading& in) {
                                          in.annotation(kKaiPreferred));
   }
   GangDraft& gang = in.add_gang(finish_shape(in, std::move(shape)), in.pods);
+  if (from_cliques && in.pods.empty()) gang.held_by = "its pods, which do not exist yet";
   core::Origin base = gang.origin;
   if (!in.header->label(kBaseGangLabel).empty()) base.name = in.header->label(kBaseGangLabel);
   set_base_gang(gang, base);

@@ -32,10 +32,12 @@ struct Subgroups {
   }
 };
 
-Subgroups read_subgroups(const Cursor& group) {
+/// `old_size` replaces the size of the template unless it is 0.
+Subgroups read_subgroups(const Cursor& group, std::int64_t old_size) {
   const Cursor policy = group.map("subGroupPolicy"), size = policy["subGroupSize"];
   Subgroups read;
   if (group.count("size")) read.pods = group["size"].number(1).value_or(1);
+  if (old_size > 0) read.pods = old_size;
   read.without_leader = policy.text(policy["type"] ? "type" : "subGroupPolicyType",
                                     {"LeaderWorker", "LeaderExcluded"}) == "LeaderExcluded";
   const std::int64_t each = size.number(1).value_or(0);
@@ -206,9 +208,9 @@ void describe_lws_pods(Reading& in, const Cursor& spec, const Subgroups& subgrou
                            spec.map("networkConfig").text("subdomainPolicy") == "UniquePerReplica"};
 }
 
-SharedShape lws_shape(Reading& in, const Cursor& spec) {
+SharedShape lws_shape(Reading& in, const Cursor& spec, std::int64_t old_size = 0) {
   const Cursor group = spec.map("leaderWorkerTemplate"), leader = group.map("leaderTemplate");
-  const Subgroups subgroups = read_subgroups(group);
+  const Subgroups subgroups = read_subgroups(group, old_size);
   GangShape shape;
   shape.role_label = kWorkerIndex;
   shape.last_role_takes_rest = true;
@@ -250,6 +252,19 @@ std::int64_t lws_replicas(const Cursor& spec, reader::Value status) {
   return std::max(replicas, status["replicas"].integer().value_or(0));
 }
 
+/// A replica keeps its size until it is updated. Returns 0 if no managed pod shows that size.
+std::int64_t size_by_pods(PodSpan pods) {
+  const ObjectHeader* newest = nullptr;
+  for (const PodObject* pod : pods) {
+    if (pod->managed && !pod->header.deleted &&
+        (newest == nullptr || pod->header.created > newest->created))
+      newest = &pod->header;
+  }
+  if (newest == nullptr) return 0;
+  return std::max<std::int64_t>(
+      0, parse_go_int32(newest->annotation(std::string(kLwsPrefix) + "size")).value_or(0));
+}
+
 void read_leader_worker_set(Reading& in) {
   const Cursor spec = in.root.map("spec");
   spec.text("startupPolicy", {"LeaderCreated", "LeaderReady"});
@@ -259,8 +274,15 @@ void read_leader_worker_set(Reading& in) {
   const SharedShape shape = lws_shape(in, spec);
   std::int64_t replicas = lws_replicas(spec, in.root.value["status"]);
   replicas = in.findings.invalid.empty() ? checked_replicas(spec["replicas"], replicas, *shape) : 1;
+  std::map<std::int64_t, SharedShape> by_size{
+      {0, shape}, {spec.value["leaderWorkerTemplate"]["size"].integer().value_or(1), shape}};
   const auto add = [&](const std::string& index, PodSpan pods) -> GangDraft& {
-    GangDraft& gang = in.add_gang(shape, pods, index);
+    const std::int64_t size = size_by_pods(pods);
+    const std::size_t shared_faults = in.findings.invalid.size();
+    const SharedShape own = by_size.contains(size) ? by_size[size] : lws_shape(in, spec, size);
+    GangDraft& gang = in.add_gang(own, pods, index);
+    if (gang.invalid.empty()) by_size.emplace(size, own);
+    in.findings.invalid.resize(shared_faults);
     if (!index.empty()) gang.kai.name = in.kai_name() + "-group-" + index;
     gang.kueue.of_pods = true;
     return gang;

@@ -71,9 +71,10 @@ void add_ray_workers(Reading& in, const Cursor& group, bool autoscaling, GangSha
                      hosts = group.count("numOfHosts").value_or(1);
   const TemplateParts parts = template_parts(in, group.map("template"));
   // Slice sizes are checked against what is written: a group may be scaled down or suspended.
-  PodRole& role = add_role(
-      in, shape, name,
-      pod_count(in, group["replicas"], std::max(replicas, written.value_or(0)), hosts), parts);
+  const std::int64_t checked =
+      pod_count(in, group["replicas"], std::max(replicas, written.value_or(0)), hosts);
+  PodRole& role =
+      add_role(in, shape, name, replicas == 0 && checked == 0 ? INT32_MAX : checked, parts);
   role.pods.count = std::min(role.pods.count, replicas * hosts);
   if (taken) role.pods.name = with_hash(role.pods.name, name);
   if (taken) role.kueue.name = lower_case(name);
@@ -185,8 +186,28 @@ void read_ray_job(Reading& in) {
   add_ray_gang(in, std::move(shape), in.pods);
 }
 
+/// KubeRay gives each cluster the labels and the suspend field of its service, and then leaves that
+/// field to the scheduler. A scheduler therefore admits the clusters themselves.
+bool hands_off_to_clusters(Reading& in) {
+  const OwnerForest& owners = in.input.owners;
+  bool is_admitted = false;
+  for (const OwnerForest::Node cluster : in.children("RayCluster")) {
+    for (const auto& [header, workload] : in.context.workload_objects)
+      is_admitted = is_admitted || (header.namespace_name == in.header->namespace_name &&
+                                    header.refers_to("RayCluster", owners.header(cluster).name));
+  }
+  if (in.wrapped || (!is_admitted && !in.is_scheduled())) return false;
+  for (const OwnerForest::Node pod : in.children("Pod")) {
+    if (owners.job(pod) == nullptr)
+      in.refuse(owners.pod(pod), kRayClusterLabel, "must name a RayCluster of the input");
+  }
+  in.hand_off(Handoff::kWithoutLabels);
+  return true;
+}
+
 /// During an upgrade it has two clusters: each is a gang.
 void read_ray_service(Reading& in) {
+  if (hands_off_to_clusters(in)) return;
   const Cursor written = in.root.map("spec").map("rayClusterConfig");
   const reader::Value status = in.root.value["status"];
   std::string_view active = status["activeServiceStatus"]["rayClusterName"].text(),
@@ -200,6 +221,8 @@ void read_ray_service(Reading& in) {
   add_ray_gang(in, ray_shape(in, made_cluster(in, active, written)), of_active);
   if (two)
     add_ray_gang(in, ray_shape(in, made_cluster(in, pending, written)), of_pending, "pending");
+  if (!in.root.map("spec").flag("suspend")) return;
+  for (GangDraft& gang : in.gangs) gang.held_by = "its field spec.suspend";
 }
 
 JobProgress ray_progress(reader::Value status) {

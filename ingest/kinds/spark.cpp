@@ -119,16 +119,46 @@ void name_spark_properties(Reading& in, const Cursor& all) {
   }
 }
 
+/// Spark starts with the largest of the three numbers when it allocates executors dynamically.
+std::int64_t initial_executors(Reading& in, const Cursor& spec) {
+  const Cursor dynamic = spec.map("dynamicAllocation");
+  const std::string prefix = "spark.dynamicAllocation.";
+  std::int64_t count =
+      spark_count(in, spec, spec["executor"], "instances", "spark.executor.instances", 0);
+  if (lower_case(spark_setting(in, spec, dynamic["enabled"], prefix + "enabled").scalar()) !=
+      "true")
+    return count;
+  for (const char* field : {"initialExecutors", "minExecutors"})
+    count = std::max(count, spark_count(in, spec, dynamic, field, prefix + field, 0));
+  return count;
+}
+
+/// Returns a pod spec that has only the node selector of the whole application.
+reader::Value shared_selector(Reading& in, const Cursor& spec) {
+  const reader::Value selector = spec.map("nodeSelector").value;
+  if (selector.size() == 0) return {};
+  reader::Document& out = in.input.store.texts.emplace_back();
+  out.begin(reader::Type::kMap, selector.position());
+  out.key("nodeSelector", selector.key_position());
+  out.copy(selector);
+  out.end();
+  return out.root();
+}
+
 void add_spark_role(Reading& in, const Cursor& spec, const std::string& name, GangShape& shape) {
   // Its own annotations, selectors and tolerations have the names of those of a pod.
   const Cursor part = spec.map(name), pod = part.map("template");
+  const reader::Value base = merged(in, pod.value["spec"], shared_selector(in, spec));
   const TemplateParts parts{in.at(merged(in, pod.value["metadata"], part.value), part.path),
-                            in.at(merged(in, pod.value["spec"], part.value), part.path)};
-  PodRole& role = add_role(
-      in, shape, name,
-      name == "driver" ? 1
-                       : spark_count(in, spec, part, "instances", "spark.executor.instances", 0),
-      parts);
+                            in.at(merged(in, base, part.value), part.path)};
+  const std::int64_t least = name == "driver" ? 1 : initial_executors(in, spec);
+  // Only their pods show the executors that the driver adds.
+  const std::int64_t existing =
+      std::count_if(in.pods.begin(), in.pods.end(), [&](const PodObject* each) {
+        return each->managed && !each->header.deleted &&
+               each->header.label(shape.role_label) == name;
+      });
+  PodRole& role = add_role(in, shape, name, std::max(least, existing), parts);
   change_resources(in, role, [&](PodResources& all) {
     if (all.containers.empty()) all.containers.emplace_back();
     all.containers[0] = {all.containers[0].asked(), {}};
@@ -136,11 +166,11 @@ void add_spark_role(Reading& in, const Cursor& spec, const std::string& name, Ga
       all.containers[0].requests.set(each.resource, each.value);
   });
   if (part["sidecars"]) in.not_honoured.push_back(part["sidecars"].path);
-  add_leaf(shape);
+  add_leaf(shape).min_pods = least;
 }
 
 void read_spark_application(Reading& in) {
-  if (in.kai() && !in.pods.empty()) {
+  if (in.kai() && !in.pods.empty() && !in.is_scheduled()) {
     in.kind = nullptr;
     add_gang_of_pods(in, in.pods, 1);
     return;
@@ -150,7 +180,6 @@ void read_spark_application(Reading& in) {
   shape.role_label = "spark-role";
   for (const char* name : {"driver", "executor"}) add_spark_role(in, spec, name, shape);
   name_spark_properties(in, spec.map("sparkConf"));
-  if (spec["nodeSelector"]) in.not_honoured.emplace_back("spec.nodeSelector");
   if (dynamic.flag("enabled")) {
     in.not_honoured.push_back(dynamic.path);
     in.kueue_refuses(

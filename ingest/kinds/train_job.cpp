@@ -108,6 +108,13 @@ void read_with_runtime(Reading& in, const Cursor& spec, const JobObject& runtime
   in.add_gang(finish_shape(in, std::move(shape)), in.pods);
 }
 
+/// Trainer keeps the runtime as it was when the job began, so only the JobSet predicts the pods.
+void read_made_jobset(Reading& in, const JobObject& made) {
+  in.overlay(made.root()["metadata"]);
+  GangShape shape = jobset_shape(in, read_replicated_jobs(in, in.at(made).map("spec")));
+  in.add_gang(finish_shape(in, std::move(shape)), in.pods);
+}
+
 void read_train_job(Reading& in) {
   const Cursor spec = in.root.map("spec"), named = spec.map("runtimeRef");
   const bool own =
@@ -115,7 +122,10 @@ void read_train_job(Reading& in) {
   const std::string kind = own ? "TrainingRuntime" : "ClusterTrainingRuntime",
                     name = named.text("name");
   const JobObject* runtime = in.context.reference(kind, own ? in.header->namespace_name : "", name);
-  if ((in.kai() || runtime == nullptr) && !in.children("JobSet").empty()) return in.hand_off();
+  if (const auto made = in.children("JobSet"); !made.empty()) {
+    if (in.is_scheduled()) return read_made_jobset(in, *in.input.owners.job(made[0]));
+    if (in.kai() || runtime == nullptr) return in.hand_off();
+  }
   if (runtime != nullptr) return read_with_runtime(in, spec, *runtime);
   named["name"].refuse("Not found: the input has no such " + kind + ": runtime '" + name +
                        "' not found");

@@ -85,6 +85,9 @@ void read_volcano_job(Reading& in) {
     if (least > 0 && least < of_tasks) task.min_pods = 0;
   }
   add_volcano_gang(in, spec, std::move(shape));
+  if (in.pods.empty() && in.is_scheduled())
+    in.gangs.back().held_by =
+        "Volcano, which creates its pods only after its own scheduler has enqueued the PodGroup";
 }
 
 GroupDraft leaf_of_pods(GangShape& shape, const std::string& name, const PodList& pods,
@@ -174,7 +177,8 @@ void read_volcano_pod_group(Reading& in) {
 
 JobProgress volcano_progress(reader::Value status) {
   const std::string_view phase = status["state"]["phase"].text();
-  return {phase == "Running", phase == "Completed" || phase == "Failed" || phase == "Terminated"};
+  return {phase == "Running",
+          phase == "Completed" || phase == "Failed" || phase == "Terminated" || phase == "Aborted"};
 }
 
 std::string_view volcano_group_of(const ObjectHeader& below) {

@@ -425,6 +425,7 @@ LinkedWorkloads Linker::link(const config::KindSettings& settings) {
   // A managed gang is read alike however many of its pods have been released.
   std::vector<std::pair<PodObject*, topology::AskedText>> released;
   for (PodObject& pod : context_.pods) {
+    pod.released = pod.managed && !pod.record.node.empty();
     if (pod.managed) released.emplace_back(&pod, std::exchange(pod.record.node, {}));
   }
   auto grouping = std::make_shared<Grouping>();

@@ -46,7 +46,8 @@ struct PodObject {
   std::string pod_group;   // of another scheduler, if not bound: "ring (label x)"
   bool of_kai = false;     // KAI's scheduler places it
   bool failed = false;
-  bool managed = false;  // Tessera schedules it in a Kubernetes cluster
+  bool managed = false;   // Tessera schedules it in a Kubernetes cluster
+  bool released = false;  // It is managed and has a node, which the rules of kinds do not see.
   std::string priority_class;
   std::vector<std::string> gates;
   std::vector<std::pair<std::string, std::string>> node_selector;

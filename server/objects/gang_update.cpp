@@ -103,7 +103,8 @@ void follow_size(core::WorkloadState& gang, core::Workload& kept, const core::Wo
       !std::all_of(held.begin(), held.end(), is_known))
     return;
   kept = std::move(resized);
-  auto admission = std::make_shared<core::Admission>(core::cut_to(kept, *gang.admission));
+  auto admission = std::make_shared<core::Admission>(
+      core::cut_to(kept, core::with_new_names(*gang.workload, kept, *gang.admission)));
   if (admission->pods() < gang.admission->pods()) ++gang.admissions;
   if (!joins) gang.shed = nullptr;  // the pod sets may be others now
   gang.admission = std::move(admission);
@@ -210,6 +211,8 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
   gang.workload = std::make_shared<core::Workload>(std::move(workload));
   if (!has_slots || !gang.admission) return true;
   if (!has_same_pod_sets(*old, *gang.workload)) {
+    gang.admission = std::make_shared<core::Admission>(
+        core::with_new_names(*old, *gang.workload, *gang.admission));
     gang.shed = nullptr;
     ++gang.admissions;
   }

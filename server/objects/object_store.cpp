@@ -323,7 +323,8 @@ bool ObjectStore::read_pods_alone(const Family& pods, const Family& owners) {
       keys.push_back(std::move(key));
     }
   }
-  if (keys.empty()) return false;
+  if (keys.empty() || ingest::control_of(*gangs_.find(keys[0])->workload).is_sized_by_pods)
+    return false;
   for (const Entry* pod : pods) {
     if (!gangs_.of_source(pod->key).empty()) return false;
   }

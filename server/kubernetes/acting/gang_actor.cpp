@@ -155,7 +155,7 @@ void GangActor::forget() {
 /// Keeps spec.active and the scheduler in step. False: they are not yet.
 bool GangActor::follow_activity() {
   const GangRecord* old = record_.current();
-  const bool wanted = old == nullptr || old->active;
+  const bool wanted = record_.is_active(*gang_->workload);
   if (wanted != gang_->deactivated) return active_ = wanted, true;
   if (wanted && active_ == true && old != nullptr) {
     // The scheduler has given up on a gang whose pods were late too often.

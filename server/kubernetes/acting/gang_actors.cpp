@@ -61,6 +61,10 @@ void GangActors::lead(std::int64_t term) {
   shared_.inherited_pods.emplace(
       shared_.mirror, gangs_,
       std::make_shared<Calls>(shared_.runtime, shared_.api, shared_.sources, parent_, [] {}), term);
+  for (const auto& [key, record] : shared_.mirror.records()) {
+    if (!record.active && !gangs_.contains(key))
+      shared_.inactive_records.push_back(Name::of_key(key));
+  }
   leads_ = true;
   for (const auto& [key, record] : shared_.mirror.records()) follow(key, record.has_admission);
   for (const auto& [key, gang] : gangs_) follow(key);

@@ -33,6 +33,8 @@ struct Leadership {
   bool schema_has_ready = true;  // The installed definition of Gang has status.ready.
   std::int64_t term = 0;
   std::optional<InheritedPods> inherited_pods = {};  // It is set when this replica starts to lead.
+  /// These Gangs were inactive and had no gang at the takeover.
+  std::vector<Name> inactive_records = {};
   /// Ends the actor of that record, which has nothing left to do.
   std::function<void(const Name&)> idle = {};
   /// Returns true if the gang of that uid has a recorded admission.

@@ -17,6 +17,18 @@ bool RecordWriter::may_write() {
          (old == nullptr || old->term <= term_ || confirmation_.covers(old->seen));
 }
 
+/// An earlier version may have kept the Gang for the owner of this job, or for its child.
+bool RecordWriter::is_active(const core::Workload& workload) const {
+  if (current() != nullptr) return current()->active;
+  return std::none_of(inactive_records_.begin(), inactive_records_.end(), [&](const Name& name) {
+    const GangRecord* old = mirror_.record(name);
+    if (old == nullptr || old->active) return false;
+    const Job *own = mirror_.job(workload), *other = mirror_.job(name.namespace_name, old->owner);
+    return own != nullptr && other != nullptr &&
+           (own->owner_uid == other->uid || other->owner_uid == own->uid);
+  });
+}
+
 bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& status, Lane lane) {
   if (calls_.is_under_way(kRecordPurpose) && lane != Lane::kUrgent) return false;
   const std::string rest = status_text(gang, status, term_, schema_has_ready_);
@@ -34,7 +46,7 @@ bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& stat
   if (lane == Lane::kUrgent) calls_.drop_background(kRecordPurpose);
   if (!may_write()) return false;
   const std::string text = with_admission(status, rest);
-  Request request = write_record(*gang.workload, all, old, old == nullptr || old->active, text);
+  Request request = write_record(*gang.workload, all, old, is_active(*gang.workload), text);
   request.lane = lane;
   const auto answered = [this, text, admits = status.admission != nullptr](const Answer& answer) {
     if (admits && (answer.rejected() || answer.code == 403)) {

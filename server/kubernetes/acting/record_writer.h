@@ -16,6 +16,7 @@ class RecordWriter {
       : name_(std::move(name)),
         term_(shared.term),
         schema_has_ready_(shared.schema_has_ready),
+        inactive_records_(shared.inactive_records),
         mirror_(shared.mirror),
         calls_(calls),
         confirmation_(confirmation) {}
@@ -23,6 +24,8 @@ class RecordWriter {
   const Name& name() const { return name_; }
   /// Null: the Gang does not exist.
   const GangRecord* current() const { return mirror_.record(name_); }
+  /// Returns spec.active of the Gang, or the value that it will be created with.
+  bool is_active(const core::Workload& workload) const;
   /// True if the Gang has that status, and no write of it is under way.
   bool write(const core::WorkloadState& gang, const GangStatus& status, Lane lane);
   /// Returns the API server's message if it keeps refusing an admission, or else an empty text.
@@ -43,6 +46,7 @@ class RecordWriter {
   const Name name_;
   const std::int64_t term_;
   bool& schema_has_ready_;
+  const std::vector<Name>& inactive_records_;
   const Mirror& mirror_;
   Calls& calls_;
   Confirmation& confirmation_;

@@ -24,6 +24,7 @@ struct Place {
   Value parent, value;
   std::string_view list = {};
   bool in_item = false;
+  bool keeps_items = false;  // An item that loses all its entries keeps its position.
 };
 using Keeps = std::function<bool(const Place&)>;
 
@@ -43,9 +44,12 @@ void append_kept(const Place& place, const Keeps& keeps, std::string& out) {
   const std::size_t first = out.size();
   for (Value each = value.first(); each; each = each.next())
     append_kept({value, each, is_list ? value.key() : place.list,
-                 !is_list && place.parent.is(Type::kSequence)},
+                 !is_list && place.parent.is(Type::kSequence), place.keeps_items},
                 keeps, out);
-  if (out.size() == first) return out.resize(begin);
+  if (out.size() == first) {
+    if (!place.keeps_items || !place.parent.is(Type::kSequence)) return out.resize(begin);
+    out += ',';
+  }
   out[first] = is_list ? '[' : '{';  // in place of the first comma
   out += is_list ? ']' : '}';
 }
@@ -83,7 +87,7 @@ std::string trimmed_status(const Resource& resource, Value status) {
   };
   std::string members;
   for (Value each = status.first(); each; each = each.next()) {
-    append_kept({status, each}, keeps, members);
+    append_kept({.parent = status, .value = each, .keeps_items = true}, keeps, members);
     if (each.key() == kind.status_flag && each.integer() > 0)
       members += "," + live::json_string(each.key()) + ":1";
   }
