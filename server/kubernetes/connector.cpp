@@ -29,6 +29,15 @@ class Connector::State : public Mirror::Listener {
 
   void on_change(const std::string& uid, bool progress) override { gangs_.wake(uid, progress); }
   void on_pod(const Pod& pod) override { gangs_.note_pod(pod); }
+  void on_ungated(const Pod& pod) override {
+    if (phase_ != Phase::kLeading) return;
+    events_.add({pod.name.namespace_name,
+                 {"v1", "Pod", pod.name.name, pod.uid},
+                 "Bypassed",
+                 "the scheduling gate tessera.dev/gang was removed without a release, so the pod "
+                 "starts outside its gang's placement: leave that gate to Tessera"});
+    actor_->post([this] { send_events(); });
+  }
   void on_budget(const std::string& namespace_name) override {
     gangs_.wake_namespace(namespace_name);
   }

@@ -198,6 +198,10 @@ std::optional<GangStatus> GangActor::waiting_status() {
   const bool backs_off = gang_->reason == core::Reason::kBackoff;
   if (gang_->deactivated || gang_->reason == core::Reason::kInvalid)
     return waiting_reason_.status(*gang_, shared_.summaries, *calls_);
+  for (auto each = members().begin(); gang_->runs && each != members().end(); ++each) {
+    if (each->second->bypassed())
+      return GangStatus{"Waiting", "Bypassed", bypassed_text(*gang_->workload, *each->second)};
+  }
   if (gang_->runs && record_.current() != nullptr)
     return GangStatus{"Waiting", "Gated", "pods of an earlier admission still run"};
   if (gang_->runs || gang_->reason == core::Reason::kNone) return std::nullopt;
@@ -274,6 +278,10 @@ void GangActor::describe_trouble() {
   if (trouble.reason.empty() && start_.recorded &&
       (pods.lacks_pods || pods.has_idle_slots || pods.misses_pods))
     trouble = {"MinMembers", std::string("its nodes are booked, but ") + kHeldByMissingPods};
+  if (const Job* job = pods.lacks_pods ? shared_.mirror.job(*gang_->workload) : nullptr) {
+    if (const std::string old = shared_.mirror.old_pod_of(*job); !old.empty())
+      trouble = {"Terminating", "the job is resumed when its old pod " + old + " is gone"};
+  }
   // A large gang that is starting always has some pod that is not bound yet.
   const std::int64_t advance = pods.bound;
   if (trouble.reason.empty() ||
@@ -283,6 +291,10 @@ void GangActor::describe_trouble() {
   if (!trouble.reason.empty() && !calls_->is_past(start_.delayed_since + kPatience))
     trouble = trouble_of(*gang_, supervisor_.slots(), shared_.mirror.nodes(), false);
   if (!writer_.denial().empty() && pods.waiting > 0) trouble = {"Invalid", writer_.denial()};
+  const std::vector<Pod*>& seen = supervisor_.slots().pods();
+  if (const auto pod = std::find_if(seen.begin(), seen.end(), std::mem_fn(&Pod::bypassed));
+      pod != seen.end())
+    trouble.add("Bypassed", bypassed_text(*gang_->workload, **pod));
   GangStatus& status = start_.status;
   std::tie(status.phase, status.reason, status.message) =
       std::tuple("Admitted", trouble.reason, trouble.message);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/kubernetes/acting/gang_messages.h"
 
+#include "ingest/kinds/registry.h"
 #include "ingest/workloads/workload_admission.h"
 #include "output/text/pod_names.h"
 #include "output/text/preemption_text.h"
@@ -83,7 +84,9 @@ std::string moves_note(const core::WorkloadState& gang, const NodeRoom& room) {
     }
     untold += move.pods - told;
   }
-  if (untold > 0) note += "; " + counted(untold, "more pod moves", "more pods move");
+  if (untold > 0)
+    note += note.empty() ? counted(untold, "pod moves", "pods move")
+                         : "; " + counted(untold, "more pod moves", "more pods move");
   return note;
 }
 
@@ -97,6 +100,13 @@ std::string overdue_text(const Pod& pod) {
          (pod.abandoned ? ", which is not ready; if the node is shut down, give it the taint "
                           "node.kubernetes.io/out-of-service"
                         : " after its grace period");
+}
+
+std::string bypassed_text(const core::Workload& workload, const Pod& pod) {
+  return "pod " + pod.name.name +
+         " has started without the scheduling gate tessera.dev/gang, so Tessera did not choose its "
+         "node: " +
+         std::string(ingest::control_of(workload).gate_advice);
 }
 
 Trouble trouble_of(const core::WorkloadState& gang, const SlotTracker& slots, const NodeRoom& nodes,
@@ -120,8 +130,8 @@ Trouble trouble_of(const core::WorkloadState& gang, const SlotTracker& slots, co
   }
   for (const Pod* pod : slots.outsiders()) {
     if (!pod->overdue) continue;
-    return found.reason.empty() ? Trouble{"Terminating", overdue_text(*pod)}
-                                : Trouble{found.reason, found.message + "; " + overdue_text(*pod)};
+    found.add("Terminating", overdue_text(*pod));
+    return found;
   }
   if (!has_lasted) return found;
   for (std::size_t i = 0; found.reason.empty() && i < slots.pods().size(); ++i)

@@ -11,9 +11,16 @@ std::string moves_note(const core::WorkloadState& gang, const NodeRoom& room);
 std::string eviction_meaning(const core::WorkloadState& gang, core::EvictionReason reason);
 std::string unbound_text(const Pod& pod);
 std::string overdue_text(const Pod& pod);
+std::string bypassed_text(const core::Workload& workload, const Pod& pod);
 
 struct Trouble {
   std::string reason, message;  // Both are empty if the gang works.
+
+  /// An earlier reason stays.
+  void add(const char* other, const std::string& text) {
+    message += (reason.empty() ? "" : "; ") + text;
+    if (reason.empty()) reason = other;
+  }
 };
 
 /// Returns what most keeps the gang from working. Unless it `has_lasted`, that leaves out what is

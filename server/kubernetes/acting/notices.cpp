@@ -64,7 +64,8 @@ void Notices::tell(const GangStatus& status, Event event, Calls& calls) {
       told_[status.reason] = calls.now();
       event.reason = reason_ = status.reason;
       event.note = message_ = status.message;
-      event.warning = status.phase == "Evicting" || status.reason == "Invalid";
+      event.warning =
+          status.phase == "Evicting" || status.reason == "Invalid" || status.reason == "Bypassed";
       events_.add(std::move(event));
     }
   }

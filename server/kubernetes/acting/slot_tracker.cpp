@@ -114,7 +114,8 @@ void SlotTracker::set_steady_aside() {
   std::vector<bool> is_steady(view_.slots.size());
   for (std::size_t i = 0; i < pods_.size(); ++i) {
     const std::size_t s = result_.slot_of[i];
-    if (s == core::kNoPosition || !pods_[i]->ready || !pods_[i]->bound) continue;
+    if (s == core::kNoPosition || !pods_[i]->ready || !pods_[i]->bound || pods_[i]->bypassed())
+      continue;
     is_steady[s] = true;
     steady_.emplace(pods_[i]->name.name, view_.slots[s]);
     ++steady_counts_[view_.slots[s].pod_set];

@@ -57,6 +57,10 @@ void WorkloadWriter::test_denial(const core::Workload& workload) {
 
 bool WorkloadWriter::resume(const Job& job, const core::Workload& workload, bool dry_run) {
   if (!job.suspended) return outcome_.resumed = true;
+  if (!shared_.mirror.old_pod_of(job).empty()) {
+    calls_.wake_at(calls_.now() + kSecond);
+    return false;
+  }
   if (!may_send(kJobPurpose, job.seen)) return false;
   auto request = resume_request(job, workload, shared_.settings.scheduler_name);
   if (!request) {

@@ -134,6 +134,7 @@ void Mirror::erase(const Resource& resource, const Name& name) {
   const std::string key = resource.stored->key(name.namespace_name, name.name);
   if (resource.stored->is_pod()) {
     note_success(name, nullptr, {});
+    old_pods_.erase(name);
     if (auto gone = pods_.extract(name.key())) {
       remove(gone.mapped());
       count_neighbor(gone.mapped(), -1);
@@ -230,6 +231,8 @@ void Mirror::put_pod(const Name& name, Value object) {
     pod.charge = trusted_charge(pod);
   if (kept.uid == pod.uid) inherit(kept, pod);
   const Pod old = std::exchange(kept, std::move(pod));
+  old_pods_.put(kept, object);
+  if (old.uid == kept.uid && old.gated && !kept.managed) listener_.on_ungated(kept);
   const bool ended = has_ended(object);
   const bool moves = ended || old.uid != kept.uid || old.used_node() != kept.used_node() ||
                      old.labels != kept.labels;
@@ -452,6 +455,8 @@ void Mirror::seat(const core::GangSeat& seat) {
       !(found->second.managed || found->second.bound))
     return;
   Pod& pod = found->second;
+  // The copy of another scheduler's pod shows its readiness only once the pod is in a gang.
+  if (!pod.managed && pod.ready && pod.gang.empty()) listener_.on_stale(pod_resource(), pod.name);
   remove(pod);
   std::tie(pod.gang, pod.pod_set, pod.rank) = std::tie(seat.gang, seat.pod_set, seat.rank);
   if (!core::same_shape(last_shape_, seat.shape)) last_shape_ = seat.shape;

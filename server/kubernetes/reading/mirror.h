@@ -20,6 +20,7 @@
 #include "server/kubernetes/reading/gang_record.h"
 #include "server/kubernetes/reading/job.h"
 #include "server/kubernetes/reading/node_room.h"
+#include "server/kubernetes/reading/old_pods.h"
 #include "server/kubernetes/reading/queue_catalog.h"
 #include "server/kubernetes/reading/reflector.h"
 #include "server/kubernetes/reading/trim.h"
@@ -36,6 +37,8 @@ class Mirror : public ObjectSink {
     virtual void on_change(const std::string& uid, bool progress) = 0;
     /// The pod of a gang has come, gone or changed.
     virtual void on_pod(const Pod& pod) = 0;
+    /// Somebody else has removed the gate from the pod.
+    virtual void on_ungated(const Pod& pod) = 0;
     virtual void on_budget(const std::string& namespace_name) = 0;
     /// With `admits`, the Gang holds other quota than before.
     virtual void on_record(const Name& name, bool admits) = 0;
@@ -113,6 +116,10 @@ class Mirror : public ObjectSink {
   const Job* job(const core::Workload& workload) const {
     return job(workload.namespace_name, workload.origin);
   }
+  /// Returns the name of a pod that must be gone before the job is resumed, or an empty text.
+  std::string old_pod_of(const Job& job) const {
+    return old_pods_.awaited_by(job, nodes_, runtime_.wall_time());
+  }
   /// Returns Completions::in_turns of the job with that uid.
   bool runs_in_turns(const std::string& uid) const { return in_turns_.contains(uid); }
   const GangRecord* record(const Name& name) const;
@@ -150,6 +157,7 @@ class Mirror : public ObjectSink {
   QueueCatalog queues_;
   Volumes volumes_;
   NodeRoom nodes_;
+  OldPods old_pods_;
   // By Name::key().
   std::unordered_map<std::string, Pod> pods_;
   std::unordered_map<std::string, GangRecord> records_;

@@ -76,6 +76,8 @@ struct Pod {
 
   bool released() const { return !node.empty(); }
   bool runs() const { return released() && !terminating; }
+  /// Returns true if it has started without a release.
+  bool bypassed() const { return bound && !terminating && record.empty() && claim.empty(); }
   bool leaves() const { return terminating && !overdue; }
   /// For Calls. All other writes to the pod have its uid as their purpose.
   std::string status_purpose() const { return uid + "/status"; }

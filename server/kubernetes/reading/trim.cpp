@@ -204,8 +204,9 @@ std::string spec_as_created(const Pod& pod, Value object, bool whole) {
 std::string pod_status(const Pod& pod, Value object) {
   if (has_ended(object))
     return R"(,"phase":)" + live::json_string(object["status"]["phase"].text());
-  std::string status =
-      pod.managed && pod.ready ? R"(,"conditions":[{"status":"True","type":"Ready"}])" : "";
+  std::string status = (pod.managed || !pod.gang.empty()) && pod.ready
+                           ? R"(,"conditions":[{"status":"True","type":"Ready"}])"
+                           : "";
   if (pod.in_use.empty()) return status;
   const Keeps keeps = [](const Place& place) {
     return !place.in_item ||
