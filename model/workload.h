@@ -45,6 +45,9 @@ struct Workload {
   /// The ComputeDomain from which the preferred levels of the gang come. The planner requires them
   /// where the cluster allows it (actors/planner/as_planned.h). Empty: the levels are the user's.
   std::string compute_domain;
+  /// "namespace/name" of the ComputeDomain that its pods claim, if they claim exactly one. Gangs
+  /// with the same value should share an NVLink domain.
+  std::string claimed_domain;
   std::vector<Amounts> quota_requests;  // per pod set, one pod, quota side
   /// Per pod set, a number for its containers: equal numbers mean equal containers. Empty: unknown.
   std::vector<std::uint32_t> templates;

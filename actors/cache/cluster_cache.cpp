@@ -57,6 +57,10 @@ ClusterCache::ClusterCache(WorldState state, std::span<const Flavor> flavors,
   cluster_ = std::make_unique<Cluster>(state_.nodes, flavors, profile, use, coming);
   current_ = std::make_unique<ClusterUsage>(*cluster_, flavors, ledger, index, topologies);
   for (const auto& [key, pod] : state_.pods) index_pod(pod);
+  for (const auto& [gang, admitted] : state_.live) {
+    if (!admitted.workload->claimed_domain.empty())
+      claiming_.emplace(admitted.workload->claimed_domain, gang);
+  }
   accounting.admitted_workloads = static_cast<std::int64_t>(state_.live.size());
   book_state(*current_, accounting);
 }
@@ -152,6 +156,8 @@ Held ClusterCache::retract(GangId gang) {
 
 void ClusterCache::note_live(const Admitted& admitted) {
   state_.live.insert_or_assign(admitted.gang, admitted);
+  if (!admitted.workload->claimed_domain.empty())
+    claiming_.emplace(admitted.workload->claimed_domain, admitted.gang);
   if (holders_) holders_->note(admitted);
   if (watcher_ != nullptr) watcher_->came(admitted, current_->held().at(admitted.gang));
   if (gang_of_) (*gang_of_)[admitted.workload->key()] = admitted.gang;
@@ -166,6 +172,7 @@ Held ClusterCache::release(GangId gang) {
     const auto named = gang_of_->find(at->second.workload->key());
     if (named != gang_of_->end() && named->second == gang) gang_of_->erase(named);
   }
+  if (!claiming_.empty()) claiming_.erase({at->second.workload->claimed_domain, gang});
   state_.live.erase(at);
   if (holders_) holders_->forget(gang);
   tell_goes(gang);
@@ -180,6 +187,32 @@ void ClusterCache::tell_goes(GangId gang) {
 
 void ClusterCache::tell_change() {
   if (watcher_ != nullptr) watcher_->changed();
+}
+
+std::vector<const Admitted*> ClusterCache::claiming(const std::string& domain) const {
+  std::vector<const Admitted*> gangs;
+  for (auto at = claiming_.lower_bound({domain, GangId{}});
+       at != claiming_.end() && at->first == domain; ++at)
+    gangs.push_back(&state_.live.at(at->second));
+  return gangs;
+}
+
+/// Asks the trees first, since the cluster's own list of hostnames is made anew after each change.
+std::optional<topology::NodeId> ClusterCache::find_host(Symbol host) const {
+  for (std::uint32_t f = 0; f < flavors_.size(); ++f) {
+    const solver::FlavorView* view = cluster_->view(FlavorId{f}, true);
+    const auto leaf = view == nullptr ? std::nullopt : view->tree().find_host(host);
+    if (leaf) return view->tree().nodes(*leaf).front();
+  }
+  return cluster_->find_host(host);
+}
+
+NodeOfHost ClusterCache::by_host() const {
+  return [this](Symbol host) {
+    const auto node = find_host(host);
+    return node && !cluster_->tree_hosts().is_deleted(*node) ? &nodes()[topology::index(*node)]
+                                                             : nullptr;
+  };
 }
 
 const Holders& ClusterCache::holders() {

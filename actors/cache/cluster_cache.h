@@ -25,6 +25,7 @@
 #include "actors/cache/cluster_usage.h"
 #include "actors/cache/holders.h"
 #include "config/profile.h"
+#include "model/broken_hosts.h"
 
 namespace tessera::core {
 
@@ -94,6 +95,12 @@ class ClusterCache {
   /// All workloads that hold something.
   const std::unordered_map<GangId, Admitted>& live() const { return state_.live; }
   const Holders& holders();
+  /// Returns those of them that have this Workload::claimed_domain.
+  std::vector<const Admitted*> claiming(const std::string& domain) const;
+  /// The node may have been deleted since the worlds were made.
+  std::optional<topology::NodeId> find_host(Symbol host) const;
+  /// The result knows no deleted nodes.
+  NodeOfHost by_host() const;
   /// The watcher outlives all later changes.
   void watch(UsageWatcher& watcher) { watcher_ = &watcher; }
   /// What the usable nodes have, without what pods outside all queues use.
@@ -168,6 +175,7 @@ class ClusterCache {
     bool on_hosts = true;
   };
   std::unordered_map<GangId, PartsByCell> parts_;
+  std::set<std::pair<std::string, GangId>> claiming_;
   std::vector<topology::NodeId> touched_;
   std::span<const Flavor> flavors_;
   std::span<const topology::TopologySpec> topologies_;

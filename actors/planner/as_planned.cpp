@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/queues/shape.h"
+#include "model/nvlink_domains.h"
 
 namespace tessera::core {
 namespace {
@@ -48,6 +49,41 @@ DomainLevels levels_that_fit(const Workload& workload, const PlanQueue& queue,
   return required >= preferred ? DomainLevels::kRequired : DomainLevels::kPreferred;
 }
 
+/// Counts broken nodes too. Each can take one pod that claims a channel.
+std::int64_t nodes_in(const Cluster& cluster, Symbol level, Symbol domain) {
+  std::int64_t nodes = 0;
+  for (std::uint32_t n = 0; n < cluster.nodes().size(); ++n) {
+    if (cluster.nodes()[n].labels.find(level) == domain &&
+        !cluster.tree_hosts().is_deleted(topology::NodeId{n}))
+      ++nodes;
+  }
+  return nodes;
+}
+
+/// Returns nothing if no pod is known to be in an NVLink domain.
+std::optional<DomainLevels> levels_as_held(const solver::Gang& gang, const Admission& held,
+                                           const ClusterCache& worlds, bool may_outgrow) {
+  std::optional<DomainLevels> levels;
+  const auto look_at = [&](std::optional<Symbol> level, std::size_t begin, std::size_t end) {
+    if (!level || levels == DomainLevels::kPreferred) return;
+    DomainNames domains;
+    std::int64_t pods = 0;
+    for (const solver::PodSet& each : std::span(gang.pod_sets).subspan(begin, end - begin)) {
+      add_domains(each, held, *level, worlds.by_host(), domains);
+      if (claims_channel(each)) pods += each.count;
+    }
+    if (domains.empty()) return;
+    const bool spans = domains.size() > 1 ||
+                       (may_outgrow && pods > nodes_in(worlds.cluster(), *level, *domains.begin()));
+    levels = spans ? DomainLevels::kPreferred : DomainLevels::kRequired;
+  };
+  for (std::size_t p = 0; p < gang.pod_sets.size(); ++p)
+    look_at(gang.pod_sets[p].topology.preferred, p, p + 1);
+  for (const solver::GangGroup& group : gang.groups)
+    look_at(group.topology.preferred, group.pods_begin, gang.groups[group.end - 1].pods_end);
+  return levels;
+}
+
 }  // namespace
 
 AsPlanned::AsPlanned(const Workload& workload, const PlanQueue& queue, const PlanContext& context)
@@ -60,6 +96,17 @@ AsPlanned::AsPlanned(const Workload& workload, const PlanQueue& queue, const Pla
   if (is_new) at->second = levels_that_fit(workload, queue, context);
   changed_ = with_levels(workload, at->second);
   confined_ = at->second == DomainLevels::kRequired;
+}
+
+AsPlanned::AsPlanned(const Workload& workload, const PlanQueue& queue, const PlanContext& context,
+                     const Admission& held, For purpose)
+    : AsPlanned(workload, queue, context) {
+  if (workload.compute_domain.empty()) return;
+  const auto levels =
+      levels_as_held(workload.gang, held, *context.worlds, purpose == For::kGrowth && !confined_);
+  if (!levels) return;
+  changed_ = with_levels(workload, *levels);
+  confined_ = *levels == DomainLevels::kRequired;
 }
 
 }  // namespace tessera::core

@@ -17,6 +17,11 @@ class AsPlanned {
  public:
   /// `workload` outlives this. `queue` is its queue.
   AsPlanned(const Workload& workload, const PlanQueue& queue, const PlanContext& context);
+  enum class For : std::uint8_t { kReplacement, kGrowth };
+  /// An admitted gang that lies in one NVLink domain stays there, however many nodes have failed.
+  /// Only growth beyond the number of that domain's nodes may leave it.
+  AsPlanned(const Workload& workload, const PlanQueue& queue, const PlanContext& context,
+            const Admission& held, For purpose);
 
   const Workload& operator*() const { return changed_ ? *changed_ : *given_; }
   const Workload* operator->() const { return &**this; }

@@ -79,7 +79,7 @@ Attempt grow_flat(const PlanContext& context, const Workload& workload, const Pl
 
 Attempt evaluate_growth(const PlanContext& context, const Workload& workload,
                         const PlanQueue& queue, const Admission& held) {
-  const AsPlanned planned(workload, queue, context);
+  const AsPlanned planned(workload, queue, context, held, AsPlanned::For::kGrowth);
   if (!workload.gang.is_tree()) return grow_flat(context, *planned, queue, held);
   Allowance unlimited;  // the search for a gang tree has a limit of its own
   return context.planner->grow(*planned, queue, context.worlds->current(), held, context.rule(),

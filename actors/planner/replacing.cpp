@@ -15,17 +15,6 @@ namespace {
 
 using topology::NodeId;
 
-/// Asks the trees first, since the cluster's own list of hostnames is made anew after each change.
-std::optional<NodeId> node_of_host(const PlanContext& context, Symbol host) {
-  const Cluster& cluster = context.worlds->cluster();
-  for (std::uint32_t f = 0; f < context.definitions->flavors.size(); ++f) {
-    const solver::FlavorView* view = cluster.view(FlavorId{f}, true);
-    const auto leaf = view == nullptr ? std::nullopt : view->tree().find_host(host);
-    if (leaf) return view->tree().nodes(*leaf).front();
-  }
-  return cluster.find_host(host);
-}
-
 /// What a gang with an exclusive group holds on lost hosts. It would keep the group out of its own
 /// domain.
 Held exclusive_part(const ClusterUsage& books, GangId gang, std::span<const Symbol> lost) {
@@ -53,13 +42,14 @@ class ReplacementRoom {
     books_.give_back(aside_);
     for (std::size_t p = 0; books_.spares().any() && p < held.pod_sets.size(); ++p) {
       for (const DomainList::Domain domain : held.pod_sets[p].domains) {
-        if (const auto node = node_of_host(context, domain.values.back())) near_.push_back(*node);
+        if (const auto node = context.worlds->find_host(domain.values.back()))
+          near_.push_back(*node);
       }
     }
     for (const NodeId node : near_) books_.spares().open(node, books_.scratch_capacity());
     const Cluster& cluster = books_.cluster();
     for (const Symbol host : lost) {
-      const auto node = node_of_host(context, host);
+      const auto node = context.worlds->find_host(host);
       if (!node || !cluster.nodes()[topology::index(*node)].usable()) continue;
       for (const topology::CellId cell : cluster.cells()->cells_of_node(*node)) {
         if (cluster.cells()->is_host(cell)) closed_.push_back(cell);
@@ -130,7 +120,7 @@ std::vector<Symbol> hosts_held(const Admission& held, std::vector<Symbol> hosts)
 
 bool will_not_return(const PlanContext& context, Symbol host) {
   const Cluster& cluster = context.worlds->cluster();
-  const auto node = node_of_host(context, host);
+  const auto node = context.worlds->find_host(host);
   return !node || cluster.tree_hosts().is_deleted(*node) ||
          drain_taint(cluster.nodes()[topology::index(*node)]) != nullptr;
 }
@@ -179,7 +169,8 @@ void search_replacement(const PlanContext& context, const Admitted& held, const 
   const auto& queues = context.definitions->directory.queues();
   std::optional<AsPlanned> planned;
   if (const auto queue = queues.find(held.admission->cluster_queue); queue != queues.end())
-    planned.emplace(*held.workload, queue->second, context);
+    planned.emplace(*held.workload, queue->second, context, *held.admission,
+                    AsPlanned::For::kReplacement);
   const Workload& given = planned ? **planned : *held.workload;
   const std::unique_ptr<Workload> changed = with_present_filters(given, !only_first);
   const ReplacementRoom room(context, held, as_kueue ? std::span<const Symbol>() : asked.hosts);
@@ -200,12 +191,14 @@ void move_slots(const PlanContext& context, const Admitted& held, Replacement& o
   const auto& queues = context.definitions->directory.queues();
   const auto queue = queues.find(held.admission->cluster_queue);
   std::optional<AsPlanned> planned;
-  if (queue != queues.end()) planned.emplace(*held.workload, queue->second, context);
+  if (queue != queues.end())
+    planned.emplace(*held.workload, queue->second, context, *held.admission,
+                    AsPlanned::For::kReplacement);
   const ReplacementRoom room(context, held, {});
   out.result = Replacement::Result::kFailed;
   std::vector<Symbol> lost = out.hosts;
   std::erase_if(lost, [&](Symbol host) {
-    const auto node = node_of_host(context, host);
+    const auto node = context.worlds->find_host(host);
     return node && context.worlds->nodes()[topology::index(*node)].usable();
   });
   const bool too_many =

@@ -11,6 +11,7 @@
 #include "actors/planner/growth.h"
 #include "actors/planner/nomination.h"
 #include "actors/planner/promised.h"
+#include "actors/planner/shared_domain.h"
 
 namespace tessera::core {
 namespace {
@@ -207,6 +208,8 @@ class SequentialPlan {
     const AsPlanned planned(*item.workload, *standing.queue, *context_);
     Attempt attempt =
         context_->planner->evaluate(*planned, *standing.queue, books(), context_->rule());
+    if (attempt.placed)
+      share_nvlink_domain(*context_, *planned, *standing.queue, *windows_, attempt);
     if (attempt.placed && is_held_back(window, at, *planned, attempt)) return false;
     const std::int64_t nanoseconds = context_->clock() - start;
     RefusedWorkload told;

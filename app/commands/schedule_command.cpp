@@ -16,6 +16,7 @@
 #include "ingest/load/asked_levels.h"
 #include "ingest/load/find_workload.h"
 #include "ingest/load/what_if.h"
+#include "model/nvlink_domains.h"
 #include "output/json/json_text.h"
 #include "output/json/workload_json.h"
 #include "output/text/decision_table.h"
@@ -151,6 +152,38 @@ void tell_scattered(const core::OfflineScheduler& engine, const std::vector<Deci
     messages.note(ingest::full_name(workload) + " asks for no topology and spans " +
                   std::to_string(spread.groups) + " " + spread.level + "s; try --preferred " +
                   spread.level);
+  }
+}
+
+/// Warns if a placed gang shares a ComputeDomain with others, but not an NVLink domain.
+void tell_split_domains(const core::OfflineScheduler& engine,
+                        const std::vector<Decision>& decisions, Messages& messages) {
+  struct Users {
+    std::set<std::size_t> gangs;
+    core::DomainNames domains;
+  };
+  std::map<std::string, Users> claimed;
+  for (const Decision& each : decisions) {
+    const std::string& name = engine.workload(each.workload).claimed_domain;
+    if (each.outcome == Outcome::kPlaced && !name.empty()) claimed.try_emplace(name);
+  }
+  const auto level = core::nvlink_level_of(engine.inventory());
+  if (claimed.empty() || !level) return;
+  for (const core::Holding& held : engine.holdings()) {
+    const core::Workload& workload = engine.workload(held.workload);
+    const auto users = claimed.find(workload.claimed_domain);
+    if (users == claimed.end() || held.pod_set >= workload.gang.pod_sets.size() ||
+        !core::claims_channel(workload.gang.pod_sets[held.pod_set]))
+      continue;
+    users->second.gangs.insert(held.workload);
+    for (const topology::NodeId node : engine.capacity().cells().nodes(held.cell)) {
+      if (const auto domain = engine.nodes()[topology::index(node)].labels.find(*level))
+        users->second.domains.insert(*domain);
+    }
+  }
+  for (const auto& [name, users] : claimed) {
+    if (users.gangs.size() > 1 && users.domains.size() > 1)
+      messages.warning(core::split_warning(name, users.domains));
   }
 }
 
@@ -408,6 +441,7 @@ int schedule(const ScheduleFlags& flags) {
   tell_repeats(engine, messages);
   tell_without_nodes(engine, answer.decisions, messages);
   tell_scattered(engine, answer.decisions, messages);
+  tell_split_domains(engine, answer.decisions, messages);
   tell_only_quota(engine, answer.decisions, messages);
   add_results(answer, exit);
   if (!write_answer(engine, answer, session, flags, messages, exit)) exit.add(Exit::kInternal);

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "ingest/objects/read_context.h"
+#include "ingest/annotations/annotation_keys.h"
 #include "topology/nodes/integer.h"
 
 namespace tessera::ingest {

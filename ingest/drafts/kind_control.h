@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "ingest/reader/document.h"
+#include "model/document/value.h"
 #include "model/workload.h"
 
 namespace tessera::ingest {

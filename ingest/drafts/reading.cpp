@@ -6,6 +6,7 @@
 #include <tuple>
 #include <unordered_map>
 
+#include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/shown_names.h"
 #include "ingest/objects/job_parts.h"

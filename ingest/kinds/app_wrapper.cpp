@@ -6,6 +6,7 @@
 
 #include "ingest/drafts/shapes.h"
 #include "ingest/kinds/registry.h"
+#include "ingest/objects/job_parts.h"
 #include "topology/nodes/integer.h"
 
 namespace tessera::ingest {

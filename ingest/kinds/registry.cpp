@@ -53,6 +53,7 @@ auto& limit_ranges(ReadContext& c) { return c.limit_ranges; }
 auto& runtime_classes(ReadContext& c) { return c.runtime_classes; }
 auto& claims(ReadContext& c) { return c.claims; }
 auto& slices(ReadContext& c) { return c.slices; }
+auto& taint_rules(ReadContext& c) { return c.taint_rules; }
 auto& workload_objects(ReadContext& c) { return c.workload_objects; }
 auto& pod_groups(ReadContext& c) { return c.pod_groups; }
 auto& jobs(ReadContext& c) { return c.jobs; }
@@ -103,6 +104,8 @@ std::vector<KindReader> make_kinds() {
        read_resource_claim, shelf<claims>()},
       {"resource.k8s.io", "ResourceSlice", of_devices, false, kIdentity, kOther,
        read_resource_slice, shelf<slices>()},
+      {"resource.k8s.io", "DeviceTaintRule", of_devices, false, kIdentity, kOther,
+       read_device_taint_rule, shelf<taint_rules>()},
       {kKueue, "Topology", alpha_and_beta, false, kIdentity, KindRole::kTopology,
        read_kueue_topology, shelf<topologies>()},
       {"kai.scheduler", "Topology", v1alpha1, false, kIdentity, KindRole::kTopology,

@@ -140,7 +140,12 @@ reader::Value shared_selector(Reading& in, const Cursor& spec) {
   reader::Document& out = in.input.store.texts.emplace_back();
   out.begin(reader::Type::kMap, selector.position());
   out.key("nodeSelector", selector.key_position());
-  out.copy(selector);
+  out.begin(reader::Type::kMap, selector.position());
+  for (reader::Value each = selector.first(); each; each = each.next()) {
+    out.key(each.key(), each.key_position());
+    out.scalar(reader::Type::kString, spec["nodeSelector"].text(each.key()), each.position());
+  }
+  out.end();
   out.end();
   return out.root();
 }

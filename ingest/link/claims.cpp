@@ -6,6 +6,7 @@
 #include <set>
 
 #include "ingest/link/together.h"
+#include "ingest/objects/device_objects.h"
 #include "ingest/objects/job_parts.h"
 #include "topology/nodes/locks.h"
 
@@ -37,6 +38,7 @@ struct CountedNeeds {
   topology::Amounts request;
   std::string compute_domain = {};
   std::vector<std::string> not_honoured = {};
+  std::set<std::string_view> drivers = {};
 };
 
 CountedNeeds counted_needs(const ReadContext& context, const config::ResourceRules& rules,
@@ -61,6 +63,7 @@ CountedNeeds counted_needs(const ReadContext& context, const config::ResourceRul
     }
     if (!claim->compute_domain.empty()) out.compute_domain = claim->compute_domain;
     for (const ClaimObject::Request& each : claim->requests) {
+      out.drivers.insert(each.device_class);
       const std::string_view resource = rules.resource_of(each.device_class);
       if (resource.empty()) {
         tell("device class " + each.device_class + " (resources.deviceClassMappings lacks it)");
@@ -69,8 +72,41 @@ CountedNeeds counted_needs(const ReadContext& context, const config::ResourceRul
       }
     }
   }
-  if (!out.compute_domain.empty()) out.request.set(topology::channel_lock(), 1);
+  if (!out.compute_domain.empty()) {
+    out.request.set(topology::channel_lock(), 1);
+    out.drivers.insert(kChannelDriver);
+  }
   return out;
+}
+
+constexpr std::string_view kDriverLabelPrefix = "devices.tessera.dev/";
+
+/// Kubernetes allocates claims only from ResourceSlices. An input without any slice of a driver is
+/// taken to have left them out. A Workload that Tessera wrote may have such selectors already.
+void select_devices(const ReadContext& context, const CountedNeeds& needs,
+                    topology::NodeFilter& filter) {
+  auto& selector = filter.node_selector;
+  std::erase_if(selector,
+                [](const auto& each) { return each.first.view().starts_with(kDriverLabelPrefix); });
+  for (const std::string_view driver : needs.drivers) {
+    if (context.drivers.contains(driver))
+      selector.emplace_back(std::string(kDriverLabelPrefix).append(driver),
+                            std::string_view("available"));
+  }
+  std::sort(selector.begin(), selector.end(),
+            [](const auto& a, const auto& b) { return a.first.view() < b.first.view(); });
+}
+
+std::int64_t untainted_devices(const SliceObject& slice, std::span<const TaintRuleObject> rules) {
+  const auto matches = [](const std::string& wanted, const std::string& name) {
+    return wanted.empty() || wanted == name;
+  };
+  return std::count_if(slice.devices.begin(), slice.devices.end(), [&](const std::string& device) {
+    return std::none_of(rules.begin(), rules.end(), [&](const TaintRuleObject& rule) {
+      return matches(rule.pool, slice.pool) && matches(rule.driver, slice.driver) &&
+             matches(rule.device, device);
+    });
+  });
 }
 
 void limit_locks(core::Workload& workload) {
@@ -91,8 +127,8 @@ void limit_locks(core::Workload& workload) {
 
 }  // namespace
 
-void add_devices(std::span<const SliceObject> slices, const config::Settings& settings,
-                 topology::NodeRecord& node) {
+void add_devices(std::span<const SliceObject> slices, std::span<const TaintRuleObject> rules,
+                 const config::Settings& settings, topology::NodeRecord& node) {
   if (!settings.profile_for().pod_constraints) return;
   // While a driver replaces the slices of a pool, only those of the newest generation count.
   std::map<std::pair<std::string_view, std::string_view>, std::int64_t> newest;
@@ -103,8 +139,12 @@ void add_devices(std::span<const SliceObject> slices, const config::Settings& se
   topology::Amounts devices;
   for (const SliceObject& each : slices) {
     const std::string_view resource = settings.resources.resource_of(each.driver);
-    if (!resource.empty() && each.generation == newest[{each.driver, each.pool}])
-      devices.add({{topology::Symbol(resource), each.devices}});
+    if (each.generation != newest[{each.driver, each.pool}]) continue;
+    const std::int64_t count = untainted_devices(each, rules);
+    if (!resource.empty()) devices.add({{topology::Symbol(resource), count}});
+    if (count > 0)
+      node.labels.set(topology::Symbol(std::string(kDriverLabelPrefix) + each.driver),
+                      topology::Symbol("available"));
   }
   node.allocatable.raise_to(devices);
 }
@@ -115,6 +155,7 @@ void settle_devices(ReadContext& context, const config::Settings& settings) {
   std::vector<SliceObject>& slices = context.slices;
   std::sort(slices.begin(), slices.end(),
             [](const auto& a, const auto& b) { return a.node < b.node; });
+  for (const SliceObject& each : slices) context.drivers.insert(each.driver);
   auto first = slices.begin();
   for (topology::NodeRecord& node : context.inventory.nodes) {
     if (first == slices.end()) break;
@@ -122,7 +163,7 @@ void settle_devices(ReadContext& context, const config::Settings& settings) {
                          [&](const auto& each) { return each.node >= node.name.view(); });
     const auto end = std::find_if(first, slices.end(),
                                   [&](const auto& each) { return each.node != node.name.view(); });
-    if (first != end) add_devices({first, end}, settings, node);
+    if (first != end) add_devices({first, end}, context.taint_rules, settings, node);
   }
 }
 
@@ -160,6 +201,7 @@ bool count_needs(const ReadContext& context, const config::Settings& settings,
            (phrase == kAntiAffinityPhrase && !repels_others);
   });
   PodSetsByName domains, labels;
+  std::string claimed;
   for (std::size_t i = 0; i < templates.size(); ++i) {
     solver::PodSet& pod_set = workload.gang.pod_sets[i];
     const PodNeeds& needs = needs_of(templates[i]);
@@ -168,6 +210,12 @@ bool count_needs(const ReadContext& context, const config::Settings& settings,
     // A Workload that `schedule -o json` wrote has its claims, and their sum among its requests.
     workload.origin_label.empty() ? pod_set.request.raise_to(own.request)
                                   : pod_set.request.add(own.request);
+    select_devices(context, own, pod_set.filter);
+    // A controller that adds the claim makes a ComputeDomain for each base gang.
+    if (!own.compute_domain.empty() &&
+        (needs.compute_domain.empty() || !workload.base_gang.empty()))
+      claimed =
+          own.compute_domain + (needs.compute_domain.empty() ? "" : " of " + workload.base_gang);
     for (std::string& phrase : own.not_honoured) add_not_honoured(workload, std::move(phrase));
     if (!own.compute_domain.empty()) domains[own.compute_domain].insert(pod_set.name);
     for (const topology::Symbol label : needs.together) labels[label.str()].insert(pod_set.name);
@@ -175,16 +223,22 @@ bool count_needs(const ReadContext& context, const config::Settings& settings,
   limit_locks(workload);
   if (require_levels(context, labels, workload) && !draws_others)
     std::erase(workload.not_honoured, kAffinityPhrase);
-  if (profile.compute_domain_placement) prefer_nvlink_domains(context.inventory, domains, workload);
+  if (!profile.compute_domain_placement) return true;
+  prefer_nvlink_domains(context.inventory, domains, workload);
+  if (domains.size() == 1 && !claimed.empty())
+    workload.claimed_domain = workload.namespace_name + "/" + claimed;
   return true;
 }
 
-topology::Amounts request_of_needs(const ReadContext& context, const config::Settings& settings,
-                                   const core::Workload& workload, const PodNeeds& needs,
-                                   std::int64_t pods) {
+void add_needs(const ReadContext& context, const config::Settings& settings,
+               const core::Workload& workload, const PodNeeds& needs, std::int64_t pods,
+               core::PodShape& shape) {
   if (needs.empty() || !settings.profile_for(workload.queue, workload.origin.kind).pod_constraints)
-    return {};
-  return counted_needs(context, settings.resources, workload.namespace_name, needs, pods).request;
+    return;
+  const CountedNeeds counted =
+      counted_needs(context, settings.resources, workload.namespace_name, needs, pods);
+  shape.request.add(counted.request);
+  select_devices(context, counted, shape.filter);
 }
 
 std::string_view missing_claim(const core::Workload& workload) {

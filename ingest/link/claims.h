@@ -16,8 +16,9 @@ namespace tessera::ingest {
 
 /// Adds the devices of a node's slices to its resources. A driver's devices count as the class that
 /// has its name. Where a device plugin offers the same resource, the larger number counts.
-void add_devices(std::span<const SliceObject> slices, const config::Settings& settings,
-                 topology::NodeRecord& node);
+/// The node also gets a label for each driver that offers a device, which claiming pods select.
+void add_devices(std::span<const SliceObject> slices, std::span<const TaintRuleObject> rules,
+                 const config::Settings& settings, topology::NodeRecord& node);
 
 /// Sorts the claims of the context, and adds its slices to its nodes, which are sorted.
 void settle_devices(ReadContext& context, const config::Settings& settings);
@@ -30,10 +31,10 @@ void count_needs_of_pods(ReadContext& context, const config::Settings& settings)
 bool count_needs(const ReadContext& context, const config::Settings& settings,
                  core::Workload& workload);
 
-/// Returns what the needs of one pod of the workload add to its request.
-topology::Amounts request_of_needs(const ReadContext& context, const config::Settings& settings,
-                                   const core::Workload& workload, const PodNeeds& needs,
-                                   std::int64_t pods);
+/// Adds the needs of one pod of the workload to its request and its filter.
+void add_needs(const ReadContext& context, const config::Settings& settings,
+               const core::Workload& workload, const PodNeeds& needs, std::int64_t pods,
+               core::PodShape& shape);
 
 /// The first object that a claim of the workload names and that is missing, such as
 /// "ResourceClaimTemplate gpus". Empty: none.

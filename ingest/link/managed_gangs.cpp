@@ -66,9 +66,8 @@ void settle_seats(ReadContext& context, const config::Settings& settings, Linked
     if (pod.asked) {
       shape = {pod.asked->pod_set.request, {}, pod.asked->pod_set.filter};
       shape.request.raise_to(pod.in_use);
-      shape.request.add(request_of_needs(context, settings, workload,
-                                         context.pod_resources[pod.asked->spec.resources].needs,
-                                         pods == nullptr ? 1 : pods->count));
+      add_needs(context, settings, workload, context.pod_resources[pod.asked->spec.resources].needs,
+                pods == nullptr ? 1 : pods->count, shape);
       if (record != nullptr) record->request = shape.request;
     } else if (record != nullptr) {
       shape.request = record->request;

@@ -45,14 +45,18 @@ void read_device_request(ReadContext& context, const ObjectHeader& header, Value
   }
 }
 
+bool repels_claims(Value taint) {
+  return taint["effect"].text() == "NoSchedule" || taint["effect"].text() == "NoExecute";
+}
+
 /// False for a device that takes no new claims, and for a part or another form of a GPU.
 bool is_offered(std::string_view driver, Value device) {
   if (device["basic"]) device = device["basic"];  // v1beta1
   for (Value taint = device["taints"].first(); taint; taint = taint.next()) {
-    if (taint["effect"].text() == "NoSchedule" || taint["effect"].text() == "NoExecute")
-      return false;
+    if (repels_claims(taint)) return false;
   }
   const Value type = device["attributes"]["type"]["string"];
+  if (driver == kChannelDriver) return !type || type.text() == "channel";
   return driver != "gpu.nvidia.com" || !type || type.text() == "gpu";
 }
 
@@ -101,8 +105,9 @@ void read_resource_slice(ReadContext& context, const ObjectHeader& header, Value
       context.text(header, pool, "name", "spec.pool").value_or(""),
       context.integer(header, pool, "generation", "spec.pool", 0, INT64_MAX).value_or(0)};
   for (Value each = context.sequence(header, spec, "devices", "spec").first(); each;
-       each = each.next())
-    slice.devices += is_offered(slice.driver, each) ? 1 : 0;
+       each = each.next()) {
+    if (is_offered(slice.driver, each)) slice.devices.emplace_back(each["name"].text());
+  }
   if (context.error_count() != errors) return;
   if (slice.driver.empty())
     return context.error(header, spec ? spec : root, "spec.driver", "is missing");
@@ -110,6 +115,33 @@ void read_resource_slice(ReadContext& context, const ObjectHeader& header, Value
     return context.warning(header, spec, "spec.nodeName",
                            "is missing: only devices of one node are counted");
   context.slices.push_back(std::move(slice));
+}
+
+void read_device_taint_rule(ReadContext& context, const ObjectHeader& header, Value root) {
+  const std::size_t errors = context.error_count();
+  const std::string path = "spec.deviceSelector";
+  const Value spec = context.map(header, root, "spec", "");
+  const Value taint = context.map(header, spec, "taint", "spec"),
+              selector = context.map(header, spec, "deviceSelector", "spec");
+  const auto field = [&](const char* key) {
+    return context.text(header, selector, key, path).value_or("");
+  };
+  TaintRuleObject rule{field("driver"), field("pool"), field("device")};
+  std::string of_class = field("deviceClassName");
+  const bool has_effect = context.text(header, taint, "effect", "spec.taint").has_value();
+  if (context.error_count() != errors) return;
+  if (!has_effect)
+    return context.error(header, taint ? taint : root, "spec.taint.effect", "is missing");
+  if (!repels_claims(taint) && taint["effect"].text() != "None")
+    context.warning(header, taint["effect"], "spec.taint.effect",
+                    "is unknown, so the rule does not count (right: NoSchedule, NoExecute, None)");
+  if (!selector || !repels_claims(taint)) return;  // Without a selector, no device matches.
+  if (selector["selectors"].size() > 0)
+    return context.warning(header, selector["selectors"], path + ".selectors",
+                           "CEL selectors are not evaluated, so the rule does not count");
+  if (of_class == kChannelClass) of_class = kChannelDriver;
+  if (rule.driver.empty()) rule.driver = of_class;
+  if (of_class.empty() || of_class == rule.driver) context.taint_rules.push_back(std::move(rule));
 }
 
 }  // namespace tessera::ingest

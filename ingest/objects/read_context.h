@@ -147,7 +147,13 @@ struct ClaimObject {
 /// The devices that a ResourceSlice offers on one node.
 struct SliceObject {
   std::string node, driver, pool;
-  std::int64_t generation = 0, devices = 0;
+  std::int64_t generation = 0;
+  std::vector<std::string> devices = {};
+};
+
+/// A DeviceTaintRule that keeps new claims away. An empty field matches everything.
+struct TaintRuleObject {
+  std::string driver, pool, device;
 };
 
 /// The resources that nodes have. Each is a row of numbers over all cells, so there is a cap.
@@ -182,6 +188,8 @@ class ReadContext : public FieldReader {
   std::vector<RuntimeClassObject> runtime_classes;
   std::vector<ClaimObject> claims;  // by key(), once everything is read
   std::vector<SliceObject> slices;
+  std::vector<TaintRuleObject> taint_rules;
+  std::set<std::string, std::less<>> drivers;  // These have published a ResourceSlice.
   std::vector<std::shared_ptr<const ResourceInterface>> interfaces;
   /// So many more values of pods are kept for a ResourceInterface that may come later and read
   /// more than their metadata. Such a document lifts the bound.

@@ -165,7 +165,8 @@ template <>
 inline constexpr auto kFields<Workload> = fields<Workload>(
     field("active", &Workload::active, true),
     field("admissionGatedBy", &Workload::admission_gated_by),
-    field("baseGang", &Workload::base_gang), field("computeDomain", &Workload::compute_domain),
+    field("baseGang", &Workload::base_gang), field("claimedDomain", &Workload::claimed_domain),
+    field("computeDomain", &Workload::compute_domain),
     field("created", &Workload::created, INT64_MIN), field("elastic", &Workload::elastic),
     field("gang", &Workload::gang),
     field("graceSeconds", &Workload::grace_seconds, kUsualGraceSeconds),

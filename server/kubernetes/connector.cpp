@@ -234,6 +234,12 @@ class Connector::State : public Mirror::Listener {
     send_events();
   }
 
+  void report_split(const core::Workload& workload, const std::string& warning) {
+    if (phase_ != Phase::kLeading) return;
+    events_.add({workload.namespace_name, workload.origin, "ComputeDomainSplit", warning});
+    send_events();
+  }
+
   void report_seatless() {
     std::unordered_set<std::string> known;
     for (const auto& [key, pod] : mirror_.waiting()) {
@@ -305,11 +311,13 @@ Connector::~Connector() = default;
 void Connector::take(server::Commit& commit) {
   if (commit.gangs.empty() && commit.seats.empty() && !commit.basis) return;
   state_->actor_->post([s = state_.get(), gangs = std::move(commit.gangs),
-                        seats = std::move(commit.seats), basis = commit.basis] {
+                        seats = std::move(commit.seats), basis = commit.basis,
+                        splits = commit.split_domains] {
     if (basis) s->follow(*basis);
     for (const server::Commit::GangChange& change : gangs)
       s->gangs_.take(change.before, change.after);
     for (const core::GangSeat& seat : seats) s->mirror_.seat(seat);
+    for (const auto& [gang, warning] : splits) s->report_split(*gang->workload, warning);
   });
 }
 

@@ -79,8 +79,13 @@ void ClusterObjects::configure(std::shared_ptr<const config::Settings> settings,
                                bool assigns_nodes) {
   settings_ = std::move(settings);
   assigns_nodes_ = assigns_nodes;
-  redefines_ = stale_.all = true;
   for (const auto& [name, bare] : devices_.bare()) changed_nodes_.try_emplace(bare->name, bare);
+  mark_claims();
+}
+
+/// Has the waiting gangs and all objects with claims read again.
+void ClusterObjects::mark_claims() {
+  redefines_ = stale_.all = true;
   for (const ingest::ClaimObject& each : read_.claims)
     stale_.claims.push_back(claim_tie(each.namespace_name, each.name));
 }
@@ -95,16 +100,16 @@ bool ClusterObjects::has_room_for(const NodeRecord& record) {
                      [this](const auto& each) { return read_.node_resources.add(each.resource); });
 }
 
-void ClusterObjects::set_slice(const Object& object, bool deleted) {
+void ClusterObjects::set_devices(const Object& object, bool deleted) {
   ingest::ReadContext alone;
   if (!deleted) read_object(alone, object);
-  const auto slice = alone.slices.empty() ? std::nullopt : std::optional(alone.slices[0]);
-  for (const topology::Symbol name : devices_.set(object.name, slice)) {
+  for (const topology::Symbol name : devices_.set(object.kind->kind, object.name, alone)) {
     const auto node = nodes_.find(name);
     if (node == nodes_.end()) continue;
     const auto bare = devices_.bare().find(name.view());
     changed_nodes_.try_emplace(name, bare == devices_.bare().end() ? node->second : bare->second);
   }
+  if (std::exchange(read_.drivers, devices_.drivers()) != devices_.drivers()) mark_claims();
 }
 
 bool ClusterObjects::is_default_class(const std::string& name) const {
@@ -114,7 +119,7 @@ bool ClusterObjects::is_default_class(const std::string& name) const {
 
 void ClusterObjects::set_definition(const Object& object, bool deleted) {
   const ingest::KindReader& kind = object.kind->reader;
-  if (kind.kind == "ResourceSlice") return set_slice(object, deleted);
+  if (NodeDevices::takes(kind.kind)) return set_devices(object, deleted);
   const bool of_claims = object.kind->is_claim();
   const bool is_class = kind.kind == "PriorityClass" || kind.kind == "WorkloadPriorityClass";
   const bool was_default = is_class && is_default_class(object.name);

@@ -89,7 +89,8 @@ class ClusterObjects {
 
  private:
   bool is_default_class(const std::string& name) const;
-  void set_slice(const Object& object, bool deleted);
+  void mark_claims();
+  void set_devices(const Object& object, bool deleted);
   void follow_host(const NodePtr& old, const NodePtr& record, ClusterChanges& changes);
   void move_nodes(ClusterChanges& changes);
   bool caps_flavors() const;

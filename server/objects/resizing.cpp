@@ -80,6 +80,8 @@ void follow_template(core::Workload& kept, const core::Workload& read) {
       if (old != nullptr && !kept.gang.is_tree()) each.topology = old->topology;
     }
   }
+  if (gang.is_tree() || kept.gang.is_tree()) kept.compute_domain = read.compute_domain;
+  kept.claimed_domain = read.claimed_domain;
   kept.gang = std::move(gang);
   kept.quota_requests = read.quota_requests;
   kept.templates = read.templates;

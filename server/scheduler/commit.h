@@ -40,6 +40,9 @@ struct Commit {
   std::vector<LifeEvent> events;  // by id
   bool tells_events = false;      // they are effects too
 
+  std::vector<std::pair<live::GangPtr, std::string>>
+      split_domains;  // These are DomainWatch's warnings.
+
   // For explanations.
   live::Nodes nodes;              // null: it is gone
   std::vector<core::Input> pods;  // PodUpdate and PodDelete

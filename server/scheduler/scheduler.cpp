@@ -340,6 +340,8 @@ void Scheduler::show_workload(const std::string& key, std::uint64_t seq) {
 void Scheduler::note_gang(const live::GangPtr& before, const live::GangPtr& after,
                           std::uint64_t seq) {
   if (setup_.manages_pods()) commit_.gangs.push_back({before, after});
+  if (std::string warning = domain_watch_.note(before, after, objects_); !warning.empty())
+    commit_.split_domains.emplace_back(after, std::move(warning));
   if (is_shown_finished(before)) finished_.erase({before->since, before->workload->key()});
   if (is_shown_finished(after)) finished_.emplace(after->since, after->workload->key());
   for (LifeEvent& event : life_events(before, after, seq)) {

@@ -18,6 +18,7 @@
 
 #include "server/api/write.h"
 #include "server/scheduler/commit.h"
+#include "server/scheduler/domain_watch.h"
 #include "server/scheduler/drift.h"
 #include "server/scheduler/engine_feed.h"
 #include "server/scheduler/host_watch.h"
@@ -111,6 +112,7 @@ class Scheduler {
   Evictions ordered_;  // for the next turn
   HostWatch hosts_;
   Drift drift_;
+  DomainWatch domain_watch_;
   Commit commit_;
   std::shared_ptr<const Basis> basis_;    // as last committed
   std::set<std::string> workloads_;       // keys of stored Workloads that this turn has changed

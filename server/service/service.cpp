@@ -100,6 +100,8 @@ class Service::State : public Committer::Listener {
       metrics_.count(event);
       decisions_.add(event, committed_at_);
     }
+    for (const auto& [gang, warning] : commit.split_domains)
+      write_log(LogLevel::kWarning, gang->workload->key() + ": " + warning);
     if (commit.tells_events) effects_.deliver(std::move(commit.events));
     if (commit.basis && !commit.tells_events) effects_.forget();
     if (options_.on_commit) options_.on_commit(commit);

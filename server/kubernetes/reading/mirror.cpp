@@ -90,9 +90,8 @@ void Mirror::put(const Resource& resource, const Name& name, Value object) {
             trimmed(resource, object, {.keeps_spec = has_interfaces_}), Feed::Urgency::kSoon);
   if (resource.stored->part == live::ApiKind::Part::kNode) {
     put_node(name.name, object);
-  } else if (resource.kind == "ResourceSlice") {
-    nodes_.put_slice(name.name, object);
-    listener_.on_room();
+  } else if (live::NodeDevices::takes(resource.kind)) {
+    put_devices(resource, name, object);
   } else if (resource.kind == "ResourceInterface") {
     has_interfaces_ = true;
     listener_.on_kinds();
@@ -129,6 +128,12 @@ void Mirror::put_node(const std::string& name, Value object) {
   listener_.on_room();
 }
 
+void Mirror::put_devices(const Resource& resource, const Name& name, Value object) {
+  for (const topology::Symbol host : nodes_.put_devices(resource.kind, name.name, object))
+    listener_.on_node(host);
+  listener_.on_room();
+}
+
 void Mirror::erase(const Resource& resource, const Name& name) {
   if (resource.stored == nullptr) return put_unstored(resource, name, {});
   const std::string key = resource.stored->key(name.namespace_name, name.name);
@@ -142,8 +147,8 @@ void Mirror::erase(const Resource& resource, const Name& name) {
     }
   } else if (resource.stored->part == live::ApiKind::Part::kNode) {
     put_node(name.name, {});
-  } else if (resource.kind == "ResourceSlice") {
-    nodes_.put_slice(name.name, {});
+  } else if (live::NodeDevices::takes(resource.kind)) {
+    put_devices(resource, name, {});
   } else if (const auto job = jobs_.extract(key)) {
     listener_.on_change(job.mapped().uid, true);
     in_turns_.erase(job.mapped().uid);

@@ -137,6 +137,7 @@ class Mirror : public ObjectSink {
   void read_again(const std::set<std::string>& readers);
   std::string awaited_orphan(const Job& job, const std::string& key, reader::Value spec);
   void put_unstored(const Resource& resource, const Name& name, reader::Value object);
+  void put_devices(const Resource& resource, const Name& name, reader::Value object);
   void put_node(const std::string& name, reader::Value object);
   Surroundings surroundings() {
     return {volumes_, neighbors_, options_.scheduler_name, has_locks_};

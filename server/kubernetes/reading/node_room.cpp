@@ -4,8 +4,7 @@
 #include <algorithm>
 
 #include "ingest/fields/conditions.h"
-#include "ingest/link/claims.h"
-#include "ingest/objects/device_objects.h"
+#include "ingest/kinds/registry.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -37,12 +36,13 @@ bool NodeRoom::put(const std::string& name, reader::Value node) {
   const auto parts = [](const topology::NodeRecord& n) {
     return std::tie(n.ready, n.unschedulable, n.allocatable, n.labels, n.taints);
   };
-  if (find(name) != nullptr && parts(*find(name)) == parts(record)) return false;
+  if (find(name) != nullptr && parts(*nodes_.at(name).bare) == parts(record)) return false;
   erase(name);
   by_host_[record.hostname()].insert(name);
   for (const topology::Taint& each : record.taints) taints_[each.key] = each;
   ready_lead_ += record.ready ? 1 : -1;
-  nodes_[name].record = std::move(record);
+  nodes_[name].bare = std::make_shared<topology::NodeRecord>(std::move(record));
+  equip(nodes_[name]);
   return true;
 }
 
@@ -52,14 +52,35 @@ void NodeRoom::erase(const std::string& name) {
   if (auto& names = by_host_[record->hostname()]; names.erase(name), names.empty())
     by_host_.erase(record->hostname());
   ready_lead_ -= record->ready ? 1 : -1;
-  nodes_[name].record.reset();
+  if (settings_) devices_.equip(record->name, nullptr, *settings_);
+  nodes_[name].bare = nodes_[name].record = nullptr;
   subtract(name, {});
 }
 
-void NodeRoom::put_slice(const std::string& name, reader::Value slice) {
+void NodeRoom::equip(Node& node) {
+  node.record =
+      settings_ && node.bare ? devices_.equip(node.bare->name, node.bare, *settings_) : node.bare;
+}
+
+void NodeRoom::configure(std::shared_ptr<const config::Settings> settings) {
+  if (settings_ == settings) return;
+  settings_ = std::move(settings);
+  for (auto& [name, node] : nodes_) equip(node);
+}
+
+std::vector<topology::Symbol> NodeRoom::put_devices(std::string_view kind, const std::string& name,
+                                                    reader::Value object) {
   ingest::ReadContext read;
-  if (slice) ingest::read_resource_slice(read, {}, slice);
-  devices_.set(name, read.slices.empty() ? std::nullopt : std::optional(read.slices[0]));
+  if (object) ingest::find_kind("resource.k8s.io", kind)->read(read, {}, object);
+  std::vector<topology::Symbol> hosts;
+  for (const topology::Symbol each : devices_.set(kind, name, read)) {
+    if (find(each.str()) == nullptr) continue;
+    Node& node = nodes_.at(each.str());
+    const live::NodePtr old = node.record;
+    equip(node);
+    if (old->labels != node.record->labels) hosts.push_back(old->hostname());
+  }
+  return hosts;
 }
 
 void NodeRoom::add(const std::string& name, const topology::Amounts& request, bool leaves) {
@@ -87,10 +108,7 @@ core::NodeSpace NodeRoom::room_for(const std::string& name, const topology::Amou
                                    const topology::Amounts& besides, bool uses_slices) const {
   if (!usable(name)) return core::NodeSpace::kNever;
   const Node& node = nodes_.at(name);
-  topology::NodeRecord offered;
-  offered.allocatable = node.record->allocatable;
-  if (const auto slices = devices_.slices_of(name); uses_slices && settings_ && !slices.empty())
-    ingest::add_devices(slices, *settings_, offered);
+  const topology::NodeRecord& offered = uses_slices ? *node.record : *node.bare;
   core::NodeSpace room = core::NodeSpace::kNow;
   for (const auto& [resource, amount] : request) {
     const std::int64_t used =

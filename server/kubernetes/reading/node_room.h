@@ -17,12 +17,12 @@ class NodeRoom {
   /// Returns true if anything that matters to a pod has changed.
   bool put(const std::string& name, reader::Value node);
   void erase(const std::string& name);
-  /// Takes a ResourceSlice. An absent value removes it.
-  void put_slice(const std::string& name, reader::Value slice);
+  /// Takes an object for NodeDevices. An absent value removes it. Returns the hostnames that it
+  /// affects.
+  std::vector<topology::Symbol> put_devices(std::string_view kind, const std::string& name,
+                                            reader::Value object);
   /// The settings say which resource the devices of each driver are.
-  void configure(std::shared_ptr<const config::Settings> settings) {
-    settings_ = std::move(settings);
-  }
+  void configure(std::shared_ptr<const config::Settings> settings);
 
   /// The node need not be known, and an empty name is ignored. `leaves` is true for a pod that
   /// should soon be gone.
@@ -58,9 +58,11 @@ class NodeRoom {
 
  private:
   struct Node {
-    std::optional<topology::NodeRecord> record;
+    live::NodePtr bare, record;  // Only the second has the devices of ResourceSlices.
     topology::Amounts used, leaving;
   };
+
+  void equip(Node& node);
 
   std::unordered_map<std::string, Node> nodes_;
   std::unordered_map<topology::Symbol, std::set<std::string>> by_host_;

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "model/nvlink_domains.h"
+
+#include "topology/derive.h"
+#include "topology/nodes/locks.h"
+
+namespace tessera::core {
+
+std::optional<Symbol> nvlink_level_of(const Inventory& inventory) {
+  for (const topology::TopologySpec& each : inventory.topologies) {
+    if (const auto level = topology::nvlink_level(each)) return level;
+  }
+  return std::nullopt;
+}
+
+bool claims_channel(const solver::PodSet& pods) {
+  return pods.request.get(topology::channel_lock()) > 0;
+}
+
+void add_domains(const solver::PodSet& pods, const Admission& held, Symbol level,
+                 const NodeOfHost& node_of, DomainNames& domains) {
+  for (const PodSetAssignment& own : held.pod_sets) {
+    if (own.name != pods.name) continue;
+    const auto at = static_cast<std::size_t>(
+        std::find(own.levels.begin(), own.levels.end(), level) - own.levels.begin());
+    for (const DomainList::Domain domain : own.domains) {
+      if (!own.names_hosts()) {
+        if (at < domain.values.size()) domains.insert(domain.values[at]);
+      } else if (const topology::NodeRecord* node = node_of(domain.values.back())) {
+        if (const auto name = node->labels.find(level)) domains.insert(*name);
+      }
+    }
+  }
+}
+
+void add_claiming_domains(const Workload& workload, const Admission& held, Symbol level,
+                          const NodeOfHost& node_of, DomainNames& domains) {
+  for (const solver::PodSet& pods : workload.gang.pod_sets) {
+    if (claims_channel(pods)) add_domains(pods, held, level, node_of, domains);
+  }
+}
+
+std::string split_warning(const std::string& claimed_domain, const DomainNames& domains) {
+  return "the gangs of ComputeDomain " + claimed_domain + " are in " +
+         std::to_string(domains.size()) +
+         " NVLink domains, and NVLink connects only the pods within each; submit them as one gang "
+         "to keep them together";
+}
+
+}  // namespace tessera::core

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the NVLink domains in which the pods of an admitted gang run.
+#pragma once
+
+#include <set>
+
+#include "model/broken_hosts.h"
+
+namespace tessera::core {
+
+using DomainNames = std::set<Symbol, topology::ByText>;
+
+/// Returns the NVLink level of the first topology that has one.
+std::optional<Symbol> nvlink_level_of(const Inventory& inventory);
+bool claims_channel(const solver::PodSet& pods);
+
+/// Adds the domains of `level` that the pod set uses. Unknown hosts and hosts without that label
+/// add nothing.
+void add_domains(const solver::PodSet& pods, const Admission& held, Symbol level,
+                 const NodeOfHost& node_of, DomainNames& domains);
+/// Does the same for all pod sets that claim a channel.
+void add_claiming_domains(const Workload& workload, const Admission& held, Symbol level,
+                          const NodeOfHost& node_of, DomainNames& domains);
+
+/// Returns the warning about gangs that share a ComputeDomain but not an NVLink domain.
+std::string split_warning(const std::string& claimed_domain, const DomainNames& domains);
+
+}  // namespace tessera::core
