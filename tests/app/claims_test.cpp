@@ -433,5 +433,38 @@ TEST(Locks, PlacedIffFeasible) {
   }
 }
 
+TEST(SharedComputeDomains, AreWarnedAboutOnlyIfTheyAreSplit) {
+  const std::string own_level =
+      "annotations: {kueue.x-k8s.io/podset-required-topology: nvidia.com/gpu.clique}";
+  const std::string jobs = domain("d") + job("t", 2, spec(4, claims("d"))) +
+                           job("u", 2, spec(4, claims("d")), own_level);
+  const char* warning = "ComputeDomain default/d are in 2 NVLink domains";
+  const Answer together = run({"schedule", "-o", "pods"}, nodes({{'a', 2}, {'b', 4}}), jobs);
+  EXPECT_THAT(placements(together)["job/u"], testing::ElementsAre("b3", "b4"));
+  EXPECT_THAT(together.err, Not(HasSubstr(warning)));
+  EXPECT_THAT(run({"schedule"}, nodes({{'a', 2}, {'b', 3}}), jobs).err, HasSubstr(warning));
+}
+
+TEST(DeviceTaintRules, TakeTheDevicesThatTheySelect) {
+  const std::string cluster = nodes({{'a', 2}}, 0) +
+                              slice("a1", "gpu.nvidia.com", "{name: g0}, {name: g1}") +
+                              slice("a2", "gpu.nvidia.com", "{name: g1}, {name: g2}");
+  const std::string jobs = claim_template("g", "deviceClassName: gpu.nvidia.com, count: 2") +
+                           job("t", 1, spec(0, claims("g")));
+  for (const auto& [selector, effect, node] : {std::tuple("{device: g0}", "NoSchedule", "a2"),
+                                               {"{pool: a1}", "NoExecute", "a2"},
+                                               {"{pool: a1}", "None", "a1"},
+                                               {"{driver: other}", "NoSchedule", "a1"},
+                                               {"null", "NoSchedule", "a1"},
+                                               {"{}", "NoSchedule", ""}}) {
+    const std::string rule = std::string(
+                                 "---\n{apiVersion: resource.k8s.io/v1alpha3, kind: "
+                                 "DeviceTaintRule, metadata: {name: r}, spec: {deviceSelector: ") +
+                             selector + ", taint: {key: k, effect: " + effect + "}}}\n";
+    const auto used = placements(run({"schedule", "-o", "pods"}, cluster + rule, jobs))["job/t"];
+    EXPECT_EQ(used.empty() ? "" : *used.begin(), node) << rule;
+  }
+}
+
 }  // namespace
 }  // namespace tessera::app_test::claim_test

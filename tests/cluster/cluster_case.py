@@ -20,7 +20,26 @@ JOBSET = "jobset.x-k8s.io/v1alpha2"
 LWS = "leaderworkerset.x-k8s.io/v1"
 GANGS = "tessera.dev/v1alpha1"
 COMPUTE_DOMAINS = "resource.nvidia.com/v1beta1"
+KUBEFLOW = "kubeflow.org/v1"
+TRAINER = "trainer.kubeflow.org/v1alpha1"
+RAY = "ray.io/v1"
+APP_WRAPPER = "workload.codeflare.dev/v1beta2"
+GROVE = "grove.io/v1alpha1"
+POD_GANGS = "scheduler.grove.io/v1alpha1"
+SPARK = "sparkoperator.k8s.io/v1beta2"
 CUSTOM_KINDS = [
+    (KUBEFLOW, "TFJob"),
+    (KUBEFLOW, "MPIJob"),
+    (TRAINER, "TrainJob"),
+    (TRAINER, "TrainingRuntime"),
+    (RAY, "RayCluster"),
+    (RAY, "RayJob"),
+    (RAY, "RayService"),
+    (APP_WRAPPER, "AppWrapper"),
+    (GROVE, "PodCliqueSet"),
+    (GROVE, "PodClique"),
+    (POD_GANGS, "PodGang"),
+    (SPARK, "SparkApplication"),
     (COMPUTE_DOMAINS, "ComputeDomain"),
     (KUEUE, "Topology", "Cluster"),
     (KUEUE, "ResourceFlavor", "Cluster"),

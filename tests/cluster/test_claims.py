@@ -1,31 +1,28 @@
 # SPDX-License-Identifier: Apache-2.0
 """Pods with resource claims, which kube-scheduler allocates on the nodes that Tessera chose."""
 
-import stand_ins
 from cluster_case import COMPUTE_DOMAINS, JOBSET, ClusterCase, name_of
 from harness import manifests
 from harness.manifests import node_of
+from stand_ins.dra_driver import channel_slice, reconcile_daemons
+from stand_ins.jobset import reconcile_jobsets
 
 DEVICES = "resource.k8s.io/v1"
 CHANNEL_CLASS = "compute-domain-default-channel.nvidia.com"
-DRIVER = "compute-domain.nvidia.com"
 
 
 class Claims(ClusterCase):
     def setUp(self):
         super().setUp()
-        self.create(manifests.manifest(DEVICES, "DeviceClass", CHANNEL_CLASS, spec={}))
+        is_channel = "device.attributes['compute-domain.nvidia.com'].type == 'channel'"
+        spec = {"selectors": [{"cel": {"expression": is_channel}}]}
+        self.create(manifests.manifest(DEVICES, "DeviceClass", CHANNEL_CLASS, spec=spec))
+        self.stand_ins.append(reconcile_daemons)
 
     def add_rack_with_channels(self, name, size):
         """Each node offers one IMEX channel, as NVIDIA's driver does."""
         for node in map(name_of, manifests.rack(f"{self.namespace}-{name}", size)):
-            spec = {
-                "driver": DRIVER,
-                "nodeName": node,
-                "pool": {"name": node, "generation": 1, "resourceSliceCount": 1},
-                "devices": [{"name": "channel-0"}],
-            }
-            self.create(manifests.manifest(DEVICES, "ResourceSlice", node, spec=spec))
+            self.create(channel_slice(node))
         return self.add_rack(name, size)
 
     def add_domain(self, name):
@@ -67,7 +64,7 @@ class Claims(ClusterCase):
     def test_roles_of_one_compute_domain_share_a_rack(self):
         self.add_rack_with_channels("small", 2)
         large = self.add_rack_with_channels("large", 3)
-        self.stand_ins.append(stand_ins.reconcile_jobsets)
+        self.stand_ins.append(reconcile_jobsets)
         self.add_domain("train")
         self.serve()
         jobs = []
@@ -79,3 +76,20 @@ class Claims(ClusterCase):
         pods = self.running(self.add(JOBSET, "JobSet", "train", spec=spec), 3)
         self.assert_racks(pods, large)
         self.assertEqual(len(set(map(node_of, pods))), 3)
+
+    def test_gangs_of_one_compute_domain_share_a_rack_with_channels_or_are_warned(self):
+        self.add_rack("bare", 2)
+        small = self.add_rack_with_channels("small", 1)
+        large = self.add_rack_with_channels("large", 4)
+        self.add_domain("shared")
+        self.serve()
+        claims = [{"name": "channel", "resourceClaimTemplateName": "shared-channel"}]
+        for name, size, rack in (
+            ("a", 2, large),
+            ("b", 1, large),
+            ("c", 1, large),
+            ("d", 1, small),
+        ):
+            job = self.add_job(name, size, "gate", level=None, resourceClaims=claims)
+            self.assert_racks(self.running(job, size), rack)
+        self.assertIn("2 NVLink domains", self.event(job, "ComputeDomainSplit")["note"])

@@ -3,12 +3,12 @@
 
 from collections import defaultdict
 
-import stand_ins
 from cluster_case import JOBSET, LWS, ClusterCase
 from harness import manifests
 from harness.manifests import QUEUE, RACK, ZONE, rack_of, template
 from harness.programs import ROOT
-from stand_ins import JOBSET_KEY, LWS_KEY
+from stand_ins.jobset import JOBSET_KEY, reconcile_jobsets
+from stand_ins.lws import LWS_KEY, reconcile_leader_worker_sets
 
 
 class CustomKinds(ClusterCase):
@@ -23,7 +23,7 @@ class CustomKinds(ClusterCase):
     def test_jobset_gets_a_rack_for_each_child_job(self):
         for name in "ab":
             self.add_rack(name, 4)
-        self.stand_ins.append(stand_ins.reconcile_jobsets)
+        self.stand_ins.append(reconcile_jobsets)
         self.serve()
         child = manifests.job(self.namespace, "stages", 3, "plain", level=ZONE)["spec"]
         del child["suspend"]
@@ -43,7 +43,7 @@ class CustomKinds(ClusterCase):
     def test_leader_worker_set_gets_a_rack_for_each_subgroup(self):
         for name in "abcd":
             self.add_rack(name, 3)
-        self.stand_ins.append(stand_ins.reconcile_leader_worker_sets)
+        self.stand_ins.append(reconcile_leader_worker_sets)
         self.serve()
         group = {
             "size": 4,

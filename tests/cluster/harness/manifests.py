@@ -116,7 +116,10 @@ def definition(api_version: str, kind: str, scope: str = "Namespaced") -> Json:
         "versions": [{"name": version, "served": True, "storage": True, "schema": schema}],
     }
     name = f"{plural(kind)}.{group}"
-    return manifest("apiextensions.k8s.io/v1", "CustomResourceDefinition", name, spec=spec)
+    metadata = {"annotations": {"api-approved.kubernetes.io": "unapproved, only for tests"}}
+    return manifest(
+        "apiextensions.k8s.io/v1", "CustomResourceDefinition", name, metadata=metadata, spec=spec
+    )
 
 
 def node_of(pod: Json) -> str:

@@ -58,7 +58,13 @@ class Replica:
         self.process = Process([tessera_binary(), *arguments], self.folder / "log", env)
         return self
 
-    def serve(self, *flags: str, env: Mapping[str, str] | None = None, **keys: object) -> "Replica":
+    def serve(
+        self,
+        *flags: str,
+        env: Mapping[str, str] | None = None,
+        settings: Mapping[str, object] | None = None,
+        **keys: object,
+    ) -> "Replica":
         """`keys` go below `kubernetes:`. Without flags, it uses the chart's service account."""
         keys.setdefault("leaderElection", QUICK_ELECTION)
         config = {
@@ -66,6 +72,7 @@ class Replica:
             "kind": "Configuration",
             "server": self.addresses,
             "kubernetes": keys,
+            **(settings or {}),
         }
         (self.folder / "config.yaml").write_text(json.dumps(config))
         if not flags:

@@ -181,6 +181,38 @@ TEST_F(Resuming, WrappersAndSparkHaveFieldsOfTheirOwn) {
   EXPECT_EQ(api::at(spec, "executor.template.spec.schedulingGates"), gate);
 }
 
+TEST_F(Resuming, AnAppWrapperWaitsForItsInferredPodSets) {
+  Json wrapper = json_of_yaml(
+      "{metadata: {name: j, resourceVersion: '1', labels: {kueue.x-k8s.io/queue-name: q}}, spec: "
+      "{suspend: true, components: [{template: {}}, {" +
+      pod + "}]}}");
+  const auto request = [&] {
+    return resume_request(kubernetes::job_of({"workload.codeflare.dev", "v1", "AppWrapper", "x"},
+                                             {"ml", "j"}, parsed(wrapper.dump()), "tessera", true),
+                          workload, "tessera")
+        .value();
+  };
+  EXPECT_FALSE(request());
+  wrapper["status"] = json_of_yaml("{componentStatus: [{}, {podSets: [{path: template}]}]}");
+  Json components = patched(wrapper, request().value())["spec"]["components"];
+  EXPECT_FALSE(components[0].contains("podSetInfos"));
+  EXPECT_EQ(components[1]["podSetInfos"][0]["schedulingGates"], gate);
+}
+
+TEST(Suspending, DependsOnTheSpecOfARayJob) {
+  const auto can_suspend = [](const std::string& spec) {
+    return kubernetes::job_of({"ray.io", "v1", "RayJob", "x"}, {"ml", "j"},
+                              parsed("{spec: {" + spec + "}}"), "tessera", true)
+        .suspendable;
+  };
+  EXPECT_FALSE(can_suspend(""));
+  const std::string ends = "shutdownAfterJobFinishes: true, ";
+  EXPECT_TRUE(can_suspend(ends));
+  EXPECT_FALSE(can_suspend(ends + "clusterSelector: {a: b}"));
+  EXPECT_FALSE(can_suspend(ends + "submissionMode: InteractiveMode"));
+  EXPECT_TRUE(can_suspend(ends + "submissionMode: InteractiveMode, jobId: a"));
+}
+
 TEST_F(Resuming, AJobOfAnotherShapeIsAnError) {
   const auto job =
       kubernetes::job_of({"sparkoperator.k8s.io", "v1", "SparkApplication", "x"}, {"ml", "j"},

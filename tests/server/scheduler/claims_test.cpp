@@ -2,6 +2,9 @@
 // Claims, their templates and ResourceSlices in a server, which gets them in any order.
 #include <gtest/gtest.h>
 
+#include <random>
+#include <sstream>
+
 #include "tests/server/scheduler/served.h"
 
 namespace tessera::test {
@@ -88,6 +91,102 @@ TEST_F(ServedClaims, SlicesComeAndGo) {
   remove(slice);
   tell(claiming_job("c", 1));
   EXPECT_EQ(nodes("job-c"), "");
+}
+
+std::string channel_slice(int node) {
+  const std::string name = "n" + std::to_string(node);
+  return "{apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: " + name +
+         "}, spec: {driver: compute-domain.nvidia.com, nodeName: " + name +
+         ", pool: {name: " + name +
+         "}, devices: [{name: channel}, {name: d, attributes: {type: {string: daemon}}}]}}";
+}
+
+std::string channel_taint(int node) {
+  const std::string name = "n" + std::to_string(node);
+  return "{apiVersion: resource.k8s.io/v1alpha3, kind: DeviceTaintRule, metadata: {name: " + name +
+         "}, spec: {deviceSelector: {device: channel, pool: " + name +
+         "}, taint: {key: k, effect: NoSchedule}}}";
+}
+
+/// A server with two racks of four nodes, and a model of which nodes can take a claiming pod.
+struct ClaimHistory : Served {
+  static constexpr int kNodes = 8;
+
+  std::set<int> nodes_of(int job) const {
+    std::set<int> all;
+    std::istringstream names(jobs.contains(job) ? nodes("job-j" + std::to_string(job)) : "");
+    for (std::string name; names >> name;) all.insert(std::stoi(name.substr(1)));
+    return all;
+  }
+  bool offers(int node) const {
+    return published.empty() || (published.contains(node) && !tainted.contains(node));
+  }
+  void toggle(std::set<int>& set, int number, const std::string& yaml) {
+    EXPECT_LT(set.contains(number) ? remove(yaml) : write(yaml), 300);
+    if (set.erase(number) == 0) set.insert(number);
+  }
+  /// Returns the free nodes of the racks that the gangs use, by rack.
+  std::map<int, int> room_beside_gangs() const {
+    std::set<int> used;
+    for (const int job : jobs) used.merge(nodes_of(job));
+    std::map<int, int> room;
+    for (const int node : used) room[node / 4] = 0;
+    for (int node = 0; node < kNodes; ++node) {
+      if (room.contains(node / 4) && !used.contains(node) && offers(node)) ++room[node / 4];
+    }
+    return room;
+  }
+
+  std::set<int> published, tainted, jobs;
+};
+
+TEST(ClaimHistories, NewGangsUsePublishedDevicesBesideTheOthersOfTheirComputeDomain) {
+  int joined = 0;
+  for (std::uint32_t seed = 0; seed < 12 && !HasFailure(); ++seed) {
+    SCOPED_TRACE(seed);
+    std::mt19937 random(seed);
+    ClaimHistory cluster;
+    cluster.write(kComputeDomain);
+    for (int i = 0; i < ClaimHistory::kNodes; ++i) cluster.write(node_yaml(i));
+    for (int step = 0; step < 60; ++step) {
+      const int node = static_cast<int>(random() % ClaimHistory::kNodes),
+                job = static_cast<int>(random() % 3), pods = 1 + job % 2;
+      if (!cluster.published.contains(node) || random() % 6 == 0)
+        cluster.toggle(cluster.published, node, channel_slice(node));
+      if (cluster.tainted.contains(node) || random() % 6 == 0)
+        cluster.toggle(cluster.tainted, node, channel_taint(node));
+      if (random() % 20 == 0) cluster.take_snapshot();
+      if (random() % 20 == 0) cluster.restart();
+      const std::map<int, int> room = cluster.room_beside_gangs();
+      cluster.toggle(cluster.jobs, job, claiming_job("j" + std::to_string(job), pods));
+      const bool fits = cluster.jobs.contains(job) &&
+                        std::any_of(room.begin(), room.end(),
+                                    [&](const auto& rack) { return rack.second >= pods; });
+      EXPECT_TRUE(!fits || std::ssize(cluster.nodes_of(job)) == pods) << step;
+      for (const int used : cluster.nodes_of(job))
+        EXPECT_TRUE(cluster.offers(used) && (!fits || room.contains(used / 4))) << step;
+      joined += fits ? 1 : 0;
+    }
+  }
+  EXPECT_GT(joined, 50);
+}
+
+TEST_F(ServedClaims, AReplacementStaysInTheNvlinkDomain) {
+  tell(kComputeDomain);
+  tell(claiming_job("a", 2));
+  std::string broken = node_yaml(1);
+  tell(broken.replace(broken.find("True"), 4, "False"));
+  now += 120'000'000'000;
+  settle();
+  EXPECT_EQ(nodes("job-a"), "n0 n1 ");
+  tell(node_yaml(2));
+  EXPECT_EQ(nodes("job-a"), "n0 n2 ");
+}
+
+TEST_F(ServedClaims, GangsThatComeTogetherGetADomainWithRoomForAll) {
+  tell(kComputeDomain);
+  tell(claiming_job("a", 1) + "\n---\n" + claiming_job("b", 1));
+  EXPECT_EQ(nodes("job-a") + nodes("job-b"), "n0 n1 ");
 }
 
 }  // namespace

@@ -466,5 +466,21 @@ TEST_F(Slots, AJobThatWasScaledToZeroReturnsToOneRackAndUsesQuota) {
   EXPECT_THAT(says("other"), StartsWith("Waiting Quota"));
 }
 
+TEST_F(Slots, AWaitingJobThatIsScaledBelowItsFinishedPodsStillStarts) {
+  serve();
+  add_job({.name = "train", .pods = 3, .more_completions = 1});
+  run(5);
+  for (const std::string& name : running("train")) workloads.finish_pod(name);
+  run(10);
+  add_job(urgent(4));
+  run(30);
+  ASSERT_THAT(running("train"), IsEmpty());
+  workloads.patch("train", {{"spec", {{"parallelism", 1}}}});
+  run(10);
+  set_active("urgent", false);
+  run(30);
+  EXPECT_THAT(running("train"), SizeIs(1)) << says("train");
+}
+
 }  // namespace
 }  // namespace tessera::simulation
