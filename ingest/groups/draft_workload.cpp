@@ -203,7 +203,7 @@ DraftedWorkload workload_of_draft(ReadContext& context, GangDraft& gang) {
   } else {
     // Pods that run count towards the minima, and hold the domains of their groups.
     // In a cluster, such pods are adopted into slots instead.
-    const bool has_slots = gang.header->annotation(annotation::kScheduled) == "true";
+    const bool has_slots = is_managed(gang);
     const auto runs = [&](const GangMember& each) {
       return !has_slots && each.leaf != nullptr && !each.pod->record.node.empty();
     };
@@ -237,6 +237,12 @@ SharedShape shape_of_workload(const core::Workload& workload) {
     add_kueue_constraints(*shape, workload.where);
   }
   return shape;
+}
+
+bool is_managed(const GangDraft& gang) {
+  return gang.header->annotation(annotation::kScheduled) == "true" ||
+         std::any_of(gang.members.begin(), gang.members.end(),
+                     [](const GangMember& each) { return each.pod->managed && !each.pod->ended; });
 }
 
 }  // namespace tessera::ingest

@@ -21,4 +21,7 @@ DraftedWorkload workload_of_draft(ReadContext& context, GangDraft& gang);
 /// The shape of a gang that was read from a Workload or a PodGroup of KAI.
 SharedShape shape_of_workload(const core::Workload& workload);
 
+/// Returns true if Tessera schedules the object of the gang, or one of its pods, in a cluster.
+bool is_managed(const GangDraft& gang);
+
 }  // namespace tessera::ingest

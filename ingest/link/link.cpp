@@ -49,7 +49,7 @@ void take_marks(const GangDraft& gang, Linked& linked) {
   const std::string_view scheduled = gang.header->annotation(annotation::kScheduled);
   linked.marks.active = linked.marks.active || gang.progress.active;
   linked.marks.suspended = gang.progress.suspended;
-  linked.marks.managed = linked.marks.managed || scheduled == "true";
+  linked.marks.managed = linked.marks.managed || is_managed(gang);
   linked.left_alone = scheduled == "false";
   take_refusal(*gang.header, linked.workload);
   if (scheduled == "true") hold_for_template_gates(gang, linked.workload);
@@ -125,6 +125,7 @@ class Linker {
 void Linker::add_workload_objects() {
   for (auto& [header, read] : context_.workload_objects) {
     Linked linked{std::move(read), &header, header.role, false, header.kind != kSlurmJobKind};
+    linked.marks.managed = header.annotation(annotation::kScheduled) == "true";
     priorities_.resolve_object(header, linked.workload);
     const ObjectHeader::Owner* owner = controller_of(header);
     if (owner != nullptr && !owner->kind.empty() && !owner->name.empty()) {

@@ -39,6 +39,7 @@ std::pair<ingest::ObjectHeader, core::Workload> as_object(const core::WorkloadSt
   header.namespace_name = workload.namespace_name;
   header.name = workload.name;
   header.owners = {{origin.api_version, origin.kind, origin.name, origin.uid}};
+  if (gang.managed) header.annotations.emplace(ingest::annotation::kScheduled, "true");
   if (!origin.replica.empty())
     header.annotations.emplace(ingest::annotation::kComponentIndex, origin.replica);
   return {std::move(header), std::move(workload)};

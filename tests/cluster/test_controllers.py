@@ -103,7 +103,9 @@ class Ray(ControllerCase):
     def test_a_submitter_without_the_gate_counts_as_ready(self):
         self.server.stop()
         self.serve(settings={"waitForPodsReady": {"timeout": "60s", "recoveryTimeout": "5s"}})
-        job = self.add(RAY, "RayJob", "ray", spec={"rayClusterSpec": self.cluster("gate")})
+        job = self.add(
+            RAY, "RayJob", "ray", spec={"rayClusterSpec": self.cluster("gate", minReplicas=1)}
+        )
         before = self.running(job, 4)
         # The eviction of a later gang shows that the timeout has passed.
         later = self.add_job("later", 1, "gate")
@@ -113,6 +115,14 @@ class Ray(ControllerCase):
         self.api.call("PATCH", f"{path_of(pod)}/status", unready, MERGE_PATCH)
         self.event(later, "PodsReadyTimeout")
         self.assertEqual(uids(self.pods(job)), uids(before))
+
+    def test_workers_are_reported_after_all_templates_have_lost_the_gate(self):
+        cluster = self.add(RAY, "RayCluster", "ray", spec=self.cluster("gate"))
+        self.running(cluster, 3)
+        spec = self.cluster("plain", 2)
+        spec["headGroupSpec"]["template"]["spec"]["schedulingGates"] = None
+        self.api.patch(cluster, {"spec": spec})
+        self.gang(cluster, "Admitted", "Bypassed")
 
     def test_a_rejected_job_gives_its_nodes_back(self):
         spec = {"rayClusterSpec": self.cluster("gate", 2), "ttlSecondsAfterFinished": 9}
