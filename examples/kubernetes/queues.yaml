@@ -22,11 +22,12 @@ metadata: {name: research}
 spec:
   namespaceSelector: {}
   resourceGroups:
-  - coveredResources: [cpu, nvidia.com/gpu]
+  - coveredResources: [cpu, memory, nvidia.com/gpu]
     flavors:
     - name: gb200
       resources:
       - {name: cpu, nominalQuota: "10000"}
+      - {name: memory, nominalQuota: 64Ti}
       - {name: nvidia.com/gpu, nominalQuota: "288"}
 ---
 apiVersion: kueue.x-k8s.io/v1beta2
