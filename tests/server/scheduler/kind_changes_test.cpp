@@ -20,7 +20,7 @@ TEST_F(KindChanges, AnAutoscaledRayClusterKeepsItsHeadAtAnySize) {
   const auto scale = [&](int replicas) {
     EXPECT_LT(write("{apiVersion: ray.io/v1, kind: RayCluster, metadata: {name: r, annotations: "
                     "{kueue.x-k8s.io/elastic-job: 'true'}}, spec: {enableInTreeAutoscaling: true, "
-                    "headGroupSpec: {template: {" +
+                    "autoscalerOptions: {resources: {}}, headGroupSpec: {template: {" +
                     pod_spec + "}}, workerGroupSpecs: [{groupName: w, numOfHosts: 2, replicas: " +
                     std::to_string(replicas) +
                     ", template: {metadata: {annotations: {kueue.x-k8s.io/podset-slice-size: '2', "
