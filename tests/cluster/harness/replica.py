@@ -67,7 +67,7 @@ class Replica:
     ) -> "Replica":
         """`keys` go below `kubernetes:`. Without flags, it uses the chart's service account."""
         keys.setdefault("leaderElection", QUICK_ELECTION)
-        config = {
+        config: dict[str, object] = {
             "apiVersion": "tessera.dev/v1alpha1",
             "kind": "Configuration",
             "server": self.addresses,
