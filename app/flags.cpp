@@ -12,6 +12,7 @@
 #include "config/duration.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/timestamp.h"
+#include "ingest/tables/csv_header.h"
 #include "server/http/clocks.h"
 #include "topology/nodes/integer.h"
 
@@ -160,11 +161,34 @@ void add_trace_options(CLI::App& command, ingest::TraceOptions& options) {
           "--load", [&options](double load) { options.load = load; },
           "Stretch the arrivals until the gangs ask for this share of the GPU time")
       ->check(between(0.001, 1000));
+  const auto read_columns = [&options](const std::string& text) {
+    const auto columns = ingest::parse_column_names(text);
+    if (!columns) throw UsageError("--columns: " + columns.error().message);
+    options.columns = *columns;
+  };
+  command
+      .add_option_function<std::string>(
+          "--columns", read_columns,
+          "Name the columns of a CSV trace, as in time=submit_time,gpus=gpu_num")
+      ->type_name("KEY=NAME,...");
+  const auto add_duration = [&](const char* name, std::int64_t& value, const char* help) {
+    command
+        .add_option_function<std::string>(
+            name,
+            [name, &value](const std::string& text) { value = read_duration(name, text, true); },
+            help)
+        ->type_name("DURATION");
+  };
+  add_duration("--start-time", options.start,
+               "The time that a job needs to start, unless the trace or its class gives one");
+  add_duration("--checkpoint", options.checkpoint,
+               "The run time between two checkpoints, unless the trace or its class gives one");
 }
 
 void add_profile_flag(CLI::App& command, InputFlags& flags) {
-  command.add_option("--profile", flags.profile,
-                     "Profile of the configuration (built in: default, kueue-0.19, backfill)");
+  command.add_option(
+      "--profile", flags.profile,
+      "Profile of the configuration (built in: default, kueue-0.19, backfill, goodput)");
 }
 
 void add_profiles_flag(CLI::App& command, InputFlags& flags, std::vector<std::string>& names) {
@@ -175,7 +199,8 @@ void add_profiles_flag(CLI::App& command, InputFlags& flags, std::vector<std::st
   command
       .add_option_function<std::vector<std::string>>(
           "--profile", take,
-          "Profile of the configuration (built in: default, kueue-0.19, backfill); may repeat")
+          "Profile of the configuration (built in: default, kueue-0.19, backfill, goodput); may "
+          "repeat")
       ->allow_extra_args(false);
 }
 

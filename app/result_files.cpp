@@ -45,15 +45,19 @@ void hash_state(std::uint64_t& hash, const core::Inventory& state) {
 /// Calls `visit` with each number of a file, in order.
 template <class Visit>
 void each_number(Figures& figures, const Visit& visit) {
-  for (core::Waits& waits : figures.waits) {
-    for (std::int64_t* number :
-         {&waits.gangs, &waits.p50, &waits.p95, &waits.p99, &waits.mean, &waits.max})
-      visit(*number);
+  for (auto* kind : {&figures.waits, &figures.total_waits}) {
+    for (core::Waits& waits : *kind) {
+      for (std::int64_t* number :
+           {&waits.gangs, &waits.p50, &waits.p95, &waits.p99, &waits.mean, &waits.max})
+        visit(*number);
+    }
   }
   visit(figures.left_waiting);
-  auto use = std::bit_cast<std::int64_t>(figures.gpu_use_loaded);
-  visit(use);
-  figures.gpu_use_loaded = std::bit_cast<double>(use);
+  for (double* share : {&figures.gpu_use_loaded, &figures.useful_share}) {
+    auto bits = std::bit_cast<std::int64_t>(*share);
+    visit(bits);
+    *share = std::bit_cast<double>(bits);
+  }
 }
 
 /// The numbers, and a checksum over them and the name.
@@ -78,6 +82,9 @@ ResultFiles::ResultFiles(std::string folder, const Session& session, std::size_t
     std::uint64_t cluster =
         core::text_hash(TESSERA_VERSION + config::view(deciding, {.server = false}));
     hash_state(cluster, own.input->inventory);
+    for (const ingest::NodeFailure& each : own.input->failures)
+      add_to_hash(cluster, each.node.str() + " " + std::to_string(each.at) + " " +
+                               std::to_string(each.down));
     std::vector<std::uint64_t>& hashes =
         readings_.emplace_back(own.profile, std::vector(samples, cluster)).second;
     for (std::size_t sample = 0; sample < samples; ++sample) {
@@ -85,7 +92,7 @@ ResultFiles::ResultFiles(std::string folder, const Session& session, std::size_t
         const std::string text =
             std::to_string(entry.start) + " " + std::to_string(entry.run) +
             (entry.checkpoint > 0 ? " " + std::to_string(entry.checkpoint) : "") +
-            request_text(*entry.workload);
+            (entry.recovers_from_memory ? " Memory" : "") + request_text(*entry.workload);
         add_to_hash(hashes[sample], text);
         if (readings_.size() == 1) add_to_hash(trace_, text);
       }

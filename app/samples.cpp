@@ -88,6 +88,7 @@ void add_sample_flags(CLI::App& command, InputFlags& input, SampleFlags& flags) 
           ->excludes("--trace")
           ->excludes("--rows")
           ->excludes("--gpu-factor")
+          ->excludes("--columns")
           ->type_name("NAME|FILE");
   command.add_option("--seeds", flags.count, "Draw this many traces as samples")
       ->check(between(1, kMostSamples))
@@ -137,6 +138,14 @@ void tell_samples(const Session& session, const core::EngineStart& start, const 
     messages.note(counted(waiting, "waiting workload in -C is not simulated",
                           "waiting workloads in -C are not simulated"));
   if (session.input->trace.empty()) messages.note("no gangs in the trace");
+  const std::vector<ingest::TraceEntry>& trace = session.input->trace;
+  const auto recovers = [](const ingest::TraceEntry& each) {
+    return each.checkpoint > 0 || each.recovers_from_memory;
+  };
+  if (!session.input->failures.empty() && std::none_of(trace.begin(), trace.end(), recovers))
+    messages.note(
+        "the trace has node failures but no checkpoints, so a job that loses a node starts from "
+        "its beginning (see --checkpoint)");
   require_none(endless_gangs(session), messages);
 }
 

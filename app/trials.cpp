@@ -24,7 +24,12 @@ std::vector<core::Arrival> arrivals(const Session& session,
   std::vector<core::Arrival> out;
   out.reserve(trace.size());
   for (const ingest::TraceEntry& entry : trace) {
-    out.push_back({entry.workload, entry.arrival, entry.run, {}, entry.checkpoint});
+    out.push_back({entry.workload,
+                   entry.arrival,
+                   entry.run,
+                   {},
+                   entry.checkpoint,
+                   entry.recovers_from_memory});
     if (session.settings.pods_ready || entry.start > 0) out.back().start = entry.start;
   }
   return out;
@@ -67,8 +72,8 @@ class TrialWatch : public core::SimulationObserver {
   void released(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
     listener_.released(now, gang, workload);
   }
-  void shrunk(std::int64_t now, const core::Admitted& lost) override {
-    listener_.shrunk(now, lost);
+  void shrunk(std::int64_t now, const core::Admitted& lost, const std::string& by) override {
+    listener_.shrunk(now, lost, by);
   }
   void finished(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
     listener_.finished(now, gang, workload);
@@ -113,8 +118,8 @@ void add_waits(const std::vector<core::Arrival>& trace, Trial& trial) {
   for (std::size_t i = 0; i < starts.size(); ++i) {
     const std::int64_t gpus = trace[i].workload->total_gpus();
     if (starts[i])
-      trial.waits[static_cast<std::size_t>(core::size_class(gpus))].push_back(*starts[i] -
-                                                                              trace[i].at);
+      trial.waits[static_cast<std::size_t>(core::size_class(gpus))].push_back(
+          trial.report.result.total_wait_of[i]);
     for (Moment& moment : trial.moments) {
       const std::int64_t time = trace[0].at + moment.time;
       if (trace[i].at <= time && time < starts[i].value_or(INT64_MAX))

@@ -75,7 +75,7 @@ std::vector<Explained> described_by_hand() {
       {"profileRules",
        "A list of {queue, kind, profile}. The first rule that matches names the profile."},
       {"profiles", "A list of named sets of choices."},
-      {"profiles.name", "default, kueue-0.19 and backfill are built in."},
+      {"profiles.name", "default, kueue-0.19, backfill and goodput are built in."},
       {"profiles.extends", "The profile that gives all other values.", "default default"}};
 }
 

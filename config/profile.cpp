@@ -32,4 +32,14 @@ Profile backfill_profile() {
   return profile;
 }
 
+Profile goodput_profile() {
+  Profile profile = backfill_profile();
+  profile.name = "goodput";
+  profile.limit_weight = 1;
+  profile.work_weight = 100;
+  profile.head_start = 192 * kNanosPerHour;
+  profile.max_patience = 2 * kNanosPerHour;
+  return profile;
+}
+
 }  // namespace tessera::config

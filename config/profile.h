@@ -27,7 +27,7 @@ enum class ReplacedNodes { kAll, kFirst };
 enum class ReplacementPlace { kSame, kAny };
 enum class ReplacementFailure { kWait, kEvict };
 
-enum class Victims { kFewest, kKueue };
+enum class Victims { kFewest, kKueue, kLeastAtRisk };
 enum class FairStrategy { kFinalShare, kInitialShare };
 /// Bits of Profile::kai_actions.
 enum KaiAction : std::uint8_t { kAllocate = 1, kReclaim = 2, kPreempt = 4, kConsolidate = 8 };
@@ -65,7 +65,10 @@ struct Profile {
   ReplacementFailure replacement_failure = ReplacementFailure::kWait;
   /// Nanoseconds for which a gang may lack a node before it is evicted. 0 means no limit.
   std::int64_t replacement_max_wait = 600'000'000'000;
-  Victims victims = Victims::kFewest;
+  Victims victims = Victims::kLeastAtRisk;
+  /// A preemptor first waits for room, for at most this many nanoseconds.
+  std::int64_t max_patience = 0;
+  std::int64_t patience_percent = 100, restart_time = 300'000'000'000;
   /// Room and quota are held for a preemptor until its victims are gone.
   bool hold = true;
   /// Nanoseconds that the pods of a simulated victim may take to end.
@@ -79,6 +82,8 @@ struct Profile {
   bool backfill = false;
   std::int64_t limit_weight = 2, work_weight = 20, large_gpus = 64;
   std::int64_t head_start = 48 * kNanosPerHour, no_limit_delay = 24 * kNanosPerHour;
+  /// These two bound the time for which a reservation waits for a gang whose end keeps receding.
+  std::int64_t max_overrun = kNanosPerHour, max_guess = 72 * kNanosPerHour;
   Messages messages = Messages::kClear;
   /// Workloads planned in one cycle of sequential order.
   std::int64_t batch = 256;
@@ -93,11 +98,14 @@ struct Profile {
   std::int64_t index_max_age_cycles = 10'000;
 
   /// Kueue's rounds have an order of their own.
-  bool contradicts_itself() const { return backfill && rounds == Rounds::kKueue; }
+  bool contradicts_itself() const {
+    return (backfill || max_patience > 0) && rounds == Rounds::kKueue;
+  }
 };
 
 Profile default_profile();
 Profile kueue_0_19_profile();
 Profile backfill_profile();
+Profile goodput_profile();
 
 }  // namespace tessera::config

@@ -90,12 +90,28 @@ std::vector<ProfileField> change_fields() {
                     number("replacement.maxWait", &Profile::replacement_max_wait,
                            {0, 31'536'000'000'000'000})),
             "A gang that has lacked a node for this long is evicted. 0s means no limit."),
-      about(choice("preemption.victims", &Profile::victims, {"Fewest", "Kueue"}),
-            "Evict the fewest gangs that the queues' rules allow, or those that Kueue would."),
+  };
+}
+
+std::vector<ProfileField> preemption_fields() {
+  const auto time = [](std::string path, std::int64_t Profile::*member) {
+    return in_form(ProfileField::Form::kDuration,
+                   number(std::move(path), member, {0, 24 * kNanosPerHour}));
+  };
+  return {
+      about(choice("preemption.victims", &Profile::victims, {"Fewest", "Kueue", "LeastAtRisk"}),
+            "Among the gangs of the lowest priorities, evict the fewest, those that Kueue would, "
+            "or those with the least work since a checkpoint."),
+      about(time("preemption.maxPatience", &Profile::max_patience),
+            "The longest time for which a gang waits for free room before it evicts others. It "
+            "must be 0s with rounds: Kueue."),
+      about(number("preemption.patiencePercent", &Profile::patience_percent, {1, 10'000}),
+            "A gang waits until its wait has cost this percentage of what its victims would lose."),
+      about(time("preemption.restartTime", &Profile::restart_time),
+            "The time that the restart of a victim is assumed to take."),
       about(flag("preemption.hold", &Profile::hold),
             "Room and quota are held for a preemptor until its victims are gone."),
-      about(in_form(ProfileField::Form::kDuration,
-                    number("preemption.maxGrace", &Profile::max_grace, {0, 86'400'000'000'000})),
+      about(time("preemption.maxGrace", &Profile::max_grace),
             "The longest grace period of a victim in a simulation."),
       about(number("preemption.steps", &Profile::victim_steps, {0, 1'000'000'000}),
             "Sets of victims that Fewest may test if there are more than 16 candidates."),
@@ -140,6 +156,10 @@ std::vector<ProfileField> backfill_fields() {
             "A large gang with a limit is due this much earlier."),
       about(time("backfill.noLimitDelay", &Profile::no_limit_delay, {6, 24, 72}),
             "A gang without a limit is due this long after its arrival."),
+      about(time("backfill.maxOverrun", &Profile::max_overrun, {}),
+            "A gang that has overrun its limit by this long counts as a gang without a limit."),
+      about(time("backfill.maxGuess", &Profile::max_guess, {}),
+            "No reservation waits for a gang without a limit that has run for this long."),
   };
 }
 
@@ -203,6 +223,7 @@ const std::vector<ProfileField>& profile_fields() {
   static const std::vector<ProfileField> kFields = [] {
     std::vector<ProfileField> all = placement_fields();
     for (ProfileField& each : change_fields()) all.push_back(std::move(each));
+    for (ProfileField& each : preemption_fields()) all.push_back(std::move(each));
     for (ProfileField& each : backfill_fields()) all.push_back(std::move(each));
     for (ProfileField& each : engine_fields()) all.push_back(std::move(each));
     return all;

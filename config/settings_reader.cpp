@@ -232,16 +232,27 @@ void SettingsReader::read_profile(Value value, const std::string& path) {
   if (draft.name.empty()) return report(value, path + ".name", "a profile needs a name");
   const Settings defaults = built_in_settings();
   const Profile* const built_in = defaults.find_profile(draft.name);
+  std::vector<Profile>& profiles = loaded_.settings.profiles;
+  const auto has_name = [&](const Profile& each) { return each.name == draft.name; };
+  // Up to version 0.6, the built-in profiles had these victims.
+  const bool keeps_fewest = built_in && built_in->victims == Victims::kLeastAtRisk &&
+                            value["preemption"]["victims"].text() == "Fewest";
   const auto as_built_in = [&](const auto& each) {
-    return each.first->get(*built_in) == each.second;
+    return each.first->get(*built_in) == each.second ||
+           (keeps_fewest && each.first->path == "preemption.victims");
   };
   // The file may spell out a built-in profile, as `config view --effective` does.
   if (built_in && !value["extends"] && (!built_in->backfill || value["backfill"]["enabled"]) &&
-      std::all_of(draft.values.begin(), draft.values.end(), as_built_in))
+      (built_in->max_patience == 0 || value["preemption"]["maxPatience"]) &&
+      std::all_of(draft.values.begin(), draft.values.end(), as_built_in)) {
+    for (Profile& each : profiles) {
+      if (keeps_fewest && has_name(each)) each.victims = Victims::kFewest;
+    }
     return;
+  }
   // Files may have had a profile of that name before it was built in.
   if (built_in && built_in->backfill) {
-    std::erase_if(loaded_.settings.profiles, [](const Profile& each) { return each.backfill; });
+    std::erase_if(profiles, has_name);
   } else if (built_in)
     return report(value, path + ".name",
                   "profile \"" + draft.name +
@@ -294,7 +305,7 @@ void SettingsReader::resolve_profiles(const std::vector<std::string>& names) {
   for (std::size_t i = built_in; i < made.size(); ++i) {
     if (made[i] && made[i]->contradicts_itself()) {
       Where where = drafts_[i - built_in].where;
-      where.field += ".backfill.enabled";
+      where.field += made[i]->backfill ? ".backfill.enabled" : ".preemption.maxPatience";
       error({ErrorCode::kInvalidInput, "needs rounds: Sequential", where});
     } else if (made[i]) {
       loaded_.settings.profiles.push_back(*std::move(made[i]));

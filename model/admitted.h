@@ -21,6 +21,14 @@ struct Admitted {
   bool grows = false;
   std::int64_t since = INT64_MAX;  // when it was admitted, in nanoseconds; INT64_MAX: unknown
 
+  /// Returns the run time that an eviction at `now` would lose at most. It is 0 if a time is
+  /// unknown.
+  std::int64_t time_at_risk(std::int64_t now) const {
+    return since >= now
+               ? 0
+               : smaller_limit(topology::saturating_sub(now, since), workload->checkpoint_interval);
+  }
+
   std::int64_t gpus() const {
     std::int64_t sum = 0;
     for (const PodSetAssignment& held : admission->pod_sets) {

@@ -34,6 +34,8 @@ struct RefusedWorkload {
   std::int64_t nanoseconds = 0;                  // of the evaluation
   std::shared_ptr<const Preemption> preemption;  // with the reason kPreempting
   std::uint32_t placed_before = 0;               // workloads placed before it in its cycle
+  /// The gang runs. It preempts for further pods, or the room that was held for them has lapsed.
+  bool grows = false;
 };
 
 /// When the holder of a reservation is to start. That may be overdue.

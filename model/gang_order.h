@@ -42,7 +42,8 @@ struct GangOrder {
   // kAdopt, and in part kRevise.
   std::shared_ptr<const Admission> admission = {}, shed = {};
   std::shared_ptr<const Promise> promise = {};
-  std::int64_t requeues = 0, admitted_at = INT64_MIN;
+  std::int64_t requeues = 0;
+  std::int64_t admitted_at = INT64_MIN;  // Without an admission, it began to wait at this time.
   bool evicting = false, started = false, active = true;
   std::optional<AdmittedTerms> terms = {};
   std::optional<GangFacts> facts = {};  // Any order may carry them.

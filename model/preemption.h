@@ -26,12 +26,21 @@ struct Victim {
   Admitted lost() const { return {held.gang, held.workload, shed ? shed : held.admission, {}}; }
 };
 
+/// Admissions of the present instant that a preemptor takes back. No pod has started for them.
+struct Withdrawal {
+  GangId gang{};
+  std::int64_t admissions = 0;  // This many of its latest admissions and growths do not count.
+  /// The pods that the gang gives back. It is null if the gang held nothing before the instant.
+  std::shared_ptr<const Admission> growth = {};
+};
+
 struct Preemption {
   std::vector<Victim> victims;  // none: it only waits for the victims of others
   std::shared_ptr<const Promise> promise;
   std::vector<PodSetDecision> pod_sets;  // the promised admission, on leaves
   bool is_held = false;                  // the promise outlasts its cycle
   bool bounded = false;                  // a smaller set of victims may exist
+  std::vector<Withdrawal> withdrawals = {};
 };
 
 }  // namespace tessera::core

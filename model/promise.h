@@ -16,6 +16,7 @@ namespace tessera::core {
 struct Promise {
   Admission admission;
   std::vector<std::string> waits_for;  // Workload::key(), ascending
+  bool grows = false;                  // The gang runs, and `admission` has only its further pods.
 };
 
 enum class PreemptionReason : std::uint8_t {

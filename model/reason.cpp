@@ -7,7 +7,7 @@ namespace tessera::core {
 namespace {
 
 // In the order of enum Reason.
-constexpr std::array<std::string_view, 28> kReasonNames = {"-",
+constexpr std::array<std::string_view, 29> kReasonNames = {"-",
                                                            "TopologyFit",
                                                            "Quota",
                                                            "QuotaParent",
@@ -34,6 +34,7 @@ constexpr std::array<std::string_view, 28> kReasonNames = {"-",
                                                            "LimitRange",
                                                            "Preempting",
                                                            "Reserved",
+                                                           "Patience",
                                                            "Invalid"};
 static_assert(kReasonNames.size() == static_cast<std::size_t>(Reason::kInvalid) + 1);
 

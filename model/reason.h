@@ -35,6 +35,7 @@ enum class Reason {
   kLimitRange,
   kPreempting,
   kReserved,
+  kPatience,
   kInvalid,
 };
 

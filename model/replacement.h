@@ -38,6 +38,7 @@ struct Replacement {
   std::vector<Move> moves = {};                     // kReplaced: by pod set and rank
   std::optional<FlavorRejection> rejection = {};    // kFailed
   bool evicts = false;                              // the gang does not wait for these hosts
+  std::int64_t dropped = 0;                         // The gang has given up this many surplus pods.
 
   /// How many pods of that assignment from before the search needed a node.
   std::int64_t lacking(const PodSetAssignment& before) const {
@@ -46,6 +47,16 @@ struct Replacement {
       if (std::find(hosts.begin(), hosts.end(), domain.values.back()) != hosts.end())
         pods += domain.pods;
     }
+    return pods;
+  }
+
+  /// Returns how many pods of that assignment stay where they are.
+  std::int64_t kept(const PodSetAssignment& before) const {
+    if (dropped == 0) return before.count - lacking(before);
+    std::int64_t pods = 0;
+    for (const PodSetAssignment& each : admission->pod_sets)
+      pods += each.name == before.name ? each.count : 0;
+    for (const Move& each : moves) pods -= each.pod_set == before.name ? each.pods : 0;
     return pods;
   }
 };

@@ -74,6 +74,12 @@ struct Workload {
   std::optional<bool> preemptible;
   /// In a KAI Queue: it evicts nobody until this long after its creation.
   std::int64_t preemption_delay = 0;
+  /// Its PriorityClass has `preemptionPolicy: Never`.
+  bool never_preempts = false;
+  /// The declared time between two checkpoints, or 0 if it declares none.
+  std::int64_t checkpoint_interval = 0;
+  /// This lowers `preemption.maxPatience` for the gang.
+  std::int64_t max_patience = INT64_MAX;
   /// The longest that it says it will run, from its admission. 0: it has none.
   std::int64_t limit = 0;
   /// Label kueue.x-k8s.io/job-uid of a Workload.
@@ -94,6 +100,7 @@ struct Workload {
   WorkloadStatus status;
 
   bool is_preemptible() const { return preemptible.value_or(priority < 100); }
+  bool is_base_gang() const { return !base_gang.empty() && base_gang == origin.display(); }
   std::string key() const { return namespace_name + "/" + name; }
   /// The first fault that makes it Invalid, with its field. There is one.
   std::string invalid_text() const;

@@ -76,6 +76,10 @@ struct WorkloadStatus {
   std::int64_t lost_since =
       INT64_MIN;  // It has had unhealthy nodes since this time, if that is known.
   Protection protection = Protection::kNone;
+  /// It has waited since this time, if that is later than its creation.
+  std::int64_t queued_since = INT64_MIN;
+  /// It is stopped if it overruns its limit and blocks a reservation.
+  bool limit_is_enforced = false;
   /// Of a workload that waits: what it has besides QuotaReserved and Admitted. For `-o json`.
   std::vector<WorkloadCondition> conditions;
   std::shared_ptr<const Promise> promise;

@@ -20,6 +20,7 @@ void Holders::note(const Admitted& admitted) {
   if (holder.surplus > 0) ++with_surplus_;
   holder.protection = admitted.workload->status.protection;
   if (holder.protection == Protection::kLastResort) ++last_resorts_;
+  holder.is_base = admitted.workload->is_base_gang();
   count_guaranteed(holder, 1);
   by_gang_[admitted.gang] = by_queue_[*queue].insert(std::move(holder)).first;
 }

@@ -22,6 +22,7 @@ struct Holder {
   std::int64_t surplus = 0;               // pods beyond its minimum
 
   Protection protection = Protection::kNone;
+  bool is_base = false;  // Other gangs cannot start without it.
 
   /// The lower priority first, then the later admission.
   bool operator<(const Holder& other) const {

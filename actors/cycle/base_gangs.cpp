@@ -8,8 +8,6 @@ std::string family_key(const Workload& workload) {
   return workload.namespace_name + "/" + workload.base_gang;
 }
 
-bool is_base(const Workload& workload) { return workload.base_gang == workload.origin.display(); }
-
 }  // namespace
 
 std::vector<GangId> BaseGangs::note(GangId id, const GangTable& gangs) {
@@ -29,7 +27,7 @@ std::vector<GangId> BaseGangs::note(GangId id, const GangTable& gangs) {
   }
   if (waits) {
     Family& family = touch(family_of_[id] = family_key(*gang->workload));
-    (is_base(*gang->workload) ? family.bases : family.others).insert(id);
+    (gang->workload->is_base_gang() ? family.bases : family.others).insert(id);
   }
   std::vector<GangId> changed;
   for (const auto& [key, open] : was_open) {
@@ -44,7 +42,7 @@ std::vector<GangId> BaseGangs::note(GangId id, const GangTable& gangs) {
 }
 
 bool BaseGangs::keeps_out(const Workload& workload) const {
-  if (workload.base_gang.empty() || is_base(workload)) return false;
+  if (workload.base_gang.empty() || workload.is_base_gang()) return false;
   const auto family = families_.find(family_key(workload));
   return family != families_.end() && !family->second.bases.empty();
 }

@@ -101,6 +101,7 @@ Cycle::Cycle(std::shared_ptr<const Definitions> definitions, const EngineOptions
     gangs_.put_in_queue(held.admitted.gang, queue_of(*held.admitted.admission));
     promises_.adopt(held.admitted);
     if (!limits.state_grows) continue;
+    take_promise(held.admitted.gang, *held.admitted.workload);
     offer_growth(held.admitted.gang);
     ask_repair(held.admitted.gang);
   }
@@ -168,6 +169,7 @@ bool Cycle::begin() {
 
 void Cycle::take_inputs() {
   record_->first_input = inputs_.taken() + 1;
+  next_.begins_instant = next_.begins_instant || inputs_.begins_instant();
   record_->inputs = inputs_.take();
   counters_.inputs = inputs_.taken();
   held_ = false;
@@ -243,6 +245,7 @@ void Cycle::take_submit(Submit& input) {
 void Cycle::take_promise(GangId id, const Workload& workload) {
   end_promise(id);
   if (!workload.status.promise || limits_.evictions != CycleLimits::Evictions::kReal) return;
+  if (workload.status.promise->grows && !can_grow(id)) return;
   promises_.give(id, gangs_.find(id)->workload, workload.status.promise);
   promises_.wake();
 }
@@ -297,6 +300,7 @@ void Cycle::redefine(const Redefine& input) {
     const Gang& gang = *gangs_.find(id);
     if (gang.live()) {
       gangs_.put_in_queue(id, queue_of(*gang.admission));
+      if (promises_.is_for_growth(id) && !can_grow(id)) end_promise(id);
       offer_growth(id);
     } else {
       apply(gangs_.enter_again(id), *record_);
@@ -316,7 +320,11 @@ void Cycle::apply(const LifeStep& step, CycleRecord& record) {
   for (const LifeChange& change : step.changes) {
     if (change.kind == LifeChange::Kind::kEvicting) promises_.note_eviction(step.gang);
   }
-  if (step.evicted) record.evicted.push_back(step.gang);
+  if (step.evicted) {
+    record.evicted.push_back(step.gang);
+    gangs_.note_release(step.gang, time());
+  }
+  if (step.stopped_growing && promises_.is_for_growth(step.gang)) end_promise(step.gang);
   if (step.evicted || step.next == LifeStep::Next::kEnds) promises_.end_eviction(step.gang);
   if (step.stopped_growing && step.queue != Gang::kNoQueue) tracks_.remove(step.queue, step.gang);
   if (step.left != LifeStep::Left::kNothing) leave(step);
@@ -400,12 +408,15 @@ void Cycle::enter(GangId id, CycleRecord& record) {
 /// A gang without a time of creation comes first in its queue, but has not waited for ever.
 Waiting Cycle::waiting_of(GangId id, const Gang& gang) const {
   const std::int64_t since = gang.evicted_at.value_or(gang.workload->created);
+  const std::int64_t queued =
+      std::max({since, gang.released_at, gang.workload->status.queued_since});
   return {id,
           gang.workload,
           gang.live() ? INT64_MIN : gang.not_before,
           gang.evicted_at,
           gang.live(),
-          dues_.of(*gang.workload, since == INT64_MIN ? time() : since)};
+          dues_.of(*gang.workload, since == INT64_MIN ? time() : since),
+          queued == INT64_MIN ? time() : std::min(queued, time())};
 }
 
 /// If the gang is a base gang that begins or stops to wait, the gangs that depend on it enter anew.
@@ -422,6 +433,10 @@ void Cycle::follow_base(GangId id, CycleRecord& record) {
 }
 
 bool Cycle::can_offer_growth(GangId id) const {
+  return can_grow(id) && !promises_.is_for_growth(id);
+}
+
+bool Cycle::can_grow(GangId id) const {
   const Gang& gang = *gangs_.find(id);
   return gang.grows && gang.queue != Gang::kNoQueue && may_grow(*gang.workload, order_) &&
          !is_vetoed(id) && !promises_.state().shedding.contains(id) &&
@@ -537,6 +552,7 @@ void Cycle::plan() {
   if (request->windows.empty() && !frees && !reserves_anew && request->updates.empty() &&
       request->adopted.empty() && request->replacements.empty() && !request->definitions) {
     next_.asked = std::move(request->asked);
+    next_.begins_instant = request->begins_instant;
     return take_plan(std::make_shared<PlanReply>());
   }
   request->now = planned_at_ = gangs_.now();
@@ -643,7 +659,8 @@ void Cycle::hand_over(Plan& plan, CycleRecord& record) {
     } else if (each.admission && each.hosts.empty()) {
       offer_growth(each.gang);
     } else if (each.admission) {  // other gangs may be able to use the hosts that it has left
-      tracks_.note_freed(Gang::kNoQueue, each.admission.get());
+      tracks_.note_freed(each.dropped > 0 ? gangs_.find(each.gang)->queue : Gang::kNoQueue,
+                         each.admission.get());
     }
   }
   tracks_.wake_for_freed();
@@ -672,6 +689,10 @@ void Cycle::take_preemptions(const Plan& plan, CycleRecord& record) {
     if (!refused.preemption) continue;
     const bool is_held = refused.preemption->is_held;
     if (is_held) promises_.give(refused.gang, refused.workload, refused.preemption->promise);
+    for (const Withdrawal& each : refused.preemption->withdrawals) {
+      promises_.note_history(each.gang, refused.gang);
+      withdraw(each, record);
+    }
     for (const Victim& victim : refused.preemption->victims) {
       const GangId id = victim.held.gang;
       if (promises_.state().evicting.contains(id)) continue;
@@ -689,12 +710,30 @@ void Cycle::take_preemptions(const Plan& plan, CycleRecord& record) {
   }
 }
 
+/// The gang gives its room back at once, and goes on waiting as if it had not been admitted.
+void Cycle::withdraw(const Withdrawal& withdrawal, CycleRecord& record) {
+  const GangId id = withdrawal.gang;
+  if (!withdrawal.growth) {
+    LifeStep step = gangs_.take(Evict{id});
+    step.evicted = false;  // Its patience does not begin again.
+    record.evicted.push_back(id);
+    return apply(step, record);
+  }
+  apply(gangs_.begin_to_shed(id), record);
+  gangs_.shrink(id, *withdrawal.growth);
+  next_.shrunk.emplace_back(id, gangs_.find(id)->admission);
+  tracks_.note_freed(gangs_.find(id)->queue, withdrawal.growth.get());
+  offer_growth(id);
+}
+
 void Cycle::take_replacements(Plan& plan, CycleRecord& record) {
   for (Replacement& each : plan.replacements) {
     const bool had_open_slots =
         each.admission && gangs_.find(each.gang)->admission->has_open_slots();
+    const bool begins_to_grow =
+        each.dropped > 0 && limits_.state_grows && !gangs_.find(each.gang)->grows;
     if (each.admission) gangs_.replace(each.gang, each.admission);
-    if (had_open_slots) offer_growth(each.gang);
+    if (had_open_slots || begins_to_grow) offer_growth(each.gang);
     if (each.result == Replacement::Result::kFailed && repairs_.is_overdue(each.gang, gangs_.now()))
       each.evicts = true;
     if (repairs_.note(each, gangs_.now())) record.replacements.push_back(std::move(each));

@@ -116,6 +116,7 @@ class Cycle {
   void leave(const LifeStep& step);
   void enter(GangId id, CycleRecord& record);
   void follow_base(GangId id, CycleRecord& record);
+  bool can_grow(GangId id) const;
   bool can_offer_growth(GangId id) const;
   void offer_growth(GangId id);
   void ask_repair(GangId id);
@@ -138,6 +139,7 @@ class Cycle {
   void hand_over(Plan& plan, CycleRecord& record);
   void take_replacements(Plan& plan, CycleRecord& record);
   void take_preemptions(const Plan& plan, CycleRecord& record);
+  void withdraw(const Withdrawal& withdrawal, CycleRecord& record);
   std::vector<GangId> take_promised_turns(Plan& plan);
   void settle(std::optional<Settlement> done);
   void record_decisions(Settlement& done);

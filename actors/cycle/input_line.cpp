@@ -16,6 +16,7 @@ std::vector<Input> InputLine::take() {
     std::vector<Input>& instant = instants_.front();
     const std::size_t room = most_ - out.size();
     if (instant.size() > room && !out.empty()) break;
+    is_cut_ = instant.size() > room;
     if (instant.size() <= room && out.empty()) {
       out = std::move(instant);
       instants_.pop_front();

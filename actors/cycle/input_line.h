@@ -21,6 +21,8 @@ class InputLine {
   InputLine(std::size_t most, std::size_t enough) : most_(most), enough_(enough) {}
 
   void add(std::vector<Input> instant);
+  /// Returns true if the next inputs are the first of their instant.
+  bool begins_instant() const { return !empty() && !is_cut_; }
   bool empty() const { return instants_.empty(); }
   /// The inputs of the next cycle, in order; empty if there are none.
   std::vector<Input> take();
@@ -33,6 +35,7 @@ class InputLine {
   std::size_t most_, enough_;
   std::deque<std::vector<Input>> instants_;
   std::uint64_t taken_ = 0;
+  bool is_cut_ = false;
 };
 
 }  // namespace tessera::core

@@ -71,11 +71,11 @@ void Promises::add_due(const GangTable& gangs, std::vector<Window>& windows) {
   const auto first = std::ssize(windows);
   for (const auto& [id, promised] : state_->promises) {
     const Gang& gang = *gangs.find(id);
-    if (gang.live()) continue;
+    if (gang.live() && !promised.promise->grows) continue;
     Window& window = windows.emplace_back();
     window.queue = gang.queue;
     window.promised = true;
-    window.items.push_back({id, gang.workload, 0, {}, gang.evicted_at});
+    window.items.push_back({id, gang.workload, 0, {}, gang.evicted_at, gang.live()});
   }
   std::stable_sort(windows.begin() + first, windows.end(), [](const Window& a, const Window& b) {
     return plans_before(a.items[0].order(), b.items[0].order());

@@ -22,6 +22,9 @@ class Promises {
   std::shared_ptr<const PreemptionState> share();
 
   bool has(GangId gang) const { return state_->promises.contains(gang); }
+  bool is_for_growth(GangId gang) const {
+    return has(gang) && state_->promises.at(gang).promise->grows;
+  }
   void give(GangId gang, std::shared_ptr<const Workload> workload,
             std::shared_ptr<const Promise> promise);
   /// False: the gang had none.

@@ -53,7 +53,8 @@ std::shared_ptr<const Workload> as_successor(const PlanContext& context, const W
   return Refit(context, *successor, *successor->status.admission).is_stale() ? nullptr : successor;
 }
 
-Decision slice_decision(const PlanContext& context, const Admitted& slice) {
+Decision slice_decision(const PlanContext& context, const Admitted& slice,
+                        const CycleRecords& records) {
   const Workload& workload = *slice.workload;
   const PlanQueue& queue = *context.definitions->directory.enter(workload).queue;
   Decision decision;
@@ -75,7 +76,35 @@ Decision slice_decision(const PlanContext& context, const Admitted& slice) {
   decision.failed_pod_set = attempt.failed_pod_set;
   decision.rejections = std::move(attempt.rejections);
   decision.grows_from = slice.admission->pods();
+  for (const auto& record : records) {
+    for (const RefusedWorkload& each : record->refused) {
+      if (each.gang == slice.gang) decision.preemption = each.preemption;
+    }
+  }
+  if (decision.preemption) decision.reason = Reason::kPreempting;
   return decision;
+}
+
+std::map<std::size_t, std::shared_ptr<const Workload>> outdated_slices(
+    const Inventory& inventory, const std::vector<std::size_t>& positions) {
+  std::map<std::string_view, std::map<std::pair<std::int64_t, std::string_view>, std::size_t>>
+      rivals;
+  for (const std::size_t position : positions) {
+    const Workload& each = inventory.workloads[position];
+    if (!each.replaces.empty() && each.active && each.invalid.empty())
+      rivals[each.replaces][{each.created, each.name}] = position;
+  }
+  std::map<std::size_t, std::shared_ptr<const Workload>> outdated;
+  for (auto& [replaced, by_age] : rivals) {
+    const Workload& latest = inventory.workloads[by_age.extract(std::prev(by_age.end())).mapped()];
+    for (const auto& [age, position] : by_age) {
+      const auto gated = std::make_shared<Workload>(inventory.workloads[position]);
+      gated->held_by =
+          "workload/" + latest.name + ", a later slice that also replaces " + latest.replaces;
+      outdated[position] = gated;
+    }
+  }
+  return outdated;
 }
 
 }  // namespace tessera::core

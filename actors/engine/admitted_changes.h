@@ -4,11 +4,13 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <memory>
 #include <vector>
 
 #include "actors/engine/local_engine.h"
 #include "model/held_at_start.h"
+#include "model/withdrawals.h"
 
 namespace tessera::core {
 
@@ -23,6 +25,12 @@ std::shared_ptr<const Workload> as_successor(const PlanContext& context, const W
                                              const Admitted& old);
 
 /// The decision on such a slice, once the engine has settled. Does not name the workload.
-Decision slice_decision(const PlanContext& context, const Admitted& slice);
+Decision slice_decision(const PlanContext& context, const Admitted& slice,
+                        const CycleRecords& records);
+
+/// Of slices that replace the same workload, only the latest may hold nodes. Returns the others by
+/// their positions, each with a gate that says so.
+std::map<std::size_t, std::shared_ptr<const Workload>> outdated_slices(
+    const Inventory& inventory, const std::vector<std::size_t>& positions);
 
 }  // namespace tessera::core

@@ -5,6 +5,7 @@
 
 #include "model/codec/record_text.h"
 #include "model/grown.h"
+#include "model/withdrawals.h"
 
 namespace tessera::core {
 namespace {
@@ -27,6 +28,22 @@ std::string path_of(const Ledger& ledger, const std::string& queue) {
   return path;
 }
 
+void add_instant(LocalEngine& engine, OfflineRun& run) {
+  const CycleRecords all = engine.settle(), kept = without_withdrawn(all);
+  std::vector<LocalEngine::Placed> placed = engine.take_placed();
+  auto next = placed.begin();  // They are in the order of the admissions.
+  for (std::size_t r = 0; r < all.size(); ++r) {
+    auto stays = kept[r]->admitted.begin();
+    for (const Admitted& each : all[r]->admitted) {
+      LocalEngine::Placed& own = *next++;
+      if (stays == kept[r]->admitted.end() || stays->admission != each.admission) continue;
+      run.placed.push_back(std::move(own));
+      ++stays;
+    }
+  }
+  run.records.insert(run.records.end(), kept.begin(), kept.end());
+}
+
 }  // namespace
 
 /// Equal holdings may come with other states of the queues, so only their third time ends the run.
@@ -34,8 +51,7 @@ OfflineRun settle_run(LocalEngine& engine) {
   OfflineRun run;
   std::map<std::size_t, std::vector<int>> seen;
   for (int pass = 1;; ++pass) {
-    for (auto& record : engine.settle()) run.records.push_back(std::move(record));
-    for (LocalEngine::Placed& each : engine.take_placed()) run.placed.push_back(std::move(each));
+    add_instant(engine, run);
     run.passes.resize(run.records.size(), pass);
     if (!engine.planner().options().ends_evictions) return run;
     const auto& evicting = engine.cycle().look().preemptions.evicting;

@@ -84,8 +84,11 @@ class OfflineScheduler::State {
     if (holders_) holders_->ending.books.reset();
     std::vector<Input> inputs;
     std::set<std::size_t> slices;
+    const auto outdated = outdated_slices(*inventory_, to_place);
     for (const std::size_t position : to_place) {
-      if (submit_slice(inventory_->workloads[position], inputs)) {
+      if (outdated.contains(position)) {
+        inputs.emplace_back(Submit{outdated.at(position)});
+      } else if (submit_slice(inventory_->workloads[position], inputs)) {
         slices.insert(position);
       } else {
         inputs.emplace_back(Submit{{inventory_, &inventory_->workloads[position]}});
@@ -97,8 +100,8 @@ class OfflineScheduler::State {
     std::vector<Decision> decisions =
         Report(*inventory_, positions_, engine_, judge_, run).decisions();
     evicted_ = {evictions_of(run, positions_, definitions_->ledger, options().now), run.repeats};
+    if (!slices.empty()) add_slices(gangs, slices, run, decisions);
     add_evictions(decisions);
-    if (!slices.empty()) add_slices(gangs, slices, decisions);
     end_waiting(gangs, decisions);
     waiting_.clear();
     for (const Decision& each : decisions) {
@@ -143,13 +146,11 @@ class OfflineScheduler::State {
   Evidence explain(const Decision& decision, Depth depth) {
     if (decision.preemption) return {};
     Evidence evidence = explain_refusal(decision, depth);
-    if (depth == Depth::kRemedies && decision.outcome == Outcome::kWaits)
-      add_preemption_advice(engine_.planner().context(), inventory_->workloads[decision.workload],
-                            decision, evidence);
-    if (depth == Depth::kRemedies && lacks_room_or_quota(decision)) {
-      if (!outlook_) reserve_for({});
-      outlook_->explain(waiting_of(decision.workload), decision.reason, evidence);
-    }
+    if (depth != Depth::kRemedies || decision.outcome != Outcome::kWaits) return evidence;
+    if (!outlook_) reserve_for({});
+    const Waiting gang = waiting_of(decision.workload);
+    add_preemption_advice(engine_.planner().context(), gang, decision, evidence);
+    if (lacks_room_or_quota(decision)) outlook_->explain(gang, decision.reason, evidence);
     return evidence;
   }
 
@@ -269,7 +270,9 @@ class OfflineScheduler::State {
   bool submit_slice(const Workload& slice, std::vector<Input>& inputs) {
     if (slice.replaces.empty() || live_) return false;
     for (const auto& [gang, held] : engine_.planner().worlds().live()) {
-      if (!positions_.contains(gang) || held.workload->key() != slice.replaces) continue;
+      if (!positions_.contains(gang) ||
+          (held.workload->key() != slice.replaces && held.workload->replaces != slice.replaces))
+        continue;
       const auto successor = as_successor(engine_.planner().context(), slice, held);
       if (!successor) return false;
       inputs.push_back(finish(gang));
@@ -281,13 +284,16 @@ class OfflineScheduler::State {
 
   /// Slices come first. The report knows only what they got besides.
   void add_slices(const std::vector<GangId>& gangs, const std::set<std::size_t>& slices,
-                  std::vector<Decision>& decisions) {
-    std::erase_if(decisions, [&](const Decision& each) { return slices.contains(each.workload); });
+                  const OfflineRun& run, std::vector<Decision>& decisions) {
     std::vector<Decision> own;
     for (const GangId gang : gangs) {
-      if (!slices.contains(positions_.at(gang))) continue;
-      own.push_back(
-          slice_decision(engine_.planner().context(), engine_.planner().worlds().live().at(gang)));
+      if (!slices.contains(positions_.at(gang)) ||
+          !engine_.planner().worlds().live().contains(gang))
+        continue;
+      std::erase_if(decisions,
+                    [&](const Decision& each) { return each.workload == positions_.at(gang); });
+      own.push_back(slice_decision(engine_.planner().context(),
+                                   engine_.planner().worlds().live().at(gang), run.records));
       own.back().workload = positions_.at(gang);
     }
     decisions.insert(decisions.begin(), own.begin(), own.end());

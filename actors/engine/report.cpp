@@ -66,6 +66,10 @@ Report::Report(const Inventory& inventory, const Positions& positions, LocalEngi
   for (const auto& record : run.records) {
     for (const GangId gang : record->evicted) refused_.erase(gang);
     for (const RefusedWorkload& refused : record->refused) {
+      if (refused.preemption) {
+        for (const Withdrawal& each : refused.preemption->withdrawals) refused_.erase(each.gang);
+      }
+      if (refused.grows) continue;
       refused_.insert_or_assign(refused.gang,
                                 std::pair(refused, admitted_ + refused.placed_before));
     }
@@ -175,9 +179,10 @@ Decision Report::waiting_decision(const QueueState& queue, const QueueState::Sta
     decision.waits_in_rounds = own ? refused.round.value_or(RoundOutcome{}) : RoundOutcome{};
     decision.waits_in_rounds->inadmissible = !standing.active;
   }
-  if (refused.reason == Reason::kNone) {
+  if (refused.reason == Reason::kNone || refused.reason == Reason::kPatience) {
     const AsPlanned planned(workload(standing.gang), queue.queue(), engine_->planner().context());
     judge_->judge(*planned, queue.queue(), refused.attempt, decision);
+    if (refused.reason == Reason::kPatience) decision.reason = refused.reason;
   }
   return decision;
 }

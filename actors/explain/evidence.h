@@ -142,6 +142,13 @@ struct HeldBack {
   std::int64_t longest_limit = 0;  // seconds with which it would start now; 0: there are none
 };
 
+/// Whom a gang with the reason Patience would evict now, and when it stops waiting.
+struct PatientWait {
+  double gpu_hours = 0;                // The victims would lose this much.
+  std::int64_t until = 0, latest = 0;  // The first is for the present cost, and the second for any.
+  std::vector<std::shared_ptr<const Workload>> victims = {};
+};
+
 /// How much of the evidence is made. kReason: what binds, and the nodes left out if they are the
 /// reason: all that a row of a table tells. kFacts: also the nodes by cause, kMostNamedNodes of
 /// each by name, and who holds the room. kRemedies: also the names of all nodes, and remedies, each
@@ -169,6 +176,8 @@ struct Evidence {
   // Only at kRemedies.
   std::optional<EstimatedStart> start;
   std::optional<HeldBack> held_back;
+  std::optional<PatientWait> patient;
+  std::string preemption_limit;  // This says what besides its queue keeps it from evicting.
 };
 
 }  // namespace tessera::core

@@ -8,7 +8,7 @@
 
 namespace tessera::core {
 
-void add_preemption_advice(const PlanContext& context, const Workload& workload,
+void add_preemption_advice(const PlanContext& context, const Waiting& gang,
                            const Decision& decision, Evidence& evidence);
 
 }  // namespace tessera::core

@@ -189,7 +189,9 @@ void GangTable::replace(GangId id, std::shared_ptr<const Admission> admission) {
   Entry& entry = *gangs_.find(id);
   Gang& gang = entry.second;
   const auto before = std::exchange(gang.admission, std::move(admission));
-  if (!before->is_delayed() && !before->has_open_slots()) return;
+  if (!before->is_delayed() && !before->has_open_slots() &&
+      before->pods() == gang.admission->pods())
+    return;
   gang.grows = wants_more(*gang.workload, *gang.admission);
   if (now_ != INT64_MIN && before->is_delayed()) await_pods(entry, now_);
 }

@@ -39,6 +39,7 @@ struct Gang {
   std::int64_t not_before = INT64_MIN;         // end of its back-off, while it has one
   std::int64_t deadline = INT64_MAX;           // its next deadline; INT64_MAX: none
   std::int64_t requeues = 0;                   // times that its pods were not ready in time
+  std::int64_t released_at = INT64_MIN;        // Its last eviction ended at this time.
   bool evicted_elsewhere = false;              // it came as Evicting, and no record has said so yet
 
   bool live() const { return holds(phase); }
@@ -120,6 +121,7 @@ class GangTable {
 
   /// Null: unknown, or it ended.
   const Gang* find(GangId id) const;
+  void note_release(GangId id, std::int64_t now) { gangs_.at(id).released_at = now; }
   void put_in_queue(GangId id, std::uint32_t queue);
   /// Ascending.
   std::vector<GangId> ids() const;

@@ -78,7 +78,7 @@ bool same_reservations(const std::vector<Reservation>& a, const std::vector<Rese
   return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](const auto& x, const auto& y) {
     return x.holder.item.gang == y.holder.item.gang &&
            (x.start == y.start ||
-            (x.start->cells == y.start->cells &&
+            (x.start->cells == y.start->cells && x.start->borrowed == y.start->borrowed &&
              (x.start->end == y.start->end || (x.start->is_guess && y.start->is_guess))));
   });
 }
@@ -87,7 +87,7 @@ bool same_reservations(const std::vector<Reservation>& a, const std::vector<Rese
 
 void Backfill::begin(const PlanContext& context) {
   context_ = &context;
-  timeline_.set_time(now_ = context.time());
+  timeline_.set_time(now_ = context.time(), context.options->profile);
   reservations_.clear();
 }
 
@@ -146,6 +146,8 @@ std::shared_ptr<const ExpectedStart> Backfill::search(const Blocked& gang, bool 
   const auto fits = [&](ClusterUsage& books) {
     const ClosedCells guard(books, closed);
     Attempt attempt = context_->planner->evaluate(*planned, queue, books, context_->rule());
+    if (attempt.placed)
+      start.borrowed = borrowed_by(*context_, books.scratch_ledger(), queue, attempt.pod_sets);
     if (attempt.placed) start.pod_sets = std::move(attempt.pod_sets);
     if (!attempt.placed)
       lacks_room = attempt.refusal() != nullptr ||
@@ -179,7 +181,9 @@ Backfill::Borrower Backfill::borrower(const QueueOrder& order, std::int64_t sinc
 
 bool Backfill::binds(const Reservation& reservation, const Borrower& gang) const {
   return gang.end > time_of(*reservation.start) &&
-         !plans_before(gang.order, reservation.holder.item.order());
+         !plans_before(gang.order, reservation.holder.item.order()) &&
+         !could_reclaim(*context_, *gang.order.workload, *reservation.holder.item.workload,
+                        reservation.start->borrowed);
 }
 
 const Reservation* Backfill::in_the_way(const Borrower& gang, const Attempt& attempt) const {

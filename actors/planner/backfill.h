@@ -7,6 +7,7 @@
 #pragma once
 
 #include "actors/planner/plan.h"
+#include "actors/planner/reclaim.h"
 #include "actors/timeline/timeline.h"
 
 namespace tessera::core {
@@ -17,6 +18,7 @@ struct ExpectedStart {
   bool is_guess = false;  // that gang has no limit
   std::vector<PodSetDecision> pod_sets = {};
   std::vector<topology::CellId> cells = {};  // all that its hosts have, ascending
+  Borrowed borrowed = {};
 };
 
 struct Reservation {

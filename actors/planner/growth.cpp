@@ -5,8 +5,10 @@
 
 #include "actors/planner/as_planned.h"
 #include "actors/planner/backfill.h"
+#include "actors/planner/patience.h"
 #include "actors/planner/refit.h"
 #include "actors/planner/request_fault.h"
+#include "model/slots.h"
 
 namespace tessera::core {
 namespace {
@@ -75,6 +77,59 @@ Attempt grow_flat(const PlanContext& context, const Workload& workload, const Pl
   return attempt;
 }
 
+/// Returns all missing pods of a flat gang, and the smallest slice or group that a gang tree lacks.
+std::vector<std::int64_t> smallest_growth(const solver::Gang& gang, const Admission& held) {
+  std::vector<std::int64_t> counts;
+  counts.reserve(gang.pod_sets.size());
+  for (std::size_t p = 0; p < gang.pod_sets.size(); ++p)
+    counts.push_back(std::max<std::int64_t>(
+        0, gang.pod_sets[p].count - (p < held.pod_sets.size() ? held.pod_sets[p].count : 0)));
+  std::optional<std::tuple<std::int64_t, std::size_t, std::int64_t>>
+      least;  // GPUs, pod set and pods
+  for (const solver::GangGroup& group : gang.groups) {
+    for (std::size_t p = group.pods_begin; p < group.pods_end; ++p) {
+      const solver::PodSet& own = gang.pod_sets[p];
+      const std::int64_t pods = std::min(
+          counts[p], std::max(slice_size(own), counts[p] == own.count ? group.min_pods : 0));
+      const std::tuple step(
+          topology::saturating_mul(pods, own.request.get(topology::gpu_resource())), p, pods);
+      if (pods > 0) least = std::min(least.value_or(step), step);
+      counts[p] = 0;
+    }
+  }
+  if (least) counts[std::get<1>(*least)] = std::get<2>(*least);
+  return counts;
+}
+
+/// Searches on the books as they will be when all victims so far are gone.
+std::optional<Preemption> preempt_to_grow(const PlanContext& context, Preemptor& preemptor,
+                                          const Admitted& gang, const PlanQueue& queue) {
+  const Workload& workload = *gang.workload;
+  ClusterUsage& books = context.worlds->current();
+  const std::span<const Flavor> flavors = context.definitions->flavors;
+  const std::vector<std::int64_t> counts = smallest_growth(workload.gang, *gang.admission);
+  const auto chosen =
+      choose_flavors({&workload, counts, &queue, flavors, &books.ledger(), QuotaRule::kMaximum},
+                     flavors_not_held(gang.admission.get(), flavors));
+  const auto* choice = std::get_if<FlavorChoice>(&chosen);
+  if (choice == nullptr) return std::nullopt;
+  Demand demand = preemptor.demand_of(
+      workload, queue,
+      context.planner->decide(
+          counts, *choice, {std::vector<solver::PodSetPlacement>(counts.size())}, books.cluster()));
+  for (const auto& [column, amount] : demand.use) demand.contested.push_back(column);
+  demand.place = [&]() -> std::optional<PodSetDecisions> {
+    Attempt attempt = allowed_growth(context, preemptor, gang, queue);
+    return attempt.placed ? std::optional(std::move(attempt.pod_sets)) : std::nullopt;
+  };
+  preemptor.search_for(gang.gang, {gang.gang});
+  const Preemptor::Gone gone(preemptor, workload, preemptor.claimed());
+  if (auto pod_sets = preemptor.claimed().empty() ? std::nullopt : demand.place())
+    return Preemption{{}, nullptr, *std::move(pod_sets)};
+  Preemption found = preemptor.search(queue, demand);
+  return found.victims.empty() ? std::nullopt : std::optional(std::move(found));
+}
+
 }  // namespace
 
 Attempt evaluate_growth(const PlanContext& context, const Workload& workload,
@@ -86,39 +141,59 @@ Attempt evaluate_growth(const PlanContext& context, const Workload& workload,
                                unlimited);
 }
 
-bool plan_growth(const PlanContext& context, const std::vector<Window>& windows, std::size_t window,
-                 std::size_t item, PlanBuilder& builder) {
-  const WindowItem& gang = windows[window].items[item];
-  if (context.definitions->directory.enter(*gang.workload).reason != Reason::kNone) {
+Attempt allowed_growth(const PlanContext& context, Preemptor& preemptor, const Admitted& gang,
+                       const PlanQueue& queue) {
+  Ledger& ledger = context.worlds->current().scratch_ledger();
+  ledger.set_ceiling(preemptor.guarantee_left(*gang.workload, queue));
+  Attempt attempt = evaluate_growth(context, *gang.workload, queue, *gang.admission);
+  ledger.set_ceiling({});
+  attempt.placed = attempt.placed && grows_in_place(context, *gang.admission, attempt.pod_sets) &&
+                   !grows_too_far(*gang.workload, *gang.admission, attempt.pod_sets);
+  return attempt;
+}
+
+Growth plan_growth(const PlanContext& context, const std::vector<Window>& windows,
+                   std::size_t window, std::size_t item, Preemptor& preemptor,
+                   PlanBuilder& builder) {
+  const WindowItem& waiting = windows[window].items[item];
+  if (context.definitions->directory.enter(*waiting.workload).reason != Reason::kNone) {
     TurnOutcome outcome;
     outcome.turn = Turn::kNotNominated;
     outcome.grows = true;
     builder.turn(window, item, std::move(outcome));
-    return false;
+    return Growth::kWaits;
   }
-  const Admission* held = builder.held_by(gang);
-  if (held == nullptr) return false;  // the plan is void: what it held was taken back
+  if (builder.held_by(waiting) == nullptr) return Growth::kWaits;  // Its admission was retracted.
+  const auto refuse = [&](bool reserved = false, std::int64_t patience = 0) {
+    builder.refuse_growth(window, item, reserved, patience);
+    return Growth::kWaits;
+  };
+  if (preemptor.claimed().contains(waiting.gang)) return refuse();  // It is a victim of this plan.
+  const Admitted& gang = context.worlds->live().at(waiting.gang);
   const std::int64_t start = context.clock();
   const PlanQueue& queue = *context.definitions->queues[windows[window].queue];
-  Attempt attempt = evaluate_growth(context, *gang.workload, queue, *held);
-  if (attempt.placed && context.options->profile.backfill) {
-    const std::int64_t since = context.worlds->live().at(gang.gang).since;
-    QueueOrder order = gang.order();
-    order.grows = true;
-    const auto again = [&] { return evaluate_growth(context, *gang.workload, queue, *held); };
-    if (context.backfill->keep_off(context.backfill->borrower(order, since), attempt, again) !=
-        nullptr) {
-      builder.refuse_growth(window, item, true);
-      return false;
-    }
+  const auto evaluate = [&] { return allowed_growth(context, preemptor, gang, queue); };
+  Backfill& backfill = *context.backfill;
+  Backfill::Borrower borrower = backfill.borrower(waiting.order(), gang.since);
+  borrower.order.grows = true;
+  if (Attempt attempt = evaluate(); attempt.placed) {
+    if (backfill.keep_off(borrower, attempt, evaluate) != nullptr) return refuse(true);
+    builder.grow(window, item, std::move(attempt.pod_sets), context.clock() - start);
+    return Growth::kGrew;
   }
-  if (!attempt.placed || !grows_in_place(context, *held, attempt.pod_sets) ||
-      grows_too_far(*gang.workload, *held, attempt.pod_sets)) {
-    builder.refuse_growth(window, item);
-    return false;
-  }
-  builder.grow(window, item, std::move(attempt.pod_sets), context.clock() - start);
-  return true;
+  std::optional<Preemption> found;
+  if (preemptor.may_preempt(queue))
+    backfill.without_reserved(borrower,
+                              [&] { found = preempt_to_grow(context, preemptor, gang, queue); });
+  if (!found) return refuse();
+  if (builder.has_placed_any(found->victims)) return Growth::kNextPlan;
+  if (const std::int64_t patience = open_patience(context, waiting, *found))
+    return refuse(false, patience);
+  RefusedWorkload told;
+  told.grows = true;
+  told.preemption = preemptor.commit(gang.gang, *gang.workload, queue, *std::move(found));
+  builder.promise(window, item, std::move(told));
+  return Growth::kWaits;
 }
 
 }  // namespace tessera::core

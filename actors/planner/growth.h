@@ -4,6 +4,7 @@
 #pragma once
 
 #include "actors/planner/plan.h"
+#include "actors/planner/preemptor.h"
 
 namespace tessera::core {
 
@@ -12,8 +13,20 @@ namespace tessera::core {
 Attempt evaluate_growth(const PlanContext& context, const Workload& workload,
                         const PlanQueue& queue, const Admission& held);
 
-/// Gives an item of a window its turn to grow. False: it got nothing.
-bool plan_growth(const PlanContext& context, const std::vector<Window>& windows, std::size_t window,
-                 std::size_t item, PlanBuilder& builder);
+/// Returns the pods that the gang may add now, within its guarantee. Reservations do not count.
+Attempt allowed_growth(const PlanContext& context, Preemptor& preemptor, const Admitted& gang,
+                       const PlanQueue& queue);
+
+enum class Growth : std::uint8_t {
+  kGrew,
+  kWaits,
+  kNextPlan,  // It would evict a gang that this plan has placed, and keeps its turn.
+};
+
+/// Gives an item of a window its turn to grow. If there is no room, it preempts as its queue
+/// allows.
+Growth plan_growth(const PlanContext& context, const std::vector<Window>& windows,
+                   std::size_t window, std::size_t item, Preemptor& preemptor,
+                   PlanBuilder& builder);
 
 }  // namespace tessera::core

@@ -134,13 +134,15 @@ const Admission* PlanBuilder::held_by(const WindowItem& item) const {
                                                              : nullptr;
 }
 
-void PlanBuilder::refuse_growth(std::size_t window, std::size_t item, bool reserved) {
+void PlanBuilder::refuse_growth(std::size_t window, std::size_t item, bool reserved,
+                                std::int64_t patience) {
   TurnOutcome outcome;
   outcome.turn = Turn::kRefused;
   outcome.grows = true;
   outcome.evaluated = (*windows_)[window].items[item].gang;
   outcome.hope = hope_of_growth(*context_);
   outcome.hope.placements = reserved;
+  outcome.hope.patience = patience;
   turn(window, item, std::move(outcome));
   ++plan_.solves;
 }
@@ -150,6 +152,13 @@ void PlanBuilder::refuse(std::size_t window, std::size_t item, RefusedWorkload r
   add_refused(window, item, std::move(refused));
   turn(window, item, std::move(outcome));
   ++plan_.solves;
+}
+
+void PlanBuilder::promise(std::size_t window, std::size_t item, RefusedWorkload refused) {
+  TurnOutcome leaves;
+  leaves.turn = Turn::kPromised;
+  refused.reason = Reason::kPreempting;
+  refuse(window, item, std::move(refused), std::move(leaves));
 }
 
 void PlanBuilder::add_refused(std::size_t window, std::size_t item, RefusedWorkload refused) {
@@ -184,6 +193,12 @@ std::set<GangId> PlanBuilder::placed_gangs() const {
   std::set<GangId> gangs;
   for (const Admitted& each : plan_.admitted) gangs.insert(each.gang);
   return gangs;
+}
+
+bool PlanBuilder::has_placed_any(const std::vector<Victim>& victims) const {
+  const std::set<GangId> placed = placed_gangs();
+  return std::any_of(victims.begin(), victims.end(),
+                     [&](const Victim& each) { return placed.contains(each.held.gang); });
 }
 
 Plan PlanBuilder::finish(CycleNumber cycle, std::int64_t retry_at) {

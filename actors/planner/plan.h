@@ -47,6 +47,7 @@ struct Plan {
 };
 
 class Backfill;
+class NewAdmissions;
 
 /// What planning works on.
 struct PlanContext {
@@ -59,6 +60,7 @@ struct PlanContext {
   const PreemptionState* preemptions = nullptr;  // null: nobody is evicted or promised anything
   const std::map<std::string, Amounts>* asked = nullptr;  // Window::asked, by KAI Queue
   Backfill* backfill = nullptr;
+  const NewAdmissions* new_admissions = nullptr;
 
   /// The time from which limits count. `now` is a little later in an engine without a clock.
   std::int64_t time() const {
@@ -85,11 +87,14 @@ class PlanBuilder {
             std::int64_t nanoseconds);
   /// The workload, which is placed, cannot grow now. No record tells this.
   /// `reserved`: it could on hosts that are reserved.
-  void refuse_growth(std::size_t window, std::size_t item, bool reserved = false);
+  void refuse_growth(std::size_t window, std::size_t item, bool reserved = false,
+                     std::int64_t patience = 0);
   /// What the workload holds, if it is placed, holds its minimum only, and may grow; null: not so.
   const Admission* held_by(const WindowItem& item) const;
   /// An evaluation refused the workload.
   void refuse(std::size_t window, std::size_t item, RefusedWorkload refused, TurnOutcome outcome);
+  /// Room is held for the workload, which leaves its queue.
+  void promise(std::size_t window, std::size_t item, RefusedWorkload refused);
   /// The workload had its turn without an evaluation.
   void turn(std::size_t window, std::size_t item, TurnOutcome outcome);
   /// The workload is refused without evaluation: something other than room and quota stands in the
@@ -99,6 +104,7 @@ class PlanBuilder {
 
   std::size_t placed() const { return plan_.placed.size(); }
   std::set<GangId> placed_gangs() const;
+  bool has_placed_any(const std::vector<Victim>& victims) const;
   bool is_full() const { return placed() >= context_->most_placed; }
   Plan finish(CycleNumber cycle, std::int64_t retry_at);
 

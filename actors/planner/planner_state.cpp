@@ -138,6 +138,7 @@ PlanReply PlannerState::step(const PlanRequest& request) {
   PlanReply reply;
   worlds().current().end_promises();
   preemptions_ = request.preemptions;
+  if (request.begins_instant) new_admissions_ = {};
   // Without a clock, all admissions have one time, later than any in the input.
   now_ = request.now != INT64_MIN    ? request.now
          : options_.now == INT64_MIN ? INT64_MIN
@@ -155,12 +156,14 @@ PlanReply PlannerState::step(const PlanRequest& request) {
   if (!request.windows.empty() || options_.profile.backfill) {
     PlanContext limited = context();
     limited.most_placed = request.most_placed;
+    limited.new_admissions = &new_admissions_;
     reply.plan = request.round > 0
                      ? plan_round(limited, request.cycle, request.round, request.windows)
                      : plan_in_sequence(limited, request.cycle, request.windows, request.most,
                                         request.blocked);
   }
   if (!options_.profile.hold) worlds().current().end_promises();
+  note_new_admissions(reply.plan);
   reply.plan.cycle = request.cycle;
   reply.plan.replacements = std::move(replacements);
   tell_nodes(outgoing, reply);
@@ -171,12 +174,24 @@ PlanReply PlannerState::step(const PlanRequest& request) {
   return reply;
 }
 
+/// Unless room is held for the preemptor, a withdrawn gang would be admitted again at once.
+void PlannerState::note_new_admissions(const Plan& plan) {
+  const config::Profile& profile = options_.profile;
+  if (!profile.hold || profile.rounds != config::Rounds::kSequential) return;
+  for (const Admitted& each : plan.admitted) {
+    const bool was_promised = preemptions_ && preemptions_->promises.contains(each.gang);
+    new_admissions_.note(
+        each, was_promised ? preemptions_->promises.at(each.gang).promise.get() : nullptr);
+  }
+}
+
 /// Books what owners do not refuse: releases, adoptions and replacements. `outgoing` is null if the
 /// owners are made anew.
 std::vector<Replacement> PlannerState::book_facts(const PlanRequest& request, Outgoing* outgoing) {
   std::set<GangId> untold;  // an owner takes all releases of a step before its adoptions
   const auto release = [&](GangId gang) {
     const Held held = worlds().release(gang);
+    new_admissions_.forget(gang);
     if (outgoing != nullptr && !untold.contains(gang)) outgoing->release(gang, held);
   };
   const auto adopt = [&](const Admitted& held) {
@@ -229,6 +244,7 @@ void PlannerState::reserve(const Plan& plan, Outgoing& outgoing) const {
 void PlannerState::retract(std::span<const GangId> gangs) {
   for (const GangId gang : gangs) {
     const Held held = worlds().retract(gang);
+    new_admissions_.forget(gang);
     move_hashes(held, -1, layout_, definitions_->ledger, hashes_);
   }
 }

@@ -20,6 +20,7 @@
 #include "actors/planner/backfill.h"
 #include "actors/planner/outgoing.h"
 #include "actors/planner/plan.h"
+#include "actors/preemption/new_admissions.h"
 #include "actors/quota/root_state.h"
 #include "actors/quota/root_step.h"
 #include "model/input.h"
@@ -45,6 +46,7 @@ struct PlanRequest {
   std::shared_ptr<const PreemptionState> preemptions;
   std::map<std::string, Amounts> asked;  // Window::asked of the KAI Queues that have answered
   std::vector<Blocked> blocked;          // of all queues, in the order of planning
+  bool begins_instant = false;           // Pods may have started for all earlier admissions.
 };
 
 /// A node whose cells belong to another shard from now on.
@@ -113,6 +115,7 @@ class PlannerState {
 
   std::vector<Replacement> book_facts(const PlanRequest& request, Outgoing* outgoing);
   void reserve(const Plan& plan, Outgoing& outgoing) const;
+  void note_new_admissions(const Plan& plan);
   void warn_of_tangles();
   void lay_out_shards();
   void hand_over_others(Owners& owners) const;
@@ -132,6 +135,7 @@ class PlannerState {
   std::shared_ptr<const PreemptionState> preemptions_;
   std::map<std::string, Amounts> asked_;
   std::set<topology::NodeId> touched_;  // nodes that changed in this step
+  NewAdmissions new_admissions_;
   // The layout and the hashes that the owners of capacity and quota should have.
   ShardLayout layout_;
   OwnerHashes hashes_;

@@ -32,7 +32,16 @@ Demand Preemptor::demand_of(const Workload& workload, const PlanQueue& queue,
 Preemptor::Preemptor(const PlanContext& context)
     : context_(context), fair_shares_(books().ledger()), shedding_(state_in(context).shedding) {
   // The requests of the queues are those from before the plan, so their usage must be too.
-  if (context.options->profile.kai_actions != 0) kai_shares();
+  if (context.options->profile.kai_actions == 0) return;
+  kai_shares();
+  for (const auto& [gang, promised] : state_in(context).promises) {
+    if (!promised.workload->is_preemptible()) guaranteed_[gang] = promised.promise;
+  }
+}
+
+/// Kueue does not read the field.
+bool Preemptor::is_forbidden(const Workload& workload) const {
+  return workload.never_preempts && context_.options->profile.victims != config::Victims::kKueue;
 }
 
 bool Preemptor::may_preempt(const PlanQueue& queue) const {
@@ -64,8 +73,11 @@ Contest Preemptor::contest_of(Overlay& overlay, bool only_surplus) const {
   Contest contest{&overlay, context_.definitions, &context_.worlds->holders(),
                   &state_in(context_).evicting, spared_};
   contest.spared.insert(gone_.begin(), gone_.end());
-  contest.by_room = context_.options->profile.victims == config::Victims::kFewest &&
-                    overlay.demand().view != nullptr;
+  contest.victims = context_.options->profile.victims;
+  contest.new_admissions = context_.new_admissions;
+  if (contest.new_admissions != nullptr)
+    contest.spared.merge(contest.new_admissions->successors_of(*overlay.demand().workload));
+  contest.by_room = contest.victims != config::Victims::kKueue && overlay.demand().view != nullptr;
   for (const auto& [gang, shed] : shedding_) contest.spared.insert(gang);
   contest.now = context_.now;
   contest.only_surplus = only_surplus;
@@ -75,7 +87,7 @@ Contest Preemptor::contest_of(Overlay& overlay, bool only_surplus) const {
 /// Unless room is held, the gang would grow back into it. In rounds it would never grow again.
 bool Preemptor::may_shrink() const {
   const config::Profile& profile = context_.options->profile;
-  return profile.victims == config::Victims::kFewest && profile.hold &&
+  return profile.victims != config::Victims::kKueue && profile.hold &&
          profile.rounds == config::Rounds::kSequential &&
          context_.worlds->holders().any_has_surplus();
 }
@@ -135,7 +147,7 @@ Preemption Preemptor::choose(const Demand& demand, const MakeRules& make, bool s
 
 Preemption Preemptor::choose(Rules& rules, Overlay& overlay, bool shrinks) const {
   const config::Profile& profile = context_.options->profile;
-  Chosen chosen = profile.victims == config::Victims::kKueue
+  Chosen chosen = profile.victims != config::Victims::kFewest
                       ? victims_as_kueue(rules, overlay)
                       : fewest_victims(rules, overlay, context_.now, profile.victim_steps);
   Preemption found;
@@ -155,6 +167,8 @@ Preemption Preemptor::choose(Rules& rules, Overlay& overlay, bool shrinks) const
 }
 
 Preemption Preemptor::search(const PlanQueue& queue, const Demand& demand) {
+  if (is_forbidden(*demand.workload)) return {};
+  if (queue.is_kai) return search_kai(demand);
   books().open_locks(demand.workload->gang);
   return choose(
       demand, [&](const Contest& contest) { return kueue_rules(contest, queue); }, may_shrink());
@@ -172,7 +186,7 @@ Preemption Preemptor::search_whole(const Workload& workload, const PlanQueue& qu
   };
   // Any flavor may serve it, so no one flavor's nodes are all that matters.
   if (queue.is_kai && context_.definitions->flavors.size() > 1) demand.view = nullptr;
-  return queue.is_kai ? search_kai(demand) : search(queue, demand);
+  return search(queue, demand);
 }
 
 /// The actions are tried in KAI's order.
@@ -300,13 +314,23 @@ std::shared_ptr<const Preemption> Preemptor::commit(GangId gang, const Workload&
     return std::tie(x.namespace_name, x.name, a.held.gang) <
            std::tie(y.namespace_name, y.name, b.held.gang);
   });
-  found.promise = std::make_shared<Promise>(
-      Promise{admission_for(workload, queue, found.pod_sets), awaited(workload, queue, found)});
-  found.is_held = context_.options->profile.hold;
-  books().promise(gang, workload, found.promise->admission);
-  for (Victim& victim : found.victims) {
+  Promise promise{admission_for(workload, queue, found.pod_sets), awaited(workload, queue, found),
+                  context_.worlds->live().contains(gang)};
+  for (const Victim& victim : found.victims) {
     claimed_->insert(victim.held.gang);
     if (victim.shed) shedding_[victim.held.gang] = victim.shed;
+    withdrawn_.insert(victim.held.workload->key());
+  }
+  if (context_.new_admissions != nullptr) context_.new_admissions->withdraw(found);
+  for (const Victim& victim : found.victims) withdrawn_.erase(victim.held.workload->key());
+  std::erase_if(promise.waits_for,
+                [&](const std::string& key) { return withdrawn_.contains(key); });
+  // Growth has its turn last, so its victims would otherwise take their room again.
+  found.is_held = context_.options->profile.hold || promise.grows;
+  found.promise = std::make_shared<Promise>(std::move(promise));
+  books().promise(gang, workload, found.promise->admission);
+  if (needs_guarantee(workload, queue)) guaranteed_[gang] = found.promise;
+  for (Victim& victim : found.victims) {
     if (!victim.promise) continue;
     victim.promise =
         std::make_shared<Promise>(Promise{victim.promise->admission, found.promise->waits_for});
@@ -350,18 +374,51 @@ const KaiShares& Preemptor::kai_shares() {
                              context_.worlds->kai_total(), waiting);
 }
 
+bool Preemptor::needs_guarantee(const Workload& workload, const PlanQueue& queue) const {
+  return queue.is_kai && context_.options->profile.kai_actions != 0 && !workload.is_preemptible() &&
+         !context_.options->ignore_quota;
+}
+
+KaiAmounts Preemptor::guarantee_left(QuotaNode node) {
+  const Ledger& ledger = books().ledger();
+  KaiAmounts left = kai_shares().deserved(node);
+  const auto subtract = [&](const KaiAmounts& used) {
+    for (std::size_t r = 0; r < left.size(); ++r)
+      left.at(r) = std::max<std::int64_t>(0, left.at(r) - used.at(r));
+  };
+  subtract(context_.worlds->holders().guaranteed(node));
+  for (const auto& [gang, promise] : guaranteed_) {
+    std::optional<QuotaNode> at = ledger.queue(promise->admission.cluster_queue);
+    while (at && at != node) at = ledger.parent(*at);
+    if (!at || !books().has_promise(gang)) continue;
+    for (const PodSetAssignment& each : promise->admission.pod_sets)
+      subtract(kai_amounts(each.usage));
+  }
+  return left;
+}
+
+QuotaUse Preemptor::guarantee_left(const Workload& workload, const PlanQueue& queue) {
+  QuotaUse least;
+  if (!needs_guarantee(workload, queue)) return least;
+  for (std::optional<QuotaNode> at = queue.quota; at; at = books().ledger().parent(*at)) {
+    const KaiAmounts left = guarantee_left(*at);
+    for (std::size_t r = 0; r < left.size(); ++r) {
+      std::int64_t& own = least.try_emplace(kai_shares().column(r), INT64_MAX).first->second;
+      own = std::min(own, left.at(r));
+    }
+  }
+  return least;
+}
+
 std::string Preemptor::guarantee_fault(const Workload& workload, const PlanQueue& queue,
                                        const PodSetDecisions& pod_sets) {
-  if (!queue.is_kai || context_.options->profile.kai_actions == 0 || workload.is_preemptible() ||
-      context_.options->ignore_quota)
-    return {};
+  if (!needs_guarantee(workload, queue)) return {};
   const Ledger& ledger = books().ledger();
   const KaiAmounts step = kai_shares().amounts_of(quota_use_of(pod_sets, ledger, *queue.quota));
   for (std::optional<QuotaNode> at = queue.quota; at; at = ledger.parent(*at)) {
-    const KaiAmounts held = context_.worlds->holders().guaranteed(*at);
+    const KaiAmounts left = guarantee_left(*at);
     for (std::size_t r = 0; r < step.size(); ++r) {
-      if (step.at(r) > 0 &&
-          topology::saturating_add(held.at(r), step.at(r)) > kai_shares().deserved(*at).at(r))
+      if (step.at(r) > left.at(r))
         return std::string("it is not preemptible, and would exceed the ") +
                std::array{"cpu", "memory", "gpu"}.at(r) + " quota of Queue " + ledger.name(*at);
     }

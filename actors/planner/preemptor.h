@@ -21,6 +21,8 @@ class Preemptor {
   explicit Preemptor(const PlanContext& context);
 
   bool may_preempt(const PlanQueue& queue) const;
+  /// Returns true if the PriorityClass of the gang forbids it to evict others.
+  bool is_forbidden(const Workload& workload) const;
   /// The next searches are for this gang. They spare `spared` and, if room is held, those that have
   /// evicted it or that it has evicted since the last change from outside.
   void search_for(GangId gang, std::set<GangId> spared = {});
@@ -29,12 +31,12 @@ class Preemptor {
   /// Of a placement that could be made if nothing ran. It has no contested columns yet.
   Demand demand_of(const Workload& workload, const PlanQueue& queue,
                    const PodSetDecisions& pod_sets) const;
-  /// By Kueue's rules. No victims: there is no such set.
+  /// By the rules of the queue. No victims: there is no such set.
   Preemption search(const PlanQueue& queue, const Demand& demand);
   /// For a gang tree or a gang of a KAI Queue, which take any flavors that fit.
   Preemption search_whole(const Workload& workload, const PlanQueue& queue);
 
-  /// Books what the gang is to get, and claims its victims.
+  /// Books what the gang is to get, and claims its victims. If the gang runs, it is to grow.
   std::shared_ptr<const Preemption> commit(GangId gang, const Workload& workload,
                                            const PlanQueue& queue, Preemption found);
   /// The gangs that are being evicted for a promise, or for a preemption of this plan.
@@ -56,6 +58,8 @@ class Preemptor {
   /// Why a gang that is not preemptible exceeds what its KAI Queues deserve. Empty: it does not.
   std::string guarantee_fault(const Workload& workload, const PlanQueue& queue,
                               const PodSetDecisions& pod_sets);
+  /// Returns how much more such a gang may take. It is empty for any other gang.
+  QuotaUse guarantee_left(const Workload& workload, const PlanQueue& queue);
   const KaiShares& kai_shares();
   FairShares& fair_shares() { return fair_shares_; }
   std::int64_t retry_at() const { return retry_at_; }
@@ -64,6 +68,8 @@ class Preemptor {
   ClusterUsage& books() const { return context_.worlds->current(); }
   Contest contest_of(Overlay& overlay, bool only_surplus = false) const;
   bool may_shrink() const;
+  bool needs_guarantee(const Workload& workload, const PlanQueue& queue) const;
+  KaiAmounts guarantee_left(QuotaNode node);
   std::unique_ptr<Rules> kueue_rules(const Contest& contest, const PlanQueue& queue);
   using MakeRules = std::function<std::unique_ptr<Rules>(const Contest&)>;
   Preemption choose(const Demand& demand, const MakeRules& make, bool shrinks) const;
@@ -81,6 +87,9 @@ class Preemptor {
   std::optional<KaiShares> kai_shares_;
   std::optional<std::set<GangId>> claimed_;
   std::set<GangId> spared_, gone_;
+  std::set<std::string> withdrawn_;  // Nobody needs to wait for these claimed gangs.
+  /// The promises of gangs that are not preemptible, with those of this plan.
+  std::map<GangId, std::shared_ptr<const Promise>> guaranteed_;
   std::int64_t retry_at_ = INT64_MAX;
 };
 

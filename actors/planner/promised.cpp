@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/planner/as_planned.h"
+#include "actors/planner/growth.h"
 #include "actors/planner/refit.h"
 
 namespace tessera::core {
@@ -42,14 +43,16 @@ std::optional<PodSetDecisions> on_present_nodes(const PlanContext& context,
 class PromisedTurns {
  public:
   PromisedTurns(const PlanContext& context, const std::vector<Window>& windows,
-                PlanBuilder& builder)
+                Preemptor& preemptor, PlanBuilder& builder)
       : context_(context),
         windows_(windows),
+        preemptor_(preemptor),
         builder_(builder),
         books_(context.worlds->current()) {}
 
   /// All promises fit together once the victims are gone, so the others need not count.
   bool start_as_promised(std::size_t w) {
+    if (promise(w).grows) return false;  // Its other pods may have moved, so it searches again.
     const Workload& workload = *windows_[w].items[0].workload;
     auto pod_sets = on_present_nodes(context_, workload, queue(w), promise(w).admission);
     if (!pod_sets) stale_.insert(w);
@@ -63,12 +66,22 @@ class PromisedTurns {
   /// `evicting`: the names of the claimed gangs. A promise that lapses stays booked in this plan.
   void start_elsewhere_or_wait(std::size_t w, const std::set<std::string>& evicting) {
     const WindowItem& item = windows_[w].items[0];
-    const AsPlanned planned(*item.workload, queue(w), context_);
+    if (item.grows && builder_.held_by(item) == nullptr) return;  // Its admission was retracted.
     books_.end_promise(item.gang);
     RefusedWorkload refused;
-    refused.attempt = context_.planner->evaluate(*planned, queue(w), books_, context_.rule());
-    if (refused.attempt.placed)
-      return builder_.admit(w, 0, std::move(refused.attempt.pod_sets), 0, 0);
+    refused.grows = item.grows;
+    Attempt& attempt = refused.attempt =
+        item.grows
+            ? allowed_growth(context_, preemptor_, context_.worlds->live().at(item.gang), queue(w))
+            : context_.planner->evaluate(*AsPlanned(*item.workload, queue(w), context_), queue(w),
+                                         books_, context_.rule());
+    if (attempt.placed && item.grows) return builder_.grow(w, 0, std::move(attempt.pod_sets), 0);
+    if (attempt.placed) {
+      refused.detail = preemptor_.guarantee_fault(*item.workload, queue(w), attempt.pod_sets);
+      if (refused.detail.empty()) return builder_.admit(w, 0, std::move(attempt.pod_sets), 0, 0);
+      refused.reason = Reason::kQuota;
+      attempt = {};
+    }
     books_.promise(item.gang, *item.workload, promise(w).admission);
     const std::vector<std::string>& awaited = promise(w).waits_for;
     const bool stands =
@@ -90,6 +103,7 @@ class PromisedTurns {
 
   const PlanContext& context_;
   const std::vector<Window>& windows_;
+  Preemptor& preemptor_;
   PlanBuilder& builder_;
   ClusterUsage& books_;
   std::set<std::size_t> stale_;
@@ -108,7 +122,7 @@ void book_promises(const PlanContext& context) {
 void plan_promised(const PlanContext& context, const std::vector<Window>& windows,
                    Preemptor& preemptor, PlanBuilder& builder) {
   if (windows.empty() || !windows.back().promised) return;
-  PromisedTurns turns(context, windows, builder);
+  PromisedTurns turns(context, windows, preemptor, builder);
   ClusterUsage& books = context.worlds->current();
   std::vector<std::size_t> waiting;
   books.end_promises();

@@ -8,6 +8,8 @@
 #include "actors/planner/refit.h"
 #include "actors/planner/slot_moves.h"
 #include "model/broken_hosts.h"
+#include "model/grown.h"
+#include "model/surplus.h"
 #include "topology/closed_cells.h"
 
 namespace tessera::core {
@@ -185,6 +187,38 @@ void search_replacement(const PlanContext& context, const Admitted& held, const 
       context.planner->rejection_of(std::get<solver::Refusal>(std::move(answer)), refit.choice());
 }
 
+/// Gives up surplus pods, from the highest rank, until the other pods have hosts. The gang must not
+/// be able to grow back onto a lost host.
+void drop_surplus(const PlanContext& context, const Admitted& held, const Replace& asked,
+                  Replacement& out) {
+  for (const Symbol host : out.hosts) {
+    const auto node = context.worlds->find_host(host);
+    if (node && context.worlds->nodes()[topology::index(*node)].usable()) return;
+  }
+  ClusterUsage& books = context.worlds->current();
+  for (std::int64_t dropped = 0;;) {
+    const Admission surplus =
+        surplus_of(*held.workload, *held.admission, dropped + 1 + dropped / 8);
+    if (std::exchange(dropped, surplus.pods()) == surplus.pods()) return;
+    Admitted rest = held;
+    rest.admission = std::make_shared<Admission>(unmerged(*held.admission, surplus));
+    if (rest.admission->pods() == 0) return;
+    Replacement tried{held.gang, Replacement::Result::kReplaced,
+                      hosts_held(*rest.admission, out.hosts), rest.admission};
+    if (!tried.hosts.empty()) {
+      const Held freed = books.held_of_part(*held.workload, surplus);
+      books.give_back(freed);
+      search_replacement(context, rest, asked, tried);
+      books.take(freed);
+    }
+    if (tried.result != Replacement::Result::kReplaced) continue;
+    tried.hosts = std::move(out.hosts);
+    tried.dropped = dropped;
+    out = std::move(tried);
+    return;
+  }
+}
+
 /// Moves the open slots of the first round that succeeds. Whoever opened them decides what follows
 /// a failure.
 void move_slots(const PlanContext& context, const Admitted& held, Replacement& out) {
@@ -236,6 +270,13 @@ Replacement plan_replacement(const PlanContext& context, const Replace& asked) {
   const bool gives_up =
       out.result == Replacement::Result::kFailed &&
       context.options->profile.replacement_failure == config::ReplacementFailure::kEvict;
+  if (!gives_up && may_grow(*held.workload, context.options->profile.rounds)) {
+    // If a preemptor is taking pods from the gang, it is tried again when they are gone.
+    if (context.preemptions != nullptr && context.preemptions->shedding.contains(asked.gang))
+      return out;
+    drop_surplus(context, held, asked, out);
+    if (out.dropped > 0) return out;
+  }
   out.evicts = gives_up || std::any_of(out.hosts.begin(), out.hosts.end(),
                                        [&](Symbol host) { return will_not_return(context, host); });
   return out;

@@ -37,7 +37,7 @@ class Round {
     std::stable_sort(entries.begin(), entries.end(), sorts_before);
     decide_all(entries);
     for (const std::size_t w : growing) {
-      if (!builder_.is_full()) plan_growth(*context_, *windows_, w, 0, builder_);
+      if (!builder_.is_full()) plan_growth(*context_, *windows_, w, 0, preemptor_, builder_);
     }
     books().end_reservations();
     return builder_.finish(cycle, preemptor_.retry_at());
@@ -157,7 +157,10 @@ class Round {
     if (entry.nomination.mode == Mode::kNoFit) return false;
     {
       // A gang that starts now cannot count on room that is promised to be free.
-      const bool starts = entry.nomination.mode == Mode::kFit && context_->options->profile.hold;
+      const bool is_held =
+          context_->options->profile.hold ||
+          (context_->preemptions != nullptr && !context_->preemptions->promises.empty());
+      const bool starts = entry.nomination.mode == Mode::kFit && is_held;
       std::set<GangId> victims = starts ? std::set<GangId>() : preemptor_.claimed();
       for (const Victim& each : entry.nomination.preemption.victims) victims.insert(each.held.gang);
       const Preemptor::Gone gone(preemptor_, *entry.workload, std::move(victims));

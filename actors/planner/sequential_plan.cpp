@@ -10,6 +10,7 @@
 #include "actors/planner/fair_order.h"
 #include "actors/planner/growth.h"
 #include "actors/planner/nomination.h"
+#include "actors/planner/patience.h"
 #include "actors/planner/promised.h"
 #include "actors/planner/shared_domain.h"
 
@@ -36,8 +37,8 @@ class SequentialPlan {
     for (std::size_t w = 0; w < windows_->size(); ++w) {
       if (!(*windows_)[w].items.empty() && !(*windows_)[w].promised) offer(w, 0);
     }
-    for (std::size_t planned = 0; !heads_.empty() && planned < most && !builder_.is_full();
-         ++planned) {
+    for (std::size_t planned = 0;
+         !heads_.empty() && !ends_ && planned < most && !builder_.is_full(); ++planned) {
       const Head head = take_head();
       if (!reserve_before(&head.order)) break;
       if (head.again) {
@@ -123,6 +124,8 @@ class SequentialPlan {
                        (backfill_->refresh() || (!backfill_->reservations().empty() &&
                                                  context_->definitions->flavors.size() > 1));
     reserve_before(nullptr);
+    if (!backfill_->reservations().empty())
+      retry_at_ = std::min(retry_at_, backfill_->timeline().next_revision());
     Plan plan = builder_.finish(cycle, std::min(retry_at_, preemptor_.retry_at()));
     plan.lapsed = std::move(lapsed_);
     backfill_->report(plan);
@@ -156,11 +159,10 @@ class SequentialPlan {
   /// Adds to what the gang holds. If it still wants more then, it is a head again: those of higher
   /// priority, and those that hold nothing yet, come first.
   bool grow(const Head& now) {
-    if (preemptor_.claimed().contains((*windows_)[now.window].items[now.item].gang)) {
-      builder_.refuse_growth(now.window, now.item);  // it is a victim of this plan
-      return false;
-    }
-    if (!plan_growth(*context_, *windows_, now.window, now.item, builder_)) return false;
+    const Growth result =
+        plan_growth(*context_, *windows_, now.window, now.item, preemptor_, builder_);
+    ends_ = result == Growth::kNextPlan;
+    if (result != Growth::kGrew) return false;
     offer_growth(now.window, now.item);
     return true;
   }
@@ -185,7 +187,7 @@ class SequentialPlan {
       return false;
     }
     const auto alike = standing.refused.find(item.shape);
-    if (alike != standing.refused.end() && still_stands(alike->second)) {
+    if (alike != standing.refused.end() && still_stands(alike->second, item)) {
       reserve(window, item, alike->second.hope);
       builder_.turn(window, at, refusal(alike->second));
       return false;
@@ -222,7 +224,8 @@ class SequentialPlan {
     }
     const bool preempts =
         !attempt.placed && !attempt.invalid() && preemptor_.may_preempt(*standing.queue);
-    if (preempts) told.preemption = preempt(item, *planned, *standing.queue);
+    std::int64_t patience = 0;
+    if (preempts) told.preemption = preempt(item, *planned, *standing.queue, patience);
     if (ends_) return false;
     Refused refused{item.gang, builder_.placed(),
                     hope_of(*item.workload, *standing.queue, attempt, *context_)};
@@ -234,12 +237,12 @@ class SequentialPlan {
     refused.hope.reserves =
         backfill_ != nullptr && told.reason == Reason::kNone && waits_for_ends(attempt);
     reserve(window, item, refused.hope);
+    refused.hope.patience = patience;
+    if (patience > 0) told.reason = Reason::kPatience;
     if (!attempt.placed) told.attempt = std::move(attempt);
     told.nanoseconds = context_->clock() - start;
     if (told.preemption && told.preemption->is_held) {
-      TurnOutcome leaves;
-      leaves.turn = Turn::kPromised;
-      builder_.refuse(window, at, std::move(told), std::move(leaves));
+      builder_.promise(window, at, std::move(told));
       return true;
     }
     standing.refused[item.shape] = refused;
@@ -294,9 +297,10 @@ class SequentialPlan {
   }
 
   /// It searches on the books as they will be when all victims so far are gone. A gang is not
-  /// evicted by the plan that admits it, so that plan ends first.
+  /// evicted by the plan that admits it, so that plan ends first. If the gang has victims
+  /// but still waits for room, this sets `patience`.
   std::shared_ptr<const Preemption> preempt(const WindowItem& item, const Workload& workload,
-                                            const PlanQueue& queue) {
+                                            const PlanQueue& queue, std::int64_t& patience) {
     std::optional<Preemption> found;
     preemptor_.search_for(item.gang);
     const auto search = [&] {
@@ -311,15 +315,17 @@ class SequentialPlan {
     if (!found || (found->victims.empty() && preemptor_.claimed().empty()) ||
         !preemptor_.guarantee_fault(workload, queue, found->pod_sets).empty())
       return nullptr;
-    const std::set<GangId> placed = builder_.placed_gangs();
-    ends_ = std::any_of(found->victims.begin(), found->victims.end(),
-                        [&](const Victim& each) { return placed.contains(each.held.gang); });
-    return ends_ ? nullptr : preemptor_.commit(item.gang, workload, queue, *std::move(found));
+    ends_ = builder_.has_placed_any(found->victims);
+    patience = open_patience(*context_, item, *found);
+    return ends_ || patience > 0 ? nullptr
+                                 : preemptor_.commit(item.gang, workload, queue, *std::move(found));
   }
 
   ClusterUsage& books() { return context_->worlds->current(); }
 
-  bool still_stands(const Refused& refused) const {
+  bool still_stands(const Refused& refused, const WindowItem& item) const {
+    if (refused.hope.patience > 0 && item.has_waited(refused.hope.patience, context_->time()))
+      return false;
     return !refused.hope.placements || refused.placed_before == builder_.placed();
   }
 

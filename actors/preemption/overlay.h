@@ -9,6 +9,7 @@
 #include <deque>
 #include <functional>
 #include <optional>
+#include <tuple>
 #include <vector>
 
 #include "actors/cache/cluster_usage.h"
@@ -41,6 +42,15 @@ struct Candidate {
   PreemptionReason reason = PreemptionReason::kInClusterQueue;  // of the last time it was allowed
   bool off = false;
   const Admission* shed = nullptr;  // it loses only these pods, which `held` stands for
+  // These refine the order. With Kueue's victims, they are equal for all candidates.
+  bool is_new_borrower = false;  // Another queue has admitted it in this instant.
+  bool is_base = false;
+  std::int64_t time_at_risk = 0;
+
+  /// A candidate of a higher rank is evicted only if those of lower ranks are not enough.
+  auto rank() const {
+    return std::tuple(!evicting, !is_new_borrower, list, holder->priority, is_base);
+  }
 };
 using Candidates = std::vector<Candidate*>;
 

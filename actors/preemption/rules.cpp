@@ -56,12 +56,19 @@ void Rules::add_candidate(const Holder& holder, std::uint8_t list) {
     return;
   candidates_.push_back({&holder, &contest_.overlay->books().held().at(gang),
                          contest_.evicting->contains(gang), list});
-  if (contest_.only_surplus) contest_.overlay->take_only(candidates_.back(), holder.surplus);
+  Candidate& added = candidates_.back();
+  if (contest_.only_surplus) contest_.overlay->take_only(added, holder.surplus);
+  if (contest_.victims == config::Victims::kKueue) return;
+  added.is_base = holder.is_base;
+  added.is_new_borrower = holder.queue != demand().queue && contest_.new_admissions != nullptr &&
+                          contest_.new_admissions->has_admitted(gang);
+  if (contest_.victims == config::Victims::kLeastAtRisk)
+    added.time_at_risk = holder.admitted.time_at_risk(contest_.now);
 }
 
 bool Rules::goes_before(const Candidate& a, const Candidate& b) {
-  if (a.evicting != b.evicting) return a.evicting;
-  return a.list != b.list ? a.list < b.list : *a.holder < *b.holder;
+  if (a.rank() != b.rank()) return a.rank() < b.rank();
+  return a.time_at_risk != b.time_at_risk ? a.time_at_risk < b.time_at_risk : *a.holder < *b.holder;
 }
 
 void Rules::sort_candidates() {

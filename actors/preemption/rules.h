@@ -7,6 +7,7 @@
 #include <memory>
 #include <set>
 
+#include "actors/preemption/new_admissions.h"
 #include "actors/preemption/overlay.h"
 #include "actors/queues/definitions.h"
 #include "actors/quota/fair_share.h"
@@ -26,6 +27,8 @@ struct Contest {
   std::int64_t now = INT64_MIN;
   bool only_surplus = false;  // a candidate stands for its pods beyond its minimum
   Protection overrides = Protection::kLastResort;  // A gang with more protection is no candidate.
+  config::Victims victims = config::Victims::kKueue;
+  const NewAdmissions* new_admissions = nullptr;
 };
 
 class Rules {
@@ -57,7 +60,7 @@ class Rules {
   /// Adds the gangs of an active queue that Kueue's policy allows.
   void add_candidates(QuotaNode queue, PreemptionPolicy::Whom whom, std::uint8_t list);
   void add_candidate(const Holder& holder, std::uint8_t list);
-  /// Those that are being evicted come first, then the lower list, then the order of Holder.
+  /// The order is by rank, then by time at risk, and then that of Holder.
   void sort_candidates();
   static bool goes_before(const Candidate& a, const Candidate& b);
   bool borrows_contested(QuotaNode node) const;

@@ -29,12 +29,14 @@ std::vector<Candidate> copies_of(const Candidates& set) {
 }
 
 struct Cost {
+  decltype(Candidate().rank()) highest_rank = {};
   std::int64_t gangs = 0;  // without those that are being evicted anyway
   double lost = 0;
   std::int64_t members = 0;
 
   Cost with(const Candidate& more, std::int64_t now) const {
-    return {gangs + (more.evicting ? 0 : 1), lost + lost_work(more, now), members + 1};
+    return {more.evicting ? highest_rank : std::max(highest_rank, more.rank()),
+            gangs + (more.evicting ? 0 : 1), lost + lost_work(more, now), members + 1};
   }
   // NOLINTNEXTLINE(modernize-use-nullptr): the 0 is in the comparison that the compiler writes
   friend auto operator<=>(const Cost&, const Cost&) = default;
@@ -46,14 +48,21 @@ class FewestSearch {
       : rules_(rules), overlay_(overlay), now_(now), steps_(steps) {}
 
   Chosen run() {
-    const Candidates pool = those_that_matter();
+    Candidates pool = those_that_matter();
     if (pool.empty()) return {};
     // Kueue's set is the first to beat.
     for (const bool borrows : rules_.attempts()) {
       borrows_ = borrows;
-      if (rules_.take_until_fit(borrows)) offer(without_spare_ones(overlay_, borrows));
+      if (best_.victims.empty() && rules_.take_until_fit(borrows))
+        offer(without_spare_ones(overlay_, borrows));
       overlay_.restore_all();
     }
+    const auto ranks_below = [](const Candidate& a, const Candidate& b) {
+      return a.rank() < b.rank();
+    };
+    const auto highest = std::max_element(best_.victims.begin(), best_.victims.end(), ranks_below);
+    if (highest != best_.victims.end())
+      std::erase_if(pool, [&](const Candidate* each) { return ranks_below(*highest, *each); });
     const bool is_exact = pool.size() <= kMostForExact;
     limit_ = is_exact ? INT64_MAX : 2 * overlay_.tests() + steps_;
     for (const bool borrows : rules_.attempts()) {
@@ -199,7 +208,7 @@ Chosen victims_as_kueue(Rules& rules, Overlay& overlay) {
   for (const bool borrows : rules.attempts()) {
     if (chosen.victims.empty() && rules.take_until_fit(borrows)) {
       const Candidates set = without_spare_ones(overlay, borrows);
-      if (rules.accepts(set)) chosen.victims = copies_of(set);
+      if (rules.accepts(set)) chosen = {copies_of(set), false, borrows};
     }
     overlay.restore_all();
   }

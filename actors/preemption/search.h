@@ -17,9 +17,9 @@ struct Chosen {
 /// that it can spare, the latest first.
 Chosen victims_as_kueue(Rules& rules, Overlay& overlay);
 
-/// The fewest gangs, then the least work lost by `now`, then the most racks left empty. Among more
-/// than 16 candidates that matter, it tests twice as many sets as the other policy, and `steps`
-/// more.
+/// Takes the lowest sufficient rank, then the fewest gangs, then the least work lost by `now`, and
+/// then the most racks left empty. Among more than 16 candidates that matter, it tests twice as
+/// many sets as the other policy, and `steps` more.
 Chosen fewest_victims(Rules& rules, Overlay& overlay, std::int64_t now, std::int64_t steps);
 
 /// Leaves each victim with pods beyond its minimum as many pods as the preemptor can do without.

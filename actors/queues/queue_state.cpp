@@ -76,7 +76,9 @@ Window QueueState::step(const QueueStep& step) {
     end_back_offs(step.now);
     for (const Waiting& waiting : step.submitted) submit(waiting, step.now);
   }
+  const std::int64_t patient_until = end_patience(step.now);
   Window next = window(step.most);
+  next.next_deadline = std::min(next.next_deadline, patient_until);
   if (step.due_by != INT64_MIN) add_blocked(step.due_by, next);
   return next;
 }
@@ -100,7 +102,7 @@ void QueueState::drop_head(Shape& shape) {
   if (!shape.active.empty()) heads_.erase(*shape.active.begin());
 }
 
-void QueueState::submit(const Waiting& waiting, std::int64_t now) {
+void QueueState::submit(const Waiting& waiting, std::int64_t now, bool alone) {
   const auto [at, added] = rows_.try_emplace(waiting.gang);
   if (!added) return;
   Row& row = at->second;
@@ -109,7 +111,8 @@ void QueueState::submit(const Waiting& waiting, std::int64_t now) {
   row.since = waiting.order().since;
   row.grows = waiting.grows;
   if (!strict()) row.due = waiting.due;
-  const auto [shape, first] = shapes_.try_emplace(shape_text(waiting));
+  const auto [shape, first] =
+      shapes_.try_emplace(alone ? "alone " + core::text(waiting.gang) : shape_text(waiting));
   if (first) {
     shape->second.id = next_shape_++;
     shape->second.text = &shape->first;
@@ -305,6 +308,25 @@ void QueueState::wake(const Wake& wake) {
   }
 }
 
+std::int64_t QueueState::end_patience(std::int64_t now) {
+  std::int64_t next = INT64_MAX;
+  std::vector<Waiting> ended;
+  for (const Shape* shape : closed_) {
+    if (shape->hope.patience == 0) continue;
+    for (const Row* row : shape->active) {
+      const std::int64_t end =
+          topology::saturating_add(row->waiting.queued_since, shape->hope.patience);
+      if (end <= now) ended.push_back(row->waiting);
+      if (end > now) next = std::min(next, end);
+    }
+  }
+  for (const Waiting& waiting : ended) {
+    remove(waiting.gang);
+    submit(waiting, now, true);
+  }
+  return next;
+}
+
 void QueueState::end_back_offs(std::int64_t now) {
   while (!back_offs_.empty() && back_offs_.begin()->first <= now) {
     const GangId gang = back_offs_.begin()->second;
@@ -326,7 +348,7 @@ ScanRecord QueueState::record_of(const Row& row) const {
 WindowItem QueueState::item_of(const Row& row) const {
   const Waiting& waiting = row.waiting;
   return {waiting.gang,       waiting.workload, row.shape->id, record_of(row),
-          waiting.evicted_at, row.grows,        waiting.due};
+          waiting.evicted_at, row.grows,        waiting.due,   waiting.queued_since};
 }
 
 /// Of the gangs that lack room in the same flavors, only one for each flavor can be a holder.

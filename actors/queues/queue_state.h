@@ -85,7 +85,8 @@ class QueueState {
   bool strict() const { return queue_->strategy == QueueStrategy::kStrictFifo; }
   bool in_rounds() const { return order_ == config::Rounds::kKueue; }
   std::string shape_text(const Waiting& waiting) const;
-  void submit(const Waiting& waiting, std::int64_t now);
+  /// With `alone`, it gets a shape of its own.
+  void submit(const Waiting& waiting, std::int64_t now, bool alone = false);
   void remove(GangId gang);
   void take_turn(const TurnOutcome& outcome);
   Row& begin_to_grow(Row& row);
@@ -97,6 +98,8 @@ class QueueState {
   void count_request(const Row& row, std::int64_t sign);
   void wake(const Wake& wake);
   void wake_hoping_for_placements();
+  /// Offers each gang whose patience has ended. Returns the next such end.
+  std::int64_t end_patience(std::int64_t now);
   void end_back_offs(std::int64_t now);
   void set_aside(Row& row);
   void activate(Row& row);

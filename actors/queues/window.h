@@ -39,6 +39,7 @@ struct Waiting {
   std::optional<std::int64_t> evicted_at = {};  // its queue-order time, if not Workload::created
   bool grows = false;                           // it is placed, and wants more
   std::int64_t due = INT64_MIN;                 // as of QueueOrder
+  std::int64_t queued_since = 0;                // Its patience counts from this time.
 
   QueueOrder order() const {
     return {evicted_at.value_or(workload->created), workload.get(), grows, due};
@@ -53,6 +54,8 @@ struct Hope {
                             // admission can make the search choose otherwise
   std::vector<FlavorId> flavors;  // room on nodes of these flavors comes free; ascending
   bool reserves = false;          // with backfill: a reservation could help it
+  /// If this is positive, the refusal does not stand for a gang that has been queued for so long.
+  std::int64_t patience = 0;
 };
 
 /// What changed, as one queue sees it.
@@ -76,6 +79,11 @@ struct WindowItem {
   std::optional<std::int64_t> evicted_at = {};  // as of Waiting
   bool grows = false;                           // as of Waiting
   std::int64_t due = INT64_MIN;                 // as of Waiting
+  std::int64_t queued_since = 0;                // as of Waiting
+
+  bool has_waited(std::int64_t time, std::int64_t now) const {
+    return topology::saturating_add(queued_since, time) <= now;
+  }
 
   QueueOrder order() const {
     return {evicted_at.value_or(workload->created), workload.get(), grows, due};

@@ -33,6 +33,7 @@ class KaiShares {
   /// As the ledger has it now, with `more` added.
   KaiAmounts allocated(QuotaNode node, const KaiAmounts& more = {}) const;
   KaiAmounts amounts_of(const QuotaUse& use) const;
+  QuotaColumn column(std::size_t resource) const { return columns_.at(resource); }
   /// The queues without a parent.
   std::span<const QuotaNode> tops() const { return tops_; }
 

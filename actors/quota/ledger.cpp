@@ -304,7 +304,9 @@ std::int64_t Ledger::unclamped_available(QuotaNode id, QuotaColumn column) const
 }
 
 std::int64_t Ledger::available(QuotaNode id, QuotaColumn column) const {
-  return std::max<std::int64_t>(0, unclamped_available(id, column));
+  const auto ceiling = ceiling_.find(column);
+  return std::clamp<std::int64_t>(unclamped_available(id, column), 0,
+                                  ceiling == ceiling_.end() ? kUnlimited : ceiling->second);
 }
 
 std::int64_t Ledger::maximum(QuotaNode id, QuotaColumn column) const {

@@ -88,6 +88,8 @@ class Ledger {
   std::int64_t local_free(QuotaNode node, QuotaColumn column) const;
   /// What a queue may take now, at least 0. A request fits if and only if it is at most this.
   std::int64_t available(QuotaNode queue, QuotaColumn column) const;
+  /// Until the next call, no queue has more than this available in these columns.
+  void set_ceiling(QuotaUse ceiling) { ceiling_ = std::move(ceiling); }
   /// What a queue could get with its whole cohort idle.
   std::int64_t maximum(QuotaNode queue, QuotaColumn column) const;
   /// The most that the borrowing limits below the cohort `above` let a queue have, now or with
@@ -150,6 +152,7 @@ class Ledger {
   std::int64_t unclamped_available(QuotaNode node, QuotaColumn column) const;
   const Node& node(QuotaNode id) const { return nodes_[static_cast<std::uint32_t>(id)]; }
 
+  QuotaUse ceiling_;
   std::vector<Node> nodes_;
   std::map<std::string, QuotaNode> queues_, cohorts_;
   /// By column_key(); the flavor of KAI's columns is the empty symbol.

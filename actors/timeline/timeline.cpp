@@ -12,13 +12,20 @@ constexpr std::int64_t kShortestGuess = 60'000'000'000;
 
 }  // namespace
 
-void Timeline::set_time(std::int64_t now) {
+void Timeline::set_time(std::int64_t now, const config::Profile& profile) {
+  max_overrun_ = profile.max_overrun;
+  max_guess_ = profile.max_guess;
   const std::optional<std::int64_t> before = std::exchange(now_, now);
   if (!before) {
     for (const auto& [id, gang] : worlds_.live()) came(gang, worlds_.current().held().at(id));
     worlds_.watch(*this);
   } else if (*before != now && !lines_[kOpen].empty()) {
     for (Future& future : futures_) future.stands = false;
+  }
+  while (!revisions_.empty() && next_revision() <= now) {
+    const GangId gang = revisions_.begin()->second;
+    goes(gang);
+    came(worlds_.live().at(gang), worlds_.current().held().at(gang));
   }
 }
 
@@ -27,10 +34,17 @@ void Timeline::came(const Admitted& gang, const Held& held) {
   const bool is_now = gang.since == INT64_MAX || gang.since == topology::saturating_add(*now_, 1);
   const std::int64_t since = is_now ? *now_ : std::max(gang.since, INT64_MIN + 2);
   const std::int64_t limit = gang.workload->limit;
-  const Kind kind = limit > 0 ? kLimited : kOpen;
-  const std::int64_t key =
-      limit > 0 ? std::min(topology::saturating_add(since, limit), INT64_MAX - 1) : -since;
-  by_gang_[gang.gang] = {kind, lines_[kind].try_emplace({key, gang.gang}, &held).first};
+  Kind kind = kLimited;
+  std::int64_t key = std::min(topology::saturating_add(since, limit), INT64_MAX - 1);
+  std::int64_t revision = gang.workload->status.limit_is_enforced
+                              ? INT64_MAX
+                              : topology::saturating_add(key, max_overrun_);
+  if (limit <= 0 || revision <= *now_)
+    std::tie(kind, key, revision) =
+        std::tuple(kOpen, -since, topology::saturating_add(since, max_guess_));
+  if (revision <= *now_) std::tie(kind, key, revision) = std::tuple(kLimited, INT64_MAX, INT64_MAX);
+  if (revision != INT64_MAX) revisions_.emplace(revision, gang.gang);
+  by_gang_[gang.gang] = {kind, lines_[kind].try_emplace({key, gang.gang}, &held).first, revision};
   for (Future& future : futures_) {
     if (!future.books || key <= future.gone[kind]) continue;
     future.books->take(held);
@@ -39,7 +53,8 @@ void Timeline::came(const Admitted& gang, const Held& held) {
 }
 
 void Timeline::goes(GangId gang) {
-  const auto [kind, entry] = by_gang_.extract(gang).mapped();
+  const auto [kind, entry, revision] = by_gang_.extract(gang).mapped();
+  revisions_.erase({revision, gang});
   const std::int64_t key = entry->first.first;
   for (Future& future : futures_) {
     if (future.books && key > future.gone[kind]) future.books->give_back(*entry->second);
@@ -55,7 +70,7 @@ std::int64_t Timeline::end_of(Kind kind, std::int64_t key) const {
 }
 
 std::int64_t Timeline::key_of(Kind kind, std::int64_t time) const {
-  if (kind == kLimited || time >= INT64_MAX - 1) return time;
+  if (kind == kLimited || time >= INT64_MAX - 1) return std::min(time, INT64_MAX - 1);
   const std::int64_t left = topology::saturating_sub(time, *now_);
   return left < kShortestGuess ? INT64_MIN : topology::saturating_sub(left, *now_);
 }

@@ -12,6 +12,8 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
+#include <tuple>
 
 #include "actors/cache/cluster_cache.h"
 
@@ -23,7 +25,11 @@ class Timeline final : public UsageWatcher {
   explicit Timeline(ClusterCache& worlds) : worlds_(worlds) {}
 
   /// Call it before the members below.
-  void set_time(std::int64_t now);
+  void set_time(std::int64_t now, const config::Profile& profile);
+  /// Returns the next time at which the expected end of a gang is given up, or INT64_MAX.
+  std::int64_t next_revision() const {
+    return revisions_.empty() ? INT64_MAX : revisions_.begin()->first;
+  }
 
   /// The first expected end at which `fits` holds; it may lie in the past. The last failure of
   /// `fits` is that at the end before, if there is one, and its last success that at the answer.
@@ -45,7 +51,8 @@ class Timeline final : public UsageWatcher {
 
  private:
   /// Gangs with a limit have their end as a key. The others have their negated admission, which
-  /// gives the order of their ends at any time.
+  /// gives the order of their ends at any time. A gang that is not expected to end has the limit
+  /// INT64_MAX.
   enum Kind : std::uint8_t { kLimited, kOpen };
   using Line = std::map<std::pair<std::int64_t, GangId>, const Held*>;
   struct Future {
@@ -69,7 +76,10 @@ class Timeline final : public UsageWatcher {
   ClusterCache& worlds_;
   std::optional<std::int64_t> now_;
   std::array<Line, 2> lines_;
-  std::unordered_map<GangId, std::pair<Kind, Line::iterator>> by_gang_;
+  std::int64_t max_overrun_ = 0, max_guess_ = 0;
+  std::set<std::pair<std::int64_t, GangId>> revisions_;
+  std::unordered_map<GangId, std::tuple<Kind, Line::iterator, std::int64_t>>
+      by_gang_;  // The last is its revision.
   std::deque<Future> futures_;
 };
 

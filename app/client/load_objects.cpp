@@ -139,6 +139,7 @@ LoadObjects::LoadObjects(const ServerFlags& server, std::string run, const Mix& 
   cluster_.namespace_name = name_;
   cluster_.mark = {std::string(live::kLoadTestLabel), run_};
   cluster_.tolerated = {cluster_.mark.first};
+  if (std::exchange(cluster_.has_kai_queues, false)) cluster_.queues.clear();
   if (has_queues_) cluster_.queues = {{name_, name_}};
   if (racks == 0) racks = racks_for(mix, cluster_, at_once);
   if (racks > kMostTestRacks)

@@ -95,13 +95,14 @@ int print_trace(const GenerateTraceFlags& flags) {
       failure_source(session.input->inventory.nodes,
                      {flags.failure_rate, read_duration("--repair-time", flags.repair)}, plan.seed,
                      [&](std::string_view line) { out.add(line); });
-  const TakeRow take = [&](const ingest::TraceRow& row) {
+  const TakeRow take = [&](ingest::TraceRow row) {
+    flags.options.complete(row);
     add_failures(row.arrival);
     out.add(cluster.line_text(row, number++));
   };
-  ingest::TraceTable table = flags.from.empty()
-                                 ? ingest::TraceTable()
-                                 : ingest::read_table(flags.from, flags.options.gpu_factor);
+  ingest::TraceTable table =
+      flags.from.empty() ? ingest::TraceTable() : ingest::read_table(flags.from, flags.options);
+  ingest::count_dates_from_first({&table, 1});
   const Result<std::string> note =
       flags.from.empty() ? generate_trace(mix, cluster, plan, take)
                          : convert_table(flags, plan, std::move(table.rows), cluster, take);
@@ -158,6 +159,7 @@ void add_generate_trace(CLI::App& parent, Run& run) {
           ->excludes(from)
           ->excludes("--rows")
           ->excludes("--gpu-factor")
+          ->excludes("--columns")
           ->type_name("NAME|FILE");
   command->add_option("--gangs", flags->plan.gangs, "Gangs to draw (default: 10000)")
       ->check(between(1, 1e9))

@@ -49,6 +49,7 @@ constexpr ReasonRow kReasons[] = {
     {Reason::kLimitRange, "Misconfigured", "QOSMaxGRESPerJob"},
     {Reason::kPreempting, "WaitingForPreemptedWorkloads", "Resources"},
     {Reason::kReserved, "-", "Priority"},
+    {Reason::kPatience, "-", "Resources"},
     {Reason::kInvalid, "TopologyPlacementFailed, Misconfigured", "BadConstraints"},
 };
 

@@ -79,13 +79,14 @@ class DecisionLog : public core::SimulationObserver {
            .workload = workload.key(),
            .released = true});
   }
-  void shrunk(std::int64_t now, const core::Admitted& lost) override {
+  void shrunk(std::int64_t now, const core::Admitted& lost, const std::string& by) override {
     write({.time = now,
            .seq = ++seq_,
            .gang = core::index(lost.gang),
            .workload = lost.workload->key(),
            .admission = lost.admission.get(),
-           .shrunk = true});
+           .shrunk = true,
+           .by = by});
   }
   void finished(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
     write({now, ++seq_, core::index(gang), workload.key(), nullptr});
@@ -136,8 +137,8 @@ class Listener : public core::SimulationObserver {
   void released(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
     if (log_ != nullptr) log_->released(now, gang, workload);
   }
-  void shrunk(std::int64_t now, const core::Admitted& lost) override {
-    if (log_ != nullptr) log_->shrunk(now, lost);
+  void shrunk(std::int64_t now, const core::Admitted& lost, const std::string& by) override {
+    if (log_ != nullptr) log_->shrunk(now, lost, by);
   }
   void finished(std::int64_t now, core::GangId gang, const core::Workload& workload) override {
     if (log_ != nullptr) log_->finished(now, gang, workload);
@@ -293,6 +294,9 @@ void add_simulate(CLI::App& app, Run& run) {
       ->excludes("--rows")
       ->excludes("--load")
       ->excludes("--gpu-factor")
+      ->excludes("--columns")
+      ->excludes("--start-time")
+      ->excludes("--checkpoint")
       ->excludes("--report")
       ->excludes("--server")
       ->excludes("--snapshot")

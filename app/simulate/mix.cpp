@@ -2,6 +2,7 @@
 #include "app/simulate/mix.h"
 
 #include <algorithm>
+#include <cmath>
 #include <filesystem>
 #include <map>
 #include <string_view>
@@ -35,8 +36,10 @@ void read_run(config::ValueReader& file, reader::Value run, const std::string& p
 GangClass read_class(config::ValueReader& file, reader::Value entry, const std::string& path) {
   GangClass out;
   out.where = {file.file(), static_cast<int>(entry.position().line), 0, "", path};
-  if (!file.is_map(entry, path, {"name", "weight", "gpus", "pods", "run", "priority", "queue"},
-                   {"gpus", "run"}))
+  if (!file.is_map(
+          entry, path,
+          {"name", "weight", "gpus", "pods", "run", "priority", "queue", "start", "checkpoint"},
+          {"gpus", "run"}))
     return out;
   const auto text = [&](const char* key) {
     return entry[key] ? file.text(entry[key], path + "." + key) : "";
@@ -53,6 +56,11 @@ GangClass read_class(config::ValueReader& file, reader::Value entry, const std::
         file.number(entry["pods"], path + ".pods", {1, ingest::kMostGpusOfRow}).value_or(1);
     if (out.row.gpus % out.row.pods != 0)
       file.report(entry["pods"], path + ".pods", "must divide gpus");
+  }
+  for (const auto& [key, into] :
+       {std::pair("start", &out.row.start), std::pair("checkpoint", &out.row.checkpoint)}) {
+    if (entry[key])
+      *into = std::llround(1e9 * file.seconds(entry[key], path + "." + key).value_or(0));
   }
   read_run(file, entry["run"], path + ".run", out);
   return out;
@@ -92,7 +100,9 @@ Result<Mix> fit_mix(Mix mix, const ingest::RowCluster& cluster) {
     if (queue.empty() || queues.empty() || std::count(queues.begin(), queues.end(), queue) > 0)
       continue;
     return fail(ErrorCode::kInvalidInput,
-                "the cluster has no LocalQueue \"" + queue + "\"" + did_you_mean(queue, queues),
+                std::string("the cluster has no ") +
+                    (cluster.has_kai_queues ? "leaf Queue" : "LocalQueue") + " \"" + queue + "\"" +
+                    did_you_mean(queue, queues),
                 each.where);
   }
   std::erase_if(mix,

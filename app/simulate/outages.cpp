@@ -2,10 +2,20 @@
 #include "app/simulate/outages.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "model/broken_hosts.h"
 
 namespace tessera::core {
+namespace {
+
+std::int64_t usable_gpus_of(const topology::NodeRecord& node) {
+  return node.usable()
+             ? std::min<std::int64_t>(node.allocatable.get(topology::gpu_resource()), INT32_MAX)
+             : 0;
+}
+
+}  // namespace
 
 std::int64_t Outages::next_change() const {
   return std::min(coming_.empty() ? INT64_MAX : coming_.front().begin,
@@ -20,7 +30,7 @@ void Outages::advance(std::int64_t now, std::vector<Input>& inputs,
     ++failures_;
     std::int64_t& until = down_until_.try_emplace(node, INT64_MIN).first->second;
     if (end <= until) continue;
-    until = end;
+    if (std::exchange(until, end) == INT64_MIN) down_gpus_ += usable_gpus_of(*node);
     topology::NodeRecord down = *node;
     down.ready = false;
     if (end == INT64_MAX) {
@@ -36,6 +46,7 @@ void Outages::advance(std::int64_t now, std::vector<Input>& inputs,
     const topology::NodeRecord* node = entry.mapped();
     if (down_until_.at(node) != entry.key()) continue;
     down_until_.erase(node);
+    down_gpus_ -= usable_gpus_of(*node);
     inputs.emplace_back(NodeUpdate{*node});
     changed(node->hostname(), false);
   }

@@ -33,12 +33,14 @@ class Outages {
   void advance(std::int64_t now, std::vector<Input>& inputs,
                const std::function<void(Symbol, bool)>& changed);
   std::int64_t failures() const { return failures_; }
+  /// Returns the GPUs of the failed nodes that would otherwise be usable.
+  std::int64_t down_gpus() const { return down_gpus_; }
 
  private:
   std::span<const Outage> coming_;
   std::unordered_map<const topology::NodeRecord*, std::int64_t> down_until_;
   std::multimap<std::int64_t, const topology::NodeRecord*> returns_;  // some may be void
-  std::int64_t failures_ = 0;
+  std::int64_t failures_ = 0, down_gpus_ = 0;
 };
 
 }  // namespace tessera::core

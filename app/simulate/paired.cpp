@@ -39,19 +39,30 @@ Figures figures_of(const core::SimulationResult& result) {
   Figures out{{}, result.gpu_use_loaded, std::ssize(result.waiting)};
   std::copy(result.waits_by_size.begin(), result.waits_by_size.end(), out.waits.begin());
   out.waits[kAllSizes] = result.waits;
+  std::copy(result.total_waits_by_size.begin(), result.total_waits_by_size.end(),
+            out.total_waits.begin());
+  out.total_waits[kAllSizes] = result.total_waits;
+  out.useful_share = result.account.share(core::GpuAccount::kUseful);
   return out;
 }
 
 std::optional<double> Metric::of(const Figures& figures) const {
-  if (wait == nullptr) return figures.gpu_use_loaded;
-  if (figures.waits[size].gangs == 0) return std::nullopt;
-  return seconds(figures.waits[size].*wait);
+  if (wait == nullptr) return of_account ? figures.useful_share : figures.gpu_use_loaded;
+  const core::Waits& waits = (of_account ? figures.total_waits : figures.waits)[size];
+  if (waits.gangs == 0) return std::nullopt;
+  return seconds(waits.*wait);
+}
+
+const char* Metric::key() const {
+  if (wait == nullptr) return of_account ? "usefulShare" : "gpuUseLoaded";
+  return of_account ? "totalWaitSeconds" : "waitSeconds";
 }
 
 std::string Metric::name() const {
-  if (wait == nullptr) return "GPU use under load";
+  if (wait == nullptr) return of_account ? "useful share" : "GPU use under load";
   const nlohmann::ordered_json rank = percentile_of(*this);
-  return (rank.is_string() ? rank.get<std::string>() : "p" + rank.dump()) + " wait" +
+  return (rank.is_string() ? rank.get<std::string>() : "p" + rank.dump()) +
+         (of_account ? " total wait" : " wait") +
          (size == kAllSizes ? "" : std::string(" of ") + kSizeNames[size] + " GPUs");
 }
 
@@ -86,9 +97,7 @@ std::string Paired::verdict_text() const {
 nlohmann::ordered_json Paired::json(const std::string& profile,
                                     const std::string& baseline_profile) const {
   using Tree = nlohmann::ordered_json;
-  Tree out{{"profile", profile},
-           {"baseline", baseline_profile},
-           {"metric", metric.wait != nullptr ? "waitSeconds" : "gpuUseLoaded"}};
+  Tree out{{"profile", profile}, {"baseline", baseline_profile}, {"metric", metric.key()}};
   if (metric.wait != nullptr) out["percentile"] = percentile_of(metric);
   if (metric.size != kAllSizes) out["gpus"] = kSizeNames[metric.size];
   out["samples"] = samples;

@@ -24,16 +24,21 @@ struct Figures {
   std::array<core::Waits, kAllSizes + 1> waits = {};  // by size class, then of all gangs
   double gpu_use_loaded = 0;
   std::int64_t left_waiting = 0;
+  std::array<core::Waits, kAllSizes + 1> total_waits = {};
+  double useful_share = 0;
 };
 
 Figures figures_of(const core::SimulationResult& result);
 
 struct Metric {
-  /// A figure of the waits. Null: the metric is gpuUseLoaded.
+  /// A figure of the waits. If it is null, the metric is a share of the GPU time.
   std::int64_t core::Waits::*wait = nullptr;
   std::size_t size = kAllSizes;
   bool maximise = wait == nullptr;
+  bool of_account = false;  // It is a total wait, or the useful share.
 
+  /// "totalWaitSeconds"
+  const char* key() const;
   /// Seconds, or a share. Nothing if no gang of the size was admitted.
   std::optional<double> of(const Figures& figures) const;
   /// "p95 wait of gangs of >64 GPUs"

@@ -5,13 +5,17 @@
 #include <functional>
 #include <numeric>
 #include <queue>
+#include <set>
 #include <tuple>
 #include <unordered_map>
 #include <utility>
 
 #include "app/simulate/eviction_ring.h"
+#include "app/simulate/simulated_job.h"
 #include "model/broken_invariant.h"
 #include "model/grown.h"
+#include "model/surplus.h"
+#include "model/withdrawals.h"
 #include "topology/nodes/amounts.h"
 
 namespace tessera::core {
@@ -33,26 +37,22 @@ class Simulation {
       : driver_(driver),
         trace_(trace),
         observer_(observer),
-        gangs_(trace.size()),
         outages_(outages),
         has_outages_(!outages.empty()),
-        max_grace_(max_grace) {}
+        max_grace_(max_grace) {
+    gangs_.reserve(trace.size());
+  }
 
   SimulationResult run(const ClusterGpus& cluster);
 
  private:
   struct Gang {
+    SimulatedJob job;
     GangId id{};  // known when its record comes
     std::optional<std::int64_t> start = {}, end = {};
-    std::int64_t gpus = 0;
-    std::vector<std::pair<std::int64_t, std::int64_t>> growths = {};  // time, GPUs that came then
-    int epoch = 0;  // events of an earlier one are void
-    std::int64_t ready_at = 0, end_at = 0;
-    std::int64_t saved = 0;  // run time up to the last checkpoint of its earlier admissions
-    // Only with outages, while it runs.
-    std::shared_ptr<const Admission> admission = {};
-    std::vector<Symbol> lost_hosts = {};
-    std::int64_t stalled_since = 0, lost_time = 0;
+    int epoch = 0;            // events of an earlier one are void
+    bool is_leaving = false;  // It is in its grace period, which no failure affects.
+    std::shared_ptr<const Admission> admission = {};  // This is kept only if there are outages.
   };
   /// Events of one instant come in the order of these kinds, then of positions.
   enum class Kind : std::uint8_t { kEnd, kPodsGone, kReady };
@@ -65,9 +65,12 @@ class Simulation {
       return std::tie(time, kind, position) > std::tie(other.time, other.kind, other.position);
     }
   };
-  /// GPUs that an evicted gang held.
-  struct Share {
-    std::int64_t begin, end, gpus;
+  /// What a victim loses at the end of its grace period.
+  struct Loss {
+    std::int64_t end = 0;
+    Admitted lost;
+    std::string by;
+    bool is_surplus = false;
   };
 
   std::int64_t next_instant();
@@ -84,13 +87,17 @@ class Simulation {
   void stop(std::size_t at, std::int64_t end, SimulatedEviction& eviction);
   void shrink(GangId id);
   void count(const SimulatedEviction& eviction);
-  std::int64_t saved_by(std::size_t at, std::int64_t time) const;
-  void add_events(std::size_t at);
+  void run_job(std::size_t at);
+  void resize(GangId id, std::int64_t gpus);
+  void release(GangId id, const Workload& workload, std::int64_t gpus);
+  void finish(GangId id);
+  void forget_loss(GangId id);
   void hold(std::size_t at, std::shared_ptr<const Admission> admission);
   void follow_host(Symbol host, bool down, std::vector<Input>& inputs);
-  void resume(std::size_t at, bool from_nothing);
+  void follow_lost_hosts(std::size_t at);
   void replace(const Replacement& replacement);
-  void count_loss(const Gang& gang, std::int64_t since, std::int64_t end);
+  void book_cluster(const ClusterGpus& cluster, std::int64_t until);
+  void sum_up(const ClusterGpus& cluster);
   /// Position in trace_; nothing for workloads of the state.
   std::optional<std::size_t> position(GangId gang) const;
   double gpu_use(const ClusterGpus& cluster, std::int64_t until) const;
@@ -98,19 +105,23 @@ class Simulation {
   Engine& driver_;
   const std::vector<Arrival>& trace_;
   SimulationObserver* observer_;
-  std::vector<Gang> gangs_;  // parallel to trace_
+  std::vector<Gang> gangs_;  // those of trace_ that have arrived
   Outages outages_;
   const bool has_outages_;
   const std::int64_t max_grace_;
   /// Preempted gangs, also of the state, by the end of their grace period.
-  std::map<std::pair<std::int64_t, GangId>, std::shared_ptr<const Workload>> in_grace_;
-  std::map<GangId, Admitted> shed_;  // the pods that some of them lose, while the others go on
+  std::set<std::pair<std::int64_t, GangId>> in_grace_;
+  std::map<GangId, Loss> losses_;
   std::unordered_map<Symbol, std::vector<std::size_t>> by_host_;  // also gangs that have left it
   std::size_t arrived_ = 0;                                       // of trace_
   std::size_t known_ = 0;  // of the arrived, those whose ids are known
   std::unordered_map<GangId, std::size_t> positions_;
   std::priority_queue<Event, std::vector<Event>, std::greater<>> events_;
-  std::vector<Share> evicted_;
+  std::map<std::size_t, std::vector<Symbol>> lost_hosts_;  // No list is empty.
+  /// Each entry has a time, and the change of the GPUs that the gangs of the trace hold.
+  std::vector<std::pair<std::int64_t, std::int64_t>> changes_;
+  std::int64_t held_ = 0, state_change_ = 0;  // The second is for the workloads of the state.
+  std::multiset<std::int64_t> queued_gpus_;
   EvictionRing ring_;
   std::int64_t next_outside_ring_ = kNever;  // the time of the event that a ring waits for
   std::int64_t now_ = INT64_MIN;
@@ -126,7 +137,7 @@ std::int64_t Simulation::next_instant() {
   if (arrived_ < trace_.size()) next = std::min(next, trace_[arrived_].at);
   while (!events_.empty() && is_void(events_.top())) events_.pop();
   if (!events_.empty()) next = std::min(next, events_.top().time);
-  if (!in_grace_.empty()) next = std::min(next, in_grace_.begin()->first.first);
+  if (!in_grace_.empty()) next = std::min(next, in_grace_.begin()->first);
   if (begun && result_.finished < std::ssize(trace_)) next = std::min(next, outages_.next_change());
   return next;
 }
@@ -141,10 +152,10 @@ bool Simulation::only_ring_remains() {
   std::int64_t& next = next_outside_ring_;
   if (result_.finished < std::ssize(trace_)) next = outages_.next_change();
   for (const Gang& gang : gangs_) {
-    if (gang.start && !gang.end && gang.end_at >= now_ && !ring_.has_victim(gang.id))
-      next = std::min(next, gang.end_at);
+    if (gang.start && !gang.end && gang.job.end_at() >= now_ && !ring_.has_victim(gang.id))
+      next = std::min(next, gang.job.end_at());
   }
-  for (const auto& [due, workload] : in_grace_) {
+  for (const auto& due : in_grace_) {
     if (!ring_.has_victim(due.second)) next = std::min(next, due.first);
   }
   return next == kNever;
@@ -156,12 +167,13 @@ std::vector<Input> Simulation::inputs() {
   for (; !events_.empty() && events_.top().time == now_; events_.pop()) {
     add_event(inputs, events_.top());
   }
-  for (; !in_grace_.empty() && in_grace_.begin()->first.first == now_;
-       in_grace_.erase(in_grace_.begin())) {
-    const auto& [key, workload] = *in_grace_.begin();
-    inputs.emplace_back(PodsGone{key.second});
-    if (observer_ != nullptr && !shed_.contains(key.second))
-      observer_->released(now_, key.second, *workload);
+  while (!in_grace_.empty() && in_grace_.begin()->first == now_) {
+    const GangId id = in_grace_.extract(in_grace_.begin()).value().second;
+    inputs.emplace_back(PodsGone{id});
+    if (losses_.at(id).is_surplus) continue;
+    const Admitted lost = losses_.extract(id).mapped().lost;
+    release(id, *lost.workload, lost.gpus());
+    if (observer_ != nullptr) observer_->released(now_, id, *lost.workload);
   }
   if (has_outages_)
     outages_.advance(now_, inputs,
@@ -169,6 +181,8 @@ std::vector<Input> Simulation::inputs() {
   for (; arrived_ < trace_.size() && trace_[arrived_].at == now_; ++arrived_) {
     const Arrival& arrival = trace_[arrived_];
     inputs.emplace_back(Submit{arrival.workload});
+    gangs_.push_back({{arrival, result_}});
+    queued_gpus_.insert(arrival.workload->total_gpus());
     ring_.note_progress();
   }
   return inputs;
@@ -177,7 +191,7 @@ std::vector<Input> Simulation::inputs() {
 void Simulation::add_event(std::vector<Input>& inputs, const Event& event) {
   if (is_void(event)) return;
   Gang& gang = gangs_[event.position];
-  if (event.kind == Kind::kEnd) gang.admission = nullptr;
+  if (event.kind == Kind::kEnd) gang.is_leaving = true;
   if (event.kind == Kind::kEnd) inputs.emplace_back(Finish{gang.id});
   if (event.kind == Kind::kPodsGone) inputs.emplace_back(PodsGone{gang.id});
   if (event.kind == Kind::kReady) inputs.emplace_back(Started{gang.id});
@@ -197,31 +211,50 @@ void Simulation::learn(const Submitted& submitted) {
 
 void Simulation::admit(const Admitted& admitted) {
   ++result_.decisions;
+  if (!admitted.grows) queued_gpus_.extract(admitted.workload->total_gpus());
   const std::optional<std::size_t> at = position(admitted.gang);
-  if (at && admitted.grows) {
-    const std::int64_t gpus = admitted.gpus();
-    Gang& gang = gangs_.at(*at);
-    gang.growths.emplace_back(now_, gpus);
-    if (gang.admission)
-      hold(*at, std::make_shared<const Admission>(merged(*gang.admission, *admitted.admission)));
-  } else if (at) {
-    Gang& gang = gangs_.at(*at);
-    gang.start = now_;
-    gang.gpus = admitted.gpus();
-    gang.ready_at = topology::saturating_add(now_, trace_[*at].start.value_or(0));
-    gang.end_at = trace_[*at].run == kNever
-                      ? kNever
-                      : topology::saturating_add(gang.ready_at, trace_[*at].run - gang.saved);
-    add_events(*at);
-    if (has_outages_) hold(*at, admitted.admission);
+  if (at && !admitted.grows) {
+    gangs_[*at].start = now_;
+    run_job(*at);
   }
+  resize(admitted.gang, admitted.gpus());
+  if (at && has_outages_)
+    hold(*at, admitted.grows ? std::make_shared<const Admission>(
+                                   merged(*gangs_[*at].admission, *admitted.admission))
+                             : admitted.admission);
   if (observer_ != nullptr) observer_->admitted(now_, admitted);
 }
 
-void Simulation::add_events(std::size_t at) {
-  const Gang& gang = gangs_[at];
-  if (trace_[at].start) events_.push({std::max(now_, gang.ready_at), Kind::kReady, at, gang.epoch});
-  if (gang.end_at != kNever) events_.push({gang.end_at, Kind::kEnd, at, gang.epoch});
+void Simulation::run_job(std::size_t at) {
+  Gang& gang = gangs_[at];
+  gang.job.run(now_);
+  if (trace_[at].start) events_.push({gang.job.ready_at(), Kind::kReady, at, gang.epoch});
+  if (gang.job.end_at() != kNever) events_.push({gang.job.end_at(), Kind::kEnd, at, gang.epoch});
+}
+
+void Simulation::resize(GangId id, std::int64_t gpus) {
+  const std::optional<std::size_t> at = position(id);
+  std::int64_t& sum = at ? held_ : state_change_;
+  sum = topology::saturating_add(sum, gpus);
+  if (!at) return;
+  changes_.emplace_back(now_, gpus);
+  if (gangs_[*at].start && !gangs_[*at].end) gangs_[*at].job.resize(now_, gpus);
+}
+
+/// The gang gives back all that it holds. It is queued again, unless it has finished.
+void Simulation::release(GangId id, const Workload& workload, std::int64_t gpus) {
+  resize(id, -gpus);
+  forget_loss(id);
+  const std::optional<std::size_t> at = position(id);
+  if (!at || !gangs_[*at].end) queued_gpus_.insert(workload.total_gpus());
+  if (!at) return;
+  gangs_[*at].admission = nullptr;
+  gangs_[*at].is_leaving = false;
+  lost_hosts_.erase(*at);
+}
+
+void Simulation::forget_loss(GangId id) {
+  if (const auto loss = losses_.extract(id)) in_grace_.erase({loss.mapped().end, id});
 }
 
 void Simulation::hold(std::size_t at, std::shared_ptr<const Admission> admission) {
@@ -243,70 +276,50 @@ void Simulation::follow_host(Symbol host, bool down, std::vector<Input>& inputs)
   });
   for (const std::size_t at : there) {
     Gang& gang = gangs_[at];
-    const bool stalled = !gang.lost_hosts.empty();
-    std::erase(gang.lost_hosts, host);
-    if (down) gang.lost_hosts.push_back(host);
-    if (down && !stalled) {
-      gang.stalled_since = now_;
+    std::vector<Symbol>& lost = lost_hosts_[at];
+    std::erase(lost, host);
+    if (down) lost.push_back(host);
+    if (down && !gang.is_leaving) {
+      if (!gang.job.is_stalled()) inputs.emplace_back(Unready{gang.id, now_});
       ++gang.epoch;
-      inputs.emplace_back(Unready{gang.id, now_});
+      gang.job.stall(now_, pods_on(*gang.admission, lost) < gang.admission->pods());
     }
-    inputs.emplace_back(Replace{gang.id, gang.lost_hosts});
-    if (stalled && gang.lost_hosts.empty())
-      resume(at, pods_on(*gang.admission, {host}) == gang.admission->pods());
+    if (!gang.is_leaving) inputs.emplace_back(Replace{gang.id, lost});
+    follow_lost_hosts(at);
   }
 }
 
-/// A gang that has kept a pod goes on where it stood.
-void Simulation::resume(std::size_t at, bool from_nothing) {
-  Gang& gang = gangs_[at];
-  const std::int64_t saved = saved_by(at, now_);
-  const std::int64_t since = !from_nothing ? gang.stalled_since
-                             : saved > 0   ? gang.ready_at + saved
-                                           : *gang.start + gang.lost_time;
-  count_loss(gang, since, now_);
-  gang.lost_time += now_ - since;
-  gang.lost_hosts.clear();
-  gang.ready_at = topology::saturating_add(gang.ready_at, now_ - since);
-  gang.end_at = topology::saturating_add(gang.end_at, now_ - since);
-  add_events(at);
+/// The job runs again once its admission names no failed host.
+void Simulation::follow_lost_hosts(std::size_t at) {
+  const Gang& gang = gangs_[at];
+  std::vector<Symbol>& lost = lost_hosts_[at];
+  std::erase_if(lost, [&](Symbol host) { return pods_on(*gang.admission, {host}) == 0; });
+  if (!lost.empty()) return;
+  lost_hosts_.erase(at);
+  if (gang.job.is_stalled()) run_job(at);
 }
 
 void Simulation::replace(const Replacement& replacement) {
   const std::optional<std::size_t> at = position(replacement.gang);
   if (!at || !replacement.admission) return;
   ++result_.replacements;
-  resume(*at, pods_on(*gangs_[*at].admission, replacement.hosts) == replacement.admission->pods());
-  hold(*at, replacement.admission);
-  if (observer_ != nullptr) observer_->replaced(now_, replacement, *trace_[*at].workload);
-}
-
-void Simulation::count_loss(const Gang& gang, std::int64_t since, std::int64_t end) {
-  const auto add = [&](std::int64_t begin, std::int64_t gpus) {
-    result_.lost_gpu_seconds += static_cast<double>(end - begin) / 1e9 * static_cast<double>(gpus);
-  };
-  add(since, gang.gpus);
-  for (const auto& [grown, gpus] : gang.growths) add(std::max(since, grown), gpus);
-}
-
-/// The run time of this admission up to its last checkpoint.
-std::int64_t Simulation::saved_by(std::size_t at, std::int64_t time) const {
-  const Gang& gang = gangs_[at];
-  const std::int64_t ran = (gang.lost_hosts.empty() ? time : gang.stalled_since) - gang.ready_at;
-  return trace_[at].checkpoint > 0 && ran > 0 ? ran - ran % trace_[at].checkpoint : 0;
+  const Admitted held{replacement.gang, trace_[*at].workload, replacement.admission, {}};
+  if (replacement.dropped > 0) resize(held.gang, held.gpus() - gangs_[*at].job.gpus());
+  hold(*at, held.admission);
+  follow_lost_hosts(*at);
+  if (observer_ != nullptr) observer_->replaced(now_, replacement, *held.workload);
 }
 
 /// The gang's pods end at `end`.
 void Simulation::stop(std::size_t at, std::int64_t end, SimulatedEviction& eviction) {
   Gang& gang = gangs_[at];
-  const std::int64_t saved = saved_by(at, end);
-  const std::int64_t since = saved > 0 ? gang.ready_at + saved : *gang.start + gang.lost_time;
-  if (saved > 0 && trace_[at].run != kNever) ring_.note_progress();
-  count_loss(gang, since, end);
-  eviction.lost_seconds = static_cast<double>(end - since) / 1e9;
-  evicted_.push_back({*gang.start, end, gang.gpus});
-  for (const auto& [grown, gpus] : gang.growths) evicted_.push_back({grown, end, gpus});
-  gang = {.id = gang.id, .epoch = gang.epoch + 1, .saved = gang.saved + saved};
+  const std::int64_t saved = gang.job.saved();
+  const std::int64_t lost = gang.job.stop(
+      end, eviction.by.empty() ? GpuAccount::kLostToFailures : GpuAccount::kLostToPreemption);
+  if (gang.job.saved() > saved && trace_[at].run != kNever) ring_.note_progress();
+  eviction.lost_seconds = static_cast<double>(lost) / 1e9;
+  gang.start.reset();
+  ++gang.epoch;
 }
 
 void Simulation::count(const SimulatedEviction& eviction) {
@@ -315,27 +328,32 @@ void Simulation::count(const SimulatedEviction& eviction) {
   if (observer_ != nullptr) observer_->evicted(now_, eviction);
 }
 
+/// A replacement may have moved the surplus pods since the preemptor chose them.
 void Simulation::shrink(GangId id) {
-  const Admitted& lost = shed_.at(id);
-  if (const std::optional<std::size_t> at = position(id)) {
-    Gang& gang = gangs_[*at];
-    gang.growths.emplace_back(now_, -lost.gpus());
-    if (gang.admission)
-      gang.admission =
-          std::make_shared<const Admission>(unmerged(*gang.admission, *lost.admission));
+  Loss loss = losses_.at(id);
+  losses_.erase(id);
+  Admitted& lost = loss.lost;
+  resize(id, -lost.gpus());
+  if (const std::optional<std::size_t> at = position(id); at && gangs_[*at].admission) {
+    std::shared_ptr<const Admission>& held = gangs_[*at].admission;
+    lost.admission = std::make_shared<const Admission>(last_ranks(*held, *lost.admission));
+    held = std::make_shared<const Admission>(unmerged(*held, *lost.admission));
+    follow_lost_hosts(*at);
   }
-  if (observer_ != nullptr) observer_->shrunk(now_, lost);
+  if (observer_ != nullptr) observer_->shrunk(now_, lost, loss.by);
 }
 
 /// Unless the gang is preempted, its pods end at once.
 void Simulation::evict(const LifeChange& change) {
   if (change.kind == LifeChange::Kind::kShrunk) return shrink(change.gang);
   const std::optional<std::size_t> at = position(change.gang);
-  if (!at || change.kind != LifeChange::Kind::kEvicting ||
+  if (!at || gangs_[*at].end || change.kind != LifeChange::Kind::kEvicting ||
       change.reason == EvictionReason::kPreempted)
     return;
   SimulatedEviction eviction{change.gang, trace_[*at].workload.get(), eviction_name(change.reason)};
+  const std::int64_t gpus = gangs_[*at].job.gpus();
   stop(*at, now_, eviction);
+  release(change.gang, *eviction.workload, gpus);
   events_.push({now_, Kind::kPodsGone, *at, gangs_[*at].epoch});
   count(eviction);
 }
@@ -348,39 +366,41 @@ void Simulation::preempt(const RefusedWorkload& by, const Victim& victim) {
   const std::int64_t end =
       topology::saturating_add(now_, std::min(max_grace_, held.workload->grace_seconds * kSecond));
   ring_.note_preemption(held.gang, held.workload, by.gang, by.workload);
-  shed_.erase(held.gang);
-  if (victim.shed) {
-    shed_[held.gang] = victim.lost();
-    in_grace_[{end, held.gang}] = held.workload;
-    return;
-  }
+  losses_[held.gang] = {end, victim.lost(), by.workload->key(), victim.shed != nullptr};
+  in_grace_.emplace(end, held.gang);
+  if (victim.shed) return;
   SimulatedEviction eviction{held.gang, held.workload.get(),
                              std::string(preemption_name(victim.reason)), by.workload->key()};
-  const std::optional<std::size_t> at = position(held.gang);
-  if (at && gangs_[*at].end_at <= end && gangs_[*at].lost_hosts.empty()) {
-    gangs_[*at].admission = nullptr;  // no outage concerns it any more
-  } else {
-    if (at) stop(*at, end, eviction);
-    in_grace_[{end, held.gang}] = held.workload;
+  if (const std::optional<std::size_t> at = position(held.gang)) {
+    Gang& gang = gangs_[*at];
+    gang.is_leaving = true;
+    !gang.job.is_stalled() && gang.job.end_at() <= end ? forget_loss(held.gang)
+                                                       : stop(*at, end, eviction);
   }
   count(eviction);
 }
 
+void Simulation::finish(GangId id) {
+  const std::optional<std::size_t> at = position(id);
+  if (!at) return;
+  Gang& gang = gangs_[*at];
+  gang.end = now_;
+  release(id, *trace_[*at].workload, gang.job.gpus());
+  gang.job.stop(now_, GpuAccount::kUseful);
+  ++result_.finished;
+  ring_.note_progress();
+  if (observer_ != nullptr) observer_->finished(now_, id, *trace_[*at].workload);
+}
+
+/// What frees a node comes before what takes it.
 void Simulation::take(const CycleRecord& record) {
   for (const Submitted& submitted : record.submitted()) learn(submitted);
-  for (const Replacement& replacement : record.replacements) replace(replacement);
+  for (const GangId id : record.finished) finish(id);
   for (const LifeChange& change : record.changes) evict(change);
+  for (const Replacement& replacement : record.replacements) replace(replacement);
   for (const RefusedWorkload& refused : record.refused) {
     for (std::size_t i = 0; refused.preemption && i < refused.preemption->victims.size(); ++i)
       preempt(refused, refused.preemption->victims[i]);
-  }
-  for (const GangId finished : record.finished) {
-    const std::optional<std::size_t> at = position(finished);
-    if (!at) continue;
-    gangs_.at(*at).end = now_;
-    ++result_.finished;
-    ring_.note_progress();
-    if (observer_ != nullptr) observer_->finished(now_, finished, *trace_[*at].workload);
   }
   for (const Admitted& admitted : record.admitted) admit(admitted);
   result_.decisions += std::ssize(record.refused);
@@ -392,31 +412,48 @@ double Simulation::gpu_use(const ClusterGpus& cluster, std::int64_t until) const
   __extension__ using Wide = __int128;
   const Wide span = Wide{until} - result_.begin;
   Wide held = span * cluster.in_use;
-  const auto add = [&](const Share& share) {
-    const std::int64_t end = std::min(share.end, until);
-    if (end > share.begin) held += (Wide{end} - share.begin) * share.gpus;
-  };
-  for (const Gang& gang : gangs_) {
-    const std::int64_t end = gang.end.value_or(until);
-    if (gang.start) add({*gang.start, end, gang.gpus});
-    for (const auto& [since, gpus] : gang.growths) add({since, end, gpus});
-  }
-  for (const Share& share : evicted_) add(share);
+  for (const auto& [time, gpus] : changes_) held += (Wide{until} - std::min(time, until)) * gpus;
   const Wide all = span * cluster.usable;
   return all > 0 ? static_cast<double>(held) / static_cast<double>(all) : 0;
 }
 
+/// Books the GPUs that no gang of the trace holds, from the last instant on.
+void Simulation::book_cluster(const ClusterGpus& cluster, std::int64_t until) {
+  const std::int64_t of_state = topology::saturating_add(cluster.in_use, state_change_);
+  const std::int64_t unheld =
+      std::max<std::int64_t>(0, cluster.usable - topology::saturating_add(of_state, held_));
+  std::int64_t down = outages_.down_gpus();
+  for (const auto& [at, hosts] : lost_hosts_) {
+    const Replacement lost{.hosts = hosts};
+    const std::vector<PodSetAssignment>& held = gangs_[at].admission->pod_sets;
+    for (std::size_t p = 0; p < held.size(); ++p)
+      down -= lost.lacking(held[p]) *
+              trace_[at].workload->gang.pod_sets[p].request.get(topology::gpu_resource());
+  }
+  down = std::clamp<std::int64_t>(down, 0, unheld);
+  const GpuAccount::Part idle = queued_gpus_.empty() ? GpuAccount::kIdleNoDemand
+                                : *queued_gpus_.begin() <= unheld - down
+                                    ? GpuAccount::kIdleFragmented
+                                    : GpuAccount::kIdleTooFew;
+  result_.account.book(GpuAccount::kUseful, now_, until, of_state);
+  result_.account.book(GpuAccount::kDown, now_, until, down);
+  result_.account.book(idle, now_, until, unheld - down);
+}
+
 SimulationResult Simulation::run(const ClusterGpus& cluster) {
+  if (!trace_.empty()) result_.account.until = trace_.back().at;
   for (std::int64_t next = next_instant(); next != kNever; next = next_instant()) {
     const double done =
         static_cast<double>(static_cast<std::int64_t>(arrived_) + result_.finished) /
         static_cast<double>(2 * trace_.size());
     result_.stopped = observer_ != nullptr && !observer_->goes_on(next, done);
     if (result_.stopped) break;
+    if (arrived_ > 0) book_cluster(cluster, next);
     now_ = next;
     driver_.submit(inputs());
-    for (const auto& record : driver_.settle()) {
-      take(*record);
+    const CycleRecords records = driver_.settle();
+    for (const auto& record : without_withdrawn(records)) take(*record);
+    for (const auto& record : records) {
       if (observer_ != nullptr) observer_->recorded(record);
     }
     if (only_ring_remains()) {
@@ -424,13 +461,20 @@ SimulationResult Simulation::run(const ClusterGpus& cluster) {
       break;
     }
   }
-  gangs_.resize(arrived_);
+  sum_up(cluster);
+  return std::move(result_);
+}
+
+void Simulation::sum_up(const ClusterGpus& cluster) {
   result_.gangs = std::ssize(gangs_);
-  std::vector<std::int64_t> waits;
-  std::array<std::vector<std::int64_t>, kSizeClasses> by_size;
+  std::vector<std::int64_t> waits, totals;
+  std::array<std::vector<std::int64_t>, kSizeClasses> by_size, totals_by_size;
+  std::map<std::int64_t, std::vector<std::int64_t>> by_priority;
   std::optional<std::int64_t> last_end;
   for (std::size_t i = 0; i < gangs_.size(); ++i) {
-    const Gang& gang = gangs_[i];
+    Gang& gang = gangs_[i];
+    if (gang.start && !gang.end) gang.job.stop(now_, GpuAccount::kUseful);
+    result_.total_wait_of.push_back(gang.job.waited());
     result_.starts.push_back(gang.start);
     if (!gang.start) {
       result_.waiting.push_back(i);
@@ -438,15 +482,22 @@ SimulationResult Simulation::run(const ClusterGpus& cluster) {
     }
     const std::int64_t wait = *gang.start - trace_[i].at;
     waits.push_back(wait);
-    by_size.at(static_cast<std::size_t>(size_class(trace_[i].workload->total_gpus())))
-        .push_back(wait);
+    const auto size = static_cast<std::size_t>(size_class(trace_[i].workload->total_gpus()));
+    by_size.at(size).push_back(wait);
+    for (auto* list :
+         {&totals, &totals_by_size.at(size), &by_priority[trace_[i].workload->priority]})
+      list->push_back(gang.job.waited());
     if (gang.end) last_end = std::max(last_end.value_or(*gang.end), *gang.end);
   }
   result_.admitted = static_cast<std::int64_t>(waits.size());
   result_.waits = percentiles(std::move(waits));
   for (std::size_t i = 0; i < kSizeClasses; ++i) {
     result_.waits_by_size.at(i) = percentiles(std::move(by_size.at(i)));
+    result_.total_waits_by_size.at(i) = percentiles(std::move(totals_by_size.at(i)));
   }
+  result_.total_waits = percentiles(std::move(totals));
+  for (auto& [priority, list] : by_priority)
+    result_.total_waits_by_priority[priority] = percentiles(std::move(list));
   if (arrived_ > 0) {
     result_.begin = trace_.front().at;
     result_.end = last_end.value_or(now_);
@@ -457,7 +508,6 @@ SimulationResult Simulation::run(const ClusterGpus& cluster) {
   }
   result_.node_failures = outages_.failures();
   result_.counters = driver_.counters();
-  return std::move(result_);
 }
 
 }  // namespace

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "actors/engine/engine.h"
+#include "app/simulate/account.h"
 #include "app/simulate/outages.h"
 
 namespace tessera::core {
@@ -28,7 +29,8 @@ struct Arrival {
   /// Time from its admission until all its pods are ready; then `run` begins. Nothing: they are
   /// ready at once, and the driver is not told.
   std::optional<std::int64_t> start = {};
-  std::int64_t checkpoint = 0;  // run time between two checkpoints; 0: it has none
+  std::int64_t checkpoint = 0;        // run time between two checkpoints; 0: it has none
+  bool recovers_from_memory = false;  // It loses no work to a failure that leaves it a pod.
 };
 
 /// The cluster before the first arrival. What runs there runs for ever.
@@ -58,7 +60,7 @@ struct SimulationResult {
   std::int64_t evictions = 0;
   std::map<std::string, std::int64_t> evictions_by_reason;
   std::int64_t node_failures = 0, replacements = 0;
-  /// GPU time that did no lasting work: what an evicted gang ran since its last checkpoint, and the
+  /// GPU time that did no lasting work: what a gang ran since its last checkpoint, and the
   /// time that a gang stood still for a lost node.
   double lost_gpu_seconds = 0;
   double goodput = 1;  // the share of the GPU time held by the trace's gangs that was not lost
@@ -67,6 +69,12 @@ struct SimulationResult {
   std::int64_t decisions = 0;        // admissions and refusals
   Waits waits;                       // from arrival to the last admission
   std::array<Waits, kSizeClasses> waits_by_size;
+  /// A total wait is all the time in which a gang was queued or stalled.
+  std::vector<std::int64_t> total_wait_of;  // This is parallel to `starts`.
+  Waits total_waits;
+  std::array<Waits, kSizeClasses> total_waits_by_size;
+  std::map<std::int64_t, Waits, std::greater<>> total_waits_by_priority;
+  GpuAccount account;
   /// From the first arrival to the last end of a gang, or, if none ended, the last instant.
   std::int64_t begin = 0, end = 0;
   /// GPU time held by the cluster's own workloads and by admitted gangs, over GPU time of the
@@ -99,7 +107,7 @@ class SimulationObserver {
   /// The grace period of a preempted gang is over.
   virtual void released(std::int64_t /*now*/, GangId /*gang*/, const Workload& /*workload*/) {}
   /// The pods that a preemptor has taken from a gang are gone.
-  virtual void shrunk(std::int64_t /*now*/, const Admitted& /*lost*/) {}
+  virtual void shrunk(std::int64_t /*now*/, const Admitted& /*lost*/, const std::string& /*by*/) {}
   virtual void replaced(std::int64_t /*now*/, const Replacement& /*replacement*/,
                         const Workload& /*workload*/) {}
   virtual void finished(std::int64_t /*now*/, GangId /*gang*/, const Workload& /*workload*/) {}

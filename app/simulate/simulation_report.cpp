@@ -31,6 +31,37 @@ Json waits_json(const Waits& waits) {
               {"max", of(waits.max)}};
 }
 
+Json class_json(const char* key, const Json& value, const Waits& waits) {
+  Json out{{key, value}, {"gangs", waits.gangs}};
+  out.update(waits_json(waits));
+  return out;
+}
+
+Json sizes_json(const std::array<Waits, core::kSizeClasses>& by_size) {
+  Json out = Json::array();
+  for (std::size_t i = 0; i < by_size.size(); ++i)
+    out.push_back(class_json("gpus", kSizeNames[i], by_size.at(i)));
+  return out;
+}
+
+Json total_waits_json(const core::SimulationResult& result) {
+  Json out{{"all", class_json("gpus", "all", result.total_waits)},
+           {"bySize", sizes_json(result.total_waits_by_size)},
+           {"byPriority", Json::array()}};
+  for (const auto& [priority, waits] : result.total_waits_by_priority)
+    out["byPriority"].push_back(class_json("priority", priority, waits));
+  return out;
+}
+
+/// "9.0 % fragmented, 0.9 too few, 10.6 no demand"
+std::string shares_text(const core::GpuAccount& account, std::size_t begin, std::size_t end) {
+  std::string out;
+  for (std::size_t part = begin; part < end; ++part)
+    out += (part == begin ? "" : ", ") + fixed(100 * account.share(part), 1) +
+           (part == begin ? " % " : " ") + core::GpuAccount::kWords.at(part);
+  return out;
+}
+
 Json counters_json(const core::EngineCounters& counters) {
   return Json{{"cycles", counters.cycles},
               {"inputs", counters.inputs},
@@ -77,13 +108,6 @@ std::string comparison_text(const core::Comparison& both) {
 
 Json simulation_tree(const SimulationReport& report) {
   const core::SimulationResult& result = report.result;
-  Json by_size = Json::array();
-  for (std::size_t i = 0; i < core::kSizeClasses; ++i) {
-    const Waits& waits = result.waits_by_size.at(i);
-    Json one{{"gpus", kSizeNames[i]}, {"gangs", waits.gangs}};
-    one.update(waits_json(waits));
-    by_size.push_back(std::move(one));
-  }
   const auto waiting = static_cast<std::int64_t>(result.waiting.size());
   Json out{{"apiVersion", "tessera.dev/v1alpha1"},
            {"kind", "Simulation"},
@@ -104,7 +128,9 @@ Json simulation_tree(const SimulationReport& report) {
            {"never", report.never},
            {"decisions", result.decisions},
            {"waitSeconds", waits_json(result.waits)},
-           {"waitSecondsBySize", std::move(by_size)},
+           {"waitSecondsBySize", sizes_json(result.waits_by_size)},
+           {"totalWaitSeconds", total_waits_json(result)},
+           {"usefulShare", result.account.share(core::GpuAccount::kUseful)},
            {"gpuUse", result.gpu_use},
            {"gpuUseLoaded", result.gpu_use_loaded},
            {"makespanSeconds", seconds(result.end - result.begin)},
@@ -113,6 +139,8 @@ Json simulation_tree(const SimulationReport& report) {
            {"counters", counters_json(result.counters)},
            {"errors", report.errors},
            {"warnings", report.warnings}};
+  for (std::size_t part = 0; part < core::GpuAccount::kParts; ++part)
+    out["gpuHours"][core::GpuAccount::kKeys.at(part)] = result.account.hours.at(part);
   if (report.comparison) out["history"] = comparison_json(*report.comparison);
   for (const auto& workload : result.ring) out["evictionRing"].push_back(workload->key());
   if (result.stopped) out["interrupted"] = true;
@@ -127,7 +155,7 @@ output::Report simulation_summary(const SimulationReport& report) {
   using Align = output::Table::Align;
   constexpr std::size_t kHashShown = 12;
   const core::SimulationResult& result = report.result;
-  const auto& by_size = result.waits_by_size;
+  const auto& by_size = result.total_waits_by_size;
   output::Table table({{"PROFILE"},
                        {"GPU USE", Align::kRight},
                        {"WAIT p50/p95 <=8", Align::kRight},
@@ -135,7 +163,7 @@ output::Report simulation_summary(const SimulationReport& report) {
                        {"WAIT p95 >64", Align::kRight},
                        {"WAIT p50/p95/p99", Align::kRight},
                        {"DECISIONS/S", Align::kRight}});
-  const Waits& all = result.waits;
+  const Waits& all = result.total_waits;
   const bool any_time = result.end > result.begin;
   table.add({report.profile, any_time ? percent(result.gpu_use) : "", p50_p95(by_size[0]),
              p95(by_size[1]), p95(by_size[2]),
@@ -155,7 +183,13 @@ output::Report simulation_summary(const SimulationReport& report) {
       grouped(report.gpus, "GPU", "GPUs") + ", " + grouped(result.gangs, "gang", "gangs") + ": " +
       fixed(seconds(report.wall_nanoseconds), 1) + " s   hash " +
       core::hash_text(result.hash).substr(0, kHashShown);
-  output::Report out{"Simulation", {first, table, last}, {}, simulation_json(report)};
+  output::Report out{"Simulation", {first, table}, {}, simulation_json(report)};
+  if (result.account.total() > 0) {
+    using enum core::GpuAccount::Part;
+    out.parts.emplace_back("GPU-hours  " + shares_text(result.account, kUseful, kIdleFragmented));
+    out.parts.emplace_back("idle       " + shares_text(result.account, kIdleFragmented, kParts));
+  }
+  out.parts.emplace_back(last);
   if (result.node_failures > 0)
     out.parts.emplace_back(grouped(result.node_failures, "node failure: ", "node failures: ") +
                            grouped(result.replacements, "replacement, ", "replacements, ") +

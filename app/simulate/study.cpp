@@ -2,6 +2,7 @@
 #include "app/simulate/study.h"
 
 #include <algorithm>
+#include <boost/algorithm/string/case_conv.hpp>
 #include <nlohmann/json.hpp>
 
 #include "app/simulate/figure_text.h"
@@ -51,6 +52,43 @@ output::Table losses_of(const Study& study) {
   return table;
 }
 
+/// Returns the mean over the samples, in percent.
+double percent_of(const std::vector<Trial>& trials, std::size_t part) {
+  double sum = 0;
+  for (const Trial& trial : trials) sum += trial.report.result.account.share(part);
+  return 100 * sum / static_cast<double>(trials.size());
+}
+
+output::Table account_table(const Study& study) {
+  std::vector<output::Table::Column> columns{{"% OF GPU-HOURS"}};
+  for (const char* word : core::GpuAccount::kWords)
+    columns.push_back({boost::to_upper_copy(std::string(word)), output::Table::Align::kRight});
+  output::Table table(columns);
+  for (const std::vector<Trial>& trials : study) {
+    std::vector<std::string> cells{trials[0].report.profile};
+    for (std::size_t part = 0; part < core::GpuAccount::kParts; ++part)
+      cells.push_back(fixed(percent_of(trials, part), 1));
+    table.add(std::move(cells));
+  }
+  return table;
+}
+
+output::Plot account_plot(const Study& study) {
+  constexpr std::array<std::size_t, core::GpuAccount::kParts> kColors = {
+      2, 5, 1, 4, 3, 0, 7, 6, 8};  // The idle parts are gray.
+  output::Plot plot{"Where the GPU-hours went", "% of all GPU-hours", "profile"};
+  for (const std::vector<Trial>& trials : study) plot.bars.push_back(trials[0].report.profile);
+  for (std::size_t part = 0; part < kColors.size(); ++part) {
+    plot.series.push_back({std::string(part >= core::GpuAccount::kIdleFragmented ? "idle: " : "") +
+                               core::GpuAccount::kWords.at(part),
+                           {},
+                           kColors.at(part)});
+    for (const std::vector<Trial>& trials : study)
+      plot.series.back().points.emplace_back(percent_of(trials, part), 0);
+  }
+  return plot;
+}
+
 output::Series cumulative_waits(const std::vector<Trial>& trials, std::size_t size) {
   constexpr std::size_t kPoints = 200;
   constexpr double kMinute = 60;
@@ -73,8 +111,10 @@ output::Series cumulative_waits(const std::vector<Trial>& trials, std::size_t si
 output::Report study_summary(const Study& study, std::int64_t wall_nanoseconds, bool interrupted) {
   using Tree = nlohmann::ordered_json;
   constexpr auto kRight = output::Table::Align::kRight;
-  const std::array<Metric, 4> metrics = {
-      {{&core::Waits::p95, 0}, {&core::Waits::p95, 1}, {&core::Waits::p95, 2}, {}}};
+  const auto p95 = [](std::size_t size, bool total) {
+    return Metric{&core::Waits::p95, size, false, total};
+  };
+  const Metric useful{.of_account = true};
   Tree json{{"apiVersion", "tessera.dev/v1alpha1"},
             {"kind", "SimulationList"},
             {"runs", Tree::array()},
@@ -87,6 +127,7 @@ output::Report study_summary(const Study& study, std::int64_t wall_nanoseconds, 
                        {"WAIT p95 9-64", kRight},
                        {"WAIT p95 >64", kRight},
                        {"GPU USE LOADED", kRight},
+                       {"USEFUL", kRight},
                        {"LEFT WAITING", kRight}});
   const std::string& baseline = study[0][0].report.profile;
   output::Table verdicts(
@@ -101,18 +142,28 @@ output::Report study_summary(const Study& study, std::int64_t wall_nanoseconds, 
     }
     const std::vector<Figures> own = figures_by_sample(trials);
     std::vector<std::string> cells{profile};
-    for (const Metric& metric : metrics) {
+    for (const Metric& metric : {p95(0, true), p95(1, true), p95(2, true), Metric(), useful}) {
       const Paired alone = pair_up(metric, own, own), paired = pair_up(metric, own, base);
       cells.push_back(alone.samples > 0 ? metric.value_text(alone.ours) : "");
       if (&trials == study.data()) continue;
-      json["comparisons"].push_back(paired.json(profile, baseline));
       verdicts.add({profile, metric.name(), paired.change_text(), paired.verdict_text()});
     }
     cells.push_back(grouped(waiting));
     means.add(std::move(cells));
   }
+  for (const bool total : {false, true}) {
+    for (const std::vector<Trial>& trials : std::span(study).subspan(1)) {
+      for (const Metric& metric :
+           {p95(0, total), p95(1, total), p95(2, total), total ? useful : Metric()})
+        json["comparisons"].push_back(pair_up(metric, figures_by_sample(trials), base)
+                                          .json(trials[0].report.profile, baseline));
+    }
+  }
   output::Report out{
-      "Simulation", {study_heading(study, wall_nanoseconds), means}, {}, output::json_text(json)};
+      "Simulation",
+      {study_heading(study, wall_nanoseconds), means, std::string(), account_table(study)},
+      {},
+      output::json_text(json)};
   if (const output::Table losses = losses_of(study); losses.rows() > 0)
     out.parts.insert(out.parts.end(), {std::string(), losses});
   if (verdicts.rows() > 0) out.parts.insert(out.parts.end(), {std::string(), verdicts});
@@ -124,7 +175,7 @@ std::vector<output::Plot> study_plots(const Study& study) {
   const std::string of_first = study[0].size() > 1 ? " in the first sample" : "";
   const char* const time = "hours since the first arrival";
   output::Plot waits{
-      "Waits by gang size", "wait in minutes", "% of gangs that started by then", {}, true};
+      "Waits by gang size", "total wait in minutes", "% of gangs that waited no longer", {}, true};
   output::Plot use{"GPU use" + of_first, time, "% of usable GPUs"};
   output::Plot waiting{"Waiting GPUs" + of_first, time, "GPUs of waiting gangs"};
   output::Plot startable{"Startable segments" + of_first, time, "segments of 16 free hosts"};
@@ -143,7 +194,7 @@ std::vector<output::Plot> study_plots(const Study& study) {
       startable.series.back().points.emplace_back(hours, moment.startable16);
     }
   }
-  return {waits, use, waiting, startable};
+  return {account_plot(study), waits, use, waiting, startable};
 }
 
 }  // namespace tessera::app

@@ -29,7 +29,10 @@ profiles:
     onFailure: Wait                 # Wait | Evict
     maxWait: 10m                    # the limit of Wait; 0s means no limit
   preemption:                       # where the queues' policies allow it
-    victims: Fewest                 # Fewest | Kueue
+    victims: LeastAtRisk            # LeastAtRisk | Fewest | Kueue
+    maxPatience: 0s                 # a gang waits at most this long for free room before it evicts
+    patiencePercent: 100            # it waits until that has cost this percentage of its victims' loss
+    restartTime: 5m                 # the restart of a victim is assumed to take this long
     hold: true                      # true: room is held for a preemptor until its victims are gone
     maxGrace: 10m                   # the longest grace period of a simulated victim
     steps: 2000                     # sets that Fewest may test among more than 16 candidates
@@ -42,6 +45,8 @@ profiles:
     largeGpus: 64                   # a gang with more GPUs is large
     headStart: 48h                  # a large gang with a limit is due this much earlier
     noLimitDelay: 24h               # a gang without a limit is due this long after its arrival
+    maxOverrun: 1h                  # this long after its limit, a gang counts as having none
+    maxGuess: 72h                   # no reservation waits for a gang without a limit that has run this long
   messages: Clear                   # Clear | Kueue: words of refusals
   batch: 256                        # 1..4096 workloads planned in one cycle of rounds: Sequential
   search:                           # long searches, with rounds: Sequential and while time goes on

@@ -29,7 +29,8 @@ const std::vector<std::string>& known_annotations() {
     std::vector<std::string> known(std::begin(kTopologyKeys), std::end(kTopologyKeys));
     for (const std::string_view key :
          {annotation::kIndexOffset, annotation::kElastic, annotation::kMinParallelism,
-          annotation::kCompletionsEqual, annotation::kAdmissionGatedBy, annotation::kBalance}) {
+          annotation::kCompletionsEqual, annotation::kAdmissionGatedBy, annotation::kBalance,
+          annotation::kCheckpointInterval, annotation::kMaxPatience}) {
       known.emplace_back(key);
     }
     for (const char* key :
@@ -64,9 +65,9 @@ const std::vector<std::string>& known_labels() {
 constexpr std::string_view kJobLabels[] = {
     "kueue.x-k8s.io/max-exec-time-seconds", "kueue.x-k8s.io/prebuilt-workload-name",
     "kueue.x-k8s.io/priority-class", "kueue.x-k8s.io/queue-name"};
-constexpr std::string_view kJobAnnotations[] = {annotation::kAdmissionGatedBy,
-                                                annotation::kCompletionsEqual, annotation::kElastic,
-                                                annotation::kMinParallelism};
+constexpr std::string_view kJobAnnotations[] = {
+    annotation::kAdmissionGatedBy, annotation::kCompletionsEqual,   annotation::kElastic,
+    annotation::kMinParallelism,   annotation::kCheckpointInterval, annotation::kMaxPatience};
 
 /// The connector adds these to each pod, so a search for similar keys would be costly.
 constexpr std::string_view kConnectorKeys[] = {annotation::kScheduled, annotation::kRefused,

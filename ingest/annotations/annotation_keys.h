@@ -34,6 +34,8 @@ inline constexpr std::string_view kCompletionsEqual =
 inline constexpr std::string_view kAdmissionGatedBy = "kueue.x-k8s.io/admission-gated-by";
 inline constexpr std::string_view kComponentIndex = "kueue.x-k8s.io/component-workload-index";
 inline constexpr std::string_view kBalance = "tessera.dev/balance";
+inline constexpr std::string_view kCheckpointInterval = "tessera.dev/checkpoint-interval";
+inline constexpr std::string_view kMaxPatience = "tessera.dev/max-patience";
 /// The controllers copy these from a JobSet or LeaderWorkerSet to its pods.
 inline constexpr std::string_view kJobSetExclusive = "alpha.jobset.sigs.k8s.io/exclusive-topology";
 inline constexpr std::string_view kLwsExclusive = "leaderworkerset.sigs.k8s.io/exclusive-topology";

@@ -6,6 +6,7 @@
 
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/annotations/foreign_requests.h"
+#include "ingest/annotations/preemption_hints.h"
 #include "ingest/objects/job_parts.h"
 
 namespace tessera::ingest {
@@ -20,6 +21,7 @@ void check_object(Reading& in) {
       faults.back().where.field.ends_with("max-exec-time-seconds\"]"))
     in.only_warn(faults.size() - 1);
   warn_misspelt_annotations(in.context, *in.header, metadata, "metadata");
+  check_preemption_hints(in.context, *in.header, metadata);
   in.not_honoured = kai_requests(metadata);
   if (is_elastic(*in.header) && !kind.elastic) {
     in.annotation(annotation::kElastic)

@@ -6,6 +6,7 @@
 #include <set>
 #include <tuple>
 
+#include "ingest/annotations/preemption_hints.h"
 #include "ingest/drafts/shapes.h"
 #include "ingest/fields/shown_names.h"
 #include "ingest/groups/controllers.h"
@@ -231,6 +232,7 @@ void Linker::add_gang(GangDraft& gang) {
   }
   Linked& linked = linked_[gang.workload = *at];
   take_marks(gang, linked);
+  if (!own) read_preemption_hints(*gang.header, linked.workload);
   for (const std::int64_t limit : {gang.limit, limit_by_label(*gang.header)})
     linked.workload.limit = core::smaller_limit(linked.workload.limit, limit);
   if (gang.header->role == Role::kRequest && (own || gang.subject->kind != "Pod"))

@@ -23,6 +23,7 @@ Priorities::Priorities(ReadContext& context) : context_(context) {
                      {"system-node-critical", 2'000'001'000}};
   for (const PriorityClassObject& one : context.priority_classes) {
     of_pods_.values[one.name] = one.value;
+    if (one.never_preempts) never_preempting_.insert(one.name);
     // If several classes are the default, Kubernetes takes the lowest value. Of equal values, the
     // first name counts here.
     const bool first = default_name_.empty();
@@ -35,6 +36,11 @@ Priorities::Priorities(ReadContext& context) : context_(context) {
   for (const PriorityClassObject& one : context.workload_priority_classes) {
     of_workloads_.values[one.name] = one.value;
   }
+}
+
+bool Priorities::never_preempts(const std::string& pod_class) {
+  if (!pod_class.empty()) context_.asked_classes.insert(pod_class);
+  return never_preempting_.contains(pod_class.empty() ? default_name_ : pod_class);
 }
 
 void Priorities::take(const ObjectHeader& header, core::Workload& workload, Classes& classes,
@@ -59,7 +65,10 @@ void Priorities::resolve(GangDraft& gang, core::Workload& workload) {
   const ObjectHeader& header = *gang.header;
   const std::size_t warnings = context_.warnings.size();
   const auto label = header.labels.find(kWorkloadPriorityLabel);
+  workload.never_preempts = never_preempts(workload.priority_class);
   if (label != header.labels.end() && !label->second.empty()) {
+    // A WorkloadPriorityClass replaces the global default, together with its policy.
+    if (workload.priority_class.empty()) workload.never_preempts = false;
     workload.priority_class = label->second;
     take(header, workload, of_workloads_, "WorkloadPriorityClass");
   } else if (gang.dialect == Dialect::kKai && workload.queue_is_kai) {
@@ -76,6 +85,7 @@ void Priorities::resolve(GangDraft& gang, core::Workload& workload) {
 }
 
 void Priorities::resolve_object(const ObjectHeader& header, core::Workload& workload) {
+  workload.never_preempts = workload.pod_priority_class && never_preempts(workload.priority_class);
   if (workload.priority != kNoPriority) return;
   workload.priority = 0;
   if (workload.priority_class.empty()) return;
@@ -94,6 +104,7 @@ void Priorities::resolve_pod_group(const ObjectHeader& header, core::Workload& w
   const std::string asked = workload.priority_class;
   workload.pod_priority_class = true;
   context_.asked_classes.insert(asked);
+  workload.never_preempts = never_preempts(asked);
   const auto found = of_pods_.values.find(asked);
   if (found != of_pods_.values.end()) {
     workload.priority = found->second;

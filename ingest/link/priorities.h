@@ -8,6 +8,7 @@
 
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -39,11 +40,14 @@ class Priorities {
     std::vector<std::string> names;  // to suggest; filled when the first is needed
   };
 
+  /// An empty name stands for the global default.
+  bool never_preempts(const std::string& pod_class);
   void take(const ObjectHeader& header, core::Workload& workload, Classes& classes,
             const std::string& kind);
 
   ReadContext& context_;
   Classes of_pods_, of_workloads_;
+  std::set<std::string> never_preempting_;
   Speller speller_;
   std::int64_t default_ = 0;
   std::string default_name_;

@@ -8,6 +8,33 @@
 #include "ingest/load/loaded.h"
 
 namespace tessera::ingest {
+namespace {
+
+std::optional<std::int64_t> past_time(reader::Value text) {
+  constexpr std::int64_t kYear2070 = 3'155'760'000'000'000'000;
+  const std::optional<std::int64_t> read = parse_timestamp(text.text());
+  return read >= 0 && read < kYear2070 ? read : std::nullopt;
+}
+
+/// Returns the time of the first of these conditions that is true and has one.
+std::optional<std::int64_t> true_since(reader::Value status,
+                                       std::initializer_list<const char*> types) {
+  for (const char* type : types) {
+    const auto time = past_time(find_condition(status, type)["lastTransitionTime"]);
+    if (time && condition_is_true(status, type)) return time;
+  }
+  return std::nullopt;
+}
+
+PastTimes times_from(reader::Value object, const char* limit, std::optional<std::int64_t> started) {
+  PastTimes times{past_time(object["metadata"]["creationTimestamp"]), {}, {}, {}};
+  if (started) times.started = std::max(started, times.arrived);
+  if (const auto seconds = object["spec"][limit].integer(); seconds > 0 && seconds <= INT32_MAX)
+    times.limit = *seconds * 1'000'000'000;
+  return times;
+}
+
+}  // namespace
 
 const char* PastTimes::unusable() const {
   if (!arrived) return "without a time of arrival";
@@ -21,26 +48,19 @@ std::int64_t PastTimes::run() const {
 }
 
 PastTimes times_of_workload(reader::Value workload) {
-  constexpr std::int64_t kNano = 1'000'000'000, kYear2070 = 3'155'760'000 * kNano;
-  const auto time = [&](reader::Value text) {
-    const std::optional<std::int64_t> read = parse_timestamp(text.text());
-    return read >= 0 && read < kYear2070 ? read : std::nullopt;
-  };
   const reader::Value status = workload["status"];
-  const auto since = [&](const char* type) {
-    return condition_is_true(status, type)
-               ? time(find_condition(status, type)["lastTransitionTime"])
-               : std::nullopt;
-  };
-  PastTimes times{time(workload["metadata"]["creationTimestamp"]),
-                  since("QuotaReserved"),
-                  since("Finished"),
-                  {}};
-  if (!times.started) times.started = since("Admitted");
-  if (times.started) times.started = std::max(times.started, times.arrived);
-  if (const auto seconds = workload["spec"]["maximumExecutionTimeSeconds"].integer();
-      seconds > 0 && seconds <= INT32_MAX)
-    times.limit = *seconds * kNano;
+  PastTimes times = times_from(workload, "maximumExecutionTimeSeconds",
+                               true_since(status, {"QuotaReserved", "Admitted"}));
+  times.ended = true_since(status, {"Finished"});
+  return times;
+}
+
+PastTimes times_of_job(reader::Value job) {
+  const reader::Value status = job["status"];
+  PastTimes times = times_from(job, "activeDeadlineSeconds", past_time(status["startTime"]));
+  times.ended = past_time(status["completionTime"]);
+  if (!times.ended) times.ended = true_since(status, {"Complete", "Failed", "Suspended"});
+  if (!times.started && condition_is_true(status, "Suspended")) times.ended.reset();
   return times;
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What happened to a job on a real cluster, as the times of a line of a trace.
 //
-// Used by the loader for Kueue's Workloads and for the jobs of sacct. Pure.
+// Used by the loader for Kueue's Workloads, for batch Jobs and for the jobs of sacct. Pure.
 #pragma once
 
 #include <cstdint>
@@ -23,5 +23,7 @@ struct PastTimes {
 
 /// From its creation time and its conditions.
 PastTimes times_of_workload(reader::Value workload);
+/// Reads the creation, the start and the end of a batch Job.
+PastTimes times_of_job(reader::Value job);
 
 }  // namespace tessera::ingest

@@ -44,6 +44,16 @@ std::uint64_t bytes_of(const std::string& path) {
   return bytes;
 }
 
+/// Returns nothing for a line of an ordinary trace.
+std::optional<PastTimes> past_of(const reader::Object& line) {
+  const auto is = [&](const std::string& kind) {
+    return line.root["kind"] ? line.root["kind"].text() == kind : line.list_kind == kind + "List";
+  };
+  if (is("Workload")) return times_of_workload(line.root);
+  if (is("Job") && line.root["metadata"]["creationTimestamp"]) return times_of_job(line.root);
+  return std::nullopt;
+}
+
 }  // namespace
 
 class Loader::State : public reader::Sink {
@@ -170,10 +180,9 @@ std::optional<ObjectHeader> Loader::State::type_of(const reader::Object& object)
 void Loader::State::trace_line(const reader::Object& line) {
   ++objects_;
   if (line.root["nodeFailure"]) return trace_.add_failure(context_, line);
-  const bool past = line.root["kind"].text() == "Workload" ||
-                    (line.list_kind == "WorkloadList" && !line.root["kind"]);
+  const std::optional<PastTimes> past = past_of(line);
   const std::optional<TraceTimes> times =
-      past ? trace_.times_of(times_of_workload(line.root)) : read_trace_times(context_, line);
+      past ? trace_.times_of(*past) : read_trace_times(context_, line);
   if (!times) return;
   reader::Object object = line;
   if (!past) object.root = line.root["workload"];
@@ -182,7 +191,7 @@ void Loader::State::trace_line(const reader::Object& line) {
                                           static_cast<int>(at.column), "", ""});
   const reader::Position job =
       row_ ? reader::Position{static_cast<std::uint32_t>(row_->line), 0} : object.root.position();
-  std::string form = row_ ? std::exchange(row_form_, {}) : form_of_job(object.root);
+  std::string form = row_ ? std::exchange(row_form_, {}) : past ? "" : form_of_job(object.root);
   if (!form.empty() && trace_.add_like(form, *times, where,
                                        std::string(object.root["metadata"]["name"].text()), job))
     return;
@@ -194,7 +203,8 @@ void Loader::State::trace_line(const reader::Object& line) {
         document->kind == header->kind)
       kind = unknown_.reader(*header);
   }
-  if (kind == nullptr || !makes_workloads(*kind) || (past && kind->role != KindRole::kWorkload)) {
+  if (kind == nullptr || !makes_workloads(*kind) ||
+      (past && kind->role != KindRole::kWorkload && header->group != "batch")) {
     const std::string near =
         kind == nullptr ? nearest_kind(header->group, header->kind) : std::string();
     refuse(object, object.root["kind"], "kind",
@@ -303,7 +313,11 @@ void Loader::State::settle_cluster() {
 Result<void> Loader::State::add_rows(std::vector<TraceTable> tables, TraceOptions& options) {
   if (options.gpu_factor != 1 && !trace_.empty())
     return fail(ErrorCode::kUsage, "--gpu-factor works only on traces in CSV or SWF");
+  if (tables.empty() && !options.columns.empty())
+    return fail(ErrorCode::kUsage, "--columns works only on traces in CSV");
   if (tables.empty() && !options.draw) return {};
+  const TraceOptions given = options;
+  count_dates_from_first(tables);
   const RowCluster cluster(context_.inventory);
   if (options.draw) {
     Result<std::vector<TraceRow>> rows = std::exchange(options, {}).draw(cluster);
@@ -324,11 +338,17 @@ Result<void> Loader::State::add_rows(std::vector<TraceTable> tables, TraceOption
   for (TraceTable& table : tables) {
     context_.errors.insert(context_.errors.end(), table.errors.begin(), table.errors.end());
     notes_.insert(notes_.end(), table.notes.begin(), table.notes.end());
-    for (const TraceRow& row : table.rows) {
+    for (TraceRow& row : table.rows) {
+      given.complete(row);
       row_ = {table.file, row.line, 0, "", ""};
       row_form_ = cluster.form_of(row, number);
-      if (!trace_.add_like(row_form_, {row.arrival, 0, row.run}, *row_,
-                           RowCluster::job_name(number), {static_cast<std::uint32_t>(row.line), 0}))
+      if (!trace_.add_like(row_form_,
+                           {.arrival = row.arrival,
+                            .start = *row.start,
+                            .run = row.run,
+                            .checkpoint = *row.checkpoint},
+                           *row_, RowCluster::job_name(number),
+                           {static_cast<std::uint32_t>(row.line), 0}))
         reader::read_text(cluster.line_text(row, number), table.file, limits(), *this);
       ++number;
     }
@@ -435,8 +455,10 @@ void Loader::read_text(std::string_view text, std::string_view file, Role role) 
 }
 
 void Loader::read_trace(const std::string& path) {
-  if (std::error_code unknown; is_table(path) && !std::filesystem::is_directory(path, unknown))
-    return tables_.push_back(read_table(path, trace_options_.gpu_factor));
+  if (std::error_code unknown; is_table(path) && !std::filesystem::is_directory(path, unknown)) {
+    if (TraceTable table = read_table(path, trace_options_); !table.is_sacct)
+      return tables_.push_back(std::move(table));
+  }
   std::error_code failed;
   for (std::filesystem::recursive_directory_iterator entry(path, failed), end;
        !failed && entry != end; entry.increment(failed)) {
@@ -448,8 +470,10 @@ void Loader::read_trace(const std::string& path) {
 }
 
 void Loader::read_trace_text(std::string_view text, std::string_view file) {
-  if (is_table(file))
-    return tables_.push_back(read_table_text(text, file, trace_options_.gpu_factor));
+  if (is_table(file)) {
+    if (TraceTable table = read_table_text(text, file, trace_options_); !table.is_sacct)
+      return tables_.push_back(std::move(table));
+  }
   Sinks(*this, Role::kRequest, true, text.size()).read_text(text, file, cutting_);
 }
 

@@ -33,6 +33,7 @@ struct TraceEntry {
   Where where;                                     // the line of the trace
   std::optional<std::int64_t> observed = {};       // of a history: when it did start
   std::int64_t checkpoint = 0;  // run time between two checkpoints; 0: it has none
+  bool recovers_from_memory = false;
 };
 
 /// A node that is not ready for a time. Nanoseconds.

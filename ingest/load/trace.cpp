@@ -76,6 +76,19 @@ void restore_request(const TraceTimes& times, core::Workload& workload) {
   workload.active = workload.active || times.observed;
 }
 
+/// Applies --start-time and --checkpoint, as TraceOptions::complete() does to a row.
+TraceTimes with_defaults(TraceTimes times, const TraceOptions& options, core::Workload& workload) {
+  if (times.start == 0) {
+    times.start = options.start;
+    if (workload.limit > 0) workload.limit += options.start;
+  }
+  if (times.checkpoint == 0) {
+    times.checkpoint = options.checkpoint;
+    if (workload.checkpoint_interval == 0) workload.checkpoint_interval = options.checkpoint;
+  }
+  return times;
+}
+
 void append_form(Value value, Value name, std::string& form) {
   const reader::Position at = value.position(), skipped = name.position();
   form.append(value.key()).append(1, '\0').append(1, static_cast<char>(value.type()));
@@ -103,7 +116,8 @@ std::string form_of_job(Value job) {
 std::optional<TraceTimes> read_trace_times(ReadContext& context, const reader::Object& line) {
   const std::size_t errors = context.error_count();
   const std::vector<std::string> known = {
-      "time", "startSeconds", "runSeconds", "checkpointSeconds", "limitSeconds", "workload"};
+      "time",         "startSeconds", "runSeconds", "checkpointSeconds",
+      "limitSeconds", "recovery",     "workload"};
   check_keys(context, line, known);
   const auto given = [&](std::string_view key) {
     return line.root[key] && !line.root[key].is(Type::kNull);
@@ -118,7 +132,11 @@ std::optional<TraceTimes> read_trace_times(ReadContext& context, const reader::O
     times.checkpoint = read_seconds(context, line, "checkpointSeconds").value_or(0);
   if (given("limitSeconds")) times.limit = read_seconds(context, line, "limitSeconds").value_or(0);
   if (given("runSeconds")) times.run = read_seconds(context, line, "runSeconds").value_or(0);
-  const Value workload = line.root["workload"];
+  const Value workload = line.root["workload"], recovery = line.root["recovery"];
+  times.recovers_from_memory = recovery.text() == "Memory";
+  if (given("recovery") && !times.recovers_from_memory && recovery.text() != "Checkpoint")
+    report(context, where_of(line, recovery.position(), "recovery"),
+           "must be Checkpoint or Memory");
   if (given("workload") && !workload.is(Type::kMap)) {
     report(context, where_of(line, workload.position(), "workload"), "must be an object");
   }
@@ -333,7 +351,8 @@ void Trace::settle_history(ReadContext& context, Loaded& out) {
   std::int64_t begin = INT64_MAX;
   for (Line& line : lines_) {
     if (!line.times.of_history) continue;
-    const ObjectHeader& header = line.lists.workload_objects[0].first;
+    const ObjectHeader& header =
+        line.lists.jobs.empty() ? line.lists.workload_objects[0].first : line.lists.jobs[0].header;
     Line* earlier =
         std::exchange(latest[{header.namespace_name, header.name, line.times.arrival}], &line);
     if (earlier != nullptr) earlier->lists = {};
@@ -352,7 +371,9 @@ void Trace::settle_history(ReadContext& context, Loaded& out) {
     out.notes.push_back(counted(jobs, "job", "jobs") + " of the history left out: " + why);
   std::set<std::string> again;
   for (core::Workload& workload : context.inventory.workloads) {
-    if (!latest.contains({workload.namespace_name, workload.name, workload.made})) continue;
+    if (!latest.contains({workload.namespace_name, workload.name, workload.made}) &&
+        !latest.contains({workload.namespace_name, workload.origin.name, workload.made}))
+      continue;
     workload.status.finished = true;
     again.insert(workload.key());
   }
@@ -405,10 +426,11 @@ void Trace::finish(ReadContext& context, const config::Settings& settings,
   out.trace.reserve(order.size());
   for (const std::size_t i : order) {
     const Line& line = lines_[line_of[i]];
+    const TraceTimes times = with_defaults(line.times, options, workloads[i]);
     const std::int64_t arrival = workloads[i].created;
     out.trace.push_back({std::make_shared<const core::Workload>(std::move(workloads[i])), arrival,
-                         line.times.start, line.times.run, line.where, line.times.observed,
-                         line.times.checkpoint});
+                         times.start, times.run, line.where, times.observed, times.checkpoint,
+                         times.recovers_from_memory});
   }
   lines_.clear();
 }

@@ -32,6 +32,7 @@ struct TraceTimes {
   bool of_history = false;                    // its times are since the epoch
   std::optional<std::int64_t> observed = {};  // when it did start
   std::int64_t checkpoint = 0, limit = 0;
+  bool recovers_from_memory = false;
 };
 
 /// The times of a line. Nothing, and an error, if a part of the line other than the workload is

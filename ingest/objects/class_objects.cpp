@@ -34,6 +34,7 @@ void read_priority_class(ReadContext& context, const ObjectHeader& header, Value
   auto read = read_class(context, header, root);
   if (!read) return;
   read->global_default = context.boolean(header, root, "globalDefault", "").value_or(false);
+  read->never_preempts = root["preemptionPolicy"].text() == "Never";
   context.priority_classes.push_back(std::move(*read));
 }
 

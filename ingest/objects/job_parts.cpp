@@ -5,6 +5,7 @@
 
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/annotations/foreign_requests.h"
+#include "ingest/annotations/preemption_hints.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/field_errors.h"
 #include "topology/nodes/integer.h"
@@ -41,6 +42,7 @@ core::Workload start_workload(const ObjectHeader& header) {
   workload.where = header.where;
   workload.elastic = is_elastic(header);
   workload.limit = limit_by_label(header);
+  read_preemption_hints(header, workload);
   // Kueue copies the gate to the Workload that it makes of the object.
   workload.admission_gated_by = header.annotation(annotation::kAdmissionGatedBy);
   return workload;

@@ -109,7 +109,7 @@ struct PodGroupObject {
 struct PriorityClassObject {
   std::string name;
   std::int64_t value = 0;
-  bool global_default = false;
+  bool global_default = false, never_preempts = false;
 };
 
 /// Bounds and defaults of one type of a LimitRange.

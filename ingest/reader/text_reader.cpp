@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/reader/text_reader.h"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -24,11 +25,31 @@ bool has_too_many_directives(std::string_view section) {
   return count > kMaxTagDirectives;
 }
 
+bool begins_with_scalar(std::string_view text) {
+  const std::string_view line = text.substr(0, text.find_first_of("\r\n"));
+  return line == "null" || line == "true" || line == "false" ||
+         line.find_first_not_of("0123456789.") == std::string_view::npos ||
+         (line.starts_with('"') && line.find('"', 1) == line.size() - 1);
+}
+
+/// Returns the end of the line before the next one that may begin a value of any type.
+std::size_t next_line_of_trace(std::string_view text, std::size_t at) {
+  constexpr std::string_view kNoValue = " \t\r\n}],#";
+  for (at = text.find('\n', at); at < text.size() - 1; at = text.find('\n', at + 1)) {
+    if (kNoValue.find(text[at + 1]) == std::string_view::npos) return at;
+  }
+  return std::string_view::npos;
+}
+
 }  // namespace
 
 void TextReader::read_sections() {
   for (std::size_t begin = begin_; begin < text_.size() && !gave_up_;) {
-    const Section section = section_at(text_, begin);
+    Section section = section_at(text_, begin);
+    // YAML would join such lines of a trace into one string.
+    if (section.kind == SectionKind::kYaml && limits_.refuses_null &&
+        begins_with_scalar(text_.substr(section.first)))
+      section.kind = SectionKind::kJson;
     if (section.kind == SectionKind::kJson) read_json(section.first, section.end);
     if (section.kind == SectionKind::kYaml) read_yaml(section);
     begin = section.end;
@@ -77,7 +98,9 @@ void TextReader::read_json(std::size_t first, std::size_t end) {
     // JSON lines go on at the next line that starts with '{': inside an indented value no line
     // does. If elements of a list were handed over already, only lines behind the error count.
     const bool nothing_taken = splitter_.handed_over() == 0;
-    const std::size_t behind = text.find("\n{", nothing_taken ? offset : outcome.end);
+    std::size_t behind = text.find("\n{", nothing_taken ? offset : outcome.end);
+    if (limits_.refuses_null && nothing_taken)
+      behind = std::min(behind, next_line_of_trace(text, offset));
     report(std::move(*outcome.error));
     offset = behind == std::string_view::npos ? end : behind + 1;
     lines_.at(offset);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "ingest/fields/field_text.h"
 #include "ingest/slurm/sbatch.h"
 #include "topology/text/wording.h"
 
@@ -132,6 +133,10 @@ void read_past_job(Site& site, const Record& row, int line) {
   if (id.find('.') != std::string::npos) return;
   Job job;
   job.of_history = true;
+  if (id.find("_[") != std::string::npos)
+    site.warn("the array " + ingest::in_quotes(id) +
+                  " counts as one job: sacct --array lists each of its tasks",
+              site.at(line));
   job.partition = row["partition"].text;
   job.started = row["start"].instant();
   job.ended = row["end"].instant();

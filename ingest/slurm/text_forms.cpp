@@ -10,6 +10,7 @@
 #include "ingest/slurm/node_records.h"
 #include "ingest/slurm/sbatch.h"
 #include "model/document/source_text.h"
+#include "topology/nodes/integer.h"
 #include "topology/text/wording.h"
 
 namespace tessera::ingest::slurm {
@@ -91,6 +92,50 @@ void check_columns(Site& site, const Record& header, bool history, bool bars) {
   if (!lacks.empty()) Field().refuse("the " + lacks + " (right: " + kSacctCommand + ")");
 }
 
+bool is_one_of(const std::string& name, std::string_view names) {
+  return names.find(" " + name + " ") != std::string_view::npos;
+}
+
+bool is_free_text(const std::string& column) {
+  return is_one_of(
+      column,
+      " Constraints JobName REASON SubmitLine Comment AdminComment SystemComment Extra WorkDir ");
+}
+
+/// Returns false if the column has a fixed form, and the cell does not.
+bool suits(const std::string& column, const std::string& cell) {
+  if (is_one_of(column, " Submit Eligible Start End "))
+    return is_one_of(cell, " Unknown None ") ||
+           (cell.size() > 8 && topology::parse_digits(cell.substr(0, 4)));
+  if (is_one_of(column, " JobID JobIDRaw NNodes "))
+    return topology::parse_digits(cell.substr(0, 1)).has_value();
+  if (is_one_of(column, " ReqTRES AllocTRES "))
+    return cell.empty() || cell.find('=') != std::string::npos;
+  return column != "State" ||
+         (cell.size() > 3 &&
+          std::all_of(cell.begin(), cell.begin() + 3, [](char c) { return c >= 'A' && c <= 'Z'; }));
+}
+
+/// What people wrote may hold the separator. Each such column takes as many of the further cells as
+/// leaves the columns after it in their form.
+void join_free_text(const std::vector<std::string>& names, std::vector<std::string>& cells) {
+  for (auto name = names.begin(); name != names.end() && cells.size() > names.size(); ++name) {
+    if (!is_free_text(*name)) continue;
+    const auto next = std::find_if(name + 1, names.end(), is_free_text);
+    const auto first = cells.begin() + (name - names.begin());
+    auto last = first + (std::ssize(cells) - std::ssize(names));
+    const auto is_no_feature = [](const std::string& cell) {
+      return cell.empty() || cell.find(' ') != std::string::npos;
+    };
+    if (next != names.end() && *name == "Constraints")
+      last = first->empty() ? first : std::find_if(first + 1, last + 1, is_no_feature) - 1;
+    while (next != names.end() && last != first && !std::equal(name + 1, next, last + 1, suits))
+      --last;
+    *first = joined(std::vector(first, last + 1), "|");
+    cells.erase(first + 1, last + 1);
+  }
+}
+
 void read_table(Site& site, Lines text, bool history, const std::string& partition) {
   const std::string_view header = text.trimmed();
   const bool bars = header.find('|') != std::string_view::npos;
@@ -98,23 +143,11 @@ void read_table(Site& site, Lines text, bool history, const std::string& partiti
   Record columns;
   for (const std::string& name : names) columns.set({name, name, text.number});
   check_columns(site, columns, history, bars);
-  // What people wrote may hold the separator.
-  const auto free =
-      std::find_if(names.begin(), names.end(),
-                   [](const std::string& name) {
-                     return name == "Constraints" || name == "JobName" || name == "REASON";
-                   }) -
-      names.begin();
   while (text.next()) {
     if (text.trimmed().empty() || text.trimmed() == header) continue;
     const bool good = site.attempt(text.number, [&] {
       std::vector<std::string> cells = cells_of(text.trimmed(), bars);
-      if (const auto more = std::ssize(cells) - std::ssize(names);
-          more > 0 && free < std::ssize(names)) {
-        const auto first = cells.begin() + free;
-        *first = joined(std::vector(first, first + more + 1), "|");
-        cells.erase(first + 1, first + more + 1);
-      }
+      join_free_text(names, cells);
       if (cells.size() + 1 == names.size() && names.back() == "NODELIST") cells.emplace_back();
       if (cells.size() != names.size())
         Field{"", std::string(text.trimmed()), 0}.refuse(

@@ -6,6 +6,13 @@
 
 namespace tessera::ingest {
 
+void TraceOptions::complete(TraceRow& row) const {
+  constexpr std::int64_t kSecond = 1'000'000'000;
+  row.start = row.start.value_or(start);
+  row.checkpoint = row.checkpoint.value_or(checkpoint);
+  if (row.limit_seconds > 0) row.limit_seconds += (*row.start + kSecond - 1) / kSecond;
+}
+
 std::int64_t Stretch::operator()(std::int64_t arrival) const {
   constexpr std::int64_t kMillisecond = 1'000'000;
   return first +

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,6 +22,12 @@ struct TraceOptions {
   std::optional<double> load = {};
   /// Makes the trace, in place of files. The options above are then not applied.
   std::function<Result<std::vector<TraceRow>>(const RowCluster&)> draw = {};
+  std::int64_t start = 0, checkpoint = 0;  // These apply to gangs that have no value of their own.
+  std::map<std::string, std::string> columns =
+      {};  // This maps Tessera's names to those of a CSV file.
+
+  /// Gives the row its start time and its checkpoints. Its limit grows by the start time.
+  void complete(TraceRow& row) const;
 
   bool cuts() const { return first_row > 0 || end_row != SIZE_MAX; }
 

@@ -5,6 +5,7 @@
 #include <bit>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "topology/derive.h"
 #include "topology/text/wording.h"
@@ -123,6 +124,13 @@ RowCluster::RowCluster(const core::Inventory& inventory)
   }
   for (const core::LocalQueueRecord& queue : inventory.local_queues)
     queues.emplace_back(queue.namespace_name, queue.name);
+  has_kai_queues = queues.empty() && !inventory.kai_queues.empty();
+  std::set<std::string_view> parents;
+  for (const core::KaiQueueRecord& queue : inventory.kai_queues) parents.insert(queue.parent);
+  for (const core::KaiQueueRecord& queue : inventory.kai_queues) {
+    if (has_kai_queues && !parents.contains(queue.name))
+      queues.emplace_back(namespace_name, queue.name);
+  }
 }
 
 std::int64_t RowCluster::slice_trays() const {
@@ -150,8 +158,8 @@ std::string RowCluster::form_of(const TraceRow& row, std::int64_t number) const 
   const RowGang gang = gang_of(row);
   const std::int64_t turn = queues.empty() ? 0 : number % std::ssize(queues);
   std::string form;
-  for (const std::int64_t part :
-       {gang.pods, gang.gpus_per_pod, gang.slice, row.limit_seconds, turn, std::ssize(row.queue)})
+  for (const std::int64_t part : {gang.pods, gang.gpus_per_pod, gang.slice, row.limit_seconds,
+                                  row.checkpoint.value_or(0), turn, std::ssize(row.queue)})
     form.append(std::to_string(part)).append(1, ' ');
   return form + row.queue + row.priority;
 }
@@ -166,10 +174,15 @@ std::string RowCluster::job_text(const TraceRow& row, std::int64_t number) const
              named != queues.end()) {
     queue = *named;
   }
-  std::vector<std::string> selector, tolerations;
+  std::vector<std::string> selector, tolerations, annotations;
+  if (row.checkpoint > 0)
+    annotations.push_back(
+        member("tessera.dev/checkpoint-interval", seconds_of_row(*row.checkpoint) + "s"));
   if (!mark.first.empty()) selector.push_back(member(mark.first, mark.second));
   std::vector<std::string> labels = selector;
-  if (!queue.second.empty()) labels.push_back(member("kueue.x-k8s.io/queue-name", queue.second));
+  if (!queue.second.empty())
+    labels.push_back(
+        member(has_kai_queues ? "kai.scheduler/queue" : "kueue.x-k8s.io/queue-name", queue.second));
   if (!row.priority.empty())
     labels.push_back(member("kueue.x-k8s.io/priority-class", row.priority));
   for (const std::string& key : tolerated)
@@ -180,8 +193,9 @@ std::string RowCluster::job_text(const TraceRow& row, std::int64_t number) const
   const std::string gpus = member(resource, std::to_string(gang.gpus_per_pod));
   std::string out = R"({"apiVersion":"batch/v1","kind":"Job","metadata":{"name":")" +
                     job_name(number) + "\"," + member("namespace", queue.first) +
-                    map_text("labels", labels) + R"(},"spec":{"suspend":true,"parallelism":)" +
-                    pods + R"(,"completions":)" + pods + R"(,"completionMode":"Indexed")";
+                    map_text("labels", labels) + map_text("annotations", annotations) +
+                    R"(},"spec":{"suspend":true,"parallelism":)" + pods + R"(,"completions":)" +
+                    pods + R"(,"completionMode":"Indexed")";
   if (row.limit_seconds > 0)
     out += R"(,"activeDeadlineSeconds":)" + std::to_string(row.limit_seconds);
   out += R"(,"template":{"metadata":{"annotations":{)" +
@@ -194,7 +208,10 @@ std::string RowCluster::job_text(const TraceRow& row, std::int64_t number) const
 
 std::string RowCluster::line_text(const TraceRow& row, std::int64_t number) const {
   return R"({"time":)" + seconds_of_row(row.arrival) + R"(,"runSeconds":)" +
-         seconds_of_row(row.run) + R"(,"workload":)" + job_text(row, number) + "}\n";
+         seconds_of_row(row.run) +
+         (row.start > 0 ? R"(,"startSeconds":)" + seconds_of_row(*row.start) : "") +
+         (row.checkpoint > 0 ? R"(,"checkpointSeconds":)" + seconds_of_row(*row.checkpoint) : "") +
+         R"(,"workload":)" + job_text(row, number) + "}\n";
 }
 
 }  // namespace tessera::ingest

@@ -26,6 +26,7 @@ struct TraceRow {
   std::string priority = {};       // a WorkloadPriorityClass
   std::string queue = {};          // a LocalQueue; empty: the queues take turns
   int line = 0;
+  std::optional<std::int64_t> start = {}, checkpoint = {};  // nanoseconds
 };
 
 struct RowGang {
@@ -63,7 +64,8 @@ struct RowCluster {
   std::string resource = "nvidia.com/gpu";
   std::string namespace_name = "default";                   // if there are no queues
   std::vector<std::pair<std::string, std::string>> queues;  // namespace and name
-  std::vector<std::string> tolerated;                       // keys of taints that most nodes have
+  bool has_kai_queues = false;         // `queues` has the leaves of the KAI Queues.
+  std::vector<std::string> tolerated;  // keys of taints that most nodes have
   /// A label of each Job, which its pods also ask of their nodes. Empty: none.
   std::pair<std::string, std::string> mark;
 };

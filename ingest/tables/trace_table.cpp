@@ -4,11 +4,14 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <map>
 #include <sstream>
 
 #include "ingest/fields/field_text.h"
+#include "ingest/fields/timestamp.h"
 #include "ingest/reader/reader.h"
 #include "ingest/tables/csv_cells.h"
+#include "ingest/tables/csv_header.h"
 #include "topology/nodes/quantity.h"
 #include "topology/text/nearest.h"
 #include "topology/text/wording.h"
@@ -16,10 +19,7 @@
 namespace tessera::ingest {
 namespace {
 
-enum Column : std::uint8_t { kTime, kRun, kGpus, kLimit, kUnnamed };
-const std::vector<std::string> kColumns = {"time", "runSeconds", "gpus", "limitSeconds"};
-using RowCells = std::array<std::string, kUnnamed>;
-
+using RowCells = std::array<std::string, CsvHeader::kOther>;
 constexpr std::int64_t kBillion = 1'000'000'000;
 
 bool has_ending(std::string_view file, std::string_view ending) {
@@ -27,11 +27,26 @@ bool has_ending(std::string_view file, std::string_view ending) {
   return lower_case(file).ends_with(ending);
 }
 
-Column column_of(const std::string& cell) {
-  const auto found = std::find_if(kColumns.begin(), kColumns.end(), [&](const std::string& name) {
-    return lower_case(name) == lower_case(cell);
-  });
-  return static_cast<Column>(found - kColumns.begin());
+/// Returns the seconds since 1970 of "2026-03-01 08:00:00+08:00". The seconds, the time and the
+/// zone may be missing, and the default zone is UTC.
+std::optional<std::int64_t> seconds_of_date(std::string text) {
+  constexpr std::size_t kDay = 10, kLongest = 40;
+  if (text.size() < kDay || text.size() > kLongest || text[4] != '-') return std::nullopt;
+  if (text.ends_with("UTC")) text.resize(text.size() - 3);
+  if (text.size() > kDay && text[kDay] == ' ') text[kDay] = 'T';
+  std::erase(text, ' ');
+  const std::size_t sign = text.find_first_of("+-", kDay);
+  if (sign != std::string::npos && sign + 5 == text.size()) text.insert(sign + 3, ":");
+  for (const char* rest : {"", "Z", ":00", ":00Z", "T00:00:00Z"}) {
+    if (const auto time = parse_timestamp(text + rest)) return *time / kBillion;
+  }
+  return std::nullopt;
+}
+
+bool says_unknown(const std::string& cell) {
+  constexpr std::array<std::string_view, 8> kWords = {"",    "na",   "n/a",  "nan",
+                                                      "nat", "none", "null", "unknown"};
+  return std::count(kWords.begin(), kWords.end(), lower_case(cell)) > 0;
 }
 
 /// A decimal number times 10^9. Nothing if it is none, or not from 0 to `most`.
@@ -47,7 +62,7 @@ std::optional<std::int64_t> billionths(std::string text, std::int64_t most) {
 
 class TableReader {
  public:
-  TableReader(std::string_view file, double gpu_factor) : gpu_factor_(gpu_factor) {
+  TableReader(std::string_view file, const TraceOptions& options) : options_(options) {
     out_.file = file;
   }
 
@@ -68,6 +83,9 @@ class TableReader {
            counted(faults_ - kMostTold, "more row is", "more rows are") + " faulty",
            {out_.file, 0, 0, "", ""}});
     }
+    for (const auto& [cause, rows] : left_out_)
+      out_.notes.push_back(counted(rows, "row", "rows") + " of " + out_.file +
+                           " left out: " + cause);
     const auto earlier = [](const TraceRow& a, const TraceRow& b) { return a.arrival < b.arrival; };
     if (!std::is_sorted(out_.rows.begin(), out_.rows.end(), earlier)) {
       std::stable_sort(out_.rows.begin(), out_.rows.end(), earlier);
@@ -77,6 +95,8 @@ class TableReader {
   }
 
  private:
+  using Column = CsvHeader::Column;
+  using enum CsvHeader::Column;
   static constexpr std::int64_t kMostTold = 100;
 
   void report(const std::string& column, std::string message) {
@@ -87,25 +107,40 @@ class TableReader {
 
   void add(const RowCells& cells) {
     constexpr std::int64_t kCenturySeconds = 3'155'760'000;
-    std::array<std::int64_t, kUnnamed> values{};
-    for (const Column column : {kTime, kRun, kGpus, kLimit}) {
+    std::array<std::int64_t, kOther> values{};
+    if (cells[kTime].empty()) return report(header_.name_of(kTime), "is empty");
+    for (const Column column : {kTime, kRun, kGpus, kLimit, kStart, kEnd}) {
       const std::string& cell = cells[column];
-      if (column == kLimit && cell.empty()) continue;
-      if (cell.empty()) return report(kColumns[column], "is empty");
+      if (cell.empty()) continue;
       const auto value = billionths(cell, column == kGpus ? kMostGpusOfRow : kCenturySeconds);
-      if (column == kGpus && (!value || *value == 0 || *value % kBillion != 0)) {
-        return report("gpus", in_quotes(cell) + " is not a whole number from 1 to " +
-                                  std::to_string(kMostGpusOfRow));
+      if (column == kGpus && (!value || *value % kBillion != 0)) {
+        return report(
+            header_.name_of(kGpus),
+            in_quotes(cell) + " is not a whole number from 0 to " + std::to_string(kMostGpusOfRow));
       }
       if (!value) {
-        return report(kColumns[column], in_quotes(cell) + " is not a number of seconds from 0 to " +
-                                            std::to_string(kCenturySeconds) + " (100 years)");
+        return report(
+            header_.name_of(column),
+            in_quotes(cell) + " is not a number of seconds from 0 to " +
+                std::to_string(kCenturySeconds) + " (100 years)" +
+                (column == kRun || column == kLimit ? ""
+                                                    : ", or a date such as 2026-03-01 08:00:00"));
       }
       values[column] = *value;
     }
+    const Column begin = header_.has(kStart) ? kStart : kTime;
+    if (values[kGpus] == 0 ||
+        (cells[kRun].empty() && (cells[begin].empty() || cells[kEnd].empty()))) {
+      ++left_out_[values[kGpus] == 0 ? "no GPUs" : "no run time"];
+      return;
+    }
+    if (cells[kRun].empty()) values[kRun] = values[kEnd] - values[begin];
+    if (values[kRun] < 0)
+      return report(header_.name_of(kEnd), "is before " + header_.name_of(begin));
     constexpr double kRoundingError = 1e-6;
     const std::int64_t asked = values[kGpus] / kBillion;
-    const double gpus = std::ceil(static_cast<double>(asked) * gpu_factor_ - kRoundingError);
+    const double gpus =
+        std::ceil(static_cast<double>(asked) * options_.gpu_factor - kRoundingError);
     if (gpus > kMostGpusOfRow)
       return report("gpus",
                     "is more than " + std::to_string(kMostGpusOfRow) + " with --gpu-factor");
@@ -122,7 +157,6 @@ class TableReader {
     const auto known = [](const std::string& field) {
       return billionths(field, 0) != 0 && !field.starts_with("-1");
     };
-    std::int64_t left_out = 0;
     while (!text.empty()) {
       ++line_;
       std::istringstream words{std::string(take_line(text))};
@@ -137,12 +171,8 @@ class TableReader {
       if (known(fields[3]) && known(size)) {
         add({fields[1], fields[3], size, known(fields[8]) ? fields[8] : ""});
       } else {
-        ++left_out;
+        ++left_out_[known(size) ? "no run time" : "no size"];
       }
-    }
-    if (left_out > 0) {
-      out_.notes.push_back(counted(left_out, "row", "rows") + " of " + out_.file +
-                           " left out: no run time or no size");
     }
   }
 
@@ -150,53 +180,55 @@ class TableReader {
   bool read_header(std::string_view& text) {
     constexpr int kMostTitles = 20;
     std::int64_t titles = 0;
+    CsvHeader widest;
+    const auto names_in = [](const CsvHeader& line) {
+      return std::count_if(line.cells.begin(), line.cells.end(), [](const std::string& cell) {
+        return !cell.empty() && std::isalpha(static_cast<unsigned char>(cell[0])) != 0;
+      });
+    };
     while (!text.empty() && titles <= kMostTitles) {
       ++line_;
       const std::string_view line = take_line(text);
+      out_.is_sacct = titles == 0 && line.find('|') != std::string_view::npos &&
+                      line.find("JobID") != std::string_view::npos;
+      if (out_.is_sacct) {
+        report("",
+               "this is the output of sacct, which only simulate --trace and tune --trace read");
+        return false;
+      }
       for (const char delimiter : {',', ';', '\t'}) {
-        const auto cells = csv_cells(line, delimiter).value_or(std::vector<std::string>());
-        const auto is_known = [](const std::string& cell) { return column_of(cell) != kUnnamed; };
-        if (std::count_if(cells.begin(), cells.end(), is_known) < 2) continue;
+        header_ = {csv_cells(line, delimiter).value_or(std::vector<std::string>()),
+                   options_.columns};
+        if (names_in(header_) > names_in(widest)) widest = header_;
+        if (std::count(header_.columns.begin(), header_.columns.end(), kOther) + 2 >
+            std::ssize(header_.columns))
+          continue;
         delimiter_ = delimiter;
         if (titles > 0)
           out_.notes.push_back(out_.file + ": " + counted(titles, "line", "lines") +
                                " above the header skipped");
-        return take_columns(cells);
+        for (const auto& [field, message] : header_.faults(options_.columns))
+          report(field, message);
+        if (faults_ == 0 && !header_.ignored().empty())
+          out_.notes.push_back("these columns of " + out_.file +
+                               " are ignored: " + joined(header_.ignored()));
+        return faults_ == 0;
       }
       if (line.find_first_not_of(",;\t \"") != std::string_view::npos) ++titles;
     }
     line_ = 1;
-    report("",
-           "there is no header: the first row must name the columns time, runSeconds and gpus, "
-           "and may name limitSeconds");
+    report("", "there is no header that names the columns time, runSeconds and gpus" +
+                   (widest.cells.empty() ? "" : widest.advice()));
     return false;
-  }
-
-  bool take_columns(const std::vector<std::string>& cells) {
-    const auto has = [&](Column column) {
-      return std::count(columns_.begin(), columns_.end(), column) > 0;
-    };
-    for (const std::string& cell : cells) {
-      const Column column = column_of(cell);
-      if (column == kUnnamed && !cell.empty()) {
-        const std::string near = did_you_mean(cell, kColumns);
-        report("", "unknown column " + in_quotes(cell) +
-                       (near.empty() ? " (known: " + joined(kColumns) + ")" : near));
-      }
-      if (column != kUnnamed && has(column)) report(kColumns[column], "is in the header twice");
-      columns_.push_back(column);
-    }
-    for (const Column column : {kTime, kRun, kGpus}) {
-      if (faults_ == 0 && !has(column)) report(kColumns[column], "is missing from the header");
-    }
-    return faults_ == 0;
   }
 
   void read_csv(std::string_view text) {
     DecimalMarks marks(delimiter_);
     for (std::string_view rest = text; !rest.empty();) {
       if (const auto cells = csv_cells(take_line(rest), delimiter_)) {
-        for (const std::string& cell : *cells) marks.learn(cell);
+        for (std::size_t i = 0; i < std::min(cells->size(), header_.cells.size()); ++i) {
+          if (header_.columns[i] != kOther) marks.learn((*cells)[i]);
+        }
       }
     }
     while (!text.empty()) {
@@ -212,33 +244,44 @@ class TableReader {
   void read_row(const std::vector<std::string>& cells, const DecimalMarks& marks) {
     if (std::all_of(cells.begin(), cells.end(), [](const auto& cell) { return cell.empty(); }))
       return;
-    if (cells.size() > columns_.size()) {
+    if (cells.size() > header_.cells.size()) {
       return report("", "has " + std::to_string(cells.size()) + " cells, but the header has " +
-                            std::to_string(columns_.size()) +
+                            std::to_string(header_.cells.size()) +
                             (delimiter_ == ',' ? " (a decimal comma needs quotes)" : ""));
     }
     RowCells row;
-    for (std::size_t i = 0; i < cells.size(); ++i) {
-      if (cells[i].empty()) continue;
-      if (columns_[i] == kUnnamed)
+    for (std::size_t i = 0; i < header_.cells.size(); ++i) {
+      const Column column = header_.columns[i];
+      if (i >= cells.size() && column < kLimit) return report(header_.cells[i], "is empty");
+      if (i >= cells.size() || says_unknown(cells[i])) continue;
+      // pandas writes the numbers of its rows into a first column without a name.
+      if (i > 0 && header_.cells[i].empty())
         return report("", in_quotes(cells[i]) + " stands in a column without a name");
-      std::optional<std::string> number = marks.plain(cells[i]);
-      if (!number) {
+      if (column == kOther) continue;
+      const auto date =
+          column == kTime || column >= kStart ? seconds_of_date(cells[i]) : std::nullopt;
+      if (column == kTime && out_.rows.empty()) out_.has_dates = date.has_value();
+      std::optional<std::string> number = date ? std::to_string(*date) : marks.plain(cells[i]);
+      if (column == kTime && out_.has_dates != date.has_value())
+        return report(header_.cells[i], in_quotes(cells[i]) + " is not " +
+                                            (date ? "a number of seconds" : "a date") +
+                                            " like the times above it");
+      if (!number)
         return report(
-            kColumns[columns_[i]],
+            header_.cells[i],
             in_quotes(cells[i]) + " may have a thousands separator: save numbers without it");
-      }
-      row[columns_[i]] = *std::move(number);
+      row[column] = *std::move(number);
     }
     add(row);
   }
 
-  double gpu_factor_;
+  const TraceOptions& options_;
   TraceTable out_;
   int line_ = 0;
   std::int64_t faults_ = 0;
   char delimiter_ = ',';
-  std::vector<Column> columns_;
+  CsvHeader header_;
+  std::map<std::string, std::int64_t> left_out_;  // The rows are counted by cause.
 };
 
 /// The reader opens and unpacks the file.
@@ -246,11 +289,11 @@ struct TableSink : reader::Sink {
   void object(const reader::Object& /*object*/) override {}
   void error(Error error) override { table.errors.push_back(std::move(error)); }
   bool plain_text(std::string_view text, std::string_view file) override {
-    table = read_table_text(text, file, gpu_factor);
+    table = read_table_text(text, file, options);
     return true;
   }
 
-  double gpu_factor = 1;
+  TraceOptions options;
   TraceTable table;
 };
 
@@ -260,15 +303,26 @@ bool is_table(std::string_view file) {
   return has_ending(file, ".csv") || has_ending(file, ".swf");
 }
 
-TraceTable read_table_text(std::string_view text, std::string_view file, double gpu_factor) {
-  return TableReader(file, gpu_factor).read(text);
+TraceTable read_table_text(std::string_view text, std::string_view file,
+                           const TraceOptions& options) {
+  return TableReader(file, options).read(text);
 }
 
-TraceTable read_table(const std::string& path, double gpu_factor) {
+TraceTable read_table(const std::string& path, const TraceOptions& options) {
   TableSink sink;
-  sink.gpu_factor = gpu_factor;
+  sink.options = options;
   reader::read_path(path, {}, sink);
   return std::move(sink.table);
+}
+
+void count_dates_from_first(std::span<TraceTable> tables) {
+  std::int64_t first = INT64_MAX;
+  for (const TraceTable& table : tables) {
+    if (table.has_dates && !table.rows.empty()) first = std::min(first, table.rows[0].arrival);
+  }
+  for (TraceTable& table : tables) {
+    for (TraceRow& row : table.rows) row.arrival -= table.has_dates ? first : 0;
+  }
 }
 
 }  // namespace tessera::ingest

@@ -4,6 +4,7 @@
 // A faulty row is an error with its line, and is left out. A faulty header leaves out the file.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,13 +18,19 @@ struct TraceTable {
   std::vector<TraceRow> rows;  // by arrival
   std::vector<Error> errors;
   std::vector<std::string> notes;
+  bool has_dates = false;  // Its arrivals count from 1970.
+  bool is_sacct = false;   // It is the output of sacct, which another reader takes.
 };
 
 /// True if the name ends in .csv or .swf, also before .gz.
 bool is_table(std::string_view file);
 
 /// `file` says which format it is. Sizes are multiplied by `gpu_factor` and rounded up.
-TraceTable read_table_text(std::string_view text, std::string_view file, double gpu_factor = 1);
-TraceTable read_table(const std::string& path, double gpu_factor);
+TraceTable read_table_text(std::string_view text, std::string_view file,
+                           const TraceOptions& options = {});
+TraceTable read_table(const std::string& path, const TraceOptions& options);
+
+/// Makes the earliest date of the tables the time 0.
+void count_dates_from_first(std::span<TraceTable> tables);
 
 }  // namespace tessera::ingest

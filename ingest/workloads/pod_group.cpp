@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "config/duration.h"
+#include "ingest/annotations/preemption_hints.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/field_errors.h"
 #include "ingest/fields/fields.h"
@@ -51,6 +52,7 @@ class PodGroupReader {
         errors_(context, header, workload_.invalid) {
     made_.header = header;
     workload_ = start_workload(header);
+    check_preemption_hints(context, header, root["metadata"]);
   }
 
   void read();

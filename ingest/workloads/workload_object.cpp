@@ -6,6 +6,7 @@
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/annotations/carried_groups.h"
 #include "ingest/annotations/carried_request.h"
+#include "ingest/annotations/preemption_hints.h"
 #include "ingest/annotations/topology_annotations.h"
 #include "ingest/fields/field_errors.h"
 #include "ingest/objects/job_parts.h"
@@ -294,6 +295,8 @@ void WorkloadReader::read() {
   workload_.made = header_.created;
   workload_.admission_gated_by = header_.annotation(annotation::kAdmissionGatedBy);
   workload_.elastic = is_elastic(header_);
+  read_preemption_hints(header_, workload_);
+  check_preemption_hints(context_, header_, root_["metadata"]);
   workload_.replaces = header_.annotation(annotation::kReplacesSlice);
   workload_.of_pod_group = !header_.owners.empty() && header_.owners[0].kind == "Pod" &&
                            (header_.owners.size() > 1 ||

@@ -120,10 +120,15 @@ inline constexpr auto kFields<Victim> = fields<Victim>(field("already", &Victim:
                                                        field("shed", &Victim::shed));
 
 template <>
-inline constexpr auto kFields<Preemption> =
-    fields<Preemption>(left_out(&Preemption::pod_sets), field("bounded", &Preemption::bounded),
-                       field("held", &Preemption::is_held), field("promise", &Preemption::promise),
-                       field("victims", &Preemption::victims));
+inline constexpr auto kFields<Withdrawal> =
+    fields<Withdrawal>(field("admissions", &Withdrawal::admissions),
+                       field("gang", &Withdrawal::gang), field("growth", &Withdrawal::growth));
+
+template <>
+inline constexpr auto kFields<Preemption> = fields<Preemption>(
+    left_out(&Preemption::pod_sets), field("bounded", &Preemption::bounded),
+    field("held", &Preemption::is_held), field("promise", &Preemption::promise),
+    field("victims", &Preemption::victims), field("withdrawals", &Preemption::withdrawals));
 
 /// The workload stands in the input that submitted it. The time that its evaluation took is no
 /// part of the record.
@@ -133,7 +138,7 @@ inline constexpr auto kFields<RefusedWorkload> = fields<RefusedWorkload>(
     field("attempt", &RefusedWorkload::attempt),
     field("clusterQueue", &RefusedWorkload::cluster_queue),
     field("detail", &RefusedWorkload::detail), field("gang", &RefusedWorkload::gang),
-    field("placedBefore", &RefusedWorkload::placed_before),
+    field("grows", &RefusedWorkload::grows), field("placedBefore", &RefusedWorkload::placed_before),
     field("preemption", &RefusedWorkload::preemption), field("reason", &RefusedWorkload::reason),
     field("round", &RefusedWorkload::round));
 
@@ -149,10 +154,10 @@ inline constexpr auto kFields<Move> = fields<Move>(field("from", &Move::from),
 
 template <>
 inline constexpr auto kFields<Replacement> = fields<Replacement>(
-    field("admission", &Replacement::admission), field("evicts", &Replacement::evicts),
-    field("gang", &Replacement::gang), field("hosts", &Replacement::hosts),
-    field("moves", &Replacement::moves), field("rejection", &Replacement::rejection),
-    field("result", &Replacement::result));
+    field("admission", &Replacement::admission), field("dropped", &Replacement::dropped),
+    field("evicts", &Replacement::evicts), field("gang", &Replacement::gang),
+    field("hosts", &Replacement::hosts), field("moves", &Replacement::moves),
+    field("rejection", &Replacement::rejection), field("result", &Replacement::result));
 
 template <>
 inline constexpr auto kFields<LifeChange> = fields<LifeChange>(

@@ -141,6 +141,7 @@ inline constexpr auto kFields<ReclaimablePods> = fields<ReclaimablePods>(
 
 template <>
 inline constexpr auto kFields<Promise> = fields<Promise>(field("admission", &Promise::admission),
+                                                         field("grows", &Promise::grows),
                                                          field("waitsFor", &Promise::waits_for));
 
 template <>
@@ -150,9 +151,11 @@ inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
     field("backsOff", &WorkloadStatus::backs_off), field("checks", &WorkloadStatus::checks),
     field("conditions", &WorkloadStatus::conditions), field("evicted", &WorkloadStatus::evicted),
     field("finished", &WorkloadStatus::finished),
+    field("limitIsEnforced", &WorkloadStatus::limit_is_enforced),
     field("lostSince", &WorkloadStatus::lost_since, INT64_MIN),
     field("podsReady", &WorkloadStatus::pods_ready), field("promise", &WorkloadStatus::promise),
     field("protection", &WorkloadStatus::protection),
+    field("queuedSince", &WorkloadStatus::queued_since, INT64_MIN),
     field("quotaReserved", &WorkloadStatus::quota_reserved),
     field("reclaimable", &WorkloadStatus::reclaimable),
     field("replacesPods", &WorkloadStatus::replaces_pods),
@@ -165,17 +168,21 @@ template <>
 inline constexpr auto kFields<Workload> = fields<Workload>(
     field("active", &Workload::active, true),
     field("admissionGatedBy", &Workload::admission_gated_by),
-    field("baseGang", &Workload::base_gang), field("claimedDomain", &Workload::claimed_domain),
+    field("baseGang", &Workload::base_gang),
+    field("checkpointInterval", &Workload::checkpoint_interval),
+    field("claimedDomain", &Workload::claimed_domain),
     field("computeDomain", &Workload::compute_domain),
     field("created", &Workload::created, INT64_MIN), field("elastic", &Workload::elastic),
     field("gang", &Workload::gang),
     field("graceSeconds", &Workload::grace_seconds, kUsualGraceSeconds),
     field("heldBy", &Workload::held_by), field("invalid", &Workload::invalid),
     field("jobUid", &Workload::job_uid), field("limit", &Workload::limit),
-    field("made", &Workload::made, INT64_MIN), field("name", &Workload::name),
-    field("namespace", &Workload::namespace_name), field("notHonoured", &Workload::not_honoured),
-    field("ofPodGroup", &Workload::of_pod_group), field("origin", &Workload::origin),
-    field("originLabel", &Workload::origin_label),
+    field("made", &Workload::made, INT64_MIN),
+    field("maxPatience", &Workload::max_patience, INT64_MAX), field("name", &Workload::name),
+    field("namespace", &Workload::namespace_name),
+    field("neverPreempts", &Workload::never_preempts),
+    field("notHonoured", &Workload::not_honoured), field("ofPodGroup", &Workload::of_pod_group),
+    field("origin", &Workload::origin), field("originLabel", &Workload::origin_label),
     field("podPriorityClass", &Workload::pod_priority_class),
     field("preemptible", &Workload::preemptible),
     field("preemptionDelay", &Workload::preemption_delay), field("priority", &Workload::priority),

@@ -66,18 +66,35 @@ std::string table_html(const Table& table) {
   return out + "</tr>\n</table>";
 }
 
-/// The configuration of Chart.js. People with color blindness can tell these colors apart.
+/// People with color blindness can tell these colors apart.
+constexpr std::array kPlotColors = {"#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00",
+                                    "#56b4e9", "#808080", "#505050", "#c0c0c0"};
+
+void stack_as_bars(const Plot& plot, nlohmann::ordered_json& chart) {
+  chart["type"] = "bar";
+  for (const std::string& name : plot.bars) chart["data"]["labels"].push_back(printable(name));
+  for (auto& set : chart["data"]["datasets"]) {
+    for (auto& point : set["data"]) point = point[0].get<double>();
+    set.update(
+        {{"backgroundColor", set["borderColor"]}, {"borderWidth", 0}, {"maxBarThickness", 48}});
+  }
+  auto& options = chart["options"];
+  options["indexAxis"] = "y";
+  options["scales"]["x"].update({{"stacked", true}, {"max", 100}});
+  options["scales"]["y"] = {{"type", "category"}, {"stacked", true}};
+  options["plugins"]["legend"]["labels"] = {{"boxWidth", 12}, {"boxHeight", 12}};
+}
+
+/// The configuration of Chart.js.
 std::string plot_json(const Plot& plot) {
   using Tree = nlohmann::ordered_json;
-  constexpr std::array kColors = {"#0072b2", "#d55e00", "#009e73", "#cc79a7",
-                                  "#e69f00", "#56b4e9", "#808080"};
   // The legend draws its line of 28 pixels forth and back. These dashes coincide on both ways.
   const std::array<std::vector<double>, 3> dashes = {{{}, {8, 4}, {2, 3.4}}};
   Tree out{{"type", "scatter"}};
   Tree& sets = out["data"]["datasets"] = Tree::array();
   for (const Series& series : plot.series) {
     if (series.points.empty()) continue;
-    const char* color = kColors[series.color % kColors.size()];
+    const char* color = kPlotColors[series.color % kPlotColors.size()];
     sets.push_back({{"label", printable(series.name)},
                     {"data", series.points},
                     {"borderColor", color},
@@ -96,6 +113,7 @@ std::string plot_json(const Plot& plot) {
   options["scales"] = {{"x", axis(plot.x_axis, plot.log_x)}, {"y", axis(plot.y_axis, plot.log_y)}};
   options["scales"]["y"]["beginAtZero"] = plot.lines && !plot.log_y;
   options["plugins"]["legend"]["labels"] = {{"boxWidth", 28}, {"boxHeight", plot.lines ? 0 : 8}};
+  if (!plot.bars.empty()) stack_as_bars(plot, out);
   return json_line(out);
 }
 

@@ -25,6 +25,9 @@ struct Plot {
   std::vector<Series> series = {};
   bool log_x = false, log_y = false;
   bool lines = true;  // false: points
+  /// The names of stacked bars of 100 %. Each series then has one point for each bar, whose x
+  /// counts.
+  std::vector<std::string> bars = {};
 };
 
 struct Report {

@@ -150,6 +150,7 @@ void add_evidence(const ClusterView& cluster, const Decision& decision, const Ev
   if (!evidence.closed.empty()) out["closed"] = causes_json(evidence.closed, most.nodes);
   out["remedies"] = remedies_json(evidence);
   if (evidence.preempts_in_vain) out["preemptionWouldHelp"] = false;
+  if (!evidence.preemption_limit.empty()) out["preemptionLimit"] = evidence.preemption_limit;
   Json tried = Json::array();
   for (const core::FlavorRejection& rejection : decision.rejections)
     tried.push_back(clear_rejection(cluster, rejection));
@@ -222,6 +223,12 @@ void add_start(const Evidence& evidence, Json& out) {
                                          {"after", Json::array()}};
     for (std::size_t i = 0; i < std::min(kMostNamed, start->in_the_way.size()); ++i)
       own["after"].push_back(start->in_the_way[i]->key());
+  }
+  if (const auto& patient = evidence.patient) {
+    Json& own = out["patience"] = {{"costGpuHours", patient->gpu_hours},
+                                   {"until", ingest::timestamp_text(patient->until)},
+                                   {"latest", ingest::timestamp_text(patient->latest)}};
+    for (const auto& victim : patient->victims) own["victims"].push_back(victim->key());
   }
   if (const auto& held_back = evidence.held_back) {
     out["reservation"] = {{"holder", held_back->holder->key()},
@@ -368,13 +375,14 @@ Json replacement_json(const ClusterView& cluster, std::size_t position,
     const bool failed = failure && workload.gang.pod_sets[failure->pod_set].name == held.name;
     pod_sets.push_back({{"name", held.name},
                         {"moves", std::move(moves)},
-                        {"kept", held.count - replacement.lacking(held)},
+                        {"kept", replacement.kept(held)},
                         {"message", failed ? message : ""}});
   }
   out["replacement"] = {
       {"result", core::kReplacementResults.at(static_cast<std::size_t>(replacement.result))},
       {"nodes", std::move(nodes)},
       {"podSets", std::move(pod_sets)}};
+  if (replacement.dropped > 0) out["replacement"]["droppedPods"] = replacement.dropped;
   return out;
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "config/duration.h"
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/annotations/carried_groups.h"
 #include "ingest/annotations/carried_request.h"
@@ -51,6 +52,12 @@ Json metadata_json(const core::Workload& workload, const Json& spec) {
   if (workload.preemptible)
     out["labels"]["kai.scheduler/preemptibility"] =
         *workload.preemptible ? "preemptible" : "non-preemptible";
+  if (workload.checkpoint_interval > 0)
+    out["annotations"][ingest::annotation::kCheckpointInterval] =
+        config::duration_text(workload.checkpoint_interval);
+  if (workload.max_patience != INT64_MAX)
+    out["annotations"][ingest::annotation::kMaxPatience] =
+        config::duration_text(workload.max_patience);
   if (workload.elastic) out["annotations"][ingest::annotation::kElastic] = "true";
   if (!workload.admission_gated_by.empty()) {
     out["annotations"]["kueue.x-k8s.io/admission-gated-by"] = workload.admission_gated_by;

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "output/text/preemption_text.h"
+#include "output/text/reason_meaning.h"
 #include "output/text/refusal_text.h"
 #include "output/text/rejection_text.h"
 #include "topology/text/wording.h"
@@ -194,6 +195,8 @@ std::string reason_text(const ClusterView& cluster, const Decision& decision,
       return (decision.waits_in_rounds ? "behind " : "StrictFIFO: behind ") + decision.detail;
     case Reason::kReserved:
       return "it fits only on hosts that are reserved for " + decision.detail;
+    case Reason::kPatience:
+      return std::string(reason_meaning(decision.reason));
     case Reason::kInactive:
       return "spec.active is false";
     case Reason::kGated:

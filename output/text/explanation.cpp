@@ -2,9 +2,11 @@
 #include "output/text/explanation.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "actors/explain/tree_evidence.h"
 #include "ingest/annotations/group_annotations.h"
+#include "ingest/fields/timestamp.h"
 #include "output/text/binding_text.h"
 #include "output/text/decision_text.h"
 #include "output/text/names.h"
@@ -187,6 +189,19 @@ std::string group_text(const solver::Gang& gang, std::uint32_t group) {
   return out;
 }
 
+std::string patience_lines(const core::PatientWait& wait) {
+  const std::int64_t tenths = std::llround(10 * wait.gpu_hours);
+  return labelled("would evict", victims_text(wait.victims) + ", which would cost " +
+                                     std::to_string(tenths / 10) + "." +
+                                     std::to_string(tenths % 10) + " GPU-hours") +
+         labelled("evicts at",
+                  (wait.until < wait.latest ? ingest::timestamp_text(wait.until) +
+                                                  " if that cost stays the same, and at "
+                                            : "") +
+                      ingest::timestamp_text(wait.latest) + " at the latest") +
+         labelled("evicts now if", "it has the annotation tessera.dev/max-patience: 0s");
+}
+
 std::string refused_text(const ClusterView& cluster, const Decision& decision,
                          const Evidence& evidence, const ExplanationOptions& options) {
   const solver::FlavorView* view = cluster.view(evidence.flavor, evidence.open);
@@ -196,6 +211,7 @@ std::string refused_text(const ClusterView& cluster, const Decision& decision,
     if (!decision.evicts.empty()) out += eviction_table(cluster, decision.evicts, true);
     out += labelled("starts when", awaited_text(*decision.preemption->promise));
   }
+  if (evidence.patient) out += patience_lines(*evidence.patient);
   if (evidence.start)
     out += labelled(
         evidence.start->reserved && !evidence.start->is_guess ? "starts by" : "starts about",
@@ -232,6 +248,7 @@ std::string refused_text(const ClusterView& cluster, const Decision& decision,
   }
   if (evidence.preempts_in_vain)
     out += "preemption would not help: no gangs that it may evict would make room for it\n";
+  if (!evidence.preemption_limit.empty()) out += labelled("preemption", evidence.preemption_limit);
   const std::string kueue = kueue_message(cluster, decision);
   if (!kueue.empty()) out += labelled("kueue", kueue);
   return out;

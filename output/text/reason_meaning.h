@@ -66,6 +66,8 @@ constexpr std::string_view reason_meaning(core::Reason reason) {
       return "waits for evicted gangs to end";
     case Reason::kReserved:
       return "it fits only on hosts that are reserved for another gang";
+    case Reason::kPatience:
+      return "it could evict other gangs, but first waits for room to come free";
     case Reason::kInvalid:
       return "the request contradicts itself";
   }

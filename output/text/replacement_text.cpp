@@ -116,15 +116,20 @@ std::string replacement_table(const core::ClusterView& cluster, std::span<const 
       {{"REPLACED"}, {"QUEUE"}, {"PODS", kRight}, {"FROM"}, {"TO"}, {"KEPT", kRight}, {"REASON"}});
   for (const auto& [position, replacement] : all) {
     const core::Workload& workload = cluster.workload(position);
-    std::int64_t lacking = 0;
-    for (const core::PodSetAssignment& each : workload.status.admission->pod_sets)
+    std::int64_t lacking = 0, kept = 0;
+    for (const core::PodSetAssignment& each : workload.status.admission->pod_sets) {
       lacking += replacement.lacking(each);
+      kept += replacement.kept(each);
+    }
     std::vector<std::string> hosts;
     for (const topology::Symbol host : replacement.hosts) hosts.push_back(host.str());
-    table.add({workload.origin.display(), workload.queue, std::to_string(lacking),
-               host_list(hosts, options.fold), targets_text(cluster, replacement, options),
-               std::to_string(workload.status.admission->pods() - lacking),
-               result_text(cluster, replacement)});
+    table.add(
+        {workload.origin.display(), workload.queue, std::to_string(lacking),
+         host_list(hosts, options.fold), targets_text(cluster, replacement, options),
+         std::to_string(kept),
+         replacement.dropped > 0
+             ? "it goes on without " + counted(replacement.dropped, "surplus pod", "surplus pods")
+             : result_text(cluster, replacement)});
   }
   return table.text(options.headers);
 }

@@ -323,6 +323,7 @@ class WriteCheck {
     for (const auto* list : {&probe.invalid, &probe.unknown, &probe.warnings}) {
       for (const Error& each : *list) out.written.warnings.push_back(cause_text(each));
     }
+    for (const Error& each : probe.warnings) out.written.provisional.push_back(cause_text(each));
     const std::vector<Error>& faults = probe.invalid.empty() ? probe.warnings : probe.invalid;
     if (!faults.empty() && (!probe.alone || probe.alone->gangs.empty()))
       out.written.fault = cause_text(faults[0]);
@@ -405,6 +406,21 @@ Answer<std::vector<Write>> writes_of(std::string_view text, const Write& like, s
   });
   if (!read) return refuse(400, read.error().text());
   return out;
+}
+
+void review_warnings(live::ObjectStore& objects, std::vector<Answer<Written>>& batch) {
+  const auto is_member = [](const Written& each) {
+    return each.item.kind().part == live::ApiKind::Part::kMember;
+  };
+  if (std::none_of(batch.begin(), batch.end(),
+                   [&](const auto& each) { return each && each->stored && !is_member(*each); }))
+    return;
+  for (Answer<Written>& each : batch) {
+    if (!each || each->provisional.empty() || !each->item.object || !is_member(*each)) continue;
+    const live::Probe probe = objects.cluster().reader().probe(*each->item.object, true);
+    for (const Error& warning : probe.warnings) std::erase(each->provisional, cause_text(warning));
+    for (const std::string& answered : each->provisional) std::erase(each->warnings, answered);
+  }
 }
 
 }  // namespace tessera::api

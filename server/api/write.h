@@ -58,6 +58,8 @@ struct Written {
   std::string fault = {};  // of a fact that is kept but makes no gang: why
   bool stored = false;     // the item was created or changed, and it was no dry run
   bool released = false;   // the item was deleted, and a gang of it held an admission
+  std::vector<std::string> provisional =
+      {};  // Other objects of its batch may answer these warnings.
 };
 
 /// All other writes wait while a turn derives its gangs. So once its objects make this many beyond
@@ -77,6 +79,10 @@ struct Checked {
 
 Answer<Checked> check_write(live::ObjectStore& objects, Write write, const WriteBounds& bounds,
                             std::uint64_t seq);
+
+/// Drops the warnings that no longer hold once the definitions and claims of the batch are in
+/// force.
+void review_warnings(live::ObjectStore& objects, std::vector<Answer<Written>>& batch);
 
 /// Sets `write.ahead` if the write would make a new object, so that check_write() need not read it.
 /// It does not look at the objects: threads may call it at any time, each with a reader of its own.

@@ -28,9 +28,10 @@ void adopt_record(const core::GangOrder& order, core::WorkloadState& gang, std::
   gang.deactivated = !order.active;
   gang.requeues = order.requeues;
   gang.requeue_at = order.requeue_at;
+  if (order.admission) release(gang, now);
+  if (order.admitted_at > 0) gang.since = std::min(order.admitted_at, now);
   gang.promise = order.promise;
   if (!order.admission) return;
-  release(gang, order.admitted_at > 0 ? std::min(order.admitted_at, now) : now);
   gang.runs = false;
   gang.reason = core::Reason::kNone;
   gang.message.clear();
@@ -125,6 +126,7 @@ void settle_slots(core::WorkloadState& gang) {
 
 void release(core::WorkloadState& gang, std::int64_t now) {
   gang.admission = gang.shed = nullptr;
+  if (gang.promise && gang.promise->grows) gang.promise = nullptr;
   gang.facts.max_exec_time = 0;
   gang.checks.clear();
   gang.broken.clear();

@@ -81,6 +81,8 @@ core::Workload as_admitted(const core::WorkloadState& gang, const core::Workload
   kept.active = read.active;
   kept.status = read.status;
   kept.limit = read.limit;
+  kept.checkpoint_interval = read.checkpoint_interval;
+  kept.max_patience = read.max_patience;
   const bool named = read.priority_class != kept.priority_class || gang.stored ||
                      (gang.edits && gang.edits->priority);
   if (cause.changed && named) {
@@ -209,6 +211,8 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
   if (asks_anew) start_afresh(gang, workload, cause);
   if (asks_anew || (old && old->priority != workload.priority)) ++gang.generation;
   gang.workload = std::make_shared<core::Workload>(std::move(workload));
+  if (gang.promise && gang.promise->grows && old->total_pods() != gang.workload->total_pods())
+    gang.promise = nullptr;
   if (!has_slots || !gang.admission) return true;
   if (!has_same_pod_sets(*old, *gang.workload)) {
     gang.admission = std::make_shared<core::Admission>(
@@ -251,6 +255,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.requeues = std::max(status.requeues, gang.requeues);
   status.requeue_at = std::max(status.requeue_at, gang.requeue_at);
   status.promise = gang.promise;
+  if (gang.admissions > 0 || gang.managed) status.queued_since = gang.since;
   status.protection = gang.facts.protection;
   if (out.held_by.empty()) out.held_by = gang.facts.held_by;
   if (!gang.admission) {
@@ -261,6 +266,9 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.admission = gang.shed ? core::merged(*gang.admission, *gang.shed) : *gang.admission;
   if (gang.managed) ask_for_missing_slots(gang.facts, out);
   out.limit = core::smaller_limit(out.limit, gang.facts.max_exec_time);
+  status.limit_is_enforced = gang.facts.max_exec_time > 0 &&
+                             gang.facts.max_exec_time == out.limit &&
+                             status.protection != core::Protection::kFull;
   status.lost_since = gang.lost_since;
   status.shed = gang.shed;
   status.quota_reserved = true;

@@ -218,32 +218,48 @@ std::unordered_set<std::string_view> WorkloadStore::nodes_in_use(const std::stri
 }
 
 void WorkloadStore::replace_slices(std::int64_t now) {
-  std::vector<std::string> slices;
+  std::set<std::pair<std::int64_t, std::string>> slices;  // The oldest comes first.
   for (const auto& [key, before] : touched_) {
     const GangPtr gang = find(key);
-    if (gang && gang->waits() && !gang->workload->replaces.empty()) slices.push_back(key);
+    if (gang && gang->waits() && !gang->workload->replaces.empty())
+      slices.emplace(gang->workload->created, key);
   }
-  for (const std::string& key : slices) {
+  for (const auto& [created, key] : slices) {
     const std::shared_ptr<const core::Workload> asked = find(key)->workload;
-    const GangPtr old = find(asked->replaces);
-    if (!may_run(old) || old->theirs || !asked->active || !asked->invalid.empty() ||
-        !core::differs_only_in_size(*old->workload, *asked))
-      continue;
-    core::WorkloadState& slice = edit(key);
-    slice.admission = std::make_shared<core::Admission>(core::cut_to(*asked, *old->admission));
-    slice.cluster_queue = old->cluster_queue;
-    slice.checks = old->checks;
-    slice.started = old->started;
-    slice.since = now;
-    slice.reason = core::Reason::kNone;
-    ++slice.admissions;
+    if (!asked->active || !asked->invalid.empty() || !find(key)->waits()) continue;
+    GangPtr old = find(asked->replaces);
+    if (!may_run(old)) old = earlier_slice(*asked);
+    if (!old || old->theirs || !core::differs_only_in_size(*old->workload, *asked)) continue;
+    if (old->admission) {
+      core::WorkloadState& slice = edit(key);
+      slice.admission = std::make_shared<core::Admission>(core::cut_to(*asked, *old->admission));
+      slice.cluster_queue = old->cluster_queue;
+      slice.checks = old->checks;
+      slice.started = old->started;
+      slice.since = now;
+      slice.reason = core::Reason::kNone;
+      ++slice.admissions;
+    }
     const auto finished = std::make_shared<core::Workload>(*old->workload);
     finished->status.finished = true;
-    core::WorkloadState& replaced = edit(asked->replaces);
+    core::WorkloadState& replaced = edit(finished->key());
     release(replaced, now);
     replaced.workload = finished;
     replaced.replaced = true;
   }
+}
+
+GangPtr WorkloadStore::earlier_slice(const core::Workload& slice) const {
+  const auto age = [](const core::Workload& each) { return std::tie(each.created, each.name); };
+  GangPtr found;
+  for (const auto& [key, gang] : all()) {
+    const core::Workload& other = *gang->workload;
+    if (other.replaces == slice.replaces && other.namespace_name == slice.namespace_name &&
+        (may_run(gang) || (gang->waits() && age(other) < age(slice))) &&
+        (!found || age(other) < age(*found->workload)))
+      found = gang;
+  }
+  return found;
 }
 
 void WorkloadStore::follow_pods(const Nodes& nodes) {

@@ -121,6 +121,8 @@ class WorkloadStore {
   void end_turn();
 
  private:
+  /// Returns another slice that replaces the same workload, and that this one supersedes.
+  GangPtr earlier_slice(const core::Workload& slice) const;
   struct Pods {
     std::unordered_set<const core::PodRecord*> bound;
     std::int64_t ready = 0, unready = 0;  // the second: without those that terminate

@@ -13,6 +13,7 @@
 #include "model/grown.h"
 #include "model/held_at_start.h"
 #include "model/surplus.h"
+#include "model/withdrawals.h"
 #include "output/text/preemption_text.h"
 #include "output/text/replacement_text.h"
 #include "server/objects/gang_orders.h"
@@ -44,6 +45,8 @@ bool holds_otherwise(const core::WorkloadState& before, const core::WorkloadStat
           live::lost_hosts(before) != live::lost_hosts(after) ||
           before.workload->priority != after.workload->priority ||
           before.workload->limit != after.workload->limit || before.facts != after.facts ||
+          before.workload->checkpoint_interval != after.workload->checkpoint_interval ||
+          before.workload->max_patience != after.workload->max_patience ||
           checks_differ(before, after) || booked(before) != booked(after));
 }
 
@@ -254,7 +257,7 @@ void EngineFeed::run(Instant instant, const Turn& turn) {
   inputs.insert(inputs.end(), std::move_iterator(instant.submits.begin()),
                 std::move_iterator(instant.submits.end()));
   engine_->submit(std::move(inputs));
-  for (const auto& record : engine_->settle()) take(*record, now);
+  for (const auto& record : core::without_withdrawn(engine_->settle())) take(*record, now);
 }
 
 /// A guess recedes with every turn, so it is told only when it has moved by a tenth. `all`: any
@@ -355,6 +358,7 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
                                           core::merged(*gang.admission, *admitted.admission))
                                     : admitted.admission;
     if (gang.managed) live::settle_slots(gang);
+    gang.promise = nullptr;
     if (admitted.grows) continue;
     gang.reason = core::Reason::kNone;
     gang.message.clear();
@@ -364,9 +368,9 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
     gang.requeue_at = INT64_MIN;
     gang.eviction.reset();
     gang.preempted.reset();
-    gang.promise = nullptr;
     gang.avoid.clear();
   }
+  for (const core::RefusedWorkload& refused : record.refused) take_preemption(refused);
   if (record.starts) starts_ = *record.starts;
   reopen_scaled_gangs(record);
 }
@@ -377,8 +381,7 @@ void EngineFeed::reopen_scaled_gangs(const core::CycleRecord& record) {
   std::set<std::pair<std::string_view, std::string_view>> bases;
   for (const core::Admitted& admitted : record.admitted) {
     const core::Workload& workload = *admitted.workload;
-    if (!workload.base_gang.empty() && workload.base_gang == workload.origin.display())
-      bases.emplace(workload.namespace_name, workload.base_gang);
+    if (workload.is_base_gang()) bases.emplace(workload.namespace_name, workload.base_gang);
   }
   if (bases.empty()) return;
   for (const live::GangPtr& gang : gangs_.unadmitted()) {
@@ -402,6 +405,7 @@ void EngineFeed::take(const core::LifeChange& change, std::int64_t now) {
   if (change.kind == kShrunk) gang.preempted.reset();
   if (change.kind == kShrunk || change.kind == kEvicting) gang.stopped = false;
   if (change.kind != kEvicting) return;
+  if (gang.promise && gang.promise->grows) gang.promise = nullptr;
   gang.evicting = true;
   gang.eviction = change.reason;
   gang.requeues = change.requeues + (change.reason == core::EvictionReason::kBindTimeout ? 1 : 0);
@@ -413,27 +417,43 @@ void EngineFeed::take(const core::LifeChange& change, std::int64_t now) {
 void EngineFeed::take(const core::RefusedWorkload& refused) {
   const auto key = keys_.find(refused.gang);
   if (key == keys_.end()) return;  // it ended in the same instant
+  if (refused.grows) return;
   core::Reason reason = refused.reason;
   if (reason == core::Reason::kNone) {
     const core::PlanQueue& queue = known_->directory.queues().at(refused.cluster_queue);
     reason = core::plain_reason(queue, known_->ledger, refused.attempt);
   }
-  if (refused.reason == core::Reason::kNone || reason == core::Reason::kReserved)
+  if (refused.reason == core::Reason::kNone || reason == core::Reason::kReserved ||
+      reason == core::Reason::kPatience)
     shapes_[core::text_hash(shape_of(
         *refused.workload, known_->directory.queues().at(refused.cluster_queue)))] = reason;
   refused_.insert(refused.gang);
+  set_reason(key->second, reason,
+             refused.preemption ? preempting_message(*refused.preemption->promise) : refused.detail,
+             refused.cluster_queue);
+}
+
+/// Stores the promise of the gang, or that it has none, and what becomes of its victims.
+void EngineFeed::take_preemption(const core::RefusedWorkload& refused) {
+  const auto key = keys_.find(refused.gang);
+  if (key == keys_.end()) return;
   const core::Preemption* preemption = refused.preemption.get();
   const auto promise = preemption != nullptr && preemption->is_held ? preemption->promise : nullptr;
   if (gangs_.find(key->second)->promise != promise) gangs_.edit(key->second).promise = promise;
-  set_reason(key->second, reason,
-             preemption != nullptr ? preempting_message(*preemption->promise) : refused.detail,
-             refused.cluster_queue);
   if (preemption == nullptr) return;
+  for (const core::Withdrawal& each : preemption->withdrawals) {
+    core::WorkloadState& gang = gangs_.edit(keys_.at(each.gang));
+    gang.promise = nullptr;
+    if (each.growth) continue;
+    gang.reason = core::Reason::kNone;
+    gang.message.clear();
+    refused_.erase(each.gang);
+  }
   for (const core::Victim& victim : preemption->victims) {
     if (victim.already) continue;
     core::WorkloadState& gang = gangs_.edit(keys_.at(victim.held.gang));
     gang.preempted = {key->second, refused.workload->origin.display(), victim.reason};
-    if (preemption->is_held) gang.promise = victim.promise;
+    gang.promise = preemption->is_held ? victim.promise : nullptr;
     if (!victim.shed) continue;
     gang.shed =
         gang.managed

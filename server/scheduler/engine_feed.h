@@ -63,6 +63,7 @@ class EngineFeed {
   void take(const core::LifeChange& change, std::int64_t now);
   void take(const core::CycleRecord& record, std::int64_t now);
   void take(const core::RefusedWorkload& refused);
+  void take_preemption(const core::RefusedWorkload& refused);
   void take(const core::Replacement& replacement, std::int64_t now);
   void reopen_scaled_gangs(const core::CycleRecord& record);
   void tell_starts(bool all, std::int64_t now);

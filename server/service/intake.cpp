@@ -95,6 +95,7 @@ Parcel Intake::end_turn(std::int64_t now, Save save) {
             bool durable) { done(durable ? made : nullptr); });
   }
   for (Open& open : std::exchange(open_, {})) {
+    api::review_warnings(scheduler_->objects(), *open.results);
     // A Workload has its status only now.
     for (api::Answer<api::Written>& each : *open.results) {
       if (!each || !each->stored || !each->item.kind().is_workload()) continue;

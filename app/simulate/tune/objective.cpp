@@ -11,20 +11,24 @@ namespace tessera::app {
 namespace {
 
 constexpr std::string_view kDefaultObjective = R"(
-minimise: {metric: waitSeconds, percentile: 95, where: {gpus: ">64"}}
+minimise: {metric: totalWaitSeconds, percentile: 95, where: {gpus: ">64"}}
 subjectTo:
 - {metric: gpuUseLoaded, min: baseline-1.5%}
-- {metric: waitSeconds, percentile: 95, where: {gpus: "9-64"}, max: baseline*1.5}
+- {metric: totalWaitSeconds, percentile: 95, where: {gpus: "9-64"}, max: baseline*1.5}
 )";
 
 Metric read_metric(config::ValueReader& file, reader::Value map, const std::string& path) {
   using core::Waits;
-  const auto kind = file.choice(map["metric"], path + ".metric", {"waitSeconds", "gpuUseLoaded"});
-  if (kind == 1 && (map["percentile"] || map["where"]))
-    file.report(map, path, "gpuUseLoaded has no percentile and no where");
-  if (kind != 0) return {};
+  const auto kind = file.choice(map["metric"], path + ".metric",
+                                {"waitSeconds", "gpuUseLoaded", "totalWaitSeconds", "usefulShare"});
+  if (kind != 0 && kind != 2) {
+    const Metric share{.of_account = kind == 3};
+    if (kind && (map["percentile"] || map["where"]))
+      file.report(map, path, std::string(share.key()) + " has no percentile and no where");
+    return share;
+  }
   constexpr std::array kRanks = {&Waits::p50, &Waits::p95, &Waits::p99, &Waits::mean, &Waits::max};
-  Metric out{&Waits::p95};
+  Metric out{.wait = &Waits::p95, .of_account = kind == 2};
   if (const reader::Value rank = map["percentile"]) {
     const auto chosen = file.choice(rank, path + ".percentile", {"50", "95", "99", "mean", "max"});
     out.wait = kRanks[static_cast<std::size_t>(chosen.value_or(1))];

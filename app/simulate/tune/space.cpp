@@ -103,6 +103,13 @@ Space default_space(const config::Profile& baseline) {
   Space space;
   for (const config::Profile& profile : config::built_in_settings().profiles)
     space.push_back({profile});
+  // These are single points, so that a random draw from the large grids cannot miss them.
+  for (config::Profile patient : {config::default_profile(), config::goodput_profile()}) {
+    for (const std::int64_t halves : {1, 4, 12}) {
+      patient.max_patience = halves * config::kNanosPerHour / 2;
+      space.push_back({patient});
+    }
+  }
   // The keys of backfill need a base on which they have an effect.
   Grid placement{baseline}, backfill{baseline.backfill ? baseline : config::backfill_profile()};
   for (const config::ProfileField& field : config::profile_fields()) {

@@ -23,7 +23,8 @@ struct Grid {
 
 using Space = std::vector<Grid>;
 
-/// The built-in profiles, and a grid around the baseline over the keys that the schema marks.
+/// The built-in profiles, several patient ones, and a grid around the baseline over the keys that
+/// the schema marks.
 Space default_space(const config::Profile& baseline);
 
 /// With any error, the space must not be used.

@@ -25,7 +25,8 @@ void GangActors::configure(const server::Basis& basis) {
 }
 
 void GangActors::count_queued(const live::GangPtr& gang, bool comes) {
-  if (!gang || !gang->waits() || gang->deactivated) return;
+  if (!gang || gang->deactivated || (!gang->waits() && !(gang->promise && gang->promise->grows)))
+    return;
   const auto count = [comes](std::unordered_multiset<std::string>& keys, const std::string& key) {
     if (comes) keys.insert(key);
     if (!comes) keys.extract(key);

@@ -140,7 +140,10 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
   if (gang.promise) {
     out["requeueState"]["promise"] = {{"admission", packed_json(gang.promise->admission)},
                                       {"waitsFor", gang.promise->waits_for}};
+    if (gang.promise->grows) out["requeueState"]["promise"]["grows"] = true;
   }
+  if (gang.reason == core::Reason::kPatience)
+    out["requeueState"]["queuedAt"] = ingest::timestamp_text(gang.since);
   if (gang.starts_at != INT64_MIN)
     out["requeueState"]["startsAt"] = ingest::timestamp_text(gang.starts_at);
   if (gang.shed) out["requeueState"]["shed"]["admission"] = packed_json(*gang.shed);
@@ -202,7 +205,9 @@ core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState&
   // An upgrade that turns waitForPodsReady on must not evict what an older version admitted.
   out.started = record.started || !out.terms;
   out.admitted_at =
-      ingest::parse_timestamp(status["admission"]["admittedAt"].text()).value_or(INT64_MIN);
+      ingest::parse_timestamp(
+          (admission ? status["admission"]["admittedAt"] : requeue["queuedAt"]).text())
+          .value_or(INT64_MIN);
   out.shed = admission_in(requeue["shed"]);
   out.evicting = record.phase == "Evicting";
   out.reason = eviction_named(record.reason);
@@ -211,7 +216,7 @@ core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState&
   for (Value node = requeue["avoidNodes"].first(); node; node = node.next())
     out.avoid.emplace_back(node.text());
   if (const auto promised = admission_in(requeue["promise"])) {
-    core::Promise promise{*promised, {}};
+    core::Promise promise{*promised, {}, requeue["promise"]["grows"].text() == "true"};
     for (Value key = requeue["promise"]["waitsFor"].first(); key; key = key.next())
       promise.waits_for.emplace_back(key.text());
     out.promise = std::make_shared<core::Promise>(std::move(promise));

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// NewAdmissions: what the plans of the present instant have admitted.
+//
+// Nobody outside the engine knows of these admissions yet. A preemptor therefore withdraws them,
+// and need not wait for pods to end (docs/internals/preemption.md). The planner owns this.
+#pragma once
+
+#include <set>
+#include <string>
+#include <unordered_map>
+
+#include "model/preemption.h"
+
+namespace tessera::core {
+
+class NewAdmissions {
+ public:
+  /// `promise` is null unless room was held for the admission.
+  void note(const Admitted& admitted, const Promise* promise);
+  void forget(GangId gang) { by_gang_.erase(gang); }
+  /// Returns true if the gang held nothing before this instant.
+  bool has_admitted(GangId gang) const;
+  /// Returns the gangs that have just got the room of this victim. If it took that back, it would
+  /// have been evicted in vain.
+  std::set<GangId> successors_of(const Workload& victim) const;
+  /// Turns the new part of each victim into a withdrawal. What is older remains a victim.
+  void withdraw(Preemption& preemption) const;
+
+ private:
+  std::unordered_map<GangId, Withdrawal> by_gang_;
+  std::unordered_map<std::string, std::set<GangId>> successors_;
+};
+
+}  // namespace tessera::core

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+// The annotations tessera.dev/checkpoint-interval and tessera.dev/max-patience.
+#pragma once
+
+#include "ingest/fields/field_reader.h"
+#include "model/workload.h"
+
+namespace tessera::ingest {
+
+/// Sets the values that the object declares, and leaves the others as they are.
+void read_preemption_hints(const ObjectHeader& header, core::Workload& workload);
+
+/// Warns of the values that read_preemption_hints() ignores.
+void check_preemption_hints(FieldReader& context, const ObjectHeader& header,
+                            reader::Value metadata);
+
+}  // namespace tessera::ingest

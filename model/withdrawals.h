@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the engine has decided in an instant, as those who start pods must see it.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "model/cycle_record.h"
+
+namespace tessera::core {
+
+using CycleRecords = std::vector<std::shared_ptr<const CycleRecord>>;
+
+/// Returns the records of whole instants without the admissions that a later record withdraws, and
+/// without their releases.
+CycleRecords without_withdrawn(CycleRecords records);
+
+}  // namespace tessera::core
