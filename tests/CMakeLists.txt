@@ -69,7 +69,7 @@ tessera_tests(actors LINK tessera_test_support tessera_simulate
   actors/explain actors/engine actors/preemption+actors/timeline)
 tessera_tests(runtime FOLDERS actors/runtime LINK tessera_engine_test_support)
 tessera_tests(server FOLDERS server/journal server/objects server/scheduler server/service server/http server/kubernetes
-  LINK tessera_test_support tessera_server tessera_malloc PkgConfig::SQLITE)
+  LINK tessera_engine_test_support tessera_server tessera_malloc PkgConfig::SQLITE)
 tessera_tests(simulation FOLDERS server/simulation server/simulation/checks LINK tessera_server tessera_malloc)
 # The folders that ask for planted bugs, once more with them. They are whole groups: where a group is one source, the linker
 # would else take a second copy from the libraries.

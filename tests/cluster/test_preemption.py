@@ -63,3 +63,54 @@ class Preemption(ClusterCase):
         self.assertLess({pod["metadata"]["uid"] for pod in self.running(elastic, 2)}, before)
         self.kubelets.finish(started)
         self.running(elastic, 4)
+
+    def serve_patient(self, longest):
+        profile = {"name": "patient", "extends": "goodput", "preemption": {"maxPatience": longest}}
+        return self.serve(
+            settings={"profiles": [profile], "profileRules": [{"profile": "patient"}]}
+        )
+
+    def test_a_patient_preemptor_evicts_nobody_if_room_comes_free_in_time(self):
+        self.add_rack("a", 4)
+        self.add_queue()
+        self.serve_patient("2h")
+        ends, stays = (self.add_job(name, 2, "suspend") for name in ("ends", "stays"))
+        pods, kept = self.running(ends, 2), self.running(stays, 2)
+        high = self.add_job("high", 2, "gate", queue="main", priorityClassName="urgent")
+        self.gang(high, "Waiting", "Patience")
+        self.kubelets.finish(pods)
+        self.running(high, 2)
+        self.assertCountEqual(
+            [pod["metadata"]["uid"] for pod in self.running(stays, 2)],
+            [pod["metadata"]["uid"] for pod in kept],
+        )
+
+        hurried = self.add_job("hurried", 2, "gate", queue="main", priorityClassName="urgent")
+        self.gang(hurried, "Waiting", "Patience")
+        self.api.patch(hurried, {"metadata": {"annotations": {"tessera.dev/max-patience": "0s"}}})
+        self.running(hurried, 2)
+
+    def test_a_patient_preemptor_evicts_when_its_patience_ends(self):
+        self.add_rack("a", 2)
+        self.add_queue()
+        self.serve_patient("6s")
+        low = self.add_job("low", 2, "suspend")
+        self.running(low, 2)
+        high = self.add_job("high", 2, "gate", queue="main", priorityClassName="urgent")
+        self.assertIn("queuedAt", self.gang(high, "Waiting", "Patience")["status"]["requeueState"])
+        self.running(high, 2)
+        self.assertIn("high", self.event(low, "Preempted")["note"])
+
+    def test_a_job_that_grows_evicts_a_lower_priority(self):
+        self.add_rack("a", 3)
+        self.add_queue()
+        self.serve()
+        low = self.add_job("low", 2, "suspend")
+        self.running(low, 2)
+        high = self.add_job("high", 1, "gate", queue="main", priorityClassName="urgent")
+        [first] = self.running(high, 1)
+        self.api.patch(high, {"spec": {"parallelism": 2, "completions": 2}})
+        self.assertIn(
+            first["metadata"]["uid"], [pod["metadata"]["uid"] for pod in self.running(high, 2)]
+        )
+        self.gang(low, "Waiting")

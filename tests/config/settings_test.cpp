@@ -404,5 +404,22 @@ TEST(View, IsReadBackAsTheSameSettings) {
   EXPECT_THAT(text, testing::HasSubstr("  index:\n    maxKeys: 0\n    maxAgeCycles: 7\n"));
 }
 
+TEST(Settings, FilesOfEarlierVersionsKeepTheirProfiles) {
+  const LoadedSettings loaded = parse(
+      "profiles: [{name: default, preemption: {victims: Fewest}}, {name: goodput, backfill: "
+      "{enabled: true}}]\n");
+  ASSERT_TRUE(loaded.errors.empty());
+  const Settings again = parse_settings(view(loaded.settings, {}), "view").settings;
+  EXPECT_EQ(again.find_profile("default")->victims, Victims::kFewest);
+  EXPECT_EQ(again.find_profile("goodput")->max_patience, 0);
+  EXPECT_NE(again.find_profile("backfill"), nullptr);
+}
+
+TEST(Settings, PatienceIsAnErrorInKueuesRounds) {
+  const LoadedSettings loaded =
+      parse("profiles: [{name: p, extends: kueue-0.19, preemption: {maxPatience: 1s}}]\n");
+  EXPECT_EQ(loaded.errors.at(0).where.field, "profiles[0].preemption.maxPatience");
+}
+
 }  // namespace
 }  // namespace tessera::config

@@ -84,11 +84,16 @@ struct Scene {
     }
     return true;
   }
-  std::pair<int, std::int64_t> cost(unsigned set) const {
-    std::int64_t lost = 0;
-    for (std::size_t g = 0; g < gangs.size(); ++g)
-      lost += (set >> g & 1) * gangs[g].gpus() * (kNowSeconds - gangs[g].since);
-    return {std::popcount(set), lost};
+  using Cost = std::tuple<std::int64_t, int, std::int64_t>;
+  /// The highest rank comes first. Gangs of the own queue rank above all others.
+  Cost cost(unsigned set) const {
+    std::int64_t rank = 0, lost = 0;
+    for (std::size_t g = 0; g < gangs.size(); ++g) {
+      if ((set >> g & 1) == 0) continue;
+      rank = std::max(rank, gangs[g].priority + (gangs[g].queue == 0 ? 10 : 0));
+      lost += gangs[g].gpus() * (kNowSeconds - gangs[g].since);
+    }
+    return {rank, std::popcount(set), lost};
   }
 
   /// The victims that the engine chooses. Nothing: the gang neither starts nor evicts.
@@ -111,6 +116,7 @@ struct Scene {
     asks.queue_is_kai = kai;
     core::EngineOptions options;
     options.now = kNowSeconds * kNanos;
+    options.profile.victims = config::Victims::kFewest;
     options.profile.kai_actions = kai ? config::kReclaim : 0;
     core::OfflineScheduler engine(builder.build(), options);
     if (engine.run(waiting(engine.inventory()))[0].outcome == core::Outcome::kPlaced) return 0;
@@ -122,13 +128,13 @@ struct Scene {
 
   /// Returns the number of victims.
   int expect_best(std::optional<unsigned> got, const std::function<bool(unsigned)>& serves) const {
-    std::optional<std::pair<int, std::int64_t>> best;
+    std::optional<Cost> best;
     for (unsigned set = 0; set < 1U << gangs.size(); ++set) {
       if ((!best || cost(set) < *best) && has_room(set) && serves(set)) best = cost(set);
     }
     EXPECT_EQ(got ? std::optional(cost(*got)) : std::nullopt, best);
     EXPECT_TRUE(!got || (has_room(*got) && serves(*got)));
-    return best ? best->first : 0;
+    return best ? std::get<1>(*best) : 0;
   }
 
   std::vector<Runner> gangs;

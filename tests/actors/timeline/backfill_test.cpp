@@ -293,7 +293,7 @@ class HostOwners : public SimulationObserver {
     for (const DomainList::Domain host : gang.admission->pod_sets[0].domains)
       EXPECT_TRUE(owners_.emplace(host.values.back(), gang.gang).second) << gang.workload->name;
   }
-  void shrunk(std::int64_t, const Admitted& lost) override {
+  void shrunk(std::int64_t, const Admitted& lost, const std::string&) override {
     ++shrinks;
     for (const DomainList::Domain host : lost.admission->pod_sets[0].domains)
       EXPECT_EQ(owners_.extract(host.values.back()).mapped(), lost.gang);

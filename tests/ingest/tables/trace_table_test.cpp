@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "ingest/tables/csv_header.h"
+
 namespace tessera::ingest {
 namespace {
 
@@ -64,7 +66,11 @@ TEST(TraceTable, AFaultNamesItsLineAndItsCause) {
       {head + "0,5k,1", "runSeconds: \"5k\" is not a number of seconds"},
       {head + "-1,5,1", "time: \"-1\" is not a number of seconds"},
       {head + "0,5,1.5", "gpus: \"1.5\" is not a whole number"},
-      {head + "0,5,0", "gpus: \"0\" is not a whole number from 1"},
+      {head + "2026-13-01,5,1", "or a date such as"},
+      {"time,start,end,gpus\n0,9,8,1", "t.csv:2: end: is before start"},
+      {"id,gpu_num,submit_time,duration\n1,8,0,5",
+       "--columns time=submit_time,runSeconds=duration,gpus=gpu_num"},
+      {"time,runSeconds,gpus,limitSecond\n0,1,1,1", "did you mean \"limitSeconds\"?"},
       {head + "0,5", "t.csv:2: gpus: is empty"},
   };
   for (const auto& [text, message] : cases) {
@@ -89,15 +95,33 @@ TEST(TraceTable, SwfTakesTheRequestedSizeOrElseTheAllocatedOne) {
       "3 6 9 -1 8 -1 -1 8 60\n4 7 9 30 -1 -1 -1 -1 60\n5 8\n",
       "log.SWF.gz");
   EXPECT_EQ(rows_text(table), "0/60000/16/900 5000/30000/8/0 ");
-  EXPECT_THAT(table.notes,
-              testing::ElementsAre("2 rows of log.SWF.gz left out: no run time or no size"));
+  EXPECT_THAT(table.notes, testing::ElementsAre("1 row of log.SWF.gz left out: no run time",
+                                                "1 row of log.SWF.gz left out: no size"));
   ASSERT_EQ(table.errors.size(), 1u);
   EXPECT_EQ(table.errors[0].where.line, 6);
 }
 
 TEST(TraceTable, TheFactorRoundsSizesUp) {
-  EXPECT_EQ(rows_text(read_table_text("time,runSeconds,gpus\n0,1,1\n0,1,30\n0,1,31", "t.csv", 0.1)),
+  EXPECT_EQ(rows_text(read_table_text("time,runSeconds,gpus\n0,1,1\n0,1,30\n0,1,31", "t.csv",
+                                      {.gpu_factor = 0.1})),
             "0/1000/1/0 0/1000/3/0 0/1000/4/0 ");
+}
+
+TEST(TraceTable, AForeignLogIsReadWithItsOwnColumnsAndDates) {
+  TraceTable table = read_table_text(
+      ",user,gpu_num,submitted,start,end\n"
+      "0,\"a, b\",8.0,2026-03-01 08:00:00+08:00,2026-03-01T00:01:00Z,2026-03-01 00:02\n"
+      "1,c,0,2026-03-01,2026-03-01,2026-03-02\n"
+      "2,c,4,2026-03-01,NaT,2026-03-02\n"
+      "3,c,1,2026-03-01 01:00:10 +0100,2026-03-02 00:00:00 UTC,2026-03-03\n",
+      "t.csv", {.columns = *parse_column_names("gpus=gpu_num,time=submitted")});
+  count_dates_from_first({&table, 1});
+  EXPECT_EQ(rows_text(table), "0/60000/8/0 10000/86400000/1/0 ");
+  EXPECT_THAT(table.notes, testing::ElementsAre("these columns of t.csv are ignored: user",
+                                                "1 row of t.csv left out: no GPUs",
+                                                "1 row of t.csv left out: no run time"));
+  for (const char* wrong : {"gpu=a", "gpus", "gpus=", "gpus=a,gpus=b", "time=a,gpus=a"})
+    EXPECT_FALSE(parse_column_names(wrong)) << wrong;
 }
 
 }  // namespace

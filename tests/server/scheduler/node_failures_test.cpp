@@ -207,6 +207,8 @@ TEST_P(ElasticGangs, ASliceTakesOverThePodsOfTheOneThatItReplaces) {
   EXPECT_EQ(nodes("new"), "n1 n2 n0 ");
   EXPECT_TRUE(gang("old")->finished());
   EXPECT_EQ(nodes("old"), "");
+  write(slice("rival", 1, ", kueue.x-k8s.io/workload-slice-replacement-for: default/old"));
+  EXPECT_EQ(nodes("new") + "and " + nodes("rival"), "and n1 ");
 }
 
 TEST_P(ElasticGangs, APodThatJoinsAnAdmittedPodGroupGetsANode) {

@@ -27,5 +27,25 @@ TEST(Intake, TakesASnapshotOnceABurstOfRowsIsOver) {
   }
 }
 
+TEST(Intake, WarningsSeeTheWholeBatch) {
+  server::Arrivals arrivals;
+  server::Intake intake(std::make_unique<server::Scheduler>(), 0, arrivals);
+  ASSERT_TRUE(intake.configure(Served().setup, {}, 0));
+  std::string batch;
+  for (const std::string name : {"known", "absent"}) {
+    std::string job = job_yaml(name, 1);
+    batch += job.insert(job.find("containers"), "priorityClassName: " + name + ", ");
+  }
+  batch +=
+      "---\n{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: known}, "
+      "value: 1}";
+  server::Results results;
+  intake.write(
+      api::writes_of(batch, {}).value(), [&](server::Results got) { results = std::move(got); }, 0);
+  intake.end_turn(0, server::Intake::Save::kNo).replies.at(0)(true);
+  EXPECT_EQ(results->at(0)->warnings.size(), 0U);
+  EXPECT_EQ(results->at(1)->warnings.size(), 1U);
+}
+
 }  // namespace
 }  // namespace tessera::test

@@ -54,7 +54,7 @@ class History : public Cluster {
       server.put("priorityclasses", priority);
     }
     server.set_page_size(loop.one_of<std::size_t>({5, 500}));
-    options_.profile = loop.one_of<std::string>({"hasty", "reserving"});
+    options_.profile = loop.one_of<std::string>({"hasty", "reserving", "patient"});
     options_.settings.lease_duration = loop.one_of<std::int64_t>({5, 15}) * kSecond;
     options_.settings.bind_timeout =
         (network.bug == PlantedBug::kNoDeadline ? 1'000'000 : 20) * kSecond;

@@ -15,6 +15,7 @@ profiles:
 - {name: hasty, extends: default, replacement: {maxWait: 40s}}
 - {name: reserving, extends: backfill, replacement: {maxWait: 40s},
    backfill: {limitWeight: 0, workWeight: 0, noLimitDelay: 0s}}
+- {name: patient, extends: reserving, preemption: {maxPatience: 20s}}
 )";
 
 void plant(PlantedBug bug, live::Manifest& copy) {

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+// Job logs in the forms in which their owners have them.
+#include <gmock/gmock.h>
+
+#include "tests/app/small_simulation.h"
+#include "tests/support/engine_story.h"
+
+namespace tessera::app_test {
+namespace {
+
+struct JobLogs : testing::Test {
+  nlohmann::json report(const std::string& name, const std::string& text,
+                        std::vector<std::string> flags = {}) {
+    flags.insert(flags.begin(),
+                 {"simulate", "-o", "json", "-C", cluster, "--trace", scratch.file(name, text)});
+    answer = tessera(flags);
+    return nlohmann::json::parse(answer.out);
+  }
+
+  Scratch scratch;
+  std::string cluster = scratch.file("nodes.json", two_hosts());
+  Answer answer;
+};
+
+TEST_F(JobLogs, RowsGoToTheLeavesOfKaiQueuesAsWholeGangs) {
+  cluster =
+      scratch.file("kai.yaml", test::Story{.jobs = {}, .quotas = {2, 2}, .is_kai = true}.cluster());
+  EXPECT_EQ(report("t.csv", "t,runSeconds,n\n0,10,12\n0,10,12\n",
+                   {"--columns", "time=t,gpus=n", "--start-time", "5s"})["makespanSeconds"],
+            30);
+}
+
+TEST_F(JobLogs, FinishedAndFailedJobsAreAHistory) {
+  nlohmann::json done = job("a", 2), failed = job("b", 2);
+  done["metadata"]["creationTimestamp"] = failed["metadata"]["creationTimestamp"] =
+      "2026-01-01T08:00:00Z";
+  done["status"] = {{"startTime", "2026-01-01T08:00:00Z"},
+                    {"completionTime", "2026-01-01T08:01:00Z"},
+                    {"succeeded", 2}};
+  failed["status"] = {
+      {"startTime", "2026-01-01T09:00:00Z"},
+      {"succeeded", 1},
+      {"conditions",
+       {{{"type", "Failed"}, {"status", "True"}, {"lastTransitionTime", "2026-01-01T09:02:00Z"}}}}};
+  const nlohmann::json found =
+      report("jobs.json", nlohmann::json{{"kind", "List"}, {"items", {done, failed}}}.dump());
+  EXPECT_EQ(found["makespanSeconds"], 180);
+  EXPECT_EQ(found["gpuUse"], 1);
+  EXPECT_EQ(found["history"]["observed"]["waitSeconds"]["max"], 3600);
+}
+
+TEST_F(JobLogs, SacctIsKnownByItsContentAndMayHaveBarsInSeveralColumns) {
+  cluster = scratch.file(
+      "slurm.conf", "NodeName=n1 CPUs=8 Features=x,y\nPartitionName=p Nodes=ALL Default=YES\n");
+  const nlohmann::json found =
+      report("t.csv",
+             "Constraints|JobID|JobName|Submit|Start|End|Timelimit|AllocTRES|SubmitLine\n"
+             "x|y|1|a|b|1767250000|1767250000|1767250100|10:00|cpu=8,node=1|sbatch --wrap=ls | wc\n"
+             "|2_[1-9]|c|1767250000|Unknown|Unknown|10:00||sbatch\n");
+  EXPECT_EQ(found["makespanSeconds"], 700) << answer.err;
+  EXPECT_THAT(answer.err, testing::HasSubstr("the array \"2_[1-9]\" counts as one job"));
+}
+
+TEST_F(JobLogs, EachLineThatIsNoObjectIsAnError) {
+  EXPECT_EQ(report("t.jsonl", "5\nnull\n")["errors"], 2);
+  EXPECT_EQ(report("t.jsonl", kThree + "5\n\"a\"\nnull\n" + kThree)["errors"], 3);
+}
+
+}  // namespace
+}  // namespace tessera::app_test

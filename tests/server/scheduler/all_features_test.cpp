@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+// Random stories mix preemption, fair sharing, backfill, patience, elastic gangs and node failures.
+// The checks read only the log of events, and share no code with the engine.
+#include <gtest/gtest.h>
+
+#include <numeric>
+#include <random>
+#include <set>
+
+#include "tests/server/scheduler/served_story.h"
+#include "tests/support/soak.h"
+
+namespace tessera::test {
+namespace {
+
+constexpr int kLongestGrace = 40;
+
+Story random_story(unsigned seed) {
+  std::mt19937 bits(seed);
+  const auto roll = [&](int least, int most) {
+    return least + static_cast<int>(bits() % static_cast<unsigned>(most - least + 1));
+  };
+  const auto either = [&](const char* a, const char* b) {
+    return std::string(roll(0, 1) == 0 ? a : b);
+  };
+  Story story{.jobs = {},
+              .quotas = {roll(2, 6), roll(2, 4), roll(0, 4)},
+              .nodes = 4 * roll(2, 3),
+              .borrowing_limit = roll(4, 9),
+              .is_kai = roll(0, 4) == 0,
+              .shares_fairly = roll(0, 1) == 0};
+  story.profile = "replacement: {maxWait: 100s}, batch: " + either("1", "256");
+  story.profile +=
+      ", backfill: {workWeight: 0, limitWeight: 0, noLimitDelay: 50s, maxOverrun: 50s, maxGuess: "
+      "200s, enabled: " +
+      either("true", "false");
+  story.profile +=
+      "}, preemption: {kaiActions: [Allocate, Reclaim, Preempt], restartTime: 20s, maxPatience: " +
+      either("0s", "100s");
+  story.profile += ", victims: " + either("LeastAtRisk", "Fewest") + "}";
+  for (int at = 0; story.jobs.size() < 24; at += 10 * roll(0, 6)) {
+    StoryJob job{at, roll(1, 4), 10 * roll(1, 30), roll(0, 9) / 3, roll(0, 2)};
+    if (roll(0, 2) == 0) job.least = std::exchange(job.pods, job.pods + roll(1, 4));
+    const int needs = job.least > 0 ? job.least : job.pods;
+    if (story.is_kai && needs > story.quotas.at(static_cast<std::size_t>(job.queue)))
+      job.priority %= 2;
+    job.in_rack = job.least == 0 && !story.is_kai && roll(0, 1) == 0;
+    job.limit = job.run * roll(0, 4) / 2;
+    job.checkpoint = 20 * roll(0, 3);
+    job.start = 10 * roll(0, 1);
+    job.grace = 10 * roll(1, kLongestGrace / 10);
+    job.is_urgent = roll(0, 5) == 0;
+    job.recovers_from_memory = roll(0, 3) == 0;
+    story.jobs.push_back(job);
+  }
+  for (int node = roll(0, 9), at = 0; node < story.nodes; node += roll(1, 4))
+    story.failures.push_back({at += 10 * roll(1, 30), node, 10 * roll(1, 40)});
+  return story;
+}
+
+class StoryCheck {
+ public:
+  StoryCheck(const Story& story, StoryLog log)
+      : story_(story), log_(std::move(log)), held_(story.jobs.size()) {
+    SCOPED_TRACE(story.settings() + text_of(log_));
+    std::size_t ended = 0;
+    for (std::size_t i = 0; i < log_.size(); ++i) {
+      const StoryEvent& event = log_[i];
+      SCOPED_TRACE(text_of({event}) + "by " + std::to_string(event.by));
+      held_[event.job] = event.nodes;
+      ended += event.what == "ends" ? 1U : 0U;
+      if (i + 1 == log_.size() || log_[i + 1].at != event.at) check_holdings();
+      if (event.what == "evicted" && event.by >= 0) check_preemption(event);
+      if (testing::Test::HasFailure()) return;
+    }
+    EXPECT_EQ(ended, story.jobs.size());
+  }
+
+  int preemptions = 0, overtaken = 0;
+
+ private:
+  void check_holdings() const {
+    std::set<int> taken;
+    std::array<std::ptrdiff_t, 3> used{}, guaranteed{};
+    for (std::size_t j = 0; j < held_.size(); ++j) {
+      const StoryJob& job = story_.jobs[j];
+      const auto pods = std::ssize(held_[j]);
+      const auto queue = static_cast<std::size_t>(job.queue);
+      for (const int node : held_[j]) {
+        EXPECT_TRUE(taken.insert(node).second) << "two pods have node " << node;
+        EXPECT_TRUE(!job.in_rack || node / 4 == held_[j][0] / 4) << "j" << j << " has two racks";
+      }
+      EXPECT_TRUE(pods == 0 ||
+                  (pods <= job.pods && pods >= (job.least > 0 ? job.least : job.pods)));
+      EXPECT_LE(used.at(queue) += pods, story_.quotas[queue] + story_.borrowing_limit);
+      EXPECT_LE(guaranteed.at(queue) += story_.is_kai && job.priority >= 2 ? pods : 0,
+                story_.quotas[queue]);
+    }
+    EXPECT_TRUE(story_.is_kai || std::ssize(taken) <= std::accumulate(story_.quotas.begin(),
+                                                                      story_.quotas.end(), 0));
+  }
+
+  /// The preemptor gets nodes within the longest grace period, unless a node fails, it stops
+  /// running, or a gang that may evict it comes first.
+  void check_preemption(const StoryEvent& eviction) {
+    const auto by = static_cast<std::size_t>(eviction.by);
+    const auto may_evict = [&](std::size_t a, std::size_t b) {
+      const StoryJob &x = story_.jobs[a], &y = story_.jobs[b];
+      return x.priority != 3 && (x.queue != y.queue || x.priority > y.priority);
+    };
+    EXPECT_TRUE(may_evict(by, eviction.job));
+    const int end = eviction.at + kLongestGrace;
+    bool is_served = false;
+    bool is_overtaken =
+        std::any_of(story_.failures.begin(), story_.failures.end(),
+                    [&](const auto& each) { return each.at > eviction.at && each.at <= end; });
+    for (const StoryEvent& each : log_) {
+      if (each.at < eviction.at || each.at > end + kLongestGrace) continue;
+      const bool gains = each.what == "starts" || each.what == "grows";
+      EXPECT_FALSE(gains && each.job == eviction.job && each.at == eviction.at)
+          << "it was admitted in the instant of its eviction";
+      is_served = is_served || (gains && each.job == by && each.at > eviction.at && each.at <= end);
+      is_overtaken =
+          is_overtaken ||
+          (each.job == by ? !gains : gains && each.job != eviction.job && may_evict(each.job, by));
+    }
+    EXPECT_TRUE(is_served || is_overtaken) << "it was evicted in vain";
+    ++preemptions;
+    overtaken += is_served ? 0 : 1;
+  }
+
+  const Story& story_;
+  const StoryLog log_;
+  std::vector<std::vector<int>> held_;  // by job
+};
+
+/// TESSERA_FIRST_STORY repeats a seed.
+void check_random_stories(unsigned seeds, const std::function<StoryLog(const Story&)>& play) {
+  const char* given = std::getenv("TESSERA_FIRST_STORY");
+  const unsigned first = given == nullptr ? 0 : static_cast<unsigned>(std::stoul(given));
+  seeds = std::getenv("TESSERA_SOAK") != nullptr ? 20 * seeds : soaked(seeds, seeds / 10);
+  int preemptions = 0, overtaken = 0;
+  for (unsigned seed = first; seed < first + seeds; ++seed) {
+    SCOPED_TRACE(seed);
+    const Story story = random_story(seed);
+    const StoryCheck check(story, play(story));
+    if (testing::Test::HasFailure()) return;
+    preemptions += check.preemptions;
+    overtaken += check.overtaken;
+  }
+  EXPECT_GT(preemptions, static_cast<int>(seeds));
+  EXPECT_LT(overtaken, preemptions / 4);
+}
+
+TEST(AllFeatures, HoldTogetherInTheSimulator) {
+  check_random_stories(400, [](const Story& story) {
+    core::SimulationResult result;
+    StoryLog log = story.simulate(&result);
+    EXPECT_NEAR(result.account.total() * 3600, 4 * story.nodes * story.jobs.back().at, 0.001);
+    return log;
+  });
+}
+
+TEST(AllFeatures, HoldTogetherInAServerThatRestarts) {
+  check_random_stories(60, [](const Story& story) { return serve_story(story, 20'000, 7); });
+}
+
+}  // namespace
+}  // namespace tessera::test

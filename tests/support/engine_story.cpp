@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/support/engine_story.h"
+
+#include <gtest/gtest.h>
+
+#include "actors/engine/local_engine.h"
+#include "ingest/load/load.h"
+#include "ingest/reader/load_settings.h"
+
+namespace tessera::test {
+namespace {
+
+constexpr std::int64_t kStorySecond = 1'000'000'000;
+
+/// Replaces each "$" by the next number.
+std::string with_numbers(std::string text, std::initializer_list<int> numbers) {
+  for (const int each : numbers) text.replace(text.find('$'), 1, std::to_string(each));
+  return text;
+}
+
+class StoryObserver : public core::SimulationObserver {
+ public:
+  void admitted(std::int64_t now, const core::Admitted& gang) override {
+    for (const int node : nodes_of(*gang.admission)) held_[gang.gang].push_back(node);
+    add(now, gang.grows ? "grows" : "starts", gang.gang);
+  }
+  void evicted(std::int64_t now, const core::SimulatedEviction& eviction) override {
+    add(now, "evicted", eviction.gang, eviction.by);
+    if (eviction.by.empty()) released(now, eviction.gang, *eviction.workload);
+  }
+  void released(std::int64_t now, core::GangId gang, const core::Workload&) override {
+    held_.erase(gang);
+    add(now, "released", gang);
+  }
+  void shrunk(std::int64_t now, const core::Admitted& lost, const std::string& by) override {
+    for (const int node : nodes_of(*lost.admission))
+      EXPECT_EQ(std::erase(held_[lost.gang], node), 1U);
+    add(now, "shrinks", lost.gang, by);
+  }
+  void replaced(std::int64_t now, const core::Replacement& replacement,
+                const core::Workload&) override {
+    held_[replacement.gang] = nodes_of(*replacement.admission);
+    add(now, "moves", replacement.gang);
+  }
+  void finished(std::int64_t now, core::GangId gang, const core::Workload&) override {
+    held_.erase(gang);
+    add(now, "ends", gang);
+  }
+  bool goes_on(std::int64_t, double) override { return ++instants_ < 100'000; }
+
+  StoryLog log;
+
+ private:
+  void add(std::int64_t now, const char* what, core::GangId gang, const std::string& by = "") {
+    log.push_back({static_cast<int>(now / kStorySecond), what, core::index(gang) - 1, held_[gang],
+                   by.empty() ? -1 : job_number(by)});
+  }
+
+  std::map<core::GangId, std::vector<int>> held_;
+  int instants_ = 0;
+};
+
+}  // namespace
+
+std::string text_of(const StoryLog& log, const std::string& only) {
+  std::string text;
+  for (const StoryEvent& each : log) {
+    if (only.empty() || each.what == only)
+      text += std::to_string(each.at) + (only.empty() ? " " + each.what : "") + " j" +
+              std::to_string(each.job) + ", ";
+  }
+  return text;
+}
+
+std::vector<int> nodes_of(const core::Admission& admission) {
+  std::vector<int> nodes;
+  for (const auto domain : admission.pod_sets.at(0).domains)
+    nodes.insert(nodes.end(), static_cast<std::size_t>(domain.pods),
+                 std::stoi(domain.values.back().str().substr(1)) - 100);
+  return nodes;
+}
+
+int job_number(const std::string& key) { return std::stoi(key.substr(key.rfind('j') + 1)); }
+
+std::string Story::settings() const {
+  return "profiles: [{name: story, " + profile + "}]\n" +
+         (shares_fairly ? "fairSharing: {preemptionStrategies: [LessThanOrEqualToFinalShare, "
+                          "LessThanInitialShare]}\n"
+                        : "");
+}
+
+std::string Story::node(int number, bool is_ready) {
+  return with_numbers(
+             "---\n{apiVersion: v1, kind: Node, metadata: {name: n$, labels: {os: linux, "
+             "kubernetes.io/hostname: n$, rack: r$}}, "
+             "status: {allocatable: {nvidia.com/gpu: 4, pods: 9}, conditions: [{type: Ready, "
+             "status: ",
+             {100 + number, 100 + number, number / 4}) +
+         (is_ready ? "'True'" : "'False'") + "}]}}\n";
+}
+
+std::string Story::cluster() const {
+  const std::string kueue =
+      "---\n{apiVersion: kueue.x-k8s.io/v1beta2, metadata: {name: q$}, kind: ";
+  std::string text = with_numbers(
+      kueue +
+          "Topology, spec: {levels: [{nodeLabel: rack}, {nodeLabel: kubernetes.io/hostname}]}}\n" +
+          kueue + "ResourceFlavor, spec: {nodeLabels: {os: linux}, topologyName: q0}}\n",
+      {0, 0});
+  for (int n = 0; n < nodes; ++n) text += node(n);
+  for (int p = 0; p < 4; ++p)
+    text += with_numbers(
+                "---\n{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: "
+                "p$}, value: $",
+                {p, 50 * p}) +
+            (p == 3 ? ", preemptionPolicy: Never}\n" : "}\n");
+  int q = 0;
+  for (const int quota : quotas) {
+    text += is_kai
+                ? with_numbers(
+                      "---\n{apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: q$}, "
+                      "spec: {resources: {cpu: {quota: -1, limit: -1}, "
+                      "memory: {quota: -1, limit: -1}, gpu: {quota: $, limit: $, overQuotaWeight: "
+                      "1}}}}\n",
+                      {q, 4 * quota, 4 * (quota + borrowing_limit)})
+                : with_numbers(
+                      kueue +
+                          "ClusterQueue, spec: {cohortName: c, namespaceSelector: {}, preemption: "
+                          "{withinClusterQueue: LowerPriority, reclaimWithinCohort: Any}, "
+                          "resourceGroups: [{coveredResources: [nvidia.com/gpu], flavors: [{name: "
+                          "q0, resources: [{name: nvidia.com/gpu, nominalQuota: $, borrowingLimit: "
+                          "$}]}]}]}}\n" +
+                          kueue + "LocalQueue, spec: {clusterQueue: q$}}\n",
+                      {q, 4 * quota, 4 * borrowing_limit, q, q});
+    ++q;
+  }
+  return text;
+}
+
+std::string Story::job(std::size_t number) const {
+  const StoryJob& own = jobs.at(number);
+  const auto if_set = [](const char* text, int value) {
+    return value > 0 ? with_numbers(text, {value}) : "";
+  };
+  return with_numbers(
+      std::string("{apiVersion: batch/v1, kind: Job, metadata: {name: j$, labels: {") +
+          (is_kai ? "kai.scheduler/queue" : "kueue.x-k8s.io/queue-name") + ": q$}, annotations: {" +
+          if_set("kai.scheduler/batch-min-member: '$', ",
+                 is_kai && own.least == 0 ? own.pods : own.least) +
+          if_set("tessera.dev/checkpoint-interval: $s, ", own.checkpoint) +
+          (own.is_urgent ? "tessera.dev/max-patience: 0s" : "") + "}}, spec: {" +
+          if_set("activeDeadlineSeconds: $, ", own.limit) + "parallelism: $, template: {" +
+          (own.in_rack
+               ? "metadata: {annotations: {kueue.x-k8s.io/podset-required-topology: rack}}, "
+               : "") +
+          "spec: {priorityClassName: p$, terminationGracePeriodSeconds: $, containers: [{name: c, "
+          "resources: {limits: {nvidia.com/gpu: 4}}}]}}}}",
+      {static_cast<int>(number), own.queue, own.pods, own.priority, own.grace});
+}
+
+StoryLog Story::simulate(core::SimulationResult* result) const {
+  const auto read = config::parse_settings(
+      "apiVersion: tessera.dev/v1alpha1\nkind: Configuration\n" + settings(), "story");
+  ingest::Loader loader(read.settings);
+  loader.read_text(cluster(), "cluster", ingest::Role::kState);
+  for (std::size_t j = 0; j < jobs.size(); ++j) {
+    const StoryJob& own = jobs[j];
+    loader.read_trace_text(
+        with_numbers("{time: $, runSeconds: $, startSeconds: $, checkpointSeconds: $, recovery: ",
+                     {own.at, own.run, own.start, own.checkpoint}) +
+            (own.recovers_from_memory ? "Memory" : "Checkpoint") + ", workload: " + job(j) + "}",
+        "trace");
+  }
+  const ingest::Loaded input = loader.finish();
+  for (const auto* errors : {&read.errors, &input.errors}) {
+    if (!errors->empty()) throw std::runtime_error(errors->front().text());
+  }
+  std::vector<core::Arrival> trace;
+  trace.reserve(jobs.size());
+  for (const ingest::TraceEntry& each : input.trace)
+    trace.push_back({each.workload, each.arrival, each.run, each.start, each.checkpoint,
+                     each.recovers_from_memory});
+  std::vector<core::Outage> outages;
+  outages.reserve(failures.size());
+  for (const Failure& each : failures)
+    outages.push_back({&input.inventory.nodes.at(static_cast<std::size_t>(each.node)),
+                       each.at * kStorySecond, (each.at + each.down) * kStorySecond});
+  const config::Profile& chosen = *read.settings.find_profile("story");
+  core::LocalEngine engine(std::make_shared<const core::Definitions>(input.inventory),
+                           {.profile = chosen,
+                            .fair_sharing = read.settings.fair_sharing,
+                            .live = true,
+                            .solver_threads = 1},
+                           {.batch = static_cast<std::size_t>(chosen.batch)});
+  StoryObserver observer;
+  core::SimulationResult own =
+      core::simulate(engine, trace, {std::int64_t{4} * nodes, 0}, &observer, outages);
+  EXPECT_FALSE(own.stopped) << "the simulation does not end";
+  EXPECT_EQ(own.counters.retracted, 0U);
+  if (result != nullptr) *result = std::move(own);
+  return observer.log;
+}
+
+}  // namespace tessera::test
