@@ -75,8 +75,6 @@ Contest Preemptor::contest_of(Overlay& overlay, bool only_surplus) const {
   contest.spared.insert(gone_.begin(), gone_.end());
   contest.victims = context_.options->profile.victims;
   contest.new_admissions = context_.new_admissions;
-  if (contest.new_admissions != nullptr)
-    contest.spared.merge(contest.new_admissions->successors_of(*overlay.demand().workload));
   contest.by_room = contest.victims != config::Victims::kKueue && overlay.demand().view != nullptr;
   for (const auto& [gang, shed] : shedding_) contest.spared.insert(gang);
   contest.now = context_.now;

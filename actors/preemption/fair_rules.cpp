@@ -74,6 +74,9 @@ class FairRules final : public Rules {
                        : within_nominal_ ? kInCohortReclamation
                                          : kInCohortFairSharing;
     if (candidate.reason != kInCohortFairSharing) return true;
+    // Shares can hand the room back and forth, so this gang's victims would have gone in vain.
+    const NewAdmissions* recent = contest().new_admissions;
+    if (recent != nullptr && recent->has_evicted_for(candidate.holder->admitted.gang)) return false;
     const auto [ours, theirs] = ledger().sides(own_, queue);
     if (strategy == FairStrategy::kInitialShare) return shares_.of(ours) < shares_.of(theirs);
     contest().overlay->move_quota(candidate, -1);

@@ -25,9 +25,8 @@ bool loses_more_than(const Admission& growth, Victim& victim) {
 }  // namespace
 
 void NewAdmissions::note(const Admitted& admitted, const Promise* promise) {
-  if (promise != nullptr) {
-    for (const std::string& victim : promise->waits_for) successors_[victim].insert(admitted.gang);
-  }
+  if (promise != nullptr && !promise->waits_for.empty())
+    victims_[admitted.gang].insert(promise->waits_for.begin(), promise->waits_for.end());
   Withdrawal& own = by_gang_.try_emplace(admitted.gang, Withdrawal{admitted.gang}).first->second;
   if (own.growth)
     own.growth = std::make_shared<Admission>(merged(*own.growth, *admitted.admission));
@@ -39,9 +38,8 @@ bool NewAdmissions::has_admitted(GangId gang) const {
   return own != by_gang_.end() && !own->second.growth;
 }
 
-std::set<GangId> NewAdmissions::successors_of(const Workload& victim) const {
-  const auto found = successors_.find(victim.key());
-  return found == successors_.end() ? std::set<GangId>() : found->second;
+bool NewAdmissions::succeeds(GangId gang, const Workload& victim) const {
+  return has_evicted_for(gang) && victims_.at(gang).contains(victim.key());
 }
 
 void NewAdmissions::withdraw(Preemption& preemption) const {

@@ -20,15 +20,16 @@ class NewAdmissions {
   void forget(GangId gang) { by_gang_.erase(gang); }
   /// Returns true if the gang held nothing before this instant.
   bool has_admitted(GangId gang) const;
-  /// Returns the gangs that have just got the room of this victim. If it took that back, it would
-  /// have been evicted in vain.
-  std::set<GangId> successors_of(const Workload& victim) const;
+  /// Returns true if the gang has just received the room of its victims.
+  bool has_evicted_for(GangId gang) const { return victims_.contains(gang); }
+  /// Returns true if the gang has just received the room of this victim.
+  bool succeeds(GangId gang, const Workload& victim) const;
   /// Turns the new part of each victim into a withdrawal. What is older remains a victim.
   void withdraw(Preemption& preemption) const;
 
  private:
   std::unordered_map<GangId, Withdrawal> by_gang_;
-  std::unordered_map<std::string, std::set<GangId>> successors_;
+  std::unordered_map<GangId, std::set<std::string>> victims_;
 };
 
 }  // namespace tessera::core

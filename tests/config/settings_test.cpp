@@ -29,8 +29,9 @@ TEST(Settings, AFilesOwnProfileNamedBackfillKeepsItsMeaning) {
 
 TEST(Settings, BuiltInProfilesAreTheDocumentedOnes) {
   const Settings settings = built_in_settings();
-  ASSERT_EQ(settings.profiles.size(), 3u);
+  ASSERT_EQ(settings.profiles.size(), 4u);
   EXPECT_TRUE(settings.find_profile("backfill")->backfill);
+  EXPECT_EQ(settings.find_profile("goodput")->max_patience, 7'200'000'000'000);
   const Profile& kueue = *settings.find_profile("kueue");
   EXPECT_EQ(kueue.name, "kueue-0.19");
   EXPECT_EQ(kueue.messages, Messages::kKueue);

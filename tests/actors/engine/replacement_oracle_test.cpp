@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // One to four nodes of an admitted gang are lost. Their pods are replaced if and only if some
 // choice of nodes keeps the gang's rules, and no other pod moves. The oracle tries every choice.
+// Otherwise an elastic gang may drop its last pods.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -88,10 +89,12 @@ struct Losses {
         if (lost.contains(host)) open.push_back(&host);
       }
     }
-    ASSERT_EQ(found.admission != nullptr, some_choice_holds(tried, open, alive, holds));
+    ASSERT_EQ(found.admission != nullptr && found.dropped == 0,
+              some_choice_holds(tried, open, alive, holds));
     ++(found.admission ? replaced : failed);
     if (!found.admission) return;
     of_several += lost.size() > 1 ? 1 : 0;
+    EXPECT_EQ(found.admission->pods() + found.dropped, held.admission->pods());
     check_moves(before, pod_hosts(*found.admission), lost);
     EXPECT_TRUE(holds(pod_hosts(*found.admission)));
   }
@@ -120,8 +123,8 @@ struct Losses {
                           const std::set<std::string>& lost) {
     ASSERT_EQ(after.size(), before.size());
     for (std::size_t p = 0; p < before.size(); ++p) {
-      ASSERT_EQ(after[p].size(), before[p].size());
-      for (std::size_t rank = 0; rank < before[p].size(); ++rank) {
+      ASSERT_LE(after[p].size(), before[p].size());
+      for (std::size_t rank = 0; rank < after[p].size(); ++rank) {
         EXPECT_FALSE(lost.contains(after[p][rank]));
         EXPECT_TRUE(lost.contains(before[p][rank]) || after[p][rank] == before[p][rank]);
       }

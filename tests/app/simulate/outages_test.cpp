@@ -21,12 +21,12 @@ nlohmann::json with_failure(const nlohmann::json& down, const std::string& profi
   return nlohmann::json::parse(run.out);
 }
 
-TEST(SimulatedOutages, AGangThatWaitsLosesTheOutageAndOneThatIsEvictedItsWork) {
+TEST(SimulatedOutages, AGangLosesItsWorkAndAlsoTheOutageIfItWaits) {
   const nlohmann::json waits = with_failure(10, "default"), evicts = with_failure(10, "kueue-0.19");
   EXPECT_EQ(waits["nodeFailures"], 1);
   EXPECT_EQ(waits["evictions"], 0);
-  EXPECT_EQ(waits["lostGpuSeconds"], 80);
-  EXPECT_EQ(waits["makespanSeconds"], 110);
+  EXPECT_EQ(waits["lostGpuSeconds"], 320 + 80);
+  EXPECT_EQ(waits["makespanSeconds"], 150);
   EXPECT_EQ(evicts["evictions"], 1);
   EXPECT_EQ(evicts["lostGpuSeconds"], 320);
   EXPECT_EQ(evicts["makespanSeconds"], 150);
@@ -35,7 +35,7 @@ TEST(SimulatedOutages, AGangThatWaitsLosesTheOutageAndOneThatIsEvictedItsWork) {
 TEST(SimulatedOutages, AGangWaitsNoLongerThanMaxWait) {
   const nlohmann::json waits = with_failure(599, "default"), evicts = with_failure(601, "default");
   EXPECT_EQ(waits["evictions"], 0);
-  EXPECT_EQ(waits["makespanSeconds"], 699);
+  EXPECT_EQ(waits["makespanSeconds"], 739);
   EXPECT_EQ(evicts["evictions"], 1);
   EXPECT_EQ(evicts["makespanSeconds"], 741);
 }

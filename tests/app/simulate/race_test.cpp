@@ -19,7 +19,7 @@ const Metric kLargeWait{&core::Waits::p95, 2};
 
 Figures made_up(double wait_seconds, double use = 0.8) {
   Figures out{{}, use, 0};
-  out.waits[2] = {.gangs = 1, .p95 = std::llround(wait_seconds * 1e9)};
+  out.waits[2] = out.total_waits[2] = {.gangs = 1, .p95 = std::llround(wait_seconds * 1e9)};
   return out;
 }
 

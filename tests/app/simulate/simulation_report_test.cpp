@@ -33,6 +33,8 @@ SimulationReport report_of_a_day() {
       {{3000, 2 * kSecond, 60 * kSecond, 70 * kSecond},
        {1000, 12'500'000'000, 2460 * kSecond, 2461 * kSecond, 50 * kSecond, 2500 * kSecond},
        {}}};
+  result.total_waits = result.waits;
+  result.total_waits_by_size = result.waits_by_size;
   result.end = 100'800 * kSecond;
   result.gpu_use = 0.8214;
   result.hash = {0x9f, 0x3c, 0x00, 0x01, 0x02, 0x03, 0x04};

@@ -246,7 +246,7 @@ TEST_F(Tuning, WhatIsLeftOutIsSaid) {
   const Answer tuned = tessera(
       {"tune", "-C", cluster, "--trace", table, "--runs", "1", "--out", scratch.path("t.yaml")});
   EXPECT_THAT(tuned.err, HasSubstr("1 gang never starts under the baseline"));
-  EXPECT_THAT(tuned.err, HasSubstr("no sample has the p95 wait of >64 GPUs"));
+  EXPECT_THAT(tuned.err, HasSubstr("no sample has the p95 total wait of >64 GPUs"));
   EXPECT_THAT(tessera({"simulate", "-C", cluster, "--trace", scratch.path("in")}).err,
               HasSubstr("t.csv is not read"));
 }
