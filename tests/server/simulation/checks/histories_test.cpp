@@ -72,7 +72,9 @@ TEST(PlantedConnectorBugs, NoFenceIsFound) { EXPECT_TRUE(breaks(1, PlantedBug::k
 TEST(PlantedConnectorBugs, NoLeaseConfirmationIsFound) {
   EXPECT_TRUE(breaks(1, PlantedBug::kNoConfirmation));
 }
-TEST(PlantedConnectorBugs, NoAdoptionIsFound) { EXPECT_TRUE(breaks(1, PlantedBug::kNoAdoption)); }
+/// Running pods still count as usage, so this bug leaves gangs stuck far more often than it
+/// overbooks.
+TEST(PlantedConnectorBugs, NoAdoptionIsFound) { EXPECT_TRUE(breaks(5, PlantedBug::kNoAdoption)); }
 
 TEST(PlantedConnectorBugs, NoVolumeAffinityBreaksGuarantee1) {
   EXPECT_TRUE(breaks(1, PlantedBug::kNoVolumeAffinity));
