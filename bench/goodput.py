@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Compares the useful GPU-hours of profiles with those of kueue-0.19 (docs/reference/performance.md).
+"""Compares the useful GPU-hours of profiles with kueue-0.19 (docs/reference/performance.md).
 
 Each window has 3,000 jobs on 48 racks at the load 0.85. Job logs lack priorities, start times,
 checkpoints and failures, so these are drawn.

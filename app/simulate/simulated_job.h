@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "app/simulate/simulation.h"
+#include "app/simulate/simulation_result.h"
 
 namespace tessera::core {
 
