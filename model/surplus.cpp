@@ -72,9 +72,13 @@ class Shedding {
     for (std::uint32_t p = group.pods_end; p-- > group.pods_begin && wanted_ > 0;) {
       const solver::PodSet& pods = gang_.pod_sets[p];
       const std::int64_t slice = slice_size(pods);
-      const std::int64_t slices =
-          std::min(std::min(slack(g), left_[pods.name]) / slice, (wanted_ - 1) / slice + 1);
-      if (slices > 0) shed(g, pods.name, slices * slice);
+      // Whole slices remain, so a smaller last slice goes first.
+      const std::int64_t left = left_[pods.name],
+                         least = std::max<std::int64_t>(0, left - slack(g));
+      const std::int64_t keeps =
+          std::max((least + slice - 1) / slice, std::max<std::int64_t>(0, left - wanted_) / slice) *
+          slice;
+      if (keeps < left) shed(g, pods.name, left - keeps);
     }
   }
 
