@@ -14,6 +14,20 @@ const PreemptionState& state_in(const PlanContext& context) {
   return context.preemptions == nullptr ? kNothing : *context.preemptions;
 }
 
+/// A preemptor may have to evict from its own queue before it can reclaim. If withdrawing the new
+/// admissions frees enough, it starts at once by borrowing, and that eviction would be in vain.
+void spare_running_gangs(const NewAdmissions& recent, Overlay& overlay, Chosen& chosen) {
+  std::vector<Candidate> unstarted = chosen.victims;
+  std::erase_if(unstarted, [&](const Candidate& each) {
+    return !recent.has_admitted(each.holder->admitted.gang);
+  });
+  if (unstarted.empty() || unstarted.size() == chosen.victims.size()) return;
+  for (Candidate& each : unstarted) overlay.take_off(each);
+  const bool is_enough = overlay.fits(true);
+  overlay.restore_all();
+  if (is_enough) chosen = {std::move(unstarted), chosen.bounded, true};
+}
+
 }  // namespace
 
 Demand Preemptor::demand_of(const Workload& workload, const PlanQueue& queue,
@@ -150,6 +164,8 @@ Preemption Preemptor::choose(Rules& rules, Overlay& overlay, bool shrinks) const
                       : fewest_victims(rules, overlay, context_.now, profile.victim_steps);
   Preemption found;
   if (chosen.victims.empty()) return found;
+  if (context_.new_admissions != nullptr)
+    spare_running_gangs(*context_.new_admissions, overlay, chosen);
   if (shrinks) spare_pods(chosen, overlay);
   for (Candidate& each : chosen.victims) overlay.take_off(each);
   std::optional<PodSetDecisions> placed = overlay.demand().place();

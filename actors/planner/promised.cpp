@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/planner/as_planned.h"
+#include "actors/planner/backfill.h"
 #include "actors/planner/growth.h"
 #include "actors/planner/refit.h"
 
@@ -75,6 +76,11 @@ class PromisedTurns {
             ? allowed_growth(context_, preemptor_, context_.worlds->live().at(item.gang), queue(w))
             : context_.planner->evaluate(*AsPlanned(*item.workload, queue(w), context_), queue(w),
                                          books_, context_.rule());
+    const std::vector<std::string>& awaited = promise(w).waits_for;
+    const bool stands =
+        !stale_.contains(w) && std::any_of(awaited.begin(), awaited.end(),
+                                           [&](const auto& key) { return evicting.contains(key); });
+    if (stands && attempt.placed && takes_reserved_hosts(item, attempt)) attempt = {};
     if (attempt.placed && item.grows) return builder_.grow(w, 0, std::move(attempt.pod_sets), 0);
     if (attempt.placed) {
       refused.detail = preemptor_.guarantee_fault(*item.workload, queue(w), attempt.pod_sets);
@@ -83,10 +89,6 @@ class PromisedTurns {
       attempt = {};
     }
     books_.promise(item.gang, *item.workload, promise(w).admission);
-    const std::vector<std::string>& awaited = promise(w).waits_for;
-    const bool stands =
-        !stale_.contains(w) && std::any_of(awaited.begin(), awaited.end(),
-                                           [&](const auto& key) { return evicting.contains(key); });
     TurnOutcome outcome;
     outcome.turn = stands ? Turn::kPromised : Turn::kRefused;
     stands ? builder_.turn(w, 0, std::move(outcome))
@@ -94,6 +96,18 @@ class PromisedTurns {
   }
 
  private:
+  /// The reservations are still those of the last plan. The gang may have evicted only to keep off
+  /// them.
+  bool takes_reserved_hosts(const WindowItem& item, const Attempt& attempt) {
+    for (const auto& [holder, start] : context_.backfill->reservations()) {
+      if (holder.item.workload->priority < item.workload->priority) continue;
+      for (const Held::Pods& part : books_.room_of(*item.workload, attempt.pod_sets).pods) {
+        if (std::binary_search(start->cells.begin(), start->cells.end(), part.cell)) return true;
+      }
+    }
+    return false;
+  }
+
   const PlanQueue& queue(std::size_t w) const {
     return *context_.definitions->queues[windows_[w].queue];
   }
