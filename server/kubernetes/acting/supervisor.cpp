@@ -165,7 +165,7 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
   count_pods(gang);
   if (Directive out = withdrawal(gang, denial); out.order) return out;
   if (gang.shed) return shedding(gang);
-  // Growth never preempts and never reserves nodes, so a gang that holds nothing is queued again.
+  // Growth never reserves nodes, so a gang that holds nothing is queued again.
   if (census_.slots == 0 && census_.running == 0 && census_.waiting > 0 &&
       gang.admission->pods() == 0 &&
       !core::meets_minimum(gang.workload->gang, slots_.facts(), slots_.result().sound)) {
@@ -525,7 +525,13 @@ Directive Supervisor::stop(const core::WorkloadState& gang, std::vector<const Po
     return out;
   }
   if (gang.stopped) return {.holds = true};
-  if (pods.empty()) return {.order = order_to(What::kStopped), .holds = true};
+  if (pods.empty()) {
+    Directive out{.order = order_to(What::kStopped), .holds = true};
+    // The gang is queued at once, and must not preempt for pods that finished during its eviction.
+    if (gang.evicting)
+      out.order->facts.emplace(gang.facts).finished = facts_of(mirror_, gang, false).finished;
+    return out;
+  }
   // The empty slots are kept while the eviction may still be cancelled.
   const bool is_final = running == 0 || condition.stop_is_requested;
   if (!is_final || run_.stopped_at == 0) run_.stopped_at = is_final ? calls_.now() : 0;
