@@ -65,6 +65,7 @@ struct Evict {
 };
 /// The last pod of a workload that is being evicted ended: it gives back what it holds. Or the
 /// last of the pods that a preemptor has taken from it ended: it gives those back.
+/// A batch of only these inputs has no Advance, and so continues the previous instant.
 struct PodsGone {
   GangId gang{};
 };

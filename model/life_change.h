@@ -40,6 +40,7 @@ struct LifeChange {
     kResumed,
     kEvicting,  // it keeps what it holds until its pods are gone (CycleRecord::evicted)
     kShrunk,    // the pods that a preemptor has taken from it are gone
+    kSpared,    // A preemption of the same instant is cancelled (withdrawals.h).
   } kind = Kind::kStarted;
   GangId gang{};
   // kEvicting:

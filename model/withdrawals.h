@@ -12,7 +12,7 @@ namespace tessera::core {
 using CycleRecords = std::vector<std::shared_ptr<const CycleRecord>>;
 
 /// Returns the records of whole instants without the admissions that a later record withdraws, and
-/// without their releases.
+/// without their releases. A gang that a later record spares is no victim.
 CycleRecords without_withdrawn(CycleRecords records);
 
 }  // namespace tessera::core

@@ -64,6 +64,12 @@ bool is_from_outside(const Input& input) {
          std::holds_alternative<NodeDelete>(input) || std::holds_alternative<Redefine>(input);
 }
 
+/// Pods that end without an Advance have taken no time, so the last instant continues.
+bool only_end_pods(const std::vector<Input>& inputs) {
+  return std::all_of(inputs.begin(), inputs.end(),
+                     [](const Input& each) { return std::holds_alternative<PodsGone>(each); });
+}
+
 /// No quota can be checked for slots whose flavor is not known, for example while flavors cannot be
 /// listed.
 bool has_slots_of_unknown_flavor(const Admission& admission, const Definitions& definitions) {
@@ -169,8 +175,12 @@ bool Cycle::begin() {
 
 void Cycle::take_inputs() {
   record_->first_input = inputs_.taken() + 1;
-  next_.begins_instant = next_.begins_instant || inputs_.begins_instant();
+  const bool are_first = inputs_.begins_instant();
   record_->inputs = inputs_.take();
+  const bool continues = limits_.evictions == CycleLimits::Evictions::kReal && inputs_.empty() &&
+                         only_end_pods(record_->inputs);
+  next_.begins_instant = next_.begins_instant || (are_first && !continues);
+  if (!record_->inputs.empty() && !continues) promises_.confirm_evictions();
   counters_.inputs = inputs_.taken();
   held_ = false;
   for (Input& input : record_->inputs) take(input);
@@ -651,10 +661,10 @@ void Cycle::hand_over(Plan& plan, CycleRecord& record) {
     tracks_.wake_sleepers();
   }
   take_preemptions(plan, record);
-  if (pauses && !promises_.state().evicting.empty()) held_ = true;
   for (const Admitted& each : plan.admitted) follow_base(each.gang, record);
   for (const Replacement& each : record.replacements) {
     if (each.evicts) {
+      promises_.confirm_eviction(each.gang);
       apply(gangs_.take(Evict{each.gang, INT64_MIN, true, EvictionReason::kNodeFailures}), record);
     } else if (each.admission && each.hosts.empty()) {
       offer_growth(each.gang);
@@ -663,6 +673,8 @@ void Cycle::hand_over(Plan& plan, CycleRecord& record) {
                          each.admission.get());
     }
   }
+  spare_needless_victims(record);
+  if (pauses && !promises_.state().evicting.empty()) held_ = true;
   tracks_.wake_for_freed();
 }
 
@@ -698,6 +710,8 @@ void Cycle::take_preemptions(const Plan& plan, CycleRecord& record) {
       if (promises_.state().evicting.contains(id)) continue;
       promises_.note_eviction(id, refused.gang, victim.shed);
       rounds_.note_move();
+      if (is_held && order_ == config::Rounds::kSequential)
+        promises_.allow_cancelling(id, *gangs_.find(id));
       if (is_held) promises_.note_history(id, refused.gang);
       if (is_held && victim.promise) promises_.give(id, victim.held.workload, victim.promise);
       if (victim.shed) {
@@ -724,6 +738,20 @@ void Cycle::withdraw(const Withdrawal& withdrawal, CycleRecord& record) {
   next_.shrunk.emplace_back(id, gangs_.find(id)->admission);
   tracks_.note_freed(gangs_.find(id)->queue, withdrawal.growth.get());
   offer_growth(id);
+}
+
+/// After a withdrawal, a preemptor may start without its victims, or no longer run and grow.
+void Cycle::spare_needless_victims(CycleRecord& record) {
+  while (const auto victim = promises_.cancel_needless_eviction()) {
+    const auto& [id, before] = *victim;
+    LifeStep step = gangs_.spare(id, before);
+    if (!limits_.state_grows && before.workload->status.admission)
+      step.next = LifeStep::Next::kStays;
+    apply(step, record);
+    repairs_.wake();
+    tracks_.wake_sleepers();
+    tracks_.touch(before.queue);  // The promised gangs need another cycle.
+  }
 }
 
 void Cycle::take_replacements(Plan& plan, CycleRecord& record) {

@@ -140,6 +140,7 @@ class Cycle {
   void take_replacements(Plan& plan, CycleRecord& record);
   void take_preemptions(const Plan& plan, CycleRecord& record);
   void withdraw(const Withdrawal& withdrawal, CycleRecord& record);
+  void spare_needless_victims(CycleRecord& record);
   std::vector<GangId> take_promised_turns(Plan& plan);
   void settle(std::optional<Settlement> done);
   void record_decisions(Settlement& done);

@@ -36,9 +36,32 @@ void Promises::adopt(const Admitted& held) {
 }
 
 void Promises::end_eviction(GangId victim) {
+  unconfirmed_.erase(victim);
   if (!state_->evicting.contains(victim)) return;
   edit().evicting.erase(victim);
   edit().shedding.erase(victim);
+}
+
+std::optional<std::pair<GangId, Gang>> Promises::cancel_needless_eviction() {
+  const auto awaits = [](const PreemptionState::Promised& gang, const Gang& victim) {
+    const std::vector<std::string>& keys = gang.promise->waits_for;
+    return std::find(keys.begin(), keys.end(), victim.workload->key()) != keys.end();
+  };
+  const auto found = std::find_if(unconfirmed_.begin(), unconfirmed_.end(), [&](const auto& each) {
+    const GangId preemptor = state_->evicting.at(each.first);
+    return !has(preemptor) || !awaits(state_->promises.at(preemptor), each.second);
+  });
+  if (found == unconfirmed_.end()) return std::nullopt;
+  std::pair<GangId, Gang> victim = *found;
+  end_eviction(victim.first);
+  forget(victim.first);
+  for (auto& [gang, each] : edit().promises) {
+    if (!awaits(each, victim.second)) continue;
+    each.promise =
+        std::make_shared<Promise>(Promise{each.promise->admission, {}, each.promise->grows});
+  }
+  wake();
+  return victim;
 }
 
 void Promises::end_evictions_for(GangId preemptor) {

@@ -7,6 +7,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "actors/gangs/gang_table.h"
@@ -36,6 +37,13 @@ class Promises {
   /// Notes the eviction that the status of an admitted gang tells of, if any.
   void adopt(const Admitted& held);
   void end_eviction(GangId victim);
+  /// An eviction can be cancelled until it is confirmed. `before` is the victim as it was.
+  void allow_cancelling(GangId victim, Gang before) { unconfirmed_[victim] = std::move(before); }
+  void confirm_eviction(GangId victim) { unconfirmed_.erase(victim); }
+  void confirm_evictions() { unconfirmed_.clear(); }
+  /// Ends one unconfirmed eviction that its preemptor no longer waits for, and returns the victim.
+  /// Other promises that counted on its room lapse in their next turn, unless they can start.
+  std::optional<std::pair<GangId, Gang>> cancel_needless_eviction();
   /// Where evictions are only supposed, they end with their preemptor.
   void end_evictions_for(GangId preemptor);
   void note_history(GangId victim, GangId preemptor) { edit().history.emplace(victim, preemptor); }
@@ -57,6 +65,7 @@ class Promises {
 
   std::shared_ptr<PreemptionState> state_ = std::make_shared<PreemptionState>();
   std::map<std::pair<GangId, GangId>, int> repeats_;
+  std::map<GangId, Gang> unconfirmed_;
   bool shared_ = false, due_ = false;
 };
 

@@ -25,14 +25,15 @@ void Repairs::wake() {
 std::vector<Replace> Repairs::take_due(const GangTable& gangs) {
   std::erase_if(open_, [&](const auto& each) {
     const Gang* gang = gangs.find(each.first);
-    return gang == nullptr || !gang->live() || gang->phase == GangPhase::kEvicting;
+    return gang == nullptr || !gang->live();
   });
   std::vector<std::pair<QueueOrder, GangId>> order;
   for (auto& [id, open] : open_) {
+    const Gang& gang = *gangs.find(id);
+    if (gang.phase == GangPhase::kEvicting) continue;  // The eviction may still be cancelled.
     if (open.since == INT64_MIN) open.since = gangs.now();
     open.due = open.due || limit_of(open) <= gangs.now();
     if (open.not_before > gangs.now() || !std::exchange(open.due, false)) continue;
-    const Gang& gang = *gangs.find(id);
     order.push_back({{gang.evicted_at.value_or(gang.workload->created), gang.workload.get()}, id});
   }
   std::stable_sort(order.begin(), order.end(),

@@ -209,6 +209,16 @@ LifeStep GangTable::shrink(GangId id, const Admission& shed) {
   return {.gang = id, .changes = {{LifeChange::Kind::kShrunk, id}}, .next = LifeStep::Next::kGrows};
 }
 
+LifeStep GangTable::spare(GangId id, const Gang& before) {
+  Entry& entry = *gangs_.find(id);
+  LifeStep out{id, {{LifeChange::Kind::kSpared, id}}};
+  entry.second.phase = before.phase;
+  set_deadline(entry, before.deadline);
+  note_unready(id);
+  if (before.grows && !std::exchange(entry.second.grows, true)) out.next = LifeStep::Next::kGrows;
+  return out;
+}
+
 void GangTable::note_unready(GangId id) {
   if (rule_ && rule_->block_admission) awaited_.insert(id);
 }

@@ -99,6 +99,8 @@ class GangTable {
   LifeStep begin_to_shed(GangId id);
   /// They are gone.
   LifeStep shrink(GangId id, const Admission& shed);
+  /// Cancels a preemption that has had no effect yet. `before` is the gang as it was until then.
+  LifeStep spare(GangId id, const Gang& before);
   /// True if `blockAdmission` is set, and the pods of an admitted gang are not ready.
   bool blocks_admission();
   /// Voids an admission: the gang waits again, and what it did in that admission is void too. Or

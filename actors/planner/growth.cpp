@@ -192,8 +192,9 @@ Growth plan_growth(const PlanContext& context, const std::vector<Window>& window
   RefusedWorkload told;
   told.grows = true;
   told.preemption = preemptor.commit(gang.gang, *gang.workload, queue, *std::move(found));
+  const bool withdraws = !told.preemption->withdrawals.empty();
   builder.promise(window, item, std::move(told));
-  return Growth::kWaits;
+  return withdraws ? Growth::kNextPlan : Growth::kWaits;
 }
 
 }  // namespace tessera::core

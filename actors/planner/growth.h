@@ -20,7 +20,7 @@ Attempt allowed_growth(const PlanContext& context, Preemptor& preemptor, const A
 enum class Growth : std::uint8_t {
   kGrew,
   kWaits,
-  kNextPlan,  // It would evict a gang that this plan has placed, and keeps its turn.
+  kNextPlan,  // The plan must end, because the gang needs the room of a new admission.
 };
 
 /// Gives an item of a window its turn to grow. If there is no room, it preempts as its queue

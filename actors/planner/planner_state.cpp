@@ -183,6 +183,9 @@ void PlannerState::note_new_admissions(const Plan& plan) {
     new_admissions_.note(
         each, was_promised ? preemptions_->promises.at(each.gang).promise.get() : nullptr);
   }
+  for (const RefusedWorkload& each : plan.refused) {
+    if (each.preemption) new_admissions_.note(each.gang, *each.preemption);
+  }
 }
 
 /// Books what owners do not refuse: releases, adoptions and replacements. `outgoing` is null if the

@@ -71,15 +71,12 @@ class PromisedTurns {
     books_.end_promise(item.gang);
     RefusedWorkload refused;
     refused.grows = item.grows;
-    Attempt& attempt = refused.attempt =
-        item.grows
-            ? allowed_growth(context_, preemptor_, context_.worlds->live().at(item.gang), queue(w))
-            : context_.planner->evaluate(*AsPlanned(*item.workload, queue(w), context_), queue(w),
-                                         books_, context_.rule());
+    Attempt& attempt = refused.attempt = evaluate(w);
     const std::vector<std::string>& awaited = promise(w).waits_for;
+    const bool has_victims = std::any_of(awaited.begin(), awaited.end(),
+                                         [&](const auto& key) { return evicting.contains(key); });
     const bool stands =
-        !stale_.contains(w) && std::any_of(awaited.begin(), awaited.end(),
-                                           [&](const auto& key) { return evicting.contains(key); });
+        !stale_.contains(w) && (has_victims || (!attempt.placed && fits_after_other_evictions(w)));
     if (stands && attempt.placed && takes_reserved_hosts(item, attempt)) attempt = {};
     if (attempt.placed && item.grows) return builder_.grow(w, 0, std::move(attempt.pod_sets), 0);
     if (attempt.placed) {
@@ -96,6 +93,21 @@ class PromisedTurns {
   }
 
  private:
+  Attempt evaluate(std::size_t w) {
+    const WindowItem& item = windows_[w].items[0];
+    if (item.grows)
+      return allowed_growth(context_, preemptor_, context_.worlds->live().at(item.gang), queue(w));
+    return context_.planner->evaluate(*AsPlanned(*item.workload, queue(w), context_), queue(w),
+                                      books_, context_.rule());
+  }
+
+  /// Its own victims are gone, but another preemptor and its victims may both hold quota for now.
+  bool fits_after_other_evictions(std::size_t w) {
+    if (promise(w).waits_for.empty() || preemptor_.claimed().empty()) return false;
+    const Preemptor::Gone gone(preemptor_, *windows_[w].items[0].workload, preemptor_.claimed());
+    return evaluate(w).placed;
+  }
+
   /// The reservations are still those of the last plan. The gang may have evicted only to keep off
   /// them.
   bool takes_reserved_hosts(const WindowItem& item, const Attempt& attempt) {

@@ -242,6 +242,8 @@ class SequentialPlan {
     if (!attempt.placed) told.attempt = std::move(attempt);
     told.nanoseconds = context_->clock() - start;
     if (told.preemption && told.preemption->is_held) {
+      // The gang starts in the withdrawn room before anyone else searches for victims.
+      ends_ = !told.preemption->withdrawals.empty();
       builder_.promise(window, at, std::move(told));
       return true;
     }
@@ -315,10 +317,19 @@ class SequentialPlan {
     if (!found || (found->victims.empty() && preemptor_.claimed().empty()) ||
         !preemptor_.guarantee_fault(workload, queue, found->pod_sets).empty())
       return nullptr;
-    ends_ = builder_.has_placed_any(found->victims);
+    ends_ = builder_.has_placed_any(found->victims) || may_have_placed_borrower(queue, *found);
     patience = open_patience(*context_, item, *found);
     return ends_ || patience > 0 ? nullptr
                                  : preemptor_.commit(item.gang, workload, queue, *std::move(found));
+  }
+
+  /// A borrower that this plan has placed must give way before a running one is evicted. Only the
+  /// next plan knows it as a new admission.
+  bool may_have_placed_borrower(const PlanQueue& queue, const Preemption& found) const {
+    return context_->options->profile.hold && builder_.placed() > 0 &&
+           std::any_of(found.victims.begin(), found.victims.end(), [&](const Victim& each) {
+             return each.held.admission->cluster_queue != queue.name;
+           });
   }
 
   ClusterUsage& books() { return context_->worlds->current(); }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/preemption/new_admissions.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "model/grown.h"
@@ -25,12 +26,23 @@ bool loses_more_than(const Admission& growth, Victim& victim) {
 }  // namespace
 
 void NewAdmissions::note(const Admitted& admitted, const Promise* promise) {
-  if (promise != nullptr && !promise->waits_for.empty())
-    victims_[admitted.gang].insert(promise->waits_for.begin(), promise->waits_for.end());
+  if (promise != nullptr && !promise->waits_for.empty()) {
+    Served& served = preemptors_[admitted.gang];
+    served.queue = admitted.admission->cluster_queue;
+    served.priority = admitted.workload->priority;
+    served.victims.insert(promise->waits_for.begin(), promise->waits_for.end());
+  }
   Withdrawal& own = by_gang_.try_emplace(admitted.gang, Withdrawal{admitted.gang}).first->second;
   if (own.growth)
     own.growth = std::make_shared<Admission>(merged(*own.growth, *admitted.admission));
   if (own.admissions++ == 0 && admitted.grows) own.growth = admitted.admission;
+}
+
+void NewAdmissions::note(GangId gang, const Preemption& preemption) {
+  for (const Withdrawal& each : preemption.withdrawals) {
+    if (has_evicted_for(each.gang)) overtaken_[gang].insert(each.gang);
+    if (auto earlier = overtaken_.extract(each.gang)) overtaken_[gang].merge(earlier.mapped());
+  }
 }
 
 bool NewAdmissions::has_admitted(GangId gang) const {
@@ -39,7 +51,19 @@ bool NewAdmissions::has_admitted(GangId gang) const {
 }
 
 bool NewAdmissions::succeeds(GangId gang, const Workload& victim) const {
-  return has_evicted_for(gang) && victims_.at(gang).contains(victim.key());
+  return has_evicted_for(gang) && preemptors_.at(gang).victims.contains(victim.key());
+}
+
+bool NewAdmissions::would_close_ring(GangId gang, const Workload& asker,
+                                     const std::string& queue) const {
+  const auto own = overtaken_.find(gang);
+  if (own == overtaken_.end()) return false;
+  return std::any_of(own->second.begin(), own->second.end(), [&](GangId each) {
+    if (by_gang_.contains(each)) return false;  // It has found other room.
+    const Served& served = preemptors_.at(each);
+    return served.victims.contains(asker.key()) ||
+           (served.queue == queue && asker.priority <= served.priority);
+  });
 }
 
 void NewAdmissions::withdraw(Preemption& preemption) const {

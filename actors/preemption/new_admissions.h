@@ -17,19 +17,32 @@ class NewAdmissions {
  public:
   /// `promise` is null unless room was held for the admission.
   void note(const Admitted& admitted, const Promise* promise);
+  /// Notes that `gang` takes the room of the admissions that its preemption withdraws.
+  void note(GangId gang, const Preemption& preemption);
   void forget(GangId gang) { by_gang_.erase(gang); }
   /// Returns true if the gang held nothing before this instant.
   bool has_admitted(GangId gang) const;
   /// Returns true if the gang has just received the room of its victims.
-  bool has_evicted_for(GangId gang) const { return victims_.contains(gang); }
+  bool has_evicted_for(GangId gang) const { return preemptors_.contains(gang); }
   /// Returns true if the gang has just received the room of this victim.
   bool succeeds(GangId gang, const Workload& victim) const;
+  /// Returns true if `gang` has just taken the room of a preemptor, and `asker` could not have
+  /// taken it directly: it is the victim, or is in the preemptor's queue without a higher priority.
+  bool would_close_ring(GangId gang, const Workload& asker, const std::string& queue) const;
   /// Turns the new part of each victim into a withdrawal. What is older remains a victim.
   void withdraw(Preemption& preemption) const;
 
  private:
+  struct Served {
+    std::string queue;
+    std::int64_t priority = 0;
+    std::set<std::string> victims;
+  };
+
   std::unordered_map<GangId, Withdrawal> by_gang_;
-  std::unordered_map<GangId, std::set<std::string>> victims_;
+  std::unordered_map<GangId, Served> preemptors_;
+  /// For each gang, these are the preemptors whose room it has taken, directly or through others.
+  std::unordered_map<GangId, std::set<GangId>> overtaken_;
 };
 
 }  // namespace tessera::core

@@ -50,10 +50,11 @@ void Rules::add_candidates(QuotaNode queue, PreemptionPolicy::Whom whom, std::ui
 void Rules::add_candidate(const Holder& holder, std::uint8_t list) {
   const GangId gang = holder.admitted.gang;
   if (contest_.spared.contains(gang)) return;
-  // A victim that took its room back from another queue at once would have been evicted in vain.
-  if (holder.queue != demand().queue && contest_.new_admissions != nullptr &&
-      contest_.new_admissions->succeeds(gang, *demand().workload))
-    return;
+  if (const NewAdmissions* recent = contest_.new_admissions) {
+    // In both cases, the victims that have just freed this room would have been evicted in vain.
+    if (holder.queue != demand().queue && recent->succeeds(gang, *demand().workload)) return;
+    if (recent->would_close_ring(gang, *demand().workload, ledger().name(demand().queue))) return;
+  }
   if (holder.protection > contest_.overrides) return;
   if (contest_.only_surplus &&
       (contest_.overlay->surplus(holder) == 0 || contest_.evicting->contains(gang)))

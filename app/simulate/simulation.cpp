@@ -30,6 +30,20 @@ std::int64_t pods_on(const Admission& admission, std::vector<Symbol> hosts) {
   return pods;
 }
 
+/// Only a preempted gang has a grace period.
+bool ends_pods_at_once(const LifeChange& change) {
+  return change.kind == LifeChange::Kind::kEvicting && change.reason != EvictionReason::kPreempted;
+}
+
+void for_each_new_victim(const CycleRecord& record, const auto& visit) {
+  for (const RefusedWorkload& refused : record.refused) {
+    if (!refused.preemption) continue;
+    for (const Victim& victim : refused.preemption->victims) {
+      if (!victim.already) visit(refused, victim);
+    }
+  }
+}
+
 class Simulation {
  public:
   Simulation(Engine& driver, const std::vector<Arrival>& trace, SimulationObserver* observer,
@@ -55,7 +69,7 @@ class Simulation {
     std::shared_ptr<const Admission> admission = {};  // This is kept only if there are outages.
   };
   /// Events of one instant come in the order of these kinds, then of positions.
-  enum class Kind : std::uint8_t { kEnd, kPodsGone, kReady };
+  enum class Kind : std::uint8_t { kEnd, kReady };
   struct Event {
     std::int64_t time;
     Kind kind;
@@ -76,6 +90,9 @@ class Simulation {
   std::int64_t next_instant();
   bool only_ring_remains();
   std::vector<Input> inputs();
+  CycleRecords run_instant();
+  std::int64_t grace_of(const Workload& workload) const;
+  void end_grace(GangId id);
   void take(const CycleRecord& record);
   void learn(const Submitted& submitted);
   /// The gang was evicted or has lost a node since: what was to happen then does not.
@@ -170,10 +187,7 @@ std::vector<Input> Simulation::inputs() {
   while (!in_grace_.empty() && in_grace_.begin()->first == now_) {
     const GangId id = in_grace_.extract(in_grace_.begin()).value().second;
     inputs.emplace_back(PodsGone{id});
-    if (losses_.at(id).is_surplus) continue;
-    const Admitted lost = losses_.extract(id).mapped().lost;
-    release(id, *lost.workload, lost.gpus());
-    if (observer_ != nullptr) observer_->released(now_, id, *lost.workload);
+    end_grace(id);
   }
   if (has_outages_)
     outages_.advance(now_, inputs,
@@ -188,12 +202,44 @@ std::vector<Input> Simulation::inputs() {
   return inputs;
 }
 
+/// Pods that end at once do so within the instant. If their gang then preempts a gang that the
+/// instant has admitted, that admission is withdrawn.
+CycleRecords Simulation::run_instant() {
+  CycleRecords records;
+  for (std::vector<Input> next = inputs(); !next.empty();) {
+    driver_.submit(std::exchange(next, {}));
+    for (const auto& record : driver_.settle()) {
+      records.push_back(record);
+      for (const Submitted& submitted : record->submitted()) learn(submitted);
+      for (const LifeChange& change : record->changes) {
+        if (ends_pods_at_once(change) && position(change.gang))
+          next.emplace_back(PodsGone{change.gang});
+      }
+      for_each_new_victim(*record, [&](const RefusedWorkload&, const Victim& victim) {
+        if (grace_of(*victim.held.workload) == 0) next.emplace_back(PodsGone{victim.held.gang});
+      });
+    }
+  }
+  return records;
+}
+
+std::int64_t Simulation::grace_of(const Workload& workload) const {
+  constexpr std::int64_t kSecond = 1'000'000'000;
+  return std::min(max_grace_, workload.grace_seconds * kSecond);
+}
+
+void Simulation::end_grace(GangId id) {
+  if (losses_.at(id).is_surplus) return;
+  const Admitted lost = losses_.extract(id).mapped().lost;
+  release(id, *lost.workload, lost.gpus());
+  if (observer_ != nullptr) observer_->released(now_, id, *lost.workload);
+}
+
 void Simulation::add_event(std::vector<Input>& inputs, const Event& event) {
   if (is_void(event)) return;
   Gang& gang = gangs_[event.position];
   if (event.kind == Kind::kEnd) gang.is_leaving = true;
   if (event.kind == Kind::kEnd) inputs.emplace_back(Finish{gang.id});
-  if (event.kind == Kind::kPodsGone) inputs.emplace_back(PodsGone{gang.id});
   if (event.kind == Kind::kReady) inputs.emplace_back(Started{gang.id});
 }
 
@@ -343,28 +389,21 @@ void Simulation::shrink(GangId id) {
   if (observer_ != nullptr) observer_->shrunk(now_, lost, loss.by);
 }
 
-/// Unless the gang is preempted, its pods end at once.
 void Simulation::evict(const LifeChange& change) {
   if (change.kind == LifeChange::Kind::kShrunk) return shrink(change.gang);
   const std::optional<std::size_t> at = position(change.gang);
-  if (!at || gangs_[*at].end || change.kind != LifeChange::Kind::kEvicting ||
-      change.reason == EvictionReason::kPreempted)
-    return;
+  if (!at || gangs_[*at].end || !ends_pods_at_once(change)) return;
   SimulatedEviction eviction{change.gang, trace_[*at].workload.get(), eviction_name(change.reason)};
   const std::int64_t gpus = gangs_[*at].job.gpus();
   stop(*at, now_, eviction);
   release(change.gang, *eviction.workload, gpus);
-  events_.push({now_, Kind::kPodsGone, *at, gangs_[*at].epoch});
   count(eviction);
 }
 
 /// A victim whose run ends within its grace period finishes, and loses nothing.
 void Simulation::preempt(const RefusedWorkload& by, const Victim& victim) {
-  if (victim.already) return;
-  constexpr std::int64_t kSecond = 1'000'000'000;
   const Admitted& held = victim.held;
-  const std::int64_t end =
-      topology::saturating_add(now_, std::min(max_grace_, held.workload->grace_seconds * kSecond));
+  const std::int64_t end = topology::saturating_add(now_, grace_of(*held.workload));
   ring_.note_preemption(held.gang, held.workload, by.gang, by.workload);
   losses_[held.gang] = {end, victim.lost(), by.workload->key(), victim.shed != nullptr};
   in_grace_.emplace(end, held.gang);
@@ -374,8 +413,8 @@ void Simulation::preempt(const RefusedWorkload& by, const Victim& victim) {
   if (const std::optional<std::size_t> at = position(held.gang)) {
     Gang& gang = gangs_[*at];
     gang.is_leaving = true;
-    !gang.job.is_stalled() && gang.job.end_at() <= end ? forget_loss(held.gang)
-                                                       : stop(*at, end, eviction);
+    const bool finishes = end > now_ && !gang.job.is_stalled() && gang.job.end_at() <= end;
+    finishes ? forget_loss(held.gang) : stop(*at, end, eviction);
   }
   count(eviction);
 }
@@ -394,14 +433,14 @@ void Simulation::finish(GangId id) {
 
 /// What frees a node comes before what takes it.
 void Simulation::take(const CycleRecord& record) {
-  for (const Submitted& submitted : record.submitted()) learn(submitted);
+  for (const Input& input : record.inputs) {
+    const auto* gone = std::get_if<PodsGone>(&input);
+    if (gone != nullptr && in_grace_.erase({now_, gone->gang}) > 0) end_grace(gone->gang);
+  }
   for (const GangId id : record.finished) finish(id);
   for (const LifeChange& change : record.changes) evict(change);
   for (const Replacement& replacement : record.replacements) replace(replacement);
-  for (const RefusedWorkload& refused : record.refused) {
-    for (std::size_t i = 0; refused.preemption && i < refused.preemption->victims.size(); ++i)
-      preempt(refused, refused.preemption->victims[i]);
-  }
+  for_each_new_victim(record, [&](const auto& by, const Victim& victim) { preempt(by, victim); });
   for (const Admitted& admitted : record.admitted) admit(admitted);
   result_.decisions += std::ssize(record.refused);
   result_.hash = record.hash;
@@ -450,8 +489,7 @@ SimulationResult Simulation::run(const ClusterGpus& cluster) {
     if (result_.stopped) break;
     if (arrived_ > 0) book_cluster(cluster, next);
     now_ = next;
-    driver_.submit(inputs());
-    const CycleRecords records = driver_.settle();
+    const CycleRecords records = run_instant();
     for (const auto& record : without_withdrawn(records)) take(*record);
     for (const auto& record : records) {
       if (observer_ != nullptr) observer_->recorded(record);

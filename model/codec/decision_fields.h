@@ -48,9 +48,9 @@ static_assert(kNames<solver::CauseCount::Kind>.size() ==
               values_up_to(solver::CauseCount::Kind::kDomain));
 
 template <>
-inline constexpr std::array<std::string_view, 5> kNames<LifeChange::Kind> = {
-    "Started", "Suspended", "Resumed", "Evicting", "Shrunk"};
-static_assert(kNames<LifeChange::Kind>.size() == values_up_to(LifeChange::Kind::kShrunk));
+inline constexpr std::array<std::string_view, 6> kNames<LifeChange::Kind> = {
+    "Started", "Suspended", "Resumed", "Evicting", "Shrunk", "Spared"};
+static_assert(kNames<LifeChange::Kind>.size() == values_up_to(LifeChange::Kind::kSpared));
 
 template <>
 inline constexpr std::array<std::string_view, 9> kNames<EvictionReason> = {

@@ -400,7 +400,7 @@ void EngineFeed::take(const core::LifeChange& change, std::int64_t now) {
   core::WorkloadState& gang = gangs_.edit(keys_.at(change.gang));
   if (change.kind == kStarted) gang.started = true;
   if (change.kind == kSuspended && gang.workload->active) gang.deactivated = true;
-  if (change.kind == kSuspended) gang.promise = nullptr;
+  if (change.kind == kSuspended || change.kind == kSpared) gang.promise = nullptr;
   if (change.kind == kShrunk) gang.shed = nullptr;
   if (change.kind == kShrunk) gang.preempted.reset();
   if (change.kind == kShrunk || change.kind == kEvicting) gang.stopped = false;

@@ -46,6 +46,14 @@ class StoryObserver : public core::SimulationObserver {
     held_.erase(gang);
     add(now, "ends", gang);
   }
+  void recorded(const std::shared_ptr<const core::CycleRecord>& record) override {
+    for (const core::RefusedWorkload& refused : record->refused) {
+      if (!refused.preemption) continue;
+      for (const core::Victim& each : refused.preemption->victims) {
+        if (each.shed) add(record->now, "must shrink", each.held.gang, refused.workload->key());
+      }
+    }
+  }
   bool goes_on(std::int64_t, double) override { return ++instants_ < 100'000; }
 
   StoryLog log;

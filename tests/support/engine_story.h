@@ -21,7 +21,8 @@ struct StoryJob {
 
 struct StoryEvent {
   int at = 0;
-  std::string what;  // "starts", "grows", "moves", "shrinks", "evicted", "released" or "ends"
+  /// "starts", "grows", "moves", "must shrink", "shrinks", "evicted", "released" or "ends"
+  std::string what;
   std::size_t job = 0;
   std::vector<int> nodes = {};  // The job holds these afterwards.
   int by = -1;                  // This is the preemptor, if there is one.

@@ -75,5 +75,14 @@ TEST_F(OfflinePreemption, PatienceNeedsATimeAndIsExplained) {
   EXPECT_EQ(evidence.patient.value().latest, options.now + 2 * kHour);
 }
 
+TEST_F(OfflinePreemption, TheExplanationNamesPodsThatCannotBeVictims) {
+  bound_pod("stranger", "h0", 4);
+  asks("new", 4);
+  EXPECT_THAT(outcome(), testing::Not(testing::HasSubstr("Preempting")));
+  EXPECT_FALSE(evidence.preempts_in_vain);
+  EXPECT_THAT(evidence.preemption_limit,
+              testing::EndsWith("stranger, were not considered as victims"));
+}
+
 }  // namespace
 }  // namespace tessera::test

@@ -76,7 +76,7 @@ class StoryCheck {
     EXPECT_EQ(ended, story.jobs.size());
   }
 
-  int preemptions = 0, overtaken = 0, in_rings = 0;
+  int preemptions = 0, overtaken = 0;
 
  private:
   void check_holdings() const {
@@ -101,8 +101,7 @@ class StoryCheck {
   }
 
   /// The preemptor gets nodes within the longest grace period, unless a node fails, it stops
-  /// running, or a gang that may evict it comes first. Rarely, that gang is itself displaced in the
-  /// same instant, so the log shows only the last gang of such a ring.
+  /// running, or a gang that may evict it comes first.
   void check_preemption(const StoryEvent& eviction) {
     const auto by = static_cast<std::size_t>(eviction.by);
     const auto may_evict = [&](std::size_t a, std::size_t b) {
@@ -111,30 +110,25 @@ class StoryCheck {
     };
     EXPECT_TRUE(may_evict(by, eviction.job));
     const int end = eviction.at + kLongestGrace;
-    bool is_served = false, is_room_used = false, started_at_once = false;
-    // A gang that gives up on a lost node returns in a second step at the same time.
-    const bool has_two_steps = std::any_of(log_.begin(), log_.end(), [&](const StoryEvent& each) {
-      return each.at == eviction.at && each.what == "evicted" && each.by < 0;
-    });
+    bool is_served = false;
     bool is_overtaken =
         std::any_of(story_.failures.begin(), story_.failures.end(),
                     [&](const auto& each) { return each.at > eviction.at && each.at <= end; });
     for (const StoryEvent& each : log_) {
       if (each.at < eviction.at || each.at > end + kLongestGrace) continue;
       const bool gains = each.what == "starts" || each.what == "grows";
-      EXPECT_FALSE(gains && each.job == eviction.job && each.at == eviction.at && !has_two_steps)
+      const bool is_later =
+          story_.jobs[eviction.job].grace == 0 ? &each > &eviction : each.at > eviction.at;
+      EXPECT_FALSE(gains && each.job == eviction.job && !is_later)
           << "it was admitted in the instant of its eviction";
-      is_room_used = is_room_used || (gains && each.at > eviction.at && each.at <= end);
-      started_at_once = started_at_once || (gains && each.job == by && each.at == eviction.at &&
-                                            story_.jobs[by].least == 0);
-      is_served = is_served || (gains && each.job == by && each.at > eviction.at && each.at <= end);
-      is_overtaken =
-          is_overtaken ||
-          (each.job == by ? !gains : gains && each.job != eviction.job && may_evict(each.job, by));
+      is_served = is_served || (gains && each.job == by && is_later && each.at <= end);
+      // A gang that takes the room either starts, or waits for further victims.
+      const bool preempts = each.by >= 0 && is_later && each.at <= end;
+      const std::size_t taker = preempts ? static_cast<std::size_t>(each.by) : each.job;
+      is_overtaken = is_overtaken || (each.job == by && !gains) ||
+                     ((gains || preempts) && taker != eviction.job && may_evict(taker, by));
     }
-    in_rings += is_served || is_overtaken ? 0 : 1;
-    EXPECT_TRUE(is_served || is_overtaken || (is_room_used && !started_at_once))
-        << "it was evicted in vain";
+    EXPECT_TRUE(is_served || is_overtaken) << "it was evicted in vain";
     ++preemptions;
     overtaken += is_served ? 0 : 1;
   }
@@ -145,22 +139,20 @@ class StoryCheck {
 };
 
 /// TESSERA_FIRST_STORY repeats a seed.
-void check_random_stories(unsigned seeds, const std::function<StoryLog(const Story&)>& play) {
+void check_random_stories(unsigned seeds, const std::function<StoryLog(Story&)>& play) {
   const char* given = std::getenv("TESSERA_FIRST_STORY");
   const unsigned first = given == nullptr ? 0 : static_cast<unsigned>(std::stoul(given));
   seeds = std::getenv("TESSERA_SOAK") != nullptr ? 20 * seeds : soaked(seeds, seeds / 10);
-  int preemptions = 0, overtaken = 0, in_rings = 0;
+  int preemptions = 0, overtaken = 0;
   for (unsigned seed = first; seed < first + seeds; ++seed) {
     SCOPED_TRACE(seed);
-    const Story story = random_story(seed);
+    Story story = random_story(seed);
     const StoryCheck check(story, play(story));
     if (testing::Test::HasFailure()) return;
     preemptions += check.preemptions;
-    in_rings += check.in_rings;
     overtaken += check.overtaken;
   }
   EXPECT_GT(preemptions, static_cast<int>(seeds));
-  EXPECT_LE(in_rings, 1 + preemptions / 200);
   EXPECT_LT(overtaken, 5 + preemptions / 4);
 }
 
@@ -175,6 +167,22 @@ TEST(AllFeatures, HoldTogetherInTheSimulator) {
 
 TEST(AllFeatures, HoldTogetherInAServerThatRestarts) {
   check_random_stories(60, [](const Story& story) { return serve_story(story, 20'000, 7); });
+}
+
+TEST(AllFeatures, HoldTogetherWhenPodsEndAtOnce) {
+  check_random_stories(100, [](Story& story) {
+    for (StoryJob& job : story.jobs) job.grace = 0;
+    return story.simulate();
+  });
+}
+
+TEST(AllFeatures, HoldInRareStoriesWithRingsOfPoliciesAndNeedlessVictims) {
+  for (const unsigned seed :
+       {625U, 803U, 828U, 890U, 1837U, 1906U, 2443U, 2980U, 3496U, 4497U, 9064U}) {
+    SCOPED_TRACE(seed);
+    const Story story = random_story(seed);
+    EXPECT_GT(StoryCheck(story, story.simulate()).preemptions, 0);
+  }
 }
 
 }  // namespace

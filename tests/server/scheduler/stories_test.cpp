@@ -62,6 +62,27 @@ TEST_P(Stories, TheOwnerOfQuotaStartsBeforeABorrowerWhomItWouldEvict) {
   }
 }
 
+TEST_P(Stories, ANewBorrowerGivesWayBeforeARunningOneIsEvicted) {
+  for (const std::string& profile : {std::string(), patient, std::string("batch: 1")}) {
+    const Story story{
+        {{.queue = 1}, {.at = 100, .pods = 3, .priority = 1, .queue = 1}, {100}}, profile, {4, 0}};
+    EXPECT_EQ(events(story, ""), "0 starts j0, 100 starts j2, ");
+  }
+}
+
+TEST_P(Stories, AVictimIsSparedIfAWithdrawalMakesRoomForItsPreemptor) {
+  // j1 borrows the free nodes, so j2 chooses j0. Then j3, which owns the quota, displaces j1.
+  const Story story{{{.queue = 1},
+                     {.at = 100, .pods = 3, .priority = 3, .queue = 1},
+                     {.at = 100, .priority = 2, .queue = 1},
+                     {.at = 100, .pods = 2}},
+                    "",
+                    {3, 1}};
+  EXPECT_EQ(events(story, "evicted"), "");
+  EXPECT_THAT(events(story, "starts"),
+              testing::AnyOf("0 j0, 100 j2, 100 j3, ", "0 j0, 100 j3, 100 j2, "));
+}
+
 TEST_P(Stories, ABorrowerDoesNotGrowIntoRoomThatItsOwnerWaitsFor) {
   const Story story{
       {{0, 3, 100}, {.at = 10, .pods = 4, .priority = 1, .queue = 1, .least = 1}, {20, 3}},
