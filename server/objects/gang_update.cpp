@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/capacity/state_hash.h"
+#include "ingest/kinds/registry.h"
 #include "ingest/workloads/workload_admission.h"
 #include "ingest/workloads/workload_status.h"
 #include "model/codec/record_text.h"
@@ -158,6 +159,15 @@ void start_afresh(core::WorkloadState& gang, const core::Workload& asked, Cause 
   gang.requeue_at = INT64_MIN;
 }
 
+/// The connector has counted the finished pods for the old size, so the gang might preempt for pods
+/// that will never exist. The connector's next report ends the hold.
+void hold_until_recounted(core::WorkloadState& gang) {
+  if (!gang.managed || ingest::control_of(*gang.workload).completions == nullptr) return;
+  if (gang.facts.held_by.empty()) gang.facts.held_by = "its finished pods are being counted";
+  if (gang.admissions > 0) ++gang.admissions;  // A report for the old size no longer applies.
+  gang.moves.clear();
+}
+
 }  // namespace
 
 std::string holdings_text(const core::Admission& admission) {
@@ -213,6 +223,8 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
   gang.workload = std::make_shared<core::Workload>(std::move(workload));
   if (gang.promise && gang.promise->grows && old->total_pods() != gang.workload->total_pods())
     gang.promise = nullptr;
+  if (has_slots && old && old->total_pods() < gang.workload->total_pods())
+    hold_until_recounted(gang);
   if (!has_slots || !gang.admission) return true;
   if (!has_same_pod_sets(*old, *gang.workload)) {
     gang.admission = std::make_shared<core::Admission>(

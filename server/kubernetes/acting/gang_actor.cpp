@@ -14,14 +14,10 @@ namespace {
 /// A job and its pods arrive one by one. Until then, why the gang waits is not worth a write.
 constexpr std::int64_t kSettleTime = 250 * kMillisecond;
 
-/// Returns true if the order frees quota that the workload could ask for again. Ranks that have
-/// finished do not return.
+/// Returns true if the order frees quota. The slot of a finished rank counts too, because a job
+/// that is scaled up could use it again.
 bool is_reduction(const core::GangOrder& order, const core::WorkloadState& gang) {
   if (order.what != core::GangOrder::What::kRevise || !order.admission) return false;
-  if (order.facts && order.facts->finished != gang.facts.finished &&
-      gang.admission->pods() - order.admission->pods() <=
-          std::max<std::int64_t>(0, finished_in(*order.facts) - finished_in(gang.facts)))
-    return false;
   const auto &before = gang.admission->pod_sets, &after = order.admission->pod_sets;
   return !std::equal(
       before.begin(), before.end(), after.begin(), after.end(),

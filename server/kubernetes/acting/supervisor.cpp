@@ -151,6 +151,10 @@ Directive Supervisor::adopt(const core::WorkloadState& gang) {
   complete_admission(mirror_, gang, held);
   order.admission = std::make_shared<core::Admission>(std::move(held));
   order.facts = slots_.facts();
+  // Its other pods may run too, as orphans that its controller is about to adopt.
+  if (ingest::control_of(workload).has_stable_pods &&
+      order.admission->pods() < workload.total_pods())
+    order.facts->held_by = kHeldByMissingPods;
   order.active = !gang.deactivated;
   order.started = run_.began = run_.inherited = true;
   run_.progress.size = workload.total_pods();
@@ -296,7 +300,7 @@ std::optional<core::GangOrder> Supervisor::revision(const core::WorkloadState& g
   core::GangOrder order = order_to(What::kRevise);
   order.facts.emplace(slots_.facts()).protection = protection;
   if (std::count(review.steps.begin(), review.steps.end(), core::PodStep::kAwaitSlot) == 0 &&
-      run_.began)
+      run_.began && gang.facts.held_by == kHeldByMissingPods)
     order.facts->held_by = gang.facts.held_by;
   const auto held = std::make_shared<core::Admission>(
       review.changed ? core::with_slots(*gang.admission, review.slots) : *gang.admission);

@@ -482,5 +482,63 @@ TEST_F(Slots, AWaitingJobThatIsScaledBelowItsFinishedPodsStillStarts) {
   EXPECT_THAT(running("train"), SizeIs(1)) << says("train");
 }
 
+TEST_F(Slots, AJobThatIsScaledUpDoesNotPreemptForRanksThatHaveFinished) {
+  JobSpec job = urgent(1);
+  job.more_completions = 3;
+  add_job(job);
+  add_job({"other", 2});
+  serve();
+  const std::set<std::string> others = running("other");
+  ASSERT_THAT(others, SizeIs(2));
+  for (const int rank : {0, 1}) {
+    workloads.finish_pod(pod("urgent", rank));
+    run(5);
+  }
+  workloads.resize("urgent", 4);
+  run(30);
+  EXPECT_THAT(running("urgent"), SizeIs(2));
+  EXPECT_EQ(running("other"), others);
+  EXPECT_THAT(events("other"), Not(HasSubstr("Preempted")));
+}
+
+TEST_F(Slots, TheQuotaOfAFinishedRankIsNotUsedTwiceAfterAFailover) {
+  add_queue("a", 8);
+  add_job({"train", 2});
+  serve();
+  add_job({"next", 1});
+  refuse({"update", "/gangs/job-train"}, 500);
+  workloads.finish_pod(pod("train", 1));
+  run(10);
+  replicas.back().terminate();
+  allow_all();
+  workloads.resize("train", 3);
+  run(2);
+  serve();
+  run(30);
+  EXPECT_EQ(running("train").size() + running("next").size(), 2);
+}
+
+TEST_F(Slots, AStatefulSetThatAdoptsItsPodsOneByOnePreemptsNobody) {
+  add_stateful_set(urgent(2));
+  add_job({"other", 2});
+  serve();
+  const std::set<std::string> others = running("other");
+  ASSERT_THAT(others, SizeIs(2));
+  Json owners = server.get("pods", "urgent-0")["metadata"]["ownerReferences"];
+  workloads.orphan("urgent");
+  run(10);
+  workloads.stop_controller("urgent");
+  add_stateful_set(urgent(2));
+  owners[0]["uid"] = workloads.owner("urgent")["metadata"]["uid"];
+  for (const char* name : {"urgent-0", "urgent-1"}) {
+    run(5);
+    server.patch("pods", name, {{"metadata", {{"ownerReferences", owners}}}});
+  }
+  run(30);
+  EXPECT_EQ(says("urgent"), "Admitted : ");
+  EXPECT_EQ(running("other"), others);
+  EXPECT_THAT(events("other"), Not(HasSubstr("Preempted")));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
