@@ -189,6 +189,7 @@ Growth plan_growth(const PlanContext& context, const std::vector<Window>& window
   if (builder.has_placed_any(found->victims)) return Growth::kNextPlan;
   if (const std::int64_t patience = open_patience(context, waiting, *found))
     return refuse(false, patience);
+  if (preemptor.postpone_growth(gang.gang)) return refuse();
   RefusedWorkload told;
   told.grows = true;
   told.preemption = preemptor.commit(gang.gang, *gang.workload, queue, *std::move(found));

@@ -83,6 +83,17 @@ void Preemptor::search_for(GangId gang, std::set<GangId> spared) {
   spared_.merge(above);
 }
 
+/// Its admission can still be withdrawn by a gang that counts on the new victims. Those would then
+/// be spared, so neither gang would get the room of the first victims.
+bool Preemptor::postpone_growth(GangId gang) {
+  constexpr std::int64_t kSecond = 1'000'000'000;
+  const NewAdmissions* recent = context_.new_admissions;
+  if (recent == nullptr || !recent->has_admitted(gang) || !recent->has_evicted_for(gang))
+    return false;
+  retry_at_ = std::min(retry_at_, topology::saturating_add(context_.now, kSecond));
+  return true;
+}
+
 Contest Preemptor::contest_of(Overlay& overlay, bool only_surplus) const {
   Contest contest{&overlay, context_.definitions, &context_.worlds->holders(),
                   &state_in(context_).evicting, spared_};

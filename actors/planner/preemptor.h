@@ -63,6 +63,8 @@ class Preemptor {
   const KaiShares& kai_shares();
   FairShares& fair_shares() { return fair_shares_; }
   std::int64_t retry_at() const { return retry_at_; }
+  /// Returns true, and asks for a retry, if the gang must not evict to grow in this instant.
+  bool postpone_growth(GangId gang);
 
  private:
   ClusterUsage& books() const { return context_.worlds->current(); }

@@ -185,5 +185,11 @@ TEST(AllFeatures, HoldInRareStoriesWithRingsOfPoliciesAndNeedlessVictims) {
   }
 }
 
+TEST(AllFeatures, HoldWhenAReclaimWithdrawsAPreemptorThatWantsToGrow) {
+  Story story = random_story(581);
+  for (StoryJob& job : story.jobs) job.grace = 0;
+  EXPECT_GT(StoryCheck(story, story.simulate()).preemptions, 0);
+}
+
 }  // namespace
 }  // namespace tessera::test
