@@ -21,7 +21,7 @@ from harness.replica import Replica
 NAMESPACE = "soak"
 GANGS = collection_path("tessera.dev/v1alpha1", "Gang", NAMESPACE)
 RACKS, RACK_SIZE = 4, 8
-MOST_JOBS = 14  # These ask for more than the cluster has, so some always wait.
+MOST_JOBS = 24  # These ask for twice the cluster, so some wait long enough to get a reservation.
 # Kubernetes' own controllers can take a minute to recover from a restart of the API server.
 STALL_SECONDS = 180
 DEPOSED = 5
@@ -56,7 +56,7 @@ class Soak:
         job = manifests.job(
             NAMESPACE, name, size, way, "main", gpus=self.random.choice([1, 2, 4, 4])
         )
-        job["spec"] |= {"ttlSecondsAfterFinished": 10, "backoffLimit": 1000}
+        job["spec"]["backoffLimit"] = 1000
         if self.random.random() < 0.2:
             job["spec"]["template"]["spec"]["priorityClassName"] = "urgent"
         seconds = self.random.uniform(2, 20)
@@ -70,16 +70,27 @@ class Soak:
     def cancel(self) -> None:
         self.plane.api.delete(self.gangs.pop(self.random.choice(list(self.gangs))).path)
 
+    def succeeded(self, gang: Gang) -> int:
+        return int(self.plane.api.get(gang.path)["status"].get("succeeded", 0))
+
     def finish_due_gangs(self) -> bool:
-        """Only a gang that runs whole can finish. Returns whether one did."""
+        """Only a gang that runs whole can finish. Returns whether a Job has completed.
+
+        The Job controller does not count a pod that succeeds while it is being deleted. Its rank
+        runs again, so a Job is followed until the controller has counted all ranks.
+        """
         before = len(self.gangs)
         for name, gang in list(self.gangs.items()):
+            is_due = gang.started is not None and time.monotonic() > gang.started + gang.seconds
+            left = gang.size - (self.succeeded(gang) if is_due else 0)
             pods = list(filter(manifests.is_running, self.kubelets.pods(NAMESPACE, name)))
-            if len(pods) == gang.size:
+            if left == 0:
+                expiry = {"spec": {"ttlSecondsAfterFinished": 10}}
+                self.plane.api.call("PATCH", self.gangs.pop(name).path, expiry, STRATEGIC_PATCH)
+            elif len(pods) == left:
                 gang.started = gang.started or time.monotonic()
-                if time.monotonic() > gang.started + gang.seconds:
+                if is_due:
                     self.kubelets.finish(pods)
-                    del self.gangs[name]
         return len(self.gangs) < before
 
     def keep_two_replicas(self) -> None:
