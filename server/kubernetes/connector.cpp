@@ -133,6 +133,7 @@ class Connector::State : public Mirror::Listener {
       return sources_.discover();
     }
     if (!sources_.loaded()) return;
+    mirror_.set_unlisted_queues(sources_.visibility().unreadable);
     const bool reads_otherwise =
         std::exchange(knew_interfaces_, mirror_.has_interfaces()) != mirror_.has_interfaces();
     if (!sources_.has_members() || phase_ == Phase::kWon || std::exchange(relists_, false) ||

@@ -142,6 +142,8 @@ Directive Supervisor::adopt(const core::WorkloadState& gang) {
     return !pod->charge.cluster_queue.empty();
   });
   if (charged != slots_.pods().end()) {
+    // The queue in a Gang is trusted. Until it is verified, the pods use quota by themselves.
+    if ((*charged)->charge.provisional) return {};
     held.cluster_queue = (*charged)->charge.cluster_queue;
     if (const GangRecord* earlier = mirror_.record({workload.namespace_name, (*charged)->record}))
       order.terms = earlier->terms;

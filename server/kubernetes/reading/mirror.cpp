@@ -235,6 +235,7 @@ void Mirror::put_pod(const Name& name, Value object) {
   if (!pod.record.empty() && (kept.uid != pod.uid || kept.charge.cluster_queue.empty()))
     pod.charge = trusted_charge(pod);
   if (kept.uid == pod.uid) inherit(kept, pod);
+  if (pod.charge.provisional) pod.charge = trusted_charge(pod);
   const Pod old = std::exchange(kept, std::move(pod));
   old_pods_.put(kept, object);
   if (old.uid == kept.uid && old.gated && !kept.managed) listener_.on_ungated(kept);
@@ -276,9 +277,11 @@ void Mirror::inherit(const Pod& old, Pod& pod) {
 /// A user can edit the annotations of a pod, but not the status of its Gang.
 Charge Mirror::trusted_charge(const Pod& pod) const {
   const GangRecord* gang = record({pod.name.namespace_name, pod.record});
-  if (gang == nullptr || gang->flavors.empty())
-    return queues_.may_use(pod.name.namespace_name, pod.charge.cluster_queue) ? pod.charge
-                                                                              : Charge();
+  if (gang == nullptr || gang->flavors.empty()) {
+    Charge charge = pod.charge;
+    charge.provisional = !queues_.may_use(pod.name.namespace_name, charge.cluster_queue);
+    return !charge.provisional || queues_.is_uncertain(charge.cluster_queue) ? charge : Charge();
+  }
   return {gang->cluster_queue, gang->flavors.contains(pod.charge.flavors)
                                    ? pod.charge.flavors
                                    : *gang->flavors.rbegin()};
@@ -354,6 +357,14 @@ void Mirror::read_again(const std::set<std::string>& readers) {
 void Mirror::set_unreadable(const Volumes::Unreadable& resources) {
   if (resources.contains("resourceflavors.kueue.x-k8s.io")) queues_.expect_flavors();
   if (volumes_.set_unreadable(resources)) read_again(volumes_.forget());
+}
+
+void Mirror::set_unlisted_queues(const std::set<std::string>& kinds) {
+  if (!queues_.set_unlisted(kinds)) return;
+  for (auto& [key, pod] : pods_) {
+    if (pod.charge.provisional && !std::exchange(pod.stale, true))
+      listener_.on_stale(pod_resource(), pod.name);
+  }
 }
 
 void Mirror::refresh_constraints() {

@@ -80,6 +80,9 @@ class Mirror : public ObjectSink {
   /// Returns true if a queue or a flavor has come or gone.
   bool configure(const server::Basis& basis);
   void set_unreadable(const Volumes::Unreadable& resources);
+  /// Takes the kinds of queue definitions that cannot be listed, once configure() has delivered all
+  /// the others. Provisional charges are then checked again.
+  void set_unlisted_queues(const std::set<std::string>& kinds);
   /// While a stand-in holds the quota of a Gang, its pods use none by themselves.
   void set_stand_in(const Name& record, bool exists);
   /// Notices the pods whose grace period has ended.

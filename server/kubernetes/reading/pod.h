@@ -26,6 +26,7 @@ inline constexpr const char* kSlotAnnotation = "tessera.dev/slot";
 /// The queue and the flavors that a released pod is charged to, as its annotations have them.
 struct Charge {
   std::string cluster_queue, flavors;
+  bool provisional = false;  // It is not known yet whether the pod's namespace may use the queue.
 };
 
 struct Pod {

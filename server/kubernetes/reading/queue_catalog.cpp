@@ -45,6 +45,12 @@ bool QueueCatalog::may_use(const std::string& namespace_name,
              });
 }
 
+bool QueueCatalog::is_uncertain(const std::string& cluster_queue) const {
+  if (unlisted_.empty() || cluster_queue.empty()) return false;
+  return unlisted_.contains("localqueues.kueue.x-k8s.io") ||
+         !definitions().directory.queues().contains(cluster_queue);
+}
+
 bool QueueCatalog::complete(const core::Workload& workload, const core::NodeOfHost& node_of,
                             core::Admission& admission) const {
   const core::Directory& directory = definitions().directory;

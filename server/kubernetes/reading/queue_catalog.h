@@ -3,6 +3,9 @@
 // admission. Mirror owns it.
 #pragma once
 
+#include <set>
+#include <utility>
+
 #include "actors/queues/definitions.h"
 #include "model/broken_hosts.h"
 
@@ -15,6 +18,12 @@ class QueueCatalog {
 
   /// Returns true if workloads of the namespace can enter that ClusterQueue or KAI Queue.
   bool may_use(const std::string& namespace_name, const std::string& cluster_queue) const;
+  /// Takes the kinds of definitions that cannot be listed. Returns true if they have changed.
+  bool set_unlisted(const std::set<std::string>& kinds) {
+    return std::exchange(unlisted_, kinds) != kinds;
+  }
+  /// Returns true if may_use() could depend on an object that cannot be listed.
+  bool is_uncertain(const std::string& cluster_queue) const;
   /// Replaces a queue or flavor that is missing by the one that the workload and its nodes lead to
   /// today. Returns true if it has changed anything.
   bool complete(const core::Workload& workload, const core::NodeOfHost& node_of,
@@ -37,6 +46,7 @@ class QueueCatalog {
 
   std::shared_ptr<const core::Inventory> inventory_ = std::make_shared<core::Inventory>();
   mutable std::optional<core::Definitions> definitions_;  // They are built on first use.
+  std::set<std::string> unlisted_;
   bool expects_flavors_ = false;
 };
 

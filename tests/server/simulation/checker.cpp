@@ -234,6 +234,9 @@ void Checker::check_progress() {
     if (node_of(pod).empty() && !has_ended(pod) &&
         text(gangs[owner_of(pod).empty() ? name : owner_of(pod)], {"status", "reason"}).empty())
       report(6, "pod " + name + " waits without a reason");
+    // A pod that started without a queue joins the queue of the workload that adopts it.
+    if (charged_[name].empty())
+      charged_[name] = text(gangs[owner_of(pod)], {"status", "admission", "clusterQueue"});
   }
   changed_nodes_.clear();
   Usage used = usage();

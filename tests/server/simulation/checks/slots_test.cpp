@@ -278,6 +278,44 @@ TEST_P(UnlistedQuota, IsNotExceededBesideAdoptedPods) {
   EXPECT_THAT(says("next"), StartsWith("Waiting Quota"));
 }
 
+TEST_P(UnlistedQuota, IsNotExceededBesideThePodsOfALostGang) {
+  add_queue("a", 8);
+  add_job({"first", 2});
+  fail_over_after([this] {
+    server.erase("gangs", server.all("gangs").begin()->first);
+    add_job({"next", 2});
+  });
+  EXPECT_THAT(running("first"), SizeIs(2));
+  EXPECT_EQ(says("first"), "Admitted : ");
+  EXPECT_THAT(says("next"), StartsWith("Waiting Quota"));
+}
+
+TEST_P(UnlistedQuota, IsNotExceededBesideOrphansWithoutAGang) {
+  add_queue("a", 8);
+  add_job({"first", 2});
+  fail_over_after([this] {
+    workloads.orphan("first");
+    server.erase("gangs", server.all("gangs").begin()->first);
+    add_job({"next", 2});
+  });
+  EXPECT_THAT(running("first"), SizeIs(2));
+  EXPECT_THAT(says("next"), StartsWith("Waiting Quota"));
+}
+
+TEST_P(UnlistedQuota, OfAnotherNamespaceIsNotTakenByEditedAnnotations) {
+  add_queue("a", 8);
+  add_queue("b", 8);
+  server.erase("localqueues", "b");
+  add_job({"first", 2});
+  fail_over_after([this] {
+    for (const std::string& name : running("first"))
+      server.patch("pods", name,
+                   {{"metadata", {{"annotations", {{"tessera.dev/cluster-queue", "b"}}}}}});
+    server.erase("gangs", server.all("gangs").begin()->first);
+  });
+  EXPECT_EQ(text(gang_status("first"), {"admission", "clusterQueue"}), "a");
+}
+
 TEST_P(UnlistedQuota, IsNotExceededByARoll) {
   add_queue("a", 6);
   add_stateful_set({"db", 3, Way::kBind, "a", 1});
