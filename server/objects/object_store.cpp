@@ -335,10 +335,17 @@ bool ObjectStore::read_pods_alone(const Family& pods, const Family& owners) {
   for (const core::PodRecord& record : records.pods) {
     if (record.workload.empty()) return false;
   }
-  // A pod that waits may be a new member of a PodGroup.
+  // A pod that waits may be a new member of a PodGroup, or show what a gang needs in order to grow.
   const auto exist =
       std::count_if(pods.begin(), pods.end(), [](auto pod) { return !!pod->object; });
   if (exist > std::ssize(records.pods) && is_made_of_pods(*gangs_.find(keys[0])->workload))
+    return false;
+  const auto is_news = [&](const core::GangSeat& seat) {
+    const GangPtr gang = gangs_.find(seat.gang);
+    return gang && gang->admission && corrects_forecast(seat, *gang);
+  };
+  if (exist > std::ssize(records.pods) &&
+      std::any_of(records.seats.begin(), records.seats.end(), is_news))
     return false;
   take_pods(pods, records.pods);
   take_seats(std::move(records.seats), {});

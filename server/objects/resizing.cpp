@@ -87,6 +87,12 @@ void follow_template(core::Workload& kept, const core::Workload& read) {
   kept.templates = read.templates;
 }
 
+bool corrects_forecast(const core::GangSeat& pod, const core::WorkloadState& gang) {
+  const solver::PodSet* forecast = ingest::find_pod_set(*gang.workload, pod.pod_set);
+  return forecast != nullptr && gang.admission->pods() < gang.workload->total_pods() &&
+         (forecast->request != pod.shape->request || forecast->filter != pod.shape->filter);
+}
+
 bool add_new_members(core::Workload& kept, const core::Workload& read) {
   if (kept.gang.groups.size() != read.gang.groups.size()) return false;
   std::unordered_set<std::string> known;

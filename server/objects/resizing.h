@@ -2,7 +2,8 @@
 // What an admitted gang takes over when its objects ask for another number of pods. Pure.
 #pragma once
 
-#include "model/workload.h"
+#include "model/gang_seat.h"
+#include "model/workload_state.h"
 
 namespace tessera::live {
 
@@ -16,6 +17,9 @@ bool resize(core::Workload& kept, const core::Workload& read);
 /// `kept` gets the pod sets and groups of `read` with their requests, as a forecast of new pods. It
 /// keeps the levels that it was admitted with.
 void follow_template(core::Workload& kept, const core::Workload& read);
+
+/// Returns true if the admitted gang may still grow, and its forecast differs from this pod.
+bool corrects_forecast(const core::GangSeat& pod, const core::WorkloadState& gang);
 
 /// `kept` gets the pods by which a group of `read` is larger. Any other new pod takes the place of
 /// one that has ended. False: nothing has changed.
