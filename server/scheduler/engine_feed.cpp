@@ -212,7 +212,8 @@ void EngineFeed::decide(Instant instant, const Turn& turn) {
   if (is_new || evicts || !instant.inputs.empty() || !instant.submits.empty() ||
       turn.now >= next_deadline()) {
     run(evicts ? end_evictions(std::move(instant), turn) : std::move(instant), turn);
-    tell_unevaluated(std::exchange(told_, known_) != known_, turn);
+    const bool is_redefined = std::exchange(told_, known_) != known_;
+    tell_unevaluated(std::exchange(retells_, false) || is_redefined, turn);
     tell_starts(is_new, turn.now);
     if (gangs_.awaits_orders()) mark_overdue(turn.now);
   }
@@ -424,9 +425,13 @@ void EngineFeed::take(const core::RefusedWorkload& refused) {
     reason = core::plain_reason(queue, known_->ledger, refused.attempt);
   }
   if (refused.reason == core::Reason::kNone || reason == core::Reason::kReserved ||
-      reason == core::Reason::kPatience)
-    shapes_[core::text_hash(shape_of(
-        *refused.workload, known_->directory.queues().at(refused.cluster_queue)))] = reason;
+      reason == core::Reason::kPatience) {
+    core::Reason& known = shapes_[core::text_hash(
+        shape_of(*refused.workload, known_->directory.queues().at(refused.cluster_queue)))];
+    // The connector resumes each job with this reason, to see which tolerations its pods get.
+    if (std::exchange(known, reason) != reason && reason == core::Reason::kTaint)
+      retells_ = retells_ || gangs_.awaits_orders();
+  }
   refused_.insert(refused.gang);
   set_reason(key->second, reason,
              refused.preemption ? preempting_message(*refused.preemption->promise) : refused.detail,

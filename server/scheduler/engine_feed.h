@@ -82,6 +82,7 @@ class EngineFeed {
   /// The end and the key of each backoff that a gang shows as its reason.
   std::set<std::pair<std::int64_t, std::string>> backoffs_;
   std::int64_t next_start_ = INT64_MAX;  // At this time, gangs may begin to block a reservation.
+  bool retells_ = false;                 // All gangs of a shape must get its new reason.
   bool decided_ = false;                 // the engine has had an instant
   std::shared_ptr<const core::Definitions> known_, told_;  // the second: as of the last decision
   Places untold_;  // they differ from known_, and no gang uses them
