@@ -27,6 +27,8 @@ struct GangFacts {
   std::string held_by = {};  // It says why a waiting gang could not start if it were admitted.
   /// The time limit that its label first gave this admission, in nanoseconds, or 0.
   std::int64_t max_exec_time = 0;
+  /// Its pods could not use several admissions in a row, so an eviction for them would be in vain.
+  bool never_preempts = false;
 
   const FinishedPods& finished_of(const std::string& pod_set) const;
   friend bool operator==(const GangFacts&, const GangFacts&) = default;

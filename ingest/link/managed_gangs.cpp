@@ -35,7 +35,19 @@ core::PodRecord* bound_pod_of(const core::GangSeat& seat, std::vector<core::PodR
                                                                                     : nullptr;
 }
 
-/// If waiting pods differ, the pod set takes their largest requests and the filter of the first.
+/// Adds the labels that `other` selects, unless `filter` selects other values of them.
+void add_selector(const topology::NodeFilter& other, topology::NodeFilter& filter) {
+  auto& own = filter.node_selector;
+  for (const auto& label : other.node_selector) {
+    const auto at = std::partition_point(own.begin(), own.end(), [&](const auto& each) {
+      return each.first.view() < label.first.view();
+    });
+    if (at == own.end() || at->first != label.first) own.insert(at, label);
+  }
+}
+
+/// If waiting pods differ, as during a rollout, the pod set takes their largest requests, all their
+/// selectors that do not conflict, and the rest of the first pod's filter.
 void follow_waiting_pod(const core::PodShape& shape, bool is_first, std::size_t p,
                         core::Workload& workload) {
   solver::PodSet& pods = workload.gang.pod_sets[p];
@@ -43,6 +55,7 @@ void follow_waiting_pod(const core::PodShape& shape, bool is_first, std::size_t 
     pods.filter = shape.filter;
     pods.request = workload.quota_requests[p] = {};
   }
+  add_selector(shape.filter, pods.filter);
   pods.request.raise_to(shape.request);
   workload.quota_requests[p].raise_to(shape.quota);
 }

@@ -271,6 +271,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.protection = gang.facts.protection;
   if (out.held_by.empty()) out.held_by = gang.facts.held_by;
   if (!gang.admission) {
+    out.never_preempts = out.never_preempts || gang.facts.never_preempts;
     if (gang.managed) core::leave_out_finished(gang.facts, nullptr, out.gang);
     for (solver::PodSet& pods : out.gang.pod_sets) core::avoid_nodes(gang.avoid, pods.filter);
     return out;

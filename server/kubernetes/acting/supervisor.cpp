@@ -3,6 +3,7 @@
 
 #include <numeric>
 
+#include "actors/capacity/state_hash.h"
 #include "actors/gangs/gang_rules.h"
 #include "ingest/kinds/registry.h"
 #include "server/kubernetes/acting/gang_messages.h"
@@ -62,6 +63,20 @@ std::int64_t doubled(std::int64_t first, std::int64_t times) {
                                       first, std::int64_t{1} << std::min<std::int64_t>(times, 42)));
 }
 
+bool is_any_broken(const SlotTracker& slots) {
+  return std::any_of(slots.result().slots.begin(), slots.result().slots.end(),
+                     [&](const auto& slot) {
+                       const topology::NodeRecord* node = slots.view().node_of(slot.host);
+                       return node == nullptr || !node->usable();
+                     });
+}
+
+std::uint64_t hash_of(const Mirror::Members& pods) {
+  std::uint64_t sum = 0;
+  for (const auto& [name, pod] : pods) sum += core::text_hash(pod->uid);
+  return sum;
+}
+
 /// The pods of other kinds may come only after the first ones run.
 bool makes_all_pods_at_once(const core::Workload& workload) {
   return ingest::control_of(workload).makes_all_pods_at_once;
@@ -110,6 +125,7 @@ Directive Supervisor::waiting(const core::WorkloadState& gang, const GangRecord*
   core::GangOrder report = order_to(What::kReport);
   core::GangFacts& facts = report.facts.emplace(facts_of(mirror_, gang, false));
   facts.held_by = writer_.denial();
+  facts.never_preempts = unplaced_pods_ && unplaced_pods_ == hash_of(members);
   if (gang.requeues > 0 && (job == nullptr || !job->suspended) && lacks_pods(gang, facts))
     facts.held_by = kHeldByMissingPods;
   if (facts != gang.facts) return {std::move(report)};
@@ -384,6 +400,8 @@ Directive Supervisor::eviction(const core::WorkloadState& gang, GangStep step,
   if (step == GangStep::kPlaceAnew) {
     Directive out = give_back(why);
     if (condition.lost_node) out.order->reason = EvictionReason::kNodeFailures;
+    if (out.order->requeue_at != INT64_MIN && !is_any_broken(slots_))
+      unplaced_pods_ = hash_of(mirror_.members(gang.workload->uid));
     for (const core::Slot& slot : slots_.result().slots) {
       if (slot.wanted && slots_.result().opens)
         out.order->avoid.push_back(mirror_.nodes().of_host(slot.host));
@@ -423,6 +441,7 @@ Directive Supervisor::go_on(const core::WorkloadState& gang, GangStep step,
 /// The scheduler itself sees when each slot has a ready pod. A pod set without any pod may come
 /// later.
 bool Supervisor::counts_as_ready(const core::WorkloadState& gang) const {
+  if (gang.admission->pods() == 0) return true;
   if (shared_.settings.pods_ready_scope != "All" && !ingest::is_batch_job(*gang.workload))
     return census_.bound > 0;
   const Job* job = mirror_.job(*gang.workload);

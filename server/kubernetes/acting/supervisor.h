@@ -90,6 +90,8 @@ class Supervisor {
   Census census_;
   bool may_adopt_record_;
   int false_starts_ = 0, blocked_evictions_ = 0;
+  /// This identifies the pods that have repeatedly been unable to use their nodes.
+  std::optional<std::uint64_t> unplaced_pods_;
   std::int64_t spared_until_ =
       0;  // Until then it is no victim, because its last eviction was blocked.
 };
