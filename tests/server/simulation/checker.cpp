@@ -23,6 +23,10 @@ std::int64_t slots_in(const Json& gang) {
   return number(gang, {"status", "admission", "podSetAssignments", "count"});
 }
 
+bool is_spread(const Json& pod) {
+  return !field(pod, {"spec", "topologySpreadConstraints"}).is_null();
+}
+
 }  // namespace
 
 Checker::Checker(Network& network, Workloads& workloads)
@@ -40,6 +44,11 @@ void Checker::follow(const std::string& resource, const Json& before, const Json
     changed_nodes_.insert(name_of(before));
     for (const auto& [name, past] : past_) note_workload(name);
   }
+  if (resource == "priorityclasses") {
+    priorities_[name_of(object)] = number(object, {"value"});
+    for (const auto& [name, past] : past_) note_workload(name);
+  }
+  if (resource == "clusterqueues") queues_[name_of(object)] = object;
   if (resource != "pods") return;
   note_workload(app_of(object));
   if (after.is_null()) charged_.erase(name_of(before));
@@ -97,16 +106,22 @@ void Checker::note_workload(const std::string& name) {
        is_service(owner) ? staying <= 0 : staying < least_pods(owner) || has_unbound);
   if (owner.is_null()) return;
   past.least = std::min(past.least, least_pods(owner) - succeeded);
-  past.priority =
-      number(server_.get("priorityclasses",
-                         text(owner, {"spec", "template", "spec", "priorityClassName"})),
-             {"value"});
+  const std::string& priority_class =
+      text(owner, {"spec", "template", "spec", "priorityClassName"});
+  past.priority = priorities_[priority_class];
+  if (server_.get("priorityclasses", priority_class).is_null() &&
+      past.waited >= network_.loop.now() - lag_)
+    past.waited_without_class = true;
   past.queues.insert(text(owner, {"metadata", "labels", kQueueLabel}));
 }
 
 bool Checker::may_use(const Json& pod, const Json& node) {
   const std::string& claim = text(pod, {"spec", "volumes", "persistentVolumeClaim", "claimName"});
-  if (claim.empty() || node.is_null()) return true;
+  if (node.is_null()) return true;
+  for (const auto& [label, value] : field(pod, {"spec", "nodeSelector"}).items()) {
+    if (field(node, {"metadata", "labels", label}) != value) return false;
+  }
+  if (claim.empty()) return true;
   const Json& rule =
       field(server_.get("persistentvolumes", claim),
             {"spec", "nodeAffinity", "required", "nodeSelectorTerms", "matchExpressions"});
@@ -121,8 +136,10 @@ void Checker::check_release(const Json& pod) {
   Usage used = usage();
   if (!gang.nodes.contains(node)) report(1, what + " has no recorded admission");
   if (used.by_node[node] > kGpusPerNode) report(1, what + " overbooks the node");
-  if (!may_use(pod, server_.get("nodes", node))) report(1, what + " cannot reach its volume");
-  if (free_quota(gang.queue, used) < 0) report(2, what + " exceeds the quota of " + gang.queue);
+  if (!may_use(pod, server_.get("nodes", node)))
+    report(1, what + " breaks its node selector or volume");
+  if (checks_quota_ && free_quota(gang.queue, used) < 0)
+    report(2, what + " exceeds the quota of " + gang.queue);
   if (!workloads_.owner(owner_of(pod)).is_null()) check_siblings(pod, what, gang.slots);
 }
 
@@ -133,6 +150,8 @@ void Checker::check_siblings(const Json& pod, const std::string& what, std::int6
     const Json& each = server_.get("pods", name);
     if (node_of(each).empty() || is_terminating(each)) continue;
     ++released;
+    if (is_spread(pod) && name != name_of(pod) && node_of(each) == node_of(pod))
+      report(1, what + " breaks its spread constraint");
     if (index_of(each) < size_of(workloads_.owner(app_of(pod))))
       racks.insert(rack_of(server_.get("nodes", node_of(each))));
   }
@@ -166,7 +185,8 @@ void Checker::check_stop(const std::string& name) {
   const bool has_cohort = !text(server_.get("clusterqueues", "a"), {"spec", "cohortName"}).empty();
   for (const auto& [other, rival] : past_) {
     const bool reclaims = has_cohort && (rival.queues != own.queues || own.queues.size() > 1);
-    if (other != name && rival.waited >= recently && (rival.priority > own.priority || reclaims))
+    if (other != name && rival.waited >= recently &&
+        (rival.priority > (own.waited_without_class ? 0 : own.priority) || reclaims))
       return;
   }
   report(3, name + " is stopped, although it is whole and nobody may preempt it");
@@ -186,16 +206,32 @@ Checker::Usage Checker::usage() {
 }
 
 std::int64_t Checker::free_quota(const std::string& queue, Usage& used) {
-  const Json& own = server_.get("clusterqueues", queue);
-  if (own.is_null()) return INT64_MAX;
-  const std::string& cohort = text(own, {"spec", "cohortName"});
+  if (!queues_.contains(queue)) return INT64_MAX;
+  const std::string& cohort = text(queues_[queue], {"spec", "cohortName"});
   std::int64_t free = 0;
-  for (const auto& [name, each] : server_.all("clusterqueues")) {
+  for (const auto& [name, each] : queues_) {
     if (name == queue || (!cohort.empty() && text(each, {"spec", "cohortName"}) == cohort))
       free += number(each, {"spec", "resourceGroups", "flavors", "resources", "nominalQuota"}) -
               used.by_queue[name];
   }
   return free;
+}
+
+bool Checker::may_grow_in_place(const Json& pod) {
+  if (!is_running(pod) || gpus_of(pod) == kGpusPerNode || !changed_nodes_.empty()) return false;
+  const std::int64_t recently = network_.loop.now() - 2 * kSecond;
+  for (const auto& [name, past] : past_) {
+    if (past.waited >= recently) return false;
+  }
+  const auto& pods = server_.all("pods");
+  if (std::any_of(pods.begin(), pods.end(),
+                  [](const auto& each) { return is_terminating(each.second); }))
+    return false;
+  Usage used = usage();
+  const Json& node = server_.get("nodes", node_of(pod));
+  return used.by_node[node_of(pod)] == gpus_of(pod) &&
+         number(node, {"status", "allocatable", kGpu}) == kGpusPerNode &&
+         free_quota(charged_[name_of(pod)], used) >= kGpusPerNode - gpus_of(pod);
 }
 
 bool Checker::fits(const Json& owner, Usage& used) {
@@ -211,9 +247,10 @@ bool Checker::fits(const Json& owner, Usage& used) {
     return false;
   std::map<std::string, std::int64_t> room;  // in pods, by rack
   for (const auto& [name, node] : server_.all("nodes")) {
-    if (is_usable(node) && may_use(pod, node))
-      room[rack_of(node)] +=
-          (number(node, {"status", "allocatable", kGpu}) - used.by_node[name]) / gpus;
+    if (!is_usable(node) || !may_use(pod, node)) continue;
+    const std::int64_t pods =
+        (number(node, {"status", "allocatable", kGpu}) - used.by_node[name]) / gpus;
+    room[rack_of(node)] += is_spread(pod) ? std::min<std::int64_t>(pods, 1) : pods;
   }
   return std::any_of(room.begin(), room.end(),
                      [&](const auto& each) { return each.second >= least_pods(owner); });

@@ -15,6 +15,10 @@ class Checker {
 
   /// From now on it checks guarantee 3. `lag` is how far the leader's knowledge may be behind.
   void check_stops(std::int64_t lag);
+  /// From now on it does not check guarantee 2.
+  void ignore_quota() { checks_quota_ = false; }
+  /// Returns true if the running pod can take its whole node without harm to any workload.
+  bool may_grow_in_place(const Json& pod);
   /// Checks guarantees 5 and 6 in a cluster that has come to rest.
   void check_progress();
   void report(int guarantee, const std::string& violation);
@@ -35,6 +39,7 @@ class Checker {
   /// What is known of a workload's past. Each time is the last at which that was true.
   struct Past {
     std::int64_t least = INT64_MAX, priority = 0;
+    bool waited_without_class = false;  // It may have been admitted with the priority 0.
     std::int64_t waited = INT64_MIN, lacked_pods = INT64_MIN, asked_to_stop = INT64_MIN;
     std::set<std::string> queues;
   };
@@ -59,7 +64,10 @@ class Checker {
   std::map<std::string, std::string> charged_;  // This has the queue of each released pod.
   std::map<std::string, Past> past_;
   std::set<std::string> changed_nodes_;  // They have changed their rack, or were deleted.
+  std::map<std::string, std::int64_t> priorities_;
+  std::map<std::string, Json> queues_;  // The quota of a deleted queue still counts.
   std::int64_t lag_ = 0;
+  bool checks_quota_ = true;
   std::string violation_;
 };
 

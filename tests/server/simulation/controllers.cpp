@@ -105,7 +105,11 @@ void Controllers::set_ready(const std::string& node, bool ready) {
   Json change;
   change["status"]["conditions"][0] = {{"type", "Ready"}, {"status", ready ? "True" : "Unknown"}};
   Json& taints = change["spec"]["taints"];
-  if (!ready) taints[0] = {{"key", "node.kubernetes.io/unreachable"}, {"effect", "NoExecute"}};
+  for (const Json& each : field(server_.get("nodes", node), {"spec", "taints"})) {
+    if (each["effect"] != "NoExecute") taints.push_back(each);
+  }
+  if (!ready)
+    taints.push_back({{"key", "node.kubernetes.io/unreachable"}, {"effect", "NoExecute"}});
   server_.patch("nodes", node, change);
 }
 

@@ -3,7 +3,7 @@
 
 #include <array>
 
-#include "tests/server/simulation/cluster.h"
+#include "tests/server/simulation/rare_events.h"
 
 namespace tessera::simulation {
 namespace {
@@ -19,6 +19,9 @@ class History : public Cluster {
 
   void play() {
     build_cluster();
+    if (loop.percent(30))
+      rare_.emplace(
+          *this, [this](auto event) { sometime(std::move(event)); }, options_);
     // Without faults of the network and the replicas, it is known what the leader knew at each
     // moment.
     calm_ = loop.percent(35);
@@ -64,6 +67,7 @@ class History : public Cluster {
   /// Runs the event after a random delay, unless the faults have stopped by then.
   void sometime(std::function<void()> event, std::int64_t within = kFaultySeconds * kSecond) {
     loop.after(loop.between(0, within), [this, event = std::move(event)] {
+      if (loop.now() < quiet_until_) return sometime(event, kSecond);
       if (!resting_) event();
     });
   }
@@ -86,6 +90,14 @@ class History : public Cluster {
       workloads.resize(name, loop.between(std::max<std::int64_t>(1, job.minimum), rack_size_));
     });
     maybe(20, [=, this] { server.delete_pod(any_pod_of(name)); });
+    for (int i = 0; rare_ && calm_ && job.gpus < kGpusPerNode && i < 3; ++i) {
+      sometime(
+          [=, this] {
+            rare_->resize_in_place(any_pod_of(name));
+            quiet_until_ = loop.now() + kSecond;  // Nothing else takes the room before it is known.
+          },
+          20 * kSecond);
+    }
     maybe(15, [=, this] { workloads.add_budget(name, loop.between(0, 1)); });
     maybe(30, [=, this] { server.erase("poddisruptionbudgets", name); });
     maybe(10, [=, this] {
@@ -114,6 +126,7 @@ class History : public Cluster {
     if (!indexed) manifest["spec"]["completionMode"] = "NonIndexed";
     if (loop.percent(30)) manifest["spec"]["backoffLimit"] = 0;
     if (loop.percent(8)) workloads.limit_pods(name, loop.between(0, job.pods - 1));
+    if (rare_) rare_->change_workload(job, manifest);
     server.put("jobs", manifest);
     maybe(50, [=, this] { workloads.limit_pods(name, INT64_MAX); });
     maybe(40, [=, this] { workloads.finish_job(name); });
@@ -133,6 +146,7 @@ class History : public Cluster {
     if (set.way == Way::kSuspend) set.way = Way::kGate;
     Json manifest = stateful_set_manifest(set);
     if (loop.percent(50)) manifest["spec"]["podManagementPolicy"] = "Parallel";
+    if (rare_) rare_->change_workload(set, manifest);
     server.put("statefulsets", manifest);
     maybe(40, [=, this] { workloads.roll(name, loop.one_of<std::int64_t>({1, 2, 4})); });
     maybe(30, [=, this] { workloads.add_budget(name, loop.between(0, 1)); });
@@ -270,6 +284,7 @@ class History : public Cluster {
     constexpr int kMostPeriods = 10, kPeriodSeconds = 70;  // Conditions change once a minute.
     network.note("the faults stop");
     resting_ = true;
+    if (rare_) rare_->restore_definitions();
     network.rates = {};
     network.intercept = nullptr;
     network.denies_releases = false;
@@ -296,9 +311,10 @@ class History : public Cluster {
   }
 
   ReplicaOptions options_;
+  std::optional<RareEvents> rare_;
   std::array<Replica*, 2> current_{};
   std::vector<std::string> nodes_;
-  std::int64_t rack_size_ = 0, strike_rate_ = 0;
+  std::int64_t rack_size_ = 0, strike_rate_ = 0, quiet_until_ = 0;
   bool calm_ = false, resting_ = false;
 };
 

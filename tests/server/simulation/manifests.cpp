@@ -91,6 +91,7 @@ Json node_manifest(const std::string& name, const std::string& rack) {
   Json node = named(name);
   node["metadata"]["labels"] = {
       {"kubernetes.io/hostname", name}, {kRackLabel, rack}, {"pool", "gpu"}, {"zone", rack}};
+  node["metadata"]["labels"][kParityLabel] = std::to_string(name.back() % 2);
   node["status"]["allocatable"] = {
       {"cpu", "144"}, {"pods", "110"}, {kGpu, std::to_string(kGpusPerNode)}};
   node["status"]["conditions"][0] = {{"type", "Ready"}, {"status", "True"}};

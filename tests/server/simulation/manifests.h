@@ -15,6 +15,8 @@ inline constexpr const char* kRackLabel = "nvidia.com/gpu.clique";
 inline constexpr const char* kQueueLabel = "kueue.x-k8s.io/queue-name";
 inline constexpr const char* kLimitLabel = "kueue.x-k8s.io/max-exec-time-seconds";
 inline constexpr const char* kIndexLabel = "batch.kubernetes.io/job-completion-index";
+/// Its value is 0 or 1, by the number of the node in its rack.
+inline constexpr const char* kParityLabel = "parity";
 inline constexpr std::int64_t kGpusPerNode = 4;
 
 using Path = std::initializer_list<std::string_view>;

@@ -159,7 +159,7 @@ Json Workloads::next_pod(const Json& owner, std::int64_t index) {
     metadata["name"] = name_of(owner) + "-x" + std::to_string(pods_created_ * 7919 % 10007);
   metadata["ownerReferences"] = reference_to(owner);
   pod["status"]["phase"] = "Pending";
-  if (webhooks_.contains(name_of(owner))) webhooks_[name_of(owner)](pod);
+  for (const auto& webhook : webhooks_[name_of(owner)]) webhook(pod);
   return pod;
 }
 
@@ -199,8 +199,16 @@ void Workloads::resize(const std::string& name, std::int64_t pods) {
 }
 
 void Workloads::roll(const std::string& name, std::int64_t gpus) {
-  Json pod;
-  pod["spec"]["containers"] = pod_manifest({.name = name, .gpus = gpus})["spec"]["containers"];
+  change_template(
+      name, {{"containers", pod_manifest({.name = name, .gpus = gpus})["spec"]["containers"]}});
+}
+
+void Workloads::roll_to(const std::string& name, const Json& node_selector) {
+  change_template(name, {{"nodeSelector", node_selector}});
+}
+
+void Workloads::change_template(const std::string& name, const Json& spec) {
+  Json pod{{"spec", spec}};
   pod["metadata"]["labels"]["revision"] = std::to_string(++pods_created_);
   server_.patch("statefulsets", name, {{"spec", {{"template", pod}}}});
 }

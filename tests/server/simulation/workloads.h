@@ -24,6 +24,7 @@ class Workloads {
   void resize(const std::string& name, std::int64_t pods);
   /// Changes the template of a StatefulSet, which then replaces its pods one by one.
   void roll(const std::string& name, std::int64_t gpus);
+  void roll_to(const std::string& name, const Json& node_selector);
   /// Deletes the workload without its pods.
   void orphan(const std::string& name);
   void add_budget(const std::string& name, std::int64_t max_unavailable);
@@ -35,7 +36,7 @@ class Workloads {
   }
   /// Changes each new pod of the workload, as a webhook does.
   void inject(const std::string& name, std::function<void(Json&)> change) {
-    webhooks_[name] = std::move(change);
+    webhooks_[name].push_back(std::move(change));
   }
   /// Returns the pod that the workload would create.
   Json next_pod(const Json& owner, std::int64_t index);
@@ -50,6 +51,7 @@ class Workloads {
   void sync_job(const std::string& name);
   void sync_stateful_set(const std::string& name);
   void sync_budget(const std::string& name);
+  void change_template(const std::string& name, const Json& spec);
   void create_pod(const Json& owner, std::int64_t index);
 
   EventLoop& loop_;
@@ -60,7 +62,7 @@ class Workloads {
   std::map<std::string, std::map<std::int64_t, bool>>
       finished_;  // True means that the index has succeeded.
   std::map<std::string, std::int64_t> limits_;
-  std::map<std::string, std::function<void(Json&)>> webhooks_;
+  std::map<std::string, std::vector<std::function<void(Json&)>>> webhooks_;
   std::int64_t pods_created_ = 0;
 };
 

@@ -130,6 +130,72 @@ TEST_F(Constraints, ASuspendedJobGetsTheTolerationThatAdmissionAdds) {
   EXPECT_THAT(running("train"), SizeIs(2)) << says("train");
 }
 
+TEST_F(Constraints, AJobBehindOneOfItsShapeGetsItsTolerationToo) {
+  add_queue("a", 4);
+  add_job({"running", 1});
+  serve();
+  for (const auto& [name, object] : server.all("nodes"))
+    server.patch(
+        "nodes", name,
+        {{"spec", {{"taints", Json::array({{{"key", kGpu}, {"effect", "NoSchedule"}}})}}}});
+  workloads.inject("second", [](Json& made) {
+    made["spec"]["tolerations"][0] = {{"key", kGpu}, {"operator", "Exists"}};
+  });
+  workloads.limit_pods("first", 0);
+  for (const char* name : {"first", "second"}) {
+    add_job({name, 1, Way::kSuspend});
+    run(2);
+  }
+  workloads.finish_job("running");
+  run(10);
+  EXPECT_THAT(running("second"), SizeIs(1)) << says("second");
+}
+
+TEST_F(Constraints, APreemptorEvictsOnlyWhereAllItsSelectorsHold) {
+  add_job({"low", 4});
+  serve();
+  const auto pods = running("low");
+  workloads.inject("urgent", [](Json& made) {
+    if (index_of(made) == 1) made["spec"]["nodeSelector"]["zone"] = "other";
+  });
+  server.put("priorityclasses", {{"metadata", {{"name", "later"}}}, {"value", 0}});
+  add_job({"urgent", 2, Way::kGate, "a", kGpusPerNode, "later"});
+  run(5);
+  server.patch("priorityclasses", "later", {{"value", 1000}});
+  run(60);
+  EXPECT_EQ(running("low"), pods);
+}
+
+TEST_F(Constraints, APreemptorWhosePodsCannotShareARackStopsEvicting) {
+  add_rack("s", 4);
+  add_job({.name = "low", .pods = 4});
+  serve();
+  workloads.inject("urgent", [](Json& made) {
+    made["spec"]["nodeSelector"]["zone"] = index_of(made) == 0 ? "r" : "s";
+  });
+  add_job(urgent(2));
+  run(60);
+  const auto pods = running("low");
+  EXPECT_THAT(pods, SizeIs(4));
+  run(900);
+  EXPECT_EQ(running("low"), pods);
+  EXPECT_THAT(running("urgent"), IsEmpty());
+}
+
+TEST_F(Constraints, AGangGrowsByWhatItsNewPodRequests) {
+  add_queue("a", 5);
+  add_stateful_set({"db", 1});
+  serve();
+  workloads.limit_pods("db", 1);
+  workloads.resize("db", 2);
+  run(5);
+  workloads.inject(
+      "db", [](Json& made) { made["spec"]["containers"][0]["resources"]["limits"][kGpu] = "1"; });
+  workloads.limit_pods("db", 2);
+  run(5);
+  EXPECT_THAT(running("db"), SizeIs(2)) << says("db");
+}
+
 TEST_F(Constraints, TheZoneLabelOfAVolumeCounts) {
   constexpr const char* kZone = "topology.kubernetes.io/zone";
   for (const char* name : {"r-0", "r-1", "r-2", "r-3"})

@@ -90,6 +90,14 @@ TEST_F(Deadlines, OnlyBatchJobsMustGetReadyUnderTheChartsScope) {
   EXPECT_EQ(gang_status("db")["ready"], "0/1");
 }
 
+TEST_F(Deadlines, AJobThatNeedsNoPodDoesNotTimeOut) {
+  add_job({"failing", 1});
+  workloads.fail_job("failing");
+  serve({.configuration = "waitForPodsReady: {timeout: 1m}"});
+  run(120);
+  EXPECT_THAT(events("failing"), Not(HasSubstr("PodsReadyTimeout")));
+}
+
 TEST_F(Deadlines, AJobWithoutASpareRestartsAfterMaxWaitDespiteAFailover) {
   add_job({"train", 4});
   serve();

@@ -48,6 +48,8 @@ TEST(Histories, ReachTheHardCases) {
                                    "/eviction 429",
                                    "dryRun=All 422",
                                    "EvictionCancelled",
+                                   "a user resizes",
+                                   R"("reason":"QueueMissing")",
                                    R"("reason":"BindTimeout")",
                                    R"("reason":"Terminating")"};
   for (std::uint64_t seed = 1; seed <= 1000 && !missing.empty(); ++seed) {
