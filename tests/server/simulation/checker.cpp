@@ -39,7 +39,10 @@ void Checker::follow(const std::string& resource, const Json& before, const Json
   if (resource == "gangs" && !after.is_null()) note_record(after);
   if (resource == "gangs" && field(before, {"spec", "active"}) == false)
     past_[owner_of(before)].asked_to_stop = network_.loop.now();
-  if (resource == "jobs" || resource == "statefulsets") note_workload(name_of(object));
+  if (resource == "jobs" || resource == "statefulsets") {
+    if (before.is_null()) past_[name_of(object)].created = network_.loop.now();
+    note_workload(name_of(object));
+  }
   if (resource == "nodes" && !before.is_null() && rack_of(before) != rack_of(after)) {
     changed_nodes_.insert(name_of(before));
     for (const auto& [name, past] : past_) note_workload(name);
@@ -110,7 +113,7 @@ void Checker::note_workload(const std::string& name) {
       text(owner, {"spec", "template", "spec", "priorityClassName"});
   past.priority = priorities_[priority_class];
   if (server_.get("priorityclasses", priority_class).is_null() &&
-      past.waited >= network_.loop.now() - lag_)
+      std::max(past.created, past.waited) >= network_.loop.now() - lag_)
     past.waited_without_class = true;
   past.queues.insert(text(owner, {"metadata", "labels", kQueueLabel}));
 }
@@ -146,10 +149,13 @@ void Checker::check_release(const Json& pod) {
 void Checker::check_siblings(const Json& pod, const std::string& what, std::int64_t slots) {
   std::set<std::string> racks;
   std::int64_t released = 0;
+  bool has_loner = false;  // An orphan that starts by itself may take any rack.
   for (const std::string& name : workloads_.pods_of(app_of(pod))) {
     const Json& each = server_.get("pods", name);
     if (node_of(each).empty() || is_terminating(each)) continue;
     ++released;
+    has_loner = has_loner ||
+                text(each, {"metadata", "annotations", "tessera.dev/gang"}).starts_with("pod-");
     if (is_spread(pod) && name != name_of(pod) && node_of(each) == node_of(pod))
       report(1, what + " breaks its spread constraint");
     if (index_of(each) < size_of(workloads_.owner(app_of(pod))))
@@ -157,7 +163,7 @@ void Checker::check_siblings(const Json& pod, const std::string& what, std::int6
   }
   const bool has_slices =
       field(pod, {"metadata", "annotations"}).contains("kueue.x-k8s.io/podset-slice-size");
-  if (racks.size() > 1 && changed_nodes_.empty() && !has_slices)
+  if (racks.size() > 1 && changed_nodes_.empty() && !has_slices && !has_loner)
     report(1, what + " leaves the required rack");
   if (released == 1 && slots < past_[app_of(pod)].least)
     report(4, what + " starts a gang with " + std::to_string(slots) + " slots");

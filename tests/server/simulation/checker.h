@@ -40,7 +40,8 @@ class Checker {
   struct Past {
     std::int64_t least = INT64_MAX, priority = 0;
     bool waited_without_class = false;  // It may have been admitted with the priority 0.
-    std::int64_t waited = INT64_MIN, lacked_pods = INT64_MIN, asked_to_stop = INT64_MIN;
+    std::int64_t created = INT64_MIN, waited = INT64_MIN, lacked_pods = INT64_MIN,
+                 asked_to_stop = INT64_MIN;
     std::set<std::string> queues;
   };
 
