@@ -86,8 +86,10 @@ TEST(RecordText, LeavesOutWhatIsAsAReaderMakesIt) {
 
 template <class Value>
 void expect_every_field() {
+  // A field is left out of one text if it happens to draw its default.
   Dice dice(1);
-  const std::string text = text_of_value(random_value<Value>(dice, 100));
+  std::string text;
+  for (int i = 0; i < 8; ++i) text += text_of_value(random_value<Value>(dice, 100));
   each_struct<Value>([&text]<class T>(const T&) {
     for_each_field<T>([&](const auto& field) {
       EXPECT_NE(text.find(field.quoted_key()), std::string::npos) << field.key();
