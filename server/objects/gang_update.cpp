@@ -121,7 +121,7 @@ void follow_objects(const core::WorkloadState& gang, core::Workload& kept,
   const auto runs = [](const solver::GangGroup& each) { return !each.running.empty(); };
   if (std::any_of(read.invalid.begin(), read.invalid.end(), is_malformed)) return;
   kept.invalid.clear();
-  kept.held_by.clear();
+  kept.held_by = read.held_by;
   // A pod that has ended is missing from such a reading, but its successor is expected.
   if (is_made_of_pods(kept) ||
       std::any_of(read.gang.groups.begin(), read.gang.groups.end(), runs)) {

@@ -172,6 +172,11 @@ void ObjectStore::mark(Stale stale) {
       mark(gang->source);
   }
   if (!stale.all) return;
+  for (const auto& [key, gang] : gangs_.all()) {
+    if (only_managed_ && gang->admission &&
+        gang->workload->held_by != cluster_.unreadable_queue_of(*gang->workload))
+      mark(gang->source);
+  }
   // An object that made no gang may make one now.
   for (const auto& [key, entry] : entries_) {
     const bool member = !entry->object || entry->object->kind->part == ApiKind::Part::kMember;
@@ -451,6 +456,9 @@ std::string ObjectStore::take_gang(Linked::Gang read, const std::string& key) {
     gang = *old;
     workload.name = old->workload->name;
     workload.uid = old->workload->uid;
+    // A gang with slots is held only if its queue is unknown. It could then grow without a quota.
+    if (only_managed_ && old->admission && !old->stored)
+      workload.held_by = cluster_.unreadable_queue_of(*old->workload);
   } else if (read.stored) {
     // A gang that was made with this name gets another.
     if (const GangPtr other = gangs_.find(workload.key())) mark(other->source);

@@ -244,6 +244,22 @@ TEST_F(Slots, KeepTheirFlavorWhileANewLeaderCannotListFlavors) {
   EXPECT_THAT(says("second"), StartsWith("Waiting Quota"));
 }
 
+TEST_F(Slots, AreNotAddedWhenFlavorsCanBeListedBeforeQueues) {
+  add_queue("a", 12);
+  add_job({.name = "train", .pods = 2, .minimum = 1});
+  serve().terminate();
+  workloads.resize("train", 4);
+  run(5);
+  refuse({"kueue.x-k8s.io/v1beta2/"}, 403);
+  serve();
+  refuse({"kueue.x-k8s.io/v1beta2/", "queues"}, 403);
+  run(60);
+  EXPECT_THAT(running("train"), SizeIs(2));
+  allow_all();
+  run(60);
+  EXPECT_THAT(running("train"), SizeIs(3));
+}
+
 /// A new leader cannot list the kinds whose path contains the parameter.
 struct UnlistedQuota : ClusterFixture, testing::WithParamInterface<const char*> {
   void fail_over_after(const std::function<void()>& change) {
