@@ -324,9 +324,9 @@ void GangActor::evict() {
 
 void GangActor::carry_out(Directive directive) {
   if (!directive.why.empty()) why_evicted_ = std::move(directive.why);
+  if (directive.suspends) writer_.suspend(*shared_.mirror.job(*gang_->workload));
   if (directive.order) return order(*std::move(directive.order));
   if (directive.deactivates) record_.deactivate(*gang_->workload);
-  if (directive.suspends) writer_.suspend(*shared_.mirror.job(*gang_->workload));
   for (const Pod* pod : directive.fence) fence_.stop(*pod);
   for (const Pod* pod : directive.evict) writer_.evict(*pod);
   if (directive.releases)

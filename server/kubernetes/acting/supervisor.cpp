@@ -272,8 +272,12 @@ Directive Supervisor::withdrawal(const core::WorkloadState& gang, const std::str
   const Job* job = mirror_.job(*gang.workload);
   if (job != nullptr && job->suspended && (writer_.outcome().resumed || !job->managed))
     return evict_for(EvictionReason::kWithdrawn, "its job was suspended");
-  if (!run_.inherited && !writer_.outcome().sent_resume && has_escaped(*gang.workload))
-    return evict_for(EvictionReason::kWithdrawn, "its job was resumed without Tessera's gate");
+  if (!run_.inherited && !writer_.outcome().sent_resume && has_escaped(*gang.workload)) {
+    // A gang that still fits is admitted again at once, so it is not suspended as a waiting gang.
+    Directive out = give_back("its job was resumed without Tessera's gate");
+    out.suspends = true;
+    return out;
+  }
   if (!gang.managed && census_.waiting == 0)
     return {order_to(What::kRevise)};  // Another scheduler has its pods now.
   if (denial.empty() || census_.running > 0) return {};

@@ -71,9 +71,12 @@ bool WorkloadWriter::resume(const Job& job, const core::Workload& workload, bool
   if (!*request) return false;
   if (dry_run) (*request)->path += kDryRun;
   outcome_.sent_resume = true;
-  calls_.send(kJobPurpose,
-              {**std::move(request), dry_run ? nullptr : &job.resource, job.name, false,
-               [this](const Answer& answer) { note_start(answer, kNoResume); }});
+  calls_.send(kJobPurpose, {**std::move(request), dry_run ? nullptr : &job.resource, job.name,
+                            false, [this](const Answer& answer) {
+                              // After a conflict, it may be a user who has resumed the job.
+                              if (answer.code == 409) outcome_.sent_resume = false;
+                              note_start(answer, kNoResume);
+                            }});
   return false;
 }
 

@@ -145,6 +145,26 @@ TEST_F(Slots, AJobThatIsResumedWhileNoServerRunsIsSuspendedAgain) {
   EXPECT_EQ(field(server.get("jobs", "train"), {"spec", "suspend"}), true);
 }
 
+TEST_F(Slots, AJobThatIsResumedAtTheMomentOfItsAdmissionStartsWithTheGate) {
+  Replica& leader = serve();
+  for (const bool resumes_first : {false, true}) {
+    const std::string name = resumes_first ? "early" : "late";
+    add_queue("a", 4);
+    run(5);
+    add_job({name, 2, Way::kSuspend});
+    run(5);
+    leader.process().pause(kSecond, false);
+    if (!resumes_first) add_queue("a", 8);
+    workloads.patch(name, {{"spec", {{"suspend", false}}}});
+    if (resumes_first) add_queue("a", 8);
+    run(30);
+    EXPECT_EQ(says(name), "Admitted : ") << name;
+    EXPECT_THAT(running(name), SizeIs(2)) << name;
+    workloads.finish_job(name);
+    run(5);
+  }
+}
+
 TEST_F(Slots, QuotaStaysOnWithoutQueuesAlsoAfterAFailover) {
   add_queue("a", 4);
   add_job({"train", 2});
