@@ -304,8 +304,8 @@ void Checker::check_workload(const Json& owner, const Json& gang, bool may_be_pa
            what + " runs " + std::to_string(runs) + " pods in " + std::to_string(slots) + " slots");
   if (slots > wanted_pods(owner)) report(5, what + " holds slots that it cannot use");
   // Only its owner can resolve a conflict between spec.active and a budget.
-  const bool is_kept =
-      reason == "Deactivated" && !server_.get("poddisruptionbudgets", name_of(owner)).is_null();
+  const bool is_kept = field(gang, {"spec", "active"}) == false &&
+                       !server_.get("poddisruptionbudgets", name_of(owner)).is_null();
   if (phase != "Admitted" && !is_kept && (phase != "Waiting" || reason == "Preempting"))
     report(5, what + " has not settled");
   if (slots == 0 && !may_be_passed && gang.is_object() && gang["spec"]["active"] == true &&
