@@ -119,13 +119,16 @@ class SlotMatcher {
     return kNoPosition;
   }
 
-  /// A rank without a slot waits for growth, unless another rank no longer needs its slot.
+  /// A rank without a slot waits for growth, unless another rank no longer needs its slot. If ranks
+  /// take turns and the gang cannot grow, it takes any empty slot.
   std::size_t other_slot(const ObservedPod& pod) {
     const std::size_t own = own_slot(pod);
     if (pod.rank >= 0 && own == kNoPosition) {
-      const std::size_t s = view_.sheds || view_.is_obsolete({pod.pod_set, pod.rank, {}})
-                                ? kNoPosition
-                                : first_free(pod, Fit::kObsolete);
+      if (view_.sheds || view_.is_obsolete({pod.pod_set, pod.rank, {}})) return kNoPosition;
+      std::size_t s = first_free(pod, Fit::kObsolete);
+      if (s == kNoPosition && view_.takes_turns &&
+          out_.held[pod.pod_set] >= view_.wanted(pod.pod_set))
+        s = first_free(pod, Fit::kAny);
       if (s != kNoPosition) set_rank(s, pod.rank);
       return s;
     }

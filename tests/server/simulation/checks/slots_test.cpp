@@ -165,6 +165,18 @@ TEST_F(Slots, AJobThatIsResumedAtTheMomentOfItsAdmissionStartsWithTheGate) {
   }
 }
 
+TEST_F(Slots, PassToALowerRankIfRanksTakeTurns) {
+  add_job({.name = "train", .pods = 3, .more_completions = 2});
+  serve();
+  server.erase("pods", *running("train").begin());
+  workloads.resize("train", 2);
+  run(10);
+  // The controller creates the lowest missing rank, whose slot has been freed.
+  server.erase("pods", *running("train").begin());
+  run(30);
+  EXPECT_THAT(running("train"), testing::ElementsAre(StartsWith("train-0"), StartsWith("train-2")));
+}
+
 TEST_F(Slots, QuotaStaysOnWithoutQueuesAlsoAfterAFailover) {
   add_queue("a", 4);
   add_job({"train", 2});
