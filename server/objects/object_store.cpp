@@ -456,7 +456,7 @@ std::string ObjectStore::take_gang(Linked::Gang read, const std::string& key) {
     gang = *old;
     workload.name = old->workload->name;
     workload.uid = old->workload->uid;
-    // A gang with slots is held only if its queue is unknown. It could then grow without a quota.
+    // An admitted gang must not grow while its quota is unknown. No other hold applies to it.
     if (only_managed_ && old->admission && !old->stored)
       workload.held_by = cluster_.unreadable_queue_of(*old->workload);
   } else if (read.stored) {

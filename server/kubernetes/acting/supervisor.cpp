@@ -273,7 +273,7 @@ Directive Supervisor::withdrawal(const core::WorkloadState& gang, const std::str
   if (job != nullptr && job->suspended && (writer_.outcome().resumed || !job->managed))
     return evict_for(EvictionReason::kWithdrawn, "its job was suspended");
   if (!run_.inherited && !writer_.outcome().sent_resume && has_escaped(*gang.workload)) {
-    // A gang that still fits is admitted again at once, so it is not suspended as a waiting gang.
+    // The job is suspended here, because a gang that still fits is admitted again without waiting.
     Directive out = give_back("its job was resumed without Tessera's gate");
     out.suspends = true;
     return out;
