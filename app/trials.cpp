@@ -6,7 +6,7 @@
 #include <system_error>
 
 #include "actors/explain/planner_view.h"
-#include "actors/runtime/cycle_sink.h"
+#include "actors/runtime/decision_hash.h"
 #include "app/console/signals.h"
 #include "app/engine.h"
 #include "app/simulate/packing.h"
@@ -151,8 +151,7 @@ Trial run_trial(const Session& session, const core::EngineStart& start,
   const core::ClusterGpus gpus{nodes.gpus, nodes.gpus_in_use};
   const std::vector<core::Arrival> gangs = arrivals(session, trace);
   TrialWatch watch(cluster, gangs, options);
-  if (options.hashes && session.settings.actor_threads == 0)
-    watch.hash.emplace(session.settings.solver_threads != 1);
+  if (options.hashes) watch.hash.emplace(session.settings.solver_threads != 1);
   Trial trial;
   SimulationReport& report = trial.report;
   report.profile = session.profile.name;

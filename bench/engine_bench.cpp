@@ -113,8 +113,7 @@ constexpr std::chrono::microseconds kPace{1'000};
 
 using Clock = std::chrono::steady_clock;
 
-/// What the records say of each workload. The sink's thread writes it, and the thread of the
-/// benchmark reads it.
+/// What the records say of each workload. The coordinator writes it, and the benchmark reads it.
 class Stamps {
  public:
   void take(const core::CycleRecord& record, Clock::time_point now) {
@@ -141,21 +140,6 @@ class Stamps {
   std::unordered_map<std::string, Clock::time_point> placed_;
 };
 
-/// Notes when the admission of each gang became recorded.
-class StampedSink : public actors::CycleSink {
- public:
-  explicit StampedSink(Stamps& stamps) : stamps_(&stamps) {}
-  actors::Hash append(const std::shared_ptr<const core::CycleRecord>& record) override {
-    actors::Hash hash = memory_.append(record);
-    stamps_->take(*record, Clock::now());
-    return hash;
-  }
-
- private:
-  Stamps* stamps_;
-  actors::HashingSink memory_;
-};
-
 enum class Adversaries : std::uint8_t { kNone, kSome, kHard };
 struct OthersRow {
   const char* name;
@@ -170,7 +154,8 @@ constexpr OthersRow kOthersRows[] = {
 std::vector<Clock::duration> waits_of_others(std::uint32_t nodes, Adversaries kind) {
   const bool disturbed = kind != Adversaries::kNone;
   Stamps stamps;
-  EngineSpec spec{.nodes = nodes, .balanced = true, .sink = std::make_unique<StampedSink>(stamps)};
+  EngineSpec spec{.nodes = nodes, .balanced = true};
+  spec.published = [&stamps](const core::CycleRecord& each) { stamps.take(each, Clock::now()); };
   EngineLoad load(std::move(spec));
   load.fill(kUsedPercent);
   using Gang = std::shared_ptr<const core::Workload>;

@@ -64,7 +64,7 @@ std::unique_ptr<core::Engine> make_engine(const std::shared_ptr<const core::Inve
   }
   actors::ActorEngineOptions system;
   system.engine = options;
-  system.sink = std::move(spec.sink);
+  system.hooks.published = std::move(spec.published);
   return std::make_unique<actors::ActorEngine>(inventory, std::move(system));
 }
 

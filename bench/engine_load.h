@@ -8,12 +8,12 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <random>
 #include <vector>
 
 #include "actors/engine/engine.h"
-#include "actors/runtime/cycle_sink.h"
 #include "config/profile.h"
 #include "model/inventory.h"
 #include "solver/gang/gang.h"
@@ -21,16 +21,16 @@
 namespace tessera::bench {
 
 enum class Runner : std::uint8_t {
-  kLocal,   // core::LocalEngine: the calling thread, without a sink
-  kActors,  // actors::ActorEngine with its threads, and the decision hash
+  kLocal,   // core::LocalEngine: the calling thread
+  kActors,  // actors::ActorEngine with its threads
 };
 const char* text(Runner runner);
 
 struct EngineSpec {
   std::uint32_t nodes = 0;
   Runner runner = Runner::kActors;
-  bool balanced = false;                      // profile with balanced placement
-  std::unique_ptr<actors::CycleSink> sink{};  // kActors; null: a HashingSink
+  bool balanced = false;                                      // profile with balanced placement
+  std::function<void(const core::CycleRecord&)> published{};  // See actors::Hooks.
   std::uint32_t seed = 13;
   bool live = false;  // nodes may change
 };

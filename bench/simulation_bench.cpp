@@ -9,7 +9,7 @@
 #include <variant>
 #include <vector>
 
-#include "actors/runtime/cycle_sink.h"
+#include "actors/runtime/decision_hash.h"
 #include "app/simulate/simulation.h"
 #include "bench/engine_load.h"
 #include "bench/gangs.h"

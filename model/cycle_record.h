@@ -65,7 +65,6 @@ struct CycleRecord {
   std::vector<Admitted> admitted;         // in plan order: the prefix that all owners accepted
   std::vector<RefusedWorkload> refused;   // in plan order
   std::uint32_t planned = 0;              // placed by the plan, also behind that prefix
-  std::array<std::uint8_t, 32> hash{};    // SHA-256 over the decisions up to here
   /// Of all holders, if that is news. They follow from the state, so they are no decision.
   std::optional<std::vector<ReservedStart>> starts = {};
 

@@ -13,7 +13,6 @@ namespace tessera::core {
 enum class PlantedBug : std::uint8_t {
   kNone,
   kSkippedRelease,        // a gang that ends keeps what it holds
-  kCommitBeforeRecorded,  // a cycle is published as soon as it is appended
   kDoubleApply,           // a step comes twice, and is done twice
   kLostRetract,           // the planner is not told what was cut off its plan
   kQuotaWithoutCapacity,  // an item asks the quota roots only

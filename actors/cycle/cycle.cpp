@@ -100,7 +100,7 @@ Cycle::Cycle(std::shared_ptr<const Definitions> definitions, const EngineOptions
       repairs_(options.profile.replacement_max_wait),
       dues_(options.profile, definitions_->inventory->nodes),
       supposed_time_(options.now),
-      pipeline_(ports, limits.in_flight, counters_) {
+      pipeline_(ports, counters_) {
   tracks_.reset(definitions_);
   for (const HeldAtStart& held : held_at_start(definitions_->inventory)) {
     gangs_.adopt(held.admitted);
@@ -126,15 +126,13 @@ void Cycle::advance() {
 bool Cycle::has_work() const { return !inputs_.empty() || (!held_ && !tracks_.touched().empty()); }
 
 bool Cycle::may_begin() const {
-  if (phase_ != Phase::kIdle || pipeline_.is_full()) return false;
-  if (!has_work()) return false;
+  if (phase_ != Phase::kIdle || !has_work()) return false;
+  if (pipeline_.is_free()) return true;
   // The next cycle may be planned while this one is reserved. An owner refuses only by a fault,
   // which voids the plan made meanwhile. In rounds, the end of one decides whether there is
   // another.
   const bool overlaps = order_ == config::Rounds::kSequential && !pipeline_.changes_owners();
-  if (!pipeline_.is_free() && (!overlaps || !repairs_.empty() || inputs_.comes(may_replace)))
-    return false;
-  if (pipeline_.on_their_way() == 0) return true;
+  if (!overlaps || !repairs_.empty() || inputs_.comes(may_replace)) return false;
   // New owners know nothing of reservations that are not committed yet.
   return !inputs_.comes(changes_owners) && !may_be_late();
 }
@@ -807,12 +805,6 @@ void Cycle::record_decisions(Settlement& done) {
   }
 }
 
-/// Steps 5 and 6.
-void Cycle::on_recorded(CycleNumber cycle, const std::array<std::uint8_t, 32>& hash) {
-  pipeline_.on_recorded(cycle, hash);
-  advance();
-}
-
 /// Marks the plan that is being made as void: it counts on room that was given back.
 void Cycle::void_plan() {
   plan_is_void_ = phase_ != Phase::kIdle;
@@ -843,9 +835,7 @@ void Cycle::return_to_queues(const std::vector<Admitted>& admitted, CycleRecord&
   rounds_.resume();
 }
 
-bool Cycle::settled() const {
-  return phase_ == Phase::kIdle && pipeline_.on_their_way() == 0 && !has_work();
-}
+bool Cycle::settled() const { return phase_ == Phase::kIdle && pipeline_.is_free() && !has_work(); }
 
 std::int64_t Cycle::next_deadline() const {
   return std::min({gangs_.next_deadline(), tracks_.next_deadline(),

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Cycle: the coordinator. Takes inputs in order and runs one cycle after the other over queues,
-// planner and owners: close, plan, reserve, settle, record, commit (docs/internals/engine.md).
+// planner and owners: close, plan, reserve, settle, commit (docs/internals/engine.md).
 //
 // A state machine without a runtime: it sends messages through CyclePorts, and replies come in by
 // the on_...() members. LocalEngine runs it in the calling thread, Coordinator behind actors. It
 // waits for all replies of a step and uses them by owner, so their order never matters. Its parts:
 // InputLine (what comes next), GangTable (phases and deadlines of gangs), QueueTracks (what queues
-// will hear), RoundsEnd, Repairs, Promises, Pipeline (steps 3 to 6). Not thread-safe. Decides
+// will hear), RoundsEnd, Repairs, Promises, Pipeline (steps 3 to 5). Not thread-safe. Decides
 // nothing about placement or quota.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -38,7 +37,6 @@ using Outside = std::map<GangId, Directory::Entry>;
 struct CycleLimits {
   std::size_t inputs = 4096;  // of one cycle
   std::size_t batch = 256;    // workloads planned in one cycle of sequential order
-  std::size_t in_flight = 8;  // cycles that wait for the sink
   int plans = 0;              // cycles that plan, in all; 0: no limit
   std::optional<config::PodsReady> pods_ready = {};  // nothing: no time limit
   /// Gangs that were admitted elsewhere grow and get the nodes that they lack. False: only a
@@ -63,7 +61,6 @@ class Cycle {
   void on_plan(std::shared_ptr<PlanReply> reply);
   void on_moved();
   void on_owner(const OwnerReply& reply);
-  void on_recorded(CycleNumber cycle, const std::array<std::uint8_t, 32>& hash);
   /// A queue lost its state: it gets all its waiting gangs again, and tries them all.
   void on_queue_lost(std::uint32_t queue);
 
@@ -130,7 +127,7 @@ class Cycle {
   void send_step(std::uint32_t queue, std::size_t most);
   void send_steps();
 
-  // Steps 2 to 6.
+  // Steps 2 to 5.
   void plan();
   void choose_windows(PlanRequest& request);
   void block(const Window& window);

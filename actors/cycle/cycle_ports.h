@@ -38,8 +38,6 @@ class CyclePorts {
   /// Owners give back the items from `from` on. No reply, like the next.
   virtual void settle(const TouchedOwners& owners, CycleNumber cycle, std::uint32_t from) = 0;
   virtual void commit(const TouchedOwners& owners, CycleNumber cycle) = 0;
-  virtual void append(std::shared_ptr<const CycleRecord> record) = 0;
-  /// Hands out a record that the sink has.
   virtual void publish(std::shared_ptr<const CycleRecord> record) = 0;
 };
 

@@ -3,8 +3,6 @@
 
 #include <algorithm>
 
-#include "actors/capacity/planted_bug.h"
-
 namespace tessera::core {
 
 std::vector<GangId> Pipeline::admitted() const {
@@ -71,33 +69,9 @@ void Pipeline::close(const Settlement& done) {
   if (record.inputs.empty() && record.admitted.empty() && record.refused.empty() &&
       record.replacements.empty())
     return;
-  ++counters_->messages;
-  flights_.push_back({done.record, done.owners});
-  ports_->append(flights_.back().record);
-  if (planted(PlantedBug::kCommitBeforeRecorded)) {
-    flights_.back().recorded = true;
-    publish();
-  }
-}
-
-void Pipeline::on_recorded(CycleNumber cycle, const std::array<std::uint8_t, 32>& hash) {
-  for (Flight& flight : flights_) {
-    if (flight.record->cycle != cycle) continue;
-    flight.recorded = true;
-    flight.record->hash = hash;
-  }
-  publish();
-}
-
-/// Step 6.
-void Pipeline::publish() {
-  while (!flights_.empty() && flights_.front().recorded) {
-    const Flight& flight = flights_.front();
-    counters_->messages += flight.owners.shards.size() + flight.owners.roots.size();
-    ports_->commit(flight.owners, flight.record->cycle);
-    ports_->publish(flight.record);
-    flights_.pop_front();
-  }
+  counters_->messages += done.owners.shards.size() + done.owners.roots.size();
+  ports_->commit(done.owners, done.cycle);
+  ports_->publish(done.record);
 }
 
 }  // namespace tessera::core

@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pipeline: takes a plan through steps 3 to 6 of a cycle (docs/internals/engine.md). Owners reserve
-// the plan, and the record of its accepted prefix goes to the sink. When the sink has it, owners
-// commit, and the record is published.
+// Pipeline: takes a plan through steps 3 to 5 of a cycle (docs/internals/engine.md). Owners reserve
+// the plan and commit its accepted prefix, and the record is published.
 //
-// One owner: Cycle. At most one plan is with the owners; several cycles may wait for the sink. Does
-// not know queues or phases of gangs.
+// One owner: Cycle. At most one plan is with the owners. Does not know queues or phases of gangs.
 #pragma once
 
-#include <array>
 #include <cstdint>
-#include <deque>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -30,17 +26,11 @@ struct Settlement {
 
 class Pipeline {
  public:
-  /// The ports and the counters outlive the pipeline. At most `most` cycles are on their way.
-  Pipeline(CyclePorts& ports, std::size_t most, EngineCounters& counters)
-      : ports_(&ports), most_(most), counters_(&counters) {}
+  /// The ports and the counters outlive the pipeline.
+  Pipeline(CyclePorts& ports, EngineCounters& counters) : ports_(&ports), counters_(&counters) {}
 
   /// True if no plan is with the owners.
   bool is_free() const { return reserving_ == nullptr; }
-  /// Cycles with the owners or the sink.
-  std::size_t on_their_way() const { return flights_.size() + (reserving_ ? 1 : 0); }
-  bool is_full() const { return on_their_way() >= most_; }
-  /// Cycles that wait for the sink.
-  std::size_t in_flight() const { return flights_.size(); }
   /// The gangs of the plan that is with the owners: their admissions may still become void.
   std::vector<GangId> admitted() const;
   /// True if the plan with the owners replaces owners or moves nodes: then no other plan may be
@@ -54,9 +44,8 @@ class Pipeline {
   std::optional<Settlement> to_owners();
   std::optional<Settlement> on_moved();
   std::optional<Settlement> on_owner(const OwnerReply& reply);
-  /// Sends the complete record of a settled plan to the sink.
+  /// Commits a settled plan and publishes its complete record.
   void close(const Settlement& done);
-  void on_recorded(CycleNumber cycle, const std::array<std::uint8_t, 32>& hash);
 
  private:
   /// A cycle whose plan the owners reserve.
@@ -68,21 +57,12 @@ class Pipeline {
     std::size_t awaited = 0;  // replies
     std::uint32_t accepted = UINT32_MAX;
   };
-  /// A cycle on its way to being recorded.
-  struct Flight {
-    std::shared_ptr<CycleRecord> record;
-    TouchedOwners owners = {};
-    bool recorded = false;
-  };
 
   Settlement settle();
-  void publish();
 
   CyclePorts* ports_;
-  std::size_t most_;
   EngineCounters* counters_;
   std::unique_ptr<Reserving> reserving_;
-  std::deque<Flight> flights_;
 };
 
 }  // namespace tessera::core

@@ -90,10 +90,6 @@ void LocalEngine::commit(const TouchedOwners& owners, CycleNumber cycle) {
   for (const QuotaNode root : owners.roots) owners_->roots.at(root)->commit(cycle);
 }
 
-void LocalEngine::append(std::shared_ptr<const CycleRecord> record) {
-  line_.emplace_back([this, cycle = record->cycle] { cycle_.on_recorded(cycle, {}); });
-}
-
 void LocalEngine::publish(std::shared_ptr<const CycleRecord> record) {
   published_.push_back(std::move(record));
 }

@@ -2,8 +2,7 @@
 // LocalEngine: the whole cycle in the calling thread, with its parts as plain objects. `schedule`,
 // `explain` and `simulate` run it, and tests compare the engine behind actors with it.
 //
-// Messages between the parts wait in one line, first in, first out. There is no sink: a cycle is
-// committed at once. Not thread-safe.
+// Messages between the parts wait in one line, first in, first out. Not thread-safe.
 #pragma once
 
 #include <deque>
@@ -61,7 +60,6 @@ class LocalEngine : public Engine, private CyclePorts {
   void to_root(QuotaNode root, std::shared_ptr<const RootStep> step) override;
   void settle(const TouchedOwners& owners, CycleNumber cycle, std::uint32_t from) override;
   void commit(const TouchedOwners& owners, CycleNumber cycle) override;
-  void append(std::shared_ptr<const CycleRecord> record) override;
   void publish(std::shared_ptr<const CycleRecord> record) override;
 
   std::shared_ptr<const Definitions> definitions_;  // of the queues

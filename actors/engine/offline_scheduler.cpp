@@ -37,8 +37,9 @@ CycleLimits limits_of(const EngineOptions& options) {
   return limits;
 }
 
-EngineOptions with_time(EngineOptions options, const Inventory& inventory) {
+EngineOptions offline_options(EngineOptions options, const Inventory& inventory) {
   if (options.now == INT64_MIN) options.now = latest_time(inventory);
+  options.predicts = !options.live;
   return options;
 }
 
@@ -51,7 +52,7 @@ class OfflineScheduler::State {
       : live_(std::move(live)),
         inventory_(std::move(inventory)),
         definitions_(std::make_shared<const Definitions>(inventory_)),
-        engine_(definitions_, with_time(options, *inventory_), limits_of(options)),
+        engine_(definitions_, offline_options(options, *inventory_), limits_of(options)),
         judge_(engine_.planner().planner(), definitions_->flavors, engine_.planner().worlds(),
                engine_.planner().options().ignore_quota),
         view_(*inventory_, engine_.planner(), positions_) {

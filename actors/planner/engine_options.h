@@ -23,6 +23,7 @@ struct EngineOptions {
   bool ends_evictions = false;   // --evict
   std::int64_t now = INT64_MIN;  // of an engine that is never told the time
   bool live = false;             // nodes, pods and definitions may change while it runs
+  bool predicts = false;  // No pod starts by its answers, so they may leave pods without nodes.
   std::string shard_level = {};  // empty: chosen by ShardLayout; no answer depends on it
   int solver_threads = 0;        // 0: as many as there are cores; no answer depends on it
   /// solver::IndexLimits::parallel_leaves; nothing: the default there. No answer depends on it

@@ -21,7 +21,7 @@ class Round {
         windows_(&windows),
         preemptor_(context),
         nominator_(*context.planner, context.definitions->flavors, context.rule(), &preemptor_,
-                   context.options->now != INT64_MIN && !context.options->live),
+                   context.options->predicts),
         builder_(context, windows) {}
 
   Plan run(CycleNumber cycle) {

@@ -43,7 +43,6 @@ std::unique_ptr<caf::actor_system_config> make_config(const ActorEngineOptions& 
 ActorEngineOptions complete(ActorEngineOptions options, const core::EngineOptions& engine) {
   options.engine = engine;
   share_out_threads(options.actor_threads, options.engine.solver_threads);
-  if (!options.sink) options.sink = std::make_unique<HashingSink>();
   if (!options.hooks.fatal) options.hooks.fatal = abort_with;
   return options;
 }
@@ -51,9 +50,8 @@ ActorEngineOptions complete(ActorEngineOptions options, const core::EngineOption
 /// CAF can neither end nor go on if it gets only some of its threads.
 ActorEngineOptions with_threads(ActorEngineOptions options) {
   if (options.by_hand) return options;
-  // Beside the workers: planner, sink, and CAF's clock. The memory is for their first
-  // allocations.
-  constexpr int kOwnThreads = 3;
+  // Beside the workers: the planner and CAF's clock. The memory is for their first allocations.
+  constexpr int kOwnThreads = 2;
   constexpr std::size_t kFirstBytes = std::size_t{24} << 20;
   const int threads = options.actor_threads + kOwnThreads + options.engine.solver_threads - 1;
   if (const std::error_code refused = topology::try_threads(threads, kFirstBytes)) {
@@ -61,14 +59,6 @@ ActorEngineOptions with_threads(ActorEngineOptions options) {
                                          " threads (limits: ulimit -u, ulimit -v)");
   }
   return options;
-}
-
-Beginning begin(core::EngineStart start, ActorEngineOptions& options) {
-  Beginning beginning;
-  beginning.definitions = std::move(start.definitions);
-  beginning.planner = std::move(start.planner);
-  beginning.sink = std::move(options.sink);
-  return beginning;
 }
 
 }  // namespace
@@ -81,8 +71,7 @@ class ActorEngine::State {
         caf_(*config_),
         outside_(caf_) {
     const CoordinatorOptions coordinator{options_.limits, !options_.by_hand};
-    coordinator_ =
-        caf_.spawn<Coordinator>(begin(std::move(start), options_), &options_.hooks, coordinator);
+    coordinator_ = caf_.spawn<Coordinator>(start, &options_.hooks, coordinator);
     // CAF binds the thread that starts a system to it, and no other thread could then end it.
     caf::logger::set_current_actor_system(nullptr);
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// ActorEngine: the engine behind actors: coordinator, queues, quota roots, shards, planner and sink
+// ActorEngine: the engine behind actors: coordinator, queues, quota roots, shards and planner
 // (docs/internals/engine.md). `serve` runs it, and `simulate` if threads.actors is set.
 //
 // The same inputs, handed over in the same instants, give the same records as in core::LocalEngine,
@@ -18,12 +18,11 @@ namespace tessera::actors {
 struct ActorEngineOptions {
   core::EngineOptions engine;
   core::CycleLimits limits;
-  /// Threads of the pool that runs all actors except planner and sink. 0: chosen by
+  /// Threads of the pool that runs all actors except the planner. 0: chosen by
   /// the number of cores, as engine.solver_threads is.
   int actor_threads = 0;
   /// Actors run only when the owner of the CAF system runs them, in one thread (tests).
   bool by_hand = false;
-  std::unique_ptr<CycleSink> sink;  // null: a HashingSink
   Hooks hooks;
 };
 

@@ -14,18 +14,18 @@ constexpr std::size_t kMostFailures = 3;  // within a minute
 
 }  // namespace
 
-Coordinator::Coordinator(caf::actor_config& config, const Beginning& beginning, const Hooks* hooks,
-                         const CoordinatorOptions& options)
+Coordinator::Coordinator(caf::actor_config& config, const core::EngineStart& start,
+                         const Hooks* hooks, const CoordinatorOptions& options)
     : caf::event_based_actor(config),
       hooks_(hooks),
       options_(options),
-      definitions_(beginning.definitions),
-      order_(beginning.planner->options().profile.rounds),
-      cycle_(definitions_, beginning.planner->options(), options.limits, *this) {
+      definitions_(start.definitions),
+      order_(start.planner->options().profile.rounds),
+      cycle_(definitions_, start.planner->options(), options.limits, *this) {
   if (hooks_->observer != nullptr) hooks_->observer->on_actor(id(), Role::kCoordinator);
   // Done before the planner belongs to another actor.
-  const std::shared_ptr<core::Owners> owners = beginning.planner->make_owners();
-  spawn_alone(beginning);
+  const std::shared_ptr<core::Owners> owners = start.planner->make_owners();
+  spawn_planner(start.planner);
   spawn_queues();
   spawn_owners(*owners);
 }
@@ -34,18 +34,11 @@ void Coordinator::note(const caf::actor& actor, Role role) const {
   if (hooks_->observer != nullptr) hooks_->observer->on_actor(actor.id(), role);
 }
 
-/// The actors that have threads of their own.
-void Coordinator::spawn_alone(const Beginning& beginning) {
-  if (options_.detached) {
-    planner_ = spawn<caf::detached>(planner_shell, hooks_, beginning.planner);
-    sink_ = spawn<caf::detached>(sink_shell, hooks_, beginning.sink);
-  } else {
-    planner_ = spawn(planner_shell, hooks_, beginning.planner);
-    sink_ = spawn(sink_shell, hooks_, beginning.sink);
-  }
+void Coordinator::spawn_planner(const std::shared_ptr<core::PlannerState>& planner) {
+  planner_ = options_.detached ? spawn<caf::detached>(planner_shell, hooks_, planner)
+                               : spawn(planner_shell, hooks_, planner);
   note(planner_, Role::kPlanner);
-  note(sink_, Role::kSink);
-  if (hooks_->observer != nullptr) hooks_->observer->on_planner(beginning.planner);
+  if (hooks_->observer != nullptr) hooks_->observer->on_planner(planner);
 }
 
 caf::actor Coordinator::spawn_queue(std::uint32_t position,
@@ -96,11 +89,9 @@ void Coordinator::end_owners() {
 void Coordinator::on_exit() {
   for (const caf::actor& actor : queues_) send_exit(actor, caf::exit_reason::user_shutdown);
   end_owners();
-  for (const caf::actor& actor : {planner_, sink_}) {
-    send_exit(actor, caf::exit_reason::user_shutdown);
-  }
+  send_exit(planner_, caf::exit_reason::user_shutdown);
   queues_.clear();
-  planner_ = sink_ = nullptr;
+  planner_ = nullptr;
 }
 
 template <class Task>
@@ -131,9 +122,6 @@ caf::behavior Coordinator::make_behavior() {
         });
       },
       [this](const OwnerAnswered& message) { guarded([&] { cycle_.on_owner(message.reply); }); },
-      [this](const Recorded& message) {
-        guarded([&] { cycle_.on_recorded(message.cycle, message.hash); });
-      },
       [this](const SettleRequest&) {
         caf::response_promise promise = make_response_promise();
         settle_waits_ = promise;
@@ -213,12 +201,9 @@ void Coordinator::settle(const core::TouchedOwners& owners, core::CycleNumber cy
 void Coordinator::commit(const core::TouchedOwners& owners, core::CycleNumber cycle) {
   tell(owners, CommitOwner{cycle});
 }
-void Coordinator::append(std::shared_ptr<const core::CycleRecord> record) {
-  const core::CycleNumber cycle = record->cycle;
-  send(sink_, Append{cycle, std::move(record)});
-}
 
 void Coordinator::publish(std::shared_ptr<const core::CycleRecord> record) {
+  if (hooks_->published) hooks_->published(*record);
   records_.push_back(std::move(record));
 }
 

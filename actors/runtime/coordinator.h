@@ -15,6 +15,7 @@
 #include <optional>
 #include <unordered_map>
 
+#include "actors/engine/engine_start.h"
 #include "actors/runtime/hooks.h"
 #include "actors/runtime/messages.h"
 
@@ -22,20 +23,13 @@ namespace tessera::actors {
 
 struct CoordinatorOptions {
   core::CycleLimits limits;
-  bool detached = true;  // planner and sink have threads of their own
-};
-
-/// What an ActorEngine is made of. The coordinator passes each object on to the actor that owns it.
-struct Beginning {
-  std::shared_ptr<const core::Definitions> definitions;
-  std::shared_ptr<core::PlannerState> planner;
-  std::shared_ptr<CycleSink> sink;
+  bool detached = true;  // The planner has its own thread.
 };
 
 class Coordinator : public caf::event_based_actor, private core::CyclePorts {
  public:
   /// `hooks` outlive the actor.
-  Coordinator(caf::actor_config& config, const Beginning& beginning, const Hooks* hooks,
+  Coordinator(caf::actor_config& config, const core::EngineStart& start, const Hooks* hooks,
               const CoordinatorOptions& options);
 
   caf::behavior make_behavior() override;
@@ -61,7 +55,6 @@ class Coordinator : public caf::event_based_actor, private core::CyclePorts {
   void settle(const core::TouchedOwners& owners, core::CycleNumber cycle,
               std::uint32_t from) override;
   void commit(const core::TouchedOwners& owners, core::CycleNumber cycle) override;
-  void append(std::shared_ptr<const core::CycleRecord> record) override;
   void publish(std::shared_ptr<const core::CycleRecord> record) override;
 
   template <class Message>
@@ -71,7 +64,7 @@ class Coordinator : public caf::event_based_actor, private core::CyclePorts {
   void send_held_back();
   template <class Task>
   void guarded(Task task);
-  void spawn_alone(const Beginning& beginning);
+  void spawn_planner(const std::shared_ptr<core::PlannerState>& planner);
   caf::actor spawn_queue(std::uint32_t position, std::shared_ptr<core::QueueState> queue);
   void spawn_queues();
   void spawn_owners(core::Owners& owners);
@@ -88,7 +81,7 @@ class Coordinator : public caf::event_based_actor, private core::CyclePorts {
   core::Cycle cycle_;
   std::vector<caf::actor> queues_, shards_;
   std::unordered_map<std::uint32_t, caf::actor> roots_;
-  caf::actor planner_, sink_;
+  caf::actor planner_;
   std::vector<std::pair<caf::actor, caf::message>> held_back_;     // in the order of the calls
   std::vector<std::shared_ptr<const core::CycleRecord>> records_;  // since the last Settled
   std::optional<caf::response_promise> settle_waits_;

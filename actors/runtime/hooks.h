@@ -17,7 +17,7 @@
 
 namespace tessera::actors {
 
-enum class Role : std::uint8_t { kCoordinator, kPlanner, kSink, kQueue, kShard, kRoot };
+enum class Role : std::uint8_t { kCoordinator, kPlanner, kQueue, kShard, kRoot };
 
 /// Hears of each actor and of the object that it owns, when the actor is made.
 ///
@@ -49,6 +49,8 @@ struct Hooks {
   /// The first item of a cycle that an owner ("shard", "root") is to refuse, UINT32_MAX for none: a
   /// failpoint of tests.
   std::function<std::uint32_t(const char* actor, core::CycleNumber cycle)> refuse;
+  /// Called by the coordinator with each record that it publishes, to measure latency.
+  std::function<void(const core::CycleRecord&)> published;
   ActorObserver* observer = nullptr;  // may be null
 };
 

@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "actors/cycle/cycle.h"
-#include "actors/runtime/cycle_sink.h"
 
 namespace tessera::actors {
 
@@ -35,10 +34,6 @@ struct NodeTaken {
   core::CycleNumber cycle;
   core::NodeMove move;
   std::shared_ptr<const core::ShardState::Moved> moved;
-};
-struct Recorded {
-  core::CycleNumber cycle;
-  Hash hash;
 };
 /// Asks for a Settled when there is nothing left to do.
 struct SettleRequest {};
@@ -85,10 +80,6 @@ struct SettleOwner {
 struct CommitOwner {
   core::CycleNumber cycle;
 };
-struct Append {
-  core::CycleNumber cycle;
-  std::shared_ptr<const core::CycleRecord> record;
-};
 
 }  // namespace tessera::actors
 
@@ -96,7 +87,6 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::Instant)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::WindowOffered)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::Planned)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::OwnerAnswered)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::Recorded)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::SettleRequest)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::Settled)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::QueueLost)
@@ -110,4 +100,3 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::PutNode)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::NodeTaken)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::SettleOwner)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::CommitOwner)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tessera::actors::Append)

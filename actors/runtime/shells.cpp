@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/runtime/shells.h"
 
-#include <openssl/crypto.h>
-
 #include <algorithm>
 #include <caf/all.hpp>
 #include <exception>
@@ -125,20 +123,6 @@ caf::behavior shard_shell(caf::event_based_actor* self, const Hooks* hooks,
 caf::behavior root_shell(caf::event_based_actor* self, const Hooks* hooks,
                          std::shared_ptr<core::RootState> root) {
   return owner_shell<StepRoot>(self, hooks, "root", std::move(root));
-}
-
-caf::behavior sink_shell(caf::event_based_actor* self, const Hooks* hooks,
-                         std::shared_ptr<CycleSink> sink) {
-  // Frees what OpenSSL keeps for this thread when the actor ends: the thread may outlive the
-  // system.
-  self->attach_functor([] { OPENSSL_thread_stop(); });
-  return {
-      [=](const Append& message) {
-        guarded(hooks, "sink", [&] {
-          answer(self, Recorded{message.cycle, sink->append(message.record)});
-        });
-      },
-  };
 }
 
 }  // namespace tessera::actors

@@ -12,7 +12,6 @@
 #include <caf/event_based_actor.hpp>
 #include <memory>
 
-#include "actors/runtime/cycle_sink.h"
 #include "actors/runtime/hooks.h"
 
 namespace tessera::actors {
@@ -29,7 +28,5 @@ caf::behavior shard_shell(caf::event_based_actor* self, const Hooks* hooks,
                           std::shared_ptr<const topology::CellMap> cells);
 caf::behavior root_shell(caf::event_based_actor* self, const Hooks* hooks,
                          std::shared_ptr<core::RootState> root);
-caf::behavior sink_shell(caf::event_based_actor* self, const Hooks* hooks,
-                         std::shared_ptr<CycleSink> sink);
 
 }  // namespace tessera::actors

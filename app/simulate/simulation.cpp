@@ -443,7 +443,6 @@ void Simulation::take(const CycleRecord& record) {
   for_each_new_victim(record, [&](const auto& by, const Victim& victim) { preempt(by, victim); });
   for (const Admitted& admitted : record.admitted) admit(admitted);
   result_.decisions += std::ssize(record.refused);
-  result_.hash = record.hash;
 }
 
 /// Sums in 128 bits: 10^6 GPUs over 100 years of nanoseconds need more than 64.

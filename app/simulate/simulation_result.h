@@ -73,7 +73,7 @@ struct SimulationResult {
   double gpu_use = 0;
   double gpu_use_loaded = 0;            // the same from the first arrival to the last
   bool stopped = false;                 // by the observer; only the gangs that had arrived count
-  std::array<std::uint8_t, 32> hash{};  // of the last record
+  std::array<std::uint8_t, 32> hash{};  // The caller of simulate() computes it.
   EngineCounters counters;
   /// If it is not empty, the simulation ended because these gangs only evicted each other.
   std::vector<std::shared_ptr<const Workload>> ring;

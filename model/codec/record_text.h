@@ -15,7 +15,7 @@
 
 namespace tessera::core {
 
-/// Appends what the cycle decided: the record without inputs and hash. The decision hash is made
+/// Appends what the cycle decided: the record without its inputs. The decision hash is made
 /// over these texts.
 void append_decisions_text(const CycleRecord& record, std::string& text);
 

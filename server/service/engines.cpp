@@ -36,12 +36,6 @@ class MeasuredEngine : public core::Engine {
   std::uint64_t avoided_ = 0;
 };
 
-/// The server journals what the engine decided when the turn ends.
-class NullSink : public actors::CycleSink {
- public:
-  actors::Hash append(const std::shared_ptr<const core::CycleRecord>&) override { return {}; }
-};
-
 }  // namespace
 
 std::unique_ptr<core::Engine> engine_behind_actors(std::shared_ptr<const core::Inventory> state,
@@ -50,7 +44,6 @@ std::unique_ptr<core::Engine> engine_behind_actors(std::shared_ptr<const core::I
   options.engine = setup.options;
   options.limits = setup.limits;
   options.actor_threads = setup.actor_threads;
-  options.sink = std::make_unique<NullSink>();
   return std::make_unique<actors::ActorEngine>(std::move(state), std::move(options));
 }
 

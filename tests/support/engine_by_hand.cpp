@@ -27,7 +27,7 @@ class EngineByHand {
         system_(script.inventory, system_options()),
         scheduler_(
             dynamic_cast<caf::scheduler::test_coordinator&>(system_.caf_system().scheduler())),
-        checker_(script, system_, objects_, *sink_) {}
+        checker_(script, system_, objects_) {}
 
   ByHandRun run();
 
@@ -56,7 +56,6 @@ class EngineByHand {
   Dice dice_;
   std::optional<std::int64_t> last_shell_failure_;
   bool may_fail_ = true;
-  const KeepingSink* sink_ = nullptr;
   ByHandRun out_;
   std::size_t next_instant_ = 0;
   EngineObjects objects_;
@@ -79,9 +78,6 @@ actors::ActorEngineOptions EngineByHand::system_options() {
   options.limits = options_.limits;
   options.by_hand = true;
   options.actor_threads = 1;
-  auto sink = std::make_unique<KeepingSink>();
-  sink_ = sink.get();
-  options.sink = std::move(sink);
   options.hooks = hooks();
   return options;
 }
@@ -151,12 +147,12 @@ Role EngineByHand::role(caf::resumable* job) const {
 std::size_t EngineByHand::pick() {
   constexpr int kRarely = 2;
   const auto any = static_cast<std::int64_t>(scheduler_.jobs.size());
-  auto at = static_cast<std::size_t>(dice_.below(any));
-  while (options_.slow_sink && any > 1 && role(scheduler_.jobs[at]) == Role::kSink &&
-         !dice_.percent(kRarely)) {
-    at = static_cast<std::size_t>(dice_.below(any));
+  while (true) {
+    const auto at = static_cast<std::size_t>(dice_.below(any));
+    const Role of = role(scheduler_.jobs[at]);
+    const bool is_slow = options_.slow_owners && (of == Role::kShard || of == Role::kRoot);
+    if (!is_slow || dice_.percent(kRarely)) return at;
   }
-  return at;
 }
 
 /// Tells the checker which gangs the coordinator's next message moves.
@@ -192,7 +188,6 @@ void EngineByHand::step() {
   ++out_.steps;
   if (role(job) == Role::kCoordinator) look_at(actor);
   scheduler_.run_once();
-  out_.most_in_flight = std::max(out_.most_in_flight, cycle().look().pipeline.in_flight());
 }
 
 /// Gangs that a new engine places at once if it starts from the end of the script: this engine

@@ -22,7 +22,7 @@ struct ByHandOptions {
   core::CycleLimits limits = {};
   const char* shard_level = "";  // EngineOptions::shard_level
   bool settle_between = false;   // the next instant comes only when the engine has settled
-  bool slow_sink = false;        // the sink runs when nothing else can, and seldom otherwise
+  bool slow_owners = false;      // shards and roots seldom run while another actor can
   // Failpoints: chances in percent, and how many there may be in one run.
   int refuses = 0;
   int queue_fails = 0, shard_fails = 0, planner_fails = 0;  // actors that throw
@@ -34,7 +34,7 @@ struct ByHandRun {
   std::string wrong;           // what the checker found, empty: nothing
   std::string fatal;           // what Hooks::fatal was told, empty: not called
   std::uint64_t schedule = 0;  // hash of the order in which actors ran
-  std::size_t steps = 0, most_in_flight = 0, failures = 0, shell_failures = 0;
+  std::size_t steps = 0, failures = 0, shell_failures = 0;
   std::vector<std::shared_ptr<const core::CycleRecord>> records;
   core::EngineCounters counters;
   EngineChecker::Seen seen;

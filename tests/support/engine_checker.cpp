@@ -31,8 +31,8 @@ const core::ResourceQuota* gpus_of(const core::FlavorQuotas& flavor) {
 
 }  // namespace
 EngineChecker::EngineChecker(const EngineScript& script, const actors::ActorEngine& system,
-                             const EngineObjects& objects, const KeepingSink& sink)
-    : script_(&script), system_(&system), objects_(&objects), sink_(&sink) {
+                             const EngineObjects& objects)
+    : script_(&script), system_(&system), objects_(&objects) {
   for (const auto& [id, workload] : script.gangs) {
     Gang& gang = gangs_[id];
     gang.name = workload->name;
@@ -92,15 +92,10 @@ void EngineChecker::planned(const core::PlanReply& reply) {
   }
 }
 
-/// What was published must be recorded, all of it and in its order.
 void EngineChecker::take_records() {
   const auto& records = system_->coordinator().records();
   for (; records_taken_ < records.size(); ++records_taken_) {
     const core::CycleRecord& record = *records[records_taken_];
-    const auto& recorded = sink_->records();
-    if (records_taken_ >= recorded.size() || recorded[records_taken_].get() != &record) {
-      find("cycle " + std::to_string(record.cycle) + " was published and is not recorded");
-    }
     for (const core::LifeChange& change : record.changes) {
       if (change.kind == core::LifeChange::Kind::kStarted) {
         phases_[change.gang] = core::GangPhase::kRunning;

@@ -20,25 +20,11 @@
 
 namespace tessera::test {
 
-/// A HashingSink that also keeps every record.
-class KeepingSink : public actors::HashingSink {
- public:
-  actors::Hash append(const std::shared_ptr<const core::CycleRecord>& record) override {
-    records_.push_back(record);
-    return HashingSink::append(record);
-  }
-  const auto& records() const { return records_; }
-
- private:
-  std::vector<std::shared_ptr<const core::CycleRecord>> records_;
-};
-
 class EngineChecker {
  public:
-  /// All arguments outlive the checker. `journal`: the journal of the system; it keeps all records.
-  /// `objects`: the objects of its actors.
+  /// All arguments outlive the checker. `objects`: the objects of its actors.
   EngineChecker(const EngineScript& script, const actors::ActorEngine& system,
-                const EngineObjects& objects, const KeepingSink& sink);
+                const EngineObjects& objects);
 
   /// The coordinator is about to take this plan: until the next calm its gangs may be partly
   /// booked.
@@ -120,7 +106,6 @@ class EngineChecker {
   const EngineScript* script_;
   const actors::ActorEngine* system_;
   const EngineObjects* objects_;
-  const KeepingSink* sink_;
   std::size_t generation_ = 0;  // of the owners that the members below describe
   std::shared_ptr<const core::Definitions> definitions_;
   bool owners_are_new_ = false;  // not checked yet

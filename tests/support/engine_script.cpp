@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "actors/engine/local_engine.h"
-#include "actors/runtime/cycle_sink.h"
+#include "actors/runtime/decision_hash.h"
 #include "model/codec/record_text.h"
 #include "tests/support/cluster_builder.h"
 

@@ -13,15 +13,15 @@ namespace tessera::test {
 
 class FakePorts : public core::CyclePorts {
  public:
-  /// The calls since the last take_told(): "append 3, publish 2, settle 4 from 1".
+  /// The calls since the last take_told(): "commit 2, publish 2, settle 4 from 1".
   std::string take_told() { return std::exchange(told_, {}); }
   const std::vector<core::GangId>& retracted() const { return retracted_; }
   const std::vector<std::shared_ptr<const core::QueueStep>>& steps() const { return steps_; }
   const std::vector<std::shared_ptr<const core::PlanRequest>>& requests() const {
     return requests_;
   }
-  const std::vector<std::shared_ptr<const core::CycleRecord>>& appended() const {
-    return appended_;
+  const std::vector<std::shared_ptr<const core::CycleRecord>>& published() const {
+    return published_;
   }
 
   void to_queue(std::uint32_t queue, std::shared_ptr<const core::QueueStep> step) override {
@@ -51,12 +51,9 @@ class FakePorts : public core::CyclePorts {
   void commit(const core::TouchedOwners&, core::CycleNumber cycle) override {
     tell("commit " + std::to_string(cycle));
   }
-  void append(std::shared_ptr<const core::CycleRecord> record) override {
-    tell("append " + std::to_string(record->cycle));
-    appended_.push_back(std::move(record));
-  }
   void publish(std::shared_ptr<const core::CycleRecord> record) override {
     tell("publish " + std::to_string(record->cycle));
+    published_.push_back(std::move(record));
   }
 
  private:
@@ -66,7 +63,7 @@ class FakePorts : public core::CyclePorts {
   std::vector<core::GangId> retracted_;
   std::vector<std::shared_ptr<const core::QueueStep>> steps_;
   std::vector<std::shared_ptr<const core::PlanRequest>> requests_;
-  std::vector<std::shared_ptr<const core::CycleRecord>> appended_;
+  std::vector<std::shared_ptr<const core::CycleRecord>> published_;
 };
 
 }  // namespace tessera::test

@@ -80,10 +80,8 @@ TEST(Cycle, GoesThroughItsStepsInOrder) {
   EXPECT_EQ(hand.phase(1), GangPhase::kAdmitted);
   EXPECT_EQ(hand.ports.take_told(), "queue 0, shard 1");
   hand.cycle->on_owner({1, UINT32_MAX});
-  EXPECT_EQ(hand.ports.take_told(), "append 1");
-  hand.cycle->on_recorded(1, {});
   EXPECT_EQ(hand.ports.take_told(), "commit 1, publish 1");
-  EXPECT_EQ(hand.ports.appended()[0]->submitted().at(0).gang, GangId{1});
+  EXPECT_EQ(hand.ports.published()[0]->submitted().at(0).gang, GangId{1});
 }
 
 /// A refusal does not count if placements that were planned before it were not accepted.
@@ -96,8 +94,8 @@ TEST(Cycle, RefusalsBehindTheAcceptedPrefixAreNeitherCountedNorRecorded) {
   hand.answer_plan(2, {0, 1, 2});
   hand.ports.take_told();
   hand.cycle->on_owner({1, 1});
-  ASSERT_EQ(hand.ports.appended().size(), 1u);
-  const CycleRecord& record = *hand.ports.appended()[0];
+  ASSERT_EQ(hand.ports.published().size(), 1u);
+  const CycleRecord& record = *hand.ports.published()[0];
   ASSERT_EQ(record.admitted.size(), 1u);
   EXPECT_EQ(record.admitted[0].workload->name, "a");
   EXPECT_EQ(gangs_of(record.refused), "c d") << "e was refused beside b, which is not placed";
@@ -118,7 +116,6 @@ TEST(Cycle, AGangWhosePlacementIsAlwaysRefusedIsSetAside) {
     hand.answer_plan(1, {});
     const CycleNumber cycle = hand.ports.requests().back()->cycle;
     hand.cycle->on_owner({cycle, 0});
-    for (const auto& record : hand.ports.appended()) hand.cycle->on_recorded(record->cycle, {});
   }
   EXPECT_EQ(plans, 8);
   EXPECT_EQ(hand.phase(1), GangPhase::kPending);

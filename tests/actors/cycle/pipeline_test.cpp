@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A plan on its way: owners, sink and commit.
+// A plan on its way: reservation and commit.
 #include "actors/cycle/pipeline.h"
 
 #include <gtest/gtest.h>
@@ -28,19 +28,10 @@ std::shared_ptr<CycleRecord> record_of(CycleNumber cycle, std::uint64_t inputs =
   return record;
 }
 
-class Line {
- public:
-  /// Through the owners, which accept all, to the sink.
-  void send(CycleNumber cycle, const std::vector<std::uint64_t>& gangs) {
-    pipeline.begin(cycle, record_of(cycle), plan_of(gangs, 0));
-    const std::optional<Settlement> done = pipeline.to_owners();
-    done->record->admitted = done->reply->plan.admitted;
-    pipeline.close(*done);
-  }
-
+struct Line {
   test::FakePorts ports;
   EngineCounters counters;
-  Pipeline pipeline{ports, 8, counters};
+  Pipeline pipeline{ports, counters};
 };
 
 TEST(Pipeline, TheShortestAcceptedPrefixCounts) {
@@ -78,19 +69,7 @@ TEST(Pipeline, NodesMoveBeforeOwnersAreAsked) {
   EXPECT_EQ(line.ports.take_told(), "shard 0");
 }
 
-TEST(Pipeline, CyclesArePublishedInTheirOrder) {
-  Line line;
-  line.send(1, {});
-  line.send(2, {});
-  EXPECT_EQ(line.ports.take_told(), "append 1, append 2");
-  line.pipeline.on_recorded(2, {});
-  EXPECT_EQ(line.ports.take_told(), "");
-  line.pipeline.on_recorded(1, {});
-  EXPECT_EQ(line.ports.take_told(), "commit 1, publish 1, commit 2, publish 2");
-  EXPECT_EQ(line.pipeline.on_their_way(), 0u);
-}
-
-TEST(Pipeline, ACycleOfNothingIsNotAppended) {
+TEST(Pipeline, ACycleOfNothingIsNotPublished) {
   Line line;
   line.pipeline.begin(1, record_of(1, 0), plan_of({}, 0));
   line.pipeline.close(*line.pipeline.to_owners());

@@ -87,7 +87,6 @@ class Process {
     std::map<std::string, std::size_t> out = {
         {"gangs", look.gangs.ids().size()},
         {"outside", look.outside.size()},
-        {"on their way", look.pipeline.on_their_way()},
         {"live", engine_->planner().worlds().live().size()},
         {"booked", engine_->planner().worlds().current().held().size()},
         {"decisions", engine_->take_placed().size()},

@@ -73,21 +73,17 @@ constexpr const char* kTimeouts =
 constexpr const char* kOneRackHosts = "b1/r1/a:4 b1/r1/b:4";
 
 const InterleavingCase kCases[] = {
-    {"borrowing", kHosts, kQueues, kComeAndGo, {.slow_sink = true}},
-    {"small_batches",
-     kHosts,
-     kQueues,
-     kComeAndGo,
-     {.limits = {.inputs = 2, .batch = 1, .in_flight = 2}}},
+    {"borrowing", kHosts, kQueues, kComeAndGo, {.slow_owners = true}},
+    {"small_batches", kHosts, kQueues, kComeAndGo, {.limits = {.inputs = 2, .batch = 1}}},
     {"a_shard_a_host", kHosts, kQueues, kComeAndGo, {.shard_level = "kubernetes.io/hostname"}},
-    {"rounds", kHosts, kQueues, kComeAndGo, {.rounds = Rounds::kKueue, .slow_sink = true}},
+    {"rounds", kHosts, kQueues, kComeAndGo, {.rounds = Rounds::kKueue, .slow_owners = true}},
     {"strict_rounds", kHosts, kStrict, kComeAndGo, {.rounds = Rounds::kKueue}},
     {"blocked_heads_in_rounds",
      kOneRackHosts,
      "=left:8/pool =right:8/pool",
      kUnblocked,
-     {.rounds = Rounds::kKueue, .slow_sink = true}},
-    {"one_rack", kOneRackHosts, kQueues, kOneRack, {.slow_sink = true}},
+     {.rounds = Rounds::kKueue, .slow_owners = true}},
+    {"one_rack", kOneRackHosts, kQueues, kOneRack, {.slow_owners = true}},
     {"owners_refuse_in_one_rack",
      kOneRackHosts,
      kQueues,
@@ -108,24 +104,24 @@ const InterleavingCase kCases[] = {
      {.rounds = Rounds::kKueue, .refuses = 70},
      Same::kNothing},
     {"shells_fail", kHosts, kQueues, kComeAndGo, {.queue_fails = 15}, Same::kAdmissions},
-    {"lives", kHosts, kQueues, kLives, {.slow_sink = true}},
-    {"lives_in_rounds", kHosts, kStrict, kLives, {.rounds = Rounds::kKueue, .slow_sink = true}},
+    {"lives", kHosts, kQueues, kLives, {.slow_owners = true}},
+    {"lives_in_rounds", kHosts, kStrict, kLives, {.rounds = Rounds::kKueue, .slow_owners = true}},
     {"lives_in_small_cycles",
      kHosts,
      kQueues,
      kLives,
-     {.limits = {.inputs = 1, .batch = 1, .in_flight = 8}, .slow_sink = true}},
+     {.limits = {.inputs = 1, .batch = 1}, .slow_owners = true}},
     {"lives_and_owners_refuse",
      kHosts,
      kQueues,
      kLives,
-     {.slow_sink = true, .refuses = 30},
+     {.slow_owners = true, .refuses = 30},
      Same::kNothing},
     {"starts_again_and_owners_refuse",
      kOneRackHosts,
      kQueues,
      kStartsAgain,
-     {.slow_sink = true, .refuses = 30},
+     {.slow_owners = true, .refuses = 30},
      Same::kNothing},
     {"lives_and_shells_fail", kHosts, kQueues, kLives, {.queue_fails = 10}, Same::kAdmissions},
     {"timeouts", kHosts, kQueues, kTimeouts, {.limits = {.pods_ready = kFourSeconds}}},
@@ -133,17 +129,17 @@ const InterleavingCase kCases[] = {
      kHosts,
      kQueues,
      kTimeouts,
-     {.limits = {.pods_ready = kFourSeconds}, .slow_sink = true, .refuses = 30},
+     {.limits = {.pods_ready = kFourSeconds}, .slow_owners = true, .refuses = 30},
      Same::kNothing},
-    {"trees", kHosts, kQueues, kTrees, {.slow_sink = true}, Same::kHash, &Seen::grown},
+    {"trees", kHosts, kQueues, kTrees, {.slow_owners = true}, Same::kHash, &Seen::grown},
     {"trees_in_small_cycles",
      kHosts,
      kStrict,
      kTrees,
-     {.limits = {.inputs = 1, .batch = 1, .in_flight = 8}, .slow_sink = true},
+     {.limits = {.inputs = 1, .batch = 1}, .slow_owners = true},
      Same::kHash,
      &Seen::grown},
-    {"trees_in_rounds", kHosts, kStrict, kTrees, {.rounds = Rounds::kKueue, .slow_sink = true}},
+    {"trees_in_rounds", kHosts, kStrict, kTrees, {.rounds = Rounds::kKueue, .slow_owners = true}},
     {"trees_move",
      kHosts,
      kQueues,
@@ -183,7 +179,7 @@ TEST_P(Interleaving, EveryOrderOfDeliveryKeepsTheInvariantsAndTheDecisions) {
   engine.solver_threads = 1;
   const auto local = test::local_records(script, engine, each.options.limits);
   std::set<std::uint64_t> schedules;
-  std::size_t most_in_flight = 0, failures = 0, steps = 0, about = 0;
+  std::size_t failures = 0, steps = 0, about = 0;
   std::uint64_t retracted = 0;
   for (std::uint64_t seed = 0; seed < kSeeds; ++seed) {
     ByHandOptions options = each.options;
@@ -191,15 +187,13 @@ TEST_P(Interleaving, EveryOrderOfDeliveryKeepsTheInvariantsAndTheDecisions) {
     const ByHandRun run = test::run_by_hand(script, options, seed);
     ASSERT_EQ(run.wrong + run.fatal, "") << "seed " << seed << ", step " << run.steps;
     schedules.insert(run.schedule);
-    most_in_flight = std::max(most_in_flight, run.most_in_flight);
     failures += run.failures + run.shell_failures;
     retracted += run.counters.retracted;
     if (each.about != nullptr && run.seen.*each.about > 0) ++about;
     steps += run.steps;
     if (!options.settle_between) continue;
     if (each.same == Same::kHash) {
-      ASSERT_EQ(core::hash_text(run.records.back()->hash), test::decision_hash(local))
-          << "seed " << seed;
+      ASSERT_EQ(test::decision_hash(run.records), test::decision_hash(local)) << "seed " << seed;
     }
     if (each.same != Same::kNothing) {
       ASSERT_EQ(test::admissions_text(run.records), test::admissions_text(local))
@@ -207,12 +201,11 @@ TEST_P(Interleaving, EveryOrderOfDeliveryKeepsTheInvariantsAndTheDecisions) {
     }
   }
   std::printf(
-      "%s: %zu distinct schedules of %zu, %zu steps, %zu cycles in flight, %zu failures, "
+      "%s: %zu distinct schedules of %zu, %zu steps, %zu failures, "
       "%zu retracted, %zu about it\n",
-      each.name, schedules.size(), std::size_t{kSeeds}, steps, most_in_flight, failures,
-      std::size_t{retracted}, about);
+      each.name, schedules.size(), std::size_t{kSeeds}, steps, failures, std::size_t{retracted},
+      about);
   EXPECT_GE(schedules.size(), kSeeds - kMostAlike);
-  EXPECT_GE(most_in_flight, 2u);
   if (each.about != nullptr) {
     EXPECT_GE(about, kSeeds / 2);
   }

@@ -55,7 +55,7 @@ TEST_P(SameDecisions, ForAnyNumberOfThreads) {
       for (const int actors : kThreads) {
         ActorEngine system(script.inventory, with_threads(GetParam(), solver, actors));
         const auto records = test::records_of(system, script);
-        ASSERT_EQ(core::hash_text(records.back()->hash), expected)
+        ASSERT_EQ(test::decision_hash(records), expected)
             << solver << " solver threads, " << actors << " actor threads, seed " << seed << ":\n"
             << text.hosts << '\n'
             << text.queues << '\n'
@@ -84,7 +84,7 @@ TEST_P(SameDecisions, ForAnyShardLevel) {
       options.hooks.observer = &objects;
       ActorEngine system(script.inventory, std::move(options));
       const auto records = test::records_of(system, script);
-      ASSERT_EQ(core::hash_text(records.back()->hash), expected) << level << ", seed " << seed;
+      ASSERT_EQ(test::decision_hash(records), expected) << level << ", seed " << seed;
       shards.insert(objects.shards().size());
     }
     EXPECT_EQ(shards.size(), std::size(kShardLevels)) << "seed " << seed;
@@ -102,7 +102,7 @@ class Seen {
  public:
   void note(const char* actor) {
     const std::lock_guard lock(mutex_);
-    const bool alone = std::string_view(actor) == "planner" || std::string_view(actor) == "sink";
+    const bool alone = std::string_view(actor) == "planner";
     threads_[alone ? actor : "pool"].insert(std::this_thread::get_id());
   }
   std::set<std::thread::id> of(const std::string& actor) {
@@ -159,11 +159,9 @@ TEST_P(AllThreads, ThatWereAskedForTakePart) {
   std::printf("%d threads: %zu gangs\n", GetParam(), number);
   EXPECT_EQ(solver_threads(), GetParam());
   EXPECT_EQ(seen.of("pool").size(), threads);
-  for (const char* alone : {"planner", "sink"}) {
-    const std::set<std::thread::id> own = seen.of(alone);
-    ASSERT_EQ(own.size(), 1u) << alone;
-    EXPECT_EQ(seen.of("pool").count(*own.begin()), 0u) << alone << " shares its thread";
-  }
+  const std::set<std::thread::id> own = seen.of("planner");
+  ASSERT_EQ(own.size(), 1u);
+  EXPECT_EQ(seen.of("pool").count(*own.begin()), 0u) << "the planner shares its thread";
 }
 
 INSTANTIATE_TEST_SUITE_P(Counts, AllThreads, testing::ValuesIn(kThreads));

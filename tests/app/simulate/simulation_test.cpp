@@ -67,7 +67,6 @@ class Slots : public Engine {
       admitted.admission = admission;
       record_->admitted.push_back(std::move(admitted));
     }
-    record_->hash[0] = static_cast<std::uint8_t>(++settled_);
     return {std::move(record_)};
   }
 
@@ -86,7 +85,6 @@ class Slots : public Engine {
 
  private:
   std::int64_t free_, now_ = 0;
-  int settled_ = 0;
   std::deque<Submitted> waiting_;
   std::map<GangId, std::int64_t> held_;
   std::uint64_t next_ = 10;  // the first id
@@ -143,7 +141,6 @@ TEST(Simulation, WaitsUseAndEndsAreThoseWorkedOutByHand) {
   // Admissions 3; refusals of g1 at 2 s and again at 3 s.
   EXPECT_EQ(result.decisions, 5);
   EXPECT_EQ(result.counters.retries_avoided, 9u);
-  EXPECT_EQ(result.hash[0], 6);  // of the record of the last instant: 0, 2, 3, 10, 14, 20
 }
 
 TEST(Simulation, GangsThatNeverStartAreReportedAndDoNotHoldUpTheEnd) {

@@ -228,7 +228,6 @@ TEST(DecisionsText, NoTwoDecisionsHaveOneText) {
 
 const Edit kMeasured[] = {
     {"Nanoseconds", [](CycleRecord& r) { r.refused[0].nanoseconds = 5; }},
-    {"Hash", [](CycleRecord& r) { r.hash[0] = 1; }},
     {"StepsOfTheRefusal", [](CycleRecord& r) { refusal(r).steps = 5; }},
     {"Inputs", [](CycleRecord& r) { r.inputs = {Finish{GangId{1}}}; }},
     {"WorkloadOfAnAdmittedGang", [](CycleRecord& r) { r.admitted[0].workload = nullptr; }},

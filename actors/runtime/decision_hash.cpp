@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "actors/runtime/cycle_sink.h"
+#include "actors/runtime/decision_hash.h"
 
 #include <openssl/evp.h>
 
@@ -19,12 +19,6 @@ Hash roll(const Hash& before, std::string_view body) {
   return hash;
 }
 
-Hash HashingSink::append(const std::shared_ptr<const core::CycleRecord>& record) {
-  body_.clear();
-  core::append_decisions_text(*record, body_);
-  return hash_ = roll(hash_, body_);
-}
-
 // jemalloc crashes in a thread that has a stack but no room for an arena.
 TrailingHash::TrailingHash(bool in_background)
     : in_background_(in_background && !topology::try_threads(1, std::size_t{32} << 20U)) {}
@@ -42,7 +36,12 @@ void TrailingHash::hand_over() {
       in_background_ ? std::launch::async | std::launch::deferred : std::launch::deferred;
   const auto batch = std::make_shared<decltype(batch_)>(std::exchange(batch_, {}));
   hashing_ = std::async(policy, [this, batch] {
-    for (const auto& record : std::exchange(*batch, {})) hash_ = sink_.append(record);
+    std::string body;
+    for (const auto& record : std::exchange(*batch, {})) {
+      body.clear();
+      core::append_decisions_text(*record, body);
+      hash_ = roll(hash_, body);
+    }
   });
 }
 
