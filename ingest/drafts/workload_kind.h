@@ -26,6 +26,11 @@ enum class Owns : std::uint8_t {
   kNothing,    // rules only look it up
 };
 
+struct ReplicaCounts {
+  std::int64_t all = 0;
+  std::int64_t ready = 0;  // The first so many replicas run, unless pods say which do.
+};
+
 struct WorkloadKind {
   std::string_view group, kind;
   std::vector<std::string_view> versions = {};  // empty: any
@@ -59,6 +64,9 @@ struct WorkloadKind {
   /// A counter of the status that is only compared with zero. The copy has at most 1.
   std::string_view status_flag = {};
   KindControl control = {};
+  /// Of a kind with a gang for each replica: all that `read` takes from the status. Such a kind
+  /// follows ReadContext::only_replicas and sets ReadContext::reads_ready_count.
+  ReplicaCounts (*replica_counts)(reader::Value object) = nullptr;
 
   bool is_suspended(reader::Value object) const {
     for (const std::string_view key : suspend) object = object[key];

@@ -237,19 +237,28 @@ SharedShape lws_shape(Reading& in, const Cursor& spec, std::int64_t old_size = 0
 }
 
 /// With the groups that a rolling update adds.
-std::int64_t lws_replicas(const Cursor& spec, reader::Value status) {
+std::int64_t with_surge(std::int64_t replicas, reader::Value object) {
+  const reader::Value status = object["status"];
+  const std::string_view surge =
+      object["spec"]["rolloutStrategy"]["rollingUpdateConfiguration"]["maxSurge"].text();
+  if (surge.empty() || surge[0] == '0' ||
+      status["updatedReplicas"].integer().value_or(0) >= replicas)
+    return replicas;
+  return std::max(replicas, status["replicas"].integer().value_or(0));
+}
+
+ReplicaCounts lws_counts(reader::Value object) {
+  return {with_surge(object["spec"]["replicas"].integer().value_or(1), object),
+          object["status"]["readyReplicas"].integer().value_or(0)};
+}
+
+std::int64_t lws_replicas(const Cursor& spec, reader::Value object) {
   if (spec.value["replicas"].integer().value_or(0) < 0) {
     spec["replicas"].invalid("invalid LeaderWorkerSet replicas: must be >= 0, got " +
                              std::string(spec["replicas"].scalar()));
     return 1;
   }
-  const std::int64_t replicas = spec.count("replicas").value_or(1);
-  const std::string_view surge =
-      spec.value["rolloutStrategy"]["rollingUpdateConfiguration"]["maxSurge"].text();
-  if (surge.empty() || surge[0] == '0' ||
-      status["updatedReplicas"].integer().value_or(0) >= replicas)
-    return replicas;
-  return std::max(replicas, status["replicas"].integer().value_or(0));
+  return with_surge(spec.count("replicas").value_or(1), object);
 }
 
 /// A replica keeps its size until it is updated. Returns 0 if no managed pod shows that size.
@@ -272,7 +281,7 @@ void read_leader_worker_set(Reading& in) {
       size.value.integer() == 0 && in.pods.empty())
     return size.warn("makes no gang: LWS needs a size of at least 1");
   const SharedShape shape = lws_shape(in, spec);
-  std::int64_t replicas = lws_replicas(spec, in.root.value["status"]);
+  std::int64_t replicas = lws_replicas(spec, in.root.value);
   replicas = in.findings.invalid.empty() ? checked_replicas(spec["replicas"], replicas, *shape) : 1;
   std::map<std::int64_t, SharedShape> by_size{
       {0, shape}, {spec.value["leaderWorkerTemplate"]["size"].integer().value_or(1), shape}};
@@ -288,9 +297,10 @@ void read_leader_worker_set(Reading& in) {
     return gang;
   };
   std::map<std::string, PodList> groups = in.pods_by(kGroupIndex);
-  const std::int64_t ready =
-      in.pods.empty() ? in.root.value["status"]["readyReplicas"].integer().value_or(0) : 0;
-  for (std::int64_t i = 0; i < replicas; ++i) {
+  const std::int64_t ready = in.pods.empty() ? lws_counts(in.root.value).ready : 0;
+  in.context.reads_ready_count = in.context.reads_ready_count || in.pods.empty();
+  const ReplicaRange only = in.context.only_replicas;
+  for (std::int64_t i = only.begin; i < std::min(replicas, only.end); ++i) {
     const auto pods = groups.extract(std::to_string(i));
     add(std::to_string(i), pods ? PodSpan(pods.mapped()) : PodSpan()).progress.running = i < ready;
   }
@@ -323,7 +333,8 @@ void register_leader_worker_set(WorkloadKinds& kinds) {
                        },
                    .pod_name = lws_pod_name,
                    .serving = true,
-                   .status_keys = {"replicas", "readyReplicas", "updatedReplicas"}});
+                   .status_keys = {"replicas", "readyReplicas", "updatedReplicas"},
+                   .replica_counts = lws_counts});
 }
 
 }  // namespace tessera::ingest

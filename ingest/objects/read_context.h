@@ -27,6 +27,10 @@
 
 namespace tessera::ingest {
 
+struct ReplicaRange {
+  std::int64_t begin = 0, end = INT64_MAX;
+};
+
 struct PodSetReading;
 struct ResourceInterface;
 struct WorkloadKind;
@@ -196,6 +200,9 @@ class ReadContext : public FieldReader {
   std::int64_t room_for_pod_texts = 200'000;
   /// The pods of this context may be only some of those that exist.
   bool has_some_pods = false;
+  /// A kind with WorkloadKind::replica_counts makes gangs only for these replicas.
+  ReplicaRange only_replicas;
+  bool reads_ready_count = false;  // Such a kind has used ReplicaCounts::ready.
   /// A rule looked for an object that is not there. Its faults may end when that object comes.
   mutable bool lacks_object = false;
   PodResourcesBook pod_resources;

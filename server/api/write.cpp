@@ -79,8 +79,8 @@ class WriteCheck {
     const auto object = object_with(sent_.body);
     if (old_.object)
       object->generation = old_.object->generation + (was.spec == sent_.body.spec ? 0 : 1);
-    return {object, reader.probe(*object, !edit && (!fact_ || write_.strict)), fact_,
-            reader.edition()};
+    return {object, reader.probe(*object, !edit && (!fact_ || write_.strict), old_.object.get()),
+            fact_, reader.edition()};
   }
 
   std::string named() const { return kind_->resource() + " \"" + sent_.name + "\""; }
@@ -327,7 +327,7 @@ class WriteCheck {
     const std::vector<Error>& faults = probe.invalid.empty() ? probe.warnings : probe.invalid;
     if (!faults.empty() && (!probe.alone || probe.alone->gangs.empty()))
       out.written.fault = cause_text(faults[0]);
-    if (!old_.object) return {};
+    if (!old_.object || probe.only_replicas) return {};
     Fixed fixed = changes_of_fixed(objects_, *old_.object, object, probe);
     if (!fact_ && !fixed.causes.empty()) return invalid(kind_->kind, sent_.name, fixed.causes);
     out.changes[0].anew = std::move(fixed.gangs);
@@ -385,10 +385,10 @@ void read_ahead(live::FamilyReader& reader, Write& write, const WriteBounds& bou
 
 Answer<std::vector<Write>> writes_of(std::string_view text, const Write& like, std::size_t most) {
   Answer<std::vector<Write>> out;
-  const Result<void> read = live::for_each_value(text, [&](const reader::Object& each) {
+  const Result<void> read = live::for_each_value_while(text, [&](const reader::Object& each) {
     const bool is_event = !each.root["kind"] && each.root["type"] && each.root["object"];
     const std::string_view type = is_event ? each.root["type"].text() : "";
-    if (!out || type == "BOOKMARK") return;
+    if (type == "BOOKMARK") return true;
     Result<live::Manifest> manifest = live::manifest_of(is_event ? each.root["object"] : each.root);
     if (!manifest || manifest->kind == "List") {
       out = refuse(400, manifest ? "the items of a List must be a list" : manifest.error().message);
@@ -403,6 +403,7 @@ Answer<std::vector<Write>> writes_of(std::string_view text, const Write& like, s
       if (type == "DELETED") out->back().verb = Verb::kDelete;
       for (const Error& warning : each.warnings) out->back().warnings.push_back(warning.text());
     }
+    return out.has_value();
   });
   if (!read) return refuse(400, read.error().text());
   return out;

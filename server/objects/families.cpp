@@ -93,6 +93,19 @@ void Families::set_ties(Member& member, Ties ties) {
   }
 }
 
+bool Families::is_alone(const Member& member) {
+  for (const Link& own : member.links_) {
+    const bool offers = (own.tie & 1U) != 0;
+    for (std::size_t list = 0; list < own.name->size(); ++list) {
+      const Link* first = (*own.name)[list];
+      if (first != nullptr && (offers || list % 2 == 1) &&
+          (first->member != &member || first->next != nullptr))
+        return false;
+    }
+  }
+  return true;
+}
+
 std::vector<Families::Member*> Families::family(Member& start, bool pods) {
   const std::uint64_t walk = start.walk_ = ++walks_;
   std::vector<Member*> found{&start};

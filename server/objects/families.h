@@ -49,6 +49,8 @@ class Families {
   /// Those who want this name, in no order.
   std::vector<Member*> wanting(std::uint64_t tie) const;
 
+  /// Returns true if the member is its whole family, without a walk.
+  static bool is_alone(const Member& member);
   /// The family of `start`, in no order. Without `pods`: no pod but `start`.
   std::vector<Member*> family(Member& start, bool pods);
 

@@ -11,6 +11,7 @@
 #include "ingest/fields/conditions.h"
 #include "ingest/fields/field_tables.h"
 #include "ingest/groups/pod_groups.h"
+#include "ingest/kinds/registry.h"
 #include "ingest/link/expected_members.h"
 #include "ingest/objects/job_parts.h"
 #include "model/codec/record_text.h"
@@ -59,6 +60,26 @@ std::int64_t asked_count(const core::Workload& workload, const solver::PodSet& p
     if (pods.pod_set == pod_set.name) return pods.asked;
   }
   return pod_set.count;
+}
+
+/// Returns the value for Probe::only_replicas.
+std::optional<ingest::ReplicaRange> replicas_of_new_status(const Object& before,
+                                                           const Object& after) {
+  const ingest::WorkloadKind* kind =
+      ingest::find_workload_kind(after.kind->group, after.kind->kind);
+  if (kind == nullptr || kind->replica_counts == nullptr || before.uid != after.uid ||
+      before.api_version != after.api_version)
+    return std::nullopt;
+  const Body was = before.body(), is = after.body();
+  reader::Document old_document, new_document;
+  if (was.metadata != is.metadata || was.spec != is.spec ||
+      !read_canonical(before.text(), old_document) || !read_canonical(after.text(), new_document))
+    return std::nullopt;
+  const ingest::ReplicaCounts a = kind->replica_counts(old_document.root()),
+                              b = kind->replica_counts(new_document.root());
+  if (a.all != b.all) return std::nullopt;
+  return ingest::ReplicaRange{std::max<std::int64_t>(0, std::min(a.ready, b.ready)),
+                              std::max(a.ready, b.ready)};
 }
 
 }  // namespace
@@ -140,7 +161,8 @@ void FamilyReader::begin(const std::string& namespace_name) {
   context_.inventory.refused.clear();
   context_.pod_resources = {};
   context_.speller = Speller();
-  context_.lacks_object = false;
+  context_.lacks_object = context_.reads_ready_count = false;
+  context_.only_replicas = {};
   context_.room_for_pod_texts = context_.interfaces.empty() ? 0 : INT64_MAX;
   context_.limit_ranges.clear();
   if (const auto at = limits_.find(namespace_name); at != limits_.end())
@@ -155,7 +177,8 @@ Linked FamilyReader::finish() {
              std::exchange(context_.inventory.pods, {}),
              context_.inventory.refused,
              std::move(linked.seats),
-             std::exchange(context_.asked_classes, {})};
+             std::exchange(context_.asked_classes, {}),
+             context_.reads_ready_count};
   for (std::size_t i = 0; i < workloads.size(); ++i) {
     Linked::Gang& gang = out.gangs.emplace_back();
     core::Workload& workload = gang.workload = std::move(workloads[i]);
@@ -183,6 +206,13 @@ Linked FamilyReader::link(const std::vector<const Object*>& objects,
   return finish();
 }
 
+Linked FamilyReader::link_replicas(const Object& object, ingest::ReplicaRange replicas) {
+  begin(object.namespace_name);
+  context_.only_replicas = replicas;
+  read_object(context_, object);
+  return finish();
+}
+
 std::vector<Error> FamilyReader::faults_of(const Linked& linked) const {
   std::vector<Error> faults = context_.errors;
   for (const Linked::Gang& gang : linked.gangs) {
@@ -191,10 +221,12 @@ std::vector<Error> FamilyReader::faults_of(const Linked& linked) const {
   return faults;
 }
 
-Probe FamilyReader::probe(const Object& object, bool check) {
+Probe FamilyReader::probe(const Object& object, bool check, const Object* before) {
   if (object.kind->part != ApiKind::Part::kMember) return probe_alone(object, check);
   Probe out;
   begin(object.namespace_name);
+  if (before != nullptr) out.only_replicas = replicas_of_new_status(*before, object);
+  if (out.only_replicas) context_.only_replicas = {0, 1};
   const ObjectRead read = read_object(context_, object, check);
   take_findings(context_, out);
   out.ties = ties_of(read.header);

@@ -41,6 +41,7 @@ struct Linked {
   std::vector<core::RefusedObject> refused;
   std::vector<core::GangSeat> seats = {};
   std::set<std::string> asked_classes = {};  // as of ReadContext
+  bool reads_ready_count = false;            // as of ReadContext
 };
 
 /// What one object says alone.
@@ -52,6 +53,9 @@ struct Probe {
   bool ready = false;
   std::string pod_group;  // that a pod names
   std::optional<Linked> alone;
+  /// Only the status has changed, and it can matter only to these replicas. `alone` then has only
+  /// the first gang.
+  std::optional<ingest::ReplicaRange> only_replicas;
 
   /// How many gangs the object makes beyond its first.
   std::size_t further_gangs() const {
@@ -80,7 +84,10 @@ class FamilyReader {
   std::uint64_t edition() const { return edition_; }
 
   /// `check`: also finds what only a request is refused for.
-  Probe probe(const Object& object, bool check);
+  /// `before`: the object that it replaces, if that is known.
+  Probe probe(const Object& object, bool check, const Object* before = nullptr);
+  /// Reads some replicas of an object that has no family.
+  Linked link_replicas(const Object& object, ingest::ReplicaRange replicas);
   /// `objects` have one namespace. `held` take part as Workload objects, as they would in a dump.
   Linked link(const std::vector<const Object*>& objects,
               const std::vector<const core::WorkloadState*>& held = {});

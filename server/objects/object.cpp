@@ -239,17 +239,34 @@ std::string Object::text(std::uint64_t shown_version) const {
 
 Result<void> for_each_value(std::string_view text,
                             const std::function<void(const reader::Object&)>& take) {
+  return for_each_value_while(text, [&](const reader::Object& each) {
+    take(each);
+    return true;
+  });
+}
+
+/// The reader lets an exception of its sink through, and has no other way to stop.
+Result<void> for_each_value_while(std::string_view text,
+                                  const std::function<bool(const reader::Object&)>& take) {
+  struct Stop : std::exception {};
   struct Each : reader::Sink {
-    void object(const reader::Object& object) override { (*to)(object); }
-    void error(Error error) override {
-      if (result) result = fail(std::move(error));
+    void object(const reader::Object& object) override {
+      if (!(*to)(object)) throw Stop();
     }
-    const std::function<void(const reader::Object&)>* to = nullptr;
+    void error(Error error) override {
+      result = fail(std::move(error));
+      throw Stop();
+    }
+    const std::function<bool(const reader::Object&)>* to = nullptr;
     Result<void> result;
   } sink;
   sink.to = &take;
-  reader::read_text(text, "body", {}, sink);
-  return sink.result;
+  try {
+    reader::read_text(text, "body", {}, sink);
+  } catch (const Stop&) {
+    return sink.result;
+  }
+  return {};
 }
 
 std::string new_uid(std::int64_t now, std::uint64_t seq, std::uint64_t write) {

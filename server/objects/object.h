@@ -84,6 +84,9 @@ void append_json(reader::Value value, std::string& out);
 /// Parses JSON or YAML and hands over each object. Returns the first fault.
 Result<void> for_each_value(std::string_view text,
                             const std::function<void(const reader::Object&)>& take);
+/// The same, but reading stops when `take` returns false.
+Result<void> for_each_value_while(std::string_view text,
+                                  const std::function<bool(const reader::Object&)>& take);
 
 /// A uid that sorts by `seq`, then by `write`, the place in a batch. `now` never goes back.
 std::string new_uid(std::int64_t now, std::uint64_t seq, std::uint64_t write);

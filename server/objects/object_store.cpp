@@ -69,7 +69,7 @@ std::size_t ObjectStore::count_in(const std::string& namespace_name) const {
 }
 
 std::size_t ObjectStore::growth(const Object& object, const Probe& probe) const {
-  if (!probe.alone || object.kind->is_pod()) return 0;
+  if (!probe.alone || probe.only_replicas || object.kind->is_pod()) return 0;
   std::size_t after = 0, before = 0;
   for (const Linked::Gang& each : probe.alone->gangs) after += bytes_of(each.workload);
   for (const std::string& key : gangs_.of_source(object.key()))
@@ -128,7 +128,10 @@ void ObjectStore::take(const Change& change, Probe probe) {
     release(gang, gang.since);
     gang.given = 0;
   }
-  Pending& pending = pending_[&entry];
+  const auto [at, is_first] = pending_.try_emplace(&entry);
+  Pending& pending = at->second;
+  if (probe.only_replicas) probe.alone.reset();
+  pending.only_replicas = is_first ? probe.only_replicas : std::nullopt;
   pending.cause = {true, change.fact || pending.cause.fact, false,
                    change.resizes || pending.cause.resizes};
   pending.is_new = !pending.cause.fact && (pending.is_new || !was_there);
@@ -295,6 +298,9 @@ void ObjectStore::read_pending() {
   for (Entry* entry : order) {
     const auto pending = pending_.find(entry);
     if (pending == pending_.end()) continue;  // read with its family
+    if (const auto only = pending->second.only_replicas;
+        only && !pending->second.whole && read_new_status(*entry, *only))
+      continue;
     Family owners = entry->is_pod && !pending->second.whole ? family_of(*entry, false) : Family();
     std::erase(owners, entry);
     if (owners.empty()) {
@@ -363,6 +369,26 @@ bool ObjectStore::read_pods_alone(const Family& pods, const Family& owners) {
   return true;
 }
 
+/// A new status costs what it changes, however many replicas the object has. False: the whole
+/// family must be read.
+bool ObjectStore::read_new_status(Entry& entry, ingest::ReplicaRange replicas) {
+  if (replicas.begin < replicas.end && !entry.ignores_ready_count) {
+    if (!Families::is_alone(entry)) return false;
+    Linked linked = cluster_.reader().link_replicas(*entry.object, replicas);
+    for (const Linked::Gang& read : linked.gangs) {
+      const GangPtr gang = gangs_.find(read.workload.key());
+      if (!gang || identity_of(*gang->workload, gang->stored) != identity_of(read.workload, false))
+        return false;
+    }
+    for (Linked::Gang& read : linked.gangs) {
+      const std::string key = read.workload.key();
+      take_gang(std::move(read), key);
+    }
+  }
+  done(entry);
+  return true;
+}
+
 void ObjectStore::read_family(const Family& family) {
   std::optional<Linked> linked;
   if (family.size() == 1) linked = std::move(pending_.at(family[0]).alone);
@@ -406,7 +432,10 @@ void ObjectStore::read_family(const Family& family) {
                {false, old->suspended, old->managed}},
               key);
   }
-  for (Entry* entry : family) done(*entry);
+  for (Entry* entry : family) {
+    entry->ignores_ready_count = !linked->reads_ready_count;
+    done(*entry);
+  }
 }
 
 /// Ends the gangs of the family that its objects no longer make, and returns the others. `unread`

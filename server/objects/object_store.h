@@ -52,7 +52,8 @@ class ObjectStore {
   };
   struct Entry : Kept, Families::Member {
     std::string key;
-    std::uint64_t seat = 0;  // hash of the last one that was told
+    std::uint64_t seat = 0;            // hash of the last one that was told
+    bool ignores_ready_count = false;  // The pods of its family say which replicas run.
   };
   /// An entry as a snapshot has it.
   struct Saved : Kept {
@@ -103,6 +104,7 @@ class ObjectStore {
     std::optional<bool> ready;
     bool is_new = false;  // the server has just made the object, and its uid
     bool whole = false;   // its whole family must be read
+    std::optional<ingest::ReplicaRange> only_replicas;  // as of Probe, if this is its only change
   };
   struct BoundPods {
     std::vector<core::PodRecord> pods;
@@ -123,6 +125,7 @@ class ObjectStore {
   void read_pending();
   Family family_of(Entry& entry, bool pods);
   bool read_pods_alone(const Family& pods, const Family& owners);
+  bool read_new_status(Entry& entry, ingest::ReplicaRange replicas);
   void read_family(const Family& family);
   Names end_gangs(const Family& family, const Linked& linked, std::vector<std::string>& unread);
   std::string take_gang(Linked::Gang read, const std::string& key);

@@ -58,11 +58,12 @@ Routed read_one(const std::string& text, Write& write,
                 const std::function<Routed(reader::Value)>& take) {
   int objects = 0;
   Routed taken;
-  const Result<void> read = live::for_each_value(text, [&](const reader::Object& each) {
+  const Result<void> read = live::for_each_value_while(text, [&](const reader::Object& each) {
     objects += each.list_kind.empty() ? 1 : 2;
-    if (objects != 1) return;
+    if (objects != 1) return false;
     taken = take(each.root);
     for (const Error& warning : each.warnings) write.warnings.push_back(warning.text());
+    return true;
   });
   if (!read) return refuse(400, read.error().text());
   if (objects != 1 || text[text.find_first_not_of(" \t\r\n")] == '[')

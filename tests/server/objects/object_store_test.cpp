@@ -102,5 +102,11 @@ TEST(CanonicalText, IsReadAsTheLoadersParserReadsIt) {
     EXPECT_FALSE(read_canonical(other, document));
 }
 
+TEST(BatchLimit, NothingBehindItIsRead) {
+  const std::string three = "{kind: Pod}\n---\n{kind: Pod}\n---\n{kind: Pod}\n---\n";
+  EXPECT_EQ(api::writes_of(three + "]", {}, 3).error().code, 400);
+  EXPECT_EQ(api::writes_of(three + "]", {}, 2).error().code, 413);
+}
+
 }  // namespace
 }  // namespace tessera::live
