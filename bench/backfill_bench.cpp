@@ -11,15 +11,16 @@ constexpr std::uint32_t kReservingNodes = 100'000;
 constexpr std::int64_t kMinute = 60'000'000'000, kPresent = std::int64_t{1} << 50;
 
 /// Gangs of two trays leave at most four trays of a rack free, and end within a week.
-void fill_racks(Contest& contest) {
-  constexpr std::uint32_t kTrays = 18, kGangs = 40'000, kRacks = kReservingNodes / kTrays;
+void fill_racks(Contest& contest, std::uint32_t nodes = kReservingNodes) {
+  constexpr std::uint32_t kTrays = 18;
+  const std::uint32_t gangs = nodes / 5 * 2, racks = nodes / kTrays;
   std::vector<core::Input> inputs{core::Advance{kPresent}};
-  for (std::uint64_t i = 0; i < kGangs; ++i) {
+  for (std::uint64_t i = 0; i < gangs; ++i) {
     const auto workload = contest.gang(2, 0);
     workload->limit =
         kMinute * static_cast<std::int64_t>(1 + std::hash<std::string>()(workload->name) % 10'007);
     inputs.push_back(contest.running(
-        workload, static_cast<std::uint32_t>(i % kRacks * kTrays + i / kRacks * 2), kPresent));
+        workload, static_cast<std::uint32_t>(i % racks * kTrays + i / racks * 2), kPresent));
   }
   contest.run(std::move(inputs));
 }
@@ -38,13 +39,13 @@ core::EngineOptions options_with(bool backfill) {
 
 /// `first`: each timing has an engine that has never made a reservation. Otherwise the holder
 /// before needed between 2 and 64 racks.
-void run_reservation(benchmark::State& state, bool first) {
+void run_reservation(benchmark::State& state, bool first, std::uint32_t nodes) {
   std::optional<Contest> contest;
   std::int64_t turn = 0, reserved = 0;
   Timings timings(state);
   for (auto _ : state) {
     if (!contest || first)
-      fill_racks(contest.emplace(contested_inventory(kReservingNodes, 0, 1), options_with(true)));
+      fill_racks(contest.emplace(contested_inventory(nodes, 0, 1), options_with(true)), nodes);
     std::vector<core::Input> arrival{large_gang(*contest, first ? 16 : 2 + ++turn * 37 % 63)};
     std::vector<std::shared_ptr<const core::CycleRecord>> records;
     timings.time([&] { records = contest->run(std::move(arrival)); });
@@ -81,10 +82,12 @@ void run_beside(benchmark::State& state, bool backfill, std::int64_t minutes, in
 }  // namespace
 
 void add_backfill_rows() {
-  add_row("BM_Reservation", kReservingNodes, "first", 10,
-          [](benchmark::State& state) { run_reservation(state, true); });
-  add_row("BM_Reservation", kReservingNodes, "next", 100,
-          [](benchmark::State& state) { run_reservation(state, false); });
+  for (const std::uint32_t nodes : {kReservingNodes, kReservingNodes / 10}) {
+    add_row("BM_Reservation", nodes, "first", 10,
+            [nodes](benchmark::State& state) { run_reservation(state, true, nodes); });
+    add_row("BM_Reservation", nodes, "next", 100,
+            [nodes](benchmark::State& state) { run_reservation(state, false, nodes); });
+  }
   for (const int gangs : {1, 100}) {
     for (const auto& [name, minutes] : {std::pair("default", 1), {"short", 1}, {"long", 100'000}}) {
       add_row("BM_BesideReservation", kReservingNodes, std::to_string(gangs) + " " + name, 1000,

@@ -18,7 +18,9 @@ struct ContestSpec {
   std::uint32_t lower = UINT32_MAX;  // the first so many running gangs may be evicted
   int more_resources = 0;
   bool warm = true;  // the index knows the preemptor's request
-  config::Victims victims = config::Victims::kFewest;
+  config::Victims victims = config::default_profile().victims;
+  bool needs_rack = false;  // Then the queue has quota to spare.
+  int threads = 0;
 };
 
 /// Gangs of consecutive trays hold every node. They began at different times.
@@ -36,14 +38,20 @@ void fill(Contest& contest, const ContestSpec& spec) {
 void run_preemption(benchmark::State& state, const ContestSpec& spec) {
   core::EngineOptions options;
   options.profile.victims = spec.victims;
+  options.solver_threads = spec.threads;
   std::optional<Contest> contest;
   Timings timings(state);
   for (auto _ : state) {
     if (!contest || !spec.warm) {
-      contest.emplace(contested_inventory(spec.nodes, spec.more_resources, 1), options);
+      core::Inventory inventory = contested_inventory(spec.nodes, spec.more_resources, 1);
+      if (spec.needs_rack)
+        inventory.cluster_queues[0].groups[0].flavors[0].resources[0].nominal *= 2;
+      contest.emplace(std::move(inventory), options);
       fill(*contest, spec);
     }
-    std::vector<core::Input> arrival{core::Submit{contest->gang(spec.pods, 1)}}, repair;
+    const auto preemptor = contest->gang(spec.pods, 1);
+    if (spec.needs_rack) preemptor->gang.pod_sets[0].topology = {Symbol("rack"), {}, {}, {}};
+    std::vector<core::Input> arrival{core::Submit{preemptor}}, repair;
     std::vector<std::shared_ptr<const core::CycleRecord>> records;
     timings.time([&] { records = contest->run(std::move(arrival)); });
     repair.emplace_back(core::Finish{records.front()->submitted().front().gang});
@@ -88,12 +96,24 @@ void run_fair_round(benchmark::State& state, std::uint32_t nodes, std::uint32_t 
 
 void add_preemption_rows() {
   const ContestSpec small{
-      .name = "fewest", .nodes = 1000, .victim_pods = 1, .more_resources = 29, .warm = false};
-  ContestSpec as_kueue = small;
+      .name = "default", .nodes = 1000, .victim_pods = 1, .more_resources = 29, .warm = false};
+  ContestSpec fewest = small, as_kueue = small;
+  fewest.name = "fewest";
+  fewest.victims = config::Victims::kFewest;
   as_kueue.name = "kueue";
   as_kueue.victims = config::Victims::kKueue;
+  const auto in_rack = [](const char* name, std::uint32_t nodes, int threads) {
+    return ContestSpec{.name = name,
+                       .nodes = nodes,
+                       .pods = 16,
+                       .victim_pods = 2,
+                       .needs_rack = true,
+                       .threads = threads};
+  };
   for (const ContestSpec& spec :
-       {small, as_kueue, ContestSpec{.name = "200 pods"},
+       {small, fewest, as_kueue, in_rack("rack, 1 thread", 100'000, 1),
+        in_rack("rack, 2 threads", 100'000, 2), in_rack("rack, 1 thread", 10'000, 1),
+        in_rack("rack, 2 threads", 10'000, 2), ContestSpec{.name = "200 pods"},
         ContestSpec{.name = "2,000 pods", .pods = 2000},
         ContestSpec{.name = "20,000 pods", .pods = 20'000},
         ContestSpec{.name = "nobody", .lower = 0}, ContestSpec{.name = "in vain", .lower = 5}}) {

@@ -114,7 +114,8 @@ std::vector<ProfileField> preemption_fields() {
       about(time("preemption.maxGrace", &Profile::max_grace),
             "The longest grace period of a victim in a simulation."),
       about(number("preemption.steps", &Profile::victim_steps, {0, 1'000'000'000}),
-            "Sets of victims that Fewest may test if there are more than 16 candidates."),
+            "Sets of victims that Fewest may test if there are more than 16 candidates. With any "
+            "number, the solver may take 256 steps for each."),
       about(in_form(ProfileField::Form::kList,
                     choice("preemption.kaiActions", &Profile::kai_actions,
                            {"Allocate", "Reclaim", "Preempt", "Consolidate"})),

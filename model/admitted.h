@@ -12,6 +12,13 @@
 
 namespace tessera::core {
 
+/// As Admitted::time_at_risk().
+inline std::int64_t time_at_risk(std::int64_t since, std::int64_t checkpoint_interval,
+                                 std::int64_t now) {
+  return since >= now ? 0
+                      : smaller_limit(topology::saturating_sub(now, since), checkpoint_interval);
+}
+
 struct Admitted {
   GangId gang{};
   std::shared_ptr<const Workload> workload;
@@ -24,9 +31,7 @@ struct Admitted {
   /// Returns the run time that an eviction at `now` would lose at most. It is 0 if a time is
   /// unknown.
   std::int64_t time_at_risk(std::int64_t now) const {
-    return since >= now
-               ? 0
-               : smaller_limit(topology::saturating_sub(now, since), workload->checkpoint_interval);
+    return core::time_at_risk(since, workload->checkpoint_interval, now);
   }
 
   std::int64_t gpus() const {

@@ -13,6 +13,7 @@ struct EngineCounters {
   std::uint64_t retries_avoided = 0;  // waiting workloads that a cycle did not evaluate again
   std::uint64_t admitted = 0, refused = 0, retracted = 0;
   std::uint64_t rebuilds = 0;  // how often the books and their owners were made anew
+  std::uint64_t parallel_searches = 0;
 };
 
 }  // namespace tessera::core

@@ -58,6 +58,7 @@ class CellMap {
   /// The cells whose booking `cell` sees, if it is above the host; ascending. What is free on
   /// `cell` bounds what they may take.
   std::span<const CellId> bounded_by(CellId cell) const { return bounded_.list(index(cell)); }
+  bool any_observers() const { return !observers_.items.empty(); }
   /// True if some cell above the host sees the booking of another cell.
   bool any_bounds() const { return !bounded_.items.empty(); }
   /// True if the cell overlaps with others in more ways than are told apart (node_sets.h): each of

@@ -2,9 +2,6 @@
 #include "actors/cache/claims.h"
 
 #include <algorithm>
-#include <map>
-#include <tuple>
-#include <unordered_map>
 
 #include "topology/closed_cells.h"
 
@@ -50,37 +47,6 @@ const topology::TopologySpec* find_topology(std::span<const topology::TopologySp
   const auto at = std::find_if(topologies.begin(), topologies.end(),
                                [&](const auto& each) { return each.name == name; });
   return at == topologies.end() ? nullptr : &*at;
-}
-
-/// The first pod of a domain claims all its hosts. The others claim their own, which keeps the
-/// domain owned in a what-if that ends the first.
-Claims::List claims_of_pods(std::span<const PodRecord* const> pods, const Cluster& cluster) {
-  using Domains = std::unordered_map<Symbol, std::vector<std::uint32_t>>;  // hosts by value
-  const auto nodes = cluster.nodes();
-  std::unordered_map<Symbol, Domains> by_label;
-  std::set<std::tuple<std::uint32_t, std::uint32_t, bool, std::string_view, std::string_view>> seen;
-  Claims::List out;
-  for (const PodRecord* pod : pods) {
-    const Symbol label = Symbol::find(pod->exclusive_label.view());
-    const auto node = cluster.find_node(pod->node.view());
-    if (!node) continue;
-    const std::uint32_t own = topology::index(*node);
-    const std::optional<Symbol> value = nodes[own].labels.find(label);
-    if (!value) continue;
-    const auto [domains, is_new] = by_label.try_emplace(label);
-    for (std::uint32_t host = 0; is_new && host < nodes.size(); ++host) {
-      if (const auto its = nodes[host].labels.find(label)) domains->second[*its].push_back(host);
-    }
-    const bool everywhere = pod->exclusive_in_all_namespaces;
-    const bool first =
-        seen.emplace(label.id(), value->id(), everywhere, pod->namespace_name, pod->workload)
-            .second;
-    out.push_back(std::make_shared<const Claim>(
-        Claim{pod->workload, pod->namespace_name,
-              everywhere ? ExclusiveScope::kAllNamespaces : ExclusiveScope::kNamespace, true, own,
-              first ? domains->second[*value] : std::vector{own}}));
-  }
-  return out;
 }
 
 bool keeps_out(const Claim& claim, ExclusiveScope scope, const std::string& namespace_name) {

@@ -3,7 +3,7 @@
 //
 // Part of ClusterUsage. A claim follows from where the pods of a group are, so no record holds it.
 // A claim against everyone closes its hosts in the capacity (topology/closed_cells.h); other claims
-// only keep exclusive groups out. Void when the labels of a node change.
+// only keep exclusive groups out. Void when a node changes its domains.
 #pragma once
 
 #include <memory>
@@ -43,9 +43,6 @@ class Claims {
   std::span<const topology::TopologySpec> topologies_;
   std::set<std::shared_ptr<const Claim>> all_;
 };
-
-/// What bound pods own through PodRecord::exclusive_label.
-Claims::List claims_of_pods(std::span<const PodRecord* const> pods, const Cluster& cluster);
 
 /// True if the claim keeps an exclusive group of that scope and namespace out.
 bool keeps_out(const Claim& claim, solver::ExclusiveScope scope, const std::string& namespace_name);

@@ -62,23 +62,21 @@ ClusterCache::ClusterCache(WorldState state, std::span<const Flavor> flavors,
       claiming_.emplace(admitted.workload->claimed_domain, gang);
   }
   accounting.admitted_workloads = static_cast<std::int64_t>(state_.live.size());
-  book_state(*current_, accounting);
+  book_state(*current_, running_claims_, accounting);
 }
 
-void ClusterCache::book_state(ClusterUsage& books, Accounting& accounting) const {
+void ClusterCache::book_state(ClusterUsage& books, RunningClaims& claims,
+                              Accounting& accounting) const {
   for (const GangId gang : gangs_of(state_.live)) {
     const Admitted& admitted = state_.live.at(gang);
     books.admit(gang, *admitted.workload, *admitted.admission, settling_pods(admitted), accounting);
   }
   books.count_pods(state_.pods, state_.live, profile_.pod_usage, accounting);
-  for (const auto& [key, workload] : state_.exclusive) {
-    if (pods_of_.contains(key)) books.claim_running(*workload);
-  }
-  std::vector<const PodRecord*> owning;
+  for (const auto& [key, workload] : state_.exclusive)
+    claims.set_workload(*workload, pods_of_.contains(key), books);
   for (const auto& [key, pod] : state_.pods) {
-    if (!pod.exclusive_label.empty()) owning.push_back(&pod);
+    if (!pod.exclusive_label.empty()) claims.set_pod(pod, true, books);
   }
-  books.claim_running(owning);
 }
 
 ClusterUsage& ClusterCache::empty() {
@@ -102,7 +100,9 @@ ClusterUsage& ClusterCache::healthy() {
   if (!any_node_broken()) return empty();
   if (!healthy_) {
     healthy_nodes_ = healthy_nodes(state_.nodes);
-    healthy_cluster_ = std::make_unique<Cluster>(healthy_nodes_, flavors_, profile_);
+    healthy_cluster_ =
+        std::make_unique<Cluster>(healthy_nodes_, flavors_, profile_,
+                                  is_live() ? topology::TreeUse::kLive : topology::TreeUse::kOnce);
     healthy_ =
         std::make_unique<ClusterUsage>(*healthy_cluster_, flavors_, idle_, index_, topologies_);
   }
@@ -158,7 +158,12 @@ void ClusterCache::note_live(const Admitted& admitted) {
   state_.live.insert_or_assign(admitted.gang, admitted);
   if (!admitted.workload->claimed_domain.empty())
     claiming_.emplace(admitted.workload->claimed_domain, admitted.gang);
-  if (holders_) holders_->note(admitted);
+  if (holders_) holders_->note(admitted, current_->held().at(admitted.gang));
+  if (occupants_) add_occupant(admitted);
+  if (is_live() && !has_new_borrower_) {
+    for (const Held::Quota& part : current_->held().at(admitted.gang).quota)
+      has_new_borrower_ = has_new_borrower_ || current_->ledger().borrows(part.queue, part.column);
+  }
   if (watcher_ != nullptr) watcher_->came(admitted, current_->held().at(admitted.gang));
   if (gang_of_) (*gang_of_)[admitted.workload->key()] = admitted.gang;
   if (!pods_of_.empty()) recount(pods_of(admitted.workload->key()), &admitted);
@@ -183,10 +188,75 @@ Held ClusterCache::release(GangId gang) {
 void ClusterCache::tell_goes(GangId gang) {
   parts_.erase(gang);
   if (watcher_ != nullptr) watcher_->goes(gang);
+  if (!occupants_) return;
+  const Held& held = current_->held().at(gang);
+  occupants_->remove(gang, held);
+  for (const Held::Pods& part : held.pods) room_limits_.note_change(part.cell);
 }
 
-void ClusterCache::tell_change() {
-  if (watcher_ != nullptr) watcher_->changed();
+void ClusterCache::add_occupant(const Admitted& admitted) {
+  const Held& held = current_->held().at(admitted.gang);
+  const auto queue = idle_.queue(admitted.admission->cluster_queue);
+  occupants_->add(admitted, queue.value_or(Occupants::kNoQueue), held);
+  for (const Held::Pods& part : held.pods) room_limits_.note_change(part.cell);
+}
+
+RackSource ClusterCache::rack_source() {
+  if (!occupants_) {
+    occupants_.emplace(cluster_->cells()->cell_count());
+    for (const auto& [gang, admitted] : state_.live) add_occupant(admitted);
+  }
+  return {current_->capacity(), *occupants_, current_->live_index().workers()};
+}
+
+void ClusterCache::begin_updates() {
+  changes_ = {};
+  changes_.has_new_borrower = std::exchange(has_new_borrower_, false);
+}
+
+void ClusterCache::note_freed(topology::NodeId node, const Amounts& freed) {
+  changes_.nodes[node].freed.add(freed);
+  // Another host of the domain may have become a spare, or stopped being one.
+  if (current_->spares().any() && freed.get(topology::gpu_resource()) != 0)
+    changes_.is_incomplete = true;
+  for (const topology::CellId cell : cluster_->cells()->cells_of_node(node))
+    room_limits_.note_change(cell);
+}
+
+void ClusterCache::note_use(const PodRecord& pod, topology::NodeId node, int sign) {
+  const Amounts freed = solver::pod_amounts(pod.request).times(-sign);
+  note_freed(node, freed);
+  if (watcher_ == nullptr) return;
+  watcher_->changed([&](ClusterUsage& copy) {
+    copy.scratch_capacity().remove_pod(node, freed);
+    copy.spares().follow(node, copy.scratch_capacity());
+  });
+}
+
+void ClusterCache::count_quota(const PodRecord& pod, bool counts) {
+  const std::span<const Held::Quota> moves = current_->count_quota(pod, counts);
+  if (moves.empty()) return;
+  changes_.quota = true;
+  if (watcher_ == nullptr) return;
+  watcher_->changed([&](ClusterUsage& copy) {
+    for (const auto& [queue, column, amount] : moves) {
+      counts ? copy.scratch_ledger().add(queue, column, amount)
+             : copy.scratch_ledger().remove(queue, column, -amount);
+    }
+  });
+}
+
+/// A claim would include the nodes that are deleted but still have their numbers.
+bool ClusterCache::follow_claims(const PodRecord& pod, bool runs) {
+  const auto workload = state_.exclusive.find(pod.workload);
+  const bool of_workload = workload != state_.exclusive.end() && !pods_of_.contains(pod.workload);
+  if (!of_workload && pod.exclusive_label.empty()) return true;
+  if (runs && !deleted_.empty()) return false;
+  if (of_workload) running_claims_.set_workload(*workload->second, runs, *current_);
+  if (!pod.exclusive_label.empty()) running_claims_.set_pod(pod, runs, *current_);
+  changes_.is_incomplete = true;
+  if (watcher_ != nullptr) watcher_->invalidated();
+  return true;
 }
 
 std::vector<const Admitted*> ClusterCache::claiming(const std::string& domain) const {
@@ -218,7 +288,8 @@ NodeOfHost ClusterCache::by_host() const {
 const Holders& ClusterCache::holders() {
   if (!holders_) {
     holders_.emplace(idle_);
-    for (const auto& [gang, admitted] : state_.live) holders_->note(admitted);
+    for (const auto& [gang, admitted] : state_.live)
+      holders_->note(admitted, current_->held().at(gang));
   }
   return *holders_;
 }
@@ -245,9 +316,10 @@ void ClusterCache::as_if_healthy(topology::NodeId node,
   if (is_live() && !counts_by_domain() && cluster_->may_change(node, other)) {
     const auto exchange = [&] {
       std::swap(state_.own_nodes[topology::index(node)], other);
-      cluster_->update_node(node, other, current_->scratch_capacity(), current_->live_index());
+      cluster_->update_node(node, other, false, current_->scratch_capacity(),
+                            current_->live_index());
     };
-    tell_change();
+    if (watcher_ != nullptr) watcher_->invalidated();
     exchange();
     look(*current_);
     exchange();
@@ -258,7 +330,8 @@ void ClusterCache::as_if_healthy(topology::NodeId node,
   const Cluster cluster(nodes, flavors_, profile_);
   ClusterUsage books(cluster, flavors_, idle_, index_, topologies_);
   Accounting unused;  // lost domains were reported when the state was read
-  book_state(books, unused);
+  RunningClaims claims;
+  book_state(books, claims, unused);
   look(books);
 }
 
@@ -279,12 +352,48 @@ bool ClusterCache::counts_by_domain() const {
   return current_->spares().any() || !current_->claims().all().empty();
 }
 
+ClusterCache::Followed ClusterCache::give_up() {
+  stale_ = true;
+  return {false, std::nullopt};
+}
+
+/// For a node that comes or moves.
 void ClusterCache::forget_other_worlds() {
-  tell_change();
+  if (watcher_ != nullptr) watcher_->invalidated();
+  changes_.is_incomplete = true;
+  room_limits_.clear();
+  running_claims_.forget_hosts();
   empty_ = nullptr;
   domain_levels_.clear();
   broken_.reset();
   healthy_ = nullptr;
+}
+
+/// For a node that has kept its leaves.
+void ClusterCache::follow_in_other_worlds(topology::NodeId node,
+                                          const topology::NodeRecord& before) {
+  const topology::NodeRecord& now = state_.nodes[topology::index(node)];
+  const auto follow = [&](ClusterUsage& copy) {
+    cluster_->update_copy(node, before, copy.scratch_capacity(), copy.live_index());
+    copy.spares().follow(node, copy.scratch_capacity());
+  };
+  if (watcher_ != nullptr) watcher_->changed(follow);
+  if (empty_) follow(*empty_);
+  domain_levels_.clear();
+  if (broken_ && is_healthy(before) != is_healthy(now)) {
+    broken_->resize(state_.nodes.size());
+    (*broken_)[topology::index(node)] = !is_healthy(now);
+    if (std::find(broken_->begin(), broken_->end(), true) == broken_->end()) broken_->clear();
+  }
+  if (!healthy_) return;
+  const topology::NodeRecord was =
+      std::exchange(healthy_nodes_[topology::index(node)], healthy_node(now));
+  topology::Capacity& capacity = healthy_->scratch_capacity();
+  if (healthy_cluster_->update_node(node, was, false, capacity, healthy_->live_index())) {
+    healthy_->spares().follow(node, capacity);
+  } else {
+    healthy_ = nullptr;
+  }
 }
 
 ClusterCache::Followed ClusterCache::add_node(const topology::NodeRecord& record) {
@@ -307,17 +416,30 @@ ClusterCache::Followed ClusterCache::update_node(const topology::NodeRecord& rec
   if (!node) return add_node(record);
   if (deleted_.erase(record.name) > 0) {
     cluster_->set_deleted(*node, false);
+    forget_other_worlds();
     stale_ = stale_ || counts_by_domain() || may_claim_deleted_;
   }
   const topology::NodeRecord before =
       std::exchange(state_.own_nodes[topology::index(*node)], record);
-  stale_ = stale_ || (counts_by_domain() && before.labels != record.labels);
-  if (stale_) return {false, std::nullopt};
-  forget_other_worlds();
-  stale_ =
-      !cluster_->update_node(*node, before, current_->scratch_capacity(), current_->live_index());
-  if (stale_) return {false, std::nullopt};
+  bool moves = false;
+  for (const Symbol label : changed_labels(before.labels, record.labels)) {
+    moves = moves || is_placing_label(label, topologies_, flavors_);
+    stale_ = stale_ || running_claims_.uses(label);
+  }
+  if (stale_ || (moves && counts_by_domain())) return give_up();
+  const bool keeps_leaves = !moves && !cluster_->has_left_a_tree(*node);
+  if (!keeps_leaves) forget_other_worlds();
+  if (!cluster_->update_node(*node, before, moves, current_->scratch_capacity(),
+                             current_->live_index()))
+    return give_up();
   current_->spares().follow(*node, current_->scratch_capacity());
+  if (keeps_leaves) follow_in_other_worlds(*node, before);
+  Amounts freed = record.allocatable;
+  freed.subtract(before.allocatable);
+  note_freed(*node, freed);
+  if (current_->spares().any() && is_healthy(before) != is_healthy(record))
+    changes_.is_incomplete = true;
+  if (auto& first = changes_.nodes[*node].before; !first) first = before;
   return {true, node};
 }
 
@@ -333,6 +455,7 @@ ClusterCache::Followed ClusterCache::delete_node(Symbol name) {
   const Followed followed = update_node(down);
   deleted_.insert(name);
   cluster_->set_deleted(*node, true);
+  forget_other_worlds();
   return followed;
 }
 
@@ -389,7 +512,7 @@ void ClusterCache::recount(const std::vector<const PodRecord*>& pods, const Admi
   for (const PodRecord* pod : pods) {
     before.push_back(current_->discount_pod(*pod));
     if (!pod->kai_queue.empty() && !pod->charge)
-      current_->count_quota(*pod, admitted == nullptr || !stands_for(*admitted->workload, *pod));
+      count_quota(*pod, admitted == nullptr || !stands_for(*admitted->workload, *pod));
   }
   const bool stood_for = admitted != nullptr && has_domains(*admitted->admission) &&
                          profile_.pod_usage == config::PodUsage::kAll;
@@ -407,11 +530,10 @@ void ClusterCache::recount(const std::vector<const PodRecord*>& pods, const Admi
   const auto& now = current_->others().counted;
   for (std::size_t i = 0; i < pods.size(); ++i) {
     const bool counts = now.count({pods[i]->namespace_name, pods[i]->name}) > 0;
-    if (pods[i]->charge)
-      current_->count_quota(*pods[i], admitted == nullptr || (stood_for && counts));
-    if (before[i].has_value() != counts || !pods[i]->kai_queue.empty()) tell_change();
+    if (pods[i]->charge) count_quota(*pods[i], admitted == nullptr || (stood_for && counts));
     if (before[i].has_value() == counts) continue;
     touched_.push_back(before[i] ? *before[i] : *cluster_->find_node(pods[i]->node.view()));
+    note_use(*pods[i], touched_.back(), counts ? 1 : -1);
   }
 }
 
@@ -450,19 +572,20 @@ ClusterCache::Followed ClusterCache::update_pod(const PodRecord& record) {
   const PodKey key{record.namespace_name, record.name};
   Followed followed = delete_pod(key);
   state_.pods.insert_or_assign(key, record);
+  stale_ = stale_ || !follow_claims(record, true);
   index_pod(record);
-  if (stale_ || !followed.in_place || !record.exclusive_label.empty()) return {false, std::nullopt};
+  if (stale_) return give_up();
   if (record.uses_quota()) {
     const Admitted* held = holder(record);
-    current_->count_quota(record, held == nullptr || !stands_for(*held->workload, record));
+    count_quota(record, held == nullptr || !stands_for(*held->workload, record));
   }
   if (const Admitted* admitted = assigned(record)) {
-    if (current_->held().at(admitted->gang).follows_pods) return {false, std::nullopt};
+    if (current_->held().at(admitted->gang).follows_pods) return give_up();
     recount_near(record, *admitted);
     return followed;
   }
   const std::optional<topology::NodeId> node = current_->count_pod(record, profile_.pod_usage);
-  tell_change();
+  if (node) note_use(record, *node, 1);
   // A bound pod never moves. If it is on another node, it is another pod with the same name.
   if (node && followed.node && *node != *followed.node) touched_.push_back(*followed.node);
   return {true, node ? node : followed.node};
@@ -481,13 +604,12 @@ ClusterCache::Followed ClusterCache::delete_pod(const PodKey& key) {
     if (on_node->second.empty()) of_workload->second.erase(on_node);
     if (of_workload->second.empty()) pods_of_.erase(of_workload);
   }
-  if (stale_ || state_.exclusive.contains(record.workload) || !record.exclusive_label.empty())
-    return {false, std::nullopt};
-  if (record.uses_quota()) current_->count_quota(record, false);
+  if (stale_ || !follow_claims(record, false)) return give_up();
+  if (record.uses_quota()) count_quota(record, false);
   const Followed followed{true, current_->discount_pod(record)};
-  if (followed.node || !record.kai_queue.empty()) tell_change();
+  if (followed.node) note_use(record, *followed.node, -1);
   if (const Admitted* admitted = assigned(record)) {
-    if (current_->held().at(admitted->gang).follows_pods) return {false, std::nullopt};
+    if (current_->held().at(admitted->gang).follows_pods) return give_up();
     recount_near(record, *admitted);
   }
   return followed;

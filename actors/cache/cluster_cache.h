@@ -22,8 +22,11 @@
 #include <utility>
 #include <vector>
 
+#include "actors/cache/capacity_changes.h"
 #include "actors/cache/cluster_usage.h"
 #include "actors/cache/holders.h"
+#include "actors/cache/room_limits.h"
+#include "actors/cache/running_claims.h"
 #include "config/profile.h"
 #include "model/broken_hosts.h"
 
@@ -55,8 +58,10 @@ class UsageWatcher {
   /// `held` stays as it is until the gang goes. A gang that grows goes, and comes again.
   virtual void came(const Admitted& gang, const Held& held) = 0;
   virtual void goes(GangId gang) = 0;
-  /// Nodes have changed, or what pods use by themselves.
-  virtual void changed() = 0;
+  /// A node or the usage of a pod has changed. `apply` changes a copy of the usage in the same way.
+  virtual void changed(const std::function<void(ClusterUsage&)>& apply) = 0;
+  /// Copies of the usage are void.
+  virtual void invalidated() = 0;
 };
 
 class ClusterCache {
@@ -95,6 +100,11 @@ class ClusterCache {
   /// All workloads that hold something.
   const std::unordered_map<GangId, Admitted>& live() const { return state_.live; }
   const Holders& holders();
+  RackSource rack_source();
+  /// As RoomLimits::may_fit().
+  bool may_fit(const RoomNeed& need, const Evictable& evictable) {
+    return room_limits_.may_fit(need, evictable, rack_source());
+  }
   /// Returns those of them that have this Workload::claimed_domain.
   std::vector<const Admitted*> claiming(const std::string& domain) const;
   /// The node may have been deleted since the worlds were made.
@@ -116,6 +126,9 @@ class ClusterCache {
   Followed delete_node(Symbol name);
   Followed update_pod(const PodRecord& record);
   Followed delete_pod(const PodKey& key);
+  /// From now on, changes() describes only later updates.
+  void begin_updates();
+  const CapacityChanges& changes() const { return changes_; }
   /// Nodes on which the use by pods without a workload changed since the last call, because the
   /// workload of such pods came or went.
   std::vector<topology::NodeId> take_touched() { return std::move(touched_); }
@@ -127,13 +140,21 @@ class ClusterCache {
   void as_if_healthy(topology::NodeId node, const std::function<void(ClusterUsage&)>& look);
 
  private:
-  void book_state(ClusterUsage& books, Accounting& accounting) const;
+  void book_state(ClusterUsage& books, RunningClaims& claims, Accounting& accounting) const;
   Followed add_node(const topology::NodeRecord& record);
   /// Spares and claims know the hosts of their domains.
   bool counts_by_domain() const;
+  Followed give_up();
   void forget_other_worlds();
+  void follow_in_other_worlds(topology::NodeId node, const topology::NodeRecord& before);
   void tell_goes(GangId gang);
-  void tell_change();
+  void add_occupant(const Admitted& admitted);
+  void note_freed(topology::NodeId node, const Amounts& freed);
+  /// `sign` is 1 for a pod that is counted from now on, and -1 for one that no longer is.
+  void note_use(const PodRecord& pod, topology::NodeId node, int sign);
+  void count_quota(const PodRecord& pod, bool counts);
+  /// Returns false if the claims cannot follow in place.
+  bool follow_claims(const PodRecord& pod, bool runs);
   void index_pod(const PodRecord& pod);
   void note_live(const Admitted& admitted);
   void note_growth(const Admitted& added);
@@ -185,7 +206,12 @@ class ClusterCache {
   Ledger idle_;  // no quota is in use
   std::unique_ptr<Cluster> cluster_;
   std::unique_ptr<ClusterUsage> current_;
+  RunningClaims running_claims_;
+  RoomLimits room_limits_;
+  CapacityChanges changes_;
+  bool has_new_borrower_ = false;  // since the last begin_updates()
   // Made on first use.
+  std::optional<Occupants> occupants_;
   std::optional<Holders> holders_;
   std::optional<KaiAmounts> kai_total_;
   std::unique_ptr<ClusterUsage> empty_;

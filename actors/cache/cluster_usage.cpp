@@ -179,11 +179,11 @@ std::optional<topology::NodeId> ClusterUsage::discount_pod(const PodRecord& pod)
   return node;
 }
 
-void ClusterUsage::count_quota(const PodRecord& pod, bool counts) {
+std::span<const Held::Quota> ClusterUsage::count_quota(const PodRecord& pod, bool counts) {
   const std::optional<QuotaNode> queue =
       ledger_.queue(pod.charge ? pod.charge->cluster_queue : pod.kai_queue.str());
   const std::pair key(pod.namespace_name, pod.name);
-  if (!queue || counts == others_.quota.contains(key)) return;
+  if (!queue || counts == others_.quota.contains(key)) return {};
   if (!counts) others_.quota.erase(key);
   Held use;
   if (pod.charge) {
@@ -201,6 +201,7 @@ void ClusterUsage::count_quota(const PodRecord& pod, bool counts) {
     quota_moves_.push_back({*queue, part.column, counts ? part.amount : -part.amount});
     if (counts) others_.quota[key].push_back(part);
   }
+  return std::span(quota_moves_).last(use.quota.size());
 }
 
 Held ClusterUsage::empty_hands(const Workload& workload) {

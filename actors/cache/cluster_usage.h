@@ -59,14 +59,9 @@ class ClusterUsage {
   /// counting room for the gang. A what-if has no holdings, so call it before without() too.
   void open_locks(const solver::Gang& gang);
 
-  /// The exclusive groups of the workload own the domains where their pods run already.
-  void claim_running(const Workload& workload) {
-    claims_.add(claims_.of(workload, std::nullopt, *cluster_), capacity_);
-  }
-  /// The same for pods that own a domain by themselves.
-  void claim_running(std::span<const PodRecord* const> pods) {
-    claims_.add(claims_of_pods(pods, *cluster_), capacity_);
-  }
+  /// These two are for claims that no admission holds.
+  void add_claims(const Claims::List& claims) { claims_.add(claims, capacity_); }
+  void remove_claims(const Claims::List& claims) { claims_.remove(claims, capacity_); }
   /// For a what-if: nobody owns a domain.
   void drop_claims() { claims_.remove({claims_.all().begin(), claims_.all().end()}, capacity_); }
   /// How much quota of a column each gang holds, in any queue.
@@ -86,8 +81,9 @@ class ClusterUsage {
   std::optional<topology::NodeId> count_pod(const PodRecord& pod, config::PodUsage rule);
   /// Undoes count_pod(), if the pod was counted.
   std::optional<topology::NodeId> discount_pod(const PodRecord& pod);
-  /// Counts the quota that a pod uses in a KAI Queue, or ends that.
-  void count_quota(const PodRecord& pod, bool counts);
+  /// Counts the quota that a pod uses in a KAI Queue, or ends that. Returns the changes, which
+  /// are valid until the next call.
+  std::span<const Held::Quota> count_quota(const PodRecord& pod, bool counts);
   /// What count_quota() did since the last call. Below zero: given back.
   std::vector<Held::Quota> take_quota_moves() { return std::move(quota_moves_); }
   /// Books a decision that was placed on these books.
@@ -124,8 +120,8 @@ class ClusterUsage {
   Held held_of(const Workload& workload, const Decision& decision);
   /// The same of some pods of an admitted gang. The gang's other pods keep its exclusive domains.
   Held held_of_part(const Workload& workload, const Admission& part);
-  /// These two change capacity and quota, but not who holds what. A search undoes each of its
-  /// calls.
+  /// These two change capacity and quota, but not who holds what. A search calls them through a
+  /// Trial.
   void take(const Held& held);
   void give_back(const Held& held);
   /// A what-if: what would be free if these gangs and these counted pods ended. Has no holdings, so

@@ -5,7 +5,7 @@
 
 namespace tessera::core {
 
-void Holders::note(const Admitted& admitted) {
+void Holders::note(const Admitted& admitted, const Held& held) {
   forget(admitted.gang);
   const std::optional<QuotaNode> queue = ledger_.queue(admitted.admission->cluster_queue);
   if (!queue) return;
@@ -21,6 +21,7 @@ void Holders::note(const Admitted& admitted) {
   holder.protection = admitted.workload->status.protection;
   if (holder.protection == Protection::kLastResort) ++last_resorts_;
   holder.is_base = admitted.workload->is_base_gang();
+  holder.held = &held;
   count_guaranteed(holder, 1);
   by_gang_[admitted.gang] = by_queue_[*queue].insert(std::move(holder)).first;
 }

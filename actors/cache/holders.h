@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Holders: the admitted gangs of each queue, in the order in which they are evicted.
 //
-// Part of ClusterCache, which makes it when a preemptor first asks for it.
+// Part of ClusterCache, which makes it on first use.
 #pragma once
 
 #include <map>
@@ -9,6 +9,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "actors/cache/held.h"
 #include "actors/quota/kai_shares.h"
 #include "model/admitted.h"
 
@@ -23,6 +24,7 @@ struct Holder {
 
   Protection protection = Protection::kNone;
   bool is_base = false;  // Other gangs cannot start without it.
+  const Held* held = nullptr;
 
   /// The lower priority first, then the later admission.
   bool operator<(const Holder& other) const {
@@ -38,11 +40,12 @@ class Holders {
   /// The ledger outlives this.
   explicit Holders(const Ledger& ledger) : ledger_(ledger) {}
 
-  /// In place of what the gang held before.
-  void note(const Admitted& admitted);
+  /// In place of what the gang held before. `held` stays valid until the gang is forgotten.
+  void note(const Admitted& admitted, const Held& held);
   void forget(GangId gang);
 
   const std::set<Holder>& of(QuotaNode queue) const;
+  const Holder& at(GangId gang) const { return *by_gang_.at(gang); }
   bool any_has_surplus() const { return with_surplus_ > 0; }
   bool any_is_last_resort() const { return last_resorts_ > 0; }
   /// What gangs that are not preemptible hold at or below a KAI Queue.

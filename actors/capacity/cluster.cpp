@@ -60,6 +60,10 @@ bool is_condition_taint(const topology::Taint& taint) {
          std::end(kConditions);
 }
 
+bool has_same_place(const NodeRecord& a, const NodeRecord& b) {
+  return a.labels == b.labels && a.taints == b.taints && a.usable() == b.usable();
+}
+
 std::size_t count_sorted(std::span<const NodeRecord> nodes) {
   const auto before = [](const auto& a, const auto& b) { return a.name.view() < b.name.view(); };
   return static_cast<std::size_t>(std::is_sorted_until(nodes.begin(), nodes.end(), before) -
@@ -183,28 +187,48 @@ const solver::FlavorView* Cluster::view(FlavorId flavor, bool open) const {
   return views_[index(flavor)].get();
 }
 
-bool Cluster::update_node(topology::NodeId node, const NodeRecord& before,
+bool Cluster::update_node(topology::NodeId node, const NodeRecord& before, bool moves,
                           topology::Capacity& capacity, solver::Index& index) {
   const NodeRecord& now = nodes_[topology::index(node)];
   if (!capacity.resize_node(node, before.allocatable, now.allocatable)) return false;
   empty_->resize_node(node, before.allocatable, now.allocatable);
   if (tree_hosts_) tree_hosts_->forget_promises();
-  const bool same_place =
-      before.labels == now.labels && before.taints == now.taints && before.usable() == now.usable();
-  if (same_place) return true;
+  if (has_same_place(before, now)) return true;
   by_label_.reset();
-  if (tree_hosts_) {
-    if (before.labels == now.labels) {
-      tree_hosts_->forget_barred();
-    } else {
-      tree_hosts_.reset();
-    }
-  }
+  if (moves) tree_hosts_.reset();
+  if (tree_hosts_) tree_hosts_->forget_barred();
   for (Tree& each : trees_) {
+    // No filter is tested on a leaf above the host.
+    if (!moves && before.usable() == now.usable() && !each.tree->topology().host_level()) continue;
     if (!each.has_open && belongs_in_open_tree(*each.tree, now)) return false;
     if (!solver::update_node(node, *each.tree, each.views, capacity, &index)) return false;
   }
   return true;
+}
+
+bool Cluster::has_left_a_tree(topology::NodeId node) const {
+  for (const topology::CellId cell : cells_->cells_of_node(node)) {
+    for (const Tree& each : trees_) {
+      const std::uint32_t leaf = each.views.front()->leaf_of(cell);
+      if (leaf != UINT32_MAX && each.tree->nodes(topology::LeafId{leaf}).empty()) return true;
+    }
+  }
+  return false;
+}
+
+void Cluster::update_copy(topology::NodeId node, const NodeRecord& before,
+                          topology::Capacity& capacity, solver::Index& index) const {
+  const NodeRecord& now = nodes_[topology::index(node)];
+  capacity.resize_node(node, before.allocatable, now.allocatable);
+  if (has_same_place(before, now)) return;
+  for (const topology::CellId cell : cells_->cells_of_node(node)) {
+    for (const Tree& each : trees_) {
+      for (const solver::FlavorView* view : each.views) {
+        if (const std::uint32_t leaf = view->leaf_of(cell); leaf != UINT32_MAX && each.tree->live())
+          index.leaf_changed(*view, topology::LeafId{leaf}, capacity);
+      }
+    }
+  }
 }
 
 bool Cluster::may_change(topology::NodeId node, const NodeRecord& to) const {
@@ -250,7 +274,7 @@ bool Cluster::add_node(std::span<const NodeRecord> nodes, topology::Capacity& ca
   }
   tree_hosts_.reset();
   by_label_.reset();
-  return update_node(node, {}, capacity, index);
+  return update_node(node, {}, true, capacity, index);
 }
 
 NodeRecord healthy_node(const NodeRecord& node) {

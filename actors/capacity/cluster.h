@@ -60,9 +60,15 @@ class Cluster {
 
   /// Follows a node whose record has changed already; the record was `before`. `capacity` and
   /// `index` belong to the books on this cluster and follow too. Other copies of either are invalid
-  /// afterwards. False: the cluster and all books on it must be built anew.
-  bool update_node(topology::NodeId node, const topology::NodeRecord& before,
+  /// afterwards. False: the cluster and all books on it must be built anew. `moves`: a label
+  /// has changed for which is_placing_label() holds.
+  bool update_node(topology::NodeId node, const topology::NodeRecord& before, bool moves,
                    topology::Capacity& capacity, solver::Index& index);
+  /// Returns true if the node has left a tree, so that any update may give it another leaf.
+  bool has_left_a_tree(topology::NodeId node) const;
+  /// Lets another copy follow an update_node() after which the node has the same leaves.
+  void update_copy(topology::NodeId node, const topology::NodeRecord& before,
+                   topology::Capacity& capacity, solver::Index& index) const;
   /// True if update_node() can follow the node to this record, which has the same labels, and back.
   bool may_change(topology::NodeId node, const topology::NodeRecord& to) const;
   /// A deleted node keeps its number and its cells, as a node that is not ready. Gang trees do not

@@ -139,6 +139,32 @@ std::optional<FlavorRejection> mismatch(const Flavor& flavor, const solver::PodS
   return std::nullopt;
 }
 
+bool is_placing_label(Symbol label, std::span<const topology::TopologySpec> topologies,
+                      std::span<const Flavor> flavors) {
+  for (const topology::TopologySpec& topology : topologies) {
+    for (const topology::TopologyLevel& level : topology.levels) {
+      if (level.label == label || level.display == label.view()) return true;
+    }
+  }
+  for (const Flavor& flavor : flavors) {
+    for (const auto& [key, value] : flavor.record.node_labels) {
+      if (key == label) return true;
+    }
+  }
+  return label == topology::hostname_label();
+}
+
+std::vector<Symbol> changed_labels(const topology::Labels& before, const topology::Labels& after) {
+  std::vector<Symbol> keys;
+  for (const auto& [key, value] : before) {
+    if (after.find(key) != value) keys.push_back(key);
+  }
+  for (const auto& [key, value] : after) {
+    if (!before.find(key)) keys.push_back(key);
+  }
+  return keys;
+}
+
 std::optional<FlavorId> find_flavor(std::span<const Flavor> flavors, std::string_view name) {
   const auto at = std::lower_bound(
       flavors.begin(), flavors.end(), name,

@@ -34,6 +34,12 @@ struct Flavor {
 /// the input has no Topology at all, the derived one; else it is missing.
 std::vector<Flavor> resolve_flavors(const Inventory& inventory);
 
+/// Returns true if this label of a node decides about its flavors or its domains, or names one.
+bool is_placing_label(Symbol label, std::span<const topology::TopologySpec> topologies,
+                      std::span<const Flavor> flavors);
+/// The keys whose values differ, or that only one side has.
+std::vector<Symbol> changed_labels(const topology::Labels& before, const topology::Labels& after);
+
 /// The flavor of that name, if any.
 std::optional<FlavorId> find_flavor(std::span<const Flavor> flavors, std::string_view name);
 

@@ -45,7 +45,7 @@ class TreeHosts {
   /// which has that topology; UINT32_MAX: none of its hosts is in the tree.
   std::span<const std::vector<std::uint32_t>> domains(const topology::TopologySpec& topology,
                                                       const solver::FlavorView& view);
-  /// The taints or the health of a node changed, and no label did.
+  /// A node has changed, but has kept its domains.
   void forget_barred() {
     barred_.clear();
     cells_.clear();

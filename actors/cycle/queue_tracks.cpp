@@ -86,6 +86,21 @@ void QueueTracks::wake_for_freed() {
   freed_ = {};
 }
 
+void QueueTracks::list_sleepers() {
+  for (std::uint32_t q = 0; q < tracks_.size(); ++q) {
+    if (!tracks_[q].may_sleep()) continue;
+    tracks_[q].next.lists_sleepers = true;
+    touched_.insert(q);
+  }
+}
+
+void QueueTracks::wake(std::span<const SleeperId> helped) {
+  for (const auto& [queue, shape] : helped) {
+    tracks_[queue].next.wake.shapes.push_back(shape);
+    touched_.insert(queue);
+  }
+}
+
 void QueueTracks::wake_sleepers() {
   for (std::uint32_t q = 0; q < tracks_.size(); ++q) {
     if (!tracks_[q].may_sleep()) continue;

@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <set>
+#include <span>
 #include <vector>
 
 #include "actors/planner/plan.h"
@@ -37,7 +38,10 @@ class QueueTracks {
   /// Queues hear of it by wake_for_freed().
   void note_freed(std::uint32_t queue, const Admission* admission);
   void wake_for_freed();
-  /// Nodes or pods changed: anything may fit.
+  /// Asks the queues for their sleepers, so that the planner can say whom an update helps.
+  void list_sleepers();
+  void wake(std::span<const SleeperId> helped);
+  /// Anything may fit.
   void wake_sleepers();
   /// Anything that was refused may fit now.
   void wake_all();

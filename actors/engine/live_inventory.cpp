@@ -6,7 +6,8 @@
 namespace tessera::core {
 
 LiveInventory::LiveInventory(Inventory inventory)
-    : inventory_(std::make_shared<Inventory>(std::move(inventory))) {
+    : inventory_(std::make_shared<Inventory>(std::move(inventory))),
+      flavors_(resolve_flavors(*inventory_)) {
   constexpr std::size_t kLeastRoom = 4096;
   inventory_->workloads.reserve(2 * inventory_->workloads.size() + kLeastRoom);
   inventory_->pods.reserve(2 * inventory_->pods.size() + kLeastRoom);
@@ -26,7 +27,11 @@ topology::NodeRecord* LiveInventory::place_of(const topology::NodeRecord& node) 
   const auto at = std::partition_point(nodes.begin(), nodes.end(), [&](const auto& each) {
     return each.name.view() < node.name.view();
   });
-  return at != nodes.end() && at->name == node.name && at->labels == node.labels ? &*at : nullptr;
+  if (at == nodes.end() || at->name != node.name) return nullptr;
+  for (const Symbol label : changed_labels(at->labels, node.labels)) {
+    if (is_placing_label(label, inventory_->topologies, flavors_)) return nullptr;
+  }
+  return &*at;
 }
 
 std::set<std::size_t> LiveInventory::pods_near(const InventoryChanges& changes) const {
@@ -48,10 +53,12 @@ std::set<std::size_t> LiveInventory::pods_near(const InventoryChanges& changes) 
 }
 
 bool LiveInventory::has_room(const InventoryChanges& changes) const {
-  const auto fits = [](const auto& list, const auto& more) {
-    return list.size() + more.size() <= list.capacity();
-  };
-  return fits(inventory_->workloads, changes.workloads) && fits(inventory_->pods, changes.pods) &&
+  const auto new_pods = static_cast<std::size_t>(
+      std::count_if(changes.pods.begin(), changes.pods.end(),
+                    [](const auto& each) { return each.second.has_value(); }));
+  return inventory_->workloads.size() + changes.workloads.size() <=
+             inventory_->workloads.capacity() &&
+         pods_.size() + new_pods <= inventory_->pods.capacity() &&
          std::all_of(changes.nodes.begin(), changes.nodes.end(),
                      [&](const auto& node) { return place_of(node) != nullptr; });
 }
@@ -68,10 +75,16 @@ void LiveInventory::apply(const InventoryChanges& changes) {
     if (const auto old = pods_.extract(key)) {
       const PodRecord ended = std::exchange(inventory_->pods[old.mapped()], {});
       if (!ended.workload.empty()) pods_of_[ended.workload].erase(old.mapped());
+      empty_pods_.push_back(old.mapped());
     }
     if (!pod) continue;
-    inventory_->pods.push_back(*pod);
-    index_pod(inventory_->pods.size() - 1);
+    if (empty_pods_.empty()) {
+      empty_pods_.push_back(inventory_->pods.size());
+      inventory_->pods.emplace_back();
+    }
+    inventory_->pods[empty_pods_.back()] = *pod;
+    index_pod(empty_pods_.back());
+    empty_pods_.pop_back();
   }
 }
 

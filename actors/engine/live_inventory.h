@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // LiveInventory: an Inventory whose workloads, pods and nodes change while an engine points at it.
 //
-// Records never move. A changed workload or pod gets a new position, out of a limited number. The
-// old workload stays as it is, and the old pod becomes empty. A node changes in its place, and
-// keeps its labels. One thread at a time.
+// Records never move. A changed workload gets a new position, out of a limited number, and the old
+// one stays as it is. A pod that ends becomes empty, until a later pod takes its position. A node
+// changes in its place, and keeps its domains and flavors. One thread at a time.
 #pragma once
 
 #include <map>
@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/capacity/flavor.h"
 #include "model/inventory.h"
 
 namespace tessera::core {
@@ -42,10 +43,12 @@ class LiveInventory {
 
  private:
   void index_pod(std::size_t position);
-  /// Null: there is no node with that name and those labels.
+  /// Null: there is no node with that name in the same domains and flavors.
   topology::NodeRecord* place_of(const topology::NodeRecord& node) const;
 
   std::shared_ptr<Inventory> inventory_;
+  std::vector<Flavor> flavors_;
+  std::vector<std::size_t> empty_pods_;
   std::unordered_map<std::string, std::size_t> workloads_;
   std::map<std::pair<std::string, std::string>, std::size_t> pods_;
   std::unordered_map<std::string, std::set<std::size_t>> pods_of_;  // by workload

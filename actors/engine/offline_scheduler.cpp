@@ -119,6 +119,13 @@ class OfflineScheduler::State {
            engine_.cycle().look().preemptions.evicting.empty();
   }
 
+  Reason never_reason(const Workload& workload) {
+    const Directory::Entry entry = definitions_->directory.enter(workload);
+    if (!entry.stands || entry.reason != Reason::kNone) return Reason::kNone;
+    return judge_.never_reason(*AsPlanned(workload, *entry.queue, engine_.planner().context()),
+                               *entry.queue);
+  }
+
   bool follow(const InventoryChanges& changes) {
     if (!may_follow(changes)) return false;
     outlook_.reset();
@@ -455,6 +462,10 @@ const OfflineScheduler::Evicted& OfflineScheduler::evicted() const { return stat
 
 bool OfflineScheduler::stands_alone(std::size_t workload) const {
   return state_->stands_alone(inventory().workloads[workload]);
+}
+
+Reason OfflineScheduler::never_reason(std::size_t workload) {
+  return state_->never_reason(inventory().workloads[workload]);
 }
 
 bool OfflineScheduler::follow(const InventoryChanges& changes) { return state_->follow(changes); }

@@ -59,6 +59,8 @@ class OfflineScheduler : public ClusterView {
 
   /// True if a run of this workload alone refuses it as a run of all waiting ones would.
   bool stands_alone(std::size_t workload) const;
+  /// As Judge::never_reason(), for a workload that its queue would evaluate. It needs no run.
+  Reason never_reason(std::size_t workload);
   /// Takes back what earlier runs placed, and applies the changes. The cost grows with the
   /// workloads that they touch. Needs a LiveInventory. False: it cannot follow these, and must not
   /// be used any more.

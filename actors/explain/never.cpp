@@ -155,12 +155,8 @@ void Judge::judge(const Workload& workload, const PlanQueue& queue, Attempt atte
   const bool nodes_matter = !best.fits || attempt.refusal();
   const bool fits = nodes_matter ? fits_empty(workload, queue, best) : best.fits;
   if (!best.fits && !fits) {
-    if (!best.never_reason) {
-      best.never_reason =
-          dominant_reason(workload, queue, best.attempt, worlds_->healthy(), ever());
-    }
     decision.outcome = Outcome::kNever;
-    decision.reason = *best.never_reason;
+    decision.reason = never_reason(workload, queue);
     decision.never_rejections = best.attempt.rejections;
     decision.orders_only = best.orders_only;
   } else {
@@ -183,6 +179,14 @@ void Judge::judge(const Workload& workload, const PlanQueue& queue, Attempt atte
     decision.detail =
         "Cohort " + queue.missing_cohort + " is not in the input, so its own quota is unknown";
   }
+}
+
+Reason Judge::never_reason(const Workload& workload, const PlanQueue& queue) {
+  BestCase& best = best_case(workload, queue);
+  if (best.fault || best.fits || fits_empty(workload, queue, best)) return Reason::kNone;
+  if (!best.never_reason)
+    best.never_reason = dominant_reason(workload, queue, best.attempt, worlds_->healthy(), ever());
+  return *best.never_reason;
 }
 
 /// True if the cohort that the input lacks could lift a refusal by quota: in some flavor, borrowing
@@ -240,10 +244,10 @@ void Judge::say_invalid(Attempt attempt, const std::optional<FlavorRejection>& f
 }
 
 Judge::BestCase& Judge::best_case(const Workload& workload, const PlanQueue& queue) {
+  std::string shape = shape_of(workload, queue);
+  if (const auto known = best_cases_.find(shape); known != best_cases_.end()) return known->second;
   if (best_cases_.size() >= kMostBestCases) best_cases_.clear();
-  const auto [at, added] = best_cases_.try_emplace(shape_of(workload, queue));
-  BestCase& best = at->second;
-  if (!added) return best;
+  BestCase& best = best_cases_[std::move(shape)];
   if (!planner_->cuts_remainders() && !workload.gang.is_tree())
     best.fault = planner_->fault(workload, queue);
   if (best.fault) return best;

@@ -34,6 +34,9 @@ class Judge {
   /// Fills outcome, reason, evidence and never_rejections of `decision` from the attempt that
   /// refused it.
   void judge(const Workload& workload, const PlanQueue& queue, Attempt attempt, Decision& decision);
+  /// Returns why the workload can never fit, or kNone if it may fit. An invalid one has kNone or
+  /// kInvalid.
+  Reason never_reason(const Workload& workload, const PlanQueue& queue);
   /// To be called when a node has changed.
   void forget_best_cases() { best_cases_.clear(); }
 

@@ -3,34 +3,14 @@
 
 #include <algorithm>
 
+#include "actors/cache/trial.h"
 #include "actors/planner/as_planned.h"
-#include "topology/closed_cells.h"
+#include "actors/planner/room_needs.h"
 
 namespace tessera::core {
 namespace {
 
 using Cells = std::vector<topology::CellId>;
-
-/// Keeps pods off the cells while it lives.
-class ClosedCells {
- public:
-  ClosedCells(ClusterUsage& books, std::span<const topology::CellId> cells)
-      : books_(books), cells_(cells) {
-    close(1);
-  }
-  ClosedCells(const ClosedCells&) = delete;
-  ClosedCells& operator=(const ClosedCells&) = delete;
-  ~ClosedCells() { close(-1); }
-
- private:
-  void close(std::int64_t times) {
-    for (const topology::CellId cell : cells_)
-      topology::close_cell(books_.scratch_capacity(), cell, topology::Closure::kExclusive, times);
-  }
-
-  ClusterUsage& books_;
-  std::span<const topology::CellId> cells_;
-};
 
 /// Of the placement's pods, and of the domains that it would own.
 Cells cells_of(const PlanContext& context, const Workload& workload,
@@ -144,7 +124,8 @@ std::shared_ptr<const ExpectedStart> Backfill::search(const Blocked& gang, bool 
   ExpectedStart start;
   std::optional<bool> lacks_room;  // when it was last refused
   const auto fits = [&](ClusterUsage& books) {
-    const ClosedCells guard(books, closed);
+    Trial trial(books);
+    trial.close(closed, topology::Closure::kExclusive);
     Attempt attempt = context_->planner->evaluate(*planned, queue, books, context_->rule());
     if (attempt.placed)
       start.borrowed = borrowed_by(*context_, books.scratch_ledger(), queue, attempt.pod_sets);
@@ -162,8 +143,9 @@ std::shared_ptr<const ExpectedStart> Backfill::search(const Blocked& gang, bool 
     return nullptr;
   if (asks_for_locks(*planned)) {  // a future cannot count a lock that it has no row for
     current.open_locks(planned->gang);
-    timeline_.changed();
+    timeline_.invalidated();
   }
+  if (is_new) timeline_.aim(reservations_.size(), room_needs(*planned, queue, *context_));
   lacks_room.reset();
   const std::optional<std::int64_t> end = timeline_.earliest(reservations_.size(), fits);
   if (!end || (!lacks_room && fits(current)) || lacks_room != true) return nullptr;
@@ -210,8 +192,8 @@ Cells Backfill::closed_to(const Borrower& gang) const {
 
 void Backfill::without_reserved(const Borrower& gang, const std::function<void()>& search) {
   if (reservations_.empty()) return search();
-  const Cells cells = closed_to(gang);
-  const ClosedCells guard(context_->worlds->current(), cells);
+  Trial trial(context_->worlds->current());
+  trial.close(closed_to(gang), topology::Closure::kExclusive);
   search();
 }
 

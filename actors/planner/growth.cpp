@@ -118,13 +118,15 @@ std::optional<Preemption> preempt_to_grow(const PlanContext& context, Preemptor&
       context.planner->decide(
           counts, *choice, {std::vector<solver::PodSetPlacement>(counts.size())}, books.cluster()));
   for (const auto& [column, amount] : demand.use) demand.contested.push_back(column);
-  demand.place = [&]() -> std::optional<PodSetDecisions> {
+  demand.place = [&](std::int64_t& steps) -> std::optional<PodSetDecisions> {
+    steps += std::ssize(context.worlds->nodes());  // Growth is posed over all hosts.
     Attempt attempt = allowed_growth(context, preemptor, gang, queue);
     return attempt.placed ? std::optional(std::move(attempt.pod_sets)) : std::nullopt;
   };
   preemptor.search_for(gang.gang, {gang.gang});
   const Preemptor::Gone gone(preemptor, workload, preemptor.claimed());
-  if (auto pod_sets = preemptor.claimed().empty() ? std::nullopt : demand.place())
+  std::int64_t steps = 0;
+  if (auto pod_sets = preemptor.claimed().empty() ? std::nullopt : demand.place(steps))
     return Preemption{{}, nullptr, *std::move(pod_sets)};
   Preemption found = preemptor.search(queue, demand);
   return found.victims.empty() ? std::nullopt : std::optional(std::move(found));
@@ -164,8 +166,9 @@ Growth plan_growth(const PlanContext& context, const std::vector<Window>& window
     return Growth::kWaits;
   }
   if (builder.held_by(waiting) == nullptr) return Growth::kWaits;  // Its admission was retracted.
+  bool preempts = false;
   const auto refuse = [&](bool reserved = false, std::int64_t patience = 0) {
-    builder.refuse_growth(window, item, reserved, patience);
+    builder.refuse_growth(window, item, reserved, patience, preempts && preemptor.spares_for_now());
     return Growth::kWaits;
   };
   if (preemptor.claimed().contains(waiting.gang)) return refuse();  // It is a victim of this plan.
@@ -182,7 +185,8 @@ Growth plan_growth(const PlanContext& context, const std::vector<Window>& window
     return Growth::kGrew;
   }
   std::optional<Preemption> found;
-  if (preemptor.may_preempt(queue))
+  preempts = preemptor.may_preempt(queue);
+  if (preempts)
     backfill.without_reserved(borrower,
                               [&] { found = preempt_to_grow(context, preemptor, gang, queue); });
   if (!found) return refuse();

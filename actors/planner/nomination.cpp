@@ -234,9 +234,21 @@ void Nominator::find_victims(const FlavorProblem& problem, std::span<const std::
         demand.contested.push_back(*column);
     }
   }
-  demand.place = [&]() -> std::optional<PodSetDecisions> {
-    solver::Answer answer =
-        planner_->place(*problem.workload, placed, scan.choice, books, topology::Basis::kFree);
+  const solver::Gang& gang = problem.workload->gang;
+  if (demand.view != nullptr && !scan.choice.delayed) {
+    demand.need =
+        room_need(gang, demand.pod_set, placed[demand.pod_set], *demand.view, books.capacity());
+  }
+  std::vector<std::int64_t> on_nodes(placed.size());
+  for (std::size_t p = 0; p < placed.size(); ++p) {
+    for (const solver::LeafPods& leaf : nomination.pod_sets[p].placement) on_nodes[p] += leaf.pods;
+  }
+  demand.least_gpus = gpus_of(gang, on_nodes);
+  demand.place = [&](std::int64_t& steps) -> std::optional<PodSetDecisions> {
+    Allowance counted;
+    solver::Answer answer = planner_->place(*problem.workload, placed, scan.choice, books,
+                                            topology::Basis::kFree, counted);
+    steps += counted.spent;
     auto* placement = std::get_if<solver::Placement>(&answer);
     if (placement == nullptr) return std::nullopt;
     return planner_->decide(problem.counts, scan.choice, std::move(*placement), books.cluster());

@@ -135,7 +135,7 @@ const Admission* PlanBuilder::held_by(const WindowItem& item) const {
 }
 
 void PlanBuilder::refuse_growth(std::size_t window, std::size_t item, bool reserved,
-                                std::int64_t patience) {
+                                std::int64_t patience, bool is_provisional) {
   TurnOutcome outcome;
   outcome.turn = Turn::kRefused;
   outcome.grows = true;
@@ -143,6 +143,7 @@ void PlanBuilder::refuse_growth(std::size_t window, std::size_t item, bool reser
   outcome.hope = hope_of_growth(*context_);
   outcome.hope.placements = reserved;
   outcome.hope.patience = patience;
+  outcome.hope.is_provisional = is_provisional;
   turn(window, item, std::move(outcome));
   ++plan_.solves;
 }

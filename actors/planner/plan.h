@@ -87,8 +87,8 @@ class PlanBuilder {
             std::int64_t nanoseconds);
   /// The workload, which is placed, cannot grow now. No record tells this.
   /// `reserved`: it could on hosts that are reserved.
-  void refuse_growth(std::size_t window, std::size_t item, bool reserved = false,
-                     std::int64_t patience = 0);
+  void refuse_growth(std::size_t window, std::size_t item, bool reserved, std::int64_t patience,
+                     bool is_provisional);
   /// What the workload holds, if it is placed, holds its minimum only, and may grow; null: not so.
   const Admission* held_by(const WindowItem& item) const;
   /// An evaluation refused the workload.

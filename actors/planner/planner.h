@@ -85,6 +85,9 @@ class Planner {
     Allowance unlimited;
     return place(workload, counts, choice, books, basis, unlimited);
   }
+  solver::Answer place(const Workload& workload, std::span<const std::int64_t> counts,
+                       const FlavorChoice& choice, ClusterUsage& books, topology::Basis basis,
+                       Allowance& allowance) const;
   /// The same planner, but pod sets on different flavors are placed in spec order too, not flavor
   /// by flavor: for whoever tries them in other orders (actors/feasibility/any_order.h).
   Planner in_spec_order() const;
@@ -117,9 +120,6 @@ class Planner {
                                      const Cluster& cluster) const;
 
  private:
-  solver::Answer place(const Workload& workload, std::span<const std::int64_t> counts,
-                       const FlavorChoice& choice, ClusterUsage& books, topology::Basis basis,
-                       Allowance& allowance) const;
   Attempt evaluate_counts(const Workload& workload, std::span<const std::int64_t> counts,
                           const PlanQueue& queue, ClusterUsage& books, QuotaRule rule,
                           Allowance& allowance) const;

@@ -8,6 +8,7 @@
 #include "actors/planner/replacing.h"
 #include "actors/planner/rounds.h"
 #include "actors/planner/sequential_plan.h"
+#include "actors/planner/wakeups.h"
 #include "model/broken_invariant.h"
 #include "topology/node_sets.h"
 
@@ -136,7 +137,6 @@ void PlannerState::hand_over_others(Owners& owners) const {
 
 PlanReply PlannerState::step(const PlanRequest& request) {
   PlanReply reply;
-  worlds().current().end_promises();
   preemptions_ = request.preemptions;
   if (request.begins_instant) new_admissions_ = {};
   // Without a clock, all admissions have one time, later than any in the input.
@@ -145,23 +145,22 @@ PlanReply PlannerState::step(const PlanRequest& request) {
                                      : options_.now + 1;
   for (const auto& [queue, amounts] : request.asked) asked_[queue] = amounts;
   const bool anew = !follow(request);
+  const solver::Workers& workers = worlds().current().live_index().workers();
+  const std::uint64_t parallel_before = workers.parallel_runs();
+  reply.helped = find_helped(request, anew);
+  worlds().current().end_promises();
   Outgoing outgoing(request.cycle, layout_, definitions_->ledger, !options_.ignore_quota, hashes_);
   // A node moves first, with all that is held on it. So workloads release to its new shard.
   if (!anew) tell_nodes(outgoing, reply);
   std::vector<Replacement> replacements = book_facts(request, anew ? nullptr : &outgoing);
+  if (!std::exchange(model_->is_prepared, true)) prepare_searches();
   if (anew) {
     lay_out_shards();
     reply.owners = make_owners();
   }
-  if (!request.windows.empty() || options_.profile.backfill) {
-    PlanContext limited = context();
-    limited.most_placed = request.most_placed;
-    limited.new_admissions = &new_admissions_;
-    reply.plan = request.round > 0
-                     ? plan_round(limited, request.cycle, request.round, request.windows)
-                     : plan_in_sequence(limited, request.cycle, request.windows, request.most,
-                                        request.blocked);
-  }
+  reply.plan = reply.helped.empty()
+                   ? plan(request)
+                   : PlanBuilder(context(), request.windows).finish(request.cycle, INT64_MAX);
   if (!options_.profile.hold) worlds().current().end_promises();
   note_new_admissions(reply.plan);
   reply.plan.cycle = request.cycle;
@@ -171,7 +170,35 @@ PlanReply PlannerState::step(const PlanRequest& request) {
   reserve(reply.plan, outgoing);
   reply.shards = outgoing.shards();
   reply.roots = outgoing.roots();
+  reply.parallel_searches = workers.parallel_runs() - parallel_before;
   return reply;
+}
+
+std::vector<SleeperId> PlannerState::find_helped(const PlanRequest& request, bool anew) {
+  if (!anew) return helped_by(worlds().changes(), request.sleepers, context());
+  std::vector<SleeperId> all;
+  all.reserve(request.sleepers.size());
+  for (const Sleeper& each : request.sleepers) all.push_back(each.id);
+  return all;
+}
+
+/// From now on the lists of admitted gangs follow by deltas, so the first search for victims need
+/// not wait for them.
+void PlannerState::prepare_searches() {
+  const auto preempts = [](const PlanQueue* queue) { return queue->preemption.any(); };
+  if (std::none_of(definitions_->queues.begin(), definitions_->queues.end(), preempts)) return;
+  worlds().holders();
+  worlds().rack_source();
+}
+
+Plan PlannerState::plan(const PlanRequest& request) {
+  if (request.windows.empty() && !options_.profile.backfill) return {};
+  PlanContext limited = context();
+  limited.most_placed = request.most_placed;
+  limited.new_admissions = &new_admissions_;
+  return request.round > 0 ? plan_round(limited, request.cycle, request.round, request.windows)
+                           : plan_in_sequence(limited, request.cycle, request.windows, request.most,
+                                              request.blocked);
 }
 
 /// Unless room is held for the preemptor, a withdrawn gang would be admitted again at once.
@@ -262,6 +289,7 @@ bool PlannerState::follow(const PlanRequest& request) {
     definitions_ = request.definitions;
     model_->backfill.forget_searches();
   }
+  if (!request.updates.empty()) worlds().begin_updates();
   for (const Input& update : request.updates) in_place = follow(update) && in_place;
   if (!in_place) {
     WorldState state = worlds().take_state();

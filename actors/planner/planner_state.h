@@ -47,6 +47,7 @@ struct PlanRequest {
   std::map<std::string, Amounts> asked;  // Window::asked of the KAI Queues that have answered
   std::vector<Blocked> blocked;          // of all queues, in the order of planning
   bool begins_instant = false;           // Pods may have started for all earlier admissions.
+  std::vector<Sleeper> sleepers;         // These are compared with `updates`.
 };
 
 /// A node whose cells belong to another shard from now on.
@@ -59,6 +60,10 @@ struct Owners;
 
 struct PlanReply {
   Plan plan;
+  /// The sleepers that the updates could help. They may come before the gangs of the windows, so
+  /// none of those has had its turn if there are any.
+  std::vector<SleeperId> helped;
+  std::uint64_t parallel_searches = 0;
   /// Set when definitions changed, or nodes or pods changed so that the worlds could not follow.
   /// These owners replace the old ones before the steps.
   std::shared_ptr<Owners> owners;
@@ -111,8 +116,12 @@ class PlannerState {
     ClusterCache worlds;
     Planner planner;
     Backfill backfill{worlds};
+    bool is_prepared = false;
   };
 
+  std::vector<SleeperId> find_helped(const PlanRequest& request, bool anew);
+  void prepare_searches();
+  Plan plan(const PlanRequest& request);
   std::vector<Replacement> book_facts(const PlanRequest& request, Outgoing* outgoing);
   void reserve(const Plan& plan, Outgoing& outgoing) const;
   void note_new_admissions(const Plan& plan);

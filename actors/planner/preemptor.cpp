@@ -4,7 +4,10 @@
 #include <algorithm>
 
 #include "actors/planner/as_planned.h"
+#include "actors/planner/backfill.h"
+#include "actors/planner/room_needs.h"
 #include "model/surplus.h"
+#include "solver/lowering/tree_members.h"
 
 namespace tessera::core {
 namespace {
@@ -29,6 +32,15 @@ void spare_running_gangs(const NewAdmissions& recent, Overlay& overlay, Chosen& 
 }
 
 }  // namespace
+
+std::int64_t gpus_of(const solver::Gang& gang, std::span<const std::int64_t> counts) {
+  std::int64_t gpus = 0;
+  for (std::size_t p = 0; p < counts.size(); ++p) {
+    const std::int64_t each = gang.pod_sets[p].request.get(topology::gpu_resource());
+    gpus = topology::saturating_add(gpus, topology::saturating_mul(each, counts[p]));
+  }
+  return gpus;
+}
 
 Demand Preemptor::demand_of(const Workload& workload, const PlanQueue& queue,
                             const PodSetDecisions& pod_sets) const {
@@ -62,6 +74,58 @@ bool Preemptor::may_preempt(const PlanQueue& queue) const {
   if (context_.options->ignore_quota) return false;
   return queue.is_kai ? (context_.options->profile.kai_actions & ~config::kAllocate) != 0
                       : queue.preemption.any();
+}
+
+/// Kueue's rules take gangs of another queue only while that queue borrows.
+Evictable Preemptor::evictable_by(const Workload& workload, const PlanQueue& queue) {
+  using Whom = PreemptionPolicy::Whom;
+  const Ledger& ledger = books().ledger();
+  Evictable evictable;
+  const auto add = [&](QuotaNode node, Whom whom) {
+    if (whom == Whom::kNever || is_forbidden(workload)) return;
+    evictable.queues.emplace_back(
+        node, whom == Whom::kAny ? INT64_MAX
+                                 : topology::saturating_sub(workload.priority,
+                                                            whom == Whom::kLowerPriority ? 1 : 0));
+  };
+  add(*queue.quota, queue.preemption.within_queue);
+  for (std::vector open{ledger.root(*queue.quota)};
+       queue.preemption.within_cohort != Whom::kNever && !open.empty();) {
+    const QuotaNode node = open.back();
+    open.pop_back();
+    open.insert(open.end(), ledger.children(node).begin(), ledger.children(node).end());
+    bool borrows = false;
+    ledger.for_each_borrowed(node, [&](QuotaColumn, std::int64_t) { borrows = true; });
+    if (borrows && node != queue.quota) add(node, queue.preemption.within_cohort);
+  }
+  std::sort(evictable.queues.begin(), evictable.queues.end());
+  for (const GangId gang : claimed()) {
+    const Admitted& held = context_.worlds->live().at(gang);
+    const QuotaNode own = ledger.queue(held.admission->cluster_queue).value_or(Occupants::kNoQueue);
+    if (!evictable.includes({.gang = gang, .queue = own, .priority = held.workload->priority}))
+      evictable.gangs.push_back(gang);
+  }
+  return evictable;
+}
+
+bool Preemptor::could_make_room(const Workload& workload, const PlanQueue& queue) {
+  if (queue.is_kai || !queue.quota) return true;
+  const Evictable evictable = evictable_by(workload, queue);
+  std::size_t gangs = 0;
+  for (const auto& [node, priority] : evictable.queues)
+    gangs += context_.worlds->holders().of(node).size();
+  const std::vector<RoomNeed> needs = room_needs(workload, queue, context_);
+  return needs.empty() || std::any_of(needs.begin(), needs.end(), [&](const RoomNeed& need) {
+           return !is_worth_counting_racks(need, gangs) ||
+                  context_.worlds->may_fit(need, evictable);
+         });
+}
+
+/// A search keeps off reserved hosts, and nobody wakes the gang when a reservation moves.
+bool Preemptor::spares_for_now() {
+  return !context_.backfill->reservations().empty() || !state_in(context_).history.empty() ||
+         !shedding_.empty() || !claimed().empty() ||
+         (context_.new_admissions != nullptr && context_.new_admissions->has_evictions());
 }
 
 void Preemptor::search_for(GangId gang, std::set<GangId> spared) {
@@ -152,7 +216,8 @@ VictimOracle Preemptor::oracle(const PlanQueue& queue) {
 }
 
 /// Nobody is evicted whole if the surplus pods of gangs are enough.
-Preemption Preemptor::choose(const Demand& demand, const MakeRules& make, bool shrinks) const {
+Preemption Preemptor::choose(const Demand& demand, const MakeRules& make, bool shrinks,
+                             const Evictable& evictable) const {
   for (const Protection overrides : {Protection::kNone, Protection::kLastResort}) {
     if (overrides == Protection::kLastResort && !context_.worlds->holders().any_is_last_resort())
       break;
@@ -161,6 +226,10 @@ Preemption Preemptor::choose(const Demand& demand, const MakeRules& make, bool s
       Overlay overlay(books(), demand);
       Contest contest = contest_of(overlay, only_surplus);
       contest.overrides = overrides;
+      if (!evictable.queues.empty()) {
+        contest.only =
+            holders_of_best_domains(contest, make, evictable, context_.worlds->rack_source());
+      }
       Preemption found = choose(*make(contest), overlay, shrinks);
       if (!found.victims.empty()) return found;
     }
@@ -179,7 +248,7 @@ Preemption Preemptor::choose(Rules& rules, Overlay& overlay, bool shrinks) const
     spare_running_gangs(*context_.new_admissions, overlay, chosen);
   if (shrinks) spare_pods(chosen, overlay);
   for (Candidate& each : chosen.victims) overlay.take_off(each);
-  std::optional<PodSetDecisions> placed = overlay.demand().place();
+  std::optional<PodSetDecisions> placed = overlay.place();
   overlay.restore_all();
   if (!placed) return found;
   for (const Candidate& each : chosen.victims)
@@ -196,7 +265,8 @@ Preemption Preemptor::search(const PlanQueue& queue, const Demand& demand) {
   if (queue.is_kai) return search_kai(demand);
   books().open_locks(demand.workload->gang);
   return choose(
-      demand, [&](const Contest& contest) { return kueue_rules(contest, queue); }, may_shrink());
+      demand, [&](const Contest& contest) { return kueue_rules(contest, queue); }, may_shrink(),
+      evictable_by(*demand.workload, queue));
 }
 
 Preemption Preemptor::search_whole(const Workload& workload, const PlanQueue& queue) {
@@ -205,8 +275,15 @@ Preemption Preemptor::search_whole(const Workload& workload, const PlanQueue& qu
   if (!at_best.placed || !guarantee_fault(workload, queue, at_best.pod_sets).empty()) return {};
   Demand demand = demand_of(workload, queue, at_best.pod_sets);
   for (const auto& [column, amount] : demand.use) demand.contested.push_back(column);
-  demand.place = [&]() -> std::optional<PodSetDecisions> {
-    Attempt attempt = context_.planner->evaluate(workload, queue, books(), QuotaRule::kAvailable);
+  if (workload.gang.is_tree() && !room_needs(workload, queue, context_).empty() &&
+      queue.topology_only)
+    demand.least_gpus = gpus_of(workload.gang, solver::forced_counts(workload.gang));
+  demand.place = [&](std::int64_t& steps) -> std::optional<PodSetDecisions> {
+    Allowance counted;
+    Attempt attempt =
+        context_.planner->evaluate(workload, queue, books(), QuotaRule::kAvailable, counted);
+    // A gang tree is posed over all hosts before its first step.
+    steps += counted.spent + (workload.gang.is_tree() ? std::ssize(context_.worlds->nodes()) : 0);
     return attempt.placed ? std::optional(std::move(attempt.pod_sets)) : std::nullopt;
   };
   // Any flavor may serve it, so no one flavor's nodes are all that matters.
@@ -251,14 +328,15 @@ Preemption Preemptor::search_kai(const Demand& demand) {
 /// The victims are off the books. Each must get as many pods as it had.
 bool Preemptor::place_again(const Demand& demand, const Candidates& victims,
                             std::vector<Admission>& places) {
-  std::vector<Held> taken;
+  Trial trial(books());
   const auto take = [&](const Workload& workload, QuotaNode node, const PodSetDecisions& pod_sets) {
     Decision decision;
     decision.cluster_queue = books().ledger().name(node);
     decision.pod_sets = pod_sets;
-    books().take(taken.emplace_back(books().held_of(workload, decision)));
+    trial.book(books().held_of(workload, decision));
   };
-  const std::optional<PodSetDecisions> own = demand.place();
+  std::int64_t steps = 0;
+  const std::optional<PodSetDecisions> own = demand.place(steps);
   if (own) take(*demand.workload, demand.queue, *own);
   for (std::size_t i = 0; own && i < victims.size(); ++i) {
     const Holder& holder = *victims[i]->holder;
@@ -275,7 +353,6 @@ bool Preemptor::place_again(const Demand& demand, const Candidates& victims,
     places.push_back(std::move(admission));
     take(*planned, holder.queue, attempt.pod_sets);
   }
-  for (const Held& each : taken) books().give_back(each);
   return places.size() == victims.size();
 }
 
@@ -365,24 +442,20 @@ std::shared_ptr<const Preemption> Preemptor::commit(GangId gang, const Workload&
 }
 
 /// A lock that got its row later would count the gangs that are gone.
-Preemptor::Gone::Gone(Preemptor& of, const Workload& preemptor, std::set<GangId> gangs) : of_(of) {
+Preemptor::Gone::Gone(Preemptor& of, const Workload& preemptor, std::set<GangId> gangs)
+    : of_(of), trial_(of.books()) {
   of.books().open_locks(preemptor.gang);
   of.gone_ = std::move(gangs);
   for (const GangId gang : of.gone_) {
     const auto shed = of.shedding_.find(gang);
     if (shed == of.shedding_.end()) {
-      of.books().give_back(of.books().held().at(gang));
+      trial_.release(of.books().held().at(gang));
       continue;
     }
     const Admitted& held = of.context_.worlds->live().at(gang);
-    of.books().give_back(parts_[gang] = of.books().held_of_part(
-                             *held.workload, last_ranks(*held.admission, *shed->second)));
+    trial_.release(trial_.keep(
+        of.books().held_of_part(*held.workload, last_ranks(*held.admission, *shed->second))));
   }
-}
-
-Preemptor::Gone::~Gone() {
-  for (const GangId gang : std::exchange(of_.gone_, {}))
-    of_.books().take(parts_.contains(gang) ? parts_[gang] : of_.books().held().at(gang));
 }
 
 const KaiShares& Preemptor::kai_shares() {

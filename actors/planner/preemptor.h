@@ -10,10 +10,14 @@
 
 #include "actors/flavors/flavor_scan.h"
 #include "actors/planner/plan.h"
+#include "actors/preemption/best_domains.h"
 #include "actors/preemption/search.h"
 #include "model/preemption.h"
 
 namespace tessera::core {
+
+/// Returns the GPUs of so many pods of each pod set.
+std::int64_t gpus_of(const solver::Gang& gang, std::span<const std::int64_t> counts);
 
 class Preemptor {
  public:
@@ -26,6 +30,12 @@ class Preemptor {
   /// The next searches are for this gang. They spare `spared` and, if room is held, those that have
   /// evicted it or that it has evicted since the last change from outside.
   void search_for(GangId gang, std::set<GangId> spared = {});
+
+  /// Returns false if the gang would lack room even without all gangs that it might evict, and
+  /// those that are claimed. It costs far less than a search.
+  bool could_make_room(const Workload& workload, const PlanQueue& queue);
+  /// Returns true if a search may spare a gang now that a later one will not.
+  bool spares_for_now();
 
   VictimOracle oracle(const PlanQueue& queue);
   /// Of a placement that could be made if nothing ran. It has no contested columns yet.
@@ -48,11 +58,11 @@ class Preemptor {
     Gone(Preemptor& of, const Workload& preemptor, std::set<GangId> gangs);
     Gone(const Gone&) = delete;
     Gone& operator=(const Gone&) = delete;
-    ~Gone();
+    ~Gone() { of_.gone_.clear(); }
 
    private:
     Preemptor& of_;
-    std::map<GangId, Held> parts_;  // of those that lose only some pods
+    Trial trial_;
   };
 
   /// Why a gang that is not preemptible exceeds what its KAI Queues deserve. Empty: it does not.
@@ -69,12 +79,13 @@ class Preemptor {
  private:
   ClusterUsage& books() const { return context_.worlds->current(); }
   Contest contest_of(Overlay& overlay, bool only_surplus = false) const;
+  Evictable evictable_by(const Workload& workload, const PlanQueue& queue);
   bool may_shrink() const;
   bool needs_guarantee(const Workload& workload, const PlanQueue& queue) const;
   KaiAmounts guarantee_left(QuotaNode node);
   std::unique_ptr<Rules> kueue_rules(const Contest& contest, const PlanQueue& queue);
-  using MakeRules = std::function<std::unique_ptr<Rules>(const Contest&)>;
-  Preemption choose(const Demand& demand, const MakeRules& make, bool shrinks) const;
+  Preemption choose(const Demand& demand, const MakeRules& make, bool shrinks,
+                    const Evictable& evictable = {}) const;
   Preemption choose(Rules& rules, Overlay& overlay, bool shrinks) const;
   Preemption search_kai(const Demand& demand);
   bool place_again(const Demand& demand, const Candidates& victims, std::vector<Admission>& places);

@@ -4,13 +4,13 @@
 #include <algorithm>
 
 #include "actors/cache/seating.h"
+#include "actors/cache/trial.h"
 #include "actors/planner/as_planned.h"
 #include "actors/planner/refit.h"
 #include "actors/planner/slot_moves.h"
 #include "model/broken_hosts.h"
 #include "model/grown.h"
 #include "model/surplus.h"
-#include "topology/closed_cells.h"
 
 namespace tessera::core {
 namespace {
@@ -39,9 +39,9 @@ Held exclusive_part(const ClusterUsage& books, GangId gang, std::span<const Symb
 class ReplacementRoom {
  public:
   ReplacementRoom(const PlanContext& context, const Admitted& gang, std::span<const Symbol> lost)
-      : books_(context.worlds->current()), aside_(exclusive_part(books_, gang.gang, lost)) {
+      : books_(context.worlds->current()), trial_(books_) {
     const Admission& held = *gang.admission;
-    books_.give_back(aside_);
+    trial_.release(trial_.keep(exclusive_part(books_, gang.gang, lost)));
     for (std::size_t p = 0; books_.spares().any() && p < held.pod_sets.size(); ++p) {
       for (const DomainList::Domain domain : held.pod_sets[p].domains) {
         if (const auto node = context.worlds->find_host(domain.values.back()))
@@ -54,29 +54,21 @@ class ReplacementRoom {
       const auto node = context.worlds->find_host(host);
       if (!node || !cluster.nodes()[topology::index(*node)].usable()) continue;
       for (const topology::CellId cell : cluster.cells()->cells_of_node(*node)) {
-        if (cluster.cells()->is_host(cell)) closed_.push_back(cell);
+        if (cluster.cells()->is_host(cell)) trial_.close({&cell, 1}, topology::Closure::kSpare);
       }
     }
-    close(1);
   }
   ReplacementRoom(const ReplacementRoom&) = delete;
   ReplacementRoom& operator=(const ReplacementRoom&) = delete;
   ~ReplacementRoom() {
-    close(-1);
+    trial_.undo();
     for (const NodeId node : near_) books_.spares().follow(node, books_.scratch_capacity());
-    books_.take(aside_);
   }
 
  private:
-  void close(std::int64_t times) {
-    for (const topology::CellId cell : closed_)
-      topology::close_cell(books_.scratch_capacity(), cell, topology::Closure::kSpare, times);
-  }
-
   ClusterUsage& books_;
-  const Held aside_;
+  Trial trial_;
   std::vector<NodeId> near_;
-  std::vector<topology::CellId> closed_;
 };
 
 /// The workload with the podSetUpdates of its checks. With `lasting`, it avoids nodes from which
@@ -206,10 +198,9 @@ void drop_surplus(const PlanContext& context, const Admitted& held, const Replac
     Replacement tried{held.gang, Replacement::Result::kReplaced,
                       hosts_held(*rest.admission, out.hosts), rest.admission};
     if (!tried.hosts.empty()) {
-      const Held freed = books.held_of_part(*held.workload, surplus);
-      books.give_back(freed);
+      Trial trial(books);
+      trial.release(trial.keep(books.held_of_part(*held.workload, surplus)));
       search_replacement(context, rest, asked, tried);
-      books.take(freed);
     }
     if (tried.result != Replacement::Result::kReplaced) continue;
     tried.hosts = std::move(out.hosts);

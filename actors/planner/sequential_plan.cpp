@@ -231,6 +231,7 @@ class SequentialPlan {
                     hope_of(*item.workload, *standing.queue, attempt, *context_)};
     if (preempts || attempt.placed)
       refused.hope = {true, refused.hope.placements, hope_of_growth(*context_).flavors};
+    refused.hope.is_provisional = preempts && preemptor_.spares_for_now();
     told.reason = told.preemption  ? Reason::kPreempting
                   : attempt.placed ? Reason::kQuota
                                    : Reason::kNone;
@@ -303,6 +304,7 @@ class SequentialPlan {
   /// but still waits for room, this sets `patience`.
   std::shared_ptr<const Preemption> preempt(const WindowItem& item, const Workload& workload,
                                             const PlanQueue& queue, std::int64_t& patience) {
+    if (!preemptor_.could_make_room(workload, queue)) return nullptr;
     std::optional<Preemption> found;
     preemptor_.search_for(item.gang);
     const auto search = [&] {

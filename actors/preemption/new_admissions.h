@@ -24,6 +24,7 @@ class NewAdmissions {
   bool has_admitted(GangId gang) const;
   /// Returns true if the gang has just received the room of its victims.
   bool has_evicted_for(GangId gang) const { return preemptors_.contains(gang); }
+  bool has_evictions() const { return !preemptors_.empty(); }
   /// Returns true if the gang has just received the room of this victim.
   bool succeeds(GangId gang, const Workload& victim) const;
   /// Returns true if `gang` has just taken the room of a preemptor, and `asker` could not have

@@ -6,18 +6,6 @@
 #include <unordered_set>
 
 namespace tessera::core {
-namespace {
-
-/// The label of the nearest level that is required of a pod set.
-std::optional<Symbol> required_of(const solver::Gang& gang, std::size_t pod_set) {
-  if (!gang.is_tree()) return gang.pod_sets[pod_set].topology.required;
-  std::size_t g = 0;
-  while (pod_set < gang.groups[g].pods_begin || pod_set >= gang.groups[g].pods_end) ++g;
-  while (g > 0 && !gang.groups[g].topology.required) g = gang.groups[g].parent;
-  return gang.groups[g].topology.required;
-}
-
-}  // namespace
 
 bool Orders::Stake::operator<(const Stake& other) const {
   return std::tie(other.candidate->evicting, other.amount, lost, candidate) <
@@ -36,7 +24,8 @@ Orders::Orders(Overlay& overlay, const Candidates& pool, std::int64_t now, bool 
                : std::nullopt;
   };
   const auto& layers = pods.topology.layers;
-  const std::optional<int> required = level_of(required_of(demand.workload->gang, demand.pod_set));
+  const std::optional<int> required =
+      level_of(required_level(demand.workload->gang, demand.pod_set).first);
   const std::optional<int> sliced = layers.empty() ? std::nullopt : level_of(layers[0].level);
   if (lacks_room && (sliced || required)) {
     const std::int64_t size = std::max<std::int64_t>(1, sliced ? layers[0].size : demand.pods);

@@ -12,15 +12,14 @@ namespace tessera::core {
 Overlay::Overlay(ClusterUsage& books, const Demand& demand)
     : books_(books),
       demand_(demand),
+      trial_(books, demand.place ? Trial::Scope::kAll : Trial::Scope::kOnlyQuota),
       keeps_placements_(demand.workload->gang.pod_sets.size() == 1 &&
                         !demand.workload->gang.is_tree() && !books.cluster().mixes_leaves() &&
                         !books.spares().any()) {}
 
 /// If an admission leaves open where its pods run, it is not known what some of them would free.
 std::int64_t Overlay::surplus(const Holder& holder) const {
-  return holder.surplus == 0 || books_.held().at(holder.admitted.gang).follows_pods
-             ? 0
-             : holder.surplus;
+  return holder.surplus == 0 || holder.held->follows_pods ? 0 : holder.surplus;
 }
 
 void Overlay::take_only(Candidate& candidate, std::int64_t pods) {
@@ -37,13 +36,13 @@ void Overlay::take_off(Candidate& candidate) {
   candidate.off = true;
   touched_.push_back(&candidate);
   std::erase(returned_, &candidate);
-  demand_.place ? books_.give_back(*candidate.held) : move_quota(candidate, -1);
+  trial_.release(*candidate.held);
 }
 
 void Overlay::restore(Candidate& candidate) {
   const Held& held = *candidate.held;
   candidate.off = false;
-  demand_.place ? books_.take(held) : move_quota(candidate, 1);
+  trial_.restore(held);
   const auto is_used = [&](const Held::Pods& part) {
     return std::binary_search(placed_on_->begin(), placed_on_->end(), part.cell);
   };
@@ -54,9 +53,8 @@ void Overlay::restore(Candidate& candidate) {
 
 void Overlay::restore_all() {
   placed_on_.reset();
-  for (Candidate* each : std::exchange(touched_, {})) {
-    if (each->off) restore(*each);
-  }
+  trial_.undo();
+  for (Candidate* each : std::exchange(touched_, {})) each->off = false;
 }
 
 Candidates Overlay::taken() const {
@@ -85,9 +83,25 @@ bool Overlay::has_quota(bool borrows) const {
   });
 }
 
+/// A gang of the preemptor's own queue lowers the available quota by exactly what it holds. That
+/// often settles the question without booking the gang.
+void Overlay::restore_if_spare(Candidate& candidate, bool borrows) {
+  const auto lacks_quota = [&](const Held::Quota& part) {
+    const auto use = demand_.use.find(part.column);
+    return part.queue == demand_.queue && use != demand_.use.end() && use->second > 0 &&
+           ledger().available(part.queue, part.column) - part.amount < use->second;
+  };
+  if (std::any_of(candidate.held->quota.begin(), candidate.held->quota.end(), lacks_quota)) {
+    ++tests_;
+    return;
+  }
+  restore(candidate);
+  if (!fits(borrows)) take_off(candidate);
+}
+
 bool Overlay::has_room() {
   if (!demand_.place || (placed_on_ && returned_.empty())) return true;
-  const std::optional<PodSetDecisions> placed = demand_.place();
+  const std::optional<PodSetDecisions> placed = place();
   if (!placed || !keeps_placements_) return placed.has_value();
   returned_.clear();
   placed_on_.emplace();

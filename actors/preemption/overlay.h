@@ -2,8 +2,7 @@
 // Overlay: the books with some gangs taken off, and whether a preemptor then fits. Start here: the
 // rules (rules.h) say who may be taken off, and search.h chooses among them.
 //
-// It changes the planner's own books, so that the count index follows by deltas, and restores them
-// when it ends. Taking a gang off costs what that gang holds.
+// It is a Trial on the books of the planner. Taking a gang off costs what that gang holds.
 #pragma once
 
 #include <deque>
@@ -12,8 +11,9 @@
 #include <tuple>
 #include <vector>
 
-#include "actors/cache/cluster_usage.h"
 #include "actors/cache/holders.h"
+#include "actors/cache/rack_room.h"
+#include "actors/cache/trial.h"
 #include "model/promise.h"
 
 namespace tessera::core {
@@ -26,12 +26,15 @@ struct Demand {
   QuotaNode queue{};
   QuotaUse use = {};
   std::vector<QuotaColumn> contested = {};
-  /// Places it on the books as they are. Empty: only quota counts.
-  std::function<std::optional<PodSetDecisions>()> place = {};
+  /// Places it on the books as they are. It adds the steps of the solver to its argument. Empty:
+  /// only quota counts.
+  std::function<std::optional<PodSetDecisions>(std::int64_t& steps)> place = {};
   /// Its largest pod set that needs nodes, and where. Null: it has none.
   const solver::FlavorView* view = nullptr;
   std::size_t pod_set = 0;
   std::int64_t pods = 0;
+  std::optional<RoomNeed> need = {};  // It is set only if `place` has one choice of flavors.
+  std::int64_t least_gpus = 0;        // Every placement has at least so many on nodes.
 };
 
 struct Candidate {
@@ -60,7 +63,7 @@ class Overlay {
   Overlay(ClusterUsage& books, const Demand& demand);
   Overlay(const Overlay&) = delete;
   Overlay& operator=(const Overlay&) = delete;
-  ~Overlay() { restore_all(); }
+  ~Overlay() = default;
 
   const Demand& demand() const { return demand_; }
   ClusterUsage& books() { return books_; }
@@ -74,6 +77,8 @@ class Overlay {
   /// The candidate outlives this.
   void take_off(Candidate& candidate);
   void restore(Candidate& candidate);
+  /// Restores the candidate if the preemptor still fits then.
+  void restore_if_spare(Candidate& candidate, bool borrows);
   void restore_all();
   /// Those that are off, in the order in which they were first taken off.
   Candidates taken() const;
@@ -87,14 +92,21 @@ class Overlay {
     ++tests_;
     return has_quota(borrows) && has_room();
   }
+  /// Places the preemptor on the books as they are.
+  std::optional<PodSetDecisions> place() { return demand_.place(steps_); }
   std::int64_t tests() const { return tests_; }
+  /// The steps that the solver has taken for them.
+  std::int64_t steps() const { return steps_; }
+  /// Returns true if the solver finds a placement whenever there is one.
+  bool is_monotone() const { return keeps_placements_; }
 
  private:
   ClusterUsage& books_;
   const Demand& demand_;
   std::deque<std::pair<Admission, Held>> parts_;
+  Trial trial_;
   Candidates touched_;
-  std::int64_t tests_ = 0;
+  std::int64_t tests_ = 0, steps_ = 0;
   // A placement stays possible until a gang returns to one of its cells.
   bool keeps_placements_ = false;
   std::optional<std::vector<topology::CellId>> placed_on_;  // ascending

@@ -30,20 +30,31 @@ void Rules::add_candidates(QuotaNode queue, PreemptionPolicy::Whom whom, std::ui
   const Demand& asked = demand();
   const Workload& preemptor = *asked.workload;
   const auto holds_room = [&](const Holder& holder) {
-    const auto& pods = contest_.overlay->books().held().at(holder.admitted.gang).pods;
+    const auto& pods = holder.held->pods;
     return std::any_of(pods.begin(), pods.end(), [&](const Held::Pods& part) {
       return asked.view->leaf_of(part.cell) != UINT32_MAX;
     });
   };
-  for (const Holder& holder : contest_.holders->of(queue)) {
+  // It returns false if no later gang can be a candidate.
+  const auto consider = [&](const Holder& holder) {
     if (whom != Whom::kAny && holder.priority >= preemptor.priority) {
-      if (whom == Whom::kLowerPriority || holder.priority > preemptor.priority) return;
-      if (holder.admitted.workload->created <= preemptor.created) continue;
+      if (whom == Whom::kLowerPriority || holder.priority > preemptor.priority) return false;
+      if (holder.admitted.workload->created <= preemptor.created) return true;
     }
     if (std::find_first_of(holder.columns.begin(), holder.columns.end(), asked.contested.begin(),
                            asked.contested.end()) != holder.columns.end() ||
         (contest_.by_room && holds_room(holder)))
       add_candidate(holder, list);
+    return true;
+  };
+  if (contest_.only) {
+    for (const Holder* each : *contest_.only) {
+      if (each->queue == queue && !consider(*each)) return;
+    }
+    return;
+  }
+  for (const Holder& each : contest_.holders->of(queue)) {
+    if (!consider(each)) return;
   }
 }
 
@@ -59,16 +70,13 @@ void Rules::add_candidate(const Holder& holder, std::uint8_t list) {
   if (contest_.only_surplus &&
       (contest_.overlay->surplus(holder) == 0 || contest_.evicting->contains(gang)))
     return;
-  candidates_.push_back({&holder, &contest_.overlay->books().held().at(gang),
-                         contest_.evicting->contains(gang), list});
+  candidates_.push_back({&holder, holder.held, contest_.evicting->contains(gang), list});
   Candidate& added = candidates_.back();
   if (contest_.only_surplus) contest_.overlay->take_only(added, holder.surplus);
   if (contest_.victims == config::Victims::kKueue) return;
   added.is_base = holder.is_base;
   added.is_new_borrower = holder.queue != demand().queue && contest_.new_admissions != nullptr &&
                           contest_.new_admissions->has_admitted(gang);
-  if (contest_.victims == config::Victims::kLeastAtRisk)
-    added.time_at_risk = holder.admitted.time_at_risk(contest_.now);
 }
 
 bool Rules::goes_before(const Candidate& a, const Candidate& b) {
@@ -77,6 +85,11 @@ bool Rules::goes_before(const Candidate& a, const Candidate& b) {
 }
 
 void Rules::sort_candidates() {
+  // In a loop of its own, the processor loads the workloads of many candidates at once.
+  if (contest_.victims == config::Victims::kLeastAtRisk) {
+    for (Candidate& each : candidates_)
+      each.time_at_risk = each.holder->admitted.time_at_risk(contest_.now);
+  }
   if (!std::is_sorted(candidates_.begin(), candidates_.end(), goes_before))
     std::stable_sort(candidates_.begin(), candidates_.end(), goes_before);
 }

@@ -29,6 +29,8 @@ struct Contest {
   Protection overrides = Protection::kLastResort;  // A gang with more protection is no candidate.
   config::Victims victims = config::Victims::kKueue;
   const NewAdmissions* new_admissions = nullptr;
+  /// If this is set, the candidates are among these gangs of the own queue, which are ascending.
+  std::optional<std::vector<const Holder*>> only = {};
 };
 
 class Rules {

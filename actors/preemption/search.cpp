@@ -11,14 +11,14 @@ namespace tessera::core {
 namespace {
 
 constexpr std::size_t kMostForExact = 16;
+/// The solver may take so many steps for each test that the profile allows.
+constexpr std::int64_t kSolverStepsOfTest = 256;
 
 /// The preemptor fits, and did not before the last gang was taken off.
 Candidates without_spare_ones(Overlay& overlay, bool borrows) {
   const Candidates taken = overlay.taken();
-  for (auto each = taken.rbegin() + 1; each != taken.rend(); ++each) {
-    overlay.restore(**each);
-    if (!overlay.fits(borrows)) overlay.take_off(**each);
-  }
+  for (auto each = taken.rbegin() + 1; each != taken.rend(); ++each)
+    overlay.restore_if_spare(**each, borrows);
   return overlay.taken();
 }
 
@@ -65,15 +65,19 @@ class FewestSearch {
       std::erase_if(pool, [&](const Candidate* each) { return ranks_below(*highest, *each); });
     const bool is_exact = pool.size() <= kMostForExact;
     limit_ = is_exact ? INT64_MAX : 2 * overlay_.tests() + steps_;
+    step_limit_ = topology::saturating_add(2 * overlay_.steps(),
+                                           topology::saturating_mul(steps_, kSolverStepsOfTest));
     for (const bool borrows : rules_.attempts()) {
       borrows_ = borrows;
       is_exact ? try_every_set(pool) : try_orders(pool);
     }
-    best_.bounded = !is_exact;
+    best_.bounded = !is_exact || is_spent();
     return std::move(best_);
   }
 
  private:
+  bool is_spent() const { return overlay_.tests() >= limit_ || overlay_.steps() >= step_limit_; }
+
   /// Those that free quota of the preemptor's columns where that is short, or room where that is.
   Candidates those_that_matter() {
     const Demand& demand = overlay_.demand();
@@ -108,7 +112,7 @@ class FewestSearch {
 
   void try_orders(const Candidates& pool) {
     Orders orders(overlay_, pool, now_, lacks_room_);
-    for (bool first = true; overlay_.tests() < limit_; first = false) {
+    for (bool first = true; !is_spent(); first = false) {
       const std::optional<Orders::Order> order = orders.next();
       if (!order ||
           (!first && best_cost_ &&
@@ -123,7 +127,7 @@ class FewestSearch {
 
   /// True once the preemptor fits.
   bool take_in_order(const Candidates& order) {
-    for (auto each = order.begin(); each != order.end() && overlay_.tests() < limit_; ++each) {
+    for (auto each = order.begin(); each != order.end() && !is_spent(); ++each) {
       if ((*each)->off || !rules_.allows(**each, borrows_)) continue;
       overlay_.take_off(**each);
       if (overlay_.fits(borrows_)) return true;
@@ -133,14 +137,65 @@ class FewestSearch {
 
   void try_every_set(Candidates pool) {
     std::sort(pool.begin(), pool.end());  // the order of the rules
+    least_members_ = least_members(pool);
     for (Candidate* each : pool) overlay_.take_off(*each);
     if (overlay_.fits(borrows_)) branch(pool, pool.size(), {});
     overlay_.restore_all();
   }
 
+  /// Returns how many of the pool must go at least, to free the GPUs that the whole cluster lacks.
+  std::int64_t least_members(const Candidates& pool) {
+    if (!lacking_gpus_) {
+      const topology::Capacity& capacity = overlay_.books().capacity();
+      const int row = capacity.row(topology::gpu_resource());
+      lacking_gpus_ = overlay_.demand().least_gpus;
+      for (std::uint32_t cell = 0;
+           row >= 0 && *lacking_gpus_ > 0 && cell < capacity.cells().cell_count(); ++cell) {
+        *lacking_gpus_ -= std::max<std::int64_t>(
+            0, capacity.left(static_cast<std::uint32_t>(row), topology::CellId{cell}));
+      }
+    }
+    std::vector<std::int64_t> sizes;
+    for (const Candidate* each : pool) {
+      std::int64_t& gpus = sizes.emplace_back(0);
+      for (const Held::Pods& part : each->held->pods) {
+        const Amounts& request = each->held->requests[part.pod_set]->request;
+        gpus = topology::saturating_add(
+            gpus, topology::saturating_mul(request.get(topology::gpu_resource()), part.pods));
+      }
+    }
+    std::sort(sizes.rbegin(), sizes.rend());
+    std::size_t members = 0;
+    for (std::int64_t lacks = *lacking_gpus_; lacks > 0 && members < sizes.size(); ++members)
+      lacks -= sizes[members];
+    return static_cast<std::int64_t>(members);
+  }
+
+  /// No sufficient set that adds some of `open` to `cost` costs less than this.
+  Cost lower_bound(std::span<Candidate* const> open, Cost cost) const {
+    if (cost.members >= least_members_) return cost;
+    std::vector<std::pair<bool, double>> prices;  // Gangs that are being evicted cost nothing.
+    for (const Candidate* each : open) prices.emplace_back(!each->evicting, lost_work(*each, now_));
+    std::sort(prices.begin(), prices.end());
+    for (auto each = prices.begin(); each != prices.end() && cost.members < least_members_; ++each)
+      cost = {std::max(cost.highest_rank, each->first ? lowest_rank(open) : cost.highest_rank),
+              cost.gangs + (each->first ? 1 : 0), cost.lost + each->second, cost.members + 1};
+    return cost;
+  }
+
+  /// Of the candidates that are not being evicted, of which there is one.
+  static decltype(Candidate().rank()) lowest_rank(std::span<Candidate* const> open) {
+    std::optional<decltype(Candidate().rank())> lowest;
+    for (const Candidate* each : open) {
+      if (!each->evicting) lowest = std::min(lowest.value_or(each->rank()), each->rank());
+    }
+    return lowest.value_or(Cost().highest_rank);
+  }
+
   /// The first `open` of the pool are undecided and off the books, and the preemptor fits.
   void branch(const Candidates& pool, std::size_t open, const Cost& cost) {
-    if ((best_cost_ && cost > *best_cost_) || overlay_.tests() >= limit_) return;
+    if ((best_cost_ && lower_bound(std::span(pool).first(open), cost) > *best_cost_) || is_spent())
+      return;
     if (open == 0) {
       Candidates set = pool;
       std::erase_if(set, [](const Candidate* each) { return !each->off; });
@@ -194,7 +249,10 @@ class FewestSearch {
   Rules& rules_;
   Overlay& overlay_;
   const std::int64_t now_, steps_;
-  std::int64_t limit_ = INT64_MAX;  // of Overlay::tests()
+  std::int64_t limit_ = INT64_MAX;       // of Overlay::tests()
+  std::int64_t step_limit_ = INT64_MAX;  // of Overlay::steps()
+  std::optional<std::int64_t> lacking_gpus_;
+  std::int64_t least_members_ = 0;  // of the pool whose sets are being tried
   bool borrows_ = true, lacks_room_ = false;
   Chosen best_;
   std::optional<Cost> best_cost_;

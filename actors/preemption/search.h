@@ -19,7 +19,8 @@ Chosen victims_as_kueue(Rules& rules, Overlay& overlay);
 
 /// Takes the lowest sufficient rank, then the fewest gangs, then the least work lost by `now`, and
 /// then the most racks left empty. Among more than 16 candidates that matter, it tests twice as
-/// many sets as the other policy, and `steps` more.
+/// many sets as the other policy, and `steps` more. In any case it ends when the solver has taken
+/// twice the steps of the other policy, and 256 times `steps` more.
 Chosen fewest_victims(Rules& rules, Overlay& overlay, std::int64_t now, std::int64_t steps);
 
 /// Leaves each victim with pods beyond its minimum as many pods as the preemptor can do without.

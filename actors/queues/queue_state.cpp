@@ -80,6 +80,7 @@ Window QueueState::step(const QueueStep& step) {
   Window next = window(step.most);
   next.next_deadline = std::min(next.next_deadline, patient_until);
   if (step.due_by != INT64_MIN) add_blocked(step.due_by, next);
+  if (step.lists_sleepers) add_sleepers(next);
   return next;
 }
 
@@ -116,6 +117,7 @@ void QueueState::submit(const Waiting& waiting, std::int64_t now, bool alone) {
   if (first) {
     shape->second.id = next_shape_++;
     shape->second.text = &shape->first;
+    shape->second.sample = waiting.workload;
     shape->second.grows = waiting.grows;
   }
   row.shape = &shape->second;
@@ -295,8 +297,10 @@ void QueueState::wake(const Wake& wake) {
     blocked_.clear();
   }
   std::vector<Shape*> helped;
+  const std::set<std::uint32_t> named(wake.shapes.begin(), wake.shapes.end());
   for (Shape* shape : closed_) {
-    if (in_rounds() ? wake.all || wake.quota : wake.helps(shape->hope)) helped.push_back(shape);
+    if (in_rounds() ? wake.all || wake.quota : wake.helps(shape->hope) || named.contains(shape->id))
+      helped.push_back(shape);
   }
   for (Shape* shape : helped) open(*shape);
   // A workload that is set aside by itself waits for new definitions. In rounds any release in the
@@ -349,6 +353,17 @@ WindowItem QueueState::item_of(const Row& row) const {
   const Waiting& waiting = row.waiting;
   return {waiting.gang,       waiting.workload, row.shape->id, record_of(row),
           waiting.evicted_at, row.grows,        waiting.due,   waiting.queued_since};
+}
+
+/// A gang that a reservation holds back fits now, so less room matters to it as much as more.
+void QueueState::add_sleepers(Window& window) const {
+  const auto add = [&](const Shape& shape, const Hope& hope) {
+    window.sleeping.push_back({{position_, shape.id}, shape.sample, hope, shape.grows});
+  };
+  for (const Shape* shape : closed_) add(*shape, shape->hope);
+  for (auto each = shapes_.begin(); holds_back_ && each != shapes_.end(); ++each) {
+    if (!each->second.closed) add(each->second, {true, true, {}});
+  }
 }
 
 /// Of the gangs that lack room in the same flavors, only one for each flavor can be a holder.

@@ -74,6 +74,7 @@ class QueueState {
   struct Shape {
     std::uint32_t id = 0;
     const std::string* text = nullptr;
+    std::shared_ptr<const Workload> sample;
     Rows active;  // rows that are not aside
     std::size_t rows = 0;
     bool grows = false;   // of one row that grows
@@ -111,6 +112,7 @@ class QueueState {
   ScanRecord record_of(const Row& row) const;
   WindowItem item_of(const Row& row) const;
   Window window(std::size_t most) const;
+  void add_sleepers(Window& window) const;
   void add_blocked(std::int64_t now, Window& window) const;
 
   const PlanQueue* queue_;

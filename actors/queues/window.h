@@ -56,15 +56,30 @@ struct Hope {
   bool reserves = false;          // with backfill: a reservation could help it
   /// If this is positive, the refusal does not stand for a gang that has been queued for so long.
   std::int64_t patience = 0;
+  /// Its search for victims spared some gangs only for the moment, so any update is worth a try.
+  bool is_provisional = false;
+};
+
+struct SleeperId {
+  std::uint32_t queue = 0, shape = 0;
+};
+
+/// The gangs of one shape that wait for a change.
+struct Sleeper {
+  SleeperId id;
+  std::shared_ptr<const Workload> workload;  // It is one of them.
+  Hope hope;
+  bool grows = false;
 };
 
 /// What changed, as one queue sees it.
 struct Wake {
-  bool all = false;  // definitions or nodes changed: everything is worth a try
+  bool all = false;  // everything is worth a try
   bool quota = false;
-  std::vector<FlavorId> flavors;  // ascending
+  std::vector<FlavorId> flavors;      // ascending
+  std::vector<std::uint32_t> shapes;  // An update of nodes or pods could help these.
 
-  bool any() const { return all || quota || !flavors.empty(); }
+  bool any() const { return all || quota || !flavors.empty() || !shapes.empty(); }
   bool helps(const Hope& hope) const;
   /// `freed`: ascending.
   void add_room(const std::vector<FlavorId>& freed);
@@ -111,8 +126,9 @@ struct Window {
   topology::Amounts asked;                 // of a KAI Queue: by the workloads that hold nothing
   std::string unfinished;                  // the unfinished scan records as a text, for comparison
   // With backfill.
-  std::vector<Blocked> blocked = {};  // the first refused gangs that are due, in order
-  bool holds_back = false;            // some wait with the reason Reserved
+  std::vector<Blocked> blocked = {};   // the first refused gangs that are due, in order
+  bool holds_back = false;             // some wait with the reason Reserved
+  std::vector<Sleeper> sleeping = {};  // It is filled only if the step has asked for it.
 };
 
 /// What became of a workload of a window.
@@ -158,6 +174,7 @@ struct QueueStep {
   std::int64_t due_by = INT64_MIN;    // the time, also in an engine without a clock
   bool reservations_changed = false;  // before the outcomes
   std::vector<GangId> lapsed = {};    // of Window::blocked: no reservation could help them
+  bool lists_sleepers = false;
 };
 
 }  // namespace tessera::core

@@ -17,12 +17,12 @@
 namespace tessera::actors {
 namespace {
 
-/// CAF workers and solver slots together are one more than the cores; the planner's thread is one
-/// of the slots. The actors get the larger half, since between two plans everything waits for them.
+/// The solver gets all cores, since the actors have little to do during a long search. The
+/// planner's thread is one of the solver's.
 void share_out_threads(int& actors, int& solver) {
-  const int all = topology::usable_cores() + 1;
-  if (actors == 0) actors = std::max(1, solver == 0 ? (all + 1) / 2 : all - solver);
-  if (solver == 0) solver = std::max(1, all - actors);
+  const int cores = topology::usable_cores();
+  if (actors == 0) actors = std::max(1, solver == 0 ? cores / 2 + 1 : cores + 1 - solver);
+  if (solver == 0) solver = cores;
 }
 
 std::unique_ptr<caf::actor_system_config> make_config(const ActorEngineOptions& options) {

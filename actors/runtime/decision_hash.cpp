@@ -25,6 +25,10 @@ TrailingHash::TrailingHash(bool in_background)
 
 void TrailingHash::add(std::shared_ptr<const core::CycleRecord> record) {
   constexpr std::size_t kBatch = 1024;
+  // Such a record only reports new starts of reservations, which are no decisions.
+  if (record->inputs.empty() && record->admitted.empty() && record->refused.empty() &&
+      record->replacements.empty())
+    return;
   batch_.push_back(std::move(record));
   if (batch_.size() == kBatch) hand_over();
 }

@@ -4,11 +4,33 @@
 #include <algorithm>
 #include <numeric>
 
+#include "topology/prefetch.h"
+
 namespace tessera::core {
 namespace {
 
 /// A gang without a limit is expected to run as long again as it has run, and at least this long.
 constexpr std::int64_t kShortestGuess = 60'000'000'000;
+
+/// Gangs that end together lie far apart in memory. Each stage needs what the one before has
+/// loaded.
+void prefetch_ahead(std::span<const Held* const> rest, const topology::Capacity& capacity) {
+  constexpr std::size_t kStage = 6;
+  if (rest.size() <= 3 * kStage) return;
+  topology::prefetch(rest[3 * kStage]);
+  topology::prefetch(&rest[3 * kStage]->claims);
+  const Held& near = *rest[2 * kStage];
+  topology::prefetch(near.requests.data());
+  topology::prefetch(near.pods.data());
+  topology::prefetch(near.quota.data());
+  const Held& next = *rest[kStage];
+  if (next.pods.empty()) return;
+  const std::uint32_t cell = index(next.pods[0].cell);
+  for (const auto& [row, amount] : next.requests[next.pods[0].pod_set]->rows.entries) {
+    topology::prefetch_for_write(capacity.rows(topology::Basis::kFree).peek(row, cell));
+    capacity.narrow_free().prefetch(row, cell);
+  }
+}
 
 }  // namespace
 
@@ -22,6 +44,7 @@ void Timeline::set_time(std::int64_t now, const config::Profile& profile) {
   } else if (*before != now && !lines_[kOpen].empty()) {
     for (Future& future : futures_) future.stands = false;
   }
+  if (is_large()) worlds_.rack_source();  // Making it later would delay the first reservation.
   while (!revisions_.empty() && next_revision() <= now) {
     const GangId gang = revisions_.begin()->second;
     goes(gang);
@@ -44,7 +67,8 @@ void Timeline::came(const Admitted& gang, const Held& held) {
         std::tuple(kOpen, -since, topology::saturating_add(since, max_guess_));
   if (revision <= *now_) std::tie(kind, key, revision) = std::tuple(kLimited, INT64_MAX, INT64_MAX);
   if (revision != INT64_MAX) revisions_.emplace(revision, gang.gang);
-  by_gang_[gang.gang] = {kind, lines_[kind].try_emplace({key, gang.gang}, &held).first, revision};
+  by_gang_[gang.gang] = {kind, key, lines_[kind].try_emplace({key, gang.gang}, &held).first,
+                         revision};
   for (Future& future : futures_) {
     if (!future.books || key <= future.gone[kind]) continue;
     future.books->take(held);
@@ -53,14 +77,45 @@ void Timeline::came(const Admitted& gang, const Held& held) {
 }
 
 void Timeline::goes(GangId gang) {
-  const auto [kind, entry, revision] = by_gang_.extract(gang).mapped();
+  const auto [kind, key, entry, revision] = by_gang_.extract(gang).mapped();
   revisions_.erase({revision, gang});
-  const std::int64_t key = entry->first.first;
   for (Future& future : futures_) {
     if (future.books && key > future.gone[kind]) future.books->give_back(*entry->second);
     if (end_of(kind, key) >= future.time) future.stands = false;
   }
   lines_[kind].erase(entry);
+}
+
+void Timeline::changed(const std::function<void(ClusterUsage&)>& apply) {
+  for (Future& future : futures_) {
+    if (future.books) apply(*future.books);
+    future.stands = false;
+  }
+}
+
+bool Timeline::is_large() const {
+  constexpr std::size_t kManyGangs = 1024;
+  return by_gang_.size() >= kManyGangs;
+}
+
+void Timeline::aim(std::size_t future, std::span<const RoomNeed> needs) {
+  if (!is_large()) return;
+  const auto end_of_gang = [this](const Occupant& each) {
+    const auto& [kind, key, entry, revision] = by_gang_.at(each.gang);
+    return key == INT64_MAX ? kNeverLeaves : LeavingTurn{end_of(kind, key)};
+  };
+  // A second thread makes this search slower, since most of it follows the count.
+  solver::Workers serial(1, UINT32_MAX);
+  const RackSource shared = worlds_.rack_source(),
+                   source{shared.capacity, shared.occupants, serial};
+  std::int64_t first = INT64_MAX;
+  for (const RoomNeed& need : needs) {
+    const std::vector<FirstRoom> rooms = first_rooms(need, source, end_of_gang);
+    if (!rooms.empty()) first = std::min(first, rooms[0].turn[0]);
+  }
+  if (first == INT64_MAX) return;
+  if (futures_.size() <= future) futures_.resize(future + 1);
+  futures_[future].time = first;
 }
 
 std::int64_t Timeline::end_of(Kind kind, std::int64_t key) const {
@@ -102,8 +157,13 @@ void Timeline::move(Future& future, std::int64_t time) const {
   for (const Kind kind : {kLimited, kOpen}) {
     const std::int64_t to = key_of(kind, time), from = std::exchange(future.gone[kind], to);
     const auto last = after(kind, std::max(from, to));
+    std::vector<const Held*> all;
     for (auto each = after(kind, std::min(from, to)); each != last; ++each)
-      from < to ? future.books->give_back(*each->second) : future.books->take(*each->second);
+      all.push_back(each->second);
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      prefetch_ahead(std::span(all).subspan(i), future.books->capacity());
+      from < to ? future.books->give_back(*all[i]) : future.books->take(*all[i]);
+    }
   }
   future.time = time;
 }

@@ -13,7 +13,7 @@
 #include <map>
 #include <optional>
 #include <set>
-#include <tuple>
+#include <unordered_map>
 
 #include "actors/cache/cluster_cache.h"
 
@@ -36,6 +36,9 @@ class Timeline final : public UsageWatcher {
   /// Searches for different gangs use different futures, numbered from 0.
   std::optional<std::int64_t> earliest(std::size_t future,
                                        const std::function<bool(ClusterUsage&)>& fits);
+  /// Lets the next search in that future begin at the first end that could meet one of the needs.
+  /// On a small cluster, it does nothing.
+  void aim(std::size_t future, std::span<const RoomNeed> needs);
   /// True if nothing has happened since the last search in that future that could change its
   /// answer.
   bool stands(std::size_t future) const;
@@ -47,7 +50,8 @@ class Timeline final : public UsageWatcher {
 
   void came(const Admitted& gang, const Held& held) override;
   void goes(GangId gang) override;
-  void changed() override { futures_.clear(); }
+  void changed(const std::function<void(ClusterUsage&)>& apply) override;
+  void invalidated() override { futures_.clear(); }
 
  private:
   /// Gangs with a limit have their end as a key. The others have their negated admission, which
@@ -55,6 +59,12 @@ class Timeline final : public UsageWatcher {
   /// INT64_MAX.
   enum Kind : std::uint8_t { kLimited, kOpen };
   using Line = std::map<std::pair<std::int64_t, GangId>, const Held*>;
+  struct Entry {
+    Kind kind = kLimited;
+    std::int64_t key = 0;
+    Line::iterator in_line = {};
+    std::int64_t revision = 0;
+  };
   struct Future {
     std::optional<ClusterUsage> books;
     std::array<std::int64_t, 2> gone = {INT64_MIN, INT64_MIN};  // the highest key that has ended
@@ -62,6 +72,7 @@ class Timeline final : public UsageWatcher {
     bool stands = false, has_promises = false;
   };
 
+  bool is_large() const;
   std::int64_t end_of(Kind kind, std::int64_t key) const;
   /// The highest key that ends by that time.
   std::int64_t key_of(Kind kind, std::int64_t time) const;
@@ -78,8 +89,7 @@ class Timeline final : public UsageWatcher {
   std::array<Line, 2> lines_;
   std::int64_t max_overrun_ = 0, max_guess_ = 0;
   std::set<std::pair<std::int64_t, GangId>> revisions_;
-  std::unordered_map<GangId, std::tuple<Kind, Line::iterator, std::int64_t>>
-      by_gang_;  // The last is its revision.
+  std::unordered_map<GangId, Entry> by_gang_;
   std::deque<Future> futures_;
 };
 

@@ -34,6 +34,7 @@ class Workers::Arena {
       for (std::uint32_t i = 0; i < parts; ++i) part(i);
       return;
     }
+    if (threads_ > 1 && parts > 1) ++parallel_runs_;
     arena_.execute([&] {
       oneapi::tbb::parallel_for(std::uint32_t{0}, parts, [&](std::uint32_t i) {
         seen_.local() = true;
@@ -42,9 +43,11 @@ class Workers::Arena {
     });
   }
   int threads_seen() const { return static_cast<int>(seen_.size()); }
+  std::uint64_t parallel_runs() const { return parallel_runs_; }
 
  private:
   int threads_;
+  std::uint64_t parallel_runs_ = 0;
   std::optional<bool> has_threads_;  // oneTBB crashes if the system gives it none; nothing: untried
   std::optional<oneapi::tbb::global_control> limit_;
   oneapi::tbb::task_arena arena_;
@@ -60,5 +63,6 @@ void Workers::run(std::uint32_t parts, const std::function<void(std::uint32_t)>&
 }
 
 int Workers::threads_seen() const { return arena_->threads_seen(); }
+std::uint64_t Workers::parallel_runs() const { return arena_->parallel_runs(); }
 
 }  // namespace tessera::solver

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Workers: runs independent parts of one computation on several threads.
 //
-// Used by the index for cold counts of large trees, and by long searches of gang trees. Each part
-// writes to its own places, so the result is the same for any number of threads. Called by one
-// thread at a time. An exception of a part comes out of run().
+// Used by the index for cold counts of large trees, by long searches of gang trees, and by the
+// searches for victims and reservations. Each part writes to its own places, so the result is the
+// same for any number of threads. Called by one thread at a time. An exception of a part comes out
+// of run().
 #pragma once
 
 #include <cstdint>
@@ -24,6 +25,8 @@ class Workers {
   void run(std::uint32_t parts, const std::function<void(std::uint32_t)>& part);
   /// How many different threads have run parts so far.
   int threads_seen() const;
+  /// How many calls of run() had several parts and several threads.
+  std::uint64_t parallel_runs() const;
 
  private:
   class Arena;

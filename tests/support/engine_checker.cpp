@@ -52,7 +52,7 @@ void EngineChecker::take_owners() {
   if (!owners_are_new_) return;
   if (generation_ > 0) ++seen_.new_owners;
   generation_ = objects_->generation();
-  definitions_ = objects_->definitions();
+  definitions_ = objects_->owners_definitions();
   const topology::CellMap& cells = objects_->cells();
   const auto& nodes = objects_->planner().worlds().nodes();
   cells_ = CellTruth(cells, *definitions_->inventory, {nodes.begin(), nodes.end()});

@@ -25,6 +25,8 @@ class EngineObjects : public actors::ActorObserver {
   const std::vector<std::shared_ptr<const core::QueueState>>& queues() const { return queues_; }
   /// How often all owners were made. cells() are those of the last time.
   std::size_t generation() const { return generation_; }
+  /// New queues may come before the owners follow.
+  const auto& owners_definitions() const { return owners_definitions_; }
   const topology::CellMap& cells() const { return *cells_; }
   const std::vector<std::shared_ptr<const core::ShardState>>& shards() const { return shards_; }
   const std::map<core::QuotaNode, std::shared_ptr<const core::RootState>>& roots() const {
@@ -45,6 +47,7 @@ class EngineObjects : public actors::ActorObserver {
   }
   void on_owners(std::shared_ptr<const topology::CellMap> cells) override {
     ++generation_;
+    owners_definitions_ = definitions_;
     cells_ = std::move(cells);
     shards_.clear();
     roots_.clear();
@@ -58,7 +61,7 @@ class EngineObjects : public actors::ActorObserver {
 
   std::unordered_map<caf::actor_id, actors::Role> roles_;
   std::shared_ptr<const core::PlannerState> planner_;
-  std::shared_ptr<const core::Definitions> definitions_;
+  std::shared_ptr<const core::Definitions> definitions_, owners_definitions_;
   std::vector<std::shared_ptr<const core::QueueState>> queues_;
   std::size_t generation_ = 0;
   std::shared_ptr<const topology::CellMap> cells_;

@@ -110,6 +110,37 @@ core::NodeUpdate RandomCluster::node_update() {
   return {node};
 }
 
+core::Input RandomCluster::churn() {
+  topology::NodeRecord& node = builder_.node("h" + std::to_string(dice_.below(hosts_)));
+  const std::string name = "p" + std::to_string(dice_.below(4));
+  switch (dice_.below(12)) {
+    case 0:
+      return node_update();
+    case 1:
+      node.taints.empty() ? node.taints.push_back(taint("t", "v")) : node.taints.clear();
+      return core::NodeUpdate{node};
+    case 2:
+      node.labels.set(Symbol(dice_.percent(50) ? "kind" : "unused"),
+                      Symbol(dice_.percent(50) ? "x" : "y"));
+      return core::NodeUpdate{node};
+    case 3:
+      node.allocatable.set(topology::gpu_resource(), dice_.between(1, 8));
+      return core::NodeUpdate{node};
+    case 4:
+    case 5:
+    case 6:
+    case 7:
+      return core::PodDelete{"ns", name};
+    default:
+      core::PodRecord pod = ClusterBuilder().bound_pod(name, node.name.str(), dice_.below(4));
+      if (dice_.percent(50))
+        pod.request = {{topology::cpu_resource(), 1'000 * dice_.between(1, 64)}};
+      if (dice_.percent(20)) pod.request.set(topology::pods_resource(), dice_.between(100, 109));
+      if (dice_.percent(10)) pod.exclusive_label = Symbol(kRack);
+      return core::PodUpdate{pod};
+  }
+}
+
 void RandomCluster::add_queue(std::int64_t q, std::vector<std::string> flavors) {
   if (dice_.percent(30)) std::reverse(flavors.begin(), flavors.end());
   if (dice_.percent(20)) flavors.resize(1);

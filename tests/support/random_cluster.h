@@ -35,6 +35,8 @@ class RandomCluster {
   std::shared_ptr<const core::Workload> workload(std::size_t number);
   /// Cordons a node, or ends its cordon.
   core::NodeUpdate node_update();
+  /// Starts, changes or ends a foreign pod, or changes a node in any way.
+  core::Input churn();
   core::Inventory build() const { return builder_.build(); }
 
  private:

@@ -127,7 +127,7 @@ struct Figures {
 };
 
 void run_stream(std::uint64_t seed, Kinds kinds, const CycleLimits& limits, Figures& figures) {
-  constexpr int kInstants = 14;
+  constexpr int kInstants = 28;
   Dice dice(seed);
   test::RandomCluster cluster(dice, kinds);
   const Inventory inventory = cluster.build();
@@ -138,7 +138,9 @@ void run_stream(std::uint64_t seed, Kinds kinds, const CycleLimits& limits, Figu
   RetryOracle oracle(definitions, options);
   test::RandomTrace trace(dice, cluster);
   for (int i = 0; i < kInstants; ++i) {
-    const std::vector<Input> inputs = trace.instant(5, 25);
+    // An end wakes most gangs, and would hide a missed wake-up.
+    std::vector<Input> inputs = trace.instant(i % 2 == 0 ? 5 : 1, i % 2 == 0 ? 25 : 0);
+    for (std::int64_t n = dice.below(3); n > 0; --n) inputs.push_back(cluster.churn());
     engine.submit(inputs);
     std::vector<Admitted> admitted;
     std::vector<Submitted> submitted;

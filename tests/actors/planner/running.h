@@ -17,12 +17,11 @@ inline const Symbol kGpu("nvidia.com/gpu");
 /// A running engine, and a plain record of all its inputs.
 class Running {
  public:
-  explicit Running(Inventory inventory)
+  explicit Running(Inventory inventory, EngineOptions options = {})
       : nodes_(inventory.nodes),
         pods_(inventory.pods),
         definitions_(std::make_shared<Inventory>(std::move(inventory))) {
     CycleLimits limits;
-    EngineOptions options;
     options.live = true;
     engine_ = std::make_unique<LocalEngine>(std::make_shared<const Definitions>(definitions_),
                                             options, limits);
@@ -83,6 +82,7 @@ class Running {
     for (const auto& [number, admitted] : live()) {
       inventory.workloads.push_back(*admitted.workload);
       inventory.workloads.back().status.admission = *admitted.admission;
+      inventory.workloads.back().status.admitted_at = 0;
     }
     return inventory;
   }

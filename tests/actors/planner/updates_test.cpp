@@ -64,6 +64,18 @@ std::string probe(PlannerState& planner, const Workload& workload) {
   return text;
 }
 
+/// When a probe could start if the admitted gangs end in time.
+std::string expected_start(PlannerState& planner, const Workload& workload) {
+  const Directory::Entry entry = planner.definitions().directory.enter(workload);
+  const PlanContext context = planner.context();
+  context.backfill->begin(context);
+  const auto start =
+      context.backfill->estimate({planner.definitions().position(*entry.queue),
+                                  {kNoGang, std::make_shared<const Workload>(workload), 0, {}}},
+                                 false);
+  return start ? std::to_string(start->end) : "none";
+}
+
 void make_tree(Workload& workload, std::mt19937& random) {
   test::Dice dice(random());
   workload.gang = test::random_tree(dice);
@@ -99,6 +111,9 @@ void expect_as_if_started_now(Running& running, std::mt19937& random, const std:
     workload.quota_requests = {pod_set.request};
     if (i == 4) workload = tree;
     ASSERT_EQ(probe(planner, workload), probe(fresh, workload)) << what;
+    // An end can make a larger host the spare, so the answer may depend on the last search.
+    if (planner.worlds().current().spares().any()) continue;
+    ASSERT_EQ(expected_start(planner, workload), expected_start(fresh, workload)) << what;
   }
 }
 
@@ -107,7 +122,11 @@ std::size_t below(std::mt19937& random, std::size_t bound) { return random() % b
 /// One random change of a node.
 void change_node(Running& running, std::mt19937& random, std::string& what) {
   NodeRecord node = running.nodes()[below(random, running.nodes().size())];
-  switch (below(random, 6)) {
+  switch (below(random, 7)) {
+    case 5:
+      node.labels.set(Symbol("unused"), Symbol(std::to_string(below(random, 2))));
+      what = "label";
+      break;
     case 0:
       node.ready = !node.ready;
       what = "ready";
@@ -152,6 +171,7 @@ void change_pod(Running& running, std::mt19937& random) {
   pod.request = {{kGpu, static_cast<std::int64_t>(below(random, 3))}};
   // Some belong to gangs that come and go.
   if (below(random, 2) == 0) pod.workload = "ns/w" + std::to_string(below(random, 40));
+  if (below(random, 4) == 0) pod.exclusive_label = Symbol(test::kRack);
   running.update(pod);
 }
 
@@ -187,6 +207,7 @@ void change_gang(Running& running, std::mt19937& random) {
   Workload workload = builder.workload("w" + std::to_string(running.gangs().size()), {pod_set},
                                        below(random, 2) == 0 ? "q" : "p");
   if (below(random, 3) == 0) make_tree(workload, random);
+  workload.limit = static_cast<std::int64_t>(1 + below(random, 5));
   running.submit(workload);
 }
 

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/preemption/best_domains.h"
+
+#include <algorithm>
+#include <map>
+
+namespace tessera::core {
+namespace {
+
+class BestDomains {
+ public:
+  BestDomains(Contest contest, const RoomNeed& need, const Evictable& evictable,
+              const RackSource& source)
+      : contest_(std::move(contest)), need_(need), evictable_(evictable), source_(source) {}
+
+  /// The turn of a domain is only a lower bound. So this takes twice as many domains each time,
+  /// until the preemptor fits before the turn of any other domain.
+  std::vector<const Holder*> run(const MakeRules& make) {
+    const std::vector<FirstRoom> rooms =
+        first_rooms(need_, source_, [this](const Occupant& each) { return turn_of(each); });
+    contest_.only.emplace();
+    for (std::size_t taken = 0; taken < rooms.size();) {
+      const LeavingTurn last = rooms[std::min(2 * taken, rooms.size() - 1)].turn;
+      for (; taken < rooms.size() && rooms[taken].turn <= last; ++taken)
+        add_holders(rooms[taken].domain);
+      std::sort(contest_.only->begin(), contest_.only->end(),
+                [](const Holder* a, const Holder* b) { return *a < *b; });
+      if (taken < rooms.size() && turn_of_fit(make) < rooms[taken].turn) break;
+    }
+    return *std::move(contest_.only);
+  }
+
+ private:
+  /// An earlier turn implies an earlier place in Rules::goes_before().
+  LeavingTurn turn_of(const Occupant& gang) const {
+    if (contest_.evicting->contains(gang.gang) || contest_.spared.contains(gang.gang))
+      return kLeavesAtOnce;  // Some of the spared gangs are off the books already.
+    if (!evictable_.includes(gang)) return kNeverLeaves;
+    if (contest_.victims == config::Victims::kKueue) return {gang.priority, 0, ~gang.since};
+    const std::int64_t at_risk = time_at_risk(gang.since, gang.checkpoint_interval, contest_.now);
+    return {gang.priority, gang.is_base ? at_risk : INT64_MIN + at_risk, ~gang.since};
+  }
+
+  void add_holders(topology::DomainId domain) {
+    const topology::DomainRange leaves = leaves_below(need_.view->tree(), domain);
+    for (const topology::CellId cell : need_.view->cells().subspan(leaves.begin, leaves.size())) {
+      for (const Occupant& each : source_.occupants.on(cell)) {
+        if (each.queue == contest_.overlay->demand().queue &&
+            turns_.emplace(each.gang, turn_of(each)).second)
+          contest_.only->push_back(&contest_.holders->at(each.gang));
+      }
+    }
+  }
+
+  LeavingTurn turn_of_fit(const MakeRules& make) {
+    const std::unique_ptr<Rules> rules = make(contest_);
+    const LeavingTurn turn =
+        rules->take_until_fit(true)
+            ? turns_.at(contest_.overlay->taken().back()->holder->admitted.gang)
+            : kNeverLeaves;
+    contest_.overlay->restore_all();
+    return turn;
+  }
+
+  Contest contest_;
+  const RoomNeed& need_;
+  const Evictable& evictable_;
+  const RackSource& source_;
+  std::map<GangId, LeavingTurn> turns_;  // These are the gangs of `contest_.only`.
+};
+
+}  // namespace
+
+std::optional<std::vector<const Holder*>> holders_of_best_domains(Contest contest,
+                                                                  const MakeRules& make,
+                                                                  const Evictable& evictable,
+                                                                  const RackSource& source) {
+  Overlay& overlay = *contest.overlay;
+  const Demand& demand = overlay.demand();
+  const bool evicts_only_own =
+      evictable.queues.size() == 1 && evictable.queues[0].first == demand.queue;
+  if (!demand.need || !demand.need->level || !evicts_only_own ||
+      contest.victims == config::Victims::kFewest || !overlay.is_monotone() ||
+      !overlay.books().claims().all().empty() ||
+      !is_worth_counting_racks(*demand.need, contest.holders->of(demand.queue).size()) ||
+      !overlay.has_quota(true) || overlay.has_room())
+    return std::nullopt;
+  return BestDomains(std::move(contest), *demand.need, evictable, source).run(make);
+}
+
+}  // namespace tessera::core
