@@ -114,6 +114,18 @@ void report_changes_beside(int waiting, int members) {
         std::string("an unused ") + kind + " beside " + to_string(waiting) + " waiting gangs",
         [&](int i) { return head + R"(,"metadata":{"name":"new)" + to_string(i) + "\"}}"; });
   }
+  const auto set = [replicas = to_string(waiting / 10)](int ready) {
+    return R"({"apiVersion":"leaderworkerset.x-k8s.io/v1","kind":"LeaderWorkerSet","metadata":{"name":"set",)"
+           R"("labels":{"kueue.x-k8s.io/queue-name":"q"}},"spec":{"replicas":)" +
+           replicas +
+           R"(,"leaderWorkerTemplate":{"size":2,"workerTemplate":{"spec":{"containers":[{"name":"c","image":"app",)"
+           R"("resources":{"limits":{"nvidia.com/gpu":"4"}}}]}}}},"status":{"readyReplicas":)" +
+           to_string(ready) + "}}";
+  };
+  turns.turn(writes_of(set(0)));
+  turns.measure_turn(
+      "a new status of a LeaderWorkerSet of " + to_string(waiting / 10) + " replicas",
+      [&](int i) { return set(i + 1); });
   const auto member = [](int i) {
     return R"({"apiVersion":"v1","kind":"Pod","metadata":{"annotations":{"pod-group-name":"g"},"name":"g)" +
            to_string(i) +

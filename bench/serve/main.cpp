@@ -13,6 +13,7 @@
 #include <future>
 #include <thread>
 
+#include "bench/serve/busy.h"
 #include "bench/serve/changes.h"
 #include "bench/serve/rig.h"
 #include "server/api/item_table.h"
@@ -260,15 +261,18 @@ struct Row {
   std::string_view name;
   void (*run)(const Place&);
 };
-constexpr Row kRows[] = {{"throughput", throughput},
-                         {"replay", replays},
-                         {"latency", latency},
-                         {"http", over_http},
-                         {"recovery", [](const Place& place) { recovery(place, kNodes, 0); }},
-                         {"large-nodes", large_nodes},
-                         {"changes", changes},
-                         {"days", [](const Place& place) { months(place, 100'000); }},
-                         {"months", [](const Place& place) { months(place, 1'000'000); }}};
+constexpr Row kRows[] = {
+    {"throughput", throughput},
+    {"replay", replays},
+    {"latency", latency},
+    {"http", over_http},
+    {"recovery", [](const Place& place) { recovery(place, kNodes, 0); }},
+    {"large-nodes", large_nodes},
+    {"changes", changes},
+    {"busy", [](const Place& place) { report_busy_cluster(place.folder, kNodes); }},
+    {"busy-tenth", [](const Place& place) { report_busy_cluster(place.folder, kNodes / 10); }},
+    {"days", [](const Place& place) { months(place, 100'000); }},
+    {"months", [](const Place& place) { months(place, 1'000'000); }}};
 
 }  // namespace
 }  // namespace tessera::bench
@@ -278,7 +282,7 @@ int main(int argc, char** argv) {
   if (argc < 3) {
     std::fputs(
         "usage: serve_bench TESSERA FOLDER [throughput replay latency http recovery large-nodes "
-        "changes days months]\n",
+        "changes busy busy-tenth days months]\n",
         stderr);
     return 2;
   }

@@ -46,8 +46,10 @@ void give_up(const std::string& why) {
   std::_Exit(1);
 }
 
+std::string node_name(int i) { return "gb-r" + padded(i / 18, 5) + "-n" + padded(i % 18, 2); }
+
 std::string node_text(int i, std::size_t images) {
-  const std::string name = "gb-r" + padded(i / 18, 5) + "-n" + padded(i % 18, 2);
+  const std::string name = node_name(i);
   const std::string amounts = R"({"cpu":"144","memory":"920Gi","nvidia.com/gpu":"4","pods":"110"})";
   return R"({"apiVersion":"v1","kind":"Node","metadata":{"name":")" + name +
          R"(","labels":{"kubernetes.io/hostname":")" + name + R"(","nvidia.com/gpu.clique":"nvl-)" +

@@ -22,6 +22,7 @@ namespace tessera::bench {
 
 using Writes = std::vector<api::Write>;
 
+std::string node_name(int i);
 /// One line of JSON each. `images`: bytes of a list of images, as real nodes have it.
 std::string node_text(int i, std::size_t images = 0);
 /// Topology, flavor, ClusterQueue and LocalQueue.

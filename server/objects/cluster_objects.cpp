@@ -255,17 +255,18 @@ bool ClusterObjects::lacks_named_level() const {
   });
 }
 
-/// Nothing: they say the same as before.
+/// Nothing: they say the same as before. Then they keep their address, by which others know that.
 std::optional<core::Redefine> ClusterObjects::publish_definitions() {
-  const auto before = texts_of(std::exchange(definitions_, settled_));
+  std::shared_ptr<const core::Inventory> next = settled_;
   if (lacks_named_level()) {
     const auto extended = std::make_shared<core::Inventory>(*settled_);
     topology::add_named_levels(extended->topologies[0], records_of(nodes()), named_);
-    definitions_ = extended;
+    next = extended;
   }
-  const auto after = texts_of(definitions_);
-  if (before[1] == after[1]) return std::nullopt;
-  return core::Redefine{definitions_, before[0] == after[0]};
+  const auto before = texts_of(definitions_), after = texts_of(next);
+  if (before[1] != after[1]) return core::Redefine{definitions_ = next, before[0] == after[0]};
+  if (next == settled_) settled_ = definitions_;
+  return std::nullopt;
 }
 
 std::optional<core::Redefine> ClusterObjects::name_levels(std::vector<topology::NamedLevel> named) {

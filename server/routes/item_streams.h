@@ -21,8 +21,8 @@ struct View {
   std::string api_version;
   api::Selector selector = {};
   bool table = false;
-  bool whole_rows = false;        // the rows of a table hold whole objects
-  NeverFits::Reasons never = {};  // for a table of Workloads
+  bool whole_rows = false;  // the rows of a table hold whole objects
+  NeverReasons never = {};  // for a table of Workloads
 
   /// One item alone. `version`: in place of its own; 0: none.
   std::string text(const api::Item& item, std::uint64_t version = 0) const;

@@ -43,13 +43,13 @@ void show(const Call& call, View view, const std::vector<api::Item>& items,
     if (view.table && each.gang && each.gang->waits()) waiting.push_back(each.gang);
   }
   if (waiting.empty()) return call.answer(render(std::move(view)));
-  call.service.judge(std::move(waiting), [respond = call.respond, view = std::move(view),
-                                          render = std::move(render)](
-                                             api::Answer<NeverFits::Reasons> never) mutable {
-    if (!never) return respond([error = never.error()] { return error_response(error); });
-    view.never = *std::move(never);
-    respond([view = std::move(view), render = std::move(render)] { return render(view); });
-  });
+  call.service.judge(
+      std::move(waiting), [respond = call.respond, view = std::move(view),
+                           render = std::move(render)](api::Answer<NeverReasons> never) mutable {
+        if (!never) return respond([error = never.error()] { return error_response(error); });
+        view.never = *std::move(never);
+        respond([view = std::move(view), render = std::move(render)] { return render(view); });
+      });
 }
 
 Routed list(const Call& call, View view, const ListQuery& query, WatchCache::Range range) {

@@ -81,9 +81,11 @@ void Diagnostics::overview(OverviewQuestion question,
 }
 
 void Diagnostics::judge(std::vector<live::GangPtr> waiting,
-                        std::function<void(api::Answer<NeverFits::Reasons>)> done) {
-  ask<NeverFits::Reasons>(
-      [this, waiting = std::move(waiting)] { return never_fits_.among(waiting, catalogue_); },
+                        std::function<void(api::Answer<NeverReasons>)> done) {
+  ask<NeverReasons>(
+      [this, waiting = std::move(waiting)] {
+        return keeping([&] { return survey_.up_to_date().never_fit(waiting); });
+      },
       std::move(done));
 }
 
@@ -96,13 +98,14 @@ void Diagnostics::count_room(const std::function<void()>& done) {
   room_due_ = steady_nanoseconds() + 15 * config::kNanosPerSecond;
   if (!small) done();
   actor_.post([this, done, small] {
-    const ClusterState state = catalogue_.state(true);
-    auto counted = surveyed<std::vector<FreeRoom>>([&] { return free_room(state); });
+    const std::uint64_t seq = catalogue_.mark().seq;
+    auto counted = surveyed<std::vector<FreeRoom>>(
+        [&] { return keeping([&] { return survey_.up_to_date().free_room(); }); });
     {
       const std::lock_guard lock(mutex_);
       room_ = std::move(counted).value_or(std::vector<FreeRoom>());
     }
-    room_seq_ = state.seq;
+    room_seq_ = seq;
     if (small) done();
   });
 }

@@ -30,17 +30,17 @@ class Diagnostics {
                std::function<void(api::Answer<std::string>)> done);
   /// As Survey::summarize(). 429 if many wait.
   void summarize(std::set<std::string> keys, std::function<void(api::Answer<Summaries>)> done);
-  /// As NeverFits::among(). 429 if many wait.
+  /// As Survey::never_fit(). 429 if many wait.
   void judge(std::vector<live::GangPtr> waiting,
-             std::function<void(api::Answer<NeverFits::Reasons>)> done);
+             std::function<void(api::Answer<NeverReasons>)> done);
   /// As Overview::answer(). 429 if many wait.
   void overview(OverviewQuestion question, std::function<void(api::Answer<std::string>)> done);
-  /// Counting takes an engine. So a large cluster is counted at most every 15 s, and `done` does
+  /// Counting visits every node. So a large cluster is counted at most every 15 s, and `done` does
   /// not wait for it.
   void count_room(const std::function<void()>& done);
   /// As last counted.
   std::vector<FreeRoom> room();
-  /// Frees the engine of the last explanation, if that was a minute ago. To be called now and then.
+  /// Frees the engine, if the last question was a minute ago. To be called now and then.
   void drop_idle_survey();
   Worker& actor() { return actor_; }
 
@@ -55,9 +55,8 @@ class Diagnostics {
   const WatchCache& catalogue_;
   ServerClock& clock_;
   // Of the actor.
-  NeverFits never_fits_;
   SharedSurvey survey_{catalogue_, clock_};
-  Overview overview_{catalogue_, survey_, never_fits_};
+  Overview overview_{catalogue_, survey_};
 
   std::mutex mutex_;  // of room_
   std::vector<FreeRoom> room_;

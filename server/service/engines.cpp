@@ -22,8 +22,8 @@ class MeasuredEngine : public core::Engine {
   std::vector<std::shared_ptr<const core::CycleRecord>> settle() override {
     auto records = engine_->settle();
     metrics_.time(Metrics::Timed::kPlan, steady_nanoseconds() - began_);
-    const std::uint64_t avoided = counters().retries_avoided;
-    metrics_.count_retries_avoided(avoided - std::exchange(avoided_, avoided));
+    const core::EngineCounters now = counters();
+    metrics_.count_work(std::exchange(counted_, now), now);
     return records;
   }
   std::int64_t next_deadline() const override { return engine_->next_deadline(); }
@@ -33,7 +33,7 @@ class MeasuredEngine : public core::Engine {
   std::unique_ptr<core::Engine> engine_;
   Metrics& metrics_;
   std::int64_t began_ = 0;
-  std::uint64_t avoided_ = 0;
+  core::EngineCounters counted_;
 };
 
 }  // namespace

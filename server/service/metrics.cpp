@@ -32,6 +32,10 @@ prometheus::Histogram* short_times(Registry& registry, const char* name, const c
                                            0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10});
 }
 
+prometheus::Counter& total(Registry& registry, const char* name, const char* help) {
+  return family(prometheus::BuildCounter(), registry, name, help).Add({});
+}
+
 /// Sets gauges of one family.
 auto gauges_of(Registry& registry, const char* name, const char* help) {
   return [gauges = &family(prometheus::BuildGauge(), registry, name, help)](const Labels& labels,
@@ -133,10 +137,13 @@ struct Metrics::State {
   prometheus::Family<prometheus::Histogram>& waits =
       family(prometheus::BuildHistogram(), registry, "admission_wait_seconds",
              "Time in the queue before an admission.");
-  prometheus::Counter& retries =
-      family(prometheus::BuildCounter(), registry, "retries_avoided_total",
-             "Waiting workloads that a cycle did not need to evaluate.")
-          .Add({});
+  prometheus::Counter& retries = total(registry, "retries_avoided_total",
+                                       "Waiting workloads that a cycle did not need to evaluate.");
+  prometheus::Counter& solves = total(registry, "evaluations_total", "Evaluations of a workload.");
+  prometheus::Counter& rebuilds = total(registry, "planner_rebuilds_total",
+                                        "Changes that the planner could not follow in place.");
+  prometheus::Counter& parallel_searches =
+      total(registry, "parallel_searches_total", "Searches that ran as tasks on several threads.");
   // These have no series outside Kubernetes.
   prometheus::Family<prometheus::Counter>& requests =
       family(prometheus::BuildCounter(), registry, "kubernetes_requests_total",
@@ -178,8 +185,12 @@ void Metrics::count(const LifeEvent& event) {
   queue.waits->Observe(seconds(event.waited));
 }
 
-void Metrics::count_retries_avoided(std::uint64_t more) {
-  state_->retries.Increment(static_cast<double>(more));
+void Metrics::count_work(const core::EngineCounters& before, const core::EngineCounters& now) {
+  state_->retries.Increment(static_cast<double>(now.retries_avoided - before.retries_avoided));
+  state_->solves.Increment(static_cast<double>(now.solves - before.solves));
+  state_->rebuilds.Increment(static_cast<double>(now.rebuilds - before.rebuilds));
+  state_->parallel_searches.Increment(
+      static_cast<double>(now.parallel_searches - before.parallel_searches));
 }
 
 void Metrics::count_effect(bool acknowledged) {

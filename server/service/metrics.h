@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "model/engine_counters.h"
 #include "server/scheduler/life_event.h"
 #include "server/service/survey.h"
 
@@ -33,7 +34,8 @@ class Metrics {
 
   void time(Timed what, std::int64_t nanoseconds);
   void count(const LifeEvent& event);
-  void count_retries_avoided(std::uint64_t more);
+  /// Counts what one engine has done between two readings.
+  void count_work(const core::EngineCounters& before, const core::EngineCounters& now);
   void count_effect(bool acknowledged);
   // Of the Kubernetes connector. `code`: 0 if no answer came.
   void count_request(const std::string& verb, int code);

@@ -17,8 +17,8 @@ Survey& SharedSurvey::up_to_date() {
   return *survey_;
 }
 
-Overview::Overview(const WatchCache& catalogue, SharedSurvey& survey, NeverFits& never_fits)
-    : catalogue_(catalogue), survey_(survey), never_fits_(never_fits) {}
+Overview::Overview(const WatchCache& catalogue, SharedSurvey& survey)
+    : catalogue_(catalogue), survey_(survey) {}
 Overview::~Overview() = default;
 
 void Overview::drop() {
@@ -32,6 +32,7 @@ void Overview::catch_up(std::optional<std::uint64_t> seq, const std::function<vo
   const std::int64_t start = steady_nanoseconds();
   if (seq && (*seq == catalogue_.mark().seq || start < rests_until_)) return;
   count();
+  if (!seq) return;  // The first answer cannot be put off, and must not delay the next ones.
   rests_until_ =
       std::max(rests_until_, start - kSaved) + kRestFactor * (steady_nanoseconds() - start);
 }
@@ -59,8 +60,8 @@ api::Answer<Overview::Json> Overview::answer(const RosterQuery& query) {
     std::vector<live::GangPtr> waiting;
     std::copy_if(state.gangs.begin(), state.gangs.end(), std::back_inserter(waiting),
                  [](const live::GangPtr& each) { return each->waits(); });
-    roster_.emplace(std::move(state), waiting.empty() ? NeverFits::Reasons()
-                                                      : never_fits_.among(waiting, catalogue_));
+    roster_.emplace(std::move(state),
+                    waiting.empty() ? NeverReasons() : survey_.up_to_date().never_fit(waiting));
   });
   return roster_->workloads(query).map([&](Json list) {
     std::uint64_t seq = roster_->seq();

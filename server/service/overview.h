@@ -40,7 +40,7 @@ class SharedSurvey {
 class Overview {
  public:
   /// All outlive this.
-  Overview(const WatchCache& catalogue, SharedSurvey& survey, NeverFits& never_fits);
+  Overview(const WatchCache& catalogue, SharedSurvey& survey);
   ~Overview();
 
   /// JSON. Empty: nothing has changed since `after`.
@@ -60,7 +60,6 @@ class Overview {
 
   const WatchCache& catalogue_;
   SharedSurvey& survey_;
-  NeverFits& never_fits_;
   std::optional<Roster> roster_;
   std::unique_ptr<Json> queues_;
   std::int64_t rests_until_ = INT64_MIN;  // steady time

@@ -11,7 +11,7 @@
 
 namespace tessera::server {
 
-Roster::Roster(ClusterState state, const NeverFits::Reasons& never) : state_(std::move(state)) {
+Roster::Roster(ClusterState state, const NeverReasons& never) : state_(std::move(state)) {
   rows_.reserve(state_.gangs.size());
   for (const live::GangPtr& gang : state_.gangs) {
     const core::Workload& workload = *gang->workload;

@@ -432,7 +432,7 @@ void Service::overview(OverviewQuestion question,
 }
 
 void Service::judge(std::vector<live::GangPtr> waiting,
-                    std::function<void(api::Answer<NeverFits::Reasons>)> done) {
+                    std::function<void(api::Answer<NeverReasons>)> done) {
   state_->surveys_.judge(std::move(waiting), std::move(done));
 }
 

@@ -66,9 +66,9 @@ class Service {
                std::function<void(api::Answer<std::string>)> done);
   /// As Survey::summarize(). 429 if many wait.
   void summarize(std::set<std::string> keys, std::function<void(api::Answer<Summaries>)> done);
-  /// As NeverFits::among(). 429 if many wait.
+  /// As Survey::never_fit(). 429 if many wait.
   void judge(std::vector<live::GangPtr> waiting,
-             std::function<void(api::Answer<NeverFits::Reasons>)> done);
+             std::function<void(api::Answer<NeverReasons>)> done);
   /// As Overview::answer(). 429 if many wait.
   void overview(OverviewQuestion question, std::function<void(api::Answer<std::string>)> done);
   /// `done` gets a function that makes the text.

@@ -6,10 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "actors/capacity/state_hash.h"
 #include "actors/engine/offline_scheduler.h"
-#include "actors/queues/definitions.h"
-#include "actors/queues/shape.h"
 #include "output/json/explanation_json.h"
 #include "output/text/decision_text.h"
 #include "output/text/explanation.h"
@@ -48,10 +45,6 @@ core::EngineOptions options_of(const ClusterState& state, std::int64_t now) {
   return options;
 }
 
-core::OfflineScheduler engine_of(const ClusterState& state, std::int64_t now) {
-  return {inventory_of(state, now), options_of(state, now)};
-}
-
 /// Of a gang that is not planned.
 std::string held_text(const core::OfflineScheduler& engine, std::size_t position, bool json) {
   const core::Workload& workload = engine.workload(position);
@@ -62,61 +55,7 @@ std::string held_text(const core::OfflineScheduler& engine, std::size_t position
   return output::explanation_line(engine, position, message);
 }
 
-/// Hashes of queue and shape, of the gangs that are evaluated in their queue.
-std::vector<std::pair<std::uint64_t, live::GangPtr>> shapes_of(
-    const std::vector<live::GangPtr>& waiting, core::Inventory inventory) {
-  std::set<std::string_view> named;  // without queues, each name is one
-  for (const live::GangPtr& gang : waiting) {
-    if (named.insert(gang->workload->queue).second)
-      inventory.workloads.emplace_back().queue = gang->workload->queue;
-  }
-  const core::Definitions definitions(std::move(inventory));
-  std::vector<std::pair<std::uint64_t, live::GangPtr>> shapes;
-  for (const live::GangPtr& gang : waiting) {
-    if (gang->reason == core::Reason::kBackoff || gang->reason == core::Reason::kBehindHead ||
-        !gang->workload->active || gang->deactivated)
-      continue;
-    const core::Directory::Entry entry = definitions.directory.enter(*gang->workload);
-    if (!entry.stands || entry.reason != core::Reason::kNone) continue;
-    shapes.emplace_back(
-        core::text_hash(entry.queue->name + "\n" + shape_of(*gang->workload, *entry.queue)), gang);
-  }
-  return shapes;
-}
-
 }  // namespace
-
-NeverFits::Reasons NeverFits::among(const std::vector<live::GangPtr>& waiting,
-                                    const WatchCache& catalogue) {
-  constexpr std::size_t kMostShapes = 100'000;
-  const WatchCache::Mark mark = catalogue.mark();
-  if (std::exchange(cluster_seq_, mark.cluster_seq) != mark.cluster_seq ||
-      by_shape_.size() > kMostShapes)
-    by_shape_.clear();
-  const auto shapes = shapes_of(waiting, *mark.basis->definitions);
-  std::map<std::uint64_t, live::GangPtr> unknown;
-  for (const auto& each : shapes) {
-    if (!by_shape_.contains(each.first)) unknown.insert(each);
-  }
-  if (!unknown.empty()) {
-    ClusterState empty{mark.seq, mark.basis, {}, catalogue.state(true).nodes};
-    for (const auto& [shape, gang] : unknown) empty.gangs.push_back(gang);
-    core::OfflineScheduler engine = engine_of(empty, INT64_MAX);
-    std::size_t position = 0;
-    // One by one: in a strict queue only the head is evaluated.
-    for (const auto& [shape, gang] : unknown) {
-      const core::Decision decision = engine.run({position++}).at(0);
-      by_shape_[shape] =
-          decision.outcome == core::Outcome::kNever ? decision.reason : core::Reason::kNone;
-    }
-  }
-  Reasons out;
-  for (const auto& [shape, gang] : shapes) {
-    if (const core::Reason reason = by_shape_.at(shape); reason != core::Reason::kNone)
-      out.emplace(gang->workload->key(), reason);
-  }
-  return out;
-}
 
 struct Survey::Planned {
   Planned(const ClusterState& state, std::int64_t now)
@@ -145,12 +84,20 @@ struct Survey::Planned {
     return found == decisions.end() ? nullptr : &*found;
   }
 
-  /// The engine is as the state says again, and knows the reservations.
+  /// The engine is as the state says again.
   void take_plan_back() {
     if (!decisions.empty()) engine.follow({});
     decisions.clear();
     has_all = false;
-    if (engine.profile().backfill) engine.reserve_for({waiting.begin(), waiting.end()});
+  }
+
+  const std::vector<output::Census>& counted_censuses() {
+    if (std::exchange(has_censuses, true)) return *censuses;
+    take_plan_back();
+    const output::Shape shape = output::own_shape(engine.nodes());
+    if (!censuses) return censuses.emplace(output::take_census(engine, shape));
+    for (output::Census& each : *censuses) output::recount(engine, shape, each);
+    return *censuses;
   }
 
   std::shared_ptr<core::LiveInventory> inventory;
@@ -158,10 +105,10 @@ struct Survey::Planned {
   std::set<std::size_t> waiting;  // positions
   std::vector<core::Decision> decisions;
   bool has_all = false;  // `decisions` are those of all waiting gangs
-  // For the map. The nodes keep their labels, so the censuses are only counted again.
+  // For the map. The nodes keep their domains, so the censuses are only counted again.
   std::optional<std::vector<output::Census>> censuses;
   std::vector<output::HostUse> uses;
-  bool is_counted = false;
+  bool has_censuses = false, is_counted = false;  // They are up to date; and `uses` too.
 };
 
 Survey::Survey(const ClusterState& state, std::int64_t now)
@@ -192,7 +139,7 @@ bool Survey::follow(const StateChanges& changes, std::int64_t now) {
     if (gang && gang->waits()) planned_->waiting.insert(positions.at(key));
   }
   planned_->decisions.clear();
-  planned_->has_all = planned_->is_counted = false;
+  planned_->has_all = planned_->has_censuses = planned_->is_counted = false;
   return true;
 }
 
@@ -225,13 +172,10 @@ void Survey::count_hosts() {
   Planned& own = *planned_;
   if (std::exchange(own.is_counted, true)) return;
   own.take_plan_back();
+  own.counted_censuses();
+  if (own.engine.profile().backfill)
+    own.engine.reserve_for({own.waiting.begin(), own.waiting.end()});
   own.uses = output::host_uses(own.engine);
-  const output::Shape shape = output::own_shape(own.engine.nodes());
-  if (own.censuses) {
-    for (output::Census& each : *own.censuses) output::recount(own.engine, shape, each);
-  } else {
-    own.censuses = output::take_census(own.engine, shape);
-  }
 }
 
 std::optional<nlohmann::ordered_json> Survey::map(const output::MapScope& scope) {
@@ -254,11 +198,24 @@ Summaries Survey::summarize(const std::set<std::string>& keys) {
   return out;
 }
 
-std::vector<FreeRoom> free_room(const ClusterState& state) {
-  const core::OfflineScheduler engine = engine_of(state, 0);
+NeverReasons Survey::never_fit(const std::vector<live::GangPtr>& waiting) {
+  const auto& positions = planned_->inventory->workloads();
+  NeverReasons out;
+  for (const live::GangPtr& gang : waiting) {
+    const auto at = positions.find(gang->workload->key());
+    if (at == positions.end() || gang->reason == core::Reason::kBackoff ||
+        gang->reason == core::Reason::kBehindHead || !gang->workload->active || gang->deactivated)
+      continue;
+    const core::Reason reason = planned_->engine.never_reason(at->second);
+    if (reason != core::Reason::kNone && reason != core::Reason::kInvalid)
+      out.emplace(at->first, reason);
+  }
+  return out;
+}
+
+std::vector<FreeRoom> Survey::free_room() {
   std::vector<FreeRoom> out;
-  for (const output::Census& census :
-       output::take_census(engine, output::own_shape(engine.nodes()))) {
+  for (const output::Census& census : planned_->counted_censuses()) {
     for (const output::Domain& domain : census.levels.back().domains)
       out.push_back({census.topology.name, domain.name, domain.whole, domain.starts});
   }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Answers about a ClusterState: why a gang waits, what could start, what each queue holds.
 //
-// Any thread. All but queue_usage() use an engine of their own, as `tessera explain` does, so the
-// live one never waits for them. Building one takes about half a second on 100,000 nodes.
+// Any thread. All but queue_usage() use a second engine, as `tessera explain` does, so the live one
+// never waits for them. Building one takes about half a second on 100,000 nodes.
 #pragma once
 
 #include <array>
@@ -12,7 +12,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -24,6 +23,16 @@ namespace tessera::server {
 
 /// One sentence with numbers for each of these gangs that waits and was evaluated, by key.
 using Summaries = std::map<std::string, std::string>;
+
+/// Why gangs can never fit, by their keys. The live engine does not tell that from waiting.
+using NeverReasons = std::map<std::string, core::Reason>;
+
+/// Of one domain of the level above the host, for pods that take all GPUs of a host.
+struct FreeRoom {
+  std::string topology, domain;
+  std::int64_t slots = 0;                     // hosts that can take such a pod
+  std::array<std::int64_t, 4> segments = {};  // of output::kSegments hosts that can start
+};
 
 /// An engine with a copy of a state, which follows later changes. One owner.
 class Survey {
@@ -40,6 +49,8 @@ class Survey {
   Summaries summarize(const std::set<std::string>& keys);
   /// As output::brief_explanation_json(). Null: the gang does not wait.
   nlohmann::ordered_json brief_explanation(const std::string& key);
+  NeverReasons never_fit(const std::vector<live::GangPtr>& waiting);
+  std::vector<FreeRoom> free_room();
   /// Counts what map() shows, unless that is up to date.
   void count_hosts();
   /// As output::map_json().
@@ -50,27 +61,6 @@ class Survey {
   std::uint64_t seq_;
   std::unique_ptr<Planned> planned_;
 };
-
-/// Tells Never from Waits, which the live engine does not. That depends on the shape of a gang and
-/// on the empty cluster, so the answers are kept until the cluster changes. One owner.
-class NeverFits {
- public:
-  using Reasons = std::map<std::string, core::Reason>;  // by the key of the gang
-  /// Those of `waiting` that can never fit.
-  Reasons among(const std::vector<live::GangPtr>& waiting, const WatchCache& catalogue);
-
- private:
-  std::uint64_t cluster_seq_ = 0;
-  std::unordered_map<std::uint64_t, core::Reason> by_shape_;  // kNone: it may fit
-};
-
-/// Of one domain of the level above the host, for pods that take all GPUs of a host.
-struct FreeRoom {
-  std::string topology, domain;
-  std::int64_t slots = 0;                     // hosts that can take such a pod
-  std::array<std::int64_t, 4> segments = {};  // of output::kSegments hosts that can start
-};
-std::vector<FreeRoom> free_room(const ClusterState& state);
 
 struct QueueUsage {
   /// Engine units. `used` leaves out workloads whose admission checks are not ready.

@@ -63,7 +63,6 @@ void WatchCache::take(Commit& commit, std::size_t most_events) {
   mark_.nodes = nodes_.size();
   if (commit.basis) mark_.basis = commit.basis;
   if (commit.basis) touches_since_ = commit.seq;
-  if (commit.basis || !commit.nodes.empty()) mark_.cluster_seq = commit.seq;
 }
 
 void WatchCache::touch(const std::string& namespace_name, const std::string& name, Of of) {

@@ -57,7 +57,6 @@ class WatchCache {
   };
   struct Mark {
     std::uint64_t seq = 0, hash = 0;  // the sum of Item::hash()
-    std::uint64_t cluster_seq = 0;    // when nodes, definitions or settings last changed
     bool settled = false;
     std::size_t nodes = 0;
     std::shared_ptr<const Basis> basis;
