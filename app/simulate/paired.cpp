@@ -135,7 +135,9 @@ Paired pair_up(const Metric& metric, std::span<const Figures> ours,
   if (out.samples >= kLeastSamples) {
     constexpr double kUpperEnd = 0.975;
     const auto n = static_cast<double>(out.samples);
-    out.margin = quantile(boost::math::students_t(n - 1), kUpperEnd) *
+    // With long double, Boost fails under valgrind before the program starts.
+    using Plain = boost::math::policies::policy<boost::math::policies::promote_double<false>>;
+    out.margin = quantile(boost::math::students_t_distribution<double, Plain>(n - 1), kUpperEnd) *
                  std::sqrt(statistics::sample_variance(differences) / n);
     if (std::abs(out.difference) > *out.margin)
       out.verdict = out.loss() < 0 ? Verdict::kBetter : Verdict::kWorse;
