@@ -20,7 +20,7 @@ VIEWS = ["/-/map?", "/-/workloads?", "/-/map?level=zone&domain=zone-0007&", "/-/
 TRANSFERRED = "return performance.getEntries().reduce((sum, e) => sum + (e.transferSize ?? 0), 0)"
 
 
-def look(server: Server, pictures: str | None) -> None:
+def look(server: Server, racks: int, pictures: str | None) -> None:
     with chromium() as browser:
         start = time.monotonic()
         browser.get(server.url)
@@ -32,11 +32,15 @@ def look(server: Server, pictures: str | None) -> None:
             if change == "job":
                 server.apply(job("late", 2))
             else:
-                server.run("drain", f"gb-r{RACKS - 1:05}-n00")
+                server.run("drain", f"gb-r{racks - 1:05}-n00")
             start = time.monotonic()
             while texts(browser, ".figures") == before:
                 time.sleep(0.05)
             print(f"{name} shows after {time.monotonic() - start:.2f} s")
+        for words in (["rack/nvl-00001"], ["rack/nvl-00002", "--evict"]):
+            start = time.monotonic()
+            server.run("drain", *words)
+            print(f"drain {' '.join(words)} takes {time.monotonic() - start:.2f} s")
         for view in ("racks", "racks?level=zone&domain=zone-0007", "workloads") if pictures else ():
             browser.get(f"{server.url}#/{view}")
             time.sleep(2)
@@ -88,11 +92,13 @@ def main() -> None:
     parser.add_argument("--pictures", help="a folder for screenshots")
     parser.add_argument("--seconds", type=float, default=20, help="of each throughput run")
     parser.add_argument("--pairs", type=int, default=3, help="of runs without and with pages")
+    parser.add_argument("--tenth", action="store_true", help="use a tenth of the nodes and gangs")
     flags = parser.parse_args()
+    racks, gangs = (RACKS // 10, GANGS // 10) if flags.tenth else (RACKS, GANGS)
     with closing(Server()) as server:
-        server.run("apply", "-f", "-", text=tessera("generate", "cluster", "--racks", str(RACKS)))
-        server.apply(*(job(f"j{i}", 1 + i % 3, f"q{i % 16}") for i in range(GANGS)))
-        look(server, flags.pictures)
+        server.run("apply", "-f", "-", text=tessera("generate", "cluster", "--racks", str(racks)))
+        server.apply(*(job(f"j{i}", 1 + i % 3, f"q{i % 16}") for i in range(gangs)))
+        look(server, racks, flags.pictures)
         throughput(server, PAGES, flags.seconds)  # uses up the time that the server has saved
         ratios = []
         for _ in range(flags.pairs):

@@ -202,6 +202,7 @@ std::string openapi_document(std::string_view version) {
   paths["/-/settings"]["get"] = operation("The settings that decisions depend on");
   paths["/-/journal"]["get"] = operation("Rows of the journal as JSON lines", {"from", "limit"});
   paths["/-/snapshot"]["get"] = operation("A snapshot as JSON lines");
+  paths["/-/drain-preview"]["post"] = operation("What a drain of nodes or domains would do");
   paths["/-/reload"]["post"] = operation("Read the configuration again");
   for (const auto& each : paths.items()) {
     for (const std::string name : {"namespace", "name", "seq"}) {

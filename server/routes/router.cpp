@@ -252,6 +252,8 @@ Routed Router::route(Call& call) {
       });
   }
   if (path == "/-/reload") return reload(call);
+  if (path == "/-/drain-preview")
+    return call.need("POST").and_then([&] { return preview_drain(call); });
   if (path == "/apis/tessera.dev/v1alpha1/batch") return write_batch(call);
   std::vector<std::string> segments = segments_of(path);
   if (segments.size() < 2 || std::count(segments.begin(), segments.end(), "") > 0)

@@ -2,7 +2,9 @@
 #include "server/routes/state_routes.h"
 
 #include <algorithm>
+#include <functional>
 #include <memory>
+#include <nlohmann/json.hpp>
 
 #include "ingest/fields/timestamp.h"
 #include "server/api/item_table.h"
@@ -135,6 +137,28 @@ Routed read_snapshot(Call& call) {
       });
     });
   });
+  return {};
+}
+
+Routed preview_drain(Call& call) {
+  constexpr std::size_t kLargestBody = std::size_t{4} << 20;
+  if (call.request.body.size() > kLargestBody)
+    return api::refuse(413, "the request is larger than 4 MiB");
+  const api::Json body = api::json_of(call.request.body);
+  const api::Json& objects = api::at(body, "objects");
+  const api::Json& evict = api::at(body, "evict");
+  if (!objects.is_array() ||
+      !std::all_of(objects.begin(), objects.end(), std::mem_fn(&api::Json::is_string)))
+    return api::refuse(400, "objects: expected a list of names of nodes or domains");
+  if (!evict.is_null() && !evict.is_boolean())
+    return api::refuse(400, "evict: expected true or false");
+  call.service.preview_drain(
+      {objects.get<std::vector<std::string>>(), evict == true},
+      [respond = call.respond](api::Answer<std::string> text) {
+        respond([text = std::move(text)] {
+          return text ? http::Response{200, *text} : error_response(text.error());
+        });
+      });
   return {};
 }
 

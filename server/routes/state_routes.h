@@ -15,6 +15,7 @@ Routed read_dump(Call& call);
 Routed read_setup(Call& call);
 Routed read_journal(Call& call);
 Routed read_snapshot(Call& call);
+Routed preview_drain(Call& call);
 /// /decisions/SEQ
 Routed read_decision(Call& call, std::string_view seq);
 

@@ -80,6 +80,17 @@ void Diagnostics::overview(OverviewQuestion question,
       std::move(done));
 }
 
+void Diagnostics::preview_drain(DrainQuestion question,
+                                std::function<void(api::Answer<std::string>)> done) {
+  ask<std::string>(
+      [this, question = std::move(question)] {
+        if (question.evict)
+          return Survey(catalogue_.state(true), clock_.now()).preview_drain(question);
+        return keeping([&] { return survey_.up_to_date().preview_drain(question); });
+      },
+      std::move(done));
+}
+
 void Diagnostics::judge(std::vector<live::GangPtr> waiting,
                         std::function<void(api::Answer<NeverReasons>)> done) {
   ask<NeverReasons>(

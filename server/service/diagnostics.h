@@ -33,6 +33,8 @@ class Diagnostics {
   /// As Survey::never_fit(). 429 if many wait.
   void judge(std::vector<live::GangPtr> waiting,
              std::function<void(api::Answer<NeverReasons>)> done);
+  /// As Survey::preview_drain(). 429 if many wait.
+  void preview_drain(DrainQuestion question, std::function<void(api::Answer<std::string>)> done);
   /// As Overview::answer(). 429 if many wait.
   void overview(OverviewQuestion question, std::function<void(api::Answer<std::string>)> done);
   /// Counting visits every node. So a large cluster is counted at most every 15 s, and `done` does

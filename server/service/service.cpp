@@ -431,6 +431,11 @@ void Service::overview(OverviewQuestion question,
   state_->surveys_.overview(std::move(question), std::move(done));
 }
 
+void Service::preview_drain(DrainQuestion question,
+                            std::function<void(api::Answer<std::string>)> done) {
+  state_->surveys_.preview_drain(std::move(question), std::move(done));
+}
+
 void Service::judge(std::vector<live::GangPtr> waiting,
                     std::function<void(api::Answer<NeverReasons>)> done) {
   state_->surveys_.judge(std::move(waiting), std::move(done));

@@ -69,6 +69,8 @@ class Service {
   /// As Survey::never_fit(). 429 if many wait.
   void judge(std::vector<live::GangPtr> waiting,
              std::function<void(api::Answer<NeverReasons>)> done);
+  /// As Survey::preview_drain(). 429 if many wait.
+  void preview_drain(DrainQuestion question, std::function<void(api::Answer<std::string>)> done);
   /// As Overview::answer(). 429 if many wait.
   void overview(OverviewQuestion question, std::function<void(api::Answer<std::string>)> done);
   /// `done` gets a function that makes the text.

@@ -14,6 +14,7 @@
 #include "output/text/state_text.h"
 #include "output/text/topology_census.h"
 #include "server/objects/gang_update.h"
+#include "server/service/drain_preview.h"
 
 namespace tessera::server {
 namespace {
@@ -220,6 +221,16 @@ std::vector<FreeRoom> Survey::free_room() {
       out.push_back({census.topology.name, domain.name, domain.whole, domain.starts});
   }
   return out;
+}
+
+api::Answer<std::string> Survey::preview_drain(const DrainQuestion& question) {
+  Planned& own = *planned_;
+  return named_nodes(
+             own.engine.inventory().nodes,
+             question.objects, [&]() -> const auto& { return own.counted_censuses(); })
+      .map([&](const DrainedNodes& nodes) {
+        return drain_preview(*own.inventory, own.engine, nodes, question.evict);
+      });
 }
 
 const std::string& shown_queue(const std::string& name) {

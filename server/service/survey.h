@@ -34,6 +34,11 @@ struct FreeRoom {
   std::array<std::int64_t, 4> segments = {};  // of output::kSegments hosts that can start
 };
 
+struct DrainQuestion {
+  std::vector<std::string> objects;  // Each is NODE or LEVEL/DOMAIN.
+  bool evict = false;
+};
+
 /// An engine with a copy of a state, which follows later changes. One owner.
 class Survey {
  public:
@@ -51,6 +56,8 @@ class Survey {
   nlohmann::ordered_json brief_explanation(const std::string& key);
   NeverReasons never_fit(const std::vector<live::GangPtr>& waiting);
   std::vector<FreeRoom> free_room();
+  /// As drain_preview(). With `evict`, this must be the only use of the survey.
+  api::Answer<std::string> preview_drain(const DrainQuestion& question);
   /// Counts what map() shows, unless that is up to date.
   void count_hosts();
   /// As output::map_json().

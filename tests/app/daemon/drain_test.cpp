@@ -46,6 +46,19 @@ TEST_F(Drain, AnUnknownNameChangesNothing) {
   EXPECT_THAT(held(), HasSubstr("n[0-2]"));
 }
 
+TEST_F(Drain, APreviewNeitherSeesNorLeavesEarlierStates) {
+  server.run({"drain", "n0", "--dry-run"});
+  server.run({"delete", "job/a"});
+  server.run({"apply", "-f", "-"}, rack_job("b", 2));
+  const std::string plain = server.run({"drain", "rack/r0", "n1", "--dry-run"}).out;
+  EXPECT_THAT(plain, HasSubstr("4 nodes would be drained"));
+  EXPECT_THAT(plain, HasSubstr("2/2   runs on"));
+  EXPECT_THAT(plain, testing::Not(HasSubstr("job/a")));
+  EXPECT_THAT(server.run({"drain", "rack/r0", "--evict", "--dry-run"}).out,
+              HasSubstr("moves to r1"));
+  EXPECT_EQ(server.run({"drain", "rack/r0", "n1", "--dry-run"}).out, plain);
+}
+
 TEST_F(Drain, CommandsThatReadTheStateNameTheBrokenNodeAndItsReplacement) {
   server.run({"cordon", "n1"});
   EXPECT_THAT(server.run({"schedule"}).err, HasSubstr("job/a 1 on n1 (cordoned)"));

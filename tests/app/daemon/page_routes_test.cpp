@@ -37,6 +37,14 @@ TEST_F(Routes, TheMapFollowsChangesAndSaysWhenThereAreNone) {
   EXPECT_EQ(ask({"GET", "/-/map", {{"level", "rack"}}}).code, 400);
 }
 
+TEST_F(Routes, ADrainPreviewRefusesABodyOfTheWrongShape) {
+  start();
+  for (const char* body : {"", "[]", R"({"objects":[1]})", R"({"objects":[],"evict":"yes"})"})
+    EXPECT_EQ(ask({"POST", "/-/drain-preview", {}, body}).code, 400) << body;
+  EXPECT_EQ(ask({"POST", "/-/drain-preview", {}, R"({"objects":["rack/none"]})"}).code, 404);
+  EXPECT_EQ(ask({"GET", "/-/drain-preview"}).code, 405);
+}
+
 TEST_F(Routes, WorkloadsAreSearchedSortedAndCut) {
   start();
   const auto names = [&](std::map<std::string, std::string> query) {
