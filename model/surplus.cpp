@@ -105,7 +105,9 @@ class Shedding {
 }  // namespace
 
 Admission surplus_of(const Workload& workload, const Admission& held, std::int64_t pods) {
-  if (!workload.gang.is_tree() || held.is_delayed() || held.has_open_slots()) return {};
+  if (!workload.gang.is_tree() || workload.keeps_surplus || held.is_delayed() ||
+      held.has_open_slots())
+    return {};
   return last_ranks(held, Shedding(workload.gang, held, pods).run());
 }
 

@@ -76,6 +76,8 @@ struct Workload {
   std::int64_t preemption_delay = 0;
   /// Its PriorityClass has `preemptionPolicy: Never`.
   bool never_preempts = false;
+  /// It is disrupted only as a whole, so it has no surplus pods.
+  bool keeps_surplus = false;
   /// The declared time between two checkpoints, or 0 if it declares none.
   std::int64_t checkpoint_interval = 0;
   /// This lowers `preemption.maxPatience` for the gang.

@@ -181,8 +181,11 @@ struct GangDraft {
   bool members_only = false;                     // the other pods of its object are in other gangs
   Dialect dialect = Dialect::kKueue;
   SharedShape shape;
-  std::vector<GangMember> members;    // by role, rank and name
-  std::string queue, priority_class;  // if fields of the kind name them
+  std::vector<GangMember> members;       // by role, rank and name
+  std::string queue, priority_class;     // if fields of the kind name them
+  std::optional<std::int64_t> priority;  // These two win over what its class says.
+  std::optional<bool> never_preempts;
+  bool keeps_surplus = false;  // This is Workload::keeps_surplus.
   std::vector<Error> invalid;
   std::vector<std::string> not_honoured;
   std::string held_by, base_gang;  // as of core::Workload

@@ -194,6 +194,7 @@ DraftedWorkload workload_of_draft(ReadContext& context, GangDraft& gang) {
   workload.not_honoured = gang.not_honoured;
   workload.held_by = gang.held_by;
   workload.base_gang = gang.base_gang;
+  workload.keeps_surplus = gang.keeps_surplus;
   workload.status.finished = gang.progress.finished;
   set_queue_and_class(gang, workload);
   const GangShape& shape = *gang.shape;

@@ -7,6 +7,7 @@
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/conditions.h"
 #include "ingest/fields/field_text.h"
+#include "ingest/kinds/core_pod_group.h"
 #include "ingest/objects/job_parts.h"
 #include "topology/nodes/integer.h"
 
@@ -75,9 +76,8 @@ void read_job_spec(Reading& in, const Cursor& spec) {
   check_completions(in, spec, size);
   if (is_elastic(*in.header) && !in.input.settings.elastic_topology)
     check_elastic_job(parts.metadata);
-  for (const char* key : {"scheduling", "schedulingPolicy"}) {  // Kubernetes' own gangs, from 1.36
-    if (spec.value[key].size() > 0) in.not_honoured.push_back(spec[key].path);
-  }
+  if (spec.value["schedulingPolicy"].size() > 0)  // a draft of `scheduling` that was not released
+    in.not_honoured.push_back(spec["schedulingPolicy"].path);
   GroupDraft& all = make_root_leaf(shape);
   if (in.kai()) {
     // To KAI a Job is no gang. That holds only where KAI is said to schedule.
@@ -89,10 +89,19 @@ void read_job_spec(Reading& in, const Cursor& spec) {
     // KAI runs the Job of a CronJob whatever this annotation says.
     if (in.handed == Handoff::kAsDefaults) in.only_warn(faults);
   }
+  const Cursor scheduling = spec.map("scheduling"),
+               gang = scheduling.map("schedulingPolicy").map("gang");
+  all.topology = core_constraint(in, scheduling);
+  if (gang) {
+    const std::int64_t least = gang["minCount"].number(1).value_or(all.count);
+    all.min_pods = checked_minimum(gang["minCount"], least, all.count);
+  }
+  note_group_claims(in, scheduling);
   shape.describe = [](const core::Origin& origin, ExpectedPod& pod) {
     pod.labels["batch.kubernetes.io/job-name"] = origin.name;
   };
-  in.add_gang(finish_shape(in, std::move(shape)), pods);
+  in.add_gang(finish_shape(in, std::move(shape)), pods).keeps_surplus =
+      is_disrupted_as_whole(scheduling);
 }
 
 /// Its Jobs are the workloads. Without any, a request means the Job that it will make.

@@ -1,27 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // The pod groups of Kubernetes (scheduling.k8s.io) and of its coscheduling plugin. Their pods are
 // those of the input; a CompositePodGroup is a group of groups.
+#include "ingest/kinds/core_pod_group.h"
+
 #include <algorithm>
 #include <map>
 
 #include "ingest/annotations/foreign_requests.h"
-#include "ingest/drafts/shapes.h"
+#include "ingest/objects/pod_needs.h"
 #include "ingest/workloads/pod_group.h"
 
 namespace tessera::ingest {
 namespace {
 
 constexpr std::string_view kCoreGroup = "scheduling.k8s.io";
-
-SharedTopology core_constraint(Reading& in, const Cursor& spec) {
-  const Cursor asked = spec.map("schedulingConstraints");
-  const bool early = static_cast<bool>(asked["topologyConstraints"]);
-  const std::vector<Cursor> keys = asked.list(early ? "topologyConstraints" : "topology");
-  if (keys.size() > 1) keys[1].refuse("Too many: a group has one level");
-  return keys.empty() ? nullptr
-                      : constraint_of(in, in.at({}, {}), keys[0][early ? "topologyKey" : "key"],
-                                      in.at({}, {}));
-}
 
 GroupDraft core_group(Reading& in, OwnerForest::Node node, std::uint32_t depth, GangShape& shape) {
   const OwnerForest& owners = in.input.owners;
@@ -52,7 +44,7 @@ GroupDraft core_group(Reading& in, OwnerForest::Node node, std::uint32_t depth, 
   }
   group.name = depth == 0 ? "" : object.header.name;
   group.topology = core_constraint(in, spec);
-  if (spec["resourceClaims"]) in.not_honoured.emplace_back("resource claims of a PodGroup");
+  note_group_claims(in, spec);
   return group;
 }
 
@@ -69,8 +61,17 @@ void read_core_pod_group(Reading& in) {
   }
   GangShape shape;
   shape.root = core_group(in, in.node, 0, shape);
-  in.add_gang(finish_shape(in, std::move(shape)), in.pods).priority_class =
-      spec.text("priorityClassName");
+  const std::optional<std::int64_t> priority = spec["priority"].number(INT32_MIN);
+  const std::string policy = spec.text("preemptionPolicy");
+  GangDraft& gang = in.add_gang(finish_shape(in, std::move(shape)), in.pods);
+  gang.priority_class = spec.text("priorityClassName");
+  gang.priority = priority;
+  if (!policy.empty()) gang.never_preempts = policy == "Never";
+  for (const OwnerForest::Node node : in.input.owners.below(in.node)) {
+    const JobObject* group = in.input.owners.job(node);
+    if (group != nullptr && is_disrupted_as_whole(in.at(*group).map("spec")))
+      gang.keeps_surplus = true;
+  }
 }
 
 /// In v1alpha1 pods name the Workload: a gang for each of its groups and replica keys. Later
@@ -103,6 +104,26 @@ void read_coscheduling_group(Reading& in) {
 }
 
 }  // namespace
+
+SharedTopology core_constraint(Reading& in, const Cursor& spec) {
+  const Cursor asked = spec.map("schedulingConstraints");
+  const bool early = static_cast<bool>(asked["topologyConstraints"]);
+  const std::vector<Cursor> keys = asked.list(early ? "topologyConstraints" : "topology");
+  if (keys.size() > 1) keys[1].refuse("Too many: a group has one level");
+  return keys.empty() ? nullptr
+                      : constraint_of(in, in.at({}, {}), keys[0][early ? "topologyKey" : "key"],
+                                      in.at({}, {}));
+}
+
+/// Version v1alpha2 has a word here, and later versions have a map.
+bool is_disrupted_as_whole(const Cursor& spec) {
+  const reader::Value mode = spec.value["disruptionMode"];
+  return mode.text() == "PodGroup" || mode["all"].is(reader::Type::kMap);
+}
+
+void note_group_claims(Reading& in, const Cursor& spec) {
+  if (spec.value["resourceClaims"].size() > 0) in.not_honoured.emplace_back(kGroupClaimsPhrase);
+}
 
 void register_core_pod_group(WorkloadKinds& kinds) {
   using Name = std::string_view;

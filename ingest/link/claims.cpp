@@ -223,6 +223,7 @@ bool count_needs(const ReadContext& context, const config::Settings& settings,
   limit_locks(workload);
   if (require_levels(context, labels, workload) && !draws_others)
     std::erase(workload.not_honoured, kAffinityPhrase);
+  if (!domains.empty()) std::erase(workload.not_honoured, kGroupClaimsPhrase);
   if (!profile.compute_domain_placement) return true;
   prefer_nvlink_domains(context.inventory, domains, workload);
   if (domains.size() == 1 && !claimed.empty())

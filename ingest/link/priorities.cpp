@@ -71,6 +71,9 @@ void Priorities::resolve(GangDraft& gang, core::Workload& workload) {
     if (workload.priority_class.empty()) workload.never_preempts = false;
     workload.priority_class = label->second;
     take(header, workload, of_workloads_, "WorkloadPriorityClass");
+  } else if (gang.priority) {
+    workload.priority = *gang.priority;
+    workload.pod_priority_class = !workload.priority_class.empty();
   } else if (gang.dialect == Dialect::kKai && workload.queue_is_kai) {
     resolve_pod_group(header, workload);
   } else if (!workload.priority_class.empty()) {
@@ -81,6 +84,7 @@ void Priorities::resolve(GangDraft& gang, core::Workload& workload) {
     workload.priority_class = default_name_;
     workload.pod_priority_class = !default_name_.empty();
   }
+  workload.never_preempts = gang.never_preempts.value_or(workload.never_preempts);
   gang.kueue.lacks_class = context_.warnings.size() > warnings;
 }
 

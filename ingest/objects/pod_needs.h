@@ -17,6 +17,7 @@ namespace tessera::ingest {
 /// Phrases of PodSpecReading::not_honoured. Linking removes those that it has honoured.
 inline constexpr const char *kClaimsPhrase = "resource claims", *kPortsPhrase = "host ports",
                             *kAffinityPhrase = "pod affinity",
+                            *kGroupClaimsPhrase = "resource claims of a PodGroup",
                             *kAntiAffinityPhrase = "pod anti-affinity";
 
 struct ClaimName {
