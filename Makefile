@@ -70,7 +70,7 @@ histories: deps ## run at least HISTORIES simulated histories of a cluster, in J
 	cmake --preset release
 	cmake --build --preset release --parallel $(JOBS) --target simulation_tests
 	each=$$((($(HISTORIES) + $(JOBS) - 1) / $(JOBS))); seq 1 $$each $(HISTORIES) | xargs -P $(JOBS) -I @ \
-	  env TESSERA_FIRST_HISTORY=@ TESSERA_HISTORIES=$$each build/release/tests/simulation_tests --gtest_filter=Histories.KeepTheGuarantees
+	  env TESSERA_FIRST_HISTORY=@ TESSERA_HISTORIES=$$each build/release/tests/simulation_tests --gtest_filter="Histories.*KeepThe*"
 
 clients: dev-deps program ## drive a server with curl, two versions of kubectl, the Python client and promtool; open a report in Chromium
 	.ci/clients build/release/app/tessera build/clients

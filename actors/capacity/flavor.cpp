@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "model/delegation.h"
+
 namespace tessera::core {
 namespace {
 
@@ -84,11 +86,12 @@ std::optional<FlavorRejection> topology_mismatch(const Flavor& flavor,
                                                  const solver::PodSet& pod_set, bool implied,
                                                  bool own_resources) {
   FlavorRejection rejection;
+  const bool aware = flavor.topology_aware() && !gives_only_quota(flavor.record, implied);
   if (!pod_set.topology.explicit_request()) {
     rejection.kind = Kind::kOnlyTopologyAware;
-    return flavor.topology_aware() && !implied ? std::optional(rejection) : std::nullopt;
+    return aware && !implied ? std::optional(rejection) : std::nullopt;
   }
-  if (!flavor.topology_aware()) {
+  if (!aware) {
     rejection.kind = Kind::kNotTopologyAware;
     return own_resources ? std::optional(rejection) : std::nullopt;
   }

@@ -6,6 +6,8 @@
 #include <string_view>
 #include <utility>
 
+#include "model/delegation.h"
+
 namespace tessera::core {
 namespace {
 
@@ -94,7 +96,9 @@ std::vector<FlavorId> topology_flavors_of(const FlavorProblem& problem,
                                           const PodSetFlavors& flavors) {
   std::vector<FlavorId> found;
   for (const auto& [resource, flavor] : flavors.by_resource) {
-    if (!problem.flavors[index(flavor)].topology_aware()) continue;
+    const Flavor& own = problem.flavors[index(flavor)];
+    if (!own.topology_aware() || gives_only_quota(own.record, problem.queue->topology_only))
+      continue;
     const auto at = std::lower_bound(found.begin(), found.end(), flavor);
     if (at == found.end() || *at != flavor) found.insert(at, flavor);
   }

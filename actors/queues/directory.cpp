@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "model/delegation.h"
 #include "topology/parent_forest.h"
 #include "topology/text/wording.h"
 
@@ -29,6 +30,16 @@ const Record* find_record(const std::unordered_map<std::string_view, const Recor
                           std::string_view name) {
   const auto found = records.find(name);
   return found == records.end() ? nullptr : found->second;
+}
+
+bool assigns_no_hosts(const PlanQueue& queue, std::span<const Flavor> flavors) {
+  if (queue.topology_only) return false;
+  for (const PlanGroup& group : queue.groups) {
+    for (const FlavorId id : group.flavors) {
+      if (gives_only_quota(flavors[index(id)].record, false)) return true;
+    }
+  }
+  return false;
 }
 
 constexpr std::size_t kChildrenShown = 3;
@@ -135,7 +146,9 @@ PlanQueue Directory::resolve(const ClusterQueueRecord& record, const Ledger& led
       const std::optional<FlavorId> flavor = find_flavor(flavors_, quotas.flavor);
       if (!flavor) continue;  // the queue is inactive
       resolved.flavors.push_back(*flavor);
-      queue.topology_only = queue.topology_only && flavors_[index(*flavor)].topology_aware();
+      const Flavor& own = flavors_[index(*flavor)];
+      queue.topology_only = queue.topology_only && own.topology_aware() &&
+                            !gives_only_quota(own.record, delegate_of(record).empty());
     }
     queue.groups.push_back(std::move(resolved));
   }
@@ -189,7 +202,10 @@ std::string Directory::namespace_fault(const ClusterQueueRecord& record,
     return "namespace " + name + " does not match the queue's namespaceSelector";
   };
   if (!record.namespace_selector) return no_match();
-  const auto& requirements = record.namespace_selector->requirements;
+  if (record.namespace_selector->requirements.empty()) return {};
+  topology::LabelSelector selector = *record.namespace_selector;
+  auto& requirements = selector.requirements;
+  std::erase_if(requirements, is_mark);
   if (requirements.empty()) return {};
   static const Symbol kNameLabel("kubernetes.io/metadata.name");
   // The API server gives every namespace this label. Its value becomes a symbol only where a
@@ -214,7 +230,7 @@ std::string Directory::namespace_fault(const ClusterQueueRecord& record,
   }
   topology::Labels labels = found ? found->labels : topology::Labels();
   labels.set(kNameLabel, own_name);
-  return record.namespace_selector->matches(labels) ? std::string() : no_match();
+  return selector.matches(labels) ? std::string() : no_match();
 }
 
 std::string Directory::missing_cohort(std::string_view name) {
@@ -293,6 +309,12 @@ Directory::Entry Directory::enter(const Workload& workload) const {
   }
   const auto record = records_.find(entry.queue->name);
   if (record != records_.end()) {
+    // Only Kueue can start pods that have no hosts.
+    if (!workload.origin_label.empty() && assigns_no_hosts(*entry.queue, flavors_)) {
+      return {entry.queue, false, Reason::kGated,
+              "the delegated queue " + entry.queue->name +
+                  ", which has a flavor without a topology and so admits only Workloads of Kueue"};
+    }
     std::string fault = namespace_fault(*record->second, workload.namespace_name);
     // Such a workload does not block a StrictFIFO queue, so it need not stand in the
     // queue.

@@ -42,6 +42,9 @@ admissionPolicies:
   # Adds the scheduling gate to new pods in namespaces labelled tessera.dev/managed=true.
   # It needs the MutatingAdmissionPolicy API, which is off by default before Kubernetes 1.36.
   addGate: false
+  # New pods that name one of these schedulers get the default scheduler and the scheduling gate.
+  # It needs the same API.
+  replaceSchedulers: []
 
 resources:
   requests: {cpu: 500m, memory: 512Mi}

@@ -21,6 +21,7 @@
 #include "ingest/link/unsized.h"
 #include "ingest/link/workload_index.h"
 #include "ingest/objects/job_parts.h"
+#include "model/delegation.h"
 #include "topology/text/wording.h"
 
 namespace tessera::ingest {
@@ -38,7 +39,27 @@ struct Linked {
   JobMarks marks = {};
   bool released = false;    // a pod of it has a node, and does not terminate
   bool left_alone = false;  // it is suspended, and not for Tessera to resume
+  bool prepaid = false;     // A Workload of Kueue holds its quota.
+
+  /// Such a Workload stands for no pod that Tessera schedules. Those pods form a gang of their own.
+  bool is_of_running_kueue() const {
+    const std::string_view mark = header->annotation(annotation::kScheduled);
+    return from_object && (mark == core::kDelegatedWorkload || mark == core::kKueuesWorkload);
+  }
 };
+
+/// Only the connector can put a gang in the queue that charges no quota.
+void settle_prepayment(Linked& linked) {
+  core::Workload& workload = linked.workload;
+  if (linked.prepaid) {
+    workload.queue = core::kPrepaidQueue;
+    workload.queue_is_kai = workload.never_preempts = true;
+    workload.preemptible = false;
+  } else if (linked.marks.managed && !linked.from_object && workload.queue_is_kai &&
+             workload.queue == core::kPrepaidQueue) {
+    workload.held_by = "its queue, which takes only pods that Kueue has admitted";
+  }
+}
 
 void take_refusal(const ObjectHeader& header, core::Workload& workload) {
   const std::string_view why = header.annotation(annotation::kRefused);
@@ -216,6 +237,7 @@ std::optional<std::size_t> Linker::pod_group_of(const GangDraft& gang) const {
 
 void Linker::add_gang(GangDraft& gang) {
   std::optional<std::size_t> at = workloads_.of_gang(gang);
+  if (at && linked_[*at].is_of_running_kueue() && is_managed(gang)) at.reset();
   if (at) join(linked_[*at], gang);
   if (!at) at = pod_group_of(gang);
   const bool own = !at;
@@ -257,9 +279,13 @@ void Linker::add_gang(GangDraft& gang) {
 /// Position in linked_ of the workload of a pod.
 std::optional<std::size_t> Linker::workload_of(std::size_t pod) const {
   if (const auto group = pod_groups_.group_of(pod)) return group_positions_[*group];
-  if (const auto named = workloads_.of_pod(context_.pods[pod].header)) return named;
+  const PodObject& own = context_.pods[pod];
+  const auto unless_kueues = [&](std::optional<std::size_t> at) {
+    return at && own.managed && linked_[*at].is_of_running_kueue() ? std::nullopt : at;
+  };
+  if (const auto named = unless_kueues(workloads_.of_pod(own.header))) return named;
   return members_[pod].of ? members_[pod].of
-                          : workloads_.at_or_above(owners_.node_of(context_.pods[pod]));
+                          : unless_kueues(workloads_.at_or_above(owners_.node_of(own)));
 }
 
 void Linker::add_managed_pod(std::size_t at, std::size_t owner) {
@@ -267,6 +293,8 @@ void Linker::add_managed_pod(std::size_t at, std::size_t owner) {
   Linked& linked = linked_[owner];
   managed_.emplace_back(at, owner);
   linked.marks.managed = true;
+  linked.prepaid =
+      linked.prepaid || pod.header.annotation(annotation::kClusterQueue) == core::kPrepaidQueue;
   if (pod.header.deleted) return;
   take_refusal(pod.header, linked.workload);
   if (pod.has_other_gate() && linked.workload.held_by.empty())
@@ -383,6 +411,7 @@ LinkedWorkloads Linker::store() {
     Linked& linked = *each;
     linked.position = context_.inventory.workloads.size();
     core::Workload& workload = linked.workload;
+    settle_prepayment(linked);
     if (expected_.has_finished(*linked.header)) workload.status.finished = true;
     const bool held = workload.status.quota_reserved || workload.status.admission.has_value();
     // Only where no pod is known does a job's count of active pods show that it runs.

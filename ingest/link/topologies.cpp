@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "model/delegation.h"
 #include "topology/derive.h"
 
 namespace tessera::ingest {
@@ -89,7 +90,7 @@ void assign_every_pod_a_node(core::Inventory& inventory) {
     if (!each.host_level()) each.levels.push_back({topology::hostname_label(), "host", {}});
   }
   TopologySpec hosts;
-  hosts.name = "tessera.dev/hosts";
+  hosts.name = core::kAddedTopology;
   hosts.levels = {{topology::hostname_label(), "host", {}}};
   hosts.unlabelled = topology::UnlabelledNodes::kKept;
   bool needed = false;

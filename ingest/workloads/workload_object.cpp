@@ -13,6 +13,7 @@
 #include "ingest/rules/workload_rules.h"
 #include "ingest/workloads/workload_admission.h"
 #include "ingest/workloads/workload_status.h"
+#include "model/delegation.h"
 
 namespace tessera::ingest {
 namespace {
@@ -311,6 +312,8 @@ void WorkloadReader::read() {
   if (workload_.gang.pod_sets.empty() && workload_.held_by.empty())
     workload_.held_by = "its pods, of which none waits";
   read_workload_status(context_, header_, context_.map(header_, root_, "status", ""), workload_);
+  if (header_.annotation(annotation::kScheduled) == core::kKueuesWorkload)
+    workload_.status.protection = core::Protection::kFull;
   RuleCheck(context_, header_, errors_before).run(workload_rules, root_);
   // With a fault it is kept for what it holds: its nodes must not read as empty.
   const bool broken = header_.faulty || context_.error_count() != errors_before;

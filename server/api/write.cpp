@@ -222,6 +222,7 @@ class WriteCheck {
     if (!old_.object || kind_->part != ApiKind::Part::kMember || kind_->is_pod()) return out;
     for (const std::string& key : objects_.gangs().of_source(old_.object->key()))
       out.written.released = out.written.released || objects_.gangs().find(key)->admission;
+    if (objects_.gangs().awaits_orders()) return out;  // The cluster deletes the Workloads.
     for (live::ObjectPtr& workload : objects_.workloads_of(*old_.object))
       out.changes.push_back({std::move(workload), true});
     return out;

@@ -10,6 +10,7 @@
 #include "ingest/annotations/annotation_keys.h"
 #include "server/kubernetes/acting/gang_actors.h"
 #include "server/kubernetes/acting/takeover.h"
+#include "server/kubernetes/acting/warnings.h"
 #include "server/service/log.h"
 
 namespace tessera::kubernetes {
@@ -47,6 +48,7 @@ class Connector::State : public Mirror::Listener {
     stand_ins_.follow(name, term_);
     gangs_.wake_record(name);
   }
+  void on_workload(const Name& name) override { gangs_.wake_workload(name); }
   void on_node(topology::Symbol host) override { gangs_.note_node(host); }
   void on_room() override { gangs_.wake_blocked(); }
   void on_kinds() override {
@@ -189,9 +191,16 @@ class Connector::State : public Mirror::Listener {
     const bool kueue = found.hides(live::workload_kind()) ||
                        std::any_of(found.served.begin(), found.served.end(),
                                    [](const Resource& each) { return each.stored->is_workload(); });
-    if (mirror_.set_resumes_queued(settings_.suspended_jobs == "Manage" ||
-                                   (settings_.suspended_jobs == "Auto" && !kueue)))
-      relists_ = true;
+    const KueueState state = settings_.suspended_jobs == "Manage" ? KueueState::kReplaced
+                             : kueue                              ? KueueState::kRuns
+                             : settings_.suspended_jobs == "Auto" ? KueueState::kReplaced
+                                                                  : KueueState::kAbsent;
+    if (!mirror_.set_kueue(state)) return;
+    relists_ = true;
+    if (state == KueueState::kRuns && settings_.suspended_jobs == "Auto" && !observes())
+      write_log(LogLevel::kInfo,
+                "Kueue is installed, so suspended jobs with a queue label are left to it: delegate "
+                "their queue, or set kubernetes.suspendedJobs to Manage once Kueue is removed");
   }
 
   void tick(std::int64_t seconds) {
@@ -204,7 +213,10 @@ class Connector::State : public Mirror::Listener {
     mirror_.check_deleted_jobs();
     stand_ins_.sweep();
     if (seconds % kBetweenDiscoveries == 0) mirror_.refresh_constraints();
-    if (seconds % kBetweenSweeps == 0 && phase_ == Phase::kLeading) report_seatless();
+    if (seconds % kBetweenSweeps == 0 && phase_ == Phase::kLeading) {
+      for (Event& each : warnings_.check(definitions_)) events_.add(std::move(each));
+      send_events();
+    }
     actor_->post_after(kSecond, [this, seconds] { tick(seconds + 1); });
   }
 
@@ -241,22 +253,6 @@ class Connector::State : public Mirror::Listener {
     send_events();
   }
 
-  void report_seatless() {
-    std::unordered_set<std::string> known;
-    for (const auto& [key, pod] : mirror_.waiting()) {
-      if (!pod->gang.empty() || ports_.runtime.now() - pod->since < 10 * kSecond) continue;
-      known.insert(pod->uid);
-      if (seatless_.contains(pod->uid)) continue;
-      events_.add({pod->name.namespace_name,
-                   {"v1", "Pod", pod->name.name, pod->uid},
-                   "Gated",
-                   "the pod belongs to no gang: Tessera cannot read its owner or its pod group, or "
-                   "has not seen it"});
-    }
-    seatless_ = std::move(known);
-    send_events();
-  }
-
   void send_events() {
     if (phase_ == Phase::kLeading && lease_.is_held()) events_.send(*calls_);
   }
@@ -283,18 +279,19 @@ class Connector::State : public Mirror::Listener {
         [this](const Resource& each) { ports_.metrics.count_relist(each.name()); }},
        ports_.runtime.spawn("discovery", true),
        std::bind_front(&State::follow_kueue, this)},
-      observes()};
+      observes(),
+      settings_.suspended_jobs != "Manage"};
   GangActors gangs_{actor_,
                     {settings_, ports_.runtime, ports_.api, sources_, mirror_, feed_, lease_,
                      Summaries(ports_.runtime, ports_.scheduler, actor_), ports_.metrics,
                      [this](Event event) { events_.add(std::move(event)), send_events(); }}};
   StandIns stand_ins_{mirror_, feed_};
+  Warnings warnings_{mirror_, gangs_.all(), ports_.runtime, settings_.scheduler_name};
   const std::shared_ptr<Calls> calls_ = std::make_shared<Calls>(
       ports_.runtime, ports_.api, sources_, actor_, [this] { send_events(); });
   Events events_{10'000, 16};
   std::map<std::string, std::string> unavailable_;  // as of the last check
   server::Visibility visibility_;                   // as the scheduler knows it
-  std::unordered_set<std::string> seatless_;        // uids of pods that have got their Event
   std::shared_ptr<const core::Inventory> definitions_ = std::make_shared<core::Inventory>();
   bool had_queues_ = false;
   Phase phase_ = Phase::kStandby;

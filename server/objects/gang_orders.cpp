@@ -50,6 +50,21 @@ void hold_slots(std::shared_ptr<const core::Admission> held,
   settle_slots(gang);
 }
 
+/// The gang drops a decision that its Workload does not show, and will not.
+void take_back_decision(const core::GangOrder& order, core::WorkloadState& gang, std::int64_t now) {
+  const std::int64_t since = gang.since;
+  release(gang, now);
+  gang.promise = nullptr;
+  gang.eviction.reset();
+  gang.preempted.reset();
+  gang.requeue_at = order.requeue_at;
+  ++gang.admissions;
+  if (!order.admission) return;
+  gang.admission = order.admission;
+  gang.theirs = true;
+  gang.since = since;
+}
+
 void cancel_eviction(core::WorkloadState& gang) {
   // Otherwise the same timeout would evict it again at once.
   gang.started = gang.started || gang.eviction == core::EvictionReason::kPodsReadyTimeout;
@@ -75,6 +90,7 @@ bool applies_to(const core::GangOrder& order, const core::WorkloadState& gang) {
 void follow_order(const core::GangOrder& order, core::WorkloadState& gang, std::int64_t now) {
   const auto workload = std::make_shared<core::Workload>(*gang.workload);
   gang.workload = workload;  // The engine hears of a gang whose workload is another object.
+  if (gang.stored) return take_back_decision(order, gang, now);
   if (order.what == OrderKind::kAdopt) adopt_record(order, gang, now);
   if (order.facts) gang.facts = *order.facts;
   switch (order.what) {

@@ -2,6 +2,7 @@
 #include "server/objects/gang_update.h"
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <utility>
 
@@ -73,6 +74,26 @@ bool take_given(core::WorkloadState& gang, const core::WorkloadStatus& status, s
   ++gang.admissions;
   if (status.admitted_at != INT64_MIN) gang.since = status.admitted_at;
   return true;
+}
+
+/// In a cluster, Kueue finds the hosts of a Workload that must be replaced.
+void take_unhealthy_nodes(core::WorkloadState& gang, const core::Workload& workload,
+                          std::int64_t now) {
+  gang.broken.clear();
+  const std::vector<std::string>& listed = workload.status.unhealthy_nodes;
+  std::map<topology::Symbol, std::int64_t, topology::ByText> lost;
+  for (const core::PodSetAssignment& pod_set : gang.admission->pod_sets) {
+    if (listed.empty() || !pod_set.names_hosts()) continue;
+    for (const auto domain : pod_set.domains) {
+      if (std::count(listed.begin(), listed.end(), domain.values.back().view()) > 0)
+        lost[domain.values.back()] += domain.pods;
+    }
+  }
+  for (const auto& [host, pods] : lost)
+    gang.broken.push_back(
+        {.host = host, .cause = core::BrokenHost::Cause::kListed, .pods = pods, .lost = true});
+  if (lost.empty() || gang.lost_since == INT64_MIN)
+    gang.lost_since = lost.empty() ? INT64_MIN : now;
 }
 
 /// An admitted gang keeps its request, and its priority unless its own object names another.
@@ -189,8 +210,13 @@ std::string holdings_text(const core::Admission& admission) {
 bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std::int64_t now) {
   core::Workload& workload = read.workload;
   if (gang.edits) apply_edits(*gang.edits, workload);
-  const bool given = cause.fact && take_given(gang, workload.status, now);
   core::WorkloadStatus& status = workload.status;
+  // An admission that a Workload in a cluster does not show was decided for an earlier version.
+  const bool is_record = cause.has_connector && gang.stored;
+  const bool outdated = is_record && cause.changed && gang.admission && !status.admission;
+  if (outdated) release(gang, now);
+  const bool given = (cause.fact && take_given(gang, status, now)) || outdated;
+  if (is_record && gang.admission) take_unhealthy_nodes(gang, workload, now);
   status.admission.reset();
   status.quota_reserved = false;
   status.evicted = status.evicted && gang.theirs;  // who gave the admission also ends it
@@ -268,7 +294,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.requeue_at = std::max(status.requeue_at, gang.requeue_at);
   status.promise = gang.promise;
   if (gang.admissions > 0 || gang.managed) status.queued_since = gang.since;
-  status.protection = gang.facts.protection;
+  status.protection = std::max(status.protection, gang.facts.protection);
   if (out.held_by.empty()) out.held_by = gang.facts.held_by;
   if (!gang.admission) {
     out.never_preempts = out.never_preempts || gang.facts.never_preempts;

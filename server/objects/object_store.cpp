@@ -480,6 +480,8 @@ std::string ObjectStore::take_gang(Linked::Gang read, const std::string& key) {
   cause.has_pods = gangs_.has_pods(key);
   read.runs =
       read.runs || (!read.marks.managed && (only_managed_ || (read.marks.active && !knows_pods_)));
+  // The connector passes on a Workload without an admission only if it is to be admitted.
+  if (only_managed_ && read.stored) read.runs = false;
   core::WorkloadState gang;
   if (const GangPtr old = gangs_.find(key); old && old->stored == read.stored) {
     gang = *old;

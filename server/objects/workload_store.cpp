@@ -319,6 +319,9 @@ Observation WorkloadStore::observe(const std::string& key) const {
   using enum Observation;
   const GangPtr gang = find(key);
   if (!gang || !gang->admission) return kNone;
+  // In a cluster, Kueue watches the pods of a Workload, and ends its admission.
+  if (awaits_orders_ && gang->stored)
+    return may_run(gang) && !gang->started && !gang->workload->status.evicted ? kPodsReady : kNone;
   const auto pods = pods_.find(key);
   if (gang->evicting)
     return (pods != pods_.end() && !awaits_orders_) || awaits_acknowledgement(key) ? kNone

@@ -42,6 +42,7 @@ bool holds_otherwise(const core::WorkloadState& before, const core::WorkloadStat
   return after.admission &&
          (after.admission != before.admission ||
           after.workload->status.evicted != before.workload->status.evicted ||
+          after.workload->status.protection != before.workload->status.protection ||
           live::lost_hosts(before) != live::lost_hosts(after) ||
           before.workload->priority != after.workload->priority ||
           before.workload->held_by != after.workload->held_by ||
@@ -500,7 +501,7 @@ void EngineFeed::take(const core::Replacement& replacement, std::int64_t now) {
   gang.message.clear();
   std::erase_if(gang.broken, [](const core::BrokenHost& each) { return each.lost; });
   gang.lost_since = INT64_MIN;
-  if (gangs_.awaits_orders()) live::settle_slots(gang);
+  if (gangs_.awaits_orders() && !gang.stored) live::settle_slots(gang);
   if (second_pass) {
     gang.since = now;
   } else {

@@ -39,6 +39,9 @@ Evictions evictions_for(const live::ClusterChanges& changes, live::WorkloadStore
       out.emplace(key, Eviction{core::EvictionReason::kNodeFailures});
   }
   if (changes.definitions) add_drained(*changes.definitions->definitions, gangs, out);
+  // In a cluster, Kueue evicts its Workloads for these reasons.
+  if (gangs.awaits_orders())
+    std::erase_if(out, [&](const auto& each) { return gangs.find(each.first)->stored; });
   return out;
 }
 

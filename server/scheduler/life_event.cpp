@@ -13,7 +13,7 @@ std::string_view LifeEvent::name() const {
 }
 
 std::vector<LifeEvent> life_events(const live::GangPtr& before, const live::GangPtr& after,
-                                   std::uint64_t seq) {
+                                   std::uint64_t seq, bool in_cluster) {
   using enum LifeEvent::What;
   std::vector<LifeEvent> events;
   if (!after || after->finished()) {
@@ -22,12 +22,14 @@ std::vector<LifeEvent> life_events(const live::GangPtr& before, const live::Gang
     return events;
   }
   const bool admitted = !before || after->admissions != before->admissions;
+  const bool is_kueues = in_cluster && after->stored;
   const bool keeps = may_run(before) && may_run(after) &&
-                     (!admitted || (after->since == before->since && !after->theirs));
+                     (!admitted || is_kueues || (after->since == before->since && !after->theirs));
   if (may_run(before) && !keeps) {
     auto evicted = std::make_shared<core::WorkloadState>(*before);
     evicted->evicting = true;
-    evicted->eviction = after->eviction.value_or(core::EvictionReason::kRequested);
+    evicted->eviction = after->eviction.value_or(is_kueues ? core::EvictionReason::kWithdrawn
+                                                           : core::EvictionReason::kRequested);
     evicted->version = seq;
     events.push_back({2 * seq, kEvict, std::move(evicted)});
     if (after->preempted) events.back().preemptor = after->preempted->workload;

@@ -30,8 +30,9 @@ struct LifeEvent {
   bool stops_pods() const { return what == What::kEvict || (what == What::kAdmit && gang->shed); }
 };
 
-/// `before` or `after` is null if the gang is new or gone. They have one uid.
+/// `before` or `after` is null if the gang is new or gone. They have one uid. In a cluster,
+/// another admission in a Workload of Kueue stops no pod.
 std::vector<LifeEvent> life_events(const live::GangPtr& before, const live::GangPtr& after,
-                                   std::uint64_t seq);
+                                   std::uint64_t seq, bool in_cluster);
 
 }  // namespace tessera::server

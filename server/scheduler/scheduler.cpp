@@ -344,7 +344,7 @@ void Scheduler::note_gang(const live::GangPtr& before, const live::GangPtr& afte
     commit_.split_domains.emplace_back(after, std::move(warning));
   if (is_shown_finished(before)) finished_.erase({before->since, before->workload->key()});
   if (is_shown_finished(after)) finished_.emplace(after->since, after->workload->key());
-  for (LifeEvent& event : life_events(before, after, seq)) {
+  for (LifeEvent& event : life_events(before, after, seq, setup_.manages_pods())) {
     if (setup_.effects && event.is_effect()) open_effect(event);
     event.adopted = event.what == LifeEvent::What::kAdmit && !event.grows &&
                     setup_.manages_pods() && after->since < now_;

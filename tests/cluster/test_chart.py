@@ -106,6 +106,23 @@ class Chart(ClusterCase):
         self.assertEqual(gates(managed, [daemons]), [])
         self.assertEqual(gates(self.namespace), [])
 
+    def test_optional_policy_takes_the_pods_of_replaced_schedulers(self):
+        values = {"replaceSchedulers": ["kai-scheduler", "it's"]}
+        for item in chart.render(self.plane, "replace-schedulers.yaml", admissionPolicies=values):
+            self.create(item)
+
+        def changed(scheduler):
+            spec = manifests.template("p", "plain", schedulerName=scheduler)["spec"]
+            pod = manifest("v1", "Pod", "p", self.namespace, spec=spec)
+            path = collection_of(pod) + "?dryRun=All"
+            if self.api.code("POST", path, pod) == 503:  # The policy is still being loaded.
+                return None
+            spec = self.api.call("POST", path, pod)["spec"]
+            return spec["schedulerName"], spec.get("schedulingGates")
+
+        self.until("the policy", lambda: changed("kai-scheduler") == ("default-scheduler", [GATE]))
+        self.assertEqual(changed("volcano"), ("volcano", None))
+
     def test_program_runs_as_the_deployment_starts_it(self):
         self.add_rack("a", 2)
         replica = self.replica()

@@ -33,7 +33,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (kind->kind != object["kind"].text()) continue;
     const kubernetes::Resource resource{kind->group, "v1", kind->kind, kind->plural, kind};
     check(trimmed(resource, object, {}));
-    const kubernetes::Job job = job_of(resource, {}, object, "tessera", true);
+    const kubernetes::Job job =
+        job_of(resource, {}, object, "tessera", kubernetes::KueueState::kReplaced);
     if (!job.text.empty()) (void)resume_request(job, *gang.workload, "tessera");
   }
   return 0;

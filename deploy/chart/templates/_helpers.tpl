@@ -39,3 +39,8 @@ labels: {{- include "tessera.labels" . | nindent 2 }}
 {{- end }}
 {{- mergeOverwrite $derived (deepCopy .Values.config) | toYaml }}
 {{- end }}
+
+{{- define "tessera.mutatingPolicyApi" -}}
+{{- $api := "admissionregistration.k8s.io/v1" -}}
+{{ $api }}{{ if not (.Capabilities.APIVersions.Has (print $api "/MutatingAdmissionPolicy")) }}beta1{{ end }}
+{{- end }}

@@ -1,10 +1,6 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
 {{- if and (eq .Values.mode "schedule") .Values.admissionPolicies.addGate }}
-{{- $api := "admissionregistration.k8s.io/v1" }}
-{{- if not (.Capabilities.APIVersions.Has (print $api "/MutatingAdmissionPolicy")) }}
-{{- $api = print $api "beta1" }}
-{{- end }}
-apiVersion: {{ $api }}
+apiVersion: {{ include "tessera.mutatingPolicyApi" . }}
 kind: MutatingAdmissionPolicy
 metadata:
   name: {{ .Release.Name }}-add-gate
@@ -35,7 +31,7 @@ spec:
         Object{spec: Object.spec{
           schedulingGates: [Object.spec.schedulingGates{name: "tessera.dev/gang"}]}}
 ---
-apiVersion: {{ $api }}
+apiVersion: {{ include "tessera.mutatingPolicyApi" . }}
 kind: MutatingAdmissionPolicyBinding
 metadata:
   name: {{ .Release.Name }}-add-gate

@@ -25,6 +25,8 @@ rules:
 - {apiGroups: [""], resources: [pods, pods/status], verbs: [patch]}
 - {apiGroups: [""], resources: [pods/binding, pods/eviction], verbs: [create]}
 - {apiGroups: [events.k8s.io], resources: [events], verbs: [create]}
+- {apiGroups: [kueue.x-k8s.io], resources: [workloads/status], verbs: [patch]}
+- {apiGroups: [scheduling.k8s.io], resources: [podgroups/status], verbs: [patch]}
 - {apiGroups: [tessera.dev], resources: [gangs], verbs: [create, update, delete]}
 {{- end }}
 {{- range .Values.rbac.extraRules }}

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "model/delegation.h"
 #include "server/kubernetes/acting/gang_messages.h"
 #include "server/kubernetes/reading/admission_record.h"
 #include "server/objects/gang_orders.h"
@@ -113,6 +114,7 @@ void GangActor::pass() {
 
 void GangActor::reconcile() {
   if (!shared_.lease.is_held()) return calls_->wake_at(calls_->now() + kSecond);
+  if (gang_ && gang_->stored) return follow_workload();
   if (reduction_ && gang_ && live::applies_to(reduction_->order, *gang_)) return record_reduction();
   reduction_.reset();
   const GangRecord* old = record_.current();
@@ -129,6 +131,15 @@ void GangActor::reconcile() {
   if (!fence_.stop_inherited(members())) return;
   if (!gang_->admission) return wait();
   gang_->evicting ? evict() : run();
+}
+
+void GangActor::follow_workload() {
+  if (!kueue_record_)
+    kueue_record_ = std::make_unique<KueueRecord>(shared_, *calls_, confirmation_);
+  KueueRecord::Outcome outcome = kueue_record_->reconcile(*gang_);
+  if (outcome.needs_room) shared_.blocked.emplace(record_.name().key(), this);
+  if (outcome.order) order(*std::move(outcome.order));
+  if (outcome.is_idle) retire();
 }
 
 void GangActor::forget() {
@@ -218,7 +229,9 @@ void GangActor::run() {
   Directive directive = supervisor_.admitted(*gang_, denial(), announced_);
   if (!gang_->may_start() && !directive.order) {
     const GangStatus status{"Waiting", "AdmissionCheck",
-                            "its queue has admission checks, which need Kueue"};
+                            "its queue has admission checks, which only Kueue runs: submit the job "
+                            "through Kueue, and delegate the queue with the mark " +
+                                std::string(core::kDelegationMark)};
     record(status, Lane::kBackground);
     return tell(status);
   }
@@ -228,6 +241,8 @@ void GangActor::run() {
   if (writer_.outcome().sent_release && pods.waiting == 0 && pods.running >= pods.slots &&
       !std::exchange(start_.complete, true))
     shared_.metrics.time_release(shared_.runtime.wall_time() - gang_->since);
+  if (!start_.marked_groups && pods.bound > 0 && pods.bound >= pods.slots)
+    start_.marked_groups = writer_.mark_groups_scheduled(members());
   refresh_status(pods.ready);
   describe_trouble();
   const bool can_wait =

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "server/kubernetes/acting/fence.h"
+#include "server/kubernetes/acting/kueue_record.h"
 #include "server/kubernetes/acting/notices.h"
 #include "server/kubernetes/acting/supervisor.h"
 #include "server/kubernetes/acting/waiting_reason.h"
@@ -35,7 +36,7 @@ class GangActor {
     std::int64_t admitted_at = INT64_MIN;
     std::shared_ptr<const core::Admission> shown = {};
     GangStatus status = {};
-    bool recorded = false, complete = false;
+    bool recorded = false, complete = false, marked_groups = false;
     std::int64_t delayed_since = 0, outdated_since = 0, bound = 0;
   };
 
@@ -50,6 +51,7 @@ class GangActor {
   void pass();
   void reconcile();
   void retire() { idle_ = true, shared_.idle(record_.name()); }
+  void follow_workload();
   void forget();
   bool follow_activity();
   void wait();
@@ -83,6 +85,7 @@ class GangActor {
   Fence fence_;
   Notices notices_;
   WaitingReason waiting_reason_;
+  std::unique_ptr<KueueRecord> kueue_record_;  // It takes the place of the Gang for a Workload.
 
   live::GangPtr gang_;
   Start start_;

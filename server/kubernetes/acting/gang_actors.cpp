@@ -1,7 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/kubernetes/acting/gang_actors.h"
 
+#include "server/kubernetes/acting/overbooking.h"
+
 namespace tessera::kubernetes {
+namespace {
+
+/// No Gang can have this name.
+Name actor_name(const Name& workload) {
+  return {workload.namespace_name, "workload/" + workload.name};
+}
+
+}  // namespace
 
 GangActors::GangActors(ActorPtr parent, Leadership shared)
     : parent_(std::move(parent)), shared_(std::move(shared)) {
@@ -10,6 +20,9 @@ GangActors::GangActors(ActorPtr parent, Leadership shared)
     if (uid.empty() || keys == keys_.end()) return false;
     const GangRecord* record = shared_.mirror.record(Name::of_key(*keys->second.begin()));
     return record != nullptr && record->has_admission;
+  };
+  shared_.overbooked_by = [this](const core::WorkloadState& gang) {
+    return overbooked_by(gang, gangs_, shared_.mirror);
   };
   shared_.idle = [this](const Name& name) {
     parent_->post([this, key = name.key()] {
@@ -39,8 +52,11 @@ void GangActors::count_queued(const live::GangPtr& gang, bool comes) {
 void GangActors::take(const live::GangPtr& before, const live::GangPtr& after) {
   count_queued(before, false);
   count_queued(after, true);
-  const core::Workload& workload = *(after ? after : before)->workload;
-  const std::string key = record_name(workload).key();
+  const core::WorkloadState& gang = *(after ? after : before);
+  const core::Workload& workload = *gang.workload;
+  const std::string key =
+      (gang.stored ? actor_name({workload.namespace_name, workload.name}) : record_name(workload))
+          .key();
   if (after) {
     gangs_[key] = after;
     keys_[workload.uid].insert(key);
@@ -59,6 +75,7 @@ void GangActors::take(const live::GangPtr& before, const live::GangPtr& after) {
 
 void GangActors::lead(std::int64_t term) {
   shared_.term = term;
+  shared_.leads_from = shared_.mirror.tick();
   shared_.inherited_pods.emplace(
       shared_.mirror, gangs_,
       std::make_shared<Calls>(shared_.runtime, shared_.api, shared_.sources, parent_, [] {}), term);
@@ -78,8 +95,8 @@ void GangActors::follow(const std::string& key, bool inherited) {
   auto actor = running_.find(key);
   if (actor == running_.end()) {
     const Name name = Name::of_key(key);
-    if ((!gang || !gang->managed || gang->finished()) && shared_.mirror.record(name) == nullptr)
-      return;
+    const bool has_work = gang && (gang->managed || gang->stored) && !gang->finished();
+    if (!has_work && shared_.mirror.record(name) == nullptr) return;
     actor = running_
                 .emplace(key, std::make_unique<GangActor>(
                                   shared_, name, shared_.runtime.spawn("gang", false), inherited))
@@ -92,6 +109,8 @@ void GangActors::wake_record(const Name& name) {
   const auto actor = running_.find(name.key());
   actor == running_.end() ? follow(name.key()) : actor->second->wake();
 }
+
+void GangActors::wake_workload(const Name& name) { wake_record(actor_name(name)); }
 
 void GangActors::wake(const std::string& uid, bool all_pods) {
   for_each_of(uid, [&](GangActor& actor) { actor.wake(all_pods); });

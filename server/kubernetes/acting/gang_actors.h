@@ -30,6 +30,7 @@ class GangActors {
   void wake_namespace(const std::string& name);
   void note_pod(const Pod& pod);
   void wake_record(const Name& name);
+  void wake_workload(const Name& name);
   void wake_blocked();
   void note_node(topology::Symbol host);
 

@@ -39,9 +39,19 @@ struct Leadership {
   std::function<void(const Name&)> idle = {};
   /// Returns true if the gang of that uid has a recorded admission.
   std::function<bool(const std::string&)> is_recorded = {};
+  /// Returns the quota or the node that the gang's admission overbooks, or an empty text.
+  std::function<std::string(const core::WorkloadState&)> overbooked_by = {};
+  std::uint64_t leads_from = 0;  // This is the Mirror::tick() at which it began to lead.
   std::map<std::string, GangActor*> blocked = {};  // They wait for room on a node.
   /// These are the keys of the gangs that are queued, and of the victims that those wait for.
   std::unordered_multiset<std::string> queued = {}, awaited = {};
+
+  /// Returns true if a preemptor still needs the victim's room. Without `preemption.hold`, a
+  /// preemptor has no promise that names its victims.
+  bool is_awaited(const core::WorkloadState& victim) const {
+    if (profile.hold) return awaited.contains(victim.workload->key());
+    return !victim.preempted || queued.contains(victim.preempted->workload);
+  }
 };
 
 }  // namespace tessera::kubernetes

@@ -7,6 +7,7 @@
 #include "actors/gangs/gang_rules.h"
 #include "ingest/kinds/registry.h"
 #include "server/kubernetes/acting/gang_messages.h"
+#include "server/kubernetes/acting/takeover.h"
 #include "server/kubernetes/reading/admission_record.h"
 
 namespace tessera::kubernetes {
@@ -75,6 +76,10 @@ std::uint64_t hash_of(const Mirror::Members& pods) {
   std::uint64_t sum = 0;
   for (const auto& [name, pod] : pods) sum += core::text_hash(pod->uid);
   return sum;
+}
+
+std::int64_t least_pods_of(const core::Workload& workload) {
+  return workload.gang.is_tree() ? workload.gang.groups[0].min_pods : workload.total_pods();
 }
 
 /// The pods of other kinds may come only after the first ones run.
@@ -148,35 +153,12 @@ bool Supervisor::lacks_pods(const core::WorkloadState& gang, const core::GangFac
   return !core::meets_minimum(gang.workload->gang, facts, pods);
 }
 
-/// Makes an admission of the pods that run.
 Directive Supervisor::adopt(const core::WorkloadState& gang) {
-  const core::Workload& workload = *gang.workload;
-  core::Admission held = core::with_all_runs(workload, {}, {});
-  if (slots_.with_adopted(gang, held).empty()) return {};
-  core::GangOrder order = order_to(What::kAdopt);
-  const auto charged = std::find_if(slots_.pods().begin(), slots_.pods().end(), [](const Pod* pod) {
-    return !pod->charge.cluster_queue.empty();
-  });
-  if (charged != slots_.pods().end()) {
-    // The queue in a Gang is trusted. Until it is verified, the pods use quota by themselves.
-    if ((*charged)->charge.provisional) return {};
-    held.cluster_queue = (*charged)->charge.cluster_queue;
-    if (const GangRecord* earlier = mirror_.record({workload.namespace_name, (*charged)->record}))
-      order.terms = earlier->terms;
-    if (order.terms) order.terms->levels.clear();
-  }
-  held = core::with_slots(held, slots_.result().slots);
-  complete_admission(mirror_, gang, held);
-  order.admission = std::make_shared<core::Admission>(std::move(held));
-  order.facts = slots_.facts();
-  // Its other pods may run too, as orphans that its controller is about to adopt.
-  if (ingest::control_of(workload).has_stable_pods &&
-      order.admission->pods() < workload.total_pods())
-    order.facts->held_by = kHeldByMissingPods;
-  order.active = !gang.deactivated;
-  order.started = run_.began = run_.inherited = true;
-  run_.progress.size = workload.total_pods();
-  return {std::move(order)};
+  Directive out{adoption_of_pods(mirror_, gang, slots_)};
+  if (!out.order) return out;
+  run_.began = run_.inherited = true;
+  run_.progress.size = gang.workload->total_pods();
+  return out;
 }
 
 Directive Supervisor::admitted(const core::WorkloadState& gang, const std::string& denial,
@@ -370,7 +352,10 @@ core::GangCondition Supervisor::condition_of(const core::WorkloadState& gang, bo
   out.keeps_pods = ingest::control_of(workload).has_stable_pods ||
                    gang.facts.protection == core::Protection::kFull;
   out.most_nodes_unready = nodes.most_are_unready();
-  out.has_unbound = !census_.unbound.empty();
+  // kube-scheduler binds no pod of a PodGroup until it has the minimum.
+  out.has_unbound = !census_.unbound.empty() &&
+                    (census_.unbound[0]->native_group.empty() ||
+                     census_.running >= std::min(census_.slots, least_pods_of(workload)));
   out.unbound_on_broken_node =
       std::any_of(census_.unbound.begin(), census_.unbound.end(),
                   [&](const Pod* pod) { return !nodes.usable(pod->node); });
@@ -465,12 +450,6 @@ bool Supervisor::has_run_too_long(const core::WorkloadState& gang) {
          calls_.is_past(calls_.now() + (gang.since + limit - shared_.runtime.wall_time()));
 }
 
-/// Without `preemption.hold`, a preemptor has no promise that names its victims.
-bool Supervisor::is_awaited(const core::WorkloadState& gang) const {
-  if (shared_.profile.hold) return shared_.awaited.contains(gang.workload->key());
-  return !gang.preempted || shared_.queued.contains(gang.preempted->workload);
-}
-
 Directive Supervisor::shedding(const core::WorkloadState& gang) {
   std::vector<const Pod*> pods;
   for (std::size_t i = 0; i < slots_.pods().size(); ++i) {
@@ -478,7 +457,8 @@ Directive Supervisor::shedding(const core::WorkloadState& gang) {
   }
   std::vector<const Pod*> fence = pods_to_fence(slots_);
   if (!fence.empty()) return {.holds = true, .fence = std::move(fence)};
-  return stop(gang, std::move(pods), {.stop_is_needed = !gang.preempted || is_awaited(gang)});
+  return stop(gang, std::move(pods),
+              {.stop_is_needed = !gang.preempted || shared_.is_awaited(gang)});
 }
 
 Directive Supervisor::evicting(const core::WorkloadState& gang) {
@@ -495,7 +475,7 @@ Directive Supervisor::evicting(const core::WorkloadState& gang) {
       gang.deactivated || (!gives_up && reason != EvictionReason::kPreempted);
   if (!gang.deactivated && !writer_.outcome().sent_suspend && (job == nullptr || !job->suspended))
     condition.stop_is_needed = reason == EvictionReason::kPreempted
-                                   ? is_awaited(gang)
+                                   ? shared_.is_awaited(gang)
                                    : reason != EvictionReason::kDeactivated;
   std::vector<const Pod*> pods;
   for (const auto& [name, pod] : mirror_.members(gang.workload->uid)) {

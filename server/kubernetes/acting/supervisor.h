@@ -79,7 +79,6 @@ class Supervisor {
                                                  const std::vector<const Pod*>& pods);
   Directive stop(const core::WorkloadState& gang, std::vector<const Pod*> pods,
                  core::GangCondition condition);
-  bool is_awaited(const core::WorkloadState& gang) const;
 
   const Leadership& shared_;
   const Mirror& mirror_;
@@ -95,9 +94,5 @@ class Supervisor {
   std::int64_t spared_until_ =
       0;  // Until then it is no victim, because its last eviction was blocked.
 };
-
-/// This is GangFacts::held_by after a gang's pods have failed to appear.
-inline constexpr const char* kHeldByMissingPods =
-    "its controller has not created the pods that it needs";
 
 }  // namespace tessera::kubernetes

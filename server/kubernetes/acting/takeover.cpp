@@ -4,8 +4,9 @@
 #include <algorithm>
 #include <tuple>
 
+#include "ingest/kinds/registry.h"
 #include "ingest/workloads/workload_admission.h"
-#include "server/kubernetes/acting/supervisor.h"
+#include "server/kubernetes/acting/gang_facts.h"
 #include "topology/nodes/locks.h"
 
 namespace tessera::kubernetes {
@@ -31,7 +32,60 @@ bool book(const core::Admission& admission, const Mirror::Members& members, cons
   return true;
 }
 
+void adopt_from_predecessors(const Mirror& mirror,
+                             const std::unordered_map<std::string, live::GangPtr>& gangs,
+                             std::vector<core::GangOrder>& orders) {
+  const auto was_started = [](const auto& each) {
+    return each.second->of_predecessor && each.second->runs();
+  };
+  std::map<std::string, const core::WorkloadState*> found;
+  for (const auto& [key, gang] : gangs) {
+    const Mirror::Members& members = mirror.members(gang->workload->uid);
+    const Job* job = mirror.job(*gang->workload);
+    if (!gang->finished() && !mirror.records().contains(key) &&
+        (job == nullptr || !(job->suspended || job->terminating)) &&
+        std::any_of(members.begin(), members.end(), was_started))
+      found.emplace(key, gang.get());
+  }
+  for (const auto& [key, gang] : found) {
+    SlotTracker slots(mirror);
+    if (auto order = adoption_of_pods(mirror, *gang, slots)) orders.push_back(*std::move(order));
+  }
+}
+
 }  // namespace
+
+std::optional<core::GangOrder> adoption_of_pods(const Mirror& mirror,
+                                                const core::WorkloadState& gang,
+                                                SlotTracker& slots) {
+  const core::Workload& workload = *gang.workload;
+  core::Admission held = core::with_all_runs(workload, {}, {});
+  if (slots.with_adopted(gang, held).empty()) return {};
+  core::GangOrder order{core::GangOrder::What::kAdopt, workload.key(), workload.uid,
+                        gang.admissions};
+  const auto charged = std::find_if(slots.pods().begin(), slots.pods().end(), [](const Pod* pod) {
+    return !pod->charge.cluster_queue.empty();
+  });
+  if (charged != slots.pods().end()) {
+    // The queue in a Gang is trusted. Until it is verified, the pods use quota by themselves.
+    if ((*charged)->charge.provisional) return {};
+    held.cluster_queue = (*charged)->charge.cluster_queue;
+    if (const GangRecord* earlier = mirror.record({workload.namespace_name, (*charged)->record}))
+      order.terms = earlier->terms;
+    if (order.terms) order.terms->levels.clear();
+  }
+  held = core::with_slots(held, slots.result().slots);
+  complete_admission(mirror, gang, held);
+  order.admission = std::make_shared<core::Admission>(std::move(held));
+  order.facts = slots.facts();
+  // Its other pods may run too, as orphans that its controller is about to adopt.
+  if (ingest::control_of(workload).has_stable_pods &&
+      order.admission->pods() < workload.total_pods())
+    order.facts->held_by = kHeldByMissingPods;
+  order.active = !gang.deactivated;
+  order.started = true;
+  return order;
+}
 
 std::vector<core::GangOrder> adoptions(
     const Mirror& mirror, const std::unordered_map<std::string, live::GangPtr>& gangs) {
@@ -66,6 +120,7 @@ std::vector<core::GangOrder> adoptions(
     adoption.evicting =
         (!released && term < last_term) || !book(*held, members, mirror.nodes(), released, booked);
   }
+  adopt_from_predecessors(mirror, gangs, orders);
   return orders;
 }
 

@@ -7,15 +7,22 @@
 #include <unordered_map>
 #include <vector>
 
+#include "server/kubernetes/acting/slot_tracker.h"
 #include "server/kubernetes/reading/mirror.h"
 
 namespace tessera::kubernetes {
 
 /// An order for each record that has a gang. Gangs with a released pod are booked first, and then
 /// the others by descending term. One of the others that no longer fits, or is not of the last
-/// term, is evicted. `gangs`: by the key of their records.
+/// term, is evicted. A gang without a record is adopted if Kueue or KAI has started its pods.
+/// `gangs`: by the key of their records.
 std::vector<core::GangOrder> adoptions(const Mirror& mirror,
                                        const std::unordered_map<std::string, live::GangPtr>& gangs);
+
+/// Returns the order that makes an admission of the pods that run, or nothing if none can be made.
+std::optional<core::GangOrder> adoption_of_pods(const Mirror& mirror,
+                                                const core::WorkloadState& gang,
+                                                SlotTracker& slots);
 
 /// Keeps the nodes and quota of Gangs booked while the kind of their owner cannot be listed.
 class StandIns {

@@ -87,6 +87,21 @@ void WorkloadWriter::suspend(const Job& job) {
                             [this](const Answer& answer) { note_stop(answer); }});
 }
 
+bool WorkloadWriter::mark_groups_scheduled(const Mirror::Members& members) {
+  bool done = true;
+  for (const auto& [name, pod] : members) {
+    if (pod->native_group.empty() || !pod->binds || !pod->bound) continue;
+    const Job* group = shared_.mirror.job(
+        pod->name.namespace_name, {"scheduling.k8s.io/v1", "PodGroup", pod->native_group, ""});
+    if (group == nullptr || group->is_scheduled) continue;
+    done = false;
+    if (calls_.may_send(group->uid))
+      calls_.send(group->uid, {scheduled_request(*group, shared_.runtime.wall_time()),
+                               &group->resource, group->name});
+  }
+  return done;
+}
+
 void WorkloadWriter::evict(const Pod& pod) {
   const auto& budgets = shared_.mirror.budgets(pod.name.namespace_name);
   const auto forbids = [&](const auto& each) {

@@ -34,6 +34,9 @@ class WorkloadWriter {
   void suspend(const Job& job);
   /// Releases or nominates the pods as the review says. With `together`, it releases all or none.
   void release(const SlotTracker& slots, const core::Admission& held, bool together);
+  /// Sets the condition of each PodGroup whose pods Tessera has bound. Returns true once all have
+  /// it.
+  bool mark_groups_scheduled(const Mirror::Members& members);
   void evict(const Pod& pod);
 
  private:

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "model/delegation.h"
 #include "server/api/api_json.h"
 #include "server/kubernetes/ports/resource.h"
 #include "server/service/log.h"
@@ -40,6 +41,9 @@ Request Lease::request(const char* verb, std::string body) const {
 Request Lease::write_request(const Seen& old, const std::string& holder) const {
   api::Json lease = old.version.empty() ? api::Json{{"metadata", {{"name", settings_.lease_name}}}}
                                         : api::json_of(old.text);
+  // `tessera delegate` learns from this whether a leader would decide for the queue.
+  lease["metadata"]["annotations"][core::kDelegationMark] =
+      settings_.suspended_jobs == "Manage" ? "" : settings_.scheduler_name;
   api::Json& spec = lease["spec"];
   spec["holderIdentity"] = holder;
   spec["leaseDurationSeconds"] =

@@ -5,7 +5,11 @@
 #include <chrono>
 #include <set>
 #include <thread>
+#include <unordered_set>
 
+#include "actors/capacity/state_hash.h"
+#include "ingest/fields/object_header.h"
+#include "model/delegation.h"
 #include "server/kubernetes/reading/discovery.h"
 #include "server/kubernetes/reading/gang_record.h"
 #include "server/objects/canonical_text.h"
@@ -31,7 +35,58 @@ void add_declared_kind(reader::Value interface) {
   if (kind) live::add_api_kind(kind["group"].text(), kind["kind"].text(), kind["version"].text());
 }
 
-Dumped dump_resource(ApiServer& api, const Resource& resource, const DumpSink& sink) {
+/// Decides which record stands for a job. A Gang wins over a Workload, unless the Workload holds
+/// its quota. A Workload whose owners are gone holds nothing. Workloads must be read last.
+class Records {
+ public:
+  /// Returns the text for the loader, or nothing if that is the page as it is.
+  std::optional<std::string> take(const Resource& resource, reader::Value items) {
+    std::string text;
+    bool changed = resource == gang_resource();
+    for (reader::Value item = items.first(); item; item = item.next()) {
+      if (resource == gang_resource()) {
+        text += take_gang(item);
+      } else if (!resource.stored->is_workload()) {
+        uids_.insert(core::text_hash(item["metadata"]["uid"].text()));
+      } else if (stands_for_its_owner(item)) {
+        live::append_json(item, text);
+        text += '\n';
+      } else {
+        changed = true;
+      }
+    }
+    return changed ? std::optional(std::move(text)) : std::nullopt;
+  }
+  void note_listed(const Resource& resource) { listed_.insert(resource.stored); }
+
+ private:
+  std::string take_gang(reader::Value gang) {
+    if (gang["status"]["queue"].text() == core::kPrepaidQueue) return {};
+    for (auto owner = gang["metadata"]["ownerReferences"].first(); owner; owner = owner.next())
+      with_gangs_.emplace(owner["uid"].text());
+    return as_workload(gang) + "\n";
+  }
+
+  bool stands_for_its_owner(reader::Value workload) const {
+    const reader::Value owners = workload["metadata"]["ownerReferences"];
+    bool has_owner = owners.size() == 0;
+    for (reader::Value owner = owners.first(); owner; owner = owner.next()) {
+      if (with_gangs_.contains(owner["uid"].text())) return false;
+      const live::ApiKind* kind = live::find_api_kind(
+          ingest::split_api_version(owner["apiVersion"].text()).group, owner["kind"].text());
+      has_owner = has_owner || kind == nullptr || kind->is_workload() || !listed_.contains(kind) ||
+                  uids_.contains(core::text_hash(owner["uid"].text()));
+    }
+    return has_owner;
+  }
+
+  std::set<const live::ApiKind*> listed_;
+  std::unordered_set<std::uint64_t> uids_;
+  std::set<std::string, std::less<>> with_gangs_;
+};
+
+Dumped dump_resource(ApiServer& api, const Resource& resource, Records& records,
+                     const DumpSink& sink) {
   std::string after;
   do {
     Answer answer = call_patiently(api, list_request(resource, after));
@@ -41,14 +96,13 @@ Dumped dump_resource(ApiServer& api, const Resource& resource, const DumpSink& s
     if (!answer.ok()) return tl::unexpected(std::move(answer));
     after = page.root()["metadata"]["continue"].text();
     const reader::Value items = page.root()["items"];
-    std::string text;
     for (reader::Value item = items.first(); item; item = item.next()) {
-      if (resource == gang_resource()) text += as_workload(item) + "\n";
       if (resource.kind == "ResourceInterface") add_declared_kind(item);
     }
-    if (items.size() > 0)
-      sink.page(resource.name(), resource == gang_resource() ? text : answer.body, items.size());
+    const std::optional<std::string> text = records.take(resource, items);
+    if (items.size() > 0) sink.page(resource.name(), text ? *text : answer.body, items.size());
   } while (!after.empty());
+  records.note_listed(resource);
   return {};
 }
 
@@ -63,13 +117,15 @@ bool may_skip(const Resource& resource, int code) {
 Dumped dump_cluster(const Access& access, const DumpSink& sink) {
   ApiServer api(std::make_shared<Credentials>(access, Credentials::kNoTimeout), 1);
   std::set<std::string> done;
-  bool has_workloads = false;
-  const DumpSink noting{
-      [&](const std::string& resource, std::string_view text, std::size_t objects) {
-        has_workloads = has_workloads || resource == live::workload_kind().resource();
-        sink.page(resource, text, objects);
-      },
-      sink.skipped};
+  Records records;
+  const auto dump = [&](const Resource& resource) -> Dumped {
+    Dumped dumped = dump_resource(api, resource, records, sink);
+    if (dumped || dumped.error().code == 404) return {};
+    if (!may_skip(resource, dumped.error().code)) return dumped;
+    sink.skipped(resource.name() + " are left out: " + dumped.error().message);
+    return {};
+  };
+  std::optional<Resource> workloads;
   for (std::size_t kinds = 0; kinds != live::api_kinds().size();) {
     kinds = live::api_kinds().size();
     auto found = discover([&](const Request& request) { return call_patiently(api, request); });
@@ -82,16 +138,15 @@ Dumped dump_cluster(const Access& access, const DumpSink& sink) {
     std::stable_partition(served.begin(), served.end(),
                           [](const Resource& each) { return each.kind == "ResourceInterface"; });
     for (const Resource& resource : served) {
-      // Where Kueue runs, its own Workloads stand for the jobs.
-      if (!done.insert(resource.name()).second || (resource == gang_resource() && has_workloads))
-        continue;
-      Dumped dumped = dump_resource(api, resource, noting);
-      if (dumped || dumped.error().code == 404) continue;
-      if (!may_skip(resource, dumped.error().code)) return dumped;
-      sink.skipped(resource.name() + " are left out: " + dumped.error().message);
+      if (!done.insert(resource.name()).second) continue;
+      if (resource.stored == &live::workload_kind()) {
+        workloads = resource;
+      } else if (Dumped dumped = dump(resource); !dumped) {
+        return dumped;
+      }
     }
   }
-  return {};
+  return workloads ? dump(*workloads) : Dumped();
 }
 
 }  // namespace tessera::kubernetes

@@ -66,6 +66,14 @@ class ConstraintReader {
     }
   }
 
+  void read_shared_gpus() {
+    for (const char* key : {"gpu-fraction", "gpu-memory"}) {
+      if (pod_["metadata"]["annotations"][key])
+        refuse(std::string("metadata.annotations[") + key +
+               "]: Tessera does not share GPUs between pods: request whole GPUs");
+    }
+  }
+
   /// With `may_come`, the job's controller creates claims once it runs. `pods` are made from a
   /// template at once.
   void read_volumes(bool binds, bool may_come, std::int64_t pods = 1) {
@@ -231,6 +239,7 @@ live::Manifest constrained_pod(const Surroundings& around, Pod& pod, Value objec
   ConstraintReader constraints(around, pod.name, pod.name.key(), object);
   constraints.read_spread();
   if (!pod.released() && !has_ended(object)) {
+    constraints.read_shared_gpus();
     if (pod.binds) constraints.refuse_binding(needs_of_kube_scheduler(object));
     constraints.read_volumes(pod.binds, false);
     constraints.read_neighbors();
@@ -252,6 +261,7 @@ live::Manifest constrained_job(const Surroundings& around, const Job& job,
   for (const auto& [path, pod, pods] : templates) {
     ConstraintReader& constraints = all.emplace_back(around, job.name, reader, pod);
     constraints.read_spread();
+    constraints.read_shared_gpus();
     constraints.read_volumes(false, static_cast<bool>(spec[job.control->claims_field]), pods);
     if (job.suspended) constraints.read_neighbors();
     if (refusal.empty()) refusal = constraints.refusal();

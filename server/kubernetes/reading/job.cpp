@@ -9,6 +9,7 @@
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/drafts/workload_kind.h"
 #include "ingest/fields/conditions.h"
+#include "ingest/fields/timestamp.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/objects/job_parts.h"
 #include "server/api/api_json.h"
@@ -57,10 +58,14 @@ Request job_patch(const Job& job, const Json& patch, const char* type,
           type};
 }
 
+const char* scheduled_condition(const Resource& pod_groups) {
+  return pod_groups.version == "v1alpha2" ? "PodGroupScheduled" : "PodGroupInitiallyScheduled";
+}
+
 }  // namespace
 
 Job job_of(const Resource& resource, const Name& name, reader::Value object,
-           const std::string& scheduler_name, bool resumes_queued) {
+           const std::string& scheduler_name, KueueState kueue) {
   const reader::Value metadata = object["metadata"], spec = object["spec"];
   const ingest::WorkloadKind* kind = ingest::find_workload_kind(resource.group, resource.kind);
   Job job{resource, name, std::string(metadata["uid"].text()),
@@ -74,11 +79,17 @@ Job job_of(const Resource& resource, const Name& name, reader::Value object,
         job.suspended || control.can_suspend == nullptr || control.can_suspend(object);
   }
   job.terminating = !metadata["deletionTimestamp"].text().empty();
-  job.queued = job.suspendable && resumes_queued && !is_managed_elsewhere(spec, control) &&
+  job.queued = job.suspendable && kueue == KueueState::kReplaced &&
+               !is_managed_elsewhere(spec, control) &&
                !metadata["labels"][ingest::kQueueLabel].text().empty();
   job.managed = !job.suspended ? names_tessera(spec, scheduler_name)
                                : metadata["annotations"][kSuspendedAnnotation] || job.queued;
+  job.of_predecessor = kueue == KueueState::kReplaced && is_started_by_kueue(spec);
+  if (job.of_predecessor && !job.suspended) job.managed = true;
+  if (kueue == KueueState::kRuns && is_handled_by_kueue(spec))
+    job.managed = job.suspendable = false;
   if (is_managed_elsewhere(spec, control)) job.managed = false;
+  job.is_scheduled = ingest::condition_is_true(object["status"], scheduled_condition(resource));
   if (control.completions != nullptr) job.completions = control.completions(object);
   if (control.spare_failures != nullptr) job.spare_failures = control.spare_failures(object);
   job.max_exec_time =
@@ -93,6 +104,18 @@ Request suspend_request(const Job& job) {
        {{"resourceVersion", job.version}, {"annotations", {{kSuspendedAnnotation, "true"}}}}}};
   patch[suspend_pointer(job)] = true;
   return job_patch(job, patch, kMergePatch);
+}
+
+Request scheduled_request(const Job& group, std::int64_t wall_time) {
+  Json patch{{"metadata", {{"resourceVersion", group.version}}}};
+  patch["status"]["conditions"][0] = {{"type", scheduled_condition(group.resource)},
+                                      {"status", "True"},
+                                      {"reason", "Scheduled"},
+                                      {"message", "Tessera has bound the pods of the group"},
+                                      {"lastTransitionTime", ingest::timestamp_text(wall_time)}};
+  Request request = job_patch(group, patch, "application/strategic-merge-patch+json", "/status");
+  request.lane = Lane::kBackground;
+  return request;
 }
 
 Result<std::optional<Request>> resume_request(const Job& job, const core::Workload& workload,

@@ -11,6 +11,7 @@
 #include "model/workload.h"
 #include "server/kubernetes/ports/api_client.h"
 #include "server/kubernetes/ports/resource.h"
+#include "server/kubernetes/reading/predecessors.h"
 
 namespace tessera::kubernetes {
 
@@ -24,7 +25,9 @@ struct Job {
   bool managed = false;  // its pods will be managed; if it is suspended, Tessera may resume it
   /// It waited for Tessera, and somebody else has resumed it without the gate.
   bool escaped = false;
-  bool queued = false;  // It has a queue label that permits Tessera to resume it.
+  bool queued = false;          // It has a queue label that permits Tessera to resume it.
+  bool of_predecessor = false;  // Kueue started it before Tessera replaced Kueue.
+  bool is_scheduled = false;    // It is a PodGroup whose condition says so.
   ingest::Completions completions = {};
   std::int64_t spare_failures = 0;  // It survives the eviction of this many pods.
   std::int64_t max_exec_time = 0;
@@ -32,13 +35,15 @@ struct Job {
   std::uint64_t seen = 0;  // Mirror::tick() when this version was read
 };
 
-/// `resumes_queued`: a queue label permits Tessera to resume it.
+/// If Tessera has replaced Kueue, a queue label permits it to resume the job.
 Job job_of(const Resource& resource, const Name& name, reader::Value object,
-           const std::string& scheduler_name, bool resumes_queued);
+           const std::string& scheduler_name, KueueState kueue);
 
 inline constexpr std::string_view kMaxExecTimeLabel = "kueue.x-k8s.io/max-exec-time-seconds";
 
 Request suspend_request(const Job& job);
+/// Sets the condition of a PodGroup of scheduling.k8s.io that kube-scheduler would set.
+Request scheduled_request(const Job& group, std::int64_t wall_time);
 /// The next request on the way to a resumed job whose pods have Tessera's gate. Some kinds need
 /// two. Fails if the job does not have the shape of its kind, and returns no request while its
 /// controller must act first.

@@ -5,6 +5,7 @@
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/drafts/workload_kind.h"
 #include "ingest/objects/job_parts.h"
+#include "model/delegation.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -54,6 +55,10 @@ bool is_made_by_its_owner(const Resource& resource, Value object) {
   return false;
 }
 
+bool is_admitted(const KueueWorkload* workload) {
+  return workload != nullptr && workload->admitted;
+}
+
 template <class Map>
 const typename Map::mapped_type& entry_or_empty(const Map& map, const std::string& key) {
   static const typename Map::mapped_type kEmpty{};
@@ -66,6 +71,7 @@ const typename Map::mapped_type& entry_or_empty(const Map& map, const std::strin
 bool Mirror::configure(const server::Basis& basis) {
   nodes_.configure(basis.settings);
   has_locks_ = basis.settings->profile_for().pod_constraints;
+  workloads_.configure(*basis.definitions);
   return queues_.set(basis.definitions);
 }
 
@@ -84,8 +90,11 @@ void Mirror::put(const Resource& resource, const Name& name, Value object) {
   if (resource.kind == "ResourceClaim" &&
       object["metadata"]["annotations"]["resource.kubernetes.io/pod-claim-name"])
     return;
-  if (resource.stored->part == live::ApiKind::Part::kMember && !options_.scheduler_name.empty())
-    return put_job(resource, name, object);
+  if (resource.stored->part == live::ApiKind::Part::kMember && !options_.scheduler_name.empty()) {
+    return resource.stored->is_workload() ? put_workload(resource, name, object)
+                                          : put_job(resource, name, object);
+  }
+  queues_.put(resource, name.name, object);
   feed_.put(resource.stored->key(name.namespace_name, name.name),
             trimmed(resource, object, {.keeps_spec = has_interfaces_}), Feed::Urgency::kSoon);
   if (resource.stored->part == live::ApiKind::Part::kNode) {
@@ -119,6 +128,30 @@ void Mirror::put_unstored(const Resource& resource, const Name& name, Value obje
   if (all.empty()) budgets_.erase(name.namespace_name);
 }
 
+/// A pod that has no host from Kueue becomes managed when its Workload is admitted.
+void Mirror::put_workload(const Resource& resource, const Name& name, Value object) {
+  const bool was_admitted = is_admitted(workloads_.find(name.key()));
+  workloads_.put(resource, name, object, tick_, runtime_.now());
+  if (was_admitted || !is_admitted(workloads_.find(name.key()))) return;
+  for (const auto& [own, pod] : awaiting(name)) {
+    if (pod->host.empty()) listener_.on_stale(pod_resource(), pod->name);
+  }
+}
+
+/// Gives the scheduler the queue of a gang whose quota a Workload holds.
+void Mirror::prepay(const Pod& pod) {
+  workloads_.leave_nodes_to_gang({pod.name.namespace_name, pod.workload});
+  constexpr std::string_view kUnlimited = R"({"limit":-1,"quota":-1})";
+  live::Manifest queue;
+  queue.api_version = "scheduling.run.ai/v2";
+  queue.kind = "Queue";
+  queue.name = core::kPrepaidQueue;
+  for (const char* resource : {R"(,"spec":{"resources":{"cpu":)", R"(,"gpu":)", R"(,"memory":)"})
+    queue.body.spec.append(resource).append(kUnlimited);
+  queue.body.spec += "}}";
+  put_default(queue);
+}
+
 void Mirror::put_node(const std::string& name, Value object) {
   const topology::NodeRecord* old = nodes_.find(name);
   const auto host = old == nullptr ? std::nullopt : std::optional(old->hostname());
@@ -136,6 +169,9 @@ void Mirror::put_devices(const Resource& resource, const Name& name, Value objec
 
 void Mirror::erase(const Resource& resource, const Name& name) {
   if (resource.stored == nullptr) return put_unstored(resource, name, {});
+  if (resource.stored->is_workload() && !options_.scheduler_name.empty())
+    return workloads_.erase(name);
+  queues_.put(resource, name.name, {});
   const std::string key = resource.stored->key(name.namespace_name, name.name);
   if (resource.stored->is_pod()) {
     note_success(name, nullptr, {});
@@ -194,6 +230,11 @@ void Mirror::add(Pod& pod) {
   if (pod.ends_at != 0 && pod.released()) terminating_[pod.name.key()] = &pod;
   if (!pod.record.empty())
     released_[Name{pod.name.namespace_name, pod.record}.key()].live[pod.name.name] = &pod;
+  if (pod.awaits_workload) {
+    const Name workload{pod.name.namespace_name, pod.workload};
+    awaiting_[workload.key()][pod.name.name] = &pod;
+    listener_.on_workload(workload);
+  }
   if (pod.gang.empty()) return;
   members_[pod.gang][pod.name.name] = &pod;
   listener_.on_pod(pod);
@@ -217,6 +258,11 @@ void Mirror::remove(Pod& pod) {
     own->second.live.erase(pod.name.name);
     if (own->second.live.empty() && own->second.succeeded.empty()) released_.erase(own);
   }
+  if (pod.awaits_workload) {
+    const auto own = awaiting_.find(Name{pod.name.namespace_name, pod.workload}.key());
+    own->second.erase(pod.name.name);
+    if (own->second.empty()) awaiting_.erase(own);
+  }
   const auto members = members_.find(pod.gang);
   if (members == members_.end()) return;
   members->second.erase(pod.name.name);
@@ -225,7 +271,11 @@ void Mirror::remove(Pod& pod) {
 }
 
 void Mirror::put_pod(const Name& name, Value object) {
-  Pod pod = pod_of(name, object, options_.scheduler_name);
+  const std::string_view workload = kueue_workload_of(object);
+  const bool has_admitted =
+      !workload.empty() &&
+      is_admitted(workloads_.find(Name{name.namespace_name, std::string(workload)}.key()));
+  Pod pod = pod_of(name, object, options_.scheduler_name, {options_.kueue, has_admitted});
   pod.seen = tick_;
   pod.since = runtime_.now();
   std::tie(pod.overdue, pod.abandoned) = lateness(pod);
@@ -238,7 +288,8 @@ void Mirror::put_pod(const Name& name, Value object) {
   if (pod.charge.provisional) pod.charge = trusted_charge(pod);
   const Pod old = std::exchange(kept, std::move(pod));
   old_pods_.put(kept, object);
-  if (old.uid == kept.uid && old.gated && !kept.managed) listener_.on_ungated(kept);
+  if (old.uid == kept.uid && old.gated && old.managed && !kept.managed && kept.workload.empty())
+    listener_.on_ungated(kept);
   const bool ended = has_ended(object);
   const bool moves = ended || old.uid != kept.uid || old.used_node() != kept.used_node() ||
                      old.labels != kept.labels;
@@ -346,9 +397,10 @@ void Mirror::note_volumes(const Pod& pod, bool runs) {
 
 void Mirror::read_again(const std::set<std::string>& readers) {
   for (const std::string& key : readers) {
-    const auto pod = waiting_.find(key);
-    if (pod != waiting_.end() && !std::exchange(pod->second->stale, true))
-      listener_.on_stale(pod_resource(), pod->second->name);
+    const auto pod = pods_.find(key);
+    if (pod != pods_.end() && (pod->second.awaits_workload || waiting_.contains(key)) &&
+        !std::exchange(pod->second.stale, true))
+      listener_.on_stale(pod_resource(), pod->second.name);
     if (const auto job = jobs_.find(key); job != jobs_.end())
       listener_.on_stale(job->second.resource, job->second.name);
   }
@@ -384,6 +436,9 @@ void Mirror::feed_pod(Pod& pod, Value object) {
       has_ended(object)
           ? (pod.managed || observes) && object["metadata"]["labels"][ingest::kPodGroupNameLabel]
           : pod.managed || pod.bound || observes;
+  // This finds out why Tessera could not bind it.
+  if (pod.awaits_workload && pod.binds)
+    constrained_pod(surroundings(), pod, object, [](const auto&) { return live::Manifest(); });
   if (!counts) return unfeed(pod_resource(), pod.name);
   const std::string key = live::pod_kind().key(pod.name.namespace_name, pod.name.name);
   Trimming how{.keeps_spec = has_interfaces_,
@@ -396,6 +451,9 @@ void Mirror::feed_pod(Pod& pod, Value object) {
   if (!pod.abandoned && !stand_ins_.contains(Name{pod.name.namespace_name, pod.record}.key()))
     std::tie(how.cluster_queue, how.flavors) =
         std::tie(pod.charge.cluster_queue, pod.charge.flavors);
+  if (pod.prepaid) how.cluster_queue = core::kPrepaidQueue;
+  if (how.cluster_queue == core::kPrepaidQueue && !pod.workload.empty()) prepay(pod);
+  how.of_predecessor = pod.of_predecessor;
   const auto trim = [&](const std::string& refusal) {
     how.refused = refusal;
     return trimmed_pod(pod, object, how);
@@ -423,7 +481,11 @@ std::string Mirror::awaited_orphan(const Job& job, const std::string& key, Value
 
 void Mirror::put_job(const Resource& resource, const Name& name, Value object) {
   const std::string key = resource.stored->key(name.namespace_name, name.name);
-  Job job = job_of(resource, name, object, options_.scheduler_name, options_.resumes_queued);
+  // Without KAI, no new pod joins the PodGroup that it made for a job, so the job is the gang.
+  if (resource.is("scheduling.run.ai", "PodGroup") && replaces_kai(options_.scheduler_name) &&
+      is_generated_group(name.name))
+    return;
+  Job job = job_of(resource, name, object, options_.scheduler_name, options_.kueue);
   job.seen = tick_;
   if (const auto known = jobs_.find(key); known != jobs_.end()) in_turns_.erase(known->second.uid);
   if (job.completions.in_turns) in_turns_.insert(job.uid);
@@ -447,7 +509,7 @@ void Mirror::put_job(const Resource& resource, const Name& name, Value object) {
   // Reading a Deployment with all its pods at each change of one would cost much, and change
   // nothing.
   if (owns == ingest::Owns::kPods && !job.managed) return unfeed(resource, name);
-  Trimming how{.keeps_spec = has_interfaces_};
+  Trimming how{.keeps_spec = has_interfaces_, .of_predecessor = job.of_predecessor};
   if (owns == ingest::Owns::kGangs || owns == ingest::Owns::kMembers)
     how.scheduled = job.managed ? "true" : job.suspended ? "false" : "";
   if (owns == ingest::Owns::kGangs || owns == ingest::Owns::kPods)
@@ -507,6 +569,10 @@ void Mirror::note_bound(const Name& name, const std::string& uid) {
 
 const Mirror::Members& Mirror::members(const std::string& gang_uid) const {
   return entry_or_empty(members_, gang_uid);
+}
+
+const Mirror::Members& Mirror::awaiting(const Name& workload) const {
+  return entry_or_empty(awaiting_, workload.key());
 }
 
 const std::map<std::string, Mirror::Budget>& Mirror::budgets(

@@ -19,6 +19,7 @@
 #include "server/kubernetes/reading/feed.h"
 #include "server/kubernetes/reading/gang_record.h"
 #include "server/kubernetes/reading/job.h"
+#include "server/kubernetes/reading/kueue_workloads.h"
 #include "server/kubernetes/reading/node_room.h"
 #include "server/kubernetes/reading/old_pods.h"
 #include "server/kubernetes/reading/queue_catalog.h"
@@ -42,6 +43,8 @@ class Mirror : public ObjectSink {
     virtual void on_budget(const std::string& namespace_name) = 0;
     /// With `admits`, the Gang holds other quota than before.
     virtual void on_record(const Name& name, bool admits) = 0;
+    /// A Workload of Kueue, or a pod that waits for it, has changed.
+    virtual void on_workload(const Name& name) = 0;
     virtual void on_node(topology::Symbol host) = 0;
     virtual void on_room() = 0;
     /// A CustomResourceDefinition or a ResourceInterface has changed.
@@ -51,7 +54,7 @@ class Mirror : public ObjectSink {
   };
   struct Options {
     std::string scheduler_name;  // empty: Tessera only observes
-    bool resumes_queued = false;
+    KueueState kueue = KueueState::kAbsent;
   };
   using Members = std::map<std::string, Pod*>;  // by name
 
@@ -74,9 +77,7 @@ class Mirror : public ObjectSink {
   void put(const Resource& resource, const Name& name, reader::Value object) override;
   void erase(const Resource& resource, const Name& name) override;
   /// True if that differs, so that jobs must be listed again.
-  bool set_resumes_queued(bool resumes) {
-    return std::exchange(options_.resumes_queued, resumes) != resumes;
-  }
+  bool set_kueue(KueueState state) { return std::exchange(options_.kueue, state) != state; }
   /// Returns true if a queue or a flavor has come or gone.
   bool configure(const server::Basis& basis);
   void set_unreadable(const Volumes::Unreadable& resources);
@@ -106,6 +107,9 @@ class Mirror : public ObjectSink {
   std::uint64_t tick() const { return tick_; }
   const NodeRoom& nodes() const { return nodes_; }
   const QueueCatalog& queues() const { return queues_; }
+  const KueueWorkloads& workloads() const { return workloads_; }
+  /// Returns the pods that have Pod::awaits_workload.
+  const Members& awaiting(const Name& workload) const;
   const std::map<std::string, Budget>& budgets(const std::string& namespace_name) const;
   const Released& released(const Name& record) const;
   /// Returns true if the seat of the pod follows from all that the mirror knows.
@@ -140,6 +144,8 @@ class Mirror : public ObjectSink {
   void read_again(const std::set<std::string>& readers);
   std::string awaited_orphan(const Job& job, const std::string& key, reader::Value spec);
   void put_unstored(const Resource& resource, const Name& name, reader::Value object);
+  void put_workload(const Resource& resource, const Name& name, reader::Value object);
+  void prepay(const Pod& pod);
   void put_devices(const Resource& resource, const Name& name, reader::Value object);
   void put_node(const std::string& name, reader::Value object);
   Surroundings surroundings() {
@@ -162,6 +168,8 @@ class Mirror : public ObjectSink {
   Volumes volumes_;
   NodeRoom nodes_;
   OldPods old_pods_;
+  KueueWorkloads workloads_{options_.scheduler_name, feed_,
+                            [this](const Name& name) { listener_.on_workload(name); }};
   // By Name::key().
   std::unordered_map<std::string, Pod> pods_;
   std::unordered_map<std::string, GangRecord> records_;
@@ -177,6 +185,7 @@ class Mirror : public ObjectSink {
   std::unordered_set<std::string> in_turns_;
   std::unordered_map<std::string, Members> members_;   // by the uid of the gang
   std::unordered_map<std::string, Members> claiming_;  // by Pod::claimant
+  std::unordered_map<std::string, Members> awaiting_;  // by the Name::key() of the Workload
   Members waiting_, terminating_;                      // by Name::key()
   std::unordered_map<std::string, std::map<std::string, Budget>> budgets_;  // by namespace
   Neighbors neighbors_{pods_, nodes_};

@@ -2,6 +2,7 @@
 // NodeRoom: the nodes of a cluster, and what pods use of each. It has one owner.
 #pragma once
 
+#include <functional>
 #include <set>
 #include <unordered_map>
 
@@ -47,6 +48,12 @@ class NodeRoom {
   /// see, because only kube-scheduler allocates the devices of ResourceSlices.
   core::NodeSpace room_for(const std::string& name, const topology::Amounts& request,
                            const topology::Amounts& besides = {}, bool uses_slices = true) const;
+
+  void for_each(const std::function<void(const topology::NodeRecord&)>& visit) const {
+    for (const auto& [name, node] : nodes_) {
+      if (node.record) visit(*node.record);
+    }
+  }
 
   /// Returns the name of the node with that hostname, or the hostname if there is none.
   std::string of_host(topology::Symbol host) const;

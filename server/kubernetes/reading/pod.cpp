@@ -17,6 +17,7 @@ constexpr const char* kRequiredDuringScheduling = "requiredDuringSchedulingIgnor
 
 void read_managed(Value object, Pod& pod) {
   const Value annotations = object["metadata"]["annotations"], status = object["status"];
+  pod.native_group = object["spec"]["schedulingGroup"]["podGroupName"].text();
   pod.can_succeed = object["spec"]["restartPolicy"].text() != "Always";
   for (Value owner = object["metadata"]["ownerReferences"].first(); owner; owner = owner.next()) {
     if (owner["controller"].text() == "true") pod.controller = owner["uid"].text();
@@ -40,7 +41,7 @@ void read_managed(Value object, Pod& pod) {
 void read_unreleased(Value object, Pod& pod) {
   const Value spec = object["spec"], status = object["status"];
   for (Value gate = spec["schedulingGates"].first(); gate; gate = gate.next()) {
-    if (gate["name"].text() != ingest::kSchedulingGate)
+    if (!is_own_gate(gate["name"].text(), pod.of_predecessor))
       pod.other_gates.emplace_back(gate["name"].text());
   }
   if (const Value terms = required_terms(object); terms.size() > 0)
@@ -52,7 +53,33 @@ void read_unreleased(Value object, Pod& pod) {
   pod.nominated = status["nominatedNodeName"].text();
 }
 
+/// Tessera schedules a pod of a Workload only if Kueue has admitted that without choosing a host.
+void leave_to_kueue(Value object, bool has_admitted, Pod& pod) {
+  pod.workload = kueue_workload_of(object);
+  if (object["metadata"]["annotations"][kGangAnnotation]) return;
+  pod.host = object["spec"]["nodeSelector"][topology::hostname_label().view()].text();
+  pod.managed = pod.prepaid =
+      has_admitted && !pod.bound && pod.host.empty() && !has_kueue_gate(object);
+  pod.awaits_workload = !pod.managed && !pod.bound && !pod.terminating && !pod.workload.empty();
+}
+
+void follow_predecessors(Value object, const std::string& scheduler_name, KueueView kueue,
+                         Pod& pod) {
+  if (kueue.state == KueueState::kRuns && pod.managed && is_handled_by_kueue(object))
+    return leave_to_kueue(object, kueue.has_admitted, pod);
+  if (kueue.state == KueueState::kReplaced && !kueue_workload_of(object).empty()) {
+    pod.gated = pod.gated || has_kueue_gate(object);
+    pod.of_predecessor = pod.managed = pod.managed || pod.gated || pod.bound;
+  } else if (pod.binds && replaces_kai(scheduler_name)) {
+    pod.of_predecessor = static_cast<bool>(object["metadata"]["annotations"]["pod-group-name"]);
+  }
+}
+
 }  // namespace
+
+bool is_own_gate(std::string_view name, bool of_predecessor) {
+  return name == ingest::kSchedulingGate || (of_predecessor && is_kueue_gate(name));
+}
 
 bool has_ended(Value pod) {
   const std::string_view phase = pod["status"]["phase"].text();
@@ -79,7 +106,7 @@ std::string_view restricted_node(Value pod) {
   return last["operator"].text() == "In" ? last["values"].first().text() : "";
 }
 
-Pod pod_of(const Name& name, Value object, const std::string& scheduler_name) {
+Pod pod_of(const Name& name, Value object, const std::string& scheduler_name, KueueView kueue) {
   const Value metadata = object["metadata"], spec = object["spec"];
   Pod pod;
   pod.name = name;
@@ -107,9 +134,10 @@ Pod pod_of(const Name& name, Value object, const std::string& scheduler_name) {
   if (!pod.bound && !pod.binds) pod.node = restricted_node(object);
   pod.managed =
       pod.gated || pod.binds || (pod.released() && metadata["annotations"][kGangAnnotation]);
+  follow_predecessors(object, scheduler_name, kueue, pod);
   if (pod.managed) read_managed(object, pod);
   pod.ready = ingest::condition_is_true(object["status"], "Ready");
-  if (pod.managed && !pod.released()) read_unreleased(object, pod);
+  if ((pod.managed || pod.awaits_workload) && !pod.released()) read_unreleased(object, pod);
   return pod;
 }
 

@@ -10,6 +10,7 @@
 #include "model/pod_shape.h"
 #include "server/kubernetes/ports/resource.h"
 #include "server/kubernetes/reading/pod_selector.h"
+#include "server/kubernetes/reading/predecessors.h"
 #include "topology/nodes/amounts.h"
 
 namespace tessera::kubernetes {
@@ -45,6 +46,15 @@ struct Pod {
   bool gated = false;    // it has Tessera's gate
   bool binds = false;    // it names Tessera as its scheduler
 
+  std::string native_group;  // This is the PodGroup of scheduling.k8s.io that it names.
+
+  // Of a pod that names Tessera, or that Tessera has adopted, and that Kueue or KAI has handled.
+  bool of_predecessor = false;   // Tessera has replaced that scheduler, which may have started it.
+  std::string workload;          // This is the Workload of a Kueue that runs.
+  bool prepaid = false;          // It is managed, but that Workload holds its quota.
+  bool awaits_workload = false;  // It is not managed, and starts once that Workload is admitted.
+  std::string host;              // Kueue has put this in its node selector.
+
   // Of a managed pod.
   std::string record;  // This is the name of the Gang that released it.
   Charge charge;
@@ -78,7 +88,9 @@ struct Pod {
   bool released() const { return !node.empty(); }
   bool runs() const { return released() && !terminating; }
   /// Returns true if it has started without a release.
-  bool bypassed() const { return bound && !terminating && record.empty() && claim.empty(); }
+  bool bypassed() const {
+    return bound && !terminating && record.empty() && claim.empty() && !of_predecessor;
+  }
   bool leaves() const { return terminating && !overdue; }
   /// For Calls. All other writes to the pod have its uid as their purpose.
   std::string status_purpose() const { return uid + "/status"; }
@@ -87,10 +99,17 @@ struct Pod {
   const std::string& used_node() const { return released() ? node : claim; }
 };
 
+struct KueueView {
+  KueueState state = KueueState::kAbsent;
+  bool has_admitted = false;  // This is said of the Workload that the pod names.
+};
 /// An empty `scheduler_name` makes no pod managed.
-Pod pod_of(const Name& name, reader::Value object, const std::string& scheduler_name);
+Pod pod_of(const Name& name, reader::Value object, const std::string& scheduler_name,
+           KueueView kueue = {});
 
 bool has_ended(reader::Value pod);
+/// Kueue's gates count as Tessera's in a gang that Tessera has taken over.
+bool is_own_gate(std::string_view name, bool of_predecessor);
 bool has_our_gate(reader::Value gates);
 /// spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms
 reader::Value required_terms(reader::Value pod);

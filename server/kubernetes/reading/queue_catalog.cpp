@@ -3,6 +3,7 @@
 
 #include "actors/flavors/flavor_problem.h"
 #include "model/slots.h"
+#include "server/kubernetes/reading/delegation_risks.h"
 
 namespace tessera::kubernetes {
 
@@ -17,6 +18,35 @@ bool QueueCatalog::set(std::shared_ptr<const core::Inventory> inventory) {
          !same(old->cluster_queues, inventory_->cluster_queues) ||
          !same(old->local_queues, inventory_->local_queues) ||
          !same(old->kai_queues, inventory_->kai_queues);
+}
+
+void QueueCatalog::put(const Resource& resource, const std::string& name, reader::Value object) {
+  if (resource.is("kueue.x-k8s.io", "ClusterQueue")) {
+    objects_[name] = {{resource.api_version(), resource.kind, name,
+                       std::string(object["metadata"]["uid"].text())},
+                      unsupported_features(object)};
+    if (!object) objects_.erase(name);
+  } else if (resource.is("kueue.x-k8s.io", "Topology")) {
+    std::vector<std::string>& levels = levels_above_host_[name] = {};
+    for (reader::Value each = object["spec"]["levels"].first(); each; each = each.next())
+      levels.emplace_back(each["nodeLabel"].text());
+    if (levels.empty() || levels.back() == topology::hostname_label().view())
+      levels_above_host_.erase(name);
+  }
+}
+
+const QueueCatalog::QueueObject* QueueCatalog::object_of(const std::string& cluster_queue) const {
+  const auto found = objects_.find(cluster_queue);
+  return found == objects_.end() ? nullptr : &found->second;
+}
+
+std::vector<std::string> QueueCatalog::levels_above_host(const core::PodSetAssignment& held) const {
+  for (const auto& each : held.flavors) {
+    const core::Flavor* own = flavor(each.flavor);
+    if (own != nullptr && levels_above_host_.contains(own->record.topology))
+      return levels_above_host_.at(own->record.topology);
+  }
+  return {};
 }
 
 const core::Definitions& QueueCatalog::definitions() const {

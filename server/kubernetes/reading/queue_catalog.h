@@ -3,11 +3,14 @@
 // admission. Mirror owns it.
 #pragma once
 
+#include <map>
 #include <set>
 #include <utility>
 
 #include "actors/queues/definitions.h"
 #include "model/broken_hosts.h"
+#include "model/document/value.h"
+#include "server/kubernetes/ports/resource.h"
 
 namespace tessera::kubernetes {
 
@@ -15,6 +18,19 @@ class QueueCatalog {
  public:
   /// Returns true if a queue or a flavor has come or gone.
   bool set(std::shared_ptr<const core::Inventory> inventory);
+
+  /// What the scheduler's definitions do not say of a ClusterQueue.
+  struct QueueObject {
+    core::Origin origin;
+    std::vector<std::string> unsupported;  // See unsupported_features().
+  };
+  /// Takes any definition. An absent value removes it.
+  void put(const Resource& resource, const std::string& name, reader::Value object);
+  /// Returns null if there is no such ClusterQueue.
+  const QueueObject* object_of(const std::string& cluster_queue) const;
+  /// Returns the levels of the assignment's Topology if that ends above the host, and else none.
+  std::vector<std::string> levels_above_host(const core::PodSetAssignment& held) const;
+  const core::Ledger& unused_quota() const { return definitions().ledger; }
 
   /// Returns true if workloads of the namespace can enter that ClusterQueue or KAI Queue.
   bool may_use(const std::string& namespace_name, const std::string& cluster_queue) const;
@@ -46,6 +62,8 @@ class QueueCatalog {
 
   std::shared_ptr<const core::Inventory> inventory_ = std::make_shared<core::Inventory>();
   mutable std::optional<core::Definitions> definitions_;  // They are built on first use.
+  std::map<std::string, QueueObject> objects_;
+  std::map<std::string, std::vector<std::string>> levels_above_host_;  // by Topology
   std::set<std::string> unlisted_;
   bool expects_flavors_ = false;
 };

@@ -71,8 +71,9 @@ void Sources::take(Discovery found) {
   wanted_.push_back(
       {"apiextensions.k8s.io", "v1", "CustomResourceDefinition", "customresourcedefinitions"});
   if (!observes_) {
-    std::erase_if(wanted_,
-                  [](const Resource& each) { return each.stored == &live::workload_kind(); });
+    std::erase_if(wanted_, [this](const Resource& each) {
+      return each.stored == &live::workload_kind() && !reads_workloads_;
+    });
     wanted_.push_back(gang_resource());
     wanted_.push_back({"policy", "v1", "PodDisruptionBudget", "poddisruptionbudgets"});
     wanted_.insert(wanted_.end(), Volumes::resources().begin(), Volumes::resources().end());

@@ -27,9 +27,9 @@ class Sources {
     std::function<void(const Discovery&)> discovered;
   };
 
-  /// An observer reads Kueue's Workloads. A scheduler reads Gangs, volumes and disruption budgets
-  /// instead.
-  Sources(Ports ports, bool observes) : ports_(std::move(ports)), observes_(observes) {}
+  /// An observer reads no Gangs, volumes or disruption budgets, and always reads Kueue's Workloads.
+  Sources(Ports ports, bool observes, bool reads_workloads)
+      : ports_(std::move(ports)), observes_(observes), reads_workloads_(reads_workloads) {}
 
   /// Asks which kinds are served. The first call starts everything.
   void discover();
@@ -60,7 +60,7 @@ class Sources {
   void follow();
 
   const Ports ports_;
-  const bool observes_;
+  const bool observes_, reads_workloads_;
   bool asking_ = false, awaited_ = false, ask_again_ = false, members_ = false;
   Backoff backoff_;
   Discovery found_;

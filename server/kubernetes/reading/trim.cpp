@@ -113,6 +113,7 @@ live::Manifest with_metadata(const Resource& resource, Value object, const Trimm
     const std::string_view key = each.key();
     // Kueue's Workloads are not read where Tessera schedules, so nothing may wait for one.
     if (key == ingest::kWorkloadAnnotation && !how.scheduled.empty()) continue;
+    if (key == "pod-group-name" && how.of_predecessor && is_generated_group(each.text())) continue;
     if ((key.starts_with(only) ||
          is_one_of(key,
                    {"pod-group-name", ingest::annotation::kJobSetExclusive,
@@ -166,9 +167,12 @@ std::string spec_as_created(const Pod& pod, Value object, bool whole) {
   std::int64_t own_tolerations =
       object["spec"]["tolerations"].size() - std::max<std::int64_t>(0, added);
   const Keeps keeps = [&](const Place& place) {
+    // The successor of a pod that Kueue has placed will not select that host.
+    if (pod.of_predecessor && pod.bound && place.parent.key() == "nodeSelector")
+      return place.value.key() != topology::hostname_label().view();
     if (!place.parent.is(Type::kSequence)) return whole || is_read_of_containers(place);
     if (place.list == "schedulingGates")
-      return place.value["name"].text() != ingest::kSchedulingGate;
+      return !is_own_gate(place.value["name"].text(), pod.of_predecessor);
     if (place.list == "tolerations") return own_tolerations-- > 0;
     return true;
   };
@@ -229,6 +233,8 @@ live::Manifest trimmed(const Resource& resource, Value object, const Trimming& h
     append_kept(
         {{}, each},
         [&](const Place& place) {
+          if (how.of_predecessor && place.parent.key() == "schedulingGates")
+            return !is_kueue_gate(place.value["name"].text());
           return of_slice ? is_read_of_devices(place) : whole || is_read_of_containers(place);
         },
         out.body.spec);

@@ -18,7 +18,8 @@ struct Trimming {
   bool keeps_spec = false;  // a ResourceInterface may read any field of a job or pod
   bool keeps_owners = true;
   std::string_view cluster_queue = {}, flavors = {};  // These are annotations too.
-  bool waiting_pods = false;  // also pods that are not managed may have to be placed
+  bool of_predecessor = false;  // Kueue's gates and the name of KAI's own PodGroup are left out.
+  bool waiting_pods = false;    // also pods that are not managed may have to be placed
 };
 
 live::Manifest trimmed(const Resource& resource, reader::Value object, const Trimming& how);

@@ -122,7 +122,7 @@ struct Resuming : testing::Test {
         spec + "}");
     const auto facts = [&] {
       return kubernetes::job_of({group, "v1", kind, "x"}, {"ml", "j"}, parsed(job.dump()),
-                                "tessera", true);
+                                "tessera", kubernetes::KueueState::kReplaced);
     };
     for (requests = 0; facts().suspended && requests < 5; ++requests)
       job = patched(job, resume_request(facts(), workload, "tessera").value().value());
@@ -188,7 +188,8 @@ TEST_F(Resuming, AnAppWrapperWaitsForItsInferredPodSets) {
       pod + "}]}}");
   const auto request = [&] {
     return resume_request(kubernetes::job_of({"workload.codeflare.dev", "v1", "AppWrapper", "x"},
-                                             {"ml", "j"}, parsed(wrapper.dump()), "tessera", true),
+                                             {"ml", "j"}, parsed(wrapper.dump()), "tessera",
+                                             kubernetes::KueueState::kReplaced),
                           workload, "tessera")
         .value();
   };
@@ -202,7 +203,8 @@ TEST_F(Resuming, AnAppWrapperWaitsForItsInferredPodSets) {
 TEST(Suspending, DependsOnTheSpecOfARayJob) {
   const auto can_suspend = [](const std::string& spec) {
     return kubernetes::job_of({"ray.io", "v1", "RayJob", "x"}, {"ml", "j"},
-                              parsed("{spec: {" + spec + "}}"), "tessera", true)
+                              parsed("{spec: {" + spec + "}}"), "tessera",
+                              kubernetes::KueueState::kReplaced)
         .suspendable;
   };
   EXPECT_FALSE(can_suspend(""));
@@ -218,7 +220,7 @@ TEST_F(Resuming, AJobOfAnotherShapeIsAnError) {
       kubernetes::job_of({"sparkoperator.k8s.io", "v1", "SparkApplication", "x"}, {"ml", "j"},
                          parsed("{metadata: {annotations: {tessera.dev/suspended: 'true'}}, spec: "
                                 "{suspend: true, driver: 3}}"),
-                         "tessera", false);
+                         "tessera", kubernetes::KueueState::kAbsent);
   EXPECT_FALSE(resume_request(job, workload, "tessera"));
 }
 

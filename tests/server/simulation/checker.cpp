@@ -134,6 +134,11 @@ bool Checker::may_use(const Json& pod, const Json& node) {
 
 void Checker::check_release(const Json& pod) {
   const std::string node = node_of(pod), what = "the release of " + name_of(pod) + " to " + node;
+  if (const std::string& host = text(pod, {"spec", "nodeSelector", "kubernetes.io/hostname"});
+      !host.empty()) {  // Kueue has chosen it.
+    if (host != node) report(1, what + " ignores the host of its Workload");
+    return;
+  }
   const Recorded& gang = recorded_[text(pod, {"metadata", "annotations", "tessera.dev/gang"})];
   charged_[name_of(pod)] = gang.queue;
   Usage used = usage();

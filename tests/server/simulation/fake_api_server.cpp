@@ -10,7 +10,7 @@ namespace {
 
 struct ServedKind {
   std::string api_version, kind;
-  bool namespaced = false;
+  bool namespaced = false, optional = false;
 };
 
 const std::map<std::string, ServedKind>& served_kinds() {
@@ -30,6 +30,9 @@ const std::map<std::string, ServedKind>& served_kinds() {
       {"resourceflavors", {"kueue.x-k8s.io/v1beta2", "ResourceFlavor"}},
       {"clusterqueues", {"kueue.x-k8s.io/v1beta2", "ClusterQueue"}},
       {"localqueues", {"kueue.x-k8s.io/v1beta2", "LocalQueue", true}},
+      {"workloads", {"kueue.x-k8s.io/v1beta2", "Workload", true, true}},
+      {"admissionchecks", {"kueue.x-k8s.io/v1beta2", "AdmissionCheck", false, true}},
+      {"podgroups", {"scheduling.k8s.io/v1", "PodGroup", true, true}},
       {"customresourcedefinitions", {"apiextensions.k8s.io/v1", "CustomResourceDefinition"}},
       {"gangs", {"tessera.dev/v1alpha1", "Gang", true}},
       {"leases", {"coordination.k8s.io/v1", "Lease", true}},
@@ -46,11 +49,11 @@ std::vector<std::string> split(const std::string& whole, char separator) {
   return parts;
 }
 
-Answer discovery(const std::string& api_version) {
+Answer discovery(const std::string& api_version, const std::set<std::string>& installed) {
   Json out = Json::object();
   std::set<std::string> groups;
   for (const auto& [plural, kind] : served_kinds()) {
-    if (kind.api_version == api_version)
+    if (kind.api_version == api_version && (!kind.optional || installed.contains(plural)))
       out["resources"].push_back({{"name", plural}, {"kind", kind.kind}});
     if (!api_version.empty() || kind.api_version == "v1" || !groups.insert(kind.api_version).second)
       continue;
@@ -103,7 +106,7 @@ Target::Target(const std::string& path) {
 Answer FakeApiServer::handle(const Request& request) {
   constexpr std::size_t kEtcdLimit = std::size_t{1536} * 1024;
   Target target(request.path);
-  if (target.resource.empty()) return discovery(target.api_version);
+  if (target.resource.empty()) return discovery(target.api_version, installed_);
   if (request.verb == "list") return list(target);
   if (request.body.size() > kEtcdLimit) return {500, "", "etcdserver: request is too large"};
   Json body = request.body.empty() ? Json() : Json::parse(request.body);
@@ -124,6 +127,8 @@ Answer FakeApiServer::handle(const Request& request) {
     if (!body["metadata"].contains("resourceVersion")) return {422, "", "a version is needed"};
     return update(target, old, std::move(body));
   }
+  if (request.content_type == "application/apply-patch+yaml")
+    return apply_status(target, old, body);
   // Pods have one condition here, so a strategic merge is the same as a plain one.
   Json object = old;
   try {
@@ -166,6 +171,25 @@ Answer FakeApiServer::update(const Target& target, const Json& old, Json object)
   if (!has_version(old, object["metadata"])) return conflict();
   if (!has_uid(old, object["metadata"]) || changes_immutable_field(target.resource, old, object))
     return {422, "", "a field is immutable"};
+  return {200, put(target.resource, std::move(object))};
+}
+
+/// Kueue's manager owns the whole status of a Workload, and its webhook guards the admission.
+Answer FakeApiServer::apply_status(const Target& target, const Json& old, const Json& body) {
+  const auto fixed_part = [](const Json& workload) {
+    Json admission = field(workload, {"status", "admission"});
+    if (admission.is_null()) return admission;
+    for (Json& each : admission["podSetAssignments"]) {
+      for (const char* key : {"topologyAssignment", "delayedTopologyRequest"}) each.erase(key);
+    }
+    return admission;
+  };
+  if (!has_version(old, body["metadata"]) || target.query.at("fieldManager") != "kueue-admission")
+    return conflict();
+  if (!fixed_part(old).is_null() && fixed_part(old) != fixed_part(body))
+    return {403, "", "denied: status.admission is immutable"};
+  Json object = old;
+  object["status"] = body["status"];
   return {200, put(target.resource, std::move(object))};
 }
 

@@ -7,6 +7,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <vector>
 
 #include "server/kubernetes/ports/api_client.h"
@@ -42,6 +43,8 @@ class FakeApiServer {
   void watch(const Request& request, Watcher watcher);
   /// Forgets the history, so that older versions and the tokens of lists get 410.
   void compact();
+  /// Serves a kind that is absent by default.
+  void install(const std::string& resource) { installed_.insert(resource); }
   /// A server may return fewer items than a client asks for.
   void set_page_size(std::size_t items) { page_size_ = items; }
 
@@ -81,6 +84,7 @@ class FakeApiServer {
   Answer list(Target& target);
   Answer create(const Target& target, Json object);
   Answer update(const Target& target, const Json& old, Json object);
+  Answer apply_status(const Target& target, const Json& old, const Json& body);
   Answer bind(const Json& pod, const Json& binding);
   void publish(const std::string& resource, const Json& before, const Json& after,
                const std::string& object);
@@ -88,6 +92,7 @@ class FakeApiServer {
   EventLoop& loop_;
   std::map<std::string, Store> stores_;
   std::map<std::string, Listing> listings_;  // by token
+  std::set<std::string> installed_;
   std::vector<Observer> observers_;
   std::int64_t version_ = 1, tokens_ = 0;
   std::size_t page_size_ = 500;

@@ -13,5 +13,7 @@ struct Outcome {
 };
 
 Outcome run_history(std::uint64_t seed, PlantedBug bug = PlantedBug::kNone);
+/// Plays a history in which Kueue runs, and all queues are delegated.
+Outcome run_delegated_history(std::uint64_t seed);
 
 }  // namespace tessera::simulation

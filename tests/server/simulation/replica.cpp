@@ -116,6 +116,7 @@ void Replica::commit() {
     if (writable_) {
       std::move(each.commit.rows.begin(), each.commit.rows.end(),
                 std::back_inserter(options_.journal));
+      for (const server::LifeEvent& event : each.commit.events) metrics_.count(event);
       plant(network_.bug, each.commit);
       connector_.take(each.commit);
     }

@@ -15,14 +15,31 @@ std::uint64_t from_environment(const char* name, std::uint64_t otherwise) {
   return value == nullptr ? otherwise : std::stoull(value);
 }
 
-TEST(Histories, KeepTheGuarantees) {
+void play_histories(const std::function<Outcome(std::uint64_t)>& play) {
   const std::uint64_t first = from_environment("TESSERA_FIRST_HISTORY", 1),
                       count = from_environment("TESSERA_HISTORIES", test::soaked(300U, 20U));
   for (std::uint64_t seed = first; seed < first + count; ++seed) {
-    const Outcome outcome = run_history(seed);
+    const Outcome outcome = play(seed);
     if (!outcome.violation.empty()) ADD_FAILURE() << "seed " << seed << ": " << outcome.violation;
     if (const char* path = std::getenv("TESSERA_HISTORY_LOG")) std::ofstream(path) << outcome.log;
   }
+}
+
+TEST(Histories, KeepTheGuarantees) {
+  play_histories([](std::uint64_t seed) { return run_history(seed); });
+}
+
+TEST(Histories, OfDelegatedQueuesKeepTheirGuarantees) { play_histories(run_delegated_history); }
+
+TEST(Histories, OfDelegatedQueuesReachTheHardCases) {
+  std::set<std::string> missing = {"Preempted to accommodate", "could not be replaced",
+                                   "Another scheduler admitted", "force=true 409", "/binding 201"};
+  for (std::uint64_t seed = 1; seed <= 2000 && !missing.empty(); ++seed) {
+    const std::string log = run_delegated_history(seed).log;
+    std::erase_if(missing,
+                  [&](const std::string& each) { return log.find(each) != std::string::npos; });
+  }
+  EXPECT_THAT(missing, testing::IsEmpty());
 }
 
 TEST(Histories, RepeatTheirLogsFromTheSeed) {

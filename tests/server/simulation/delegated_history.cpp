@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+// Random histories of delegated queues. Without faults, no write may overbook anything. With
+// faults, an admission may arrive late, and the leader must then repair the overbooking.
+#include <array>
+
+#include "tests/server/simulation/history.h"
+#include "tests/server/simulation/kueue.h"
+
+namespace tessera::simulation {
+namespace {
+
+class DelegatedHistory : public Cluster {
+ public:
+  explicit DelegatedHistory(std::uint64_t seed) : Cluster(seed) {
+    server.observe(std::bind_front(&DelegatedHistory::follow, this));
+  }
+
+  void play() {
+    const std::int64_t rack_size = loop.between(2, 5);
+    for (std::int64_t i = loop.between(1, 3); i > 0; --i)
+      add_rack("r" + std::to_string(i), rack_size);
+    for (const auto& [name, node] : server.all("nodes")) nodes_.push_back(name);
+    const bool in_cohort = loop.percent(50);
+    for (const char* queue : {"a", "b"}) {
+      add_queue(queue, kGpusPerNode * loop.between(2, std::ssize(nodes_)), in_cohort);
+      kueue_.delegate(queue);
+    }
+    options_.profile = loop.one_of<std::string>({"hasty", "kueue-0.19", "reserving", "patient"});
+    options_.settings.lease_duration = 5 * kSecond;
+    calm_ = loop.percent(35);
+    const auto rate = [this] { return calm_ ? 0 : loop.one_of<std::int64_t>({0, 0, 1, 4, 15}); };
+    network.rates = {rate(), rate(), rate(), rate(), rate(), rate(), rate()};
+    if (!calm_ && loop.percent(20)) kueue_.refusal_delay = 8 * kSecond;
+    for (std::int64_t i = loop.between(2, 12); i > 0; --i)
+      sometime([=, this] { submit("job" + std::to_string(i), rack_size); });
+    for (std::int64_t i = loop.between(0, 2); i > 0; --i) sometime([this] { harm_node(); });
+    for (std::int64_t i = calm_ ? 0 : loop.between(0, 2); i > 0; --i)
+      sometime([=, this] { harm_replica("late" + std::to_string(i), rack_size); });
+    keep_replicas_running();
+    run(90);
+    come_to_rest();
+  }
+
+ private:
+  void sometime(std::function<void()> event, std::int64_t percent = 100) {
+    if (!loop.percent(percent)) return;
+    loop.after(loop.between(0, 90 * kSecond), [this, event = std::move(event)] {
+      if (!resting_) event();
+    });
+  }
+
+  void submit(const std::string& name, std::int64_t rack_size) {
+    kueue_.submit({name, loop.between(1, rack_size),
+                   loop.one_of<Way>({Way::kSuspend, Way::kSuspend, Way::kGate, Way::kBind}),
+                   loop.one_of<std::string>({"a", "a", "b"})},
+                  loop.between(1, 3));
+    const auto change = [=, this](const Json& spec) {
+      return [=, this] { server.patch("workloads", name, {{"spec", spec}}); };
+    };
+    sometime([=, this] { kueue_.set_condition(name, "Finished", true); }, 40);
+    sometime([=, this] { server.erase("workloads", name); }, 10);
+    sometime(change({{"active", false}}), 15);
+    sometime(change({{"active", true}}), 50);
+    sometime(change({{"priority", loop.between(1, 3)}}), 10);
+  }
+
+  void harm_node() {
+    const std::string node = loop.one_of(nodes_);
+    controllers.fail_node(node);
+    sometime([=, this] {
+      loop.percent(50) ? controllers.repair_node(node) : server.erase("nodes", node);
+    });
+  }
+
+  /// A stalled leader gets a new Workload, whose admission may arrive after the failover.
+  void harm_replica(const std::string& workload, std::int64_t rack_size) {
+    Replica& replica = *current_.at(current_[0]->leads() ? 0 : 1);
+    if (!replica.process().alive() || replica.process().paused()) return;
+    const std::int64_t duration = loop.between(kSecond, 30 * kSecond);
+    network.note(replica.process().identity() + " suffers");
+    if (loop.percent(30)) return replica.kill();
+    if (loop.percent(30)) return replica.process().pause(duration, true);
+    replica.api().stall(duration);
+    submit(workload, rack_size);
+    loop.after(loop.between(0, 2 * kSecond),
+               [&replica, duration] { replica.lease_api().stall(duration); });
+  }
+
+  void keep_replicas_running() {
+    for (Replica*& replica : current_) {
+      if (replica == nullptr || !replica->process().alive()) replica = &start(options_);
+    }
+    loop.after(loop.between(kSecond, 10 * kSecond), [this] { keep_replicas_running(); });
+  }
+
+  void follow(const std::string& resource, const Json& before, const Json& after) {
+    if (resource == "leases" &&
+        field(before, {"spec", "leaseTransitions"}) != field(after, {"spec", "leaseTransitions"})) {
+      term_began_ = loop.now();
+      inherited_ = overbooked_;
+    }
+    if (resource == "gangs") checker.report(1, "a Workload has a Gang");
+    if (resource != "workloads") return;
+    network.note("workloads/" + name_of(after.is_null() ? before : after) + " " + after.dump());
+    const std::string what = kueue_.overbooking();
+    overbooked_ = !what.empty();
+    // A new leader trusts the admissions that it lists.
+    inherited_ = overbooked_ && (inherited_ || loop.now() < term_began_ + 10 * kSecond);
+    if (overbooked_ && calm_) checker.report(1, name_of(after) + " overbooks " + what);
+    std::set<std::string> racks;
+    for (const std::string& host : hosts_of(after)) racks.insert(host.substr(0, host.find('-')));
+    if (racks.size() > 1) checker.report(1, name_of(after) + " leaves its rack");
+  }
+
+  void come_to_rest() {
+    resting_ = true;
+    network.rates = {};
+    kueue_.refusal_delay = 200 * kMillisecond;
+    for (const std::string& node : nodes_) controllers.repair_node(node);
+    run(45);
+    for (int period = 0; period < 10; ++period) {
+      const std::int64_t before = network.workload_writes;
+      run(70);
+      if (network.workload_writes == before) return check_progress();
+    }
+    checker.report(7, "the writes do not end");
+  }
+
+  void check_progress() {
+    if (overbooked_ && !inherited_) checker.report(1, kueue_.overbooking() + " stays overbooked");
+    if (overbooked_) return;
+    const FakeApiServer::Objects all = server.all("workloads");
+    for (const auto& [name, workload] : all) {
+      if (is_true(workload, "Finished") || field(workload, {"spec", "active"}) == false) continue;
+      const std::int64_t pods = number(workload, {"spec", "podSets", "count"});
+      if (is_true(workload, "QuotaReserved")) {
+        if (std::ssize(running(name)) != pods) checker.report(5, name + " lacks pods");
+      } else if (events(name).empty()) {
+        checker.report(6, name + " waits without an Event");
+      } else if (!options_.profile.starts_with("res") && options_.profile != "patient" &&
+                 fits(name, pods)) {
+        checker.report(5, name + " waits although it fits");
+      }
+    }
+  }
+
+  /// It tries each run of nodes that are neighbors by name. The history ends here, so nobody sees
+  /// these admissions.
+  bool fits(const std::string& name, std::int64_t pods) {
+    const Json waiting = kueue_.workload(name);
+    const bool was_calm = std::exchange(calm_, false);
+    bool found = false;
+    for (auto first = nodes_.begin(); !found && nodes_.end() - first >= pods; ++first) {
+      const std::vector<std::string> hosts(first, first + pods);
+      if (std::any_of(hosts.begin(), hosts.end(), [&](const std::string& each) {
+            return rack_of(server.get("nodes", each)) != first->substr(0, first->find('-'));
+          }))
+        continue;
+      kueue_.admit(name, hosts);
+      found = !overbooked_;
+    }
+    server.put("workloads", waiting);
+    calm_ = was_calm;
+    return found;
+  }
+
+  Kueue kueue_{*this};
+  ReplicaOptions options_;
+  std::array<Replica*, 2> current_{};
+  std::vector<std::string> nodes_;
+  std::int64_t term_began_ = 0;
+  bool calm_ = false, resting_ = false, overbooked_ = false, inherited_ = false;
+};
+
+}  // namespace
+
+Outcome run_delegated_history(std::uint64_t seed) {
+  DelegatedHistory history(seed);
+  try {
+    history.play();
+  } catch (const std::exception& error) {
+    return {std::string("crash: ") + error.what(), std::move(history.network.log)};
+  }
+  return {history.checker.violation(), std::move(history.network.log)};
+}
+
+}  // namespace tessera::simulation
