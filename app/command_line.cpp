@@ -105,6 +105,7 @@ int run_command_line(int argc, char** argv) {
   add_topology(app, run);
   add_rackmap(app, run);
   add_verify(app, run);
+  add_delegate(app, run);
   add_serve(app, run);
   add_change_commands(app, run);
   add_drain(app, run);

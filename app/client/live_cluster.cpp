@@ -7,12 +7,16 @@
 
 namespace tessera::app {
 
-void read_live(const LiveFlags& flags, ingest::Loader& loader, Progress& progress,
-               Messages& messages) {
-  const Result<kubernetes::Access> access = kubernetes::read_kubeconfig(
+kubernetes::Access access_of(const LiveFlags& flags) {
+  Result<kubernetes::Access> access = kubernetes::read_kubeconfig(
       flags.kubeconfig.empty() ? kubernetes::default_kubeconfigs() : std::vector{flags.kubeconfig},
       flags.context);
   if (!access) throw CommandError(Exit::kInvalid, access.error().text());
+  return *std::move(access);
+}
+
+void read_live(const LiveFlags& flags, ingest::Loader& loader, Progress& progress,
+               Messages& messages) {
   std::size_t count = 0;
   const auto page = [&](const std::string& resource, std::string_view text, std::size_t objects) {
     if (!flags.reads_gangs && resource == kubernetes::gang_resource().name()) return;
@@ -21,7 +25,7 @@ void read_live(const LiveFlags& flags, ingest::Loader& loader, Progress& progres
                  " objects so far");
   };
   const auto read = kubernetes::dump_cluster(
-      *access, {page, [&](const std::string& text) { messages.warning(text); }});
+      access_of(flags), {page, [&](const std::string& text) { messages.warning(text); }});
   if (read) return;
   const int code = read.error().code;
   throw CommandError(code == 401 || code == 403 ? Exit::kDenied : Exit::kUnreachable,

@@ -9,6 +9,7 @@
 #include "app/console/messages.h"
 #include "app/console/terminal.h"
 #include "ingest/load/load.h"
+#include "server/kubernetes/ports/kubeconfig.h"
 
 namespace tessera::app {
 
@@ -21,6 +22,7 @@ struct LiveFlags {
   bool reads_gangs = true;
 };
 
+kubernetes::Access access_of(const LiveFlags& flags);
 void read_live(const LiveFlags& flags, ingest::Loader& loader, Progress& progress,
                Messages& messages);
 
