@@ -121,11 +121,13 @@ KueueRecord::Order KueueRecord::evict(const core::WorkloadState& gang,
 void KueueRecord::check_late_admission(const core::WorkloadState& gang,
                                        const KueueWorkload& workload) {
   if (std::exchange(checked_, workload.admitted_in) == workload.admitted_in) return;
-  const bool is_own = std::exchange(sent_admission_, false) || !workload.replaces.empty();
+  const bool is_own = (sent_admission_ && !in_doubt_) || !workload.replaces.empty();
+  sent_admission_ = in_doubt_ = false;
   late_overbooking_.clear();
   if (is_own || workload.admitted_in <= shared_.leads_from || !gang.admission) return;
   if (const std::string what = shared_.overbooked_by(gang); !what.empty())
-    late_overbooking_ = "Another scheduler admitted the workload when " + what + " was taken";
+    late_overbooking_ =
+        "A delayed write or another scheduler admitted the workload when " + what + " was taken";
 }
 
 /// Kueue has chosen the host of each of these pods. Returns true if one of them waits for room.
@@ -166,6 +168,7 @@ void KueueRecord::write(const KueueWorkload& workload, Request request) {
   calls_.send(kStatusPurpose, {std::move(request), &workload.resource, workload.name, false,
                                [this](const Answer& answer) {
                                  if (answer.code / 100 == 4) sent_admission_ = false;
+                                 if (answer.code == 0 || answer.code >= 500) in_doubt_ = true;
                                  if (answer.ok()) denials_ = 0;
                                  if (!answer.rejected() && answer.code != 403) return;
                                  ++denials_;

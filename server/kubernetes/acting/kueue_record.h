@@ -51,7 +51,8 @@ class KueueRecord {
   WaitingReason waiting_reason_;
   std::string denial_;  // The API server has rejected the last writes for this reason.
   int denials_ = 0;
-  bool sent_admission_ = false;   // An admission that appears next may be this leader's own.
+  bool sent_admission_ = false;  // An admission that appears next may be this leader's own.
+  bool in_doubt_ = false;  // A write without an answer may still arrive, after its room is gone.
   std::uint64_t checked_ = 0;     // This is the last KueueWorkload::admitted_in that was checked.
   std::string late_overbooking_;  // That admission does not fit for this reason.
 };

@@ -27,6 +27,9 @@ class DelegatedHistory : public Cluster {
     }
     options_.profile = loop.one_of<std::string>({"hasty", "kueue-0.19", "reserving", "patient"});
     options_.settings.lease_duration = 5 * kSecond;
+    // Kueue's rounds retry a workload only after an event in its own cohort.
+    fills_all_room_ =
+        options_.profile == "hasty" || (options_.profile == "kueue-0.19" && in_cohort);
     calm_ = loop.percent(35);
     const auto rate = [this] { return calm_ ? 0 : loop.one_of<std::int64_t>({0, 0, 1, 4, 15}); };
     network.rates = {rate(), rate(), rate(), rate(), rate(), rate(), rate()};
@@ -137,8 +140,7 @@ class DelegatedHistory : public Cluster {
         if (std::ssize(running(name)) != pods) checker.report(5, name + " lacks pods");
       } else if (events(name).empty()) {
         checker.report(6, name + " waits without an Event");
-      } else if (!options_.profile.starts_with("res") && options_.profile != "patient" &&
-                 fits(name, pods)) {
+      } else if (fills_all_room_ && fits(name, pods)) {
         checker.report(5, name + " waits although it fits");
       }
     }
@@ -169,6 +171,7 @@ class DelegatedHistory : public Cluster {
   std::array<Replica*, 2> current_{};
   std::vector<std::string> nodes_;
   std::int64_t term_began_ = 0;
+  bool fills_all_room_ = false;
   bool calm_ = false, resting_ = false, overbooked_ = false, inherited_ = false;
 };
 

@@ -33,7 +33,7 @@ TEST(Histories, OfDelegatedQueuesKeepTheirGuarantees) { play_histories(run_deleg
 
 TEST(Histories, OfDelegatedQueuesReachTheHardCases) {
   std::set<std::string> missing = {"Preempted to accommodate", "could not be replaced",
-                                   "Another scheduler admitted", "force=true 409", "/binding 201"};
+                                   "another scheduler admitted", "force=true 409", "/binding 201"};
   for (std::uint64_t seed = 1; seed <= 2000 && !missing.empty(); ++seed) {
     const std::string log = run_delegated_history(seed).log;
     std::erase_if(missing,
