@@ -189,6 +189,7 @@ void BM_ShortRun(benchmark::State& state, CountKernel kernel) {
   Arg(1'000)->Arg(10'000)->Arg(100'000)->Arg(1'000'000)->Iterations(1)->Unit( \
       benchmark::kMillisecond)
 BENCHMARK_CAPTURE(BM_FullCount, plain, CountKernel::kPlain)->KERNEL_SIZES;
+BENCHMARK_CAPTURE(BM_FullCount, four_lanes, CountKernel::kFourLanes)->KERNEL_SIZES;
 BENCHMARK_CAPTURE(BM_FullCount, eight_lanes, CountKernel::kEightLanes)->KERNEL_SIZES;
 BENCHMARK_CAPTURE(BM_FullCount, sixteen_lanes, CountKernel::kSixteenLanes)->KERNEL_SIZES;
 BENCHMARK_CAPTURE(BM_FullCountWide, plain, CountKernel::kPlain)->KERNEL_SIZES;

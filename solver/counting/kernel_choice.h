@@ -9,7 +9,7 @@
 
 namespace tessera::solver {
 
-enum class CountKernel : std::uint8_t { kPlain, kEightLanes, kSixteenLanes };
+enum class CountKernel : std::uint8_t { kPlain, kEightLanes, kSixteenLanes, kFourLanes };
 bool has_kernel(CountKernel kernel);
 CountKernel best_kernel();
 

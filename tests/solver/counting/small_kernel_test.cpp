@@ -153,13 +153,13 @@ TEST_P(SmallKernels, TallyMoreCellsThanALaneCanCount) {
 }
 
 std::string name_of(const testing::TestParamInfo<CountKernel>& instance) {
-  const char* const names[] = {"Plain", "EightLanes", "SixteenLanes"};
+  const char* const names[] = {"Plain", "EightLanes", "SixteenLanes", "FourLanes"};
   return names[static_cast<int>(instance.param)];
 }
 
 INSTANTIATE_TEST_SUITE_P(All, SmallKernels,
                          testing::Values(CountKernel::kPlain, CountKernel::kEightLanes,
-                                         CountKernel::kSixteenLanes),
+                                         CountKernel::kSixteenLanes, CountKernel::kFourLanes),
                          name_of);
 
 struct TakenCase {
