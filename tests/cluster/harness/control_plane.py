@@ -30,9 +30,9 @@ CLIENT_QPS = 5000
 class ControlPlane:
     """`api` and `admin_kubeconfig` have every permission."""
 
-    def __init__(self, folder: Path, audit: bool) -> None:
+    def __init__(self, folder: Path, audit: bool, port: int = 0) -> None:
         self.folder = folder
-        self.port = free_port()
+        self.port = port or free_port()
         self.authority = folder / "ca.crt"
         self.processes: dict[str, Process] = {}
         self._etcd = f"http://127.0.0.1:{free_port()}"
@@ -48,7 +48,7 @@ class ControlPlane:
         for command in (
             f"{new} -subj /CN=authority -keyout ca.key -out ca.crt -addext keyUsage=keyCertSign",
             f"{new} -subj /CN=apiserver -keyout tls.key -out tls.crt -CA ca.crt -CAkey ca.key"
-            " -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE",
+            " -addext subjectAltName=IP:127.0.0.1,IP:10.0.0.1 -addext basicConstraints=CA:FALSE",
             "openssl ecparam -genkey -name prime256v1 -noout -out signing.key",
         ):
             run(command.split(), self.folder)
@@ -72,7 +72,7 @@ class ControlPlane:
             f"--initial-cluster=default={peer}",
         )
 
-    def start_apiserver(self) -> None:
+    def start_apiserver(self, *flags: str) -> None:
         rule = {"level": "Metadata", "userGroups": [f"system:serviceaccounts:{SYSTEM}"]}
         policy = {"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "rules": [rule]}
         (self.folder / "audit.json").write_text(json.dumps(policy))
@@ -96,6 +96,7 @@ class ControlPlane:
             "--feature-gates=MutatingAdmissionPolicy=true",
             "--runtime-config=admissionregistration.k8s.io/v1beta1=true",
             *(audit if self._audit else []),
+            *flags,
         )
 
         def ready() -> bool:
@@ -105,7 +106,7 @@ class ControlPlane:
 
         until("kube-apiserver to be ready", ready, 180)
 
-    def start_controllers(self) -> None:
+    def start_controllers(self, *flags: str) -> None:
         """Install CRDs first: the garbage collector looks for new kinds only twice a minute."""
         self._start(
             "kube-controller-manager",
@@ -115,6 +116,7 @@ class ControlPlane:
             f"--kube-api-burst={CLIENT_QPS}",
             "--leader-elect=false",
             "--secure-port=0",
+            *flags,
         )
 
     def start_scheduler(self) -> Process:
