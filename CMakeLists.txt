@@ -50,6 +50,10 @@ if(TESSERA_SANITIZE_LIGHTLY)
   add_compile_options(-fno-sanitize=null,alignment,vptr,pointer-overflow,object-size,function
     -fsanitize-address-outline-instrumentation)
 endif()
+# Decisions must be those of x86-64, where char is signed and the compiler fuses no multiplication with an addition.
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL aarch64)
+  add_compile_options(-fsigned-char -ffp-contract=off $<$<CXX_COMPILER_ID:GNU>:-Wno-psabi>)
+endif()
 # gold links faster, but Debian 13 does not install it.
 include(CheckLinkerFlag)
 check_linker_flag(CXX -fuse-ld=gold TESSERA_HAS_GOLD)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Everything that a person or CI runs, from a fresh Debian 12 on. `make help` lists the targets.
+# Everything that a person or CI runs, from a fresh Debian 12 or 13 on. `make help` lists the targets.
 
 JOBS ?= $(shell nproc)
 FUZZ_SECONDS ?= 60
@@ -7,18 +7,20 @@ PREFIX ?= /usr/local
 SEEDS ?= usual
 MINUTES ?= 20
 HISTORIES ?= 2000
+ARCHES ?= amd64 arm64
 export TESSERA_SEEDS = $(SEEDS)
 
 # The Debian packages that building and testing need. .ci/check-deps compares this list with the CMake files.
 PACKAGES := g++ cmake ninja-build ccache pkgconf libtbb-dev libjemalloc-dev nlohmann-json3-dev libyaml-dev libboost-graph-dev \
   libexpected-dev robin-map-dev rapidjson-dev libcli11-dev zlib1g-dev libre2-dev libzstd-dev libsqlite3-dev libcaf-dev libssl-dev openssl libspdlog-dev \
   prometheus-cpp-dev libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev libsystemd-dev libcsv-dev libjs-chart.js \
-  libgtest-dev libgmock-dev libbenchmark-dev
+  libhwy-dev libgtest-dev libgmock-dev libbenchmark-dev
+LIBRARIES := $(filter %-dev libjs-%,$(PACKAGES))
 # The packages that `check`, `clients`, `format`, `lint`, `sanitize`, `soak` and `tsan` need besides.
 DEV_PACKAGES := git clang clang-format clang-tidy libclang-rt-14-dev shellcheck curl python3 mypy python3-selenium
 
 .DEFAULT_GOAL := help
-.PHONY: help deps dev-deps program demo install package docs test crash streams histories clients bench bench-serve format check lint sanitize soak tsan clean
+.PHONY: help deps dev-deps program demo install package dist cross-test e2e docs test crash streams histories clients bench bench-serve format check lint sanitize soak tsan clean
 .PHONY: cluster-program cluster-demo cluster-test cluster-soak bench-cluster page-program page-test screenshot bench-page
 
 help: ## this list
@@ -46,9 +48,20 @@ package: program ## build the Debian package build/tessera_VERSION_ARCH.deb
 	@.ci/install-packages dpkg-dev file
 	cpack --config build/release/CPackConfig.cmake -B build
 
-docs: program ## generate the references of the command line and of the configuration
+docs: program ## generate the references of the command line and of the configuration, and the chart's values schema
 	env -i build/release/app/tessera help -o markdown >docs/reference/cli.md
 	build/release/app/tessera config explain -o markdown >docs/reference/configuration.md
+	build/release/app/tessera config schema | python3 deploy/values_schema.py >deploy/chart/values.schema.json
+
+dist: program ## build the archives build/tessera-VERSION-linux-ARCH.tar.gz; ARCHES="amd64" names some
+	@.ci/install-packages patchelf
+	set -e; for arch in $(ARCHES); do deploy/dist/archive $$arch $(JOBS) $(LIBRARIES); done
+
+cross-test: program ## run the solver's tests and the demo for the other one of amd64 and arm64 in qemu, and compare decisions
+	deploy/dist/cross-test $(JOBS) $(LIBRARIES)
+
+e2e: package ## install the image and the chart on real kubelets, lose a node, and upgrade (needs root)
+	tests/e2e/run
 
 test: deps ## build everything and run every test
 	cmake --preset release

@@ -1,11 +1,12 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Serves this folder's cluster and jobs until Ctrl-C, and opens the server's page. Nothing is kept.
-# Arguments: the tessera binary (default: the binary that `make demo` builds), and HOST:PORT.
+# Arguments: the tessera binary (default: the one that `make demo` builds, or the one in PATH), and HOST:PORT.
 set -eu
 
 here=$(cd "$(dirname "$0")" && pwd)
 binary=${1:-$here/../../build/release/app/tessera}
+[ $# -gt 0 ] || [ -x "$binary" ] || binary=$(command -v tessera) || { echo "tessera is not in PATH: give its path" >&2; exit 1; }
 address=${2:-127.0.0.1:7272}
 work=$(mktemp -d)
 printf 'apiVersion: tessera.dev/v1alpha1\nkind: Configuration\nserver: {metricsAddress: ""}\n' >"$work/config.yaml"

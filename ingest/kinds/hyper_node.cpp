@@ -73,7 +73,8 @@ class HyperNodes {
         nodes_.begin(), nodes_.end(),
         [&](const topology::NodeRecord& each) { return bounded && each.name.view() < low; });
     for (; node != nodes_.end() && (!bounded || node->name.view() <= high); ++node) {
-      if (RE2::PartialMatch(node->name.view(), pattern)) out.push_back(&*node);
+      const re2::StringPiece host(node->name.view().data(), node->name.view().size());
+      if (RE2::PartialMatch(host, pattern)) out.push_back(&*node);
     }
   }
 

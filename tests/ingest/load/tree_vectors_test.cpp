@@ -70,7 +70,7 @@ class VectorGang {
     }
     objects_ = group.dump() + "\n";
     for (const json& bound : vector["bound"]) {
-      if (bound.value("gang", "") != gang["name"]) continue;
+      if (bound.value("gang", "") != gang["name"].get<std::string>()) continue;
       const std::string leaf = tree.contains("children") ? bound["group"] : "";
       running_[leaf][bound["pod"]] = bound["node"];
       objects_ += pod_object(bound["pod"], leaf, bound["requests"], bound["node"]).dump() + "\n";

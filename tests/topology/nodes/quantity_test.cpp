@@ -30,7 +30,8 @@ std::string difference(const json& vector) {
   if (vector.contains("error")) return quantity ? "parsed" : "";
   if (!quantity) return "refused";
   std::string out;
-  if (quantity->canonical() != vector["canonical"]) out += " canonical " + quantity->canonical();
+  if (quantity->canonical() != vector["canonical"].get<std::string>())
+    out += " canonical " + quantity->canonical();
   if (quantity->sign() != vector["sign"]) out += " sign";
   if (vector.contains("value") && quantity->value() != vector["value"].get<std::int64_t>())
     out += " value";
