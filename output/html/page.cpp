@@ -13,6 +13,8 @@ std::string_view page_dom_js();
 std::string_view page_main_js();
 std::string_view page_queues_js();
 std::string_view page_racks_js();
+std::string_view page_details_js();
+std::string_view page_requests_js();
 std::string_view page_workloads_js();
 }  // namespace tessera::embedded
 
@@ -30,6 +32,8 @@ std::optional<PageFile> page_file(std::string_view name) {
       {"dom.js", {kScript, embedded::page_dom_js()}},
       {"main.js", {kScript, embedded::page_main_js()}},
       {"queues.js", {kScript, embedded::page_queues_js()}},
+      {"details.js", {kScript, embedded::page_details_js()}},
+      {"requests.js", {kScript, embedded::page_requests_js()}},
       {"racks.js", {kScript, embedded::page_racks_js()}},
       {"workloads.js", {kScript, embedded::page_workloads_js()}},
   };

@@ -23,7 +23,9 @@ constexpr std::string_view kDrawPlots = R"(
 Chart.defaults.color = getComputedStyle(document.body).color;
 Chart.defaults.borderColor = "#80808040";
 for (const canvas of document.querySelectorAll("canvas")) {
-  new Chart(canvas, JSON.parse(canvas.dataset.plot));
+  const plot = JSON.parse(canvas.dataset.plot);
+  if (plot.xTicks) plot.options.scales.x.ticks = { stepSize: 1, callback: (x) => plot.xTicks[x] };
+  new Chart(canvas, plot);
 }
 )";
 
@@ -113,6 +115,7 @@ std::string plot_json(const Plot& plot) {
   options["scales"] = {{"x", axis(plot.x_axis, plot.log_x)}, {"y", axis(plot.y_axis, plot.log_y)}};
   options["scales"]["y"]["beginAtZero"] = plot.lines && !plot.log_y;
   options["plugins"]["legend"]["labels"] = {{"boxWidth", 28}, {"boxHeight", plot.lines ? 0 : 8}};
+  if (!plot.x_ticks.empty()) out["xTicks"] = plot.x_ticks;
   if (!plot.bars.empty()) stack_as_bars(plot, out);
   return json_line(out);
 }
@@ -138,6 +141,7 @@ std::string Report::html(const std::string& command) const {
     out +=
         (table != nullptr ? table_html(*table) : element("p", std::get<std::string>(part))) + "\n";
   }
+  for (const std::string& warning : warnings) out += element("p", "Warning: " + warning + ".");
   out += "<div class='plots'>\n";
   for (const Plot& plot : plots) {
     out += "<section>" + element("h2", plot.title) + "<div><canvas role='img' aria-label='" +

@@ -28,13 +28,16 @@ struct Plot {
   /// The names of stacked bars of 100 %. Each series then has one point for each bar, whose x
   /// counts.
   std::vector<std::string> bars = {};
+  /// Names for the x values 0, 1, 2 and so on, in place of numbers.
+  std::vector<std::string> x_ticks = {};
 };
 
 struct Report {
   std::string title;
   std::vector<std::variant<std::string, Table>> parts = {};  // a string is a line of text
   std::vector<Plot> plots = {};
-  std::string json = {};  // what -o json prints
+  std::string json = {};                   // what -o json prints
+  std::vector<std::string> warnings = {};  // The terminal gets them on stderr.
 
   std::string text(bool headers) const;
   std::string html(const std::string& command) const;

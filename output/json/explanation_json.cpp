@@ -15,9 +15,11 @@
 #include "output/text/decision_text.h"
 #include "output/text/explanation.h"
 #include "output/text/names.h"
+#include "output/text/refusal_text.h"
 #include "output/text/rejection_text.h"
 #include "output/text/replacement_text.h"
 #include "output/text/start_text.h"
+#include "output/text/summary.h"
 
 namespace tessera::output {
 namespace {
@@ -314,9 +316,11 @@ Json brief_explanation_json(const ClusterView& cluster, const Decision& decision
     if (sentences["asks"].size() < kMostListed)
       sentences["asks"].push_back(each.name + ": " + asks_text(each, topology));
   }
+  if (decision.outcome != core::Outcome::kPlaced)
+    sentences["summary"] = summary(cluster, decision, evidence);
   if (evidence.start) sentences["start"] = start_text(cluster, *evidence.start);
   if (evidence.held_back && evidence.held_back->longest_limit > 0)
-    sentences["remedies"].push_back(longest_limit_text(*evidence.held_back));
+    sentences["remedies"].push_back("(checked) " + longest_limit_text(*evidence.held_back));
   for (const core::Remedy& each : evidence.remedies)
     sentences["remedies"].push_back(remedy_text(each, topology));
   return out;

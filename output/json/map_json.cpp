@@ -38,6 +38,9 @@ class MapWriter {
     if (!scope.level.empty() && (outer = find(scope, level)) == nullptr) return false;
     std::vector<const Domain*> racks = within(racks_, outer);
     if (!scope.workload.empty()) keep_those_of(scope.workload, racks);
+    std::erase_if(racks, [&](const Domain* rack) { return !matches(*rack, scope); });
+    const bool is_filtered =
+        !scope.workload.empty() || !scope.search.empty() || scope.only_unhealthy;
     std::size_t hosts = 0;
     Domain all;
     for (const Domain* rack : racks) {
@@ -49,10 +52,11 @@ class MapWriter {
     }
     out["totals"] = {{"hosts", hosts}, {"racks", racks.size()}};
     add_figures(all, out["totals"]);
+    if (scope.only_unhealthy) out["unhealthy"] = unhealthy_hosts(racks);
     const bool with_hosts = hosts <= kMostHostsShown || racks.size() == 1;
     std::size_t shown = racks_;
-    if (!with_hosts && scope.workload.empty() && racks_ > 0 &&
-        (outer == nullptr || level + 1 < racks_) && within(racks_ - 1, outer).size() > 1)
+    if (!with_hosts && !is_filtered && racks_ > 0 && (outer == nullptr || level + 1 < racks_) &&
+        within(racks_ - 1, outer).size() > 1)
       shown = racks_ - 1;
     out["level"] = census_.levels[shown].name;
     if (shown > 0) out["parentLevel"] = census_.levels[shown - 1].name;
@@ -61,6 +65,33 @@ class MapWriter {
   }
 
  private:
+  bool is_unhealthy(std::size_t position) const {
+    return uses_[index(census_.hosts[position].node)].health != HostUse::Health::kHealthy;
+  }
+
+  bool matches(const Domain& rack, const MapScope& scope) const {
+    const auto any_host = [&](const auto& test) {
+      return std::any_of(rack.hosts.begin(), rack.hosts.end(), test);
+    };
+    if (scope.only_unhealthy && !any_host([&](std::size_t host) { return is_unhealthy(host); }))
+      return false;
+    return rack.name.find(scope.search) != std::string::npos || any_host([&](std::size_t host) {
+             return cluster_.nodes()[index(census_.hosts[host].node)].hostname().view().find(
+                        scope.search) != std::string_view::npos;
+           });
+  }
+
+  Json unhealthy_hosts(const std::vector<const Domain*>& racks) const {
+    Json all = Json::array();
+    for (const Domain* rack : racks) {
+      for (const std::size_t position : rack->hosts) {
+        if (is_unhealthy(position) && all.size() < kMostHostsShown)
+          all.emplace_back(host(census_.hosts[position]))["rack"] = rack->name;
+      }
+    }
+    return all;
+  }
+
   const Domain* find(const MapScope& scope, std::size_t& level) const {
     for (level = 0; level < census_.levels.size(); ++level) {
       if (census_.levels[level].name != scope.level) continue;
@@ -120,7 +151,7 @@ class MapWriter {
       std::int64_t unhealthy = 0, reserved = 0;
       for (const std::size_t position : domain->hosts) {
         const HostUse& use = uses_[index(census_.hosts[position].node)];
-        unhealthy += use.health == HostUse::Health::kHealthy ? 0 : 1;
+        unhealthy += is_unhealthy(position) ? 1 : 0;
         reserved += use.hold == HostUse::Hold::kReserved ? 1 : 0;
         if (with_hosts) out["hosts"].push_back(host(census_.hosts[position]));
       }

@@ -14,7 +14,9 @@ namespace tessera::output {
 /// What the map shows. Empty members: the first topology, and all of it.
 struct MapScope {
   std::string flavor, level, domain;
-  std::string workload;  // Workload::key(): only the racks that it holds or has reserved
+  std::string workload;         // Workload::key(): only the racks that it holds or has reserved
+  std::string search = {};      // It keeps the racks in whose name or host names this text occurs.
+  bool only_unhealthy = false;  // It keeps the racks that have an unhealthy host.
 };
 
 /// `uses`: host_uses(). A scope of many hosts gives domains without their hosts. Nothing: there is

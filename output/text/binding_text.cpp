@@ -68,4 +68,29 @@ std::string binding_text(const solver::FlavorView& view, const solver::Gang& gan
   return out + resource_text(binding, evidence);
 }
 
+std::string binding_clause(const solver::FlavorView& view, const solver::Gang& gang,
+                           const Evidence& evidence) {
+  if (!evidence.binding) return "it does not fit";
+  const Binding& binding = *evidence.binding;
+  const LevelEvidence& level = evidence.levels[binding.level];
+  const std::string name = row_name(view, level), have = std::to_string(binding.have / level.slice);
+  const bool counts_hosts = evidence.whole_hosts && level.slice <= 1;
+  std::string out =
+      gang.pod_sets.size() > 1 ? "pod set " + gang.pod_sets[binding.pod_set].name : "it";
+  out += " needs " + (counts_hosts ? counted(level.need, "free host", "free hosts")
+                                   : "room for " + needed(level, evidence));
+  out += level.cluster ? ". " : " in one " + name + ". ";
+  if (binding.at_best) {
+    out += "Even when it is empty, the " + (level.cluster ? name : "largest " + name);
+  } else {
+    out += "The " + (level.cluster ? name : "best " + name) +
+           (level.best ? ", " + domain_name(view, *level.best) + "," : "");
+  }
+  out += (counts_hosts ? " has " : " has room for ") + have;
+  if (binding.leader && (binding.leader_short || binding.have < binding.need))
+    out += (binding.leader_short ? ", but no room beside them for pod set " : " beside pod set ") +
+           gang.pod_sets[*binding.leader].name;
+  return out + resource_text(binding, evidence);
+}
+
 }  // namespace tessera::output

@@ -25,4 +25,8 @@ std::string binding_text(const solver::FlavorView& view, const solver::Gang& gan
 /// "3 hosts", "1 pod"
 std::string amount_of_pods(std::int64_t pods, const core::Evidence& evidence);
 
+/// The same in full sentences. The first can follow "because", and the last has no period.
+std::string binding_clause(const solver::FlavorView& view, const solver::Gang& gang,
+                           const core::Evidence& evidence);
+
 }  // namespace tessera::output

@@ -2,18 +2,16 @@
 #include "output/text/explanation.h"
 
 #include <algorithm>
-#include <cmath>
 
 #include "actors/explain/tree_evidence.h"
 #include "ingest/annotations/group_annotations.h"
-#include "ingest/fields/timestamp.h"
 #include "output/text/binding_text.h"
 #include "output/text/decision_text.h"
 #include "output/text/names.h"
 #include "output/text/preemption_text.h"
 #include "output/text/refusal_text.h"
 #include "output/text/rejection_text.h"
-#include "output/text/start_text.h"
+#include "output/text/summary.h"
 #include "output/text/table.h"
 #include "topology/nodes/locks.h"
 #include "topology/text/hostlist.h"
@@ -27,16 +25,15 @@ using core::ClusterView;
 using core::Decision;
 using core::Evidence;
 using core::Outcome;
-using core::Remedy;
 
-constexpr std::size_t kLabelWidth = 10;
 constexpr std::int64_t kNano = 1'000'000'000;
 
-/// "hosts     text": a label in the first column, continuation lines below it.
+/// Returns a line with its label in the first column. A line without a label continues the last.
 std::string labelled(const std::string& label, const std::string& text) {
+  constexpr std::size_t kLabelWidth = 12;
   std::string out = label;
-  if (out.size() < kLabelWidth) out.resize(kLabelWidth, ' ');
-  return out + (label.size() >= kLabelWidth ? "  " : "") + printable(text) + "\n";
+  out.resize(kLabelWidth, ' ');
+  return out + printable(text) + "\n";
 }
 
 /// Lists are whole with `-o wide` and with `--hostlist off`.
@@ -78,13 +75,6 @@ std::string causes_text(const std::vector<core::NodeCause>& causes, const solver
   return out;
 }
 
-/// The alias of the level with that label; the label itself if the topology does not know the
-/// level.
-std::string shown_level(const topology::TopologySpec* topology, std::string_view label) {
-  const auto level = topology == nullptr ? std::nullopt : topology->find_level(label);
-  return level ? level_name(*topology, *level) : std::string(label);
-}
-
 std::string levels_table(const solver::FlavorView& view, const Evidence& evidence) {
   using Align = Table::Align;
   Table table({{"LEVEL"},
@@ -101,35 +91,21 @@ std::string levels_table(const solver::FlavorView& view, const Evidence& evidenc
   return table.text();
 }
 
-/// "job/a  4 pods in r1  priority 10  created 5m ago"
+/// "job/a, 4 pods in r1, priority 10, created 5m ago"
 std::string blocker_text(const ClusterView& cluster, const solver::FlavorView& view,
                          const core::Blocker& blocker, const std::string& namespace_name,
                          std::int64_t now_seconds) {
   const bool elsewhere = blocker.namespace_name != namespace_name;
-  std::string text = (elsewhere ? blocker.namespace_name + "/" : "") + blocker.name + "  " +
+  std::string text = (elsewhere ? blocker.namespace_name + "/" : "") + blocker.name + ", " +
                      counted(blocker.pods, "pod", "pods");
   if (blocker.domain) text += " in " + domain_name(view, *blocker.domain);
   if (!blocker.workload) return text;
   const core::Workload& holder = cluster.workload(*blocker.workload);
-  text += "  priority " +
+  text += ", priority " +
           (holder.priority_class.empty() ? std::to_string(holder.priority) : holder.priority_class);
   if (now_seconds > 0 && holder.created > 0)
-    text += "  created " + age_text(now_seconds - holder.created / kNano) + " ago";
+    text += ", created " + age_text(now_seconds - holder.created / kNano) + " ago";
   return text;
-}
-
-std::string outcome_text(Outcome outcome) {
-  switch (outcome) {
-    case Outcome::kPlaced:
-      return "is placed";
-    case Outcome::kWaits:
-      return "waits";
-    case Outcome::kNever:
-      return "can never fit";
-    case Outcome::kInvalid:
-      return "is invalid";
-  }
-  return {};
 }
 
 std::string placed_text(const ClusterView& cluster, const Decision& decision,
@@ -189,49 +165,26 @@ std::string group_text(const solver::Gang& gang, std::uint32_t group) {
   return out;
 }
 
-std::string patience_lines(const core::PatientWait& wait) {
-  const std::int64_t tenths = std::llround(10 * wait.gpu_hours);
-  return labelled("would evict", victims_text(wait.victims) + ", which would cost " +
-                                     std::to_string(tenths / 10) + "." +
-                                     std::to_string(tenths % 10) + " GPU-hours") +
-         labelled("evicts at",
-                  (wait.until < wait.latest ? ingest::timestamp_text(wait.until) +
-                                                  " if that cost stays the same, and at "
-                                            : "") +
-                      ingest::timestamp_text(wait.latest) + " at the latest") +
-         labelled("evicts now if", "it has the annotation tessera.dev/max-patience: 0s");
+std::string host_lines(const solver::FlavorView* view, const Evidence& evidence,
+                       const ExplanationOptions& options) {
+  constexpr std::string_view kResource = "resource ";
+  std::string out;
+  for (const core::NodeCause& cause : evidence.without_room) {
+    const std::string what = !cause.text.starts_with(kResource) ? "are excluded by " + cause.text
+                             : cause.text.ends_with(topology::gpu_resource().view())
+                                 ? "have too few free GPUs"
+                                 : "have too little free " + cause.text.substr(kResource.size());
+    out += labelled(out.empty() ? "hosts" : "",
+                    std::to_string(cause.count) + " of " + std::to_string(evidence.looked_at) +
+                        " hosts " + what + ": " + shown_nodes(cause.nodes, view, options));
+  }
+  return out;
 }
 
 std::string refused_text(const ClusterView& cluster, const Decision& decision,
                          const Evidence& evidence, const ExplanationOptions& options) {
   const solver::FlavorView* view = cluster.view(evidence.flavor, evidence.open);
-  const std::string because = short_reason(cluster, decision, evidence);
-  std::string out = labelled("because", because);
-  if (decision.preemption) {
-    if (!decision.evicts.empty()) out += eviction_table(cluster, decision.evicts, true);
-    out += labelled("starts when", awaited_text(*decision.preemption->promise));
-  }
-  if (evidence.patient) out += patience_lines(*evidence.patient);
-  if (evidence.start)
-    out += labelled(
-        evidence.start->reserved && !evidence.start->is_guess ? "starts by" : "starts about",
-        start_text(cluster, *evidence.start));
-  if (evidence.held_back && evidence.held_back->longest_limit > 0)
-    out += labelled("would start if", longest_limit_text(*evidence.held_back));
-  if (view != nullptr && !evidence.levels.empty()) out += levels_table(*view, evidence);
-  const std::string resource = evidence.binding ? evidence.binding->resource.str() : "";
-  if (!resource.empty() && !topology::is_lock(evidence.binding->resource) &&
-      because.find(resource) == std::string::npos)
-    out += labelled("runs out", resource + " first");
-  if (evidence.looked_at > 0) {
-    const std::string full = causes_text(evidence.without_room, view, options);
-    out += labelled("hosts", std::to_string(evidence.looked_at) + " looked at" +
-                                 (full.empty() ? "" : ": " + full));
-  }
-  if (!evidence.left_out.empty())
-    out += labelled("left out", causes_text(evidence.left_out, view, options));
-  if (!evidence.closed.empty())
-    out += labelled("closed", causes_text(evidence.closed, view, options));
+  std::string out;
   const std::size_t blockers = std::min(evidence.blockers.size(), most_blockers(options));
   for (std::size_t i = 0; i < blockers && view != nullptr; ++i) {
     out += labelled(
@@ -241,57 +194,51 @@ std::string refused_text(const ClusterView& cluster, const Decision& decision,
   }
   if (const std::size_t rest = evidence.blockers.size() - blockers; rest > 0)
     out += labelled("", "and " + std::to_string(rest) + " more");
-  for (std::size_t i = 0; i < evidence.remedies.size(); ++i) {
-    out += labelled(
-        i == 0 ? "would start if" : std::string(14, ' '),
-        remedy_text(evidence.remedies[i], view == nullptr ? nullptr : &view->tree().topology()));
-  }
-  if (evidence.preempts_in_vain)
-    out += "preemption would not help: no gangs that it may evict would make room for it\n";
+  if (!evidence.left_out.empty())
+    out += labelled("left out", causes_text(evidence.left_out, view, options));
+  if (!evidence.closed.empty())
+    out += labelled("closed", causes_text(evidence.closed, view, options));
   if (!evidence.preemption_limit.empty()) out += labelled("preemption", evidence.preemption_limit);
-  const std::string kueue = kueue_message(cluster, decision);
-  if (!kueue.empty()) out += labelled("kueue", kueue);
+  if (options.verbose) {
+    if (evidence.binding && !evidence.binding->resource.empty() &&
+        !topology::is_lock(evidence.binding->resource))
+      out += labelled("scarcest", evidence.binding->resource.str());
+    out += host_lines(view, evidence, options);
+    if (const std::string kueue = kueue_message(cluster, decision); !kueue.empty())
+      out += labelled("kueue", kueue);
+  }
+  if (view != nullptr && !evidence.levels.empty()) out += "\n" + levels_table(*view, evidence);
+  if (decision.preemption && !decision.evicts.empty())
+    out += "\n" + eviction_table(cluster, decision.evicts, true);
   return out;
 }
 
-}  // namespace
-
-std::string remedy_text(const Remedy& remedy, const topology::TopologySpec* topology) {
-  std::string action;
-  switch (remedy.kind) {
-    case Remedy::Kind::kFinish:
-      action = remedy.subject +
-               (remedy.subject.find(" and ") == std::string::npos ? " finishes" : " finish");
-      break;
-    case Remedy::Kind::kUncordon:
-      action = "uncordon " + remedy.subject;
-      break;
-    case Remedy::Kind::kRepair:
-      action = "repair " + remedy.subject;
-      break;
-    case Remedy::Kind::kRelax:
-      action = "make " + shown_level(topology, remedy.subject) + " preferred instead of required";
-      break;
-    case Remedy::Kind::kTolerate:
-      action = "tolerate " + remedy.subject;
-      break;
-    case Remedy::Kind::kDrop:
-      action = "its groups do without " + remedy.subject;
-      break;
-    case Remedy::Kind::kPolicy:
-    case Remedy::Kind::kHead:
-      action = remedy.kind == Remedy::Kind::kHead ? "it is the head of its queue"
-                                                  : remedy.subject + " is LowerPriority";
-      action += ": preempts " + victims_text(remedy.evicts);
-      break;
-    case Remedy::Kind::kQuota:
-      action = "raise the quota of " + remedy.subject;
-      break;
+/// Returns the first lines: the summary, the reason and the queue.
+std::string head_text(const ClusterView& cluster, const Decision& decision,
+                      const Evidence& evidence) {
+  std::string out;
+  if (decision.outcome == Outcome::kPlaced) {
+    out = printable(cluster.workload(decision.workload).origin.display()) + " is placed.\n";
+  } else {
+    for (const std::string& line : summary(cluster, decision, evidence))
+      out += printable(line) + "\n";
   }
-  if (remedy.enough) return "(checked) " + action;
-  return "(checked, not enough) " + action + ": " + std::to_string(remedy.fits) + " of " +
-         counted(remedy.need, "pod", "pods");
+  if (decision.evicting) out += victim_lines(cluster, decision.evictions);
+  out += "\n";
+  const bool bounded = (evidence.tree && !evidence.tree->exhaustive) ||
+                       (decision.preemption && decision.preemption->bounded);
+  if (decision.reason != core::Reason::kNone)
+    out += labelled("reason", std::string(core::reason_name(decision.reason)) +
+                                  (bounded         ? " (the search was bounded)"
+                                   : evidence.tree ? " (the search was exhaustive)"
+                                                   : ""));
+  return out + (decision.cluster_queue.empty()
+                    ? labelled("profile", cluster.profile().name)
+                    : labelled("queue", decision.cluster_queue + " (profile " +
+                                            cluster.profile().name + ")"));
 }
+
+}  // namespace
 
 std::string asks_text(const solver::PodSet& pod_set, const topology::TopologySpec* topology) {
   std::string out = counted(pod_set.count, "pod", "pods");
@@ -321,16 +268,9 @@ std::string asks_text(const solver::PodSet& pod_set, const topology::TopologySpe
 std::string explanation_text(const ClusterView& cluster, const Decision& decision,
                              const Evidence& evidence, const ExplanationOptions& options) {
   const core::Workload& workload = cluster.workload(decision.workload);
-  std::string out = workload.origin.display() + " " + outcome_text(decision.outcome);
-  if (decision.reason != core::Reason::kNone)
-    out += "   reason " + std::string(core::reason_name(decision.reason));
-  if (evidence.tree)
-    out += evidence.tree->exhaustive ? "   search exhaustive" : "   search bounded";
-  if (decision.preemption && decision.preemption->bounded) out += "   search bounded";
-  if (!decision.cluster_queue.empty()) out += "   queue " + decision.cluster_queue;
-  out = printable(out + "   profile " + cluster.profile().name) + "\n";
+  std::string out = head_text(cluster, decision, evidence);
   for (std::uint32_t g = 0; g < workload.gang.groups.size(); ++g) {
-    out += labelled(g == 0 ? "tree" : "", group_text(workload.gang, g));
+    out += labelled(g == 0 ? "groups" : "", group_text(workload.gang, g));
   }
   for (std::size_t i = 0; i < workload.gang.pod_sets.size(); ++i) {
     const solver::PodSet& pod_set = workload.gang.pod_sets[i];
@@ -338,13 +278,13 @@ std::string explanation_text(const ClusterView& cluster, const Decision& decisio
                                    ? decision.pod_sets[i].topology_flavor
                                    : evidence.flavor;
     const std::string name = workload.gang.pod_sets.size() > 1 ? pod_set.name + ": " : "";
-    out += labelled(i == 0 ? "asks" : "", name + asks_text(pod_set, topology_of(cluster, flavor)));
+    out +=
+        labelled(i == 0 ? "request" : "", name + asks_text(pod_set, topology_of(cluster, flavor)));
   }
-  if (!workload.compute_domain.empty())
-    out += labelled("", "the level comes from ComputeDomain " + workload.compute_domain +
-                            ", and is required if the gang fits one empty NVLink domain");
-  for (const std::string& phrase : workload.not_honoured) out += labelled("not honoured", phrase);
-  if (decision.evicting) out += victim_lines(cluster, decision.evictions);
+  if (!workload.compute_domain.empty() && !evidence.confined)
+    out += labelled("", "ComputeDomain " + workload.compute_domain +
+                            " requires one NVLink domain if the gang fits an empty one");
+  for (const std::string& phrase : workload.not_honoured) out += labelled("ignored", phrase);
   if (decision.outcome == Outcome::kPlaced)
     return out + placed_text(cluster, decision, evidence, options);
   return out + refused_text(cluster, decision, evidence, options);

@@ -15,15 +15,13 @@ namespace tessera::output {
 struct ExplanationOptions {
   bool fold_hosts = true;
   bool node_names = false;       // -o wide
+  bool verbose = false;          // It adds the hosts without room, and Kueue's message.
   std::int64_t now_seconds = 0;  // for ages; 0: no ages
 };
 
 /// The lines that `tessera explain` prints. `evidence` includes remedies.
 std::string explanation_text(const core::ClusterView& cluster, const core::Decision& decision,
                              const core::Evidence& evidence, const ExplanationOptions& options);
-
-/// "(checked) job/a finishes"
-std::string remedy_text(const core::Remedy& remedy, const topology::TopologySpec* topology);
 
 /// "4 pods of 4 nvidia.com/gpu, 32 cpu, 200Gi memory; required rack; slices of 16 at rack"
 std::string asks_text(const solver::PodSet& pod_set, const topology::TopologySpec* topology);

@@ -218,4 +218,9 @@ std::string age_text(std::int64_t seconds) {
   return std::to_string(seconds) + "s";
 }
 
+std::string shown_level(const topology::TopologySpec* topology, std::string_view label) {
+  const auto level = topology == nullptr ? std::nullopt : topology->find_level(label);
+  return level ? level_name(*topology, *level) : std::string(label);
+}
+
 }  // namespace tessera::output

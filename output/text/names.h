@@ -54,4 +54,8 @@ std::int64_t domains_used(const solver::FlavorView& view, std::span<const solver
 /// "5m12s", "2h05m", "3d4h": an age in kubectl's manner.
 std::string age_text(std::int64_t seconds);
 
+/// The alias of the level with that label; the label itself if the topology does not know the
+/// level.
+std::string shown_level(const topology::TopologySpec* topology, std::string_view label);
+
 }  // namespace tessera::output

@@ -5,6 +5,8 @@
 #include <optional>
 
 #include "output/text/binding_text.h"
+#include "output/text/names.h"
+#include "output/text/preemption_text.h"
 #include "output/text/rejection_text.h"
 #include "topology/text/wording.h"
 
@@ -183,6 +185,49 @@ std::string failed_placement_text(const ClusterView& cluster, const Decision& de
   std::string text = binding_text(*view, workload.gang, evidence);
   if (obstacle == solver::Obstacle::kOverbooked) text += ", less what overlapping flavors hold";
   return text + nodes;
+}
+
+std::string remedy_action(const core::Remedy& remedy, const topology::TopologySpec* topology) {
+  using core::Remedy;
+  std::string action;
+  switch (remedy.kind) {
+    case Remedy::Kind::kFinish:
+      action = remedy.subject +
+               (remedy.subject.find(" and ") == std::string::npos ? " finishes" : " finish");
+      break;
+    case Remedy::Kind::kUncordon:
+      action = "uncordon " + remedy.subject;
+      break;
+    case Remedy::Kind::kRepair:
+      action = "repair " + remedy.subject;
+      break;
+    case Remedy::Kind::kRelax:
+      action = "make " + shown_level(topology, remedy.subject) + " preferred instead of required";
+      break;
+    case Remedy::Kind::kTolerate:
+      action = "tolerate " + remedy.subject;
+      break;
+    case Remedy::Kind::kDrop:
+      action = "its groups do without " + remedy.subject;
+      break;
+    case Remedy::Kind::kPolicy:
+    case Remedy::Kind::kHead:
+      action = remedy.kind == Remedy::Kind::kHead ? "it is the head of its queue"
+                                                  : remedy.subject + " is LowerPriority";
+      action += ": preempts " + victims_text(remedy.evicts);
+      break;
+    case Remedy::Kind::kQuota:
+      action = "raise the quota of " + remedy.subject;
+      break;
+  }
+  return action;
+}
+
+std::string remedy_text(const core::Remedy& remedy, const topology::TopologySpec* topology) {
+  const std::string action = remedy_action(remedy, topology);
+  if (remedy.enough) return "(checked) " + action;
+  return "(checked, not enough) " + action + ": " + std::to_string(remedy.fits) + " of " +
+         counted(remedy.need, "pod", "pods");
 }
 
 }  // namespace tessera::output

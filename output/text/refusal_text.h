@@ -35,4 +35,9 @@ std::string tree_text(const core::TreeEvidence& tree);
 std::string remainder_text(const core::Workload& workload, std::size_t pod_set, std::int64_t size,
                            std::int64_t pods);
 
+/// "job/a finishes"
+std::string remedy_action(const core::Remedy& remedy, const topology::TopologySpec* topology);
+/// "(checked) job/a finishes"
+std::string remedy_text(const core::Remedy& remedy, const topology::TopologySpec* topology);
+
 }  // namespace tessera::output

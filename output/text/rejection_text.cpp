@@ -157,6 +157,18 @@ std::string clear_rejection(const core::ClusterView& cluster, const FlavorReject
   return {};
 }
 
+std::string quota_clause(const FlavorRejection& r) {
+  if (r.kind != Kind::kOverMaximum && r.kind != Kind::kNoUnusedQuota) return {};
+  const std::string asks =
+      "it asks for " + quantity(r, r.previous + r.request) + " " + r.resource.str() + in_flavor(r);
+  if (r.kind == Kind::kOverMaximum)
+    return asks + ", and can never get more than " + quantity(r, r.limit);
+  if (!r.limiting_queue.empty())
+    return asks + ", where " + quantity(r, r.used) + " of at most " + quantity(r, r.limit) +
+           " are in use";
+  return asks + ", which is " + quantity(r, r.missing) + " more than the unused quota";
+}
+
 std::string lacking_text(const solver::Refusal& refusal, const topology::TopologySpec* topology) {
   using solver::Obstacle;
   if (refusal.obstacle == Obstacle::kStaleDomain)

@@ -34,4 +34,7 @@ std::string lacking_text(const solver::Refusal& refusal, const topology::Topolog
 /// The same, in the words that the profile asks for.
 std::string failure_text(const core::ClusterView& cluster, const core::FlavorRejection& rejection);
 
+/// Returns a lack of quota as a clause, or nothing for any other rejection.
+std::string quota_clause(const core::FlavorRejection& rejection);
+
 }  // namespace tessera::output

@@ -45,9 +45,17 @@ std::string start_text(const core::ClusterView& cluster, const core::EstimatedSt
          basis_text(start) + (start.reserved ? reserved_text(cluster, start) : "");
 }
 
+std::string start_sentence(const core::ClusterView& cluster, const core::EstimatedStart& start) {
+  if (start.is_guess)
+    return "The start time is unknown, because running jobs have no time limits" +
+           (start.reserved ? reserved_text(cluster, start) : "") + ".";
+  return (start.reserved ? "It should start by " : "It should start at about ") +
+         start_text(cluster, start) + ".";
+}
+
 std::string longest_limit_text(const core::HeldBack& held_back) {
-  return "(checked) its limit is at most " + counted(held_back.longest_limit, "second", "seconds") +
-         " (" + age_text(held_back.longest_limit) + ")";
+  return "its limit is at most " + counted(held_back.longest_limit, "second", "seconds") + " (" +
+         age_text(held_back.longest_limit) + ")";
 }
 
 }  // namespace tessera::output

@@ -27,12 +27,15 @@ Routed ask_overview(Call& call, OverviewQuestion question) {
 
 }  // namespace
 
-bool is_page_path(std::string_view path) { return path == "/ui" || path.starts_with("/ui/"); }
+bool is_page_path(std::string_view path) {
+  return path == "/" || path == "/ui" || path.starts_with("/ui/");
+}
 
 /// All links of the page are relative, so that it also works below the prefix of a proxy.
 http::Response page_response(const http::Request& request) {
   if (request.method != "GET" && request.method != "HEAD")
     return error_response({405, "this path takes GET only"});
+  if (request.path == "/") return {302, "", "text/plain", {{"Location", "ui"}}};
   if (request.path == "/ui/") return {301, "", "text/plain", {{"Location", "../ui"}}};
   const std::optional<output::PageFile> file = output::page_file(
       request.path == "/ui" ? "index.html" : request.path.substr(std::size("/ui")));
@@ -50,8 +53,11 @@ Routed read_map(Call& call) {
   const http::Request& in = call.request;
   if (in.parameter("level").empty() != in.parameter("domain").empty())
     return api::refuse(400, "level and domain go together");
-  return ask_overview(call, {output::MapScope{in.parameter("flavor"), in.parameter("level"),
-                                              in.parameter("domain"), in.parameter("workload")}});
+  return call.flag("unhealthy").and_then([&](bool unhealthy) {
+    return ask_overview(call, {output::MapScope{in.parameter("flavor"), in.parameter("level"),
+                                                in.parameter("domain"), in.parameter("workload"),
+                                                in.parameter("search"), unhealthy}});
+  });
 }
 
 Routed read_workloads(Call& call) {

@@ -298,7 +298,7 @@ TEST(Locks, ExplainNamesTheHolderAndChecksItsEnd) {
   const Answer answer = run({"explain", "job/u"}, nodes({{'a', 2}}),
                             job("t", 2, spec(1, "", kPort)) + job("u", 1, spec(1, "", kPort)));
   EXPECT_THAT(answer.out, HasSubstr("a node takes only one pod with host port 2222/TCP"));
-  EXPECT_THAT(answer.out, HasSubstr("(checked) job/t finishes"));
+  EXPECT_THAT(answer.out, HasSubstr("start if job/t finishes"));
 }
 
 TEST(Locks, VerifyFindsTwoHoldersOnANode) {

@@ -20,7 +20,7 @@ TEST(Demo, ShowsOneOfEachResultInSixtyLines) {
   EXPECT_LE(lines_of(run.out).size(), 60u);
   EXPECT_THAT(run.out, HasSubstr("4 placed, 1 waits, 1 never fits"));
   EXPECT_THAT(run.out, HasSubstr("$ tessera rackmap"));
-  EXPECT_THAT(run.out, HasSubstr("job/sweep waits"));
+  EXPECT_THAT(run.out, HasSubstr("job/sweep is waiting"));
   EXPECT_THAT(run.out, HasSubstr("job/giant can never fit"));
 }
 

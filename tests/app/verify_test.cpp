@@ -57,7 +57,7 @@ TEST(ExplainTree, SaysWhyAReplicaWasLeftOut) {
   const Answer run = tessera({"explain", "podgroup/replicas", "-C", kCluster, "-f",
                               source_file("examples/trees/3-enough-replicas.yaml")});
   EXPECT_EQ(run.exit, 0) << run.err;
-  EXPECT_NE(run.out.find("left out  group replica-1 needs 3 pods in one rack: none has room "
+  EXPECT_NE(run.out.find("left out    group replica-1 needs 3 pods in one rack: none has room "
                          "for a pod"),
             std::string::npos)
       << run.out;

@@ -7,7 +7,7 @@ from page_stage import ROOT, Server, chromium, texts, until
 
 
 def main() -> None:
-    with closing(Server()) as server, chromium(1200, 460) as browser:
+    with closing(Server()) as server, chromium(1400, 420) as browser:
         server.load_example()
         browser.get(f"{server.url}#/racks?by=gang")
         until(lambda: texts(browser, ".rack"))

@@ -47,7 +47,7 @@ class Page(unittest.TestCase):
         lines = self.server.run("rackmap", "--no-headers", "--by", flag).splitlines()
         rows = [line.split() for line in lines]
         self.open(f"racks?by={by}")
-        wanted = [f"{row[0]}{row[1]}{row[3]} free" for row in rows]
+        wanted = [f"{row[0]}{row[1]}{row[3]} GPUs free" for row in rows]
         until(lambda: texts(self.browser, ".rack") == wanted)
         figures = texts(self.browser, ".figures dd")
         self.assertEqual(int(figures[1]), sum(int(row[3]) for row in rows))
@@ -143,11 +143,34 @@ class Page(unittest.TestCase):
         self.click("job/sweep")
         self.shows(told["reason"], ".facts dd")
         self.shows(told["blockedBy"][0]["origin"], "li a")
-        self.shows(f"(checked) {told['remedies'][0]['subject']} finishes", "li")
-        self.shows("Estimated start", "h2")
+        self.shows(f"It would start if {told['remedies'][0]['subject']} finishes.", "p")
+        self.shows("The start time is unknown", "p")
         level = told["levels"][0]
         figures = [str(level[key]) for key in ("need", "have", "short")]
         self.assertEqual(texts(self.browser, "td")[2:5], figures)
+
+    def test_the_first_view_leads_to_waiting_work_broken_hosts_and_one_rack(self):
+        self.serve().load_example()
+        self.open("racks")
+        until(lambda: texts(self.browser, ".figures a") == ["4", "2"])
+        self.click("4")
+        broken = ["gb-r03-n05", "gb-r03-n12", "gb-r04-n10", "gb-r04-n18"]
+        until(lambda: texts(self.browser, "td:first-child") == broken)
+        self.browser.find_element(By.CSS_SELECTOR, "[type=search]").send_keys("r02-n03")
+        until(lambda: texts(self.browser, ".rack > :first-child") == ["nvl-2"])
+
+    def test_a_placed_workload_shows_its_racks_pods_and_yaml(self):
+        self.serve().load_example()
+        self.open("workloads")
+        self.click("jobset/pretrain")
+        self.shows("YAML", "summary")
+        for each in self.browser.find_elements(By.TAG_NAME, "summary"):
+            each.click()
+        until(lambda: texts(self.browser, "details li") == ["nvl-1", "nvl-4"])
+        until(lambda: len(texts(self.browser, "details tbody tr")) == 32)
+        self.shows('kind: "Workload"', "pre")
+        shown = self.browser.find_element(By.TAG_NAME, "pre").text
+        self.assertIn("1 object is valid", tessera("validate", "-f", "-", text=shown))
 
     def test_queues_show_use_borrowing_and_waiting_work(self):
         cluster = tessera("generate", "cluster", "--racks", "2", "--queues", "2")

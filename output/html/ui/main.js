@@ -3,11 +3,12 @@
 import { byId, fill } from "./dom.js";
 import { queues } from "./queues.js";
 import { racks } from "./racks.js";
+import { get, TOKEN } from "./requests.js";
 import { workload, workloads } from "./workloads.js";
 
 /** @type {Map<string, View>} */
 const VIEWS = new Map(Object.entries({ racks, workloads, workload, queues }));
-const PAUSE_MS = 800, PATIENCE_MS = 5000, TOKEN = "tessera-token";
+const PAUSE_MS = 800, PATIENCE_MS = 5000;
 /** An explanation tells times relative to now, so it is read again even if nothing has changed. */
 const FRESH_MS = 30000;
 
@@ -28,8 +29,7 @@ class Visit {
   ask() {
     const query = new URLSearchParams([...this.parameters].filter(([name]) => this.view.sent.includes(name)));
     if (this.seq > 0 && Date.now() < this.readAt + FRESH_MS) query.set("after", String(this.seq));
-    const token = sessionStorage.getItem(TOKEN);
-    return fetch(`${this.view.path}?${query}`, { headers: token ? { Authorization: `Bearer ${token}` } : {} });
+    return get(`${this.view.path}?${query}`);
   }
 
   /** @param {Answer} data */

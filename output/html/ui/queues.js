@@ -4,14 +4,24 @@ import { address, count, element, fill, link, meter, table } from "./dom.js";
 
 const GPU = "nvidia.com/gpu", MOST_BARS = 20;
 /** @type {Record<string, number | undefined>} */
-const SUFFIXES = { k: 1e3, M: 1e6, G: 1e9, T: 1e12, P: 1e15, E: 1e18 };
+const SUFFIXES = {
+  m: 1e-3, k: 1e3, M: 1e6, G: 1e9, T: 1e12, P: 1e15, E: 1e18, Ki: 2 ** 10, Mi: 2 ** 20, Gi: 2 ** 30, Ti: 2 ** 40, Pi: 2 ** 50, Ei: 2 ** 60,
+};
 
 /** @type {Chart | undefined} */
 let chart;
 
-/** Of a Kubernetes quantity that counts devices.
+/** Returns the value of a Kubernetes quantity.
  * @type {(quantity: string | undefined) => number} */
-const amount = (quantity = "0") => parseFloat(quantity) * (SUFFIXES[quantity.slice(-1)] ?? 1);
+const amount = (quantity = "0") => parseFloat(quantity) * (SUFFIXES[quantity.replace(/^[\d.]+/, "")] ?? 1);
+
+/** @type {(resource: string, quantity: string) => string} */
+function amountText(resource, quantity) {
+  const value = amount(quantity);
+  if (!/^(memory|hugepages-.*|.*storage)$/.test(resource)) return count(value);
+  const power = Math.min(5, Math.floor(Math.log2(Math.max(1, value)) / 10));
+  return `${count(Math.round((10 * value) / 1024 ** power) / 10)} ${["bytes", "KiB", "MiB", "GiB", "TiB", "PiB"][power]}`;
+}
 
 /** @type {(queue: Queue, field: "used" | "nominal" | "borrowed") => number} */
 const gpus = ({ quotas }, field) => quotas.filter(({ resource }) => resource === GPU).reduce((sum, each) => sum + amount(each[field]), 0);
@@ -21,8 +31,8 @@ const nameOf = ({ name }) => name || "(no queue)";
 
 /** @type {(quota: Quota) => string} */
 function quotaText({ flavor, resource, used, nominal, borrowed }) {
-  const borrows = borrowed && borrowed !== "0" ? `, borrows ${borrowed}` : "";
-  return `${resource}${flavor && ` in ${flavor}`}: ${used}${nominal ? ` of ${nominal}` : ""}${borrows}`;
+  const borrows = borrowed && borrowed !== "0" ? `, borrows ${amountText(resource, borrowed)}` : "";
+  return `${resource}${flavor && ` in ${flavor}`}: ${amountText(resource, used)}${nominal ? ` of ${amountText(resource, nominal)}` : ""}${borrows}`;
 }
 
 /** @type {(queue: Queue, isLeaf: boolean) => import("./dom.js").Child[]} */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The map. Each cell has a character besides its colour, and these are the characters of `tessera rackmap`.
-import { address, byId, choices, count, counted, definitions, element, fill, link, localTime, meter, workloadLink } from "./dom.js";
+import { address, byId, choices, count, counted, definitions, element, fill, link, localTime, meter, table, workloadLink } from "./dom.js";
 
 /** @typedef {{mark: string, kind: string, meaning: string, color?: string, href?: string}} Look */
 
@@ -88,7 +88,7 @@ class Painter {
     return element("div", { class: "rack", role: "group", "aria-label": name },
       element("span", {}, name),
       element("div", { class: "hosts" }, ...hosts.map((host) => this.host(host))),
-      element("span", {}, `${count(free)} free`));
+      element("span", {}, `${count(free)} ${this.unit} free`));
   }
 
   /** @returns {HTMLElement} */
@@ -100,14 +100,14 @@ class Painter {
   }
 }
 
-/** @type {(domain: Domain, level: string, parameters: URLSearchParams) => HTMLElement} */
-function tile({ name, devices, free, segments, unhealthyHosts, reservedHosts }, level, parameters) {
+/** @type {(domain: Domain, level: string, unit: string, parameters: URLSearchParams) => HTMLElement} */
+function tile({ name, devices, free, segments, unhealthyHosts, reservedHosts }, level, unit, parameters) {
   const href = address("racks", { level, domain: name }, parameters);
   const percent = devices > 0 ? Math.round((100 * (devices - free)) / devices) : 0;
   return element("a", { class: "tile", href, "data-focus": href },
     element("b", {}, name),
     meter(devices - free, devices),
-    element("span", {}, `${percent}% used, ${count(free)} free`),
+    element("span", {}, `${percent}% used, ${count(free)} ${unit} free`),
     element("span", { class: "faint" }, `${counted(segments[0], "segment")} of 16`),
     unhealthyHosts > 0 && element("span", { class: "bad" }, `! ${count(unhealthyHosts)} unhealthy`),
     reservedHosts > 0 && element("span", {}, `~ ${count(reservedHosts)} reserved`));
@@ -164,7 +164,7 @@ function domains(data, parameters, unit) {
   for (const domain of byFree ? [...data.domains].sort((a, b) => b.free - a.free) : data.domains) {
     const group = groups.get(domain.parent) ?? element("div", { class: withHosts ? "racks" : "tiles" });
     groups.set(domain.parent, group);
-    group.append(withHosts ? painter.rack(domain) : tile(domain, data.level ?? "", parameters));
+    group.append(withHosts ? painter.rack(domain) : tile(domain, data.level ?? "", unit, parameters));
   }
   const sections = [...groups].map(([parent, group]) => element("section", {},
     parent && element("h2", {}, element("span", { class: "faint" }, `${data.parentLevel} `), parent), group));
@@ -182,42 +182,54 @@ function switches(data, parameters) {
   const orders = ["name", "free"].map((order) =>
     ({ text: order, href: address("racks", { order }, parameters), chosen: order === (parameters.get("order") ?? "name") }));
   const withHosts = data.domains.some(({ hosts }) => hosts);
-  const whole = address("racks", { level: "", domain: "", workload: "" }, parameters);
+  const whole = address("racks", { level: "", domain: "", workload: "", unhealthy: "" }, parameters);
   return element("div", { class: "bar" },
     withHosts ? choices("Color by", colors) : choices("Order by", orders),
     !withHosts && `Open a ${data.level} to see its hosts.`,
     flavors.length > 1 && choices("Flavor", flavors),
-    (parameters.has("domain") || parameters.has("workload")) && link(whole, "Show the whole cluster"));
+    ["domain", "workload", "unhealthy"].some((each) => parameters.has(each)) && link(whole, "Show the whole cluster"));
 }
 
 /** @type {View<ClusterMap>} */
 export const racks = {
   path: "-/map",
-  sent: ["flavor", "level", "domain", "workload"],
+  sent: ["flavor", "level", "domain", "workload", "search", "unhealthy"],
   title: (parameters) =>
     parameters.has("domain") ? `Racks in ${parameters.get("domain")}`
-    : parameters.has("workload") ? `Racks of ${parameters.get("workload")}` : "Racks",
+    : parameters.has("workload") ? `Racks of ${parameters.get("workload")}` : parameters.has("unhealthy") ? "Racks with unhealthy hosts" : "Racks",
+  controls(parameters) {
+    const input = element("input", { type: "search", placeholder: "Host or rack", value: parameters.get("search") ?? "" });
+    input.addEventListener("input", () => location.replace(address("racks", { search: input.value, by: parameters.get("by") ?? "" })));
+    return element("label", { class: "beside" }, "Search", input);
+  },
   draw(data, parameters, into) {
-    const { totals, reservations, hostsOutside = 0 } = data;
+    const { totals, reservations, unhealthy, waitingWorkloads, hostsOutside = 0 } = data;
     const title = element("h1", {}, racks.title(parameters));
     if (!totals || totals.hosts === 0) {
-      const why = parameters.has("workload") ? "This workload has no hosts." : "The server has no nodes in a topology yet.";
+      const why = parameters.has("workload") ? "This workload has no hosts."
+        : parameters.has("search") ? "No host or rack has such a name."
+        : unhealthy ? "All hosts are healthy." : "The server has no nodes in a topology yet.";
       return fill(into, title, element("p", {}, why));
     }
     const unit = data.device === "pods" ? "pods" : "GPUs";
+    const broken = data.domains.reduce((sum, each) => sum + each.unhealthyHosts, 0);
     fill(into, title,
       definitions("figures", [
         [`${unit} in use`, `${count(totals.devices - totals.free)} of ${count(totals.devices)}`],
         [`Free ${unit}`, count(totals.free)],
-        ["Segments of 16 hosts that could start", count(totals.segments[0])],
+        ["Free segments of 16 hosts", count(totals.segments[0])],
         ["Segments of 8", count(totals.segments[1])],
         ["Segments of 4", count(totals.segments[2])],
         ["Usable hosts", `${count(totals.usableHosts)} of ${count(totals.hosts)}`],
+        ["Unhealthy hosts", broken > 0 && link(address("racks", { unhealthy: "true" }, parameters), count(broken))],
+        ["Waiting workloads", waitingWorkloads > 0 ? link(address("workloads"), count(waitingWorkloads)) : "0"],
       ]),
       ...reservations.map(({ workload, origin, start }) => element("p", {},
         link(address("racks", { workload }), "Hosts are reserved"), " for ", workloadLink(workload, origin), `, to start by ${localTime(start)}.`)),
       hostsOutside > 0 && element("p", { class: "faint" }, `Not on the map, for lack of a level's label: ${counted(hostsOutside, "host")}.`),
       switches(data, parameters),
+      unhealthy && table([{ head: "Host" }, { head: "Rack" }, { head: "Health" }, { head: "Workload" }], unhealthy.map((host) =>
+        [host.name, link(address("racks", { search: host.name }), host.rack), host.health, host.workload && workloadLink(host.workload, host.origin)])),
       domains(data, parameters, unit));
     if (document.getElementById("pointed")) point(/** @type {HTMLElement} */ (into.lastElementChild), into.querySelector("[data-gang]:hover"));
   },

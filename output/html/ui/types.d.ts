@@ -14,14 +14,14 @@ interface Domain extends Figures { name: string; parent?: string; unhealthyHosts
 interface ClusterMap extends Answer {
   flavors: string[]; flavor?: string; device?: string; level?: string; parentLevel?: string; hostsOutside?: number;
   totals?: Figures & { hosts: number; racks: number };
+  waitingWorkloads: number; unhealthy?: (Host & { rack: string })[];
   reservations: { workload: string; origin: string; start: string }[];
   domains: Domain[];
 }
 
 interface Explanation {
   unit?: string;
-  sentences: { because: string; asks: string[]; remedies: string[]; start?: string };
-  estimatedStart?: { reserved: boolean; basis: string };
+  sentences: { summary?: string[]; asks: string[] };
   reservation?: { holder: string; origin: string };
   levels?: {
     level: string; alias?: string; scope?: string; bestName?: string;
@@ -39,6 +39,8 @@ interface Workload {
   explanation?: Explanation;
 }
 interface WorkloadList extends Answer { results: Record<string, number>; matched: number; items: Workload[] }
+
+interface PodList { items: { name: string; group: string; rank: number; node?: string }[] }
 
 interface Quota { flavor: string; resource: string; used: string; nominal?: string; borrowed?: string }
 interface Queue {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The table of workloads, and one workload with its explanation.
 import { address, choices, count, counted, definitions, element, fill, link, localTime, table, workloadLink } from "./dom.js";
+import { details } from "./details.js";
 
 const PAGE = 100;
 
@@ -88,7 +89,7 @@ function levelTable({ levels = [], unit = "pod" }) {
 
 /** @type {(explanation: Explanation) => import("./dom.js").Child[]} */
 function explained(explanation) {
-  const { sentences, estimatedStart, reservation, levels = [], blockedBy = [], blockedByCount, leftOut = [], waitsFor = [] } = explanation;
+  const { sentences, reservation, levels = [], blockedBy = [], blockedByCount, leftOut = [], waitsFor = [] } = explanation;
   const inTheWay = [
     ...(reservation ? [[workloadLink(reservation.holder, reservation.origin), " has reserved the hosts"]] : []),
     ...waitsFor.map((key) => [workloadLink(key), " is being evicted"]),
@@ -96,16 +97,13 @@ function explained(explanation) {
       [workloadLink(key, origin), ` has ${counted(pods, "pod")}${domainName ? ` in ${domainName}` : ""}`]),
     ...(blockedByCount ? [[`and ${count(blockedByCount - blockedBy.length)} more`]] : []),
   ];
-  const certain = estimatedStart?.reserved && estimatedStart.basis === "Limits";
   return [
-    sentences.because && section("Why it waits", element("p", {}, sentences.because)),
-    sentences.start && section("Estimated start", element("p", {}, `${certain ? "By" : "About"} ${sentences.start}`)),
+    sentences.summary && section("Why it waits", ...sentences.summary.map((each) => element("p", {}, each))),
     section("What it asks for", list(sentences.asks.map((each) => [each]))),
     levels.length > 0 && section("What each level needs and has", levelTable(explanation)),
     inTheWay.length > 0 && section("Who is in the way", list(inTheWay)),
     leftOut.length > 0 && section("Hosts that are left out", list(leftOut.map(({ cause, count: all, nodes }) =>
       [`${count(all)} ${cause}: ${nodes.join(", ")}${all > nodes.length ? ", and more" : ""}`]))),
-    sentences.remedies.length > 0 && section("It would start if", list(sentences.remedies.map((each) => [each]))),
   ];
 }
 
@@ -132,6 +130,7 @@ export const workload = {
         ["Evicted for", item.evictedBy && workloadLink(item.evictedBy)],
         ["Hosts", item.hosts ? link(onMap, item.hosts) : item.startsAt && link(onMap, "Reserved")],
       ]),
-      ...(item.explanation ? explained(item.explanation) : []));
+      ...(item.explanation ? explained(item.explanation) : []),
+      ...details(item));
   },
 };

@@ -41,9 +41,9 @@ TEST(Exclusive, HoldsForAGangThatRunsAndAgainstFlatGangs) {
   TreeScene scene{{4}, indexed_job("j", 1)};
   scene.state = owner("g", "rack:Everyone", {{"a-0", "r1-n01"}, {"a-1", "r1-n02"}});
   EXPECT_EQ(scene.run({"schedule"}).exit, 7);
-  EXPECT_THAT(
-      scene.run({"explain", "j"}).out,
-      AllOf(HasSubstr("reason Exclusive"), HasSubstr("4 in an exclusive domain: r1-n[01-04]")));
+  EXPECT_THAT(scene.run({"explain", "j"}).out,
+              AllOf(HasSubstr("reason      Exclusive"),
+                    HasSubstr("4 in an exclusive domain: r1-n[01-04]")));
   EXPECT_THAT(
       scene.run({"verify", "--answer", Scratch().file("answer", "default job/j main j-0 r1-n03\n")})
           .out,
@@ -63,8 +63,8 @@ TEST(Exclusive, NamesTheOwnerAndTheWayOut) {
   const TreeScene scene{{4}, owner("g", "rack") + owner("h", "rack")};
   EXPECT_THAT(scene.run({"explain", "h"}).out,
               AllOf(HasSubstr("b1/r1 has room, but the group cannot have it to itself"),
-                    HasSubstr("(checked) podgroup/g finishes"),
-                    HasSubstr("(checked) its groups do without exclusive domains")));
+                    HasSubstr("start if podgroup/g finishes"),
+                    HasSubstr("start if its groups do without exclusive domains")));
 }
 
 TEST(Exclusive, LetsTheOwnerGrowAndReplacePods) {
@@ -105,7 +105,7 @@ TEST(Spread, PutsAtMostSoManyGroupsIntoADomain) {
   EXPECT_EQ(spread("rack:2").placed(), "g/a r1:1; g/b r1:1; g/c r2:1");
   EXPECT_EQ(spread("rack").run({"schedule"}).exit, 6);
   EXPECT_THAT(spread("rack").run({"explain", "g"}).out,
-              AllOf(HasSubstr("reason Spread   search exhaustive"),
+              AllOf(HasSubstr("Spread (the search was exhaustive)"),
                     HasSubstr("group c needs 1 pod in one rack beside a and b")));
 }
 

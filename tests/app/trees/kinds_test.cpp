@@ -42,7 +42,7 @@ TEST(KindsPlaced, EachReplicaIsAGangWithItsOwnName) {
   const TreeScene scene{{9}, lws_of(3, "size: 4")};
   EXPECT_EQ(scene.placed(), "x-0/main r1:4; x-1/main r1:4");
   EXPECT_THAT(scene.run({"explain", "leaderworkerset/x-2"}).out,
-              HasSubstr("leaderworkerset/x-2 waits"));
+              HasSubstr("leaderworkerset/x-2 is waiting"));
   EXPECT_THAT(scene.run({"schedule", "--only", "leaderworkerset/x"}).out,
               HasSubstr("2 placed, 1 waits"));
 }

@@ -17,7 +17,7 @@ TEST(TreeMinimum, TakesTheGroupsThatTheQuotaAllows) {
       R"({"resources":{"cpu":{"limit":-1},"memory":{"limit":-1},"gpu":{"limit":12}}}})";
   EXPECT_EQ(scene.placed(), "g/b r1:1; g/c r1:2");
   EXPECT_THAT(scene.run({"explain", "g"}).out,
-              HasSubstr("left out  group a fits, but its queue has no quota for it"));
+              HasSubstr("left out    group a fits, but its queue has no quota for it"));
   EXPECT_THAT(scene.run({"schedule", "-o", "json"}).out,
               HasSubstr(R"(\"leftOut\":\"a\",\"cause\":\"Quota\")"));
 }

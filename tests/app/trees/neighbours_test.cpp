@@ -83,7 +83,7 @@ TEST(OwnedRacks, AGangWaitsForThemAndVerifyKnowsThem) {
   EXPECT_THAT(scene.run({"explain", "x"}).out, HasSubstr("pod/old finishes"));
   scene.state +=
       flow("v1 Pod", "other, annotations: {" + kOwnsByLws + "}", kTray + ", nodeName: r1-n02");
-  EXPECT_THAT(scene.run({"explain", "x"}).out, Not(HasSubstr("(checked) pod/old finishes")));
+  EXPECT_THAT(scene.run({"explain", "x"}).out, Not(HasSubstr("start if pod/old finishes")));
 }
 
 TEST(OwnedRacks, ASetWithoutTheAnnotationBesideAnExclusiveOneIsNamed) {

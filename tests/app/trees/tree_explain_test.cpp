@@ -89,7 +89,7 @@ TEST(ExplainTree, SaysThatPodsRunApart) {
   const std::string gangs =
       gang(group("a", 3), pod("a0", "a", 1, "n1") + pod("a1", "a", 1, "n3") + pod("a2", "a", 1));
   const std::string out = answer({"explain", "g"}, gangs);
-  EXPECT_NE(out.find(" waits "), std::string::npos) << out;
+  EXPECT_NE(out.find(" is waiting, "), std::string::npos) << out;
   EXPECT_NE(out.find("but its pods run in more than one already"), std::string::npos) << out;
 }
 

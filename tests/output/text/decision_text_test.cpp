@@ -299,11 +299,11 @@ TEST(Explanation, NamesLevelsHostsAndRemedies) {
   Decided d(kTexts[1].request);
   const core::Evidence evidence = d.engine->explain(d.decision, core::Depth::kRemedies);
   const std::string text = explanation_text(*d.engine, d.decision, evidence, {});
-  EXPECT_THAT(text, testing::HasSubstr(
-                        "workload/w waits   reason NodeHealth   queue cq   profile default\n"));
-  EXPECT_THAT(text, testing::HasSubstr("asks      2 pods of 4 x.y/gpu; required rack\n"));
-  EXPECT_THAT(text, testing::HasSubstr("left out  1 cordoned: b1\n"));
-  EXPECT_THAT(text, testing::HasSubstr("(checked) uncordon b1\n"));
+  EXPECT_THAT(text,
+              testing::HasSubstr("reason      NodeHealth\nqueue       cq (profile default)\n"));
+  EXPECT_THAT(text, testing::HasSubstr("request     2 pods of 4 x.y/gpu; required rack\n"));
+  EXPECT_THAT(text, testing::HasSubstr("left out    1 cordoned: b1\n"));
+  EXPECT_THAT(text, testing::HasSubstr("It would start if you uncordon b1.\n"));
 }
 
 struct RoundCase {
