@@ -12,6 +12,7 @@ get_target_property(sources tessera_app SOURCES)
 list(FILTER sources EXCLUDE REGEX "/main[.]cpp$")
 set_target_properties(tessera_app PROPERTIES SOURCES "${sources}")
 target_link_libraries(tessera_app PRIVATE PkgConfig::SYSTEMD Boost::headers)
+tessera_embed(tessera_app gang_crd ${CMAKE_SOURCE_DIR}/deploy/chart/crds/gangs.yaml)
 
 add_executable(tessera main.cpp)
 target_link_libraries(tessera PRIVATE tessera_warnings tessera_app tessera_malloc)

@@ -7,6 +7,7 @@
 #include "app/console/exit_code.h"
 #include "app/console/usage_error.h"
 #include "app/flags.h"
+#include "app/help_format.h"
 #include "app/report_output.h"
 #include "topology/text/nearest.h"
 
@@ -85,38 +86,37 @@ void check_understood(const CLI::App& app) {
   }
 }
 
+void add_commands(CLI::App& app, Run& run) {
+  using Add = void (*)(CLI::App&, Run&);
+  const auto add_group_of = [&](const char* title, std::initializer_list<Add> adders) {
+    const std::size_t first = command_names(app).size();
+    for (const Add add : adders) add(app, run);
+    const auto all = app.get_subcommands([](const CLI::App*) { return true; });
+    for (std::size_t i = first; i < all.size(); ++i) all[i]->group(title);
+  };
+  add_group_of("Place and explain workloads",
+               {add_schedule, add_explain, add_group, add_validate, add_verify});
+  add_group_of("Inspect a cluster or a server", {add_show_commands, add_rackmap, add_topology});
+  add_group_of("Manage Tessera in Kubernetes", {add_delegate, add_update_crd});
+  add_group_of("Change the objects of a standalone server", {add_change_commands, add_drain});
+  add_group_of("Run and maintain a server", {add_serve, add_journal_commands, add_snapshot});
+  add_group_of("Simulate and measure",
+               {add_simulate, add_compare, add_tune, add_generate, add_loadtest});
+  add_group_of("Other commands", {add_config, add_completion, add_version, add_help});
+}
+
 }  // namespace
 
 int run_command_line(int argc, char** argv) {
-  CLI::App app("Places gangs of pods on GPU clusters, and says why it cannot.", "tessera");
-  app.footer("Start with: tessera schedule -C DUMP -f JOB    (tessera help reasons, exit-codes)");
-  app.set_version_flag("--version", std::string("tessera ") + TESSERA_VERSION);
+  CLI::App app("Tessera places gangs of pods on GPU clusters, and explains why a job waits.",
+               "tessera");
+  use_plain_help(app);
+  app.footer("Run \"tessera help COMMAND\" for a command's options, or \"tessera help reasons\".");
+  app.set_version_flag("--version", std::string("tessera ") + TESSERA_VERSION, "Print the version");
   if (argc > 0 && std::string_view(argv[0]).ends_with("kubectl-tessera")) run_as_kubectl_plugin();
   remember_command(argc, argv);
   Run run;
-  add_schedule(app, run);
-  add_explain(app, run);
-  add_simulate(app, run);
-  add_generate(app, run);
-  add_compare(app, run);
-  add_tune(app, run);
-  add_group(app, run);
-  add_validate(app, run);
-  add_topology(app, run);
-  add_rackmap(app, run);
-  add_verify(app, run);
-  add_delegate(app, run);
-  add_serve(app, run);
-  add_change_commands(app, run);
-  add_drain(app, run);
-  add_show_commands(app, run);
-  add_journal_commands(app, run);
-  add_snapshot(app, run);
-  add_loadtest(app, run);
-  add_config(app, run);
-  add_completion(app, run);
-  add_version(app, run);
-  add_help(app, run);
+  add_commands(app, run);
   allow_leftovers(app);
   // One command only: a word behind it is never taken for a second command (`help schedule`).
   app.require_subcommand(0, 1);

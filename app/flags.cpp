@@ -39,25 +39,27 @@ CLI::Validator between(double least, double most) {
 }
 
 void add_run_flags(CLI::App& command, RunFlags& flags) {
-  command.add_option("--config", flags.config,
-                     "Configuration file (default: $TESSERA_CONFIG, /etc/tessera/config.yaml, "
-                     "built-in)");
+  command.add_option(
+      "--config", flags.config,
+      "The configuration file (default: $TESSERA_CONFIG, then /etc/tessera/config.yaml)");
   add_message_flags(command, flags);
 }
 
 void add_message_flags(CLI::App& command, RunFlags& flags) {
-  command.add_flag("--strict", flags.strict, "Warnings are errors: exit 3");
-  command.add_flag("-v,--verbose", flags.verbose, "Say more on stderr");
-  command.add_flag("-q,--quiet", flags.quiet, "Only errors on stderr");
-  command.add_option("--color", flags.color, "Coloured labels on stderr: auto, always, never")
+  command.add_flag("--strict", flags.strict, "Treat warnings as errors, and exit with 3");
+  command.add_flag("-v,--verbose", flags.verbose, "Print more details");
+  command.add_flag("-q,--quiet", flags.quiet, "Print no messages except errors");
+  command
+      .add_option("--color", flags.color, "When to color the labels of messages (default: auto)")
       ->check(CLI::IsMember({"auto", "always", "never"}));
-  command.add_option("--timeout", flags.timeout, "End with exit 10 after this time (30s, 2m)");
+  command.add_option("--timeout", flags.timeout, "Exit with 10 after this time, such as 30s or 2m");
 }
 
 void add_paths_flag(CLI::App& command, const char* name, std::vector<std::string>& paths,
                     const std::string& what) {
   command
-      .add_option(name, paths, what + " a file, a folder or - (stdin); one path a flag, may repeat")
+      .add_option(name, paths,
+                  what + ". Give a file, a folder or - for stdin, and repeat the flag for more")
       ->allow_extra_args(false)
       ->check(named_path())
       ->type_name("PATH");
@@ -68,11 +70,11 @@ bool is_kubectl_plugin = false;
 }  // namespace
 
 void run_as_kubectl_plugin() { is_kubectl_plugin = true; }
+bool runs_as_kubectl_plugin() { return is_kubectl_plugin; }
 
 bool InputFlags::reads_kubernetes() const {
-  return live.live || !live.kubeconfig.empty() || !live.context.empty() ||
-         (is_kubectl_plugin && cluster.empty() && snapshot.empty() && server.server.empty() &&
-          !watch && may_be_live);
+  return live.is_given() || (is_kubectl_plugin && cluster.empty() && snapshot.empty() &&
+                             server.server.empty() && !watch && may_be_live);
 }
 
 bool InputFlags::reads_server() const {
@@ -86,19 +88,36 @@ bool InputFlags::reads_server() const {
 void add_server_flags(CLI::App& command, ServerFlags& flags) {
   for (CLI::Option* option :
        {command.add_option("-s,--server", flags.server,
-                           "HOST:PORT, a URL or unix:PATH (default: $TESSERA_SERVER)"),
+                           "The address of a Tessera server, as HOST:PORT, a URL or unix:PATH "
+                           "(default: $TESSERA_SERVER)"),
         command.add_option("--token-file", flags.token_file,
-                           "It holds the token (default: $TESSERA_TOKEN_FILE)"),
+                           "The file with the bearer token (default: $TESSERA_TOKEN_FILE)"),
         command.add_option("--certificate-authority", flags.authority_file,
-                           "Who has signed the server's certificate"),
+                           "The PEM file of the authority that signed the server's certificate"),
         command.add_option("--client-certificate", flags.certificate_file,
-                           "For a server that asks for one"),
-        command.add_option("--client-key", flags.key_file, "Its key")})
+                           "The PEM file with the client certificate"),
+        command.add_option("--client-key", flags.key_file,
+                           "The PEM file with the key of the client certificate")})
     option->group("Server");
 }
 
+std::vector<CLI::Option*> add_live_flags(CLI::App& command, LiveFlags& flags) {
+  std::vector<CLI::Option*> options{
+      command.add_flag("--live", flags.live, "Use the Kubernetes cluster of your current context"),
+      command
+          .add_option("--kubeconfig", flags.kubeconfig,
+                      "Use the cluster of this kubeconfig (default: $KUBECONFIG, ~/.kube/config)")
+          ->check(named_path())
+          ->type_name("FILE"),
+      command.add_option("--context", flags.context, "Use the cluster of this kubeconfig context")
+          ->type_name("NAME")};
+  for (CLI::Option* option : options) option->group("Kubernetes");
+  return options;
+}
+
 void add_watch_flag(CLI::App& command, InputFlags& flags) {
-  command.add_flag("-w,--watch", flags.watch, "Again after each change of the server")
+  command
+      .add_flag("-w,--watch", flags.watch, "Print the answer again after each change of the server")
       ->excludes("--cluster")
       ->excludes("--snapshot")
       ->excludes("--live")
@@ -107,39 +126,35 @@ void add_watch_flag(CLI::App& command, InputFlags& flags) {
 }
 
 void add_cluster_flag(CLI::App& command, InputFlags& flags) {
-  add_paths_flag(command, "-C,--cluster", flags.cluster, "State:");
+  add_paths_flag(command, "-C,--cluster", flags.cluster, "The state of the cluster");
   add_server_flags(command, flags.server);
-  command.add_option("--snapshot", flags.snapshot, "State: a file of `tessera snapshot save`")
+  command
+      .add_option("--snapshot", flags.snapshot,
+                  "Read the state from a file that `tessera snapshot save` wrote")
       ->check(named_path())
       ->excludes("--server");
   flags.may_be_live = true;
-  for (CLI::Option* option :
-       {command.add_flag(
-            "--live", flags.live.live,
-            "State: the Kubernetes cluster of your current context, which is only read"),
-        command
-            .add_option("--kubeconfig", flags.live.kubeconfig,
-                        "The same, by this file (default: $KUBECONFIG, ~/.kube/config)")
-            ->check(named_path()),
-        command.add_option("--context", flags.live.context, "The same, in this context")})
-    option->group("Kubernetes")->excludes("--server")->excludes("--snapshot");
+  for (CLI::Option* option : add_live_flags(command, flags.live))
+    option->excludes("--server")->excludes("--snapshot");
 }
 
 void add_request_flag(CLI::App& command, InputFlags& flags) {
-  add_paths_flag(command, "-f,--filename", flags.request, "Request, what to place:");
+  add_paths_flag(command, "-f,--filename", flags.request, "The workloads to place");
   add_paths_flag(command, "--interface", flags.interfaces,
-                 "ResourceInterface documents, which teach a workload kind:");
+                 "ResourceInterface documents that declare workload kinds");
 }
 
 void add_trace_flag(CLI::App& command, InputFlags& flags) {
-  add_paths_flag(command, "--trace", flags.trace,
-                 "Trace, what arrives when: JSON lines, CSV, SWF, sacct -aPX or Workloads, in");
+  add_paths_flag(
+      command, "--trace", flags.trace,
+      "The jobs that arrive, as JSON lines, CSV, SWF, the output of sacct -aPX or Workloads");
   add_trace_options(command, flags.trace_options);
 }
 
 void add_trace_options(CLI::App& command, ingest::TraceOptions& options) {
   command
-      .add_option("--gpu-factor", options.gpu_factor, "Multiply the sizes of a CSV or SWF trace")
+      .add_option("--gpu-factor", options.gpu_factor,
+                  "Multiply the job sizes of a CSV or SWF trace by this number")
       ->check(between(1e-6, 1e6));
   const auto read_rows = [&options](const std::string& text) {
     const std::size_t colon = text.find(':');
@@ -188,7 +203,7 @@ void add_trace_options(CLI::App& command, ingest::TraceOptions& options) {
 void add_profile_flag(CLI::App& command, InputFlags& flags) {
   command.add_option(
       "--profile", flags.profile,
-      "Profile of the configuration (built in: default, kueue-0.19, backfill, goodput)");
+      "The profile that decides: default, kueue-0.19, backfill, goodput or your own");
 }
 
 void add_profiles_flag(CLI::App& command, InputFlags& flags, std::vector<std::string>& names) {
@@ -199,8 +214,8 @@ void add_profiles_flag(CLI::App& command, InputFlags& flags, std::vector<std::st
   command
       .add_option_function<std::vector<std::string>>(
           "--profile", take,
-          "Profile of the configuration (built in: default, kueue-0.19, backfill, goodput); may "
-          "repeat")
+          "A profile to run: default, kueue-0.19, backfill, goodput or your own. Repeat the flag "
+          "to compare several")
       ->allow_extra_args(false);
 }
 
@@ -209,14 +224,16 @@ void add_output_flag(CLI::App& command, OutputFlags& flags,
   flags.format = formats.front();
   std::string list;
   for (const std::string& format : formats) list += (list.empty() ? "" : "|") + format;
-  command.add_option("-o,--output", flags.format, "Output format")
+  command.add_option("-o,--output", flags.format, "The output format")
       ->check(CLI::IsMember(formats))
       ->type_name(list);
-  command.add_flag("--no-headers", flags.no_headers, "Tables without their first line");
+  command.add_flag("--no-headers", flags.no_headers, "Do not print the headers of tables");
 }
 
 void add_hostlist_flag(CLI::App& command, OutputFlags& flags) {
-  command.add_option("--hostlist", flags.hostlist, "off: list every host instead of folding")
+  command
+      .add_option("--hostlist", flags.hostlist,
+                  "Whether to abbreviate host names as in n[01-04] (default: on)")
       ->check(CLI::IsMember({"on", "off"}));
 }
 
@@ -244,8 +261,8 @@ Messages start_messages(const RunFlags& flags) {
 void add_now_flag(CLI::App& command, std::string& now) {
   command
       .add_option("--now", now,
-                  "The time up to which admitted gangs have run (default: the clock for a server "
-                  "or a cluster, else the latest time in the input)")
+                  "The current time (default: the clock for a server or a cluster, otherwise the "
+                  "latest time in the input)")
       ->type_name("TIME");
 }
 

@@ -36,6 +36,7 @@ struct RunFlags {
 
 /// From now on --live is the default where no other state is named.
 void run_as_kubectl_plugin();
+bool runs_as_kubectl_plugin();
 
 /// The paths to read, and the profile that decides.
 struct InputFlags {
@@ -72,6 +73,8 @@ void add_message_flags(CLI::App& command, RunFlags& flags);
 void add_paths_flag(CLI::App& command, const char* name, std::vector<std::string>& paths,
                     const std::string& what);
 void add_server_flags(CLI::App& command, ServerFlags& flags);
+/// Adds and returns --live, --kubeconfig and --context.
+std::vector<CLI::Option*> add_live_flags(CLI::App& command, LiveFlags& flags);
 /// -w, for show_and_watch().
 void add_watch_flag(CLI::App& command, InputFlags& flags);
 /// -C, --server, --snapshot, --live and --kubeconfig.

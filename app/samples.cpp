@@ -80,26 +80,30 @@ void add_sample_flags(CLI::App& command, InputFlags& input, SampleFlags& flags) 
               "--windows", flags.count,
               "Cut the trace into this many samples (default: " + std::to_string(flags.count) + ")")
           ->check(between(1, kMostSamples));
-  CLI::Option* mix =
-      command
-          .add_option("--mix", flags.mix,
-                      "In place of --trace: draw the gangs from mixed, llm, sweep or a file")
-          ->check(named_path())
-          ->excludes("--trace")
-          ->excludes("--rows")
-          ->excludes("--gpu-factor")
-          ->excludes("--columns")
-          ->type_name("NAME|FILE");
-  command.add_option("--seeds", flags.count, "Draw this many traces as samples")
+  CLI::Option* mix = command
+                         .add_option("--mix", flags.mix,
+                                     "Generate the jobs from a mix instead of reading a trace: "
+                                     "mixed, llm, sweep or a file")
+                         ->check(named_path())
+                         ->excludes("--trace")
+                         ->excludes("--rows")
+                         ->excludes("--gpu-factor")
+                         ->excludes("--columns")
+                         ->type_name("NAME|FILE");
+  command.add_option("--seeds", flags.count, "Generate this many traces as samples")
       ->check(between(1, kMostSamples))
       ->needs(mix)
       ->excludes(windows);
-  command.add_option("--gangs", flags.gangs, "Gangs in each trace that is drawn (default: 10000)")
+  command
+      .add_option("--gangs", flags.gangs,
+                  "The number of gangs in each generated trace (default: 10000)")
       ->check(between(1, ingest::kMostRows))
       ->needs(mix);
   command.add_option("--seed", flags.seed, "Decides what is drawn (default: 1)")
       ->check(between(0, UINT32_MAX));
-  command.add_option("--jobs", flags.jobs, "Simulations at once (default: the number of cores)")
+  command
+      .add_option("--jobs", flags.jobs,
+                  "The number of simulations that run at once (default: the number of cores)")
       ->check(between(1, 1024));
 }
 

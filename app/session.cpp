@@ -89,7 +89,9 @@ void read_paths(const InputFlags& flags, ingest::Loader& loader) {
   }
   if (stdins > 1) throw UsageError("stdin (-) can be read once only");
   if (!flags.has_state() && flags.request.empty() && flags.interfaces.empty()) {
-    throw UsageError("nothing to read: name the state with -C PATH or the request with -f PATH");
+    throw UsageError(
+        "nothing to read: name a cluster with --live, --server or -C PATH, or workloads with -f "
+        "PATH");
   }
   for (const std::string& path : flags.interfaces) loader.read_path(path, ingest::Role::kState);
   for (const std::string& path : flags.cluster) loader.read_path(path, ingest::Role::kState);

@@ -15,6 +15,7 @@ namespace {
 struct Explained {
   std::string path, about;
   std::string values = {};
+  std::vector<std::string> choices = {};
 };
 
 /// The maps, and the fields that have readers of their own.
@@ -86,7 +87,8 @@ std::vector<Explained> all_fields() {
     all.push_back({each.path, each.about,
                    "default " + (value.empty() ? "empty" : value) +
                        (each.choices.empty() ? "" : "; one of " + joined(each.choices)) +
-                       (each.needs_restart ? "; needs a restart" : "")});
+                       (each.needs_restart ? "; needs a restart" : ""),
+                   each.choices});
   }
   for (const ProfileField& each : profile_fields()) {
     all.push_back(
@@ -98,6 +100,7 @@ std::vector<Explained> all_fields() {
               : each.range ? "; from " + std::to_string(each.range->least) + " to " +
                                  std::to_string(each.range->most)
                            : "; one of " + joined(each.choices))});
+    if (each.form == ProfileField::Form::kPlain) all.back().choices = each.choices;
   }
   return all;
 }
@@ -118,6 +121,16 @@ Result<std::string> explain(std::string_view path) {
   if (!text.empty()) return text;
   return fail(ErrorCode::kNotFound, "the configuration has no field \"" + std::string(path) + "\"" +
                                         did_you_mean(path, known));
+}
+
+std::vector<FieldSummary> field_summaries() {
+  std::vector<FieldSummary> out;
+  for (const Explained& each : all_fields()) {
+    const std::string& path = each.path;
+    out.push_back({path, each.about, each.choices,
+                   path == "profiles" || path == "topologies" || path == "topologies.levels"});
+  }
+  return out;
 }
 
 std::string reference_markdown() {

@@ -44,6 +44,7 @@ struct ServerSettings {
   std::int64_t bind_timeout = 120 * kNanosPerSecond, max_requests_in_flight = 32;
   std::string lease_namespace = "tessera-system", lease_name = "tessera";
   std::int64_t lease_duration = 15 * kNanosPerSecond, retry_period = 2 * kNanosPerSecond;
+  std::string labelled_pod;  // Only the flag --label-pod sets it.
   friend bool operator==(const ServerSettings&, const ServerSettings&) = default;
 };
 

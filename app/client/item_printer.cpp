@@ -188,7 +188,12 @@ void ItemPrinter::prepare(http::Request& request) const {
 void ItemPrinter::add(const RemoteKind& kind, Json& answer) {
   if (state_->is_table()) return state_->add_table(kind, answer);
   if (answer["kind"] == kind.kind) return state_->add_object(kind, answer);
-  for (Json& each : answer["items"]) state_->add_object(kind, each);
+  for (Json& each : answer["items"]) {
+    // Kubernetes leaves these fields out of the items of its built-in kinds.
+    each.emplace("apiVersion", answer["apiVersion"]);
+    each.emplace("kind", kind.kind);
+    state_->add_object(kind, each);
+  }
 }
 
 std::size_t ItemPrinter::flush() {

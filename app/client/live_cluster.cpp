@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "app/client/live_cluster.h"
 
+#include <filesystem>
+
 #include "app/console/command_error.h"
 #include "server/kubernetes/ports/resource.h"
 #include "server/kubernetes/reading/cluster_dump.h"
@@ -8,9 +10,14 @@
 namespace tessera::app {
 
 kubernetes::Access access_of(const LiveFlags& flags) {
-  Result<kubernetes::Access> access = kubernetes::read_kubeconfig(
-      flags.kubeconfig.empty() ? kubernetes::default_kubeconfigs() : std::vector{flags.kubeconfig},
-      flags.context);
+  const std::vector<std::string> files =
+      flags.kubeconfig.empty() ? kubernetes::default_kubeconfigs() : std::vector{flags.kubeconfig};
+  std::error_code unused;
+  if (flags.kubeconfig.empty() && flags.context.empty() &&
+      !std::filesystem::exists(files[0], unused)) {
+    if (Result<kubernetes::Access> own = kubernetes::in_cluster_access()) return *std::move(own);
+  }
+  Result<kubernetes::Access> access = kubernetes::read_kubeconfig(files, flags.context);
   if (!access) throw CommandError(Exit::kInvalid, access.error().text());
   return *std::move(access);
 }

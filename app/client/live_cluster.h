@@ -20,8 +20,11 @@ struct LiveFlags {
   /// A Gang says what its job holds, but not what the job asks of the topology and of its nodes.
   /// Without Gangs, a running job keeps its whole request, and its bound pods hold the nodes.
   bool reads_gangs = true;
+
+  bool is_given() const { return live || !kubeconfig.empty() || !context.empty(); }
 };
 
+/// Like kubectl, it uses the service account of its pod if there is no kubeconfig.
 kubernetes::Access access_of(const LiveFlags& flags);
 void read_live(const LiveFlags& flags, ingest::Loader& loader, Progress& progress,
                Messages& messages);

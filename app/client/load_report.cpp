@@ -80,9 +80,10 @@ output::Table add_thresholds(const std::vector<Threshold>& thresholds, const Loa
 std::vector<output::Plot> load_plots(const LoadRecord& record, const LoadFigures& figures) {
   const char* const time = "seconds after the warm-up";
   output::Plot ranks{"Latency by percentile",
-                     "nines: 1 is p90, 2 is p99, 3 is p99.9",
+                     "percentile",
                      "milliseconds",
                      {{"from the planned time"}, {"from sending", {}, 1, 1}}};
+  ranks.x_ticks = {"p0", "p90", "p99", "p99.9", "p99.99", "p99.999", "p99.9999", "p99.99999"};
   constexpr int kStepsPerNine = 20;
   for (int step = 0; figures.submitted > 0 && step <= kStepsPerNine * std::log10(figures.submitted);
        ++step) {
@@ -111,6 +112,22 @@ std::vector<output::Plot> load_plots(const LoadRecord& record, const LoadFigures
     latency.series[1].points.emplace_back(at, kMilliseconds * period.most);
   }
   return {ranks, rate, latency};
+}
+
+std::vector<std::string> load_warnings(const LoadFigures& figures) {
+  std::vector<std::string> out;
+  constexpr int kTooManyRequests = 429;
+  if (figures.sent_late > figures.offered() / 100)
+    out.emplace_back(
+        "the client fell behind: it sent " + grouped(figures.sent_late, "gang", "gangs") +
+        " over 10 ms late although a connection was free, so the latencies include its own delay");
+  if (figures.failed_by_code.contains(kTooManyRequests))
+    out.emplace_back(
+        "the server refused requests with 429: raise --batch, or server.limits.requestsPerSecond");
+  if (figures.admitted < figures.submitted)
+    out.emplace_back(grouped(figures.submitted - figures.admitted, "gang was", "gangs were") +
+                     " not admitted within --hold: if the test's racks were full, raise --racks");
+  return out;
 }
 
 }  // namespace
@@ -150,6 +167,7 @@ output::Report load_report(const LoadRecord& record, const LoadFigures& figures,
   out.parts.emplace_back(add_latencies(figures, json));
   const output::Table verdicts = add_thresholds(thresholds, figures, json);
   if (verdicts.rows() > 0) out.parts.insert(out.parts.end(), {std::string(), verdicts});
+  out.warnings = load_warnings(figures);
   out.json = output::json_text(json);
   return out;
 }

@@ -16,6 +16,8 @@
 #include "app/console/file_writer.h"
 #include "app/console/terminal.h"
 #include "config/server_settings.h"
+#include "server/kubernetes/ports/api_server.h"
+#include "server/kubernetes/reading/discovery.h"
 #include "topology/text/nearest.h"
 #include "topology/text/printable.h"
 #include "topology/text/wording.h"
@@ -70,18 +72,35 @@ Exit exit_of_status(int code) {
 Remote::Remote(const ServerFlags& flags, bool patient)
     : client_(target_of(flags)), patient_(patient) {}
 
+Remote::Remote(const kubernetes::Access& cluster)
+    : client_({cluster.server}),
+      cluster_(std::make_shared<kubernetes::ApiServer>(
+          std::make_shared<kubernetes::Credentials>(cluster, kubernetes::Credentials::kNoTimeout),
+          1)) {}
+
+/// The body of a cluster's response arrives as one piece.
+Result<http::Response> Remote::send(const http::Request& request,
+                                    const http::Client::Pieces& pieces) {
+  if (!cluster_) return client_.call(request, pieces);
+  kubernetes::Answer answer = cluster_->call(
+      {request.method == "PATCH" ? "patch" : "get", "", http::target_of(request), request.body,
+       request.content_type, request.accept.empty() ? "application/json" : request.accept});
+  if (answer.code == 0) return fail(ErrorCode::kInternal, answer.message);
+  if (answer.ok() && pieces) pieces(answer.body);
+  return http::Response{answer.code, std::move(answer.body)};
+}
+
 http::Response Remote::call(const http::Request& request, const http::Client::Pieces& pieces) {
   constexpr int kBusyTries = 120, kAwayTries = 3;
   const std::string& server = client_.target().server;
   for (int tries = 1;; ++tries) {
-    Result<http::Response> response = client_.call(request, pieces);
+    Result<http::Response> response = send(request, pieces);
     if (response && request.method == "GET") show_warning(response->header("Warning"));
     if (response && response->code < 300) return *std::move(response);
     const int code = response ? response->code : 503;
     std::string message = response ? api::text_at(api::json_of(response->body), "message") : "";
     if (!response && response.error().code == ErrorCode::kNotFound) {
-      message =
-          "no server at " + server + " (set --server or TESSERA_SERVER; without a server use -C)";
+      message = "no server at " + server + ": set --server or TESSERA_SERVER";
     } else if (message.empty()) {
       message = server + ": " +
                 (response ? "the answer was " + std::to_string(code) : response.error().message);
@@ -114,23 +133,53 @@ void Remote::list(http::Request request, const std::function<void(api::Json&)>& 
   } while (!request.query["continue"].empty());
 }
 
-RemoteKind Remote::kind(const std::string& type) {
-  const api::Json listed = kinds_.empty() ? json({"GET", "/-/kinds"}) : api::Json();
-  for (const api::Json& each : api::at(listed, "resources")) {
-    const auto text = [&](const char* key) { return api::text_at(each, key); };
-    auto& [kind, names] = kinds_.emplace_back();
-    kind = {text("group"), text("version"), text("kind"), text("name"),
-            api::at(each, "namespaced") == true};
-    names = {kind.plural, text("singularName"), kind.plural + "." + kind.group,
-             text("singularName") + "." + kind.group};
-    for (const api::Json& name : api::at(each, "shortNames"))
-      names.push_back(name.get<std::string>());
+void Remote::read_kinds() {
+  const auto add = [this](const RemoteKind& kind, std::vector<std::string> names) {
+    for (const std::string& name : {kind.plural, lower_case(kind.kind)})
+      names.insert(names.end(), {name, name + "." + kind.group});
+    kinds_.emplace_back(kind, std::move(names));
+  };
+  if (!cluster_) {
+    const api::Json listed = json({"GET", "/-/kinds"});
+    for (const api::Json& each : api::at(listed, "resources")) {
+      const auto text = [&](const char* key) { return api::text_at(each, key); };
+      auto names = each.value("shortNames", std::vector<std::string>());
+      if (text("kind") == "Workload" && text("group") == "kueue.x-k8s.io")
+        names.insert(names.end(), {"gang", "gangs"});
+      add({text("group"), text("version"), text("kind"), text("name"),
+           api::at(each, "namespaced") == true},
+          std::move(names));
+    }
+    return;
   }
-  std::vector<std::string> known;
+  auto found = kubernetes::discover([this](auto request) { return cluster_->call(request); });
+  if (!found)
+    throw CommandError(
+        found.error().code == 0 ? Exit::kUnreachable : exit_of_status(found.error().code),
+        "the Kubernetes API server cannot be read: " + found.error().message);
+  // Without Kueue, the Gangs are the only records of workloads.
+  found->served.push_back(kubernetes::gang_resource());
+  for (const kubernetes::Resource& each : found->served) {
+    const live::ApiKind* known = each.stored;
+    add({each.group, each.version, each.kind, each.plural, !known || known->reader.namespaced},
+        !known                      ? std::vector<std::string>{"wl", "workload", "workloads"}
+        : known->short_name.empty() ? std::vector<std::string>()
+                                    : std::vector{known->short_name});
+  }
+}
+
+std::optional<RemoteKind> Remote::find_kind(const std::string& type) {
+  if (kinds_.empty()) read_kinds();
   for (const auto& [kind, names] : kinds_) {
     if (std::find(names.begin(), names.end(), lower_case(type)) != names.end()) return kind;
-    known.insert(known.end(), names.begin(), names.end());
   }
+  return std::nullopt;
+}
+
+RemoteKind Remote::kind(const std::string& type) {
+  if (std::optional<RemoteKind> found = find_kind(type)) return *std::move(found);
+  std::vector<std::string> known;
+  for (const auto& [kind, names] : kinds_) known.insert(known.end(), names.begin(), names.end());
   throw CommandError(Exit::kUsage,
                      "the server has no type \"" + type + "\"" + did_you_mean(type, known));
 }
@@ -154,6 +203,18 @@ std::vector<RemoteObject> Remote::objects(const std::vector<std::string>& words,
   std::istringstream types(words[0] + ",");
   for (std::string each; std::getline(types, each, ',');) out.push_back({kind(each), ""});
   return out;
+}
+
+api::Json Remote::preview_drain(const std::vector<std::string>& objects, bool evict) {
+  try {
+    return json({.method = "POST",
+                 .path = "/-/drain-preview",
+                 .body = api::text_of({{"objects", objects}, {"evict", evict}}),
+                 .content_type = "application/json"});
+  } catch (const CommandError& error) {
+    if (error.exit() != Exit::kConflict) throw;
+    throw CommandError(Exit::kUsage, error.what());  // The name is ambiguous.
+  }
 }
 
 int show_and_watch(const ServerFlags& flags, bool watch, const std::function<int()>& show) {

@@ -6,12 +6,19 @@
 #pragma once
 
 #include <functional>
+#include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "app/console/command_error.h"
 #include "server/api/api_json.h"
 #include "server/http/client.h"
+
+namespace tessera::kubernetes {
+struct Access;
+class ApiServer;
+}  // namespace tessera::kubernetes
 
 namespace tessera::app {
 
@@ -43,6 +50,10 @@ class Remote {
   /// `patient`: it waits for a server that is away, without an end.
   explicit Remote(const ServerFlags& flags, bool patient = false);
 
+  /// Talks to a Kubernetes API server, which has the same paths for objects.
+  explicit Remote(const kubernetes::Access& cluster);
+
+  bool is_cluster() const { return cluster_ != nullptr; }
   const http::Target& target() const { return client_.target(); }
   /// A success. Asks again after 429 and 503.
   http::Response call(const http::Request& request, const http::Client::Pieces& pieces = {});
@@ -52,12 +63,19 @@ class Remote {
 
   /// `type`: "wl", "jobs", "Job", "jobs.batch.volcano.sh".
   RemoteKind kind(const std::string& type);
+  std::optional<RemoteKind> find_kind(const std::string& type);
   /// `words`: TYPE[,TYPE...], TYPE NAME..., or TYPE/NAME...
   std::vector<RemoteObject> objects(const std::vector<std::string>& words, bool need_names);
+  /// Returns the DrainPreview for nodes, or for domains that are named as LEVEL/DOMAIN.
+  api::Json preview_drain(const std::vector<std::string>& objects, bool evict);
 
  private:
+  Result<http::Response> send(const http::Request& request, const http::Client::Pieces& pieces);
+  void read_kinds();
+
   http::Client client_;
-  bool patient_;
+  std::shared_ptr<kubernetes::ApiServer> cluster_;
+  bool patient_ = false;
   std::vector<std::pair<RemoteKind, std::vector<std::string>>> kinds_;  // with all their names
 };
 

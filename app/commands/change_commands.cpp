@@ -175,13 +175,29 @@ void reopen(Remote& remote, const std::string& path) {
   remote.call({"PATCH", path, {}, api::text_of(patch), "application/merge-patch+json"});
 }
 
+/// Returns the arguments as node/NAME. The server knows which nodes a domain has.
+std::vector<std::string> node_words(const ChangeFlags& flags) {
+  Remote remote(flags.server);
+  std::vector<std::string> words;
+  for (const std::string& word : flags.words) {
+    const std::size_t slash = word.find('/');
+    if (slash == std::string::npos || remote.find_kind(word.substr(0, slash))) {
+      words.push_back(slash == std::string::npos ? "node/" + word : word);
+      continue;
+    }
+    for (const std::string& name :
+         remote.preview_drain({word}, false).value("nodes", std::vector<std::string>()))
+      words.push_back("node/" + name);
+  }
+  return words;
+}
+
 template <bool cordons>
 int set_cordon(const ChangeFlags& flags) {
   ChangeFlags of_nodes = flags;
   if (flags.words.empty() && flags.labels.empty())
     throw UsageError("name nodes, or choose them with -l");
-  if (flags.words.empty() || flags.words[0].find('/') == std::string::npos)
-    of_nodes.words.insert(of_nodes.words.begin(), "nodes");
+  of_nodes.words = flags.words.empty() ? std::vector<std::string>{"nodes"} : node_words(flags);
   return change_each(
       of_nodes, cordons ? "cordoned" : "uncordoned", [](Remote& remote, const RemoteObject& each) {
         if (each.kind.kind != "Node")
@@ -192,14 +208,17 @@ int set_cordon(const ChangeFlags& flags) {
 }
 
 void add_file_flags(CLI::App& command, ChangeFlags& flags) {
-  add_paths_flag(command, "-f,--filename", flags.paths, "Objects:");
-  command.add_flag("--dry-run{server}", flags.dry_run, "The server checks it and changes nothing")
+  add_paths_flag(command, "-f,--filename", flags.paths, "The manifests");
+  command
+      .add_flag("--dry-run{server}", flags.dry_run,
+                "Let the server check the request without changing anything")
       ->check(CLI::IsMember({"none", "server"}));
   add_verb_flags(command, flags);
 }
 
 void add_selector_flag(CLI::App& command, ChangeFlags& flags) {
-  command.add_option("-l,--selector", flags.labels, "In place of names, labels: a=b,c in (d,e)");
+  command.add_option("-l,--selector", flags.labels,
+                     "Select objects by label instead of by name, as in a=b,c in (d,e)");
 }
 
 }  // namespace
@@ -213,12 +232,17 @@ void add_change_commands(CLI::App& app, Run& run) {
       apply_files);
   add_file_flags(*applies, *of_apply);
   applies->get_option("-f")->required();
-  applies->add_option("-n,--namespace", of_apply->namespace_name, "Of objects that name none");
-  applies->add_option("-o,--output", of_apply->send.format, "json: a line for each object")
+  applies->add_option("-n,--namespace", of_apply->namespace_name,
+                      "The namespace of objects that name none");
+  applies
+      ->add_option("-o,--output", of_apply->send.format,
+                   "The output format. json prints one line for each object")
       ->check(CLI::IsMember({"table", "name", "json"}));
   applies->add_flag("--facts", of_apply->send.facts,
-                    "They keep uid, time and status, and are not judged");
-  applies->add_flag("--watch-stream", of_apply->stream, "Watch events as they come, as facts");
+                    "Store the objects as observed state: they keep their UID, times and status, "
+                    "and are not validated");
+  applies->add_flag("--watch-stream", of_apply->stream,
+                    "Read watch events continuously, and store their objects as --facts does");
   applies
       ->add_option("--prune", of_apply->prune,
                    "Then delete the objects of this type that the input lacks; without -n, in all "
@@ -233,10 +257,11 @@ void add_change_commands(CLI::App& app, Run& run) {
   add_object_words(*deletes, *of_delete);
   add_file_flags(*deletes, *of_delete);
   add_selector_flag(*deletes, *of_delete);
-  deletes->add_flag("--all", of_delete->all, "All of that type in the namespace");
-  deletes->add_flag("--force", of_delete->send.force, "Also what admitted workloads use");
+  deletes->add_flag("--all", of_delete->all, "Delete all objects of the type in the namespace");
+  deletes->add_flag("--force", of_delete->send.force,
+                    "Delete objects even if admitted workloads use them");
   deletes->add_flag("--ignore-not-found", of_delete->send.absent_is_fine,
-                    "What is absent is no error");
+                    "Do not fail if an object does not exist");
 
   const auto add_patch = [&](const char* name, const char* what, const char* examples,
                              int (*verb)(const ChangeFlags&)) {
@@ -247,17 +272,17 @@ void add_change_commands(CLI::App& app, Run& run) {
     return made;
   };
   const auto [suspends, of_suspend] =
-      add_patch("suspend", "Evict and hold a workload, or all of a queue",
+      add_patch("suspend", "Evict and hold a workload, or all workloads of a queue",
                 "  tessera suspend job/train -n ml\n  tessera suspend cq/research --keep-running\n",
                 set_active<false>);
   suspends->add_flag("--keep-running", of_suspend->keep_running,
-                     "Of a queue: admit nothing new, and evict nothing");
-  add_patch("resume", "Undo suspend", "  tessera resume job/train -n ml\n", set_active<true>);
-  add_patch("cordon", "Place no new pods on these nodes",
-            "  tessera cordon gb-r01-n05\n  tessera cordon -l nvidia.com/gpu.clique=nvl-1\n",
-            set_cordon<true>);
-  add_patch("uncordon", "Undo cordon and drain", "  tessera uncordon gb-r01-n05\n",
-            set_cordon<false>);
+                     "Stop a queue's admissions without evicting its workloads");
+  add_patch("resume", "Let a suspended workload or queue run again",
+            "  tessera resume job/train -n ml\n", set_active<true>);
+  add_patch("cordon", "Place no new pods on nodes or whole racks",
+            "  tessera cordon gb-r01-n05\n  tessera cordon rack/nvl-1\n", set_cordon<true>);
+  add_patch("uncordon", "Open nodes or racks that were cordoned or drained",
+            "  tessera uncordon gb-r01-n05\n  tessera uncordon rack/nvl-1\n", set_cordon<false>);
 }
 
 }  // namespace tessera::app

@@ -57,11 +57,11 @@ int compare_packings(const CompareFlags& flags) {
 }  // namespace
 
 void add_compare(CLI::App& app, Run& run) {
-  const auto [command, flags] = add_command(
-      app, run, "compare", "Place the admitted workloads again, and compare with where they are",
-      "  tessera compare -C dump/\n"
-      "  tessera compare --live --profile default --profile kueue\n",
-      compare_packings);
+  const auto [command, flags] =
+      add_command(app, run, "compare", "Compare the current placement with Tessera's",
+                  "  tessera compare -C dump/\n"
+                  "  tessera compare --live --profile default --profile kueue\n",
+                  compare_packings);
   add_cluster_flag(*command, flags->input);
   flags->input.live.reads_gangs = false;
   add_profiles_flag(*command, flags->input, flags->profiles);

@@ -63,7 +63,7 @@ void add_completion(CLI::App& app, Run& run) {
   CLI::App* command = app.add_subcommand(
       "completion", "Print the script that completes commands and flags in a shell");
   const auto shell = std::make_shared<std::string>();
-  command->add_option("SHELL", *shell, "bash, zsh or fish")
+  command->add_option("SHELL", *shell, "The shell: bash, zsh or fish")
       ->required()
       ->check(CLI::IsMember({"bash", "zsh", "fish"}));
   command->footer(

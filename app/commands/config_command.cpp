@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <CLI/CLI.hpp>
 #include <memory>
+#include <nlohmann/json.hpp>
+#include <sstream>
 
 #include "app/commands.h"
 #include "app/console/terminal.h"
@@ -41,16 +43,47 @@ int explain_field(const ConfigFlags& flags) {
   return 0;
 }
 
+/// Returns the schema of a key of the map that `parent` describes. A null value is an empty map.
+api::Json& schema_below(api::Json& parent, const std::string& key) {
+  api::Json& map = parent.contains("items") ? parent["items"] : parent;
+  map["type"] = {"object", "null"};
+  map["additionalProperties"] = false;
+  return map["properties"][key];
+}
+
+/// It checks the names of keys and the values of choices. `config check` checks the rest.
+int print_schema() {
+  api::Json root = api::Json::object();
+  for (const char* key : {"apiVersion", "kind"}) schema_below(root, key)["type"] = "string";
+  for (const config::FieldSummary& field : config::field_summaries()) {
+    api::Json* schema = &root;
+    std::istringstream keys(field.path);
+    for (std::string key; std::getline(keys, key, '.');) schema = &schema_below(*schema, key);
+    (*schema)["description"] = field.about;
+    if (field.is_list_of_maps)
+      schema->update({{"type", {"array", "null"}}, {"items", api::Json::object()}});
+    for (const std::string& choice : field.choices) {
+      (*schema)["enum"].push_back(choice);
+      // YAML reads these words as booleans unless they are quoted.
+      if (choice == "true" || choice == "false" || choice == "Off")
+        (*schema)["enum"].push_back(choice == "true");
+    }
+  }
+  print(root.dump(2) + "\n");
+  return 0;
+}
+
 }  // namespace
 
 void add_config(CLI::App& app, Run& run) {
-  CLI::App* parent = app.add_subcommand("config", "The configuration file");
+  CLI::App* parent = app.add_subcommand("config", "Show, explain or check the configuration");
   parent->require_subcommand(0, 1);
   const auto flags = std::make_shared<ConfigFlags>();
 
   CLI::App* shown = parent->add_subcommand("view", "Print the configuration in use");
-  shown->add_flag("--effective", flags->view.effective, "Built-in profiles and defaults too");
-  shown->add_flag("--show-source", flags->view.show_source, "Say where each line comes from");
+  shown->add_flag("--effective", flags->view.effective,
+                  "Include the built-in profiles and the defaults");
+  shown->add_flag("--show-source", flags->view.show_source, "Show where each line comes from");
   add_run_flags(*shown, flags->run);
   shown->footer(
       "Examples:\n"
@@ -58,9 +91,8 @@ void add_config(CLI::App& app, Run& run) {
       "  tessera config view --config examples/profiles/default.yaml\n");
   shown->callback([flags, &run] { run = [flags] { return view(*flags); }; });
 
-  CLI::App* explained =
-      parent->add_subcommand("explain", "What a field of the configuration means");
-  explained->add_option("FIELD", flags->field, "Its path; without one, the top level");
+  CLI::App* explained = parent->add_subcommand("explain", "Explain a field of the configuration");
+  explained->add_option("FIELD", flags->field, "The path of the field (default: the top level)");
   explained
       ->add_option("-o,--output", flags->format, "Print the reference of all fields in this format")
       ->check(CLI::IsMember({"markdown"}))
@@ -70,8 +102,12 @@ void add_config(CLI::App& app, Run& run) {
       "profiles.algorithm.required\n");
   explained->callback([flags, &run] { run = [flags] { return explain_field(*flags); }; });
 
+  parent->add_subcommand("schema", "Print the JSON Schema of the configuration file")
+      ->footer("Examples:\n  tessera config schema > tessera.schema.json\n")
+      ->callback([&run] { run = print_schema; });
+
   CLI::App* checked = parent->add_subcommand("check", "Check a configuration file");
-  checked->add_option("FILE", flags->file, "Configuration file")->required();
+  checked->add_option("FILE", flags->file, "The configuration file")->required();
   add_run_flags(*checked, flags->run);
   checked->footer("Examples:\n  tessera config check config.yaml\nExit: 0 valid, 3 errors\n");
   checked->callback([flags, &run] { run = [flags] { return check(*flags); }; });

@@ -6,7 +6,6 @@
 #include "app/commands.h"
 #include "app/commands/verb_flags.h"
 #include "app/console/command_error.h"
-#include "app/console/usage_error.h"
 #include "app/session.h"
 #include "config/duration.h"
 #include "model/broken_hosts.h"
@@ -23,18 +22,6 @@ struct DrainFlags : VerbFlags {
   std::string reason, grace = "0s";
   bool evict = false, dry_run = false;
 };
-
-api::Json ask_for_preview(Remote& remote, const DrainFlags& flags) {
-  try {
-    return remote.json({.method = "POST",
-                        .path = "/-/drain-preview",
-                        .body = api::text_of({{"objects", flags.words}, {"evict", flags.evict}}),
-                        .content_type = "application/json"});
-  } catch (const CommandError& error) {
-    if (error.exit() == Exit::kConflict) throw UsageError(error.what());  // an ambiguous name
-    throw;
-  }
-}
 
 output::Table touched_gangs(const api::Json& preview) {
   output::Table table({{"NAMESPACE"}, {"WORKLOAD"}, {"PODS"}, {"EFFECT"}});
@@ -65,7 +52,7 @@ int drain(const DrainFlags& flags) {
   Messages messages = start_messages(flags.run);
   ExitCode exit;
   Remote remote(flags.server);
-  const api::Json preview = ask_for_preview(remote, flags);
+  const api::Json preview = remote.preview_drain(flags.words, flags.evict);
   const output::Table gangs = touched_gangs(preview);
 
   // One batch is one instant, so no pod moves to a node that is drained next.
@@ -96,15 +83,17 @@ void add_drain(CLI::App& app, Run& run) {
                   "  tessera drain rack/nvl-1 --evict --dry-run       who would move, and where\n"
                   "  tessera drain rack/nvl-1 --evict --grace 10m\n",
                   drain);
-  command->add_option("OBJECTS", flags->words, "NODE... or LEVEL/DOMAIN...")->required();
-  command->add_option("--reason", flags->reason, "Shown by get nodes -o wide")->type_name("TEXT");
+  command->add_option("OBJECTS", flags->words, "The nodes, or domains such as rack/nvl-1")
+      ->required();
+  command->add_option("--reason", flags->reason, "The reason, which get nodes -o wide shows")
+      ->type_name("TEXT");
   CLI::Option* evict =
       command->add_flag("--evict", flags->evict,
                         "Move the pods to other nodes, and evict the gangs that cannot move");
   command->add_option("--grace", flags->grace, "How long the pods may still run (default: 0s)")
       ->type_name("DURATION")
       ->needs(evict);
-  command->add_flag("--dry-run", flags->dry_run, "List what it would touch, and change nothing");
+  command->add_flag("--dry-run", flags->dry_run, "List the affected gangs, and change nothing");
   add_verb_flags(*command, *flags);
 }
 

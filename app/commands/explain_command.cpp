@@ -28,14 +28,14 @@ constexpr const char* kExplainExamples =
     "Examples:\n"
     "  tessera explain job/eval-a -n ml-train -C dump/           why does it wait?\n"
     "  tessera explain eval-a -C dump/ -f jobs/eval-a.yaml -o json\n"
-    "NAME is a workload's name, kind/name, or namespace/kind/name.\n"
+    "  tessera explain job eval-a --live -v                      with hosts and Kueue's message\n"
     "Exit: 0 placed, 6 never fits, 7 waits, 4 no such workload\n";
 
 struct ExplainFlags {
   RunFlags run;
   InputFlags input;
   OutputFlags output;
-  std::string name, namespace_name, now;
+  std::string name, after_type, namespace_name, now;
   bool ignore_quota = false, exit_zero = false;
 };
 
@@ -46,7 +46,8 @@ void add_result(const Decision& decision, ExitCode& exit) {
 }
 
 std::string answer_text(core::OfflineScheduler& engine, const Decision& decision,
-                        const OutputFlags& output, std::int64_t present) {
+                        const ExplainFlags& flags, std::int64_t present) {
+  const OutputFlags& output = flags.output;
   const core::Evidence evidence = engine.explain(decision, core::Depth::kRemedies);
   if (output.format == "json") {
     return output::json_text(output::explanation_json(engine, decision, evidence));
@@ -55,6 +56,7 @@ std::string answer_text(core::OfflineScheduler& engine, const Decision& decision
   options.fold_hosts = output.fold();
   options.node_names = output.format == "wide";
   options.now_seconds = present;
+  options.verbose = flags.run.verbose || options.node_names;
   return output::explanation_text(engine, decision, evidence, options);
 }
 
@@ -72,6 +74,10 @@ std::string settled_text(const core::OfflineScheduler& engine, std::size_t workl
 }
 
 int explain(const ExplainFlags& flags) {
+  if (!flags.after_type.empty() && (flags.name + flags.after_type).find('/') != std::string::npos)
+    throw UsageError("unexpected argument \"" + flags.after_type +
+                     "\" (a flag such as -f takes one path; repeat the flag)");
+  const std::string name = flags.name + (flags.after_type.empty() ? "" : "/" + flags.after_type);
   Messages messages = start_messages(flags.run);
   ExitCode exit;
   Session session = open_session(flags.run, flags.input, messages, exit);
@@ -87,7 +93,7 @@ int explain(const ExplainFlags& flags) {
   tell_broken(session, messages);
   if (flags.ignore_quota) messages.note("quota is not checked (--ignore-quota)");
 
-  const auto workload = ingest::find_workload(inventory, flags.name, flags.namespace_name);
+  const auto workload = ingest::find_workload(inventory, name, flags.namespace_name);
   if (!workload) {
     messages.error(workload.error());
     exit.add(workload.error().code == ErrorCode::kNotFound ? Exit::kNotFound : Exit::kUsage);
@@ -99,7 +105,7 @@ int explain(const ExplainFlags& flags) {
   const bool planned = decision != decisions.end();
   if (planned) add_result(*decision, exit);
   const std::int64_t present = flags.now.empty() ? now_seconds() : options.now / 1'000'000'000;
-  const std::string text = planned ? answer_text(engine, *decision, flags.output, present)
+  const std::string text = planned ? answer_text(engine, *decision, flags, present)
                                    : settled_text(engine, *workload, flags.output, present);
   if (!write_stdout(text)) exit.add(Exit::kInternal);
   return finish(flags.run, messages, exit, flags.exit_zero);
@@ -109,19 +115,25 @@ int explain(const ExplainFlags& flags) {
 
 void add_explain(CLI::App& app, Run& run) {
   CLI::App* command =
-      app.add_subcommand("explain", "Why a workload is placed where it is, waits or never fits");
+      app.add_subcommand("explain", "Explain why a workload waits, and what would let it start");
   const auto flags = std::make_shared<ExplainFlags>();
-  command->add_option("NAME", flags->name, "Workload: NAME, kind/NAME or ns/kind/NAME")->required();
+  command
+      ->add_option("WORKLOAD", flags->name,
+                   "The workload, as NAME, TYPE/NAME or NAMESPACE/TYPE/NAME")
+      ->required();
+  command->add_option("NAME", flags->after_type,
+                      "Its name, if the first argument is only its type");
   add_cluster_flag(*command, flags->input);
   add_watch_flag(*command, flags->input);
   add_request_flag(*command, flags->input);
   add_profile_flag(*command, flags->input);
-  command->add_option("-n,--namespace", flags->namespace_name, "Namespace of the workload");
+  command->add_option("-n,--namespace", flags->namespace_name, "The namespace of the workload");
   add_output_flag(*command, flags->output, {"text", "wide", "json"});
   add_hostlist_flag(*command, flags->output);
   command->add_flag("--ignore-quota", flags->ignore_quota, "Do not check quota");
   add_now_flag(*command, flags->now);
-  command->add_flag("--exit-zero", flags->exit_zero, "Exit 0 instead of 6 and 7");
+  command->add_flag("--exit-zero", flags->exit_zero,
+                    "Exit with 0 even if a workload waits or can never fit");
   add_run_flags(*command, flags->run);
   command->footer(kExplainExamples);
   command->callback([flags, &run] {

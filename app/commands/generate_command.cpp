@@ -120,24 +120,29 @@ void add_generate_cluster(CLI::App& parent, Run& run) {
                   "  tessera generate cluster --racks 48 > cluster.jsonl\n"
                   "  tessera generate cluster --racks 48 --queues 3 --down 0.02 > cluster.jsonl\n",
                   print_cluster);
-  command->add_option("--racks", plan->racks, "Number of racks")
+  command->add_option("--racks", plan->racks, "The number of racks")
       ->check(between(1, 10'000'000))
       ->required();
-  command->add_option("--trays", plan->trays, "Nodes in a rack (default: 18)")
+  command->add_option("--trays", plan->trays, "The number of nodes in a rack (default: 18)")
       ->check(between(1, 10'000));
-  command->add_option("--gpus", plan->gpus, "GPUs of a node (default: 4)")->check(between(1, 1024));
+  command->add_option("--gpus", plan->gpus, "The number of GPUs in a node (default: 4)")
+      ->check(between(1, 1024));
   command
       ->add_option("--racks-per-block", plan->racks_per_block,
-                   "Racks that share a zone label (default: 8)")
+                   "The number of racks that share a zone label (default: 8)")
       ->check(between(1, 10'000'000));
-  command->add_option("--down", plan->down, "Share of the nodes that are not ready (default: 0)")
+  command
+      ->add_option("--down", plan->down,
+                   "The fraction of the nodes that are not ready (default: 0)")
       ->check(between(0, 1));
   command
       ->add_option("--queues", plan->queues,
-                   "Add so many queues, which share the cluster equally and may borrow")
+                   "Add this many queues, which share the cluster equally and may borrow")
       ->check(between(0, 100'000));
   command->add_flag("--kwok", plan->kwok, "Mark and taint the nodes for kwok");
-  command->add_option("--seed", plan->seed, "Decides which nodes are down (default: 1)")
+  command
+      ->add_option("--seed", plan->seed,
+                   "The seed that chooses the nodes that are down (default: 1)")
       ->check(between(0, UINT32_MAX));
 }
 
@@ -153,30 +158,32 @@ void add_generate_trace(CLI::App& parent, Run& run) {
                           ->check(named_path())
                           ->type_name("FILE");
   add_trace_options(*command, flags->options);
-  CLI::Option* mix =
-      command->add_option("--mix", flags->mix, "Draw the gangs from mixed, llm, sweep or a file")
-          ->check(named_path())
-          ->excludes(from)
-          ->excludes("--rows")
-          ->excludes("--gpu-factor")
-          ->excludes("--columns")
-          ->type_name("NAME|FILE");
-  command->add_option("--gangs", flags->plan.gangs, "Gangs to draw (default: 10000)")
+  CLI::Option* mix = command
+                         ->add_option("--mix", flags->mix,
+                                      "Generate the jobs from a mix: mixed, llm, sweep or a file")
+                         ->check(named_path())
+                         ->excludes(from)
+                         ->excludes("--rows")
+                         ->excludes("--gpu-factor")
+                         ->excludes("--columns")
+                         ->type_name("NAME|FILE");
+  command
+      ->add_option("--gangs", flags->plan.gangs, "The number of gangs to generate (default: 10000)")
       ->check(between(1, 1e9))
       ->needs(mix);
   command
       ->add_option("--limits", flags->limits,
-                   "Time limits: none, the run time, or 1 to 5 times the run time")
+                   "Give the jobs no time limit, their run time, or 1 to 5 times their run time")
       ->check(CLI::IsMember({"none", "exact", "1-5"}));
   CLI::Option* rate = command
                           ->add_option("--failure-rate", flags->failure_rate,
-                                       "Add node failures: so many for each node and day")
+                                       "Add this many failures per node and day")
                           ->check(between(0, 24));
   command
       ->add_option("--repair-time", flags->repair, "How long a failed node is down (default: 1h)")
       ->type_name("DURATION")
       ->needs(rate);
-  command->add_option("--seed", flags->plan.seed, "Decides what is drawn (default: 1)")
+  command->add_option("--seed", flags->plan.seed, "The seed of the random numbers (default: 1)")
       ->check(between(0, UINT32_MAX));
   add_run_flags(*command, flags->run);
 }

@@ -120,9 +120,10 @@ void add_group(CLI::App& app, Run& run) {
   const auto flags = std::make_shared<GroupFlags>();
   add_request_flag(*command, flags->input);
   command->get_option("-f")->required()->description(
-      "Manifests: a file, a folder or -; may repeat");
+      "The manifests. Give a file, a folder or - for stdin, and repeat the flag for more");
   auto* as =
-      command->add_option("--as", flags->as, "Gang trees, Kueue's Workloads or KAI's PodGroups")
+      command
+          ->add_option("--as", flags->as, "Print gang trees, Kueue's Workloads or KAI's PodGroups")
           ->check(CLI::IsMember({"tree", "kueue", "kai"}));
   command
       ->add_option("--dialect", flags->dialect, "Read every workload by the rules of this system")
@@ -132,15 +133,16 @@ void add_group(CLI::App& app, Run& run) {
   command->add_flag("--inject", flags->inject, "Add KAI_SEGMENT_INDEX to pods of segments")
       ->needs(pods);
   command
-      ->add_flag("--explain", flags->explain, "Which path of a ResourceInterface gave each value")
+      ->add_flag("--explain", flags->explain,
+                 "Show which path of a ResourceInterface gave each value")
       ->excludes(pods);
   add_output_flag(*command, flags->output, {"table", "json", "yaml", "dot"});
   auto* one = command->add_option("-n,--namespace", flags->namespace_name,
-                                  "Only workloads of this namespace");
+                                  "Use only the workloads of this namespace");
   command->add_flag("-A,--all-namespaces")
-      ->description("Workloads of all namespaces (the default)")
+      ->description("Use the workloads of all namespaces (the default)")
       ->excludes(one);
-  command->add_option("--only", flags->only, "Only the gangs of this workload")
+  command->add_option("--only", flags->only, "Show only the gangs of this workload")
       ->type_name("NS/NAME");
   add_run_flags(*command, flags->run);
   command->footer(kGroupExamples);

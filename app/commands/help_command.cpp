@@ -95,7 +95,8 @@ std::string exit_codes() {
 }
 
 std::string topic_text(const CLI::App& app, const std::string& topic) {
-  if (topic.empty()) return app.help();
+  if (topic.empty())
+    return app.get_formatter()->make_help(&app, "tessera", CLI::AppFormatMode::Normal);
   if (topic == "reasons") return reasons();
   if (topic == "exit-codes") return exit_codes();
   std::vector<std::string> known = {"reasons", "exit-codes"};
@@ -109,9 +110,10 @@ std::string topic_text(const CLI::App& app, const std::string& topic) {
 }  // namespace
 
 void add_help(CLI::App& app, Run& run) {
-  CLI::App* command = app.add_subcommand("help", "Help on a command, reasons or exit-codes");
+  CLI::App* command =
+      app.add_subcommand("help", "Show help on a command, the reasons or the exit codes");
   const auto topic = std::make_shared<std::string>();
-  command->add_option("TOPIC", *topic, "reasons, exit-codes or a command");
+  command->add_option("TOPIC", *topic, "A command, reasons or exit-codes");
   const auto format = std::make_shared<std::string>();
   command->add_option("-o,--output", *format, "Print the reference of all commands in this format")
       ->check(CLI::IsMember({"markdown", "man"}))

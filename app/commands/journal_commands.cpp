@@ -166,8 +166,8 @@ int log_verify(const LogFlags& flags) {
   print(flags.output.format == "json"
             ? R"({"first":)" + first + R"(,"seq":)" + last + R"(,"torn":)" +
                   std::to_string(stored.cut) + R"(,"hash":")" + server::hash_text(hash) + "\"}\n"
-            : "the journal is whole up to row " + last + "; state hash " + server::hash_text(hash) +
-                  "\n");
+            : "the journal is intact up to row " + last + "; state hash " +
+                  server::hash_text(hash) + "\n");
   return 0;
 }
 
@@ -185,44 +185,49 @@ int replay(const LogFlags& flags) {
 }  // namespace
 
 void add_journal_commands(CLI::App& app, Run& run) {
-  CLI::App* parent = app.add_subcommand("log", "The journal of a server")->require_subcommand(0, 1);
+  CLI::App* parent =
+      app.add_subcommand("log", "Read or check the journal of a server")->require_subcommand(0, 1);
   const auto add_source = [](CLI::App& command, LogFlags& flags) {
     add_verb_flags(command, flags);
-    command.add_option("--data-dir", flags.data_dir, "Of a server that does not run")
+    command.add_option("--data-dir", flags.data_dir, "The data folder of a stopped server")
         ->excludes("--server");
   };
   const auto [tails, of_tail] = add_command(
-      *parent, run, "tail", "The last rows",
+      *parent, run, "tail", "Print the last rows of the journal",
       "  tessera log tail -w\n  tessera log tail --data-dir /var/lib/tessera -n 100\n", log_tail);
-  tails->add_option("-n,--lines", of_tail->rows, "How many (default: 20)");
-  tails->add_flag("-w,--watch,-f,--follow", of_tail->watch, "Then print each new row");
+  tails->add_option("-n,--lines", of_tail->rows, "The number of rows (default: 20)");
+  tails->add_flag("-w,--watch,-f,--follow", of_tail->watch, "Keep running, and print each new row");
   add_output_flag(*tails, of_tail->output, {"table", "json"});
   add_source(*tails, *of_tail);
 
   const auto [exports, of_export] =
-      add_command(*parent, run, "export", "All rows as JSON lines",
+      add_command(*parent, run, "export", "Print all rows as JSON lines",
                   "  tessera log export | jq 'select(.kind == \"eviction\")'\n", log_export);
-  exports->add_option("--from", of_export->from, "Number of the first row");
+  exports->add_option("--from", of_export->from, "The number of the first row");
   add_source(*exports, *of_export);
 
   const auto [verifies, of_verify] = add_command(
-      *parent, run, "verify", "Check the chain of CRCs, the snapshots and recovery",
-      "  tessera log verify --data-dir /var/lib/tessera\nExit: 0 whole, 11 damaged\n", log_verify);
-  verifies->add_option("--data-dir", of_verify->data_dir, "Of a server that does not run")
+      *parent, run, "verify", "Check that the journal and its snapshots are intact",
+      "  tessera log verify --data-dir /var/lib/tessera\nExit: 0 intact, 11 damaged\n", log_verify);
+  verifies->add_option("--data-dir", of_verify->data_dir, "The data folder of a stopped server")
       ->required();
   add_output_flag(*verifies, of_verify->output, {"text", "json"});
   add_message_flags(*verifies, of_verify->run);
 
   const auto [replays, of_replay] = add_command(
-      app, run, "replay", "Decide a journal again, and list the decisions that differ",
+      app, run, "replay", "Replay a journal, and list the decisions that differ",
       "  tessera replay --data-dir copy/                    would this version decide the same?\n"
       "  tessera replay --data-dir copy/ --profile kueue\nExit: 0 identical, 12 something "
       "differs\n",
       replay);
-  replays->add_option("--data-dir,--against", of_replay->data_dir, "Of a server that does not run")
+  replays
+      ->add_option("--data-dir,--against", of_replay->data_dir,
+                   "The data folder of a stopped server")
       ->required();
-  replays->add_option("--config", of_replay->run.config, "In place of the recorded configuration");
-  replays->add_option("--profile", of_replay->profile, "In place of the recorded profile");
+  replays->add_option("--config", of_replay->run.config,
+                      "Use this configuration file instead of the recorded one");
+  replays->add_option("--profile", of_replay->profile,
+                      "Use this profile instead of the recorded one");
   add_output_flag(*replays, of_replay->output, {"table", "json"});
   add_message_flags(*replays, of_replay->run);
 }

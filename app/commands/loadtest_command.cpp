@@ -56,20 +56,6 @@ void require_load_tests(Remote& remote) {
     throw CommandError(Exit::kDenied, "a load test needs a server of Tessera 0.4.0 or later");
 }
 
-void tell_load_faults(const LoadFigures& figures, Messages& messages) {
-  constexpr int kTooManyRequests = 429;
-  if (figures.sent_late > figures.offered() / 100)
-    messages.warning(
-        "the client fell behind: it sent " + grouped(figures.sent_late, "gang", "gangs") +
-        " over 10 ms late although a connection was free, so the latencies include its own delay");
-  if (figures.failed_by_code.contains(kTooManyRequests))
-    messages.warning(
-        "the server refused requests with 429: raise --batch, or server.limits.requestsPerSecond");
-  if (figures.admitted < figures.submitted)
-    messages.warning(grouped(figures.submitted - figures.admitted, "gang was", "gangs were") +
-                     " not admitted within --hold: if the test's racks were full, raise --racks");
-}
-
 /// Leaves its objects on the server.
 LoadFigures measure(const LoadtestFlags& flags, Remote& remote, LoadObjects& objects,
                     std::int64_t hold, LoadRecord& record, const Messages& messages) {
@@ -145,12 +131,12 @@ int loadtest(const LoadtestFlags& flags) {
   }
   if (figures) {
     record.interrupted = Interruption::came();
-    tell_load_faults(*figures, messages);
+    const output::Report report = load_report(record, *figures, thresholds);
+    for (const std::string& warning : report.warnings) messages.warning(warning);
     for (const Threshold& each : thresholds) {
       if (!each.holds(*figures)) exit.add(Exit::kWrong);
     }
-    show_report(load_report(record, *figures, thresholds), flags.output, flags.report_file,
-                messages, exit);
+    show_report(report, flags.output, flags.report_file, messages, exit);
   }
   remove_run(remote, objects, record.run, messages, exit);
   return finish(flags.run, messages, exit);
@@ -168,29 +154,36 @@ void add_loadtest(CLI::App& app, Run& run) {
       loadtest);
   command
       ->add_option("--racks", flags->racks,
-                   "Racks of 18 nodes to add (default: enough for the load)")
+                   "The number of racks of 18 nodes to add (default: enough for the load)")
       ->check(between(1, kMostTestRacks));
-  command->add_option("--rate", flags->plan.rate, "Gangs a second (default: 100)")
+  command->add_option("--rate", flags->plan.rate, "The number of gangs per second (default: 100)")
       ->check(between(0.01, 1e6));
   command->add_option("--duration", flags->duration, "How long to measure (default: 30s)");
   command->add_option("--warmup", flags->warmup,
-                      "Load before that, which is not counted (default: 2s)");
+                      "How long to apply the load before measuring (default: 2s)");
   command->add_option("--hold", flags->hold,
                       "Delete each Job this long after its answer (default: 2s)");
   command
       ->add_option("--mix", flags->mix,
-                   "Sizes of the gangs: mixed, llm, sweep or a file (default: sweep)")
+                   "The mix of gang sizes: mixed, llm, sweep or a file (default: sweep)")
       ->check(named_path())
       ->type_name("NAME|FILE");
-  command->add_option("--connections", flags->connections, "Requests at once (default: 16)")
+  command
+      ->add_option("--connections", flags->connections,
+                   "The number of concurrent requests (default: 16)")
       ->check(between(1, 1000));
-  command->add_option("--batch", flags->plan.batch, "Gangs in one request (default: 1)")
+  command
+      ->add_option("--batch", flags->plan.batch, "The number of gangs in one request (default: 1)")
       ->check(between(1, kMostInBatch));
-  command->add_option("--thresholds", flags->thresholds, "Bounds that the figures must keep")
+  command
+      ->add_option("--thresholds", flags->thresholds,
+                   "Exit with 12 if the results miss the thresholds in this file")
       ->check(named_path())
       ->type_name("FILE");
   add_report_flag(*command, flags->report_file);
-  command->add_option("--cleanup", flags->cleanup, "Only delete what a killed test has left")
+  command
+      ->add_option("--cleanup", flags->cleanup,
+                   "Only delete the objects that this interrupted test left behind")
       ->check(named_path())
       ->type_name("RUN");
   add_output_flag(*command, flags->output, {"table", "json"});

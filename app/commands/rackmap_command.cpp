@@ -105,21 +105,22 @@ int rackmap(const RackmapFlags& flags) {
 }  // namespace
 
 void add_rackmap(CLI::App& app, Run& run) {
-  CLI::App* command = app.add_subcommand("rackmap", "One character a host, one line a rack");
+  CLI::App* command = app.add_subcommand("rackmap", "Show GPU use and health by rack");
   const auto flags = std::make_shared<RackmapFlags>();
   add_cluster_flag(*command, flags->input);
   add_watch_flag(*command, flags->input);
   add_request_flag(*command, flags->input);
   add_profile_flag(*command, flags->input);
-  command
-      ->add_option("--by", flags->by,
-                   "gpus: devices in use; gang: which gang; health: what is wrong")
+  command->add_option("--by", flags->by, "Show each host's GPUs in use, its gang, or its health")
       ->check(CLI::IsMember({"gpus", "gang", "health"}));
-  command->add_option("--level", flags->level, "Level of the lines (default: above the host)");
-  command->add_flag("--ignore-quota", flags->ignore_quota, "Place -f without checking quota");
+  command->add_option(
+      "--level", flags->level,
+      "Print one line for each domain of this level (default: the level above the host)");
+  command->add_flag("--ignore-quota", flags->ignore_quota,
+                    "Place the workloads of -f without checking quota");
   add_now_flag(*command, flags->now);
-  command->add_flag("--no-headers", flags->no_headers, "Without the first line and the legend");
-  command->add_flag("--ascii", flags->ascii, "Only ASCII characters (always the case)");
+  command->add_flag("--no-headers", flags->no_headers, "Do not print the header and the legend");
+  command->add_flag("--ascii", flags->ascii, "This has no effect, since the map is always ASCII");
   add_run_flags(*command, flags->run);
   command->footer(kRackmapExamples);
   command->callback([flags, &run] {

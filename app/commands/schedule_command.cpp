@@ -458,24 +458,26 @@ int schedule(const ScheduleFlags& flags) {
 
 void add_what_if_flags(CLI::App& command, ScheduleFlags& flags) {
   const std::string group = "What if (overrides of the request)";
-  auto* required = command.add_option("--required", flags.required, "Required topology level")
-                       ->type_name("LEVEL")
-                       ->group(group);
-  command.add_option("--preferred", flags.preferred, "Preferred topology level")
+  auto* required =
+      command.add_option("--required", flags.required, "Require one domain of this level")
+          ->type_name("LEVEL")
+          ->group(group);
+  command.add_option("--preferred", flags.preferred, "Prefer one domain of this level")
       ->type_name("LEVEL")
       ->group(group)
       ->excludes(required);
   command
       .add_option("--slice", flags.slice,
-                  "Slices of PODS pods inside one domain of LEVEL (pod set with the most pods); "
-                  "auto: even slices on the fewest domains")
+                  "Divide the largest pod set into slices of PODS pods that each stay in one "
+                  "domain of LEVEL. With auto for PODS, make even slices on the fewest domains")
       ->type_name("LEVEL:PODS")
       ->group(group);
-  command.add_option("--replicas", flags.replicas, "Replicas of the pod set with the most pods")
+  command
+      .add_option("--replicas", flags.replicas, "Change the number of pods of the largest pod set")
       ->check(CLI::Range(1, 1'000'000))
       ->type_name("N")
       ->group(group);
-  command.add_option("--only", flags.only, "Only this workload of the request")
+  command.add_option("--only", flags.only, "Place only this workload")
       ->type_name("NS/NAME")
       ->group(group);
   command.add_flag("--ignore-quota", flags.ignore_quota, "Do not check quota")->group(group);
@@ -484,37 +486,43 @@ void add_what_if_flags(CLI::App& command, ScheduleFlags& flags) {
 }  // namespace
 
 void add_schedule(CLI::App& app, Run& run) {
-  CLI::App* command = app.add_subcommand(
-      "schedule", "Decide where the workloads of -f go on the cluster of -C, and why not");
+  CLI::App* command =
+      app.add_subcommand("schedule", "Place workloads on a cluster, without changing it");
   const auto flags = std::make_shared<ScheduleFlags>();
   add_cluster_flag(*command, flags->input);
   add_request_flag(*command, flags->input);
   add_profile_flag(*command, flags->input);
-  command->add_option("-n,--namespace", flags->namespace_name, "Only workloads of this namespace");
+  command->add_option("-n,--namespace", flags->namespace_name,
+                      "Use only the workloads of this namespace");
   command->add_flag("-A,--all-namespaces", flags->all_namespaces,
-                    "Workloads of all namespaces (the default)");
+                    "Use the workloads of all namespaces (the default)");
   add_output_flag(*command, flags->output,
                   {"table", "wide", "json", "name", "pods", "patch", "slurm"});
   add_hostlist_flag(*command, flags->output);
-  command->add_flag("--with-waiting", flags->with_waiting, "Plan the waiting workloads of -C too");
+  command->add_flag("--with-waiting", flags->with_waiting,
+                    "Also place the workloads that wait in the cluster");
   command->add_flag("--replace", flags->replace,
-                    "First plan nodes for admitted gangs that have pods on broken nodes, or whose "
-                    "second pass is due");
-  command->add_flag("--evict", flags->evict,
-                    "Assume that evicted gangs end at once, and go on planning");
+                    "First find nodes for admitted gangs that have pods on broken nodes, or that "
+                    "still lack nodes");
+  command->add_flag("--evict", flags->evict, "Assume that evicted gangs end at once, and continue");
   add_now_flag(*command, flags->now);
-  command->add_option("--rounds", flags->rounds, "Stop after N rounds (default: when settled)")
+  command
+      ->add_option("--rounds", flags->rounds,
+                   "Stop after this many rounds (default: when nothing changes)")
       ->check(CLI::Range(0, 1'000'000));
   command
-      ->add_option("--assignment-version", flags->version,
-                   "Version of the Workloads of -o json; v1beta2 is short for v1beta2-prefix")
+      ->add_option(
+          "--assignment-version", flags->version,
+          "The API version of the Workloads in -o json. v1beta2 is short for v1beta2-prefix")
       ->check(CLI::IsMember({"v1beta1", "v1beta2", "v1beta2-prefix"}));
-  command->add_flag("--pack", flags->pack, "Smaller assignments in -o json, still v1beta2")
+  command->add_flag("--pack", flags->pack, "Write more compact v1beta2 assignments in -o json")
       ->excludes("--assignment-version");
-  command->add_option("--summary-json", flags->summary_file, "Write the figures to this file")
+  command
+      ->add_option("--summary-json", flags->summary_file, "Write the totals to this file, as JSON")
       ->check(named_path())
       ->type_name("FILE");
-  command->add_flag("--exit-zero", flags->exit_zero, "Exit 0 instead of 6 and 7");
+  command->add_flag("--exit-zero", flags->exit_zero,
+                    "Exit with 0 even if a workload waits or can never fit");
   add_what_if_flags(*command, *flags);
   add_run_flags(*command, flags->run);
   command->footer(kScheduleExamples);

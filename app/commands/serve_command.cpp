@@ -10,6 +10,8 @@
 #include "app/console/file_writer.h"
 #include "app/console/usage_error.h"
 #include "app/daemon/daemon.h"
+#include "ingest/fields/api_names.h"
+#include "server/kubernetes/ports/resource.h"
 
 namespace tessera::app {
 namespace {
@@ -22,6 +24,13 @@ struct ServeCommand {
 int serve(const ServeCommand& flags) {
   if (!flags.serve.mode.empty() && !flags.serve.uses_cluster())
     throw UsageError("--mode needs --kubeconfig or --in-cluster");
+  if (const std::string& pod = flags.serve.labelled_pod; !pod.empty()) {
+    const kubernetes::Name name = kubernetes::Name::of_key(pod);
+    if (!flags.serve.uses_cluster() || name.key() != pod ||
+        !ingest::object_name_faults(name.namespace_name).empty() ||
+        !ingest::object_name_faults(name.name).empty())
+      throw UsageError("--label-pod needs NAMESPACE/NAME, and --kubeconfig or --in-cluster");
+  }
   Messages messages = start_messages({});
   server::ServerConfig config = server::read_server_config(flags.serve);
   for (const Error& each : config.errors) messages.error(each);
@@ -59,6 +68,22 @@ int create_token(const TokenFlags& flags) {
   return 0;
 }
 
+void add_token(CLI::App& app, Run& run) {
+  CLI::App* parent = app.add_subcommand("token", "Manage the tokens of a server's clients")
+                         ->require_subcommand(0, 1);
+  const auto [creates, of_token] = add_command(
+      *parent, run, "create", "Print a new token, and add its hash to the server's file",
+      "  tessera token create alice --role user --tokens-file /etc/tessera/tokens > alice.token\n"
+      "  tessera reload\n",
+      create_token);
+  creates->add_option("NAME", of_token->name, "The name of the token's user")->required();
+  creates->add_option("--role", of_token->role, "The role of the token (default: viewer)")
+      ->check(CLI::IsMember(
+          std::vector<std::string>(server::kRoleNames.begin(), server::kRoleNames.end())));
+  creates->add_option("--tokens-file", of_token->file, "The file that server.auth.tokensFile names")
+      ->required();
+}
+
 }  // namespace
 
 void add_serve(CLI::App& app, Run& run) {
@@ -73,27 +98,35 @@ void add_serve(CLI::App& app, Run& run) {
       serve);
   command->add_option(
       "--config", flags->serve.config,
-      "Configuration file (default: $TESSERA_CONFIG, /etc/tessera/config.yaml, built-in)");
-  command->add_option("--data-dir", flags->serve.data_dir, "In place of store.dataDir")
+      "The configuration file (default: $TESSERA_CONFIG, then /etc/tessera/config.yaml)");
+  command
+      ->add_option("--data-dir", flags->serve.data_dir,
+                   "The data folder (default: store.dataDir of the configuration)")
       ->check(named_path());
-  command->add_option("--address", flags->serve.address, "HOST:PORT, in place of server.address");
-  command->add_option("--profile", flags->serve.profile, "Profile of the configuration");
+  command->add_option("--address", flags->serve.address,
+                      "Listen on this HOST:PORT (default: server.address of the configuration)");
+  command->add_option("--profile", flags->serve.profile, "The profile that decides");
   CLI::Option* kubeconfig = command
                                 ->add_option("--kubeconfig", flags->serve.kubeconfig,
                                              "Schedule the Kubernetes cluster that this file names")
                                 ->check(named_path());
   command
       ->add_option("--context", flags->serve.context,
-                   "Context of the kubeconfig (default: its current one)")
+                   "The context of the kubeconfig (default: its current one)")
       ->needs(kubeconfig);
   command
       ->add_flag("--in-cluster", flags->serve.in_cluster,
                  "Schedule the cluster in which this process runs, with the pod's service account")
       ->excludes(kubeconfig);
   command
-      ->add_option("--mode", flags->serve.mode,
-                   "In place of kubernetes.mode; observe only reads the cluster")
+      ->add_option(
+          "--mode", flags->serve.mode,
+          "Schedule the cluster, or only read it (default: kubernetes.mode of the configuration)")
       ->check(CLI::IsMember({"schedule", "observe"}));
+  command
+      ->add_option("--label-pod", flags->serve.labelled_pod,
+                   "Set the label tessera.dev/role of this pod to leader or standby")
+      ->type_name("NAMESPACE/NAME");
   command->add_flag("--check", flags->check,
                     "Check the configuration and the files it names, then exit");
   command->add_flag("--allow-loadtest", flags->serve.allow_loadtest,
@@ -106,19 +139,7 @@ void add_serve(CLI::App& app, Run& run) {
                   "  tessera reload\n", reload);
   add_verb_flags(*reloads, *of_reload);
 
-  CLI::App* parent =
-      app.add_subcommand("token", "Tokens for a server's clients")->require_subcommand(0, 1);
-  const auto [creates, of_token] = add_command(
-      *parent, run, "create", "Print a new token, and add its hash to the server's file",
-      "  tessera token create alice --role user --tokens-file /etc/tessera/tokens > alice.token\n"
-      "  tessera reload\n",
-      create_token);
-  creates->add_option("NAME", of_token->name, "Who gets it")->required();
-  creates->add_option("--role", of_token->role, "Default: viewer")
-      ->check(CLI::IsMember(
-          std::vector<std::string>(server::kRoleNames.begin(), server::kRoleNames.end())));
-  creates->add_option("--tokens-file", of_token->file, "The file of server.auth.tokensFile")
-      ->required();
+  add_token(app, run);
 }
 
 }  // namespace tessera::app

@@ -276,16 +276,15 @@ int simulate_journal(const SimulateFlags& flags) {
 }  // namespace
 
 void add_simulate(CLI::App& app, Run& run) {
-  CLI::App* command = app.add_subcommand(
-      "simulate", "Run a trace of gangs through the engine in virtual time on the cluster of -C");
+  CLI::App* command = app.add_subcommand("simulate", "Replay a trace of jobs in virtual time");
   const auto flags = std::make_shared<SimulateFlags>();
   add_cluster_flag(*command, flags->input);
   add_sample_flags(*command, flags->input, flags->samples);
   add_report_flag(*command, flags->report_file);
   command
       ->add_option("--from-journal", flags->journal,
-                   "In place of -C and --trace: the data folder of a server that does not run. "
-                   "Exit 12 if it decided otherwise")
+                   "Take the cluster and the jobs from the data folder of a stopped server, and "
+                   "exit with 12 if it decided differently")
       ->check(named_path())
       ->excludes("--cluster")
       ->excludes("--trace")
@@ -308,10 +307,12 @@ void add_simulate(CLI::App& app, Run& run) {
                    "Write admissions, evictions and ends to this file, as JSON lines")
       ->check(named_path())
       ->type_name("FILE");
-  command->add_option("--summary-json", flags->summary_file, "Write the figures to this file")
+  command
+      ->add_option("--summary-json", flags->summary_file, "Write the totals to this file, as JSON")
       ->check(named_path())
       ->type_name("FILE");
-  command->add_flag("--exit-zero", flags->exit_zero, "Exit 0 instead of 6 and 7");
+  command->add_flag("--exit-zero", flags->exit_zero,
+                    "Exit with 0 even if a workload waits or can never fit");
   add_run_flags(*command, flags->run);
   command->footer(kSimulateExamples);
   command->callback([flags, &run] {

@@ -120,28 +120,32 @@ void add_snapshot(CLI::App& app, Run& run) {
       *parent, run, "save", "Write the state to a file",
       "  tessera snapshot save backup.jsonl\n  tessera rackmap --snapshot backup.jsonl\n",
       save_snapshot);
-  saves->add_option("FILE", of_save->file, "It holds all objects as they were applied")
+  saves
+      ->add_option("FILE", of_save->file,
+                   "The file to write. It contains all objects as they were applied")
       ->required()
       ->check(named_path());
   add_verb_flags(*saves, *of_save);
-  saves->add_option("--data-dir", of_save->data_dir, "Of a server that does not run")
+  saves->add_option("--data-dir", of_save->data_dir, "The data folder of a stopped server")
       ->excludes("--server");
 
   const auto [loads, of_load] = add_command(
       *parent, run, "load", "Make a new data folder from a file",
       "  tessera snapshot load backup.jsonl --data-dir /var/lib/tessera\n", load_snapshot);
-  loads->add_option("FILE", of_load->file, "Of snapshot save")->required();
-  loads->add_option("--data-dir", of_load->data_dir, "It must hold no journal")
+  loads->add_option("FILE", of_load->file, "A file that snapshot save wrote")->required();
+  loads
+      ->add_option("--data-dir", of_load->data_dir,
+                   "The new data folder, which must not contain a journal")
       ->required()
       ->check(named_path());
   add_message_flags(*loads, of_load->run);
 
   const auto [diffs, of_diff] = add_command(
-      *parent, run, "diff", "List the objects that came (+), went (-) or changed (~)",
+      *parent, run, "diff", "List the objects that were added (+), removed (-) or changed (~)",
       "  tessera snapshot diff monday.jsonl friday.jsonl\nExit: 0 equal, 12 something differs\n",
       diff_snapshots);
-  diffs->add_option("FIRST", of_diff->file, "Of snapshot save")->required();
-  diffs->add_option("SECOND", of_diff->other_file, "Of snapshot save")->required();
+  diffs->add_option("FIRST", of_diff->file, "A file that snapshot save wrote")->required();
+  diffs->add_option("SECOND", of_diff->other_file, "A file that snapshot save wrote")->required();
   add_message_flags(*diffs, of_diff->run);
 }
 

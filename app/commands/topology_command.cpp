@@ -103,16 +103,19 @@ int show(const TopologyFlags& flags) {
 }  // namespace
 
 void add_topology(CLI::App& app, Run& run) {
-  CLI::App* parent = app.add_subcommand("topology", "The domains of a cluster");
+  CLI::App* parent = app.add_subcommand("topology", "Show the domains of a cluster");
   parent->require_subcommand(0, 1);
-  CLI::App* command =
-      parent->add_subcommand("show", "Domains level by level, with what could start in them");
+  CLI::App* command = parent->add_subcommand(
+      "show", "List the domains of each level, and what could start in them");
   const auto flags = std::make_shared<TopologyFlags>();
   add_cluster_flag(*command, flags->input);
   add_watch_flag(*command, flags->input);
   add_request_flag(*command, flags->input);
-  auto* shape = command->add_option("--shape", flags->shape, "One pod: RESOURCE=QUANTITY,...");
-  command->add_option("--shape-of", flags->shape_of, "One pod of KIND/NAME[/PODSET]")
+  auto* shape = command->add_option(
+      "--shape", flags->shape, "Count room for pods with these requests, as RESOURCE=QUANTITY,...");
+  command
+      ->add_option("--shape-of", flags->shape_of,
+                   "Count room for the pods of this workload, as KIND/NAME[/PODSET]")
       ->excludes(shape);
   add_output_flag(*command, flags->output, {"table", "json"});
   add_run_flags(*command, flags->run);

@@ -191,8 +191,7 @@ int tune(const TuneFlags& flags) {
 
 void add_tune(CLI::App& app, Run& run) {
   const auto [command, flags] = add_command(
-      app, run, "tune",
-      "Search for a better profile by simulation, and judge it on held-back samples",
+      app, run, "tune", "Search for a better profile by simulation",
       "  tessera tune -C cluster.jsonl --mix mixed\n"
       "  tessera tune -C dump/ --trace jan.csv --baseline default --time 10m --report tune.html\n"
       "  tessera tune -C dump/ --trace jan.csv --results results/ --shard auto/16\n"
@@ -205,14 +204,14 @@ void add_tune(CLI::App& app, Run& run) {
   add_sample_flags(*command, flags->input, flags->samples);
   command
       ->add_option("--hold-back", flags->held_back,
-                   "The last so many samples give the verdict (default: 6)")
+                   "The number of samples that are kept for the verdict (default: 6)")
       ->check(between(0, 10'000));
   command->add_option("--baseline", flags->baseline, "The profile to beat (default: kueue)");
   add_file("--space", flags->space,
            "The profiles to try (default: the built-in ones, and the keys that change placement)");
   add_file("--objective", flags->objective,
            "What to improve (default: the p95 wait of gangs above 64 GPUs)");
-  command->add_option("--runs", flags->runs, "Try at most so many candidates (default: 24)")
+  command->add_option("--runs", flags->runs, "Try at most this many candidates (default: 24)")
       ->check(between(1, kMostCandidates));
   command->add_option("--time", flags->time, "Try as many candidates as fit into this time")
       ->excludes("--runs");

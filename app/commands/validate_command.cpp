@@ -80,7 +80,7 @@ int validate(const ValidateFlags& flags) {
 }  // namespace
 
 void add_validate(CLI::App& app, Run& run) {
-  CLI::App* command = app.add_subcommand("validate", "Read everything and say what is wrong");
+  CLI::App* command = app.add_subcommand("validate", "Check manifests for errors");
   const auto flags = std::make_shared<ValidateFlags>();
   flags->input.keep = ingest::Keep::kGangs;
   flags->input.like_kueue = true;

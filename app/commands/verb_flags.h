@@ -38,8 +38,8 @@ inline void add_verb_flags(CLI::App& command, VerbFlags& flags) {
 }
 
 inline CLI::Option* add_object_words(CLI::App& command, VerbFlags& flags) {
-  command.add_option("-n,--namespace", flags.namespace_name, "Namespace (default: default)");
-  return command.add_option("OBJECTS", flags.words, "TYPE/NAME... or TYPE NAME...");
+  command.add_option("-n,--namespace", flags.namespace_name, "The namespace of the objects");
+  return command.add_option("OBJECTS", flags.words, "The objects, as TYPE/NAME... or TYPE NAME...");
 }
 
 }  // namespace tessera::app

@@ -226,13 +226,15 @@ int verify(const VerifyFlags& flags) {
 }  // namespace
 
 void add_verify(CLI::App& app, Run& run) {
-  CLI::App* command = app.add_subcommand("verify", "Check an answer against the rules");
+  CLI::App* command = app.add_subcommand("verify", "Check that a placement meets its constraints");
   const auto flags = std::make_shared<VerifyFlags>();
   add_run_flags(*command, flags->run);
   add_cluster_flag(*command, flags->input);
   add_request_flag(*command, flags->input);
   add_output_flag(*command, flags->output, {"text", "json"});
-  command->add_option("--answer", flags->answer, "The answer: a table of pods, or Workloads")
+  command
+      ->add_option("--answer", flags->answer,
+                   "The placement to check, as a table of pods or as Workloads")
       ->required()
       ->check(named_path())
       ->check(CLI::ExistingFile);

@@ -40,10 +40,11 @@ int version(const OutputFlags& flags) {
 }  // namespace
 
 void add_version(CLI::App& app, Run& run) {
-  CLI::App* command = app.add_subcommand("version", "Version, Kueue reference and profiles");
+  CLI::App* command = app.add_subcommand(
+      "version", "Print the version, the Kueue release that it matches, and the profiles");
   const auto flags = std::make_shared<OutputFlags>();
   flags->format = "text";
-  command->add_option("-o,--output", flags->format, "text or json")
+  command->add_option("-o,--output", flags->format, "The output format")
       ->check(CLI::IsMember({"text", "json"}));
   command->footer("Examples:\n  tessera version -o json\n");
   command->callback([flags, &run] { run = [flags] { return version(*flags); }; });

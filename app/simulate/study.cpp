@@ -12,6 +12,9 @@
 namespace tessera::app {
 namespace {
 
+constexpr const char* kWaitNote =
+    "Waits are compared after 15 minutes are added to both, so that short waits do not decide.";
+
 std::vector<Figures> figures_by_sample(const std::vector<Trial>& trials) {
   std::vector<Figures> out;
   for (const Trial& trial : trials) out.push_back(figures_of(trial.report.result));
@@ -166,7 +169,7 @@ output::Report study_summary(const Study& study, std::int64_t wall_nanoseconds, 
       output::json_text(json)};
   if (const output::Table losses = losses_of(study); losses.rows() > 0)
     out.parts.insert(out.parts.end(), {std::string(), losses});
-  if (verdicts.rows() > 0) out.parts.insert(out.parts.end(), {std::string(), verdicts});
+  if (verdicts.rows() > 0) out.parts.insert(out.parts.end(), {std::string(), verdicts, kWaitNote});
   return out;
 }
 

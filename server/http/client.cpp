@@ -37,6 +37,15 @@ std::size_t receive_piece(char* data, std::size_t, std::size_t size, void* to) {
 
 }  // namespace
 
+std::string target_of(const Request& request) {
+  std::string target = request.encoded ? request.path : escaped(request.path, "/");
+  char between = '?';
+  for (const auto& [key, value] : request.query) {
+    if (!value.empty()) target += std::exchange(between, '&') + key + "=" + escaped(value);
+  }
+  return target;
+}
+
 Client::Client(Target target) : target_(std::move(target)), curl_(curl_easy_init()) {
   if (curl_ == nullptr) throw std::bad_alloc();
 }
@@ -48,12 +57,7 @@ std::string Client::url_of(const Request& request) const {
   if (url.find("://") == std::string::npos)
     url = (target_.authority_file.empty() ? "http://" : "https://") + url;
   if (url.ends_with('/')) url.pop_back();
-  url += request.encoded ? request.path : escaped(request.path, "/");
-  char between = '?';
-  for (const auto& [key, value] : request.query) {
-    if (!value.empty()) url += std::exchange(between, '&') + key + "=" + escaped(value);
-  }
-  return url;
+  return url + target_of(request);
 }
 
 Result<Response> Client::call(const Request& request, const Pieces& pieces) {

@@ -20,6 +20,9 @@ struct Target {
   long silence_seconds = 60;  // a call fails after so long without a byte, unless it is a watch
 };
 
+/// Returns the path and the query, percent-encoded.
+std::string target_of(const Request& request);
+
 class Client {
  public:
   /// Takes the next piece of a body. False: no more is wanted.

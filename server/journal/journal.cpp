@@ -96,7 +96,7 @@ class Journal::State {
           sql_->ask("SELECT count(*) FROM journal WHERE seq > " + to_string(last_.seq)));
     }
     if (last_.seq < mark.seq)
-      throw StoreFault{"the journal is whole up to row " + to_string(last_.seq) + ", but row " +
+      throw StoreFault{"the journal is intact up to row " + to_string(last_.seq) + ", but row " +
                        to_string(mark.seq) + " was durable"};
     found.last = last_.seq;
     cuts_ = found.cut > 0;

@@ -11,6 +11,7 @@
 #include "server/kubernetes/acting/gang_actors.h"
 #include "server/kubernetes/acting/takeover.h"
 #include "server/kubernetes/acting/warnings.h"
+#include "server/kubernetes/leading/role_label.h"
 #include "server/service/log.h"
 
 namespace tessera::kubernetes {
@@ -66,6 +67,7 @@ class Connector::State : public Mirror::Listener {
 
   void start(const std::vector<live::Manifest>& queue_objects) {
     if (const auto basis = ports_.scheduler.basis()) follow(*basis);
+    role_label_.set(false);  // The pod keeps its labels when its container restarts.
     feed_.forget_recovered();
     for (const live::Manifest& each : queue_objects) mirror_.put_default(each);
     sources_.discover();
@@ -180,6 +182,7 @@ class Connector::State : public Mirror::Listener {
   }
 
   void follow_lease(bool held) {
+    role_label_.set(held);
     ports_.metrics.set_role(held ? server::ClusterRole::kLeader : server::ClusterRole::kStandby);
     if (!held)
       write_log(LogLevel::kWarning, "the Lease is not renewed, so this replica stops acting");
@@ -264,6 +267,8 @@ class Connector::State : public Mirror::Listener {
   mutable std::mutex mutex_;  // of sources_trouble_
   std::string sources_trouble_;
   const ActorPtr actor_ = ports_.runtime.spawn("connector", false);
+  RoleLabel role_label_{observes() ? "" : settings_.labelled_pod, ports_.runtime, ports_.api,
+                        actor_};
   Lease lease_{settings_,
                {ports_.runtime, ports_.lease_api, ports_.runtime.spawn("lease", true),
                 [this](std::int64_t term) { actor_->post([this, term] { win(term); }); },

@@ -187,6 +187,7 @@ ServerConfig read_server_config(const ServeFlags& flags, const config::ServerSet
   out.errors = std::move(loaded.errors);
   out.settings = loaded.settings.server;
   if (!flags.data_dir.empty()) out.settings.data_dir = flags.data_dir;
+  out.settings.labelled_pod = flags.labelled_pod;
   if (!flags.address.empty()) out.settings.address = flags.address;
   if (!flags.mode.empty()) out.settings.mode = flags.mode == "observe" ? "Observe" : "Schedule";
   ConfigCheck check(out, loaded.settings.source);

@@ -20,6 +20,7 @@ struct ServeFlags {
   bool unsafe_filesystem = false;
   std::string kubeconfig = {}, context = {}, mode = {};
   bool in_cluster = false, allow_loadtest = false;
+  std::string labelled_pod = {};
 
   bool uses_cluster() const { return in_cluster || !kubeconfig.empty(); }
 };

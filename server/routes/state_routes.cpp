@@ -49,24 +49,6 @@ void ask_for_rows(const Call& call, std::uint64_t from, std::size_t most,
       });
 }
 
-std::string usage_text(const std::string& name, const QueueUsage& usage) {
-  using live::json_string;
-  std::vector<std::string> pending, quotas;
-  for (const auto& [reason, count] : usage.pending)
-    pending.push_back(json_string(reason) + ":" + std::to_string(count));
-  for (const auto& [column, quota] : usage.quotas) {
-    const auto amount = [&resource = column.second](std::int64_t value) {
-      return json_string(topology::amount_text(resource, value));
-    };
-    quotas.push_back(R"({"flavor":)" + json_string(column.first) + R"(,"resource":)" +
-                     json_string(column.second) + R"(,"used":)" + amount(quota.used) +
-                     R"(,"reserved":)" + amount(quota.reserved) +
-                     (quota.nominal ? R"(,"nominal":)" + amount(*quota.nominal) : "") + "}");
-  }
-  return R"({"queue":)" + json_string(name) + R"(,"admitted":)" + std::to_string(usage.admitted) +
-         R"(,"pending":{)" + joined(pending, ",") + R"(},"quotas":[)" + joined(quotas, ",") + "]}";
-}
-
 }  // namespace
 
 Routed read_statez(Call& call) {
@@ -92,11 +74,7 @@ Routed read_metrics(Call& call) {
 }
 
 Routed read_usage(Call& call) {
-  std::vector<std::string> items;
-  for (const auto& [name, usage] : queue_usage(call.service.catalogue().state(false)))
-    items.push_back(usage_text(name, usage));
-  call.answer({200, R"({"apiVersion":"tessera.dev/v1alpha1","kind":"QueueUsageList","items":[)" +
-                        joined(items, ",") + "]}\n"});
+  call.answer({200, usage_list_text(queue_usage(call.service.catalogue().state(false))) + "\n"});
   return {};
 }
 

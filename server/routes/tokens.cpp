@@ -4,6 +4,7 @@
 #include <openssl/rand.h>
 #include <openssl/sha.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstring>
@@ -35,7 +36,9 @@ Result<Tokens> Tokens::read(const std::string& path) {
   std::ifstream file(path);
   struct stat status = {};
   if (!file || stat(path.c_str(), &status) != 0) return fault(0, std::strerror(errno));
-  if ((status.st_mode & (S_IRWXG | S_IRWXO)) != 0)
+  // Kubernetes mounts a Secret as a file of root that only the pod's group may read.
+  const mode_t allowed = status.st_uid == 0 && geteuid() != 0 ? S_IRGRP : 0;
+  if ((status.st_mode & (S_IRWXG | S_IRWXO) & ~allowed) != 0)
     return fault(0, "others than its owner may use this file: chmod 600");
   out.by_hash_.emplace();
   int number = 0;

@@ -49,7 +49,12 @@ void add_queues(const std::map<std::string, QueueUsage>& queues, Registry& regis
   const auto used = gauges_of(registry, "resource_used", "Quota of workloads that may start.");
   const auto reserved =
       gauges_of(registry, "resource_reserved", "Quota of all workloads that hold some.");
+  const auto nominal =
+      gauges_of(registry, "resource_nominal_quota", "The nominal quota of a queue.");
+  const auto active =
+      gauges_of(registry, "admitted_active_workloads", "Workloads that hold quota.");
   for (const auto& [queue, usage] : queues) {
+    active({{"queue", queue}}, usage.admitted);
     pending({{"queue", queue}, {"reason", "Pending"}}, 0);
     for (const auto& [reason, count] : usage.pending)
       pending({{"queue", queue}, {"reason", reason}}, count);
@@ -58,6 +63,8 @@ void add_queues(const std::map<std::string, QueueUsage>& queues, Registry& regis
       const double unit = column.second == "cpu" ? 1000 : 1;
       used(labels, static_cast<double>(quota.used) / unit);
       reserved(labels, static_cast<double>(quota.reserved) / unit);
+      if (quota.nominal && *quota.nominal != topology::kUnlimited)
+        nominal(labels, static_cast<double>(*quota.nominal) / unit);
     }
   }
 }

@@ -15,6 +15,7 @@
 
 #include "model/engine_counters.h"
 #include "server/scheduler/life_event.h"
+#include "server/service/queue_usage.h"
 #include "server/service/survey.h"
 
 namespace tessera::server {

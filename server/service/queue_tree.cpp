@@ -3,7 +3,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "server/service/survey.h"
+#include "server/service/queue_usage.h"
 #include "topology/nodes/quantity.h"
 
 namespace tessera::server {
@@ -75,12 +75,7 @@ class QueueTree {
       std::int64_t& sum = usage.quotas[{"", column.second}].reserved;
       sum = topology::saturating_add(sum, quota.reserved);
     }
-    for (const auto& [resource, quota] : {std::pair(topology::gpu_resource().str(), record.gpu),
-                                          {"cpu", record.cpu},
-                                          {"memory", record.memory}}) {
-      if (quota.deserved != topology::kUnlimited)
-        usage.quotas[{"", resource}].nominal = quota.deserved;
-    }
+    usage.add_nominal(record);
     return usage;
   }
 

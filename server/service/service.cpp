@@ -283,7 +283,7 @@ class Service::State : public Committer::Listener {
   }
 
   std::string metrics_text() {
-    Metrics::Gauges gauges{queue_usage(catalogue_.state(false)),
+    Metrics::Gauges gauges{queue_usage_with_kai(catalogue_.state(false)),
                            surveys_.room(),
                            settings()->per_domain == "true",
                            writable_,

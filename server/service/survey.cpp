@@ -181,7 +181,9 @@ void Survey::count_hosts() {
 
 std::optional<nlohmann::ordered_json> Survey::map(const output::MapScope& scope) {
   count_hosts();
-  return output::map_json(planned_->engine, *planned_->censuses, planned_->uses, scope);
+  auto map = output::map_json(planned_->engine, *planned_->censuses, planned_->uses, scope);
+  if (map) (*map)["waitingWorkloads"] = planned_->waiting.size();
+  return map;
 }
 
 Summaries Survey::summarize(const std::set<std::string>& keys) {
@@ -231,52 +233,6 @@ api::Answer<std::string> Survey::preview_drain(const DrainQuestion& question) {
       .map([&](const DrainedNodes& nodes) {
         return drain_preview(*own.inventory, own.engine, nodes, question.evict);
       });
-}
-
-const std::string& shown_queue(const std::string& name) {
-  constexpr std::size_t kLongestName = 253;
-  static const std::string kOther = "(other)";
-  return name.size() <= kLongestName ? name : kOther;
-}
-
-void QueueUsage::add_nominal(const std::vector<core::ResourceGroup>& groups) {
-  for (const core::ResourceGroup& group : groups) {
-    for (const core::FlavorQuotas& flavor : group.flavors) {
-      for (const core::ResourceQuota& each : flavor.resources)
-        quotas[{flavor.flavor, each.resource.str()}].nominal = each.nominal;
-    }
-  }
-}
-
-std::map<std::string, QueueUsage> queue_usage(const ClusterState& state) {
-  const core::Inventory& definitions = *state.basis->definitions;
-  std::map<std::string, QueueUsage> out;
-  for (const core::ClusterQueueRecord& queue : definitions.cluster_queues)
-    out[queue.name].add_nominal(queue.groups);
-  for (const live::GangPtr& gang : state.gangs) {
-    if (gang->waits()) {
-      QueueUsage& usage = out[shown_queue(gang->cluster_queue)];
-      ++usage.pending[api::waiting_reason(*gang)];
-      usage.waiting_gpus =
-          topology::saturating_add(usage.waiting_gpus, gang->workload->total_gpus());
-    }
-    if (!gang->admission) continue;
-    QueueUsage& usage = out[shown_queue(gang->admission->cluster_queue)];
-    ++usage.admitted;
-    // The engine does not count reclaimable pods.
-    const auto counted =
-        gang->workload->status.reclaimable.empty() ? nullptr : live::engine_form(*gang);
-    for (const core::PodSetAssignment& pod_set :
-         (counted ? *counted->status.admission : *gang->admission).pod_sets) {
-      for (const auto& [resource, flavor] : pod_set.flavors) {
-        QueueUsage::Quota& quota = usage.quotas[{flavor.str(), resource.str()}];
-        const std::int64_t amount = pod_set.usage.get(resource);
-        quota.reserved = topology::saturating_add(quota.reserved, amount);
-        if (gang->may_start()) quota.used = topology::saturating_add(quota.used, amount);
-      }
-    }
-  }
-  return out;
 }
 
 }  // namespace tessera::server

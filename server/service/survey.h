@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Answers about a ClusterState: why a gang waits, what could start, what each queue holds.
+// Answers about a ClusterState: why a gang waits, and what could start.
 //
-// Any thread. All but queue_usage() use a second engine, as `tessera explain` does, so the live one
+// Any thread. They use a second engine, as `tessera explain` does, so the live one
 // never waits for them. Building one takes about half a second on 100,000 nodes.
 #pragma once
 
@@ -68,22 +68,5 @@ class Survey {
   std::uint64_t seq_;
   std::unique_ptr<Planned> planned_;
 };
-
-struct QueueUsage {
-  /// Engine units. `used` leaves out workloads whose admission checks are not ready.
-  struct Quota {
-    std::int64_t used = 0, reserved = 0;
-    std::optional<std::int64_t> nominal;
-  };
-  void add_nominal(const std::vector<core::ResourceGroup>& groups);
-
-  std::int64_t admitted = 0, waiting_gpus = 0;
-  std::map<std::string, std::int64_t> pending;                  // by reason
-  std::map<std::pair<std::string, std::string>, Quota> quotas;  // by flavor and resource
-};
-/// Without queues, users choose the names. One that no object could have is shown as "(other)".
-const std::string& shown_queue(const std::string& name);
-/// By ClusterQueue. Workloads whose queue is missing stand under "". Needs no nodes and no pods.
-std::map<std::string, QueueUsage> queue_usage(const ClusterState& state);
 
 }  // namespace tessera::server

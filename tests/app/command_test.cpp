@@ -43,7 +43,7 @@ INSTANTIATE_TEST_SUITE_P(
         CommandCase{"no_command", {}, 2, "a command is missing"},
         CommandCase{"misspelt_command", {"schedle"}, 2, "did you mean \"schedule\"?"},
         CommandCase{"misspelt_part", {"topology", "shwo"}, 2, "did you mean \"show\"?"},
-        CommandCase{"part_missing", {"config"}, 2, "commands: view, explain, check"},
+        CommandCase{"part_missing", {"config"}, 2, "commands: view, explain, schema, check"},
         CommandCase{"flag_before_command", {"-C", "x", "schedule"}, 2, "before the command"},
         CommandCase{"value_missing", {"schedule", "-C"}, 2, "--cluster"},
         CommandCase{"stdin_twice", {"schedule", "-C", "-", "-f", "-"}, 2, "once only"},
@@ -93,7 +93,8 @@ TEST(Explain, TellsTheReasonOfANeverAndExitsWithSix) {
   const Answer run =
       tessera({"explain", "pretrain-70b-r3", "-n", "ml-train", "-C", kNodes, "-f", kJobSet});
   EXPECT_EQ(run.exit, 6);
-  EXPECT_THAT(run.out, StartsWith("jobset/pretrain-70b-r3 can never fit   reason Taint"));
+  EXPECT_THAT(run.out, StartsWith("jobset/pretrain-70b-r3 can never fit, because pod set "));
+  EXPECT_THAT(run.out, HasSubstr("reason      Taint\n"));
 }
 
 TEST(Explain, JsonIsAnExplanation) {

@@ -127,7 +127,8 @@ const Case kCases[] = {
             part("second", 3, required("rack"), kOneCpu)),
      {"explain", "w"},
      {"\nrack +3 pods +r2 +2 +1 +2\n",
-      "because   pod set second: rack needs 3 pods, largest has 2: cpu"}},
+      "because pod set second needs room for 3 pods in one rack. Even when it is empty, the "
+      "largest rack has room for 2: cpu"}},
     // The level and the unit.
     {"SlicesThatDoNotAllFit",
      kLevels + rack("b1", "r1", 5),
@@ -167,8 +168,8 @@ const Case kCases[] = {
     {"EveryHostTakesOnePod",
      kLevels + rack("b1", "r1", 4),
      job("name: train", 8, required("rack"), "cpu: '60', nvidia.com/gpu: '1'"),
-     {"explain", "train"},
-     {"runs out  cpu first"}},
+     {"explain", "train", "-v"},
+     {"scarcest +cpu\n"}},
     {"ResourceThatNoNodeOffers",
      kLevels + rack("b1", "r1", 1),
      job("name: train", 1, "", "amd.com/gpu: '1'"),
@@ -189,7 +190,7 @@ const Case kCases[] = {
      kLevels + node("b1", "r1", "n1", "cpu: '1', pods: '110'") + bound_pod("p", "n1", kOneCpu),
      job("name: train", 1, required("rack"), kOneCpu),
      {"explain", "train"},
-     {"\nrack +1 host +r1 +0 +1 +1\n", "blocked by  pod/p  1 pod in r1"},
+     {"\nrack +1 host +r1 +0 +1 +1\n", "blocked by  pod/p, 1 pod in r1"},
      {"\\b1 (hosts|pods|nodes)\\b"}},
     // Filters.
     {"SelectedNodeIsFull",
@@ -228,14 +229,14 @@ const Case kCases[] = {
                 "{phase: Pending}"),
      job("name: train", 1, "", "nvidia.com/gpu: '4'"),
      {"explain", "train"},
-     {"blocked by  job/old  1 pod", "\\(checked\\) job/old finishes"},
+     {"blocked by  job/old, 1 pod", "start if job/old finishes"},
      {"blocked by.*web"}},
     {"PodThatTakesOtherThingsDoesNotBlock",
      rack("b1", "r1", 1) + bound_pod("gpus", "r1-0", "nvidia.com/gpu: '4'") +
          bound_pod("logs", "r1-0", kOneCpu),
      job("name: train", 1, "", "nvidia.com/gpu: '4'"),
      {"explain", "train"},
-     {"blocked by  pod/gpus  1 pod"},
+     {"blocked by  pod/gpus, 1 pod"},
      {"blocked by.*\n.*pod/logs"}},
     // Equal names.
     {"RacksOfOneName",
@@ -360,9 +361,10 @@ TEST(Explain, ListsOfNodesAreCappedUnlessWide) {
   const Scratch scratch;
   const std::string cluster = scratch.file("c.yaml", nodes);
   const std::string jobs = scratch.file("j.yaml", job("name: j", 1, required("rack"), "cpu: '8'"));
-  const Answer capped = tessera({"explain", "j", "-C", cluster, "-f", jobs});
+  const Answer capped = tessera({"explain", "j", "-v", "-C", cluster, "-f", jobs});
   EXPECT_LT(capped.out.size(), 4000u);
-  EXPECT_TRUE(std::regex_search(capped.out, std::regex("2000 resource cpu: .* and 19\\d\\d more")))
+  EXPECT_TRUE(std::regex_search(
+      capped.out, std::regex("2000 of 2000 hosts have too little free cpu: .* and 19\\d\\d more")))
       << capped.out;
   EXPECT_GT(tessera({"explain", "j", "-C", cluster, "-f", jobs, "-o", "wide"}).out.size(), 20000u);
 }
@@ -374,8 +376,26 @@ TEST(Explain, AgesAndStartsCountFromTheGivenTime) {
                source_file("examples/preemption/queue.yaml"), "-C",
                source_file("examples/backfill/running.yaml"), "-f",
                source_file("examples/backfill/jobs.yaml")});
-  EXPECT_THAT(told.out, testing::HasSubstr("starts by 2026-01-01T12:00:00Z (in 1h30m)"));
+  EXPECT_THAT(told.out, testing::HasSubstr("It should start by 2026-01-01T12:00:00Z (in 1h30m)"));
   EXPECT_THAT(told.out, testing::HasSubstr("created 30m0s ago"));
+}
+
+TEST(Explain, BeginsWithCauseAndRemedyAndGuessesNoStart) {
+  const Answer told =
+      tessera({"explain", "job", "sweep", "--now", "2026-01-01T10:30:00Z", "-C",
+               source_file("examples/gb200/cluster"), "-f", source_file("examples/gb200/jobs")});
+  EXPECT_THAT(told.out,
+              testing::StartsWith(
+                  "job/sweep is waiting, because it needs 16 free hosts in one rack. The "
+                  "best rack, nvl-2, has 10.\nIt would start if jobset/rollout finishes.\n"));
+  EXPECT_THAT(told.out, testing::HasSubstr("The start time is unknown"));
+  EXPECT_THAT(told.out, testing::Not(testing::ContainsRegex("2026-|\nkueue |\nhosts ")));
+}
+
+TEST(Help, ShowsNoNotationOfTheParser) {
+  EXPECT_THAT(
+      tessera({"help", "-o", "markdown"}).out,
+      testing::Not(testing::ContainsRegex(" (TEXT|U?INT|FLOAT):|Excludes:|Needs:|REQUIRED")));
 }
 
 TEST(Help, NamesACommandOnce) {

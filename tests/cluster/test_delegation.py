@@ -55,7 +55,7 @@ class Delegation(ClusterCase):
         self.event(second, "Quota")
         self.assertEqual(self.api.items(self.path(GANGS, "Gang")), [])
         explain = ["explain", "job/second", "-n", self.namespace]
-        self.assertIn("reason Quota", self.tessera(*explain, code=7))
+        self.assertIn("more than the unused quota", self.tessera(*explain, code=7))
         self.kubelets.finish(self.pods(first))
         self.running(second, 2)
         workload = self.api.get(self.path(KUEUE, "Workload") + "/of-second")

@@ -3,10 +3,12 @@
 
 import json
 import subprocess
+from pathlib import Path
 
 from cluster_case import GANGS, ClusterCase
 from harness import manifests
-from harness.programs import environment, find, tessera_binary
+from harness.api import path_of
+from harness.programs import ROOT, environment, find, tessera_binary
 from harness.replica import LEASE
 
 
@@ -66,6 +68,43 @@ class ReadOnly(ClusterCase):
         (plugins / "kubectl-tessera").symlink_to(tessera_binary())
         shown = self.output(find("kubectl"), "tessera", "rackmap", PATH=str(plugins), **env)
         self.assertIn(self.rack, shown)
+        self.assert_only_reads()
+
+    def test_live_uses_the_service_account_of_a_pod_without_a_kubeconfig(self):
+        account = self.replica().mount_account(self.plane.token("observer"))
+        self.assertIn(self.rack, self.output(tessera_binary(), "rackmap", "--live", **account))
+
+    def test_the_plugin_shows_the_gangs_and_the_use_of_queues(self):
+        queues = (ROOT / "examples/kubernetes/queues.yaml").read_text()
+        file = self.plane.folder / f"{self.namespace}-queues.yaml"
+        file.write_text(queues.replace("namespace: ml", f"namespace: {self.namespace}"))
+        self.serve(queueFiles=[str(file)])
+        self.running(self.add_job("first", 2, "suspend", queue="gpu"), 2)
+        second = self.add_job("second", 2, "suspend", queue="gpu")
+        waiting = self.gang(second, "Waiting", "TopologyFit")
+        plugin = self.plane.folder / f"{self.namespace}-kubectl-tessera"
+        plugin.symlink_to(tessera_binary())
+        config = json.loads(Path(self.kubeconfig).read_text())
+        config["contexts"][0]["context"]["namespace"] = self.namespace
+        Path(self.kubeconfig).write_text(json.dumps(config))
+
+        def tessera(*arguments, code=0):
+            return self.output(plugin, *arguments, code=code, KUBECONFIG=self.kubeconfig)
+
+        self.assertRegex(tessera("get", "gangs"), r"job-first\S* +Admitted +gpu +2")
+        self.assertEqual(json.loads(tessera("get", "jobs", "-ojson"))["items"][0]["kind"], "Job")
+        self.assertIn(waiting["status"]["message"], tessera("describe", "job", "second"))
+        self.assertRegex(tessera("top"), r"research +1 +0 .*nvidia.com/gpu +8 ")
+        self.assertRegex(tessera("top"), r"gpu +0 +1 .*TopologyFit 1")
+        tessera("describe", "job/absent", code=4)
+
+        env = environment({"KUBECONFIG": self.kubeconfig})
+        command = [plugin, "get", "gangs", "--watch", "--timeout=60s"]
+        with subprocess.Popen(command, env=env, stdout=subprocess.PIPE, text=True) as watch:
+            self.assertIn("PHASE", watch.stdout.readline())
+            self.api.call("DELETE", path_of(second), {"propagationPolicy": "Background"})
+            self.assertIn("job-second", next(line for line in watch.stdout if "(deleted)" in line))
+            watch.kill()
         self.assert_only_reads()
 
     def test_observer_books_only_bound_pods_and_writes_nothing(self):

@@ -69,13 +69,23 @@ std::string race_json(const RacePlan& plan, const RaceResult& result, const Race
   return output::json_text(out);
 }
 
+/// A candidate that differs much from the baseline is described by the nearest built-in profile.
 std::string changes_text(const config::Profile& profile, const config::Profile& baseline) {
-  constexpr std::size_t kMostShown = 5;
+  constexpr std::size_t kFew = 5;
+  auto fields = config::differences(profile, baseline);
   std::vector<std::string> changes;
-  for (const config::ProfileField* field : config::differences(profile, baseline))
+  if (fields.size() > kFew) {
+    for (const config::Profile& each : {config::default_profile(), config::kueue_0_19_profile(),
+                                        config::backfill_profile(), config::goodput_profile()}) {
+      auto others = config::differences(profile, each);
+      if (others.size() >= fields.size()) continue;
+      fields = std::move(others);
+      changes = {each.name + (fields.empty() ? "" : " with")};
+    }
+  }
+  for (const config::ProfileField* field : fields)
     changes.push_back(field->path + "=" + field->written(profile));
-  return changes.size() > kMostShown ? std::to_string(changes.size()) + " keys"
-                                     : joined(changes, " ");
+  return joined(changes, " ");
 }
 
 output::Table standings_table(const RacePlan& plan, const RaceResult& result) {
@@ -141,6 +151,8 @@ output::Plot standings_plot(const RacePlan& plan, const RaceResult& result) {
 output::Report race_report(const RacePlan& plan, const RaceResult& result,
                            const RaceRecord& record) {
   output::Report out{"Tuning", {}, {standings_plot(plan, result)}, race_json(plan, result, record)};
+  out.parts.emplace_back(conclusion(result, record));
+  if (result.held_back) out.parts.emplace_back(held_back_text(*result.held_back));
   const Objective& objective = plan.objective;
   out.parts.emplace_back((objective.metric.maximise ? "maximise   " : "minimise   ") +
                          objective.metric.name());
@@ -154,8 +166,6 @@ output::Report race_report(const RacePlan& plan, const RaceResult& result,
   if (result.candidates.size() > kMostStandingsShown)
     out.parts.emplace_back("and " + std::to_string(result.candidates.size() - kMostStandingsShown) +
                            " more, which -o json lists");
-  if (result.held_back) out.parts.emplace_back(held_back_text(*result.held_back));
-  out.parts.emplace_back(conclusion(result, record));
   return out;
 }
 

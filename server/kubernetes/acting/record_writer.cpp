@@ -59,7 +59,7 @@ bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& stat
         current()->ready.empty() && std::exchange(schema_has_ready_, false))
       server::write_log(server::LogLevel::kWarning,
                         "the installed definition of Gang lacks status.ready, so the column READY "
-                        "is missing: apply crds/gangs.yaml of the chart, and restart Tessera");
+                        "is missing: run `tessera update-crd`, and restart Tessera");
     // A schema that drops a field must not cause a busy loop.
     if (current() != nullptr && current()->status == text) {
       rewrites_ = {};

@@ -199,6 +199,7 @@ Result<Access> access_of(const std::vector<Section>& files, std::string name) {
       find_named(files, "cluster", context->text("cluster"), *context, "cluster");
   if (!cluster) return fail(cluster.error());
   Access out;
+  if (!context->text("namespace").empty()) out.namespace_name = context->text("namespace");
   Result<void> read = read_cluster(*cluster, out);
   // As kubectl does, it sends no credentials over plain HTTP.
   if (read && !context->text("user").empty() && out.server.starts_with("https://"))

@@ -26,6 +26,7 @@ struct Access {
   std::string certificate_file,
       key_file;  // They are empty if the kubeconfig holds the data itself.
   bool allows_compression = true;
+  std::string namespace_name = "default";  // The context names it.
   std::optional<ExecPlugin> exec;
 };
 

@@ -41,6 +41,20 @@ TEST_F(Drain, ARackKeepsItsGangsUnlessTheyAreToBeEvicted) {
   EXPECT_THAT(held(), HasSubstr("n[4-6]"));
 }
 
+TEST_F(Drain, CordonAndUncordonTakeWhatDrainTakes) {
+  const auto nodes = [&] { return server.run({"get", "nodes", "-o", "json"}).out; };
+  server.run({"drain", "rack/r0", "--evict", "--grace", "1h"});
+  EXPECT_THAT(nodes(), HasSubstr("tessera.dev/drain"));
+  EXPECT_EQ(lines_of(server.run({"uncordon", "rack/r0"}).out).size(), 4U);
+  EXPECT_THAT(nodes(), testing::Not(testing::ContainsRegex("tessera.dev/drain|unschedulable")));
+
+  EXPECT_EQ(server.run({"cordon", "n3", "rack/r9"}).exit, 4);
+  EXPECT_THAT(nodes(), testing::Not(HasSubstr("unschedulable")));
+  server.run({"cordon", "n3", "rack/r1"});
+  server.run({"apply", "-f", "-"}, rack_job("b", 1));
+  EXPECT_THAT(server.run({"explain", "job", "b"}).out, HasSubstr("5 cordoned: n[3-7]"));
+}
+
 TEST_F(Drain, AnUnknownNameChangesNothing) {
   EXPECT_THAT(server.run({"drain", "n0", "rack/r9", "--evict"}).err, HasSubstr("no rack \"r9\""));
   EXPECT_THAT(held(), HasSubstr("n[0-2]"));

@@ -60,7 +60,7 @@ TEST_F(Serve, TheVerbsChangeAndShowObjects) {
   EXPECT_THAT(run({"get", "wl/job-a", "-o", "wide"}).out,
               HasSubstr("job-a  q      4/4   16    Placed  -       0         n[0-3]"));
   EXPECT_THAT(run({"get", "no", "n1", "-o", "yaml"}).out, HasSubstr("kind: Node\n"));
-  EXPECT_THAT(run({"describe", "job/big"}).out, HasSubstr("rack needs 6 hosts"));
+  EXPECT_THAT(run({"describe", "job/big"}).out, HasSubstr("needs 6 free hosts in one rack"));
   EXPECT_THAT(run({"top"}).out, HasSubstr("nvidia.com/gpu        20"));
   EXPECT_EQ(run({"suspend", "job/a"}).out, "job.batch/a suspended\n");
   EXPECT_EQ(run({"cordon", "n0"}).exit, 0);

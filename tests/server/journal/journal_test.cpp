@@ -141,7 +141,7 @@ TEST_F(StoreFile, CutsATornTail) {
 
 TEST_F(StoreFile, RefusesADamagedRowThatWasDurable) {
   EXPECT_EQ(reopen("UPDATE journal SET time = 6 WHERE seq = 3"),
-            "the journal is whole up to row 2, but row 4 was durable");
+            "the journal is intact up to row 2, but row 4 was durable");
 }
 
 TEST_F(StoreFile, NoticesALostLog) {
@@ -149,7 +149,7 @@ TEST_F(StoreFile, NoticesALostLog) {
   ASSERT_TRUE(store->append(turn(3)));
   store = nullptr;
   std::filesystem::remove(folder + "/journal.db-wal");
-  EXPECT_EQ(reopen(), "the journal is whole up to row 4, but row 6 was durable");
+  EXPECT_EQ(reopen(), "the journal is intact up to row 4, but row 6 was durable");
 }
 
 TEST_F(StoreFile, RefusesANewerFormat) {

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "app/client/cluster_usage.h"
+
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "model/delegation.h"
+#include "server/service/queue_usage.h"
+#include "topology/nodes/quantity.h"
+
+namespace tessera::app {
+namespace {
+
+std::int64_t amount_in(const std::string& resource, const api::Json& value) {
+  const auto quantity =
+      topology::Quantity::parse(value.is_string() ? value.get<std::string>() : value.dump());
+  if (!quantity) return 0;
+  return (resource == "cpu" ? quantity->milli_value() : quantity->value()).value_or(0);
+}
+
+const api::Json& condition_of(const api::Json& object, const char* type) {
+  static const api::Json kNone;
+  for (const api::Json& each : api::at(object, "status.conditions")) {
+    if (api::at(each, "type") == type) return each;
+  }
+  return kNone;
+}
+
+class UsageCounter {
+ public:
+  explicit UsageCounter(Remote& cluster) : cluster_(cluster) {}
+
+  std::map<std::string, server::QueueUsage> count() {
+    each_of("clusterqueues.kueue.x-k8s.io", &UsageCounter::add_cluster_queue);
+    each_of("localqueues.kueue.x-k8s.io", &UsageCounter::add_local_queue);
+    each_of("gangs.tessera.dev", &UsageCounter::add_gang);
+    each_of("workloads.kueue.x-k8s.io", &UsageCounter::add_workload);
+    return std::move(queues_);
+  }
+
+ private:
+  void each_of(const char* type, void (UsageCounter::*take)(const api::Json&)) {
+    const std::optional<RemoteKind> kind = cluster_.find_kind(type);
+    if (!kind) return;
+    try {
+      cluster_.list({"GET", kind->path("")}, [&](api::Json& page) {
+        for (const api::Json& each : page["items"]) (this->*take)(each);
+      });
+    } catch (const CommandError& error) {
+      if (error.exit() != Exit::kNotFound) throw;
+    }
+  }
+
+  void add_cluster_queue(const api::Json& queue) {
+    server::QueueUsage& usage = queues_[api::text_at(queue, "metadata.name")];
+    for (const api::Json& group : api::at(queue, "spec.resourceGroups")) {
+      for (const api::Json& flavor : api::at(group, "flavors")) {
+        for (const api::Json& quota : api::at(flavor, "resources")) {
+          const std::string resource = api::text_at(quota, "name");
+          usage.quotas[{api::text_at(flavor, "name"), resource}].nominal =
+              amount_in(resource, api::at(quota, "nominalQuota"));
+        }
+      }
+    }
+  }
+
+  void add_local_queue(const api::Json& queue) {
+    targets_[{api::text_at(queue, "metadata.namespace"), api::text_at(queue, "metadata.name")}] =
+        api::text_at(queue, "spec.clusterQueue");
+  }
+
+  void add_gang(const api::Json& gang) {
+    const std::string queue = api::text_at(gang, "status.queue");
+    if (queue == core::kPrepaidQueue) return;
+    for (const api::Json& owner : api::at(gang, "metadata.ownerReferences"))
+      with_gangs_.insert(api::text_at(owner, "uid"));
+    if (api::text_at(gang, "status.phase") != "Finished")
+      add(gang, queue, api::text_at(gang, "status.reason"), true);
+  }
+
+  void add_workload(const api::Json& workload) {
+    for (const api::Json& owner : api::at(workload, "metadata.ownerReferences")) {
+      if (with_gangs_.contains(api::text_at(owner, "uid"))) return;
+    }
+    if (api::at(condition_of(workload, "Finished"), "status") == "True") return;
+    add(workload, api::text_at(workload, "spec.queueName"), "Pending",
+        api::at(condition_of(workload, "Admitted"), "status") == "True");
+  }
+
+  void add(const api::Json& record, const std::string& queue, const std::string& reason,
+           bool may_start) {
+    const api::Json& admission = api::at(record, "status.admission");
+    if (admission.is_null()) {
+      const auto target = targets_.find({api::text_at(record, "metadata.namespace"), queue});
+      ++queues_[target == targets_.end() ? queue : target->second]
+            .pending[reason.empty() ? "Pending" : reason];
+      return;
+    }
+    server::QueueUsage& usage = queues_[api::text_at(admission, "clusterQueue")];
+    ++usage.admitted;
+    for (const api::Json& pod_set : api::at(admission, "podSetAssignments")) {
+      for (const auto& each : api::at(pod_set, "resourceUsage").items()) {
+        const api::Json& flavors = api::at(pod_set, "flavors");
+        if (!flavors.contains(each.key())) continue;
+        usage.quotas[{flavors.value(each.key(), ""), each.key()}].add(
+            amount_in(each.key(), each.value()), may_start);
+      }
+    }
+  }
+
+  Remote& cluster_;
+  std::map<std::string, server::QueueUsage> queues_;
+  std::map<std::pair<std::string, std::string>, std::string> targets_;  // of LocalQueues
+  std::set<std::string> with_gangs_;                                    // UIDs of owners
+};
+
+}  // namespace
+
+api::Json cluster_usage(Remote& cluster) {
+  return api::json_of(server::usage_list_text(UsageCounter(cluster).count()));
+}
+
+}  // namespace tessera::app
