@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+# values.schema.json refuses unknown keys, also below `config`.
 
 # No image is published. Build one from the Containerfile and push it to your own registry.
 image:
@@ -20,6 +21,7 @@ config:
     metricsAddress: 0.0.0.0:9272
   store:
     retainJournal: 6h  # The cluster holds the truth. The journal is only for diagnosis.
+    maxJournalBytes: 1Gi  # Keep it well below dataVolume.sizeLimit.
   kubernetes:
     schedulerName: tessera
 
@@ -46,10 +48,45 @@ admissionPolicies:
   # It needs the same API.
   replaceSchedulers: []
 
+crd:
+  # Before an upgrade, a Job applies the Gang CustomResourceDefinition of the new image.
+  update: true
+
+# A Service RELEASE-page that leads to the leader's page and read-only API, over TLS and with tokens.
+page:
+  enabled: false
+  tlsSecret: ""  # A Secret of the type kubernetes.io/tls.
+  tokensSecret: ""  # A Secret whose key `tokens` has the file that `tessera token create` writes.
+  ingress:
+    host: ""  # If it is set, the chart adds an Ingress. Its controller must use HTTPS to the Service.
+    className: ""
+    annotations: {}
+
+# A ServiceMonitor and alerts for the Prometheus Operator, and a ConfigMap with a Grafana dashboard.
+monitoring:
+  enabled: false
+  labels: {}  # The labels by which your Prometheus selects both, for example {release: prometheus}.
+  dashboardLabels: {grafana_dashboard: "1"}
+
+# Gives the requests for the Lease the API server's priority level `leader-election`.
+flowSchema:
+  enabled: false
+
+podDisruptionBudget:
+  enabled: true
+
+dataVolume:
+  sizeLimit: 8Gi  # The kubelet evicts a replica that uses more.
+
 resources:
   requests: {cpu: 500m, memory: 512Mi}
 
+# If it is empty, the chart creates a class of the highest ordinary priority that never preempts.
 priorityClassName: ""
+# Set a key to null to remove it, for example where the platform assigns the user.
+podSecurityContext: {runAsUser: 65532, runAsGroup: 65532, fsGroup: 65532}
+# The replicas prefer different nodes, and different values of this node label.
+spreadBy: topology.kubernetes.io/zone
 nodeSelector: {}
 tolerations: []
 podAnnotations: {}

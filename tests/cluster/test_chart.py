@@ -2,13 +2,15 @@
 """The Helm chart: its permissions, its policies, and the command that it renders."""
 
 import json
+import re
+import sys
 
 from cluster_case import GANGS, ClusterCase
 from harness import chart, manifests
 from harness.api import MERGE_PATCH, Api, collection_of, path_of
 from harness.control_plane import SYSTEM
 from harness.manifests import GATE, manifest
-from harness.programs import ROOT
+from harness.programs import ROOT, run, tessera_binary
 from harness.replica import fetch
 
 RBAC = "rbac.authorization.k8s.io"
@@ -32,6 +34,89 @@ class Chart(ClusterCase):
 
     def test_chart_passes_lint(self):
         self.plane.client("helm", "lint", "--strict", chart.CHART)
+
+    def test_values_schema_is_that_of_the_program(self):
+        config = run([tessera_binary(), "config", "schema"], ROOT)
+        made = run([sys.executable, "deploy/values_schema.py"], ROOT, config)
+        self.assertEqual(made, (ROOT / "deploy/chart/values.schema.json").read_text(), "make docs")
+
+    def test_values_schema_takes_every_setting_and_refuses_typos(self):
+        render = ["helm", "template", chart.CHART, "-f", "-"]
+        effective = run([tessera_binary(), "config", "view", "--effective"], ROOT)
+        values = "config:\n  " + re.sub(r" *mode: .*\n", "", effective).replace("\n", "\n  ")
+        self.plane.client(*render, stdin=values)
+        for typo in (
+            {"replicaCount": 3},
+            {"page": {"enable": True}},
+            {"config": {"kubernetes": {"bindTimout": "5m"}}},
+            {"config": {"profiles": [{"name": "own", "preemption": {"victims": "Least"}}]}},
+        ):
+            with self.assertRaisesRegex(RuntimeError, "schema"):
+                self.plane.client(*render, stdin=json.dumps(typo))
+
+    def test_the_api_server_takes_the_optional_objects(self):
+        page = {
+            "enabled": True,
+            "tlsSecret": "a",
+            "tokensSecret": "b",
+            "ingress": {"host": "c.test"},
+        }
+        values = {"page": page, "flowSchema": {"enabled": True}}
+        kinds = []
+        for template in ("availability.yaml", "page.yaml", "deployment.yaml"):
+            items = chart.render(self.plane, template, **values)
+            kinds += [item["kind"] for item in items]
+            apply = ["apply", "--server-side", "--force-conflicts", "--dry-run=server", "-f", "-"]
+            self.plane.client("kubectl", *apply, stdin="".join(map(json.dumps, items)))
+        self.assertEqual(
+            " ".join(sorted(kinds)),
+            "Deployment FlowSchema Ingress PodDisruptionBudget PriorityClass Service",
+        )
+
+    def test_a_value_removes_the_fixed_user(self):
+        values = {"podSecurityContext": {"runAsUser": None}}
+        [deployment] = chart.render(self.plane, "deployment.yaml", **values)
+        context = deployment["spec"]["template"]["spec"]["securityContext"]
+        self.assertEqual(set(context), {"runAsNonRoot", "runAsGroup", "fsGroup", "seccompProfile"})
+
+    def test_alerts_and_dashboard_name_documented_metrics_of_this_release(self):
+        show = ["-s", "templates/monitoring.yaml", "--set", "monitoring.enabled=true"]
+        text = self.plane.client("helm", "template", "own", chart.CHART, "-n", "there", *show)
+        self.assertIn(r"tessera_kubernetes_leader{namespace=\"there\",service=\"own\"}", text)
+        reference = (ROOT / "docs/reference/metrics.md").read_text()
+        for name in set(re.findall(r"\btessera_(\w+?)(?:_bucket)?\b", text)):
+            self.assertIn(f"| `{name}` |", reference)
+
+    def test_update_crd_restores_the_definition(self):
+        def columns():
+            path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gangs.tessera.dev"
+            return self.api.get(path)["spec"]["versions"][0]["additionalPrinterColumns"]
+
+        before = columns()
+        drop = '[{"op": "remove", "path": "/spec/versions/0/additionalPrinterColumns/3"}]'
+        self.plane.client("kubectl", "patch", "crd/gangs.tessera.dev", "--type=json", "-p", drop)
+        run([tessera_binary(), "update-crd", f"--kubeconfig={self.plane.admin_kubeconfig}"], ROOT)
+        self.assertEqual(columns(), before)
+
+    def test_each_replica_labels_its_pod_with_its_role(self):
+        pods = [self.add_pod(name, "plain") for name in ("first", "second")]
+        kubeconfig = self.plane.kubeconfig("labels", {"token": self.plane.token("tessera")})
+
+        def serve(name):
+            return self.serve(f"--kubeconfig={kubeconfig}", f"--label-pod={self.namespace}/{name}")
+
+        def roles():
+            labels = [self.fresh(pod)["metadata"].get("labels", {}) for pod in pods]
+            return [each.get("tessera.dev/role") for each in labels]
+
+        first = serve("first")
+        self.until("a leader", lambda: roles() == ["leader", None])
+        serve("second")
+        self.until("a standby", lambda: roles() == ["leader", "standby"])
+        first.stop()
+        self.until("the failover", lambda: roles()[1] == "leader")
+        serve("first")
+        self.until("the restarted container", lambda: roles() == ["standby", "leader"])
 
     def test_roles_grant_nothing_dangerous(self):
         self.assertEqual(

@@ -1,5 +1,8 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
 
+{{- /* `helm upgrade --reuse-values` lacks the defaults of newer keys. The templates therefore read
+those keys as in (.Values.page).enabled, which allows the map to be missing. */}}
+
 {{- define "tessera.selector" -}}
 app.kubernetes.io/name: tessera
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
@@ -37,10 +40,26 @@ labels: {{- include "tessera.labels" . | nindent 2 }}
 {{- $_ := set $derived "waitForPodsReady" (dict "timeout" .Values.podsReadyTimeout) }}
 {{- $_ := set $derived.kubernetes "podsReadyScope" "BatchJobs" }}
 {{- end }}
+{{- if (.Values.page).enabled }}
+{{- $tls := dict "certFile" "/etc/tessera-tls/tls.crt" "keyFile" "/etc/tessera-tls/tls.key" }}
+{{- $auth := dict "tokensFile" "/etc/tessera-tokens/tokens" }}
+{{- $_ := set $derived "server" (dict "address" "0.0.0.0:7272" "tls" $tls "auth" $auth) }}
+{{- end }}
 {{- mergeOverwrite $derived (deepCopy .Values.config) | toYaml }}
 {{- end }}
 
 {{- define "tessera.mutatingPolicyApi" -}}
 {{- $api := "admissionregistration.k8s.io/v1" -}}
 {{ $api }}{{ if not (.Capabilities.APIVersions.Has (print $api "/MutatingAdmissionPolicy")) }}beta1{{ end }}
+{{- end }}
+
+{{- define "tessera.image" -}}
+"{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+{{- end }}
+
+{{- define "tessera.podSecurity" -}}
+{{- $fixed := dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault") }}
+{{- $users := dict "runAsUser" 65532 "runAsGroup" 65532 "fsGroup" 65532 }}
+{{- if hasKey .Values "podSecurityContext" }}{{ $users = .Values.podSecurityContext | default dict }}{{ end }}
+{{- mergeOverwrite $fixed (deepCopy $users) | toJson }}
 {{- end }}

@@ -20,7 +20,7 @@ spec:
       # Service links would add TESSERA_* variables to the environment.
       enableServiceLinks: false
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
-      priorityClassName: {{ quote .Values.priorityClassName }}
+      priorityClassName: {{ .Values.priorityClassName | default .Release.Name | quote }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
       affinity:
@@ -31,15 +31,18 @@ spec:
               topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {{- include "tessera.selector" . | nindent 18 }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        seccompProfile: {type: RuntimeDefault}
+      {{- with .Values.spreadBy }}
+      topologySpreadConstraints:
+      - maxSkew: 1
+        topologyKey: {{ quote . }}
+        whenUnsatisfiable: ScheduleAnyway
+        labelSelector:
+          matchLabels: {{- include "tessera.selector" $ | nindent 12 }}
+      {{- end }}
+      securityContext: {{ include "tessera.podSecurity" . }}
       containers:
       - name: tessera
-        image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+        image: {{ include "tessera.image" . }}
         imagePullPolicy: {{ .Values.image.pullPolicy }}
         args:
         - serve
@@ -47,9 +50,19 @@ spec:
         - --mode={{ .Values.mode }}
         - --config=/etc/tessera/config.yaml
         - --data-dir=/var/lib/tessera/data
+        {{- if (.Values.page).enabled }}
+        - --label-pod={{ .Release.Namespace }}/$(POD_NAME)
+        env:
+        - name: POD_NAME
+          valueFrom: {fieldRef: {fieldPath: metadata.name}}
+        {{- end }}
         ports:
         - name: metrics
           containerPort: {{ .Values.config.server.metricsAddress | splitList ":" | last }}
+        {{- if (.Values.page).enabled }}
+        - name: page
+          containerPort: {{ (include "tessera.config" . | fromYaml).server.address | splitList ":" | last }}
+        {{- end }}
         # Allows ten minutes. It asks /livez, because a restart does not help while the API server
         # is down.
         startupProbe:
@@ -73,10 +86,25 @@ spec:
         - {name: config, mountPath: /etc/tessera, readOnly: true}
         - {name: data, mountPath: /var/lib/tessera}
         - {name: tmp, mountPath: /tmp}
+        {{- if (.Values.page).enabled }}
+        - {name: tls, mountPath: /etc/tessera-tls, readOnly: true}
+        - {name: tokens, mountPath: /etc/tessera-tokens, readOnly: true}
+        {{- end }}
       volumes:
       - name: config
         configMap:
           name: {{ .Release.Name }}
       # The API server holds every decision, so a replica may start with an empty folder.
-      - {name: data, emptyDir: {}}
+      - name: data
+        emptyDir: {sizeLimit: {{ (.Values.dataVolume).sizeLimit | toJson }}}
       - {name: tmp, emptyDir: {}}
+      {{- if (.Values.page).enabled }}
+      - name: tls
+        secret:
+          secretName: {{ required "page.enabled needs page.tlsSecret" .Values.page.tlsSecret | quote }}
+          defaultMode: 288  # 0440
+      - name: tokens
+        secret:
+          secretName: {{ required "page.enabled needs page.tokensSecret" .Values.page.tokensSecret | quote }}
+          defaultMode: 288
+      {{- end }}
