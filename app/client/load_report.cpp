@@ -4,6 +4,7 @@
 #include <array>
 #include <cmath>
 #include <nlohmann/json.hpp>
+#include <numeric>
 #include <sstream>
 
 #include "app/simulate/figure_text.h"
@@ -52,6 +53,30 @@ output::Table add_latencies(const LoadFigures& figures, LoadTree& json) {
   return table;
 }
 
+output::Table add_ramp(const LoadPlan& plan, const LoadFigures& figures, LoadTree& json) {
+  output::Table table({{"GANGS/S", kRightAligned},
+                       {"OFFERED", kRightAligned},
+                       {"SUBMITTED", kRightAligned},
+                       {"p50", kRightAligned},
+                       {"p95", kRightAligned},
+                       {"p99", kRightAligned},
+                       {"MAX", kRightAligned}});
+  const std::int64_t steps = std::ssize(figures.steps);
+  for (std::int64_t i = 0; i < steps; ++i) {
+    const LoadFigures::Step& step = figures.steps[static_cast<std::size_t>(i)];
+    const double rate = plan.rate_at(plan.warmup + plan.duration * (2 * i + 1) / (2 * steps));
+    LoadTree& entry = json["ramp"].emplace_back(
+        LoadTree{{"rate", rate}, {"offered", step.offered}, {"submitted", step.submitted}});
+    std::vector<std::string> cells{fixed(rate, 1), grouped(step.offered), grouped(step.submitted)};
+    for (const auto& [name, rank] : kShownRanks) {
+      entry["submitToDurableSeconds"][name] = or_null(step.durable.percentile(rank));
+      cells.push_back(latency_text(step.durable.percentile(rank)));
+    }
+    table.add(std::move(cells));
+  }
+  return table;
+}
+
 output::Table add_thresholds(const std::vector<Threshold>& thresholds, const LoadFigures& figures,
                              LoadTree& json) {
   output::Table table({{"THRESHOLD"},
@@ -93,7 +118,7 @@ std::vector<output::Plot> load_plots(const LoadRecord& record, const LoadFigures
     ranks.series[1].points.emplace_back(nines, kMilliseconds * *figures.service.percentile(rank));
   }
   output::Plot rate{
-      "Rate over time", time, "gangs a second", {{"answered"}, {"planned", {}, 1, 1}}};
+      "Rate over time", time, "gangs per second", {{"answered"}, {"planned", {}, 1, 1}}};
   output::Plot latency{"Latency over time, from the planned time",
                        time,
                        "milliseconds",
@@ -102,7 +127,11 @@ std::vector<output::Plot> load_plots(const LoadRecord& record, const LoadFigures
     const LoadFigures::Period& period = figures.periods[static_cast<std::size_t>(i)];
     const std::int64_t begin = i * figures.period;
     const double at = seconds(begin);
-    if (begin < record.plan.duration) rate.series[1].points.emplace_back(at, record.plan.rate);
+    if (begin < record.plan.duration)
+      rate.series[1].points.emplace_back(
+          at, record.plan.rate_at(
+                  record.plan.warmup +
+                  std::midpoint(begin, std::min(begin + figures.period, record.plan.duration))));
     if (i == 0 || begin + figures.period <= figures.span)
       rate.series[0].points.emplace_back(at, static_cast<double>(period.answered) /
                                                  seconds(std::min(figures.period, figures.span)));
@@ -153,10 +182,13 @@ output::Report load_report(const LoadRecord& record, const LoadFigures& figures,
                     (code == 0 ? " without an answer" : " with " + std::to_string(code)));
   }
   if (record.interrupted) json["interrupted"] = true;
+  const LoadPlan& plan = record.plan;
+  const std::string planned = plan.ramps() ? " gangs/s in a ramp from " + short_number(plan.rate) +
+                                                 " to " + short_number(plan.final_rate)
+                                           : " of " + short_number(plan.rate) + " gangs/s";
   output::Report out{"Load test", {}, load_plots(record, figures)};
   out.parts.emplace_back("run " + record.run + ": " + grouped(record.nodes, "node", "nodes") +
-                         ", " + fixed(figures.gangs_per_second(), 1) + " of " +
-                         short_number(record.plan.rate) + " gangs/s for " +
+                         ", " + fixed(figures.gangs_per_second(), 1) + planned + " for " +
                          fixed(seconds(figures.span), 1) + " s; the client used " +
                          fixed(record.client_cores, 2) + " cores");
   out.parts.emplace_back(grouped(figures.offered()) + " offered: " + grouped(figures.submitted) +
@@ -165,6 +197,8 @@ output::Report load_report(const LoadRecord& record, const LoadFigures& figures,
                          (codes.empty() ? "" : " (" + joined(codes) + ")") + ", " +
                          grouped(figures.dropped) + " dropped");
   out.parts.emplace_back(add_latencies(figures, json));
+  if (plan.ramps())
+    out.parts.insert(out.parts.end(), {std::string(), add_ramp(plan, figures, json)});
   const output::Table verdicts = add_thresholds(thresholds, figures, json);
   if (verdicts.rows() > 0) out.parts.insert(out.parts.end(), {std::string(), verdicts});
   out.warnings = load_warnings(figures);

@@ -3,18 +3,29 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 
 #include "app/simulate/figure_text.h"
 
 namespace tessera::app {
 
+double LoadPlan::rate_at(std::int64_t time) const {
+  if (!ramps() || time <= warmup) return rate;
+  return rate + (final_rate - rate) * seconds(time - warmup) / seconds(duration);
+}
+
 std::int64_t LoadPlan::planned(std::int64_t gang) const {
-  return std::llround(static_cast<double>(gang) * kNano / rate);
+  const double in_ramp = static_cast<double>(gang) - rate * seconds(warmup);
+  if (!ramps() || in_ramp <= 0) return std::llround(static_cast<double>(gang) * kNano / rate);
+  const double slope = (final_rate - rate) / seconds(duration);
+  const double reached = std::sqrt(rate * rate + 2 * slope * in_ramp);
+  return warmup + std::llround(in_ramp * kNano / std::midpoint(rate, reached));
 }
 
 std::int64_t LoadPlan::gangs_before(std::int64_t time) const {
   constexpr double kRoundingError = 1e-6;
-  return std::llround(std::ceil(seconds(time) * rate - kRoundingError));
+  const double added = (rate_at(time) - rate) * seconds(time - warmup) / 2;
+  return std::llround(std::ceil(seconds(time) * rate + added - kRoundingError));
 }
 
 double LoadFigures::gangs_per_second() const {
@@ -27,6 +38,14 @@ OpenLoop::OpenLoop(const LoadPlan& plan)
       end_(plan.gangs_before(plan.warmup + plan.duration)) {
   constexpr std::int64_t kMostPeriods = 300;
   figures_.period = kNano * (1 + plan.duration / kNano / kMostPeriods);
+  constexpr std::size_t kSteps = 10;
+  if (plan.ramps()) figures_.steps.resize(kSteps);
+}
+
+LoadFigures::Step& OpenLoop::step_of(std::int64_t gang) {
+  const std::int64_t steps = std::ssize(figures_.steps);
+  const std::int64_t step = (plan_.planned(gang) - plan_.warmup) * steps / plan_.duration;
+  return figures_.steps[static_cast<std::size_t>(std::clamp<std::int64_t>(step, 0, steps - 1))];
 }
 
 void OpenLoop::drive(const Connection& connection) {
@@ -44,6 +63,7 @@ void OpenLoop::drive(const Connection& connection) {
       figures_.span =
           std::max(figures_.span, std::max(answered, plan_.planned(gang + 1)) - plan_.warmup);
       figures_.sent_late += sent - std::max(due, free) > kLate ? 1 : 0;
+      if (plan_.ramps()) ++step_of(gang).offered;
       if (drops) {
         ++figures_.dropped;
       } else {
@@ -69,6 +89,11 @@ void OpenLoop::count(std::int64_t gang, int code, std::int64_t sent, std::int64_
   ++figures_.submitted;
   figures_.durable.add(latency);
   figures_.service.add(seconds(answered - sent));
+  if (plan_.ramps()) {
+    LoadFigures::Step& step = step_of(gang);
+    ++step.submitted;
+    step.durable.add(latency);
+  }
   ++period_at(answered).answered;
   LoadFigures::Period& own = period_at(plan_.planned(gang));
   ++own.planned;

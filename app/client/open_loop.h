@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // OpenLoop: offers gangs at planned times, whether or not earlier ones were answered.
 //
-// Gang i is planned for i / rate seconds, and its latency counts from then. A client that waited
-// for answers would send less while the server stalls, and so hide the stall. Nothing is retried.
+// Each gang has a planned time, and its latency counts from then. A client that waited for answers
+// would send less while the server stalls, and so hide the stall. Nothing is retried.
 // Reads no clock: times are nanoseconds since the start of the warm-up.
 #pragma once
 
@@ -21,7 +21,11 @@ struct LoadPlan {
   double rate = 100;
   std::int64_t warmup = 0, duration = 0;
   std::int64_t batch = 1;  // a batch is sent when its last gang is due
+  /// If it is above `rate`, the rate rises evenly to it between the warm-up and the end.
+  double final_rate = 0;
 
+  bool ramps() const { return final_rate > rate; }
+  double rate_at(std::int64_t time) const;
   std::int64_t planned(std::int64_t gang) const;
   /// The number of gangs that are planned before that time.
   std::int64_t gangs_before(std::int64_t time) const;
@@ -36,6 +40,12 @@ struct LoadFigures {
     double sum = 0, most = 0;
   };
 
+  /// The gangs that were planned in one of the equal parts of a ramp.
+  struct Step {
+    std::int64_t offered = 0, submitted = 0;
+    Latencies durable;
+  };
+
   std::int64_t submitted = 0, failed = 0, dropped = 0;
   std::int64_t admitted = 0;                   // when they were deleted
   std::map<int, std::int64_t> failed_by_code;  // 0: no answer came
@@ -43,7 +53,8 @@ struct LoadFigures {
   Latencies durable, service;
   std::int64_t period = 0;  // the length of each of `periods`
   std::vector<Period> periods;
-  std::int64_t span = 0;  // from the end of the warm-up to the last answer or planned time
+  std::vector<Step> steps;  // empty without a ramp
+  std::int64_t span = 0;    // from the end of the warm-up to the last answer or planned time
 
   std::int64_t offered() const { return submitted + failed + dropped; }
   double gangs_per_second() const;
@@ -68,6 +79,7 @@ class OpenLoop {
 
  private:
   void count(std::int64_t gang, int code, std::int64_t sent, std::int64_t answered);
+  LoadFigures::Step& step_of(std::int64_t gang);
 
   const LoadPlan plan_;
   const std::int64_t first_counted_, end_;

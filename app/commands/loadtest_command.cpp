@@ -99,6 +99,8 @@ int loadtest(const LoadtestFlags& flags) {
   LoadRecord record{new_run_name(), 0, flags.plan};
   record.plan.duration = read_test_duration("--duration", flags.duration, false);
   record.plan.warmup = read_test_duration("--warmup", flags.warmup, true);
+  if (record.plan.final_rate > 0 && !record.plan.ramps())
+    throw UsageError("--ramp-to must be higher than --rate");
   const std::int64_t hold = read_test_duration("--hold", flags.hold, true);
   Messages messages = start_messages(flags.run);
   ExitCode exit;
@@ -115,8 +117,8 @@ int loadtest(const LoadtestFlags& flags) {
 
   Remote remote(flags.server);
   require_load_tests(remote);
-  const double at_once =
-      record.plan.rate * (seconds(hold) + 1) + static_cast<double>(record.plan.batch);
+  const double at_once = std::max(record.plan.rate, record.plan.final_rate) * (seconds(hold) + 1) +
+                         static_cast<double>(record.plan.batch);
   LoadObjects objects(flags.server, record.run, mix, flags.racks, at_once);
   record.nodes = objects.nodes();
   messages.note("if this process is killed, remove its objects with: tessera loadtest --cleanup " +
@@ -146,9 +148,10 @@ int loadtest(const LoadtestFlags& flags) {
 
 void add_loadtest(CLI::App& app, Run& run) {
   const auto [command, flags] = add_command(
-      app, run, "loadtest", "Submit gangs to a server at a fixed rate, and measure its latency",
+      app, run, "loadtest", "Submit gangs to a server at a given rate, and measure its latency",
       "  tessera loadtest --server 127.0.0.1:7272 --rate 200 --duration 10s\n"
       "  tessera loadtest --racks 5556 --rate 5000 --batch 100 --thresholds limits.yaml\n"
+      "  tessera loadtest --rate 1000 --ramp-to 20000 --batch 100\n"
       "Exit: 8 the server holds real workloads and runs without --allow-loadtest, 12 a threshold "
       "is missed\n",
       loadtest);
@@ -157,6 +160,10 @@ void add_loadtest(CLI::App& app, Run& run) {
                    "The number of racks of 18 nodes to add (default: enough for the load)")
       ->check(between(1, kMostTestRacks));
   command->add_option("--rate", flags->plan.rate, "The number of gangs per second (default: 100)")
+      ->check(between(0.01, 1e6));
+  command
+      ->add_option("--ramp-to", flags->plan.final_rate,
+                   "Raise the rate evenly from --rate to this number during --duration")
       ->check(between(0.01, 1e6));
   command->add_option("--duration", flags->duration, "How long to measure (default: 30s)");
   command->add_option("--warmup", flags->warmup,

@@ -58,6 +58,22 @@ TEST(OpenLoop, ItsOwnDelayIsToldApart) {
   EXPECT_EQ(drive_with_stall({10, 0, 500 * kMs}, -1, 0, 20).sent_late, 5);
 }
 
+TEST(OpenLoop, ARampShowsTheRateAtWhichTheServerFallsBehind) {
+  // The server answers 1,000 gangs per second. The steps have the mean rates 200, 400, ... 2,000.
+  const LoadPlan plan{100, 1000 * kMs, 10'000 * kMs, 1, 2100};
+  const LoadFigures figures = drive_with_stall(plan, -1, 0);
+  ASSERT_EQ(figures.steps.size(), 10U);
+  EXPECT_EQ(figures.offered(), 11'000);
+  for (std::size_t i = 0; i < 10; ++i) {
+    const LoadFigures::Step& step = figures.steps[i];
+    EXPECT_EQ(step.offered, 200 * (i + 1));
+    EXPECT_EQ(step.submitted, step.offered);
+    EXPECT_EQ(step.durable.percentile(99).value() > 0.002, i >= 4) << i;
+  }
+  for (std::int64_t gang = 0; gang < 11'100; gang += 7)
+    EXPECT_EQ(plan.gangs_before(plan.planned(gang) + 1000), gang + 1);
+}
+
 TEST(Thresholds, HoldOnlyWithinTheirBounds) {
   const app_test::Scratch scratch;
   const LoadFigures figures = drive_with_stall({100, 0, 10'000 * kMs}, 500, 1000);
