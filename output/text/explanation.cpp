@@ -232,10 +232,14 @@ std::string head_text(const ClusterView& cluster, const Decision& decision,
                                   (bounded         ? " (the search was bounded)"
                                    : evidence.tree ? " (the search was exhaustive)"
                                                    : ""));
-  return out + (decision.cluster_queue.empty()
-                    ? labelled("profile", cluster.profile().name)
-                    : labelled("queue", decision.cluster_queue + " (profile " +
-                                            cluster.profile().name + ")"));
+  if (decision.cluster_queue.empty()) return out + labelled("profile", cluster.profile().name);
+  // Tables show the queue that the workload names, so that name comes first here too.
+  const std::string& named = cluster.workload(decision.workload).queue;
+  const bool is_local = !named.empty() && named != decision.cluster_queue;
+  return out +
+         labelled("queue", (is_local ? named + " (ClusterQueue " + decision.cluster_queue + ", "
+                                     : decision.cluster_queue + " (") +
+                               "profile " + cluster.profile().name + ")");
 }
 
 }  // namespace

@@ -176,13 +176,14 @@ std::string lacking_text(const solver::Refusal& refusal, const topology::Topolog
   if (refusal.obstacle == Obstacle::kTreeBounded)
     return "no place was found within the steps of the search";
   if (topology != nullptr && refusal.obstacle == Obstacle::kDomainShort)
-    return level_name(*topology, refusal.level) + " " + refusal.level_b.str() + " needs " +
-           counted(refusal.need, "pod", "pods") + ", has room for " + std::to_string(refusal.fits);
+    return counted(refusal.need, "pod needs", "pods need") + " a new place in " +
+           level_name(*topology, refusal.level) + " " + refusal.level_b.str() + ", which has " +
+           (refusal.fits == 0 ? "no room" : "room for only " + std::to_string(refusal.fits));
   if (refusal.obstacle == Obstacle::kNoneFits || refusal.obstacle == Obstacle::kSomeFit)
-    return "it needs " + counted(refusal.need * refusal.slice_size, "pod", "pods") +
-           ", and its topology request leaves room for " +
+    return counted(refusal.need * refusal.slice_size, "pod needs", "pods need") +
+           " a new place, and the gang's topology request leaves room for " +
            std::to_string(refusal.fits * refusal.slice_size);
-  return "the domains that its topology request allows lack the room";
+  return "the domains that its topology request allows do not have enough room";
 }
 
 std::string failure_text(const core::ClusterView& cluster, const core::FlavorRejection& rejection) {

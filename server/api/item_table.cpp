@@ -29,6 +29,8 @@ std::string of_gang(const Item& item, const Json&) {
   return item.gang ? cell(*item.gang) : "";
 }
 std::string queue_cell(const core::WorkloadState& gang) { return gang.workload->queue; }
+std::string cluster_queue_cell(const core::WorkloadState& gang) { return gang.cluster_queue; }
+std::string origin_cell(const core::WorkloadState& gang) { return gang.workload->origin.display(); }
 std::string gpus_cell(const core::WorkloadState& gang) {
   return std::to_string(gang.workload->total_gpus());
 }
@@ -73,7 +75,9 @@ std::vector<Column> columns_of(const live::ApiKind& kind) {
             {"Domain", of_gang<places_of>, true},
             {"Evicts", of_gang<evicts_cell>},
             {"Evicted By", of_gang<preemptor_cell>, true},
-            {"Start", of_gang<start_cell>, true}};
+            {"Start", of_gang<start_cell>, true},
+            {"Workload", of_gang<origin_cell>, true},
+            {"ClusterQueue", of_gang<cluster_queue_cell>, true}};
   if (kind.part == live::ApiKind::Part::kNode)
     return {{"Status", node_status},
             {"GPUs", [](Of, In o) { return entry_of(o, "status.allocatable", "nvidia.com/gpu"); }},

@@ -83,7 +83,8 @@ TEST_F(Drain, CommandsThatReadTheStateNameTheBrokenNodeAndItsReplacement) {
   server.run({"cordon", "n2"});
   const Answer failed = server.run({"schedule", "--replace"});
   EXPECT_EQ(failed.exit, 7);
-  EXPECT_THAT(failed.out, HasSubstr("rack r0 needs 2 pods, has room for 1"));
+  EXPECT_THAT(failed.out,
+              HasSubstr("2 pods need a new place in rack r0, which has room for only 1"));
 }
 
 }  // namespace
