@@ -118,7 +118,12 @@ void TableReporter::add_lines(const Run& run) {
 
 void TableReporter::ReportRuns(const std::vector<Run>& runs) {
   for (const Run& run : runs) {
-    if (run.run_type == Run::RT_Iteration) add_lines(run);
+    if (run.run_type != Run::RT_Iteration) continue;
+    if (run.iterations > 0) {
+      add_lines(run);
+    } else {
+      std::cerr << '\n' << run.benchmark_name() << " was skipped; --benchmark_out says why\n";
+    }
   }
   std::cerr << '.' << std::flush;  // a sign of life in a run of minutes
 }
