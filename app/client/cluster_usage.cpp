@@ -18,14 +18,6 @@ std::int64_t amount_in(const std::string& resource, const api::Json& value) {
   return (resource == "cpu" ? quantity->milli_value() : quantity->value()).value_or(0);
 }
 
-const api::Json& condition_of(const api::Json& object, const char* type) {
-  static const api::Json kNone;
-  for (const api::Json& each : api::at(object, "status.conditions")) {
-    if (api::at(each, "type") == type) return each;
-  }
-  return kNone;
-}
-
 class UsageCounter {
  public:
   explicit UsageCounter(Remote& cluster) : cluster_(cluster) {}
@@ -82,9 +74,9 @@ class UsageCounter {
     for (const api::Json& owner : api::at(workload, "metadata.ownerReferences")) {
       if (with_gangs_.contains(api::text_at(owner, "uid"))) return;
     }
-    if (api::at(condition_of(workload, "Finished"), "status") == "True") return;
+    if (api::at(api::condition_of(workload, "Finished"), "status") == "True") return;
     add(workload, api::text_at(workload, "spec.queueName"), "Pending",
-        api::at(condition_of(workload, "Admitted"), "status") == "True");
+        api::at(api::condition_of(workload, "Admitted"), "status") == "True");
   }
 
   void add(const api::Json& record, const std::string& queue, const std::string& reason,
