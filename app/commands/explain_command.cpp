@@ -16,6 +16,7 @@
 #include "output/text/replacement_text.h"
 #include "output/text/state_text.h"
 #include "server/http/clocks.h"
+#include "server/kubernetes/reading/gang_record.h"
 #include "topology/text/printable.h"
 
 namespace tessera::app {
@@ -73,6 +74,23 @@ std::string settled_text(const core::OfflineScheduler& engine, std::size_t workl
          output::broken_line(inventory, workload, present) + output::victim_lines(engine, own);
 }
 
+/// Also accepts the name of a Gang, and the types that `get` has for workloads.
+Result<std::size_t> find_explained(const core::Inventory& inventory, std::string_view name,
+                                   const std::string& namespace_name) {
+  Result<std::size_t> found = ingest::find_workload(inventory, name, namespace_name);
+  if (found || found.error().code != ErrorCode::kNotFound) return found;
+  for (const std::string_view type : {"gang/", "gangs/", "wl/", "workloads/"}) {
+    if (name.starts_with(type)) name.remove_prefix(type.size());
+  }
+  for (std::size_t i = 0; i < inventory.workloads.size(); ++i) {
+    const core::Workload& each = inventory.workloads[i];
+    if ((namespace_name.empty() || each.namespace_name == namespace_name) &&
+        kubernetes::record_name(each).name == name)
+      return i;
+  }
+  return ingest::find_workload(inventory, name, namespace_name);
+}
+
 int explain(const ExplainFlags& flags) {
   if (!flags.after_type.empty() && (flags.name + flags.after_type).find('/') != std::string::npos)
     throw UsageError("unexpected argument \"" + flags.after_type +
@@ -93,7 +111,7 @@ int explain(const ExplainFlags& flags) {
   tell_broken(session, messages);
   if (flags.ignore_quota) messages.note("quota is not checked (--ignore-quota)");
 
-  const auto workload = ingest::find_workload(inventory, name, flags.namespace_name);
+  const auto workload = find_explained(inventory, name, flags.namespace_name);
   if (!workload) {
     messages.error(workload.error());
     exit.add(workload.error().code == ErrorCode::kNotFound ? Exit::kNotFound : Exit::kUsage);

@@ -123,6 +123,8 @@ class Server(ManualCase):
         described = self.manual("tessera describe")
         self.assertIn("job/sweep is waiting", described)
         self.assertRegex(described, r"queue +gpu \(ClusterQueue research,")
+        by_workload = "tessera explain wl job-sweep -s $TESSERA_SERVER"
+        self.assertIn("job/sweep is waiting", self.shell.run(by_workload, WAITS))
         wide = self.shell.run("tessera get workloads -A -o wide")
         self.assertRegex(wide, "job-sweep +gpu .* job/sweep +research")
 
@@ -190,7 +192,7 @@ class Live(ManualCase, ClusterCase):
     def schedule_jobs(self):
         self.serve()
         self.running(self.add_job("first", 2, "gate"), 2)
-        self.gang(self.add_job("train", 2, "gate"), "Waiting", "TopologyFit")
+        return self.gang(self.add_job("train", 2, "gate"), "Waiting", "TopologyFit")
 
     def test_the_cluster_is_shown(self):
         self.schedule_jobs()
@@ -205,10 +207,12 @@ class Live(ManualCase, ClusterCase):
         self.assertIn("is Waiting (TopologyFit)", self.manual("kubectl tessera describe"))
 
     def test_a_waiting_job_is_explained(self):
-        self.schedule_jobs()
+        gang = self.schedule_jobs()["metadata"]["name"]
         remedy = "It would start if job/first finishes."
         self.assertIn(remedy, self.manual("tessera explain job/train -n ml --live", code=WAITS))
         self.assertIn(remedy, self.manual("kubectl tessera explain", code=WAITS))
+        by_gang = {"job/train": f"gang {gang}"}
+        self.assertIn(remedy, self.manual("kubectl tessera explain", by_gang, WAITS))
         with_queues = self.manual("tessera explain job/train -n ml --live -C", code=WAITS)
         self.assertIn("QueueMissing", with_queues)
 
