@@ -300,7 +300,8 @@ TEST(Explanation, NamesLevelsHostsAndRemedies) {
   const core::Evidence evidence = d.engine->explain(d.decision, core::Depth::kRemedies);
   const std::string text = explanation_text(*d.engine, d.decision, evidence, {});
   EXPECT_THAT(text,
-              testing::HasSubstr("reason      NodeHealth\nqueue       cq (profile default)\n"));
+              testing::HasSubstr(
+                  "reason      NodeHealth\nqueue       lq (ClusterQueue cq, profile default)\n"));
   EXPECT_THAT(text, testing::HasSubstr("request     2 pods of 4 x.y/gpu; required rack\n"));
   EXPECT_THAT(text, testing::HasSubstr("left out    1 cordoned: b1\n"));
   EXPECT_THAT(text, testing::HasSubstr("It would start if you uncordon b1.\n"));
