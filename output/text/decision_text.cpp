@@ -48,7 +48,7 @@ topology::Symbol scarcest(const std::vector<FlavorRejection>& rejections) {
   return topology::Symbol(best);
 }
 
-std::string quota_text(const ClusterView& cluster, const Decision& decision) {
+std::string quota_text(const ClusterView& cluster, const Decision& decision, Form form) {
   if (decision.uncovered_resource) {
     return "no quota of ClusterQueue " + decision.cluster_queue + " covers " +
            decision.uncovered_resource->str();
@@ -59,7 +59,7 @@ std::string quota_text(const ClusterView& cluster, const Decision& decision) {
   std::string out;
   for (const FlavorRejection& r : rejections) {
     if (!is_quota(r) || r.resource != resource || !told.insert(r.flavor).second) continue;
-    out += (out.empty() ? "" : "; ") + clear_rejection(cluster, r);
+    out += (out.empty() ? "" : "; ") + clear_rejection(cluster, r, form);
   }
   if (!out.empty() && !decision.detail.empty()) out += "; ";
   return out + decision.detail;
@@ -88,11 +88,11 @@ std::string missing_queue_text(const ClusterView& cluster, const Decision& decis
                      decision.detail.substr(space + 1), decision.detail);
 }
 
-std::string flavor_text(const ClusterView& cluster, const Decision& decision) {
+std::string flavor_text(const ClusterView& cluster, const Decision& decision, Form form) {
   if (decision.rejections.empty()) return missing_flavor_text(cluster, decision.detail);
   std::string out;
   for (const FlavorRejection& r : standing(decision)) {
-    out += (out.empty() ? "" : "; ") + clear_rejection(cluster, r);
+    out += (out.empty() ? "" : "; ") + clear_rejection(cluster, r, form);
   }
   return out;
 }
@@ -154,20 +154,22 @@ int severity(const FlavorRejection& r) {
 }
 
 std::string reason_text(const ClusterView& cluster, const Decision& decision,
-                        const Evidence& evidence) {
-  if (decision.preemption) return preempting_text(*decision.preemption);
+                        const Evidence& evidence, Form form) {
+  const bool clause = form == Form::kClause;
+  const std::string it = clause ? "it " : "", it_is = clause ? "it is " : "";
+  if (decision.preemption) return it + preempting_text(*decision.preemption);
   if (decision.waits_in_rounds && decision.waits_in_rounds->lost) return decision.detail;
   if (decision.grows_from && !decision.rejections.empty())
     return "it keeps " + counted(*decision.grows_from, "pod", "pods") + " of " +
            workload_of(cluster, decision).replaces +
-           ", and cannot grow: " + failure_text(cluster, decision.rejections[0]);
+           ", and cannot grow: " + failure_text(cluster, decision.rejections[0], form);
   if (cluster.nodes().empty() && lacks_nodes(decision)) return "the input has no nodes";
   switch (decision.reason) {
     case Reason::kNone:
       return {};
     case Reason::kQuota:
     case Reason::kQuotaParent:
-      return quota_text(cluster, decision);
+      return quota_text(cluster, decision, form);
     case Reason::kTopologyFit:
     case Reason::kFragmented:
     case Reason::kNodeHealth:
@@ -175,24 +177,26 @@ std::string reason_text(const ClusterView& cluster, const Decision& decision,
     case Reason::kSpread:
     case Reason::kMinMembers:
     case Reason::kBudget:
-      return failed_placement_text(cluster, decision, evidence);
+      return failed_placement_text(cluster, decision, evidence, form);
     case Reason::kTaint:
     case Reason::kAffinity:
     case Reason::kNodeSelector:
-      return filter_text(cluster, decision, evidence);
+      return filter_text(cluster, decision, evidence, form);
     case Reason::kFlavor:
-      return flavor_text(cluster, decision);
+      return flavor_text(cluster, decision, form);
     case Reason::kTopologyMissing:
       return absent_text(cluster, "Topology", "", decision.detail, "Topology " + decision.detail);
     case Reason::kQueueMissing:
       return decision.detail.empty()
-                 ? "names no queue (label kueue.x-k8s.io/queue-name or kai.scheduler/queue)"
+                 ? it + "names no queue (label kueue.x-k8s.io/queue-name or kai.scheduler/queue)"
                  : missing_queue_text(cluster, decision);
     case Reason::kQueueStopped:
       return decision.detail + " is stopped";
     case Reason::kBehindHead:
       if (decision.detail.empty()) return "its turn did not come in these rounds";
-      return (decision.waits_in_rounds ? "behind " : "StrictFIFO: behind ") + decision.detail;
+      if (decision.waits_in_rounds) return it_is + "behind " + decision.detail;
+      return clause ? "it is behind " + decision.detail + " in a StrictFIFO queue"
+                    : "StrictFIFO: behind " + decision.detail;
     case Reason::kReserved:
       return "it fits only on hosts that are reserved for " + decision.detail;
     case Reason::kPatience:
@@ -200,30 +204,48 @@ std::string reason_text(const ClusterView& cluster, const Decision& decision,
     case Reason::kInactive:
       return "spec.active is false";
     case Reason::kGated:
-      return "gated by " + decision.detail;
+      return it_is + "gated by " + decision.detail;
     case Reason::kAdmissionCheck:
       return "admission check " + decision.detail + " stands in the way";
     case Reason::kInvalid: {
       const core::Workload& workload = workload_of(cluster, decision);
       if (!workload.invalid.empty()) return workload.invalid_text();
       return decision.rejections.empty() ? decision.detail
-                                         : failed_placement_text(cluster, decision, evidence);
+                                         : failed_placement_text(cluster, decision, evidence, form);
     }
     default:
       return decision.detail;
   }
 }
 
+bool is_confined(const Decision& decision, const Evidence& evidence) {
+  return evidence.confined &&
+         (decision.reason == Reason::kTopologyFit || decision.reason == Reason::kFragmented);
+}
+
+const char* orders_text(const Decision& decision) {
+  return decision.orders_only ? ", in every order of the pod sets that was tried" : "";
+}
+
 }  // namespace
 
 std::string short_reason(const ClusterView& cluster, const Decision& decision,
                          const Evidence& evidence) {
-  std::string reason = reason_text(cluster, decision, evidence);
-  if (evidence.confined &&
-      (decision.reason == Reason::kTopologyFit || decision.reason == Reason::kFragmented))
+  std::string reason = reason_text(cluster, decision, evidence, Form::kShort);
+  if (is_confined(decision, evidence))
     reason = "ComputeDomain " + workload_of(cluster, decision).compute_domain +
              " needs one NVLink domain: " + reason;
-  return decision.orders_only ? reason + ", in every order of the pod sets that was tried" : reason;
+  return reason + orders_text(decision);
+}
+
+std::string cause_clause(const ClusterView& cluster, const Decision& decision,
+                         const Evidence& evidence) {
+  std::string cause =
+      reason_text(cluster, decision, evidence, Form::kClause) + orders_text(decision);
+  if (is_confined(decision, evidence))
+    cause += ". ComputeDomain " + workload_of(cluster, decision).compute_domain +
+             " requires one NVLink domain";
+  return cause;
 }
 
 std::string clear_message(const ClusterView& cluster, const Decision& decision,

@@ -17,6 +17,11 @@ namespace tessera::output {
 std::string short_reason(const core::ClusterView& cluster, const core::Decision& decision,
                          const core::Evidence& evidence);
 
+/// Returns the same reason as a clause that follows "because". Further sentences may follow the
+/// clause; the last one has no full stop.
+std::string cause_clause(const core::ClusterView& cluster, const core::Decision& decision,
+                         const core::Evidence& evidence);
+
 /// The whole message for people: the short reason of the pod set that failed, and what was tried.
 std::string clear_message(const core::ClusterView& cluster, const core::Decision& decision,
                           const core::Evidence& evidence);

@@ -7,7 +7,6 @@
 #include "output/text/binding_text.h"
 #include "output/text/names.h"
 #include "output/text/preemption_text.h"
-#include "output/text/rejection_text.h"
 #include "topology/text/wording.h"
 
 namespace tessera::output {
@@ -79,6 +78,12 @@ std::string room_text(const core::TreeEvidence& tree) {
   return "its parts fit one by one in " + where + ", but not together";
 }
 
+std::string first_rejection_text(const ClusterView& cluster, const Decision& decision, Form form) {
+  if (!standing(decision).empty())
+    return clear_rejection(cluster, standing(decision).front(), form);
+  return form == Form::kClause ? "it does not fit" : "does not fit";
+}
+
 }  // namespace
 
 const std::vector<FlavorRejection>& standing(const Decision& decision) {
@@ -96,13 +101,10 @@ std::string cause_counts(const std::vector<core::NodeCause>& causes) {
 }
 
 std::string filter_text(const ClusterView& cluster, const Decision& decision,
-                        const Evidence& evidence) {
+                        const Evidence& evidence, Form form) {
   const solver::Gang& gang = cluster.workload(decision.workload).gang;
   const FlavorRejection* failed = failed_placement(decision);
-  if (failed == nullptr) {
-    return standing(decision).empty() ? "does not fit"
-                                      : clear_rejection(cluster, standing(decision).front());
-  }
+  if (failed == nullptr) return first_rejection_text(cluster, decision, form);
   std::string out, room;
   for (const solver::CauseCount& cause : failed->refusal->causes) {
     if (const auto filter = filter_of(cause, decision.reason)) {
@@ -162,12 +164,9 @@ std::string tree_text(const core::TreeEvidence& tree) {
 }
 
 std::string failed_placement_text(const ClusterView& cluster, const Decision& decision,
-                                  const Evidence& evidence) {
+                                  const Evidence& evidence, Form form) {
   const FlavorRejection* failed = failed_placement(decision);
-  if (failed == nullptr) {
-    return standing(decision).empty() ? "does not fit"
-                                      : clear_rejection(cluster, standing(decision).front());
-  }
+  if (failed == nullptr) return first_rejection_text(cluster, decision, form);
   std::string nodes;
   if (decision.reason == Reason::kNodeHealth && !evidence.left_out.empty())
     nodes = "; " + cause_counts(evidence.left_out);
@@ -182,9 +181,10 @@ std::string failed_placement_text(const ClusterView& cluster, const Decision& de
   const solver::FlavorView* view = cluster.view(evidence.flavor, evidence.open);
   if (solver::is_invalid(obstacle) || view == nullptr) return kueue_rejection(cluster, *failed);
   if (obstacle == solver::Obstacle::kNoDomains) return "no usable node in flavor " + failed->flavor;
-  std::string text = binding_text(*view, workload.gang, evidence);
+  std::string text = form == Form::kClause ? binding_clause(*view, workload.gang, evidence)
+                                           : binding_text(*view, workload.gang, evidence);
   if (obstacle == solver::Obstacle::kOverbooked) text += ", less what overlapping flavors hold";
-  return text + nodes;
+  return form == Form::kClause ? text : text + nodes;
 }
 
 std::string remedy_action(const core::Remedy& remedy, const topology::TopologySpec* topology) {

@@ -11,6 +11,7 @@
 #include "actors/explain/cluster_view.h"
 #include "actors/explain/evidence.h"
 #include "model/decision.h"
+#include "output/text/rejection_text.h"
 
 namespace tessera::output {
 
@@ -22,11 +23,11 @@ std::string cause_counts(const std::vector<core::NodeCause>& causes);
 
 /// Reasons Taint, NodeSelector and Affinity.
 std::string filter_text(const core::ClusterView& cluster, const core::Decision& decision,
-                        const core::Evidence& evidence);
+                        const core::Evidence& evidence, Form form);
 
 /// The first placement that failed, if there is one; else the first rejection.
 std::string failed_placement_text(const core::ClusterView& cluster, const core::Decision& decision,
-                                  const core::Evidence& evidence);
+                                  const core::Evidence& evidence, Form form);
 
 /// "group ring needs 5 pods in one rack: the best, z1/r1, has room for 4"
 std::string tree_text(const core::TreeEvidence& tree);

@@ -57,6 +57,17 @@ std::string unknown_level(const core::ClusterView& cluster, const FlavorRejectio
          did_you_mean(r.level.view(), known);
 }
 
+std::string quota_clause(const FlavorRejection& r) {
+  const std::string asks =
+      "it asks for " + quantity(r, r.previous + r.request) + " " + r.resource.str() + in_flavor(r);
+  if (r.kind == Kind::kOverMaximum)
+    return asks + ", and can never get more than " + quantity(r, r.limit);
+  if (!r.limiting_queue.empty())
+    return asks + ", where " + quantity(r, r.used) + " of at most " + quantity(r, r.limit) +
+           " are in use";
+  return asks + ", which is " + quantity(r, r.missing) + " more than the unused quota";
+}
+
 }  // namespace
 
 const topology::TopologySpec* topology_of(const core::ClusterView& cluster,
@@ -115,7 +126,9 @@ std::string kueue_rejection(const core::ClusterView& cluster, const FlavorReject
   return {};
 }
 
-std::string clear_rejection(const core::ClusterView& cluster, const FlavorRejection& r) {
+std::string clear_rejection(const core::ClusterView& cluster, const FlavorRejection& r, Form form) {
+  if (form == Form::kClause && (r.kind == Kind::kOverMaximum || r.kind == Kind::kNoUnusedQuota))
+    return quota_clause(r);
   const std::string flavor = "flavor " + r.flavor;
   const std::string quota =
       r.resource.str() + in_flavor(r) + ": asks " + quantity(r, r.previous + r.request);
@@ -157,18 +170,6 @@ std::string clear_rejection(const core::ClusterView& cluster, const FlavorReject
   return {};
 }
 
-std::string quota_clause(const FlavorRejection& r) {
-  if (r.kind != Kind::kOverMaximum && r.kind != Kind::kNoUnusedQuota) return {};
-  const std::string asks =
-      "it asks for " + quantity(r, r.previous + r.request) + " " + r.resource.str() + in_flavor(r);
-  if (r.kind == Kind::kOverMaximum)
-    return asks + ", and can never get more than " + quantity(r, r.limit);
-  if (!r.limiting_queue.empty())
-    return asks + ", where " + quantity(r, r.used) + " of at most " + quantity(r, r.limit) +
-           " are in use";
-  return asks + ", which is " + quantity(r, r.missing) + " more than the unused quota";
-}
-
 std::string lacking_text(const solver::Refusal& refusal, const topology::TopologySpec* topology) {
   using solver::Obstacle;
   if (refusal.obstacle == Obstacle::kStaleDomain)
@@ -186,12 +187,13 @@ std::string lacking_text(const solver::Refusal& refusal, const topology::Topolog
   return "the domains that its topology request allows do not have enough room";
 }
 
-std::string failure_text(const core::ClusterView& cluster, const core::FlavorRejection& rejection) {
+std::string failure_text(const core::ClusterView& cluster, const core::FlavorRejection& rejection,
+                         Form form) {
   const topology::TopologySpec* topology = topology_of(cluster, rejection.flavor);
   if (cluster.profile().messages == config::Messages::kKueue && topology != nullptr)
     return kueue_rejection(cluster, rejection);
   if (!rejection.refusal || solver::is_invalid(rejection.refusal->obstacle))
-    return clear_rejection(cluster, rejection);
+    return clear_rejection(cluster, rejection, form);
   return lacking_text(*rejection.refusal, topology);
 }
 

@@ -4,7 +4,6 @@
 #include <cmath>
 
 #include "ingest/fields/timestamp.h"
-#include "output/text/binding_text.h"
 #include "output/text/decision_text.h"
 #include "output/text/names.h"
 #include "output/text/preemption_text.h"
@@ -15,36 +14,6 @@
 
 namespace tessera::output {
 namespace {
-
-/// Rewrites the parts of a short reason that are not clauses.
-std::string cause_clause(const core::ClusterView& cluster, const core::Decision& decision,
-                         const core::Evidence& evidence) {
-  std::string reason = short_reason(cluster, decision, evidence);
-  const core::Workload& workload = cluster.workload(decision.workload);
-  if (decision.preemption) return "it " + reason;
-  const solver::FlavorView* view = cluster.view(evidence.flavor, evidence.open);
-  if (view != nullptr && evidence.binding) {
-    const std::string binding = binding_text(*view, workload.gang, evidence);
-    const std::size_t at = reason.find(binding);
-    if (at != std::string::npos && reason[at + binding.size()] != ',')
-      return binding_clause(*view, workload.gang, evidence) +
-             (evidence.confined
-                  ? ". ComputeDomain " + workload.compute_domain + " requires one NVLink domain"
-                  : "");
-  }
-  for (const core::FlavorRejection& each : standing(decision)) {
-    const std::string clause = quota_clause(each);
-    if (clause.empty()) continue;
-    const std::string brief = clear_rejection(cluster, each);
-    if (const std::size_t at = reason.find(brief); at != std::string::npos)
-      reason.replace(at, brief.size(), clause);
-  }
-  if (reason.starts_with("StrictFIFO: "))
-    return "it is behind " + decision.detail + " in a StrictFIFO queue";
-  if (reason.starts_with("gated by ") || reason.starts_with("behind ")) return "it is " + reason;
-  return reason.starts_with("names no ") || reason.starts_with("does not ") ? "it " + reason
-                                                                            : reason;
-}
 
 std::string remedy_condition(const core::Remedy& remedy, const topology::TopologySpec* topology) {
   using core::Remedy;

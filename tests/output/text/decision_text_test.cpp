@@ -257,6 +257,33 @@ TEST(DecisionText, SaysWhatStandsInTheWay) {
   }
 }
 
+TEST(DecisionText, GivesTheCauseAsAClause) {
+  const std::pair<std::string, const char*> cases[] = {
+      {workload(3, 4, "required: rack"),
+       "it needs 3 free hosts in one rack. Even when it is empty, the largest rack has 2"},
+      {workload(2, 4, "required: rack"),
+       "it needs 2 free hosts in one rack. The best rack, a, has 1"},
+      {workload(15, 1, "preferred: rack"),
+       "it asks for 15 x.y/gpu in flavor f, and can never get more than 14"},
+      {workload(1, 1, "", "", "namespace: team-a", "held"), "ClusterQueue held is stopped"},
+      {workload(1, 1, "", "",
+                "namespace: team-a, annotations: {kueue.x-k8s.io/admission-gated-by: team}"),
+       "it is gated by team"},
+  };
+  for (const auto& [request, clause] : cases) {
+    const Decided d(request);
+    EXPECT_EQ(cause_clause(*d.engine, d.decision, d.evidence), clause);
+  }
+}
+
+TEST(DecisionText, KeepsTheClauseWholeWhenItAddsTheOrdersThatWereTried) {
+  Decided d(workload(3, 4, "required: rack"));
+  const std::string plain = cause_clause(*d.engine, d.decision, d.evidence);
+  d.decision.orders_only = true;
+  EXPECT_EQ(cause_clause(*d.engine, d.decision, d.evidence),
+            plain + ", in every order of the pod sets that was tried");
+}
+
 TEST(WorkloadJson, CarriesTheWordsOfTheProfile) {
   for (const bool kueue : {false, true}) {
     Decided d(kTexts[0].request, kueue ? config::kueue_0_19_profile() : config::default_profile());
