@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "model/nvlink_domains.h"
 
+#include <utility>
+
 #include "topology/derive.h"
 #include "topology/nodes/locks.h"
 
@@ -15,6 +17,15 @@ std::optional<Symbol> nvlink_level_of(const Inventory& inventory) {
 
 bool claims_channel(const solver::PodSet& pods) {
   return pods.request.get(topology::channel_lock()) > 0;
+}
+
+void replace_preferred_levels(solver::Gang& gang, bool required) {
+  const auto change = [required](auto& topology) {
+    const std::optional<Symbol> level = std::exchange(topology.preferred, std::nullopt);
+    if (level && required) topology.required = level;
+  };
+  for (solver::PodSet& pod_set : gang.pod_sets) change(pod_set.topology);
+  for (solver::GangGroup& group : gang.groups) change(group.topology);
 }
 
 void add_domains(const solver::PodSet& pods, const Admission& held, Symbol level,

@@ -14,6 +14,10 @@ using DomainNames = std::set<Symbol, topology::ByText>;
 std::optional<Symbol> nvlink_level_of(const Inventory& inventory);
 bool claims_channel(const solver::PodSet& pods);
 
+/// A gang with a ComputeDomain carries its NVLink level as a preferred one. This takes that
+/// preference away, and requires the level if `required` is true.
+void replace_preferred_levels(solver::Gang& gang, bool required);
+
 /// Adds the domains of `level` that the pod set uses. Unknown hosts and hosts without that label
 /// add nothing.
 void add_domains(const solver::PodSet& pods, const Admission& held, Symbol level,

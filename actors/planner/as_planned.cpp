@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/planner/as_planned.h"
 
-#include <utility>
-
 #include "actors/queues/shape.h"
 #include "model/nvlink_domains.h"
 
@@ -12,12 +10,7 @@ namespace {
 std::unique_ptr<Workload> with_levels(const Workload& workload, DomainLevels levels) {
   if (levels == DomainLevels::kPreferred) return nullptr;
   auto changed = std::make_unique<Workload>(workload);
-  const auto change = [levels](auto& topology) {
-    const std::optional<Symbol> level = std::exchange(topology.preferred, std::nullopt);
-    if (level && levels == DomainLevels::kRequired) topology.required = level;
-  };
-  for (solver::PodSet& pod_set : changed->gang.pod_sets) change(pod_set.topology);
-  for (solver::GangGroup& group : changed->gang.groups) change(group.topology);
+  replace_preferred_levels(changed->gang, levels == DomainLevels::kRequired);
   return changed;
 }
 

@@ -312,7 +312,8 @@ Json brief_explanation_json(const ClusterView& cluster, const Decision& decision
   Json& sentences = out["sentences"] = {{"because", short_reason(cluster, decision, evidence)},
                                         {"asks", Json::array()},
                                         {"remedies", Json::array()}};
-  for (const solver::PodSet& each : cluster.workload(decision.workload).gang.pod_sets) {
+  const solver::Gang gang = gang_as_planned(cluster.workload(decision.workload), evidence);
+  for (const solver::PodSet& each : gang.pod_sets) {
     if (sentences["asks"].size() < kMostListed)
       sentences["asks"].push_back(each.name + ": " + asks_text(each, topology));
   }

@@ -5,6 +5,7 @@
 
 #include "actors/explain/tree_evidence.h"
 #include "ingest/annotations/group_annotations.h"
+#include "model/nvlink_domains.h"
 #include "output/text/binding_text.h"
 #include "output/text/decision_text.h"
 #include "output/text/names.h"
@@ -264,24 +265,31 @@ std::string asks_text(const solver::PodSet& pod_set, const topology::TopologySpe
   if (!pod_set.unit.empty()) out += "; group " + pod_set.unit;
   for (const topology::Amount& amount : pod_set.request) {
     if (topology::is_lock(amount.resource))
-      out += "; one pod a node with " + topology::lock_text(amount.resource);
+      out += "; one pod per node with " + topology::lock_text(amount.resource);
   }
   return out;
+}
+
+solver::Gang gang_as_planned(const core::Workload& workload, const Evidence& evidence) {
+  solver::Gang gang = workload.gang;
+  if (evidence.confined) core::replace_preferred_levels(gang, true);
+  return gang;
 }
 
 std::string explanation_text(const ClusterView& cluster, const Decision& decision,
                              const Evidence& evidence, const ExplanationOptions& options) {
   const core::Workload& workload = cluster.workload(decision.workload);
+  const solver::Gang gang = gang_as_planned(workload, evidence);
   std::string out = head_text(cluster, decision, evidence);
-  for (std::uint32_t g = 0; g < workload.gang.groups.size(); ++g) {
-    out += labelled(g == 0 ? "groups" : "", group_text(workload.gang, g));
+  for (std::uint32_t g = 0; g < gang.groups.size(); ++g) {
+    out += labelled(g == 0 ? "groups" : "", group_text(gang, g));
   }
-  for (std::size_t i = 0; i < workload.gang.pod_sets.size(); ++i) {
-    const solver::PodSet& pod_set = workload.gang.pod_sets[i];
+  for (std::size_t i = 0; i < gang.pod_sets.size(); ++i) {
+    const solver::PodSet& pod_set = gang.pod_sets[i];
     const std::string flavor = decision.outcome == Outcome::kPlaced && i < decision.pod_sets.size()
                                    ? decision.pod_sets[i].topology_flavor
                                    : evidence.flavor;
-    const std::string name = workload.gang.pod_sets.size() > 1 ? pod_set.name + ": " : "";
+    const std::string name = gang.pod_sets.size() > 1 ? pod_set.name + ": " : "";
     out +=
         labelled(i == 0 ? "request" : "", name + asks_text(pod_set, topology_of(cluster, flavor)));
   }
