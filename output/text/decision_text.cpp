@@ -153,10 +153,17 @@ int severity(const FlavorRejection& r) {
   }
 }
 
+std::string behind_text(const Decision& decision, Form form) {
+  if (decision.detail.empty()) return "its turn did not come in these rounds";
+  if (form == Form::kShort)
+    return (decision.waits_in_rounds ? "behind " : "StrictFIFO: behind ") + decision.detail;
+  return "it is behind " + decision.detail +
+         (decision.waits_in_rounds ? "" : " in a StrictFIFO queue");
+}
+
 std::string reason_text(const ClusterView& cluster, const Decision& decision,
                         const Evidence& evidence, Form form) {
-  const bool clause = form == Form::kClause;
-  const std::string it = clause ? "it " : "", it_is = clause ? "it is " : "";
+  const std::string it = form == Form::kClause ? "it " : "";
   if (decision.preemption) return it + preempting_text(*decision.preemption);
   if (decision.waits_in_rounds && decision.waits_in_rounds->lost) return decision.detail;
   if (decision.grows_from && !decision.rejections.empty())
@@ -193,10 +200,7 @@ std::string reason_text(const ClusterView& cluster, const Decision& decision,
     case Reason::kQueueStopped:
       return decision.detail + " is stopped";
     case Reason::kBehindHead:
-      if (decision.detail.empty()) return "its turn did not come in these rounds";
-      if (decision.waits_in_rounds) return it_is + "behind " + decision.detail;
-      return clause ? "it is behind " + decision.detail + " in a StrictFIFO queue"
-                    : "StrictFIFO: behind " + decision.detail;
+      return behind_text(decision, form);
     case Reason::kReserved:
       return "it fits only on hosts that are reserved for " + decision.detail;
     case Reason::kPatience:
@@ -204,7 +208,7 @@ std::string reason_text(const ClusterView& cluster, const Decision& decision,
     case Reason::kInactive:
       return "spec.active is false";
     case Reason::kGated:
-      return it_is + "gated by " + decision.detail;
+      return (form == Form::kClause ? "it is gated by " : "gated by ") + decision.detail;
     case Reason::kAdmissionCheck:
       return "admission check " + decision.detail + " stands in the way";
     case Reason::kInvalid: {
