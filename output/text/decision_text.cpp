@@ -246,7 +246,8 @@ std::string cause_clause(const ClusterView& cluster, const Decision& decision,
                          const Evidence& evidence) {
   std::string cause =
       reason_text(cluster, decision, evidence, Form::kClause) + orders_text(decision);
-  if (is_confined(decision, evidence))
+  if (is_confined(decision, evidence) ||
+      (evidence.confined && decision.reason == Reason::kNodeHealth))
     cause += ". ComputeDomain " + workload_of(cluster, decision).compute_domain +
              " requires one NVLink domain";
   return cause;

@@ -276,6 +276,14 @@ TEST(DecisionText, GivesTheCauseAsAClause) {
   }
 }
 
+TEST(DecisionText, NamesTheComputeDomainIfUnusableHostsAreTheCause) {
+  Decided d(workload(2, 4, "required: rack"));
+  ASSERT_EQ(d.result(), "Waits NodeHealth");
+  d.evidence.confined = true;
+  EXPECT_THAT(cause_clause(*d.engine, d.decision, d.evidence),
+              testing::EndsWith("requires one NVLink domain"));
+}
+
 TEST(DecisionText, KeepsTheClauseWholeWhenItAddsTheOrdersThatWereTried) {
   Decided d(workload(3, 4, "required: rack"));
   const std::string plain = cause_clause(*d.engine, d.decision, d.evidence);
