@@ -59,7 +59,7 @@ struct ExitRow {
 };
 constexpr ExitRow kExits[] = {
     {Exit::kDone, "done, everything asked is placed or true"},
-    {Exit::kInternal, "internal error"},
+    {Exit::kInternal, "internal error, or not enough memory"},
     {Exit::kUsage, "usage: unknown command, flag or value"},
     {Exit::kInvalid, "invalid input or configuration (the valid rest was still answered)"},
     {Exit::kNotFound, "not found"},

@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <cstdlib>
 #include <filesystem>
+#include <new>
 #include <optional>
 #include <span>
 #include <string>
@@ -71,12 +72,12 @@ class Buffer {
   std::size_t size() const { return size_; }
   std::string_view text() const { return {bytes_, size_}; }
 
-  /// Room for kBlock bytes behind the text, or nullptr if there is no memory.
+  /// Room for kBlock bytes behind the text. Throws std::bad_alloc.
   char* room() {
     if (capacity_ - size_ < kBlock) {
       const std::size_t larger = std::max(4 * kBlock, 2 * capacity_);
       void* const bytes = std::realloc(bytes_, larger);
-      if (bytes == nullptr) return nullptr;
+      if (bytes == nullptr) throw std::bad_alloc();
       bytes_ = static_cast<char*>(bytes);
       capacity_ = larger;
     }
@@ -105,9 +106,7 @@ ssize_t fill(int file, std::span<char> room) {
 template <class Produce>
 std::optional<Error> grow(Buffer& text, const std::string& name, const Limits& limits,
                           Produce produce) {
-  char* const room = text.room();
-  if (room == nullptr) return file_error(ErrorCode::kLimit, name, "out of memory");
-  text.extend(produce(room));
+  text.extend(produce(text.room()));
   if (text.size() <= limits.max_unpacked_bytes) return std::nullopt;
   return file_error(
       ErrorCode::kLimit, name,

@@ -2,12 +2,13 @@
 #include "ingest/reader/gunzip.h"
 
 #include <algorithm>
+#include <new>
 
 namespace tessera::reader {
 
 Gunzip::Gunzip() {
   constexpr int kGzipOnly = 16;
-  if (inflateInit2(&stream_, kGzipOnly + MAX_WBITS) != Z_OK) fault_ = "out of memory";
+  if (inflateInit2(&stream_, kGzipOnly + MAX_WBITS) != Z_OK) throw std::bad_alloc();
 }
 
 Gunzip::~Gunzip() { inflateEnd(&stream_); }
@@ -27,6 +28,7 @@ std::size_t Gunzip::unpack(std::string_view& packed, std::span<char> room) {
   stream_.next_out = reinterpret_cast<Bytef*>(room.data());
   stream_.avail_out = static_cast<uInt>(room.size());
   const int status = inflate(&stream_, Z_NO_FLUSH);
+  if (status == Z_MEM_ERROR) throw std::bad_alloc();
   packed.remove_prefix(packed.size() - stream_.avail_in);
   ended_ = status == Z_STREAM_END;
   if (!ended_ && status != Z_OK && status != Z_BUF_ERROR)

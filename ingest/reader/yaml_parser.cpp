@@ -4,6 +4,7 @@
 #include <yaml.h>
 
 #include <algorithm>
+#include <new>
 #include <string>
 
 #include "ingest/reader/yaml_composer.h"
@@ -40,20 +41,17 @@ class Parser {
   Parser(std::string_view text, std::uint32_t first_line, Content content, const Limits& limits,
          ListSplitter& out)
       : text_(text), first_line_(first_line), content_(content), out_(out), composer_(limits, out) {
-    ready_ = yaml_parser_initialize(&parser_) != 0;
-    if (!ready_) return;
+    if (yaml_parser_initialize(&parser_) == 0) throw std::bad_alloc();
     yaml_parser_set_encoding(&parser_, YAML_UTF8_ENCODING);
     yaml_parser_set_input_string(&parser_, reinterpret_cast<const unsigned char*>(text.data()),
                                  text.size());
   }
   Parser(const Parser&) = delete;
   Parser& operator=(const Parser&) = delete;
-  ~Parser() {
-    if (ready_) yaml_parser_delete(&parser_);
-  }
+  ~Parser() { yaml_parser_delete(&parser_); }
 
   std::optional<Error> run() {
-    while (ready_) {
+    while (true) {
       Event event;
       if (yaml_parser_parse(&parser_, event.get()) == 0) {
         refuse_syntax();
@@ -65,7 +63,6 @@ class Parser {
       }
       if (!(content_ == Content::kElements ? take_in_list(event) : take(event))) break;
     }
-    if (!ready_) out_.refuse(ErrorCode::kLimit, "out of memory", {first_line_, 1});
     return out_.take_error();
   }
 
@@ -169,10 +166,7 @@ class Parser {
   }
 
   void refuse_syntax() {
-    if (parser_.error == YAML_MEMORY_ERROR) {
-      out_.refuse(ErrorCode::kLimit, "out of memory", position(parser_.mark));
-      return;
-    }
+    if (parser_.error == YAML_MEMORY_ERROR) throw std::bad_alloc();
     const std::string_view problem = parser_.problem == nullptr ? "unreadable" : parser_.problem;
     const std::size_t place = offset(parser_.problem_mark);
     std::string message = "malformed YAML: ";
@@ -214,7 +208,7 @@ class Parser {
   ListSplitter& out_;
   YamlComposer composer_;
   yaml_parser_t parser_{};
-  bool ready_ = false, at_end_ = false;
+  bool at_end_ = false;
   bool has_repeats_ = false;
   std::size_t depth_ = 0;  // containers open; counted for Content::kElements only
 };

@@ -16,7 +16,7 @@ namespace {
 class YamlItem {
  public:
   YamlItem(const nlohmann::ordered_json& item, std::string& out, bool in_list = true) {
-    yaml_emitter_initialize(&emitter_);
+    if (yaml_emitter_initialize(&emitter_) == 0) throw std::bad_alloc();
     yaml_emitter_set_width(&emitter_, -1);
     yaml_emitter_set_output(
         &emitter_,

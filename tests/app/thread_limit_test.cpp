@@ -45,8 +45,23 @@ TEST(ThreadLimit, SimulationsWithoutActorsGetByWithOneThread) {
                    TESSERA_BINARY, "simulate", "-C", cluster, "--mix", "sweep", "--gangs", "9",
                    "--seeds", seeds});
       EXPECT_TRUE(run.exit == 0 || (run.exit == 1 && run.err.find("memory") != std::string::npos))
-          << megabytes << " MB: exit " << run.exit;
+          << megabytes << " MB: exit " << run.exit << ": " << run.err;
     }
+  }
+}
+
+TEST(ThreadLimit, LackOfMemoryIsNotBlamedOnTheInput) {
+  const std::string limit =
+      test::kSanitized
+          ? "export ASAN_OPTIONS=max_allocation_size_mb=32:allocator_may_return_null=1; "
+            "export TSAN_OPTIONS=$ASAN_OPTIONS"
+          : "ulimit -v 131072";
+  const std::string limited = " 2>/dev/null | (" + limit + "; exec \"$0\" \"$@\")";
+  for (const char* endless_input : {"yes ''", "yes '' | gzip -1"}) {
+    const Answer run = execute({"/bin/sh", "-c", endless_input + limited, TESSERA_BINARY,
+                                "simulate", "-C", "-", "--mix", "sweep", "--gangs", "9"});
+    EXPECT_EQ(run.exit, 1) << endless_input;
+    EXPECT_TRUE(run.err.ends_with("error     not enough memory\n")) << run.err;
   }
 }
 
