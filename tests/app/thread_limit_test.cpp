@@ -50,19 +50,31 @@ TEST(ThreadLimit, SimulationsWithoutActorsGetByWithOneThread) {
   }
 }
 
+const std::string kWithLittleMemory =
+    std::string(test::kSanitized
+                    ? "export ASAN_OPTIONS=max_allocation_size_mb=32:allocator_may_return_null=1; "
+                      "export TSAN_OPTIONS=$ASAN_OPTIONS"
+                    : "ulimit -v 131072") +
+    "; exec \"$0\" \"$@\"";
+
 TEST(ThreadLimit, LackOfMemoryIsNotBlamedOnTheInput) {
-  const std::string limit =
-      test::kSanitized
-          ? "export ASAN_OPTIONS=max_allocation_size_mb=32:allocator_may_return_null=1; "
-            "export TSAN_OPTIONS=$ASAN_OPTIONS"
-          : "ulimit -v 131072";
-  const std::string limited = " 2>/dev/null | (" + limit + "; exec \"$0\" \"$@\")";
+  const std::string limited = " 2>/dev/null | (" + kWithLittleMemory + ")";
   for (const char* endless_input : {"yes ''", "yes '' | gzip -1"}) {
     const Answer run = execute({"/bin/sh", "-c", endless_input + limited, TESSERA_BINARY,
                                 "simulate", "-C", "-", "--mix", "sweep", "--gangs", "9"});
     EXPECT_EQ(run.exit, 1) << endless_input;
     EXPECT_TRUE(run.err.ends_with("error     not enough memory\n")) << run.err;
   }
+}
+
+// The file is mapped, so libyaml's copy of the scalar is the first large allocation.
+TEST(ThreadLimit, LackOfMemoryInLibyamlIsNotBlamedOnTheInput) {
+  const Scratch scratch;
+  const std::string file = scratch.file("large.yaml", "a: !!str " + std::string(40 << 20, 'x'));
+  const Answer run = execute({"/bin/sh", "-c", kWithLittleMemory, TESSERA_BINARY, "simulate", "-C",
+                              file, "--mix", "sweep", "--gangs", "9"});
+  EXPECT_EQ(run.exit, 1);
+  EXPECT_TRUE(run.err.ends_with("error     not enough memory\n")) << run.err;
 }
 
 }  // namespace
