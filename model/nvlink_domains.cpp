@@ -19,7 +19,9 @@ bool claims_channel(const solver::PodSet& pods) {
   return pods.request.get(topology::channel_lock()) > 0;
 }
 
-void replace_preferred_levels(solver::Gang& gang, bool required) {
+void apply_domain_levels(solver::Gang& gang, DomainLevels levels) {
+  if (levels == DomainLevels::kPreferred) return;
+  const bool required = levels == DomainLevels::kRequired;
   const auto change = [required](auto& topology) {
     const std::optional<Symbol> level = std::exchange(topology.preferred, std::nullopt);
     if (level && required) topology.required = level;

@@ -2,6 +2,7 @@
 // Finds the NVLink domains in which the pods of an admitted gang run.
 #pragma once
 
+#include <cstdint>
 #include <set>
 
 #include "model/broken_hosts.h"
@@ -10,13 +11,16 @@ namespace tessera::core {
 
 using DomainNames = std::set<Symbol, topology::ByText>;
 
+/// What becomes of the levels that a gang has from a ComputeDomain (actors/planner/as_planned.h).
+enum class DomainLevels : std::uint8_t { kRequired, kPreferred, kNone };
+
 /// Returns the NVLink level of the first topology that has one.
 std::optional<Symbol> nvlink_level_of(const Inventory& inventory);
 bool claims_channel(const solver::PodSet& pods);
 
-/// A gang with a ComputeDomain carries its NVLink level as a preferred one. This takes that
-/// preference away, and requires the level if `required` is true.
-void replace_preferred_levels(solver::Gang& gang, bool required);
+/// A gang with a ComputeDomain carries its NVLink level as a preferred one. This keeps that
+/// preference, makes it a requirement or removes it.
+void apply_domain_levels(solver::Gang& gang, DomainLevels levels);
 
 /// Adds the domains of `level` that the pod set uses. Unknown hosts and hosts without that label
 /// add nothing.

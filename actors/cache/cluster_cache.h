@@ -28,7 +28,7 @@
 #include "actors/cache/room_limits.h"
 #include "actors/cache/running_claims.h"
 #include "config/profile.h"
-#include "model/broken_hosts.h"
+#include "model/nvlink_domains.h"
 
 namespace tessera::core {
 
@@ -47,9 +47,6 @@ struct WorldState {
 /// The state of an inventory, whose nodes outlive it. `live`: the state has its own nodes, which
 /// may change.
 WorldState state_of(const std::shared_ptr<const Inventory>& inventory, bool live);
-
-/// What becomes of the levels that a gang has from a ComputeDomain (actors/planner/as_planned.h).
-enum class DomainLevels : std::uint8_t { kRequired, kPreferred, kNone };
 
 /// Hears of each change of the current world, except promises.
 class UsageWatcher {

@@ -152,9 +152,13 @@ class OfflineScheduler::State {
   }
 
   Evidence explain(const Decision& decision, Depth depth) {
-    if (decision.preemption) return {};
-    Evidence evidence = explain_refusal(decision, depth);
-    if (depth != Depth::kRemedies || decision.outcome != Outcome::kWaits) return evidence;
+    Evidence evidence = decision.preemption ? Evidence() : explain_refusal(decision, depth);
+    if (depth != Depth::kRemedies) return evidence;
+    if (decision.preemption || decision.outcome == Outcome::kPlaced) {
+      evidence.domain_levels = domain_levels(decision);
+      return evidence;
+    }
+    if (decision.outcome != Outcome::kWaits) return evidence;
     if (!outlook_) reserve_for({});
     const Waiting gang = waiting_of(decision.workload);
     add_preemption_advice(engine_.planner().context(), gang, decision, evidence);
@@ -221,7 +225,7 @@ class OfflineScheduler::State {
       evidence = told.evidence;
       problem.contested = told.contested;
     }
-    evidence.confined = planned.is_confined();
+    evidence.domain_levels = planned.levels();
     add_closed(problem, depth, evidence);
     if (depth == Depth::kRemedies) evidence.remedies = find_remedies(problem, evidence);
     return evidence;
@@ -250,6 +254,22 @@ class OfflineScheduler::State {
   static bool lacks_room_or_quota(const Decision& decision) {
     return decision.outcome == Outcome::kWaits && !decision.preemption && !decision.grows_from &&
            (!decision.rejections.empty() || decision.reason == Reason::kReserved);
+  }
+
+  /// Returns the rule of the ComputeDomain of a gang that preempts or is placed. For a placed gang,
+  /// this is the rule that its replacements follow.
+  std::optional<DomainLevels> domain_levels(const Decision& decision) {
+    const Workload& workload = inventory_->workloads[decision.workload];
+    const auto& queues = definitions_->directory.queues();
+    const auto queue = queues.find(decision.cluster_queue);
+    if (workload.compute_domain.empty() || queue == queues.end() || decision.grows_from)
+      return std::nullopt;
+    const PlanContext& context = engine_.planner().context();
+    if (decision.outcome != Outcome::kPlaced)
+      return AsPlanned(workload, queue->second, context).levels();
+    const Admission held =
+        admission_of(decision, workload, context.worlds->cluster(), definitions_->flavors);
+    return AsPlanned(workload, queue->second, context, held, AsPlanned::For::kReplacement).levels();
   }
 
   Waiting waiting_of(std::size_t position) const {

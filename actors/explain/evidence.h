@@ -14,6 +14,7 @@
 
 #include "model/decision.h"
 #include "model/gang_id.h"
+#include "model/nvlink_domains.h"
 #include "model/workload.h"
 #include "solver/trees/tree_reasons.h"
 #include "topology/domain_tree.h"
@@ -165,7 +166,9 @@ struct Evidence {
   std::vector<TreeEvidence> groups_left_out;
   /// Even an empty, healthy host takes only one pod, so pods can be counted as hosts.
   bool whole_hosts = false;
-  bool confined = false;       // the required level comes from the gang's ComputeDomain
+  /// The rule that the gang's ComputeDomain sets. It is absent if the gang was not evaluated, and
+  /// below kRemedies also if it preempts or is placed.
+  std::optional<DomainLevels> domain_levels;
   std::int64_t looked_at = 0;  // leaves in the tree now
   std::vector<NodeCause> without_room, left_out;
   /// Hosts that take no pods though they may have room (topology/closed_cells.h).

@@ -10,7 +10,7 @@ namespace {
 std::unique_ptr<Workload> with_levels(const Workload& workload, DomainLevels levels) {
   if (levels == DomainLevels::kPreferred) return nullptr;
   auto changed = std::make_unique<Workload>(workload);
-  replace_preferred_levels(changed->gang, levels == DomainLevels::kRequired);
+  apply_domain_levels(changed->gang, levels);
   return changed;
 }
 
@@ -88,18 +88,18 @@ AsPlanned::AsPlanned(const Workload& workload, const PlanQueue& queue, const Pla
   const auto [at, is_new] = known.try_emplace(shape_of(workload, queue));
   if (is_new) at->second = levels_that_fit(workload, queue, context);
   changed_ = with_levels(workload, at->second);
-  confined_ = at->second == DomainLevels::kRequired;
+  levels_ = at->second;
 }
 
 AsPlanned::AsPlanned(const Workload& workload, const PlanQueue& queue, const PlanContext& context,
                      const Admission& held, For purpose)
     : AsPlanned(workload, queue, context) {
   if (workload.compute_domain.empty()) return;
-  const auto levels =
-      levels_as_held(workload.gang, held, *context.worlds, purpose == For::kGrowth && !confined_);
+  const bool may_outgrow = purpose == For::kGrowth && levels_ != DomainLevels::kRequired;
+  const auto levels = levels_as_held(workload.gang, held, *context.worlds, may_outgrow);
   if (!levels) return;
   changed_ = with_levels(workload, *levels);
-  confined_ = *levels == DomainLevels::kRequired;
+  levels_ = levels;
 }
 
 }  // namespace tessera::core

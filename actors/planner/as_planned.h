@@ -8,6 +8,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 
 #include "actors/planner/plan.h"
 
@@ -26,13 +27,13 @@ class AsPlanned {
   const Workload& operator*() const { return changed_ ? *changed_ : *given_; }
   const Workload* operator->() const { return &**this; }
 
-  /// True if a ComputeDomain has made its levels required.
-  bool is_confined() const { return confined_; }
+  /// Returns nothing if the levels do not come from a ComputeDomain.
+  std::optional<DomainLevels> levels() const { return levels_; }
 
  private:
   const Workload* given_;
   std::unique_ptr<Workload> changed_;
-  bool confined_ = false;
+  std::optional<DomainLevels> levels_;
 };
 
 }  // namespace tessera::core

@@ -223,7 +223,7 @@ std::string reason_text(const ClusterView& cluster, const Decision& decision,
 }
 
 bool is_confined(const Decision& decision, const Evidence& evidence) {
-  return evidence.confined &&
+  return evidence.domain_levels == core::DomainLevels::kRequired &&
          (decision.reason == Reason::kTopologyFit || decision.reason == Reason::kFragmented);
 }
 
@@ -246,8 +246,8 @@ std::string cause_clause(const ClusterView& cluster, const Decision& decision,
                          const Evidence& evidence) {
   std::string cause =
       reason_text(cluster, decision, evidence, Form::kClause) + orders_text(decision);
-  if (is_confined(decision, evidence) ||
-      (evidence.confined && decision.reason == Reason::kNodeHealth))
+  if (is_confined(decision, evidence) || (evidence.domain_levels == core::DomainLevels::kRequired &&
+                                          decision.reason == Reason::kNodeHealth))
     cause += ". ComputeDomain " + workload_of(cluster, decision).compute_domain +
              " requires one NVLink domain";
   return cause;

@@ -166,6 +166,15 @@ std::string group_text(const solver::Gang& gang, std::uint32_t group) {
   return out;
 }
 
+/// Returns the rest of a sentence whose subject is the ComputeDomain.
+const char* domain_rule(const Evidence& evidence) {
+  if (!evidence.domain_levels) return " requires one NVLink domain if the gang fits an empty one";
+  if (evidence.domain_levels == core::DomainLevels::kRequired) return " requires one NVLink domain";
+  if (evidence.domain_levels == core::DomainLevels::kPreferred)
+    return " prefers few NVLink domains, because the gang takes more than one";
+  return " sets no level, because the gang does not fit the nodes that have an NVLink domain";
+}
+
 std::string host_lines(const solver::FlavorView* view, const Evidence& evidence,
                        const ExplanationOptions& options) {
   constexpr std::string_view kResource = "resource ";
@@ -272,7 +281,7 @@ std::string asks_text(const solver::PodSet& pod_set, const topology::TopologySpe
 
 solver::Gang gang_as_planned(const core::Workload& workload, const Evidence& evidence) {
   solver::Gang gang = workload.gang;
-  if (evidence.confined) core::replace_preferred_levels(gang, true);
+  if (evidence.domain_levels) core::apply_domain_levels(gang, *evidence.domain_levels);
   return gang;
 }
 
@@ -293,9 +302,11 @@ std::string explanation_text(const ClusterView& cluster, const Decision& decisio
     out +=
         labelled(i == 0 ? "request" : "", name + asks_text(pod_set, topology_of(cluster, flavor)));
   }
-  if (!workload.compute_domain.empty() && !evidence.confined)
-    out += labelled("", "ComputeDomain " + workload.compute_domain +
-                            " requires one NVLink domain if the gang fits an empty one");
+  // A gang that fits nowhere has no level either, but its cause says more than that.
+  const bool fits_nowhere =
+      decision.outcome == Outcome::kNever && evidence.domain_levels == core::DomainLevels::kNone;
+  if (!workload.compute_domain.empty() && !fits_nowhere)
+    out += labelled("", "ComputeDomain " + workload.compute_domain + domain_rule(evidence));
   for (const std::string& phrase : workload.not_honoured) out += labelled("ignored", phrase);
   if (decision.outcome == Outcome::kPlaced)
     return out + placed_text(cluster, decision, evidence, options);

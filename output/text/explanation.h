@@ -26,7 +26,7 @@ std::string explanation_text(const core::ClusterView& cluster, const core::Decis
 /// "4 pods of 4 nvidia.com/gpu, 32 cpu, 200Gi memory; required rack; slices of 16 at rack"
 std::string asks_text(const solver::PodSet& pod_set, const topology::TopologySpec* topology);
 
-/// Returns the gang with the levels that applied to it, which its ComputeDomain can make stricter.
+/// Returns the gang with the levels that applied to it, which its ComputeDomain can change.
 solver::Gang gang_as_planned(const core::Workload& workload, const core::Evidence& evidence);
 
 }  // namespace tessera::output

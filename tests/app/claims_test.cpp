@@ -445,6 +445,39 @@ TEST(SharedComputeDomains, AreWarnedAboutOnlyIfTheyAreSplit) {
   EXPECT_THAT(run({"schedule"}, nodes({{'a', 2}, {'b', 3}}), jobs).err, HasSubstr(warning));
 }
 
+TEST(ComputeDomains, AreExplainedWithTheLevelThatApplies) {
+  const std::string cluster = kScattered + nodes({{'x', 2}}) + domain("d");
+  const auto gang = [](int pods, const std::string& more = "") {
+    return job("t", pods, spec(4, more + kChannel));
+  };
+  const std::string large = job("s", 9, spec(4, kChannel));
+  const std::string without_flavor =
+      "---\n{apiVersion: kueue.x-k8s.io/v1beta2, kind: ClusterQueue, metadata: {name: q}, spec: "
+      "{namespaceSelector: {}, resourceGroups: [{coveredResources: [nvidia.com/gpu], flavors: "
+      "[{name: gone, resources: [{name: nvidia.com/gpu, nominalQuota: 99}]}]}]}}\n"
+      "---\n{apiVersion: kueue.x-k8s.io/v1beta2, kind: LocalQueue, metadata: {name: q}, spec: "
+      "{clusterQueue: q}}\n"
+      "---\n{apiVersion: batch/v1, kind: Job, metadata: {name: t, labels: "
+      "{kueue.x-k8s.io/queue-name: q}}, spec: {template: {" +
+      spec(4, kChannel) + "}}}\n";
+  const char* one = "ComputeDomain d requires one NVLink domain\n";
+  const char* few = "ComputeDomain d prefers few NVLink domains";
+  for (const auto& [jobs, exit, level, rule] :
+       {std::tuple(gang(4), 0, "gpu; required rack; one pod", one),
+        {large + gang(4), 7, "gpu; required rack; one pod", one},
+        {gang(7), 0, "gpu; preferred rack; one pod", few},
+        {large + gang(7), 7, "gpu; preferred rack; one pod", few},
+        {gang(2, "nodeSelector: {pool: x}, "), 0, "gpu; one pod", "ComputeDomain d sets no level"},
+        {without_flavor, 7, "gpu; preferred", "ComputeDomain d requires one NVLink domain if"},
+        {gang(12), 6, "gpu; one pod", ""}}) {
+    const Answer answer = run({"explain", "job/t"}, cluster, jobs);
+    EXPECT_EQ(answer.exit, exit) << answer.out;
+    EXPECT_THAT(answer.out, HasSubstr(level));
+    EXPECT_THAT(answer.out, HasSubstr(rule));
+    EXPECT_EQ(answer.out.find("ComputeDomain d") == std::string::npos, *rule == 0) << answer.out;
+  }
+}
+
 TEST(DeviceTaintRules, TakeTheDevicesThatTheySelect) {
   const std::string cluster = nodes({{'a', 2}}, 0) +
                               slice("a1", "gpu.nvidia.com", "{name: g0}, {name: g1}") +

@@ -279,7 +279,7 @@ TEST(DecisionText, GivesTheCauseAsAClause) {
 TEST(DecisionText, NamesTheComputeDomainIfUnusableHostsAreTheCause) {
   Decided d(workload(2, 4, "required: rack"));
   ASSERT_EQ(d.result(), "Waits NodeHealth");
-  d.evidence.confined = true;
+  d.evidence.domain_levels = core::DomainLevels::kRequired;
   EXPECT_THAT(cause_clause(*d.engine, d.decision, d.evidence),
               testing::EndsWith("requires one NVLink domain"));
 }
