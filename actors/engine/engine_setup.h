@@ -8,7 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "actors/cycle/cycle.h"
+#include "actors/cycle/cycle_limits.h"
 #include "actors/planner/engine_options.h"
 #include "config/settings.h"
 
