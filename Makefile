@@ -7,6 +7,8 @@ PREFIX ?= /usr/local
 SEEDS ?= usual
 MINUTES ?= 20
 HISTORIES ?= 2000
+# `make test` runs the histories of the seeds 1 to 300.
+FIRST_HISTORY ?= 301
 ARCHES ?= amd64 arm64
 export TESSERA_SEEDS = $(SEEDS)
 
@@ -63,7 +65,9 @@ cross-test: program ## run the solver's tests and the demo for the other one of 
 e2e: package ## install the image and the chart on real kubelets, lose a node, and upgrade (needs root)
 	tests/e2e/run
 
-test: deps ## build everything and run every test
+test: ## build everything and run every test
+	@echo "A first run takes 15 to 35 minutes on two cores. Later runs compile only what has changed."
+	@$(MAKE) --no-print-directory deps
 	cmake --preset release
 	cmake --build --preset release --parallel $(JOBS)
 	@.ci/ctest --preset release --parallel $(JOBS)
@@ -79,10 +83,10 @@ streams: deps ## compare 10,000 random streams of changes with a fresh load, in 
 	printf '1\n5001\n' | xargs -P $(JOBS) -I @ env TESSERA_FIRST_STREAM=@ TESSERA_STREAMS=5000 \
 	  build/release/tests/server_tests --gtest_filter=Streams.EndWhereAFreshLoadStands
 
-histories: deps ## run at least HISTORIES simulated histories of a cluster, in JOBS parts
+histories: deps ## run at least HISTORIES simulated histories of a cluster from the seed FIRST_HISTORY on, in JOBS parts
 	cmake --preset release
 	cmake --build --preset release --parallel $(JOBS) --target simulation_tests
-	each=$$((($(HISTORIES) + $(JOBS) - 1) / $(JOBS))); seq 1 $$each $(HISTORIES) | xargs -P $(JOBS) -I @ \
+	each=$$((($(HISTORIES) + $(JOBS) - 1) / $(JOBS))); seq $(FIRST_HISTORY) $$each $$(($(FIRST_HISTORY) + $(HISTORIES) - 1)) | xargs -P $(JOBS) -I @ \
 	  env TESSERA_FIRST_HISTORY=@ TESSERA_HISTORIES=$$each build/release/tests/simulation_tests --gtest_filter="Histories.*KeepThe*"
 
 clients: dev-deps program ## drive a server with curl, two versions of kubectl, the Python client and promtool; open a report in Chromium
