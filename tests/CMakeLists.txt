@@ -2,13 +2,9 @@
 find_package(GTest REQUIRED)
 include(GoogleTest)
 
-# A folder of tests is compiled as one source, as a source folder is, but for files that give other things the names of a neighbour.
-foreach(alone support/queue_script support/random_world topology/domain_tree_test topology/nodes/node_filter_test
-    topology/topology_graph_test ingest/reader/position_test ingest/objects/queue_objects_test
-    ingest/annotations/topology_annotations_test ingest/link/settle_requests_test solver/counting/small_kernel_test
-    solver/search/metamorphic_test solver/search/property_test solver/search/steps_test actors/quota/ledger_test
-    actors/cycle/lifecycle_test actors/engine/engine_state_test actors/runtime/threads_test app/command_test
-    app/json_test app/output_files_test app/schedule_test app/simulate_test)
+# Folders of tests are joined into sources of 2,000 to 4,000 lines. These files are compiled alone, because they use the same
+# names as a neighbor.
+foreach(alone actors/cycle/lifecycle_test app/command_test app/json_test app/schedule_test)
   set_source_files_properties(${CMAKE_CURRENT_SOURCE_DIR}/${alone}.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 endforeach()
 
@@ -35,12 +31,8 @@ function(tessera_tests name)
   add_executable(${name}_tests ${sources})
   set_target_properties(${name}_tests PROPERTIES UNITY_BUILD_MODE GROUP)
   target_link_libraries(${name}_tests PRIVATE tessera_test_flags ${arg_LINK})
-  # Tests that wait until each of many threads had a turn get the machine for themselves.
-  set(alone "*AllThreads.*:*IndexThreads.*:*IndexChurnThreads.*")
   gtest_discover_tests(${name}_tests WORKING_DIRECTORY ${CMAKE_SOURCE_DIR} DISCOVERY_TIMEOUT 60
-    TEST_FILTER "-${alone}" TEST_LIST ${name}_tests_shared PROPERTIES LABELS ${name} TIMEOUT ${test_timeout})
-  gtest_discover_tests(${name}_tests WORKING_DIRECTORY ${CMAKE_SOURCE_DIR} DISCOVERY_TIMEOUT 60
-    TEST_FILTER "${alone}" TEST_LIST ${name}_tests_alone PROPERTIES LABELS ${name} TIMEOUT ${test_timeout} RUN_SERIAL ON)
+    PROPERTIES LABELS ${name} TIMEOUT ${test_timeout})
 endfunction()
 
 folder_sources(support support support/trees)
@@ -56,21 +48,26 @@ add_library(tessera_engine_test_support STATIC ${engine_support})
 set_target_properties(tessera_engine_test_support PROPERTIES UNITY_BUILD_MODE GROUP)
 target_link_libraries(tessera_engine_test_support PUBLIC tessera_test_support tessera_runtime tessera_simulate)
 
-tessera_tests(topology FOLDERS topology/text topology/nodes topology LINK tessera_topology)
-tessera_tests(solver FOLDERS solver/counting solver/choice solver/index solver/search solver/trees LINK tessera_test_support)
-tessera_tests(model FOLDERS model/document model/codec model/verify+model LINK tessera_test_support)
+tessera_tests(topology FOLDERS topology/text+topology/nodes+topology LINK tessera_topology)
+tessera_tests(solver FOLDERS solver/counting+solver/choice+solver/index+solver/search+solver/trees LINK tessera_test_support)
+tessera_tests(model FOLDERS model/document+model/codec+model/verify+model LINK tessera_test_support)
 tessera_tests(config FOLDERS config LINK tessera_ingest)
 # The tests of output/ read their input with the helpers of these.
 tessera_tests(ingest LINK tessera_test_support
-  FOLDERS ingest/reader ingest/fields ingest/annotations ingest/rules ingest/objects ingest/workloads ingest/drafts ingest/kinds
-  ingest/kinds/declared ingest/groups ingest/link ingest/slurm ingest/tables ingest/load output/text output/json output/views)
+  FOLDERS ingest/reader+ingest/fields+ingest/annotations+ingest/rules+ingest/objects
+  ingest/workloads+ingest/drafts+ingest/kinds+ingest/kinds/declared+ingest/groups
+  ingest/link+ingest/slurm+ingest/tables+ingest/load output/text+output/json+output/views)
 tessera_tests(actors LINK tessera_test_support tessera_simulate
-  FOLDERS actors/capacity actors/quota actors/queues actors/gangs actors/cache actors/flavors actors/planner actors/cycle
-  actors/explain actors/engine actors/preemption+actors/timeline)
+  FOLDERS actors/capacity+actors/quota+actors/queues+actors/gangs+actors/cache
+  actors/flavors+actors/planner+actors/cycle+actors/preemption+actors/timeline actors/explain+actors/engine)
 tessera_tests(runtime FOLDERS actors/runtime LINK tessera_engine_test_support)
-tessera_tests(server FOLDERS server/journal server/objects server/scheduler server/service server/http server/kubernetes
+tessera_tests(server FOLDERS server/scheduler server/journal+server/objects+server/service+server/http+server/kubernetes
   LINK tessera_engine_test_support tessera_server tessera_malloc PkgConfig::SQLITE)
-tessera_tests(simulation FOLDERS server/simulation server/simulation/checks LINK tessera_server tessera_malloc)
+folder_sources(cluster_model server/simulation)
+add_library(tessera_cluster_model STATIC ${cluster_model})
+set_target_properties(tessera_cluster_model PROPERTIES UNITY_BUILD_MODE GROUP)
+target_link_libraries(tessera_cluster_model PUBLIC tessera_test_flags tessera_server)
+tessera_tests(simulation FOLDERS server/simulation/checks LINK tessera_cluster_model tessera_malloc)
 # The folders that ask for planted bugs, once more with them. They are whole groups: where a group is one source, the linker
 # would else take a second copy from the libraries.
 # A sanitizer has nothing to find there that it does not find in the folders themselves.
@@ -84,7 +81,7 @@ if(NOT TESSERA_SANITIZE)
   target_compile_options(tessera_planted PRIVATE -O1)
   target_compile_options(planted_tests PRIVATE -O0)
 endif()
-tessera_tests(app FOLDERS app app/console app/client app/simulate app/trees app/daemon LINK tessera_engine_test_support tessera_app)
+tessera_tests(app FOLDERS app+app/console+app/client app/simulate+app/trees app/daemon LINK tessera_engine_test_support tessera_app)
 # `tessera serve` with failpoints, on a disk that can lose its power.
 folder_sources(crash_sources support/crash)
 add_executable(crash_server ${crash_sources})
@@ -94,8 +91,8 @@ target_compile_definitions(app_tests PRIVATE TESSERA_CRASH_SERVER="${binary_dir}
 add_dependencies(app_tests tessera crash_server)
 
 # To optimize tests takes longer than to run them. Only those with loops of their own are optimized, and lightly.
-set(plain model_tests config_tests ingest_tests actors_tests runtime_tests server_tests app_tests)
-set(looping topology_tests solver_tests tessera_test_support tessera_engine_test_support simulation_tests)
+set(plain model_tests config_tests ingest_tests actors_tests runtime_tests server_tests simulation_tests app_tests)
+set(looping topology_tests solver_tests tessera_test_support tessera_engine_test_support tessera_cluster_model)
 foreach(target IN LISTS plain looping)
   if(target IN_LIST plain OR TESSERA_SANITIZE_LIGHTLY)
     target_compile_options(${target} PRIVATE -O0)
@@ -111,9 +108,10 @@ endforeach()
 foreach(name solver model ingest actors runtime)
   link_optimized_first(${name}_tests)
 endforeach()
-foreach(name server simulation app)
+foreach(name server app)
   link_optimized_first(${name}_tests tessera_server)
 endforeach()
+link_optimized_first(simulation_tests tessera_server tessera_cluster_model)
 
 # A test that no program holds would pass for ever.
 file(GLOB_RECURSE test_files CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp)

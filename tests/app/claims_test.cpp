@@ -67,8 +67,8 @@ std::string spec(int gpus, const std::string& more, const std::string& ports = "
          "], resources: {limits: {nvidia.com/gpu: " + std::to_string(gpus) + "}}}]}";
 }
 
-std::string job(const std::string& name, int pods, const std::string& pod_spec,
-                const std::string& metadata = "labels: {app: t}") {
+std::string claiming_job(const std::string& name, int pods, const std::string& pod_spec,
+                         const std::string& metadata = "labels: {app: t}") {
   return "---\n{apiVersion: batch/v1, kind: Job, metadata: {name: " + name +
          "}, spec: {parallelism: " + std::to_string(pods) + ", template: {metadata: {" + metadata +
          "}, " + pod_spec + "}}}\n";
@@ -143,18 +143,21 @@ const std::string kTwoGpus = claim_template("g", "deviceClassName: gpu.nvidia.co
 const std::string kScattered = nodes({{'a', 2}, {'b', 3}, {'c', 4}});
 
 const ClaimCase kClaimCases[] = {
-    {"OneClique", kScattered, domain("d") + job("t", 4, spec(4, kChannel)), "t: c1 c2 c3 c4"},
+    {"OneClique", kScattered, domain("d") + claiming_job("t", 4, spec(4, kChannel)),
+     "t: c1 c2 c3 c4"},
     {"WaitsForAClique", kScattered + running("p", "c1", kChannel),
-     domain("d") + job("t", 4, spec(4, kChannel)), "", "ComputeDomain d needs one NVLink domain"},
-    {"FewestCliques", kScattered, domain("d") + job("t", 7, spec(4, kChannel)),
+     domain("d") + claiming_job("t", 4, spec(4, kChannel)), "",
+     "ComputeDomain d needs one NVLink domain"},
+    {"FewestCliques", kScattered, domain("d") + claiming_job("t", 7, spec(4, kChannel)),
      "t: b1 b2 b3 c1 c2 c3 c4", "job/t: ComputeDomain d asks for one NVLink domain, or for few"},
     {"FewestCliquesForSeveralPodSets", kScattered,
      domain("d") + job_set("t", {{1, spec(4, kChannel)}, {6, spec(2, kChannel)}}),
      "t: b1 b2 b3 c1 c2 c3 c4"},
     {"OnlyTheCliquesThatItMayUseCount", nodes({{'a', 2}, {'b', 2}}) + nodes({{'c', 4}}, 1),
-     domain("d") + job("t", 4, spec(4, kChannel)), "t: a1 a2 b1 b2"},
+     domain("d") + claiming_job("t", 4, spec(4, kChannel)), "t: a1 a2 b1 b2"},
     {"NodesWithoutAClique", nodes({{'a', 2}, {'x', 2}}),
-     domain("d") + job("t", 2, spec(4, "nodeSelector: {pool: x}, " + kChannel)), "t: x1 x2"},
+     domain("d") + claiming_job("t", 2, spec(4, "nodeSelector: {pool: x}, " + kChannel)),
+     "t: x1 x2"},
     {"PodSetsShareTheClique", kScattered,
      domain("d") + job_set("t", {{1, spec(4, kChannel)}, {3, spec(4, kChannel)}}),
      "t: c1 c2 c3 c4"},
@@ -171,82 +174,86 @@ const ClaimCase kClaimCases[] = {
                          "{name: t}, spec: {levels: "
                          "[{nodeLabel: pool}, {nodeLabel: nvidia.com/gpu.clique}, {nodeLabel: "
                          "kubernetes.io/hostname}]}}\n",
-     domain("d") + job("t", 2, spec(1, kChannel),
-                       "annotations: {kueue.x-k8s.io/podset-required-topology: pool}"),
+     domain("d") + claiming_job("t", 2, spec(1, kChannel),
+                                "annotations: {kueue.x-k8s.io/podset-required-topology: pool}"),
      "t: a1 a2", "the topology request of the gang is wider"},
     {"TheUsersRequestWins", nodes({{'a', 2}, {'b', 1}}) + running("p", "a1", kChannel),
-     domain("d") + job("t", 2, spec(4, kChannel),
-                       "annotations: {kueue.x-k8s.io/podset-unconstrained-topology: 'true'}"),
+     domain("d") +
+         claiming_job("t", 2, spec(4, kChannel),
+                      "annotations: {kueue.x-k8s.io/podset-unconstrained-topology: 'true'}"),
      "t: a2 b1"},
     {"TheRuleIsOff", nodes({{'a', 2}, {'b', 1}}) + running("p", "a1", kChannel),
-     domain("d") + job("t", 2, spec(4, kChannel)), "t: a2 b1", "",
+     domain("d") + claiming_job("t", 2, spec(4, kChannel)), "t: a2 b1", "",
      "profiles: [{name: own, computeDomainPlacement: false}], profileRules: [{profile: own}]"},
-    {"KueueIgnoresClaims", nodes({{'a', 2}}), domain("d") + job("t", 2, spec(1, kChannel)),
+    {"KueueIgnoresClaims", nodes({{'a', 2}}), domain("d") + claiming_job("t", 2, spec(1, kChannel)),
      "t: a1 a1", "not honoured by this version: resource claims",
      "profileRules: [{kind: Job, profile: kueue}]"},
     {"DomainsShareNoNode", nodes({{'a', 3}}),
-     domain("d") + domain("e") + job("t", 2, spec(1, kChannel)) + job("u", 2, spec(1, claims("e"))),
+     domain("d") + domain("e") + claiming_job("t", 2, spec(1, kChannel)) +
+         claiming_job("u", 2, spec(1, claims("e"))),
      "t: a1 a2", "one pod with a claim on the IMEX channel"},
     {"TheTemplateAloneNamesAChannel", nodes({{'a', 2}}),
      claim_template("d", "deviceClassName: compute-domain-default-channel.nvidia.com") +
-         job("t", 2, spec(1, kChannel)),
+         claiming_job("t", 2, spec(1, kChannel)),
      "t: a1 a2"},
-    {"AMissingTemplateIsNamed", nodes({{'a', 1}}), job("t", 1, spec(1, kChannel)), "t: a1",
+    {"AMissingTemplateIsNamed", nodes({{'a', 1}}), claiming_job("t", 1, spec(1, kChannel)), "t: a1",
      "ResourceClaimTemplate d, which is not in the input"},
     {"DevicesByClaim",
      nodes({{'a', 2}}, 0) + slice("a1", "gpu.nvidia.com", kFourDevices) +
          slice("a2", "gpu.nvidia.com", kFourDevices) + running("p", "a1", claims("g")),
-     kTwoGpus + job("t", 3, spec(0, claims("g"))), "t: a1 a2 a2"},
+     kTwoGpus + claiming_job("t", 3, spec(0, claims("g"))), "t: a1 a2 a2"},
     {"APluginAndASliceOfferTheSameDevices",
      nodes({{'a', 1}}) + slice("a1", "gpu.nvidia.com", kFourDevices),
-     kTwoGpus + job("t", 3, spec(0, claims("g"))), ""},
+     kTwoGpus + claiming_job("t", 3, spec(0, claims("g"))), ""},
     {"OldSlicesAndPartsOfGpusDoNotCount",
      nodes({{'a', 1}}, 0) + slice("a1", "gpu.nvidia.com", kFourDevices) +
          slice("a1", "gpu.nvidia.com",
                "{name: a}, {name: b, attributes: {type: {string: mig}}}, {name: c, taints: "
                "[{effect: NoSchedule}]}",
                2),
-     kTwoGpus + job("t", 1, spec(0, claims("g"))), "", "the largest node has 1"},
+     kTwoGpus + claiming_job("t", 1, spec(0, claims("g"))), "", "the largest node has 1"},
     {"AMappedClass", nodes({{'a', 2}}) + slice("a2", "nic.example.com", kFourDevices),
      claim_template("nic", "deviceClassName: nic.example.com") +
-         job("t", 1, spec(0, claims("nic"))),
+         claiming_job("t", 1, spec(0, claims("nic"))),
      "t: a2", "",
      "resources: {deviceClassMappings: [{name: example.com/nic, deviceClassNames: "
      "[nic.example.com]}]}"},
     {"AClassWithoutAMapping", nodes({{'a', 1}}),
      claim_template("nic", "deviceClassName: nic.example.com") +
-         job("t", 1, spec(0, claims("nic"))),
+         claiming_job("t", 1, spec(0, claims("nic"))),
      "t: a1", "device class nic.example.com"},
     {"ASelector", nodes({{'a', 1}}),
      claim_template("g", "deviceClassName: gpu.nvidia.com, selectors: [{cel: {expression: x}}]") +
-         job("t", 1, spec(0, claims("g"))),
+         claiming_job("t", 1, spec(0, claims("g"))),
      "t: a1", "CEL selectors in ResourceClaimTemplate g"},
     {"AHostPort", nodes({{'a', 3}}) + running("p", "a1", "", kPort),
-     job("t", 2, spec(1, "", kPort)), "t: a2 a3"},
-    {"ThePortIsNamed", nodes({{'a', 2}}), job("t", 3, spec(1, "", kPort)), "",
+     claiming_job("t", 2, spec(1, "", kPort)), "t: a2 a3"},
+    {"ThePortIsNamed", nodes({{'a', 2}}), claiming_job("t", 3, spec(1, "", kPort)), "",
      "one pod with host port 2222/TCP"},
     {"TheHostNetwork", nodes({{'a', 2}}),
-     job("t", 2, spec(1, "hostNetwork: true, ", "{containerPort: 22}")), "t: a1 a2"},
+     claiming_job("t", 2, spec(1, "hostNetwork: true, ", "{containerPort: 22}")), "t: a1 a2"},
     {"AnotherProtocol",
      nodes({{'a', 1}}) +
          running("p", "a1", "", "{containerPort: 1, hostPort: 2222, protocol: UDP}"),
-     job("t", 1, spec(1, "", kPort)), "t: a1"},
+     claiming_job("t", 1, spec(1, "", kPort)), "t: a1"},
     {"AntiAffinity", nodes({{'a', 3}}) + running("p", "a2", term("podAntiAffinity", "app: t")),
-     job("t", 2, spec(1, term("podAntiAffinity", "app: t"))), "t: a1 a3"},
+     claiming_job("t", 2, spec(1, term("podAntiAffinity", "app: t"))), "t: a1 a3"},
     {"AntiAffinityByTheControllersLabel", nodes({{'a', 2}}),
-     job("t", 2, spec(1, term("podAntiAffinity", "job-name: t"))) +
-         job("u", 2, spec(1, term("podAntiAffinity", "job-name: u"))),
+     claiming_job("t", 2, spec(1, term("podAntiAffinity", "job-name: t"))) +
+         claiming_job("u", 2, spec(1, term("podAntiAffinity", "job-name: u"))),
      "t: a1 a2; u: a1 a2"},
     {"AntiAffinityToOtherPods", nodes({{'a', 1}}),
-     job("t", 2, spec(1, term("podAntiAffinity", "job-name: u"))), "t: a1 a1", "pod anti-affinity"},
+     claiming_job("t", 2, spec(1, term("podAntiAffinity", "job-name: u"))), "t: a1 a1",
+     "pod anti-affinity"},
     {"Affinity", kScattered,
-     job("t", 3, spec(4, term("podAffinity", "app: t", "nvidia.com/gpu.clique"))), "t: b1 b2 b3"},
+     claiming_job("t", 3, spec(4, term("podAffinity", "app: t", "nvidia.com/gpu.clique"))),
+     "t: b1 b2 b3"},
     {"AffinityAcrossPodSets", kScattered,
      job_set("t", {{2, spec(4, term("podAffinity", "app: t", "nvidia.com/gpu.clique"))},
                    {2, spec(3, term("podAffinity", "app: t", "nvidia.com/gpu.clique"))}}),
      "t: c1 c2 c3 c4"},
     {"AffinityByALabelThatIsNoLevel", nodes({{'a', 2}, {'b', 3}}),
-     job("t", 3, spec(4, term("podAffinity", "app: t", "pool"))), "t: b1 b2 b3"},
+     claiming_job("t", 3, spec(4, term("podAffinity", "app: t", "pool"))), "t: b1 b2 b3"},
 };
 
 using Claims = testing::TestWithParam<ClaimCase>;
@@ -286,8 +293,8 @@ TEST(Locks, DevicesCountAgainstQuotaAndLocksDoNot) {
       "[{coveredResources: [nvidia.com/gpu], flavors: [{name: f, resources: [{name: "
       "nvidia.com/gpu, nominalQuota: 3}]}]}]}}\n";
   const auto with_pods = [&](int pods) {
-    const std::string queued =
-        job("t, labels: {kueue.x-k8s.io/queue-name: default}", pods, spec(0, claims("g"), kPort));
+    const std::string queued = claiming_job("t, labels: {kueue.x-k8s.io/queue-name: default}", pods,
+                                            spec(0, claims("g"), kPort));
     return run({"schedule"}, nodes({{'a', 2}}) + queue, kTwoGpus + queued).out;
   };
   EXPECT_THAT(with_pods(1), HasSubstr("Placed"));
@@ -295,15 +302,16 @@ TEST(Locks, DevicesCountAgainstQuotaAndLocksDoNot) {
 }
 
 TEST(Locks, ExplainNamesTheHolderAndChecksItsEnd) {
-  const Answer answer = run({"explain", "job/u"}, nodes({{'a', 2}}),
-                            job("t", 2, spec(1, "", kPort)) + job("u", 1, spec(1, "", kPort)));
+  const Answer answer =
+      run({"explain", "job/u"}, nodes({{'a', 2}}),
+          claiming_job("t", 2, spec(1, "", kPort)) + claiming_job("u", 1, spec(1, "", kPort)));
   EXPECT_THAT(answer.out, HasSubstr("a node takes only one pod with host port 2222/TCP"));
   EXPECT_THAT(answer.out, HasSubstr("start if job/t finishes"));
 }
 
 TEST(Locks, VerifyFindsTwoHoldersOnANode) {
   const std::string cluster = nodes({{'a', 2}}),
-                    jobs = domain("d") + job("t", 2, spec(1, kChannel));
+                    jobs = domain("d") + claiming_job("t", 2, spec(1, kChannel));
   std::string answer = run({"schedule", "-o", "pods"}, cluster, jobs).out;
   const Scratch folder;
   EXPECT_EQ(run({"verify", "--answer", folder.file("right", answer)}, cluster, jobs).exit, 0);
@@ -315,9 +323,9 @@ TEST(Locks, VerifyFindsTwoHoldersOnANode) {
 TEST(Locks, AnAnswerThatIsReadBackHoldsItsLocks) {
   const std::string cluster = nodes({{'a', 3}}) + domain("d");
   const std::string first =
-      run({"schedule", "-o", "json"}, cluster, job("t", 2, spec(1, kChannel))).out;
-  const auto placed = placements(
-      run({"schedule", "-o", "pods"}, cluster + "---\n" + first, job("u", 1, spec(1, kChannel))));
+      run({"schedule", "-o", "json"}, cluster, claiming_job("t", 2, spec(1, kChannel))).out;
+  const auto placed = placements(run({"schedule", "-o", "pods"}, cluster + "---\n" + first,
+                                     claiming_job("u", 1, spec(1, kChannel))));
   EXPECT_THAT(placed.at("job/u"), testing::ElementsAre("a3"));
 }
 
@@ -328,20 +336,23 @@ TEST(Locks, AWorkloadThatIsReadBackCountsItsClaimsOnce) {
       "[{name: p, count: 1, template: {" +
       spec(0, claims("g")) + "}}]}}";
   const std::string first = run({"schedule", "-o", "json"}, cluster, workload).out;
-  EXPECT_EQ(run({"schedule"}, cluster + "---\n" + first, job("u", 1, spec(2, ""))).exit, 0);
-  EXPECT_NE(run({"schedule"}, cluster + "---\n" + first, job("u", 1, spec(3, ""))).exit, 0);
+  EXPECT_EQ(run({"schedule"}, cluster + "---\n" + first, claiming_job("u", 1, spec(2, ""))).exit,
+            0);
+  EXPECT_NE(run({"schedule"}, cluster + "---\n" + first, claiming_job("u", 1, spec(3, ""))).exit,
+            0);
 }
 
 TEST(Locks, BadObjectsAndTooManyPortsAreRefused) {
   const std::string cluster = nodes({{'a', 1}});
   EXPECT_THAT(run({"schedule"}, cluster, claim_template("g", "deviceClassName: x, count: 0")).err,
               HasSubstr("spec.spec.devices.requests[0].exactly.count"));
-  EXPECT_THAT(run({"schedule"}, cluster, job("t", 1, spec(1, "", "{hostPort: 70000}"))).err,
-              HasSubstr("ports[0].hostPort"));
+  EXPECT_THAT(
+      run({"schedule"}, cluster, claiming_job("t", 1, spec(1, "", "{hostPort: 70000}"))).err,
+      HasSubstr("ports[0].hostPort"));
   std::string ports;
   for (int port = 1; port <= 64; ++port) ports += "{hostPort: " + std::to_string(port) + "}, ";
-  EXPECT_EQ(run({"schedule"}, cluster, job("t", 1, spec(1, "", ports))).exit, 0);
-  EXPECT_THAT(run({"schedule"}, cluster, job("t", 1, spec(1, "", ports + kPort))).out,
+  EXPECT_EQ(run({"schedule"}, cluster, claiming_job("t", 1, spec(1, "", ports))).exit, 0);
+  EXPECT_THAT(run({"schedule"}, cluster, claiming_job("t", 1, spec(1, "", ports + kPort))).out,
               HasSubstr("Too many: 65"));
 }
 
@@ -411,8 +422,8 @@ TEST(Locks, PlacedIffFeasible) {
     for (int i = 10; i < 34; ++i) {
       const auto& [pod, count] =
           gangs.emplace_back(RandomPod(random, 2), static_cast<int>(1 + random() % 4));
-      jobs += job("j" + std::to_string(i), count, spec(pod.gpus, pod.more, pod.ports),
-                  "labels: {app: " + pod.app + "}");
+      jobs += claiming_job("j" + std::to_string(i), count, spec(pod.gpus, pod.more, pod.ports),
+                           "labels: {app: " + pod.app + "}");
     }
     auto placed = placements(run({"schedule", "-o", "pods"}, cluster, jobs));
     for (std::size_t i = 0; i < gangs.size(); ++i) {
@@ -436,8 +447,8 @@ TEST(Locks, PlacedIffFeasible) {
 TEST(SharedComputeDomains, AreWarnedAboutOnlyIfTheyAreSplit) {
   const std::string own_level =
       "annotations: {kueue.x-k8s.io/podset-required-topology: nvidia.com/gpu.clique}";
-  const std::string jobs = domain("d") + job("t", 2, spec(4, claims("d"))) +
-                           job("u", 2, spec(4, claims("d")), own_level);
+  const std::string jobs = domain("d") + claiming_job("t", 2, spec(4, claims("d"))) +
+                           claiming_job("u", 2, spec(4, claims("d")), own_level);
   const char* warning = "ComputeDomain default/d are in 2 NVLink domains";
   const Answer together = run({"schedule", "-o", "pods"}, nodes({{'a', 2}, {'b', 4}}), jobs);
   EXPECT_THAT(placements(together)["job/u"], testing::ElementsAre("b3", "b4"));
@@ -448,9 +459,9 @@ TEST(SharedComputeDomains, AreWarnedAboutOnlyIfTheyAreSplit) {
 TEST(ComputeDomains, AreExplainedWithTheLevelThatApplies) {
   const std::string cluster = kScattered + nodes({{'x', 2}}) + domain("d");
   const auto gang = [](int pods, const std::string& more = "") {
-    return job("t", pods, spec(4, more + kChannel));
+    return claiming_job("t", pods, spec(4, more + kChannel));
   };
-  const std::string large = job("s", 9, spec(4, kChannel));
+  const std::string large = claiming_job("s", 9, spec(4, kChannel));
   const std::string without_flavor =
       "---\n{apiVersion: kueue.x-k8s.io/v1beta2, kind: ClusterQueue, metadata: {name: q}, spec: "
       "{namespaceSelector: {}, resourceGroups: [{coveredResources: [nvidia.com/gpu], flavors: "
@@ -483,7 +494,7 @@ TEST(DeviceTaintRules, TakeTheDevicesThatTheySelect) {
                               slice("a1", "gpu.nvidia.com", "{name: g0}, {name: g1}") +
                               slice("a2", "gpu.nvidia.com", "{name: g1}, {name: g2}");
   const std::string jobs = claim_template("g", "deviceClassName: gpu.nvidia.com, count: 2") +
-                           job("t", 1, spec(0, claims("g")));
+                           claiming_job("t", 1, spec(0, claims("g")));
   for (const auto& [selector, effect, node] : {std::tuple("{device: g0}", "NoSchedule", "a2"),
                                                {"{pool: a1}", "NoExecute", "a2"},
                                                {"{pool: a1}", "None", "a1"},

@@ -34,8 +34,8 @@ std::string pod_template(const std::string& annotations, const std::string& requ
          spec + ", containers: [{name: c, image: i, resources: {requests: {" + requests + "}}}]}}";
 }
 
-std::string job(const std::string& name, int pods, const std::string& annotations,
-                const std::string& requests, const std::string& spec = "") {
+std::string annotated_job(const std::string& name, int pods, const std::string& annotations,
+                          const std::string& requests, const std::string& spec = "") {
   const std::string count = std::to_string(pods);
   return object("apiVersion: batch/v1, kind: Job, metadata: {" + name +
                 ", namespace: ml}, spec: {parallelism: " + count + ", completions: " + count +
@@ -132,63 +132,63 @@ const Case kCases[] = {
     // The level and the unit.
     {"SlicesThatDoNotAllFit",
      kLevels + rack("b1", "r1", 5),
-     job("name: train", 8,
-         "kueue.x-k8s.io/podset-slice-required-topology: block, "
-         "kueue.x-k8s.io/podset-slice-size: '4'",
-         "nvidia.com/gpu: '4'"),
+     annotated_job("name: train", 8,
+                   "kueue.x-k8s.io/podset-slice-required-topology: block, "
+                   "kueue.x-k8s.io/podset-slice-size: '4'",
+                   "nvidia.com/gpu: '4'"),
      {"schedule"},
      {"cluster needs 2 slices of 4 hosts, has 1"}},
     {"SlicesInsideARack",
      kLevels + rack("b1", "r1", 2),
-     job("name: train", 6,
-         required("rack") +
-             ", kueue.x-k8s.io/podset-slice-required-topology: kubernetes.io/hostname, "
-             "kueue.x-k8s.io/podset-slice-size: '2'",
-         "cpu: '30'"),
+     annotated_job("name: train", 6,
+                   required("rack") +
+                       ", kueue.x-k8s.io/podset-slice-required-topology: kubernetes.io/hostname, "
+                       "kueue.x-k8s.io/podset-slice-size: '2'",
+                   "cpu: '30'"),
      {"schedule"},
      {"rack needs 3 slices of 2 pods, largest has 2: cpu runs out"}},
     {"NoTopologyRequest",
      kLevels + rack("b1", "r1", 2),
-     job("name: train", 3, "", "cpu: '60'"),
+     annotated_job("name: train", 3, "", "cpu: '60'"),
      {"schedule"},
      {"cluster needs 3 hosts, has 2"},
      {"(rack|block) needs"}},
     {"PreferredNeverBinds",
      kLevels + rack("b1", "r1", 1) + rack("b1", "r2", 1),
-     job("name: train", 3, "kueue.x-k8s.io/podset-preferred-topology: rack", "cpu: '60'"),
+     annotated_job("name: train", 3, "kueue.x-k8s.io/podset-preferred-topology: rack", "cpu: '60'"),
      {"schedule"},
      {"cluster needs 3 hosts, has 2"},
      {"(rack|block) needs"}},
     // The resource.
     {"EveryHostTakesAPodButTooFew",
      kLevels + rack("b1", "r1", 4),
-     job("name: train", 16, required("rack"), "cpu: '40', nvidia.com/gpu: '1'"),
+     annotated_job("name: train", 16, required("rack"), "cpu: '40', nvidia.com/gpu: '1'"),
      {"schedule"},
      {"rack needs 16 pods, largest has 8: cpu runs out"}},
     {"EveryHostTakesOnePod",
      kLevels + rack("b1", "r1", 4),
-     job("name: train", 8, required("rack"), "cpu: '60', nvidia.com/gpu: '1'"),
+     annotated_job("name: train", 8, required("rack"), "cpu: '60', nvidia.com/gpu: '1'"),
      {"explain", "train", "-v"},
      {"scarcest +cpu\n"}},
     {"ResourceThatNoNodeOffers",
      kLevels + rack("b1", "r1", 1),
-     job("name: train", 1, "", "amd.com/gpu: '1'"),
+     annotated_job("name: train", 1, "", "amd.com/gpu: '1'"),
      {"schedule"},
      {"cluster needs 1 pod, has 0: no node offers amd.com/gpu"}},
     {"PodLargerThanAnyHost",
      kLevels + rack("b1", "r1", 1),
-     job("name: train", 1, "", "cpu: '101'"),
+     annotated_job("name: train", 1, "", "cpu: '101'"),
      {"schedule"},
      {"has 0: a pod asks for 101 cpu, the largest node has 100"}},
     // The numbers.
     {"ShortIsNeedLessHaveInANeverToo",
      kLevels + node("b1", "r1", "n1", "cpu: '8', pods: '110'") + bound_pod("p", "n1", "cpu: '8'"),
-     job("name: train", 9, required("rack"), kOneCpu),
+     annotated_job("name: train", 9, required("rack"), kOneCpu),
      {"explain", "train"},
      {"\nrack +9 pods +r1 +0 +9 +8\n"}},
     {"OneHostIsAHost",
      kLevels + node("b1", "r1", "n1", "cpu: '1', pods: '110'") + bound_pod("p", "n1", kOneCpu),
-     job("name: train", 1, required("rack"), kOneCpu),
+     annotated_job("name: train", 1, required("rack"), kOneCpu),
      {"explain", "train"},
      {"\nrack +1 host +r1 +0 +1 +1\n", "blocked by  pod/p, 1 pod in r1"},
      {"\\b1 (hosts|pods|nodes)\\b"}},
@@ -196,26 +196,26 @@ const Case kCases[] = {
     {"SelectedNodeIsFull",
      kLevels + node("b1", "r1", "n1", "cpu: '1', pods: '110'", ", kind: x") +
          node("b1", "r1", "n2", "cpu: '1', pods: '110'") + bound_pod("p", "n1", kOneCpu),
-     job("name: train", 1, "", kOneCpu, ", nodeSelector: {kind: x}"),
+     annotated_job("name: train", 1, "", kOneCpu, ", nodeSelector: {kind: x}"),
      {"schedule"},
      {"Waits .* TopologyFit: cluster needs 1 host, has 0"},
      {"every node"}},
     {"SelectedNodeIsTooSmall",
      kLevels + node("b1", "r1", "n1", "cpu: '1', pods: '110'", ", kind: x") +
          node("b1", "r1", "n2", "cpu: '8', pods: '110'"),
-     job("name: train", 1, "", "cpu: '4'", ", nodeSelector: {kind: x}"),
+     annotated_job("name: train", 1, "", "cpu: '4'", ", nodeSelector: {kind: x}"),
      {"schedule"},
      {"NodeSelector: pod set main is kept out by its node selector on 1 of 2 nodes; 1 has too "
       "little cpu"}},
     {"SelectedPoolIsTooSmall",
      kLevels + node("b1", "r1", "n1", "cpu: '4', pods: '110'", ", kind: x") +
          node("b1", "r1", "n2", "cpu: '8', pods: '110'"),
-     job("name: train", 2, "", "cpu: '4'", ", nodeSelector: {kind: x}"),
+     annotated_job("name: train", 2, "", "cpu: '4'", ", nodeSelector: {kind: x}"),
      {"schedule"},
      {"TopologyFit: cluster needs 2 .*has 1"}},
     {"NoNodeIsSelected",
      kLevels + rack("b1", "r1", 2),
-     job("name: train", 1, "", kOneCpu, ", nodeSelector: {kind: x}"),
+     annotated_job("name: train", 1, "", kOneCpu, ", nodeSelector: {kind: x}"),
      {"schedule"},
      {"NodeSelector: .* on 2 of 2 nodes"}},
     // Who holds the room.
@@ -227,14 +227,14 @@ const Case kCases[] = {
          object("apiVersion: v1, kind: Pod, metadata: {name: web, namespace: ml}, spec: "
                 "{containers: [{name: c, image: i, resources: {requests: {cpu: '1'}}}]}, status: "
                 "{phase: Pending}"),
-     job("name: train", 1, "", "nvidia.com/gpu: '4'"),
+     annotated_job("name: train", 1, "", "nvidia.com/gpu: '4'"),
      {"explain", "train"},
      {"blocked by  job/old, 1 pod", "start if job/old finishes"},
      {"blocked by.*web"}},
     {"PodThatTakesOtherThingsDoesNotBlock",
      rack("b1", "r1", 1) + bound_pod("gpus", "r1-0", "nvidia.com/gpu: '4'") +
          bound_pod("logs", "r1-0", kOneCpu),
-     job("name: train", 1, "", "nvidia.com/gpu: '4'"),
+     annotated_job("name: train", 1, "", "nvidia.com/gpu: '4'"),
      {"explain", "train"},
      {"blocked by  pod/gpus, 1 pod"},
      {"blocked by.*\n.*pod/logs"}},
@@ -242,8 +242,9 @@ const Case kCases[] = {
     {"RacksOfOneName",
      kLevels + node("east", "rack-1", "e1", "cpu: '4', pods: '110'") +
          node("west", "rack-1", "w1", "cpu: '4', pods: '110'"),
-     job("name: a", 4, required("rack"), kOneCpu) + job("name: b", 4, required("rack"), kOneCpu) +
-         job("name: c", 4, required("rack"), kOneCpu),
+     annotated_job("name: a", 4, required("rack"), kOneCpu) +
+         annotated_job("name: b", 4, required("rack"), kOneCpu) +
+         annotated_job("name: c", 4, required("rack"), kOneCpu),
      {"schedule"},
      {"job/a .* east/rack-1: e1", "job/b .* west/rack-1: w1",
       "rack needs 4 pods, best east/rack-1 has 0"}},
@@ -256,19 +257,20 @@ const Case kCases[] = {
     // First contact.
     {"GeneratedName",
      rack("b1", "r1", 1),
-     job("generateName: train-", 1, "", kOneCpu) + job("generateName: train-", 1, "", kOneCpu),
+     annotated_job("generateName: train-", 1, "", kOneCpu) +
+         annotated_job("generateName: train-", 1, "", kOneCpu),
      {"schedule"},
      {"job/train-\\S+ .*Placed", "2 placed"}},
     {"FlavorWithoutTopology",
      object("apiVersion: kueue.x-k8s.io/v1beta2, kind: ResourceFlavor, metadata: {name: plain}, "
             "spec: {nodeLabels: {block: b1}}") +
          rack("b1", "r1", 1),
-     job("name: train", 2, "", "nvidia.com/gpu: '4'"),
+     annotated_job("name: train", 2, "", "nvidia.com/gpu: '4'"),
      {"schedule"},
      {"note +ml/job/train: only quota was checked"}},
     {"NoNodes",
      object("apiVersion: v1, kind: Namespace, metadata: {name: ml}"),
-     job("name: train", 1, required("rack"), kOneCpu),
+     annotated_job("name: train", 1, required("rack"), kOneCpu),
      {"schedule"},
      {"the input has no nodes"},
      {"topology derived"}},
@@ -276,13 +278,14 @@ const Case kCases[] = {
      object("apiVersion: kueue.x-k8s.io/v1beta2, kind: ResourceFlavor, metadata: {name: f}, spec: "
             "{nodeTaints: [{key: a, effect: Never}]}") +
          rack("b1", "r1", 1),
-     job("name: train", 1, "", kOneCpu),
+     annotated_job("name: train", 1, "", kOneCpu),
      {"schedule"},
      {"job/train .*ResourceFlavor f was refused with an error"},
      {"is not in the input"}},
     {"LayersFromFineToCoarse",
      kLevels + rack("b1", "r1", 2),
-     job("name: train", 8,
+     annotated_job(
+         "name: train", 8,
          required("block") +
              ", kueue.x-k8s.io/podset-slice-required-topology-constraints: '[{\"topology\": "
              "\"kubernetes.io/hostname\", \"size\": 4}, {\"topology\": \"rack\", \"size\": 2}]'",
@@ -291,26 +294,26 @@ const Case kCases[] = {
      {"error .*additional slice layer topology rack must be at a lower level"}},
     {"SliceAboveTheRequiredLevel",
      kLevels + rack("b1", "r1", 2),
-     job("name: train", 4,
-         required("rack") + ", kueue.x-k8s.io/podset-slice-required-topology: block, "
-                            "kueue.x-k8s.io/podset-slice-size: '2'",
-         kOneCpu),
+     annotated_job("name: train", 4,
+                   required("rack") + ", kueue.x-k8s.io/podset-slice-required-topology: block, "
+                                      "kueue.x-k8s.io/podset-slice-size: '2'",
+                   kOneCpu),
      {"validate"},
      {"error .*podset slice topology block is above the podset topology rack"}},
     {"SliceRemainderNamesItsField",
      kLevels + rack("b1", "r1", 2),
-     job("name: train", 7,
-         "kueue.x-k8s.io/podset-slice-required-topology: rack, "
-         "kueue.x-k8s.io/podset-slice-size: '2'",
-         kOneCpu),
+     annotated_job("name: train", 7,
+                   "kueue.x-k8s.io/podset-slice-required-topology: rack, "
+                   "kueue.x-k8s.io/podset-slice-size: '2'",
+                   kOneCpu),
      {"schedule"},
      {"Invalid: kueue.x-k8s.io/podset-slice-size 2 does not divide 7 pods"}},
     {"SliceRemainderIsAnErrorOfValidate",
      kLevels + rack("b1", "r1", 2),
-     job("name: train", 7,
-         "kueue.x-k8s.io/podset-slice-required-topology: rack, "
-         "kueue.x-k8s.io/podset-slice-size: '2'",
-         kOneCpu),
+     annotated_job("name: train", 7,
+                   "kueue.x-k8s.io/podset-slice-required-topology: rack, "
+                   "kueue.x-k8s.io/podset-slice-size: '2'",
+                   kOneCpu),
      {"validate"},
      {"error .*podset-slice-size 2 does not divide 7 pods"}},
     {"EachHostCountsAsItself",
@@ -360,7 +363,8 @@ TEST(Explain, ListsOfNodesAreCappedUnlessWide) {
     nodes += node("b1", "r1", "ip-" + std::to_string(i) + ".internal", "cpu: '4', pods: '9'");
   const Scratch scratch;
   const std::string cluster = scratch.file("c.yaml", nodes);
-  const std::string jobs = scratch.file("j.yaml", job("name: j", 1, required("rack"), "cpu: '8'"));
+  const std::string jobs =
+      scratch.file("j.yaml", annotated_job("name: j", 1, required("rack"), "cpu: '8'"));
   const Answer capped = tessera({"explain", "j", "-v", "-C", cluster, "-f", jobs});
   EXPECT_LT(capped.out.size(), 4000u);
   EXPECT_TRUE(std::regex_search(

@@ -72,8 +72,8 @@ const BackCase kBack[] = {
      "Quota"},
 };
 
-std::string job(const std::string& metadata, const std::string& spec, const std::string& pod_spec,
-                const std::string& annotations = "") {
+std::string job_yaml(const std::string& metadata, const std::string& spec,
+                     const std::string& pod_spec, const std::string& annotations = "") {
   return "---\napiVersion: batch/v1\nkind: Job\nmetadata: {name: a, namespace: ml, labels: "
          "{kueue.x-k8s.io/queue-name: q}" +
          metadata + "}\nspec: {parallelism: 12, completions: 12" + spec +
@@ -86,36 +86,40 @@ std::string job(const std::string& metadata, const std::string& spec, const std:
 
 const BackCase kJobsBack[] = {
     {"a size that is no number",
-     job("", "", "",
+     job_yaml(
+         "", "", "",
          "kueue.x-k8s.io/podset-slice-required-topology: r, kueue.x-k8s.io/podset-slice-size: 'x'"),
      "Invalid"},
     {"two levels at once",
-     job("", "", "",
+     job_yaml(
+         "", "", "",
          "kueue.x-k8s.io/podset-required-topology: r, kueue.x-k8s.io/podset-preferred-topology: r"),
      "Invalid"},
     {"a minimum above the count",
-     job(", annotations: {kueue.x-k8s.io/job-min-parallelism: '77'}", "", ""), "Invalid"},
+     job_yaml(", annotations: {kueue.x-k8s.io/job-min-parallelism: '77'}", "", ""), "Invalid"},
     {"a name of a queue that cannot be",
      "---\napiVersion: batch/v1\nkind: Job\nmetadata: {name: a, namespace: ml, labels: "
      "{kueue.x-k8s.io/queue-name: Q_1}}\nspec: {template: {spec: {containers: [{name: c}]}}}\n",
      "Invalid"},
     {"requests above limits",
-     job("", "",
-         ", initContainers: [{name: i, resources: {requests: {cpu: 3}, limits: {cpu: 1}}}]"),
+     job_yaml("", "",
+              ", initContainers: [{name: i, resources: {requests: {cpu: 3}, limits: {cpu: 1}}}]"),
      "LimitRange"},
     {"requests that are not honoured",
-     job("", "",
-         ", topologySpreadConstraints: [{maxSkew: 1, topologyKey: t}], runtimeClassName: x"),
+     job_yaml("", "",
+              ", topologySpreadConstraints: [{maxSkew: 1, topologyKey: t}], runtimeClassName: x"),
      "Quota"},
     {"an owner that is not there",
-     job(", ownerReferences: [{apiVersion: jobset.x-k8s.io/v1alpha2, kind: JobSet, name: js, uid: "
+     job_yaml(
+         ", ownerReferences: [{apiVersion: jobset.x-k8s.io/v1alpha2, kind: JobSet, name: js, uid: "
          "u, controller: true}]",
          "", ""),
      "Gated"},
-    {"a priority of the pods", job("", "", ", priorityClassName: low"), "Quota"},
+    {"a priority of the pods", job_yaml("", "", ", priorityClassName: low"), "Quota"},
     {"an offset of the ranks",
-     job("", ", completionMode: Indexed", "", "kueue.x-k8s.io/pod-index-offset: '3'"), "Quota"},
-    {"containers within a LimitRange", job("", "", ""), "Quota"},
+     job_yaml("", ", completionMode: Indexed", "", "kueue.x-k8s.io/pod-index-offset: '3'"),
+     "Quota"},
+    {"containers within a LimitRange", job_yaml("", "", ""), "Quota"},
     {"a gate of a pod",
      "---\napiVersion: v1\nkind: Pod\nmetadata: {name: p, namespace: ml, labels: "
      "{kueue.x-k8s.io/queue-name: q}}\nspec: {schedulingGates: [{name: x.io/g}], containers: "
@@ -217,7 +221,7 @@ TEST(ThereAndBack, ACorrectedObjectIsJudgedByWhatItSays) {
       "kueue.x-k8s.io/podset-required-topology: kubernetes.io/hostname, "
       "kueue.x-k8s.io/podset-slice-required-topology: kubernetes.io/hostname, "
       "kueue.x-k8s.io/podset-slice-size: 'x'";
-  json item = only_item(place(scratch.file("j.yaml", job("", "", "", annotations))));
+  json item = only_item(place(scratch.file("j.yaml", job_yaml("", "", "", annotations))));
   EXPECT_EQ(item["status"]["conditions"][0]["reason"], "Invalid");
   const Answer again = place(scratch.file("again.json", item.dump()));
   EXPECT_THAT(again.err, HasSubstr("until you correct the spec or remove this annotation"));

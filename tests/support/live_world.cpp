@@ -130,7 +130,7 @@ void LiveWorld::update(NodeId node, NodeRecord record) {
   if (followed) return;
   ++rebuilds_;
   earlier_ = totals();
-  earlier_threads_ = threads_seen();
+  earlier_runs_ = parallel_runs();
   build();
 }
 
@@ -140,8 +140,8 @@ solver::Index::Totals LiveWorld::totals() const {
           earlier_.evicted + now.evicted};
 }
 
-int LiveWorld::threads_seen() const {
-  return std::max(earlier_threads_, index_->workers().threads_seen());
+std::uint64_t LiveWorld::parallel_runs() const {
+  return earlier_runs_ + index_->workers().parallel_runs();
 }
 
 std::string LiveWorld::text(const solver::Answer& answer) const {

@@ -34,7 +34,7 @@ class LiveWorld {
   int rebuilds() const { return rebuilds_; }
   /// The sum over all indexes that this world has had.
   solver::Index::Totals totals() const;
-  int threads_seen() const;  // the most threads that any of its indexes used
+  std::uint64_t parallel_runs() const;  // This is the sum over all its indexes.
   /// The topology and the nodes that random gangs are made for.
   const WorldSpec& shapes() const { return shapes_; }
 
@@ -69,7 +69,7 @@ class LiveWorld {
   std::vector<solver::Booking> booked_;
   int rebuilds_ = 0;
   solver::Index::Totals earlier_;
-  int earlier_threads_ = 0;
+  std::uint64_t earlier_runs_ = 0;
 };
 
 }  // namespace tessera::test

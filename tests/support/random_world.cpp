@@ -12,7 +12,7 @@ namespace {
 using topology::NodeRecord;
 using topology::Symbol;
 
-constexpr std::int64_t kPodSlots = 110;
+constexpr std::int64_t kPodsOfNode = 110;
 const Symbol kGpu("gpu"), kCpu("cpu"), kMemory("memory");
 
 topology::TopologySpec random_levels(Dice& dice) {
@@ -46,7 +46,7 @@ NodeRecord random_node(Dice& dice, const std::string& name, const topology::Topo
   if (resources.cpu) node.allocatable.set(kCpu, dice.between(0, 12));
   if (resources.memory && !dice.percent(5)) node.allocatable.set(kMemory, dice.between(0, 9));
   node.allocatable.set(topology::pods_resource(),
-                       resources.few_slots ? dice.between(0, 6) : kPodSlots);
+                       resources.few_slots ? dice.between(0, 6) : kPodsOfNode);
   if (dice.percent(15)) {
     node.taints.push_back({Symbol("maint"), Symbol("yes"), topology::TaintEffect::kNoSchedule});
   }

@@ -46,7 +46,7 @@ std::string slots_text(const DomainTree& tree, const std::vector<NodeRecord>& no
   return text;
 }
 
-std::string left_out_text(const DomainTree& tree, const std::vector<NodeRecord>& nodes) {
+std::string live_left_out_text(const DomainTree& tree, const std::vector<NodeRecord>& nodes) {
   constexpr const char* kCauses[] = {"cordoned", "not ready", "flavor", "level"};
   std::string text;
   for (const LeftOutNode& out : tree.left_out()) {
@@ -95,7 +95,7 @@ TEST_P(LiveBuild, HidesUnusableNodesAndAddsSpareSlots) {
   if (GetParam().open) world.topology.unlabelled = UnlabelledNodes::kUnconstrainedOnly;
   const DomainTree tree = live_tree(world, GetParam().open);
   EXPECT_EQ(slots_text(tree, world.nodes), GetParam().slots);
-  EXPECT_EQ(left_out_text(tree, world.nodes), GetParam().left_out);
+  EXPECT_EQ(live_left_out_text(tree, world.nodes), GetParam().left_out);
 }
 INSTANTIATE_TEST_SUITE_P(Trees, LiveBuild, ::testing::ValuesIn(kBuilds),
                          [](const auto& test) { return std::string(test.param.name); });
@@ -105,7 +105,7 @@ TEST(LiveTree, AboveTheHostItIsBuiltForOnce) {
   DomainTree tree = live_tree(world);
   EXPECT_FALSE(tree.live());
   EXPECT_EQ(leaves_text(tree, world.nodes), "b1/r1=n1");
-  EXPECT_EQ(left_out_text(tree, world.nodes), "n2 cordoned, n3 not ready");
+  EXPECT_EQ(live_left_out_text(tree, world.nodes), "n2 cordoned, n3 not ready");
   EXPECT_FALSE(tree.insert(path_of("b1 r1"), NodeId{1}));
 }
 

@@ -20,7 +20,7 @@ struct SharedCase {
 };
 void PrintTo(const SharedCase& test, std::ostream* out) { *out << test.name; }
 
-const SharedCase kShared[] = {
+const SharedCase kSharedCases[] = {
     {"a_tree_shares_nothing", "block rack host", "b1/r1/a b1/r2/b b2/r3/c", ""},
     {"a_rack_under_two_blocks", "block rack host", "b2/r1/a b1/r1/b b2/r1/c",
      "rack r1: b1(b) b2(a)"},
@@ -48,7 +48,7 @@ TEST_P(SharedValues, AreReportedWithAllParents) {
   }
   EXPECT_EQ(text, GetParam().shared);
 }
-INSTANTIATE_TEST_SUITE_P(Graph, SharedValues, ::testing::ValuesIn(kShared),
+INSTANTIATE_TEST_SUITE_P(Graph, SharedValues, ::testing::ValuesIn(kSharedCases),
                          [](const auto& test) { return std::string(test.param.name); });
 
 struct RefineCase {

@@ -19,7 +19,7 @@ const Symbol kDevice("nvidia.com/gpu"), kPoolLabel("pool");
 constexpr std::int64_t kGpus = 8;
 
 /// A world, and what each node should have left.
-struct World {
+struct AdmissionWorld {
   Inventory inventory;
   std::map<std::string, std::int64_t> free;  // by Node name
 };
@@ -28,7 +28,7 @@ class Maker {
  public:
   explicit Maker(std::uint32_t seed) : random_(seed) {}
 
-  World make() {
+  AdmissionWorld make() {
     make_nodes();
     builder_.flavor("f", "levels").flavor_record("f").node_labels = {{kPoolLabel, Symbol("p")}};
     builder_.flavor("g", "hosts").flavor_record("g").node_labels = {{kPoolLabel, Symbol("g")}};
@@ -121,13 +121,13 @@ class Maker {
   std::mt19937 random_;
   ClusterBuilder builder_;
   std::vector<std::string> hostnames_;
-  World world_;
+  AdmissionWorld world_;
 };
 
 TEST(RandomAdmissions, HoldWhatTheyNameAndWherePodsRun) {
   std::int64_t looked_at = 0;
   for (std::uint32_t seed = 0; seed < 3000; ++seed) {
-    World world = Maker(seed).make();
+    AdmissionWorld world = Maker(seed).make();
     const std::map<std::string, std::int64_t> free = std::move(world.free);
     const PlannerState planner(std::make_shared<const Definitions>(
                                    std::make_shared<const Inventory>(std::move(world.inventory))),

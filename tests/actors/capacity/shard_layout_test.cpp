@@ -53,14 +53,14 @@ NodeRecord node(const std::string& text) {
   return record;
 }
 
-struct World {
+struct LayoutWorld {
   std::vector<TopologySpec> topologies;
   std::vector<NodeRecord> nodes;
   std::unique_ptr<CellMap> cells;
   ShardLayout layout;
 
-  World(const std::string& specs, std::vector<NodeRecord> records, std::string_view level = {},
-        bool trees_backwards = false)
+  LayoutWorld(const std::string& specs, std::vector<NodeRecord> records,
+              std::string_view level = {}, bool trees_backwards = false)
       : nodes(std::move(records)) {
     std::sort(nodes.begin(), nodes.end(), [](const NodeRecord& a, const NodeRecord& b) {
       return a.name.view() < b.name.view();
@@ -154,11 +154,11 @@ const LayoutCase kLayoutCases[] = {
 class LayoutRules : public testing::TestWithParam<LayoutCase> {};
 TEST_P(LayoutRules, Hold) {
   const LayoutCase& c = GetParam();
-  EXPECT_EQ(World(c.topologies, nodes_of(c.nodes), c.level).text(), c.expected);
+  EXPECT_EQ(LayoutWorld(c.topologies, nodes_of(c.nodes), c.level).text(), c.expected);
 }
 TEST_P(LayoutRules, DependOnNoOrder) {
   const LayoutCase& c = GetParam();
-  EXPECT_EQ(World(c.topologies, nodes_of(c.nodes), c.level, true).text(), c.expected);
+  EXPECT_EQ(LayoutWorld(c.topologies, nodes_of(c.nodes), c.level, true).text(), c.expected);
 }
 INSTANTIATE_TEST_SUITE_P(Cases, LayoutRules, testing::ValuesIn(kLayoutCases));
 
@@ -195,7 +195,8 @@ std::vector<NodeRecord> dealt(int blocks, int racks, int hosts) {
 class LayoutCounts : public testing::TestWithParam<CountCase> {};
 TEST_P(LayoutCounts, GiveTheLevel) {
   const CountCase& c = GetParam();
-  EXPECT_EQ(World(c.topologies, dealt(c.blocks, c.racks, c.hosts)).layout.size() - 2, c.shards);
+  EXPECT_EQ(LayoutWorld(c.topologies, dealt(c.blocks, c.racks, c.hosts)).layout.size() - 2,
+            c.shards);
 }
 INSTANTIATE_TEST_SUITE_P(Cases, LayoutCounts, testing::ValuesIn(kCountCases));
 
@@ -238,28 +239,28 @@ const ConfiguredCase kConfiguredCases[] = {
 class ConfiguredLevel : public testing::TestWithParam<ConfiguredCase> {};
 TEST_P(ConfiguredLevel, IsUsedIfTheRulesAllowIt) {
   const ConfiguredCase& c = GetParam();
-  const World world(c.topologies, dealt(c.blocks, c.racks, c.hosts), c.level);
+  const LayoutWorld world(c.topologies, dealt(c.blocks, c.racks, c.hosts), c.level);
   EXPECT_EQ(world.layout.size() - 2, c.shards);
   EXPECT_EQ(world.layout.fault(), c.fault);
 }
 INSTANTIATE_TEST_SUITE_P(Cases, ConfiguredLevel, testing::ValuesIn(kConfiguredCases));
 
 TEST(ShardLayout, AnEmptyClusterHasNoFault) {
-  EXPECT_EQ(World("block/host", {}, "rack").layout.fault(), "");
+  EXPECT_EQ(LayoutWorld("block/host", {}, "rack").layout.fault(), "");
 }
 
 TEST(ShardLayout, FlatShardsAreNamedAndAllInUse) {
   std::vector<NodeRecord> nodes;
   for (int i = 0; i < 300; ++i) nodes.push_back(node("host=n" + std::to_string(i)));
-  const World world("host", nodes);
+  const LayoutWorld world("host", nodes);
   EXPECT_EQ(world.layout.name(ShardId{7}), "flat-07");
   EXPECT_EQ(world.layout.name(ShardId{15}), "flat-15");
   for (std::uint32_t s = 0; s < 16; ++s) EXPECT_FALSE(world.layout.cells(ShardId{s}).empty());
 }
 
 TEST(ShardLayout, HomeFollowsTheLabels) {
-  const World world("block/rack/host", nodes_of("block=b1,rack=r1,host=a block=b2,rack=r2,host=b"),
-                    "rack");
+  const LayoutWorld world("block/rack/host",
+                          nodes_of("block=b1,rack=r1,host=a block=b2,rack=r2,host=b"), "rack");
   const auto home = [&](const char* text) {
     return world.layout.name(world.layout.home(node(text)));
   };
@@ -269,13 +270,14 @@ TEST(ShardLayout, HomeFollowsTheLabels) {
 }
 
 TEST(ShardLayout, AMovedNodeIsInItsNewShardOnly) {
-  World world("block/host", nodes_of("block=b1,host=a block=b2,host=b"));
+  LayoutWorld world("block/host", nodes_of("block=b1,host=a block=b2,host=b"));
   EXPECT_TRUE(world.layout.move(NodeId{0}, *world.cells, ShardId{1}));
   EXPECT_EQ(world.text(), "b2[a b]");
 }
 
 TEST(ShardLayout, ANodeThatSharesACellStays) {
-  World world("block/host block", nodes_of("block=b1,host=a block=b1,host=b block=b2,host=c"));
+  LayoutWorld world("block/host block",
+                    nodes_of("block=b1,host=a block=b1,host=b block=b2,host=c"));
   EXPECT_FALSE(world.layout.move(NodeId{0}, *world.cells, ShardId{1}));
   EXPECT_EQ(world.text(), "b1[a b {a b}] b2[c {c}]");
   EXPECT_TRUE(world.layout.move(NodeId{2}, *world.cells, ShardId{0})) << "its leaf is its alone";
@@ -294,7 +296,7 @@ TEST(ShardLayout, CellsThatSeeEachOtherAreInOneShard) {
       nodes.push_back(node(text));
     }
     const bool pools = dice.percent(50);
-    const World world(pools ? "block/rack/host pool" : "block/rack/host block/rack", nodes);
+    const LayoutWorld world(pools ? "block/rack/host pool" : "block/rack/host block/rack", nodes);
     for (std::uint32_t a = 0; a < world.cells->cell_count(); ++a) {
       const ShardId shard = world.layout.of(CellId{a});
       for (const CellId b : world.cells->observers(CellId{a})) {

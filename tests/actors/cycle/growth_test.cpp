@@ -92,17 +92,19 @@ class Growing {
   std::vector<std::shared_ptr<const CycleRecord>> records_;
 };
 
-struct OrderCase {
+struct GrowthOrderCase {
   const char* name;
   std::int64_t gpus;
   std::vector<Asked> gangs;
   const char* admitted;
   bool is_strict = false;
 
-  friend std::ostream& operator<<(std::ostream& out, const OrderCase& c) { return out << c.name; }
+  friend std::ostream& operator<<(std::ostream& out, const GrowthOrderCase& c) {
+    return out << c.name;
+  }
 };
 
-const OrderCase kOrders[] = {
+const GrowthOrderCase kGrowthOrders[] = {
     {"TheMinimaOfAllComeFirst", 7, {{"a", 2, 8, 0}, {"b", 2, 8, 0}}, "a2 b2 a+3"},
     {"AlsoInDifferentQueues", 7, {{"a", 2, 8, 0}, {"b", 2, 8, 0, "r"}}, "a2 b2 a+3"},
     {"AHigherPriorityGrowsFirst", 7, {{"a", 2, 3, 0}, {"b", 2, 8, 10}}, "b2 b+5"},
@@ -114,7 +116,7 @@ const OrderCase kOrders[] = {
     {"ARefusedGrowthBlocksNobody", 4, {{"a", 4, 8, 10}, {"b", 0, 1, 0}}, "a4 b0", true},
 };
 
-class GrowthOrder : public testing::TestWithParam<OrderCase> {};
+class GrowthOrder : public testing::TestWithParam<GrowthOrderCase> {};
 
 /// A batch of one: a cycle plans one turn, and the queues show one gang each.
 TEST_P(GrowthOrder, IsTheSameInOneCycleAndInMany) {
@@ -125,7 +127,7 @@ TEST_P(GrowthOrder, IsTheSameInOneCycleAndInMany) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Cases, GrowthOrder, testing::ValuesIn(kOrders),
+INSTANTIATE_TEST_SUITE_P(Cases, GrowthOrder, testing::ValuesIn(kGrowthOrders),
                          [](const auto& test_case) { return test_case.param.name; });
 
 TEST(Growth, ComesWhenOthersEnd) {

@@ -21,9 +21,9 @@ std::optional<config::PodsReady> five_minutes() {
 }
 
 /// Two hosts of 4 GPUs, and one gang.
-class Held {
+class HeldEngine {
  public:
-  Held(const Inventory& state, const std::optional<config::PodsReady>& rule) {
+  HeldEngine(const Inventory& state, const std::optional<config::PodsReady>& rule) {
     CycleLimits limits;
     limits.pods_ready = rule;
     EngineOptions options;
@@ -82,7 +82,7 @@ Inventory held(const HeldCase& each) {
 TEST(HeldPodsReady, AGangThatIsHeldFromTheStartHasADeadlineToo) {
   for (const HeldCase& each : kCases) {
     SCOPED_TRACE(each.name);
-    Held engine(held(each), five_minutes());
+    HeldEngine engine(held(each), five_minutes());
     engine.advance(1000);
     EXPECT_EQ(engine.phase(), each.phase);
     EXPECT_EQ(engine.deadline(), each.deadline);
@@ -98,13 +98,13 @@ TEST(HeldPodsReady, AGangThatIsHeldFromTheStartHasADeadlineToo) {
 }
 
 TEST(HeldPodsReady, WithoutTheRuleThereIsNone) {
-  Held engine(held(kCases[0]), {});
+  HeldEngine engine(held(kCases[0]), {});
   engine.advance(5000);
   EXPECT_EQ(engine.phase(), "Admitted");
 }
 
 TEST(HeldPodsReady, AnAdmissionBeforeTheFirstTimeCountsFromThatTime) {
-  Held engine(cluster().build(), five_minutes());
+  HeldEngine engine(cluster().build(), five_minutes());
   engine.tell(Submit{std::make_shared<const Workload>(
       ClusterBuilder().workload("w0", {test::pods("main", 2, 4)}, "q"))});
   EXPECT_EQ(engine.deadline(), -1);

@@ -19,7 +19,7 @@ using test::required;
 using test::schedule;
 using topology::Symbol;
 
-EngineOptions with(const config::Profile& profile) {
+EngineOptions with_profile(const config::Profile& profile) {
   EngineOptions options;
   options.profile = profile;
   return options;
@@ -159,7 +159,7 @@ TEST_P(BoundPods, AreUseByTheRuleOfTheProfile) {
   config::Profile profile;
   profile.pod_usage = GetParam().rule;
   const Inventory inventory = builder.build();
-  const OfflineScheduler engine(inventory, with(profile));
+  const OfflineScheduler engine(inventory, with_profile(profile));
   EXPECT_EQ(free_gpus(engine, "a"), GetParam().free);
   const Accounting& accounting = engine.accounting();
   EXPECT_EQ(accounting.bound_pods + accounting.pods_of_known + accounting.not_counted, 1);

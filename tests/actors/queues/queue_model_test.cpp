@@ -160,9 +160,9 @@ struct ModelCase {
 };
 
 /// Makes the next step up from what is waiting and what was offered last.
-class Stream {
+class QueueStream {
  public:
-  Stream(std::uint64_t seed, Rounds order) : dice_(seed), rounds_(order == Rounds::kKueue) {}
+  QueueStream(std::uint64_t seed, Rounds order) : dice_(seed), rounds_(order == Rounds::kKueue) {}
 
   std::string next(const std::vector<std::string>& offered) {
     std::string step;
@@ -236,7 +236,7 @@ TEST_P(QueueModel, OffersTheSameWindows) {
     QueueState state(queue, 0, GetParam().order);
     NaiveQueue model(GetParam().strategy, GetParam().order);
     test::QueueScript reader;
-    Stream stream(seed, GetParam().order);
+    QueueStream stream(seed, GetParam().order);
     std::vector<std::string> offered;
     std::string history;
     for (std::size_t i = 0; i < kSteps; ++i) {

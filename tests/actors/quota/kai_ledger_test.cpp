@@ -22,8 +22,8 @@ KaiQueueRecord kai(const std::string& name, const std::string& parent, std::int6
 }
 
 /// A ledger of KAI Queues and GPUs, spoken to by name.
-struct World {
-  explicit World(std::vector<KaiQueueRecord> queues) : ledger({}, {}, queues) {}
+struct KaiWorld {
+  explicit KaiWorld(std::vector<KaiQueueRecord> queues) : ledger({}, {}, queues) {}
 
   QuotaNode node(const std::string& name) const { return *ledger.queue(name); }
   QuotaColumn column() const {
@@ -72,8 +72,8 @@ class Limits : public ::testing::TestWithParam<LimitCase> {};
 
 TEST_P(Limits, BoundWhatTheLeafMayTake) {
   const LimitCase& c = GetParam();
-  World world({kai("leaf", "team", c.leaf), kai("other", "team", kUnlimited),
-               kai("root", "", c.root), kai("team", "root", c.team)});
+  KaiWorld world({kai("leaf", "team", c.leaf), kai("other", "team", kUnlimited),
+                  kai("root", "", c.root), kai("team", "root", c.team)});
   EXPECT_EQ(world.maximum("leaf"), c.maximum);
   world.ledger.add(world.node("other"), world.column(), c.other_uses);
   world.ledger.add(world.node("leaf"), world.column(), c.leaf_uses);
@@ -88,7 +88,7 @@ INSTANTIATE_TEST_SUITE_P(KaiLedger, Limits, ::testing::ValuesIn(kLimits),
                          [](const auto& tested) { return std::string(tested.param.name); });
 
 TEST(KaiLedger, CountsAllFlavorsInOneColumnAndLeavesOtherResourcesFree) {
-  const World world({kai("q", "", 4)});
+  const KaiWorld world({kai("q", "", 4)});
   const QuotaNode q = world.node("q");
   EXPECT_EQ(world.ledger.column(q, Symbol("a"), topology::gpu_resource()),
             world.ledger.column(q, Symbol("b"), topology::gpu_resource()));
@@ -110,7 +110,8 @@ TEST(KaiLedger, ColumnsOfKueueAndKaiAreApart) {
 }
 
 TEST(KaiLedger, CycleOfParentsIsReportedForAllBelowIt) {
-  const World world({kai("a", "b", 1), kai("b", "a", 1), kai("below", "a", 1), kai("free", "", 1)});
+  const KaiWorld world(
+      {kai("a", "b", 1), kai("b", "a", 1), kai("below", "a", 1), kai("free", "", 1)});
   EXPECT_TRUE(world.ledger.in_cycle(world.node("a")));
   EXPECT_TRUE(world.ledger.in_cycle(world.node("below")));
   EXPECT_FALSE(world.ledger.in_cycle(world.node("free")));
@@ -171,7 +172,7 @@ TEST(KaiLedgerProperty, AvailableIsTheMostThatKeepsEveryLimit) {
   for (std::uint32_t seed = 0; seed < 500; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     RandomTree tree(seed);
-    World world(tree.queues);
+    KaiWorld world(tree.queues);
     std::map<int, std::int64_t> use;
     for (int step = 0; step < 30; ++step) {
       const int leaf = tree.leaves[static_cast<std::size_t>(

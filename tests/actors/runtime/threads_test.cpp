@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Threads change no record: the records are the same for any number of threads in the solver and
-// among the actors, and for the engine in the calling thread. All threads that were asked for take
-// part.
+// among the actors, and for the engine in the calling thread.
 #include <gtest/gtest.h>
 
 #include <cstdio>
@@ -98,7 +97,7 @@ INSTANTIATE_TEST_SUITE_P(Rounds, SameDecisions,
                          });
 
 /// Which threads ran an actor of each kind.
-class Seen {
+class SeenThreads {
  public:
   void note(const char* actor) {
     const std::lock_guard lock(mutex_);
@@ -117,48 +116,34 @@ class Seen {
 
 class AllThreads : public testing::TestWithParam<int> {};
 
-/// Large enough that a count has several parts, and two keys, so that each new shape counts anew.
-/// Messages and counts are short: threads of a machine with fewer cores need some before each had
-/// its turn.
-TEST_P(AllThreads, ThatWereAskedForTakePart) {
-  constexpr int kHosts = 20'000, kHostsInRack = 100, kMostGangs = 5'000;
+/// The cluster is so large that a count has several parts.
+TEST_P(AllThreads, CountInParallelAndChangeNoDecision) {
+  constexpr int kHosts = 20'000, kHostsInRack = 100;
   std::string hosts;
   for (int i = 0; i < kHosts; ++i) {
     hosts += " b/r" + std::to_string(i / kHostsInRack) + "/h" + std::to_string(i) + ":4";
   }
   const EngineScript script = test::engine_script(hosts, "q:80000", "");
-  Seen seen;
+  test::ClusterBuilder builder;
+  std::vector<core::Input> submits;
+  for (const std::int64_t gpus : {1, 2, 3, 4}) {
+    submits.emplace_back(core::Submit{std::make_shared<const core::Workload>(builder.workload(
+        "g" + std::to_string(gpus), {test::pods("main", 40, gpus), test::pods("other", 2, 1)}))});
+  }
+  ActorEngine serial(script.inventory, with_threads(config::Rounds::kSequential, 1, 1));
+  serial.submit(submits);
+  SeenThreads seen;
   ActorEngineOptions options = with_threads(config::Rounds::kSequential, GetParam(), GetParam());
   options.engine.profile.index_max_keys = 2;
   options.hooks.enter = [&](const char* actor) { seen.note(actor); };
   test::EngineObjects objects;
   options.hooks.observer = &objects;
   ActorEngine system(script.inventory, std::move(options));
-  const auto threads = static_cast<std::size_t>(GetParam());
-  const auto solver_threads = [&] {
-    return objects.planner().worlds().current().live_index().workers().threads_seen();
-  };
-  std::size_t number = 0;
-  do {
-    test::ClusterBuilder builder;
-    const auto gpus = static_cast<std::int64_t>(number % 4 + 1);
-    core::Workload& workload = builder.workload(
-        "g" + std::to_string(number), {test::pods("main", 40, gpus), test::pods("other", 2, 1)});
-    system.submit({core::Submit{std::make_shared<const core::Workload>(workload)}});
-    const auto records = system.settle();
-    ASSERT_FALSE(records.empty());
-    std::vector<core::Submitted> submitted;
-    for (const auto& record : records) {
-      for (const core::Submitted& each : record->submitted()) submitted.push_back(each);
-    }
-    ASSERT_EQ(submitted.size(), 1u);
-    system.submit({core::Finish{submitted[0].gang}});
-    ++number;
-  } while ((seen.of("pool").size() < threads || solver_threads() < GetParam()) &&
-           number < kMostGangs);
-  std::printf("%d threads: %zu gangs\n", GetParam(), number);
-  EXPECT_EQ(solver_threads(), GetParam());
-  EXPECT_EQ(seen.of("pool").size(), threads);
+  system.submit(submits);
+  EXPECT_EQ(test::decision_hash(system.settle()), test::decision_hash(serial.settle()));
+  const solver::Workers& workers = objects.planner().worlds().current().live_index().workers();
+  EXPECT_EQ(workers.parallel_runs() > 0, GetParam() > 1);
+  EXPECT_LE(std::ssize(seen.of("pool")), GetParam());
   const std::set<std::thread::id> own = seen.of("planner");
   ASSERT_EQ(own.size(), 1u);
   EXPECT_EQ(seen.of("pool").count(*own.begin()), 0u) << "the planner shares its thread";

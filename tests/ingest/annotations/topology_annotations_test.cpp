@@ -9,7 +9,7 @@ namespace tessera::test {
 namespace {
 
 /// A Job of 4 pods whose pod template has `annotations` (flow style, short keys: "required: rack").
-std::string job(const std::string& annotations, const std::string& own = "") {
+std::string annotated_job(const std::string& annotations, const std::string& own = "") {
   std::string long_keys;
   std::size_t at = 0;
   while (at < annotations.size()) {  // a key starts the text or follows "; "
@@ -23,12 +23,12 @@ std::string job(const std::string& annotations, const std::string& own = "") {
          long_keys + "    spec: {containers: [{resources: {requests: {cpu: 1}}}]}\n";
 }
 
-struct RequestCase {
+struct AnnotationCase {
   const char* name;
   const char* annotations;
   const char* request;
 };
-const RequestCase kRequests[] = {
+const AnnotationCase kAnnotationCases[] = {
     {"required", "podset-required-topology: rack", "required=rack"},
     {"preferred", "podset-preferred-topology: cloud.com/block", "preferred=cloud.com/block"},
     {"unconstrained as text", "podset-unconstrained-topology: \"true\"", "unconstrained"},
@@ -54,9 +54,9 @@ const RequestCase kRequests[] = {
 };
 
 TEST(TopologyAnnotations, BecomeARequest) {
-  for (const RequestCase& c : kRequests) {
+  for (const AnnotationCase& c : kAnnotationCases) {
     SCOPED_TRACE(c.name);
-    const ReadObjects context = read_objects(job(c.annotations));
+    const ReadObjects context = read_objects(annotated_job(c.annotations));
     ASSERT_EQ(context.gangs.size(), 1u) << findings(context.errors);
     const core::Workload& workload = context.gangs[0].workload;
     EXPECT_EQ(findings(workload.invalid), "");
@@ -117,7 +117,7 @@ const RuleCase kRules[] = {
 TEST(TopologyAnnotations, BrokenRulesNameTheUsersField) {
   for (const RuleCase& c : kRules) {
     SCOPED_TRACE(c.name);
-    const ReadObjects context = read_objects(job(c.annotations, c.own));
+    const ReadObjects context = read_objects(annotated_job(c.annotations, c.own));
     ASSERT_EQ(context.gangs.size(), 1u) << findings(context.errors);
     const std::vector<Error>& invalid = context.gangs[0].workload.invalid;
     ASSERT_FALSE(invalid.empty());
@@ -132,7 +132,7 @@ TEST(TopologyAnnotations, BrokenRulesNameTheUsersField) {
 }
 
 TEST(TopologyAnnotations, MisspeltKeyIsNamedWithTheNearest) {
-  const ReadObjects context = read_objects(job("podset-required-topolgy: rack"));
+  const ReadObjects context = read_objects(annotated_job("podset-required-topolgy: rack"));
   EXPECT_EQ(findings(context.warnings),
             "spec.template.metadata.annotations[\"kueue.x-k8s.io/podset-required-topolgy\"]: "
             "unknown key (did you mean \"kueue.x-k8s.io/podset-required-topology\"?)\n");
@@ -140,8 +140,8 @@ TEST(TopologyAnnotations, MisspeltKeyIsNamedWithTheNearest) {
 }
 
 TEST(TopologyAnnotations, OnTheJobItselfHaveNoEffectAndSayWhereTheyBelong) {
-  const ReadObjects context =
-      read_objects(job("pod-index-offset: 0", "kueue.x-k8s.io/podset-required-topology: rack"));
+  const ReadObjects context = read_objects(
+      annotated_job("pod-index-offset: 0", "kueue.x-k8s.io/podset-required-topology: rack"));
   EXPECT_EQ(findings(context.warnings),
             "metadata.annotations[\"kueue.x-k8s.io/podset-required-topology\"]: has no effect "
             "here: it is read from the pod template (write it at "
@@ -150,7 +150,7 @@ TEST(TopologyAnnotations, OnTheJobItselfHaveNoEffectAndSayWhereTheyBelong) {
 }
 
 TEST(TopologyAnnotations, AListOrMapIsAnErrorNotAText) {
-  const ReadObjects context = read_objects(job("podset-required-topology: [rack]"));
+  const ReadObjects context = read_objects(annotated_job("podset-required-topology: [rack]"));
   EXPECT_TRUE(context.gangs.empty());
   EXPECT_NE(findings(context.errors).find("must be a text"), std::string::npos);
 }

@@ -10,14 +10,14 @@
 namespace tessera::test {
 namespace {
 
-struct RequestCase {
+struct ForeignRequestCase {
   const char* name;
   std::string text;
   const char* trees;
   const char* warning = "";  // a part of it; empty: there is none
 };
 
-void expect_read_as(const RequestCase& c) {
+void expect_read_as(const ForeignRequestCase& c) {
   SCOPED_TRACE(c.name);
   const Grouped grouped(c.text);
   EXPECT_EQ(grouped.trees(), c.trees);
@@ -43,7 +43,7 @@ TEST(VolcanoRequests, AreHonouredOrNamed) {
                     "labels: {" +
                         labels + "}");
   };
-  const RequestCase cases[] = {
+  const ForeignRequestCase cases[] = {
       {"labels of Ray",
        ray("POD",
            "volcano.sh/network-topology-mode: hard, "
@@ -69,7 +69,7 @@ TEST(VolcanoRequests, AreHonouredOrNamed) {
       {"a minimum of a Job", with_minimum("batch/v1 Job", "parallelism: 3"), "3/3",
        "group-min-member"},
   };
-  for (const RequestCase& c : cases) expect_read_as(c);
+  for (const ForeignRequestCase& c : cases) expect_read_as(c);
 }
 
 TEST(SparkProperties, CountWhereTheTypedFieldIsAbsent) {

@@ -146,7 +146,7 @@ TEST(Dropped, AForeignSchedulingGateIsNamed) {
               ::testing::ElementsAre("scheduling gate x.io/g"));
 }
 
-std::string node(const std::string& name, const std::string& host, const std::string& pods) {
+std::string host_node(const std::string& name, const std::string& host, const std::string& pods) {
   return "---\napiVersion: v1\nkind: Node\nmetadata: {name: " + name +
          (host.empty() ? "" : ", labels: {kubernetes.io/hostname: " + host + "}") +
          "}\nstatus: {allocatable: {cpu: 1" + (pods.empty() ? "" : ", pods: " + pods) + "}}\n";
@@ -158,17 +158,19 @@ struct NodeCase {
   const char* warnings;
 };
 const NodeCase kNodes[] = {
-    {"each its own", node("n1", "h1", "9") + node("n2", "h2", "9"), ""},
-    {"without a hostname", node("n1", "", "9") + node("n2", "", "9"), ""},
-    {"two of one hostname, the smaller name last", node("n2", "h7", "9") + node("n1", "h7", "9"),
+    {"each its own", host_node("n1", "h1", "9") + host_node("n2", "h2", "9"), ""},
+    {"without a hostname", host_node("n1", "", "9") + host_node("n2", "", "9"), ""},
+    {"two of one hostname, the smaller name last",
+     host_node("n2", "h7", "9") + host_node("n1", "h7", "9"),
      "nodes n1 and n2 have the same kubernetes.io/hostname \"h7\": they count as one host, with "
      "the labels and taints of n1\n"},
-    {"three of one hostname", node("c", "h", "9") + node("a", "h", "9") + node("b", "h", "9"),
+    {"three of one hostname",
+     host_node("c", "h", "9") + host_node("a", "h", "9") + host_node("b", "h", "9"),
      "nodes a and b, c have the same kubernetes.io/hostname \"h\": they count as one host, with "
      "the labels and taints of a\n"},
-    {"no pods", node("n1", "h1", "") + node("n2", "h2", "9"),
+    {"no pods", host_node("n1", "h1", "") + host_node("n2", "h2", "9"),
      "1 node has no allocatable pods and takes none: n1\n"},
-    {"zero pods", node("n1", "h1", "0") + node("n2", "h2", "0"),
+    {"zero pods", host_node("n1", "h1", "0") + host_node("n2", "h2", "0"),
      "2 nodes have no allocatable pods and take none: n1, n2\n"},
 };
 

@@ -13,7 +13,7 @@
 namespace tessera::test {
 namespace {
 
-std::string workload(const std::string& spec) {
+std::string with_pod_spec(const std::string& spec) {
   return "---\n{apiVersion: kueue.x-k8s.io/v1beta2, kind: Workload, metadata: {name: w, namespace: "
          "a}, spec: {queueName: q, podSets: [{name: main, count: 2, template: {spec: " +
          spec + "}}]}}\n";
@@ -127,7 +127,7 @@ class Settled : public testing::TestWithParam<SettleCase> {};
 
 TEST_P(Settled, RequestIsTheSameInBothOrdersOfTheInput) {
   const config::Settings settings = config::built_in_settings();
-  const std::string asking = workload(GetParam().spec);
+  const std::string asking = with_pod_spec(GetParam().spec);
   EXPECT_EQ(settled(asking + GetParam().others, settings), GetParam().expected);
   EXPECT_EQ(settled(GetParam().others + asking, settings), GetParam().expected);
 }
@@ -190,9 +190,9 @@ TEST_P(Transformed, RequestIsWhatQuotaCounts) {
                              "c.yaml");
   ASSERT_TRUE(loaded.errors.empty()) << loaded.errors[0].text();
   ingest::Loader loader(loaded.settings);
-  loader.read_text(
-      workload("{containers: [{resources: {requests: " + std::string(GetParam().asked) + "}}]}"),
-      "in.yaml", ingest::Role::kRequest);
+  loader.read_text(with_pod_spec("{containers: [{resources: {requests: " +
+                                 std::string(GetParam().asked) + "}}]}"),
+                   "in.yaml", ingest::Role::kRequest);
   const ingest::Loaded input = loader.finish();
   ASSERT_TRUE(input.errors.empty()) << texts(input.errors);
   EXPECT_EQ(amounts_text(input.inventory.workloads.at(0).quota_requests[0]), GetParam().counted);

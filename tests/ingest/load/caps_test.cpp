@@ -26,8 +26,8 @@ std::string node(const std::string& name, const std::string& taints, const std::
          taints + "]}, status: {allocatable: {" + resources + "}}}\n";
 }
 
-std::string job(const std::string& tolerations, const std::string& selector,
-                const std::string& requests) {
+std::string filtered_job(const std::string& tolerations, const std::string& selector,
+                         const std::string& requests) {
   return "---\n{apiVersion: batch/v1, kind: Job, metadata: {name: j}, spec: {template: {spec: "
          "{tolerations: [" +
          tolerations + "], nodeSelector: {" + selector +
@@ -49,11 +49,14 @@ const CapCase kCaps[] = {
     {"NodeResources", [](std::size_t n) { return node("node1", "", repeated("r/{i}: 1", n)); },
      "status.allocatable"},
     {"Tolerations",
-     [](std::size_t n) { return job(repeated("{key: k{i}, operator: Exists}", n), "", "cpu: 1"); },
+     [](std::size_t n) {
+       return filtered_job(repeated("{key: k{i}, operator: Exists}", n), "", "cpu: 1");
+     },
      "spec.template.spec.tolerations"},
-    {"NodeSelector", [](std::size_t n) { return job("", repeated("k{i}: v", n), "cpu: 1"); },
+    {"NodeSelector",
+     [](std::size_t n) { return filtered_job("", repeated("k{i}: v", n), "cpu: 1"); },
      "spec.template.spec.nodeSelector"},
-    {"Requests", [](std::size_t n) { return job("", "", repeated("s/{i}: 1", n)); },
+    {"Requests", [](std::size_t n) { return filtered_job("", "", repeated("s/{i}: 1", n)); },
      "spec.template.spec.containers[0].resources.requests"},
 };
 

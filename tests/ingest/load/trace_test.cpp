@@ -22,14 +22,14 @@ ingest::Loaded load_trace(const std::string& trace, const std::string& state = "
   return loader.finish();
 }
 
-std::string job(const std::string& name, const std::string& more_metadata = "") {
+std::string traced_job(const std::string& name, const std::string& more_metadata = "") {
   return R"({"apiVersion":"batch/v1","kind":"Job","metadata":{"name":")" + name + "\"" +
          more_metadata +
          R"(},"spec":{"parallelism":2,"template":{"spec":{"containers":[{"resources":)"
          R"({"requests":{"nvidia.com/gpu":4}}}]}}}})";
 }
 
-std::string line(const std::string& times, const std::string& workload = job("a")) {
+std::string line(const std::string& times, const std::string& workload = traced_job("a")) {
   return "{" + times + ",\"workload\":" + workload + "}\n";
 }
 
@@ -67,7 +67,7 @@ const LineCase kLines[] = {
     {"NullLine", line(R"("time":0)") + "null\n", "0+ever default/job-a\n",
      "t.jsonl:2:1: expected an object, found null\n"},
     {"OnlyANullLine", "null\n", "", "t.jsonl:1:1: expected an object, found null\n"},
-    {"EmptyDocumentsOfYaml", "---\n---\ntime: 0\nworkload: " + job("a") + "\n---\n",
+    {"EmptyDocumentsOfYaml", "---\n---\ntime: 0\nworkload: " + traced_job("a") + "\n---\n",
      "0+ever default/job-a\n", ""},
     {"NoRunTimeAtAll", line(R"("time":0,"runSeconds":0)"), "0+0 default/job-a\n", ""},
     {"LongestTime", line(R"("time":3155760000,"runSeconds":3155760000)"),
@@ -112,11 +112,12 @@ const LineCase kLines[] = {
                         R"("spec":{"nodeName":"n","containers":[]}})"),
      "", "t.jsonl:1:1: the workload is a pod that runs, has ended, or is a part of one\n"},
     {"FaultyLineLeavesTheRest",
-     line("\"time\":1") + line("\"time\":x") + line("\"time\":3", job("c")),
+     line("\"time\":1") + line("\"time\":x") + line("\"time\":3", traced_job("c")),
      "1000000000+ever default/job-a\n3000000000+ever default/job-c\n",
      "t.jsonl:2:9: malformed JSON while parsing value: invalid literal\n"},
     {"InvalidWorkloadIsLeftOut",
-     line("\"time\":1", job("a", R"(,"annotations":{"kueue.x-k8s.io/job-min-parallelism":"5"})")) +
+     line("\"time\":1",
+          traced_job("a", R"(,"annotations":{"kueue.x-k8s.io/job-min-parallelism":"5"})")) +
          line("\"time\":2"),
      "2000000000+ever default/job-a\n",
      "t.jsonl:1:98: Job default/a: metadata.annotations[\"kueue.x-k8s.io/job-min-parallelism\"]: "
@@ -146,15 +147,15 @@ TEST(Trace, SameNameAgainIsAnotherGangOfThatName) {
 }
 
 TEST(Trace, JobOfTheStateIsAnotherThanThatOfTheTrace) {
-  const ingest::Loaded loaded = load_trace(line("\"time\":1"), job("a"));
+  const ingest::Loaded loaded = load_trace(line("\"time\":1"), traced_job("a"));
   EXPECT_EQ(keys(loaded, loaded.waiting_state), "default/job-a");
   ASSERT_EQ(loaded.trace.size(), 1u);
 }
 
 TEST(Trace, LinesAreSortedByTimeWithOneNoteAndKeepTheirOrderWithin) {
   const ingest::Loaded loaded =
-      load_trace(line("\"time\":5", job("late")) + line("\"time\":1", job("x")) +
-                 line("\"time\":5", job("later")) + line("\"time\":1", job("b")));
+      load_trace(line("\"time\":5", traced_job("late")) + line("\"time\":1", traced_job("x")) +
+                 line("\"time\":5", traced_job("later")) + line("\"time\":1", traced_job("b")));
   EXPECT_EQ(entries_text(loaded),
             "1000000000+ever default/job-x\n1000000000+ever default/job-b\n"
             "5000000000+ever default/job-late\n5000000000+ever default/job-later\n");
@@ -165,16 +166,16 @@ TEST(Trace, LinesAreSortedByTimeWithOneNoteAndKeepTheirOrderWithin) {
 TEST(Trace, FilesAreMergedWithoutANote) {
   const config::Settings settings = config::built_in_settings();
   ingest::Loader loader(settings);
-  loader.read_trace_text(line("\"time\":5", job("a")), "a.jsonl");
-  loader.read_trace_text(line("\"time\":1", job("b")), "b.jsonl");
+  loader.read_trace_text(line("\"time\":5", traced_job("a")), "a.jsonl");
+  loader.read_trace_text(line("\"time\":1", traced_job("b")), "b.jsonl");
   const ingest::Loaded loaded = loader.finish();
   EXPECT_EQ(entries_text(loaded), "1000000000+ever default/job-b\n5000000000+ever default/job-a\n");
   EXPECT_EQ(loaded.notes, std::vector<std::string>{"no queues in the input"});
 }
 
 TEST(Trace, ArrivalIsTheTimeOfTheQueueOrder) {
-  const ingest::Loaded loaded = load_trace(
-      line("\"time\":1.000000002", job("a", R"(,"creationTimestamp":"2026-11-27T08:15:00Z")")));
+  const ingest::Loaded loaded = load_trace(line(
+      "\"time\":1.000000002", traced_job("a", R"(,"creationTimestamp":"2026-11-27T08:15:00Z")")));
   ASSERT_EQ(loaded.trace.size(), 1u);
   EXPECT_EQ(loaded.trace[0].workload->created, 1'000'000'002);
 }
@@ -214,9 +215,9 @@ TEST(Trace, WhatTheStatusSaysIsNotLookedAt) {
 
 TEST(Trace, EqualWarningsAreToldOnce) {
   const std::string labels = R"(,"labels":{"kueue.x-k8s.io/priority-class":"hihg"})";
-  const ingest::Loaded loaded =
-      load_trace(line("\"time\":1", job("a", labels)) + line("\"time\":2", job("b", labels)) +
-                 line("\"time\":3", job("c", labels)));
+  const ingest::Loaded loaded = load_trace(line("\"time\":1", traced_job("a", labels)) +
+                                           line("\"time\":2", traced_job("b", labels)) +
+                                           line("\"time\":3", traced_job("c", labels)));
   EXPECT_EQ(loaded.trace.size(), 3u);
   EXPECT_THAT(texts(loaded.warnings),
               HasSubstr("t.jsonl:1:22: Job default/a: WorkloadPriorityClass \"hihg\" is not in the "

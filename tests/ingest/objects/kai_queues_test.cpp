@@ -26,7 +26,7 @@ std::string quota_text(const char* name, const core::KaiQuota& quota) {
 }
 
 /// "name<parent p100 cpu=deserved/limit x weight memory=... gpu=...", one line a queue.
-std::string reading(const ingest::Loaded& loaded) {
+std::string kai_reading(const ingest::Loaded& loaded) {
   std::string text;
   for (const core::KaiQueueRecord& queue : loaded.inventory.kai_queues) {
     text += queue.name + "<" + queue.parent + " p" + std::to_string(queue.priority);
@@ -81,7 +81,7 @@ TEST_P(KaiReadings, GiveTheExpectedRecord) {
   // The parent is there in every case.
   const ingest::Loaded loaded = load(queue("x", GetParam().spec) + queue("org", kNoLimits));
   EXPECT_EQ(texts(loaded.errors) + texts(loaded.warnings), "");
-  EXPECT_EQ(reading(loaded),
+  EXPECT_EQ(kai_reading(loaded),
             "org< p100 cpu=0/allx0 memory=0/allx0 gpu=0/allx0\n" + std::string(GetParam().reading));
   EXPECT_TRUE(loaded.inventory.has_queues);
 }
@@ -89,15 +89,15 @@ TEST_P(KaiReadings, GiveTheExpectedRecord) {
 INSTANTIATE_TEST_SUITE_P(KaiQueues, KaiReadings, ::testing::ValuesIn(kReadings),
                          [](const auto& tested) { return std::string(tested.param.name); });
 
-struct FaultCase {
+struct KaiFaultCase {
   const char* name;
   const char* spec;  // starts in line 5
   const char* finding;
 };
 
-void PrintTo(const FaultCase& tested, std::ostream* out) { *out << tested.name; }
+void PrintTo(const KaiFaultCase& tested, std::ostream* out) { *out << tested.name; }
 
-const FaultCase kFaults[] = {
+const KaiFaultCase kKaiFaults[] = {
     {"NegativeLimit", "  resources: {gpu: {limit: -2}}",
      "state.yaml:5:21: Queue x: spec.resources.gpu.limit: \"-2\" is negative (right: -1 for "
      "unlimited, or from 0 on)\n"},
@@ -124,15 +124,15 @@ const FaultCase kFaults[] = {
      "state.yaml:5:3: Queue x: spec.parentQueue: must be a text, is a number (put it in quotes)\n"},
 };
 
-class KaiFaults : public ::testing::TestWithParam<FaultCase> {};
+class KaiFaults : public ::testing::TestWithParam<KaiFaultCase> {};
 
 TEST_P(KaiFaults, AreToldAndLeaveTheQueueOutButNotTheRest) {
   const ingest::Loaded loaded = load(queue("x", GetParam().spec) + queue("rest", kNoLimits));
   EXPECT_EQ(texts(loaded.errors), GetParam().finding);
-  EXPECT_EQ(reading(loaded), "rest< p100 cpu=0/allx0 memory=0/allx0 gpu=0/allx0\n");
+  EXPECT_EQ(kai_reading(loaded), "rest< p100 cpu=0/allx0 memory=0/allx0 gpu=0/allx0\n");
 }
 
-INSTANTIATE_TEST_SUITE_P(KaiQueues, KaiFaults, ::testing::ValuesIn(kFaults),
+INSTANTIATE_TEST_SUITE_P(KaiQueues, KaiFaults, ::testing::ValuesIn(kKaiFaults),
                          [](const auto& tested) { return std::string(tested.param.name); });
 
 std::string child(const std::string& name, const std::string& parent) {

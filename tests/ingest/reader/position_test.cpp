@@ -50,7 +50,7 @@ TEST_P(PositionOf, EveryKeyAndValueIsWhereItStands) {
   EXPECT_EQ(got.text, GetParam().expected);
 }
 
-const PositionCase kYaml[] = {
+const PositionCase kYamlPositions[] = {
     {"block maps and lists", "a: 1\nb:\n  c: x\n  d:\n  - p\n  -   q\n",
      "root 1:1\na key 1:1 value 1:4\nb key 2:1 value 3:3\nb.c key 3:3 value 3:6\n"
      "b.d key 4:3 value 5:3\nb.d.0 value 5:5\nb.d.1 value 6:7\n"},
@@ -77,10 +77,10 @@ const PositionCase kYaml[] = {
      "root 1:1\na key 1:1 value 1:4\na.b key 1:8 value 1:11\nc key 2:1 value 1:4\n"
      "c.b key 1:8 value 1:11\n"},
 };
-INSTANTIATE_TEST_SUITE_P(Yaml, PositionOf, ::testing::ValuesIn(kYaml),
+INSTANTIATE_TEST_SUITE_P(Yaml, PositionOf, ::testing::ValuesIn(kYamlPositions),
                          case_name<::testing::TestParamInfo<PositionCase>>);
 
-const PositionCase kJson[] = {
+const PositionCase kJsonPositions[] = {
     {"one line", R"({"a":1,"b":{"c":"x"},"d":[true,null,-2.5]})",
      "root 1:1\na key 1:2 value 1:6\nb key 1:8 value 1:12\nb.c key 1:13 value 1:17\n"
      "d key 1:22 value 1:26\nd.0 value 1:27\nd.1 value 1:32\nd.2 value 1:37\n"},
@@ -101,7 +101,7 @@ const PositionCase kJson[] = {
     {"behind yaml", "x: 1\n---\n{\"a\":1}\n",
      "root 1:1\nx key 1:1 value 1:4\nroot 3:1\na key 3:2 value 3:6\n"},
 };
-INSTANTIATE_TEST_SUITE_P(Json, PositionOf, ::testing::ValuesIn(kJson),
+INSTANTIATE_TEST_SUITE_P(Json, PositionOf, ::testing::ValuesIn(kJsonPositions),
                          case_name<::testing::TestParamInfo<PositionCase>>);
 
 }  // namespace

@@ -49,9 +49,9 @@ struct ChoiceCase {
 
 void PrintTo(const ChoiceCase& c, std::ostream* out) { *out << c.name; }
 
-class DomainChoice : public testing::TestWithParam<ChoiceCase> {};
+class ChosenDomain : public testing::TestWithParam<ChoiceCase> {};
 
-TEST_P(DomainChoice, IsTheSetOf55) {
+TEST_P(ChosenDomain, IsTheSetOf55) {
   Steps steps(1'000'000);
   EXPECT_EQ(choose_domains(list_of(GetParam().rooms), GetParam().problem, steps),
             GetParam().chosen);
@@ -78,7 +78,7 @@ const ChoiceCase kChoices[] = {
     {"NoDomainsHoldNothing", {{4}}, {0, 0, 1}, std::nullopt},
     {"NoDomainsForNothing", {{4}}, {0, 0, 0}, std::vector<std::size_t>{}},
 };
-INSTANTIATE_TEST_SUITE_P(ByHand, DomainChoice, testing::ValuesIn(kChoices),
+INSTANTIATE_TEST_SUITE_P(ByHand, ChosenDomain, testing::ValuesIn(kChoices),
                          [](const auto& instance) { return std::string(instance.param.name); });
 
 // Three equal domains: the first looks at one state, the second at two, the third at three, two

@@ -38,15 +38,15 @@ TEST(Divider15, IsExactAroundMultiplesOfEveryDivisor) {
 }
 
 /// A row of either width, and the request.
-struct Row {
+struct SmallRow {
   std::vector<std::int32_t> free;
   std::vector<std::int16_t> small;  // the same, if it is a small row
   std::int32_t per_pod = 1;
   SmallTerm term;
 };
 
-Row random_row(Dice& dice, std::size_t cells) {
-  Row row;
+SmallRow random_row(Dice& dice, std::size_t cells) {
+  SmallRow row;
   const bool small = dice.percent(50);
   std::optional<SmallTerm> term;
   int bits = 15;
@@ -69,15 +69,15 @@ Row random_row(Dice& dice, std::size_t cells) {
   return row;
 }
 
-struct Result {
+struct SmallResult {
   std::vector<std::int32_t> codes;
   std::vector<std::int64_t> tally;
-  friend bool operator==(const Result&, const Result&) = default;
+  friend bool operator==(const SmallResult&, const SmallResult&) = default;
 };
 
-Result by_division(const std::vector<Row>& rows, const std::vector<std::uint16_t>& verdict,
-                   std::size_t cells) {
-  Result result;
+SmallResult by_division(const std::vector<SmallRow>& rows,
+                        const std::vector<std::uint16_t>& verdict, std::size_t cells) {
+  SmallResult result;
   result.tally.resize(rows.size(), 5);
   for (std::size_t i = 0; i < cells; ++i) {
     std::int32_t code = INT32_MAX;
@@ -101,11 +101,11 @@ class SmallKernels : public testing::TestWithParam<CountKernel> {
     return kernel;
   }
   static void expect_like_division(CountKernel kernel, Dice& dice, std::size_t cells) {
-    std::vector<Row> rows;
+    std::vector<SmallRow> rows;
     std::vector<SmallTerm> terms;
     const std::int64_t count = dice.between(1, dice.percent(80) ? 4 : kMostTerms);
     for (std::int64_t t = 0; t < count; ++t) rows.push_back(random_row(dice, cells));
-    for (const Row& row : rows) {
+    for (const SmallRow& row : rows) {
       SmallTerm& term = terms.emplace_back(row.term);
       if (row.small.empty()) {
         term.wide = row.free.data();
@@ -120,7 +120,7 @@ class SmallKernels : public testing::TestWithParam<CountKernel> {
           static_cast<std::uint16_t>(dice.percent(20) ? dice.between(1, UINT16_MAX) : 0));
     }
     const std::uint16_t* const verdicts = verdict.empty() ? nullptr : verdict.data();
-    Result result;
+    SmallResult result;
     result.codes.assign(cells + 1, 77);
     result.tally.resize(rows.size(), 5);
     count_small_cells_by(kernel, terms, verdicts, cells, result.codes.data(), result.tally.data());
@@ -152,7 +152,7 @@ TEST_P(SmallKernels, TallyMoreCellsThanALaneCanCount) {
   }
 }
 
-std::string name_of(const testing::TestParamInfo<CountKernel>& instance) {
+std::string small_kernel_name(const testing::TestParamInfo<CountKernel>& instance) {
   const char* const names[] = {"Plain", "EightLanes", "SixteenLanes", "FourLanes"};
   return names[static_cast<int>(instance.param)];
 }
@@ -160,7 +160,7 @@ std::string name_of(const testing::TestParamInfo<CountKernel>& instance) {
 INSTANTIATE_TEST_SUITE_P(All, SmallKernels,
                          testing::Values(CountKernel::kPlain, CountKernel::kEightLanes,
                                          CountKernel::kSixteenLanes, CountKernel::kFourLanes),
-                         name_of);
+                         small_kernel_name);
 
 struct TakenCase {
   const char* name;

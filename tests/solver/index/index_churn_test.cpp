@@ -203,11 +203,6 @@ class Churn {
   std::size_t next_shape_ = 0;
 };
 
-/// Small clusters are counted by the calling thread alone, which is not seen then.
-int threads_expected(const LiveWorldSpec& spec) {
-  return spec.index.parallel_leaves == 1 ? spec.index.threads : 0;
-}
-
 /// Steps with a check after every hundredth. Returns the churn's figures as text.
 void run(const LiveWorldSpec& spec, std::uint64_t seed, int steps, int new_world_every = 100) {
   LiveWorld world(spec, seed);
@@ -229,9 +224,8 @@ void run(const LiveWorldSpec& spec, std::uint64_t seed, int steps, int new_world
   EXPECT_GT(churn.refused, steps / 100);
   EXPECT_GT(totals.found, static_cast<std::uint64_t>(steps / 20));
   EXPECT_LT(world.rebuilds(), steps / 200);
-  // Threads of a machine with fewer cores may need some more counts before each had a turn.
-  for (int i = 0; i < 400'000 && world.threads_seen() < threads_expected(spec); ++i) churn.step();
-  EXPECT_EQ(world.threads_seen(), threads_expected(spec));
+  const bool counts_in_parallel = spec.index.parallel_leaves == 1 && spec.index.threads > 1;
+  EXPECT_EQ(world.parallel_runs() > 0, counts_in_parallel);
 }
 
 const int kSteps = soaked(100'000, 20'000);

@@ -18,29 +18,31 @@
 namespace tessera::test {
 namespace {
 
-constexpr std::uint64_t kFirstSeed = 20260901;
+constexpr std::uint64_t kFirstPairSeed = 20260901;
 constexpr int kWorlds = 2000;
 
 using topology::NodeRecord;
 using topology::Symbol;
 using GangSource = solver::Gang (*)(Dice&, const WorldSpec&);
 
-struct Family {
+struct PairFamily {
   const char* name;
   GangSource gang;
 };
 
-void PrintTo(const Family& family, std::ostream* out) { *out << family.name; }
+void PrintTo(const PairFamily& family, std::ostream* out) { *out << family.name; }
 
-const Family kFamilies[] = {{"SinglePodSet", random_pod_set},
-                            {"LeaderGroup", random_group},
-                            {"SeveralPodSets", random_gang}};
-const Family kSingleUnit[] = {{"SinglePodSet", random_pod_set}, {"LeaderGroup", random_group}};
+const PairFamily kFamilies[] = {{"SinglePodSet", random_pod_set},
+                                {"LeaderGroup", random_group},
+                                {"SeveralPodSets", random_gang}};
+const PairFamily kSingleUnit[] = {{"SinglePodSet", random_pod_set}, {"LeaderGroup", random_group}};
 
-std::string family_name(const testing::TestParamInfo<Family>& info) { return info.param.name; }
+std::string pair_family_name(const testing::TestParamInfo<PairFamily>& info) {
+  return info.param.name;
+}
 
 /// Leaves and counts of each pod set, or the refusal's text.
-std::string answer_text(const World& world, const solver::Answer& answer) {
+std::string compared_text(const World& world, const solver::Answer& answer) {
   if (const auto* refusal = std::get_if<solver::Refusal>(&answer)) {
     return output::kueue_text(*refusal, world.spec().topology);
   }
@@ -56,7 +58,7 @@ std::string answer_text(const World& world, const solver::Answer& answer) {
 
 std::string placed_text(const WorldSpec& spec, const solver::Gang& gang) {
   World world(spec);
-  return answer_text(world, world.place(gang, {}));
+  return compared_text(world, world.place(gang, {}));
 }
 
 bool is_placed(const WorldSpec& spec, const solver::Gang& gang) {
@@ -65,7 +67,7 @@ bool is_placed(const WorldSpec& spec, const solver::Gang& gang) {
 }
 
 /// A world in which earlier gangs hold something, and the next gang.
-Situation random_situation(const Family& family, std::uint64_t seed) {
+Situation random_situation(const PairFamily& family, std::uint64_t seed) {
   Dice dice(seed);
   World world(random_world(dice));
   for (int i = 0; i < 2; ++i) {
@@ -115,16 +117,16 @@ WorldSpec with_idle_rack(WorldSpec world) {
   return world;
 }
 
-void expect_for_all(const Family& family, const std::function<bool(const Situation&)>& fails) {
+void expect_for_all(const PairFamily& family, const std::function<bool(const Situation&)>& fails) {
   for (int w = 0; w < kWorlds; ++w) {
-    const std::uint64_t seed = kFirstSeed + static_cast<std::uint64_t>(w);
+    const std::uint64_t seed = kFirstPairSeed + static_cast<std::uint64_t>(w);
     const Situation situation = random_situation(family, seed);
     ASSERT_FALSE(fails(situation)) << "seed " << seed << "\n"
                                    << situation_text(shrink(situation, fails));
   }
 }
 
-class SameAnswer : public testing::TestWithParam<Family> {};
+class SameAnswer : public testing::TestWithParam<PairFamily> {};
 
 TEST_P(SameAnswer, WhenNamesChangeInOrder) {
   expect_for_all(GetParam(), [](const Situation& s) {
@@ -138,11 +140,11 @@ TEST_P(SameAnswer, WhenInputIsReordered) {
     return placed_text(s.world, s.gang) != placed_text(reordered(s.world), s.gang);
   });
 }
-INSTANTIATE_TEST_SUITE_P(Metamorphic, SameAnswer, testing::ValuesIn(kFamilies), family_name);
+INSTANTIATE_TEST_SUITE_P(Metamorphic, SameAnswer, testing::ValuesIn(kFamilies), pair_family_name);
 
 // Gangs of several pod sets are placed one after the other, so more room for the first may cost the
 // second: not claimed.
-class StillPlaced : public testing::TestWithParam<Family> {};
+class StillPlaced : public testing::TestWithParam<PairFamily> {};
 
 TEST_P(StillPlaced, WhenAnIdleRackIsAdded) {
   expect_for_all(GetParam(), [](const Situation& s) {
@@ -150,7 +152,8 @@ TEST_P(StillPlaced, WhenAnIdleRackIsAdded) {
     return is_placed(s.world, s.gang) && !is_placed(with_idle_rack(s.world), s.gang);
   });
 }
-INSTANTIATE_TEST_SUITE_P(Metamorphic, StillPlaced, testing::ValuesIn(kSingleUnit), family_name);
+INSTANTIATE_TEST_SUITE_P(Metamorphic, StillPlaced, testing::ValuesIn(kSingleUnit),
+                         pair_family_name);
 
 }  // namespace
 }  // namespace tessera::test

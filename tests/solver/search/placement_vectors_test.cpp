@@ -75,12 +75,12 @@ struct Outcome {
   Verdict verdict;
 };
 
-enum class Search { kPlain, kIndex };
+enum class VectorSearch { kPlain, kIndex };
 
 /// Through the index: after decisions of other shapes that were taken back.
-Outcome run(const PlacementVector& vector, Search search) {
+Outcome run(const PlacementVector& vector, VectorSearch search) {
   World world(vector.world);
-  if (search == Search::kIndex) {
+  if (search == VectorSearch::kIndex) {
     world.use_index({.max_keys = 3, .max_age_cycles = 10, .threads = 1});
     world.warm_up(std::hash<std::string>()(vector.id), 6);
     world.place(vector.gang, vector.options, vector.basis);
@@ -118,7 +118,7 @@ struct Tally {
 
 class Report {
  public:
-  explicit Report(Search search) : search_(search) {}
+  explicit Report(VectorSearch search) : search_(search) {}
 
   void add(const PlacementVector& vector) {
     const Outcome outcome = run(vector, search_);
@@ -159,13 +159,13 @@ class Report {
 
  private:
   static constexpr int kShown = 20;
-  Search search_;
+  VectorSearch search_;
   std::map<std::string, Tally> themes_;
   std::string deviations_, others_;
   int leaders_ = 0, shown_ = 0;
 };
 
-void check_vectors(Search search) {
+void check_vectors(VectorSearch search) {
   const char* only = std::getenv("TESSERA_VECTOR");
   Report report(search);
   std::size_t read = 0;
@@ -186,8 +186,10 @@ void check_vectors(Search search) {
   EXPECT_EQ(report.others(), 0);
 }
 
-TEST(PlacementVectors, GiveTheReferenceAnswer) { check_vectors(Search::kPlain); }
-TEST(PlacementVectors, GiveItThroughTheIndexAfterOtherDecisions) { check_vectors(Search::kIndex); }
+TEST(PlacementVectors, GiveTheReferenceAnswer) { check_vectors(VectorSearch::kPlain); }
+TEST(PlacementVectors, GiveItThroughTheIndexAfterOtherDecisions) {
+  check_vectors(VectorSearch::kIndex);
+}
 
 }  // namespace
 }  // namespace tessera::test

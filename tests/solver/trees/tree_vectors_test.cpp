@@ -12,9 +12,9 @@ namespace tessera::test {
 namespace {
 
 /// More than any line needs: no answer may be bounded.
-constexpr std::int64_t kSteps = 20'000'000;
+constexpr std::int64_t kTreeSteps = 20'000'000;
 
-std::string joined(const std::vector<std::string>& words) {
+std::string joined_words(const std::vector<std::string>& words) {
   std::string out;
   for (const std::string& word : words) out += (out.empty() ? "" : ",") + word;
   return out;
@@ -29,7 +29,7 @@ void check_trees(const std::string& file, std::size_t lines) {
     std::map<std::string, TreePlaces> placed;
     std::map<std::string, solver::TreeVerdict> verdicts;
     for (const TreeVectorGang& gang : vector.gangs) {
-      const TreeWorld::Result result = world.place(gang, kSteps);
+      const TreeWorld::Result result = world.place(gang, kTreeSteps);
       EXPECT_NE(result.verdict, solver::TreeVerdict::kBounded) << vector.id;
       if (result.verdict != solver::TreeVerdict::kPlaced) {
         EXPECT_TRUE(result.places.empty()) << vector.id;
@@ -41,7 +41,7 @@ void check_trees(const std::string& file, std::size_t lines) {
     // Elastic pods come after the minimum of every gang.
     for (const TreeVectorGang& gang : vector.gangs) {
       if (verdicts[gang.name] != solver::TreeVerdict::kPlaced) continue;
-      for (const auto& [pod, node] : world.extend(gang, kSteps).places) {
+      for (const auto& [pod, node] : world.extend(gang, kTreeSteps).places) {
         placed[gang.name].emplace(pod, node);
       }
     }
@@ -50,7 +50,7 @@ void check_trees(const std::string& file, std::size_t lines) {
         EXPECT_EQ(!placed[gang.name].empty(), *gang.feasible) << vector.id << " " << gang.name;
       }
     }
-    EXPECT_EQ(joined(broken_rules(vector, placed)), "") << vector.id;
+    EXPECT_EQ(joined_words(broken_rules(vector, placed)), "") << vector.id;
     ++seen;
   }
   EXPECT_EQ(seen, lines);

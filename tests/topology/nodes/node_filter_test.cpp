@@ -53,33 +53,36 @@ TEST_P(Tolerations, MatchAsInKubernetes) {
   EXPECT_EQ(GetParam().toleration.tolerates(GetParam().taint), GetParam().tolerates);
 }
 
-constexpr auto kEqual = TolerationOperator::kEqual, kExists = TolerationOperator::kExists,
-               kLt = TolerationOperator::kLt, kGt = TolerationOperator::kGt;
+constexpr auto kEqual = TolerationOperator::kEqual, kToleratesExists = TolerationOperator::kExists,
+               kToleratesLt = TolerationOperator::kLt, kToleratesGt = TolerationOperator::kGt;
 const TolerationCase kTolerationCases[] = {
     {"equal", toleration("a", kEqual, "1"), taint("a", "1"), true},
     {"equal_another_value", toleration("a", kEqual, "2"), taint("a", "1"), false},
     {"equal_another_key", toleration("b", kEqual, "1"), taint("a", "1"), false},
     {"equal_empty_values", toleration("a", kEqual, ""), taint("a", ""), true},
-    {"exists_any_value", toleration("a", kExists, ""), taint("a", "1"), true},
-    {"exists_another_key", toleration("b", kExists, ""), taint("a", "1"), false},
-    {"empty_key_with_exists", toleration("", kExists, ""), taint("a", "1", kNoExecute), true},
+    {"exists_any_value", toleration("a", kToleratesExists, ""), taint("a", "1"), true},
+    {"exists_another_key", toleration("b", kToleratesExists, ""), taint("a", "1"), false},
+    {"empty_key_with_exists", toleration("", kToleratesExists, ""), taint("a", "1", kNoExecute),
+     true},
     {"empty_key_needs_exists", toleration("", kEqual, "1"), taint("a", "1"), false},
-    {"empty_key_of_one_effect", toleration("", kExists, "", kNoExecute), taint("a", "1"), false},
+    {"empty_key_of_one_effect", toleration("", kToleratesExists, "", kNoExecute), taint("a", "1"),
+     false},
     {"same_effect", toleration("a", kEqual, "1", kNoSchedule), taint("a", "1"), true},
     {"another_effect", toleration("a", kEqual, "1", kNoExecute), taint("a", "1"), false},
-    {"gt_the_taint_is_greater", toleration("a", kGt, "900"), taint("a", "1000"), true},
-    {"gt_is_strict", toleration("a", kGt, "900"), taint("a", "900"), false},
-    {"lt_the_taint_is_less", toleration("a", kLt, "1000"), taint("a", "900"), true},
-    {"lt_is_strict", toleration("a", kLt, "900"), taint("a", "900"), false},
-    {"lt_below_zero", toleration("a", kLt, "0"), taint("a", "-9223372036854775808"), true},
-    {"gt_taint_is_no_integer", toleration("a", kGt, "1"), taint("a", "high"), false},
-    {"gt_taint_without_a_value", toleration("a", kGt, "-1"), taint("a", ""), false},
-    {"gt_own_value_is_no_integer", toleration("a", kGt, "1.5"), taint("a", "2"), false},
-    {"gt_beyond_64_bits", toleration("a", kGt, "1"), taint("a", "9223372036854775808"), false},
-    {"gt_leading_zeros", toleration("a", kGt, "1"), taint("a", "0700"), false},
-    {"gt_plus_sign", toleration("a", kGt, "+1"), taint("a", "700"), false},
-    {"lt_minus_zero", toleration("a", kLt, "1"), taint("a", "-0"), false},
-    {"lt_zero", toleration("a", kLt, "1"), taint("a", "0"), true},
+    {"gt_the_taint_is_greater", toleration("a", kToleratesGt, "900"), taint("a", "1000"), true},
+    {"gt_is_strict", toleration("a", kToleratesGt, "900"), taint("a", "900"), false},
+    {"lt_the_taint_is_less", toleration("a", kToleratesLt, "1000"), taint("a", "900"), true},
+    {"lt_is_strict", toleration("a", kToleratesLt, "900"), taint("a", "900"), false},
+    {"lt_below_zero", toleration("a", kToleratesLt, "0"), taint("a", "-9223372036854775808"), true},
+    {"gt_taint_is_no_integer", toleration("a", kToleratesGt, "1"), taint("a", "high"), false},
+    {"gt_taint_without_a_value", toleration("a", kToleratesGt, "-1"), taint("a", ""), false},
+    {"gt_own_value_is_no_integer", toleration("a", kToleratesGt, "1.5"), taint("a", "2"), false},
+    {"gt_beyond_64_bits", toleration("a", kToleratesGt, "1"), taint("a", "9223372036854775808"),
+     false},
+    {"gt_leading_zeros", toleration("a", kToleratesGt, "1"), taint("a", "0700"), false},
+    {"gt_plus_sign", toleration("a", kToleratesGt, "+1"), taint("a", "700"), false},
+    {"lt_minus_zero", toleration("a", kToleratesLt, "1"), taint("a", "-0"), false},
+    {"lt_zero", toleration("a", kToleratesLt, "1"), taint("a", "0"), true},
 };
 
 INSTANTIATE_TEST_SUITE_P(NodeFilter, Tolerations, testing::ValuesIn(kTolerationCases),
@@ -88,7 +91,8 @@ INSTANTIATE_TEST_SUITE_P(NodeFilter, Tolerations, testing::ValuesIn(kTolerationC
 TEST(FirstUntolerated, IsTheFirstInNodeOrderThatKeepsPodsAway) {
   const std::vector<Taint> taints = {taint("soft", "", kPreferNoSchedule), taint("z", "1"),
                                      taint("a", "1", kNoExecute)};
-  const Toleration z = toleration("z", kExists, ""), a = toleration("a", kExists, "");
+  const Toleration z = toleration("z", kToleratesExists, ""),
+                   a = toleration("a", kToleratesExists, "");
   EXPECT_EQ(first_untolerated(taints, {}, {}), &taints[1]);
   EXPECT_EQ(first_untolerated(taints, {z}, {}), &taints[2]);
   EXPECT_EQ(first_untolerated(taints, {}, {z}), &taints[2]) << "the flavor's count too";
@@ -178,7 +182,8 @@ TEST(NodeFilter, AddsTheWeightsOfMatchingTerms) {
 
 NodeFilter full_filter() {
   NodeFilter filter;
-  filter.tolerations = {toleration("a", kEqual, "1"), toleration("b", kExists, "", kNoExecute)};
+  filter.tolerations = {toleration("a", kEqual, "1"),
+                        toleration("b", kToleratesExists, "", kNoExecute)};
   filter.node_selector = {{Symbol("gen"), Symbol("gb200")}, {Symbol("zone"), Symbol("z1")}};
   filter.required = {{{requirement("x", LabelOperator::kIn, {"1", "2"}),
                        requirement("y", LabelOperator::kExists, {})},
@@ -210,7 +215,7 @@ TEST(NodeFilterKey, TellsFiltersApart) {
       [](NodeFilter& f) { f.required.reset(); },
       [](NodeFilter& f) { f.required->clear(); },
       [](NodeFilter& f) { f.required = {NodeSelectorTerm{}}; },
-      [](NodeFilter& f) { f.tolerations[0].op = kGt; },
+      [](NodeFilter& f) { f.tolerations[0].op = kToleratesGt; },
       [](NodeFilter& f) { f.tolerations[0].effect = kNoSchedule; },
       [](NodeFilter& f) { f.tolerations[0].effect = kNoExecute; },
       [](NodeFilter& f) { f.tolerations.pop_back(); },
