@@ -6,6 +6,16 @@
 namespace tessera::simulation {
 namespace {
 
+constexpr Verdict kNodeFits{"node of a release", "it takes the pod"},
+    kNodeChangedLately{"node of a release", "it has changed within the lag", 10},
+    kInOneRack{"rack of a release", "it is that of the other pods"},
+    kRackChanged{"rack of a release", "a node of the gang has changed its rack", 10},
+    kHasOrphan{"rack of a release", "an orphan of the workload has started by itself", 10},
+    kWithinQuota{"quota of a release", "it is enough"},
+    kQueuesCameLate{"quota of a release", "gangs may have started before the queues existed", 10},
+    kDoesNotFit{"waiting gang at rest", "it does not fit"},
+    kBehindHolder{"waiting gang at rest", "a reservation or an empty slot may be in its way", 10};
+
 std::set<std::string> recorded_nodes(const Json& gang) {
   std::set<std::string> nodes;
   for (const Json& slice :
@@ -37,30 +47,17 @@ Checker::Checker(Network& network, Workloads& workloads)
 void Checker::follow(const std::string& resource, const Json& before, const Json& after) {
   const Json& object = after.is_null() ? before : after;
   if (resource == "gangs" && !after.is_null()) note_record(after);
-  if (resource == "gangs" && field(before, {"spec", "active"}) == false)
-    past_[owner_of(before)].asked_to_stop = network_.loop.now();
-  if (resource == "jobs" || resource == "statefulsets") {
-    if (before.is_null()) past_[name_of(object)].created = network_.loop.now();
-    note_workload(name_of(object));
-  }
   if (resource == "nodes" && !before.is_null() && rack_of(before) != rack_of(after)) {
     changed_nodes_.insert(name_of(before));
-    for (const auto& [name, past] : past_) note_workload(name);
-  }
-  if (resource == "priorityclasses") {
-    priorities_[name_of(object)] = number(object, {"value"});
-    for (const auto& [name, past] : past_) note_workload(name);
+    for (const auto& [name, gang] : server_.all("gangs")) {
+      if (recorded_[name].nodes.contains(name_of(before)))
+        on_changed_nodes_.insert(app_of_gang(gang));
+    }
   }
   if (resource == "clusterqueues") queues_[name_of(object)] = object;
   if (resource != "pods") return;
-  note_workload(app_of(object));
   if (after.is_null()) charged_.erase(name_of(before));
   if (!before.is_null() && node_of(before).empty() && !node_of(after).empty()) check_release(after);
-}
-
-void Checker::report(int guarantee, const std::string& violation) {
-  network_.note("VIOLATION " + violation);
-  if (violation_.empty()) violation_ = "guarantee " + std::to_string(guarantee) + ": " + violation;
 }
 
 /// What a deposed leader writes does not count, because its successor may never read it.
@@ -71,65 +68,12 @@ void Checker::note_record(const Json& gang) {
   Recorded& own = recorded_[name_of(gang)];
   if (field(gang, {"status", "admission"}).is_null()) own = {};
   own.nodes.merge(recorded_nodes(gang));
+  for (const std::string& node : changed_nodes_) {
+    if (own.nodes.contains(node) && past_.node(node).changed >= network_.lag.horizon())
+      on_changed_nodes_.insert(app_of_gang(gang));
+  }
   own.queue = text(gang, {"status", "admission", "clusterQueue"});
   own.slots = std::max(own.slots, slots_in(gang));
-}
-
-std::int64_t Checker::running(const std::string& name) {
-  const std::set<std::string> pods = workloads_.pods_of(name);
-  return std::count_if(pods.begin(), pods.end(), [&](const std::string& each) {
-    const Json& pod = server_.get("pods", each);
-    return is_running(pod) && !server_.get("nodes", node_of(pod)).is_null();
-  });
-}
-
-/// INT64_MAX stands for a state that still lasts.
-void Checker::note_workload(const std::string& name) {
-  const Json& owner = workloads_.owner(name);
-  Past& past = past_[name];
-  const auto note = [&](std::int64_t& last, bool holds) {
-    last = holds ? INT64_MAX : std::min(last, network_.loop.now());
-  };
-  const std::int64_t runs = running(name);
-  std::int64_t succeeded = 0;  // The Job may not have counted these yet.
-  bool has_unbound = false;
-  std::int64_t staying = runs;  // The controller is about to delete the pods that were scaled away.
-  const std::int64_t ranks =
-      number(owner, {"spec", is_service(owner) ? "replicas" : "completions"});
-  for (const std::string& each : workloads_.pods_of(name)) {
-    const Json& pod = server_.get("pods", each);
-    staying -= !owner.is_null() && is_running(pod) && index_of(pod) >= ranks ? 1 : 0;
-    succeeded += text(pod, {"status", "phase"}) == "Succeeded" ? 1 : 0;
-    has_unbound = has_unbound || (!node_of(pod).empty() && text(pod, {"spec", "nodeName"}).empty());
-  }
-  const std::string& claim =
-      text(owner, {"spec", "template", "spec", "volumes", "persistentVolumeClaim", "claimName"});
-  note(past.waited, runs < wanted_pods(owner) && claim != "missing");
-  note(past.lacked_pods,
-       is_service(owner) ? staying <= 0 : staying < least_pods(owner) || has_unbound);
-  if (owner.is_null()) return;
-  past.least = std::min(past.least, least_pods(owner) - succeeded);
-  const std::string& priority_class =
-      text(owner, {"spec", "template", "spec", "priorityClassName"});
-  past.priority = priorities_[priority_class];
-  if (server_.get("priorityclasses", priority_class).is_null() &&
-      std::max(past.created, past.waited) >= network_.loop.now() - lag_)
-    past.waited_without_class = true;
-  past.queues.insert(text(owner, {"metadata", "labels", kQueueLabel}));
-}
-
-bool Checker::may_use(const Json& pod, const Json& node) {
-  const std::string& claim = text(pod, {"spec", "volumes", "persistentVolumeClaim", "claimName"});
-  if (node.is_null()) return true;
-  for (const auto& [label, value] : field(pod, {"spec", "nodeSelector"}).items()) {
-    if (field(node, {"metadata", "labels", label}) != value) return false;
-  }
-  if (claim.empty()) return true;
-  const Json& rule =
-      field(server_.get("persistentvolumes", claim),
-            {"spec", "nodeAffinity", "required", "nodeSelectorTerms", "matchExpressions"});
-  if (rule.is_null()) return !server_.get("persistentvolumeclaims", claim).is_null();
-  return rule[0]["values"][0] == text(node, {"metadata", "labels", text(rule, {"key"})});
 }
 
 void Checker::check_release(const Json& pod) {
@@ -144,11 +88,30 @@ void Checker::check_release(const Json& pod) {
   Usage used = usage();
   if (!gang.nodes.contains(node)) report(1, what + " has no recorded admission");
   if (used.by_node[node] > kGpusPerNode) report(1, what + " overbooks the node");
-  if (!may_use(pod, server_.get("nodes", node)))
+  check_node(node, used.by_node[node], pod, what);
+  if (!past_.may_use(pod, server_.get("nodes", node)))
     report(1, what + " breaks its node selector or volume");
-  if (checks_quota_ && free_quota(gang.queue, used) < 0)
-    report(2, what + " exceeds the quota of " + gang.queue);
-  if (!workloads_.owner(owner_of(pod)).is_null()) check_siblings(pod, what, gang.slots);
+  const bool has_quota = free_quota(gang.queue, used) >= 0;
+  network_.pass(has_quota ? kWithinQuota : kQueuesCameLate);
+  if (checks_quota_ && !has_quota) report(2, what + " exceeds the quota of " + gang.queue);
+  const Json& owner = workloads_.owner(owner_of(pod));
+  if (!owner.is_null() && !is_deployment(owner)) check_siblings(pod, what, gang.slots);
+}
+
+void Checker::check_node(const std::string& name, std::int64_t gpus, const Json& pod,
+                         const std::string& what) {
+  if (!stops_) return;  // Only a history records its faults, from which the lag follows.
+  const Json& node = server_.get("nodes", name);
+  const Json &taints = field(node, {"spec", "taints"}),
+             &tolerations = field(pod, {"spec", "tolerations"});
+  const bool tolerates = std::all_of(taints.begin(), taints.end(), [&](const Json& taint) {
+    return std::any_of(tolerations.begin(), tolerations.end(),
+                       [&](const Json& each) { return each["key"] == taint["key"]; });
+  });
+  if (is_usable(node) && tolerates && gpus <= number(node, {"status", "allocatable", kGpu}))
+    return network_.pass(kNodeFits);
+  if (past_.node(name).changed >= network_.lag.horizon()) return network_.pass(kNodeChangedLately);
+  report(1, what + " ignores the GPUs, the cordon or a taint of the node");
 }
 
 void Checker::check_siblings(const Json& pod, const std::string& what, std::int64_t slots) {
@@ -168,39 +131,15 @@ void Checker::check_siblings(const Json& pod, const std::string& what, std::int6
   }
   const bool has_slices =
       field(pod, {"metadata", "annotations"}).contains("kueue.x-k8s.io/podset-slice-size");
-  if (racks.size() > 1 && changed_nodes_.empty() && !has_slices && !has_loner)
+  if (racks.size() <= 1 || has_slices) {
+    network_.pass(kInOneRack);
+  } else if (has_loner || on_changed_nodes_.contains(app_of(pod))) {
+    network_.pass(has_loner ? kHasOrphan : kRackChanged);
+  } else {
     report(1, what + " leaves the required rack");
-  if (released == 1 && slots < past_[app_of(pod)].least)
+  }
+  if (released == 1 && slots < past_.workload(app_of(pod)).least)
     report(4, what + " starts a gang with " + std::to_string(slots) + " slots");
-}
-
-void Checker::check_stops(std::int64_t lag) {
-  lag_ = lag;
-  network_.audit = [this](const Request& request) {
-    if (request.resource == "jobs.batch" &&
-        request.body.find(R"("suspend":true)") != std::string::npos)
-      check_stop(Target(request.path).name);
-    if (request.resource != "pods/eviction") return;
-    const Json& pod = server_.get("pods", Target(request.path).name);
-    if (is_running(pod)) check_stop(app_of(pod));
-  };
-}
-
-void Checker::check_stop(const std::string& name) {
-  const std::int64_t recently = network_.loop.now() - lag_;
-  const Past& own = past_[name];
-  if (running(name) == 0 || std::max(own.lacked_pods, own.asked_to_stop) >= recently) return;
-  for (const auto& [key, gang] : server_.all("gangs")) {
-    if (owner_of(gang).starts_with(name) && gang["spec"]["active"] == false) return;
-  }
-  const bool has_cohort = !text(server_.get("clusterqueues", "a"), {"spec", "cohortName"}).empty();
-  for (const auto& [other, rival] : past_) {
-    const bool reclaims = has_cohort && (rival.queues != own.queues || own.queues.size() > 1);
-    if (other != name && rival.waited >= recently &&
-        (rival.priority > (own.waited_without_class ? 0 : own.priority) || reclaims))
-      return;
-  }
-  report(3, name + " is stopped, although it is whole and nobody may preempt it");
 }
 
 /// A replacement may start while its predecessor terminates, or is on a node that was deleted.
@@ -231,7 +170,7 @@ std::int64_t Checker::free_quota(const std::string& queue, Usage& used) {
 bool Checker::may_grow_in_place(const Json& pod) {
   if (!is_running(pod) || gpus_of(pod) == kGpusPerNode || !changed_nodes_.empty()) return false;
   const std::int64_t recently = network_.loop.now() - 2 * kSecond;
-  for (const auto& [name, past] : past_) {
+  for (const auto& [name, past] : past_.workloads()) {
     if (past.waited >= recently) return false;
   }
   const auto& pods = server_.all("pods");
@@ -258,7 +197,7 @@ bool Checker::fits(const Json& owner, Usage& used) {
     return false;
   std::map<std::string, std::int64_t> room;  // in pods, by rack
   for (const auto& [name, node] : server_.all("nodes")) {
-    if (!is_usable(node) || !may_use(pod, node)) continue;
+    if (!is_usable(node) || !past_.may_use(pod, node)) continue;
     const std::int64_t pods =
         (number(node, {"status", "allocatable", kGpu}) - used.by_node[name]) / gpus;
     room[rack_of(node)] += is_spread(pod) ? std::min<std::int64_t>(pods, 1) : pods;
@@ -275,12 +214,12 @@ void Checker::check_progress() {
     const std::string& owner = owner_of(gang);
     gangs[owner] = gang;
     if (!text(gang, {"status", "requeueState", "startsAt"}).empty() ||
-        (!workloads_.owner(owner).is_null() && slots_in(gang) > running(owner)))
+        (!workloads_.owner(owner).is_null() && slots_in(gang) > past_.running(owner)))
       holders.insert(owner);
   }
   for (const auto& [name, pod] : server_.all("pods")) {
     if (node_of(pod).empty() && !has_ended(pod) &&
-        text(gangs[owner_of(pod).empty() ? name : owner_of(pod)], {"status", "reason"}).empty())
+        text(gangs[gangs.contains(name) ? name : owner_of(pod)], {"status", "reason"}).empty())
       report(6, "pod " + name + " waits without a reason");
     // A pod that started without a queue joins the queue of the workload that adopts it.
     if (charged_[name].empty())
@@ -294,15 +233,26 @@ void Checker::check_progress() {
   }
 }
 
+void Checker::check_usage(const std::map<std::string, std::int64_t>& planned) {
+  std::map<std::string, std::int64_t> booked = past_.booked_gpus();
+  for (const auto& [name, node] : server_.all("nodes")) {
+    if (!is_usable(node)) continue;
+    const std::int64_t gpus = planned.contains(name) ? planned.at(name) : -1;
+    if (gpus != booked[name])
+      report(1, "the planner counts " + std::to_string(gpus) + " GPUs on " + name +
+                    ", but its pods and slots have " + std::to_string(booked[name]));
+  }
+}
+
 void Checker::check_workload(const Json& owner, const Json& gang, bool may_be_passed, Usage& used) {
   const std::string &phase = text(gang, {"status", "phase"}),
                     &reason = text(gang, {"status", "reason"});
   const std::string what = name_of(owner) + " (" + phase + ", " + reason + ")";
-  const std::int64_t runs = running(name_of(owner)), slots = slots_in(gang);
+  const std::int64_t runs = past_.running(name_of(owner)), slots = slots_in(gang);
   if (wanted_pods(owner) == 0 && slots == 0) return;
   // A gang that runs may lack pods that it can do without, and a service may lack any.
   const bool may_lack = runs > 0 && !reason.empty() &&
-                        (is_service(owner) || runs >= past_[name_of(owner)].least ||
+                        (is_service(owner) || runs >= past_.workload(name_of(owner)).least ||
                          workloads_.is_limited(name_of(owner)));
   if (runs > slots || (runs < slots && !may_lack))
     report(5,
@@ -313,9 +263,11 @@ void Checker::check_workload(const Json& owner, const Json& gang, bool may_be_pa
                        !server_.get("poddisruptionbudgets", name_of(owner)).is_null();
   if (phase != "Admitted" && !is_kept && (phase != "Waiting" || reason == "Preempting"))
     report(5, what + " has not settled");
-  if (slots == 0 && !may_be_passed && gang.is_object() && gang["spec"]["active"] == true &&
-      fits(owner, used))
-    report(5, what + " fits");
+  if (slots == 0 && gang.is_object() && gang["spec"]["active"] == true) {
+    const bool has_room = fits(owner, used);
+    network_.pass(has_room ? kBehindHolder : kDoesNotFit);
+    if (has_room && !may_be_passed) report(5, what + " fits");
+  }
   if (text(gang, {"status", "ready"}) !=
       std::to_string(runs) + "/" + std::to_string(wanted_pods(owner)))
     report(6, what + " shows " + text(gang, {"status", "ready"}) + " as ready");

@@ -22,6 +22,11 @@ struct Cluster {
   void add_stateful_set(const JobSpec& set) {
     server.put("statefulsets", stateful_set_manifest(set));
   }
+  /// The kinds must be installed before a replica starts.
+  void install_deployments() {
+    for (const char* resource : {"deployments", "replicasets"}) server.install(resource);
+  }
+  void add_deployment(const JobSpec& spec) { server.put("deployments", deployment_manifest(spec)); }
   /// Adds a bound claim whose volume only the nodes with that label can reach.
   void add_volume(const std::string& claim, const std::string& label, const std::string& value);
   Replica& start(ReplicaOptions options = {});

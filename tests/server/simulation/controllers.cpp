@@ -53,6 +53,7 @@ void Controllers::drain(const std::string& node) {
 
 void Controllers::set_unbindable(const std::string& node, bool unbindable) {
   if (unbindable) unbindable_.insert(node);
+  if (unbindable) once_unbindable_.insert(node);
   if (!unbindable) unbindable_.erase(node);
   for (const std::string& pod : pods_on(node)) queue(pod, kSecond);
 }
@@ -75,6 +76,9 @@ void Controllers::sync_pod(const std::string& name) {
   if (is_orphan || is_terminating(pod)) {
     if (has_ended(pod)) return server_.erase("pods", name);
     server_.patch("pods", name, {{"status", {{"phase", "Failed"}, {"conditions", nullptr}}}});
+  } else if (rejecting_.contains(node) && !has_ended(pod) && !is_running(pod)) {
+    server_.patch("pods", name,
+                  {{"status", {{"phase", "Failed"}, {"reason", "UnexpectedAdmissionError"}}}});
   } else if (without_image_.contains(node)) {
     Json status;
     status["containerStatuses"][0]["state"]["waiting"]["reason"] = "ImagePullBackOff";
@@ -108,8 +112,7 @@ void Controllers::set_ready(const std::string& node, bool ready) {
   for (const Json& each : field(server_.get("nodes", node), {"spec", "taints"})) {
     if (each["effect"] != "NoExecute") taints.push_back(each);
   }
-  if (!ready)
-    taints.push_back({{"key", "node.kubernetes.io/unreachable"}, {"effect", "NoExecute"}});
+  if (!ready) taints.push_back({{"key", kUnreachableTaint}, {"effect", "NoExecute"}});
   server_.patch("nodes", node, change);
 }
 
@@ -127,9 +130,33 @@ void Controllers::fail_node(const std::string& name) {
   });
 }
 
+void Controllers::set_rejecting(const std::string& node, bool rejects) {
+  if (rejects) rejecting_.insert(node);
+  if (!rejects) rejecting_.erase(node);
+}
+
+void Controllers::reboot(const std::string& name, std::int64_t duration) {
+  dead_nodes_.insert(name);
+  set_ready(name, false);
+  for (const std::string& pod : pods_on(name)) {
+    if (is_running(server_.get("pods", pod)))
+      server_.patch("pods", pod, {{"status", {{"phase", "Failed"}, {"conditions", nullptr}}}});
+  }
+  loop_.after(duration, [=, this] { repair_node(name); });
+}
+
 void Controllers::repair_node(const std::string& name) {
   if (dead_nodes_.erase(name) == 0) return;
-  set_ready(name, true);
+  if (taint_delay_ == 0) {
+    set_ready(name, true);
+  } else {
+    Json change;
+    change["status"]["conditions"][0] = {{"type", "Ready"}, {"status", "True"}};
+    server_.patch("nodes", name, change);
+    loop_.after(taint_delay_, [=, this] {
+      if (!is_dead(name)) set_ready(name, true);
+    });
+  }
   for (const std::string& pod : pods_on(name)) queue(pod, loop_.between(0, kSecond));
 }
 

@@ -16,6 +16,14 @@ class Controllers {
   /// The kubelet stops at once. Later the node is not ready, and its pods stay Terminating.
   void fail_node(const std::string& name);
   void repair_node(const std::string& name);
+  /// The pods of the node fail, and it is not ready for that time.
+  void reboot(const std::string& name, std::int64_t duration);
+  /// The kubelet of such a node fails each new pod with UnexpectedAdmissionError.
+  void set_rejecting(const std::string& node, bool rejects);
+  /// Returns true if the node has ever been unbindable, so that a gang may be avoiding it.
+  bool was_unbindable(const std::string& node) const { return once_unbindable_.contains(node); }
+  /// A node that is ready again keeps its NoExecute taint for this time.
+  void set_taint_delay(std::int64_t delay) { taint_delay_ = delay; }
   bool is_dead(const std::string& node) const { return dead_nodes_.contains(node); }
   /// The node offers this many GPUs from now on. If they are fewer, its pods fail.
   void set_gpus(const std::string& node, std::int64_t gpus);
@@ -39,7 +47,8 @@ class Controllers {
   EventLoop& loop_;
   FakeApiServer& server_;
   std::set<std::string> dead_nodes_, unbindable_, without_image_, queued_;
-  std::int64_t orphan_delay_ = 0;
+  std::set<std::string> rejecting_, once_unbindable_;
+  std::int64_t orphan_delay_ = 0, taint_delay_ = 0;
 };
 
 }  // namespace tessera::simulation

@@ -30,6 +30,7 @@ class DelegatedHistory : public Cluster {
     // Kueue's rounds retry a workload only after an event in its own cohort.
     fills_all_room_ =
         options_.profile == "hasty" || (options_.profile == "kueue-0.19" && in_cohort);
+    checker.check_stops(options_.profile != "kueue-0.19");
     calm_ = loop.percent(35);
     const auto rate = [this] { return calm_ ? 0 : loop.one_of<std::int64_t>({0, 0, 1, 4, 15}); };
     network.rates = {rate(), rate(), rate(), rate(), rate(), rate(), rate()};
@@ -81,6 +82,7 @@ class DelegatedHistory : public Cluster {
     if (!replica.process().alive() || replica.process().paused()) return;
     const std::int64_t duration = loop.between(kSecond, 30 * kSecond);
     network.note(replica.process().identity() + " suffers");
+    network.lag.add_fault(duration + options_.settings.lease_duration);
     if (loop.percent(30)) return replica.kill();
     if (loop.percent(30)) return replica.process().pause(duration, true);
     replica.api().stall(duration);
@@ -122,11 +124,11 @@ class DelegatedHistory : public Cluster {
     for (const std::string& node : nodes_) controllers.repair_node(node);
     run(45);
     for (int period = 0; period < 10; ++period) {
-      const std::int64_t before = network.workload_writes;
+      const std::int64_t before = network.activity();
       run(70);
-      if (network.workload_writes == before) return check_progress();
+      if (network.activity() == before) return check_progress();
     }
-    checker.report(7, "the writes do not end");
+    checker.report(7, "the writes, orders or reads of pods do not end");
   }
 
   void check_progress() {
@@ -182,9 +184,9 @@ Outcome run_delegated_history(std::uint64_t seed) {
   try {
     history.play();
   } catch (const std::exception& error) {
-    return {std::string("crash: ") + error.what(), std::move(history.network.log)};
+    history.network.findings.violation = std::string("crash: ") + error.what();
   }
-  return {history.checker.violation(), std::move(history.network.log)};
+  return {std::move(history.network.findings), std::move(history.network.log)};
 }
 
 }  // namespace tessera::simulation

@@ -22,6 +22,9 @@ const std::map<std::string, ServedKind>& served_kinds() {
       {"storageclasses", {"storage.k8s.io/v1", "StorageClass"}},
       {"poddisruptionbudgets", {"policy/v1", "PodDisruptionBudget", true}},
       {"statefulsets", {"apps/v1", "StatefulSet", true}},
+      {"deployments", {"apps/v1", "Deployment", true, true}},
+      {"replicasets", {"apps/v1", "ReplicaSet", true, true}},
+      {"namespaces", {"v1", "Namespace", false, true}},
       {"jobs", {"batch/v1", "Job", true}},
       {"jobsets", {"jobset.x-k8s.io/v1alpha2", "JobSet", true}},
       {"priorityclasses", {"scheduling.k8s.io/v1", "PriorityClass"}},
@@ -99,7 +102,7 @@ Target::Target(const std::string& path) {
   parts.resize(9);
   std::size_t at = parts[1] == "api" ? 3 : 4;
   api_version = at == 3 ? parts[2] : parts[2] + "/" + parts[3];
-  if (parts[at] == "namespaces") at += 2;
+  if (parts[at] == "namespaces" && !parts[at + 2].empty()) at += 2;
   std::tie(resource, name, subresource) = std::tie(parts[at], parts[at + 1], parts[at + 2]);
 }
 

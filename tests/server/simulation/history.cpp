@@ -22,21 +22,27 @@ class History : public Cluster {
     if (loop.percent(30))
       rare_.emplace(
           *this, [this](auto event) { sometime(std::move(event)); }, options_);
-    // Without faults of the network and the replicas, it is known what the leader knew at each
-    // moment.
-    calm_ = loop.percent(35);
-    checker.check_stops((calm_ ? 2 : 3600) * kSecond);
-    const auto rate = [this] { return calm_ ? 0 : loop.one_of<std::int64_t>({0, 0, 0, 1, 4, 15}); };
+    // A third of the histories have no faults, and a third have only failovers.
+    const std::int64_t third = loop.between(0, 2);
+    calm_ = third == 0;
+    sound_network_ = third <= 1;
+    checker.check_stops();
+    checker.check_repairs();
+    const auto rate = [this] {
+      return sound_network_ ? 0 : loop.one_of<std::int64_t>({0, 0, 0, 1, 4, 15});
+    };
     network.rates = {rate(), rate(), 4 * rate(), rate(), rate(), rate(), rate()};
     strike_rate_ = rate();
     for (std::int64_t i = loop.between(2, 12); i > 0; --i)
       sometime([this, i] { submit("job" + std::to_string(i)); });
     for (std::int64_t i = loop.between(0, 3); i > 0; --i) sometime([this] { harm_node(); });
-    for (std::int64_t i = calm_ ? 0 : loop.between(0, 3); i > 0; --i)
+    for (std::int64_t i = calm_ ? 0 : loop.between(sound_network_ ? 1 : 0, 3); i > 0; --i)
       sometime([this] { harm_replica(); });
     if (loop.percent(30)) sometime([this] { server.compact(); });
-    if (!calm_ && loop.percent(30)) sometime([this] { deny_a_kind(); });
+    if (!sound_network_ && loop.percent(30)) sometime([this] { deny_a_kind(); });
     if (loop.percent(10)) sometime([this] { freeze_pods(); });
+    if (has_backlog_) sometime([this] { refill_backlog(); }, 30 * kSecond);
+    if (loop.percent(35)) sometime([this] { start_deployment(); }, 20 * kSecond);
     keep_replicas_running();
     run(kFaultySeconds);
     come_to_rest();
@@ -45,12 +51,22 @@ class History : public Cluster {
  private:
   void build_cluster() {
     rack_size_ = loop.between(2, 6);
-    for (std::int64_t i = loop.between(1, 4); i > 0; --i)
+    has_backlog_ = loop.percent(70);
+    for (std::int64_t i = loop.between(1, has_backlog_ ? 2 : 4); i > 0; --i)
       add_rack("r" + std::to_string(i), rack_size_);
     for (const auto& [name, node] : server.all("nodes")) nodes_.push_back(name);
     const bool in_cohort = loop.percent(50);
-    for (const char* queue : {"a", "b"})
-      add_queue(queue, kGpusPerNode * loop.between(2, std::ssize(nodes_)), in_cohort);
+    for (const char* queue : {"a", "b"}) {
+      // With ample quota, the backlog waits for nodes.
+      const bool is_ample = has_backlog_ && loop.percent(60);
+      add_queue(
+          queue,
+          kGpusPerNode * (is_ample ? 2 * std::ssize(nodes_) : loop.between(2, std::ssize(nodes_))),
+          in_cohort);
+    }
+    install_deployments();
+    workloads.enforce_backoff_limits();
+    controllers.set_taint_delay(loop.between(0, 5 * kSecond));
     for (const int value : {1, 2, 3}) {
       Json priority = named("p" + std::to_string(value));
       priority["value"] = value;
@@ -60,7 +76,7 @@ class History : public Cluster {
     options_.profile = loop.one_of<std::string>({"hasty", "reserving", "patient"});
     options_.settings.lease_duration = loop.one_of<std::int64_t>({5, 15}) * kSecond;
     options_.settings.bind_timeout =
-        (network.bug == PlantedBug::kNoDeadline ? 1'000'000 : 20) * kSecond;
+        network.bug == PlantedBug::kNoDeadline ? 1'000'000 * kSecond : kBindTimeout;
     add_volume("zonal", "zone", "r1");
   }
 
@@ -109,9 +125,33 @@ class History : public Cluster {
       workloads.patch(name, {{"metadata", {{"labels", {{kLimitLabel, nullptr}}}}}});
     });
     maybe(10, [=, this] { delete_gang(name); });
-    maybe(15, [=, this] {
-      server.erase(is_service(workloads.owner(name)) ? "statefulsets" : "jobs", name);
-    });
+    maybe(15, [=, this] { server.erase(resource_of(workloads.owner(name)), name); });
+  }
+
+  /// Submits small Jobs so that two of them always wait.
+  void refill_backlog() {
+    const auto waits = [this](const std::string& name) {
+      return wanted_pods(workloads.owner(name)) > 0 && running(name).empty();
+    };
+    if (std::count_if(backlog_.begin(), backlog_.end(), waits) < 2) {
+      const std::string name = backlog_.emplace_back("small" + std::to_string(backlog_.size()));
+      if (rare_) rare_->tolerate_taints(name);
+      add_job({name, loop.one_of<std::int64_t>({1, 1, 2}),
+               loop.one_of<Way>({Way::kGate, Way::kGate, Way::kSuspend}),
+               loop.one_of<std::string>({"a", "a", "b"}), kGpusPerNode, "p1"});
+      maybe(60, [=, this] { workloads.finish_job(name); });
+    }
+    sometime([this] { refill_backlog(); }, 6 * kSecond);
+  }
+
+  /// Each pod of a Deployment is a gang, so its budget covers several gangs.
+  void start_deployment() {
+    if (rare_) rare_->tolerate_taints("web");
+    add_deployment({"web", loop.between(2, rack_size_ + 1),
+                    loop.one_of<Way>({Way::kGate, Way::kBind}), "a", kGpusPerNode, "p1"});
+    if (loop.percent(80)) workloads.add_budget("web", loop.between(1, 2));
+    maybe(20, [this] { workloads.resize("web", loop.between(1, rack_size_)); });
+    maybe(10, [this] { server.erase("deployments", "web"); });
   }
 
   void maybe(std::int64_t percent, std::function<void()> event) {
@@ -188,11 +228,20 @@ class History : public Cluster {
 
   void harm_node() {
     const std::string node = loop.one_of(nodes_);
-    const auto harm = loop.one_of<std::string>({"a cordon", "a drain", "a failed GPU",
-                                                "another rack", "refused bindings",
-                                                "a new registration", "death", "death", "death"});
+    const auto harm =
+        loop.one_of<std::string>({"a cordon", "a drain", "a failed GPU", "another rack",
+                                  "refused bindings", "a new registration", "rejected pods",
+                                  "a reboot", "a reboot", "a reboot", "death", "death", "death"});
     network.note("node " + node + " suffers " + harm);
     if (harm == "a cordon") server.patch("nodes", node, {{"spec", {{"unschedulable", true}}}});
+    if (harm == "rejected pods") {
+      controllers.set_rejecting(node, true);
+      loop.after(10 * kSecond, [=, this] { controllers.set_rejecting(node, false); });
+    }
+    if (harm == "a reboot") {
+      for (const std::string& each : {node, loop.one_of(nodes_)})
+        controllers.reboot(each, loop.between(5 * kSecond, 30 * kSecond));
+    }
     if (harm == "a drain") controllers.drain(node);
     if (harm == "a failed GPU") controllers.set_gpus(node, kGpusPerNode - 1);
     if (harm == "another rack")
@@ -230,10 +279,13 @@ class History : public Cluster {
     Replica& replica = *current_.at(current_[0]->leads() == loop.percent(85) ? 0 : 1);
     if (!replica.process().alive() || replica.process().paused()) return;
     const std::int64_t duration = loop.between(kSecond, 30 * kSecond);
-    const auto fault = loop.one_of<std::string>(
-        {"kill", "terminate", "pause", "freeze", "partition", "full disk"});
+    const auto fault = sound_network_
+                           ? loop.one_of<std::string>({"kill", "terminate"})
+                           : loop.one_of<std::string>({"kill", "terminate", "pause", "freeze",
+                                                       "partition", "full disk"});
     network.note(replica.process().identity() + " suffers " + fault + " " +
                  std::to_string(duration / kMillisecond));
+    network.lag.add_fault(options_.settings.lease_duration + (sound_network_ ? 0 : duration));
     if (fault == "kill") replica.kill();
     if (fault == "terminate") replica.terminate();
     if (fault == "pause" || fault == "freeze") replica.process().pause(duration, fault == "freeze");
@@ -299,23 +351,25 @@ class History : public Cluster {
     }
     run(45);  // Late requests arrive, and pauses end.
     for (int period = 0; period < kMostPeriods; ++period) {
-      const std::int64_t before = network.workload_writes;
+      const std::int64_t before = network.activity();
       run(kPeriodSeconds);
       const auto& gangs = server.all("gangs");
       const bool backs_off = std::any_of(gangs.begin(), gangs.end(), [](const auto& each) {
         return text(each.second, {"status", "reason"}) == "Backoff";
       });
-      if (network.workload_writes == before && !backs_off) return checker.check_progress();
+      if (network.activity() != before || backs_off) continue;
+      checker.check_usage(current_.at(current_[0]->leads() ? 0 : 1)->planned_gpus());
+      return checker.check_progress();
     }
-    checker.report(7, "the writes do not end");
+    checker.report(7, "the writes, orders or reads of pods do not end");
   }
 
   ReplicaOptions options_;
   std::optional<RareEvents> rare_;
   std::array<Replica*, 2> current_{};
-  std::vector<std::string> nodes_;
+  std::vector<std::string> nodes_, backlog_;
   std::int64_t rack_size_ = 0, strike_rate_ = 0, quiet_until_ = 0;
-  bool calm_ = false, resting_ = false;
+  bool calm_ = false, sound_network_ = false, has_backlog_ = false, resting_ = false;
 };
 
 }  // namespace
@@ -325,9 +379,9 @@ Outcome run_history(std::uint64_t seed, PlantedBug bug) {
   try {
     history.play();
   } catch (const std::exception& error) {
-    return {std::string("crash: ") + error.what(), std::move(history.network.log)};
+    history.network.findings.violation = std::string("crash: ") + error.what();
   }
-  return {history.checker.violation(), std::move(history.network.log)};
+  return {std::move(history.network.findings), std::move(history.network.log)};
 }
 
 }  // namespace tessera::simulation

@@ -7,9 +7,8 @@
 
 namespace tessera::simulation {
 
-struct Outcome {
-  std::string violation;  // as of Checker
-  std::string log;        // every request and every event of the history
+struct Outcome : Findings {
+  std::string log;  // every request and every event of the history
 };
 
 Outcome run_history(std::uint64_t seed, PlantedBug bug = PlantedBug::kNone);

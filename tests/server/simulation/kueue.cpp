@@ -10,31 +10,6 @@ const Json& assignment_of(const Json& workload) {
 
 }  // namespace
 
-bool is_true(const Json& workload, const std::string& condition) {
-  const Json& all = field(workload, {"status", "conditions"});
-  return std::any_of(all.begin(), all.end(), [&](const Json& each) {
-    return each["type"] == condition && each["status"] == "True";
-  });
-}
-
-std::vector<std::string> hosts_of(const Json& workload) {
-  std::vector<std::string> hosts;
-  for (const Json& slice : field(assignment_of(workload), {"topologyAssignment", "slices"})) {
-    const Json &values = slice["valuesPerLevel"].back(), &counts = slice["podCounts"];
-    for (std::size_t i = 0; i < slice["domainCount"].get<std::size_t>(); ++i) {
-      const Json& pods =
-          counts.contains("universal") ? counts["universal"] : counts["individual"][i];
-      hosts.insert(hosts.end(), pods.get<std::size_t>(),
-                   values.contains("universal")
-                       ? text(values, {"universal"})
-                       : text(values, {"individual", "prefix"}) +
-                             values["individual"]["roots"][i].get<std::string>() +
-                             text(values, {"individual", "suffix"}));
-    }
-  }
-  return hosts;
-}
-
 Kueue::Kueue(Cluster& cluster) : cluster_(cluster), server_(cluster.server) {
   server_.install("workloads");
   server_.install("admissionchecks");

@@ -7,9 +7,9 @@
 
 namespace tessera::simulation {
 
-bool is_true(const Json& workload, const std::string& condition);
-/// Returns the host of each pod in the order of their ranks, or else the domain of the last level.
-std::vector<std::string> hosts_of(const Json& workload);
+inline std::vector<std::string> hosts_of(const Json& workload) {
+  return hosts_in(admission_of(workload));
+}
 
 class Kueue {
  public:

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <ctime>
+#include <sstream>
 
 namespace tessera::simulation {
 
@@ -50,6 +51,7 @@ std::int64_t wanted_pods(const Json& owner) {
 }
 
 std::int64_t least_pods(const Json& owner) {
+  if (is_deployment(owner)) return 1;
   const std::int64_t minimum = number(
                          owner, {"metadata", "annotations", "kai.scheduler/batch-min-member"}),
                      wanted = wanted_pods(owner);
@@ -83,6 +85,60 @@ std::string node_of(const Json& pod) {
       pod, {"spec", "affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution",
             "nodeSelectorTerms", "matchFields", "values"});
   return names.empty() ? "" : names[0].get<std::string>();
+}
+
+bool is_healthy(const Json& node) {
+  const Json& taints = field(node, {"spec", "taints"});
+  return is_usable(node) && number(node, {"status", "allocatable", kGpu}) == kGpusPerNode &&
+         std::none_of(taints.begin(), taints.end(),
+                      [](const Json& each) { return each["effect"] == "NoExecute"; });
+}
+
+const Json& condition_of(const Json& object, const std::string& type) {
+  static const Json kAbsent;
+  for (const Json& each : field(object, {"status", "conditions"})) {
+    if (each["type"] == type) return each;
+  }
+  return kAbsent;
+}
+
+std::vector<std::string> hosts_in(const Json& admission) {
+  std::vector<std::string> hosts;
+  for (const Json& slice :
+       field(admission, {"podSetAssignments", "topologyAssignment", "slices"})) {
+    const Json &values = slice["valuesPerLevel"].back(), &counts = slice["podCounts"];
+    for (std::size_t i = 0; i < slice["domainCount"].get<std::size_t>(); ++i) {
+      const Json& pods =
+          counts.contains("universal") ? counts["universal"] : counts["individual"][i];
+      hosts.insert(hosts.end(), pods.get<std::size_t>(),
+                   values.contains("universal")
+                       ? text(values, {"universal"})
+                       : text(values, {"individual", "prefix"}) +
+                             values["individual"]["roots"][i].get<std::string>() +
+                             text(values, {"individual", "suffix"}));
+    }
+  }
+  return hosts;
+}
+
+std::vector<RecordedSlot> slots_of(const Json& admission) {
+  const std::vector<std::string> hosts = hosts_in(admission);
+  std::vector<RecordedSlot> slots;
+  for (const Json& run : field(admission, {"podSetAssignments", "slots"})) {
+    std::istringstream ranks(text(run, {"ranks"}));
+    for (std::string range; std::getline(ranks, range, ',');) {
+      const int last = std::stoi(range.substr(range.find('-') + 1));
+      for (int rank = std::stoi(range); rank <= last; ++rank)
+        slots.push_back(
+            {hosts.at(slots.size()), number(run, {"requests", kGpu}), run.contains("open")});
+    }
+  }
+  return slots;
+}
+
+std::int64_t open_slots(const std::vector<RecordedSlot>& slots) {
+  return std::count_if(slots.begin(), slots.end(),
+                       [](const RecordedSlot& each) { return each.open; });
 }
 
 Json named(const std::string& name) { return {{"metadata", {{"name", name}}}}; }
@@ -139,6 +195,13 @@ Json stateful_set_manifest(const JobSpec& set) {
   Json out = job_manifest(set);
   out["spec"] = {{"replicas", set.pods}, {"template", out["spec"]["template"]}};
   out["spec"]["template"]["spec"]["restartPolicy"] = "Always";
+  return out;
+}
+
+Json deployment_manifest(const JobSpec& deployment) {
+  Json out = stateful_set_manifest(deployment);
+  out["spec"]["template"]["metadata"] = {
+      {"labels", {{"app", deployment.name}, {kQueueLabel, deployment.queue}}}};
   return out;
 }
 

@@ -15,6 +15,7 @@ inline constexpr const char* kRackLabel = "nvidia.com/gpu.clique";
 inline constexpr const char* kQueueLabel = "kueue.x-k8s.io/queue-name";
 inline constexpr const char* kLimitLabel = "kueue.x-k8s.io/max-exec-time-seconds";
 inline constexpr const char* kIndexLabel = "batch.kubernetes.io/job-completion-index";
+inline constexpr const char* kUnreachableTaint = "node.kubernetes.io/unreachable";
 /// Its value is 0 or 1, by the number of the node in its rack.
 inline constexpr const char* kParityLabel = "parity";
 inline constexpr std::int64_t kGpusPerNode = 4;
@@ -38,7 +39,13 @@ inline const std::string& app_of(const Json& pod) {
 inline const std::string& rack_of(const Json& node) {
   return text(node, {"metadata", "labels", kRackLabel});
 }
-inline bool is_service(const Json& owner) { return text(owner, {"kind"}) == "StatefulSet"; }
+inline bool is_deployment(const Json& owner) { return text(owner, {"kind"}) == "Deployment"; }
+inline bool is_service(const Json& owner) {
+  return text(owner, {"kind"}) == "StatefulSet" || is_deployment(owner);
+}
+inline const char* resource_of(const Json& owner) {
+  return is_deployment(owner) ? "deployments" : is_service(owner) ? "statefulsets" : "jobs";
+}
 inline std::int64_t size_of(const Json& owner) {
   return number(owner, {"spec", is_service(owner) ? "replicas" : "parallelism"});
 }
@@ -58,11 +65,47 @@ std::int64_t wanted_pods(const Json& owner);
 std::int64_t least_pods(const Json& owner);
 bool has_ended(const Json& pod);
 bool is_running(const Json& pod);
+inline bool is_live(const Json& pod) {
+  return !pod.is_null() && !has_ended(pod) && !is_terminating(pod);
+}
 bool is_usable(const Json& node);
+/// Returns true if the node is usable, has all its GPUs, and has no taint that evicts pods.
+bool is_healthy(const Json& node);
 /// Takes a pod or a template.
 std::int64_t gpus_of(const Json& pod);
 /// Returns the node that a pod is bound or restricted to, until the pod has ended.
 std::string node_of(const Json& pod);
+
+/// Returns null if the object has no such condition.
+const Json& condition_of(const Json& object, const std::string& type);
+inline bool is_true(const Json& object, const std::string& condition) {
+  return text(condition_of(object, condition), {"status"}) == "True";
+}
+
+/// Takes a Gang or a Workload.
+inline const Json& admission_of(const Json& record) {
+  return field(record, {"status", "admission"});
+}
+inline const Json& promise_of(const Json& gang) {
+  return field(gang, {"status", "requeueState", "promise", "admission"});
+}
+inline bool awaits_victims(const Json& gang) {
+  return !field(gang, {"status", "requeueState", "promise", "waitsFor"}).empty();
+}
+/// The name of a pod begins with that of its workload, and a hyphen.
+inline std::string app_of_gang(const Json& gang) {
+  return owner_of(gang).substr(0, owner_of(gang).find('-'));
+}
+/// Returns the host of each pod in the order of their ranks, or else the domain of the last level.
+std::vector<std::string> hosts_in(const Json& admission);
+
+struct RecordedSlot {
+  std::string node;
+  std::int64_t gpus = 0;
+  bool open = false;
+};
+std::vector<RecordedSlot> slots_of(const Json& admission);
+std::int64_t open_slots(const std::vector<RecordedSlot>& slots);
 
 /// How the pods of a Job reach Tessera.
 enum class Way : std::uint8_t { kGate, kBind, kSuspend };
@@ -85,6 +128,7 @@ Json named(const std::string& name);
 Json node_manifest(const std::string& name, const std::string& rack);
 Json job_manifest(const JobSpec& job);
 Json stateful_set_manifest(const JobSpec& set);
+Json deployment_manifest(const JobSpec& deployment);
 /// Returns a pod without an owner.
 Json pod_manifest(const JobSpec& pod);
 Json cluster_queue_manifest(const std::string& name, std::int64_t gpus, bool in_cohort);

@@ -21,6 +21,23 @@ void hide(std::string_view key, std::string& text) {
   for (std::size_t at = 0; (at = text.find(key, at)) != std::string::npos;) text[at + 1] = 'x';
 }
 
+void Network::report(int guarantee, const std::string& violation) {
+  note("VIOLATION " + violation);
+  if (findings.violation.empty())
+    findings.violation = "guarantee " + std::to_string(guarantee) + ": " + violation;
+}
+
+void Network::pass(const Verdict& verdict) {
+  if (verdict.cap < 100) note("EXEMPT " + std::string(verdict.reason));
+  ++findings.verdicts[verdict];
+}
+
+bool Connection::fails(std::int64_t chance, std::int64_t duration) {
+  if (!loop_.percent(chance)) return false;
+  network_.lag.add_fault(duration);
+  return true;
+}
+
 void Network::deliver_late_requests() {
   for (auto& each : std::exchange(late_requests, {})) loop.after(0, std::move(each));
 }
@@ -40,7 +57,7 @@ std::uint64_t Connection::send(Request request, std::function<void(Answer)> done
                        pending = std::make_shared<std::optional<Request>>(std::move(request))] {
     if (const auto taken = std::exchange(*pending, std::nullopt)) deliver(id, *taken);
   };
-  if (loop_.percent(late_rate)) {
+  if (fails(late_rate, 40 * kSecond)) {
     answer_after(loop_.between(0, 20 * kSecond), id, {0, "", "connection reset"});
     delay += loop_.between(0, 40 * kSecond);
     network_.late_requests.emplace_back(arrive);
@@ -53,12 +70,12 @@ void Connection::deliver(std::uint64_t id, const Request& request) {
   if (request.verb == "watch") return open_watch(id, request);
   if (loop_.percent(network_.rates.repeated)) call(request);
   Answer answer = call(request);
-  if (loop_.percent(network_.rates.lost_response)) answer = {0, "", "connection reset"};
+  if (fails(network_.rates.lost_response)) answer = {0, "", "connection reset"};
   answer_after(latency(), id, std::move(answer));
 }
 
 std::optional<Answer> Connection::refusal(const Request& request) {
-  if (loop_.percent(network_.rates.refused))
+  if (fails(network_.rates.refused))
     return loop_.percent(50) ? Answer{429, "", "too many requests", kSecond}
                              : Answer{500, "", "internal error"};
   if (network_.denies_releases &&
@@ -69,13 +86,16 @@ std::optional<Answer> Connection::refusal(const Request& request) {
 
 Answer Connection::call(Request request) {
   const std::optional<Answer> refused = refusal(request);
-  if (!refused && network_.audit) network_.audit(request);
+  if (refused) network_.lag.add_fault(0);
+  if (request.verb == "get" && request.resource == "pods") ++network_.pod_reads;
   if (network_.bug == PlantedBug::kRewritesGangs) hide("\"racks\"", request.body);
   const bool skips_fence = network_.bug == PlantedBug::kNoFence &&
                            request.body.find("tessera.dev/term") != std::string::npos;
+  network_.serves_replica = true;
   Answer answer = refused       ? *refused
                   : skips_fence ? pretend_fence(network_.server, request)
                                 : network_.server.handle(request);
+  network_.serves_replica = false;
   network_.note(process_.identity() + " " + request.verb + " " + request.path + " " +
                 std::to_string(answer.code) + " " + request.body);
   if (network_.bug == PlantedBug::kNoVolumeAffinity && request.resource == "persistentvolumes")
@@ -88,7 +108,10 @@ Answer Connection::call(Request request) {
 }
 
 void Connection::open_watch(std::uint64_t id, const Request& request) {
-  if (const auto refused = refusal(request)) return answer_after(latency(), id, *refused);
+  if (const auto refused = refusal(request)) {
+    network_.lag.add_fault(0);
+    return answer_after(latency(), id, *refused);
+  }
   network_.note(process_.identity() + " watch " + request.path);
   struct Stream {
     std::function<void(std::string_view)> pieces;
@@ -98,14 +121,14 @@ void Connection::open_watch(std::uint64_t id, const Request& request) {
   const auto stream = std::make_shared<Stream>(Stream{request.pieces});
   const auto next_delay = [this, stream] {
     const std::int64_t lag =
-        loop_.percent(network_.rates.lagging_watch) ? loop_.between(0, 15 * kSecond) : 0;
+        fails(network_.rates.lagging_watch, 15 * kSecond) ? loop_.between(0, 15 * kSecond) : 0;
     stream->last_delivery = std::max(stream->last_delivery, loop_.now() + latency() + lag);
     return stream->last_delivery - loop_.now();
   };
   network_.server.watch(request, [=, this](const std::string& line) {
     stream->open = stream->open && open_.contains(id) && !network_.silent_watches;
     if (!stream->open) return false;
-    stream->open = !loop_.percent(network_.rates.broken_watch);
+    stream->open = !fails(network_.rates.broken_watch);
     loop_.after(next_delay(),
                 [this, id, stream, bytes = stream->open ? line : line.substr(0, line.size() / 2)] {
                   if (open_.contains(id)) stream->pieces(bytes);

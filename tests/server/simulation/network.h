@@ -6,6 +6,8 @@
 #include <optional>
 
 #include "tests/server/simulation/fake_api_server.h"
+#include "tests/server/simulation/findings.h"
+#include "tests/server/simulation/lag.h"
 
 namespace tessera::simulation {
 
@@ -23,6 +25,11 @@ enum class PlantedBug : std::uint8_t {
   kNoDeadline,        // bindTimeout never ends.
   kNoReason,          // The reason of a gang that lacks quota is lost.
   kRewritesGangs,     // A field of each Gang is lost, and written again.
+  kNoHeldNodes,       // Open slots hold no nodes.
+  // These break guarantee 3.
+  kEvictsAtTakeover,  // A new leader evicts the running gangs.
+  kIgnoresSpares,     // An open slot fits no node.
+  kWholeBudget,       // Each victim gets the whole disruption budget.
 };
 
 /// Misspells each occurrence of the key.
@@ -40,6 +47,10 @@ struct Network {
   void note(const std::string& line) {
     log += std::to_string(loop.now() / kMillisecond) + " " + line + "\n";
   }
+  void report(int guarantee, const std::string& violation);
+  void pass(const Verdict& verdict);
+  /// This number stays the same while Tessera is at rest.
+  std::int64_t activity() const { return workload_writes + orders + pod_reads; }
   /// Lets the late requests arrive now, because this is a bad moment for them.
   void deliver_late_requests();
 
@@ -49,13 +60,15 @@ struct Network {
   PlantedBug bug = PlantedBug::kNone;
   /// A test can answer a request in place of the server.
   std::function<std::optional<Answer>(const Request&)> intercept = {};
-  /// It is called before a request takes effect.
-  std::function<void(const Request&)> audit = {};
+  Lag lag{loop};
+  Findings findings = {};
+  bool serves_replica = false;   // A request of a replica is taking effect.
   bool denies_releases = false;  // An admission policy denies changes to pods.
   bool silent_watches = false;   // They stay open, but deliver nothing.
   std::vector<std::function<void()>> late_requests = {};
   std::string log = {};
   std::int64_t workload_writes = 0;  // requests that would change anything but the Lease
+  std::int64_t orders = 0, pod_reads = 0;
 };
 
 class Connection final : public kubernetes::ApiClient {
@@ -74,6 +87,8 @@ class Connection final : public kubernetes::ApiClient {
 
  private:
   std::int64_t latency() { return loop_.between(kMillisecond, 10 * kMillisecond); }
+  /// Returns true with that chance in percent, and then records a fault of that duration.
+  bool fails(std::int64_t chance, std::int64_t duration = 0);
   std::optional<Answer> refusal(const Request& request);
   void deliver(std::uint64_t id, const Request& request);
   void open_watch(std::uint64_t id, const Request& request);

@@ -50,13 +50,17 @@ void RareEvents::taint_nodes() {
     server_.patch("nodes", name, {{"spec", {{"taints", taints}}}});
 }
 
-void RareEvents::change_workload(const JobSpec& spec, Json& manifest) {
-  const std::string name = spec.name;
+void RareEvents::tolerate_taints(const std::string& name) {
   if (has_taints_) {
     cluster_.workloads.inject(name, [](Json& pod) {
-      pod["spec"]["tolerations"][0] = {{"key", kGpu}, {"operator", "Exists"}};
+      pod["spec"]["tolerations"].push_back({{"key", kGpu}, {"operator", "Exists"}});
     });
   }
+}
+
+void RareEvents::change_workload(const JobSpec& spec, Json& manifest) {
+  const std::string name = spec.name;
+  tolerate_taints(name);
   if (spec.gpus < kGpusPerNode && loop_.percent(40)) {
     manifest["spec"]["template"]["spec"]["topologySpreadConstraints"][0] = {
         {"maxSkew", 1},

@@ -16,6 +16,8 @@ class RareEvents {
 
   /// Changes a Job or StatefulSet before it is created, and plans events for it.
   void change_workload(const JobSpec& spec, Json& manifest);
+  /// Lets admission add the toleration to the pods of that workload, if the nodes are tainted.
+  void tolerate_taints(const std::string& name);
   /// Gives a small pod its whole node, if the node and the quota have room and no workload waits.
   /// GPUs stand for any resource that Kubernetes can resize.
   void resize_in_place(const std::string& pod);

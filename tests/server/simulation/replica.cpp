@@ -3,6 +3,9 @@
 
 #include <stdexcept>
 
+#include "actors/engine/local_engine.h"
+#include "model/slots.h"
+
 namespace tessera::simulation {
 namespace {
 
@@ -36,6 +39,25 @@ void plant(PlantedBug bug, server::Commit& commit) {
   }
 }
 
+void plant(PlantedBug bug, core::GangOrder& order) {
+  using enum core::GangOrder::What;
+  if (bug == PlantedBug::kEvictsForOneSlot && order.what == kRevise && !order.evicting)
+    order.what = kEvict;
+  if (bug == PlantedBug::kEvictsAtTakeover && order.what == kAdopt &&
+      order.reason == core::EvictionReason::kWithdrawn)
+    order.evicting = true;
+  if (bug == PlantedBug::kIgnoresSpares && order.admission) {
+    std::vector<core::Slot> slots = core::slots_of(*order.admission);
+    for (core::Slot& slot : slots) {
+      if (!slot.wanted) continue;
+      const auto nowhere = std::make_shared<core::PodShape>(*slot.wanted);
+      nowhere->filter.required.emplace(1);
+      slot.wanted = nowhere;
+    }
+    order.admission = std::make_shared<core::Admission>(core::with_slots(*order.admission, slots));
+  }
+}
+
 }  // namespace
 
 Replica::Replica(Network& network, const std::string& identity, ReplicaOptions options)
@@ -43,7 +65,11 @@ Replica::Replica(Network& network, const std::string& identity, ReplicaOptions o
   const auto require = [](const Result<void>& result) {
     if (!result) throw std::runtime_error(result.error().text());
   };
-  auto scheduler = std::make_unique<server::Scheduler>();
+  auto scheduler = std::make_unique<server::Scheduler>([this](auto state, const auto& setup) {
+    auto engine = server::local_engine(std::move(state), setup);
+    engine_ = &dynamic_cast<core::LocalEngine&>(*engine);
+    return engine;
+  });
   require(scheduler->recover(options_.journal, false));
   for (const server::ItemChange& each : scheduler->everything().items)
     recovered_.push_back(each.item);
@@ -60,6 +86,22 @@ Replica::Replica(Network& network, const std::string& identity, ReplicaOptions o
   commit();
   connector_.start({});
   tick();
+}
+
+std::map<std::string, std::int64_t> Replica::planned_gpus() {
+  core::ClusterCache& cache = engine_->planner().worlds();
+  cache.current().end_promises();  // Each step of the planner books them again.
+  const topology::Capacity& capacity = cache.current().capacity();
+  const auto row = static_cast<std::uint32_t>(capacity.row(topology::gpu_resource()));
+  std::map<std::string, std::int64_t> used;
+  for (std::uint32_t n = 0; n < cache.nodes().size(); ++n) {
+    const topology::NodeRecord& node = cache.nodes()[n];
+    const auto cells = capacity.cells().cells_of_node(topology::NodeId{n});
+    if (node.usable() && !cells.empty())
+      used[node.name.str()] =
+          node.allocatable.get(topology::gpu_resource()) - capacity.left(row, cells[0]);
+  }
+  return used;
 }
 
 void Replica::kill() {
@@ -82,12 +124,8 @@ void Replica::order(std::vector<core::GangOrder> orders, std::optional<server::V
   if (network_.bug == PlantedBug::kNoAdoption)
     std::erase_if(orders,
                   [](const auto& each) { return each.what == core::GangOrder::What::kAdopt; });
-  for (core::GangOrder& each : orders) {
-    if (network_.bug != PlantedBug::kEvictsForOneSlot ||
-        each.what != core::GangOrder::What::kRevise || each.evicting)
-      continue;
-    each.what = core::GangOrder::What::kEvict;
-  }
+  for (core::GangOrder& each : orders) plant(network_.bug, each);
+  network_.orders += std::ssize(orders);
   intake_->order(orders, lead, process_.wall_time());
   intake_->write(
       {}, [done = std::move(done)](const server::Results& results) { done(results.has_value()); },

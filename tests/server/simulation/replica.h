@@ -6,6 +6,10 @@
 #include "server/kubernetes/connector.h"
 #include "tests/server/simulation/network.h"
 
+namespace tessera::core {
+class LocalEngine;
+}
+
 namespace tessera::simulation {
 
 struct ReplicaOptions {
@@ -32,6 +36,8 @@ class Replica final : private kubernetes::SchedulerPort {
   bool leads() const { return process_.alive() && status().role == "leader"; }
   std::string metrics() const { return metrics_.text({}); }
   const server::Rows& journal() const { return options_.journal; }
+  /// Returns by usable node the GPUs that the planner counts as used, without its promises.
+  std::map<std::string, std::int64_t> planned_gpus();
 
  private:
   std::vector<api::Item> recovered() override { return recovered_; }
@@ -57,6 +63,7 @@ class Replica final : private kubernetes::SchedulerPort {
   std::optional<server::Intake> intake_;
   std::vector<api::Item> recovered_;
   std::vector<server::Parcel> undurable_;
+  core::LocalEngine* engine_ = nullptr;  // The intake owns it.
   bool writable_ = true;
   kubernetes::Connector connector_{{process_, api_, lease_api_, *this, metrics_},
                                    options_.settings};

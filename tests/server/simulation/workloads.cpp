@@ -20,12 +20,14 @@ Workloads::Workloads(EventLoop& loop, FakeApiServer& server, const Controllers& 
 }
 
 const Json& Workloads::owner(const std::string& name) {
-  const Json& job = server_.get("jobs", name);
-  return job.is_null() ? server_.get("statefulsets", name) : job;
+  for (const char* resource : {"jobs", "statefulsets"}) {
+    if (const Json& found = server_.get(resource, name); !found.is_null()) return found;
+  }
+  return server_.get("deployments", name);
 }
 
 void Workloads::patch(const std::string& name, const Json& change) {
-  server_.patch(is_service(owner(name)) ? "statefulsets" : "jobs", name, change);
+  server_.patch(resource_of(owner(name)), name, change);
 }
 
 void Workloads::follow(const std::string& resource, const Json& before, const Json& after) {
@@ -36,11 +38,14 @@ void Workloads::follow(const std::string& resource, const Json& before, const Js
   };
   if (resource == "gangs" && (before.is_null() || (!is_owned(before) && is_owned(after))))
     queue(owner_of(object));
-  if (resource == "jobs" || resource == "statefulsets" || resource == "poddisruptionbudgets")
+  if (resource == "jobs" || resource == "statefulsets" || resource == "deployments" ||
+      resource == "poddisruptionbudgets")
     queue(name_of(object));
   if (resource != "pods") return;
   if (before.is_null()) pods_[app_of(object)].insert(name_of(object));
   if (after.is_null()) pods_[app_of(object)].erase(name_of(object));
+  if (is_live(before) && !is_live(after) && !uncounted_.contains(name_of(before)))
+    ++failures_[app_of(before)];
   queue(app_of(object));
 }
 
@@ -50,7 +55,10 @@ void Workloads::queue(const std::string& name) {
     queued_.erase(name);
     if (stopped_.contains(name)) return;
     collect_garbage(name);
-    if (!owner(name).is_null()) is_service(owner(name)) ? sync_stateful_set(name) : sync_job(name);
+    const std::string kind = text(owner(name), {"kind"});
+    if (kind == "Job") sync_job(name);
+    if (kind == "StatefulSet") sync_stateful_set(name);
+    if (kind == "Deployment") sync_deployment(name);
     sync_budget(name);
   });
 }
@@ -58,10 +66,12 @@ void Workloads::queue(const std::string& name) {
 void Workloads::collect_garbage(const std::string& name) {
   const auto is_garbage = [&](const Json& object) {
     const std::string& kind = text(object, {"metadata", "ownerReferences", "kind"});
+    if (kind == "ReplicaSet") return owner(name).is_null();
     return (kind == "Job" || kind == "StatefulSet") && owner_of(object) == name &&
            text(object, {"metadata", "ownerReferences", "uid"}) !=
                text(owner(name), {"metadata", "uid"});
   };
+  if (owner(name).is_null()) server_.erase("replicasets", name);
   for (const std::string& pod : pods_of(name)) {
     if (is_garbage(server_.get("pods", pod))) server_.delete_pod(pod);
   }
@@ -94,6 +104,10 @@ void Workloads::count_finished(const std::string& name) {
 void Workloads::sync_job(const std::string& name) {
   count_finished(name);
   const Json& job = owner(name);
+  if (enforces_backoff_limits_ && failures_[name] > 0) {
+    patch(name, {{"status", {{"failed", failures_[name]}}}});
+    if (failures_[name] > job["spec"].value("backoffLimit", 6)) fail_job(name);
+  }
   const std::int64_t wanted = job["spec"]["suspend"] == true ? 0 : wanted_pods(job);
   if (wanted > 0 && field(job, {"status", "startTime"}).is_null())
     patch(name, {{"status", {{"startTime", timestamp(loop_.wall_time())}}}});
@@ -102,6 +116,7 @@ void Workloads::sync_job(const std::string& name) {
     const Json& pod = server_.get("pods", each);
     if (has_ended(pod) || is_terminating(pod)) continue;
     if (index_of(pod) >= number(job, {"spec", "completions"}) || std::ssize(active) == wanted) {
+      uncounted_.insert(each);
       server_.delete_pod(each);
     } else {
       active.insert(index_of(pod));
@@ -138,6 +153,27 @@ void Workloads::sync_stateful_set(const std::string& name) {
   if (all_run) server_.delete_pod(outdated);
 }
 
+/// Its one ReplicaSet has the same name.
+void Workloads::sync_deployment(const std::string& name) {
+  Json set = named(name);
+  set["metadata"]["ownerReferences"] = reference_to(owner(name));
+  set["spec"] = owner(name)["spec"];
+  server_.put("replicasets", set);
+  std::int64_t live = 0;
+  for (const std::string& each : pods_of(name)) {
+    const Json& pod = server_.get("pods", each);
+    live += is_live(pod) ? 1 : 0;
+    if (has_ended(pod) || live > size_of(owner(name))) server_.delete_pod(each);
+  }
+  for (; live < size_of(owner(name)); ++live) create_pod(server_.get("replicasets", name), 0);
+}
+
+bool Workloads::differs_from_template(const std::string& name) {
+  const Json& own = owner(name);
+  if (own.is_null()) return false;
+  return limits_.contains(name) || gpus_of(next_pod(own, 0)) != gpus_of(own["spec"]["template"]);
+}
+
 void Workloads::sync_budget(const std::string& name) {
   const Json& budget = server_.get("poddisruptionbudgets", name);
   if (budget.is_null()) return;
@@ -159,6 +195,11 @@ Json Workloads::next_pod(const Json& owner, std::int64_t index) {
     metadata["name"] = name_of(owner) + "-x" + std::to_string(pods_created_ * 7919 % 10007);
   metadata["ownerReferences"] = reference_to(owner);
   pod["status"]["phase"] = "Pending";
+  // The admission plugin DefaultTolerationSeconds adds this.
+  pod["spec"]["tolerations"].push_back({{"key", kUnreachableTaint},
+                                        {"operator", "Exists"},
+                                        {"effect", "NoExecute"},
+                                        {"tolerationSeconds", 300}});
   for (const auto& webhook : webhooks_[name_of(owner)]) webhook(pod);
   return pod;
 }
@@ -171,6 +212,7 @@ void Workloads::create_pod(const Json& owner, std::int64_t index) {
 void Workloads::finish_pod(const std::string& pod, bool succeeds) {
   const Json& own = server_.get("pods", pod);
   if (!is_running(own) || nodes_.is_dead(node_of(own)) || is_service(owner(app_of(own)))) return;
+  uncounted_.insert(pod);
   finished_[app_of(own)][index_of(own)] = succeeds;
   server_.patch(
       "pods", pod,
@@ -220,7 +262,7 @@ void Workloads::orphan(const std::string& name) {
   for (const auto& [own, gang] : server_.all("gangs")) {
     if (owner_of(gang) == name) server_.patch("gangs", own, change);
   }
-  server_.erase(is_service(owner(name)) ? "statefulsets" : "jobs", name);
+  server_.erase(resource_of(owner(name)), name);
 }
 
 void Workloads::add_budget(const std::string& name, std::int64_t max_unavailable) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Workloads: small models of the controllers of Jobs, StatefulSets and disruption budgets, of the
-// garbage collector, and of admission plugins. Each reacts to a change after a random delay.
+// Workloads: small models of the controllers of Jobs, StatefulSets, Deployments and disruption
+// budgets, of the garbage collector, and of admission plugins. Each reacts to a change after a
+// random delay.
 #pragma once
 
 #include "tests/server/simulation/controllers.h"
@@ -11,7 +12,7 @@ class Workloads {
  public:
   Workloads(EventLoop& loop, FakeApiServer& server, const Controllers& nodes);
 
-  /// Returns the Job or the StatefulSet, or null.
+  /// Returns the Job, StatefulSet or Deployment, or null.
   const Json& owner(const std::string& name);
   void patch(const std::string& name, const Json& change);
   /// Returns the names of the pods that a workload of this name has made.
@@ -38,6 +39,11 @@ class Workloads {
   void inject(const std::string& name, std::function<void(Json&)> change) {
     webhooks_[name].push_back(std::move(change));
   }
+  /// Returns true if its pods cannot all be created, or request more than its template.
+  bool differs_from_template(const std::string& name);
+  const Controllers& nodes() const { return nodes_; }
+  /// From now on a Job fails when more of its pods have failed or were deleted than it allows.
+  void enforce_backoff_limits() { enforces_backoff_limits_ = true; }
   /// Returns the pod that the workload would create.
   Json next_pod(const Json& owner, std::int64_t index);
   /// From now on nothing creates or deletes the pods of that workload.
@@ -50,6 +56,7 @@ class Workloads {
   void count_finished(const std::string& name);
   void sync_job(const std::string& name);
   void sync_stateful_set(const std::string& name);
+  void sync_deployment(const std::string& name);
   void sync_budget(const std::string& name);
   void change_template(const std::string& name, const Json& spec);
   void create_pod(const Json& owner, std::int64_t index);
@@ -61,7 +68,9 @@ class Workloads {
   std::map<std::string, std::set<std::string>> pods_;
   std::map<std::string, std::map<std::int64_t, bool>>
       finished_;  // True means that the index has succeeded.
-  std::map<std::string, std::int64_t> limits_;
+  std::map<std::string, std::int64_t> limits_, failures_;
+  std::set<std::string> uncounted_;  // The end of these pods does not count as a failure.
+  bool enforces_backoff_limits_ = false;
   std::map<std::string, std::vector<std::function<void(Json&)>>> webhooks_;
   std::int64_t pods_created_ = 0;
 };

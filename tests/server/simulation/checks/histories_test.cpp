@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include <fstream>
+#include <iomanip>
 
 #include "tests/server/simulation/history.h"
 #include "tests/support/soak.h"
@@ -10,19 +11,44 @@
 namespace tessera::simulation {
 namespace {
 
+constexpr unsigned kUsualHistories = 300;
+
 std::uint64_t from_environment(const char* name, std::uint64_t otherwise) {
   const char* value = std::getenv(name);
   return value == nullptr ? otherwise : std::stoull(value);
 }
 
+/// Prints the share of each verdict, and fails if an exemption exceeds its cap. A few more are
+/// allowed, so that a short run does not fail by chance.
+void check_shares(const Findings& all) {
+  constexpr double kByChance = 5;
+  std::map<std::string_view, double> totals;
+  for (const auto& [verdict, count] : all.verdicts)
+    totals[verdict.check] += static_cast<double>(count);
+  for (const auto& [verdict, count] : all.verdicts) {
+    const double percent = totals[verdict.check] / 100;
+    std::cout << std::fixed << std::setprecision(2) << verdict.check << ": " << verdict.reason
+              << ": " << count << ", " << static_cast<double>(count) / percent << " %";
+    if (verdict.cap < 100) std::cout << " (exemption, at most " << verdict.cap << " %)";
+    std::cout << "\n";
+    EXPECT_LE(static_cast<double>(count), verdict.cap * percent + kByChance) << verdict.reason;
+  }
+  std::cout << all.stopped_pods << " running pods were stopped\n";
+}
+
 void play_histories(const std::function<Outcome(std::uint64_t)>& play) {
   const std::uint64_t first = from_environment("TESSERA_FIRST_HISTORY", 1),
-                      count = from_environment("TESSERA_HISTORIES", test::soaked(300U, 20U));
+                      count =
+                          from_environment("TESSERA_HISTORIES", test::soaked(kUsualHistories, 20U));
+  Findings all;
   for (std::uint64_t seed = first; seed < first + count; ++seed) {
     const Outcome outcome = play(seed);
     if (!outcome.violation.empty()) ADD_FAILURE() << "seed " << seed << ": " << outcome.violation;
     if (const char* path = std::getenv("TESSERA_HISTORY_LOG")) std::ofstream(path) << outcome.log;
+    for (const auto& [verdict, times] : outcome.verdicts) all.verdicts[verdict] += times;
+    all.stopped_pods += outcome.stopped_pods;
   }
+  check_shares(all);
 }
 
 TEST(Histories, KeepTheGuarantees) {
@@ -77,8 +103,8 @@ TEST(Histories, ReachTheHardCases) {
   EXPECT_THAT(missing, testing::IsEmpty());
 }
 
-bool breaks(int guarantee, PlantedBug bug) {
-  for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
+bool breaks(int guarantee, PlantedBug bug, std::uint64_t histories = 2000) {
+  for (std::uint64_t seed = 1; seed <= histories; ++seed) {
     const std::string violation = run_history(seed, bug).violation;
     if (!violation.starts_with("guarantee " + std::to_string(guarantee))) continue;
     std::cout << "seed " << seed << ": " << violation << "\n";
@@ -105,6 +131,22 @@ TEST(PlantedConnectorBugs, NoPodChargeBreaksGuarantee2) {
 
 TEST(PlantedConnectorBugs, EvictsForOneSlotBreaksGuarantee3) {
   EXPECT_TRUE(breaks(3, PlantedBug::kEvictsForOneSlot));
+}
+
+TEST(PlantedConnectorBugs, EvictsAtTakeoverBreaksGuarantee3) {
+  EXPECT_TRUE(breaks(3, PlantedBug::kEvictsAtTakeover, kUsualHistories));
+}
+
+TEST(PlantedConnectorBugs, IgnoresSparesBreaksGuarantee3) {
+  EXPECT_TRUE(breaks(3, PlantedBug::kIgnoresSpares, kUsualHistories));
+}
+
+TEST(PlantedConnectorBugs, WholeBudgetBreaksGuarantee3) {
+  EXPECT_TRUE(breaks(3, PlantedBug::kWholeBudget, kUsualHistories));
+}
+
+TEST(PlantedConnectorBugs, NoHeldNodesBreaksGuarantee8) {
+  EXPECT_TRUE(breaks(8, PlantedBug::kNoHeldNodes, kUsualHistories));
 }
 
 TEST(PlantedConnectorBugs, IgnoresMinimumBreaksGuarantee4) {

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/server/simulation/cluster_past.h"
+
+namespace tessera::simulation {
+
+ClusterPast::ClusterPast(Network& network, Workloads& workloads)
+    : network_(network), workloads_(workloads) {
+  server_.observe(std::bind_front(&ClusterPast::follow, this));
+}
+
+void ClusterPast::follow(const std::string& resource, const Json& before, const Json& after) {
+  if (resource == "pods") return note_pod(before, after);
+  if (resource == "nodes") return note_node(before, after);
+  if (resource == "gangs") return note_gang(before, after);
+  if (resource == "workloads") return note_kueue_workload(before, after);
+  const auto differs = [&](Path path) { return field(before, path) != field(after, path); };
+  if (before.is_null() || after.is_null() || differs({"spec"}))
+    by_resource_[resource] = loop_.now();
+  if (resource == "priorityclasses") {
+    for (const auto& [name, past] : by_workload_) note_workload(name);
+  }
+  if (resource != "jobs" && resource != "statefulsets" && resource != "deployments") return;
+  const std::string& name = name_of(after.is_null() ? before : after);
+  const bool asks_otherwise = wanted_pods(before) != wanted_pods(after) ||
+                              differs({"metadata", "labels"}) ||
+                              differs({"spec", "template", "metadata", "labels"});
+  if (!before.is_null() && asks_otherwise) by_workload_[name].changed = loop_.now();
+  note_workload(name);
+}
+
+void ClusterPast::note_node(const Json& before, const Json& after) {
+  NodePast& past = by_node_[name_of(after.is_null() ? before : after)];
+  by_resource_["nodes"] = past.changed = past.usage_changed = loop_.now();
+  note(past.drained, after.is_null() || field(after, {"spec", "unschedulable"}) == true);
+  if (before.is_null() == after.is_null()) return;
+  for (const auto& [name, each] : by_workload_) note_workload(name);
+}
+
+void ClusterPast::note_pod(const Json& before, const Json& after) {
+  const std::string& app = app_of(after.is_null() ? before : after);
+  const std::string from = node_of(before), to = node_of(after);
+  if (from != to) by_node_[from].usage_changed = by_node_[to].usage_changed = loop_.now();
+  if (from.empty() && !to.empty()) by_workload_[app].started_pod = loop_.now();
+  if (is_live(before) && !is_live(after)) by_workload_[app].changed = loop_.now();
+  note_workload(app);
+}
+
+void ClusterPast::note_gang(const Json& before, const Json& after) {
+  if (field(before, {"spec", "active"}) == false || field(after, {"spec", "active"}) == false)
+    note(by_workload_[app_of_gang(after.is_null() ? before : after)].inactive,
+         field(after, {"spec", "active"}) == false);
+  for (const auto part : {admission_of, promise_of}) {
+    if (part(before) == part(after)) continue;
+    for (const Json* gang : {&before, &after}) {
+      for (const std::string& node : hosts_in(part(*gang)))
+        by_node_[node].usage_changed = loop_.now();
+    }
+  }
+}
+
+void ClusterPast::note_kueue_workload(const Json& before, const Json& after) {
+  WorkloadPast& past = by_workload_[name_of(after.is_null() ? before : after)];
+  const bool asks_otherwise = field(before, {"spec"}) != field(after, {"spec"}) ||
+                              is_true(before, "Finished") != is_true(after, "Finished");
+  if (!before.is_null() && asks_otherwise) past.changed = loop_.now();
+  const bool wants_to_run =
+      !after.is_null() && !is_true(after, "Finished") && field(after, {"spec", "active"}) != false;
+  note(past.waited, wants_to_run && !is_true(after, "QuotaReserved"));
+  if (after.is_null()) return;
+  past.priorities.insert(number(after, {"spec", "priority"}));
+  past.queues.insert(text(after, {"spec", "queueName"}));
+}
+
+void ClusterPast::note_workload(const std::string& name) {
+  if (!server_.get("workloads", name).is_null()) return;
+  const Json& owner = workloads_.owner(name);
+  WorkloadPast& past = by_workload_[name];
+  const std::int64_t runs = running(name);
+  std::int64_t succeeded = 0;  // The Job may not have counted these yet.
+  bool has_unbound = false, has_waiting = false;
+  std::int64_t staying = runs;  // The controller is about to delete the pods that were scaled away.
+  const std::int64_t ranks =
+      number(owner, {"spec", is_service(owner) ? "replicas" : "completions"});
+  for (const std::string& each : workloads_.pods_of(name)) {
+    const Json& pod = server_.get("pods", each);
+    staying -= !owner.is_null() && is_running(pod) && index_of(pod) >= ranks ? 1 : 0;
+    succeeded += text(pod, {"status", "phase"}) == "Succeeded" ? 1 : 0;
+    if (!is_live(pod) || !text(pod, {"spec", "nodeName"}).empty()) continue;
+    (node_of(pod).empty() ? has_waiting : has_unbound) = true;
+  }
+  const Json& spec = field(owner, {"spec", "template", "spec"});
+  const bool lacks_claim =
+      text(spec, {"volumes", "persistentVolumeClaim", "claimName"}) == "missing";
+  note(past.waited, (runs < wanted_pods(owner) || has_waiting) && !lacks_claim);
+  note(past.suspended, field(owner, {"spec", "suspend"}) == true);
+  const bool is_incomplete =
+      is_service(owner) ? staying <= 0 : staying < least_pods(owner) || has_unbound;
+  if (is_incomplete && past.incomplete < network_.lag.horizon())
+    past.incomplete_since = loop_.now();
+  note(past.incomplete, is_incomplete);
+  if (owner.is_null()) return;
+  past.least = std::min(past.least, least_pods(owner) - succeeded);
+  const Json& priority = server_.get("priorityclasses", text(spec, {"priorityClassName"}));
+  if (!priority.is_null()) past.priorities.insert(number(priority, {"value"}));
+  past.queues.insert(text(owner, {"metadata", "labels", kQueueLabel}));
+}
+
+std::int64_t ClusterPast::running(const std::string& name) {
+  const std::set<std::string> pods = workloads_.pods_of(name);
+  return std::count_if(pods.begin(), pods.end(), [&](const std::string& each) {
+    const Json& pod = server_.get("pods", each);
+    return is_running(pod) && !server_.get("nodes", node_of(pod)).is_null();
+  });
+}
+
+bool ClusterPast::may_use(const Json& pod, const Json& node) {
+  const std::string& claim = text(pod, {"spec", "volumes", "persistentVolumeClaim", "claimName"});
+  if (node.is_null()) return true;
+  for (const auto& [label, value] : field(pod, {"spec", "nodeSelector"}).items()) {
+    if (field(node, {"metadata", "labels", label}) != value) return false;
+  }
+  if (claim.empty()) return true;
+  const Json& rule =
+      field(server_.get("persistentvolumes", claim),
+            {"spec", "nodeAffinity", "required", "nodeSelectorTerms", "matchExpressions"});
+  if (rule.is_null()) return !server_.get("persistentvolumeclaims", claim).is_null();
+  return rule[0]["values"][0] == text(node, {"metadata", "labels", text(rule, {"key"})});
+}
+
+std::set<std::string> ClusterPast::racks(const std::string& name) {
+  std::set<std::string> all;
+  for (const std::string& each : workloads_.pods_of(name)) {
+    const Json& pod = server_.get("pods", each);
+    if (is_running(pod)) all.insert(rack_of(server_.get("nodes", node_of(pod))));
+  }
+  all.erase("");
+  return all;
+}
+
+std::map<std::string, std::int64_t> ClusterPast::booked_gpus() {
+  std::map<std::string, std::int64_t> booked;
+  std::multiset<std::pair<std::string, std::string>> empty_slots;  // by owner and node
+  for (const auto& [name, gang] : server_.all("gangs")) {
+    for (const RecordedSlot& slot : slots_of(admission_of(gang))) {
+      if (slot.open) continue;
+      booked[slot.node] += slot.gpus;
+      empty_slots.emplace(app_of_gang(gang), slot.node);
+    }
+  }
+  for (const auto& [name, pod] : server_.all("pods")) {
+    const std::string node = node_of(pod);
+    if (!node.empty() && !empty_slots.extract({app_of(pod), node})) booked[node] += gpus_of(pod);
+  }
+  return booked;
+}
+
+}  // namespace tessera::simulation

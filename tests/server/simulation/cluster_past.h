@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// ClusterPast: when the workloads and nodes of the API server were last in each state that the
+// checks ask about. Times are those of the event loop.
+#pragma once
+
+#include "tests/server/simulation/network.h"
+#include "tests/server/simulation/workloads.h"
+
+namespace tessera::simulation {
+
+inline constexpr std::int64_t kNever = INT64_MIN, kStill = INT64_MAX;
+
+struct WorkloadPast {
+  std::int64_t least = INT64_MAX;  // This is the lowest minimum size that it has had.
+  std::set<std::int64_t> priorities;
+  std::set<std::string> queues;
+  std::int64_t changed = kNever;  // Its object changed, or one of its pods ended.
+  std::int64_t waited = kNever, started_pod = kNever, suspended = kNever, inactive = kNever;
+  std::int64_t incomplete = kNever, incomplete_since = kNever;
+};
+
+struct NodePast {
+  std::int64_t changed = kNever, usage_changed = kNever;
+  std::int64_t drained = kNever;  // It was cordoned or deleted.
+};
+
+class ClusterPast {
+ public:
+  ClusterPast(Network& network, Workloads& workloads);
+
+  const std::map<std::string, WorkloadPast>& workloads() const { return by_workload_; }
+  const WorkloadPast& workload(const std::string& name) { return by_workload_[name]; }
+  const NodePast& node(const std::string& name) { return by_node_[name]; }
+  /// Returns when an object of that resource last came, went or got another spec.
+  std::int64_t changed(const std::string& resource) {
+    return by_resource_.try_emplace(resource, kNever).first->second;
+  }
+
+  /// Counts the running pods of a workload whose nodes exist.
+  std::int64_t running(const std::string& name);
+  /// Returns the racks of those pods.
+  std::set<std::string> racks(const std::string& name);
+  /// Tests the pod's node selector and volume.
+  bool may_use(const Json& pod, const Json& node);
+  /// Returns by node the GPUs that released pods use or that Gangs hold for pods.
+  std::map<std::string, std::int64_t> booked_gpus();
+
+ private:
+  void follow(const std::string& resource, const Json& before, const Json& after);
+  void note_node(const Json& before, const Json& after);
+  void note_pod(const Json& before, const Json& after);
+  void note_gang(const Json& before, const Json& after);
+  void note_workload(const std::string& name);
+  void note_kueue_workload(const Json& before, const Json& after);
+  void note(std::int64_t& last, bool holds) const {
+    last = holds ? kStill : std::min(last, loop_.now());
+  }
+
+  Network& network_;
+  EventLoop& loop_ = network_.loop;
+  FakeApiServer& server_ = network_.server;
+  Workloads& workloads_;
+  std::map<std::string, WorkloadPast> by_workload_;
+  std::map<std::string, NodePast> by_node_;
+  std::map<std::string, std::int64_t> by_resource_;
+};
+
+}  // namespace tessera::simulation

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+// RepairChecker: verifies guarantee 8. No gang is admitted to a node that an open slot of at least
+// its priority could use.
+#pragma once
+
+#include "tests/server/simulation/cluster_past.h"
+
+namespace tessera::simulation {
+
+class RepairChecker {
+ public:
+  RepairChecker(Network& network, Workloads& workloads, ClusterPast& past);
+
+ private:
+  void follow(const std::string& resource, const Json& before, const Json& after);
+  void check_admission(const Json& admitted, const std::string& node, const Json& damaged);
+  bool could_use(const Json& damaged, const Json& node, const Json& admitted);
+
+  Network& network_;
+  FakeApiServer& server_ = network_.server;
+  Workloads& workloads_;
+  ClusterPast& past_;
+  /// This says since when each Gang has had its present open slots.
+  std::map<std::string, std::int64_t> open_since_;
+  /// This says when a victim of a preemption last held each node.
+  std::map<std::string, std::int64_t> preempted_at_;
+};
+
+}  // namespace tessera::simulation

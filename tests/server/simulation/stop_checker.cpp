@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/server/simulation/stop_checker.h"
+
+#include <algorithm>
+
+namespace tessera::simulation {
+namespace {
+
+constexpr Verdict kRequested{"stop", "the gang is not active"},
+    kDeadlinePassed{"stop", "a pod is missing at its deadline, and no spare fits"},
+    kPreemptorStarts{"stop", "the preemptor starts"},
+    kPreemptorChanged{"stop", "the preemptor is changed or held later", 10},
+    kNodeChanged{"stop", "a node changes before the preemptor starts", 10},
+    kRulesChanged{"stop", "a queue, class or budget changes before the preemptor starts", 10},
+    kOvertaken{"stop", "a gang that may evict the preemptor takes the room", 10},
+    kPodsUnknown{"stop", "the preemptor is suspended, and its pods differ from its template", 10},
+    kRoomNotHeld{"stop", "the profile holds no room for a preemptor", 10},
+    kLateKnowledge{"stop", "a fault has delayed what the leader knows", 10},
+    kLateAdmission{"stop", "a delayed write has admitted the Workload", 10};
+
+}  // namespace
+
+StopChecker::StopChecker(Network& network, Workloads& workloads, ClusterPast& past, bool holds_room)
+    : network_(network), workloads_(workloads), past_(past), holds_room_(holds_room) {
+  server_.observe(std::bind_front(&StopChecker::follow, this));
+}
+
+void StopChecker::follow(const std::string& resource, const Json& before, const Json& after) {
+  if (!network_.serves_replica) return;
+  if (resource == "gangs") {
+    const Json& status = field(after, {"status"});
+    if (text(status, {"phase"}) == "Evicting" || !field(status, {"requeueState", "shed"}).is_null())
+      statements_[owner_of(after)] = {text(status, {"reason"}), text(status, {"message"}),
+                                      slots_of(admission_of(after))};
+  } else if (resource == "pods" && is_running(before) && !is_running(after)) {
+    ++network_.findings.stopped_pods;
+    const bool is_own_gang = statements_.contains(name_of(before));
+    check_stop(app_of(before), statements_[is_own_gang ? name_of(before) : app_of(before)]);
+  } else if (resource == "jobs" && before["spec"]["suspend"] < after["spec"]["suspend"]) {
+    const std::int64_t pods = past_.running(name_of(after));
+    network_.findings.stopped_pods += pods;
+    if (pods > 0) check_stop(name_of(after), statements_[name_of(after)]);
+  } else if (resource == "workloads" && !is_true(before, "Evicted") && is_true(after, "Evicted")) {
+    const Json& evicted = condition_of(after, "Evicted");
+    const std::int64_t pods = past_.running(name_of(after));
+    network_.findings.stopped_pods += pods;
+    if (pods == 0 || evicted["reason"] != "Preempted") return;
+    if (!is_true(after, "Preempted") && network_.lag.is_raised())
+      return network_.pass(kLateAdmission);
+    check_preemption(name_of(after), text(evicted, {"message"}));
+  }
+}
+
+void StopChecker::check_stop(const std::string& name, const Statement& stated) {
+  if (past_.workload(name).inactive >= network_.lag.horizon()) return network_.pass(kRequested);
+  if (stated.reason == "Preempted") return check_preemption(name, stated.message);
+  check_missing_pod(name, stated);
+}
+
+void StopChecker::check_missing_pod(const std::string& name, const Statement& stated) {
+  const WorkloadPast& own = past_.workload(name);
+  const std::int64_t horizon = network_.lag.horizon();
+  const std::string what =
+      name + " is stopped with the reason \"" + stated.reason + "\", although ";
+  if (own.incomplete < horizon || own.incomplete_since == loop_.now())
+    return network_.report(3, what + "it is whole");
+  const bool is_drained =
+      std::any_of(stated.slots.begin(), stated.slots.end(),
+                  [&](const auto& slot) { return past_.node(slot.node).drained >= horizon; });
+  const std::int64_t limit = stated.reason == "NodeFailures" ? (is_drained ? 3 * kSecond : kMaxWait)
+                             : stated.reason == "BindTimeout"      ? kBindTimeout
+                             : stated.reason == "PodsReadyTimeout" ? kReadyTimeout
+                                                                   : INT64_MAX;
+  if (stated.reason == "NodeFailures" && spares_fit(name, stated))
+    return network_.report(3, what + "a spare fits");
+  // A Gang records the start of a wait in whole seconds.
+  if (loop_.now() + kSecond - own.incomplete_since >= limit) return network_.pass(kDeadlinePassed);
+  if (network_.lag.is_raised()) return network_.pass(kLateKnowledge);
+  network_.report(3, what + "no deadline has passed");
+}
+
+/// A spare counts only if the leader must have known of it.
+bool StopChecker::spares_fit(const std::string& name, const Statement& stated) {
+  const Json pod = workloads_.next_pod(workloads_.owner(name), 0);
+  const std::set<std::string> racks = past_.racks(name);
+  std::map<std::string, std::int64_t> booked = past_.booked_gpus();
+  for (const auto& [key, gang] : server_.all("gangs")) {
+    if (!awaits_victims(gang)) continue;
+    for (const std::string& node : hosts_in(promise_of(gang))) booked[node] = kGpusPerNode;
+  }
+  // A pod that has no slot, or that is larger than its slot, needs quota too.
+  const bool is_paid =
+      std::ssize(stated.slots) >= least_pods(workloads_.owner(name)) &&
+      std::all_of(stated.slots.begin(), stated.slots.end(),
+                  [&](const RecordedSlot& slot) { return slot.gpus >= gpus_of(pod); });
+  std::int64_t spares = 0;
+  for (const auto& [key, node] : server_.all("nodes")) {
+    const bool is_known_empty =
+        booked[key] == 0 && past_.node(key).usage_changed < network_.lag.horizon();
+    if (is_known_empty && is_healthy(node) && !workloads_.nodes().was_unbindable(key) &&
+        racks == std::set{rack_of(node)} && past_.may_use(pod, node))
+      ++spares;
+  }
+  return is_paid && spares >= std::max<std::int64_t>(1, open_slots(stated.slots));
+}
+
+bool StopChecker::may_preempt(const WorkloadPast& preemptor, const WorkloadPast& victim) {
+  if (preemptor.priorities.empty() || victim.priorities.empty()) return false;
+  const bool has_cohort = !text(server_.get("clusterqueues", "a"), {"spec", "cohortName"}).empty();
+  const bool is_higher = *preemptor.priorities.rbegin() > *victim.priorities.begin();
+  for (const std::string& own : preemptor.queues) {
+    for (const std::string& other : victim.queues) {
+      if (own == other ? is_higher : has_cohort) return true;
+    }
+  }
+  return false;
+}
+
+void StopChecker::check_preemption(const std::string& victim, const std::string& message) {
+  Preemption stop{victim, {}, loop_.now(), network_.lag.horizon()};
+  const std::size_t key = message.find("ml/");
+  const std::string named =
+      key == std::string::npos
+          ? ""
+          : "-" + message.substr(key + 3, message.find(' ', key) - key - 3) + "-";
+  for (const auto& [name, past] : past_.workloads()) {
+    const bool is_named = named.empty() || named.find("-" + name + "-") != std::string::npos;
+    if (is_named && past.waited >= stop.horizon && may_preempt(past, past_.workload(victim)))
+      stop.preemptors.push_back(name);
+  }
+  if (stop.preemptors.empty())
+    return network_.report(3, victim + " is stopped, although nobody may preempt it: " + message);
+  await_preemptor(stop);
+}
+
+void StopChecker::await_preemptor(const Preemption& stop) {
+  constexpr std::int64_t kLongestStop = 25 * kSecond;  // A pod is overdue after 20 seconds.
+  for (const std::string& name : stop.preemptors) {
+    if (past_.workload(name).started_pod >= stop.time) return network_.pass(kPreemptorStarts);
+  }
+  if (network_.lag.horizon() < stop.time + kLongestStop)
+    return loop_.after(kSecond, [this, stop] { await_preemptor(stop); });
+  for (const std::string& name : stop.preemptors) {
+    if (const auto obstacle = later_obstacle(stop, name)) return network_.pass(*obstacle);
+  }
+  network_.report(3, stop.victim + " was stopped at " + std::to_string(stop.time / kMillisecond) +
+                         " for " + stop.preemptors[0] + ", which does not start");
+}
+
+std::optional<Verdict> StopChecker::later_obstacle(const Preemption& stop,
+                                                   const std::string& preemptor) {
+  const WorkloadPast& own = past_.workload(preemptor);
+  if (std::max(own.changed, own.inactive) >= stop.horizon) return kPreemptorChanged;
+  if (own.suspended >= stop.horizon && workloads_.differs_from_template(preemptor))
+    return kPodsUnknown;
+  for (const auto& [name, other] : past_.workloads()) {
+    if (other.started_pod < stop.time) continue;
+    if (!holds_room_) return kRoomNotHeld;
+    if (name != stop.victim && may_preempt(other, own)) return kOvertaken;
+  }
+  if (past_.changed("nodes") >= stop.horizon) return kNodeChanged;
+  for (const char* resource :
+       {"localqueues", "clusterqueues", "priorityclasses", "poddisruptionbudgets"}) {
+    if (past_.changed(resource) >= stop.horizon) return kRulesChanged;
+  }
+  if (network_.lag.was_raised_since(stop.time)) return kLateKnowledge;
+  return std::nullopt;
+}
+
+}  // namespace tessera::simulation

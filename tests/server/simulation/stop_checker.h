@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// StopChecker: verifies guarantee 3. Each stop of a running pod must have the reason that its Gang
+// or Workload states, and that reason must be true (docs/internals/simulation.md).
+#pragma once
+
+#include "tests/server/simulation/cluster_past.h"
+
+namespace tessera::simulation {
+
+/// The settings of the replicas in a history.
+inline constexpr std::int64_t kBindTimeout = 20 * kSecond, kMaxWait = 40 * kSecond,
+                              kReadyTimeout = 120 * kSecond;
+
+class StopChecker {
+ public:
+  /// Without `holds_room`, any gang may take the room that was freed for a preemptor.
+  StopChecker(Network& network, Workloads& workloads, ClusterPast& past, bool holds_room);
+
+ private:
+  /// What the record of a workload said when Tessera began to stop it.
+  struct Statement {
+    std::string reason, message;
+    std::vector<RecordedSlot> slots;
+  };
+  struct Preemption {
+    std::string victim;
+    std::vector<std::string> preemptors;  // There are several if the record names none.
+    std::int64_t time = 0, horizon = 0;
+  };
+
+  void follow(const std::string& resource, const Json& before, const Json& after);
+  void check_stop(const std::string& name, const Statement& stated);
+  void check_missing_pod(const std::string& name, const Statement& stated);
+  bool spares_fit(const std::string& name, const Statement& stated);
+  void check_preemption(const std::string& victim, const std::string& message);
+  void await_preemptor(const Preemption& stop);
+  std::optional<Verdict> later_obstacle(const Preemption& stop, const std::string& preemptor);
+  bool may_preempt(const WorkloadPast& preemptor, const WorkloadPast& victim);
+
+  Network& network_;
+  EventLoop& loop_ = network_.loop;
+  FakeApiServer& server_ = network_.server;
+  Workloads& workloads_;
+  ClusterPast& past_;
+  bool holds_room_;
+  std::map<std::string, Statement> statements_;  // by the owner of the Gang
+};
+
+}  // namespace tessera::simulation
