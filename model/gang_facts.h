@@ -21,6 +21,9 @@ struct FinishedPods {
   friend bool operator==(const FinishedPods&, const FinishedPods&) = default;
 };
 
+/// Users read this about a gang with GangFacts::awaits_pods.
+inline constexpr const char* kMissingPods = "its controller has not created the pods that it needs";
+
 struct GangFacts {
   std::vector<FinishedPods> finished = {};  // They are sorted by pod set.
   Protection protection = Protection::kNone;
@@ -29,6 +32,8 @@ struct GangFacts {
   std::int64_t max_exec_time = 0;
   /// Its pods could not use several admissions in a row, so an eviction for them would be in vain.
   bool never_preempts = false;
+  /// Its pods have failed to appear, so it is neither admitted nor grows until they do.
+  bool awaits_pods = false;
 
   const FinishedPods& finished_of(const std::string& pod_set) const;
   friend bool operator==(const GangFacts&, const GangFacts&) = default;

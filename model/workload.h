@@ -57,6 +57,8 @@ struct Workload {
   /// What else keeps it from being planned, for "gated by ...": a scheduling gate of a pod, an
   /// owner that is not there. Empty: nothing.
   std::string held_by;
+  /// It is held by another controller's scheduling gate in its pod template.
+  bool held_by_template = false;
   /// Origin::display() of the gang of its namespace that must hold nodes before this one is
   /// planned. That gang names itself. Empty: it depends on no gang, and none on it.
   std::string base_gang;

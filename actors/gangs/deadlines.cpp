@@ -3,12 +3,96 @@
 
 #include <algorithm>
 
+#include "model/gang_facts.h"
+
 namespace tessera::core {
+namespace {
+
+struct DeadlineRow {
+  bool applies;
+  GangStep step;
+  std::optional<Wait> wait = {};  // Without a wait, the row is due at once.
+  std::int64_t limit = 0;
+  AdmissionEnd end = {};  // It has no sentence if the admission continues.
+};
+
+/// The first row that is due decides.
+auto deadline_table(const GangCondition& gang, const WaitLimits& limits, bool ran) {
+  using enum EvictionReason;
+  using enum GangStep;
+  using Detail = AdmissionEnd::Detail;
+  // A controller needs a moment to say that a rank has finished, or that it wants fewer pods.
+  constexpr std::int64_t kMoment = 3'000'000'000;
+  constexpr AdmissionEnd kLostNode{kNodeFailures, "one of its nodes is lost and cannot be replaced",
+                                   Detail::kSlots};
+  const auto at_once = [](bool applies, GangStep step, AdmissionEnd end) {
+    return DeadlineRow{applies, step, {}, 0, end};
+  };
+  const auto begun = [&](AdmissionEnd end) {
+    return at_once(gang.evicted_for == end.reason, kStop, end);
+  };
+  const std::int64_t timeout = limits.bind_timeout, to_suspend = gang.can_suspend ? timeout : 0;
+  const bool restarts = gang.can_suspend && (!ran || gang.recall_fails_job);
+  const bool is_stranded = !gang.runs && !gang.may_run && gang.tried_moving;
+  const bool may_evict = gang.tried_moving && !gang.keeps_pods;
+  const bool is_hopeless = gang.lost_for_good || (gang.lost_node && limits.evicts_on_failure);
+  return std::to_array<DeadlineRow>({
+      begun({kPreempted, "evicted for another gang"}),
+      begun({kDeactivated, "the gang is not active"}),
+      begun({kPodsReadyTimeout, "its pods were not ready in time"}),
+      begun({kClusterQueueStopped, "its queue is drained"}),
+      begun({kLocalQueueStopped, "its queue is drained"}),
+      begun(kLostNode),
+      begun({gang.evicted_for.value_or(kWithdrawn), "its admission cannot be carried out"}),
+      at_once(gang.was_suspended, kEvict, {kWithdrawn, "its job was suspended"}),
+      at_once(gang.was_resumed_without_gate, kGiveBack,
+              {kWithdrawn, "its job was resumed without Tessera's gate"}),
+      at_once(gang.has_other_scheduler, kHandOver, {kWithdrawn, "another scheduler has its pods"}),
+      at_once(gang.is_denied, kGiveBack, {kWithdrawn, "it cannot start", Detail::kDenial}),
+      at_once(gang.was_scaled_from_zero, kEvict,
+              {kWithdrawn, "it was scaled up from zero, so it is queued again"}),
+      {!gang.stop_is_needed, kCancel, Wait::kStop},
+      {gang.stop_is_blocked && !gang.stop_is_requested, kCancel, Wait::kStop, to_suspend + timeout},
+      {true, kUseEvictionApi, Wait::kStop, to_suspend},
+      {is_stranded && gang.lost_node, kPlaceAnew, Wait::kSlots, 0, kLostNode},
+      {is_stranded,
+       kPlaceAnew,
+       Wait::kSlots,
+       0,
+       {kWithdrawn, "its pods cannot use its nodes", Detail::kSlots}},
+      {may_evict && is_hopeless, kEvict, Wait::kSlots, kMoment, kLostNode},
+      {may_evict && limits.max_wait > 0, kEvict, Wait::kSlots, limits.max_wait, kLostNode},
+      {gang.runs, kFreeIdleSlots, Wait::kPods, timeout},
+      {true, kBackOff, Wait::kPods, timeout, {kBindTimeout, kMissingPods}},
+      {gang.unbound_on_broken_node && !gang.recall_fails_job, kRecall, Wait::kBinding},
+      {restarts && !gang.has_added_pods,
+       kBackOff,
+       Wait::kBinding,
+       timeout,
+       {kBindTimeout, "a pod did not reach its node in time", Detail::kUnboundPod}},
+      {!restarts, kRecall, Wait::kBinding, timeout},
+      at_once(gang.is_past_time_limit, kDeactivate,
+              {kDeactivated, "it has run longer than its max-exec-time-seconds"}),
+  });
+}
+
+NextStep first_due(const GangCondition& gang, const WaitLimits& limits, std::int64_t now,
+                   const GangProgress& progress) {
+  NextStep next;
+  for (const DeadlineRow& row : deadline_table(gang, limits, progress.ran)) {
+    if (!row.applies || (row.wait && progress.since(*row.wait) == 0)) continue;
+    const std::int64_t since = row.wait ? progress.since(*row.wait) : now;
+    if (now - since >= row.limit)
+      return {row.step, row.end.sentence.empty() ? std::nullopt : std::optional(row.end), next.due};
+    next.due = std::min(next.due, since + std::min(row.limit, INT64_MAX - now));
+  }
+  return next;
+}
+
+}  // namespace
 
 NextStep next_step(const GangCondition& gang, const WaitLimits& limits, std::int64_t now,
                    GangProgress& progress) {
-  // A controller needs a moment to say that a rank has finished, or that it wants fewer pods.
-  constexpr std::int64_t kMoment = 3'000'000'000;
   const auto follow = [&](Wait wait, bool holds) {
     std::int64_t& since = progress.since(wait);
     since = !holds ? 0 : since == 0 ? now : std::min(since, now);
@@ -18,38 +102,9 @@ NextStep next_step(const GangCondition& gang, const WaitLimits& limits, std::int
   follow(Wait::kSlots,
          gang.lacks_slots && !(gang.runs && gang.most_nodes_unready && !gang.lost_for_good));
   follow(Wait::kStop, gang.stops);
-
-  const std::int64_t timeout = limits.bind_timeout;
-  const bool restarts = gang.can_suspend && (!progress.ran || gang.recall_fails_job);
-  const bool may_evict = gang.tried_moving && !gang.keeps_pods;
-  struct Row {
-    Wait wait;
-    bool applies;
-    std::int64_t limit;
-    GangStep step;
-  };
-  const std::initializer_list<Row> table = {
-      {Wait::kStop, !gang.stop_is_needed, 0, GangStep::kCancel},
-      {Wait::kStop, gang.stop_is_blocked && !gang.stop_is_requested,
-       gang.can_suspend ? 2 * timeout : timeout, GangStep::kCancel},
-      {Wait::kStop, true, gang.can_suspend ? timeout : 0, GangStep::kUseEvictionApi},
-      {Wait::kSlots, !gang.runs && !gang.may_run && gang.tried_moving, 0, GangStep::kPlaceAnew},
-      {Wait::kSlots,
-       may_evict && (gang.lost_for_good || (gang.lost_node && limits.evicts_on_failure)), kMoment,
-       GangStep::kEvict},
-      {Wait::kSlots, may_evict && limits.max_wait > 0, limits.max_wait, GangStep::kEvict},
-      {Wait::kPods, true, timeout, gang.runs ? GangStep::kFreeIdleSlots : GangStep::kBackOff},
-      {Wait::kBinding, gang.unbound_on_broken_node && !gang.recall_fails_job, 0, GangStep::kRecall},
-      {Wait::kBinding, restarts && !gang.has_added_pods, timeout, GangStep::kRestart},
-      {Wait::kBinding, !restarts, timeout, GangStep::kRecall},
-  };
-  NextStep next;
-  for (const Row& row : table) {
-    if (!row.applies || progress.since(row.wait) == 0) continue;
-    if (now - progress.since(row.wait) >= row.limit) return {row.step, next.due};
-    next.due = std::min(next.due, progress.since(row.wait) + std::min(row.limit, INT64_MAX - now));
-  }
-  return next;
+  return first_due(gang, limits, now, progress);
 }
+
+NextStep immediate_step(const GangCondition& gang) { return first_due(gang, {}, 0, {}); }
 
 }  // namespace tessera::core

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// The table of the states in which a gang holds nodes without working, each with its deadline and
-// its next step (docs/reference/guarantees.md). GangTable keeps the deadline of waitForPodsReady.
+// The table of the ways in which an admission ends, and of the states in which a gang holds nodes
+// without working (docs/reference/guarantees.md). GangTable keeps the deadline of waitForPodsReady.
 //
 // It is pure. Times are nanoseconds since the epoch.
 #pragma once
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <string_view>
+
+#include "model/life_change.h"
 
 namespace tessera::core {
 
@@ -23,10 +26,19 @@ struct GangProgress {
   bool ran = false;  // All pods that had a slot were bound at the same time.
 
   std::int64_t& since(Wait wait) { return waits.at(static_cast<std::size_t>(wait)); }
+  std::int64_t since(Wait wait) const { return waits.at(static_cast<std::size_t>(wait)); }
   friend bool operator==(const GangProgress&, const GangProgress&) = default;
 };
 
 struct GangCondition {
+  /// The scheduler or an earlier leader has begun to evict the gang for this reason.
+  std::optional<EvictionReason> evicted_for = {};
+  bool was_suspended = false, was_resumed_without_gate = false;  // Somebody else has done so.
+  bool has_other_scheduler = false;
+  bool is_denied = false;  // No pod runs, and the API server denies the writes that start it.
+  bool was_scaled_from_zero = false;
+  bool is_past_time_limit = false;
+
   bool runs = false;            // A pod is released, and does not terminate.
   bool may_run = false;         // The node of a pod was deleted, but may register again.
   bool lacks_pods = false;      // Too few pods exist for it to start.
@@ -54,23 +66,39 @@ struct WaitLimits {
 
 enum class GangStep : std::uint8_t {
   kGoOn,
+  kStop,      // Its pods are stopped for an eviction that has begun.
+  kHandOver,  // It gives its nodes back, and is not queued again.
+  kGiveBack,  // It is queued again, and backs off if this keeps happening.
+  kDeactivate,
   kPlaceAnew,  // It gives its nodes back, and stops no pod.
-  kBackOff,    // The same, but it then waits for a backoff.
+  kBackOff,    // It is evicted, and placed anew after a backoff.
   kFreeIdleSlots,
-  kRecall,   // Its unbound pods are evicted, and their slots move.
-  kRestart,  // It is suspended, and placed anew after a backoff.
-  kEvict,    // It is queued again without a backoff.
+  kRecall,  // Its unbound pods are evicted, and their slots move.
+  kEvict,   // It is queued again without a backoff.
   kUseEvictionApi,
   kCancel,
 };
 
+/// What users read when an admission ends.
+struct AdmissionEnd {
+  /// This follows the sentence.
+  enum class Detail : std::uint8_t { kNone, kDenial, kSlots, kUnboundPod };
+
+  EvictionReason reason = EvictionReason::kWithdrawn;
+  std::string_view sentence = {};
+  Detail detail = Detail::kNone;
+};
+
 struct NextStep {
   GangStep step = GangStep::kGoOn;
-  std::int64_t due = INT64_MAX;  // The answer can change by itself at this time.
+  std::optional<AdmissionEnd> end = {};  // It is set if the step ends the admission.
+  std::int64_t due = INT64_MAX;          // The answer can change by itself at this time.
 };
 
 /// Starts and ends the waits of `progress`. The caller restarts a wait by setting it to 0.
 NextStep next_step(const GangCondition& gang, const WaitLimits& limits, std::int64_t now,
                    GangProgress& progress);
+/// Returns the first row that applies without a wait.
+NextStep immediate_step(const GangCondition& gang);
 
 }  // namespace tessera::core

@@ -13,8 +13,10 @@ void hold_for_template_gates(const GangDraft& gang, core::Workload& workload) {
   };
   for (const std::string& phrase : workload.not_honoured) {
     if (workload.held_by.empty() && phrase.starts_with("scheduling gate ") &&
-        std::none_of(gang.members.begin(), gang.members.end(), is_live))
-      workload.held_by = phrase + std::string(kOfPodTemplate);
+        std::none_of(gang.members.begin(), gang.members.end(), is_live)) {
+      workload.held_by = phrase + " of its pod template";
+      workload.held_by_template = true;
+    }
   }
 }
 

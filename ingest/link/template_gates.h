@@ -3,16 +3,11 @@
 // pods show when that controller removes the gate. Pure.
 #pragma once
 
-#include <string_view>
-
 #include "model/workload.h"
 
 namespace tessera::ingest {
 
 struct GangDraft;
-
-/// This ends Workload::held_by of such a gang.
-inline constexpr std::string_view kOfPodTemplate = " of its pod template";
 
 /// Does nothing once the gang has a pod.
 void hold_for_template_gates(const GangDraft& gang, core::Workload& workload);

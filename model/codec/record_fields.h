@@ -44,11 +44,11 @@ inline constexpr auto kFields<FinishedPods> = fields<FinishedPods>(
     field("ranks", &FinishedPods::ranks));
 
 template <>
-inline constexpr auto kFields<GangFacts> =
-    fields<GangFacts>(field("finished", &GangFacts::finished), field("heldBy", &GangFacts::held_by),
-                      field("maxExecTime", &GangFacts::max_exec_time),
-                      field("neverPreempts", &GangFacts::never_preempts),
-                      field("protection", &GangFacts::protection));
+inline constexpr auto kFields<GangFacts> = fields<GangFacts>(
+    field("awaitsPods", &GangFacts::awaits_pods), field("finished", &GangFacts::finished),
+    field("heldBy", &GangFacts::held_by), field("maxExecTime", &GangFacts::max_exec_time),
+    field("neverPreempts", &GangFacts::never_preempts),
+    field("protection", &GangFacts::protection));
 
 template <>
 inline constexpr auto kFields<AdmittedTerms> = fields<AdmittedTerms>(

@@ -295,7 +295,8 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.promise = gang.promise;
   if (gang.admissions > 0 || gang.managed) status.queued_since = gang.since;
   status.protection = std::max(status.protection, gang.facts.protection);
-  if (out.held_by.empty()) out.held_by = gang.facts.held_by;
+  if (out.held_by.empty())
+    out.held_by = gang.facts.awaits_pods ? core::kMissingPods : gang.facts.held_by;
   if (!gang.admission) {
     out.never_preempts = out.never_preempts || gang.facts.never_preempts;
     if (gang.managed) core::leave_out_finished(gang.facts, nullptr, out.gang);

@@ -212,8 +212,7 @@ std::optional<GangStatus> GangActor::waiting_status() {
   if (gang_->runs && record_.current() != nullptr)
     return GangStatus{"Waiting", "Gated", "pods of an earlier admission still run"};
   if (gang_->runs || gang_->reason == core::Reason::kNone) return std::nullopt;
-  if (gang_->facts.held_by == kHeldByMissingPods)
-    return GangStatus{"Waiting", "MinMembers", kHeldByMissingPods};
+  if (gang_->facts.awaits_pods) return GangStatus{"Waiting", "MinMembers", core::kMissingPods};
   if (!denial().empty() && (backs_off || !gang_->facts.held_by.empty()))
     return GangStatus{"Waiting", "Invalid", denial()};
   std::optional<GangStatus> status = waiting_reason_.status(*gang_, shared_.summaries, *calls_);
@@ -288,7 +287,7 @@ void GangActor::describe_trouble() {
   const Census& pods = supervisor_.census();
   if (trouble.reason.empty() && start_.recorded &&
       (pods.lacks_pods || pods.has_idle_slots || pods.misses_pods))
-    trouble = {"MinMembers", std::string("its nodes are booked, but ") + kHeldByMissingPods};
+    trouble = {"MinMembers", std::string("its nodes are booked, but ") + core::kMissingPods};
   if (const Job* job = pods.lacks_pods ? shared_.mirror.job(*gang_->workload) : nullptr) {
     if (const std::string old = shared_.mirror.old_pod_of(*job); !old.empty())
       trouble = {"Terminating", "the job is resumed when its old pod " + old + " is gone"};

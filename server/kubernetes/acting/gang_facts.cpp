@@ -3,8 +3,8 @@
 
 #include <set>
 
+#include "actors/gangs/gang_rules.h"
 #include "ingest/kinds/registry.h"
-#include "ingest/link/template_gates.h"
 #include "ingest/objects/pod_flavors.h"
 #include "model/slots.h"
 #include "topology/nodes/integer.h"
@@ -115,8 +115,7 @@ const Job* suspendable_job(const Mirror& mirror, const core::Workload& workload)
 }
 
 bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang) {
-  if (gang.reason == core::Reason::kGated)
-    return gang.workload->held_by.ends_with(ingest::kOfPodTemplate);
+  if (gang.reason == core::Reason::kGated) return gang.workload->held_by_template;
   if (ingest::control_of(*gang.workload).may_lack_gate) return false;
   if (gang.reason != core::Reason::kTopologyFit) return gang.reason == core::Reason::kTaint;
   for (const solver::PodSet& pods : gang.workload->gang.pod_sets) {
@@ -126,6 +125,23 @@ bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang) {
     }
   }
   return false;
+}
+
+bool makes_all_pods_at_once(const core::Workload& workload) {
+  return ingest::control_of(workload).makes_all_pods_at_once;
+}
+
+bool lacks_pods(const Mirror& mirror, const core::WorkloadState& gang,
+                const core::GangFacts& facts) {
+  if (const Job* job = mirror.job(*gang.workload); job != nullptr && job->suspended) return false;
+  const PodPlaces places(gang);
+  std::vector<std::int64_t> pods(gang.workload->gang.pod_sets.size());
+  for (const auto& [name, pod] : mirror.members(gang.workload->uid)) {
+    if (pod->terminating) continue;
+    if (!makes_all_pods_at_once(*gang.workload)) return false;
+    if (const std::size_t p = places.of(*pod).first; p != core::kNoPosition) ++pods[p];
+  }
+  return !core::meets_minimum(gang.workload->gang, facts, pods);
 }
 
 bool complete_admission(const Mirror& mirror, const core::WorkloadState& gang,

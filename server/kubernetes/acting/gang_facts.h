@@ -28,9 +28,11 @@ const Job* suspendable_job(const Mirror& mirror, const core::Workload& workload)
 /// controller's gate, or get tolerations from admission plugins.
 bool needs_its_pods(const Mirror& mirror, const core::WorkloadState& gang);
 
-/// This is GangFacts::held_by after a gang's pods have failed to appear.
-inline constexpr const char* kHeldByMissingPods =
-    "its controller has not created the pods that it needs";
+/// The pods of other kinds may come only after the first ones run.
+bool makes_all_pods_at_once(const core::Workload& workload);
+/// Returns true if a gang that is not suspended has too few pods to start.
+bool lacks_pods(const Mirror& mirror, const core::WorkloadState& gang,
+                const core::GangFacts& facts);
 
 /// Gives an admission the queue and flavors that it lacks, and returns true if it lacked any. While
 /// flavors cannot be listed, adopted pods keep those that they are charged to.

@@ -42,22 +42,9 @@ Trouble delay_of(const Pod& pod, core::PodStep step) {
 }  // namespace
 
 std::string eviction_meaning(const core::WorkloadState& gang, core::EvictionReason reason) {
-  switch (reason) {
-    case core::EvictionReason::kPreempted:
-      return gang.preempted ? output::evicted_text(gang.preempted->workload, gang.preempted->reason)
-                            : "evicted for another gang";
-    case core::EvictionReason::kDeactivated:
-      return "the gang is not active";
-    case core::EvictionReason::kPodsReadyTimeout:
-      return "its pods were not ready in time";
-    case core::EvictionReason::kNodeFailures:
-      return "one of its nodes is lost and cannot be replaced";
-    case core::EvictionReason::kClusterQueueStopped:
-    case core::EvictionReason::kLocalQueueStopped:
-      return "its queue is drained";
-    default:
-      return "its admission cannot be carried out";
-  }
+  if (reason == core::EvictionReason::kPreempted && gang.preempted)
+    return output::evicted_text(gang.preempted->workload, gang.preempted->reason);
+  return std::string(core::immediate_step({.evicted_for = reason}).end.value().sentence);
 }
 
 std::string admitted_note(const Name& gang, const core::Admission& admission, std::int64_t racks) {

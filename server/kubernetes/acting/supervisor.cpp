@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/kubernetes/acting/supervisor.h"
 
-#include <numeric>
-
 #include "actors/capacity/state_hash.h"
 #include "actors/gangs/gang_rules.h"
-#include "ingest/kinds/registry.h"
 #include "server/kubernetes/acting/gang_messages.h"
 #include "server/kubernetes/acting/takeover.h"
 #include "server/kubernetes/reading/admission_record.h"
@@ -18,20 +15,26 @@ using core::GangStep;
 using core::Wait;
 using What = core::GangOrder::What;
 
+/// The planner and the mirror may disagree about a node, which must not become a busy loop.
+constexpr int kMostOpenings = 4;
+/// A gang backs off only after this many admissions in a row in which it could not start.
+constexpr int kFreeStarts = 2;
+
 core::GangOrder order_to(What what) {
   core::GangOrder order;
   order.what = what;
   return order;
 }
 
-Directive evict_for(EvictionReason reason, std::string why) {
-  Directive out{order_to(What::kEvict), std::move(why)};
-  out.order->reason = reason;
-  return out;
+core::GangOrder report_of(core::GangFacts facts) {
+  core::GangOrder order = order_to(What::kReport);
+  order.facts = std::move(facts);
+  return order;
 }
 
-std::int64_t sum_of(const std::vector<std::int64_t>& counts) {
-  return std::reduce(counts.begin(), counts.end());
+bool any_runs(const Mirror::Members& pods) {
+  return std::any_of(pods.begin(), pods.end(),
+                     [](const auto& each) { return each.second->runs(); });
 }
 
 /// A longer list would make the Gang large, and each search slow.
@@ -78,15 +81,6 @@ std::uint64_t hash_of(const Mirror::Members& pods) {
   return sum;
 }
 
-std::int64_t least_pods_of(const core::Workload& workload) {
-  return workload.gang.is_tree() ? workload.gang.groups[0].min_pods : workload.total_pods();
-}
-
-/// The pods of other kinds may come only after the first ones run.
-bool makes_all_pods_at_once(const core::Workload& workload) {
-  return ingest::control_of(workload).makes_all_pods_at_once;
-}
-
 }  // namespace
 
 Supervisor::Supervisor(const Leadership& shared, Calls& calls, const WorkloadWriter& writer,
@@ -113,47 +107,41 @@ bool Supervisor::has_escaped(const core::Workload& workload) const {
 }
 
 Directive Supervisor::waiting(const core::WorkloadState& gang, const GangRecord* record) {
-  const Mirror::Members& members = mirror_.members(gang.workload->uid);
-  const Job* job = mirror_.job(*gang.workload);
-  const bool runs = std::any_of(members.begin(), members.end(),
-                                [](const auto& each) { return each.second->runs(); });
-  // Its job was not known at the takeover.
-  if (runs && gang.admissions == 0 && record != nullptr && std::exchange(may_adopt_record_, false))
+  // This happens if its job was not known at the takeover.
+  const bool admitted_by_earlier_leader = gang.admissions == 0 && record != nullptr;
+  if (may_adopt_record_ && admitted_by_earlier_leader &&
+      any_runs(mirror_.members(gang.workload->uid))) {
+    may_adopt_record_ = false;
     return {adoption_of(*record, gang)};
+  }
   run_ = {};
   if (has_escaped(*gang.workload)) return {.suspends = true};
-  // Without a Gang, the pods of a gang that is held may belong to an owner that cannot be listed.
-  if (runs && (job == nullptr || !(job->suspended || job->terminating)) &&
-      (record != nullptr || gang.workload->held_by.empty())) {
-    if (Directive adoption = adopt(gang); adoption.order) return adoption;
-  }
-  core::GangOrder report = order_to(What::kReport);
-  core::GangFacts& facts = report.facts.emplace(facts_of(mirror_, gang, false));
-  facts.held_by = writer_.denial();
-  facts.never_preempts = unplaced_pods_ && unplaced_pods_ == hash_of(members);
-  if (gang.requeues > 0 && (job == nullptr || !job->suspended) && lacks_pods(gang, facts))
-    facts.held_by = kHeldByMissingPods;
-  if (facts != gang.facts) return {std::move(report)};
+  Directive adoption = adopt(gang, record);
+  if (adoption.order) return adoption;
+  if (core::GangFacts facts = waiting_facts(gang); facts != gang.facts)
+    return {report_of(std::move(facts))};
   const bool was_tried =
       gang.reason != core::Reason::kNone && gang.reason != core::Reason::kBackoff &&
       gang.reason != core::Reason::kBehindHead && gang.reason != core::Reason::kGated;
-  return !gang.avoid.empty() && !gang.deactivated && was_tried
-             ? Directive{order_to(What::kAvoidNothing)}
-             : Directive();
+  if (gang.avoid.empty() || gang.deactivated || !was_tried) return {};
+  return {order_to(What::kAvoidNothing)};
 }
 
-bool Supervisor::lacks_pods(const core::WorkloadState& gang, const core::GangFacts& facts) const {
-  const PodPlaces places(gang);
-  std::vector<std::int64_t> pods(gang.workload->gang.pod_sets.size());
-  for (const auto& [name, pod] : mirror_.members(gang.workload->uid)) {
-    if (pod->terminating) continue;
-    if (!makes_all_pods_at_once(*gang.workload)) return false;
-    if (const std::size_t p = places.of(*pod).first; p != core::kNoPosition) ++pods[p];
-  }
-  return !core::meets_minimum(gang.workload->gang, facts, pods);
+core::GangFacts Supervisor::waiting_facts(const core::WorkloadState& gang) const {
+  core::GangFacts facts = facts_of(mirror_, gang, false);
+  facts.held_by = writer_.denial();
+  facts.never_preempts =
+      unplaced_pods_ && unplaced_pods_ == hash_of(mirror_.members(gang.workload->uid));
+  facts.awaits_pods = gang.requeues > 0 && lacks_pods(mirror_, gang, facts);
+  return facts;
 }
 
-Directive Supervisor::adopt(const core::WorkloadState& gang) {
+Directive Supervisor::adopt(const core::WorkloadState& gang, const GangRecord* record) {
+  const Job* job = mirror_.job(*gang.workload);
+  const bool is_stopping = job != nullptr && (job->suspended || job->terminating);
+  // Without a Gang, the pods of a gang that is held may belong to an owner that cannot be listed.
+  const bool may_lack_owner = record == nullptr && !gang.workload->held_by.empty();
+  if (is_stopping || may_lack_owner || !any_runs(mirror_.members(gang.workload->uid))) return {};
   Directive out{adoption_of_pods(mirror_, gang, slots_)};
   if (!out.order) return out;
   run_.began = run_.inherited = true;
@@ -164,84 +152,54 @@ Directive Supervisor::adopt(const core::WorkloadState& gang) {
 Directive Supervisor::admitted(const core::WorkloadState& gang, const std::string& denial,
                                bool recorded) {
   if (!gang.may_start()) return withdrawal(gang, "");
-  if (!run_.avoided.empty() && calls_.is_past(run_.avoids_until)) run_.avoided.clear();
+  const std::int64_t limit_ends = end_of_time_limit(gang);
+  for (const std::int64_t time : {run_.avoids_until, run_.next_opening, spared_until_, limit_ends})
+    set_timer(time);
+  if (calls_.now() >= run_.avoids_until) run_.avoided.clear();
   const bool is_whole = slots_.review(gang, *gang.admission, run_.began, run_.avoided);
-  count_pods(gang);
-  if (Directive out = withdrawal(gang, denial); out.order) return out;
+  census_ = count_pods(slots_, mirror_.nodes());
+  note_progress(gang);
+  Directive withdrawn = withdrawal(gang, denial);
+  if (withdrawn.order) return withdrawn;
   if (gang.shed) return shedding(gang);
-  // Growth never reserves nodes, so a gang that holds nothing is queued again.
-  if (census_.slots == 0 && census_.running == 0 && census_.waiting > 0 &&
-      gang.admission->pods() == 0 &&
-      !core::meets_minimum(gang.workload->gang, slots_.facts(), slots_.result().sound)) {
-    Directive out =
-        evict_for(EvictionReason::kWithdrawn, "it was scaled up from zero, so it is queued again");
-    // With an outdated count of finished pods, it would be admitted without a slot again.
-    out.order->facts = facts_of(mirror_, gang, false);
-    return out;
-  }
-  // The planner and the mirror may disagree about a node, which must not become a busy loop.
-  constexpr int kMostOpenings = 4;
+
+  if (!slots_.result().opens) run_.openings = 0;
+  core::GangCondition condition = condition_of(mirror_, slots_, census_, run_.progress);
   std::optional<core::GangOrder> order = revision(gang, is_whole);
-  const bool opens = slots_.result().opens, repeats = opens && run_.openings >= kMostOpenings;
-  core::GangCondition condition = condition_of(gang, !order || repeats);
+  condition.tried_moving = !order || run_.openings >= kMostOpenings;
   condition.lacks_pods = census_.lacks_pods && recorded && !census_.terminating;
-  const GangStep step = step_for(condition);
-  if (step == GangStep::kFreeIdleSlots)
-    return order ? Directive{std::move(order)} : free_idle_slots(gang);
-  if (step != GangStep::kGoOn && step != GangStep::kRecall) return eviction(gang, step, condition);
-  if (!opens) run_.openings = 0;
-  if (!order) return go_on(gang, step, condition);
-  // A slot is given up only when no release to it can arrive any more.
+  condition.keeps_pods = condition.keeps_pods || gang.facts.protection == core::Protection::kFull;
+  condition.is_past_time_limit = !order && calls_.now() >= limit_ends;
+  const core::NextStep next = step_for(condition);
+  if (next.end) return ending(gang, next);
+  if (order) return revise(*std::move(order));
+  return next.step == GangStep::kFreeIdleSlots ? free_idle_slots(gang)
+                                               : go_on(gang, next, condition);
+}
+
+/// A slot is given up only when no release to it can arrive any more.
+Directive Supervisor::revise(core::GangOrder order) {
   if (auto pods = pods_to_fence(slots_); !pods.empty()) {
     slots_.reset();
     return {.fence = std::move(pods)};
   }
-  if (repeats && !calls_.is_past(run_.next_opening)) return {};
-  if (opens)
+  if (run_.openings >= kMostOpenings && calls_.now() < run_.next_opening) return {};
+  if (slots_.result().opens)
     run_.next_opening =
         calls_.now() + std::min(10 * kSecond, doubled(10 * kMillisecond, ++run_.openings));
   return {std::move(order)};
 }
 
-void Supervisor::count_pods(const core::WorkloadState& gang) {
-  const core::SlotReview& review = slots_.result();
-  const std::int64_t steady = slots_.steady();
-  Census pods{steady + std::ssize(review.slots), sum_of(review.seated), 0, steady, steady, steady};
-  for (std::size_t i = 0; i < review.steps.size(); ++i) {
-    const Pod& pod = *slots_.pods()[i];
-    const bool has_slot = review.slot_of[i] != core::kNoPosition,
-               lost_node = pod.bound && mirror_.nodes().find(pod.node) == nullptr;
-    pods.terminating = pods.terminating || pod.terminating;
-    pods.needs_room = pods.needs_room || lost_node || review.steps[i] == core::PodStep::kAwaitRoom;
-    pods.on_deleted_node = pods.on_deleted_node || (lost_node && !pod.terminating);
-    if (pod.terminating || lost_node) continue;
-    run_.began = run_.began || pod.released();
-    pods.waiting += pod.released() ? 0 : 1;
-    pods.running += pod.used_node().empty() ? 0 : 1;
-    pods.bound += has_slot && pod.bound ? 1 : 0;
-    pods.ready += has_slot && pod.ready ? 1 : 0;
-    if (pod.released() && !pod.bound && !pod.controller.empty()) pods.unbound.push_back(&pod);
-  }
-  const bool needs_all = !run_.began && makes_all_pods_at_once(*gang.workload);
-  pods.lacks_pods =
-      pods.seated < pods.slots &&
-      (pods.seated == 0 ||
-       (needs_all && !core::meets_minimum(gang.workload->gang, slots_.facts(), review.seated)));
-  pods.has_idle_slots =
-      makes_all_pods_at_once(*gang.workload) && pods.seated < pods.slots && !pods.terminating;
-  for (std::size_t p = 0; pods.ready == pods.seated && p < review.seated.size(); ++p) {
-    if (review.seated[p] > 0 && review.seated[p] < review.sound[p]) pods.misses_pods = true;
-  }
-  core::GangProgress& progress = run_.progress;
-  if (progress.size == 0 || !run_.began || pods.bound == pods.slots)
-    progress.size = std::max(progress.size, pods.slots);
-  if (pods.slots < gang.admission->pods())
-    progress.size = std::min(progress.size, pods.slots + finished_in(slots_.facts()));
-  progress.ran = progress.ran || gang.started || (pods.bound > 0 && pods.bound == pods.seated);
-  if (pods.bound > 0) false_starts_ = 0;
-  mark(Wait::kPods, pods.seated);
-  mark(Wait::kBinding, 2 * pods.bound + std::ssize(pods.unbound));
-  census_ = std::move(pods);
+void Supervisor::set_timer(std::int64_t time) {
+  if (time > calls_.now()) calls_.wake_at(time);
+}
+
+void Supervisor::note_progress(const core::WorkloadState& gang) {
+  run_.began = census_.began;
+  run_.progress = progress_after(run_.progress, gang, slots_, census_);
+  if (census_.bound > 0) false_starts_ = 0;
+  mark(Wait::kPods, census_.seated);
+  mark(Wait::kBinding, 2 * census_.bound + std::ssize(census_.unbound));
 }
 
 void Supervisor::mark(Wait wait, std::int64_t value) {
@@ -250,21 +208,31 @@ void Supervisor::mark(Wait wait, std::int64_t value) {
   if (run_.progress.since(wait) == 0) known->second = value;
 }
 
+/// Applies the rows of the table that do not depend on a wait.
 Directive Supervisor::withdrawal(const core::WorkloadState& gang, const std::string& denial) {
   const Job* job = mirror_.job(*gang.workload);
-  if (job != nullptr && job->suspended && (writer_.outcome().resumed || !job->managed))
-    return evict_for(EvictionReason::kWithdrawn, "its job was suspended");
-  if (!run_.inherited && !writer_.outcome().sent_resume && has_escaped(*gang.workload)) {
-    // The job is suspended here, because a gang that still fits is admitted again without waiting.
-    Directive out = give_back("its job was resumed without Tessera's gate");
-    out.suspends = true;
-    return out;
-  }
-  if (!gang.managed && census_.waiting == 0)
-    return {order_to(What::kRevise)};  // Another scheduler has its pods now.
-  if (denial.empty() || census_.running > 0) return {};
-  false_starts_ = std::max(false_starts_, 2);
-  return give_back(denial);
+  const WriteOutcome& written = writer_.outcome();
+  const bool holds_nothing = gang.may_start() && !gang.shed && gang.admission->pods() == 0 &&
+                             census_.slots == 0 && census_.running == 0;
+  const core::GangCondition condition{
+      .was_suspended = job != nullptr && job->suspended && (written.resumed || !job->managed),
+      .was_resumed_without_gate =
+          !run_.inherited && !written.sent_resume && has_escaped(*gang.workload),
+      .has_other_scheduler = !gang.managed && census_.waiting == 0,
+      .is_denied = !denial.empty() && census_.running == 0,
+      // Growth never reserves nodes, so a gang that holds nothing is queued again.
+      .was_scaled_from_zero =
+          holds_nothing && census_.waiting > 0 &&
+          !core::meets_minimum(gang.workload->gang, slots_.facts(), slots_.result().sound)};
+  const core::NextStep next = core::immediate_step(condition);
+  if (!next.end) return {};
+  if (condition.is_denied) false_starts_ = std::max(false_starts_, kFreeStarts);
+  Directive out = ending(gang, next, denial);
+  // The job is suspended here, because a gang that still fits is admitted again without waiting.
+  out.suspends = condition.was_resumed_without_gate;
+  // With an outdated count of finished pods, it would be admitted without a slot again.
+  if (condition.was_scaled_from_zero) out.order->facts = facts_of(mirror_, gang, false);
+  return out;
 }
 
 /// The gang does not grow again until one of its pods waits for a slot.
@@ -280,92 +248,47 @@ Directive Supervisor::free_idle_slots(const core::WorkloadState& gang) {
   Directive out{order_to(What::kRevise)};
   out.order->admission =
       std::make_shared<core::Admission>(core::with_slots(*gang.admission, std::move(kept)));
-  out.order->facts.emplace(gang.facts).held_by = kHeldByMissingPods;
+  out.order->facts.emplace(gang.facts).awaits_pods = true;
   run_.progress.since(Wait::kPods) = 0;
   return out;
 }
 
-/// The scheduler may not know why the gang cannot start, so repeated attempts back off.
-Directive Supervisor::give_back(std::string why) {
+/// The scheduler may not know why the gang cannot start, so repeated attempts back off. Returns the
+/// end of that backoff, or INT64_MIN.
+std::int64_t Supervisor::count_false_start() {
   constexpr int kMostDoublings = 6;
-  Directive out = evict_for(EvictionReason::kWithdrawn, std::move(why));
-  if (++false_starts_ > 2)
-    out.order->requeue_at = shared_.runtime.wall_time() +
-                            doubled(5 * kSecond, std::min(false_starts_ - 3, kMostDoublings));
-  return out;
+  const int doublings = false_starts_++ - kFreeStarts;
+  if (doublings < 0) return INT64_MIN;
+  return shared_.runtime.wall_time() + doubled(5 * kSecond, std::min(doublings, kMostDoublings));
+}
+
+core::GangFacts Supervisor::admitted_facts(const core::WorkloadState& gang) const {
+  const std::vector<core::PodStep>& steps = slots_.result().steps;
+  core::GangFacts facts = slots_.facts();
+  if (calls_.now() < spared_until_) facts.protection = core::Protection::kFull;
+  facts.awaits_pods = gang.facts.awaits_pods && run_.began &&
+                      std::count(steps.begin(), steps.end(), core::PodStep::kAwaitSlot) == 0;
+  return facts;
 }
 
 std::optional<core::GangOrder> Supervisor::revision(const core::WorkloadState& gang,
-                                                    bool is_whole) {
+                                                    bool is_whole) const {
   const core::SlotReview& review = slots_.result();
-  const core::Protection protection =
-      calls_.is_past(spared_until_) ? slots_.facts().protection : core::Protection::kFull;
-  if (!is_whole && protection == gang.facts.protection) return std::nullopt;
-  core::GangOrder order = order_to(What::kRevise);
-  order.facts.emplace(slots_.facts()).protection = protection;
-  if (std::count(review.steps.begin(), review.steps.end(), core::PodStep::kAwaitSlot) == 0 &&
-      run_.began && gang.facts.held_by == kHeldByMissingPods)
-    order.facts->held_by = gang.facts.held_by;
+  core::GangOrder order = report_of(admitted_facts(gang));
+  if (!is_whole && order.facts == gang.facts) return std::nullopt;
   const auto held = std::make_shared<core::Admission>(
       review.changed ? core::with_slots(*gang.admission, review.slots) : *gang.admission);
-  if (complete_admission(mirror_, gang, *held) || review.changed) {
-    order.admission = held;
-    if (!review.shed.empty())
-      order.shed =
-          std::make_shared<core::Admission>(core::with_slots(*gang.admission, review.shed));
-    return order;
-  }
-  order.what = What::kReport;
-  return order.facts == gang.facts ? std::nullopt : std::optional(std::move(order));
+  const bool was_incomplete = complete_admission(mirror_, gang, *held);
+  if (!was_incomplete && !review.changed)
+    return order.facts == gang.facts ? std::nullopt : std::optional(std::move(order));
+  order.what = What::kRevise;
+  order.admission = held;
+  if (!review.shed.empty())
+    order.shed = std::make_shared<core::Admission>(core::with_slots(*gang.admission, review.shed));
+  return order;
 }
 
-core::GangCondition Supervisor::condition_of(const core::WorkloadState& gang, bool is_final) const {
-  const core::Workload& workload = *gang.workload;
-  const core::SlotReview& review = slots_.result();
-  const NodeRoom& nodes = mirror_.nodes();
-  const Job* job = suspendable_job(mirror_, workload);
-  core::GangCondition out;
-  out.runs = census_.running > 0;
-  out.may_run = census_.on_deleted_node;
-  out.lacks_slots =
-      !core::meets_minimum(workload.gang, slots_.facts(), review.sound) &&
-      (!run_.began ||
-       sum_of(review.sound) <
-           std::min(run_.progress.size, workload.total_pods() - finished_in(slots_.facts())));
-  // Finished pods and empty slots can meet the minimum, although no pod that exists has a host.
-  const auto hostless =
-      std::count(review.steps.begin(), review.steps.end(), core::PodStep::kAwaitHost);
-  if (!out.runs && !review.slots.empty() &&
-      (sum_of(review.sound) == 0 || (hostless > 0 && hostless == census_.seated)))
-    out.lacks_slots = true;
-  out.tried_moving = is_final;
-  out.has_idle_slots = census_.has_idle_slots && job != nullptr && !job->completions.in_turns &&
-                       (census_.seated >= run_.progress.size ||
-                        core::meets_minimum(workload.gang, slots_.facts(), review.seated));
-  for (const core::Slot& slot : review.slots) {
-    if (!slot.wanted) continue;
-    const topology::NodeRecord* node = slots_.view().node_of(slot.host);
-    out.lost_for_good = out.lost_for_good || node == nullptr || node->unschedulable ||
-                        core::drain_taint(*node) != nullptr;
-    out.lost_node = out.lost_node || node == nullptr || !node->usable() || !node->taints.empty();
-  }
-  out.keeps_pods = ingest::control_of(workload).has_stable_pods ||
-                   gang.facts.protection == core::Protection::kFull;
-  out.most_nodes_unready = nodes.most_are_unready();
-  // kube-scheduler binds no pod of a PodGroup until it has the minimum.
-  out.has_unbound = !census_.unbound.empty() &&
-                    (census_.unbound[0]->native_group.empty() ||
-                     census_.running >= std::min(census_.slots, least_pods_of(workload)));
-  out.unbound_on_broken_node =
-      std::any_of(census_.unbound.begin(), census_.unbound.end(),
-                  [&](const Pod* pod) { return !nodes.usable(pod->node); });
-  out.can_suspend = job != nullptr;
-  out.recall_fails_job = job != nullptr && std::ssize(census_.unbound) > job->spare_failures;
-  out.has_added_pods = run_.progress.ran && census_.bound >= run_.progress.size;
-  return out;
-}
-
-GangStep Supervisor::step_for(const core::GangCondition& condition) {
+core::NextStep Supervisor::step_for(const core::GangCondition& condition) {
   const config::Profile& profile = shared_.profile;
   const std::int64_t now = shared_.runtime.wall_time();
   const core::NextStep next =
@@ -379,44 +302,52 @@ GangStep Supervisor::step_for(const core::GangCondition& condition) {
                                                        : 3600 * kSecond;
   if (condition.stops || condition.lacks_slots || next.due != INT64_MAX)
     calls_.wake_at(calls_.now() + std::min(longest, next.due - now));
-  return next.step;
+  return next;
 }
 
-Directive Supervisor::eviction(const core::WorkloadState& gang, GangStep step,
-                               const core::GangCondition& condition) {
-  const std::string why = trouble_of(gang, slots_, mirror_.nodes(), true).message;
-  if (step == GangStep::kEvict) return evict_for(EvictionReason::kNodeFailures, why);
-  if (step == GangStep::kPlaceAnew) {
-    Directive out = give_back(why);
-    if (condition.lost_node) out.order->reason = EvictionReason::kNodeFailures;
-    if (out.order->requeue_at != INT64_MIN && !is_any_broken(slots_))
+/// Carries out a row of the table that ends the admission.
+Directive Supervisor::ending(const core::WorkloadState& gang, const core::NextStep& next,
+                             const std::string& denial) {
+  using Detail = core::AdmissionEnd::Detail;
+  const core::AdmissionEnd& end = next.end.value();
+  std::string detail;
+  if (end.detail == Detail::kDenial) detail = denial;
+  if (end.detail == Detail::kSlots)
+    detail = trouble_of(gang, slots_, mirror_.nodes(), true).message;
+  if (end.detail == Detail::kUnboundPod) detail = unbound_text(*census_.unbound[0]);
+  std::string why = std::string(end.sentence) + (detail.empty() ? "" : ": " + detail);
+  if (next.step == GangStep::kDeactivate)
+    return {.why = std::move(why), .holds = true, .deactivates = true};
+
+  core::GangOrder order = order_to(next.step == GangStep::kHandOver ? What::kRevise : What::kEvict);
+  order.reason = end.reason;
+  if (next.step == GangStep::kBackOff) {
+    order.requeue_at =
+        shared_.runtime.wall_time() + doubled(shared_.settings.bind_timeout, gang.requeues);
+    order.avoid = nodes_of(census_.unbound);
+  } else if (next.step == GangStep::kGiveBack) {
+    order.requeue_at = count_false_start();
+  } else if (next.step == GangStep::kPlaceAnew) {
+    order.requeue_at = count_false_start();
+    if (order.requeue_at != INT64_MIN && !is_any_broken(slots_))
       unplaced_pods_ = hash_of(mirror_.members(gang.workload->uid));
     for (const core::Slot& slot : slots_.result().slots) {
       if (slot.wanted && slots_.result().opens)
-        out.order->avoid.push_back(mirror_.nodes().of_host(slot.host));
+        order.avoid.push_back(mirror_.nodes().of_host(slot.host));
     }
-    return out;
   }
-  Directive out = evict_for(EvictionReason::kBindTimeout, step == GangStep::kBackOff
-                                                              ? kHeldByMissingPods
-                                                              : unbound_text(*census_.unbound[0]));
-  out.order->requeue_at =
-      shared_.runtime.wall_time() + doubled(shared_.settings.bind_timeout, gang.requeues);
-  out.order->avoid = nodes_of(census_.unbound);
-  return out;
+  return {std::move(order), std::move(why)};
 }
 
-Directive Supervisor::go_on(const core::WorkloadState& gang, GangStep step,
+Directive Supervisor::go_on(const core::WorkloadState& gang, const core::NextStep& next,
                             const core::GangCondition& condition) {
-  if (shared_.waits_for_ready && !gang.started && counts_as_ready(gang))
+  const bool only_batch_jobs = shared_.settings.pods_ready_scope != "All";
+  if (shared_.waits_for_ready && !gang.started &&
+      counts_as_ready(mirror_, gang, slots_, census_, only_batch_jobs))
     return {order_to(What::kStarted)};
-  if (has_run_too_long(gang))
-    return {.why = "it has run longer than its " + std::string(kMaxExecTimeLabel),
-            .holds = true,
-            .deactivates = true};
   Directive out{.holds = true, .fence = pods_to_fence(slots_)};
   out.releases = out.fence.empty() && (condition.runs || !census_.lacks_pods);
-  if (step != GangStep::kRecall) return out;
+  if (next.step != GangStep::kRecall) return out;
   out.evict = census_.unbound;
   if (condition.unbound_on_broken_node) {
     std::erase_if(out.evict, [&](const Pod* pod) { return mirror_.nodes().usable(pod->node); });
@@ -427,27 +358,12 @@ Directive Supervisor::go_on(const core::WorkloadState& gang, GangStep step,
   return out;
 }
 
-/// The scheduler itself sees when each slot has a ready pod. A pod set without any pod may come
-/// later.
-bool Supervisor::counts_as_ready(const core::WorkloadState& gang) const {
-  if (gang.admission->pods() == 0) return true;
-  if (shared_.settings.pods_ready_scope != "All" && !ingest::is_batch_job(*gang.workload))
-    return census_.bound > 0;
-  const Job* job = mirror_.job(*gang.workload);
-  if (job != nullptr && makes_all_pods_at_once(*gang.workload))
-    return job->completions.in_turns && census_.ready + job->completions.succeeded >= census_.slots;
-  std::int64_t expected = 0;
-  for (std::size_t p = 0; p < gang.admission->pod_sets.size(); ++p)
-    expected += slots_.result().seated[p] > 0 ? gang.admission->pod_sets[p].count : 0;
-  return expected > 0 && census_.ready >= expected;
-}
-
-bool Supervisor::has_run_too_long(const core::WorkloadState& gang) {
-  if (!gang.overdue && shared_.settings.max_exec_time != "Always") return false;
+/// Returns a steady time, or INT64_MAX if no limit is enforced now.
+std::int64_t Supervisor::end_of_time_limit(const core::WorkloadState& gang) const {
+  if (!gang.overdue && shared_.settings.max_exec_time != "Always") return INT64_MAX;
   const std::int64_t limit =
       core::smaller_limit(gang.facts.max_exec_time, labeled_limit(mirror_, *gang.workload));
-  return limit > 0 &&
-         calls_.is_past(calls_.now() + (gang.since + limit - shared_.runtime.wall_time()));
+  return limit == 0 ? INT64_MAX : calls_.now() + (gang.since + limit - shared_.runtime.wall_time());
 }
 
 Directive Supervisor::shedding(const core::WorkloadState& gang) {
@@ -523,7 +439,7 @@ Directive Supervisor::stop(const core::WorkloadState& gang, std::vector<const Po
   condition.stops = running > 0;
   condition.stop_is_blocked = !writer_.outcome().stop_refusal.empty();
   if (!condition.stop_is_blocked) mark(Wait::kStop, -running);
-  const GangStep step = step_for(condition);
+  const GangStep step = step_for(condition).step;
   if (step == GangStep::kCancel) {
     Directive out{order_to(What::kCancel)};
     if (condition.stop_is_blocked)
@@ -544,8 +460,10 @@ Directive Supervisor::stop(const core::WorkloadState& gang, std::vector<const Po
   // The empty slots are kept while the eviction may still be cancelled.
   const bool is_final = running == 0 || condition.stop_is_requested;
   if (!is_final || run_.stopped_at == 0) run_.stopped_at = is_final ? calls_.now() : 0;
-  if (is_final && !gang.shed && calls_.is_past(run_.stopped_at + kUsualStop)) {
-    if (std::optional<core::GangOrder> order = keep_used_slots(gang, pods)) {
+  if (is_final) set_timer(run_.stopped_at + kUsualStop);
+  if (is_final && !gang.shed && calls_.now() >= run_.stopped_at + kUsualStop) {
+    std::optional<core::GangOrder> order = keep_used_slots(gang, pods);
+    if (order) {
       run_.stopped_at = calls_.now();
       return {std::move(order)};
     }

@@ -3,7 +3,7 @@
 // to be done (docs/internals/slots.md). It writes nothing. The gang's actor owns it.
 #pragma once
 
-#include "actors/gangs/deadlines.h"
+#include "server/kubernetes/acting/census.h"
 #include "server/kubernetes/acting/workload_writer.h"
 
 namespace tessera::kubernetes {
@@ -15,16 +15,6 @@ struct Directive {
   bool holds = false;    // The admission is right as it is, and is to be recorded.
   bool releases = false, suspends = false, deactivates = false;
   std::vector<const Pod*> evict = {}, fence = {};
-};
-
-/// The pods of an admitted gang, counted.
-struct Census {
-  std::int64_t slots = 0, seated = 0, waiting = 0, running = 0, bound = 0, ready = 0;
-  bool terminating = false, needs_room = false, lacks_pods = false;
-  bool on_deleted_node = false;          // A pod that does not terminate is bound there.
-  bool has_idle_slots = false;           // It is a Job with fewer pods than slots.
-  bool misses_pods = false;              // A pod set has only some pods, and all are ready.
-  std::vector<const Pod*> unbound = {};  // A controller would create these again.
 };
 
 class Supervisor {
@@ -57,23 +47,27 @@ class Supervisor {
     std::map<core::Wait, std::int64_t> marks;  // A wait starts again when its mark rises.
   };
 
-  Directive adopt(const core::WorkloadState& gang);
+  Directive adopt(const core::WorkloadState& gang, const GangRecord* record);
   bool has_escaped(const core::Workload& workload) const;
-  bool lacks_pods(const core::WorkloadState& gang, const core::GangFacts& facts) const;
-  void count_pods(const core::WorkloadState& gang);
-  core::GangCondition condition_of(const core::WorkloadState& gang, bool is_final) const;
-  core::GangStep step_for(const core::GangCondition& condition);
+  core::GangFacts waiting_facts(const core::WorkloadState& gang) const;
+
+  void note_progress(const core::WorkloadState& gang);
   void mark(core::Wait wait, std::int64_t value);
-  std::optional<core::GangOrder> revision(const core::WorkloadState& gang, bool is_whole);
+  core::NextStep step_for(const core::GangCondition& condition);
+  /// Lets the actor wake at that steady time, unless it has passed.
+  void set_timer(std::int64_t time);
+  std::int64_t end_of_time_limit(const core::WorkloadState& gang) const;
   Directive withdrawal(const core::WorkloadState& gang, const std::string& denial);
-  Directive eviction(const core::WorkloadState& gang, core::GangStep step,
-                     const core::GangCondition& condition);
+  Directive ending(const core::WorkloadState& gang, const core::NextStep& next,
+                   const std::string& denial = {});
+  std::int64_t count_false_start();
+  core::GangFacts admitted_facts(const core::WorkloadState& gang) const;
+  std::optional<core::GangOrder> revision(const core::WorkloadState& gang, bool is_whole) const;
+  Directive revise(core::GangOrder order);
   Directive free_idle_slots(const core::WorkloadState& gang);
-  Directive give_back(std::string why);
-  Directive go_on(const core::WorkloadState& gang, core::GangStep step,
+  Directive go_on(const core::WorkloadState& gang, const core::NextStep& next,
                   const core::GangCondition& condition);
-  bool counts_as_ready(const core::WorkloadState& gang) const;
-  bool has_run_too_long(const core::WorkloadState& gang);
+
   Directive shedding(const core::WorkloadState& gang);
   std::optional<core::GangOrder> keep_used_slots(const core::WorkloadState& gang,
                                                  const std::vector<const Pod*>& pods);
@@ -91,8 +85,8 @@ class Supervisor {
   int false_starts_ = 0, blocked_evictions_ = 0;
   /// This identifies the pods that have repeatedly been unable to use their nodes.
   std::optional<std::uint64_t> unplaced_pods_;
-  std::int64_t spared_until_ =
-      0;  // Until then it is no victim, because its last eviction was blocked.
+  /// Until then it is no victim, because its last eviction was blocked.
+  std::int64_t spared_until_ = 0;
 };
 
 }  // namespace tessera::kubernetes

@@ -81,7 +81,7 @@ std::optional<core::GangOrder> adoption_of_pods(const Mirror& mirror,
   // Its other pods may run too, as orphans that its controller is about to adopt.
   if (ingest::control_of(workload).has_stable_pods &&
       order.admission->pods() < workload.total_pods())
-    order.facts->held_by = kHeldByMissingPods;
+    order.facts->awaits_pods = true;
   order.active = !gang.deactivated;
   order.started = true;
   return order;
@@ -109,8 +109,8 @@ std::vector<core::GangOrder> adoptions(
     core::GangOrder& adoption = orders.emplace_back(adoption_of(mirror.records().at(key), gang));
     adoption.facts = facts_of(mirror, gang, adoption.admission != nullptr);
     adoption.facts->max_exec_time = mirror.records().at(key).max_exec_time;
-    if (mirror.records().at(key).message.starts_with(kHeldByMissingPods) && !adoption.admission)
-      adoption.facts->held_by = kHeldByMissingPods;
+    adoption.facts->awaits_pods =
+        !adoption.admission && adoption.requeues > 0 && lacks_pods(mirror, gang, *adoption.facts);
     if (!adoption.admission || adoption.evicting) continue;
     const auto held = std::make_shared<core::Admission>(
         core::with_all_runs(*gang.workload, {}, *adoption.admission));

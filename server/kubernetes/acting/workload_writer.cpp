@@ -29,8 +29,11 @@ void WorkloadWriter::note_start(const Answer& answer, const char* what) {
   }
 }
 
+/// The API server keeps answering 500, without a cause, for a pod that has several budgets.
 void WorkloadWriter::note_stop(const Answer& answer) {
-  if (is_denial(answer) || answer.message.find("isruption") != std::string::npos)
+  constexpr int kMostErrors = 6;
+  outcome_.stop_errors = answer.code == 500 ? outcome_.stop_errors + 1 : 0;
+  if (is_denial(answer) || answer.violates_budget || outcome_.stop_errors >= kMostErrors)
     outcome_.stop_refusal = answer.message;
 }
 

@@ -13,6 +13,7 @@ struct WriteOutcome {
   bool resumed = false;  // The job was seen running.
   bool sent_resume = false, sent_suspend = false, sent_release = false;
   std::string stop_refusal = {};  // This is the API server's last message about a refused eviction.
+  int stop_errors = 0;            // This many requests in a row have failed with the code 500.
 };
 
 class WorkloadWriter {

@@ -32,6 +32,7 @@ struct Answer {
   std::string body = {};
   std::string message = {};  // of a failure
   std::int64_t retry_after = 0;
+  bool violates_budget = false;  // The failure has the cause DisruptionBudget.
 
   bool ok() const { return code / 100 == 2; }
   /// The same request would fail again. An admission webhook may say so with 403, and etcd reports

@@ -23,8 +23,13 @@ Answer answer_of(Result<http::Response> response) {
   if (!response) return {0, "", response.error().message};
   Answer answer{response->code, std::move(response->body)};
   if (answer.ok()) return answer;
-  if (reader::Document status; live::read_shallow(answer.body, status))
+  if (reader::Document status; live::read_shallow(answer.body, status)) {
     answer.message = status.root()["message"].text();
+    for (reader::Value cause = status.root()["details"]["causes"].first(); cause;
+         cause = cause.next()) {
+      if (cause["reason"].text() == "DisruptionBudget") answer.violates_budget = true;
+    }
+  }
   if (answer.message.empty()) answer.message = "the answer was " + std::to_string(answer.code);
   const std::int64_t seconds = topology::parse_integer(response->header("Retry-After")).value_or(0);
   answer.retry_after = std::clamp<std::int64_t>(seconds, 0, kLongestWait) * kSecond;

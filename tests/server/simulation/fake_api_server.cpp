@@ -122,7 +122,7 @@ Answer FakeApiServer::handle(const Request& request) {
   if (const bool evicts = target.subresource == "eviction"; evicts || request.verb == "delete") {
     if (!meets(old, (evicts ? body["deleteOptions"] : body)["preconditions"])) return conflict();
     if (evicts && !take_disruption(old))
-      return {429, "", "the eviction would violate the pod's disruption budget"};
+      return {429, "", "the eviction would violate the pod's disruption budget", 0, true};
     target.resource == "pods" ? delete_pod(target.name) : erase(target.resource, target.name);
     return {evicts ? 201 : 200, R"({"kind":"Status"})"};
   }

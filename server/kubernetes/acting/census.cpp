@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/acting/census.h"
+
+#include <numeric>
+
+#include "actors/gangs/gang_rules.h"
+#include "ingest/kinds/registry.h"
+
+namespace tessera::kubernetes {
+namespace {
+
+std::int64_t sum_of(const std::vector<std::int64_t>& counts) {
+  return std::reduce(counts.begin(), counts.end());
+}
+
+std::int64_t least_pods_of(const core::Workload& workload) {
+  return workload.gang.is_tree() ? workload.gang.groups[0].min_pods : workload.total_pods();
+}
+
+bool lacks_slots(const SlotTracker& slots, const Census& pods, const core::GangProgress& progress) {
+  const core::Workload& workload = *slots.view().workload;
+  const core::SlotReview& review = slots.result();
+  const std::int64_t sound = sum_of(review.sound);
+  // Finished pods and empty slots can meet the minimum, although no pod that exists has a host.
+  const auto hostless =
+      std::count(review.steps.begin(), review.steps.end(), core::PodStep::kAwaitHost);
+  const bool no_pod_has_host = sound == 0 || (hostless > 0 && hostless == pods.seated);
+  if (pods.running == 0 && !review.slots.empty() && no_pod_has_host) return true;
+  const bool has_its_size =
+      pods.began &&
+      sound >= std::min(progress.size, workload.total_pods() - finished_in(slots.facts()));
+  return !has_its_size && !core::meets_minimum(workload.gang, slots.facts(), review.sound);
+}
+
+}  // namespace
+
+Census count_pods(const SlotTracker& slots, const NodeRoom& nodes) {
+  const core::Workload& workload = *slots.view().workload;
+  const core::SlotReview& review = slots.result();
+  const std::int64_t steady = slots.steady();
+  Census pods{steady + std::ssize(review.slots), sum_of(review.seated), 0, steady, steady, steady};
+  pods.began = slots.view().began;
+  for (std::size_t i = 0; i < review.steps.size(); ++i) {
+    const Pod& pod = *slots.pods()[i];
+    const bool has_slot = review.slot_of[i] != core::kNoPosition,
+               lost_node = pod.bound && nodes.find(pod.node) == nullptr;
+    pods.terminating = pods.terminating || pod.terminating;
+    pods.needs_room = pods.needs_room || lost_node || review.steps[i] == core::PodStep::kAwaitRoom;
+    pods.on_deleted_node = pods.on_deleted_node || (lost_node && !pod.terminating);
+    if (pod.terminating || lost_node) continue;
+    pods.began = pods.began || pod.released();
+    pods.waiting += pod.released() ? 0 : 1;
+    pods.running += pod.used_node().empty() ? 0 : 1;
+    pods.bound += has_slot && pod.bound ? 1 : 0;
+    pods.ready += has_slot && pod.ready ? 1 : 0;
+    if (pod.released() && !pod.bound && !pod.controller.empty()) pods.unbound.push_back(&pod);
+  }
+  const bool needs_all = !pods.began && makes_all_pods_at_once(workload);
+  pods.lacks_pods =
+      pods.seated < pods.slots &&
+      (pods.seated == 0 ||
+       (needs_all && !core::meets_minimum(workload.gang, slots.facts(), review.seated)));
+  pods.has_idle_slots =
+      makes_all_pods_at_once(workload) && pods.seated < pods.slots && !pods.terminating;
+  for (std::size_t p = 0; pods.ready == pods.seated && p < review.seated.size(); ++p) {
+    if (review.seated[p] > 0 && review.seated[p] < review.sound[p]) pods.misses_pods = true;
+  }
+  return pods;
+}
+
+core::GangProgress progress_after(core::GangProgress progress, const core::WorkloadState& gang,
+                                  const SlotTracker& slots, const Census& pods) {
+  if (progress.size == 0 || !pods.began || pods.bound == pods.slots)
+    progress.size = std::max(progress.size, pods.slots);
+  if (pods.slots < gang.admission->pods())
+    progress.size = std::min(progress.size, pods.slots + finished_in(slots.facts()));
+  progress.ran = progress.ran || gang.started || (pods.bound > 0 && pods.bound == pods.seated);
+  return progress;
+}
+
+core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots, const Census& pods,
+                                 const core::GangProgress& progress) {
+  const core::Workload& workload = *slots.view().workload;
+  const core::SlotReview& review = slots.result();
+  const NodeRoom& nodes = mirror.nodes();
+  const Job* job = suspendable_job(mirror, workload);
+  core::GangCondition out;
+  out.runs = pods.running > 0;
+  out.may_run = pods.on_deleted_node;
+  out.lacks_slots = lacks_slots(slots, pods, progress);
+  out.has_idle_slots = pods.has_idle_slots && job != nullptr && !job->completions.in_turns &&
+                       (pods.seated >= progress.size ||
+                        core::meets_minimum(workload.gang, slots.facts(), review.seated));
+  for (const core::Slot& slot : review.slots) {
+    if (!slot.wanted) continue;
+    const topology::NodeRecord* node = slots.view().node_of(slot.host);
+    out.lost_for_good = out.lost_for_good || node == nullptr || node->unschedulable ||
+                        core::drain_taint(*node) != nullptr;
+    out.lost_node = out.lost_node || node == nullptr || !node->usable() || !node->taints.empty();
+  }
+  out.keeps_pods = ingest::control_of(workload).has_stable_pods;
+  out.most_nodes_unready = nodes.most_are_unready();
+  // kube-scheduler binds no pod of a PodGroup until it has the minimum.
+  out.has_unbound =
+      !pods.unbound.empty() && (pods.unbound[0]->native_group.empty() ||
+                                pods.running >= std::min(pods.slots, least_pods_of(workload)));
+  out.unbound_on_broken_node =
+      std::any_of(pods.unbound.begin(), pods.unbound.end(),
+                  [&](const Pod* pod) { return !nodes.usable(pod->node); });
+  out.can_suspend = job != nullptr;
+  out.recall_fails_job = job != nullptr && std::ssize(pods.unbound) > job->spare_failures;
+  out.has_added_pods = progress.ran && pods.bound >= progress.size;
+  return out;
+}
+
+/// The scheduler itself sees when each slot has a ready pod. A pod set without any pod may come
+/// later.
+bool counts_as_ready(const Mirror& mirror, const core::WorkloadState& gang,
+                     const SlotTracker& slots, const Census& pods, bool only_batch_jobs) {
+  if (gang.admission->pods() == 0) return true;
+  if (only_batch_jobs && !ingest::is_batch_job(*gang.workload)) return pods.bound > 0;
+  const Job* job = mirror.job(*gang.workload);
+  if (job != nullptr && makes_all_pods_at_once(*gang.workload))
+    return job->completions.in_turns && pods.ready + job->completions.succeeded >= pods.slots;
+  std::int64_t expected = 0;
+  for (std::size_t p = 0; p < gang.admission->pod_sets.size(); ++p)
+    expected += slots.result().seated[p] > 0 ? gang.admission->pod_sets[p].count : 0;
+  return expected > 0 && pods.ready >= expected;
+}
+
+}  // namespace tessera::kubernetes
