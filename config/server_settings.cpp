@@ -25,6 +25,11 @@ ServerField number_field(std::string path, FieldType type, std::int64_t Server::
   return {std::move(path), std::move(about), type, nullptr, member};
 }
 
+ServerField flag_field(std::string path, bool Server::*member, std::string about) {
+  return {
+      .path = std::move(path), .about = std::move(about), .type = FieldType::kFlag, .flag = member};
+}
+
 ServerField at_start(ServerField field) {
   field.needs_restart = true;
   return field;
@@ -132,6 +137,9 @@ std::vector<ServerField> kubernetes_fields() {
        .list = &Server::queue_files},
       number_field("kubernetes.bindTimeout", kTime, &Server::bind_timeout,
                    "How long pods may take to appear, to be bound, or to begin to stop."),
+      flag_field("kubernetes.reclaimIgnoresBudgets", &Server::reclaim_ignores_budgets,
+                 "If a disruption budget has blocked the return of borrowed quota for bindTimeout, "
+                 "the pods are deleted."),
       text_field("kubernetes.enforceMaxExecTime", &Server::max_exec_time,
                  "Whether a gang that has passed its max-exec-time-seconds is deactivated only "
                  "when it blocks a reservation, or always, as in Kueue.",
@@ -179,6 +187,7 @@ const std::vector<ServerField>& server_fields() {
 
 std::string ServerField::written(const ServerSettings& settings) const {
   if (text != nullptr) return settings.*text;
+  if (flag != nullptr) return settings.*flag ? "true" : "false";
   if (list != nullptr) return joined(settings.*list);
   if (type == Type::kTime) return duration_text(settings.*number);
   return type == Type::kBytes ? topology::amount_text("memory", settings.*number)
@@ -190,6 +199,11 @@ std::string ServerField::set(ServerSettings& settings, std::string_view value) c
   if (list != nullptr) {
     (settings.*list).emplace_back(value);
     return value.empty() ? "must not be empty" : "";
+  }
+  if (flag != nullptr) {
+    if (value != "true" && value != "false") return shown + " is neither true nor false";
+    settings.*flag = value == "true";
+    return {};
   }
   if (text != nullptr) {
     if (type == Type::kChoice && std::find(choices.begin(), choices.end(), value) == choices.end())

@@ -41,6 +41,7 @@ struct ServerSettings {
   std::string mode = "Schedule", scheduler_name = "tessera", suspended_jobs = "Auto";
   std::vector<std::string> queue_files;
   std::string max_exec_time = "WhenBlocking", pods_ready_scope = "All";
+  bool reclaim_ignores_budgets = false;
   std::int64_t bind_timeout = 120 * kNanosPerSecond, max_requests_in_flight = 32;
   std::string lease_namespace = "tessera-system", lease_name = "tessera";
   std::int64_t lease_duration = 15 * kNanosPerSecond, retry_period = 2 * kNanosPerSecond;
@@ -50,7 +51,7 @@ struct ServerSettings {
 
 /// One field of the file.
 struct ServerField {
-  enum class Type : std::uint8_t { kText, kChoice, kCount, kBytes, kTime, kList };
+  enum class Type : std::uint8_t { kText, kChoice, kCount, kBytes, kTime, kList, kFlag };
 
   std::string path, about;
   Type type = Type::kText;
@@ -59,6 +60,7 @@ struct ServerField {
   std::vector<std::string> choices = {};
   bool needs_restart = false;
   std::vector<std::string> ServerSettings::*list = nullptr;  // kList
+  bool ServerSettings::*flag = nullptr;                      // kFlag
 
   /// The value as users write it.
   std::string written(const ServerSettings& settings) const;

@@ -11,4 +11,11 @@ const FinishedPods& GangFacts::finished_of(const std::string& pod_set) const {
   return found != finished.end() && found->pod_set == pod_set ? *found : kNone;
 }
 
+bool GangFacts::can_stop() const {
+  return protection != Protection::kFull &&
+         std::all_of(budgets.begin(), budgets.end(), [](const BudgetUse& each) {
+           return each.pods <= each.allowed || each.can_suspend;
+         });
+}
+
 }  // namespace tessera::core

@@ -30,11 +30,14 @@ struct GangFacts {
   std::string held_by = {};  // It says why a waiting gang could not start if it were admitted.
   /// The time limit that its label first gave this admission, in nanoseconds, or 0.
   std::int64_t max_exec_time = 0;
-  /// Its pods could not use several admissions in a row, so an eviction for them would be in vain.
+  /// An eviction for it might be in vain, for example because its pods do not exist yet.
   bool never_preempts = false;
   /// Its pods have failed to appear, so it is neither admitted nor grows until they do.
   bool awaits_pods = false;
+  std::vector<BudgetUse> budgets = {};
 
+  /// Returns false if Tessera cannot stop all pods of the gang.
+  bool can_stop() const;
   const FinishedPods& finished_of(const std::string& pod_set) const;
   friend bool operator==(const GangFacts&, const GangFacts&) = default;
 };

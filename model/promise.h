@@ -40,6 +40,11 @@ inline std::string_view preemption_name(PreemptionReason reason) {
   return kPreemptionReasons.at(static_cast<std::size_t>(reason));
 }
 
+/// Returns true if the preemptor takes back quota that its queue has lent.
+inline bool reclaims_quota(PreemptionReason reason) {
+  return reason == PreemptionReason::kInCohortReclamation || reason == PreemptionReason::kReclaim;
+}
+
 /// One victim and its preemptor in an offline run. Positions are in Inventory::workloads.
 struct Eviction {
   std::size_t victim = 0, by = 0;

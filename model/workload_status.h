@@ -47,11 +47,22 @@ struct ReclaimablePods {
   std::optional<std::int64_t> asked_min;  // spec.podSets[].minCount
 };
 
-/// How disruption budgets protect an admitted gang from preemptors.
+/// What protects an admitted gang from preemptors, apart from its budgets.
 enum class Protection : std::uint8_t {
   kNone,
-  kLastResort,  // It is a victim only if the other gangs are not enough.
-  kFull,        // Its pods cannot all be stopped, so it is no victim.
+  kLastResort,       // Journals of version 0.7 have this value. It has no effect.
+  kFull,             // Its pods cannot all be stopped, so it is no victim.
+  kUnlessReclaimed,  // Its pods can only be deleted, which is allowed to reclaim quota.
+};
+
+/// A disruption budget that covers ready pods of a gang.
+struct BudgetUse {
+  std::string name;  // This is "namespace/name".
+  std::int64_t allowed = 0, pods = 0;
+  bool can_suspend = false;  // The gang's job can be suspended, which no budget prevents.
+  bool yields_to_reclaim = false;
+
+  friend bool operator==(const BudgetUse&, const BudgetUse&) = default;
 };
 
 /// A workload with `admission` holds its quota and domains. A finished one holds nothing and is
@@ -76,6 +87,8 @@ struct WorkloadStatus {
   std::int64_t lost_since =
       INT64_MIN;  // It has had unhealthy nodes since this time, if that is known.
   Protection protection = Protection::kNone;
+  std::vector<BudgetUse> budgets;
+  bool spares_others = false;  // It preempts nobody, because it might then fail to start.
   /// It has waited since this time, if that is later than its creation.
   std::int64_t queued_since = INT64_MIN;
   /// It is stopped if it overruns its limit and blocks a reservation.

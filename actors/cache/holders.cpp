@@ -19,7 +19,6 @@ void Holders::note(const Admitted& admitted, const Held& held) {
   holder.surplus = surplus_of(*admitted.workload, *admitted.admission).pods();
   if (holder.surplus > 0) ++with_surplus_;
   holder.protection = admitted.workload->status.protection;
-  if (holder.protection == Protection::kLastResort) ++last_resorts_;
   holder.is_base = admitted.workload->is_base_gang();
   holder.held = &held;
   count_guaranteed(holder, 1);
@@ -30,7 +29,6 @@ void Holders::forget(GangId gang) {
   const auto known = by_gang_.extract(gang);
   if (!known) return;
   if (known.mapped()->surplus > 0) --with_surplus_;
-  if (known.mapped()->protection == Protection::kLastResort) --last_resorts_;
   count_guaranteed(*known.mapped(), -1);
   by_queue_.at(known.mapped()->queue).erase(known.mapped());
 }

@@ -47,7 +47,6 @@ class Holders {
   const std::set<Holder>& of(QuotaNode queue) const;
   const Holder& at(GangId gang) const { return *by_gang_.at(gang); }
   bool any_has_surplus() const { return with_surplus_ > 0; }
-  bool any_is_last_resort() const { return last_resorts_ > 0; }
   /// What gangs that are not preemptible hold at or below a KAI Queue.
   KaiAmounts guaranteed(QuotaNode queue) const;
 
@@ -58,7 +57,7 @@ class Holders {
   std::unordered_map<QuotaNode, std::set<Holder>> by_queue_;
   std::unordered_map<GangId, std::set<Holder>::const_iterator> by_gang_;
   std::unordered_map<QuotaNode, Amounts> guaranteed_;
-  std::size_t with_surplus_ = 0, last_resorts_ = 0;
+  std::size_t with_surplus_ = 0;
 };
 
 }  // namespace tessera::core

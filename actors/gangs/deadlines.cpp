@@ -52,6 +52,7 @@ auto deadline_table(const GangCondition& gang, const WaitLimits& limits, bool ra
       at_once(gang.was_scaled_from_zero, kEvict,
               {kWithdrawn, "it was scaled up from zero, so it is queued again"}),
       {!gang.stop_is_needed, kCancel, Wait::kStop},
+      {gang.may_delete_pods, kDeletePods, Wait::kStop, timeout},
       {gang.stop_is_blocked && !gang.stop_is_requested, kCancel, Wait::kStop, to_suspend + timeout},
       {true, kUseEvictionApi, Wait::kStop, to_suspend},
       {is_stranded && gang.lost_node, kPlaceAnew, Wait::kSlots, 0, kLostNode},

@@ -23,7 +23,8 @@ struct GangProgress {
   /// The number of slots with which the gang was admitted or last ran. Later slots never cause its
   /// eviction.
   std::int64_t size = 0;
-  bool ran = false;  // All pods that had a slot were bound at the same time.
+  bool ran = false;           // All pods that had a slot were bound at the same time.
+  bool is_reclaimed = false;  // Its pods are being stopped to return borrowed quota.
 
   std::int64_t& since(Wait wait) { return waits.at(static_cast<std::size_t>(wait)); }
   std::int64_t since(Wait wait) const { return waits.at(static_cast<std::size_t>(wait)); }
@@ -56,6 +57,7 @@ struct GangCondition {
 
   bool stops = false;  // It is being evicted, or loses some pods, and these still run.
   bool stop_is_needed = true, stop_is_blocked = false, stop_is_requested = false;
+  bool may_delete_pods = false;  // A budget blocks the return of borrowed quota, and must yield.
 };
 
 struct WaitLimits {
@@ -76,6 +78,7 @@ enum class GangStep : std::uint8_t {
   kRecall,  // Its unbound pods are evicted, and their slots move.
   kEvict,   // It is queued again without a backoff.
   kUseEvictionApi,
+  kDeletePods,
   kCancel,
 };
 

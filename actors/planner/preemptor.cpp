@@ -67,6 +67,7 @@ Preemptor::Preemptor(const PlanContext& context)
 
 /// Kueue does not read the field.
 bool Preemptor::is_forbidden(const Workload& workload) const {
+  if (workload.status.spares_others) return true;
   return workload.never_preempts && context_.options->profile.victims != config::Victims::kKueue;
 }
 
@@ -131,6 +132,7 @@ bool Preemptor::spares_for_now() {
 void Preemptor::search_for(GangId gang, std::set<GangId> spared) {
   const PreemptionState& state = state_in(context_);
   spared_ = std::move(spared);
+  blocking_budget_.clear();
   std::set<GangId> above;
   for (std::vector open{gang}; !open.empty();) {
     const GangId victim = open.back();
@@ -215,26 +217,65 @@ VictimOracle Preemptor::oracle(const PlanQueue& queue) {
   return out;
 }
 
-/// Nobody is evicted whole if the surplus pods of gangs are enough.
+Budgets Preemptor::pending_disruptions() {
+  std::set<GangId> evicted = claimed();
+  for (const auto& [gang, preemptor] : state_in(context_).evicting) evicted.insert(gang);
+  Budgets budgets;
+  for (const GangId gang : evicted) {
+    const auto live = context_.worlds->live().find(gang);
+    if (live != context_.worlds->live().end())
+      budgets.count_eviction(live->second,
+                             shedding_.contains(gang) ? shedding_.at(gang).get() : nullptr);
+  }
+  return budgets;
+}
+
+/// Repeats the search without the victims that exceed a disruption budget.
 Preemption Preemptor::choose(const Demand& demand, const MakeRules& make, bool shrinks,
-                             const Evictable& evictable) const {
-  for (const Protection overrides : {Protection::kNone, Protection::kLastResort}) {
-    if (overrides == Protection::kLastResort && !context_.worlds->holders().any_is_last_resort())
-      break;
-    for (const bool only_surplus : {true, false}) {
-      if (only_surplus && !shrinks) continue;
-      Overlay overlay(books(), demand);
-      Contest contest = contest_of(overlay, only_surplus);
-      contest.overrides = overrides;
-      if (!evictable.queues.empty()) {
-        contest.only =
-            holders_of_best_domains(contest, make, evictable, context_.worlds->rack_source());
-      }
-      Preemption found = choose(*make(contest), overlay, shrinks);
-      if (!found.victims.empty()) return found;
+                             const Evictable& evictable) {
+  constexpr int kMostSearches = 16;
+  Preemption found = choose_among(demand, make, shrinks, evictable, nullptr);
+  const bool has_budget =
+      std::any_of(found.victims.begin(), found.victims.end(), [](const Victim& each) {
+        const WorkloadStatus& status = each.held.workload->status;
+        return !status.budgets.empty() || status.protection == Protection::kUnlessReclaimed;
+      });
+  if (!has_budget) return found;
+  Budgets budgets = pending_disruptions();
+  for (const bool is_last_resort : {false, true}) {
+    if (is_last_resort) budgets.allow_last_resort();
+    for (int searches = 0; searches < kMostSearches; ++searches) {
+      if (is_last_resort || searches > 0) found = choose_among(demand, make, shrinks, {}, &budgets);
+      if (found.victims.empty()) break;
+      const bool is_approved = budgets.approve(found.victims);
+      if (is_approved) return found;
     }
   }
+  blocking_budget_ = budgets.exceeded();
   return {};
+}
+
+/// Nobody is evicted whole if the surplus pods of gangs are enough.
+Preemption Preemptor::choose_among(const Demand& demand, const MakeRules& make, bool shrinks,
+                                   const Evictable& evictable, const Budgets* budgets) const {
+  for (const bool only_surplus : {true, false}) {
+    if (only_surplus && !shrinks) continue;
+    Overlay overlay(books(), demand);
+    Contest contest = contest_of(overlay, only_surplus);
+    contest.budgets = budgets;
+    if (!evictable.queues.empty())
+      contest.only =
+          holders_of_best_domains(contest, make, evictable, context_.worlds->rack_source());
+    Preemption found = choose(*make(contest), overlay, shrinks);
+    if (!found.victims.empty()) return found;
+  }
+  return {};
+}
+
+std::string Preemptor::obstacle() const {
+  if (blocking_budget_.empty()) return {};
+  return "the disruption budget " + blocking_budget_ +
+         " does not allow the evictions that would make room";
 }
 
 Preemption Preemptor::choose(Rules& rules, Overlay& overlay, bool shrinks) const {

@@ -25,7 +25,7 @@ class Preemptor {
   explicit Preemptor(const PlanContext& context);
 
   bool may_preempt(const PlanQueue& queue) const;
-  /// Returns true if the PriorityClass of the gang forbids it to evict others.
+  /// Returns true if the PriorityClass or the status of the gang forbids it to evict others.
   bool is_forbidden(const Workload& workload) const;
   /// The next searches are for this gang. They spare `spared` and, if room is held, those that have
   /// evicted it or that it has evicted since the last change from outside.
@@ -45,6 +45,8 @@ class Preemptor {
   Preemption search(const PlanQueue& queue, const Demand& demand);
   /// For a gang tree or a gang of a KAI Queue, which take any flavors that fit.
   Preemption search_whole(const Workload& workload, const PlanQueue& queue);
+  /// Names the budget that has defeated a search since search_for(), or returns an empty text.
+  std::string obstacle() const;
 
   /// Books what the gang is to get, and claims its victims. If the gang runs, it is to grow.
   std::shared_ptr<const Preemption> commit(GangId gang, const Workload& workload,
@@ -85,7 +87,10 @@ class Preemptor {
   KaiAmounts guarantee_left(QuotaNode node);
   std::unique_ptr<Rules> kueue_rules(const Contest& contest, const PlanQueue& queue);
   Preemption choose(const Demand& demand, const MakeRules& make, bool shrinks,
-                    const Evictable& evictable = {}) const;
+                    const Evictable& evictable = {});
+  Preemption choose_among(const Demand& demand, const MakeRules& make, bool shrinks,
+                          const Evictable& evictable, const Budgets* budgets) const;
+  Budgets pending_disruptions();
   Preemption choose(Rules& rules, Overlay& overlay, bool shrinks) const;
   Preemption search_kai(const Demand& demand);
   bool place_again(const Demand& demand, const Candidates& victims, std::vector<Admission>& places);
@@ -103,6 +108,7 @@ class Preemptor {
   std::set<std::string> withdrawn_;  // Nobody needs to wait for these claimed gangs.
   /// The promises of gangs that are not preemptible, with those of this plan.
   std::map<GangId, std::shared_ptr<const Promise>> guaranteed_;
+  std::string blocking_budget_;
   std::int64_t retry_at_ = INT64_MAX;
 };
 

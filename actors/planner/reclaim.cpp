@@ -48,7 +48,7 @@ Borrowed borrowed_by(const PlanContext& context, Ledger& ledger, const PlanQueue
 
 bool could_reclaim(const PlanContext& context, const Workload& owner, const Workload& borrower,
                    const Borrowed& borrowed) {
-  if (borrowed.empty() || owner.never_preempts) return false;
+  if (borrowed.empty() || owner.never_preempts || owner.status.spares_others) return false;
   const PlanQueue* queue = context.definitions->directory.enter(owner).queue;
   if (queue == nullptr || !queue->quota || !policy_reclaims(context, *queue, owner, borrower))
     return false;

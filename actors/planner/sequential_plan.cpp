@@ -226,6 +226,7 @@ class SequentialPlan {
         !attempt.placed && !attempt.invalid() && preemptor_.may_preempt(*standing.queue);
     std::int64_t patience = 0;
     if (preempts) told.preemption = preempt(item, *planned, *standing.queue, patience);
+    if (preempts && !told.preemption && patience == 0) told.detail = preemptor_.obstacle();
     if (ends_) return false;
     Refused refused{item.gang, builder_.placed(),
                     hope_of(*item.workload, *standing.queue, attempt, *context_)};
@@ -304,9 +305,9 @@ class SequentialPlan {
   /// but still waits for room, this sets `patience`.
   std::shared_ptr<const Preemption> preempt(const WindowItem& item, const Workload& workload,
                                             const PlanQueue& queue, std::int64_t& patience) {
+    preemptor_.search_for(item.gang);
     if (!preemptor_.could_make_room(workload, queue)) return nullptr;
     std::optional<Preemption> found;
-    preemptor_.search_for(item.gang);
     const auto search = [&] {
       const Preemptor::Gone gone(preemptor_, workload, preemptor_.claimed());
       found = Nominator(*context_->planner, context_->definitions->flavors, context_->rule(),

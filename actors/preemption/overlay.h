@@ -45,6 +45,7 @@ struct Candidate {
   PreemptionReason reason = PreemptionReason::kInClusterQueue;  // of the last time it was allowed
   bool off = false;
   const Admission* shed = nullptr;  // it loses only these pods, which `held` stands for
+  bool is_deferred = false;         // Budgets::defers() is true of it.
   // These refine the order. With Kueue's victims, they are equal for all candidates.
   bool is_new_borrower = false;  // Another queue has admitted it in this instant.
   bool is_base = false;
@@ -52,7 +53,7 @@ struct Candidate {
 
   /// A candidate of a higher rank is evicted only if those of lower ranks are not enough.
   auto rank() const {
-    return std::tuple(!evicting, !is_new_borrower, list, holder->priority, is_base);
+    return std::tuple(!evicting, is_deferred, !is_new_borrower, list, holder->priority, is_base);
   }
 };
 using Candidates = std::vector<Candidate*>;

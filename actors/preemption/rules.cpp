@@ -66,13 +66,21 @@ void Rules::add_candidate(const Holder& holder, std::uint8_t list) {
     if (holder.queue != demand().queue && recent->succeeds(gang, *demand().workload)) return;
     if (recent->would_close_ring(gang, *demand().workload, ledger().name(demand().queue))) return;
   }
-  if (holder.protection > contest_.overrides) return;
+  if (holder.protection == Protection::kFull) return;
+  if (contest_.budgets != nullptr) {
+    const std::int64_t least_lost = contest_.evicting->contains(gang) ? 0
+                                    : holder.surplus > 0              ? 1
+                                                                      : INT64_MAX;
+    if (contest_.budgets->spares(holder.admitted, least_lost, holder.queue != demand().queue))
+      return;
+  }
   if (contest_.only_surplus &&
       (contest_.overlay->surplus(holder) == 0 || contest_.evicting->contains(gang)))
     return;
   candidates_.push_back({&holder, holder.held, contest_.evicting->contains(gang), list});
   Candidate& added = candidates_.back();
   if (contest_.only_surplus) contest_.overlay->take_only(added, holder.surplus);
+  added.is_deferred = contest_.budgets != nullptr && contest_.budgets->defers(holder.admitted);
   if (contest_.victims == config::Victims::kKueue) return;
   added.is_base = holder.is_base;
   added.is_new_borrower = holder.queue != demand().queue && contest_.new_admissions != nullptr &&

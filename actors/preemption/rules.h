@@ -7,6 +7,7 @@
 #include <memory>
 #include <set>
 
+#include "actors/preemption/budgets.h"
 #include "actors/preemption/new_admissions.h"
 #include "actors/preemption/overlay.h"
 #include "actors/queues/definitions.h"
@@ -25,8 +26,8 @@ struct Contest {
   /// A gang that holds room on the preemptor's nodes counts, even if it uses no contested quota.
   bool by_room = false;
   std::int64_t now = INT64_MIN;
-  bool only_surplus = false;  // a candidate stands for its pods beyond its minimum
-  Protection overrides = Protection::kLastResort;  // A gang with more protection is no candidate.
+  bool only_surplus = false;         // a candidate stands for its pods beyond its minimum
+  const Budgets* budgets = nullptr;  // It is set once a set of victims has exceeded a budget.
   config::Victims victims = config::Victims::kKueue;
   const NewAdmissions* new_admissions = nullptr;
   /// If this is set, the candidates are among these gangs of the own queue, which are ascending.

@@ -45,8 +45,9 @@ inline constexpr auto kFields<FinishedPods> = fields<FinishedPods>(
 
 template <>
 inline constexpr auto kFields<GangFacts> = fields<GangFacts>(
-    field("awaitsPods", &GangFacts::awaits_pods), field("finished", &GangFacts::finished),
-    field("heldBy", &GangFacts::held_by), field("maxExecTime", &GangFacts::max_exec_time),
+    field("awaitsPods", &GangFacts::awaits_pods), field("budgets", &GangFacts::budgets),
+    field("finished", &GangFacts::finished), field("heldBy", &GangFacts::held_by),
+    field("maxExecTime", &GangFacts::max_exec_time),
     field("neverPreempts", &GangFacts::never_preempts),
     field("protection", &GangFacts::protection));
 

@@ -113,9 +113,15 @@ inline constexpr auto kFields<SlotRun> = fields<SlotRun>(field("charged", &SlotR
                                                          field("wanted", &SlotRun::wanted));
 
 template <>
-inline constexpr std::array<std::string_view, 3> kNames<Protection> = {"None", "LastResort",
-                                                                       "Full"};
-static_assert(kNames<Protection>.size() == values_up_to(Protection::kFull));
+inline constexpr std::array<std::string_view, 4> kNames<Protection> = {"None", "LastResort", "Full",
+                                                                       "UnlessReclaimed"};
+static_assert(kNames<Protection>.size() == values_up_to(Protection::kUnlessReclaimed));
+
+template <>
+inline constexpr auto kFields<BudgetUse> = fields<BudgetUse>(
+    field("allowed", &BudgetUse::allowed), field("canSuspend", &BudgetUse::can_suspend),
+    field("name", &BudgetUse::name), field("pods", &BudgetUse::pods),
+    field("yieldsToReclaim", &BudgetUse::yields_to_reclaim));
 
 template <>
 inline constexpr auto kFields<PodSetAssignment> = fields<PodSetAssignment>(
@@ -148,9 +154,9 @@ template <>
 inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
     field("admission", &WorkloadStatus::admission),
     field("admittedAt", &WorkloadStatus::admitted_at, INT64_MIN),
-    field("backsOff", &WorkloadStatus::backs_off), field("checks", &WorkloadStatus::checks),
-    field("conditions", &WorkloadStatus::conditions), field("evicted", &WorkloadStatus::evicted),
-    field("finished", &WorkloadStatus::finished),
+    field("backsOff", &WorkloadStatus::backs_off), field("budgets", &WorkloadStatus::budgets),
+    field("checks", &WorkloadStatus::checks), field("conditions", &WorkloadStatus::conditions),
+    field("evicted", &WorkloadStatus::evicted), field("finished", &WorkloadStatus::finished),
     field("limitIsEnforced", &WorkloadStatus::limit_is_enforced),
     field("lostSince", &WorkloadStatus::lost_since, INT64_MIN),
     field("podsReady", &WorkloadStatus::pods_ready), field("promise", &WorkloadStatus::promise),
@@ -161,6 +167,7 @@ inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
     field("replacesPods", &WorkloadStatus::replaces_pods),
     field("requeueAt", &WorkloadStatus::requeue_at, INT64_MIN),
     field("requeues", &WorkloadStatus::requeues), field("shed", &WorkloadStatus::shed),
+    field("sparesOthers", &WorkloadStatus::spares_others),
     field("unhealthyNodes", &WorkloadStatus::unhealthy_nodes),
     field("unreadySince", &WorkloadStatus::unready_since, INT64_MIN));
 

@@ -40,7 +40,7 @@ class Connector::State : public Mirror::Listener {
                  "starts outside its gang's placement: leave that gate to Tessera"});
     actor_->post([this] { send_events(); });
   }
-  void on_budget(const std::string& namespace_name) override {
+  void on_namespace(const std::string& namespace_name) override {
     gangs_.wake_namespace(namespace_name);
   }
   void on_record(const Name& name, bool admits) override {
@@ -278,7 +278,10 @@ class Connector::State : public Mirror::Listener {
   // Of the shared thread.
   Feed feed_{{ports_.runtime, ports_.scheduler, actor_, [this] { advance(); },
               std::bind_front(&State::report, this)}};
-  Mirror mirror_{{observes() ? "" : settings_.scheduler_name}, ports_.runtime, feed_, *this};
+  Mirror mirror_{{observes() ? "" : settings_.scheduler_name, settings_.reclaim_ignores_budgets},
+                 ports_.runtime,
+                 feed_,
+                 *this};
   Sources sources_{
       {{ports_.runtime, ports_.api, actor_, mirror_, [this] { check_sources(), advance(); },
         [this](const Resource& each) { ports_.metrics.count_relist(each.name()); }},

@@ -144,6 +144,7 @@ void release(core::WorkloadState& gang, std::int64_t now) {
   gang.admission = gang.shed = nullptr;
   if (gang.promise && gang.promise->grows) gang.promise = nullptr;
   gang.facts.max_exec_time = 0;
+  gang.facts.budgets.clear();
   gang.checks.clear();
   gang.broken.clear();
   gang.moves.clear();

@@ -238,6 +238,9 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
                      read.marks.managed != gang.managed;
   gang.managed = read.marks.managed;
   const bool toggled = follow_suspension(gang, read.marks, cause);
+  // The connector reports when the pods of a job that is not suspended exist.
+  const bool expects_pods = has_slots && gang.managed && !gang.of_pods && !gang.suspended;
+  if (expects_pods && !gang.admission && (!old || toggled)) gang.facts.never_preempts = true;
   gang.runs = runs;
   gang.source = std::move(read.source);
   if (old && !toggled && core::text_of_value(*old) == core::text_of_value(workload))
@@ -295,10 +298,11 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.promise = gang.promise;
   if (gang.admissions > 0 || gang.managed) status.queued_since = gang.since;
   status.protection = std::max(status.protection, gang.facts.protection);
+  status.budgets = gang.facts.budgets;
+  status.spares_others = gang.facts.never_preempts;
   if (out.held_by.empty())
     out.held_by = gang.facts.awaits_pods ? core::kMissingPods : gang.facts.held_by;
   if (!gang.admission) {
-    out.never_preempts = out.never_preempts || gang.facts.never_preempts;
     if (gang.managed) core::leave_out_finished(gang.facts, nullptr, out.gang);
     for (solver::PodSet& pods : out.gang.pod_sets) core::avoid_nodes(gang.avoid, pods.filter);
     return out;
@@ -307,8 +311,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   if (gang.managed) ask_for_missing_slots(gang.facts, out);
   out.limit = core::smaller_limit(out.limit, gang.facts.max_exec_time);
   status.limit_is_enforced = gang.facts.max_exec_time > 0 &&
-                             gang.facts.max_exec_time == out.limit &&
-                             status.protection != core::Protection::kFull;
+                             gang.facts.max_exec_time == out.limit && gang.facts.can_stop();
   status.lost_since = gang.lost_since;
   status.shed = gang.shed;
   status.quota_reserved = true;

@@ -372,6 +372,8 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
     gang.eviction.reset();
     gang.preempted.reset();
     gang.avoid.clear();
+    // This saves the connector a report before it releases the pods.
+    if (gang.admission->pods() >= gang.workload->total_pods()) gang.facts.never_preempts = false;
   }
   for (const core::RefusedWorkload& refused : record.refused) take_preemption(refused);
   if (record.starts) starts_ = *record.starts;
@@ -457,7 +459,9 @@ void EngineFeed::take_preemption(const core::RefusedWorkload& refused) {
     refused_.erase(each.gang);
   }
   for (const core::Victim& victim : preemption->victims) {
-    if (victim.already) continue;
+    const bool needs_deletion =
+        victim.held.workload->status.protection == core::Protection::kUnlessReclaimed;
+    if (victim.already && !needs_deletion) continue;
     core::WorkloadState& gang = gangs_.edit(keys_.at(victim.held.gang));
     gang.preempted = {key->second, refused.workload->origin.display(), victim.reason};
     gang.promise = preemption->is_held ? victim.promise : nullptr;

@@ -24,6 +24,9 @@ rules:
 {{- end }}
 - {apiGroups: [""], resources: [pods, pods/status], verbs: [patch]}
 - {apiGroups: [""], resources: [pods/binding, pods/eviction], verbs: [create]}
+{{- if eq (toString .Values.config.kubernetes.reclaimIgnoresBudgets) "true" }}
+- {apiGroups: [""], resources: [pods], verbs: [delete]}
+{{- end }}
 - {apiGroups: [events.k8s.io], resources: [events], verbs: [create]}
 - {apiGroups: [kueue.x-k8s.io], resources: [workloads/status], verbs: [patch]}
 - {apiGroups: [scheduling.k8s.io], resources: [podgroups/status], verbs: [patch]}

@@ -217,6 +217,8 @@ std::optional<GangStatus> GangActor::waiting_status() {
     return GangStatus{"Waiting", "Invalid", denial()};
   std::optional<GangStatus> status = waiting_reason_.status(*gang_, shared_.summaries, *calls_);
   if (status && backs_off && !why_evicted_.empty()) status->message += ": " + why_evicted_;
+  if (status && gang_->facts.never_preempts && gang_->message.empty() && !backs_off)
+    status->message += supervisor_.why_it_spares_others(*gang_);
   return status;
 }
 
@@ -343,6 +345,7 @@ void GangActor::carry_out(Directive directive) {
   if (directive.deactivates) record_.deactivate(*gang_->workload);
   for (const Pod* pod : directive.fence) fence_.stop(*pod);
   for (const Pod* pod : directive.evict) writer_.evict(*pod);
+  for (const Pod* pod : directive.remove) writer_.delete_pod(*pod);
   if (directive.releases)
     writer_.release(supervisor_.slots(), *gang_->admission, supervisor_.census().running == 0);
 }
@@ -358,6 +361,8 @@ void GangActor::order(core::GangOrder order) {
                       "gang " + record_.name().key() + " is evicted: " + why_evicted_);
   if (order.what == kCancel) {
     const std::string& refusal = writer_.outcome().stop_refusal;
+    // The scheduler must hear this first, or the preemptor would choose the next victim at once.
+    if (!refusal.empty()) shared_.on_refused_eviction(*gang_);
     announce("EvictionCancelled",
              "the gang keeps its nodes: " +
                  (refusal.empty() ? "its pods need not stop any more" : refusal),

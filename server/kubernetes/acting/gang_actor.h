@@ -27,6 +27,8 @@ class GangActor {
   void wake(bool all_pods = false);
   void note_pod(const Pod& pod);
   void note_node(topology::Symbol host);
+  /// The eviction of one of its victims was refused.
+  void back_off() { order(supervisor_.back_off(*gang_)); }
   /// It has said so, and has not been woken since.
   bool is_idle() const { return idle_; }
 

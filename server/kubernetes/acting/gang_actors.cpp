@@ -24,12 +24,25 @@ GangActors::GangActors(ActorPtr parent, Leadership shared)
   shared_.overbooked_by = [this](const core::WorkloadState& gang) {
     return overbooked_by(gang, gangs_, shared_.mirror);
   };
+  shared_.on_refused_eviction = std::bind_front(&GangActors::back_off_preemptors, this);
   shared_.idle = [this](const Name& name) {
     parent_->post([this, key = name.key()] {
       const auto found = running_.find(key);
       if (found != running_.end() && found->second->is_idle()) running_.erase(found);
     });
   };
+}
+
+void GangActors::back_off_preemptors(const core::WorkloadState& victim) {
+  const std::string awaited = victim.workload->key();
+  for (const auto& [key, gang] : gangs_) {
+    const bool waits = gang->promise && std::binary_search(gang->promise->waits_for.begin(),
+                                                           gang->promise->waits_for.end(), awaited);
+    const bool has_chosen_it =
+        victim.preempted && victim.preempted->workload == gang->workload->key();
+    if ((waits || has_chosen_it) && !gang->stored && running_.contains(key))
+      running_.at(key)->back_off();
+  }
 }
 
 void GangActors::configure(const server::Basis& basis) {

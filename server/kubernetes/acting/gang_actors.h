@@ -35,6 +35,7 @@ class GangActors {
   void note_node(topology::Symbol host);
 
  private:
+  void back_off_preemptors(const core::WorkloadState& victim);
   void follow(const std::string& key, bool inherited = false);
   void count_queued(const live::GangPtr& gang, bool comes);
   void for_each_of(const std::string& uid, const std::function<void(GangActor&)>& call);

@@ -77,17 +77,15 @@ std::vector<core::FinishedPods> finished_pods(const Mirror& mirror, const core::
   return all;
 }
 
-/// A budget cannot prevent the suspension of a job.
-core::Protection protection_of(const Mirror& mirror, const core::Workload& workload) {
-  for (const auto& [name, budget] : mirror.budgets(workload.namespace_name)) {
-    std::int64_t left = budget.allowed;
-    for (const auto& [own, pod] : mirror.members(workload.uid)) {
-      if (pod->runs() && pod->ready && budget.selector.matches(pod->labels) && left-- <= 0)
-        return suspendable_job(mirror, workload) == nullptr ? core::Protection::kFull
-                                                            : core::Protection::kLastResort;
-    }
-  }
-  return core::Protection::kNone;
+/// Returns true if the gang asks for further slots, but has no pods for them.
+bool lacks_pods_to_grow(const Mirror& mirror, const core::WorkloadState& gang,
+                        const core::GangFacts& facts) {
+  const std::int64_t wanted = gang.workload->total_pods() - finished_in(facts);
+  if (!gang.admission || gang.admission->pods() >= wanted) return false;
+  const Mirror::Members& members = mirror.members(gang.workload->uid);
+  const auto pods = std::count_if(members.begin(), members.end(),
+                                  [](const auto& each) { return !each.second->terminating; });
+  return pods <= gang.admission->pods() || lacks_pods(mirror, gang, facts);
 }
 
 }  // namespace
@@ -172,6 +170,25 @@ std::int64_t labeled_limit(const Mirror& mirror, const core::Workload& workload)
       label_in(members.begin()->second->labels, kMaxExecTimeLabel).value_or("")));
 }
 
+std::vector<core::BudgetUse> budgets_of(const Mirror& mirror, const core::Workload& workload) {
+  std::vector<core::BudgetUse> all;
+  std::set<const Pod*> covered;
+  for (const auto& [name, budget] : mirror.budgets(workload.namespace_name)) {
+    core::BudgetUse use{Name{workload.namespace_name, name}.key(), budget.allowed, 0,
+                        suspendable_job(mirror, workload) != nullptr,
+                        mirror.options().reclaim_ignores_budgets};
+    for (const auto& [own, pod] : mirror.members(workload.uid)) {
+      if (!pod->runs() || !pod->ready || !budget.selector.matches(pod->labels)) continue;
+      ++use.pods;
+      // The eviction API refuses every pod that has several budgets.
+      if (covered.contains(pod)) use.allowed = 0;
+      covered.insert(pod);
+    }
+    if (use.pods > 0) all.push_back(std::move(use));
+  }
+  return all;
+}
+
 std::int64_t finished_in(const core::GangFacts& facts) {
   std::int64_t pods = 0;
   for (const core::FinishedPods& each : facts.finished) pods += each.count;
@@ -180,8 +197,12 @@ std::int64_t finished_in(const core::GangFacts& facts) {
 
 core::GangFacts facts_of(const Mirror& mirror, const core::WorkloadState& gang, bool admitted) {
   core::GangFacts facts{finished_pods(mirror, gang, admitted)};
+  if (mirror.is_terminating(gang.workload->namespace_name))
+    facts.held_by = "the deletion of its namespace";
+  facts.never_preempts =
+      admitted ? lacks_pods_to_grow(mirror, gang, facts) : lacks_pods(mirror, gang, facts);
   if (!admitted) return facts;
-  facts.protection = protection_of(mirror, *gang.workload);
+  facts.budgets = budgets_of(mirror, *gang.workload);
   // The gang may have got reserved nodes because of its limit, so its owner cannot raise that.
   facts.max_exec_time = gang.facts.max_exec_time > 0 ? gang.facts.max_exec_time
                                                      : labeled_limit(mirror, *gang.workload);

@@ -42,6 +42,9 @@ bool complete_admission(const Mirror& mirror, const core::WorkloadState& gang,
 /// Returns the present value of the label max-exec-time-seconds in nanoseconds, or 0.
 std::int64_t labeled_limit(const Mirror& mirror, const core::Workload& workload);
 
+/// Returns the disruption budgets that cover ready pods of the gang.
+std::vector<core::BudgetUse> budgets_of(const Mirror& mirror, const core::Workload& workload);
+
 /// `admitted` is true if the gang has an admission or is about to take one over.
 core::GangFacts facts_of(const Mirror& mirror, const core::WorkloadState& gang, bool admitted);
 /// Returns the number of pods that have finished.

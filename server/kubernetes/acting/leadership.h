@@ -41,6 +41,8 @@ struct Leadership {
   std::function<bool(const std::string&)> is_recorded = {};
   /// Returns the quota or the node that the gang's admission overbooks, or an empty text.
   std::function<std::string(const core::WorkloadState&)> overbooked_by = {};
+  /// Makes the preemptors of that victim back off.
+  std::function<void(const core::WorkloadState&)> on_refused_eviction = {};
   std::uint64_t leads_from = 0;  // This is the Mirror::tick() at which it began to lead.
   std::map<std::string, GangActor*> blocked = {};  // They wait for room on a node.
   /// These are the keys of the gangs that are queued, and of the victims that those wait for.

@@ -87,6 +87,10 @@ Request evict_request(const Pod& pod) {
                  {"deleteOptions", {{"preconditions", {{"uid", pod.uid}}}}}});
 }
 
+Request delete_request(const Pod& pod) {
+  return to_pod("delete", pod, "", {{"preconditions", {{"uid", pod.uid}}}});
+}
+
 Request condition_request(const Pod& pod, const std::string& message, bool lacks_capacity,
                           std::int64_t wall_time) {
   const bool gated = pod.gated || !pod.other_gates.empty();

@@ -20,6 +20,8 @@ Request release_request(const Pod& pod, const std::string& node,
 /// Gives the pod a new version, so that no release that is still on its way can arrive.
 Request fence_request(const Pod& pod, std::int64_t term);
 Request evict_request(const Pod& pod);
+/// The pod gets its grace period, but no disruption budget is asked.
+Request delete_request(const Pod& pod);
 /// Sets PodScheduled to False. `lacks_capacity`: an autoscaler should add nodes for the pod.
 Request condition_request(const Pod& pod, const std::string& message, bool lacks_capacity,
                           std::int64_t wall_time);

@@ -20,6 +20,11 @@ bool SlotTracker::review(const core::WorkloadState& gang, const core::Admission&
   view_.began = began;
   view_.avoided_nodes = std::move(avoided_nodes);
   if (is_partial_) look(*gang.workload);
+  // A pod can become ready or unready without a change of what its budget allows.
+  const auto has_budget = [&](const Pod* pod) { return mirror_.has_budget(*pod); };
+  if (is_partial_ &&
+      (!facts_.budgets.empty() || std::any_of(pods_.begin(), pods_.end(), has_budget)))
+    facts_.budgets = budgets_of(mirror_, *gang.workload);
   const bool is_whole = !is_partial_ || result_.needs_whole_view;
   if (is_whole) {
     start_over(gang, held);

@@ -115,6 +115,7 @@ Directive Supervisor::waiting(const core::WorkloadState& gang, const GangRecord*
     return {adoption_of(*record, gang)};
   }
   run_ = {};
+  set_timer(preempts_from_);
   if (has_escaped(*gang.workload)) return {.suspends = true};
   Directive adoption = adopt(gang, record);
   if (adoption.order) return adoption;
@@ -129,11 +130,27 @@ Directive Supervisor::waiting(const core::WorkloadState& gang, const GangRecord*
 
 core::GangFacts Supervisor::waiting_facts(const core::WorkloadState& gang) const {
   core::GangFacts facts = facts_of(mirror_, gang, false);
-  facts.held_by = writer_.denial();
-  facts.never_preempts =
+  if (facts.held_by.empty()) facts.held_by = writer_.denial();
+  const bool has_unplaced_pods =
       unplaced_pods_ && unplaced_pods_ == hash_of(mirror_.members(gang.workload->uid));
+  if (has_unplaced_pods || calls_.now() < preempts_from_) facts.never_preempts = true;
   facts.awaits_pods = gang.requeues > 0 && lacks_pods(mirror_, gang, facts);
   return facts;
+}
+
+core::GangOrder Supervisor::back_off(const core::WorkloadState& gang) {
+  // The refusals for several victims of one preemption count once.
+  if (calls_.now() >= preempts_from_)
+    preempts_from_ = calls_.now() + doubled(10 * kSecond, std::int64_t{2} * refused_preemptions_++);
+  core::GangOrder report = report_of(gang.facts);
+  report.facts->never_preempts = true;
+  return report;
+}
+
+std::string Supervisor::why_it_spares_others(const core::WorkloadState& gang) const {
+  if (calls_.now() < preempts_from_)
+    return "; it preempts nobody for a while, because an eviction was refused";
+  return lacks_pods(mirror_, gang, gang.facts) ? "; it preempts nobody until its pods exist" : "";
 }
 
 Directive Supervisor::adopt(const core::WorkloadState& gang, const GangRecord* record) {
@@ -153,7 +170,8 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
                                bool recorded) {
   if (!gang.may_start()) return withdrawal(gang, "");
   const std::int64_t limit_ends = end_of_time_limit(gang);
-  for (const std::int64_t time : {run_.avoids_until, run_.next_opening, spared_until_, limit_ends})
+  for (const std::int64_t time :
+       {run_.avoids_until, run_.next_opening, spared_until_, preempts_from_, limit_ends})
     set_timer(time);
   if (calls_.now() >= run_.avoids_until) run_.avoided.clear();
   const bool is_whole = slots_.review(gang, *gang.admission, run_.began, run_.avoided);
@@ -163,12 +181,13 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
   if (withdrawn.order) return withdrawn;
   if (gang.shed) return shedding(gang);
 
+  run_.progress.is_reclaimed = false;
   if (!slots_.result().opens) run_.openings = 0;
   core::GangCondition condition = condition_of(mirror_, slots_, census_, run_.progress);
   std::optional<core::GangOrder> order = revision(gang, is_whole);
   condition.tried_moving = !order || run_.openings >= kMostOpenings;
   condition.lacks_pods = census_.lacks_pods && recorded && !census_.terminating;
-  condition.keeps_pods = condition.keeps_pods || gang.facts.protection == core::Protection::kFull;
+  condition.keeps_pods = condition.keeps_pods || !gang.facts.can_stop();
   condition.is_past_time_limit = !order && calls_.now() >= limit_ends;
   const core::NextStep next = step_for(condition);
   if (next.end) return ending(gang, next);
@@ -266,6 +285,7 @@ core::GangFacts Supervisor::admitted_facts(const core::WorkloadState& gang) cons
   const std::vector<core::PodStep>& steps = slots_.result().steps;
   core::GangFacts facts = slots_.facts();
   if (calls_.now() < spared_until_) facts.protection = core::Protection::kFull;
+  if (calls_.now() < preempts_from_) facts.never_preempts = true;
   facts.awaits_pods = gang.facts.awaits_pods && run_.began &&
                       std::count(steps.begin(), steps.end(), core::PodStep::kAwaitSlot) == 0;
   return facts;
@@ -405,7 +425,9 @@ Directive Supervisor::evicting(const core::WorkloadState& gang) {
   core::GangOrder report = order_to(What::kReport);
   core::Protection& protection = report.facts.emplace(gang.facts).protection;
   if (condition.stop_is_requested && !writer_.outcome().stop_refusal.empty())
-    protection = core::Protection::kFull;
+    protection = shared_.settings.reclaim_ignores_budgets && !writer_.outcome().stop_was_denied
+                     ? core::Protection::kUnlessReclaimed
+                     : core::Protection::kFull;
   if (std::none_of(pods.begin(), pods.end(), [](const Pod* pod) { return pod->runs(); }))
     protection = core::Protection::kNone;
   return protection != gang.facts.protection ? Directive{std::move(report)}
@@ -430,6 +452,16 @@ std::optional<core::GangOrder> Supervisor::keep_used_slots(const core::WorkloadS
   return order;
 }
 
+Directive Supervisor::cancellation(const core::WorkloadState& gang, bool was_blocked) {
+  core::GangOrder order = order_to(What::kCancel);
+  order.facts = facts_of(mirror_, gang, true);
+  if (was_blocked) {
+    spared_until_ = calls_.now() + doubled(4 * shared_.settings.bind_timeout, blocked_evictions_++);
+    order.facts->protection = core::Protection::kFull;
+  }
+  return {std::move(order)};
+}
+
 /// The gang keeps the slots of these pods until they are gone or overdue.
 Directive Supervisor::stop(const core::WorkloadState& gang, std::vector<const Pod*> pods,
                            core::GangCondition condition) {
@@ -439,22 +471,21 @@ Directive Supervisor::stop(const core::WorkloadState& gang, std::vector<const Po
   condition.stops = running > 0;
   condition.stop_is_blocked = !writer_.outcome().stop_refusal.empty();
   if (!condition.stop_is_blocked) mark(Wait::kStop, -running);
+  if (gang.preempted) run_.progress.is_reclaimed = core::reclaims_quota(gang.preempted->reason);
+  condition.may_delete_pods = shared_.settings.reclaim_ignores_budgets &&
+                              run_.progress.is_reclaimed && condition.stop_is_blocked &&
+                              !writer_.outcome().stop_was_denied;
   const GangStep step = step_for(condition).step;
-  if (step == GangStep::kCancel) {
-    Directive out{order_to(What::kCancel)};
-    if (condition.stop_is_blocked)
-      spared_until_ =
-          calls_.now() + doubled(4 * shared_.settings.bind_timeout, blocked_evictions_++);
-    out.order->facts = gang.facts;
-    if (condition.stop_is_blocked) out.order->facts->protection = core::Protection::kFull;
-    return out;
-  }
+  if (step == GangStep::kCancel) return cancellation(gang, condition.stop_is_blocked);
   if (gang.stopped) return {.holds = true};
   if (pods.empty()) {
     Directive out{.order = order_to(What::kStopped), .holds = true};
-    // The gang is queued at once, and must not preempt for pods that finished during its eviction.
-    if (gang.evicting)
-      out.order->facts.emplace(gang.facts).finished = facts_of(mirror_, gang, false).finished;
+    // The gang is queued at once, and must not preempt for pods that have finished or are missing.
+    if (gang.evicting) {
+      const core::GangFacts waiting = waiting_facts(gang);
+      out.order->facts.emplace(gang.facts).finished = waiting.finished;
+      out.order->facts->never_preempts = waiting.never_preempts;
+    }
     return out;
   }
   // The empty slots are kept while the eviction may still be cancelled.
@@ -462,12 +493,19 @@ Directive Supervisor::stop(const core::WorkloadState& gang, std::vector<const Po
   if (!is_final || run_.stopped_at == 0) run_.stopped_at = is_final ? calls_.now() : 0;
   if (is_final) set_timer(run_.stopped_at + kUsualStop);
   if (is_final && !gang.shed && calls_.now() >= run_.stopped_at + kUsualStop) {
+    // By now the budgets themselves show the evictions.
+    if (running == 0 && !gang.facts.budgets.empty()) {
+      core::GangOrder report = report_of(gang.facts);
+      report.facts->budgets.clear();
+      return {std::move(report)};
+    }
     std::optional<core::GangOrder> order = keep_used_slots(gang, pods);
     if (order) {
       run_.stopped_at = calls_.now();
       return {std::move(order)};
     }
   }
+  if (step == GangStep::kDeletePods) return {.holds = true, .remove = std::move(pods)};
   if (step != GangStep::kUseEvictionApi) pods.clear();
   return {
       .holds = true, .suspends = running > 0 && condition.can_suspend, .evict = std::move(pods)};

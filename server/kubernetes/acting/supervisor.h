@@ -15,6 +15,7 @@ struct Directive {
   bool holds = false;    // The admission is right as it is, and is to be recorded.
   bool releases = false, suspends = false, deactivates = false;
   std::vector<const Pod*> evict = {}, fence = {};
+  std::vector<const Pod*> remove = {};  // These are deleted despite their disruption budget.
 };
 
 class Supervisor {
@@ -35,6 +36,10 @@ class Supervisor {
   /// Gang has shown the admission.
   Directive admitted(const core::WorkloadState& gang, const std::string& denial, bool recorded);
   Directive evicting(const core::WorkloadState& gang);
+  /// Returns the order by which the gang preempts nobody for a while.
+  core::GangOrder back_off(const core::WorkloadState& gang);
+  /// Returns the end of a message about a waiting gang with GangFacts::never_preempts.
+  std::string why_it_spares_others(const core::WorkloadState& gang) const;
 
  private:
   /// What holds for one admission. Times are steady.
@@ -71,6 +76,7 @@ class Supervisor {
   Directive shedding(const core::WorkloadState& gang);
   std::optional<core::GangOrder> keep_used_slots(const core::WorkloadState& gang,
                                                  const std::vector<const Pod*>& pods);
+  Directive cancellation(const core::WorkloadState& gang, bool was_blocked);
   Directive stop(const core::WorkloadState& gang, std::vector<const Pod*> pods,
                  core::GangCondition condition);
 
@@ -82,7 +88,8 @@ class Supervisor {
   Run run_;
   Census census_;
   bool may_adopt_record_;
-  int false_starts_ = 0, blocked_evictions_ = 0;
+  int false_starts_ = 0, blocked_evictions_ = 0, refused_preemptions_ = 0;
+  std::int64_t preempts_from_ = 0;
   /// This identifies the pods that have repeatedly been unable to use their nodes.
   std::optional<std::uint64_t> unplaced_pods_;
   /// Until then it is no victim, because its last eviction was blocked.

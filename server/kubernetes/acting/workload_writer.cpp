@@ -33,6 +33,7 @@ void WorkloadWriter::note_start(const Answer& answer, const char* what) {
 void WorkloadWriter::note_stop(const Answer& answer) {
   constexpr int kMostErrors = 6;
   outcome_.stop_errors = answer.code == 500 ? outcome_.stop_errors + 1 : 0;
+  if (is_denial(answer)) outcome_.stop_was_denied = true;
   if (is_denial(answer) || answer.violates_budget || outcome_.stop_errors >= kMostErrors)
     outcome_.stop_refusal = answer.message;
 }
@@ -116,6 +117,12 @@ void WorkloadWriter::evict(const Pod& pod) {
     return;
   if (pod.runs() && may_send(pod.uid, pod.seen))
     calls_.send(pod.uid, {evict_request(pod), &pod_resource(), pod.name, true,
+                          [this](const Answer& answer) { note_stop(answer); }});
+}
+
+void WorkloadWriter::delete_pod(const Pod& pod) {
+  if (pod.runs() && may_send(pod.uid, pod.seen))
+    calls_.send(pod.uid, {delete_request(pod), &pod_resource(), pod.name, true,
                           [this](const Answer& answer) { note_stop(answer); }});
 }
 

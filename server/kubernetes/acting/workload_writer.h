@@ -13,6 +13,7 @@ struct WriteOutcome {
   bool resumed = false;  // The job was seen running.
   bool sent_resume = false, sent_suspend = false, sent_release = false;
   std::string stop_refusal = {};  // This is the API server's last message about a refused eviction.
+  bool stop_was_denied = false;   // A permission or a policy has refused it, and not a budget.
   int stop_errors = 0;            // This many requests in a row have failed with the code 500.
 };
 
@@ -39,6 +40,7 @@ class WorkloadWriter {
   /// it.
   bool mark_groups_scheduled(const Mirror::Members& members);
   void evict(const Pod& pod);
+  void delete_pod(const Pod& pod);
 
  private:
   /// A JSON patch that arrives twice is rejected too, so a single rejection proves nothing.

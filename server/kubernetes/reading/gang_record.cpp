@@ -45,6 +45,7 @@ void read_progress(Value written, GangRecord& out) {
         0, ingest::parse_timestamp(written["waits"][core::kWaitNames.at(i)].text()).value_or(0));
   out.progress.size = written["size"].integer().value_or(0);
   out.progress.ran = written["ran"].text() == "true";
+  out.progress.is_reclaimed = written["reclaimed"].text() == "true";
   out.started = written["started"].text() == "true";
   out.max_exec_time = core::limit_of_seconds(written["maxExecTimeSeconds"].integer());
 }
@@ -58,6 +59,7 @@ Json progress_json(const GangStatus& status, const core::WorkloadState& gang) {
   if (status.progress.size != gang.admission->pods()) out["size"] = status.progress.size;
   if (gang.facts.max_exec_time > 0) out["maxExecTimeSeconds"] = gang.facts.max_exec_time / kSecond;
   if (status.progress.ran) out["ran"] = true;
+  if (status.progress.is_reclaimed) out["reclaimed"] = true;
   if (status.started) out["started"] = true;
   return out;
 }

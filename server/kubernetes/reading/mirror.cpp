@@ -101,6 +101,8 @@ void Mirror::put(const Resource& resource, const Name& name, Value object) {
     put_node(name.name, object);
   } else if (live::NodeDevices::takes(resource.kind)) {
     put_devices(resource, name, object);
+  } else if (resource.is("", "Namespace")) {
+    put_namespace(name.name, object);
   } else if (resource.kind == "ResourceInterface") {
     has_interfaces_ = true;
     listener_.on_kinds();
@@ -123,7 +125,7 @@ void Mirror::put_unstored(const Resource& resource, const Name& name, Value obje
   const Budget budget{PodSelector(object["spec"]["selector"]),
                       object["status"]["disruptionsAllowed"].integer().value_or(0)};
   std::map<std::string, Budget>& all = budgets_[name.namespace_name];
-  if (std::exchange(all[name.name], budget) != budget) listener_.on_budget(name.namespace_name);
+  if (std::exchange(all[name.name], budget) != budget) listener_.on_namespace(name.namespace_name);
   if (!object) all.erase(name.name);
   if (all.empty()) budgets_.erase(name.namespace_name);
 }
@@ -150,6 +152,14 @@ void Mirror::prepay(const Pod& pod) {
     queue.body.spec.append(resource).append(kUnlimited);
   queue.body.spec += "}}";
   put_default(queue);
+}
+
+void Mirror::put_namespace(const std::string& name, Value object) {
+  const bool terminates = !object["metadata"]["deletionTimestamp"].text().empty();
+  if (terminates == is_terminating(name)) return;
+  terminating_namespaces_.erase(name);
+  if (terminates) terminating_namespaces_.insert(name);
+  listener_.on_namespace(name);
 }
 
 void Mirror::put_node(const std::string& name, Value object) {
@@ -185,6 +195,8 @@ void Mirror::erase(const Resource& resource, const Name& name) {
     put_node(name.name, {});
   } else if (live::NodeDevices::takes(resource.kind)) {
     put_devices(resource, name, {});
+  } else if (resource.is("", "Namespace")) {
+    put_namespace(name.name, {});
   } else if (const auto job = jobs_.extract(key)) {
     listener_.on_change(job.mapped().uid, true);
     in_turns_.erase(job.mapped().uid);
@@ -578,6 +590,12 @@ const Mirror::Members& Mirror::awaiting(const Name& workload) const {
 const std::map<std::string, Mirror::Budget>& Mirror::budgets(
     const std::string& namespace_name) const {
   return entry_or_empty(budgets_, namespace_name);
+}
+
+bool Mirror::has_budget(const Pod& pod) const {
+  const std::map<std::string, Budget>& all = budgets(pod.name.namespace_name);
+  return std::any_of(all.begin(), all.end(),
+                     [&](const auto& each) { return each.second.selector.matches(pod.labels); });
 }
 
 const Mirror::Released& Mirror::released(const Name& record) const {

@@ -40,7 +40,8 @@ class Mirror : public ObjectSink {
     virtual void on_pod(const Pod& pod) = 0;
     /// Somebody else has removed the gate from the pod.
     virtual void on_ungated(const Pod& pod) = 0;
-    virtual void on_budget(const std::string& namespace_name) = 0;
+    /// A disruption budget of the namespace has changed, or its deletion has begun.
+    virtual void on_namespace(const std::string& namespace_name) = 0;
     /// With `admits`, the Gang holds other quota than before.
     virtual void on_record(const Name& name, bool admits) = 0;
     /// A Workload of Kueue, or a pod that waits for it, has changed.
@@ -54,6 +55,7 @@ class Mirror : public ObjectSink {
   };
   struct Options {
     std::string scheduler_name;  // empty: Tessera only observes
+    bool reclaim_ignores_budgets = false;
     KueueState kueue = KueueState::kAbsent;
   };
   using Members = std::map<std::string, Pod*>;  // by name
@@ -105,12 +107,17 @@ class Mirror : public ObjectSink {
 
   /// Grows with each object that is read.
   std::uint64_t tick() const { return tick_; }
+  const Options& options() const { return options_; }
   const NodeRoom& nodes() const { return nodes_; }
   const QueueCatalog& queues() const { return queues_; }
   const KueueWorkloads& workloads() const { return workloads_; }
   /// Returns the pods that have Pod::awaits_workload.
   const Members& awaiting(const Name& workload) const;
   const std::map<std::string, Budget>& budgets(const std::string& namespace_name) const;
+  bool has_budget(const Pod& pod) const;
+  bool is_terminating(const std::string& namespace_name) const {
+    return terminating_namespaces_.contains(namespace_name);
+  }
   const Released& released(const Name& record) const;
   /// Returns true if the seat of the pod follows from all that the mirror knows.
   bool is_current(const Pod& pod) const;
@@ -147,6 +154,7 @@ class Mirror : public ObjectSink {
   void put_workload(const Resource& resource, const Name& name, reader::Value object);
   void prepay(const Pod& pod);
   void put_devices(const Resource& resource, const Name& name, reader::Value object);
+  void put_namespace(const std::string& name, reader::Value object);
   void put_node(const std::string& name, reader::Value object);
   Surroundings surroundings() {
     return {volumes_, neighbors_, options_.scheduler_name, has_locks_};
@@ -182,7 +190,7 @@ class Mirror : public ObjectSink {
   std::map<std::string, Job> deleted_jobs_;
   std::map<std::string, live::Manifest> defaults_;
 
-  std::unordered_set<std::string> in_turns_;
+  std::unordered_set<std::string> in_turns_, terminating_namespaces_;
   std::unordered_map<std::string, Members> members_;   // by the uid of the gang
   std::unordered_map<std::string, Members> claiming_;  // by Pod::claimant
   std::unordered_map<std::string, Members> awaiting_;  // by the Name::key() of the Workload

@@ -32,6 +32,12 @@ void plant(PlantedBug bug, live::Manifest& copy) {
 
 void plant(PlantedBug bug, server::Commit& commit) {
   for (auto& [before, after] : commit.gangs) {
+    if (bug == PlantedBug::kWholeBudget && after) {
+      const auto as_reported = std::make_shared<core::WorkloadState>(*after);
+      for (core::BudgetUse& each : as_reported->facts.budgets)
+        each.name.resize(each.name.find(' '));
+      after = as_reported;
+    }
     if (bug != PlantedBug::kNoReason || !after || after->reason != core::Reason::kQuota) continue;
     const auto silent = std::make_shared<core::WorkloadState>(*after);
     silent->reason = core::Reason::kNone;
@@ -46,6 +52,9 @@ void plant(PlantedBug bug, core::GangOrder& order) {
   if (bug == PlantedBug::kEvictsAtTakeover && order.what == kAdopt &&
       order.reason == core::EvictionReason::kWithdrawn)
     order.evicting = true;
+  if (bug == PlantedBug::kWholeBudget && order.facts) {
+    for (core::BudgetUse& each : order.facts->budgets) each.name += " of " + order.workload;
+  }
   if (bug == PlantedBug::kIgnoresSpares && order.admission) {
     std::vector<core::Slot> slots = core::slots_of(*order.admission);
     for (core::Slot& slot : slots) {
