@@ -18,6 +18,7 @@ Profile kueue_0_19_profile() {
   profile.replaced_nodes = ReplacedNodes::kFirst;
   profile.replacement_place = ReplacementPlace::kAny;
   profile.replacement_failure = ReplacementFailure::kEvict;
+  profile.open_slots = OpenSlots::kMove;
   profile.victims = Victims::kKueue;
   profile.hold = false;
   profile.rounds = Rounds::kKueue;

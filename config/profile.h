@@ -26,6 +26,7 @@ enum class Messages { kClear, kKueue };
 enum class ReplacedNodes { kAll, kFirst };
 enum class ReplacementPlace { kSame, kAny };
 enum class ReplacementFailure { kWait, kEvict };
+enum class OpenSlots { kMove, kHold, kPreempt };
 
 enum class Victims { kFewest, kKueue, kLeastAtRisk };
 enum class FairStrategy { kFinalShare, kInitialShare };
@@ -65,6 +66,7 @@ struct Profile {
   ReplacementFailure replacement_failure = ReplacementFailure::kWait;
   /// Nanoseconds for which a gang may lack a node before it is evicted. 0 means no limit.
   std::int64_t replacement_max_wait = 600'000'000'000;
+  OpenSlots open_slots = OpenSlots::kPreempt;
   Victims victims = Victims::kLeastAtRisk;
   /// A preemptor first waits for room, for at most this many nanoseconds.
   std::int64_t max_patience = 0;

@@ -90,6 +90,9 @@ std::vector<ProfileField> change_fields() {
                     number("replacement.maxWait", &Profile::replacement_max_wait,
                            {0, 31'536'000'000'000'000})),
             "A gang that has lacked a node for this long is evicted. 0s means no limit."),
+      about(choice("replacement.openSlots", &Profile::open_slots, {"Move", "Hold", "Preempt"}),
+            "In a cluster, slots that have lost their nodes only move to free ones, also hold "
+            "nodes until all can move, or also preempt."),
   };
 }
 

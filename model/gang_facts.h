@@ -35,6 +35,9 @@ struct GangFacts {
   /// Its pods have failed to appear, so it is neither admitted nor grows until they do.
   bool awaits_pods = false;
   std::vector<BudgetUse> budgets = {};
+  RepairTerms repair = {};
+  /// A flat gang has given up this many slots on broken nodes, and grows by them again.
+  std::int64_t lost_slots = 0;
 
   /// Returns false if Tessera cannot stop all pods of the gang.
   bool can_stop() const;

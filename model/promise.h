@@ -17,6 +17,10 @@ struct Promise {
   Admission admission;
   std::vector<std::string> waits_for;  // Workload::key(), ascending
   bool grows = false;                  // The gang runs, and `admission` has only its further pods.
+  bool repairs = false;                // Those pods are for its open slots.
+
+  /// Returns true if it only keeps free nodes until the gang has found the rest.
+  bool holds_free_nodes() const { return repairs && waits_for.empty(); }
 };
 
 enum class PreemptionReason : std::uint8_t {

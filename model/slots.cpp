@@ -124,6 +124,14 @@ bool exceeds(const Amounts& asked, const Amounts& granted) {
   });
 }
 
+Amounts excess_over(const Amounts& asked, const Amounts& granted) {
+  Amounts excess;
+  for (const auto& [resource, amount] : asked) {
+    if (amount > granted.get(resource)) excess.set(resource, amount - granted.get(resource));
+  }
+  return excess;
+}
+
 ShapePtr charge_for(const PodShape& shape) {
   return std::make_shared<PodShape>(PodShape{shape.request, shape.quota});
 }

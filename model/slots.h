@@ -36,6 +36,8 @@ Amounts usage_of(std::span<const SlotRun> runs, const ResourceFlavors& flavors);
 
 /// Returns true if `asked` has more of any resource than `granted`.
 bool exceeds(const Amounts& asked, const Amounts& granted);
+/// Returns how much more it has of those resources.
+Amounts excess_over(const Amounts& asked, const Amounts& granted);
 /// Returns the shape without its filter.
 ShapePtr charge_for(const PodShape& shape);
 /// Makes the filter refuse the nodes of these names.

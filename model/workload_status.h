@@ -16,6 +16,7 @@
 
 #include "model/assignment.h"
 #include "model/promise.h"
+#include "model/repair_terms.h"
 #include "topology/nodes/node_filter.h"
 
 namespace tessera::core {
@@ -88,6 +89,7 @@ struct WorkloadStatus {
       INT64_MIN;  // It has had unhealthy nodes since this time, if that is known.
   Protection protection = Protection::kNone;
   std::vector<BudgetUse> budgets;
+  RepairTerms repair;
   bool spares_others = false;  // It preempts nobody, because it might then fail to start.
   /// It has waited since this time, if that is later than its creation.
   std::int64_t queued_since = INT64_MIN;

@@ -378,6 +378,7 @@ void Cycle::hand_over(Plan& plan, CycleRecord& record) {
       router_.apply(router_.gangs().enter_again(id), record);
     }
     router_.tracks().wake_sleepers();
+    router_.repairs().wake();
   }
   router_.retry_at(plan.retry_at);
   if (take_preemptions(plan, router_, record)) rounds_.note_move();

@@ -104,7 +104,11 @@ void GangRouter::take_submit(Submit& input, CycleRecord& record) {
 void GangRouter::take_promise(GangId id, const Workload& workload) {
   end_promise(id);
   if (!workload.status.promise || limits_.evictions != CycleLimits::Evictions::kReal) return;
-  if (workload.status.promise->grows && !can_grow(id)) return;
+  const Gang& gang = *gangs_.find(id);
+  const Promise& promise = *workload.status.promise;
+  const bool can_use_it = promise.repairs ? gang.evictable() && gang.admission->has_open_slots()
+                                          : !promise.grows || can_grow(id);
+  if (!can_use_it) return;
   promises_.give(id, gangs_.find(id)->workload, workload.status.promise);
   promises_.wake();
 }
@@ -159,7 +163,9 @@ std::uint32_t GangRouter::queue_of(const Admission& admission) const {
 void GangRouter::apply(const LifeStep& step, CycleRecord& record) {
   record.changes.insert(record.changes.end(), step.changes.begin(), step.changes.end());
   for (const LifeChange& change : step.changes) {
-    if (change.kind == LifeChange::Kind::kEvicting) promises_.note_eviction(step.gang);
+    if (change.kind != LifeChange::Kind::kEvicting) continue;
+    promises_.note_eviction(step.gang);
+    if (promises_.is_for_repair(step.gang)) end_promise(step.gang);
   }
   if (step.evicted) {
     record.evicted.push_back(step.gang);
@@ -193,6 +199,7 @@ void GangRouter::leave(const LifeStep& step) {
   outside_.erase(step.gang);
   if (step.left == LifeStep::Left::kHoldings) {
     repairs_.forget(step.gang);
+    if (promises_.is_for_repair(step.gang)) end_promise(step.gang);
     std::erase_if(next_.adopted, [&](const Admitted& each) { return each.gang == step.gang; });
     std::erase_if(next_.shrunk, [&](const auto& each) { return each.first == step.gang; });
     if (!planted(PlantedBug::kSkippedRelease)) next_.released.push_back(step.gang);

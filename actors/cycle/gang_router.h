@@ -37,6 +37,7 @@ class GangRouter {
   void follow_base(GangId id, CycleRecord& record);
   /// The queue whose quota the gang holds offers it again.
   void offer_growth(GangId id);
+  void end_promise(GangId id);
   /// Takes the replacements that a plan has made or tried.
   void take_replacements(Plan& plan, CycleRecord& record);
   /// Evicts the gangs whose replacement has failed for good, and offers the hosts that others left.
@@ -81,7 +82,6 @@ class GangRouter {
   bool can_offer_growth(GangId id) const;
   void ask_repair(GangId id);
   void take_promise(GangId id, const Workload& workload);
-  void end_promise(GangId id);
   bool is_vetoed(GangId id) const;
   std::uint32_t queue_of(const Admission& admission) const;
 

@@ -40,7 +40,11 @@ std::vector<GangId> take_promised_turns(Plan& plan, Promises& promises) {
 bool take_preemptions(const Plan& plan, GangRouter& router, CycleRecord& record) {
   bool has_victims = false;
   for (const RefusedWorkload& refused : plan.refused) {
+    if (router.promises().is_for_repair(refused.gang)) router.end_promise(refused.gang);
     if (!refused.preemption) continue;
+    // The plan may have ended before the promised gangs had their turn.
+    if (refused.preemption->promise->repairs && !refused.preemption->victims.empty())
+      router.tracks().touch(router.gangs().find(refused.gang)->queue);
     const bool is_held = refused.preemption->is_held;
     if (is_held)
       router.promises().give(refused.gang, refused.workload, refused.preemption->promise);

@@ -57,8 +57,8 @@ std::optional<std::pair<GangId, Gang>> Promises::cancel_needless_eviction() {
   forget(victim.first);
   for (auto& [gang, each] : edit().promises) {
     if (!awaits(each, victim.second)) continue;
-    each.promise =
-        std::make_shared<Promise>(Promise{each.promise->admission, {}, each.promise->grows});
+    each.promise = std::make_shared<Promise>(
+        Promise{each.promise->admission, {}, each.promise->grows, each.promise->repairs});
   }
   wake();
   return victim;
@@ -94,7 +94,7 @@ void Promises::add_due(const GangTable& gangs, std::vector<Window>& windows) {
   const auto first = std::ssize(windows);
   for (const auto& [id, promised] : state_->promises) {
     const Gang& gang = *gangs.find(id);
-    if (gang.live() && !promised.promise->grows) continue;
+    if (gang.live() && !is_for_growth(id)) continue;
     Window& window = windows.emplace_back();
     window.queue = gang.queue;
     window.promised = true;

@@ -24,7 +24,10 @@ class Promises {
 
   bool has(GangId gang) const { return state_->promises.contains(gang); }
   bool is_for_growth(GangId gang) const {
-    return has(gang) && state_->promises.at(gang).promise->grows;
+    return has(gang) && state_->promises.at(gang).promise->grows && !is_for_repair(gang);
+  }
+  bool is_for_repair(GangId gang) const {
+    return has(gang) && state_->promises.at(gang).promise->repairs;
   }
   void give(GangId gang, std::shared_ptr<const Workload> workload,
             std::shared_ptr<const Promise> promise);

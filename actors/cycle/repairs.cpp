@@ -32,7 +32,7 @@ std::vector<Replace> Repairs::take_due(const GangTable& gangs) {
     const Gang& gang = *gangs.find(id);
     if (gang.phase == GangPhase::kEvicting) continue;  // The eviction may still be cancelled.
     if (open.since == INT64_MIN) open.since = gangs.now();
-    open.due = open.due || limit_of(open) <= gangs.now();
+    open.due = open.due || std::min(limit_of(open), open.retry_at) <= gangs.now();
     if (open.not_before > gangs.now() || !std::exchange(open.due, false)) continue;
     order.push_back({{gang.evicted_at.value_or(gang.workload->created), gang.workload.get()}, id});
   }
@@ -48,13 +48,19 @@ bool Repairs::note(const Replacement& result, std::int64_t now) {
   constexpr std::int64_t kFirstPause = 1'000'000'000, kLongestPause = 30 * kFirstPause;
   constexpr int kMostDoublings = 5;
   if (result.result != Replacement::Result::kFailed || result.evicts) {
-    if (!result.admission || !result.admission->has_open_slots()) forget(result.gang);
+    if (result.admission && result.admission->has_open_slots()) {
+      open_.at(result.gang).failures = 0;
+    } else {
+      forget(result.gang);
+    }
     return true;
   }
   Open& open = open_.at(result.gang);
   if (open.hosts.empty() && now != INT64_MIN)
     open.not_before = now + std::min(kLongestPause, kFirstPause << open.failures);
-  const bool first = open.failures == 0;
+  const bool first = open.failures == 0 || open.will_preempt != result.will_preempt;
+  open.will_preempt = result.will_preempt;
+  open.retry_at = result.retry_at;
   open.failures = std::min(open.failures + 1, kMostDoublings);
   return first;
 }
@@ -63,6 +69,7 @@ std::int64_t Repairs::next_deadline(std::int64_t now) const {
   std::int64_t next = INT64_MAX;
   for (const auto& [gang, open] : open_) {
     if (limit_of(open) > now) next = std::min(next, limit_of(open));
+    if (open.retry_at > now) next = std::min(next, open.retry_at);
     if (open.due && open.not_before > now) next = std::min(next, open.not_before);
   }
   return next;

@@ -41,9 +41,9 @@ class Repairs {
  private:
   struct Open {
     std::vector<Symbol> hosts;
-    bool due = true;
+    bool due = true, will_preempt = false;
     int failures = 0;
-    std::int64_t not_before = INT64_MIN, since = INT64_MIN;
+    std::int64_t not_before = INT64_MIN, since = INT64_MIN, retry_at = INT64_MAX;
   };
   std::int64_t limit_of(const Open& open) const;
 

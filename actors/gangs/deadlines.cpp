@@ -34,8 +34,9 @@ auto deadline_table(const GangCondition& gang, const WaitLimits& limits, bool ra
   const std::int64_t timeout = limits.bind_timeout, to_suspend = gang.can_suspend ? timeout : 0;
   const bool restarts = gang.can_suspend && (!ran || gang.recall_fails_job);
   const bool is_stranded = !gang.runs && !gang.may_run && gang.tried_moving;
-  const bool may_evict = gang.tried_moving && !gang.keeps_pods;
-  const bool is_hopeless = gang.lost_for_good || (gang.lost_node && limits.evicts_on_failure);
+  const bool may_evict = gang.tried_moving && !gang.keeps_pods && !gang.awaits_victims;
+  const bool is_hopeless =
+      !gang.will_preempt && (gang.lost_for_good || (gang.lost_node && limits.evicts_on_failure));
   return std::to_array<DeadlineRow>({
       begun({kPreempted, "evicted for another gang"}),
       begun({kDeactivated, "the gang is not active"}),

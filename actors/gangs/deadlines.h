@@ -23,8 +23,9 @@ struct GangProgress {
   /// The number of slots with which the gang was admitted or last ran. Later slots never cause its
   /// eviction.
   std::int64_t size = 0;
-  bool ran = false;           // All pods that had a slot were bound at the same time.
-  bool is_reclaimed = false;  // Its pods are being stopped to return borrowed quota.
+  std::int64_t former_size = 0;  // A flat gang that has shrunk had this many slots before.
+  bool ran = false;              // All pods that had a slot were bound at the same time.
+  bool is_reclaimed = false;     // Its pods are being stopped to return borrowed quota.
 
   std::int64_t& since(Wait wait) { return waits.at(static_cast<std::size_t>(wait)); }
   std::int64_t since(Wait wait) const { return waits.at(static_cast<std::size_t>(wait)); }
@@ -48,6 +49,7 @@ struct GangCondition {
   bool tried_moving = false;   // The planner has found no hosts for its open slots.
   bool lost_for_good = false;  // The node of an open slot was deleted or drained.
   bool lost_node = false;
+  bool will_preempt = false, awaits_victims = false;  // These are about its open slots.
   bool keeps_pods = false;  // It is a service, or its pods cannot all be stopped.
   bool most_nodes_unready = false;
 

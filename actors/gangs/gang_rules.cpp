@@ -93,6 +93,31 @@ bool extend_to_whole_groups(const GangView& view, std::span<const Slot> slots,
   return met[0];
 }
 
+std::vector<SlotAnchor> anchors_of(const solver::Gang& gang, std::span<const Slot> slots) {
+  const std::vector<std::uint32_t> groups = groups_of_pod_sets(gang);
+  std::vector<std::vector<SharedDomain>> rules(groups.size());
+  for (std::size_t p = 0; p < rules.size(); ++p) rules[p] = shared_domains(gang, p, groups[p]);
+  std::map<std::tuple<std::string_view, std::string_view, std::int64_t>, Symbol> kept;
+  for (const Slot& slot : slots) {
+    for (const SharedDomain& rule : rules[slot.pod_set]) {
+      if (!slot.wanted) kept[{rule.level.view(), rule.owner, slot.rank / rule.size}] = slot.host;
+    }
+  }
+  std::vector<SlotAnchor> anchors(slots.size());
+  for (std::size_t s = 0; s < slots.size(); ++s) {
+    if (!slots[s].wanted) continue;
+    for (const SharedDomain& rule : rules[slots[s].pod_set]) {
+      const auto host = kept.find({rule.level.view(), rule.owner, slots[s].rank / rule.size});
+      if (host == kept.end()) {
+        anchors[s].chooses_domain = true;
+      } else if (anchors[s].host == Symbol()) {
+        std::tie(anchors[s].level, anchors[s].host) = std::tie(rule.level, host->second);
+      }
+    }
+  }
+  return anchors;
+}
+
 std::map<std::size_t, NodeLabels> disputed_domains(const GangView& view,
                                                    const SlotMatching& matching) {
   struct Vote {

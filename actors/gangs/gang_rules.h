@@ -17,6 +17,16 @@ bool meets_minimum(const solver::Gang& gang, const GangFacts& facts,
 bool extend_to_whole_groups(const GangView& view, std::span<const Slot> slots,
                             std::vector<bool>& dropped);
 
+/// Where the slots that keep their hosts require an open slot to go.
+struct SlotAnchor {
+  /// It must share the domain of this level with that host. Both are empty if no slot binds it.
+  Symbol level, host;
+  /// All slots that must share some domain with it are open, so the first to move would choose it.
+  bool chooses_domain = false;
+};
+/// The result has an entry for each slot.
+std::vector<SlotAnchor> anchors_of(const solver::Gang& gang, std::span<const Slot> slots);
+
 using NodeLabels = decltype(topology::NodeFilter::node_selector);
 
 /// Nodes can change their domain. Where slots that must share a domain no longer do, this returns

@@ -178,6 +178,7 @@ class SlotReviewer {
     if (stays_open && !shed.empty()) return false;  // Those pods might be stopped in vain.
     out_.shed = std::move(shed);
     freed_ = std::move(dropped);
+    out_.shrinks = true;
     out_.changed = out_.opens = true;
     return true;
   }
@@ -193,8 +194,11 @@ class SlotReviewer {
       if (!slots_[s].wanted && (pod == kNoPosition || !view_.pods[pod].held))
         ++out_.sound[slots_[s].pod_set];
       out_.needs_whole_view = out_.needs_whole_view || slots_[s].wanted;
+      if (pod != kNoPosition && out_.steps[pod] == PodStep::kAwaitHost)
+        out_.awaited_by_pods.emplace_back(slots_[s].pod_set, slots_[s].rank);
       out_.slots.push_back(std::move(slots_[s]));
     }
+    std::sort(out_.awaited_by_pods.begin(), out_.awaited_by_pods.end());
     out_.slot_of = std::move(match_.slot_of);
     return std::move(out_);
   }

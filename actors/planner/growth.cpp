@@ -123,13 +123,7 @@ std::optional<Preemption> preempt_to_grow(const PlanContext& context, Preemptor&
     Attempt attempt = allowed_growth(context, preemptor, gang, queue);
     return attempt.placed ? std::optional(std::move(attempt.pod_sets)) : std::nullopt;
   };
-  preemptor.search_for(gang.gang, {gang.gang});
-  const Preemptor::Gone gone(preemptor, workload, preemptor.claimed());
-  std::int64_t steps = 0;
-  if (auto pod_sets = preemptor.claimed().empty() ? std::nullopt : demand.place(steps))
-    return Preemption{{}, nullptr, *std::move(pod_sets)};
-  Preemption found = preemptor.search(queue, demand);
-  return found.victims.empty() ? std::nullopt : std::optional(std::move(found));
+  return preemptor.search_for_more(gang.gang, queue, demand);
 }
 
 }  // namespace

@@ -5,7 +5,7 @@
 
 #include "actors/capacity/state_hash.h"
 #include "actors/planner/promised.h"
-#include "actors/planner/replacing.h"
+#include "actors/planner/repair_plan.h"
 #include "actors/planner/rounds.h"
 #include "actors/planner/sequential_plan.h"
 #include "actors/planner/wakeups.h"
@@ -152,19 +152,24 @@ PlanReply PlannerState::step(const PlanRequest& request) {
   Outgoing outgoing(request.cycle, layout_, definitions_->ledger, !options_.ignore_quota, hashes_);
   // A node moves first, with all that is held on it. So workloads release to its new shard.
   if (!anew) tell_nodes(outgoing, reply);
-  std::vector<Replacement> replacements = book_facts(request, anew ? nullptr : &outgoing);
+  RepairPlan repairs = book_facts(request, anew ? nullptr : &outgoing);
+  if (!repairs.promises.empty())
+    preemptions_ = std::make_shared<PreemptionState>(repairs.applied_to(*preemptions_));
   if (!std::exchange(model_->is_prepared, true)) prepare_searches();
   if (anew) {
     lay_out_shards();
     reply.owners = make_owners();
   }
-  reply.plan = reply.helped.empty()
+  // Only the next plan knows that the victims of open slots are being evicted.
+  reply.plan = reply.helped.empty() && !repairs.has_victims()
                    ? plan(request)
                    : PlanBuilder(context(), request.windows).finish(request.cycle, INT64_MAX);
   if (!options_.profile.hold) worlds().current().end_promises();
   note_new_admissions(reply.plan);
   reply.plan.cycle = request.cycle;
-  reply.plan.replacements = std::move(replacements);
+  reply.plan.replacements = std::move(repairs.replacements);
+  reply.plan.refused.insert(reply.plan.refused.begin(), repairs.promises.begin(),
+                            repairs.promises.end());
   tell_nodes(outgoing, reply);
   outgoing.end_releases();
   reserve(reply.plan, outgoing);
@@ -217,7 +222,7 @@ void PlannerState::note_new_admissions(const Plan& plan) {
 
 /// Books what owners do not refuse: releases, adoptions and replacements. `outgoing` is null if the
 /// owners are made anew.
-std::vector<Replacement> PlannerState::book_facts(const PlanRequest& request, Outgoing* outgoing) {
+RepairPlan PlannerState::book_facts(const PlanRequest& request, Outgoing* outgoing) {
   std::set<GangId> untold;  // an owner takes all releases of a step before its adoptions
   const auto release = [&](GangId gang) {
     const Held held = worlds().release(gang);
@@ -239,17 +244,12 @@ std::vector<Replacement> PlannerState::book_facts(const PlanRequest& request, Ou
   for (const Admitted& held : request.adopted) adopt(held);
   for (const auto& [gang, keeps] : request.shrunk) exchange(gang, keeps);
   book_promises(context());
-  std::vector<Replacement> replacements;
-  for (const Replace& asked : request.replacements) {
-    for (bool goes_on = true; goes_on;) {
-      const Replacement& found = replacements.emplace_back(plan_replacement(context(), asked));
-      if (found.admission) exchange(asked.gang, found.admission);
-      goes_on = found.admission && found.admission->has_open_slots();
-    }
-  }
-  if (outgoing == nullptr) return replacements;
+  RepairPlan repairs = request.replacements.empty()
+                           ? RepairPlan()
+                           : plan_repairs(context(), request.replacements, exchange);
+  if (outgoing == nullptr) return repairs;
   for (const GangId gang : untold) outgoing->adopt(gang, worlds().current().held().at(gang));
-  return replacements;
+  return repairs;
 }
 
 /// Tells the owners each item of the plan. A gang that grows in it has several items.

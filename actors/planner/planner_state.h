@@ -57,6 +57,7 @@ struct NodeMove {
 };
 
 struct Owners;
+struct RepairPlan;
 
 struct PlanReply {
   Plan plan;
@@ -122,7 +123,7 @@ class PlannerState {
   std::vector<SleeperId> find_helped(const PlanRequest& request, bool anew);
   void prepare_searches();
   Plan plan(const PlanRequest& request);
-  std::vector<Replacement> book_facts(const PlanRequest& request, Outgoing* outgoing);
+  RepairPlan book_facts(const PlanRequest& request, Outgoing* outgoing);
   void reserve(const Plan& plan, Outgoing& outgoing) const;
   void note_new_admissions(const Plan& plan);
   void warn_of_tangles();

@@ -263,9 +263,12 @@ Preemption Preemptor::choose_among(const Demand& demand, const MakeRules& make, 
     Overlay overlay(books(), demand);
     Contest contest = contest_of(overlay, only_surplus);
     contest.budgets = budgets;
-    if (!evictable.queues.empty())
+    if (!demand.domains.empty()) {
+      contest.only = holders_of_domains(contest, context_.worlds->rack_source());
+    } else if (!evictable.queues.empty()) {
       contest.only =
           holders_of_best_domains(contest, make, evictable, context_.worlds->rack_source());
+    }
     Preemption found = choose(*make(contest), overlay, shrinks);
     if (!found.victims.empty()) return found;
   }
@@ -308,6 +311,17 @@ Preemption Preemptor::search(const PlanQueue& queue, const Demand& demand) {
   return choose(
       demand, [&](const Contest& contest) { return kueue_rules(contest, queue); }, may_shrink(),
       evictable_by(*demand.workload, queue));
+}
+
+std::optional<Preemption> Preemptor::search_for_more(GangId gang, const PlanQueue& queue,
+                                                     const Demand& demand) {
+  search_for(gang, {gang});
+  const Gone gone(*this, *demand.workload, claimed());
+  std::int64_t steps = 0;
+  std::optional<PodSetDecisions> pod_sets = claimed().empty() ? std::nullopt : demand.place(steps);
+  if (pod_sets) return Preemption{{}, nullptr, *std::move(pod_sets)};
+  Preemption found = search(queue, demand);
+  return found.victims.empty() ? std::nullopt : std::optional(std::move(found));
 }
 
 Preemption Preemptor::search_whole(const Workload& workload, const PlanQueue& queue) {
@@ -457,8 +471,11 @@ std::shared_ptr<const Preemption> Preemptor::commit(GangId gang, const Workload&
     return std::tie(x.namespace_name, x.name, a.held.gang) <
            std::tie(y.namespace_name, y.name, b.held.gang);
   });
-  Promise promise{admission_for(workload, queue, found.pod_sets), awaited(workload, queue, found),
-                  context_.worlds->live().contains(gang)};
+  Promise promise = found.promise ? *found.promise
+                                  : Promise{admission_for(workload, queue, found.pod_sets),
+                                            {},
+                                            context_.worlds->live().contains(gang)};
+  promise.waits_for = awaited(workload, queue, found);
   for (const Victim& victim : found.victims) {
     claimed_->insert(victim.held.gang);
     if (victim.shed) shedding_[victim.held.gang] = victim.shed;

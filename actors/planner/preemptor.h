@@ -43,12 +43,17 @@ class Preemptor {
                    const PodSetDecisions& pod_sets) const;
   /// By the rules of the queue. No victims: there is no such set.
   Preemption search(const PlanQueue& queue, const Demand& demand);
+  /// Searches for a gang that runs, as if all victims so far were gone. The result has no victims
+  /// if that is enough.
+  std::optional<Preemption> search_for_more(GangId gang, const PlanQueue& queue,
+                                            const Demand& demand);
   /// For a gang tree or a gang of a KAI Queue, which take any flavors that fit.
   Preemption search_whole(const Workload& workload, const PlanQueue& queue);
   /// Names the budget that has defeated a search since search_for(), or returns an empty text.
   std::string obstacle() const;
 
-  /// Books what the gang is to get, and claims its victims. If the gang runs, it is to grow.
+  /// Books what the gang is to get, and claims its victims. If the gang runs, it is to grow, unless
+  /// `found` has a promise already.
   std::shared_ptr<const Preemption> commit(GangId gang, const Workload& workload,
                                            const PlanQueue& queue, Preemption found);
   /// The gangs that are being evicted for a promise, or for a preemption of this plan.

@@ -25,18 +25,11 @@ std::optional<PodSetDecisions> on_present_nodes(const PlanContext& context,
                   serves))
     return std::nullopt;
   const Refit refit(context, workload, promised);
-  if (refit.is_stale()) return std::nullopt;
+  if (!refit.can_use_its_hosts()) return std::nullopt;
   PodSetDecisions pod_sets = refit.decided();
   for (std::size_t p = 0; p < pod_sets.size(); ++p) {
     PodSetDecision& own = pod_sets[p];
     if ((own.delayed = promised.pod_sets[p].delayed)) own.topology_flavor.clear();
-    if (own.placement.empty()) continue;
-    const FlavorId flavor = *refit.choice().pod_sets[p].topology;
-    const auto filter =
-        context.worlds->cluster().view(flavor, own.open)->filter_class(asked[p].filter);
-    for (const solver::LeafPods& leaf : own.placement) {
-      if (filter->verdict[index(leaf.leaf)] != 0) return std::nullopt;
-    }
   }
   return pod_sets;
 }

@@ -113,6 +113,18 @@ std::vector<PodSetDecision> Refit::decided() const {
   return all;
 }
 
+bool Refit::can_use_its_hosts() const {
+  if (is_stale()) return false;
+  for (std::size_t p = 0; p < ranks_.size(); ++p) {
+    if (ranks_[p].empty()) continue;
+    const auto filter = targets_[p].view->filter_class(workload_.gang.pod_sets[p].filter);
+    for (const solver::RankRun& run : ranks_[p]) {
+      if (!run.open && filter->verdict[index(tree(p).leaf_of(*run.domain))] != 0) return false;
+    }
+  }
+  return true;
+}
+
 solver::Answer Refit::search_as_kueue() {
   for (std::size_t p = 0; p < ranks_.size(); ++p) {
     if (hidden_[p] && (solver::open_pods(ranks_[p]) > 0 || targets_[p].view == nullptr))

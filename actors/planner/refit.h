@@ -44,6 +44,8 @@ class Refit {
     return std::any_of(hidden_.begin(), hidden_.end(),
                        [](const auto& each) { return each.has_value(); });
   }
+  /// Returns true if it is not stale, and the filters of its pods accept all kept hosts.
+  bool can_use_its_hosts() const;
   /// The gang as it is now, as a decision would give it. Open ranks have no leaves.
   std::vector<PodSetDecision> decided() const;
 

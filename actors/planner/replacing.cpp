@@ -7,69 +7,13 @@
 #include "actors/cache/trial.h"
 #include "actors/planner/as_planned.h"
 #include "actors/planner/refit.h"
-#include "actors/planner/slot_moves.h"
+#include "actors/planner/replacement_room.h"
 #include "model/broken_hosts.h"
 #include "model/grown.h"
 #include "model/surplus.h"
 
 namespace tessera::core {
 namespace {
-
-using topology::NodeId;
-
-/// What a gang with an exclusive group holds on lost hosts. It would keep the group out of its own
-/// domain.
-Held exclusive_part(const ClusterUsage& books, GangId gang, std::span<const Symbol> lost) {
-  const Held& all = books.held().at(gang);
-  if (all.claims.empty()) return {};
-  const auto is_lost = [&](NodeId node) {
-    const Symbol host = books.cluster().nodes()[topology::index(node)].hostname();
-    return std::find(lost.begin(), lost.end(), host) != lost.end();
-  };
-  Held part{all.requests, all.pods, {}, all.claims};
-  std::erase_if(part.pods, [&](const Held::Pods& each) {
-    const auto nodes = books.cluster().cells()->nodes(each.cell);
-    return nodes.empty() || !is_lost(nodes.front());
-  });
-  std::erase_if(part.claims, [&](const auto& each) { return !is_lost(NodeId{each->pod_on}); });
-  return part;
-}
-
-/// While it lives, the lost hosts take no pods, and the spares of the gang's racks do.
-class ReplacementRoom {
- public:
-  ReplacementRoom(const PlanContext& context, const Admitted& gang, std::span<const Symbol> lost)
-      : books_(context.worlds->current()), trial_(books_) {
-    const Admission& held = *gang.admission;
-    trial_.release(trial_.keep(exclusive_part(books_, gang.gang, lost)));
-    for (std::size_t p = 0; books_.spares().any() && p < held.pod_sets.size(); ++p) {
-      for (const DomainList::Domain domain : held.pod_sets[p].domains) {
-        if (const auto node = context.worlds->find_host(domain.values.back()))
-          near_.push_back(*node);
-      }
-    }
-    for (const NodeId node : near_) books_.spares().open(node, books_.scratch_capacity());
-    const Cluster& cluster = books_.cluster();
-    for (const Symbol host : lost) {
-      const auto node = context.worlds->find_host(host);
-      if (!node || !cluster.nodes()[topology::index(*node)].usable()) continue;
-      for (const topology::CellId cell : cluster.cells()->cells_of_node(*node)) {
-        if (cluster.cells()->is_host(cell)) trial_.close({&cell, 1}, topology::Closure::kSpare);
-      }
-    }
-  }
-  ReplacementRoom(const ReplacementRoom&) = delete;
-  ReplacementRoom& operator=(const ReplacementRoom&) = delete;
-  ~ReplacementRoom() {
-    trial_.undo();
-    for (const NodeId node : near_) books_.spares().follow(node, books_.scratch_capacity());
-  }
-
- private:
-  ClusterUsage& books_;
-  Trial trial_;
-  std::vector<NodeId> near_;
-};
 
 /// The workload with the podSetUpdates of its checks. With `lasting`, it avoids nodes from which
 /// its pods would soon be evicted. Null: nothing differs.
@@ -210,49 +154,12 @@ void drop_surplus(const PlanContext& context, const Admitted& held, const Replac
   }
 }
 
-/// Moves the open slots of the first round that succeeds. Whoever opened them decides what follows
-/// a failure.
-void move_slots(const PlanContext& context, const Admitted& held, Replacement& out) {
-  const auto& queues = context.definitions->directory.queues();
-  const auto queue = queues.find(held.admission->cluster_queue);
-  std::optional<AsPlanned> planned;
-  if (queue != queues.end())
-    planned.emplace(*held.workload, queue->second, context, *held.admission,
-                    AsPlanned::For::kReplacement);
-  const ReplacementRoom room(context, held, {});
-  out.result = Replacement::Result::kFailed;
-  std::vector<Symbol> lost = out.hosts;
-  std::erase_if(lost, [&](Symbol host) {
-    const auto node = context.worlds->find_host(host);
-    return node && context.worlds->nodes()[topology::index(*node)].usable();
-  });
-  const bool too_many =
-      lost.size() > 1 && context.options->profile.replaced_nodes == config::ReplacedNodes::kFirst;
-  for (std::size_t round = 0;; ++round) {
-    SlotMoves moves(planned ? **planned : *held.workload, *held.admission, round);
-    if (moves.empty()) return;
-    out.rejection = moves.charge(context, planned ? queue->second : PlanQueue());
-    if (out.rejection) continue;
-    Refit refit(context, moves.workload(), *held.admission);
-    moves.open_ranks(refit);
-    solver::Answer answer = too_many ? stale_refusal(0, lost[1]) : refit.search();
-    if (auto* placement = std::get_if<solver::Placement>(&answer))
-      return moves.take(refit, std::move(*placement), out);
-    out.rejection =
-        context.planner->rejection_of(std::get<solver::Refusal>(std::move(answer)), refit.choice());
-  }
-}
-
 }  // namespace
 
 Replacement plan_replacement(const PlanContext& context, const Replace& asked) {
   const Admitted& held = context.worlds->live().at(asked.gang);
   Replacement out{asked.gang};
   out.hosts = hosts_held(*held.admission, asked.hosts);
-  if (held.admission->has_open_slots()) {
-    move_slots(context, held, out);
-    return out;
-  }
   // Nothing makes a single pod anew, so another node would stay empty.
   const bool one_pod = held.workload->origin.kind == "Pod" && !held.workload->of_pod_group;
   if (held.admission->is_delayed() || (!out.hosts.empty() && !one_pod))

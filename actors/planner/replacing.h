@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // plan_replacement(): gives an admitted gang other hosts for its lost pods, or its first hosts if
-// its topology was delayed. It evicts nobody else, and needs quota only for an open slot that wants
-// more than it was charged.
+// its topology was delayed. It evicts nobody else, and needs no quota.
 //
 // Called by PlannerState before it plans the windows. Leaves the books as they were.
 #pragma once
@@ -12,7 +11,7 @@
 
 namespace tessera::core {
 
-/// The gang holds something.
+/// The gang holds something, and has no open slots.
 Replacement plan_replacement(const PlanContext& context, const Replace& asked);
 
 }  // namespace tessera::core

@@ -12,6 +12,7 @@
 #include "actors/planner/nomination.h"
 #include "actors/planner/patience.h"
 #include "actors/planner/promised.h"
+#include "actors/planner/repair_plan.h"
 #include "actors/planner/shared_domain.h"
 
 namespace tessera::core {
@@ -203,15 +204,26 @@ class SequentialPlan {
     return evaluate(window, at);
   }
 
+  /// Before a gang preempts, it may take the free nodes that open slots of a lower priority hold.
+  Attempt place(const Workload& workload, const PlanQueue& queue,
+                std::optional<YieldedNodes>& yielded) {
+    Attempt attempt = context_->planner->evaluate(workload, queue, books(), context_->rule());
+    if (!attempt.placed && preemptor_.may_preempt(queue) && !preemptor_.is_forbidden(workload)) {
+      yielded.emplace(*context_, workload.priority);
+      if (!yielded->empty())
+        attempt = context_->planner->evaluate(workload, queue, books(), context_->rule());
+    }
+    if (attempt.placed) share_nvlink_domain(*context_, workload, queue, *windows_, attempt);
+    return attempt;
+  }
+
   bool evaluate(std::size_t window, std::size_t at) {
     Standing& standing = standing_[window];
     const WindowItem& item = (*windows_)[window].items[at];
     const std::int64_t start = context_->clock();
     const AsPlanned planned(*item.workload, *standing.queue, *context_);
-    Attempt attempt =
-        context_->planner->evaluate(*planned, *standing.queue, books(), context_->rule());
-    if (attempt.placed)
-      share_nvlink_domain(*context_, *planned, *standing.queue, *windows_, attempt);
+    std::optional<YieldedNodes> yielded;
+    Attempt attempt = place(*planned, *standing.queue, yielded);
     if (attempt.placed && is_held_back(window, at, *planned, attempt)) return false;
     const std::int64_t nanoseconds = context_->clock() - start;
     RefusedWorkload told;

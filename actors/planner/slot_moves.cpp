@@ -27,22 +27,26 @@ solver::RankRun filler_for(std::int64_t rank, const RunsByRank& runs,
 
 }  // namespace
 
-SlotMoves::SlotMoves(const Workload& workload, const Admission& held, std::size_t round)
+SlotMoves::SlotMoves(const Workload& workload, const Admission& held, std::size_t round,
+                     SlotFilter chosen)
     : workload_(workload),
       held_(held),
       slots_(slots_of(held)),
+      chosen_(std::move(chosen)),
       shapes_(held.pod_sets.size()),
       counts_(shapes_.size()),
       opened_(shapes_.size()) {
+  std::vector<std::vector<ShapePtr>> seen(shapes_.size());
+  for (const Slot& slot : slots_) {
+    std::vector<ShapePtr>& own = seen[slot.pod_set];
+    const auto is_same = [&](const ShapePtr& each) { return same_shape(each, slot.wanted); };
+    if (slot.wanted && own.size() <= round && chosen_(slot) &&
+        std::none_of(own.begin(), own.end(), is_same))
+      own.push_back(slot.wanted);
+  }
   for (std::size_t p = 0; p < shapes_.size(); ++p) {
-    std::vector<ShapePtr> seen;
-    for (const SlotRun& run : held.pod_sets[p].slots) {
-      const auto is_same = [&](const ShapePtr& each) { return same_shape(each, run.wanted); };
-      if (run.wanted && seen.size() <= round && std::none_of(seen.begin(), seen.end(), is_same))
-        seen.push_back(run.wanted);
-    }
-    if (seen.size() <= round) continue;
-    const PodShape& shape = *(shapes_[p] = seen.back());
+    if (seen[p].size() <= round) continue;
+    const PodShape& shape = *(shapes_[p] = seen[p].back());
     workload_.gang.pod_sets[p].request = shape.request;
     workload_.gang.pod_sets[p].filter = shape.filter;
     workload_.quota_requests[p] = shape.quota;
@@ -56,12 +60,9 @@ std::optional<FlavorRejection> SlotMoves::charge(const PlanContext& context,
   std::vector<Amounts> more(counts_.size());
   std::vector<std::int64_t> grows(counts_.size());
   for (const Slot& slot : slots_) {
-    if (!moves(slot)) continue;
-    for (const auto& [resource, amount] : slot.wanted->quota) {
-      if (amount <= slot.charged->quota.get(resource)) continue;
-      more[slot.pod_set].add({{resource, amount - slot.charged->quota.get(resource)}});
-      grows[slot.pod_set] = 1;
-    }
+    if (!moves(slot) || !exceeds(slot.wanted->quota, slot.charged->quota)) continue;
+    more[slot.pod_set].add(excess_over(slot.wanted->quota, slot.charged->quota));
+    grows[slot.pod_set] = 1;
   }
   if (std::count(grows.begin(), grows.end(), 1) == 0) return std::nullopt;
   Workload increase = workload_;

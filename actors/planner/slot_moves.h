@@ -11,10 +11,13 @@
 
 namespace tessera::core {
 
+using SlotFilter = std::function<bool(const Slot&)>;
+
 class SlotMoves {
  public:
-  /// The admission has an assignment for each pod set of the workload, in the same order.
-  SlotMoves(const Workload& workload, const Admission& held, std::size_t round);
+  /// The admission has an assignment for each pod set of the workload, in the same order. Only the
+  /// `chosen` slots move.
+  SlotMoves(const Workload& workload, const Admission& held, std::size_t round, SlotFilter chosen);
 
   bool empty() const { return counts_ == std::vector<std::int64_t>(counts_.size()); }
   /// Its pod sets have the shapes of this round.
@@ -27,13 +30,14 @@ class SlotMoves {
 
  private:
   bool moves(const Slot& slot) const {
-    return slot.wanted && same_shape(slot.wanted, shapes_[slot.pod_set]);
+    return slot.wanted && same_shape(slot.wanted, shapes_[slot.pod_set]) && chosen_(slot);
   }
   solver::Ranks ranks_of(const Refit& refit, std::span<Slot> slots);
 
   Workload workload_;
   Admission held_;
   std::vector<Slot> slots_;
+  SlotFilter chosen_;
   // These are by pod set.
   std::vector<ShapePtr> shapes_;
   std::vector<std::int64_t> counts_;

@@ -88,4 +88,20 @@ std::optional<std::vector<const Holder*>> holders_of_best_domains(Contest contes
   return BestDomains(std::move(contest), *demand.need, evictable, source).run(make);
 }
 
+std::vector<const Holder*> holders_of_domains(const Contest& contest, const RackSource& source) {
+  const Demand& demand = contest.overlay->demand();
+  std::vector<const Holder*> all;
+  for (const topology::DomainId domain : demand.domains) {
+    const topology::DomainRange leaves = leaves_below(demand.view->tree(), domain);
+    for (const topology::CellId cell : demand.view->cells().subspan(leaves.begin, leaves.size())) {
+      for (const Occupant& each : source.occupants.on(cell)) {
+        if (each.queue != Occupants::kNoQueue) all.push_back(&contest.holders->at(each.gang));
+      }
+    }
+  }
+  std::sort(all.begin(), all.end(), [](const Holder* a, const Holder* b) { return *a < *b; });
+  all.erase(std::unique(all.begin(), all.end()), all.end());
+  return all;
+}
+
 }  // namespace tessera::core

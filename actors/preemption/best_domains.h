@@ -22,4 +22,7 @@ std::optional<std::vector<const Holder*>> holders_of_best_domains(Contest contes
                                                                   const Evictable& evictable,
                                                                   const RackSource& source);
 
+/// Returns the gangs that have pods in Demand::domains, in ascending order.
+std::vector<const Holder*> holders_of_domains(const Contest& contest, const RackSource& source);
+
 }  // namespace tessera::core

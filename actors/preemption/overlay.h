@@ -8,6 +8,7 @@
 #include <deque>
 #include <functional>
 #include <optional>
+#include <set>
 #include <tuple>
 #include <vector>
 
@@ -35,6 +36,7 @@ struct Demand {
   std::int64_t pods = 0;
   std::optional<RoomNeed> need = {};  // It is set only if `place` has one choice of flavors.
   std::int64_t least_gpus = 0;        // Every placement has at least so many on nodes.
+  std::set<topology::DomainId> domains = {};  // If there are any, only their room can help.
 };
 
 struct Candidate {

@@ -28,6 +28,7 @@ profiles:
     prefer: Any                     # Same | Any: the rack of the lost node first, or the best fit
     onFailure: Evict                # Wait | Evict
     maxWait: 10m                    # the limit of Wait; 0s means no limit
+    openSlots: Move                 # Preempt | Hold | Move
   preemption:                       # where the queues' policies allow it
     victims: Kueue                  # LeastAtRisk | Fewest | Kueue
     maxPatience: 0s                 # a gang waits at most this long for free room before it evicts

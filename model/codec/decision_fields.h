@@ -157,7 +157,9 @@ inline constexpr auto kFields<Replacement> = fields<Replacement>(
     field("admission", &Replacement::admission), field("dropped", &Replacement::dropped),
     field("evicts", &Replacement::evicts), field("gang", &Replacement::gang),
     field("hosts", &Replacement::hosts), field("moves", &Replacement::moves),
-    field("rejection", &Replacement::rejection), field("result", &Replacement::result));
+    field("rejection", &Replacement::rejection), field("result", &Replacement::result),
+    field("retryAt", &Replacement::retry_at, INT64_MAX),
+    field("willPreempt", &Replacement::will_preempt));
 
 template <>
 inline constexpr auto kFields<LifeChange> = fields<LifeChange>(

@@ -47,9 +47,9 @@ template <>
 inline constexpr auto kFields<GangFacts> = fields<GangFacts>(
     field("awaitsPods", &GangFacts::awaits_pods), field("budgets", &GangFacts::budgets),
     field("finished", &GangFacts::finished), field("heldBy", &GangFacts::held_by),
-    field("maxExecTime", &GangFacts::max_exec_time),
-    field("neverPreempts", &GangFacts::never_preempts),
-    field("protection", &GangFacts::protection));
+    field("lostSlots", &GangFacts::lost_slots), field("maxExecTime", &GangFacts::max_exec_time),
+    field("neverPreempts", &GangFacts::never_preempts), field("protection", &GangFacts::protection),
+    field("repair", &GangFacts::repair));
 
 template <>
 inline constexpr auto kFields<AdmittedTerms> = fields<AdmittedTerms>(

@@ -148,7 +148,18 @@ inline constexpr auto kFields<ReclaimablePods> = fields<ReclaimablePods>(
 template <>
 inline constexpr auto kFields<Promise> = fields<Promise>(field("admission", &Promise::admission),
                                                          field("grows", &Promise::grows),
+                                                         field("repairs", &Promise::repairs),
                                                          field("waitsFor", &Promise::waits_for));
+
+template <>
+inline constexpr std::array<std::string_view, 5> kNames<RepairTerms::Stage> = {
+    "Undamaged", "Holds", "AwaitsPods", "Preempts", "Overdue"};
+static_assert(kNames<RepairTerms::Stage>.size() == values_up_to(RepairTerms::Stage::kOverdue));
+
+template <>
+inline constexpr auto kFields<RepairTerms> =
+    fields<RepairTerms>(field("independent", &RepairTerms::independent),
+                        field("since", &RepairTerms::since), field("stage", &RepairTerms::stage));
 
 template <>
 inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
@@ -163,7 +174,7 @@ inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
     field("protection", &WorkloadStatus::protection),
     field("queuedSince", &WorkloadStatus::queued_since, INT64_MIN),
     field("quotaReserved", &WorkloadStatus::quota_reserved),
-    field("reclaimable", &WorkloadStatus::reclaimable),
+    field("reclaimable", &WorkloadStatus::reclaimable), field("repair", &WorkloadStatus::repair),
     field("replacesPods", &WorkloadStatus::replaces_pods),
     field("requeueAt", &WorkloadStatus::requeue_at, INT64_MIN),
     field("requeues", &WorkloadStatus::requeues), field("shed", &WorkloadStatus::shed),

@@ -158,11 +158,12 @@ class Connector::State : public Mirror::Listener {
     if (phase_ != Phase::kListed) return;
     phase_ = Phase::kAdopting;
     stand_ins_.add(gangs_.all(), sources_.unavailable());
-    feed_.order(adoptions(mirror_, gangs_.all()), visibility_ = visibility(), [this] {
-      phase_ = Phase::kLeading;
-      gangs_.lead(term_);
-      send_events();
-    });
+    feed_.order(adoptions(mirror_, gangs_.all(), gangs_.profile(), ports_.runtime.wall_time()),
+                visibility_ = visibility(), [this] {
+                  phase_ = Phase::kLeading;
+                  gangs_.lead(term_);
+                  send_events();
+                });
   }
 
   void win(std::int64_t term) {

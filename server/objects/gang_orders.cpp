@@ -127,6 +127,10 @@ void settle_slots(core::WorkloadState& gang) {
   gang.admission = std::make_shared<core::Admission>(
       core::with_all_runs(*gang.workload, gang.facts, *gang.admission));
   gang.broken.clear();
+  // A gang with open slots does not grow, and one without them needs no repair.
+  if (gang.promise && gang.promise->grows &&
+      gang.promise->repairs != gang.admission->has_open_slots())
+    gang.promise = nullptr;
   if (!gang.admission->has_open_slots()) {
     gang.reason = core::Reason::kNone;
     return gang.message.clear();
@@ -145,6 +149,8 @@ void release(core::WorkloadState& gang, std::int64_t now) {
   if (gang.promise && gang.promise->grows) gang.promise = nullptr;
   gang.facts.max_exec_time = 0;
   gang.facts.budgets.clear();
+  gang.facts.repair = {};
+  gang.facts.lost_slots = 0;
   gang.checks.clear();
   gang.broken.clear();
   gang.moves.clear();

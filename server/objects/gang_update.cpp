@@ -164,6 +164,20 @@ void ask_for_missing_slots(const core::GangFacts& facts, core::Workload& workloa
   }
 }
 
+/// A flat gang grows by all that it asks for at once, so it asks for one slice at a time.
+void ask_for_lost_slots(core::Workload& workload) {
+  const core::Admission& held = *workload.status.admission;
+  bool has_asked = false;
+  for (std::size_t p = 0; p < std::min(held.pod_sets.size(), workload.gang.pod_sets.size()); ++p) {
+    solver::PodSet& pods = workload.gang.pod_sets[p];
+    const std::int64_t has = held.pod_sets[p].count;
+    if (has >= pods.count || has < pods.min_count.value_or(pods.count)) continue;
+    pods.count = has_asked ? has : std::min(pods.count, has + core::slice_size(pods));
+    pods.pods.clear();
+    workload.elastic = has_asked = true;
+  }
+}
+
 bool has_same_pod_sets(const core::Workload& a, const core::Workload& b) {
   return std::equal(a.gang.pod_sets.begin(), a.gang.pod_sets.end(), b.gang.pod_sets.begin(),
                     b.gang.pod_sets.end(),
@@ -309,9 +323,11 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   }
   status.admission = gang.shed ? core::merged(*gang.admission, *gang.shed) : *gang.admission;
   if (gang.managed) ask_for_missing_slots(gang.facts, out);
+  if (gang.facts.lost_slots > 0) ask_for_lost_slots(out);
   out.limit = core::smaller_limit(out.limit, gang.facts.max_exec_time);
   status.limit_is_enforced = gang.facts.max_exec_time > 0 &&
                              gang.facts.max_exec_time == out.limit && gang.facts.can_stop();
+  status.repair = gang.facts.repair;
   status.lost_since = gang.lost_since;
   status.shed = gang.shed;
   status.quota_reserved = true;

@@ -480,7 +480,15 @@ void EngineFeed::take_preemption(const core::RefusedWorkload& refused) {
 
 void EngineFeed::take(const core::Replacement& replacement, std::int64_t now) {
   const std::string& key = keys_.at(replacement.gang);
-  if (const auto& failure = replacement.rejection; failure && !failure->refusal) {
+  const std::optional<core::FlavorRejection>& failure = replacement.rejection;
+  if (replacement.will_preempt) {
+    const bool awaits_pods =
+        gangs_.find(key)->facts.repair.stage == core::RepairTerms::Stage::kAwaitsPods;
+    set_reason(key, core::Reason::kPatience,
+               awaits_pods ? "it will preempt when its pods exist"
+                           : "it will preempt when its patience ends",
+               gangs_.find(key)->cluster_queue);
+  } else if (failure && !failure->refusal) {
     set_reason(key, core::Reason::kQuota, "its queue and flavor have no quota for the new request",
                gangs_.find(key)->cluster_queue);
   } else if (failure) {

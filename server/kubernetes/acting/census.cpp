@@ -32,6 +32,24 @@ bool lacks_slots(const SlotTracker& slots, const Census& pods, const core::GangP
   return !has_its_size && !core::meets_minimum(workload.gang, slots.facts(), review.sound);
 }
 
+/// The slots preempt only for pods that exist, and only if the gang then has its minimum.
+core::RepairTerms::Stage stage_of_preemption(const SlotTracker& slots, const Census& pods) {
+  using enum core::RepairTerms::Stage;
+  const core::Workload& workload = *slots.view().workload;
+  const core::SlotReview& review = slots.result();
+  std::vector<std::int64_t> repaired = review.sound;
+  for (const core::Slot& slot : review.slots) repaired[slot.pod_set] += slot.wanted ? 1 : 0;
+  const std::vector<core::ObservedPod>& seen = slots.view().pods;
+  const bool has_held_pod =
+      std::any_of(seen.begin(), seen.end(), [](const auto& each) { return each.held; });
+  if (has_held_pod || !core::meets_minimum(workload.gang, slots.facts(), repaired)) return kHolds;
+  // A StatefulSet may create a pod only after the previous one is ready.
+  const bool creates_rest_later =
+      !makes_all_pods_at_once(workload) && !pods.terminating && slots.outsiders().empty() &&
+      std::count(review.steps.begin(), review.steps.end(), core::PodStep::kAwaitHost) > 0;
+  return pods.seated == pods.slots || creates_rest_later ? kPreempts : kAwaitsPods;
+}
+
 }  // namespace
 
 Census count_pods(const SlotTracker& slots, const NodeRoom& nodes) {
@@ -75,6 +93,10 @@ core::GangProgress progress_after(core::GangProgress progress, const core::Workl
   if (pods.slots < gang.admission->pods())
     progress.size = std::min(progress.size, pods.slots + finished_in(slots.facts()));
   progress.ran = progress.ran || gang.started || (pods.bound > 0 && pods.bound == pods.seated);
+  if (slots.result().shrinks && !gang.workload->gang.is_tree())
+    progress.former_size = std::max(progress.former_size, gang.admission->pods());
+  const std::int64_t wanted = gang.workload->total_pods() - finished_in(slots.facts());
+  if (pods.slots >= std::min(progress.former_size, wanted)) progress.former_size = 0;
   return progress;
 }
 
@@ -111,6 +133,32 @@ core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots,
   out.recall_fails_job = job != nullptr && std::ssize(pods.unbound) > job->spare_failures;
   out.has_added_pods = progress.ran && pods.bound >= progress.size;
   return out;
+}
+
+core::RepairTerms repair_terms(const SlotTracker& slots, const Census& pods,
+                               const core::GangCondition& condition,
+                               const core::GangProgress& progress, const config::Profile& profile,
+                               std::int64_t now) {
+  using enum core::RepairTerms::Stage;
+  const core::SlotReview& review = slots.result();
+  const bool is_damaged =
+      condition.runs && condition.lacks_slots &&
+      std::any_of(review.slots.begin(), review.slots.end(),
+                  [](const core::Slot& each) { return each.wanted != nullptr; });
+  if (!is_damaged || profile.open_slots == config::OpenSlots::kMove) return {};
+  core::RepairTerms terms{kHolds, progress.since(core::Wait::kSlots)};
+  const bool is_late = terms.since != 0 && profile.replacement_max_wait > 0 &&
+                       now - terms.since >= profile.replacement_max_wait;
+  if (is_late && condition.keeps_pods && !condition.awaits_victims) {
+    terms.stage = kOverdue;
+  } else if (terms.since != 0 && !review.changed &&
+             profile.open_slots == config::OpenSlots::kPreempt) {
+    terms.stage = stage_of_preemption(slots, pods);
+  }
+  const bool pods_start_singly =
+      terms.stage == kOverdue || ingest::control_of(*slots.view().workload).has_stable_pods;
+  if (pods_start_singly) terms.independent = review.awaited_by_pods;
+  return terms;
 }
 
 /// The scheduler itself sees when each slot has a ready pod. A pod set without any pod may come

@@ -26,6 +26,11 @@ core::GangProgress progress_after(core::GangProgress progress, const core::Workl
 /// Fills in what follows from the gang's slots, pods and nodes.
 core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots, const Census& pods,
                                  const core::GangProgress& progress);
+/// `now` is a wall time.
+core::RepairTerms repair_terms(const SlotTracker& slots, const Census& pods,
+                               const core::GangCondition& condition,
+                               const core::GangProgress& progress, const config::Profile& profile,
+                               std::int64_t now);
 /// Returns true if the gang has met waitForPodsReady, although not every slot has a ready pod.
 bool counts_as_ready(const Mirror& mirror, const core::WorkloadState& gang,
                      const SlotTracker& slots, const Census& pods, bool only_batch_jobs);

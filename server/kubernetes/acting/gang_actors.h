@@ -33,6 +33,7 @@ class GangActors {
   void wake_workload(const Name& name);
   void wake_blocked();
   void note_node(topology::Symbol host);
+  const config::Profile& profile() const { return shared_.profile; }
 
  private:
   void back_off_preemptors(const core::WorkloadState& victim);

@@ -24,9 +24,14 @@ Trouble open_slots_trouble(const core::WorkloadState& gang, const SlotTracker& s
   const std::string who = i < steps.size() ? "pod " + slots.pods()[i]->name.name : "it";
   if (gang.reason == core::Reason::kQuota)
     return {"Quota", who + " waits, because " + gang.message};
-  return {"NodeHealth", who + " waits for a node in place of " +
-                            joined(std::vector(names.begin(), names.end())) +
-                            (gang.message.empty() ? "" : ": " + gang.message)};
+  std::string message =
+      who + " waits for a node in place of " + joined(std::vector(names.begin(), names.end()));
+  if (gang.promise && !gang.promise->waits_for.empty())
+    return {"NodeHealth", message + ": it gets one when " + output::awaited_text(*gang.promise)};
+  if (!gang.message.empty()) message += ": " + gang.message;
+  if (gang.promise)
+    message += "; room is held for " + counted(gang.promise->admission.pods(), "pod", "pods");
+  return {"NodeHealth", message};
 }
 
 Trouble delay_of(const Pod& pod, core::PodStep step) {

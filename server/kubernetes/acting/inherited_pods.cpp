@@ -29,11 +29,13 @@ InheritedPods::InheritedPods(const Mirror& mirror,
     const bool lost_its_job =
         mirror.job(workload) == nullptr &&
         (!workload.held_by.empty() || with_orphans.contains(workload.namespace_name));
+    // The adoption may have opened or moved a slot to which a release is still in flight.
+    const bool has_left_nodes = !gang->broken.empty() || !gang->moves.empty();
     for (const auto& [name, pod] : mirror.members(workload.uid)) {
       const auto entry = pods_.find(pod->name.key());
       if (entry == pods_.end()) continue;
       if (record != nullptr && record->has_admission) {
-        entry->second.record = key;
+        if (!has_left_nodes) entry->second.record = key;
       } else if (!lost_its_job) {
         pods_.erase(entry);
       }

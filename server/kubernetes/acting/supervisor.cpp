@@ -32,6 +32,12 @@ core::GangOrder report_of(core::GangFacts facts) {
   return order;
 }
 
+void forbid_preemption(core::GangFacts& facts) {
+  using enum core::RepairTerms::Stage;
+  facts.never_preempts = true;
+  if (facts.repair.stage == kPreempts) facts.repair.stage = kHolds;
+}
+
 bool any_runs(const Mirror::Members& pods) {
   return std::any_of(pods.begin(), pods.end(),
                      [](const auto& each) { return each.second->runs(); });
@@ -143,7 +149,7 @@ core::GangOrder Supervisor::back_off(const core::WorkloadState& gang) {
   if (calls_.now() >= preempts_from_)
     preempts_from_ = calls_.now() + doubled(10 * kSecond, std::int64_t{2} * refused_preemptions_++);
   core::GangOrder report = report_of(gang.facts);
-  report.facts->never_preempts = true;
+  forbid_preemption(*report.facts);
   return report;
 }
 
@@ -184,10 +190,13 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
   run_.progress.is_reclaimed = false;
   if (!slots_.result().opens) run_.openings = 0;
   core::GangCondition condition = condition_of(mirror_, slots_, census_, run_.progress);
-  std::optional<core::GangOrder> order = revision(gang, is_whole);
+  condition.keeps_pods = condition.keeps_pods || !gang.facts.can_stop();
+  condition.will_preempt = gang.reason == core::Reason::kPatience;
+  condition.awaits_victims =
+      gang.promise && gang.promise->repairs && !gang.promise->waits_for.empty();
+  std::optional<core::GangOrder> order = revision(gang, admitted_facts(gang, condition), is_whole);
   condition.tried_moving = !order || run_.openings >= kMostOpenings;
   condition.lacks_pods = census_.lacks_pods && recorded && !census_.terminating;
-  condition.keeps_pods = condition.keeps_pods || !gang.facts.can_stop();
   condition.is_past_time_limit = !order && calls_.now() >= limit_ends;
   const core::NextStep next = step_for(condition);
   if (next.end) return ending(gang, next);
@@ -259,7 +268,7 @@ Directive Supervisor::free_idle_slots(const core::WorkloadState& gang) {
   slots_.reset();
   slots_.review(gang, *gang.admission, true, run_.avoided);
   const core::SlotReview& review = slots_.result();
-  if (review.changed) return {revision(gang, true)};
+  if (review.changed) return {revision(gang, gang.facts, true)};
   std::vector<core::Slot> kept;
   for (const std::size_t s : review.slot_of) {
     if (s != core::kNoPosition) kept.push_back(review.slots[s]);
@@ -281,20 +290,24 @@ std::int64_t Supervisor::count_false_start() {
   return shared_.runtime.wall_time() + doubled(5 * kSecond, std::min(doublings, kMostDoublings));
 }
 
-core::GangFacts Supervisor::admitted_facts(const core::WorkloadState& gang) const {
+core::GangFacts Supervisor::admitted_facts(const core::WorkloadState& gang,
+                                           const core::GangCondition& condition) const {
   const std::vector<core::PodStep>& steps = slots_.result().steps;
   core::GangFacts facts = slots_.facts();
   if (calls_.now() < spared_until_) facts.protection = core::Protection::kFull;
-  if (calls_.now() < preempts_from_) facts.never_preempts = true;
+  facts.lost_slots = std::max<std::int64_t>(0, run_.progress.former_size - census_.slots);
+  facts.repair = repair_terms(slots_, census_, condition, run_.progress, shared_.profile,
+                              shared_.runtime.wall_time());
+  if (calls_.now() < preempts_from_ || !writer_.denial().empty()) forbid_preemption(facts);
   facts.awaits_pods = gang.facts.awaits_pods && run_.began &&
                       std::count(steps.begin(), steps.end(), core::PodStep::kAwaitSlot) == 0;
   return facts;
 }
 
 std::optional<core::GangOrder> Supervisor::revision(const core::WorkloadState& gang,
-                                                    bool is_whole) const {
+                                                    core::GangFacts facts, bool is_whole) const {
   const core::SlotReview& review = slots_.result();
-  core::GangOrder order = report_of(admitted_facts(gang));
+  core::GangOrder order = report_of(std::move(facts));
   if (!is_whole && order.facts == gang.facts) return std::nullopt;
   const auto held = std::make_shared<core::Admission>(
       review.changed ? core::with_slots(*gang.admission, review.slots) : *gang.admission);
@@ -454,7 +467,7 @@ std::optional<core::GangOrder> Supervisor::keep_used_slots(const core::WorkloadS
 
 Directive Supervisor::cancellation(const core::WorkloadState& gang, bool was_blocked) {
   core::GangOrder order = order_to(What::kCancel);
-  order.facts = facts_of(mirror_, gang, true);
+  order.facts.emplace(gang.facts).budgets = budgets_of(mirror_, *gang.workload);
   if (was_blocked) {
     spared_until_ = calls_.now() + doubled(4 * shared_.settings.bind_timeout, blocked_evictions_++);
     order.facts->protection = core::Protection::kFull;

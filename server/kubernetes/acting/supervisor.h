@@ -66,8 +66,10 @@ class Supervisor {
   Directive ending(const core::WorkloadState& gang, const core::NextStep& next,
                    const std::string& denial = {});
   std::int64_t count_false_start();
-  core::GangFacts admitted_facts(const core::WorkloadState& gang) const;
-  std::optional<core::GangOrder> revision(const core::WorkloadState& gang, bool is_whole) const;
+  core::GangFacts admitted_facts(const core::WorkloadState& gang,
+                                 const core::GangCondition& condition) const;
+  std::optional<core::GangOrder> revision(const core::WorkloadState& gang, core::GangFacts facts,
+                                          bool is_whole) const;
   Directive revise(core::GangOrder order);
   Directive free_idle_slots(const core::WorkloadState& gang);
   Directive go_on(const core::WorkloadState& gang, const core::NextStep& next,

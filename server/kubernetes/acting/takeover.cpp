@@ -6,7 +6,7 @@
 
 #include "ingest/kinds/registry.h"
 #include "ingest/workloads/workload_admission.h"
-#include "server/kubernetes/acting/gang_facts.h"
+#include "server/kubernetes/acting/census.h"
 #include "topology/nodes/locks.h"
 
 namespace tessera::kubernetes {
@@ -30,6 +30,31 @@ bool book(const core::Admission& admission, const Mirror::Members& members, cons
   }
   for (auto& [node, used] : with) booked[node] = std::move(used);
   return true;
+}
+
+/// A new leader repairs before it admits, so the adoption says which slots need which nodes. All
+/// other changes are left to the gang's actor.
+void open_broken_slots(const Mirror& mirror, const core::WorkloadState& gang,
+                       const core::Admission& held, core::GangProgress progress,
+                       const config::Profile& profile, std::int64_t now,
+                       core::GangOrder& adoption) {
+  SlotTracker tracker(mirror);
+  tracker.review(gang, held, true, {});
+  std::map<std::pair<std::size_t, std::int64_t>, core::ShapePtr> wanted;
+  for (const core::Slot& slot : tracker.result().slots) {
+    if (slot.wanted) wanted[{slot.pod_set, slot.rank}] = slot.wanted;
+  }
+  if (wanted.empty()) return;
+  std::vector<core::Slot> slots = core::slots_of(held);
+  for (core::Slot& slot : slots) {
+    if (wanted.contains({slot.pod_set, slot.rank}))
+      slot.wanted = wanted.at({slot.pod_set, slot.rank});
+  }
+  adoption.admission = std::make_shared<core::Admission>(core::with_slots(held, std::move(slots)));
+  if (progress.size == 0) progress.size = held.pods();
+  const Census pods = count_pods(tracker, mirror.nodes());
+  adoption.facts->repair = repair_terms(
+      tracker, pods, condition_of(mirror, tracker, pods, progress), progress, profile, now);
 }
 
 void adopt_from_predecessors(const Mirror& mirror,
@@ -87,8 +112,9 @@ std::optional<core::GangOrder> adoption_of_pods(const Mirror& mirror,
   return order;
 }
 
-std::vector<core::GangOrder> adoptions(
-    const Mirror& mirror, const std::unordered_map<std::string, live::GangPtr>& gangs) {
+std::vector<core::GangOrder> adoptions(const Mirror& mirror,
+                                       const std::unordered_map<std::string, live::GangPtr>& gangs,
+                                       const config::Profile& profile, std::int64_t now) {
   std::vector<std::tuple<bool, std::int64_t, std::string>> order;  // released, term, key
   for (const auto& [key, record] : mirror.records()) {
     const auto gang = gangs.find(key);
@@ -119,6 +145,9 @@ std::vector<core::GangOrder> adoptions(
     // A deposed leader may have written it after its successor gave the quota to another gang.
     adoption.evicting =
         (!released && term < last_term) || !book(*held, members, mirror.nodes(), released, booked);
+    if (released && !adoption.shed && profile.open_slots != config::OpenSlots::kMove)
+      open_broken_slots(mirror, gang, *held, mirror.records().at(key).progress, profile, now,
+                        adoption);
   }
   adopt_from_predecessors(mirror, gangs, orders);
   return orders;

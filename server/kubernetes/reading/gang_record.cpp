@@ -44,6 +44,7 @@ void read_progress(Value written, GangRecord& out) {
     out.progress.waits.at(i) = std::max<std::int64_t>(
         0, ingest::parse_timestamp(written["waits"][core::kWaitNames.at(i)].text()).value_or(0));
   out.progress.size = written["size"].integer().value_or(0);
+  out.progress.former_size = written["formerSize"].integer().value_or(0);
   out.progress.ran = written["ran"].text() == "true";
   out.progress.is_reclaimed = written["reclaimed"].text() == "true";
   out.started = written["started"].text() == "true";
@@ -58,6 +59,7 @@ Json progress_json(const GangStatus& status, const core::WorkloadState& gang) {
   }
   if (status.progress.size != gang.admission->pods()) out["size"] = status.progress.size;
   if (gang.facts.max_exec_time > 0) out["maxExecTimeSeconds"] = gang.facts.max_exec_time / kSecond;
+  if (status.progress.former_size > 0) out["formerSize"] = status.progress.former_size;
   if (status.progress.ran) out["ran"] = true;
   if (status.progress.is_reclaimed) out["reclaimed"] = true;
   if (status.started) out["started"] = true;
@@ -143,6 +145,7 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
     out["requeueState"]["promise"] = {{"admission", packed_json(gang.promise->admission)},
                                       {"waitsFor", gang.promise->waits_for}};
     if (gang.promise->grows) out["requeueState"]["promise"]["grows"] = true;
+    if (gang.promise->repairs) out["requeueState"]["promise"]["repairs"] = true;
   }
   if (gang.reason == core::Reason::kPatience)
     out["requeueState"]["queuedAt"] = ingest::timestamp_text(gang.since);
@@ -218,7 +221,10 @@ core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState&
   for (Value node = requeue["avoidNodes"].first(); node; node = node.next())
     out.avoid.emplace_back(node.text());
   if (const auto promised = admission_in(requeue["promise"])) {
-    core::Promise promise{*promised, {}, requeue["promise"]["grows"].text() == "true"};
+    core::Promise promise{*promised,
+                          {},
+                          requeue["promise"]["grows"].text() == "true",
+                          requeue["promise"]["repairs"].text() == "true"};
     for (Value key = requeue["promise"]["waitsFor"].first(); key; key = key.next())
       promise.waits_for.emplace_back(key.text());
     out.promise = std::make_shared<core::Promise>(std::move(promise));

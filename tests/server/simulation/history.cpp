@@ -74,6 +74,9 @@ class History : public Cluster {
     }
     server.set_page_size(loop.one_of<std::size_t>({5, 500}));
     options_.profile = loop.one_of<std::string>({"hasty", "reserving", "patient"});
+    if (network.bug == PlantedBug::kNoHeldNodes) options_.open_slots = "Move";
+    if (const char* value = std::getenv("TESSERA_OPEN_SLOTS")) options_.open_slots = value;
+    options_.settings.reclaim_ignores_budgets = loop.percent(30);
     options_.settings.lease_duration = loop.one_of<std::int64_t>({5, 15}) * kSecond;
     options_.settings.bind_timeout =
         network.bug == PlantedBug::kNoDeadline ? 1'000'000 * kSecond : kBindTimeout;

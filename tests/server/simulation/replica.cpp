@@ -10,16 +10,22 @@ namespace tessera::simulation {
 namespace {
 
 /// Under the profile `reserving`, a blocked gang gets its reservation at once.
-constexpr const char* kConfiguration = R"(
+std::string configuration_of(const ReplicaOptions& options) {
+  const std::string replacement =
+      "replacement: {maxWait: 40s, openSlots: " + options.open_slots + "}";
+  return R"(
 apiVersion: tessera.dev/v1alpha1
 kind: Configuration
 threads: {solver: 1}
 profiles:
-- {name: hasty, extends: default, replacement: {maxWait: 40s}}
-- {name: reserving, extends: backfill, replacement: {maxWait: 40s},
+- {name: hasty, extends: default, )" +
+         replacement + R"(}
+- {name: reserving, extends: backfill, )" +
+         replacement + R"(,
    backfill: {limitWeight: 0, workWeight: 0, noLimitDelay: 0s}}
 - {name: patient, extends: reserving, preemption: {maxPatience: 20s}}
-)";
+)" + options.configuration;
+}
 
 void plant(PlantedBug bug, live::Manifest& copy) {
   std::string& metadata = copy.body.metadata;
@@ -82,7 +88,7 @@ Replica::Replica(Network& network, const std::string& identity, ReplicaOptions o
   require(scheduler->recover(options_.journal, false));
   for (const server::ItemChange& each : scheduler->everything().items)
     recovered_.push_back(each.item);
-  server::Setup setup{kConfiguration + options_.configuration, options_.profile};
+  server::Setup setup{configuration_of(options_), options_.profile};
   setup.role = server::ClusterRole::kStandby;
   require(intake_.emplace(std::move(scheduler), 0, arrivals_)
               .configure(setup, options_.settings, process_.wall_time()));

@@ -17,7 +17,8 @@ struct ReplicaOptions {
   config::ServerSettings settings = {};
   server::Rows journal = {};  // of an earlier process
   bool disk_full = false;
-  std::string configuration = {};  // These are further lines of the file.
+  std::string configuration = {};      // These are further lines of the file.
+  std::string open_slots = "Preempt";  // It applies to the profiles that are not built in.
 };
 
 class Replica final : private kubernetes::SchedulerPort {

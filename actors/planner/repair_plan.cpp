@@ -1,0 +1,256 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/planner/repair_plan.h"
+
+#include "actors/planner/patience.h"
+#include "actors/planner/replacing.h"
+#include "actors/planner/slot_preemption.h"
+#include "actors/planner/slot_search.h"
+
+namespace tessera::core {
+namespace {
+
+using Stage = RepairTerms::Stage;
+
+/// Kubernetes removes these taints some seconds after a node is ready again. A new gang tolerates
+/// them meanwhile, and would take the node before an open slot can move there.
+Admitted tolerating_recovery(Admitted gang) {
+  std::vector<Slot> slots = slots_of(*gang.admission);
+  for (Slot& slot : slots) {
+    if (!slot.wanted) continue;
+    const auto shape = std::make_shared<PodShape>(*slot.wanted);
+    for (const char* key : {"node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"})
+      shape->filter.tolerations.push_back(
+          {topology::AskedText(key), topology::TolerationOperator::kExists, {}, {}, {}});
+    slot.wanted = shape;
+  }
+  gang.admission = std::make_shared<Admission>(with_slots(*gang.admission, std::move(slots)));
+  return gang;
+}
+
+bool has_same_slots(const Admission& a, const Admission& b) {
+  const std::vector<Slot> own = slots_of(a), other = slots_of(b);
+  return std::equal(
+      own.begin(), own.end(), other.begin(), other.end(), [](const Slot& x, const Slot& y) {
+        return x.pod_set == y.pod_set && x.host == y.host && same_shape(x.charged, y.charged);
+      });
+}
+
+class RepairTurns {
+ public:
+  RepairTurns(const PlanContext& context, const ExchangeAdmission& exchange)
+      : context_(context), exchange_(exchange), usage_(context.worlds->current()) {}
+
+  /// The gangs that can be completed go first, and may take the free nodes that others held.
+  RepairPlan run(std::span<const Replace> asked) {
+    for (const Replace& each : asked) {
+      const Promise* old = promise_of(each.gang);
+      if (old != nullptr && old->holds_free_nodes()) usage_.end_promise(each.gang);
+    }
+    for (const Replace& each : asked) {
+      if (victims_.contains(each.gang)) continue;
+      if (held(each.gang).admission->has_open_slots()) {
+        complete(held(each.gang));
+      } else {
+        take(plan_replacement(context_, each));
+      }
+    }
+    for (Replacement& failure : incomplete_) {
+      if (victims_.contains(failure.gang)) continue;
+      move_independent_slots(held(failure.gang));
+      const Admitted gang = held(failure.gang);
+      hold_free_nodes(gang);
+      if (gang.admission->has_open_slots()) take(std::move(failure));
+    }
+    return std::move(out_);
+  }
+
+ private:
+  Admitted held(GangId gang) const { return context_.worlds->live().at(gang); }
+
+  const Promise* promise_of(GangId gang) const {
+    if (context_.preemptions == nullptr || !context_.preemptions->promises.contains(gang))
+      return nullptr;
+    const Promise& promise = *context_.preemptions->promises.at(gang).promise;
+    return promise.repairs ? &promise : nullptr;
+  }
+
+  Preemptor& preemptor() { return preemptor_ ? *preemptor_ : preemptor_.emplace(context_); }
+
+  static SlotFilter independent_slots(const RepairTerms& terms) {
+    return [&terms](const Slot& slot) {
+      return terms.stage == Stage::kUndamaged ||
+             std::binary_search(terms.independent.begin(), terms.independent.end(),
+                                std::pair(static_cast<std::int64_t>(slot.pod_set), slot.rank));
+    };
+  }
+
+  static SlotFilter entitled_slots(const RepairTerms& terms) {
+    return terms.stage == Stage::kOverdue ? independent_slots(terms) : any_slot;
+  }
+
+  void take(Replacement found) {
+    if (found.admission) {
+      found.rejection.reset();
+      exchange_(found.gang, found.admission);
+    }
+    out_.replacements.push_back(std::move(found));
+  }
+
+  /// A null preemption ends the promise.
+  void set_promise(const Admitted& gang, std::shared_ptr<const Preemption> preemption) {
+    if (!preemption && promise_of(gang.gang) == nullptr) return;
+    RefusedWorkload& change = out_.promises.emplace_back();
+    change.gang = gang.gang;
+    change.workload = gang.workload;
+    change.cluster_queue = gang.admission->cluster_queue;
+    change.reason = Reason::kNodeHealth;
+    change.grows = true;
+    change.preemption = std::move(preemption);
+  }
+
+  Replacement search_all(const Admitted& gang) const {
+    SlotSearch search(context_, gang);
+    search.move_together(entitled_slots(gang.workload->status.repair));
+    return search.result();
+  }
+
+  void complete(const Admitted& gang) {
+    usage_.end_promise(gang.gang);
+    Replacement found = search_all(gang);
+    if (found.admission && !found.admission->has_open_slots()) {
+      take(std::move(found));
+      return set_promise(gang, nullptr);
+    }
+    Replacement failure{.gang = gang.gang,
+                        .result = Replacement::Result::kFailed,
+                        .hosts = found.hosts,
+                        .rejection = found.rejection};
+    if (promise_stands(gang)) {
+      usage_.promise(gang.gang, *gang.workload, promise_of(gang.gang)->admission);
+    } else {
+      preempt(gang, failure);
+    }
+    (usage_.has_promise(gang.gang) ? out_.replacements : incomplete_).push_back(std::move(failure));
+  }
+
+  /// Returns true if the gang still waits for victims whose nodes would complete it.
+  bool promise_stands(const Admitted& gang) {
+    const Promise* old = promise_of(gang.gang);
+    if (old == nullptr || old->waits_for.empty()) return false;
+    const std::set<GangId>& claimed = preemptor().claimed();
+    const bool has_victims = std::any_of(claimed.begin(), claimed.end(), [&](GangId each) {
+      return std::binary_search(old->waits_for.begin(), old->waits_for.end(),
+                                held(each).workload->key());
+    });
+    const std::vector<Slot> slots = slots_of(*gang.admission);
+    const auto open = std::count_if(slots.begin(), slots.end(),
+                                    [](const Slot& each) { return each.wanted != nullptr; });
+    return has_victims && open == old->admission.pods() &&
+           !Refit(context_, *gang.workload, old->admission).is_stale();
+  }
+
+  void preempt(const Admitted& gang, Replacement& failure) {
+    const RepairTerms& terms = gang.workload->status.repair;
+    if (terms.stage != Stage::kPreempts && terms.stage != Stage::kAwaitsPods) return;
+    const SlotSearch search(context_, gang);
+    const PlanQueue* queue = search.queue();
+    const bool is_in_queue =
+        queue != nullptr &&
+        context_.definitions->directory.enter(*gang.workload).reason == Reason::kNone;
+    if (!is_in_queue || !preemptor().may_preempt(*queue)) return;
+    std::optional<Preemption> found =
+        preempt_for_slots(context_, preemptor(), gang, search.workload(), *queue);
+    failure.retry_at = preemptor().retry_at();
+    if (!found) return;
+    const std::int64_t max_wait = context_.options->profile.replacement_max_wait;
+    const std::int64_t patient_until =
+        terms.since + std::min(patience_of(context_, *gang.workload, *found).wait,
+                               max_wait > 0 ? max_wait / 2 : INT64_MAX);
+    if (patient_until > context_.now) failure.retry_at = patient_until;
+    failure.will_preempt = !found->victims.empty() &&
+                           (terms.stage == Stage::kAwaitsPods || patient_until > context_.now);
+    if (failure.will_preempt) return;
+    for (const Victim& each : found->victims) victims_.insert(each.held.gang);
+    set_promise(gang, preemptor().commit(gang.gang, *gang.workload, *queue, *std::move(found)));
+  }
+
+  Replacement search_independent(const Admitted& gang) const {
+    const SlotFilter chosen = independent_slots(gang.workload->status.repair);
+    SlotSearch search(context_, gang);
+    search.move_together(chosen);
+    if (context_.options->profile.open_slots != config::OpenSlots::kMove)
+      search.move_singly(chosen);
+    return search.result();
+  }
+
+  void move_independent_slots(const Admitted& gang) {
+    Replacement found = search_independent(gang);
+    if (found.admission) take(std::move(found));
+  }
+
+  Admission search_free_nodes(const Admitted& gang) const {
+    const RepairTerms& terms = gang.workload->status.repair;
+    if (terms.stage == Stage::kUndamaged || !gang.admission->has_open_slots()) return {};
+    SlotSearch search(context_, tolerating_recovery(gang));
+    search.move_together(entitled_slots(terms));
+    search.move_singly(entitled_slots(terms));
+    if (terms.stage != Stage::kOverdue) search.return_to_former_hosts();
+    return search.moved();
+  }
+
+  void hold_free_nodes(const Admitted& gang) {
+    Admission nodes = search_free_nodes(gang);
+    if (nodes.pods() == 0) return set_promise(gang, nullptr);
+    usage_.promise(gang.gang, *gang.workload, nodes);
+    const Promise* old = promise_of(gang.gang);
+    if (old != nullptr && old->holds_free_nodes() && has_same_slots(old->admission, nodes)) return;
+    const auto promise = std::make_shared<Promise>(Promise{std::move(nodes), {}, true, true});
+    set_promise(gang, std::make_shared<Preemption>(Preemption{{}, promise, {}, true}));
+  }
+
+  const PlanContext& context_;
+  const ExchangeAdmission& exchange_;
+  ClusterUsage& usage_;
+  std::optional<Preemptor> preemptor_;
+  std::set<GangId> victims_;
+  std::vector<Replacement> incomplete_;
+  RepairPlan out_;
+};
+
+}  // namespace
+
+bool RepairPlan::has_victims() const {
+  return std::any_of(promises.begin(), promises.end(), [](const RefusedWorkload& each) {
+    return each.preemption && !each.preemption->victims.empty();
+  });
+}
+
+PreemptionState RepairPlan::applied_to(PreemptionState state) const {
+  for (const RefusedWorkload& each : promises) {
+    state.promises.erase(each.gang);
+    if (each.preemption) state.promises[each.gang] = {each.workload, each.preemption->promise};
+  }
+  return state;
+}
+
+RepairPlan plan_repairs(const PlanContext& context, std::span<const Replace> asked,
+                        const ExchangeAdmission& exchange) {
+  return RepairTurns(context, exchange).run(asked);
+}
+
+YieldedNodes::YieldedNodes(const PlanContext& context, std::int64_t priority) : context_(context) {
+  if (context.preemptions == nullptr) return;
+  for (const auto& [gang, promised] : context.preemptions->promises) {
+    if (promised.promise->holds_free_nodes() && promised.workload->priority < priority)
+      context.worlds->current().end_promise(gangs_.emplace_back(gang));
+  }
+}
+
+YieldedNodes::~YieldedNodes() {
+  for (const GangId gang : gangs_) {
+    const auto& [workload, promise] = context_.preemptions->promises.at(gang);
+    context_.worlds->current().promise(gang, *workload, promise->admission);
+  }
+}
+
+}  // namespace tessera::core
