@@ -18,4 +18,9 @@ bool GangFacts::can_stop() const {
          });
 }
 
+std::int64_t GangFacts::enforced_limit(std::int64_t present) const {
+  const bool was_raised = present == 0 || present > admitted_limit;
+  return smaller_limit(max_exec_time, was_raised ? admitted_limit : 0);
+}
+
 }  // namespace tessera::core

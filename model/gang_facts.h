@@ -38,9 +38,14 @@ struct GangFacts {
   RepairTerms repair = {};
   /// A flat gang has given up this many slots on broken nodes, and grows by them again.
   std::int64_t lost_slots = 0;
+  /// This was Workload::limit at the admission, whether it came from a label or from a field.
+  std::int64_t admitted_limit = 0;
 
   /// Returns false if Tessera cannot stop all pods of the gang.
   bool can_stop() const;
+  /// Returns the limit at which Tessera stops the gang for a reservation, or 0. `present` is
+  /// Workload::limit. A job's own controller enforces a deadline that has not been raised.
+  std::int64_t enforced_limit(std::int64_t present) const;
   const FinishedPods& finished_of(const std::string& pod_set) const;
   friend bool operator==(const GangFacts&, const GangFacts&) = default;
 };

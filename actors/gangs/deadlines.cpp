@@ -74,7 +74,8 @@ auto deadline_table(const GangCondition& gang, const WaitLimits& limits, bool ra
        {kBindTimeout, "a pod did not reach its node in time", Detail::kUnboundPod}},
       {!restarts, kRecall, Wait::kBinding, timeout},
       at_once(gang.is_past_time_limit, kDeactivate,
-              {kDeactivated, "it has run longer than its max-exec-time-seconds"}),
+              {kDeactivated,
+               "it has run longer than its max-exec-time-seconds, or its deadline at admission"}),
   });
 }
 

@@ -45,6 +45,7 @@ inline constexpr auto kFields<FinishedPods> = fields<FinishedPods>(
 
 template <>
 inline constexpr auto kFields<GangFacts> = fields<GangFacts>(
+    field("admittedLimit", &GangFacts::admitted_limit),
     field("awaitsPods", &GangFacts::awaits_pods), field("budgets", &GangFacts::budgets),
     field("finished", &GangFacts::finished), field("heldBy", &GangFacts::held_by),
     field("lostSlots", &GangFacts::lost_slots), field("maxExecTime", &GangFacts::max_exec_time),

@@ -147,7 +147,7 @@ void settle_slots(core::WorkloadState& gang) {
 void release(core::WorkloadState& gang, std::int64_t now) {
   gang.admission = gang.shed = nullptr;
   if (gang.promise && gang.promise->grows) gang.promise = nullptr;
-  gang.facts.max_exec_time = 0;
+  gang.facts.max_exec_time = gang.facts.admitted_limit = 0;
   gang.facts.budgets.clear();
   gang.facts.repair = {};
   gang.facts.lost_slots = 0;

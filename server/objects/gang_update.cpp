@@ -324,9 +324,9 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.admission = gang.shed ? core::merged(*gang.admission, *gang.shed) : *gang.admission;
   if (gang.managed) ask_for_missing_slots(gang.facts, out);
   if (gang.facts.lost_slots > 0) ask_for_lost_slots(out);
-  out.limit = core::smaller_limit(out.limit, gang.facts.max_exec_time);
-  status.limit_is_enforced = gang.facts.max_exec_time > 0 &&
-                             gang.facts.max_exec_time == out.limit && gang.facts.can_stop();
+  const std::int64_t enforced = gang.facts.enforced_limit(out.limit);
+  out.limit = core::smaller_limit(out.limit, enforced);
+  status.limit_is_enforced = enforced > 0 && enforced == out.limit && gang.facts.can_stop();
   status.repair = gang.facts.repair;
   status.lost_since = gang.lost_since;
   status.shed = gang.shed;

@@ -372,6 +372,7 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
     gang.eviction.reset();
     gang.preempted.reset();
     gang.avoid.clear();
+    if (gang.managed) gang.facts.admitted_limit = gang.workload->limit;
     // This saves the connector a report before it releases the pods.
     if (gang.admission->pods() >= gang.workload->total_pods()) gang.facts.never_preempts = false;
   }

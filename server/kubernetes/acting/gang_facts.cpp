@@ -204,6 +204,7 @@ core::GangFacts facts_of(const Mirror& mirror, const core::WorkloadState& gang, 
   if (!admitted) return facts;
   facts.budgets = budgets_of(mirror, *gang.workload);
   // The gang may have got reserved nodes because of its limit, so its owner cannot raise that.
+  facts.admitted_limit = gang.facts.admitted_limit;
   facts.max_exec_time = gang.facts.max_exec_time > 0 ? gang.facts.max_exec_time
                                                      : labeled_limit(mirror, *gang.workload);
   return facts;

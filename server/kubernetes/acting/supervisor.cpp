@@ -394,8 +394,9 @@ Directive Supervisor::go_on(const core::WorkloadState& gang, const core::NextSte
 /// Returns a steady time, or INT64_MAX if no limit is enforced now.
 std::int64_t Supervisor::end_of_time_limit(const core::WorkloadState& gang) const {
   if (!gang.overdue && shared_.settings.max_exec_time != "Always") return INT64_MAX;
-  const std::int64_t limit =
-      core::smaller_limit(gang.facts.max_exec_time, labeled_limit(mirror_, *gang.workload));
+  const std::int64_t recorded =
+      gang.overdue ? gang.facts.enforced_limit(gang.workload->limit) : gang.facts.max_exec_time;
+  const std::int64_t limit = core::smaller_limit(recorded, labeled_limit(mirror_, *gang.workload));
   return limit == 0 ? INT64_MAX : calls_.now() + (gang.since + limit - shared_.runtime.wall_time());
 }
 

@@ -135,6 +135,7 @@ std::vector<core::GangOrder> adoptions(const Mirror& mirror,
     core::GangOrder& adoption = orders.emplace_back(adoption_of(mirror.records().at(key), gang));
     adoption.facts = facts_of(mirror, gang, adoption.admission != nullptr);
     adoption.facts->max_exec_time = mirror.records().at(key).max_exec_time;
+    adoption.facts->admitted_limit = mirror.records().at(key).admitted_limit;
     adoption.facts->awaits_pods =
         !adoption.admission && adoption.requeues > 0 && lacks_pods(mirror, gang, *adoption.facts);
     if (!adoption.admission || adoption.evicting) continue;

@@ -48,6 +48,7 @@ void read_progress(Value written, GangRecord& out) {
   out.progress.ran = written["ran"].text() == "true";
   out.progress.is_reclaimed = written["reclaimed"].text() == "true";
   out.started = written["started"].text() == "true";
+  out.admitted_limit = core::limit_of_seconds(written["limitSeconds"].integer());
   out.max_exec_time = core::limit_of_seconds(written["maxExecTimeSeconds"].integer());
 }
 
@@ -59,6 +60,7 @@ Json progress_json(const GangStatus& status, const core::WorkloadState& gang) {
   }
   if (status.progress.size != gang.admission->pods()) out["size"] = status.progress.size;
   if (gang.facts.max_exec_time > 0) out["maxExecTimeSeconds"] = gang.facts.max_exec_time / kSecond;
+  if (gang.facts.admitted_limit > 0) out["limitSeconds"] = gang.facts.admitted_limit / kSecond;
   if (status.progress.former_size > 0) out["formerSize"] = status.progress.former_size;
   if (status.progress.ran) out["ran"] = true;
   if (status.progress.is_reclaimed) out["reclaimed"] = true;
@@ -207,6 +209,7 @@ core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState&
   out.admission = admission;
   out.terms = record.terms;
   out.facts.emplace(gang.facts).max_exec_time = record.max_exec_time;
+  out.facts->admitted_limit = record.admitted_limit;
   // An upgrade that turns waitForPodsReady on must not evict what an older version admitted.
   out.started = record.started || !out.terms;
   out.admitted_at =

@@ -29,7 +29,7 @@ struct GangRecord {
   std::optional<core::AdmittedTerms> terms;
   core::GangProgress progress;
   bool started = false;
-  std::int64_t term = 0, max_exec_time = 0;
+  std::int64_t term = 0, max_exec_time = 0, admitted_limit = 0;
   std::uint64_t seen = 0;  // Mirror::tick() when this version was read
 };
 
