@@ -61,6 +61,17 @@ void settle_prepayment(Linked& linked) {
   }
 }
 
+/// In a cluster, a waiting gang would keep the priority 0 for the whole admission, so it is held.
+/// An admitted gang that names no class keeps the priority that its Gang records.
+void settle_missing_priority_class(Linked& linked, bool waits) {
+  core::Workload& workload = linked.workload;
+  if (!linked.marks.managed || !linked.marks.lacks_priority_class || linked.prepaid) return;
+  if (waits && workload.held_by.empty())
+    workload.held_by = (workload.pod_priority_class ? "PriorityClass " : "WorkloadPriorityClass ") +
+                       workload.priority_class + ", which was not found";
+  workload.priority_class.clear();
+}
+
 void take_refusal(const ObjectHeader& header, core::Workload& workload) {
   const std::string_view why = header.annotation(annotation::kRefused);
   if (!why.empty() && workload.invalid.empty())
@@ -72,6 +83,8 @@ void take_marks(const GangDraft& gang, Linked& linked) {
   linked.marks.active = linked.marks.active || gang.progress.active;
   linked.marks.suspended = gang.progress.suspended;
   linked.marks.managed = linked.marks.managed || is_managed(gang);
+  // A gang of a KAI Queue gets a default class instead, as it does in KAI.
+  linked.marks.lacks_priority_class = gang.kueue.lacks_class && !linked.workload.queue_is_kai;
   linked.left_alone = scheduled == "false";
   take_refusal(*gang.header, linked.workload);
   if (scheduled == "true") hold_for_template_gates(gang, linked.workload);
@@ -429,6 +442,7 @@ LinkedWorkloads Linker::store() {
     if (waits && linked.header->deleted && workload.held_by.empty()) {
       workload.held_by = "its deletion (metadata.deletionTimestamp)";
     }
+    settle_missing_priority_class(linked, waits);
     const bool is_new = linked.header->role == Role::kRequest && workload.created == INT64_MIN;
     if (waits && is_new) workload.created = now;
     context_.inventory.workloads.push_back(std::move(linked.workload));

@@ -23,6 +23,7 @@ namespace tessera::ingest {
 struct JobMarks {
   bool active = false, suspended = false;  // as of JobProgress
   bool managed = false;                    // Tessera schedules it in a Kubernetes cluster
+  bool lacks_priority_class = false;       // It names one that does not exist.
 };
 
 /// What the pod of a seat asks for, before its claims are counted.

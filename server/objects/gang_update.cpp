@@ -98,7 +98,7 @@ void take_unhealthy_nodes(core::WorkloadState& gang, const core::Workload& workl
 
 /// An admitted gang keeps its request, and its priority unless its own object names another.
 core::Workload as_admitted(const core::WorkloadState& gang, const core::Workload& read,
-                           Cause cause) {
+                           const ingest::JobMarks& marks, Cause cause) {
   core::Workload kept = *gang.workload;
   kept.active = read.active;
   kept.status = read.status;
@@ -107,7 +107,8 @@ core::Workload as_admitted(const core::WorkloadState& gang, const core::Workload
   kept.max_patience = read.max_patience;
   const bool named = read.priority_class != kept.priority_class || gang.stored ||
                      (gang.edits && gang.edits->priority);
-  if (cause.changed && named) {
+  const bool is_unknown = marks.managed && marks.lacks_priority_class;
+  if (cause.changed && named && !is_unknown) {
     kept.priority = read.priority;
     kept.priority_class = read.priority_class;
     kept.pod_priority_class = read.pod_priority_class;
@@ -237,7 +238,7 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
   status.finished = status.finished || gang.replaced;
   const bool has_slots = cause.has_connector && !gang.stored;
   if (gang.admission && !given) {
-    core::Workload kept = as_admitted(gang, workload, cause);
+    core::Workload kept = as_admitted(gang, workload, read.marks, cause);
     has_slots ? follow_objects(gang, kept, workload) : follow_size(gang, kept, workload, cause);
     gang.ready_withdrawn =
         !status.pods_ready && (gang.ready_withdrawn || gang.workload->status.pods_ready);
