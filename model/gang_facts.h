@@ -40,6 +40,7 @@ struct GangFacts {
   std::int64_t lost_slots = 0;
   /// This was Workload::limit at the admission, whether it came from a label or from a field.
   std::int64_t admitted_limit = 0;
+  std::vector<std::string> suspect_nodes = {};  // WorkloadStatus describes these.
 
   /// Returns false if Tessera cannot stop all pods of the gang.
   bool can_stop() const;

@@ -147,6 +147,11 @@ void avoid_nodes(const std::vector<std::string>& nodes, topology::NodeFilter& fi
   }
 }
 
+void avoid_suspect_nodes(Workload& workload) {
+  for (solver::PodSet& pods : workload.gang.pod_sets)
+    avoid_nodes(workload.status.suspect_nodes, pods.filter);
+}
+
 std::int64_t slice_size(const solver::PodSet& pods) {
   return pods.topology.layers.empty() ? 1 : std::max<std::int64_t>(1, pods.topology.layers[0].size);
 }

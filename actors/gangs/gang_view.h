@@ -36,6 +36,8 @@ struct GangView {
   std::vector<topology::NodeFilter> flavors =
       {};  // These are the labels and tolerations by pod set.
   std::vector<std::string> avoided_nodes = {};
+  /// The kubelets of these hosts have just rejected a pod, so its slot looks for another host once.
+  std::vector<Symbol> rejecting_hosts = {};
   NodeOfHost node_of = {};
   /// Takes the room for the pod at that position, unless the answer is kNever.
   std::function<NodeSpace(std::size_t pod, Symbol host)> take_room = {};

@@ -91,6 +91,11 @@ class SlotReviewer {
                topology::FilterCause::kNone;
   }
 
+  bool was_rejected(std::size_t s) const {
+    return std::count(view_.rejecting_hosts.begin(), view_.rejecting_hosts.end(), slots_[s].host) >
+           0;
+  }
+
   void open(std::size_t s, PodShape wanted) {
     wanted.filter = filter_for(s, std::move(wanted.filter));
     if (slots_[s].wanted && *slots_[s].wanted == wanted) return;
@@ -116,7 +121,7 @@ class SlotReviewer {
       return !slot.wanted && can_use(s, {pod.shape->filter.tolerations, {}, {}, {}})
                  ? PodStep::kRelease
                  : PodStep::kFence;
-    const bool stays = !slot.wanted && can_use(s, pod.shape->filter);
+    const bool stays = !slot.wanted && !was_rejected(s) && can_use(s, pod.shape->filter);
     if (stays && match_.vacating[s]) return PodStep::kAwaitPredecessor;
     const bool is_paid = !exceeds(pod.shape->request, slot.charged->request) &&
                          !exceeds(pod.shape->quota, slot.charged->quota);
@@ -146,7 +151,8 @@ class SlotReviewer {
   void review_empty(std::size_t s) {
     // Nothing creates a single pod again, so another node would stay empty.
     if (view_.workload->origin.kind == "Pod" && view_.workload->total_pods() == 1) return;
-    if (slots_[s].wanted || in_the_way_.contains(slots_[s].pod_set) || is_broken(s))
+    if (slots_[s].wanted || in_the_way_.contains(slots_[s].pod_set) || was_rejected(s) ||
+        is_broken(s))
       open(s, forecast(slots_[s]));
   }
 

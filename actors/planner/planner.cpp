@@ -6,6 +6,7 @@
 
 #include "actors/flavors/quota_check.h"
 #include "actors/queues/admission_checks.h"
+#include "model/slots.h"
 #include "solver/lowering/flat_gang.h"
 #include "solver/lowering/tree_members.h"
 
@@ -159,6 +160,17 @@ Planner Planner::in_spec_order() const {
 
 Attempt Planner::evaluate(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                           QuotaRule rule, Allowance& allowance) const {
+  Attempt anywhere = evaluate_on_any_nodes(workload, queue, books, rule, allowance);
+  if (!anywhere.placed || workload.status.suspect_nodes.empty()) return anywhere;
+  Workload careful = workload;
+  avoid_suspect_nodes(careful);
+  Attempt elsewhere = evaluate_on_any_nodes(careful, queue, books, rule, allowance);
+  return elsewhere.placed ? elsewhere : anywhere;
+}
+
+Attempt Planner::evaluate_on_any_nodes(const Workload& workload, const PlanQueue& queue,
+                                       ClusterUsage& books, QuotaRule rule,
+                                       Allowance& allowance) const {
   books.live_index().begin_cycle();
   if (workload.gang.is_tree()) {
     return evaluate_tree(workload, queue, books, rule, solver::TreePart::kMinimum, nullptr,

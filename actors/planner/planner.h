@@ -120,6 +120,8 @@ class Planner {
                                      const Cluster& cluster) const;
 
  private:
+  Attempt evaluate_on_any_nodes(const Workload& workload, const PlanQueue& queue,
+                                ClusterUsage& books, QuotaRule rule, Allowance& allowance) const;
   Attempt evaluate_counts(const Workload& workload, std::span<const std::int64_t> counts,
                           const PlanQueue& queue, ClusterUsage& books, QuotaRule rule,
                           Allowance& allowance) const;

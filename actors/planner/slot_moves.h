@@ -22,6 +22,7 @@ class SlotMoves {
   bool empty() const { return counts_ == std::vector<std::int64_t>(counts_.size()); }
   /// Its pod sets have the shapes of this round.
   const Workload& workload() const { return workload_; }
+  void avoid_suspect_nodes() { core::avoid_suspect_nodes(workload_); }
 
   /// Returns why the queue cannot pay for slots that want more than they were charged.
   std::optional<FlavorRejection> charge(const PlanContext& context, const PlanQueue& queue);

@@ -39,6 +39,16 @@ SlotSearch::SlotSearch(const PlanContext& context, Admitted gang)
 
 /// Returns true if the slots have found hosts.
 bool SlotSearch::move(SlotMoves moves) {
+  if (!workload().status.suspect_nodes.empty()) {
+    SlotMoves elsewhere = moves;
+    elsewhere.avoid_suspect_nodes();
+    const bool has_moved = move_as_filtered(std::move(elsewhere));
+    if (has_moved) return true;
+  }
+  return move_as_filtered(std::move(moves));
+}
+
+bool SlotSearch::move_as_filtered(SlotMoves moves) {
   result_.rejection = moves.charge(context_, queue_ == nullptr ? PlanQueue() : *queue_);
   if (result_.rejection) return false;
   const ReplacementRoom room(context_, gang_, {});

@@ -36,6 +36,7 @@ class SlotSearch {
     return result_.admission ? *result_.admission : *gang_.admission;
   }
   bool move(SlotMoves moves);
+  bool move_as_filtered(SlotMoves moves);
   bool fits_former_host(const Slot& slot);
   void book_moved();
 

@@ -50,7 +50,7 @@ inline constexpr auto kFields<GangFacts> = fields<GangFacts>(
     field("finished", &GangFacts::finished), field("heldBy", &GangFacts::held_by),
     field("lostSlots", &GangFacts::lost_slots), field("maxExecTime", &GangFacts::max_exec_time),
     field("neverPreempts", &GangFacts::never_preempts), field("protection", &GangFacts::protection),
-    field("repair", &GangFacts::repair));
+    field("repair", &GangFacts::repair), field("suspectNodes", &GangFacts::suspect_nodes));
 
 template <>
 inline constexpr auto kFields<AdmittedTerms> = fields<AdmittedTerms>(

@@ -179,6 +179,7 @@ inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
     field("requeueAt", &WorkloadStatus::requeue_at, INT64_MIN),
     field("requeues", &WorkloadStatus::requeues), field("shed", &WorkloadStatus::shed),
     field("sparesOthers", &WorkloadStatus::spares_others),
+    field("suspectNodes", &WorkloadStatus::suspect_nodes),
     field("unhealthyNodes", &WorkloadStatus::unhealthy_nodes),
     field("unreadySince", &WorkloadStatus::unready_since, INT64_MIN));
 

@@ -313,6 +313,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.promise = gang.promise;
   if (gang.admissions > 0 || gang.managed) status.queued_since = gang.since;
   status.protection = std::max(status.protection, gang.facts.protection);
+  status.suspect_nodes = gang.facts.suspect_nodes;
   status.budgets = gang.facts.budgets;
   status.spares_others = gang.facts.never_preempts;
   if (out.held_by.empty())

@@ -67,7 +67,7 @@ void GangActor::set_gang(live::GangPtr gang) {
 }
 
 void GangActor::note_pod(const Pod& pod) {
-  supervisor_.slots().note_pod(pod.name.name);
+  supervisor_.note_pod(pod);
   wake();
 }
 

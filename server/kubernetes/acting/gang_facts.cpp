@@ -201,6 +201,7 @@ core::GangFacts facts_of(const Mirror& mirror, const core::WorkloadState& gang, 
     facts.held_by = "the deletion of its namespace";
   facts.never_preempts =
       admitted ? lacks_pods_to_grow(mirror, gang, facts) : lacks_pods(mirror, gang, facts);
+  facts.suspect_nodes = gang.facts.suspect_nodes;
   if (!admitted) return facts;
   facts.budgets = budgets_of(mirror, *gang.workload);
   // The gang may have got reserved nodes because of its limit, so its owner cannot raise that.

@@ -17,6 +17,9 @@ class SlotTracker {
   void note_pod(const std::string& name);
   /// The next review looks at all pods.
   void reset() { is_partial_ = false; }
+  /// Until forget_rejections(), each review opens the unused slots on that host.
+  void note_rejection(topology::Symbol host) { view_.rejecting_hosts.push_back(host); }
+  void forget_rejections() { view_.rejecting_hosts.clear(); }
   bool has_host(topology::Symbol host) const { return hosts_.contains(host); }
 
   /// The results are valid until the mirror changes. Returns true if it has looked at all pods.

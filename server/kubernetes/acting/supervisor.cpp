@@ -19,6 +19,8 @@ using What = core::GangOrder::What;
 constexpr int kMostOpenings = 4;
 /// A gang backs off only after this many admissions in a row in which it could not start.
 constexpr int kFreeStarts = 2;
+/// A longer list of nodes to avoid would make the Gang large, and each search slow.
+constexpr std::size_t kMostNodes = 64;
 
 core::GangOrder order_to(What what) {
   core::GangOrder order;
@@ -43,13 +45,36 @@ bool any_runs(const Mirror::Members& pods) {
                      [](const auto& each) { return each.second->runs(); });
 }
 
-/// A longer list would make the Gang large, and each search slow.
 std::vector<std::string> nodes_of(const std::vector<const Pod*>& pods) {
-  constexpr std::size_t kMostNodes = 64;
   std::set<std::string> nodes;
   for (std::size_t i = 0; i < pods.size() && nodes.size() < kMostNodes; ++i)
     nodes.insert(pods[i]->node);
   return {nodes.begin(), nodes.end()};
+}
+
+/// The oldest nodes make room for the new ones.
+void add_suspects(const std::vector<std::string>& nodes, core::GangFacts& facts) {
+  std::vector<std::string>& all = facts.suspect_nodes;
+  const auto is_known = [&](const std::string& node) {
+    return std::count(all.begin(), all.end(), node) > 0;
+  };
+  const auto added = std::span(nodes).first(std::min(nodes.size(), kMostNodes));
+  if (std::all_of(added.begin(), added.end(), is_known)) return;
+  for (const std::string& node : added) {
+    std::erase(all, node);
+    all.push_back(node);
+  }
+  while (all.size() > kMostNodes) all.erase(all.begin());
+}
+
+/// A pod that has started may only be waiting for one that has not.
+std::vector<std::string> nodes_of_stuck_pods(const Mirror::Members& pods) {
+  std::vector<const Pod*> unstarted, unready;
+  for (const auto& [name, pod] : pods) {
+    if (pod->bound && !pod->terminating && !pod->ready)
+      (pod->started ? unready : unstarted).push_back(pod);
+  }
+  return nodes_of(unstarted.empty() ? unready : unstarted);
 }
 
 /// A pod without a slot is charged only once the scheduler has seen its release. The response to a
@@ -101,6 +126,14 @@ Supervisor::Supervisor(const Leadership& shared, Calls& calls, const WorkloadWri
   run_.progress = record->progress;
   run_.began = record->progress.ran;
   run_.inherited = true;
+}
+
+void Supervisor::note_pod(const Pod& pod) {
+  slots_.note_pod(pod.name.name);
+  const topology::NodeRecord* node = pod.rejected ? mirror_.nodes().find(pod.node) : nullptr;
+  if (node == nullptr) return;
+  run_.rejecting_nodes.push_back(pod.node);
+  slots_.note_rejection(node->hostname());
 }
 
 /// An admission policy may add the gate to the pods of a job whose template lacks it.
@@ -201,6 +234,8 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
   const core::NextStep next = step_for(condition);
   if (next.end) return ending(gang, next);
   if (order) return revise(*std::move(order));
+  run_.rejecting_nodes.clear();
+  slots_.forget_rejections();
   return next.step == GangStep::kFreeIdleSlots ? free_idle_slots(gang)
                                                : go_on(gang, next, condition);
 }
@@ -212,6 +247,7 @@ Directive Supervisor::revise(core::GangOrder order) {
     return {.fence = std::move(pods)};
   }
   if (run_.openings >= kMostOpenings && calls_.now() < run_.next_opening) return {};
+  slots_.forget_rejections();
   if (slots_.result().opens)
     run_.next_opening =
         calls_.now() + std::min(10 * kSecond, doubled(10 * kMillisecond, ++run_.openings));
@@ -295,6 +331,7 @@ core::GangFacts Supervisor::admitted_facts(const core::WorkloadState& gang,
   const std::vector<core::PodStep>& steps = slots_.result().steps;
   core::GangFacts facts = slots_.facts();
   if (calls_.now() < spared_until_) facts.protection = core::Protection::kFull;
+  add_suspects(run_.rejecting_nodes, facts);
   facts.lost_slots = std::max<std::int64_t>(0, run_.progress.former_size - census_.slots);
   facts.repair = repair_terms(slots_, census_, condition, run_.progress, shared_.profile,
                               shared_.runtime.wall_time());
@@ -444,8 +481,10 @@ Directive Supervisor::evicting(const core::WorkloadState& gang) {
                      : core::Protection::kFull;
   if (std::none_of(pods.begin(), pods.end(), [](const Pod* pod) { return pod->runs(); }))
     protection = core::Protection::kNone;
-  return protection != gang.facts.protection ? Directive{std::move(report)}
-                                             : stop(gang, std::move(pods), condition);
+  if (reason == EvictionReason::kPodsReadyTimeout && run_.progress.since(Wait::kStop) == 0)
+    add_suspects(nodes_of_stuck_pods(mirror_.members(gang.workload->uid)), *report.facts);
+  return report.facts != gang.facts ? Directive{std::move(report)}
+                                    : stop(gang, std::move(pods), condition);
 }
 
 /// Returns nothing if the gang already holds exactly the slots that these pods use.

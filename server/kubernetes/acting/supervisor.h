@@ -28,6 +28,7 @@ class Supervisor {
   const Census& census() const { return census_; }
   const core::GangProgress& progress() const { return run_.progress; }
   bool began() const { return run_.began; }
+  void note_pod(const Pod& pod);
   /// The admission that it has looked after has ended.
   void end_admission() { run_ = {}; }
 
@@ -49,6 +50,7 @@ class Supervisor {
     int openings = 0;  // This many revisions in a row have opened slots.
     std::int64_t next_opening = 0, stopped_at = 0, avoids_until = 0;
     std::vector<std::string> avoided;
+    std::vector<std::string> rejecting_nodes;  // The scheduler does not know of these yet.
     std::map<core::Wait, std::int64_t> marks;  // A wait starts again when its mark rises.
   };
 

@@ -133,9 +133,8 @@ std::vector<core::GangOrder> adoptions(const Mirror& mirror,
     const core::WorkloadState& gang = *gangs.at(key);
     const Mirror::Members& members = mirror.members(gang.workload->uid);
     core::GangOrder& adoption = orders.emplace_back(adoption_of(mirror.records().at(key), gang));
-    adoption.facts = facts_of(mirror, gang, adoption.admission != nullptr);
-    adoption.facts->max_exec_time = mirror.records().at(key).max_exec_time;
-    adoption.facts->admitted_limit = mirror.records().at(key).admitted_limit;
+    adoption.facts = with_recorded_facts(facts_of(mirror, gang, adoption.admission != nullptr),
+                                         mirror.records().at(key));
     adoption.facts->awaits_pods =
         !adoption.admission && adoption.requeues > 0 && lacks_pods(mirror, gang, *adoption.facts);
     if (!adoption.admission || adoption.evicting) continue;

@@ -103,6 +103,8 @@ GangRecord record_of(Value object) {
   out.terms = terms_in(status["admission"]);
   out.ready = status["ready"].text();
   read_progress(status["requeueState"]["progress"], out);
+  for (Value node = status["requeueState"]["suspectNodes"].first(); node; node = node.next())
+    out.suspect_nodes.emplace_back(node.text());
   out.cluster_queue = status["admission"]["clusterQueue"].text();
   for (Value each = status["admission"]["podSetAssignments"].first(); each; each = each.next()) {
     std::string text;
@@ -153,6 +155,8 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
     out["requeueState"]["queuedAt"] = ingest::timestamp_text(gang.since);
   if (gang.starts_at != INT64_MIN)
     out["requeueState"]["startsAt"] = ingest::timestamp_text(gang.starts_at);
+  if (!gang.facts.suspect_nodes.empty())
+    out["requeueState"]["suspectNodes"] = gang.facts.suspect_nodes;
   if (gang.shed) out["requeueState"]["shed"]["admission"] = packed_json(*gang.shed);
   if (status.admission) {
     if (Json progress = progress_json(status, gang); !progress.is_null())
@@ -197,6 +201,13 @@ Request delete_record(const Name& name, const GangRecord& record) {
               {{"preconditions", {{"uid", record.uid}, {"resourceVersion", record.version}}}})};
 }
 
+core::GangFacts with_recorded_facts(core::GangFacts facts, const GangRecord& record) {
+  facts.max_exec_time = record.max_exec_time;
+  facts.admitted_limit = record.admitted_limit;
+  facts.suspect_nodes = record.suspect_nodes;
+  return facts;
+}
+
 core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState& gang) {
   reader::Document document;
   live::read_shallow(record.status, document);
@@ -208,8 +219,7 @@ core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState&
   if (admission) infer_slots(*gang.workload, *admission);
   out.admission = admission;
   out.terms = record.terms;
-  out.facts.emplace(gang.facts).max_exec_time = record.max_exec_time;
-  out.facts->admitted_limit = record.admitted_limit;
+  out.facts = with_recorded_facts(gang.facts, record);
   // An upgrade that turns waitForPodsReady on must not evict what an older version admitted.
   out.started = record.started || !out.terms;
   out.admitted_at =

@@ -28,6 +28,7 @@ struct GangRecord {
   std::string ready;
   std::optional<core::AdmittedTerms> terms;
   core::GangProgress progress;
+  std::vector<std::string> suspect_nodes;
   bool started = false;
   std::int64_t term = 0, max_exec_time = 0, admitted_limit = 0;
   std::uint64_t seen = 0;  // Mirror::tick() when this version was read
@@ -61,6 +62,8 @@ Request write_record(const core::Workload& workload, const std::vector<core::Ori
                      const GangRecord* old, bool active, const std::string& status);
 Request delete_record(const Name& name, const GangRecord& record);
 
+/// Sets the facts that only the record knows.
+core::GangFacts with_recorded_facts(core::GangFacts facts, const GangRecord& record);
 /// The order by which a new leader takes over the record. If the admission in it cannot be read,
 /// the order has none.
 core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState& gang);

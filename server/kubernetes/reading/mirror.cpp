@@ -302,6 +302,7 @@ void Mirror::put_pod(const Name& name, Value object) {
   old_pods_.put(kept, object);
   if (old.uid == kept.uid && old.gated && old.managed && !kept.managed && kept.workload.empty())
     listener_.on_ungated(kept);
+  if (kept.rejected && !kept.gang.empty()) listener_.on_pod(kept);
   const bool ended = has_ended(object);
   const bool moves = ended || old.uid != kept.uid || old.used_node() != kept.used_node() ||
                      old.labels != kept.labels;

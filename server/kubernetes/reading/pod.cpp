@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/kubernetes/reading/pod.h"
 
+#include <algorithm>
+#include <array>
+
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/conditions.h"
 #include "ingest/fields/timestamp.h"
@@ -15,6 +18,20 @@ using reader::Value;
 
 constexpr const char* kRequiredDuringScheduling = "requiredDuringSchedulingIgnoredDuringExecution";
 
+/// A kubelet that lacks a resource gives the reason OutOf, followed by the name of that resource.
+bool is_reason_of_rejection(std::string_view reason) {
+  constexpr std::array kReasons = {"UnexpectedAdmissionError",
+                                   "TopologyAffinityError",
+                                   "SMTAlignmentError",
+                                   "NodeAffinity",
+                                   "NodePorts",
+                                   "InvalidNodeInfo",
+                                   "AppArmor",
+                                   "SysctlForbidden",
+                                   "PodOSNotSupported"};
+  return reason.starts_with("OutOf") || std::count(kReasons.begin(), kReasons.end(), reason) > 0;
+}
+
 void read_managed(Value object, Pod& pod) {
   const Value annotations = object["metadata"]["annotations"], status = object["status"];
   pod.native_group = object["spec"]["schedulingGroup"]["podGroupName"].text();
@@ -23,6 +40,8 @@ void read_managed(Value object, Pod& pod) {
     if (owner["controller"].text() == "true") pod.controller = owner["uid"].text();
   }
   if (!pod.released()) return;
+  pod.started = status["phase"].text() == "Running";
+  pod.rejected = has_ended(object) && is_reason_of_rejection(status["reason"].text());
   pod.record = annotations[kGangAnnotation].text();
   pod.charge = {std::string(annotations[ingest::annotation::kClusterQueue].text()),
                 std::string(annotations[ingest::annotation::kFlavors].text())};

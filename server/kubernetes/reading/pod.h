@@ -61,6 +61,8 @@ struct Pod {
   std::string
       trouble;  // It says why a released pod is not bound, or why a container does not start.
   std::string controller;  // This is its uid.
+  bool started = false;    // Its phase is Running.
+  bool rejected = false;   // Its kubelet has failed it at admission.
   bool can_succeed = false;
 
   // Of a managed pod that is not released.
