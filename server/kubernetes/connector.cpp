@@ -59,6 +59,9 @@ class Connector::State : public Mirror::Listener {
   void on_stale(const Resource& resource, const Name& name) override {
     refresh(resource, name, {});
   }
+  void on_outdated() override {
+    actor_->post([this] { mirror_.evaluate_outdated(); });
+  }
 
  private:
   enum class Phase : std::uint8_t { kStandby, kWon, kListing, kListed, kAdopting, kLeading };

@@ -215,7 +215,8 @@ std::optional<GangStatus> GangActor::waiting_status() {
   if (gang_->facts.awaits_pods) return GangStatus{"Waiting", "MinMembers", core::kMissingPods};
   if (!denial().empty() && (backs_off || !gang_->facts.held_by.empty()))
     return GangStatus{"Waiting", "Invalid", denial()};
-  std::optional<GangStatus> status = waiting_reason_.status(*gang_, shared_.summaries, *calls_);
+  std::optional<GangStatus> status = waiting_reason_.status(
+      *gang_, shared_.summaries, *calls_, anti_affinity_text(shared_.mirror, *gang_->workload));
   if (status && backs_off && !why_evicted_.empty()) status->message += ": " + why_evicted_;
   if (status && gang_->facts.never_preempts && gang_->message.empty() && !backs_off)
     status->message += supervisor_.why_it_spares_others(*gang_);

@@ -140,4 +140,17 @@ Trouble trouble_of(const core::WorkloadState& gang, const SlotTracker& slots, co
   return found;
 }
 
+std::string anti_affinity_text(const Mirror& mirror, const core::Workload& workload) {
+  const Job* job = mirror.job(workload);
+  std::string key = job == nullptr ? "" : job->repelled_by;
+  for (const auto& [name, pod] : mirror.members(workload.uid)) {
+    if (key.empty()) key = pod->repelled_by;
+  }
+  if (key.empty()) return {};
+  const Name other = Name::of_key(key);
+  return "pod anti-affinity keeps it away from " + (other.namespace_name == workload.namespace_name
+                                                        ? "pod " + other.name
+                                                        : "a pod of another namespace");
+}
+
 }  // namespace tessera::kubernetes

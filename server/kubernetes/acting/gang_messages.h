@@ -28,4 +28,7 @@ struct Trouble {
 Trouble trouble_of(const core::WorkloadState& gang, const SlotTracker& slots, const NodeRoom& nodes,
                    bool has_lasted);
 
+/// Names a pod that anti-affinity keeps the waiting gang away from, or returns an empty text.
+std::string anti_affinity_text(const Mirror& mirror, const core::Workload& workload);
+
 }  // namespace tessera::kubernetes

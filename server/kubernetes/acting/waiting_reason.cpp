@@ -24,13 +24,22 @@ std::string message_of(const core::WorkloadState& gang) {
 }  // namespace
 
 std::optional<GangStatus> WaitingReason::status(const core::WorkloadState& gang,
-                                                Summaries& summaries, Calls& calls) {
+                                                Summaries& summaries, Calls& calls,
+                                                const std::string& anti_affinity) {
   if (gang.deactivated)
     return GangStatus{"Waiting", "Inactive", "spec.active of the Gang is false"};
   GangStatus status{"Waiting", api::waiting_reason(gang), message_of(gang)};
   if (!gang.message.empty() || gang.reason == core::Reason::kBackoff ||
       gang.reason == core::Reason::kBehindHead)
     return status;
+  // The scheduler sees an anti-affinity as a node affinity, which no end of a pod could change.
+  if (!anti_affinity.empty()) {
+    const bool lacks_nodes =
+        gang.reason == core::Reason::kAffinity || gang.reason == core::Reason::kTopologyFit;
+    status.message = lacks_nodes ? anti_affinity + ", and it does not fit on the remaining nodes"
+                                 : status.message + "; " + anti_affinity;
+    return status;
+  }
   const std::int64_t now = calls.now();
   const auto subject = std::tuple(gang.reason, gang.generation, gang.since);
   if (std::tie(reason_, generation_, since_) != subject) {

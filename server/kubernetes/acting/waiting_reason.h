@@ -17,7 +17,7 @@ class WaitingReason {
   /// Nothing: the numbers are about to come, and `calls` wakes its actor then. They are asked for
   /// again when they get old.
   std::optional<GangStatus> status(const core::WorkloadState& gang, Summaries& summaries,
-                                   Calls& calls);
+                                   Calls& calls, const std::string& anti_affinity = {});
 
  private:
   // What the numbers were asked for.

@@ -110,15 +110,16 @@ class ConstraintReader {
         refuse(
             "spec.affinity.podAntiAffinity: the pods of a gang can avoid each other only by "
             "kubernetes.io/hostname");
-      require(term.topology_key, "NotIn",
-              around_.neighbors.selected_by(term, of_itself || !is_pod(), reader_));
+      avoid(term.topology_key,
+            around_.neighbors.selected_by(term, of_itself || !is_pod(), reader_));
     }
     if (!is_pod()) return;  // A controller adds labels that a template lacks.
-    for (const auto& [key, domains] : around_.neighbors.repelling(namespace_, labels_, repels))
-      require(key, "NotIn", domains);
+    for (const auto& [key, found] : around_.neighbors.repelling(namespace_, labels_, repels))
+      avoid(key, found);
     for (const PodTerm& term : required_pod_terms(namespace_, affinity["podAffinity"])) {
       if (!is_readable(term, "podAffinity")) continue;
-      const Neighbors::Domains& domains = around_.neighbors.selected_by(term, false, reader_);
+      const Neighbors::Domains& domains =
+          around_.neighbors.selected_by(term, false, reader_).domains;
       if (domains.empty() && !term.selects(namespace_, labels_))
         refuse("spec.affinity.podAffinity: no pod that it selects has a node");
       require(term.topology_key, "In", domains);
@@ -133,6 +134,7 @@ class ConstraintReader {
   }
 
   const std::string& refusal() const { return refusal_; }
+  const std::string& repelled_by() const { return repelled_by_; }
 
   /// `path` leads to the pod's spec.
   void write(const std::string& path, live::Manifest& copy) const {
@@ -199,10 +201,15 @@ class ConstraintReader {
     require(terms, false);
   }
 
+  void avoid(const std::string& key, const Neighbors::Found& found) {
+    require(key, "NotIn", found.domains);
+    if (repelled_by_.empty()) repelled_by_ = found.pod;
+  }
+
   const Surroundings& around_;
   std::string namespace_, reader_;
   Value pod_;
-  std::string labels_, refusal_;
+  std::string labels_, refusal_, repelled_by_;
   Json shared_, own_, apart_;
 };
 
@@ -244,6 +251,11 @@ live::Manifest constrained_pod(const Surroundings& around, Pod& pod, Value objec
     constraints.read_volumes(pod.binds, false);
     constraints.read_neighbors();
     pod.refusal = constraints.refusal();
+    pod.repelled_by = constraints.repelled_by();
+    const bool depends_on_others = !pod.repelled_by.empty() || !pod.repels.empty() ||
+                                   object["spec"]["affinity"]["podAffinity"] ||
+                                   !volume_claims(object, true).empty();
+    if (depends_on_others || pod.was_outdated) live::append_json(object, pod.text);
     pod.own_nodes = constraints.own_nodes(pod.terms);
   }
   live::Manifest copy = trim(pod.refusal);
@@ -251,8 +263,8 @@ live::Manifest constrained_pod(const Surroundings& around, Pod& pod, Value objec
   return copy;
 }
 
-live::Manifest constrained_job(const Surroundings& around, const Job& job,
-                               const std::string& reader, Value object, const Trim& trim) {
+live::Manifest constrained_job(const Surroundings& around, Job& job, const std::string& reader,
+                               Value object, const Trim& trim) {
   const Value spec = object["spec"];
   std::vector<Template> templates;
   find_templates(spec, "/spec", 1, templates);
@@ -264,6 +276,7 @@ live::Manifest constrained_job(const Surroundings& around, const Job& job,
     constraints.read_shared_gpus();
     constraints.read_volumes(false, static_cast<bool>(spec[job.control->claims_field]), pods);
     if (job.suspended) constraints.read_neighbors();
+    if (job.repelled_by.empty()) job.repelled_by = constraints.repelled_by();
     if (refusal.empty()) refusal = constraints.refusal();
   }
   live::Manifest copy = trim(refusal);

@@ -26,7 +26,7 @@ using Trim = std::function<live::Manifest(const std::string& refusal)>;
 live::Manifest constrained_pod(const Surroundings& around, Pod& pod, reader::Value object,
                                const Trim& trim);
 /// Does the same for each pod template of a job.
-live::Manifest constrained_job(const Surroundings& around, const Job& job,
-                               const std::string& reader, reader::Value object, const Trim& trim);
+live::Manifest constrained_job(const Surroundings& around, Job& job, const std::string& reader,
+                               reader::Value object, const Trim& trim);
 
 }  // namespace tessera::kubernetes

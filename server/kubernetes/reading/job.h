@@ -31,8 +31,9 @@ struct Job {
   ingest::Completions completions = {};
   std::int64_t spare_failures = 0;  // It survives the eviction of this many pods.
   std::int64_t max_exec_time = 0;
-  std::string text = {};   // all of it, if it is suspended and managed
-  std::uint64_t seen = 0;  // Mirror::tick() when this version was read
+  std::string text = {};         // all of it, if it is suspended and managed
+  std::uint64_t seen = 0;        // Mirror::tick() when this version was read
+  std::string repelled_by = {};  // Pod describes this.
 };
 
 /// If Tessera has replaced Kueue, a queue label permits it to resume the job.

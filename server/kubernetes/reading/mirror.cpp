@@ -6,6 +6,7 @@
 #include "ingest/drafts/workload_kind.h"
 #include "ingest/objects/job_parts.h"
 #include "model/delegation.h"
+#include "server/objects/canonical_text.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -328,6 +329,7 @@ void Mirror::inherit(const Pod& old, Pod& pod) {
     pod.managed = true;
     if (!old.record.empty()) pod.record = old.record;
   }
+  pod.was_outdated = old.was_outdated;
   if (!old.charge.cluster_queue.empty()) pod.charge = old.charge;
   if (!pod.managed && !pod.bound) return;
   std::tie(pod.gang, pod.pod_set, pod.rank, pod.shape, pod.since) =
@@ -408,12 +410,29 @@ void Mirror::note_volumes(const Pod& pod, bool runs) {
     read_again(volumes_.use({pod.name.namespace_name, claim}, pod.name.name, runs));
 }
 
+void Mirror::mark_outdated(Pod& pod) {
+  if (pod.stale) return;
+  pod.stale = pod.was_outdated = true;
+  if (pod.text.empty()) return listener_.on_stale(pod_resource(), pod.name);
+  if (outdated_.empty()) listener_.on_outdated();
+  outdated_.insert(pod.name.key());
+}
+
+void Mirror::evaluate_outdated() {
+  reader::Document document;
+  for (const std::string& key : std::exchange(outdated_, {})) {
+    const auto pod = pods_.find(key);
+    if (pod == pods_.end() || pod->second.text.empty()) continue;
+    live::read_shallow(pod->second.text, document);
+    put(pod_resource(), Name::of_key(key), document.root());
+  }
+}
+
 void Mirror::read_again(const std::set<std::string>& readers) {
   for (const std::string& key : readers) {
     const auto pod = pods_.find(key);
-    if (pod != pods_.end() && (pod->second.awaits_workload || waiting_.contains(key)) &&
-        !std::exchange(pod->second.stale, true))
-      listener_.on_stale(pod_resource(), pod->second.name);
+    if (pod != pods_.end() && (pod->second.awaits_workload || waiting_.contains(key)))
+      mark_outdated(pod->second);
     if (const auto job = jobs_.find(key); job != jobs_.end())
       listener_.on_stale(job->second.resource, job->second.name);
   }

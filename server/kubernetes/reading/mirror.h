@@ -52,6 +52,8 @@ class Mirror : public ObjectSink {
     virtual void on_kinds() = 0;
     /// The object must be read again, because something that its copy depends on has changed.
     virtual void on_stale(const Resource& resource, const Name& name) = 0;
+    /// Mirror::evaluate_outdated() should be called soon.
+    virtual void on_outdated() = 0;
   };
   struct Options {
     std::string scheduler_name;  // empty: Tessera only observes
@@ -95,6 +97,8 @@ class Mirror : public ObjectSink {
   void check_deleted_jobs();
   /// Reads all objects again whose copies depend on others, and so forgets those that are gone.
   void refresh_constraints();
+  /// Makes the copies of waiting pods again whose neighbors or volumes have changed.
+  void evaluate_outdated();
   bool has_interfaces() const { return has_interfaces_; }
 
   void seat(const core::GangSeat& seat);
@@ -148,6 +152,7 @@ class Mirror : public ObjectSink {
   void count_neighbor(const Pod& pod, int sign);
   void note_volumes(const Pod& pod, bool runs);
   void note_success(const Name& name, const Pod* pod, std::string_view slot);
+  void mark_outdated(Pod& pod);
   void read_again(const std::set<std::string>& readers);
   std::string awaited_orphan(const Job& job, const std::string& key, reader::Value spec);
   void put_unstored(const Resource& resource, const Name& name, reader::Value object);
@@ -182,6 +187,7 @@ class Mirror : public ObjectSink {
   std::unordered_map<std::string, Pod> pods_;
   std::unordered_map<std::string, GangRecord> records_;
   std::unordered_map<std::string, Released> released_;
+  std::set<std::string> outdated_;
   std::unordered_set<std::string> stand_ins_;
   std::unordered_map<std::string, std::string> adopters_;   // The values are keys of `jobs_`.
   std::unordered_map<std::string, std::string> succeeded_;  // The values are keys of `released_`.

@@ -16,11 +16,14 @@ bool Neighbors::Selection::has(const Pod& pod) const {
          !(locks && holds_lock(pod.repels, term));
 }
 
-void Neighbors::add_domain(const std::string& node, const PodTerm& term, Domains& domains) const {
+void Neighbors::add_domain(const std::string& node, const std::string& pod, const PodTerm& term,
+                           Found& found) const {
   const topology::NodeRecord* record = nodes_.find(node);
   if (record == nullptr) return;
-  if (const auto value = record->labels.find(topology::AskedText(term.topology_key)))
-    domains.insert(value->str());
+  const auto value = record->labels.find(topology::AskedText(term.topology_key));
+  if (!value) return;
+  found.domains.insert(value->str());
+  if (found.pod.empty() || pod < found.pod) found.pod = pod;
 }
 
 Neighbors::Change Neighbors::count(const Pod& pod, int sign) {
@@ -29,43 +32,46 @@ Neighbors::Change Neighbors::count(const Pod& pod, int sign) {
   if (node.empty()) return change;
   for (auto each = selections_.begin(); each != selections_.end();) {
     Selection& known = each->second;
-    const std::size_t before = known.domains.size();
+    const std::size_t before = known.found.domains.size();
     const bool is_selected = known.has(pod);
-    if (is_selected) add_domain(node, known.term, known.domains);
+    if (is_selected) add_domain(node, pod.name.key(), known.term, known.found);
     const bool ends = is_selected && sign < 0;
-    if (ends || known.domains.size() > before)
+    if (ends || known.found.domains.size() > before)
       change.readers.merge(std::exchange(known.readers, {}));
     each = ends ? selections_.erase(each) : std::next(each);
   }
   for (const PodTerm& term : pod.repels) {
     auto& nodes = holders_.try_emplace(term.text, Holders{term}).first->second.nodes;
-    const std::int64_t pods = nodes[node] += sign;
-    if (pods == (sign > 0 ? 1 : 0)) change.terms.push_back(term);
-    if (pods == 0) nodes.erase(node);
+    std::set<std::string>& pods = nodes[node];
+    if (sign > 0) pods.insert(pod.name.key());
+    if (!pods.empty() && *pods.begin() == pod.name.key()) change.terms.push_back(term);
+    if (sign < 0) pods.erase(pod.name.key());
+    if (pods.empty()) nodes.erase(node);
     if (nodes.empty()) holders_.erase(term.text);
   }
   return change;
 }
 
-const Neighbors::Domains& Neighbors::selected_by(const PodTerm& term, bool locks,
-                                                 const std::string& reader) {
+const Neighbors::Found& Neighbors::selected_by(const PodTerm& term, bool locks,
+                                               const std::string& reader) {
   const auto [at, is_new] = selections_.try_emplace({term.text, locks}, Selection{term, locks});
   Selection& selection = at->second;
   for (auto each = pods_.begin(); is_new && each != pods_.end(); ++each) {
-    if (selection.has(each->second)) add_domain(each->second.used_node(), term, selection.domains);
+    if (selection.has(each->second))
+      add_domain(each->second.used_node(), each->first, term, selection.found);
   }
   selection.readers.insert(reader);
-  return selection.domains;
+  return selection.found;
 }
 
-std::map<std::string, Neighbors::Domains> Neighbors::repelling(
+std::map<std::string, Neighbors::Found> Neighbors::repelling(
     const std::string& namespace_name, const std::string& labels,
     const std::vector<PodTerm>& own) const {
-  std::map<std::string, Domains> closed;
+  std::map<std::string, Found> closed;
   for (const auto& [text, each] : holders_) {
     if (!each.term.selects(namespace_name, labels) || holds_lock(own, each.term)) continue;
     for (const auto& [node, pods] : each.nodes)
-      add_domain(node, each.term, closed[each.term.topology_key]);
+      add_domain(node, *pods.begin(), each.term, closed[each.term.topology_key]);
   }
   return closed;
 }

@@ -14,6 +14,11 @@ namespace tessera::kubernetes {
 class Neighbors {
  public:
   using Domains = std::set<std::string>;  // These are values of a node label.
+  /// The domains of some pods, and the Name::key() of the first of those pods.
+  struct Found {
+    Domains domains;
+    std::string pod;
+  };
   /// What a change of one pod has made out of date.
   struct Change {
     std::set<std::string> readers;
@@ -27,11 +32,11 @@ class Neighbors {
   Change count(const Pod& pod, int sign);
   /// Returns the domains of the pods that the term selects. With `locks`, it leaves out those that
   /// have the same term, which a node lock keeps apart. `reader` names the object that asks.
-  const Domains& selected_by(const PodTerm& term, bool locks, const std::string& reader);
+  const Found& selected_by(const PodTerm& term, bool locks, const std::string& reader);
   /// Returns by node label the domains of the pods whose anti-affinity selects such a pod.
-  std::map<std::string, Domains> repelling(const std::string& namespace_name,
-                                           const std::string& labels,
-                                           const std::vector<PodTerm>& own) const;
+  std::map<std::string, Found> repelling(const std::string& namespace_name,
+                                         const std::string& labels,
+                                         const std::vector<PodTerm>& own) const;
   /// Empties the cache, and returns its readers.
   std::set<std::string> forget();
 
@@ -39,16 +44,17 @@ class Neighbors {
   struct Selection {
     PodTerm term;
     bool locks = false;
-    Domains domains = {};
+    Found found = {};
     std::set<std::string> readers = {};
     bool has(const Pod& pod) const;
   };
   struct Holders {
     PodTerm term;
-    std::map<std::string, std::int64_t> nodes = {};
+    std::map<std::string, std::set<std::string>> nodes = {};  // The values are keys of pods.
   };
 
-  void add_domain(const std::string& node, const PodTerm& term, Domains& domains) const;
+  void add_domain(const std::string& node, const std::string& pod, const PodTerm& term,
+                  Found& found) const;
 
   const std::unordered_map<std::string, Pod>& pods_;
   const NodeRoom& nodes_;

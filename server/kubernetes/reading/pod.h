@@ -71,6 +71,9 @@ struct Pod {
   std::string condition;           // the message of PodScheduled
   std::string nominated;           // node
   std::string refusal;             // why it cannot start
+  std::string repelled_by;         // Anti-affinity keeps it away from the pod of this Name::key().
+  std::string text;  // This is the whole object, if its constraints depend on other objects.
+  bool was_outdated = false;  // Another object has changed its constraints before.
 
   /// Its whole node affinity, if its volumes restrict it more than the scheduler knows.
   std::optional<std::vector<topology::NodeSelectorTerm>> own_nodes;
