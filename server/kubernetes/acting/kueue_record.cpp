@@ -49,7 +49,8 @@ KueueRecord::Order KueueRecord::decide(const core::WorkloadState& gang,
     if (!workload.holds) order.requeue_at = shared_.runtime.wall_time() + 60 * kSecond;
     return order;
   }
-  if (!workload.holds) return stops ? taking_back(workload) : reserve(gang, workload);
+  if (!workload.holds) return stops ? withdraw(workload) : reserve(gang, workload);
+  withdrawals_ = 0;
   if (stops) return evict(gang, workload);
   // Kueue queues a Workload again at once only after a preemption or a node failure.
   if (!late_overbooking_.empty())
@@ -73,6 +74,15 @@ void KueueRecord::wait(const core::WorkloadState& gang, const KueueWorkload& wor
                       " on; " + status->message;
   }
   tell(gang, workload, *status);
+}
+
+/// Unless room is held for the preemptor, the gang could take it again at once, and without end.
+KueueRecord::Order KueueRecord::withdraw(const KueueWorkload& workload) {
+  constexpr int kMostDoublings = 10;
+  core::GangOrder order = taking_back(workload);
+  if (withdrawals_ > 0) order.requeue_at = shared_.runtime.wall_time() + (kSecond << withdrawals_);
+  withdrawals_ = std::min(withdrawals_ + 1, kMostDoublings);
+  return order;
 }
 
 /// Kueue writes its refusal without a precondition, which would erase an earlier admission.

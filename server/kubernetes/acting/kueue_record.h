@@ -31,6 +31,7 @@ class KueueRecord {
 
   Order decide(const core::WorkloadState& gang, const KueueWorkload& workload);
   void wait(const core::WorkloadState& gang, const KueueWorkload& workload);
+  Order withdraw(const KueueWorkload& workload);
   Order reserve(const core::WorkloadState& gang, const KueueWorkload& workload);
   Order revise(const core::WorkloadState& gang, const KueueWorkload& workload);
   Order evict(const core::WorkloadState& gang, const KueueWorkload& workload);
@@ -51,6 +52,7 @@ class KueueRecord {
   WaitingReason waiting_reason_;
   std::string denial_;  // The API server has rejected the last writes for this reason.
   int denials_ = 0;
+  int withdrawals_ = 0;  // This many admissions in a row were preempted before they were written.
   bool sent_admission_ = false;  // An admission that appears next may be this leader's own.
   bool in_doubt_ = false;  // A write without an answer may still arrive, after its room is gone.
   std::uint64_t checked_ = 0;     // This is the last KueueWorkload::admitted_in that was checked.

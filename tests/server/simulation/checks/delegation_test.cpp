@@ -42,6 +42,28 @@ TEST_F(Delegation, AWorkloadIsAdmittedAfterKueuesRefusalAndTheNextOneLearnsWhyIt
   EXPECT_THAT(running("second"), SizeIs(2));
 }
 
+/// The small Workload needs to borrow nothing, so Kueue's rounds admit it before its preemptor.
+TEST_F(Delegation, AVictimThatWouldBeAdmittedAgainAtOnceBacksOff) {
+  add_rack("s", 4);
+  for (const auto& [queue, gpus] : {std::pair("a", 24), std::pair("b", 8)}) {
+    add_queue(queue, gpus, true);
+    kueue.delegate(queue);
+  }
+  kueue.submit(plain("running", 4), 2);
+  kueue.admit("running", {"s-0", "s-1", "s-2", "s-3"});
+  kueue.submit(plain("other", 4, "b"), 2);
+  run(2);
+  kueue.submit(plain("large", 4), 2);
+  kueue.submit(plain("small", 1), 1);
+  serve({"kueue-0.19"});
+  run(200);
+  const std::int64_t activity = network.activity();
+  run(600);
+  EXPECT_EQ(network.activity(), activity);
+  EXPECT_THAT(network.orders, AllOf(testing::Gt(1), testing::Lt(200)));
+  EXPECT_TRUE(holds("large") || holds("other"));
+}
+
 TEST_F(Delegation, AWorkloadOfAnotherQueueHoldsItsNodesAndIsNeverWritten) {
   add_queue("theirs", 16, true);
   add_queue("a", 16, true);
