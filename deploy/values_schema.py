@@ -27,7 +27,9 @@ def values_schema(config: Schema) -> Schema:
         podsReadyTimeout=scalar,
         queueFiles=free | {"additionalProperties": {"type": "string"}},
         rbac=closed(extraRules=items),
-        admissionPolicies=closed(protectStatus=flag, addGate=flag, replaceSchedulers=items),
+        admissionPolicies=closed(
+            protectStatus=flag, addGate=flag, replaceSchedulers=items, guardPods=flag
+        ),
         crd=closed(update=flag),
         page=closed(
             enabled=flag,

@@ -47,6 +47,8 @@ admissionPolicies:
   # New pods that name one of these schedulers get the default scheduler and the scheduling gate.
   # It needs the same API.
   replaceSchedulers: []
+  # Refuses pods that would start without Tessera in namespaces labelled tessera.dev/managed=true.
+  guardPods: false
 
 crd:
   # Before an upgrade, a Job applies the Gang CustomResourceDefinition of the new image.

@@ -126,6 +126,14 @@ class Chart(ClusterCase):
         self.assertFalse(granted & {("create", "pods"), ("delete", "pods"), ("patch", "nodes")})
         self.assertFalse({word for pair in granted for word in pair} & {"*", "secrets"})
 
+    def test_role_may_delete_pods_only_to_reclaim_despite_budgets(self):
+        deletion = {"apiGroups": [""], "resources": ["pods"], "verbs": ["delete"]}
+        for value, granted in ((True, True), (False, False), ("false", False)):
+            config = {"kubernetes": {"reclaimIgnoresBudgets": value}}
+            items = chart.render(self.plane, "rbac.yaml", config=config)
+            [role] = [item for item in items if item["kind"] == "ClusterRole"]
+            self.assertEqual(deletion in role["rules"], granted)
+
     def test_role_covers_every_kind_that_the_program_reads(self):
         kinds = json.loads(fetch(self.serve().api_port, "/-/kinds")[1])["resources"]
         wanted = {("watch", kind["group"], kind["name"]) for kind in kinds}
