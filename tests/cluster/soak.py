@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs random Jobs with preemption and backfill while nodes, the leader and the API server fail."""
+"""Runs random Jobs with preemption and backfill while nodes, the leader and the API server fail.
+
+Small Jobs always wait, and a service with a disruption budget runs beside the Jobs.
+"""
 
 import argparse
 import random
@@ -25,8 +28,11 @@ MOST_JOBS = 24  # These ask for twice the cluster, so some wait long enough to g
 # Kubernetes' own controllers can take a minute to recover from a restart of the API server.
 STALL_SECONDS = 180
 DEPOSED = 5
-COUNTS = ["gangs", "pods", "kills", "pauses", "restarts", "node failures"]
-EVENTS = ["Preempted", "Reserved", "NodeReplaced"]
+BACKLOG = 2  # This many Jobs of one pod always wait.
+SERVICE_PODS = 4
+UNREACHABLE = {"key": "node.kubernetes.io/unreachable", "effect": "NoExecute"}
+COUNTS = ["gangs", "pods", "kills", "pauses", "restarts", "node failures", "reboots"]
+EVENTS = ["Preempted", "Reserved", "NodeReplaced", "NodeFailures", "EvictionCancelled"]
 FAULTS = ["overbooked nodes", "half-released gangs", "gangs that fit but never started"]
 
 
@@ -48,10 +54,11 @@ class Soak:
         self.replicas: list[Replica] = []
         self.paused: dict[Replica, float] = {}  # when each continues
         self.failed_nodes: dict[str, float] = {}  # This holds the time at which each returns.
+        self.tainted_nodes: dict[str, float] = {}  # Each loses its taint at this time.
 
-    def submit(self) -> None:
+    def submit(self, largest: int = RACK_SIZE) -> None:
         """Every Job fits an empty rack, so every Job must start in the end."""
-        name, size = f"job-{self.counts['gangs']}", self.random.randint(1, RACK_SIZE)
+        name, size = f"job-{self.counts['gangs']}", self.random.randint(1, largest)
         way = self.random.choice(["gate", "bind", "suspend"])
         job = manifests.job(
             NAMESPACE, name, size, way, "main", gpus=self.random.choice([1, 2, 4, 4])
@@ -66,6 +73,11 @@ class Soak:
         self.plane.api.create(job)
         self.gangs[name] = Gang(path_of(job), size, seconds)
         self.counts.update(gangs=1, pods=size)
+
+    def refill_backlog(self) -> None:
+        waiting = sum(gang.size == 1 and gang.started is None for gang in self.gangs.values())
+        if waiting < BACKLOG:
+            self.submit(largest=1)
 
     def cancel(self) -> None:
         self.plane.api.delete(self.gangs.pop(self.random.choice(list(self.gangs))).path)
@@ -114,14 +126,24 @@ class Soak:
         body = {"status": {"conditions": [{"type": "Ready", "status": status}]}}
         self.plane.api.call("PATCH", f"/api/v1/nodes/{node}/status", body, STRATEGIC_PATCH)
 
+    def set_taints(self, node: str, *taints: Json) -> None:
+        self.plane.api.patch(manifests.manifest("v1", "Node", node), {"spec": {"taints": taints}})
+
     def fail_node(self) -> None:
-        """Marks a node that is in use as unreachable, and deletes its pods."""
+        """Marks a node that is in use as unreachable, and deletes its pods.
+
+        Half of these nodes reboot, and keep their taint for a moment after they are ready again.
+        """
         pods = list(filter(manifests.is_running, self.kubelets.pods(NAMESPACE)))
         if not pods:
             return
         node = manifests.node_of(self.random.choice(pods))
         self.set_ready(node, "Unknown")
         self.failed_nodes[node] = time.monotonic() + self.random.uniform(5, 40)
+        if self.random.random() < 0.5:
+            self.set_taints(node, UNREACHABLE)
+            self.tainted_nodes[node] = self.failed_nodes[node] + self.random.uniform(1, 5)
+            self.counts["reboots"] += 1
         for pod in pods:
             if manifests.node_of(pod) == node:
                 self.plane.api.delete(path_of(pod | {"apiVersion": "v1", "kind": "Pod"}))
@@ -132,6 +154,10 @@ class Soak:
             if time.monotonic() > due:
                 self.set_ready(node, "True")
                 del self.failed_nodes[node]
+        for node, due in list(self.tainted_nodes.items()):
+            if time.monotonic() > due:
+                self.set_taints(node)
+                del self.tainted_nodes[node]
 
     def reactivate_gangs(self) -> None:
         """A fault can delay a gang past its time limit, and Tessera may then deactivate it."""
@@ -165,7 +191,8 @@ class Soak:
             self.repair_nodes()
             self.reactivate_gangs()
             self.finish_due_gangs()
-            if len(self.gangs) < MOST_JOBS:
+            self.refill_backlog()
+            if sum(gang.size > 1 for gang in self.gangs.values()) < MOST_JOBS:
                 self.submit()
             elif self.random.random() < 0.03:
                 self.cancel()
@@ -227,9 +254,12 @@ def main() -> int:
         for number in range(RACKS):
             for node in manifests.rack(f"rack-{number}", RACK_SIZE):
                 plane.api.create(node)
+        service = plane.api.create(manifests.deployment(NAMESPACE, "web", SERVICE_PODS))
+        plane.api.create(manifests.budget(NAMESPACE, "web", SERVICE_PODS - 1))
         soak = Soak(plane, kubelets, options.seed)
         try:
             soak.run(60 * options.minutes)
+            plane.api.delete(path_of(service))  # It may have a pod in every rack.
             soak.settle()
         finally:
             for replica in soak.replicas:

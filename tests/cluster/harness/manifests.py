@@ -77,6 +77,19 @@ def job(
     return manifest("batch/v1", "Job", name, namespace, metadata=metadata, spec=spec)
 
 
+def deployment(namespace: str, name: str, replicas: int) -> Json:
+    """A Deployment whose gated pods are in the queue `main`."""
+    pods = template(name, "gate", level=None, restartPolicy="Always")
+    pods["metadata"]["labels"][QUEUE] = "main"
+    spec = {"replicas": replicas, "selector": {"matchLabels": {"app": name}}, "template": pods}
+    return manifest("apps/v1", "Deployment", name, namespace, spec=spec)
+
+
+def budget(namespace: str, app: str, min_available: int) -> Json:
+    spec = {"minAvailable": min_available, "selector": {"matchLabels": {"app": app}}}
+    return manifest("policy/v1", "PodDisruptionBudget", app, namespace, spec=spec)
+
+
 def preempting_queue(namespace: str, gpus: int) -> list[Json]:
     """The LocalQueue `main` with all its parts, and the PriorityClass `urgent`, which preempts."""
     quotas = [{"name": "cpu", "nominalQuota": "10000"}, {"name": GPU, "nominalQuota": str(gpus)}]
