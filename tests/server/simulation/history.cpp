@@ -35,7 +35,8 @@ class History : public Cluster {
     strike_rate_ = rate();
     for (std::int64_t i = loop.between(2, 12); i > 0; --i)
       sometime([this, i] { submit("job" + std::to_string(i)); });
-    for (std::int64_t i = loop.between(0, 3); i > 0; --i) sometime([this] { harm_node(); });
+    for (std::int64_t i = loop.between(0, 3); i > 0; --i) sometime([this] { harm_node(nodes_); });
+    if (loop.percent(50)) start_training();
     for (std::int64_t i = calm_ ? 0 : loop.between(sound_network_ ? 1 : 0, 3); i > 0; --i)
       sometime([this] { harm_replica(); });
     if (loop.percent(30)) sometime([this] { server.compact(); });
@@ -129,6 +130,24 @@ class History : public Cluster {
     });
     maybe(10, [=, this] { delete_gang(name); });
     maybe(15, [=, this] { server.erase(resource_of(workloads.owner(name)), name); });
+  }
+
+  /// Starts a Job that fills most of a rack, and later harms its nodes.
+  void start_training() {
+    if (rare_) rare_->tolerate_taints("train");
+    add_job({"train", std::max<std::int64_t>(2, rack_size_ - loop.between(0, 1)),
+             loop.one_of<Way>({Way::kGate, Way::kBind, Way::kSuspend}), "a", kGpusPerNode,
+             "p" + std::to_string(loop.between(1, 3))});
+    for (std::int64_t i = loop.between(1, 2); i > 0; --i) {
+      sometime(
+          [this] {
+            std::vector<std::string> own;
+            for (const std::string& pod : running("train"))
+              own.push_back(node_of(server.get("pods", pod)));
+            if (!own.empty()) harm_node(own);
+          },
+          60 * kSecond);
+    }
   }
 
   /// Submits small Jobs so that two of them always wait.
@@ -229,8 +248,8 @@ class History : public Cluster {
     loop.after(loop.between(0, 30 * kSecond), [=] { set_active(true); });
   }
 
-  void harm_node() {
-    const std::string node = loop.one_of(nodes_);
+  void harm_node(const std::vector<std::string>& among) {
+    const std::string node = loop.one_of(among);
     const auto harm =
         loop.one_of<std::string>({"a cordon", "a drain", "a failed GPU", "another rack",
                                   "refused bindings", "a new registration", "rejected pods",
@@ -242,7 +261,7 @@ class History : public Cluster {
       loop.after(10 * kSecond, [=, this] { controllers.set_rejecting(node, false); });
     }
     if (harm == "a reboot") {
-      for (const std::string& each : {node, loop.one_of(nodes_)})
+      for (const std::string& each : {node, loop.one_of(among)})
         controllers.reboot(each, loop.between(5 * kSecond, 30 * kSecond));
     }
     if (harm == "a drain") controllers.drain(node);

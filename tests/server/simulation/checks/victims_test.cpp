@@ -1,0 +1,228 @@
+// SPDX-License-Identifier: Apache-2.0
+// Pods are stopped only for a preemptor that can start, and within their disruption budgets.
+#include "tests/server/simulation/checks/cluster_fixture.h"
+
+namespace tessera::simulation {
+namespace {
+
+struct Victims : ClusterFixture {
+  Victims() {
+    install_deployments();
+    server.install("namespaces");
+  }
+
+  /// Starts the Deployment "web", and returns its pods.
+  std::set<std::string> start_web(std::int64_t pods, std::int64_t max_unavailable) {
+    add_deployment({"web", pods});
+    workloads.add_budget("web", max_unavailable);
+    run(10);
+    EXPECT_THAT(running("web"), SizeIs(pods));
+    return running("web");
+  }
+  /// The StatefulSet "db" borrows all the quota of queue a, and its budget allows no eviction.
+  ReplicaOptions start_borrower(bool reclaim_ignores_budgets) {
+    add_queue("a", 16, true);
+    add_queue("b", 0, true);
+    add_stateful_set({.name = "db", .pods = 4, .queue = "b"});
+    workloads.add_budget("db", 0);
+    ReplicaOptions options;
+    options.settings.reclaim_ignores_budgets = reclaim_ignores_budgets;
+    serve(options);
+    run(10);
+    return options;
+  }
+  /// Returns a Job of a high priority that cannot share a node with a pod of "web".
+  static Json averse_job(std::int64_t pods) {
+    Json job = job_manifest(urgent(pods));
+    job["spec"]["template"]["spec"]["affinity"]["podAntiAffinity"]
+       ["requiredDuringSchedulingIgnoredDuringExecution"][0] = {
+           {"topologyKey", "kubernetes.io/hostname"},
+           {"labelSelector", {{"matchLabels", {{"app", "web"}}}}}};
+    return job;
+  }
+};
+
+TEST_F(Victims, TheWholeSetMustFitTheBudget) {
+  serve();
+  const auto pods = start_web(4, 1);
+  add_job(urgent(2));
+  run(300);
+  EXPECT_EQ(running("web"), pods);
+  EXPECT_THAT(says("urgent"), HasSubstr("disruption budget ml/web"));
+  workloads.add_budget("web", 2);
+  run(25);
+  EXPECT_THAT(running("urgent"), SizeIs(2));
+}
+
+TEST_F(Victims, AnotherVictimMakesUpTheRestBesideALargeService) {
+  add_rack("r", 40);
+  add_queue("a", 160);
+  add_job({"old", 1});
+  serve();
+  start_web(39, 1);
+  add_job(urgent(2));
+  run(25);
+  EXPECT_THAT(running("urgent"), SizeIs(2));
+  EXPECT_THAT(running("web"), SizeIs(38));
+}
+
+TEST_F(Victims, TwoPreemptorsShareOneBudget) {
+  serve();
+  start_web(4, 1);
+  refuse({"/eviction"}, 503);
+  add_job(urgent(1));
+  add_job({.name = "second", .priority_class = "high"});
+  run(10);
+  allow_all();
+  run(40);
+  EXPECT_THAT(running("web"), SizeIs(3));
+  EXPECT_THAT(network.log, Not(HasSubstr("/eviction 429")));
+}
+
+TEST_F(Victims, ARefusedPreemptorBacksOffEvenFromNewVictims) {
+  refuse({"poddisruptionbudgets"}, 403);
+  ReplicaOptions options;
+  options.settings.bind_timeout = 10 * kSecond;
+  serve(options);
+  start_web(4, 1);
+  add_job(urgent(2));
+  run(400);
+  const auto pods = running("web");
+  run(400);
+  EXPECT_THAT(running("web"), AllOf(SizeIs(4), pods));
+  EXPECT_THAT(says("urgent"), HasSubstr("an eviction was refused"));
+}
+
+TEST_F(Victims, AJobEvictsNobodyUntilItsMinimumOfPodsExists) {
+  add_job({"low", 4});
+  serve();
+  const auto pods = running("low");
+  workloads.limit_pods("urgent", 1);
+  add_job(urgent(2));
+  run(30);
+  fail_over();
+  run(30);
+  EXPECT_EQ(running("low"), pods);
+  EXPECT_THAT(says("urgent"), HasSubstr("until its pods exist"));
+  workloads.limit_pods("urgent", 2);
+  run(25);
+  EXPECT_THAT(running("urgent"), SizeIs(2));
+}
+
+TEST_F(Victims, AGangInATerminatingNamespaceIsNotAdmitted) {
+  server.put("namespaces", named("ml"));
+  add_job({"first", 4});
+  serve();
+  add_job({"next", 4, Way::kSuspend});
+  server.patch("namespaces", "ml",
+               {{"metadata", {{"deletionTimestamp", timestamp(loop.wall_time())}}}});
+  run(5);
+  workloads.finish_job("first");
+  run(5);
+  fail_over();
+  EXPECT_EQ(says("next"), "Waiting Gated: held by the deletion of its namespace");
+}
+
+TEST_F(Victims, ByDefaultABudgetProtectsABorrower) {
+  start_borrower(false);
+  add_job({"owner", 4});
+  run(300);
+  EXPECT_THAT(running("db"), SizeIs(4));
+  EXPECT_THAT(says("owner"), HasSubstr("disruption budget ml/db"));
+}
+
+TEST_F(Victims, ABudgetCanBeMadeToDelayAReclaimOnlyByTheTimeout) {
+  const ReplicaOptions options = start_borrower(true);
+  add_job({"owner", 4});
+  run(100);
+  fail_over(options);
+  EXPECT_THAT(running("db"), SizeIs(4));
+  run(45);
+  EXPECT_THAT(running("owner"), SizeIs(4));
+}
+
+TEST_F(Victims, ABorrowerCannotHideBehindAStopThatItsBudgetBlocks) {
+  start_borrower(true);
+  set_active("db", false);
+  run(10);
+  add_job({"owner", 4});
+  run(150);
+  EXPECT_THAT(running("owner"), SizeIs(4));
+}
+
+TEST_F(Victims, WithinOneQueueABudgetAlwaysHolds) {
+  start_borrower(true);
+  add_job({.name = "urgent", .pods = 4, .queue = "b", .priority_class = "high"});
+  run(300);
+  EXPECT_EQ(says("db"), "Admitted : ");
+  EXPECT_THAT(network.log, Not(HasSubstr("/eviction")));
+}
+
+TEST_F(Victims, ARaisedDeadlineDoesNotMoveAReservation) {
+  Json job = job_manifest({"short", 1});
+  job["spec"]["activeDeadlineSeconds"] = 60;
+  server.put("jobs", job);
+  serve({"reserving"});
+  workloads.patch("short", {{"spec", {{"activeDeadlineSeconds", 600000}}}});
+  add_job({"wide", 4});
+  run(5);
+  fail_over({"reserving"});
+  run(30);
+  EXPECT_THAT(running("short"), SizeIs(1));
+  run(45);
+  EXPECT_THAT(running("wide"), SizeIs(4));
+}
+
+TEST_F(Victims, AGangWaitsForItsPriorityClassAndThenKeepsItsPriority) {
+  serve();
+  add_job({.name = "train", .pods = 4, .way = Way::kSuspend, .priority_class = "top"});
+  run(10);
+  EXPECT_EQ(says("train"), "Waiting Gated: held by PriorityClass top, which was not found");
+  Json top = named("top");
+  top["value"] = 5000;
+  server.put("priorityclasses", top);
+  run(10);
+  const auto pods = running("train");
+  server.erase("priorityclasses", "top");
+  workloads.patch("train",
+                  {{"metadata", {{"labels", {{"kueue.x-k8s.io/priority-class", "typo"}}}}}});
+  add_job(urgent(4));
+  run(10);
+  fail_over();
+  run(10);
+  EXPECT_THAT(running("train"), AllOf(SizeIs(4), pods));
+}
+
+TEST_F(Victims, AnAntiAffinityIsNamedAndEvictsNobody) {
+  add_queue("a", 400);
+  serve();
+  const auto pods = start_web(4, 4);
+  server.put("jobs", averse_job(2));
+  run(60);
+  EXPECT_EQ(running("web"), pods);
+  EXPECT_THAT(says("urgent"), HasSubstr("anti-affinity keeps it away from pod " + *pods.begin()));
+  workloads.resize("web", 2);
+  run(25);
+  EXPECT_THAT(running("urgent"), SizeIs(2));
+}
+
+TEST_F(Victims, WaitingPodsAreNotReadAgainWhenTheirNeighborsChange) {
+  server.put("jobs", averse_job(40));
+  serve();
+  run(20);
+  const std::int64_t reads = network.pod_reads;
+  for (int i = 0; i < 5; ++i) {
+    Json pod = pod_manifest({.name = "web", .way = Way::kSuspend});
+    pod["spec"]["nodeName"] = "r-0";
+    server.put("pods", pod);
+    run(5);
+    EXPECT_THAT(says("urgent"), HasSubstr("away from pod web"));
+    server.erase("pods", "web");
+    run(5);
+    EXPECT_THAT(says("urgent"), Not(HasSubstr("away from")));
+  }
+  EXPECT_EQ(network.pod_reads, reads);
+}
+
+}  // namespace
+}  // namespace tessera::simulation
