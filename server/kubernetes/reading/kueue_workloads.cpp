@@ -93,13 +93,7 @@ Json json_of_members(const std::string& members) {
 void KueueWorkloads::put(const Resource& resource, const Name& name, Value object,
                          std::uint64_t tick, std::int64_t now) {
   const Value metadata = object["metadata"], status = object["status"];
-  const KueueWorkload* old = find(name.key());
-  const bool finished = ingest::condition_is_true(status, "Finished");
-  if (old != nullptr && (finished || old->trimmed.uid != metadata["uid"].text())) {
-    erase(name);
-    old = nullptr;
-  }
-  if (finished) return;
+  if (ingest::condition_is_true(status, "Finished")) return erase(name);
   KueueWorkload read{
       resource,
       name,
@@ -114,12 +108,53 @@ void KueueWorkloads::put(const Resource& resource, const Name& name, Value objec
   read.holds = ingest::condition_is_true(status, "QuotaReserved") && !read.cluster_queue.empty();
   read.admitted = read.holds && ingest::condition_is_true(status, "Admitted");
   read.evicted = read.holds && ingest::condition_is_true(status, "Evicted");
+  read.preempted = read.evicted && ingest::condition_is_true(status, "Preempted");
   read.admissible = !read.holds && is_admissible(object);
   read.refused = status["resourceRequests"].size() > 0;
   read.seen = tick;
-  read.waits_since = old != nullptr && old->admissible ? old->waits_since : now;
+  read.waits_since = now;
+  if (!read.holds && is_awaited_victim(name)) {
+    postponed_[name.key()] = std::move(read);
+    return;
+  }
+  if (auto skipped = postponed_.extract(name.key()); skipped && skipped.mapped())
+    store(*std::move(skipped.mapped()));
+  store(std::move(read));
+}
+
+void KueueWorkloads::erase(const Name& name) {
+  if (!is_awaited_victim(name)) return forget(name);
+  postponed_[name.key()].reset();
+}
+
+bool KueueWorkloads::is_awaited_victim(const Name& name) const {
+  if (postponed_.contains(name.key())) return true;
+  const KueueWorkload* known = find(name.key());
+  return holds_room_for_preemptors_ && known != nullptr && known->delegated && known->preempted;
+}
+
+void KueueWorkloads::finish_preemptions(const std::set<std::string>& with_pods) {
+  for (auto& [key, next] : std::exchange(postponed_, {})) {
+    if (with_pods.contains(key)) {
+      postponed_[key] = std::move(next);
+    } else if (next) {
+      store(*std::move(next));
+    } else {
+      forget(Name::of_key(key));
+    }
+  }
+}
+
+void KueueWorkloads::store(KueueWorkload read) {
+  const Name name = read.name;
+  const KueueWorkload* old = find(name.key());
+  if (old != nullptr && old->trimmed.uid != read.trimmed.uid) {
+    forget(name);
+    old = nullptr;
+  }
+  if (old != nullptr && old->admissible) read.waits_since = old->waits_since;
   if (old != nullptr && read.holds && is_delegated(read))
-    read.admitted_in = old->holds ? old->admitted_in : tick;
+    read.admitted_in = old->holds ? old->admitted_in : read.seen;
   if (old != nullptr) read.replaces = old->replaces;
   if (!read.replaces.empty()) successors_[read.replaces].insert(name.key());
   if (!read.holds) with_gangs_.erase(name.key());
@@ -128,7 +163,7 @@ void KueueWorkloads::put(const Resource& resource, const Name& name, Value objec
   feed_relatives(kept);
 }
 
-void KueueWorkloads::erase(const Name& name) {
+void KueueWorkloads::forget(const Name& name) {
   with_gangs_.erase(name.key());
   const auto gone = all_.extract(name.key());
   if (!gone) return;
@@ -142,7 +177,8 @@ void KueueWorkloads::erase(const Name& name) {
   feed_relatives(workload);
 }
 
-void KueueWorkloads::configure(const core::Inventory& definitions) {
+void KueueWorkloads::configure(const core::Inventory& definitions, bool holds_room_for_preemptors) {
+  holds_room_for_preemptors_ = holds_room_for_preemptors;
   Delegation now;
   for (const core::ClusterQueueRecord& queue : definitions.cluster_queues) {
     if (core::delegate_of(queue) == scheduler_name_) now.cluster_queues.insert(queue.name);

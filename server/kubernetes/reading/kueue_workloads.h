@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <nlohmann/json_fwd.hpp>
+#include <optional>
 #include <set>
 #include <string>
 #include <unordered_map>
@@ -27,7 +28,7 @@ struct KueueWorkload {
   std::string replaces;  // This is the Name::key() of the slice whose pods it takes over.
   std::int64_t generation = 0;
 
-  bool holds = false, admitted = false, evicted = false;
+  bool holds = false, admitted = false, evicted = false, preempted = false;
   bool admissible = false;  // It waits, and nothing but room and quota keeps it from an admission.
   bool refused = false;     // Kueue has written why it does not admit it.
   bool delegated = false;
@@ -47,7 +48,11 @@ class KueueWorkloads {
   void put(const Resource& resource, const Name& name, reader::Value object, std::uint64_t tick,
            std::int64_t now);
   void erase(const Name& name);
-  void configure(const core::Inventory& definitions);
+  void configure(const core::Inventory& definitions, bool holds_room_for_preemptors);
+  /// Kueue removes a victim's admission while its pods still terminate, and the preemptor would
+  /// then lose its room. Such a change is therefore postponed until this call, and until the
+  /// Workload's Name::key() is not among `with_pods`.
+  void finish_preemptions(const std::set<std::string>& with_pods);
   /// A Gang books the nodes of the Workload's pods, so its copy must book only the quota.
   void leave_nodes_to_gang(const Name& name);
 
@@ -66,6 +71,9 @@ class KueueWorkloads {
   };
 
   bool is_delegated(const KueueWorkload& workload) const;
+  bool is_awaited_victim(const Name& name) const;
+  void store(KueueWorkload read);
+  void forget(const Name& name);
   void feed(const std::string& key);
   void feed_relatives(const KueueWorkload& slice);
 
@@ -73,8 +81,10 @@ class KueueWorkloads {
   Feed& feed_;
   const std::function<void(const Name&)> changed_;
   Delegation delegation_;
+  bool holds_room_for_preemptors_ = false;
   // These are by Name::key().
   std::map<std::string, KueueWorkload> all_;
+  std::map<std::string, std::optional<KueueWorkload>> postponed_;  // An empty value is a deletion.
   std::unordered_map<std::string, std::set<std::string>> successors_;
   std::unordered_set<std::string> with_gangs_;
 };

@@ -72,7 +72,7 @@ const typename Map::mapped_type& entry_or_empty(const Map& map, const std::strin
 bool Mirror::configure(const server::Basis& basis) {
   nodes_.configure(basis.settings);
   has_locks_ = basis.settings->profile_for().pod_constraints;
-  workloads_.configure(*basis.definitions);
+  workloads_.configure(*basis.definitions, basis.settings->profile_for().hold);
   return queues_.set(basis.definitions);
 }
 
@@ -373,11 +373,15 @@ void Mirror::set_stand_in(const Name& record, bool exists) {
 }
 
 void Mirror::check_terminating() {
+  std::set<std::string> workloads_with_pods;
   for (const auto& [key, pod] : terminating_) {
-    if (lateness(*pod) != std::pair(pod->overdue, pod->abandoned) &&
-        !std::exchange(pod->stale, true))
-      listener_.on_stale(pod_resource(), pod->name);
+    if (!pod->overdue && !pod->workload.empty())
+      workloads_with_pods.insert(Name{pod->name.namespace_name, pod->workload}.key());
+    if (pod->stale || lateness(*pod) == std::pair(pod->overdue, pod->abandoned)) continue;
+    pod->stale = true;
+    listener_.on_stale(pod_resource(), pod->name);
   }
+  workloads_.finish_preemptions(workloads_with_pods);
 }
 
 /// An empty `slot` means that the pod has not succeeded.

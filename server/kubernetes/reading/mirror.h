@@ -90,7 +90,7 @@ class Mirror : public ObjectSink {
   void set_unlisted_queues(const std::set<std::string>& kinds);
   /// While a stand-in holds the quota of a Gang, its pods use none by themselves.
   void set_stand_in(const Name& record, bool exists);
-  /// Notices the pods whose grace period has ended.
+  /// Notices the pods whose grace period has ended, and the victims whose pods are gone.
   void check_terminating();
   /// The scheduler charges a pod only once it sees the release. Until then, the pod's job stays in
   /// the scheduler even if it was deleted. This passes on the deletions that need not wait longer.

@@ -35,6 +35,8 @@ class Controllers {
   void lose_image(const std::string& node) { without_image_.insert(node); }
   /// The pods of a deleted node stay at least this long.
   void set_orphan_delay(std::int64_t delay) { orphan_delay_ = delay; }
+  /// The kubelet does not react to the pod for this time.
+  void delay_next_step(const std::string& pod, std::int64_t delay) { queue(pod, delay); }
 
  private:
   void follow(const std::string& resource, const Json& before, const Json& after);
