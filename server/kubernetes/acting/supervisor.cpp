@@ -475,10 +475,13 @@ Directive Supervisor::evicting(const core::WorkloadState& gang) {
   // A preemptor must not count on a gang whose pods cannot be stopped.
   core::GangOrder report = order_to(What::kReport);
   core::Protection& protection = report.facts.emplace(gang.facts).protection;
-  if (condition.stop_is_requested && !writer_.outcome().stop_refusal.empty())
-    protection = shared_.settings.reclaim_ignores_budgets && !writer_.outcome().stop_was_denied
-                     ? core::Protection::kUnlessReclaimed
-                     : core::Protection::kFull;
+  if (condition.stop_is_requested && !writer_.outcome().stop_refusal.empty()) {
+    // The full protection comes first, because it ends the promises that already count on the gang.
+    const bool yields_to_reclaim = shared_.settings.reclaim_ignores_budgets &&
+                                   !writer_.outcome().stop_was_denied &&
+                                   protection != core::Protection::kNone;
+    protection = yields_to_reclaim ? core::Protection::kUnlessReclaimed : core::Protection::kFull;
+  }
   if (std::none_of(pods.begin(), pods.end(), [](const Pod* pod) { return pod->runs(); }))
     protection = core::Protection::kNone;
   if (reason == EvictionReason::kPodsReadyTimeout && run_.progress.since(Wait::kStop) == 0)

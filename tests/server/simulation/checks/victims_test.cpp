@@ -150,11 +150,28 @@ TEST_F(Victims, ABorrowerCannotHideBehindAStopThatItsBudgetBlocks) {
   EXPECT_THAT(running("owner"), SizeIs(4));
 }
 
+TEST_F(Victims, OnlyAReclaimKeepsWaitingForAStopThatTurnsOutToBeBlocked) {
+  start_borrower(true);
+  add_queue("b", 16, true);
+  refuse({"/eviction"}, 503);
+  set_active("db", false);
+  run(1);
+  add_job({.name = "urgent", .pods = 4, .queue = "b", .priority_class = "high"});
+  run(2);
+  ASSERT_THAT(says("urgent"), StartsWith("Waiting Preempting"));
+  allow_all();
+  run(150);
+  EXPECT_THAT(says("urgent"), Not(StartsWith("Waiting Preempting")));
+  EXPECT_THAT(running("db"), SizeIs(4));
+}
+
 TEST_F(Victims, WithinOneQueueABudgetAlwaysHolds) {
   start_borrower(true);
+  add_queue("b", 16, true);
   add_job({.name = "urgent", .pods = 4, .queue = "b", .priority_class = "high"});
   run(300);
   EXPECT_EQ(says("db"), "Admitted : ");
+  EXPECT_THAT(says("urgent"), HasSubstr("disruption budget ml/db"));
   EXPECT_THAT(network.log, Not(HasSubstr("/eviction")));
 }
 
