@@ -7,14 +7,14 @@ namespace tessera::simulation {
 namespace {
 
 constexpr Verdict kNodeFits{"node of a release", "it takes the pod"},
-    kNodeChangedLately{"node of a release", "it has changed within the lag", 10},
+    kNodeChangedLately{"node of a release", "it has changed within the lag", 0.5},
     kInOneRack{"rack of a release", "it is that of the other pods"},
-    kRackChanged{"rack of a release", "a node of the gang has changed its rack", 10},
-    kHasOrphan{"rack of a release", "an orphan of the workload has started by itself", 10},
+    kRackChanged{"rack of a release", "a node of the gang has changed its rack", 0.5},
+    kHasOrphan{"rack of a release", "an orphan of the workload has started by itself", 0.1},
     kWithinQuota{"quota of a release", "it is enough"},
-    kQueuesCameLate{"quota of a release", "gangs may have started before the queues existed", 10},
+    kQueuesCameLate{"quota of a release", "gangs may have started before the queues existed", 0.5},
     kDoesNotFit{"waiting gang at rest", "it does not fit"},
-    kBehindHolder{"waiting gang at rest", "a reservation or an empty slot may be in its way", 10};
+    kBehindHolder{"waiting gang at rest", "a reservation or an empty slot may be in its way", 6};
 
 std::set<std::string> recorded_nodes(const Json& gang) {
   std::set<std::string> nodes;

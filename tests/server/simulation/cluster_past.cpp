@@ -93,6 +93,7 @@ void ClusterPast::note_workload(const std::string& name) {
       text(spec, {"volumes", "persistentVolumeClaim", "claimName"}) == "missing";
   note(past.waited, (runs < wanted_pods(owner) || has_waiting) && !lacks_claim);
   note(past.suspended, field(owner, {"spec", "suspend"}) == true);
+  past.staying = staying;
   const bool is_incomplete =
       is_service(owner) ? staying <= 0 : staying < least_pods(owner) || has_unbound;
   if (is_incomplete && past.incomplete < network_.lag.horizon())

@@ -17,6 +17,7 @@ struct WorkloadPast {
   std::int64_t changed = kNever;  // Its object changed, or one of its pods ended.
   std::int64_t waited = kNever, started_pod = kNever, suspended = kNever, inactive = kNever;
   std::int64_t incomplete = kNever, incomplete_since = kNever;
+  std::int64_t staying = 0;  // This counts the running pods that its owner still wants.
 };
 
 struct NodePast {

@@ -10,8 +10,8 @@ constexpr std::string_view kBesideOpenSlot = "admission beside an open slot";
 constexpr Verdict kUseless{kBesideOpenSlot, "no waiting pod of the damaged gang can use the node"},
     kHigherPriority{kBesideOpenSlot, "the admitted gang has a higher priority"},
     kFreedForPreemptor{kBesideOpenSlot, "the node was freed for a preemptor"},
-    kServedElsewhere{kBesideOpenSlot, "the open slots change at the same time", 10},
-    kOpenedLately{kBesideOpenSlot, "the slot has opened within the lag", 10};
+    kServedElsewhere{kBesideOpenSlot, "the open slots change at the same time", 2},
+    kOpenedLately{kBesideOpenSlot, "the slot has opened within the lag", 3};
 
 std::int64_t priority_of(const Json& gang) {
   return number(admission_of(gang), {"terms", "priority"});

@@ -9,14 +9,15 @@ namespace {
 constexpr Verdict kRequested{"stop", "the gang is not active"},
     kDeadlinePassed{"stop", "a pod is missing at its deadline, and no spare fits"},
     kPreemptorStarts{"stop", "the preemptor starts"},
-    kPreemptorChanged{"stop", "the preemptor is changed or held later", 10},
-    kNodeChanged{"stop", "a node changes before the preemptor starts", 10},
-    kRulesChanged{"stop", "a queue, class or budget changes before the preemptor starts", 10},
-    kOvertaken{"stop", "a gang that may evict the preemptor takes the room", 10},
-    kPodsUnknown{"stop", "the preemptor is suspended, and its pods differ from its template", 10},
-    kRoomNotHeld{"stop", "the profile holds no room for a preemptor", 10},
-    kLateKnowledge{"stop", "a fault has delayed what the leader knows", 10},
-    kLateAdmission{"stop", "a delayed write has admitted the Workload", 10};
+    kPreemptorChanged{"stop", "the preemptor is changed or held later", 4},
+    kNodeChanged{"stop", "a node changes before the preemptor starts", 1.5},
+    kRulesChanged{"stop", "a queue, class or budget changes before the preemptor starts", 0.5},
+    kOvertaken{"stop", "a gang that may evict the preemptor takes the room", 3},
+    kPodsUnknown{"stop", "the preemptor is suspended, and its pods differ from its template", 2.5},
+    kRoomNotHeld{"stop", "the profile holds no room for a preemptor", 3},
+    kLateKnowledge{"stop", "a fault has delayed what the leader knows", 1},
+    kScaledAway{"stop", "the owner has already scaled away all running pods", 0.2},
+    kLateAdmission{"stop", "a delayed write has admitted the Workload", 0.5};
 
 }  // namespace
 
@@ -39,7 +40,9 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
   } else if (resource == "jobs" && before["spec"]["suspend"] < after["spec"]["suspend"]) {
     const std::int64_t pods = past_.running(name_of(after));
     network_.findings.stopped_pods += pods;
-    if (pods > 0) check_stop(name_of(after), statements_[name_of(after)]);
+    if (pods == 0) return;
+    if (past_.workload(name_of(after)).staying == 0) return network_.pass(kScaledAway);
+    check_stop(name_of(after), statements_[name_of(after)]);
   } else if (resource == "workloads" && !is_true(before, "Evicted") && is_true(after, "Evicted")) {
     const Json& evicted = condition_of(after, "Evicted");
     const std::int64_t pods = past_.running(name_of(after));
