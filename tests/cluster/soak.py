@@ -216,6 +216,8 @@ class Soak:
         for name, gang in self.gangs.items():
             released = sum(map(manifests.is_released, self.kubelets.pods(NAMESPACE, name)))
             print(f"{name} is stuck with {released} of {gang.size} pods released")
+            for command in (["describe", "job", name], ["get", "pods", f"-ljob-name={name}"]):
+                print(self.plane.client("kubectl", *command, "-n", NAMESPACE))
             self.counts[FAULTS[1] if 0 < released < gang.size else FAULTS[2]] += 1
         if self.gangs:
             print(self.plane.client("kubectl", "get", "gangs", "-owide", "-n", NAMESPACE))
