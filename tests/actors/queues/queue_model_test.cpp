@@ -227,7 +227,7 @@ class QueueModel : public testing::TestWithParam<ModelCase> {};
 
 TEST_P(QueueModel, OffersTheSameWindows) {
   constexpr std::uint64_t kSeeds = 500;
-  constexpr std::size_t kSteps = 60;
+  constexpr std::size_t kStepsOfAStream = 60;
   PlanQueue queue;
   queue.name = "q";
   queue.strategy = GetParam().strategy;
@@ -239,7 +239,7 @@ TEST_P(QueueModel, OffersTheSameWindows) {
     QueueStream stream(seed, GetParam().order);
     std::vector<std::string> offered;
     std::string history;
-    for (std::size_t i = 0; i < kSteps; ++i) {
+    for (std::size_t i = 0; i < kStepsOfAStream; ++i) {
       const std::string text = stream.next(offered);
       history += text + '\n';
       QueueStep step = reader.step(text);
@@ -251,7 +251,7 @@ TEST_P(QueueModel, OffersTheSameWindows) {
       items += offered.size();
     }
   }
-  EXPECT_GT(items, kSeeds * kSteps) << "the streams offer next to nothing";
+  EXPECT_GT(items, kSeeds * kStepsOfAStream) << "the streams offer next to nothing";
 }
 
 INSTANTIATE_TEST_SUITE_P(

@@ -118,9 +118,9 @@ class AllThreads : public testing::TestWithParam<int> {};
 
 /// The cluster is so large that a count has several parts.
 TEST_P(AllThreads, CountInParallelAndChangeNoDecision) {
-  constexpr int kHosts = 20'000, kHostsInRack = 100;
+  constexpr int kHostCount = 20'000, kHostsInRack = 100;
   std::string hosts;
-  for (int i = 0; i < kHosts; ++i) {
+  for (int i = 0; i < kHostCount; ++i) {
     hosts += " b/r" + std::to_string(i / kHostsInRack) + "/h" + std::to_string(i) + ":4";
   }
   const EngineScript script = test::engine_script(hosts, "q:80000", "");

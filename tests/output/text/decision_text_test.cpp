@@ -295,10 +295,10 @@ TEST(DecisionText, KeepsTheClauseWholeWhenItAddsTheOrdersThatWereTried) {
 TEST(WorkloadJson, CarriesTheWordsOfTheProfile) {
   for (const bool kueue : {false, true}) {
     Decided d(kTexts[0].request, kueue ? config::kueue_0_19_profile() : config::default_profile());
-    const nlohmann::json json = nlohmann::json::parse(
+    const nlohmann::json written = nlohmann::json::parse(
         workload_json(*d.engine, d.decision, d.engine->explain(d.decision, core::Depth::kFacts), {})
             .dump());
-    const nlohmann::json& condition = json["status"]["conditions"][0];
+    const nlohmann::json& condition = written["status"]["conditions"][0];
     EXPECT_EQ(condition["status"], "False");
     EXPECT_EQ(condition["reason"], kueue ? "TopologyPlacementFailed" : "TopologyFit");
     const std::string clear =
@@ -306,7 +306,7 @@ TEST(WorkloadJson, CarriesTheWordsOfTheProfile) {
         "out: 1 cordoned";
     EXPECT_EQ(condition["message"], kueue ? kTexts[0].kueue : clear);
     const auto explanation = nlohmann::json::parse(
-        json["metadata"]["annotations"]["tessera.dev/explanation"].get<std::string>());
+        written["metadata"]["annotations"]["tessera.dev/explanation"].get<std::string>());
     EXPECT_EQ(explanation["message"], clear);
     EXPECT_EQ(explanation["kueueMessage"], kTexts[0].kueue);
     EXPECT_EQ(explanation["levels"][0]["haveWhenEmptyAndHealthy"], 2);
@@ -316,12 +316,12 @@ TEST(WorkloadJson, CarriesTheWordsOfTheProfile) {
 
 TEST(WorkloadJson, APlacedWorkloadIsAdmitted) {
   Decided d(workload(2, 4, "preferred: rack"));
-  const nlohmann::json json = nlohmann::json::parse(
+  const nlohmann::json written = nlohmann::json::parse(
       workload_json(*d.engine, d.decision, d.engine->explain(d.decision, core::Depth::kFacts), {})
           .dump());
-  EXPECT_EQ(json["status"]["conditions"][0]["type"], "QuotaReserved");
-  EXPECT_EQ(json["status"]["conditions"][1]["type"], "Admitted");
-  const nlohmann::json& assigned = json["status"]["admission"]["podSetAssignments"][0];
+  EXPECT_EQ(written["status"]["conditions"][0]["type"], "QuotaReserved");
+  EXPECT_EQ(written["status"]["conditions"][1]["type"], "Admitted");
+  const nlohmann::json& assigned = written["status"]["admission"]["podSetAssignments"][0];
   EXPECT_EQ(assigned["flavors"]["x.y/gpu"], "f");
   EXPECT_EQ(assigned["resourceUsage"]["x.y/gpu"], "8");
   EXPECT_EQ(
