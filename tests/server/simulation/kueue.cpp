@@ -97,8 +97,7 @@ void Kueue::queue(const std::string& name) {
 void Kueue::sync(const std::string& name) {
   const Json own = workload(name);
   const bool holds = is_true(own, "QuotaReserved"), evicted = holds && is_true(own, "Evicted");
-  if (is_true(own, "Finished") && text(own, {"status", "conditions", "reason"}) != "ByKueue")
-    return;
+  if (is_true(own, "Finished") && condition_of(own, "Finished")["reason"] != "ByKueue") return;
   if (holds && !evicted && field(own, {"spec", "active"}) == false)
     return set_condition(name, "Evicted", true, "Deactivated");
   if (!is_true(own, "Admitted") || evicted || is_true(own, "Finished")) {
