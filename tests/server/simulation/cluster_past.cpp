@@ -41,7 +41,10 @@ void ClusterPast::note_pod(const Json& before, const Json& after) {
   const std::string from = node_of(before), to = node_of(after);
   if (from != to) by_node_[from].usage_changed = by_node_[to].usage_changed = loop_.now();
   if (from.empty() && !to.empty()) by_workload_[app].started_pod = loop_.now();
-  if (is_live(before) && !is_live(after)) by_workload_[app].changed = loop_.now();
+  // A Workload of Kueue is admitted without its pods.
+  const bool depends_on_pods = server_.get("workloads", app).is_null();
+  if (depends_on_pods && is_live(before) && !is_live(after))
+    by_workload_[app].changed = loop_.now();
   note_workload(app);
 }
 
@@ -60,12 +63,15 @@ void ClusterPast::note_gang(const Json& before, const Json& after) {
 
 void ClusterPast::note_kueue_workload(const Json& before, const Json& after) {
   WorkloadPast& past = by_workload_[name_of(after.is_null() ? before : after)];
-  const bool asks_otherwise = field(before, {"spec"}) != field(after, {"spec"}) ||
-                              is_true(before, "Finished") != is_true(after, "Finished");
+  const auto wants_to_run = [](const Json& workload) {
+    return !workload.is_null() && !is_true(workload, "Finished") &&
+           field(workload, {"spec", "active"}) != false;
+  };
+  const bool asks_otherwise =
+      wants_to_run(before) != wants_to_run(after) ||
+      field(before, {"spec", "priority"}) != field(after, {"spec", "priority"});
   if (!before.is_null() && asks_otherwise) past.changed = loop_.now();
-  const bool wants_to_run =
-      !after.is_null() && !is_true(after, "Finished") && field(after, {"spec", "active"}) != false;
-  note(past.waited, wants_to_run && !is_true(after, "QuotaReserved"));
+  note(past.waited, wants_to_run(after) && !is_true(after, "QuotaReserved"));
   if (after.is_null()) return;
   past.priorities.insert(number(after, {"spec", "priority"}));
   past.queues.insert(text(after, {"spec", "queueName"}));

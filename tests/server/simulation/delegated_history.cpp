@@ -61,11 +61,19 @@ class DelegatedHistory : public Cluster {
     const auto change = [=, this](const Json& spec) {
       return [=, this] { server.patch("workloads", name, {{"spec", spec}}); };
     };
-    sometime([=, this] { kueue_.set_condition(name, "Finished", true); }, 40);
+    sometime([=, this] { finish(name); }, 40);
     sometime([=, this] { server.erase("workloads", name); }, 10);
     sometime(change({{"active", false}}), 15);
     sometime(change({{"active", true}}), 50);
     sometime(change({{"priority", loop.between(1, 3)}}), 10);
+  }
+
+  /// Most jobs finish only after they have run. If a preemptor ends while it waits, the checker
+  /// cannot tell whether its victims had to stop.
+  void finish(const std::string& name) {
+    if (is_true(kueue_.workload(name), "Admitted") || loop.percent(25))
+      return kueue_.set_condition(name, "Finished", true);
+    sometime([=, this] { finish(name); });
   }
 
   void harm_node() {
