@@ -13,6 +13,7 @@ file(RELATIVE_PATH binary_dir ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
 add_library(tessera_test_flags INTERFACE)
 target_compile_definitions(tessera_test_flags INTERFACE
   TESSERA_TEST_DATA="tests/data" TESSERA_SOURCE_DIR="." TESSERA_BINARY="${binary_dir}/app/tessera")
+target_compile_options(tessera_test_flags INTERFACE -fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
 target_link_libraries(tessera_test_flags INTERFACE tessera_folder_flags GTest::gtest_main GTest::gmock
   nlohmann_json::nlohmann_json ZLIB::ZLIB)
 
