@@ -12,4 +12,7 @@ namespace tessera::core {
 /// `held`: all that the gang holds.
 bool wants_more(const Workload& workload, const Admission& held);
 
+/// Returns the pods of each pod set that the gang does not hold. `held` has the gang's order.
+std::vector<std::int64_t> missing_pods(const solver::Gang& gang, const Admission& held);
+
 }  // namespace tessera::core

@@ -2,6 +2,7 @@
 #include "actors/cache/holders.h"
 
 #include "model/surplus.h"
+#include "model/wants_more.h"
 
 namespace tessera::core {
 
@@ -22,6 +23,7 @@ void Holders::note(const Admitted& admitted, const Held& held) {
   holder.is_base = admitted.workload->is_base_gang();
   holder.held = &held;
   count_guaranteed(holder, 1);
+  count_missing(holder, 1);
   by_gang_[admitted.gang] = by_queue_[*queue].insert(std::move(holder)).first;
 }
 
@@ -30,6 +32,7 @@ void Holders::forget(GangId gang) {
   if (!known) return;
   if (known.mapped()->surplus > 0) --with_surplus_;
   count_guaranteed(*known.mapped(), -1);
+  count_missing(*known.mapped(), -1);
   by_queue_.at(known.mapped()->queue).erase(known.mapped());
 }
 
@@ -39,6 +42,16 @@ void Holders::count_guaranteed(const Holder& holder, std::int64_t sign) {
     for (const PodSetAssignment& pod_set : holder.admitted.admission->pod_sets)
       guaranteed_[*at].add(pod_set.usage.times(sign));
   }
+}
+
+void Holders::count_missing(const Holder& holder, std::int64_t sign) {
+  const Workload& workload = *holder.admitted.workload;
+  const Admission& held = *holder.admitted.admission;
+  if (!ledger_.is_kai(holder.queue) || !workload.held_by.empty() || !wants_more(workload, held))
+    return;
+  const std::vector<std::int64_t> pods = missing_pods(workload.gang, held);
+  for (std::size_t p = 0; p < pods.size(); ++p)
+    missing_[holder.queue].add(workload.quota_requests[p].times(sign * pods[p]));
 }
 
 const std::set<Holder>& Holders::of(QuotaNode queue) const {

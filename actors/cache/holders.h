@@ -49,14 +49,18 @@ class Holders {
   bool any_has_surplus() const { return with_surplus_ > 0; }
   /// What gangs that are not preemptible hold at or below a KAI Queue.
   KaiAmounts guaranteed(QuotaNode queue) const;
+  /// Returns what the admitted gangs of each KAI Queue ask for beyond what they hold.
+  const std::map<QuotaNode, Amounts>& missing() const { return missing_; }
 
  private:
+  void count_missing(const Holder& holder, std::int64_t sign);
   void count_guaranteed(const Holder& holder, std::int64_t sign);
 
   const Ledger& ledger_;
   std::unordered_map<QuotaNode, std::set<Holder>> by_queue_;
   std::unordered_map<GangId, std::set<Holder>::const_iterator> by_gang_;
   std::unordered_map<QuotaNode, Amounts> guaranteed_;
+  std::map<QuotaNode, Amounts> missing_;
   std::size_t with_surplus_ = 0;
 };
 

@@ -519,13 +519,15 @@ Preemptor::Gone::Gone(Preemptor& of, const Workload& preemptor, std::set<GangId>
 const KaiShares& Preemptor::kai_shares() {
   if (kai_shares_) return *kai_shares_;
   const Ledger& ledger = books().ledger();
-  std::map<QuotaNode, KaiAmounts> waiting;
+  std::map<QuotaNode, Amounts> asked = context_.worlds->holders().missing();
   if (context_.asked != nullptr) {
     for (const auto& [name, amounts] : *context_.asked) {
       if (const auto node = ledger.queue(name); node && ledger.is_kai(*node))
-        waiting[*node] = kai_amounts(amounts);
+        asked[*node].add(amounts);
     }
   }
+  std::map<QuotaNode, KaiAmounts> waiting;
+  for (const auto& [node, amounts] : asked) waiting[node] = kai_amounts(amounts);
   return kai_shares_.emplace(ledger, context_.definitions->inventory->kai_queues,
                              context_.worlds->kai_total(), waiting);
 }
