@@ -5,10 +5,11 @@
 
 #include "actors/planner/as_planned.h"
 #include "actors/planner/backfill.h"
+#include "actors/planner/growth_step.h"
 #include "actors/planner/patience.h"
 #include "actors/planner/refit.h"
 #include "actors/planner/request_fault.h"
-#include "model/slots.h"
+#include "model/wants_more.h"
 
 namespace tessera::core {
 namespace {
@@ -47,12 +48,9 @@ Attempt grow_flat(const PlanContext& context, const Workload& workload, const Pl
     attempt.rejections.push_back(remainder_fault(workload, queue, flavors, *broken));
     return attempt;
   }
-  std::vector<std::int64_t> counts;
-  for (const solver::PodSet& pod_set : workload.gang.pod_sets) {
-    const std::size_t p = counts.size();
-    if (p < held.pod_sets.size() && held.pod_sets[p].name != pod_set.name) return attempt;
-    const std::int64_t has = p < held.pod_sets.size() ? held.pod_sets[p].count : 0;
-    counts.push_back(std::max<std::int64_t>(0, pod_set.count - has));
+  const std::vector<std::int64_t> counts = missing_pods(workload.gang, held);
+  for (std::size_t p = 0; p < std::min(counts.size(), held.pod_sets.size()); ++p) {
+    if (held.pod_sets[p].name != workload.gang.pod_sets[p].name) return attempt;
   }
   ClusterUsage& books = context.worlds->current();
   const FlavorProblem problem{&workload, counts, &queue, flavors, &books.ledger(), context.rule()};
@@ -77,37 +75,15 @@ Attempt grow_flat(const PlanContext& context, const Workload& workload, const Pl
   return attempt;
 }
 
-/// Returns all missing pods of a flat gang, and the smallest slice or group that a gang tree lacks.
-std::vector<std::int64_t> smallest_growth(const solver::Gang& gang, const Admission& held) {
-  std::vector<std::int64_t> counts;
-  counts.reserve(gang.pod_sets.size());
-  for (std::size_t p = 0; p < gang.pod_sets.size(); ++p)
-    counts.push_back(std::max<std::int64_t>(
-        0, gang.pod_sets[p].count - (p < held.pod_sets.size() ? held.pod_sets[p].count : 0)));
-  std::optional<std::tuple<std::int64_t, std::size_t, std::int64_t>>
-      least;  // GPUs, pod set and pods
-  for (const solver::GangGroup& group : gang.groups) {
-    for (std::size_t p = group.pods_begin; p < group.pods_end; ++p) {
-      const solver::PodSet& own = gang.pod_sets[p];
-      const std::int64_t pods = std::min(
-          counts[p], std::max(slice_size(own), counts[p] == own.count ? group.min_pods : 0));
-      const std::tuple step(
-          topology::saturating_mul(pods, own.request.get(topology::gpu_resource())), p, pods);
-      if (pods > 0) least = std::min(least.value_or(step), step);
-      counts[p] = 0;
-    }
-  }
-  if (least) counts[std::get<1>(*least)] = std::get<2>(*least);
-  return counts;
-}
-
 /// Searches on the books as they will be when all victims so far are gone.
 std::optional<Preemption> preempt_to_grow(const PlanContext& context, Preemptor& preemptor,
                                           const Admitted& gang, const PlanQueue& queue) {
   const Workload& workload = *gang.workload;
   ClusterUsage& books = context.worlds->current();
   const std::span<const Flavor> flavors = context.definitions->flavors;
-  const std::vector<std::int64_t> counts = smallest_growth(workload.gang, *gang.admission);
+  const auto step = smallest_growth(workload.gang, *gang.admission);
+  if (!step) return std::nullopt;
+  const std::vector<std::int64_t>& counts = *step;
   const auto chosen =
       choose_flavors({&workload, counts, &queue, flavors, &books.ledger(), QuotaRule::kMaximum},
                      flavors_not_held(gang.admission.get(), flavors));
