@@ -67,7 +67,10 @@ void add(const PodSetAssignment& added, PodSetAssignment& held) {
     held = added;
     return;
   }
-  if (!added.domains.empty()) {
+  if (ends_above(held.levels, added.levels)) {
+    for (const DomainList::Domain domain : added.domains)
+      held.domains.add(domain.values.first(held.levels.size()), domain.pods);
+  } else if (!added.domains.empty()) {
     const std::size_t levels = shared_levels(held, added);
     if (levels == 0) {
       throw BrokenInvariant("pod set " + held.name + " grows on other levels than it has");
@@ -98,6 +101,11 @@ void subtract(const PodSetAssignment& added, PodSetAssignment& held) {
 }
 
 }  // namespace
+
+bool ends_above(std::span<const Symbol> coarser, std::span<const Symbol> finer) {
+  return !coarser.empty() && coarser.size() < finer.size() &&
+         std::equal(coarser.begin(), coarser.end(), finer.begin());
+}
 
 Admission merged(const Admission& held, const Admission& added) {
   Admission all = held;

@@ -11,6 +11,10 @@
 
 namespace tessera::core {
 
+/// Returns true if `finer` has the levels of `coarser`, and further ones below them.
+bool ends_above(std::span<const Symbol> coarser, std::span<const Symbol> finer);
+
+/// If `held` ends above the levels of `added`, the result names the added pods in the held levels.
 Admission merged(const Admission& held, const Admission& added);
 /// Undoes the last growth: what is left of `held` without `added`.
 Admission unmerged(const Admission& held, const Admission& added);

@@ -9,13 +9,14 @@
 #include "actors/planner/patience.h"
 #include "actors/planner/refit.h"
 #include "actors/planner/request_fault.h"
+#include "model/grown.h"
 #include "model/wants_more.h"
 
 namespace tessera::core {
 namespace {
 
-/// False if the topology has another last level than when the gang was placed: then no admission
-/// can name both.
+/// Returns false if no admission can name both the held and the added pods. That needs a topology
+/// that ends with the last held level, or that begins with all held levels.
 bool grows_in_place(const PlanContext& context, const Admission& held,
                     const std::vector<PodSetDecision>& added) {
   for (std::size_t p = 0; p < added.size() && p < held.pod_sets.size(); ++p) {
@@ -23,7 +24,10 @@ bool grows_in_place(const PlanContext& context, const Admission& held,
     if (held.pod_sets[p].count == 0 || added[p].placement.empty() || levels.empty()) continue;
     const FlavorId flavor = *find_flavor(context.definitions->flavors, added[p].topology_flavor);
     const solver::FlavorView& view = *context.worlds->cluster().view(flavor, added[p].open);
-    if (view.tree().topology().levels.back().label != levels.back()) return false;
+    std::vector<Symbol> now;
+    for (const topology::TopologyLevel& each : view.tree().topology().levels)
+      now.push_back(each.label);
+    if (now.back() != levels.back() && !ends_above(levels, now)) return false;
   }
   return true;
 }
@@ -63,6 +67,7 @@ Attempt grow_flat(const PlanContext& context, const Workload& workload, const Pl
     refit.add(p, counts[p], choice.pod_sets[p]);
     choice.pod_sets[p].open = refit.choice().pod_sets[p].open;
   }
+  refit.ignore_unrelated_hosts();
   solver::Answer answer = refit.search();
   if (auto* refusal = std::get_if<solver::Refusal>(&answer)) {
     attempt.failed_pod_set = refusal->pod_set;

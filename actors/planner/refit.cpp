@@ -15,6 +15,23 @@
 #include "topology/nodes/locks.h"
 
 namespace tessera::core {
+namespace {
+
+/// A Workload of Kueue names no hosts if its Topology ends above them. Any host of the domain then
+/// stands for its pods.
+topology::LeafId leaf_at(const Place& place, const Cluster& cluster, const solver::FlavorView& view,
+                         const PodSetAssignment& held) {
+  if (place.cell) return topology::LeafId{view.leaf_of(*place.cell)};
+  const topology::LeafId unknown{UINT32_MAX};
+  if (held.names_hosts() || !view.tree().topology().host_level()) return unknown;
+  for (const topology::NodeId node : place.nodes) {
+    if (const auto leaf = view.tree().find_host(cluster.nodes()[topology::index(node)].hostname()))
+      return *leaf;
+  }
+  return unknown;
+}
+
+}  // namespace
 
 solver::Refusal stale_refusal(std::size_t pod_set, Symbol domain) {
   solver::Refusal refusal;
@@ -68,8 +85,7 @@ void Refit::take(std::size_t p, const PodSetAssignment& held, std::span<const Sy
       ranks_[p].push_back({domain.pods, true, rack_of(view.tree(), name)});
       continue;
     }
-    const std::optional<topology::CellId> cell = places.find(held, domain).cell;
-    const topology::LeafId leaf{cell ? view.leaf_of(*cell) : UINT32_MAX};
+    const topology::LeafId leaf = leaf_at(places.find(held, domain), books_.cluster(), view, held);
     const bool known = topology::index(leaf) != UINT32_MAX;
     if (!known && !unknown_[p]) unknown_[p] = name;
     if (!(known && view.tree().shown(leaf)) && !hidden_[p]) hidden_[p] = name;
@@ -96,6 +112,22 @@ void Refit::add(std::size_t pod_set, std::int64_t pods, const PodSetFlavors& fla
   use(pod_set, *flavors.topology,
       targets_[pod_set].view == nullptr ? flavors.open : choice_.pod_sets[pod_set].open);
   ranks_[pod_set].push_back({pods, true});
+}
+
+void Refit::ignore_unrelated_hosts() {
+  const std::vector<solver::PodSet>& pod_sets = workload_.gang.pod_sets;
+  for (std::size_t p = 0; p < pod_sets.size(); ++p) {
+    bool is_related = false;
+    for (std::size_t other = 0; unknown_[p] && other < pod_sets.size(); ++other) {
+      const solver::TopologyRequest& asked = pod_sets[other].topology;
+      const bool is_same_unit =
+          !pod_sets[p].unit.empty() && pod_sets[p].unit == pod_sets[other].unit;
+      const bool needs_domain = asked.required || asked.balance || !asked.layers.empty();
+      if ((other == p || is_same_unit) && needs_domain && solver::open_pods(ranks_[other]) > 0)
+        is_related = true;
+    }
+    if (!is_related) unknown_[p].reset();
+  }
 }
 
 std::vector<PodSetDecision> Refit::decided() const {

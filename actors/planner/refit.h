@@ -26,6 +26,10 @@ class Refit {
   /// Opens further ranks behind those of a pod set.
   void add(std::size_t pod_set, std::int64_t pods, const PodSetFlavors& flavors);
 
+  /// Lets search() pass over kept pods outside their flavor, such as the submitter of a RayJob on a
+  /// CPU node, unless an open rank must share a domain with them.
+  void ignore_unrelated_hosts();
+
   /// Replaces the ranks of a pod set that has a flavor.
   void set_ranks(std::size_t pod_set, solver::Ranks ranks) {
     ranks_[pod_set] = std::move(ranks);

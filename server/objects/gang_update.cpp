@@ -54,11 +54,14 @@ bool follow_suspension(core::WorkloadState& gang, const ingest::JobMarks& marks,
 }
 
 /// True if the admission of the fact is another than last time.
-bool take_given(core::WorkloadState& gang, const core::WorkloadStatus& status, std::int64_t now) {
+bool take_given(core::WorkloadState& gang, const core::WorkloadStatus& status, Cause cause,
+                std::int64_t now) {
   const std::uint64_t given =
       status.admission ? core::text_hash(core::text_of_value(*status.admission)) : 0;
   if (std::exchange(gang.given, given) == given || (given == 0 && !gang.theirs)) return false;
-  if (given != 0 && gang.admission && !gang.evicting &&
+  // The copy of a Workload can show its first admission together with the size of its next slice.
+  const bool has_new_size = cause.has_connector && cause.resizes;
+  if (given != 0 && gang.admission && !gang.evicting && !has_new_size &&
       same_places(*gang.admission, *status.admission)) {
     gang.theirs = true;  // the fact confirms what the gang holds
     return false;
@@ -230,7 +233,7 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
   const bool is_record = cause.has_connector && gang.stored;
   const bool outdated = is_record && cause.changed && gang.admission && !status.admission;
   if (outdated) release(gang, now);
-  const bool given = (cause.fact && take_given(gang, status, now)) || outdated;
+  const bool given = (cause.fact && take_given(gang, status, cause, now)) || outdated;
   if (is_record && gang.admission) take_unhealthy_nodes(gang, workload, now);
   status.admission.reset();
   status.quota_reserved = false;

@@ -85,20 +85,29 @@ class StatusPatch {
   Json status_ = Json::object();
 };
 
+std::vector<std::string> labels_of_host(const std::string& host,
+                                        const std::vector<std::string>& levels,
+                                        const Mirror& mirror) {
+  const topology::NodeRecord* node = mirror.nodes().by_host()(topology::Symbol(host));
+  std::vector<std::string> values;
+  for (const std::string& level : levels) {
+    const auto value = node == nullptr ? std::nullopt : node->labels.find(topology::Symbol(level));
+    values.push_back(value.value_or(topology::Symbol()).str());
+  }
+  return values;
+}
+
 /// The scheduler always chooses hosts. Kueue expects the last level of the flavor's own topology.
 output::Assignment in_kueues_levels(const core::PodSetAssignment& held, const Mirror& mirror) {
   output::Assignment out{mirror.queues().levels_above_host(held), {}};
-  if (out.levels.empty() || !held.names_hosts()) return output::assignment_of(held);
-  const core::NodeOfHost node_of = mirror.nodes().by_host();
+  output::Assignment own = output::assignment_of(held);
+  if (out.levels.empty()) return own;
+  if (!held.names_hosts()) out.levels = own.levels;
   std::map<std::vector<std::string>, std::size_t> positions;
-  for (const auto domain : held.domains) {
-    const topology::NodeRecord* node = node_of(domain.values.back());
-    std::vector<std::string> values;
-    for (const std::string& level : out.levels) {
-      const auto value =
-          node == nullptr ? std::nullopt : node->labels.find(topology::Symbol(level));
-      values.push_back(value.value_or(topology::Symbol()).str());
-    }
+  for (const output::AssignedDomain& domain : own.domains) {
+    std::vector<std::string> values = held.names_hosts()
+                                          ? labels_of_host(domain.values.back(), out.levels, mirror)
+                                          : domain.values;
     const auto [at, is_new] = positions.try_emplace(values, out.domains.size());
     if (is_new) out.domains.push_back({std::move(values)});
     out.domains[at->second].pods += domain.pods;
