@@ -67,6 +67,8 @@ struct CycleRecord {
   std::uint32_t planned = 0;              // placed by the plan, also behind that prefix
   /// Of all holders, if that is news. They follow from the state, so they are no decision.
   std::optional<std::vector<ReservedStart>> starts = {};
+  /// These admitted gangs could not grow. It is filled only with EngineOptions::explains_growth.
+  std::vector<RefusedWorkload> not_grown = {};
 
   /// The number of the last input; below `first_input`: there is none.
   std::uint64_t last_input() const { return first_input + inputs.size() - 1; }

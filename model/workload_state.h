@@ -82,7 +82,8 @@ struct WorkloadState {
   std::string cluster_queue;
   Reason reason = Reason::kNone;
   std::string message;  // empty: the reason says all that is known without an explanation
-  std::int64_t starts_at = INT64_MIN;  // if it holds a reservation
+  std::int64_t starts_at = INT64_MIN;    // if it holds a reservation
+  Reason growth_reason = Reason::kNone;  // In a cluster, this says why it last failed to grow.
 
   std::int64_t generation = 1;
   std::uint64_t version = 0;  // number of the row of its last change

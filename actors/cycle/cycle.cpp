@@ -22,6 +22,7 @@ std::size_t enough_inputs(const CycleLimits& limits) {
 std::shared_ptr<PlanReply> voided(const PlanReply& reply) {
   auto out = std::make_shared<PlanReply>(reply);
   out->plan.refused.clear();
+  out->plan.not_grown.clear();
   for (QueueOutcomes& queue : out->plan.queues) {
     for (TurnOutcome& outcome : queue.outcomes) {
       outcome.turn = Turn::kNotReached;
@@ -410,6 +411,7 @@ void Cycle::record_decisions(Settlement& done) {
   if (done.accepted > 0) rounds_.note_move();
   counters_.admitted += done.accepted;
   done.record->admitted = std::move(plan.admitted);
+  done.record->not_grown = std::move(plan.not_grown);
   for (RefusedWorkload& refused : plan.refused) {
     if (refused.placed_before > done.accepted && !refused.preemption) continue;
     ++counters_.refused;

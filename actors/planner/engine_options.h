@@ -30,6 +30,7 @@ struct EngineOptions {
   /// either.
   std::optional<std::uint32_t> parallel_leaves = {};
   std::int64_t (*clock)() = nullptr;  // nanoseconds, for figures only; decisions never depend on it
+  bool explains_growth = false;  // Records say why gangs cannot grow. No decision depends on it.
 };
 
 }  // namespace tessera::core

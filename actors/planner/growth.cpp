@@ -107,6 +107,28 @@ std::optional<Preemption> preempt_to_grow(const PlanContext& context, Preemptor&
   return preemptor.search_for_more(gang.gang, queue, demand);
 }
 
+/// Returns the refusal of the flavors if there is no quota for the smallest growth, and otherwise
+/// only a reason.
+RefusedWorkload growth_obstacle(const PlanContext& context, Preemptor& preemptor,
+                                const Admitted& gang, const PlanQueue& queue) {
+  RefusedWorkload why;
+  const auto step = smallest_growth(gang.workload->gang, *gang.admission);
+  why.reason = step ? Reason::kTopologyFit : Reason::kMinMembers;
+  if (!step) return why;
+  const std::span<const Flavor> flavors = context.definitions->flavors;
+  Ledger& ledger = context.worlds->current().scratch_ledger();
+  ledger.set_ceiling(preemptor.guarantee_left(*gang.workload, queue));
+  auto chosen =
+      choose_flavors({gang.workload.get(), *step, &queue, flavors, &ledger, context.rule()},
+                     flavors_not_held(gang.admission.get(), flavors));
+  ledger.set_ceiling({});
+  if (auto* refusal = std::get_if<FlavorRefusal>(&chosen)) {
+    why.reason = Reason::kNone;
+    why.attempt = {false, {}, refusal->pod_set, std::move(refusal->rejections), refusal->uncovered};
+  }
+  return why;
+}
+
 }  // namespace
 
 Attempt evaluate_growth(const PlanContext& context, const Workload& workload,
@@ -133,7 +155,14 @@ Growth plan_growth(const PlanContext& context, const std::vector<Window>& window
                    std::size_t window, std::size_t item, Preemptor& preemptor,
                    PlanBuilder& builder) {
   const WindowItem& waiting = windows[window].items[item];
-  if (context.definitions->directory.enter(*waiting.workload).reason != Reason::kNone) {
+  const auto explain = [&](Reason reason) {
+    RefusedWorkload why;
+    why.reason = reason;
+    if (context.options->explains_growth) builder.explain_growth(window, item, std::move(why));
+  };
+  if (const Reason reason = context.definitions->directory.enter(*waiting.workload).reason;
+      reason != Reason::kNone) {
+    explain(reason);
     TurnOutcome outcome;
     outcome.turn = Turn::kNotNominated;
     outcome.grows = true;
@@ -143,6 +172,7 @@ Growth plan_growth(const PlanContext& context, const std::vector<Window>& window
   if (builder.held_by(waiting) == nullptr) return Growth::kWaits;  // Its admission was retracted.
   bool preempts = false;
   const auto refuse = [&](bool reserved = false, std::int64_t patience = 0) {
+    if (reserved || patience > 0) explain(reserved ? Reason::kReserved : Reason::kPatience);
     builder.refuse_growth(window, item, reserved, patience, preempts && preemptor.spares_for_now());
     return Growth::kWaits;
   };
@@ -154,7 +184,8 @@ Growth plan_growth(const PlanContext& context, const std::vector<Window>& window
   Backfill& backfill = *context.backfill;
   Backfill::Borrower borrower = backfill.borrower(waiting.order(), gang.since);
   borrower.order.grows = true;
-  if (Attempt attempt = evaluate(); attempt.placed) {
+  Attempt attempt = evaluate();
+  if (attempt.placed) {
     if (backfill.keep_off(borrower, attempt, evaluate) != nullptr) return refuse(true);
     builder.grow(window, item, std::move(attempt.pod_sets), context.clock() - start);
     return Growth::kGrew;
@@ -164,6 +195,11 @@ Growth plan_growth(const PlanContext& context, const std::vector<Window>& window
   if (preempts)
     backfill.without_reserved(borrower,
                               [&] { found = preempt_to_grow(context, preemptor, gang, queue); });
+  if (attempt.invalid()) {
+    explain(Reason::kInvalid);
+  } else if (context.options->explains_growth) {
+    builder.explain_growth(window, item, growth_obstacle(context, preemptor, gang, queue));
+  }
   if (!found) return refuse();
   if (builder.has_placed_any(found->victims)) return Growth::kNextPlan;
   if (const std::int64_t patience = open_patience(context, waiting, *found))

@@ -150,7 +150,7 @@ void PlanBuilder::refuse_growth(std::size_t window, std::size_t item, bool reser
 
 void PlanBuilder::refuse(std::size_t window, std::size_t item, RefusedWorkload refused,
                          TurnOutcome outcome) {
-  add_refused(window, item, std::move(refused));
+  plan_.refused.push_back(of_item(window, item, std::move(refused)));
   turn(window, item, std::move(outcome));
   ++plan_.solves;
 }
@@ -162,13 +162,18 @@ void PlanBuilder::promise(std::size_t window, std::size_t item, RefusedWorkload 
   refuse(window, item, std::move(refused), std::move(leaves));
 }
 
-void PlanBuilder::add_refused(std::size_t window, std::size_t item, RefusedWorkload refused) {
+void PlanBuilder::explain_growth(std::size_t window, std::size_t item, RefusedWorkload why) {
+  plan_.not_grown.push_back(of_item(window, item, std::move(why)));
+}
+
+RefusedWorkload PlanBuilder::of_item(std::size_t window, std::size_t item,
+                                     RefusedWorkload refused) const {
   const WindowItem& waiting = (*windows_)[window].items[item];
   refused.gang = waiting.gang;
   refused.workload = waiting.workload;
   refused.cluster_queue = context_->definitions->queues[(*windows_)[window].queue]->name;
   refused.placed_before = static_cast<std::uint32_t>(placed());
-  plan_.refused.push_back(std::move(refused));
+  return refused;
 }
 
 void PlanBuilder::turn(std::size_t window, std::size_t item, TurnOutcome outcome) {
@@ -184,7 +189,7 @@ void PlanBuilder::refuse_unplanned(std::size_t window, std::size_t item,
   refused.reason = entry.reason;
   refused.detail = entry.detail;
   refused.round = round;
-  add_refused(window, item, std::move(refused));
+  plan_.refused.push_back(of_item(window, item, std::move(refused)));
   TurnOutcome outcome;
   outcome.turn = entry.reason == Reason::kNamespace ? Turn::kNamespace : Turn::kNotNominated;
   turn(window, item, std::move(outcome));

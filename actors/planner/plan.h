@@ -44,6 +44,7 @@ struct Plan {
   bool reservations_changed = false;
   std::optional<std::vector<ReservedStart>> starts = {};      // as of CycleRecord
   std::vector<std::pair<std::uint32_t, GangId>> lapsed = {};  // by queue, as of QueueStep
+  std::vector<RefusedWorkload> not_grown = {};                // CycleRecord describes these.
 };
 
 class Backfill;
@@ -85,10 +86,11 @@ class PlanBuilder {
   /// been placed by this plan.
   void grow(std::size_t window, std::size_t item, std::vector<PodSetDecision> added,
             std::int64_t nanoseconds);
-  /// The workload, which is placed, cannot grow now. No record tells this.
+  /// The workload, which is placed, cannot grow now.
   /// `reserved`: it could on hosts that are reserved.
   void refuse_growth(std::size_t window, std::size_t item, bool reserved, std::int64_t patience,
                      bool is_provisional);
+  void explain_growth(std::size_t window, std::size_t item, RefusedWorkload why);
   /// What the workload holds, if it is placed, holds its minimum only, and may grow; null: not so.
   const Admission* held_by(const WindowItem& item) const;
   /// An evaluation refused the workload.
@@ -114,7 +116,7 @@ class PlanBuilder {
   }
 
   void add(std::size_t window, std::size_t item, Decision decision, bool grows);
-  void add_refused(std::size_t window, std::size_t item, RefusedWorkload refused);
+  RefusedWorkload of_item(std::size_t window, std::size_t item, RefusedWorkload refused) const;
 
   const PlanContext* context_;
   const std::vector<Window>* windows_;

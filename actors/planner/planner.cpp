@@ -323,7 +323,7 @@ Attempt Planner::tree_attempt(const FlavorProblem& problem, TreeCase of, solver:
                               Allowance& allowance) const {
   Attempt attempt;
   for (const bool with_quota : {false, true}) {
-    if (!with_quota && of.held != nullptr) continue;  // nobody is told why a growth failed
+    if (!with_quota && of.held != nullptr) continue;  // growth_obstacle() finds the reason.
     of.quota = with_quota ? &problem : nullptr;
     solver::Answer answer =
         allowance.pay(place_case(tree_rules_, of, part, allowance.limit(options_)));

@@ -14,9 +14,10 @@ inline constexpr auto kFields<CycleRecord> = fields<CycleRecord>(
     field("admitted", &CycleRecord::admitted), field("changes", &CycleRecord::changes),
     field("cycle", &CycleRecord::cycle), field("evicted", &CycleRecord::evicted),
     field("finished", &CycleRecord::finished), field("firstInput", &CycleRecord::first_input),
-    left_out(&CycleRecord::starts), left_out(&CycleRecord::inputs),
-    field("now", &CycleRecord::now, INT64_MIN), field("planned", &CycleRecord::planned),
-    field("refused", &CycleRecord::refused), field("replacements", &CycleRecord::replacements));
+    left_out(&CycleRecord::starts), left_out(&CycleRecord::not_grown),
+    left_out(&CycleRecord::inputs), field("now", &CycleRecord::now, INT64_MIN),
+    field("planned", &CycleRecord::planned), field("refused", &CycleRecord::refused),
+    field("replacements", &CycleRecord::replacements));
 
 template <>
 inline constexpr auto kFields<GangEdits> = fields<GangEdits>(
@@ -67,6 +68,7 @@ inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
     field("evicting", &WorkloadState::evicting), field("eviction", &WorkloadState::eviction),
     field("expired", &WorkloadState::expired), field("facts", &WorkloadState::facts),
     field("generation", &WorkloadState::generation, 1), field("given", &WorkloadState::given),
+    field("growthReason", &WorkloadState::growth_reason),
     field("lostSince", &WorkloadState::lost_since, INT64_MIN),
     field("managed", &WorkloadState::managed), field("message", &WorkloadState::message),
     field("moves", &WorkloadState::moves), field("ofPods", &WorkloadState::of_pods),

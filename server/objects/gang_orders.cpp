@@ -151,6 +151,7 @@ void release(core::WorkloadState& gang, std::int64_t now) {
   gang.facts.budgets.clear();
   gang.facts.repair = {};
   gang.facts.lost_slots = 0;
+  gang.growth_reason = core::Reason::kNone;
   gang.checks.clear();
   gang.broken.clear();
   gang.moves.clear();

@@ -362,6 +362,7 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
                                     : admitted.admission;
     if (gang.managed) live::settle_slots(gang);
     gang.promise = nullptr;
+    gang.growth_reason = core::Reason::kNone;
     if (admitted.grows) continue;
     gang.reason = core::Reason::kNone;
     gang.message.clear();
@@ -377,6 +378,7 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
     if (gang.admission->pods() >= gang.workload->total_pods()) gang.facts.never_preempts = false;
   }
   for (const core::RefusedWorkload& refused : record.refused) take_preemption(refused);
+  take_growth_reasons(record);
   if (record.starts) starts_ = *record.starts;
   reopen_scaled_gangs(record);
 }
@@ -420,15 +422,29 @@ void EngineFeed::take(const core::LifeChange& change, std::int64_t now) {
     gang.queued_at = now;
 }
 
+core::Reason EngineFeed::reason_of(const core::RefusedWorkload& refused) const {
+  if (refused.reason != core::Reason::kNone) return refused.reason;
+  const core::PlanQueue& queue = known_->directory.queues().at(refused.cluster_queue);
+  return core::plain_reason(queue, known_->ledger, refused.attempt);
+}
+
+/// The last reason of a gang counts.
+void EngineFeed::take_growth_reasons(const core::CycleRecord& record) {
+  std::map<std::string, core::Reason> reasons;
+  for (const core::RefusedWorkload& each : record.not_grown) {
+    if (keys_.contains(each.gang)) reasons[keys_.at(each.gang)] = reason_of(each);
+  }
+  for (const auto& [key, reason] : reasons) {
+    const live::GangPtr gang = gangs_.find(key);
+    if (gang->admission && gang->growth_reason != reason) gangs_.edit(key).growth_reason = reason;
+  }
+}
+
 void EngineFeed::take(const core::RefusedWorkload& refused) {
   const auto key = keys_.find(refused.gang);
   if (key == keys_.end()) return;  // it ended in the same instant
   if (refused.grows) return;
-  core::Reason reason = refused.reason;
-  if (reason == core::Reason::kNone) {
-    const core::PlanQueue& queue = known_->directory.queues().at(refused.cluster_queue);
-    reason = core::plain_reason(queue, known_->ledger, refused.attempt);
-  }
+  const core::Reason reason = reason_of(refused);
   if (refused.reason == core::Reason::kNone || reason == core::Reason::kReserved ||
       reason == core::Reason::kPatience) {
     core::Reason& known = shapes_[core::text_hash(

@@ -63,6 +63,8 @@ class EngineFeed {
   void take(const core::LifeChange& change, std::int64_t now);
   void take(const core::CycleRecord& record, std::int64_t now);
   void take(const core::RefusedWorkload& refused);
+  core::Reason reason_of(const core::RefusedWorkload& refused) const;
+  void take_growth_reasons(const core::CycleRecord& record);
   void take_preemption(const core::RefusedWorkload& refused);
   void take(const core::Replacement& replacement, std::int64_t now);
   void reopen_scaled_gangs(const core::CycleRecord& record);

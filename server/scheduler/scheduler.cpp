@@ -265,11 +265,13 @@ void Scheduler::turn() {
   } else if (feed_) {
     feed_->follow(std::move(derived.inputs), turn);
   } else {
+    EngineSetup engine(*settings_, *settings_->find_profile(setup_.profile));
+    engine.options.explains_growth = setup_.manages_pods();
     // A standby gives gangs no reasons, so a leader must give them all one.
-    feed_ = std::make_unique<EngineFeed>(
-        objects_, make_, EngineSetup(*settings_, *settings_->find_profile(setup_.profile)), turn,
-        cluster.definitions || setup_.role == ClusterRole::kLeader ||
-            !objects_.gangs().touched().empty());
+    feed_ =
+        std::make_unique<EngineFeed>(objects_, make_, engine, turn,
+                                     cluster.definitions || setup_.role == ClusterRole::kLeader ||
+                                         !objects_.gangs().touched().empty());
   }
   if (setup_.role == ClusterRole::kNone) hosts_.note_admissions(objects_, now_);
   write_gangs();

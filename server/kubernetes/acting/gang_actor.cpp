@@ -301,8 +301,12 @@ void GangActor::describe_trouble() {
       (std::exchange(start_.bound, advance) < advance && trouble.reason != "Partial"))
     start_.delayed_since = 0;
   if (!trouble.reason.empty() && start_.delayed_since == 0) start_.delayed_since = calls_->now();
-  if (!trouble.reason.empty() && !calls_->is_past(start_.delayed_since + kPatience))
+  if (!trouble.reason.empty() && calls_->now() < start_.delayed_since + kPatience) {
+    calls_->wake_at(start_.delayed_since + kPatience);
     trouble = trouble_of(*gang_, supervisor_.slots(), shared_.mirror.nodes(), false);
+  } else if (!trouble.reason.empty()) {
+    notices_.write_growth_conditions(supervisor_.slots(), growth_trouble(*gang_), *calls_);
+  }
   if (!writer_.denial().empty() && pods.waiting > 0) trouble = {"Invalid", writer_.denial()};
   const std::vector<Pod*>& seen = supervisor_.slots().pods();
   if (const auto pod = std::find_if(seen.begin(), seen.end(), std::mem_fn(&Pod::bypassed));

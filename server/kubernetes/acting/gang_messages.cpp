@@ -5,6 +5,7 @@
 #include "ingest/workloads/workload_admission.h"
 #include "output/text/pod_names.h"
 #include "output/text/preemption_text.h"
+#include "output/text/reason_meaning.h"
 #include "topology/text/wording.h"
 
 namespace tessera::kubernetes {
@@ -101,6 +102,26 @@ std::string bypassed_text(const core::Workload& workload, const Pod& pod) {
          std::string(ingest::control_of(workload).gate_advice);
 }
 
+Trouble growth_trouble(const core::WorkloadState& gang) {
+  using enum core::Reason;
+  const std::string start = "the gang cannot grow, because ";
+  if (gang.admission->has_open_slots())
+    return {"NodeHealth", start + "it must first replace a node"};
+  if (gang.promise && !gang.promise->waits_for.empty())
+    return {"Preempting", "the gang grows when " + output::awaited_text(*gang.promise)};
+  if (gang.facts.awaits_pods) return {"MinMembers", start + core::kMissingPods};
+  if (!gang.workload->held_by.empty())
+    return {"Gated", start + "it is held by " + gang.workload->held_by};
+  const core::Reason reason = gang.growth_reason;
+  if (reason == kNone || reason == kGated) return {"Partial", "the gang keeps its present size"};
+  const std::string_view why =
+      reason == kTopologyFit
+          ? "the added pods have no room on the nodes and in the domains that they may use"
+      : reason == kMinMembers ? "a group has fewer pods than its minimum"
+                              : output::reason_meaning(reason);
+  return {std::string(core::reason_name(reason)), start + std::string(why)};
+}
+
 Trouble trouble_of(const core::WorkloadState& gang, const SlotTracker& slots, const NodeRoom& nodes,
                    bool has_lasted) {
   if (gang.shed) {
@@ -137,6 +158,7 @@ Trouble trouble_of(const core::WorkloadState& gang, const SlotTracker& slots, co
     if (gang.admission->pod_sets[p].count < slots.view().wanted(p))
       found = {"Partial", "it asks for more pods than it has slots"};
   }
+  if (found.reason == "Partial") found.message += ": " + growth_trouble(gang).message;
   return found;
 }
 

@@ -23,6 +23,9 @@ struct Trouble {
   }
 };
 
+/// Says why an admitted gang gets no further slots.
+Trouble growth_trouble(const core::WorkloadState& gang);
+
 /// Returns what most keeps the gang from working. Unless it `has_lasted`, that leaves out what is
 /// usual for a short time.
 Trouble trouble_of(const core::WorkloadState& gang, const SlotTracker& slots, const NodeRoom& nodes,

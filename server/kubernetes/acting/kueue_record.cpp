@@ -60,7 +60,19 @@ KueueRecord::Order KueueRecord::decide(const core::WorkloadState& gang,
       write(*earlier, finish_request(*earlier, workload, shared_.runtime.wall_time()));
     return {};
   }
-  return differs ? revise(gang, workload) : Order();
+  if (differs) return revise(gang, workload);
+  explain_growth(gang, workload);
+  return {};
+}
+
+/// The scheduler does not see a waiting slice, so the gang that it replaces gives the reason.
+void KueueRecord::explain_growth(const core::WorkloadState& gang, const KueueWorkload& workload) {
+  const KueueWorkload* later = shared_.mirror.workloads().successor_of(workload);
+  if (later == nullptr || later->holds || gang.growth_reason == core::Reason::kNone) return;
+  if (explained_slice_ != later->trimmed.uid) to_workload_.forget_reasons();
+  explained_slice_ = later->trimmed.uid;
+  const Trouble why = growth_trouble(gang);
+  tell(gang, *later, {"Waiting", why.reason, why.message});
 }
 
 void KueueRecord::wait(const core::WorkloadState& gang, const KueueWorkload& workload) {

@@ -31,6 +31,7 @@ class KueueRecord {
 
   Order decide(const core::WorkloadState& gang, const KueueWorkload& workload);
   void wait(const core::WorkloadState& gang, const KueueWorkload& workload);
+  void explain_growth(const core::WorkloadState& gang, const KueueWorkload& workload);
   Order withdraw(const KueueWorkload& workload);
   Order reserve(const core::WorkloadState& gang, const KueueWorkload& workload);
   Order revise(const core::WorkloadState& gang, const KueueWorkload& workload);
@@ -50,7 +51,8 @@ class KueueRecord {
   Confirmation& confirmation_;
   Notices to_workload_, to_owner_;
   WaitingReason waiting_reason_;
-  std::string denial_;  // The API server has rejected the last writes for this reason.
+  std::string explained_slice_;  // The last reason was about the slice with this uid.
+  std::string denial_;           // The API server has rejected the last writes for this reason.
   int denials_ = 0;
   int withdrawals_ = 0;  // This many admissions in a row were preempted before they were written.
   bool sent_admission_ = false;  // An admission that appears next may be this leader's own.

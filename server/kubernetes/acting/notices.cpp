@@ -17,6 +17,21 @@ bool has_numbers(const std::string& reason) {
   return lacks_capacity(reason) || reason.starts_with("Quota");
 }
 
+void set_conditions(const std::vector<const Pod*>& pods, const Trouble& why, Calls& calls) {
+  constexpr std::size_t kAtOnce = 8, kLongest = 1000;
+  std::string message = why.reason + ": " + why.message;
+  if (message.size() > kLongest) message.resize(message.rfind(' ', kLongest));
+  for (const Pod* pod : pods) {
+    if (calls.in_background() >= kAtOnce) return;
+    if (pod->released() || pod->terminating || pod->condition == message ||
+        !calls.may_send(pod->status_purpose()))
+      continue;
+    calls.send(pod->status_purpose(), {condition_request(*pod, message, lacks_capacity(why.reason),
+                                                         calls.runtime().wall_time()),
+                                       &pod_resource(), pod->name});
+  }
+}
+
 }  // namespace
 
 void Events::add(Event event) {
@@ -73,19 +88,25 @@ void Notices::tell(const GangStatus& status, Event event, Calls& calls) {
 }
 
 void Notices::write_conditions(const Mirror::Members& members, Calls& calls) const {
-  constexpr std::size_t kAtOnce = 8, kLongest = 1000;
   if (reason_.empty()) return;
-  std::string message = reason_ + ": " + message_;
-  if (message.size() > kLongest) message.resize(message.rfind(' ', kLongest));
-  for (const auto& [name, pod] : members) {
-    if (calls.in_background() >= kAtOnce) return;
-    if (pod->released() || pod->terminating || pod->condition == message ||
-        !calls.may_send(pod->status_purpose()))
-      continue;
-    calls.send(pod->status_purpose(), {condition_request(*pod, message, lacks_capacity(reason_),
-                                                         calls.runtime().wall_time()),
-                                       &pod_resource(), pod->name});
+  std::vector<const Pod*> pods;
+  pods.reserve(members.size());
+  for (const auto& [name, pod] : members) pods.push_back(pod);
+  set_conditions(pods, {reason_, message_}, calls);
+}
+
+void Notices::write_growth_conditions(const SlotTracker& slots, Trouble why, Calls& calls) {
+  std::vector<const Pod*> pods;
+  for (std::size_t i = 0; i < slots.pods().size(); ++i) {
+    if (slots.result().steps[i] == core::PodStep::kAwaitSlot) pods.push_back(slots.pods()[i]);
   }
+  if (pods.empty()) return;
+  if (why.message != growth_.message) {
+    if (calls.now() < next_growth_change_) return calls.wake_at(next_growth_change_);
+    growth_ = std::move(why);
+    next_growth_change_ = calls.now() + 60 * kSecond;
+  }
+  set_conditions(pods, growth_, calls);
 }
 
 }  // namespace tessera::kubernetes

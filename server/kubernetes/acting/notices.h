@@ -9,6 +9,7 @@
 #include <string>
 
 #include "server/kubernetes/acting/calls.h"
+#include "server/kubernetes/acting/gang_messages.h"
 #include "server/kubernetes/acting/pod_requests.h"
 #include "server/kubernetes/reading/mirror.h"
 
@@ -43,11 +44,21 @@ class Notices {
   }
   /// Brings the conditions of pods that wait up to what was told, a few at a time.
   void write_conditions(const Mirror::Members& members, Calls& calls) const;
+  /// Does the same for the pods of an admitted gang that wait for a slot. Their condition changes
+  /// at most once a minute.
+  void write_growth_conditions(const SlotTracker& slots, Trouble why, Calls& calls);
+  /// The next reason is about another object, so it is not a repetition.
+  void forget_reasons() {
+    reason_.clear();
+    told_.clear();
+  }
 
  private:
   Events events_{8};
   std::string reason_, message_;              // as told
   std::map<std::string, std::int64_t> told_;  // steady times, by reason
+  Trouble growth_;
+  std::int64_t next_growth_change_ = 0;  // This is a steady time.
 };
 
 }  // namespace tessera::kubernetes
