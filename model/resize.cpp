@@ -108,6 +108,22 @@ Admission cut_to(const Workload& workload, const Admission& held) {
   return kept;
 }
 
+PodSetAssignment without_ranks(const PodSetAssignment& held, const std::set<std::int64_t>& ranks) {
+  const auto removed = [&](std::int64_t begin, std::int64_t end) {
+    return std::distance(ranks.lower_bound(begin), ranks.lower_bound(end));
+  };
+  if (removed(0, held.count) == 0) return held;
+  PodSetAssignment kept = first_ranks(held, held.count - removed(0, held.count));
+  kept.domains = {};
+  std::int64_t rank = 0;
+  for (const DomainList::Domain domain : held.domains) {
+    const std::int64_t pods = domain.pods - removed(rank, rank + domain.pods);
+    if (pods > 0) kept.domains.add(domain.values, pods);
+    rank += domain.pods;
+  }
+  return kept;
+}
+
 Admission with_new_names(const Workload& before, const Workload& after, Admission held) {
   if (before.gang.is_tree() == after.gang.is_tree()) return held;
   for (std::size_t p = 0; p < std::min(held.pod_sets.size(), before.gang.pod_sets.size()); ++p) {

@@ -3,6 +3,8 @@
 // gets further pods by growth (wants_more.h). Pure.
 #pragma once
 
+#include <set>
+
 #include "model/workload.h"
 
 namespace tessera::core {
@@ -17,5 +19,8 @@ Admission with_new_names(const Workload& before, const Workload& after, Admissio
 /// What `workload` keeps of `held`: the lowest ranks. It has an entry for each of its pod sets, in
 /// their order.
 Admission cut_to(const Workload& workload, const Admission& held);
+
+/// Returns the assignment without the pods of these ranks. The later ranks move up.
+PodSetAssignment without_ranks(const PodSetAssignment& held, const std::set<std::int64_t>& ranks);
 
 }  // namespace tessera::core

@@ -104,6 +104,8 @@ struct Workload {
   WorkloadStatus status;
 
   bool is_preemptible() const { return preemptible.value_or(priority < 100); }
+  /// Returns true if its pods come and go one by one, and so say how large it is.
+  bool is_made_of_pods() const { return gang.is_tree() && origin.kind == "PodGroup"; }
   bool is_base_gang() const { return !base_gang.empty() && base_gang == origin.display(); }
   std::string key() const { return namespace_name + "/" + name; }
   /// The first fault that makes it Invalid, with its field. There is one.

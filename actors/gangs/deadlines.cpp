@@ -16,15 +16,19 @@ struct DeadlineRow {
   AdmissionEnd end = {};  // It has no sentence if the admission continues.
 };
 
+/// A controller needs a moment to say that a rank has finished, or that it wants fewer pods.
+constexpr std::int64_t kMoment = 3'000'000'000;
+constexpr AdmissionEnd kLostNode{EvictionReason::kNodeFailures,
+                                 "one of its nodes is lost and cannot be replaced",
+                                 AdmissionEnd::Detail::kSlots};
+constexpr AdmissionEnd kLostMembers{EvictionReason::kWithdrawn,
+                                    "it has had fewer pods than its minimum for too long"};
+
 /// The first row that is due decides.
 auto deadline_table(const GangCondition& gang, const WaitLimits& limits, bool ran) {
   using enum EvictionReason;
   using enum GangStep;
   using Detail = AdmissionEnd::Detail;
-  // A controller needs a moment to say that a rank has finished, or that it wants fewer pods.
-  constexpr std::int64_t kMoment = 3'000'000'000;
-  constexpr AdmissionEnd kLostNode{kNodeFailures, "one of its nodes is lost and cannot be replaced",
-                                   Detail::kSlots};
   const auto at_once = [](bool applies, GangStep step, AdmissionEnd end) {
     return DeadlineRow{applies, step, {}, 0, end};
   };
@@ -35,8 +39,10 @@ auto deadline_table(const GangCondition& gang, const WaitLimits& limits, bool ra
   const bool restarts = gang.can_suspend && (!ran || gang.recall_fails_job);
   const bool is_stranded = !gang.runs && !gang.may_run && gang.tried_moving;
   const bool may_evict = gang.tried_moving && !gang.keeps_pods && !gang.awaits_victims;
-  const bool is_hopeless =
-      !gang.will_preempt && (gang.lost_for_good || (gang.lost_node && limits.evicts_on_failure));
+  const bool is_hopeless = gang.lacks_slots && !gang.will_preempt && !gang.grace_period &&
+                           (gang.lost_for_good || (gang.lost_node && limits.evicts_on_failure));
+  const std::int64_t max_wait =
+      gang.grace_period ? std::max(*gang.grace_period, kMoment) : limits.max_wait;
   return std::to_array<DeadlineRow>({
       begun({kPreempted, "evicted for another gang"}),
       begun({kDeactivated, "the gang is not active"}),
@@ -63,7 +69,8 @@ auto deadline_table(const GangCondition& gang, const WaitLimits& limits, bool ra
        0,
        {kWithdrawn, "its pods cannot use its nodes", Detail::kSlots}},
       {may_evict && is_hopeless, kEvict, Wait::kSlots, kMoment, kLostNode},
-      {may_evict && limits.max_wait > 0, kEvict, Wait::kSlots, limits.max_wait, kLostNode},
+      {may_evict && max_wait > 0, kEvict, Wait::kSlots, max_wait,
+       gang.lacks_slots ? kLostNode : kLostMembers},
       {gang.runs, kFreeIdleSlots, Wait::kPods, timeout},
       {true, kBackOff, Wait::kPods, timeout, {kBindTimeout, kMissingPods}},
       {gang.unbound_on_broken_node && !gang.recall_fails_job, kRecall, Wait::kBinding},
@@ -102,8 +109,8 @@ NextStep next_step(const GangCondition& gang, const WaitLimits& limits, std::int
   };
   follow(Wait::kPods, gang.runs ? gang.has_idle_slots : gang.lacks_pods);
   follow(Wait::kBinding, gang.has_unbound);
-  follow(Wait::kSlots,
-         gang.lacks_slots && !(gang.runs && gang.most_nodes_unready && !gang.lost_for_good));
+  const bool suspects_control_plane = gang.runs && gang.most_nodes_unready && !gang.lost_for_good;
+  follow(Wait::kSlots, (gang.lacks_slots || gang.lacks_members) && !suspects_control_plane);
   follow(Wait::kStop, gang.stops);
   return first_due(gang, limits, now, progress);
 }

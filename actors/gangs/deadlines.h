@@ -46,6 +46,10 @@ struct GangCondition {
   bool lacks_pods = false;      // Too few pods exist for it to start.
   bool has_idle_slots = false;  // It runs, and can do without the slots whose pods do not appear.
   bool lacks_slots = false;  // It is below its minimum, because slots are missing, open or held up.
+  bool lacks_members =
+      false;  // It is a PodGroup that runs below its minimum, because pods are gone.
+  /// The gang may stay below its minimum for this long, in place of WaitLimits::max_wait.
+  std::optional<std::int64_t> grace_period = {};
   bool tried_moving = false;   // The planner has found no hosts for its open slots.
   bool lost_for_good = false;  // The node of an open slot was deleted or drained.
   bool lost_node = false;

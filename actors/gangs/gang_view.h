@@ -45,6 +45,9 @@ struct GangView {
   bool began = false;       // A pod has been released.
   bool sheds = false;       // Its pods without a slot are being stopped.
 
+  /// The rank of a member of a PodGroup is only its position among the pods that exist.
+  bool has_fixed_ranks() const { return !workload->is_made_of_pods(); }
+
   /// Returns the number of slots that the pod set can still use.
   std::int64_t wanted(std::size_t pod_set) const {
     const solver::PodSet& own = workload->gang.pod_sets[pod_set];
@@ -53,7 +56,8 @@ struct GangView {
   /// Returns true if the slot's rank has finished or was scaled away.
   bool is_obsolete(const Slot& slot) const {
     const solver::PodSet& own = workload->gang.pod_sets[slot.pod_set];
-    return slot.rank >= own.count || facts->finished_of(own.name).has(slot.rank);
+    return (has_fixed_ranks() && slot.rank >= own.count) ||
+           facts->finished_of(own.name).has(slot.rank);
   }
 };
 

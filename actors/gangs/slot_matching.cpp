@@ -123,7 +123,7 @@ class SlotMatcher {
   /// take turns and the gang cannot grow, it takes any empty slot.
   std::size_t other_slot(const ObservedPod& pod) {
     const std::size_t own = own_slot(pod);
-    if (pod.rank >= 0 && own == kNoPosition) {
+    if (pod.rank >= 0 && own == kNoPosition && view_.has_fixed_ranks()) {
       if (view_.sheds || view_.is_obsolete({pod.pod_set, pod.rank, {}})) return kNoPosition;
       std::size_t s = first_free(pod, Fit::kObsolete);
       if (s == kNoPosition && view_.takes_turns &&

@@ -162,7 +162,8 @@ class RepairTurns {
         preempt_for_slots(context_, preemptor(), gang, search.workload(), *queue);
     failure.retry_at = preemptor().retry_at();
     if (!found) return;
-    const std::int64_t max_wait = context_.options->profile.replacement_max_wait;
+    const std::int64_t max_wait =
+        terms.max_wait > 0 ? terms.max_wait : context_.options->profile.replacement_max_wait;
     const std::int64_t patient_until =
         terms.since + std::min(patience_of(context_, *gang.workload, *found).wait,
                                max_wait > 0 ? max_wait / 2 : INT64_MAX);

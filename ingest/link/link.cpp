@@ -336,8 +336,9 @@ void Linker::add_pod(std::size_t at) {
     Linked& linked = linked_[*owner];
     linked.released = linked.released || !pod.header.deleted;
     if (linked.marks.managed && !pod.managed) managed_.emplace_back(at, *owner);
-    // A pod that is going away is no member any more: no admission stands for it.
-    const bool member = !pod.header.deleted && (pod_groups_.in_leaf(at) || members_[at].in_leaf);
+    // A pod that is going away is no member any more: no admission stands for it. A slot does.
+    const bool member =
+        (pod.managed || !pod.header.deleted) && (pod_groups_.in_leaf(at) || members_[at].in_leaf);
     if (linked.of_pods && linked.workload.gang.is_tree() && !member) pod_owners_.back().reset();
     kai_queue = linked.workload.queue_is_kai ? linked.workload.queue : std::string();
     unsized_.runs(*owner, linked.workload, pod.record.request);

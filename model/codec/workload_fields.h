@@ -157,9 +157,9 @@ inline constexpr std::array<std::string_view, 5> kNames<RepairTerms::Stage> = {
 static_assert(kNames<RepairTerms::Stage>.size() == values_up_to(RepairTerms::Stage::kOverdue));
 
 template <>
-inline constexpr auto kFields<RepairTerms> =
-    fields<RepairTerms>(field("independent", &RepairTerms::independent),
-                        field("since", &RepairTerms::since), field("stage", &RepairTerms::stage));
+inline constexpr auto kFields<RepairTerms> = fields<RepairTerms>(
+    field("independent", &RepairTerms::independent), field("maxWait", &RepairTerms::max_wait),
+    field("since", &RepairTerms::since), field("stage", &RepairTerms::stage));
 
 template <>
 inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(

@@ -7,7 +7,6 @@
 #include <set>
 
 #include "model/resize.h"
-#include "server/objects/resizing.h"
 
 namespace tessera::api {
 namespace {
@@ -74,9 +73,8 @@ Fixed changes_of_fixed(live::ObjectStore& objects, const live::Object& before,
     const std::string field = live::fixed_field_that_differs(asked[identity], each.workload);
     if (field.empty()) continue;
     const live::GangPtr gang = objects.gangs().find(held[identity]);
-    if (asked[identity].elastic && !gang->theirs &&
-        core::differs_only_in_size(asked[identity], each.workload) &&
-        !live::is_made_of_pods(each.workload)) {
+    const bool may_resize = asked[identity].elastic || gang->workload->is_made_of_pods();
+    if (may_resize && !gang->theirs && core::differs_only_in_size(asked[identity], each.workload)) {
       out.resizes = true;
       continue;
     }

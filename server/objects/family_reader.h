@@ -35,6 +35,8 @@ struct Linked {
     std::string source;  // key of its object; empty: one of the held gangs that were handed in
     bool stored = false, runs = false;  // as of core::WorkloadState
     ingest::JobMarks marks = {};
+    /// If a PodGroup may have lost members, these are the names of those that still run.
+    std::optional<std::set<std::string>> bound_pods = {};
   };
   std::vector<Gang> gangs;
   std::vector<core::PodRecord> pods;  // bound

@@ -3,6 +3,7 @@
 
 #include "model/grown.h"
 #include "model/slots.h"
+#include "server/objects/members.h"
 
 namespace tessera::live {
 namespace {
@@ -97,6 +98,7 @@ void follow_order(const core::GangOrder& order, core::WorkloadState& gang, std::
     case OrderKind::kAdopt:
       if (!order.admission) return;
       if (order.terms) restore_terms(*order.terms, *order.admission, *workload);
+      if (workload->is_made_of_pods()) restore_pod_sets(*workload, *order.admission);
       return hold_slots(order.admission, order.shed, gang);
     case OrderKind::kRevise:
       if (order.admission) return hold_slots(order.admission, order.shed, gang);

@@ -15,6 +15,7 @@
 #include "model/resize.h"
 #include "model/slots.h"
 #include "server/objects/gang_orders.h"
+#include "server/objects/members.h"
 #include "server/objects/resizing.h"
 #include "server/objects/workload_store.h"
 
@@ -108,6 +109,7 @@ core::Workload as_admitted(const core::WorkloadState& gang, const core::Workload
   kept.limit = read.limit;
   kept.checkpoint_interval = read.checkpoint_interval;
   kept.max_patience = read.max_patience;
+  if (cause.changed && read.queue == kept.queue) kept.preemptible = read.preemptible;
   const bool named = read.priority_class != kept.priority_class || gang.stored ||
                      (gang.edits && gang.edits->priority);
   const bool is_unknown = marks.managed && marks.lacks_priority_class;
@@ -119,23 +121,35 @@ core::Workload as_admitted(const core::WorkloadState& gang, const core::Workload
   return kept;
 }
 
+/// The pods of a pod set that is gone need not be stopped any more.
+void forget_removed_surplus(core::WorkloadState& gang, const core::Workload& workload) {
+  if (!gang.shed) return;
+  const auto shed = std::make_shared<core::Admission>(*gang.shed);
+  std::erase_if(shed->pod_sets,
+                [&](const auto& each) { return !ingest::find_pod_set(workload, each.name); });
+  gang.shed = workload.is_made_of_pods() && shed->pods() > 0 ? shed : nullptr;
+}
+
 /// The gang gives back its surplus at once. What it lacks it gets by growth.
-void follow_size(core::WorkloadState& gang, core::Workload& kept, const core::Workload& read,
+void follow_size(core::WorkloadState& gang, core::Workload& kept, const Linked::Gang& read,
                  Cause cause) {
-  const bool joins = is_made_of_pods(kept);
-  if ((!joins && !cause.resizes) || gang.evicting || gang.theirs || !read.invalid.empty()) return;
+  const core::Workload& asked = read.workload;
+  const bool joins = kept.is_made_of_pods();
+  const bool may_resize = joins ? asked.is_made_of_pods() : cause.resizes;
+  if (!may_resize || gang.evicting || gang.theirs || !asked.invalid.empty()) return;
   const auto& held = gang.admission->pod_sets;
   const auto is_known = [&](const auto& each) { return ingest::find_pod_set(kept, each.name); };
-  core::Workload resized = kept;
-  if (!(joins ? add_new_members(resized, read) : resize(resized, read)) ||
-      !std::all_of(held.begin(), held.end(), is_known))
-    return;
-  kept = std::move(resized);
-  auto admission = std::make_shared<core::Admission>(
-      core::cut_to(kept, core::with_new_names(*gang.workload, kept, *gang.admission)));
-  if (admission->pods() < gang.admission->pods()) ++gang.admissions;
-  if (!joins) gang.shed = nullptr;  // the pod sets may be others now
-  gang.admission = std::move(admission);
+  if (!std::all_of(held.begin(), held.end(), is_known)) return;
+  if (joins && cause.resizes) follow_groups(kept, asked);
+  const bool is_resized =
+      joins ? add_new_members(kept, asked) || cause.resizes : resize(kept, asked);
+  core::Admission rest =
+      core::cut_to(kept, core::with_new_names(*gang.workload, kept, *gang.admission));
+  if (joins && read.bound_pods && !gang.shed) remove_members(kept, rest, asked, *read.bound_pods);
+  if (!is_resized && kept.total_pods() == gang.workload->total_pods()) return;
+  if (rest.pods() < gang.admission->pods()) ++gang.admissions;
+  forget_removed_surplus(gang, kept);
+  gang.admission = std::make_shared<core::Admission>(core::cut_to(kept, rest));
   gang.moves.clear();
 }
 
@@ -147,9 +161,10 @@ void follow_objects(const core::WorkloadState& gang, core::Workload& kept,
   if (std::any_of(read.invalid.begin(), read.invalid.end(), is_malformed)) return;
   kept.invalid.clear();
   kept.held_by = read.held_by;
-  // A pod that has ended is missing from such a reading, but its successor is expected.
-  if (is_made_of_pods(kept) ||
-      std::any_of(read.gang.groups.begin(), read.gang.groups.end(), runs)) {
+  if (kept.is_made_of_pods()) {
+    if (read.is_made_of_pods()) follow_members(kept, read, *gang.admission, gang.facts);
+  } else if (std::any_of(read.gang.groups.begin(), read.gang.groups.end(), runs)) {
+    // A pod that has ended is missing from such a reading, but its successor is expected.
     add_new_members(kept, read);
   } else if (!gang.of_pods || read.total_pods() > kept.total_pods()) {
     follow_template(kept, read);
@@ -242,7 +257,7 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
   const bool has_slots = cause.has_connector && !gang.stored;
   if (gang.admission && !given) {
     core::Workload kept = as_admitted(gang, workload, read.marks, cause);
-    has_slots ? follow_objects(gang, kept, workload) : follow_size(gang, kept, workload, cause);
+    has_slots ? follow_objects(gang, kept, workload) : follow_size(gang, kept, read, cause);
     gang.ready_withdrawn =
         !status.pods_ready && (gang.ready_withdrawn || gang.workload->status.pods_ready);
     workload = std::move(kept);
@@ -276,7 +291,7 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
   if (!has_same_pod_sets(*old, *gang.workload)) {
     gang.admission = std::make_shared<core::Admission>(
         core::with_new_names(*old, *gang.workload, *gang.admission));
-    gang.shed = nullptr;
+    forget_removed_surplus(gang, *gang.workload);
     ++gang.admissions;
   }
   settle_slots(gang);

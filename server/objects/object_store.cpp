@@ -142,6 +142,14 @@ void ObjectStore::take(const Change& change, Probe probe) {
   families_.set_ties(entry, std::move(probe.ties));
 }
 
+/// The size of a PodGroup also depends on its slots and its finished pods.
+bool ObjectStore::take(const core::GangOrder& order, std::int64_t now) {
+  const bool applies = gangs_.take(order, now);
+  const GangPtr gang = gangs_.find(order.workload);
+  if (applies && gang->admission && gang->workload->is_made_of_pods()) mark(gang->source);
+  return applies;
+}
+
 void ObjectStore::mark(const std::string& key) {
   if (const auto at = entries_.find(key); at != entries_.end())
     pending_[at->second.get()].whole = true;
@@ -349,8 +357,9 @@ bool ObjectStore::read_pods_alone(const Family& pods, const Family& owners) {
   // A pod that waits may be a new member of a PodGroup, or show what a gang needs in order to grow.
   const auto exist =
       std::count_if(pods.begin(), pods.end(), [](auto pod) { return !!pod->object; });
-  if (exist > std::ssize(records.pods) && is_made_of_pods(*gangs_.find(keys[0])->workload))
-    return false;
+  const auto running = std::count_if(records.pods.begin(), records.pods.end(),
+                                     [](const auto& pod) { return !pod.terminating; });
+  if (running < std::ssize(pods) && gangs_.find(keys[0])->workload->is_made_of_pods()) return false;
   const auto is_news = [&](const core::GangSeat& seat) {
     const GangPtr gang = gangs_.find(seat.gang);
     return gang && gang->admission && corrects_forecast(seat, *gang);
@@ -395,6 +404,7 @@ void ObjectStore::read_family(const Family& family) {
   if (!linked) linked = cluster_.reader().link(objects_of(family));
   for (const std::string& name : linked->asked_classes)
     asked_classes_.set(core::text_hash(name) % asked_classes_.size());
+  if (!only_managed_) list_bound_members(family, *linked);
   std::vector<std::string> keys;
   Names names = end_gangs(family, *linked, keys);
   const std::vector<std::string> unread = keys;
@@ -435,6 +445,27 @@ void ObjectStore::read_family(const Family& family) {
   for (Entry* entry : family) {
     entry->ignores_ready_count = !linked->reads_ready_count;
     done(*entry);
+  }
+}
+
+/// The pods that a job is expected to make are missing from a reading while they are being created.
+/// A PodGroup therefore shrinks only when a pod has ended or the PodGroup itself is resized.
+void ObjectStore::list_bound_members(const Family& family, Linked& linked) {
+  for (Linked::Gang& gang : linked.gangs) {
+    if (!gang.workload.is_made_of_pods()) continue;
+    const std::string key = gang.workload.key();
+    std::set<std::string> bound;
+    for (const core::PodRecord& pod : linked.pods) {
+      if (pod.workload == key) bound.insert(pod.name);
+    }
+    const auto shrinks = [&](Entry* entry) {
+      if (!pending_.contains(entry)) return false;
+      const bool has_ended = !entry->object || (entry->pod && !bound.contains(entry->pod->name));
+      return entry->is_pod ? has_ended : pending_.at(entry).cause.resizes;
+    };
+    if (std::none_of(family.begin(), family.end(), shrinks)) continue;
+    gang.bound_pods = std::move(bound);
+    gangs_.note_new_pod(key);  // Another pod may run on the host of a rank that is removed.
   }
 }
 

@@ -66,6 +66,8 @@ class ObjectStore {
   void await_claims(bool awaits) { awaits_claims_ = awaits; }
   /// `probe`: of the change's object, from cluster().reader().
   void take(const Change& change, Probe probe);
+  /// Returns false if the order no longer applies.
+  bool take(const core::GangOrder& order, std::int64_t now);
   /// `seq`: the number of the last row, for new uids.
   Derived derive(std::int64_t now, std::uint64_t seq);
   /// After derive(), in the same turn: these gangs have given back what they held, so their objects
@@ -127,6 +129,7 @@ class ObjectStore {
   bool read_pods_alone(const Family& pods, const Family& owners);
   bool read_new_status(Entry& entry, ingest::ReplicaRange replicas);
   void read_family(const Family& family);
+  void list_bound_members(const Family& family, Linked& linked);
   Names end_gangs(const Family& family, const Linked& linked, std::vector<std::string>& unread);
   std::string take_gang(Linked::Gang read, const std::string& key);
   BoundPods pods_of(const Family& family, const std::vector<std::string>& keys, const Names& names);

@@ -10,12 +10,6 @@
 namespace tessera::live {
 namespace {
 
-std::int64_t members_of(const solver::Gang& gang, const solver::GangGroup& group) {
-  std::int64_t pods = std::ssize(group.running);
-  for (std::uint32_t p = group.pods_begin; p < group.pods_end; ++p) pods += gang.pod_sets[p].count;
-  return pods;
-}
-
 /// The pod set of group `g` for pods like those of pod set `p` of `read`. It is added if need be.
 solver::PodSet& pod_set_for(core::Workload& kept, std::size_t g, const core::Workload& read,
                             std::uint32_t p) {
@@ -44,8 +38,10 @@ solver::PodSet& pod_set_for(core::Workload& kept, std::size_t g, const core::Wor
 
 }  // namespace
 
-bool is_made_of_pods(const core::Workload& workload) {
-  return workload.gang.is_tree() && workload.origin.kind == "PodGroup";
+std::int64_t members_of(const solver::Gang& gang, const solver::GangGroup& group) {
+  std::int64_t pods = std::ssize(group.running);
+  for (std::uint32_t p = group.pods_begin; p < group.pods_end; ++p) pods += gang.pod_sets[p].count;
+  return pods;
 }
 
 bool resize(core::Workload& kept, const core::Workload& read) {

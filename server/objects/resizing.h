@@ -7,8 +7,8 @@
 
 namespace tessera::live {
 
-/// True if its pods come one by one, and so say how large it is.
-bool is_made_of_pods(const core::Workload& workload);
+/// Counts the running and the waiting pods of a leaf group.
+std::int64_t members_of(const solver::Gang& gang, const solver::GangGroup& group);
 
 /// `kept` gets the pod sets and groups of `read`. Those that it had keep their requests and
 /// filters. False: nothing has changed.

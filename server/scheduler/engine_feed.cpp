@@ -45,6 +45,7 @@ bool holds_otherwise(const core::WorkloadState& before, const core::WorkloadStat
           after.workload->status.protection != before.workload->status.protection ||
           live::lost_hosts(before) != live::lost_hosts(after) ||
           before.workload->priority != after.workload->priority ||
+          before.workload->preemptible != after.workload->preemptible ||
           before.workload->held_by != after.workload->held_by ||
           before.workload->limit != after.workload->limit || before.facts != after.facts ||
           before.workload->checkpoint_interval != after.workload->checkpoint_interval ||

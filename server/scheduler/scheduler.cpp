@@ -163,7 +163,7 @@ void Scheduler::order(const core::GangOrder& order, std::int64_t now) {
 }
 
 bool Scheduler::follow(const core::GangOrder& order) {
-  if (!objects_.gangs().take(order, now_)) return false;
+  if (!objects_.take(order, now_)) return false;
   if (order.what == core::GangOrder::What::kEvict)
     ordered_[order.workload] = {order.reason, order.requeue_at};
   return true;

@@ -45,12 +45,86 @@ core::RepairTerms::Stage stage_of_preemption(const SlotTracker& slots, const Cen
   if (has_held_pod || !core::meets_minimum(workload.gang, slots.facts(), repaired)) return kHolds;
   // A StatefulSet may create a pod only after the previous one is ready.
   const bool creates_rest_later =
-      !makes_all_pods_at_once(workload) && !pods.terminating && slots.outsiders().empty() &&
+      !makes_all_pods_at_once(workload) && !workload.is_made_of_pods() && !pods.terminating &&
+      slots.outsiders().empty() &&
       std::count(review.steps.begin(), review.steps.end(), core::PodStep::kAwaitHost) > 0;
   return pods.seated == pods.slots || creates_rest_later ? kPreempts : kAwaitsPods;
 }
 
+/// Counts by pod set the pods that have a slot, and those that are still terminating.
+std::vector<std::int64_t> present_pods(const SlotTracker& slots) {
+  std::vector<std::int64_t> pods = slots.result().seated;
+  for (const core::ObservedPod& pod : slots.view().pods) {
+    if (pod.state == core::ObservedPod::State::kTerminating && pod.pod_set != core::kNoPosition)
+      ++pods[pod.pod_set];
+  }
+  return pods;
+}
+
+std::vector<std::int64_t> held_slots(const SlotTracker& slots) {
+  std::vector<std::int64_t> held = slots.view().left_out;
+  for (const core::Slot& slot : slots.result().slots) ++held[slot.pod_set];
+  return held;
+}
+
+/// Returns true if a PodGroup is below its minimum because pods have left their slots. A minimum
+/// that has risen is no such case.
+bool has_lost_members(const SlotTracker& slots) {
+  const auto is_enough = [&](const std::vector<std::int64_t>& pods) {
+    return core::meets_minimum(slots.view().workload->gang, slots.facts(), pods);
+  };
+  const std::vector<std::int64_t> held = held_slots(slots);
+  std::vector<std::int64_t> pods = present_pods(slots);
+  const bool has_all = std::equal(pods.begin(), pods.end(), held.begin(), std::greater_equal());
+  if (has_all || is_enough(pods)) return false;
+  for (std::size_t i = 0; i < slots.view().pods.size(); ++i) {
+    const std::size_t p = slots.view().pods[i].pod_set;
+    if (slots.result().steps[i] == core::PodStep::kAwaitSlot && p != core::kNoPosition) ++pods[p];
+  }
+  return is_enough(held) || !is_enough(pods);
+}
+
+bool is_never_stale(const Job* group) {
+  return group != nullptr && group->staleness.value_or(0) < 0;
+}
+
+/// Only KAI's PodGroups are evicted for missing pods, because kube-scheduler evicts none.
+void add_member_rules(const Mirror& mirror, const SlotTracker& slots, core::GangCondition& out) {
+  const Job* group = mirror.job(*slots.view().workload);
+  out.has_idle_slots = sum_of(idle_slots(mirror, slots)) > 0;
+  if (is_never_stale(group)) {
+    out.keeps_pods = true;
+  } else if (group != nullptr && group->is_kai_group()) {
+    out.lacks_members = out.runs && has_lost_members(slots);
+    out.grace_period = group->staleness;
+  }
+}
+
 }  // namespace
+
+std::vector<std::int64_t> idle_slots(const Mirror& mirror, const SlotTracker& slots) {
+  const core::Workload& workload = *slots.view().workload;
+  const std::vector<std::int64_t> held = held_slots(slots), present = present_pods(slots);
+  std::vector<std::int64_t> idle(held.size());
+  for (std::size_t p = 0; p < held.size(); ++p)
+    idle[p] = std::max<std::int64_t>(0, held[p] - present[p]);
+  if (!workload.is_made_of_pods() || is_never_stale(mirror.job(workload)) ||
+      !has_lost_members(slots))
+    return idle;
+  // Each group keeps the slots of its minimum until the pods return, or the gang is evicted.
+  const solver::Gang& tree = workload.gang;
+  for (auto group = tree.groups.rbegin(); group != tree.groups.rend(); ++group) {
+    const std::uint32_t end = tree.groups[group->end - 1].pods_end;
+    std::int64_t spare = -group->min_pods;
+    for (std::uint32_t p = group->pods_begin; p < end; ++p)
+      spare += held[p] + slots.facts().finished_of(tree.pod_sets[p].name).count;
+    for (std::uint32_t p = group->pods_begin; p < end; ++p) {
+      idle[p] = std::clamp<std::int64_t>(spare, 0, idle[p]);
+      spare -= idle[p];
+    }
+  }
+  return idle;
+}
 
 Census count_pods(const SlotTracker& slots, const NodeRoom& nodes) {
   const core::Workload& workload = *slots.view().workload;
@@ -78,8 +152,8 @@ Census count_pods(const SlotTracker& slots, const NodeRoom& nodes) {
       pods.seated < pods.slots &&
       (pods.seated == 0 ||
        (needs_all && !core::meets_minimum(workload.gang, slots.facts(), review.seated)));
-  pods.has_idle_slots =
-      makes_all_pods_at_once(workload) && pods.seated < pods.slots && !pods.terminating;
+  pods.has_idle_slots = (makes_all_pods_at_once(workload) || workload.is_made_of_pods()) &&
+                        pods.seated < pods.slots && !pods.terminating;
   for (std::size_t p = 0; pods.ready == pods.seated && p < review.seated.size(); ++p) {
     if (review.seated[p] > 0 && review.seated[p] < review.sound[p]) pods.misses_pods = true;
   }
@@ -90,6 +164,7 @@ core::GangProgress progress_after(core::GangProgress progress, const core::Workl
                                   const SlotTracker& slots, const Census& pods) {
   if (progress.size == 0 || !pods.began || pods.bound == pods.slots)
     progress.size = std::max(progress.size, pods.slots);
+  if (gang.workload->is_made_of_pods()) progress.size = std::min(progress.size, pods.slots);
   if (pods.slots < gang.admission->pods())
     progress.size = std::min(progress.size, pods.slots + finished_in(slots.facts()));
   progress.ran = progress.ran || gang.started || (pods.bound > 0 && pods.bound == pods.seated);
@@ -132,6 +207,7 @@ core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots,
   out.can_suspend = job != nullptr;
   out.recall_fails_job = job != nullptr && std::ssize(pods.unbound) > job->spare_failures;
   out.has_added_pods = progress.ran && pods.bound >= progress.size;
+  if (workload.is_made_of_pods()) add_member_rules(mirror, slots, out);
   return out;
 }
 
@@ -147,6 +223,7 @@ core::RepairTerms repair_terms(const SlotTracker& slots, const Census& pods,
                   [](const core::Slot& each) { return each.wanted != nullptr; });
   if (!is_damaged || profile.open_slots == config::OpenSlots::kMove) return {};
   core::RepairTerms terms{kHolds, progress.since(core::Wait::kSlots)};
+  if (condition.grace_period) terms.max_wait = std::max<std::int64_t>(1, *condition.grace_period);
   const bool is_late = terms.since != 0 && profile.replacement_max_wait > 0 &&
                        now - terms.since >= profile.replacement_max_wait;
   if (is_late && condition.keeps_pods && !condition.awaits_victims) {

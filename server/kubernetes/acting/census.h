@@ -14,7 +14,7 @@ struct Census {
   bool terminating = false, needs_room = false, lacks_pods = false;
   bool began = false;                    // A pod of this admission has been released.
   bool on_deleted_node = false;          // A pod that does not terminate is bound there.
-  bool has_idle_slots = false;           // It is a Job with fewer pods than slots.
+  bool has_idle_slots = false;           // It is a Job or PodGroup with fewer pods than slots.
   bool misses_pods = false;              // A pod set has only some pods, and all are ready.
   std::vector<const Pod*> unbound = {};  // A controller would create these again.
 };
@@ -26,6 +26,8 @@ core::GangProgress progress_after(core::GangProgress progress, const core::Workl
 /// Fills in what follows from the gang's slots, pods and nodes.
 core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots, const Census& pods,
                                  const core::GangProgress& progress);
+/// Returns the number of empty slots that each pod set can do without.
+std::vector<std::int64_t> idle_slots(const Mirror& mirror, const SlotTracker& slots);
 /// `now` is a wall time.
 core::RepairTerms repair_terms(const SlotTracker& slots, const Census& pods,
                                const core::GangCondition& condition,

@@ -6,6 +6,7 @@
 #include "actors/gangs/gang_rules.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/objects/pod_flavors.h"
+#include "ingest/workloads/workload_admission.h"
 #include "model/slots.h"
 #include "topology/nodes/integer.h"
 
@@ -44,6 +45,17 @@ RanksByPodSet succeeded_ranks(const Mirror& mirror, const core::WorkloadState& g
   return ranks;
 }
 
+/// A PodGroup has no fixed size, so a new pod does not take the place of one that has succeeded.
+std::vector<core::FinishedPods> finished_members(const core::Workload& workload,
+                                                 const RanksByPodSet& ranks) {
+  std::vector<core::FinishedPods> all;
+  for (const auto& [name, own] : ranks) {
+    if (ingest::find_pod_set(workload, name) != nullptr)
+      all.push_back({name, std::ssize(own), {own.begin(), own.end()}});
+  }
+  return all;
+}
+
 std::vector<core::FinishedPods> finished_pods(const Mirror& mirror, const core::WorkloadState& gang,
                                               bool admitted) {
   const std::vector<solver::PodSet>& pod_sets = gang.workload->gang.pod_sets;
@@ -51,6 +63,7 @@ std::vector<core::FinishedPods> finished_pods(const Mirror& mirror, const core::
   if (job != nullptr && job->control->completions == nullptr) job = nullptr;
   const auto completions = job == nullptr ? ingest::Completions() : job->completions;
   RanksByPodSet ranks = succeeded_ranks(mirror, gang, job, admitted);
+  if (gang.workload->is_made_of_pods()) return finished_members(*gang.workload, ranks);
   if (ranks.empty() && completions.left == INT64_MAX && completions.indexes.size() <= 1) return {};
   const PodPlaces places(gang);
   std::vector<std::int64_t> live(pod_sets.size());
@@ -104,7 +117,8 @@ std::pair<std::size_t, std::int64_t> PodPlaces::of(const Pod& pod) const {
   if (const auto named = named_.find(pod.name.name); named != named_.end()) return named->second;
   if (const auto known = pod_sets_.find(pod.pod_set); known != pod_sets_.end())
     return {known->second, pod.rank};
-  return {workload_->gang.pod_sets.size() == 1 ? 0 : core::kNoPosition, -1};
+  const bool needs_leaf = workload_->is_made_of_pods() && workload_->gang.groups.size() > 1;
+  return {workload_->gang.pod_sets.size() == 1 && !needs_leaf ? 0 : core::kNoPosition, -1};
 }
 
 const Job* suspendable_job(const Mirror& mirror, const core::Workload& workload) {

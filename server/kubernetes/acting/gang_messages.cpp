@@ -45,6 +45,13 @@ Trouble delay_of(const Pod& pod, core::PodStep step) {
   return {};
 }
 
+Trouble delay_of_outsider(const core::Workload& workload, const Pod& pod) {
+  if (!workload.is_made_of_pods()) return delay_of(pod, core::PodStep::kAwaitSlot);
+  const std::string who = "pod " + pod.name.name;
+  if (!pod.other_gates.empty()) return {"Gated", who + " has another scheduling gate"};
+  return {"Invalid", who + " waits, because it names no leaf subgroup of a valid PodGroup"};
+}
+
 }  // namespace
 
 std::string eviction_meaning(const core::WorkloadState& gang, core::EvictionReason reason) {
@@ -69,9 +76,10 @@ std::string moves_note(const core::WorkloadState& gang, const NodeRoom& room) {
     std::int64_t told = 0;
     for (; pods != nullptr && told < move.pods; ++told) {
       const auto p = static_cast<std::size_t>(pods - workload.gang.pod_sets.data());
-      const std::string text = "pod " + output::pod_name(workload, p, move.rank + told) +
-                               " moves from " + room.of_host(move.from) + " to " +
-                               room.of_host(move.to);
+      const std::string text =
+          (workload.is_made_of_pods() ? "a pod of " + pods->name
+                                      : "pod " + output::pod_name(workload, p, move.rank + told)) +
+          " moves from " + room.of_host(move.from) + " to " + room.of_host(move.to);
       if (note.size() + text.size() > kLongestNote) break;
       note += (note.empty() ? "" : "; ") + text;
     }
@@ -150,7 +158,7 @@ Trouble trouble_of(const core::WorkloadState& gang, const SlotTracker& slots, co
   for (std::size_t i = 0; found.reason.empty() && i < slots.pods().size(); ++i)
     found = delay_of(*slots.pods()[i], slots.result().steps[i]);
   for (const Pod* pod : slots.outsiders()) {
-    if (found.reason.empty() && !pod->released()) found = delay_of(*pod, core::PodStep::kAwaitSlot);
+    if (found.reason.empty() && !pod->released()) found = delay_of_outsider(*gang.workload, *pod);
   }
   for (std::size_t p = 0; found.reason.empty() && !gang.workload->gang.is_tree() &&
                           p < gang.admission->pod_sets.size();

@@ -29,8 +29,10 @@ InheritedPods::InheritedPods(const Mirror& mirror,
     const bool lost_its_job =
         mirror.job(workload) == nullptr &&
         (!workload.held_by.empty() || with_orphans.contains(workload.namespace_name));
-    // The adoption may have opened or moved a slot to which a release is still in flight.
-    const bool has_left_nodes = !gang->broken.empty() || !gang->moves.empty();
+    // The adoption may have opened or moved a slot to which a release is still in flight. A
+    // PodGroup also loses the slots of a subgroup that is removed.
+    const bool has_left_nodes =
+        workload.is_made_of_pods() || !gang->broken.empty() || !gang->moves.empty();
     for (const auto& [name, pod] : mirror.members(workload.uid)) {
       const auto entry = pods_.find(pod->name.key());
       if (entry == pods_.end()) continue;

@@ -96,7 +96,9 @@ void SlotTracker::observe(Pod& pod) {
   if (pod.terminating && !pod.released()) return;
   const bool is_out_of_range = rank < 0 && !view_.takes_turns &&
                                label_in(pod.labels, ingest::control_of(*view_.workload).rank_label);
-  if (pod.overdue || is_out_of_range) return outsiders_.push_back(&pod);
+  const bool has_no_leaf = pod_set == core::kNoPosition && !view_.has_fixed_ranks() &&
+                           view_.workload->gang.groups.size() > 1;
+  if (pod.overdue || is_out_of_range || has_no_leaf) return outsiders_.push_back(&pod);
   core::ObservedPod seen{pod.terminating     ? kTerminating
                          : pod.released()    ? kReleased
                          : pod.claim.empty() ? kWaiting

@@ -277,7 +277,8 @@ Directive Supervisor::withdrawal(const core::WorkloadState& gang, const std::str
   const Job* job = mirror_.job(*gang.workload);
   const WriteOutcome& written = writer_.outcome();
   const bool holds_nothing = gang.may_start() && !gang.shed && gang.admission->pods() == 0 &&
-                             census_.slots == 0 && census_.running == 0;
+                             census_.slots == 0 && census_.running == 0 &&
+                             !gang.workload->is_made_of_pods();
   const core::GangCondition condition{
       .was_suspended = job != nullptr && job->suspended && (written.resumed || !job->managed),
       .was_resumed_without_gate =
@@ -305,14 +306,21 @@ Directive Supervisor::free_idle_slots(const core::WorkloadState& gang) {
   slots_.review(gang, *gang.admission, true, run_.avoided);
   const core::SlotReview& review = slots_.result();
   if (review.changed) return {revision(gang, gang.facts, true)};
+  std::vector<std::int64_t> idle = idle_slots(mirror_, slots_);
+  const std::set<std::size_t> used(review.slot_of.begin(), review.slot_of.end());
   std::vector<core::Slot> kept;
-  for (const std::size_t s : review.slot_of) {
-    if (s != core::kNoPosition) kept.push_back(review.slots[s]);
+  for (std::size_t s = review.slots.size(); s-- > 0;) {
+    std::int64_t& left = idle[review.slots[s].pod_set];
+    if (used.contains(s) || left == 0) {
+      kept.push_back(review.slots[s]);
+    } else {
+      --left;
+    }
   }
   Directive out{order_to(What::kRevise)};
   out.order->admission =
       std::make_shared<core::Admission>(core::with_slots(*gang.admission, std::move(kept)));
-  out.order->facts.emplace(gang.facts).awaits_pods = true;
+  out.order->facts.emplace(gang.facts).awaits_pods = !gang.workload->is_made_of_pods();
   run_.progress.since(Wait::kPods) = 0;
   return out;
 }
@@ -367,10 +375,11 @@ core::NextStep Supervisor::step_for(const core::GangCondition& condition) {
                        profile.replacement_failure == config::ReplacementFailure::kEvict},
                       now, run_.progress);
   // These two states also depend on other gangs and on nodes that the gang does not use.
-  const std::int64_t longest = condition.stops         ? kSecond
-                               : condition.lacks_slots ? 10 * kSecond
-                                                       : 3600 * kSecond;
-  if (condition.stops || condition.lacks_slots || next.due != INT64_MAX)
+  const bool is_damaged = condition.lacks_slots || condition.lacks_members;
+  const std::int64_t longest = condition.stops ? kSecond
+                               : is_damaged    ? 10 * kSecond
+                                               : 3600 * kSecond;
+  if (condition.stops || is_damaged || next.due != INT64_MAX)
     calls_.wake_at(calls_.now() + std::min(longest, next.due - now));
   return next;
 }
@@ -541,6 +550,8 @@ Directive Supervisor::stop(const core::WorkloadState& gang, std::vector<const Po
       const core::GangFacts waiting = waiting_facts(gang);
       out.order->facts.emplace(gang.facts).finished = waiting.finished;
       out.order->facts->never_preempts = waiting.never_preempts;
+    } else if (gang.workload->is_made_of_pods()) {
+      out.order->facts.emplace(gang.facts).awaits_pods = true;  // Nothing may create them again.
     }
     return out;
   }

@@ -7,6 +7,7 @@
 #include "ingest/kinds/registry.h"
 #include "ingest/workloads/workload_admission.h"
 #include "server/kubernetes/acting/census.h"
+#include "server/objects/members.h"
 #include "topology/nodes/locks.h"
 
 namespace tessera::kubernetes {
@@ -130,9 +131,14 @@ std::vector<core::GangOrder> adoptions(const Mirror& mirror,
   std::vector<core::GangOrder> orders;
   Booked booked;
   for (const auto& [released, term, key] : order) {
-    const core::WorkloadState& gang = *gangs.at(key);
+    core::WorkloadState gang = *gangs.at(key);
     const Mirror::Members& members = mirror.members(gang.workload->uid);
     core::GangOrder& adoption = orders.emplace_back(adoption_of(mirror.records().at(key), gang));
+    if (adoption.admission && gang.workload->is_made_of_pods()) {
+      const auto restored = std::make_shared<core::Workload>(*gang.workload);
+      live::restore_pod_sets(*restored, *adoption.admission);
+      gang.workload = restored;
+    }
     adoption.facts = with_recorded_facts(facts_of(mirror, gang, adoption.admission != nullptr),
                                          mirror.records().at(key));
     adoption.facts->awaits_pods =

@@ -164,7 +164,7 @@ void WorkloadWriter::release(Pod& pod, const SlotTracker& slots, const core::Adm
   std::map<std::string, std::string> annotations{{kGangAnnotation, record_.name().name}};
   annotations.emplace(ingest::annotation::kClusterQueue, held.cluster_queue);
   annotations.emplace(ingest::annotation::kFlavors, ingest::flavors_text(pod_set.flavors));
-  const std::int64_t rank = slots.view().pods[position].rank;
+  const std::int64_t rank = slots.view().has_fixed_ranks() ? slots.view().pods[position].rank : -1;
   if (pod.can_succeed && !shared_.mirror.runs_in_turns(pod.controller))
     annotations[kSlotAnnotation] = pod_set.name + "/" + std::to_string(rank < 0 ? slot.rank : rank);
   const auto& tolerations = slots.view().flavors[slot.pod_set].tolerations;

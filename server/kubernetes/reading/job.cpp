@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "config/duration.h"
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/drafts/workload_kind.h"
 #include "ingest/fields/conditions.h"
@@ -58,6 +59,13 @@ Request job_patch(const Job& job, const Json& patch, const char* type,
           type};
 }
 
+std::optional<std::int64_t> signed_duration(std::string_view text) {
+  const bool is_negative = text.starts_with('-');
+  text.remove_prefix(is_negative ? 1 : 0);
+  if (!config::is_go_duration(text)) return std::nullopt;
+  return config::go_duration(text) * (is_negative ? -1 : 1);
+}
+
 const char* scheduled_condition(const Resource& pod_groups) {
   return pod_groups.version == "v1alpha2" ? "PodGroupScheduled" : "PodGroupInitiallyScheduled";
 }
@@ -94,6 +102,7 @@ Job job_of(const Resource& resource, const Name& name, reader::Value object,
   if (control.spare_failures != nullptr) job.spare_failures = control.spare_failures(object);
   job.max_exec_time =
       core::limit_of_seconds(topology::parse_integer(metadata["labels"][kMaxExecTimeLabel].text()));
+  if (job.is_kai_group()) job.staleness = signed_duration(spec["stalenessGracePeriod"].text());
   if (job.suspended && job.managed) live::append_json(object, job.text);
   return job;
 }

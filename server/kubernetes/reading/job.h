@@ -34,6 +34,10 @@ struct Job {
   std::string text = {};         // all of it, if it is suspended and managed
   std::uint64_t seen = 0;        // Mirror::tick() when this version was read
   std::string repelled_by = {};  // Pod describes this.
+  /// This is the stalenessGracePeriod of a PodGroup in nanoseconds. A negative one never ends.
+  std::optional<std::int64_t> staleness = {};
+
+  bool is_kai_group() const { return resource.is("scheduling.run.ai", "PodGroup"); }
 };
 
 /// If Tessera has replaced Kueue, a queue label permits it to resume the job.

@@ -536,7 +536,9 @@ void Mirror::put_job(const Resource& resource, const Name& name, Value object) {
                                     ? old->escaped || (old->suspended && old->managed && job.queued)
                                     : gang != nullptr && gang->phase != "Finished";
   }
-  if (const auto known = jobs_.find(key); old == nullptr && known != jobs_.end())
+  // A subgroup that is removed loses its slots at once, like a job that is deleted.
+  const bool may_lose_slots = old == nullptr || (job.is_kai_group() && old->version != job.version);
+  if (const auto known = jobs_.find(key); may_lose_slots && known != jobs_.end())
     keep_if_claiming(key, known->second);
   if (deleted_jobs_.contains(key)) return void(jobs_[key] = std::move(job));
   const bool progress = old == nullptr || old->completions != job.completions;
