@@ -34,6 +34,9 @@ struct KindSettings {
   SegmentMinimum segment_minimum = SegmentMinimum::kWhole;
   std::string queue_label = "kai.scheduler/queue", node_pool_label = "kai.scheduler/node-pool";
   bool gang_knative = true;
+  /// KAI's own workloads get its default minimum and its node pools. KAI's scheduler name sets
+  /// this, unless the configuration asks for Kueue's dialect.
+  std::optional<bool> replaces_kai;
   std::vector<KindDefaults> defaults;
   /// No key of the file: see Settings::kind_rules().
   bool elastic_topology = true;

@@ -343,8 +343,16 @@ LoadedSettings SettingsReader::finish() && {
       error({ErrorCode::kInvalidInput,
              "no profile \"" + name + "\"" + speller.did_you_mean(name, names), where});
   }
+  follow_scheduler_name();
   loaded_.errors = take_errors();
   return std::move(loaded_);
+}
+
+void SettingsReader::follow_scheduler_name() {
+  KindSettings& kinds = loaded_.settings.kinds;
+  if (kinds.replaces_kai || loaded_.settings.server.scheduler_name != "kai-scheduler") return;
+  const bool names_dialect = kinds.dialect || names_default_dialect_;
+  kinds.replaces_kai = !names_dialect || kinds.kai_cluster();
 }
 
 void SettingsReader::read_kinds(reader::Value value, const std::string& path) {
@@ -357,6 +365,7 @@ void SettingsReader::read_kinds(reader::Value value, const std::string& path) {
           choice(v, field, {"Auto", kDialectNames[0], kDialectNames[1]}).value_or(0);
       if (chosen > 0) kinds.dialect = static_cast<Dialect>(chosen - 1);
     } else if (v.key() == "defaultDialect") {
+      names_default_dialect_ = true;
       kinds.default_dialect = static_cast<Dialect>(
           choice(v, field, {kDialectNames.begin(), kDialectNames.end()}).value_or(0));
     } else if (v.key() == "segmentMinimum") {
@@ -381,12 +390,15 @@ void SettingsReader::read_kai(reader::Value value, const std::string& path) {
         (v.key() == "queueLabelKey" ? kinds.queue_label : kinds.node_pool_label) = key;
     } else if (v.key() == "gangKnative") {
       kinds.gang_knative = choice(v, field, {"false", "true"}) != 0;
+    } else if (v.key() == "replaced") {
+      kinds.replaces_kai = choice(v, field, {"false", "true"}) != 0;
     } else if (v.key() == "defaultsPerType") {
       std::size_t i = 0;
       for (const reader::Value each : entries(v, field))
         read_kind_defaults(each, numbered(field, i++));
     } else {
-      unknown(v, path, {"queueLabelKey", "nodePoolLabelKey", "gangKnative", "defaultsPerType"});
+      unknown(v, path,
+              {"queueLabelKey", "nodePoolLabelKey", "gangKnative", "defaultsPerType", "replaced"});
     }
   }
 }

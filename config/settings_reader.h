@@ -38,6 +38,7 @@ class SettingsReader : public ValueReader {
   void read_server(reader::Value value, const std::string& path);
   void read_threads(reader::Value value, const std::string& path);
   void read_shards(reader::Value value, const std::string& path);
+  void follow_scheduler_name();
   void read_kinds(reader::Value value, const std::string& path);
   void read_kai(reader::Value value, const std::string& path);
   void read_kind_defaults(reader::Value value, const std::string& path);
@@ -60,6 +61,7 @@ class SettingsReader : public ValueReader {
 
   LoadedSettings loaded_;
   std::vector<Draft> drafts_;
+  bool names_default_dialect_ = false;
   std::set<std::string> draft_names_;
   std::map<std::string, Where> rule_positions_;  // profile named by a rule -> where
   bool seen_ = false;

@@ -104,6 +104,8 @@ class Writer {
          kinds.node_pool_label != built_in.node_pool_label);
     line(kinds.gang_knative ? "    gangKnative: true" : "    gangKnative: false",
          !kinds.gang_knative);
+    if (kinds.replaces_kai)
+      line(*kinds.replaces_kai ? "    replaced: true" : "    replaced: false", true);
     if (!kinds.defaults.empty()) line("    defaultsPerType:");
     for (const KindDefaults& each : kinds.defaults) {
       line("    - {typeName: " + in_quotes(each.kind) + ", group: " + in_quotes(each.group) +

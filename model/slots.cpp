@@ -147,6 +147,15 @@ void avoid_nodes(const std::vector<std::string>& nodes, topology::NodeFilter& fi
   }
 }
 
+void require_label(const topology::LabelRequirement& rule, topology::NodeFilter& filter) {
+  if (!filter.required) filter.required = std::vector{topology::NodeSelectorTerm{{rule}, {}}};
+  for (topology::NodeSelectorTerm& term : *filter.required) {
+    const bool matches_no_node = term.expressions.empty() && term.fields.empty();
+    if (!matches_no_node && std::count(term.expressions.begin(), term.expressions.end(), rule) == 0)
+      term.expressions.push_back(rule);
+  }
+}
+
 void avoid_suspect_nodes(Workload& workload) {
   for (solver::PodSet& pods : workload.gang.pod_sets)
     avoid_nodes(workload.status.suspect_nodes, pods.filter);

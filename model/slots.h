@@ -42,6 +42,8 @@ Amounts excess_over(const Amounts& asked, const Amounts& granted);
 ShapePtr charge_for(const PodShape& shape);
 /// Makes the filter refuse the nodes of these names.
 void avoid_nodes(const std::vector<std::string>& nodes, topology::NodeFilter& filter);
+/// Makes the filter refuse the nodes that do not meet the requirement.
+void require_label(const topology::LabelRequirement& rule, topology::NodeFilter& filter);
 /// Makes all pod sets refuse the suspect nodes of the workload.
 void avoid_suspect_nodes(Workload& workload);
 /// Returns the size of the largest slices, or 1 if there are none.

@@ -136,6 +136,7 @@ struct KaiTerms {
   std::string queue, priority_class, preemptibility, preemption_delay, staleness;
   TextMap labels, annotations;  // from pods, besides those of the object
   const PodGroupObject* existing = nullptr;
+  std::optional<std::string> node_pool;  // JobMarks describes this.
 };
 
 struct KueueTerms {

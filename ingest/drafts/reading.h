@@ -106,6 +106,7 @@ class Reading {
   Cursor root;                    // absent for a pod, and for an object of an unknown kind
   PodList pods;                   // at or below it, that a scheduler of the dialect places
   Handoff handed = Handoff::kNo;  // by its owner
+  bool meant_for_kai = false;     // See is_meant_for_kai().
   bool wrapped = false;           // it is a template inside another object
 
   std::vector<GangDraft> gangs;

@@ -34,11 +34,8 @@ struct DialectMarks {
   }
 };
 
-}  // namespace
-
-Dialect dialect_of(const OwnerForest& owners, OwnerForest::Node root,
-                   const config::KindSettings& settings) {
-  if (settings.dialect) return *settings.dialect;
+DialectMarks marks_of(const OwnerForest& owners, OwnerForest::Node root,
+                      const config::KindSettings& settings) {
   DialectMarks marks{settings.queue_label};
   for (const OwnerForest::Node node : owners.below(root)) {
     for (const auto& each : owners.header(node).annotations)
@@ -50,6 +47,20 @@ Dialect dialect_of(const OwnerForest& owners, OwnerForest::Node root,
       marks.kai |= DialectMarks::kLabel;
     }
   }
+  return marks;
+}
+
+}  // namespace
+
+bool is_meant_for_kai(const OwnerForest& owners, OwnerForest::Node root,
+                      const config::KindSettings& settings) {
+  return settings.replaces_kai == true && marks_of(owners, root, settings).kai != 0;
+}
+
+Dialect dialect_of(const OwnerForest& owners, OwnerForest::Node root,
+                   const config::KindSettings& settings) {
+  if (settings.dialect) return *settings.dialect;
+  const DialectMarks marks = marks_of(owners, root, settings);
   if (marks.kueue == 0 && marks.kai == 0) return settings.default_dialect;
   return marks.kai > marks.kueue ? Dialect::kKai : Dialect::kKueue;
 }

@@ -11,4 +11,9 @@ namespace tessera::ingest {
 Dialect dialect_of(const OwnerForest& owners, OwnerForest::Node root,
                    const config::KindSettings& settings);
 
+/// Returns true if Tessera has replaced KAI, and the object or anything below it names that
+/// scheduler or has its keys.
+bool is_meant_for_kai(const OwnerForest& owners, OwnerForest::Node root,
+                      const config::KindSettings& settings);
+
 }  // namespace tessera::ingest

@@ -38,7 +38,8 @@ class Grouper {
                out.store,
                keep >= Keep::kEverything,
                keep == Keep::kTemplates},
-        left_alone_(owners.trees().size()) {
+        left_alone_(owners.trees().size()),
+        meant_for_kai_(owners.trees().size()) {
     for (const PodGroupObject& group : context.pod_groups)
       input_.pod_groups.emplace(group.header.namespace_name + "/" + group.header.name, &group);
   }
@@ -81,7 +82,7 @@ class Grouper {
   Grouping& out_;
   RuleInput input_;
   const WorkloadKind* const pod_kind_ = find_workload_kind("", "Pod");
-  std::vector<bool> left_alone_;  // by node
+  std::vector<bool> left_alone_, meant_for_kai_;  // by node
   std::map<std::tuple<std::string_view, std::string_view, Dialect>, std::vector<Head>> bundles_;
   std::vector<std::string> classes_;
 
@@ -96,6 +97,9 @@ void Grouper::run() {
     if (owners_.trees().parent(node) != OwnerForest::kNone || owners_.lost_its_pods(node)) continue;
     const Dialect dialect = dialect_of(owners_, node, input_.settings);
     if (dialect == Dialect::kKai) mark_left_alone(node);
+    if (dialect == Dialect::kKai && is_meant_for_kai(owners_, node, input_.settings)) {
+      for (const Node each : owners_.below(node)) meant_for_kai_[each] = true;
+    }
     has_documents_ =
         std::any_of(owners_.below(node).begin(), owners_.below(node).end(), [&](Node each) {
           return !interfaces_of(context_, owners_.header(each).group, owners_.header(each).kind)
@@ -297,6 +301,7 @@ void Grouper::add_default_gang(Node root) {
 /// Takes the gangs and findings of a rule. False: the object is refused.
 bool Grouper::run_rule(const Head& head, Reading& in, const std::function<void()>& rule) {
   if (head.inherits != nullptr) in.handed = head.inherits->handoff;
+  in.meant_for_kai = meant_for_kai_[head.node];
   const std::size_t errors = context_.error_count();
   rule();
   if (in.gangs.empty() || context_.error_count() != errors) {

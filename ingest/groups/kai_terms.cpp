@@ -67,6 +67,9 @@ class TermReader {
     }
     if (const std::string_view user = of_pods("user", false); !user.empty())
       terms.annotations["user"] = user;
+    if (!in_.meant_for_kai) return;
+    const std::string_view pool = object_.label(settings_.node_pool_label);
+    terms.node_pool = pool.empty() ? of_pods(settings_.node_pool_label, true) : pool;
   }
 
  private:

@@ -81,7 +81,7 @@ void read_job_spec(Reading& in, const Cursor& spec) {
   GroupDraft& all = make_root_leaf(shape);
   if (in.kai()) {
     // To KAI a Job is no gang. That holds only where KAI is said to schedule.
-    if (in.input.settings.kai_cluster()) all.min_pods = 1;
+    if (in.input.settings.kai_cluster() || in.meant_for_kai) all.min_pods = 1;
     const Cursor asked = in.annotation(kBatchMinMember);
     const std::size_t faults = in.findings.invalid.size();
     if (const auto least = asked.number(0))

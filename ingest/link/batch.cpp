@@ -10,6 +10,7 @@
 #include "ingest/link/claims.h"
 #include "ingest/link/managed_gangs.h"
 #include "ingest/link/node_check.h"
+#include "ingest/link/node_pools.h"
 #include "ingest/link/settle_requests.h"
 #include "ingest/link/topologies.h"
 #include "ingest/objects/kai_queues.h"
@@ -68,6 +69,7 @@ ingest::LinkedWorkloads Batch::link(ingest::Keep keep) {
   if (keep < ingest::Keep::kEverything)
     settle_requests(context_, settings_, context_.inventory.workloads);
   settle_managed_gangs(context_, settings_, linked);
+  restrict_to_node_pools(settings_.kinds.node_pool_label, context_.inventory.workloads, linked);
   return linked;
 }
 

@@ -85,6 +85,7 @@ void take_marks(const GangDraft& gang, Linked& linked) {
   linked.marks.managed = linked.marks.managed || is_managed(gang);
   // A gang of a KAI Queue gets a default class instead, as it does in KAI.
   linked.marks.lacks_priority_class = gang.kueue.lacks_class && !linked.workload.queue_is_kai;
+  if (!linked.marks.node_pool) linked.marks.node_pool = gang.kai.node_pool;
   linked.left_alone = scheduled == "false";
   take_refusal(*gang.header, linked.workload);
   if (scheduled == "true") hold_for_template_gates(gang, linked.workload);
@@ -115,7 +116,7 @@ class Linker {
 
  private:
   void add_workload_objects();
-  void add_pod_groups();
+  void add_pod_groups(const config::KindSettings& settings);
   void add_gang(GangDraft& gang);
   std::optional<std::size_t> pod_group_of(const GangDraft& gang) const;
   void join(Linked& into, const GangDraft& gang);
@@ -191,7 +192,7 @@ void Linker::join(Linked& into, const GangDraft& gang) {
 
 /// A PodGroup with its pods is a workload. It stands for the job that owns it as well: KAI makes
 /// PodGroups for jobs.
-void Linker::add_pod_groups() {
+void Linker::add_pod_groups(const config::KindSettings& settings) {
   for (std::size_t i = 0; i < context_.pod_groups.size(); ++i) {
     PodGroups::Gang gang = pod_groups_.take(i);
     const ObjectHeader& header = context_.pod_groups[i].header;
@@ -203,6 +204,8 @@ void Linker::add_pod_groups() {
       linked_.push_back({std::move(gang.workload), &header, gang.role, gang.settled, false, true});
       priorities_.resolve_pod_group(header, linked_.back().workload);
     }
+    if (settings.replaces_kai == true)
+      linked_[*at].marks.node_pool = header.label(settings.node_pool_label);
     group_positions_.push_back(*at);
     for (const ObjectHeader::Owner& owner : header.owners) {
       group_of_job_.emplace(owners_.find(split_api_version(owner.api_version).group, owner.kind,
@@ -480,7 +483,7 @@ LinkedWorkloads Linker::link(const config::KindSettings& settings) {
   linked_.reserve(context_.workload_objects.size() + context_.pod_groups.size() +
                   grouping->gangs.size());
   add_workload_objects();
-  add_pod_groups();
+  add_pod_groups(settings);
   for (GangDraft& gang : grouping->gangs) {
     add_gang(gang);
     if (keep_ == Keep::kNothing) gang.shape.reset();

@@ -24,6 +24,9 @@ struct JobMarks {
   bool active = false, suspended = false;  // as of JobProgress
   bool managed = false;                    // Tessera schedules it in a Kubernetes cluster
   bool lacks_priority_class = false;       // It names one that does not exist.
+  /// If this is set, the workload uses only the nodes of that node pool of KAI. An empty name
+  /// stands for the nodes without a pool.
+  std::optional<std::string> node_pool = {};
 };
 
 /// What the pod of a seat asks for, before its claims are counted.

@@ -4,6 +4,24 @@
 #include "ingest/kinds/registry.h"
 
 namespace tessera::kubernetes {
+namespace {
+
+/// It keeps the requirements that the scheduler has added to all terms, such as a node pool.
+core::ShapePtr shape_on_own_nodes(const Pod& pod) {
+  const auto shape = std::make_shared<core::PodShape>(*pod.shape);
+  const auto terms = std::exchange(shape->filter.required, pod.own_nodes);
+  if (!terms || terms->empty()) return shape;
+  for (const topology::LabelRequirement& rule : terms->front().expressions) {
+    const auto has_rule = [&](const topology::NodeSelectorTerm& term) {
+      return std::count(term.expressions.begin(), term.expressions.end(), rule) > 0;
+    };
+    if (std::all_of(terms->begin(), terms->end(), has_rule))
+      core::require_label(rule, shape->filter);
+  }
+  return shape;
+}
+
+}  // namespace
 
 void SlotTracker::note_pod(const std::string& name) {
   if (!is_partial_) return;
@@ -108,9 +126,7 @@ void SlotTracker::observe(Pod& pod) {
     seen.host = node->hostname();
   seen.held = seen.state == kWaiting && (!pod.other_gates.empty() || !pod.refusal.empty());
   if (pod.own_nodes) {
-    const auto shape = std::make_shared<core::PodShape>(*pod.shape);
-    shape->filter.required = pod.own_nodes;
-    seen.shape = shape;
+    seen.shape = shape_on_own_nodes(pod);
     seen.has_own_nodes = true;
   }
   view_.pods.push_back(std::move(seen));
