@@ -105,8 +105,7 @@ PodRole& add_role(Reading& in, GangShape& shape, const std::string& name, std::i
   PodSetReading read = read_pod_template(
       in.context, *in.header,
       {metadata, parts.spec.value, parts.metadata.path, parts.spec.path, name}, count, slice);
-  for (const std::string& gate : read.spec.gates)
-    in.not_honoured.push_back("scheduling gate " + gate);
+  for (const std::string& gate : read.spec.gates) in.not_honoured.push_back(kGatePhrase + gate);
   const Value annotations = metadata["annotations"];
   if (slice && annotations[annotation::kSliceRequired] && !annotations[annotation::kSliceSize]) {
     in.kueue_refuses(in.at(annotations[annotation::kSliceRequired],

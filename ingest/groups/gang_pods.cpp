@@ -50,9 +50,8 @@ PodRank rank_of(ReadContext& context, const ObjectHeader& header) {
 
 /// Phrases about what the PodGroup says in place of its pods, or what makes a pod a member.
 bool is_said_by_group(const std::string& phrase) {
-  return phrase.starts_with("annotation kai.scheduler/") || phrase.starts_with("pod group ") ||
-         phrase == "label kai.scheduler/subgroup-name" ||
-         phrase == "label kai.scheduler/preemptibility";
+  return phrase.starts_with("annotation kai.scheduler/") || phrase.starts_with(kPodGroupPhrase) ||
+         phrase == kLeafLabelPhrase || phrase == "label kai.scheduler/preemptibility";
 }
 
 /// Names of pod sets: that of the leaf, and numbers for further sizes.

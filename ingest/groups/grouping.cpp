@@ -59,6 +59,10 @@ class Grouper {
     bool rest_only = false;  // a document above has taken its pods, but for those it handed off
   };
 
+  /// Returns true if it is worth a warning that the object has no pods, and so makes no gang.
+  bool needs_gang(const ObjectHeader& object) const {
+    return object.role == Role::kRequest && !context_.expects_pods;
+  }
   void mark_left_alone(Node root);
   void visit(const Head& head);
   void visit_below(const Head& head, const Reading* inherits, bool refused = false);
@@ -138,7 +142,7 @@ void Grouper::visit(const Head& head) {
   } else if (!left_alone_[head.node]) {
     if (job->kind != nullptr || has_documents_ || owners_.below(head.node).size() > 1)
       read(head, job->kind, pods_below(head.node));
-  } else if (job->header.role == Role::kRequest && owners_.below(head.node).size() == 1) {
+  } else if (needs_gang(job->header) && owners_.below(head.node).size() == 1) {
     context_.warning(job->header, {}, "",
                      "makes no gang: it has the annotation " + std::string(kSkipGrouper));
   }
@@ -245,7 +249,7 @@ void Grouper::read(Head head, const WorkloadKind* kind, PodList pods) {
     return;
   }
   const Owns role = kind == nullptr ? Owns::kNothing : kind->owns;
-  if (in.header->role == Role::kRequest &&
+  if (needs_gang(*in.header) &&
       (role == Owns::kWorkloads || role == Owns::kPods || has_documents_) &&
       owners_.below(head.node).size() == 1) {
     in.root.warn(
@@ -275,7 +279,7 @@ bool Grouper::apply_documents(Head& head, const WorkloadKind* kind, PodList& pod
                         in.annotation(kKaiTopology);  // it is no fault if no level needs it
                         pods = add_declared_gangs(in, *document);
                       });
-    if (by_default && pods.empty() && header.role == Role::kRequest)
+    if (by_default && pods.empty() && needs_gang(header))
       in.root.warn("makes no gang: ResourceInterface " + document->name +
                    " asks for the default rule, which needs its pods");
     if (!good || pods.empty()) return true;

@@ -100,6 +100,20 @@ void settle_seats(ReadContext& context, const config::Settings& settings, Linked
 
 }  // namespace
 
+std::vector<std::string> ignored_in_cluster(const core::Workload& workload) {
+  static constexpr std::array kHandled = {kAffinityPhrase, kAntiAffinityPhrase, kSpreadPhrase,
+                                          kGatePhrase,     kPodGroupPhrase,     kLeafLabelPhrase};
+  std::vector<std::string> phrases = workload.not_honoured;
+  const std::string_view missing = missing_claim(workload);
+  std::erase_if(phrases, [&](const std::string& phrase) {
+    const bool awaits_claim = !missing.empty() && phrase.find(missing) != std::string::npos;
+    return awaits_claim || std::any_of(kHandled.begin(), kHandled.end(), [&](const char* start) {
+             return phrase.starts_with(start);
+           });
+  });
+  return phrases;
+}
+
 void settle_managed_gangs(ReadContext& context, const config::Settings& settings,
                           LinkedWorkloads& linked) {
   for (std::size_t i = 0; i < linked.marks.size(); ++i) {

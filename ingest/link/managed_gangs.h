@@ -13,4 +13,8 @@ namespace tessera::ingest {
 void settle_managed_gangs(ReadContext& context, const config::Settings& settings,
                           LinkedWorkloads& linked);
 
+/// Returns the entries of Workload::not_honoured that also hold in a cluster. There, the connector
+/// honors or refuses several constraints itself, and objects may arrive in any order.
+std::vector<std::string> ignored_in_cluster(const core::Workload& workload);
+
 }  // namespace tessera::ingest

@@ -57,7 +57,7 @@ void add_pod_set(core::Workload& workload, PodSetReading reading) {
   note_grace(reading.spec.grace_seconds, workload);
   if (workload.priority_class.empty()) workload.priority_class = reading.spec.priority_class;
   for (const std::string& gate : reading.spec.gates) {
-    add_not_honoured(workload, "scheduling gate " + gate);
+    add_not_honoured(workload, kGatePhrase + gate);
   }
   for (std::string& phrase : reading.spec.not_honoured) {
     add_not_honoured(workload, std::move(phrase));

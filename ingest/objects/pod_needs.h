@@ -18,7 +18,11 @@ namespace tessera::ingest {
 inline constexpr const char *kClaimsPhrase = "resource claims", *kPortsPhrase = "host ports",
                             *kAffinityPhrase = "pod affinity",
                             *kGroupClaimsPhrase = "resource claims of a PodGroup",
-                            *kAntiAffinityPhrase = "pod anti-affinity";
+                            *kAntiAffinityPhrase = "pod anti-affinity",
+                            *kSpreadPhrase = "topology spread constraints",
+                            *kLeafLabelPhrase = "label kai.scheduler/subgroup-name";
+/// A name follows each of these.
+inline constexpr const char *kGatePhrase = "scheduling gate ", *kPodGroupPhrase = "pod group ";
 
 struct ClaimName {
   bool of_template = false;  // else the name of a ResourceClaim

@@ -21,7 +21,7 @@ std::vector<std::string> not_honoured(reader::Value spec, const PodNeeds& needs)
   if (needs.other_affinity || !needs.together.empty()) phrases.emplace_back(kAffinityPhrase);
   if (needs.other_anti_affinity || needs.repels) phrases.emplace_back(kAntiAffinityPhrase);
   if (spec["topologySpreadConstraints"].size() > 0) {
-    phrases.emplace_back("topology spread constraints");
+    phrases.emplace_back(kSpreadPhrase);
   }
   if (needs.binds_ports) phrases.emplace_back(kPortsPhrase);
   if (!needs.claims.empty()) phrases.emplace_back(kClaimsPhrase);
@@ -70,7 +70,7 @@ void add_foreign_requests(reader::Value metadata, reader::Value spec,
                           std::vector<std::string>& phrases) {
   for (std::string& phrase : kai_requests(metadata)) phrases.push_back(std::move(phrase));
   if (const auto group = foreign_pod_group(metadata, spec)) {
-    phrases.push_back("pod group " + group->name + " (" + group->mark + ")");
+    phrases.push_back(kPodGroupPhrase + group->name + " (" + group->mark + ")");
   }
 }
 

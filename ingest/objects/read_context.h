@@ -200,6 +200,8 @@ class ReadContext : public FieldReader {
   std::int64_t room_for_pod_texts = 200'000;
   /// The pods of this context may be only some of those that exist.
   bool has_some_pods = false;
+  /// Tessera schedules a cluster, whose controllers will create the pods of these objects.
+  bool expects_pods = false;
   /// A kind with WorkloadKind::replica_counts makes gangs only for these replicas.
   ReplicaRange only_replicas;
   bool reads_ready_count = false;  // Such a kind has used ReplicaCounts::ready.

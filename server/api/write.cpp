@@ -41,6 +41,13 @@ tl::unexpected<ApiError> full() {
       507, "the server would hold more than server.limits.maxTotalBytes allows: delete something");
 }
 
+void add_texts(std::initializer_list<const std::vector<Error>*> lists,
+               std::vector<std::string>& texts) {
+  for (const std::vector<Error>* list : lists) {
+    for (const Error& each : *list) texts.push_back(cause_text(each));
+  }
+}
+
 class WriteCheck {
  public:
   WriteCheck(live::ObjectStore& objects, Write& write, const WriteBounds& bounds, std::uint64_t seq)
@@ -321,11 +328,11 @@ class WriteCheck {
       return refuse(400, "strict decoding error: " + cause_text(probe.unknown[0]));
     if (probe.node && !write_.dry_run && !objects_.cluster().has_room_for(*probe.node))
       return wrong("status.allocatable", "the nodes have too many different resources");
-    for (const auto* list : {&probe.invalid, &probe.unknown, &probe.warnings}) {
-      for (const Error& each : *list) out.written.warnings.push_back(cause_text(each));
-    }
-    for (const Error& each : probe.warnings) out.written.provisional.push_back(cause_text(each));
-    const std::vector<Error>& faults = probe.invalid.empty() ? probe.warnings : probe.invalid;
+    add_texts({&probe.invalid, &probe.unknown, &probe.warnings, &probe.provisional},
+              out.written.warnings);
+    add_texts({&probe.warnings, &probe.provisional}, out.written.provisional);
+    add_texts({&probe.unknown, &probe.warnings}, out.written.ignored);
+    const std::vector<Error>& faults = probe.invalid.empty() ? probe.provisional : probe.invalid;
     if (!faults.empty() && (!probe.alone || probe.alone->gangs.empty()))
       out.written.fault = cause_text(faults[0]);
     if (!old_.object || probe.only_replicas) return {};
@@ -420,8 +427,13 @@ void review_warnings(live::ObjectStore& objects, std::vector<Answer<Written>>& b
   for (Answer<Written>& each : batch) {
     if (!each || each->provisional.empty() || !each->item.object || !is_member(*each)) continue;
     const live::Probe probe = objects.cluster().reader().probe(*each->item.object, true);
-    for (const Error& warning : probe.warnings) std::erase(each->provisional, cause_text(warning));
-    for (const std::string& answered : each->provisional) std::erase(each->warnings, answered);
+    std::vector<std::string> remaining;
+    add_texts({&probe.warnings, &probe.provisional}, remaining);
+    for (const std::string& warning : remaining) std::erase(each->provisional, warning);
+    for (const std::string& answered : each->provisional) {
+      std::erase(each->warnings, answered);
+      std::erase(each->ignored, answered);
+    }
   }
 }
 

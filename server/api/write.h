@@ -59,7 +59,8 @@ struct Written {
   bool stored = false;     // the item was created or changed, and it was no dry run
   bool released = false;   // the item was deleted, and a gang of it held an admission
   std::vector<std::string> provisional =
-      {};  // Other objects of its batch may answer these warnings.
+      {};                                 // Other objects of its batch may answer these warnings.
+  std::vector<std::string> ignored = {};  // These warnings do not keep the object from running.
 };
 
 /// All other writes wait while a turn derives its gangs. So once its objects make this many beyond

@@ -9,6 +9,7 @@
 
 #include "ingest/annotations/annotation_keys.h"
 #include "server/kubernetes/acting/gang_actors.h"
+#include "server/kubernetes/acting/manifest_warnings.h"
 #include "server/kubernetes/acting/takeover.h"
 #include "server/kubernetes/acting/warnings.h"
 #include "server/kubernetes/leading/role_label.h"
@@ -220,11 +221,16 @@ class Connector::State : public Mirror::Listener {
     mirror_.check_deleted_jobs();
     stand_ins_.sweep();
     if (seconds % kBetweenDiscoveries == 0) mirror_.refresh_constraints();
-    if (seconds % kBetweenSweeps == 0 && phase_ == Phase::kLeading) {
-      for (Event& each : warnings_.check(definitions_)) events_.add(std::move(each));
-      send_events();
-    }
+    if (phase_ == Phase::kLeading) send_warnings(seconds % kBetweenSweeps == 0);
     actor_->post_after(kSecond, [this, seconds] { tick(seconds + 1); });
+  }
+
+  void send_warnings(bool sweeps) {
+    for (Event& each : manifest_warnings_.take(sweeps)) events_.add(std::move(each));
+    if (sweeps) {
+      for (Event& each : warnings_.check(definitions_)) events_.add(std::move(each));
+    }
+    send_events();
   }
 
   void refresh(const Resource& resource, const Name& name, Backoff backoff) {
@@ -281,7 +287,8 @@ class Connector::State : public Mirror::Listener {
 
   // Of the shared thread.
   Feed feed_{{ports_.runtime, ports_.scheduler, actor_, [this] { advance(); },
-              std::bind_front(&State::report, this)}};
+              std::bind_front(&State::report, this),
+              std::bind_front(&ManifestWarnings::set, &manifest_warnings_)}};
   Mirror mirror_{{observes() ? "" : settings_.scheduler_name, settings_.reclaim_ignores_budgets},
                  ports_.runtime,
                  feed_,
@@ -299,6 +306,7 @@ class Connector::State : public Mirror::Listener {
                      [this](Event event) { events_.add(std::move(event)), send_events(); }}};
   StandIns stand_ins_{mirror_, feed_};
   Warnings warnings_{mirror_, gangs_.all(), ports_.runtime, settings_.scheduler_name};
+  ManifestWarnings manifest_warnings_{mirror_, gangs_.all()};
   const std::shared_ptr<Calls> calls_ = std::make_shared<Calls>(
       ports_.runtime, ports_.api, sources_, actor_, [this] { send_events(); });
   Events events_{10'000, 16};

@@ -238,6 +238,7 @@ void ClusterObjects::redefine(bool labels_nodes, ClusterChanges& changes) {
     if (labelled_) (*labelled_)[name] = std::make_shared<NodeRecord>(std::move(node));
   }
   faults_ = context.errors;
+  context.expects_pods = assigns_nodes_;
   stale_.all = stale_.all || topologies_text(*settled_) != topologies_text(inventory);
   stale_.trees = stale_.trees || further_levels_ != context.further_levels ||
                  settled_->has_queues != inventory.has_queues;

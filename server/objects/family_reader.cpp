@@ -13,6 +13,7 @@
 #include "ingest/groups/pod_groups.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/link/expected_members.h"
+#include "ingest/link/managed_gangs.h"
 #include "ingest/objects/job_parts.h"
 #include "model/codec/record_text.h"
 #include "server/objects/canonical_text.h"
@@ -256,7 +257,9 @@ Probe FamilyReader::probe(const Object& object, bool check, const Object* before
   }
   for (const Linked::Gang& gang :
        std::span(out.alone->gangs).first(std::min<std::size_t>(1, out.alone->gangs.size()))) {
-    for (const std::string& phrase : gang.workload.not_honoured)
+    for (const std::string& phrase : context_.expects_pods
+                                         ? ingest::ignored_in_cluster(gang.workload)
+                                         : gang.workload.not_honoured)
       out.warnings.push_back({ErrorCode::kInvalidInput, "not honoured by this version: " + phrase});
   }
   const std::vector<Error> faults = faults_of(*out.alone);
@@ -265,7 +268,7 @@ Probe FamilyReader::probe(const Object& object, bool check, const Object* before
   auto topologies = std::exchange(context_.inventory.topologies, {});
   const bool own = !faults_of(link({&object})).empty() && !context_.lacks_object;
   context_.inventory.topologies = std::move(topologies);
-  std::vector<Error>& list = own ? out.invalid : out.warnings;
+  std::vector<Error>& list = own ? out.invalid : out.provisional;
   list.insert(list.end(), faults.begin(), faults.end());
   return out;
 }

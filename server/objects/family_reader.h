@@ -49,7 +49,8 @@ struct Linked {
 /// What one object says alone.
 struct Probe {
   std::vector<Error> unreadable, invalid, warnings;
-  std::vector<Error> unknown;  // fields and keys that nothing reads
+  std::vector<Error> unknown;      // fields and keys that nothing reads
+  std::vector<Error> provisional;  // Another object could mend these faults.
   std::optional<topology::NodeRecord> node;
   Ties ties;
   bool ready = false;

@@ -195,8 +195,8 @@ Summaries Survey::summarize(const std::set<std::string>& keys) {
     if (decision.outcome == core::Outcome::kPlaced || !keys.contains(key)) continue;
     const std::string text =
         output::short_reason(engine, decision, engine.explain(decision, core::Depth::kReason));
-    if (!text.empty())
-      out[key] = (decision.outcome == core::Outcome::kNever ? "never fits: " : "") + text;
+    const bool never_fits = decision.outcome == core::Outcome::kNever;
+    if (!text.empty()) out[key] = {(never_fits ? "never fits: " : "") + text, never_fits};
   }
   return out;
 }

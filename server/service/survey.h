@@ -17,12 +17,10 @@
 
 #include "output/json/map_json.h"
 #include "server/api/api_error.h"
+#include "server/service/summary.h"
 #include "server/service/watch_cache.h"
 
 namespace tessera::server {
-
-/// One sentence with numbers for each of these gangs that waits and was evaluated, by key.
-using Summaries = std::map<std::string, std::string>;
 
 /// Why gangs can never fit, by their keys. The live engine does not tell that from waiting.
 using NeverReasons = std::map<std::string, core::Reason>;

@@ -53,7 +53,8 @@ void Events::send(Calls& calls) {
     const std::string purpose = "event " + std::to_string(i);
     if (!calls.may_send(purpose)) continue;
     const auto answered = [&event](const Answer& answer) {
-      if (answer.ok() || answer.rejected() || answer.code == 403 || answer.code == 404)
+      const bool exists = answer.code == 409 && event && !event->name.empty();
+      if (answer.ok() || exists || answer.rejected() || answer.code == 403 || answer.code == 404)
         event.reset();
     };
     calls.send(purpose, {.request = event_request(*event, calls.runtime().identity(),
@@ -68,10 +69,11 @@ void Notices::assume(const GangRecord& record) {
 }
 
 void Notices::tell(const GangStatus& status, Event event, Calls& calls) {
+  const bool has_other_message = status.message != message_ &&
+                                 (!has_numbers(status.reason) || status.never_fits != never_fits_);
   if (status.reason.empty()) {
     reason_.clear();
-  } else if (status.reason != reason_ ||
-             (status.message != message_ && !has_numbers(status.reason))) {
+  } else if (status.reason != reason_ || has_other_message) {
     const auto last = told_.find(status.reason);
     if (last != told_.end() && calls.now() < last->second + 60 * kSecond) {
       calls.wake_at(last->second + 60 * kSecond);
@@ -79,8 +81,9 @@ void Notices::tell(const GangStatus& status, Event event, Calls& calls) {
       told_[status.reason] = calls.now();
       event.reason = reason_ = status.reason;
       event.note = message_ = status.message;
-      event.warning =
-          status.phase == "Evicting" || status.reason == "Invalid" || status.reason == "Bypassed";
+      never_fits_ = status.never_fits;
+      event.warning = never_fits_ || status.phase == "Evicting" || status.reason == "Invalid" ||
+                      status.reason == "Bypassed";
       events_.add(std::move(event));
     }
   }

@@ -57,6 +57,7 @@ class Notices {
   Events events_{8};
   std::string reason_, message_;              // as told
   std::map<std::string, std::int64_t> told_;  // steady times, by reason
+  bool never_fits_ = false;
   Trouble growth_;
   std::int64_t next_growth_change_ = 0;  // This is a steady time.
 };

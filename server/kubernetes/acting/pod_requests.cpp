@@ -117,7 +117,9 @@ Request event_request(const Event& event, const std::string& reporter, std::int6
                  {"name", object.name},
                  {"uid", object.uid}};
   if (!event.namespace_name.empty()) regarding["namespace"] = event.namespace_name;
-  const Json body{{"metadata", {{"generateName", "tessera-"}}},
+  const Json metadata =
+      event.name.empty() ? Json{{"generateName", "tessera-"}} : Json{{"name", event.name}};
+  const Json body{{"metadata", metadata},
                   {"eventTime", micro_time(wall_time)},
                   {"reportingController", "tessera.dev/scheduler"},
                   {"reportingInstance", reporter.substr(0, kLongestReporter)},

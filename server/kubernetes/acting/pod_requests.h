@@ -32,6 +32,7 @@ struct Event {
   core::Origin regarding;
   std::string reason = {}, note = {};
   bool warning = true;
+  std::string name = {};  // An Event with a fixed name exists only once, even after a failover.
 };
 Request event_request(const Event& event, const std::string& reporter, std::int64_t wall_time);
 

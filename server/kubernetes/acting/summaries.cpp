@@ -6,7 +6,7 @@
 
 namespace tessera::kubernetes {
 
-void Summaries::ask(const std::string& key, std::function<void(const std::string&)> done) {
+void Summaries::ask(const std::string& key, std::function<void(const server::Summary&)> done) {
   waiting_[key] = std::move(done);
   if (!std::exchange(busy_, true)) actor_->post_after(20 * kMillisecond, [this] { send(); });
 }

@@ -21,7 +21,7 @@ class Summaries {
       : runtime_(runtime), scheduler_(scheduler), actor_(std::move(actor)) {}
 
   /// `done` gets an empty text if there is nothing to say. It replaces an earlier one for that key.
-  void ask(const std::string& key, std::function<void(const std::string&)> done);
+  void ask(const std::string& key, std::function<void(const server::Summary&)> done);
 
  private:
   void send();
@@ -29,7 +29,7 @@ class Summaries {
   Runtime& runtime_;
   SchedulerPort& scheduler_;
   const ActorPtr actor_;
-  std::map<std::string, std::function<void(const std::string&)>> waiting_;
+  std::map<std::string, std::function<void(const server::Summary&)>> waiting_;
   bool busy_ = false;
 };
 

@@ -50,16 +50,17 @@ std::optional<GangStatus> WaitingReason::status(const core::WorkloadState& gang,
   if (first_asked_ == now || now >= asked_ + kFreshTime) {
     asked_ = now;
     summaries.ask(gang.workload->key(),
-                  [this, now, weak = calls.weak_from_this()](const std::string& text) {
+                  [this, now, weak = calls.weak_from_this()](const server::Summary& summary) {
                     const auto owner = weak.lock();
                     if (!owner || asked_ != now) return;
-                    numbers_ = text;
+                    numbers_ = summary;
                     owner->wake();
                   });
   }
   if (!numbers_ && !calls.is_past(first_asked_ + kPatience)) return std::nullopt;
   calls.wake_at(asked_ + kFreshTime);
-  if (numbers_ && !numbers_->empty()) status.message = *numbers_;
+  if (numbers_ && !numbers_->text.empty()) status.message = numbers_->text;
+  status.never_fits = numbers_ && numbers_->never_fits;
   return status;
 }
 

@@ -24,7 +24,7 @@ class WaitingReason {
   core::Reason reason_ = core::Reason::kNone;
   std::int64_t generation_ = 0, since_ = 0;
 
-  std::optional<std::string> numbers_;
+  std::optional<server::Summary> numbers_;
   std::int64_t first_asked_ = 0, asked_ = 0;  // steady times
 };
 

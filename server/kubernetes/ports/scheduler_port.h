@@ -11,12 +11,13 @@
 #include <string>
 
 #include "server/service/intake.h"
+#include "server/service/summary.h"
 
 namespace tessera::kubernetes {
 
 class SchedulerPort {
  public:
-  using Texts = std::map<std::string, std::string>;  // by the key of a gang
+  using Texts = server::Summaries;
 
   virtual ~SchedulerPort() = default;
 

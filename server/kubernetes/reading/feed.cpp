@@ -107,6 +107,8 @@ void Feed::take_results(const Writes& sent, const server::Results& results) {
   for (const auto& [key, write] : sent) {
     const auto& written = *result++;
     const bool was_refused = refused_.erase(key) > 0;
+    if (written && written->result != api::Written::Result::kUnchanged)
+      ports_.warnings(key, write.manifest, written->ignored);
     if (write.verb == api::Write::Verb::kDelete || (written && written->fault.empty())) continue;
     const bool lacks_room = !written && written.error().code == 507;
     if (lacks_room && !writes_.contains(key)) refused_.emplace(key, write);

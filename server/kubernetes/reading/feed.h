@@ -29,6 +29,10 @@ class Feed {
     std::function<void()> drained;
     /// The scheduler cannot read the object, or can make no gang of it.
     std::function<void(const live::Manifest&, const std::string& why)> fault;
+    /// The scheduler has read or deleted the object with that key, and these are its warnings now.
+    std::function<void(const std::string& key, const live::Manifest&,
+                       const std::vector<std::string>&)>
+        warnings;
   };
   /// A change that no pod waits for may wait for others, which saves the journal a commit.
   enum class Urgency : std::uint8_t { kSoon, kLater };

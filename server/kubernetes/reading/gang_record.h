@@ -48,6 +48,7 @@ struct GangStatus {
   std::int64_t racks = 0, ready = 0;
   core::GangProgress progress = {};
   bool started = false;
+  bool never_fits = false;  // The message says so.
 };
 
 /// Leaves the admission out, which can be large. `has_ready` is false for the schema of version
