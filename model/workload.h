@@ -86,6 +86,8 @@ struct Workload {
   std::int64_t max_patience = INT64_MAX;
   /// The longest that it says it will run, from its admission. 0: it has none.
   std::int64_t limit = 0;
+  /// These are the Origin::display() of the jobs that a PodGroup stands for. They are not stored.
+  std::vector<std::string> jobs;
   /// Label kueue.x-k8s.io/job-uid of a Workload.
   std::string job_uid;
   /// LimitRanges have been applied to the requests: they are not applied again.

@@ -26,6 +26,9 @@ class UsageCounter {
     each_of("clusterqueues.kueue.x-k8s.io", &UsageCounter::add_cluster_queue);
     each_of("localqueues.kueue.x-k8s.io", &UsageCounter::add_local_queue);
     each_of("gangs.tessera.dev", &UsageCounter::add_gang);
+    each_of("queues.scheduling.run.ai", &UsageCounter::add_kai_queue);
+    // Once Tessera has replaced KAI, nothing updates the status of a PodGroup.
+    if (with_gangs_.empty()) each_of("podgroups.scheduling.run.ai", &UsageCounter::add_pod_group);
     each_of("workloads.kueue.x-k8s.io", &UsageCounter::add_workload);
     return std::move(queues_);
   }
@@ -39,7 +42,9 @@ class UsageCounter {
         for (const api::Json& each : page["items"]) (this->*take)(each);
       });
     } catch (const CommandError& error) {
-      if (error.exit() != Exit::kNotFound) throw;
+      // The roles of Tessera's users need not include KAI's kinds.
+      const bool is_optional = kind->group == "scheduling.run.ai" && error.exit() == Exit::kDenied;
+      if (error.exit() != Exit::kNotFound && !is_optional) throw;
     }
   }
 
@@ -59,6 +64,27 @@ class UsageCounter {
   void add_local_queue(const api::Json& queue) {
     targets_[{api::text_at(queue, "metadata.namespace"), api::text_at(queue, "metadata.name")}] =
         api::text_at(queue, "spec.clusterQueue");
+  }
+
+  void add_kai_queue(const api::Json& queue) {
+    server::QueueUsage& usage = queues_[api::text_at(queue, "metadata.name")];
+    const std::string gpu = topology::gpu_resource().str();
+    const std::int64_t quota = amount_in(gpu, api::at(queue, "spec.resources.gpu.quota"));
+    if (quota < 0) return;
+    // A Queue has no flavors, but its Gangs name one.
+    const auto used = std::find_if(usage.quotas.begin(), usage.quotas.end(),
+                                   [&](const auto& each) { return each.first.second == gpu; });
+    (used == usage.quotas.end() ? usage.quotas[{"", gpu}] : used->second).nominal = quota;
+  }
+
+  void add_pod_group(const api::Json& group) {
+    const api::Json& status = api::at(group, "status.resourcesStatus");
+    const api::Json& allocated = api::at(status, "allocated");
+    if (allocated.empty() && api::at(status, "requested").empty()) return;
+    server::QueueUsage& usage = queues_[api::text_at(group, "spec.queue")];
+    ++(allocated.empty() ? usage.pending["Pending"] : usage.admitted);
+    for (const auto& each : allocated.items())
+      usage.quotas[{"", each.key()}].add(amount_in(each.key(), each.value()), true);
   }
 
   void add_gang(const api::Json& gang) {

@@ -135,7 +135,13 @@ int get(const ShowFlags& flags) {
       });
     } catch (const CommandError& error) {
       if (error.exit() != Exit::kNotFound) throw;
-      messages.error(error.what());
+      const bool lacks_definition =
+          !named && each.kind.group == "tessera.dev" && remote.is_cluster();
+      messages.error(
+          lacks_definition
+              ? "the cluster has no Gangs, because Tessera is not installed as its scheduler: "
+                "try `get podgroups` for KAI, or `get workloads` for Kueue"
+              : error.what());
       exit.add(error.exit());
     }
     if (!flags.watch) continue;

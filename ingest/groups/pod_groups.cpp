@@ -23,6 +23,11 @@ std::string key_of(const std::string& namespace_name, const std::string& name) {
   return namespace_name + "/" + name;
 }
 
+void add_owner_names(const ObjectHeader& object, std::set<std::string>& names) {
+  for (const ObjectHeader::Owner& owner : object.owners)
+    names.insert(core::Origin{owner.api_version, owner.kind, owner.name, owner.uid}.display());
+}
+
 /// The leaves of a gang by name, and why a pod is in none of them.
 class Leaves {
  public:
@@ -137,8 +142,11 @@ PodGroups::Gang PodGroups::take(std::size_t position) {
   std::vector<GangPod> pods;
   Leaves leaves(context_, group);
   bool astray = false;
+  std::set<std::string> jobs;
+  add_owner_names(group.header, jobs);
   for (const std::size_t at : members_[position]) {
     const PodObject& pod = context_.pods[at];
+    add_owner_names(pod.header, jobs);
     if (pod.ended) continue;
     if (pod.header.role == Role::kRequest) gang.role = Role::kRequest;
     const std::optional<std::uint32_t> leaf = leaves.leaf_of(pod);
@@ -148,6 +156,7 @@ PodGroups::Gang PodGroups::take(std::size_t position) {
   }
   leaves.tell_rest();
   core::Workload& workload = gang.workload;
+  workload.jobs.assign(jobs.begin(), jobs.end());
   if (members_[position].empty()) workload.held_by = kWithoutPods;
   if (pods.empty() && astray) workload.held_by = "its pods, of which none names a leaf of it";
   gang.settled = add_gang_pods(context_, group.header, std::move(pods), workload);

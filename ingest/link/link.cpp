@@ -220,6 +220,7 @@ void Linker::join(Linked& into, PodGroups::Gang gang) {
   if (gang.role == Role::kRequest) into.role = Role::kRequest;
   into.of_pods = true;
   core::Workload& workload = into.workload;
+  workload.jobs = std::move(gang.workload.jobs);
   const core::WorkloadStatus& status = workload.status;
   if (status.admission || status.quota_reserved || status.finished) return;
   workload.gang = std::move(gang.workload.gang);

@@ -299,6 +299,7 @@ void PodGroupReader::check_minimum(const WrittenGroup& group, bool inner) {
                      "is read as the number of subGroups that are needed; KAI's scheduler needs "
                      "minSubGroup for that");
   } else if (group.min_member && inner && is_spec && !designed_) {
+    if (!header_.owners.empty()) return;  // KAI has written it, so no user can remove it.
     context_.warning(header_, group.at["minMember"], pods,
                      "has no effect: the group has subGroups, whose minima count (minSubGroup "
                      "says how many of them are needed)");
