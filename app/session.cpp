@@ -14,6 +14,7 @@
 #include "app/stream_check.h"
 #include "config/profile_rules.h"
 #include "config/schema.h"
+#include "ingest/link/batch.h"
 #include "ingest/load/find_workload.h"
 #include "ingest/reader/load_settings.h"
 #include "output/text/names.h"
@@ -304,6 +305,7 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
     read_paths(input, loader);
     std::vector<ingest::Loaded> all = loader.finish_all();
     session.input = std::make_shared<ingest::Loaded>(std::move(all[0]));
+    if (input.reads_kubernetes()) live::add_implicit_cohorts(session.input->inventory);
     for (std::size_t i = 0; i < further.size(); ++i)
       session.other_readings.emplace_back(further[i].profile_for(),
                                           std::make_shared<ingest::Loaded>(std::move(all[i + 1])));

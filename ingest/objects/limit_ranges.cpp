@@ -149,6 +149,9 @@ std::string request_fault(const PodResources& resources, const std::string& path
     faults.add(where, above(container.requests, container.limits),
                "requests must not exceed its limits");
   });
+  if (resources.pod)
+    faults.add(path + ".resources", above(resources.pod->requests, resources.pod->limits),
+               "requests must not exceed its limits");
   return faults.text();
 }
 

@@ -29,6 +29,7 @@ core::Workload workload_of(const core::WorkloadState& gang, std::int64_t now) {
 /// Its workloads are the gangs of the state, in their order.
 core::Inventory inventory_of(const ClusterState& state, std::int64_t now) {
   core::Inventory inventory = *state.basis->definitions;
+  if (state.basis->setup.role != ClusterRole::kNone) live::add_implicit_cohorts(inventory);
   inventory.nodes.reserve(state.nodes.size());
   for (const auto& node : state.nodes) inventory.nodes.push_back(*node);
   for (const auto& pod : state.pods) inventory.pods.push_back(*pod);
