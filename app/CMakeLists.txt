@@ -13,6 +13,8 @@ list(FILTER sources EXCLUDE REGEX "/main[.]cpp$")
 set_target_properties(tessera_app PROPERTIES SOURCES "${sources}")
 target_link_libraries(tessera_app PRIVATE PkgConfig::SYSTEMD Boost::headers)
 tessera_embed(tessera_app gang_crd ${CMAKE_SOURCE_DIR}/deploy/chart/crds/gangs.yaml)
+tessera_embed(tessera_app pod_group_crd ${CMAKE_SOURCE_DIR}/deploy/crds/podgroups.yaml)
+tessera_embed(tessera_app interface_crd ${CMAKE_SOURCE_DIR}/deploy/crds/resourceinterfaces.yaml)
 
 add_executable(tessera main.cpp)
 target_link_libraries(tessera PRIVATE tessera_warnings tessera_app tessera_malloc)

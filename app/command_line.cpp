@@ -97,7 +97,7 @@ void add_commands(CLI::App& app, Run& run) {
   add_group_of("Place and explain workloads",
                {add_schedule, add_explain, add_group, add_validate, add_verify});
   add_group_of("Inspect a cluster or a server", {add_show_commands, add_rackmap, add_topology});
-  add_group_of("Manage Tessera in Kubernetes", {add_delegate, add_update_crd});
+  add_group_of("Manage Tessera in Kubernetes", {add_delegate, add_install_crds, add_update_crd});
   add_group_of("Change the objects of a standalone server", {add_change_commands, add_drain});
   add_group_of("Run and maintain a server", {add_serve, add_journal_commands, add_snapshot});
   add_group_of("Simulate and measure",

@@ -29,6 +29,7 @@ void add_change_commands(CLI::App& app, Run& run);
 void add_drain(CLI::App& app, Run& run);
 void add_delegate(CLI::App& app, Run& run);
 void add_update_crd(CLI::App& app, Run& run);
+void add_install_crds(CLI::App& app, Run& run);
 void add_show_commands(CLI::App& app, Run& run);
 void add_journal_commands(CLI::App& app, Run& run);
 void add_snapshot(CLI::App& app, Run& run);

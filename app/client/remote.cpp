@@ -82,9 +82,12 @@ Remote::Remote(const kubernetes::Access& cluster)
 Result<http::Response> Remote::send(const http::Request& request,
                                     const http::Client::Pieces& pieces) {
   if (!cluster_) return client_.call(request, pieces);
-  kubernetes::Answer answer = cluster_->call(
-      {request.method == "PATCH" ? "patch" : "get", "", http::target_of(request), request.body,
-       request.content_type, request.accept.empty() ? "application/json" : request.accept});
+  const char* verb = request.method == "PATCH"  ? "patch"
+                     : request.method == "POST" ? "create"
+                                                : "get";
+  kubernetes::Answer answer =
+      cluster_->call({verb, "", http::target_of(request), request.body, request.content_type,
+                      request.accept.empty() ? "application/json" : request.accept});
   if (answer.code == 0) return fail(ErrorCode::kInternal, answer.message);
   if (answer.ok() && pieces) pieces(answer.body);
   return http::Response{answer.code, std::move(answer.body)};

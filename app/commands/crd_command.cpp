@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // update-crd: applies the CustomResourceDefinition of Gangs. The chart runs it before an upgrade.
+// install-crds: adds the definitions of PodGroup and ResourceInterface to a cluster that lacks
+// them.
 #include <nlohmann/json.hpp>
 
 #include "app/commands/verb_flags.h"
@@ -7,7 +9,9 @@
 
 namespace tessera::embedded {
 std::string_view gang_crd();
-}
+std::string_view pod_group_crd();
+std::string_view interface_crd();
+}  // namespace tessera::embedded
 
 namespace tessera::app {
 namespace {
@@ -17,19 +21,63 @@ struct CrdFlags {
   LiveFlags cluster;
 };
 
+RemoteKind definitions_kind() {
+  return {"apiextensions.k8s.io", "v1", "CustomResourceDefinition", "customresourcedefinitions"};
+}
+
+void apply_definition(Remote& cluster, const std::string& name, std::string text) {
+  cluster.call({"PATCH",
+                definitions_kind().path("", name),
+                {{"fieldManager", "tessera"}, {"force", "true"}},
+                std::move(text),
+                "application/apply-patch+yaml"});
+}
+
 int update_crd(const CrdFlags& flags) {
   start_messages(flags.run);
-  const RemoteKind kind{"apiextensions.k8s.io", "v1", "CustomResourceDefinition",
-                        "customresourcedefinitions"};
+  Remote cluster(access_of(flags.cluster));
   const std::string name = kubernetes::gang_resource().name();
-  Remote(access_of(flags.cluster))
-      .call({"PATCH",
-             kind.path("", name),
-             {{"fieldManager", "tessera"}, {"force", "true"}},
-             std::string(embedded::gang_crd()),
-             "application/apply-patch+yaml"});
-  print(kind.shown(name) + " applied\n");
+  apply_definition(cluster, name, std::string(embedded::gang_crd()));
+  print(definitions_kind().shown(name) + " applied\n");
   return 0;
+}
+
+/// Returns what it has done. Both writes fail if somebody else has written the definition
+/// meanwhile.
+const char* install_definition(Remote& cluster, const std::string& name, std::string text) {
+  const std::string all = definitions_kind().path("");
+  api::Json found =
+      cluster.json({"GET", all, {{"fieldSelector", "metadata.name=" + name}}})["items"];
+  if (found.empty()) {
+    cluster.call({"POST", all, {{"fieldManager", "tessera"}}, std::move(text), "application/yaml"});
+    return "created";
+  }
+  api::Json& metadata = found[0]["metadata"];
+  if (metadata["labels"]["app.kubernetes.io/managed-by"] != "tessera")
+    return "left unchanged, because it lacks the label app.kubernetes.io/managed-by=tessera";
+  constexpr std::string_view kMetadata = "\nmetadata:\n";
+  text.insert(text.find(kMetadata) + kMetadata.size(),
+              "  resourceVersion: " + metadata["resourceVersion"].dump() + "\n");
+  apply_definition(cluster, name, std::move(text));
+  return "applied";
+}
+
+int install_crds(const CrdFlags& flags) {
+  start_messages(flags.run);
+  Remote cluster(access_of(flags.cluster));
+  for (const auto& [name, text] :
+       {std::pair("podgroups.scheduling.run.ai", embedded::pod_group_crd()),
+        std::pair("resourceinterfaces.kai.scheduler", embedded::interface_crd())}) {
+    const char* done = install_definition(cluster, name, std::string(text));
+    print(definitions_kind().shown(name) + " " + done + "\n");
+  }
+  return 0;
+}
+
+void add_crd_flags(CLI::App& command, CrdFlags& flags) {
+  add_live_flags(command, flags.cluster);
+  command.remove_option(command.get_option("--live"));
+  add_message_flags(command, flags.run);
 }
 
 }  // namespace
@@ -38,9 +86,15 @@ void add_update_crd(CLI::App& app, Run& run) {
   const auto [command, flags] = add_command(
       app, run, "update-crd", "Create or update the Gang CustomResourceDefinition in a cluster",
       "  tessera update-crd --context production\n", update_crd);
-  add_live_flags(*command, flags->cluster);
-  command->remove_option(command->get_option("--live"));
-  add_message_flags(*command, flags->run);
+  add_crd_flags(*command, *flags);
+}
+
+void add_install_crds(CLI::App& app, Run& run) {
+  const auto [command, flags] =
+      add_command(app, run, "install-crds",
+                  "Add the kinds PodGroup and ResourceInterface to a cluster that lacks them",
+                  "  tessera install-crds --context production\n", install_crds);
+  add_crd_flags(*command, *flags);
 }
 
 }  // namespace tessera::app

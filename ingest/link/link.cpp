@@ -117,6 +117,7 @@ class Linker {
  private:
   void add_workload_objects();
   void add_pod_groups(const config::KindSettings& settings);
+  void resolve_priority(const ObjectHeader& pod_group, Linked& linked);
   void add_gang(GangDraft& gang);
   std::optional<std::size_t> pod_group_of(const GangDraft& gang) const;
   void join(Linked& into, const GangDraft& gang);
@@ -202,7 +203,7 @@ void Linker::add_pod_groups(const config::KindSettings& settings) {
     } else {
       at = linked_.size();
       linked_.push_back({std::move(gang.workload), &header, gang.role, gang.settled, false, true});
-      priorities_.resolve_pod_group(header, linked_.back().workload);
+      resolve_priority(header, linked_.back());
     }
     if (settings.replaces_kai == true)
       linked_[*at].marks.node_pool = header.label(settings.node_pool_label);
@@ -213,6 +214,16 @@ void Linker::add_pod_groups(const config::KindSettings& settings) {
                             *at);
     }
   }
+}
+
+/// KAI's default priority must not lift a PodGroup above the other gangs of a queue of Kueue.
+void Linker::resolve_priority(const ObjectHeader& pod_group, Linked& linked) {
+  if (linked.workload.queue_is_kai || linked.workload.queue.empty())
+    return priorities_.resolve_pod_group(pod_group, linked.workload);
+  GangDraft by_kueue;
+  by_kueue.header = &pod_group;
+  priorities_.resolve(by_kueue, linked.workload);
+  linked.marks.lacks_priority_class = by_kueue.kueue.lacks_class;
 }
 
 /// While a Workload object waits, its PodGroup says what groups and pods its gang has now.

@@ -92,6 +92,7 @@ void PodGroupReader::read_queue() {
   workload_.queue = queue.value_or("");
   if (workload_.queue.empty()) workload_.queue = kai_queue_of(header_);
   workload_.queue_is_kai = !workload_.queue.empty();
+  if (workload_.queue.empty()) workload_.queue = header_.label(kQueueLabel);
   workload_.priority_class =
       context_.text(header_, spec_, "priorityClassName", kSpecPath).value_or("");
 }
