@@ -112,6 +112,10 @@ const SettleCase kSettleCases[] = {
      "{containers: [{resources: {requests: {cpu: 2}, limits: {cpu: 1}}}]}", "",
      "cpu=2000 | resources validation failed: spec.podSets[0].template.spec.containers[0]: Invalid "
      "value: [\"cpu\"]: requests must not exceed its limits"},
+    {"RequestOfThePodAboveItsLimit",
+     "{resources: {requests: {cpu: 3}, limits: {cpu: 2}}, containers: [{name: c}]}", "",
+     "cpu=3000 | resources validation failed: spec.podSets[0].template.spec.resources: Invalid "
+     "value: [\"cpu\"]: requests must not exceed its limits"},
     {"OverheadOfTheRuntimeClass",
      "{runtimeClassName: kata, containers: [{resources: {requests: {cpu: 1}}}]}",
      runtime_class("kata"), "cpu=1250"},

@@ -18,8 +18,7 @@ constexpr Verdict kNodeFits{"node of a release", "it takes the pod"},
 
 std::set<std::string> recorded_nodes(const Json& gang) {
   std::set<std::string> nodes;
-  for (const Json& slice :
-       field(gang, {"status", "admission", "podSetAssignments", "nodes", "slices"})) {
+  for (const Json& slice : of_all_pod_sets(admission_of(gang), {"nodes", "slices"})) {
     const Json& values = slice["valuesPerLevel"][0];
     if (values.contains("universal")) nodes.insert(text(values, {"universal"}));
     for (const Json& root : field(values, {"individual", "roots"}))
@@ -29,8 +28,17 @@ std::set<std::string> recorded_nodes(const Json& gang) {
   return nodes;
 }
 
-std::int64_t slots_in(const Json& gang) {
-  return number(gang, {"status", "admission", "podSetAssignments", "count"});
+std::int64_t slots_in(const Json& gang) { return std::ssize(hosts_in(admission_of(gang))); }
+
+/// The name of a further pod set of a leaf ends with a number.
+PodsByLeaf slots_by_leaf(const Json& gang) {
+  PodsByLeaf slots;
+  for (const Json& each : field(admission_of(gang), {"podSetAssignments"})) {
+    const std::string& name = text(each, {"name"});
+    if (each["count"] > 0)
+      slots[name.substr(0, name.find_last_not_of("-0123456789") + 1)] += number(each, {"count"});
+  }
+  return slots;
 }
 
 bool is_spread(const Json& pod) {
@@ -55,6 +63,10 @@ void Checker::follow(const std::string& resource, const Json& before, const Json
     }
   }
   if (resource == "clusterqueues") queues_[name_of(object)] = object;
+  if (resource == "podgroups") {
+    for (const Json& each : field(after, {"spec", "subGroups"}))
+      groups_[name_of(after)]["spec"]["subGroups"].push_back(each);
+  }
   if (resource != "pods") return;
   if (after.is_null()) charged_.erase(name_of(before));
   if (!before.is_null() && node_of(before).empty() && !node_of(after).empty()) check_release(after);
@@ -74,6 +86,11 @@ void Checker::note_record(const Json& gang) {
   }
   own.queue = text(gang, {"status", "admission", "clusterQueue"});
   own.slots = std::max(own.slots, slots_in(gang));
+  if (!groups_.contains(owner_of(gang))) return;
+  for (const auto& [replica, is_whole] :
+       whole_replicas(groups_[owner_of(gang)], slots_by_leaf(gang))) {
+    if (is_whole) own.replicas.insert(replica);
+  }
 }
 
 void Checker::check_release(const Json& pod) {
@@ -96,6 +113,51 @@ void Checker::check_release(const Json& pod) {
   if (checks_quota_ && !has_quota) report(2, what + " exceeds the quota of " + gang.queue);
   const Json& owner = workloads_.owner(owner_of(pod));
   if (!owner.is_null() && !is_deployment(owner)) check_siblings(pod, what, gang.slots);
+  if (!leaf_of(pod).empty()) check_replica(pod, what, gang);
+}
+
+void Checker::check_replica(const Json& pod, const std::string& what, const Recorded& gang) {
+  const std::string replica = replica_of(leaf_of(pod));
+  std::set<std::string> racks = past_.racks(app_of(pod), replica);
+  if (racks.empty() && !gang.replicas.contains(replica))
+    report(4, what + " starts only a part of its replica");
+  racks.insert(rack_of(server_.get("nodes", node_of(pod))));
+  if (racks.size() == 1) return network_.pass(kInOneRack);
+  if (on_changed_nodes_.contains(app_of(pod))) return network_.pass(kRackChanged);
+  report(1, what + " leaves the rack of its replica");
+}
+
+void Checker::check_tree(const Json& group, const Json& gang, bool may_be_passed, Usage& used) {
+  const PodsByLeaf runs = past_.count_by_leaf(is_running), live = past_.count_by_leaf(is_live);
+  const bool may_lack_nodes = number(group, {"spec", "stalenessGracePeriod"}) < 0 &&
+                              open_slots(slots_of(admission_of(gang))) > 0;
+  if (may_lack_nodes) return;
+  if (runs != slots_by_leaf(gang)) report(5, "the pods of the PodGroup differ from its slots");
+  std::map<std::string, std::int64_t> empty_nodes;  // by rack
+  for (const auto& [name, node] : server_.all("nodes"))
+    empty_nodes[rack_of(node)] += is_healthy(node) && used.by_node[name] == 0 ? 1 : 0;
+  for (const std::string& name : workloads_.pods_of(name_of(group))) {
+    const Json& pod = server_.get("pods", name);
+    if (!is_live(pod) || is_running(pod)) continue;
+    if (text(condition_of(pod, "PodScheduled"), {"message"}).empty())
+      report(6, "pod " + name + " waits without a condition");
+    const std::string replica = replica_of(leaf_of(pod));
+    PodsByLeaf grown = runs;
+    std::int64_t added = 0;
+    for (const auto& [leaf, pods] : live) {
+      if (replica_of(leaf) == replica) added += pods - std::exchange(grown[leaf], pods);
+    }
+    const std::set<std::string> racks = past_.racks(name_of(group), replica);
+    const bool has_rack =
+        std::any_of(empty_nodes.begin(), empty_nodes.end(), [&](const auto& each) {
+          return each.second >= added && (racks.empty() || racks == std::set{each.first});
+        });
+    const bool has_room =
+        has_rack && whole_replicas(group, grown).at(replica) && has_enough_replicas(group, grown) &&
+        free_quota(text(group, {"metadata", "labels", kQueueLabel}), used) >= added * gpus_of(pod);
+    network_.pass(has_room ? kBehindHolder : kDoesNotFit);
+    if (has_room && !may_be_passed) report(5, "the replica " + replica + " fits");
+  }
 }
 
 void Checker::check_node(const std::string& name, std::int64_t gpus, const Json& pod,
@@ -213,8 +275,9 @@ void Checker::check_progress() {
   for (const auto& [name, gang] : server_.all("gangs")) {
     const std::string& owner = owner_of(gang);
     gangs[owner] = gang;
+    const bool has_owner = !workloads_.owner(owner).is_null() || groups_.contains(owner);
     if (!text(gang, {"status", "requeueState", "startsAt"}).empty() ||
-        (!workloads_.owner(owner).is_null() && slots_in(gang) > past_.running(owner)))
+        (has_owner && slots_in(gang) > past_.running(owner)))
       holders.insert(owner);
   }
   for (const auto& [name, pod] : server_.all("pods")) {
@@ -231,6 +294,8 @@ void Checker::check_progress() {
     for (const auto& [name, owner] : server_.all(resource))
       check_workload(owner, gangs[name], holders.size() > holders.count(name), used);
   }
+  for (const auto& [name, group] : server_.all("podgroups"))
+    check_tree(group, gangs[name], holders.size() > holders.count(name), used);
 }
 
 void Checker::check_usage(const std::map<std::string, std::int64_t>& planned) {

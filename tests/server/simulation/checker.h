@@ -43,6 +43,8 @@ class Checker {
     std::set<std::string> nodes;
     std::string queue;
     std::int64_t slots = 0;
+    std::set<std::string>
+        replicas;  // These replicas of a PodGroup have had slots for their minimum.
   };
 
   void follow(const std::string& resource, const Json& before, const Json& after);
@@ -51,6 +53,8 @@ class Checker {
                   const std::string& what);
   void check_release(const Json& pod);
   void check_siblings(const Json& pod, const std::string& what, std::int64_t slots);
+  void check_replica(const Json& pod, const std::string& what, const Recorded& gang);
+  void check_tree(const Json& group, const Json& gang, bool may_be_passed, Usage& used);
   void check_workload(const Json& owner, const Json& gang, bool may_be_passed, Usage& used);
   Usage usage();
   std::int64_t free_quota(const std::string& queue, Usage& used);
@@ -67,6 +71,7 @@ class Checker {
   std::set<std::string> on_changed_nodes_;  // These workloads had a slot on one of the next.
   std::set<std::string> changed_nodes_;     // They have changed their rack, or were deleted.
   std::map<std::string, Json> queues_;      // The quota of a deleted queue still counts.
+  std::map<std::string, Json> groups_;      // Each PodGroup has all subgroups that it has ever had.
   bool checks_quota_ = true;
 };
 

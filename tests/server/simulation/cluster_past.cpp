@@ -19,6 +19,10 @@ void ClusterPast::follow(const std::string& resource, const Json& before, const 
   if (resource == "priorityclasses") {
     for (const auto& [name, past] : by_workload_) note_workload(name);
   }
+  if (resource == "podgroups" && name_of(after) == TreeService::kName) {
+    by_workload_[name_of(after)].changed = loop_.now();
+    note_tree(after);
+  }
   if (resource != "jobs" && resource != "statefulsets" && resource != "deployments") return;
   const std::string& name = name_of(after.is_null() ? before : after);
   const bool asks_otherwise = wanted_pods(before) != wanted_pods(after) ||
@@ -79,6 +83,9 @@ void ClusterPast::note_kueue_workload(const Json& before, const Json& after) {
 
 void ClusterPast::note_workload(const std::string& name) {
   if (!server_.get("workloads", name).is_null()) return;
+  if (const Json& group = server_.get("podgroups", name);
+      !field(group, {"spec", "subGroups"}).is_null())
+    return note_tree(group);
   const Json& owner = workloads_.owner(name);
   WorkloadPast& past = by_workload_[name];
   const std::int64_t runs = running(name);
@@ -102,11 +109,39 @@ void ClusterPast::note_workload(const std::string& name) {
   past.staying = staying;
   const bool is_incomplete =
       is_service(owner) ? staying <= 0 : staying < least_pods(owner) || has_unbound;
+  note_incomplete(past, is_incomplete);
+  if (owner.is_null()) return;
+  past.least = std::min(past.least, least_pods(owner) - succeeded);
+  note_terms(past, owner, spec);
+}
+
+void ClusterPast::note_tree(const Json& group) {
+  WorkloadPast& past = by_workload_[name_of(group)];
+  const PodsByLeaf runs = count_by_leaf([this](const Json& pod) {
+    return is_running(pod) && !server_.get("nodes", node_of(pod)).is_null();
+  });
+  note(past.waited, runs != count_by_leaf(is_live));
+  for (const auto& [replica, is_whole] : whole_replicas(group, runs))
+    note_incomplete(by_replica_[replica], !is_whole);
+  note_incomplete(past, !has_enough_replicas(group, runs));
+  note_terms(past, group, group["spec"]);
+}
+
+PodsByLeaf ClusterPast::count_by_leaf(const std::function<bool(const Json&)>& counts) {
+  PodsByLeaf pods;
+  for (const std::string& name : workloads_.pods_of(TreeService::kName)) {
+    if (const Json& pod = server_.get("pods", name); counts(pod)) ++pods[leaf_of(pod)];
+  }
+  return pods;
+}
+
+void ClusterPast::note_incomplete(WorkloadPast& past, bool is_incomplete) {
   if (is_incomplete && past.incomplete < network_.lag.horizon())
     past.incomplete_since = loop_.now();
   note(past.incomplete, is_incomplete);
-  if (owner.is_null()) return;
-  past.least = std::min(past.least, least_pods(owner) - succeeded);
+}
+
+void ClusterPast::note_terms(WorkloadPast& past, const Json& owner, const Json& spec) {
   const Json& priority = server_.get("priorityclasses", text(spec, {"priorityClassName"}));
   if (!priority.is_null()) past.priorities.insert(number(priority, {"value"}));
   past.queues.insert(text(owner, {"metadata", "labels", kQueueLabel}));
@@ -134,11 +169,12 @@ bool ClusterPast::may_use(const Json& pod, const Json& node) {
   return rule[0]["values"][0] == text(node, {"metadata", "labels", text(rule, {"key"})});
 }
 
-std::set<std::string> ClusterPast::racks(const std::string& name) {
+std::set<std::string> ClusterPast::racks(const std::string& name, const std::string& replica) {
   std::set<std::string> all;
   for (const std::string& each : workloads_.pods_of(name)) {
     const Json& pod = server_.get("pods", each);
-    if (is_running(pod)) all.insert(rack_of(server_.get("nodes", node_of(pod))));
+    if (is_running(pod) && replica_of(leaf_of(pod)) == replica)
+      all.insert(rack_of(server_.get("nodes", node_of(pod))));
   }
   all.erase("");
   return all;

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "tests/server/simulation/network.h"
-#include "tests/server/simulation/workloads.h"
+#include "tests/server/simulation/tree_service.h"
 
 namespace tessera::simulation {
 
@@ -31,6 +31,8 @@ class ClusterPast {
 
   const std::map<std::string, WorkloadPast>& workloads() const { return by_workload_; }
   const WorkloadPast& workload(const std::string& name) { return by_workload_[name]; }
+  /// Only the times of being incomplete are set for a replica of the TreeService.
+  const WorkloadPast& replica(const std::string& name) { return by_replica_[name]; }
   const NodePast& node(const std::string& name) { return by_node_[name]; }
   /// Returns when an object of that resource last came, went or got another spec.
   std::int64_t changed(const std::string& resource) {
@@ -39,8 +41,9 @@ class ClusterPast {
 
   /// Counts the running pods of a workload whose nodes exist.
   std::int64_t running(const std::string& name);
-  /// Returns the racks of those pods.
-  std::set<std::string> racks(const std::string& name);
+  /// Returns the racks of those pods, or of those in one replica of a TreeService.
+  std::set<std::string> racks(const std::string& name, const std::string& replica = {});
+  PodsByLeaf count_by_leaf(const std::function<bool(const Json&)>& counts);
   /// Tests the pod's node selector and volume.
   bool may_use(const Json& pod, const Json& node);
   /// Returns by node the GPUs that released pods use or that Gangs hold for pods.
@@ -52,6 +55,9 @@ class ClusterPast {
   void note_pod(const Json& before, const Json& after);
   void note_gang(const Json& before, const Json& after);
   void note_workload(const std::string& name);
+  void note_tree(const Json& group);
+  void note_incomplete(WorkloadPast& past, bool is_incomplete);
+  void note_terms(WorkloadPast& past, const Json& owner, const Json& spec);
   void note_kueue_workload(const Json& before, const Json& after);
   void note(std::int64_t& last, bool holds) const {
     last = holds ? kStill : std::min(last, loop_.now());
@@ -61,7 +67,7 @@ class ClusterPast {
   EventLoop& loop_ = network_.loop;
   FakeApiServer& server_ = network_.server;
   Workloads& workloads_;
-  std::map<std::string, WorkloadPast> by_workload_;
+  std::map<std::string, WorkloadPast> by_workload_, by_replica_;
   std::map<std::string, NodePast> by_node_;
   std::map<std::string, std::int64_t> by_resource_;
 };

@@ -36,6 +36,7 @@ const std::map<std::string, ServedKind>& served_kinds() {
       {"workloads", {"kueue.x-k8s.io/v1beta2", "Workload", true, true}},
       {"admissionchecks", {"kueue.x-k8s.io/v1beta2", "AdmissionCheck", false, true}},
       {"podgroups", {"scheduling.k8s.io/v1", "PodGroup", true, true}},
+      {"queues", {"scheduling.run.ai/v2", "Queue", false, true}},
       {"customresourcedefinitions", {"apiextensions.k8s.io/v1", "CustomResourceDefinition"}},
       {"gangs", {"tessera.dev/v1alpha1", "Gang", true}},
       {"leases", {"coordination.k8s.io/v1", "Lease", true}},
@@ -52,10 +53,20 @@ std::vector<std::string> split(const std::string& whole, char separator) {
   return parts;
 }
 
-Answer discovery(const std::string& api_version, const std::set<std::string>& installed) {
+ServedKind served_kind(const std::string& plural,
+                       const std::map<std::string, std::string>& installed) {
+  ServedKind kind = served_kinds().at(plural);
+  if (installed.contains(plural) && !installed.at(plural).empty())
+    kind.api_version = installed.at(plural);
+  return kind;
+}
+
+Answer discovery(const std::string& api_version,
+                 const std::map<std::string, std::string>& installed) {
   Json out = Json::object();
   std::set<std::string> groups;
-  for (const auto& [plural, kind] : served_kinds()) {
+  for (const auto& [plural, usual] : served_kinds()) {
+    const ServedKind kind = served_kind(plural, installed);
     if (kind.api_version == api_version && (!kind.optional || installed.contains(plural)))
       out["resources"].push_back({{"name", plural}, {"kind", kind.kind}});
     if (!api_version.empty() || kind.api_version == "v1" || !groups.insert(kind.api_version).second)
@@ -237,7 +248,7 @@ const Json& FakeApiServer::get(const std::string& resource, const std::string& n
 }
 
 std::string FakeApiServer::put(const std::string& resource, Json object) {
-  const ServedKind& kind = served_kinds().at(resource);
+  const ServedKind kind = served_kind(resource, installed_);
   const std::string name = name_of(object);
   Store& store = stores_[resource];
   Json& kept = store.objects[name];

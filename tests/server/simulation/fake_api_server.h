@@ -44,7 +44,10 @@ class FakeApiServer {
   /// Forgets the history, so that older versions and the tokens of lists get 410.
   void compact();
   /// Serves a kind that is absent by default.
-  void install(const std::string& resource) { installed_.insert(resource); }
+  /// `api_version` replaces the usual one, because several groups have PodGroups.
+  void install(const std::string& resource, const std::string& api_version = {}) {
+    installed_[resource] = api_version;
+  }
   /// A server may return fewer items than a client asks for.
   void set_page_size(std::size_t items) { page_size_ = items; }
 
@@ -92,7 +95,7 @@ class FakeApiServer {
   EventLoop& loop_;
   std::map<std::string, Store> stores_;
   std::map<std::string, Listing> listings_;  // by token
-  std::set<std::string> installed_;
+  std::map<std::string, std::string> installed_;
   std::vector<Observer> observers_;
   std::int64_t version_ = 1, tokens_ = 0;
   std::size_t page_size_ = 500;

@@ -44,6 +44,7 @@ class History : public Cluster {
     if (loop.percent(10)) sometime([this] { freeze_pods(); });
     if (has_backlog_) sometime([this] { refill_backlog(); }, 30 * kSecond);
     if (loop.percent(35)) sometime([this] { start_deployment(); }, 20 * kSecond);
+    if (loop.percent(30)) start_tree();
     keep_replicas_running();
     run(kFaultySeconds);
     come_to_rest();
@@ -174,6 +175,27 @@ class History : public Cluster {
     if (loop.percent(80)) workloads.add_budget("web", loop.between(1, 2));
     maybe(20, [this] { workloads.resize("web", loop.between(1, rack_size_)); });
     maybe(10, [this] { server.erase("deployments", "web"); });
+  }
+
+  /// The service gains, loses and exchanges replicas, and single pods come and go.
+  void start_tree() {
+    TreeService& tree = tree_.emplace(loop, server, workloads);
+    if (rare_) rare_->tolerate_taints(TreeService::kName);
+    tree.pod_spec.way = loop.one_of<Way>({Way::kGate, Way::kBind});
+    tree.pod_spec.gpus = loop.one_of<std::int64_t>({2, 2, 4});
+    tree.decoders = loop.between(1, 2);
+    tree.reuses_names = loop.percent(50);
+    tree.spec["priorityClassName"] = "p" + std::to_string(loop.between(1, 3));
+    if (loop.percent(25)) tree.spec.erase("minSubGroup");
+    if (loop.percent(50)) tree.spec["stalenessGracePeriod"] = loop.percent(50) ? "15s" : "-1s";
+    tree.scale_to({"one"});
+    const auto any = [this] { return loop.one_of<std::string>({"one", "two", "three"}); };
+    for (int i = 0; i < 4; ++i) {
+      maybe(70, [=, &tree] { tree.scale_to({any(), any(), any()}); });
+      maybe(30, [this] { server.delete_pod(any_pod_of(TreeService::kName)); });
+      maybe(40,
+            [&tree, leaf = any() + "-decode", this] { tree.set_pods(leaf, loop.between(0, 3)); });
+    }
   }
 
   void maybe(std::int64_t percent, std::function<void()> event) {
@@ -331,7 +353,7 @@ class History : public Cluster {
       state += " " + node_of(after) + (is_terminating(after) ? " terminating" : "");
     if (resource == "nodes" && !is_usable(after)) state += " unusable";
     if (resource == "jobs" || resource == "statefulsets" || resource == "poddisruptionbudgets" ||
-        resource == "clusterqueues")
+        resource == "clusterqueues" || resource == "podgroups")
       state += after.dump();
     network.note(resource + "/" + name_of(after.is_null() ? before : after) + " " + state);
     if (resource != "gangs") return;
@@ -388,6 +410,7 @@ class History : public Cluster {
 
   ReplicaOptions options_;
   std::optional<RareEvents> rare_;
+  std::optional<TreeService> tree_;
   std::array<Replica*, 2> current_{};
   std::vector<std::string> nodes_, backlog_;
   std::int64_t rack_size_ = 0, strike_rate_ = 0, quiet_until_ = 0;

@@ -51,7 +51,8 @@ std::int64_t wanted_pods(const Json& owner) {
 }
 
 std::int64_t least_pods(const Json& owner) {
-  if (is_deployment(owner)) return 1;
+  const bool is_of_kai = !text(owner, {"metadata", "labels", "kai.scheduler/queue"}).empty();
+  if (is_deployment(owner) || is_of_kai) return 1;
   const std::int64_t minimum = number(
                          owner, {"metadata", "annotations", "kai.scheduler/batch-min-member"}),
                      wanted = wanted_pods(owner);
@@ -102,10 +103,17 @@ const Json& condition_of(const Json& object, const std::string& type) {
   return kAbsent;
 }
 
+std::vector<std::reference_wrapper<const Json>> of_all_pod_sets(const Json& admission, Path list) {
+  std::vector<std::reference_wrapper<const Json>> items;
+  for (const Json& pod_set : field(admission, {"podSetAssignments"})) {
+    for (const Json& item : field(pod_set, list)) items.emplace_back(item);
+  }
+  return items;
+}
+
 std::vector<std::string> hosts_in(const Json& admission) {
   std::vector<std::string> hosts;
-  for (const Json& slice :
-       field(admission, {"podSetAssignments", "topologyAssignment", "slices"})) {
+  for (const Json& slice : of_all_pod_sets(admission, {"topologyAssignment", "slices"})) {
     const Json &values = slice["valuesPerLevel"].back(), &counts = slice["podCounts"];
     for (std::size_t i = 0; i < slice["domainCount"].get<std::size_t>(); ++i) {
       const Json& pods =
@@ -124,7 +132,7 @@ std::vector<std::string> hosts_in(const Json& admission) {
 std::vector<RecordedSlot> slots_of(const Json& admission) {
   const std::vector<std::string> hosts = hosts_in(admission);
   std::vector<RecordedSlot> slots;
-  for (const Json& run : field(admission, {"podSetAssignments", "slots"})) {
+  for (const Json& run : of_all_pod_sets(admission, {"slots"})) {
     std::istringstream ranks(text(run, {"ranks"}));
     for (std::string range; std::getline(ranks, range, ',');) {
       const int last = std::stoi(range.substr(range.find('-') + 1));

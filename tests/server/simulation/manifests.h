@@ -96,6 +96,8 @@ inline bool awaits_victims(const Json& gang) {
 inline std::string app_of_gang(const Json& gang) {
   return owner_of(gang).substr(0, owner_of(gang).find('-'));
 }
+/// Returns the items of that list of each assignment.
+std::vector<std::reference_wrapper<const Json>> of_all_pod_sets(const Json& admission, Path list);
 /// Returns the host of each pod in the order of their ranks, or else the domain of the last level.
 std::vector<std::string> hosts_in(const Json& admission);
 

@@ -23,6 +23,17 @@ std::int64_t unserved_slots(const Json& gang) {
   return open_slots(slots_of(admission_of(gang))) - std::ssize(hosts_in(promise_of(gang)));
 }
 
+/// Returns false for a pod of a PodGroup whose own leaf has no open slot.
+bool has_open_slot(const Json& gang, const Json& pod) {
+  for (const Json& each : field(admission_of(gang), {"podSetAssignments"})) {
+    if (!text(each, {"name"}).starts_with(leaf_of(pod))) continue;
+    for (const Json& run : field(each, {"slots"})) {
+      if (run.contains("open")) return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 RepairChecker::RepairChecker(Network& network, Workloads& workloads, ClusterPast& past)
@@ -62,9 +73,7 @@ void RepairChecker::follow(const std::string& resource, const Json& before, cons
 
 bool RepairChecker::could_use(const Json& damaged, const Json& node, const Json& admitted) {
   const std::string app = app_of_gang(damaged);
-  if (past_.racks(app) != std::set{rack_of(node)} ||
-      workloads_.nodes().was_unbindable(name_of(node)))
-    return false;
+  if (workloads_.nodes().was_unbindable(name_of(node))) return false;
   std::int64_t free =
       number(node, {"status", "allocatable", kGpu}) - past_.booked_gpus()[name_of(node)];
   for (const RecordedSlot& slot : slots_of(admission_of(admitted)))
@@ -78,7 +87,10 @@ bool RepairChecker::could_use(const Json& damaged, const Json& node, const Json&
   const std::set<std::string> pods = workloads_.pods_of(app);
   return std::any_of(pods.begin(), pods.end(), [&](const std::string& name) {
     const Json& pod = server_.get("pods", name);
-    return is_live(pod) && node_of(pod).empty() && gpus_of(pod) <= paid && past_.may_use(pod, node);
+    const bool is_in_its_rack =
+        past_.racks(app, replica_of(leaf_of(pod))) == std::set{rack_of(node)};
+    return is_in_its_rack && has_open_slot(damaged, pod) && is_live(pod) && node_of(pod).empty() &&
+           gpus_of(pod) <= paid && past_.may_use(pod, node);
   });
 }
 

@@ -8,6 +8,7 @@ namespace {
 
 constexpr Verdict kRequested{"stop", "the gang is not active"},
     kDeadlinePassed{"stop", "a pod is missing at its deadline, and no spare fits"},
+    kReplicaBroken{"stop", "its replica has lost a node"},
     kPreemptorStarts{"stop", "the preemptor starts"},
     kPreemptorChanged{"stop", "the preemptor is changed or held later", 4},
     kNodeChanged{"stop", "a node changes before the preemptor starts", 1.5},
@@ -35,6 +36,8 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
                                       slots_of(admission_of(after))};
   } else if (resource == "pods" && is_running(before) && !is_running(after)) {
     ++network_.findings.stopped_pods;
+    if (!leaf_of(before).empty() && statements_[app_of(before)].reason == "Shrinking")
+      return check_broken_replica(before);
     const bool is_own_gang = statements_.contains(name_of(before));
     check_stop(app_of(before), statements_[is_own_gang ? name_of(before) : app_of(before)]);
   } else if (resource == "jobs" && before["spec"]["suspend"] < after["spec"]["suspend"]) {
@@ -60,6 +63,26 @@ void StopChecker::check_stop(const std::string& name, const Statement& stated) {
   check_missing_pod(name, stated);
 }
 
+void StopChecker::check_broken_replica(const Json& pod) {
+  const WorkloadPast& own = past_.replica(replica_of(leaf_of(pod)));
+  if (own.incomplete >= network_.lag.horizon() && own.incomplete_since != loop_.now())
+    return network_.pass(kReplicaBroken);
+  network_.report(3, name_of(pod) + " is stopped, although its replica is whole");
+}
+
+std::int64_t StopChecker::deadline_of(const std::string& name, const Statement& stated) {
+  if (stated.reason == "BindTimeout") return kBindTimeout;
+  if (stated.reason == "PodsReadyTimeout") return kReadyTimeout;
+  const Json& group = server_.get("podgroups", name);
+  if (stated.reason != "NodeFailures" && group.is_null()) return INT64_MAX;
+  if (const std::int64_t seconds = number(group, {"spec", "stalenessGracePeriod"}); seconds != 0)
+    return seconds < 0 ? INT64_MAX : seconds * kSecond;
+  const bool is_drained = std::any_of(
+      stated.slots.begin(), stated.slots.end(),
+      [&](const auto& slot) { return past_.node(slot.node).drained >= network_.lag.horizon(); });
+  return is_drained && stated.reason == "NodeFailures" ? 3 * kSecond : kMaxWait;
+}
+
 void StopChecker::check_missing_pod(const std::string& name, const Statement& stated) {
   const WorkloadPast& own = past_.workload(name);
   const std::int64_t horizon = network_.lag.horizon();
@@ -67,13 +90,7 @@ void StopChecker::check_missing_pod(const std::string& name, const Statement& st
       name + " is stopped with the reason \"" + stated.reason + "\", although ";
   if (own.incomplete < horizon || own.incomplete_since == loop_.now())
     return network_.report(3, what + "it is whole");
-  const bool is_drained =
-      std::any_of(stated.slots.begin(), stated.slots.end(),
-                  [&](const auto& slot) { return past_.node(slot.node).drained >= horizon; });
-  const std::int64_t limit = stated.reason == "NodeFailures" ? (is_drained ? 3 * kSecond : kMaxWait)
-                             : stated.reason == "BindTimeout"      ? kBindTimeout
-                             : stated.reason == "PodsReadyTimeout" ? kReadyTimeout
-                                                                   : INT64_MAX;
+  const std::int64_t limit = deadline_of(name, stated);
   if (stated.reason == "NodeFailures" && spares_fit(name, stated))
     return network_.report(3, what + "a spare fits");
   // A Gang records the start of a wait in whole seconds.
@@ -84,8 +101,23 @@ void StopChecker::check_missing_pod(const std::string& name, const Statement& st
 
 /// A spare counts only if the leader must have known of it.
 bool StopChecker::spares_fit(const std::string& name, const Statement& stated) {
-  const Json pod = workloads_.next_pod(workloads_.owner(name), 0);
-  const std::set<std::string> racks = past_.racks(name);
+  const Json pod = workloads_.owner(name).is_null()
+                       ? server_.get("pods", *workloads_.pods_of(name).begin())
+                       : workloads_.next_pod(workloads_.owner(name), 0);
+  std::set<std::string> racks = past_.racks(name);
+  // The replicas of a TreeService have different racks.
+  for (const RecordedSlot& slot : stated.slots) {
+    if (slot.open && !leaf_of(pod).empty()) racks.insert(rack_of(server_.get("nodes", slot.node)));
+  }
+  for (const std::string& each : workloads_.pods_of(name)) {
+    const Json& member = server_.get("pods", each);
+    const Json& node = server_.get("nodes", node_of(member));
+    if (leaf_of(member).empty() || node.is_null()) continue;
+    const WorkloadPast& replica = past_.replica(replica_of(leaf_of(member)));
+    const bool was_damaged =
+        replica.incomplete > loop_.now() && replica.incomplete_since < loop_.now();
+    if (was_damaged) racks.insert(rack_of(node));
+  }
   std::map<std::string, std::int64_t> booked = past_.booked_gpus();
   for (const auto& [key, gang] : server_.all("gangs")) {
     if (!awaits_victims(gang)) continue;

@@ -30,6 +30,9 @@ class StopChecker {
 
   void follow(const std::string& resource, const Json& before, const Json& after);
   void check_stop(const std::string& name, const Statement& stated);
+  void check_broken_replica(const Json& pod);
+  /// Returns how long the gang must have been below its minimum.
+  std::int64_t deadline_of(const std::string& name, const Statement& stated);
   void check_missing_pod(const std::string& name, const Statement& stated);
   bool spares_fit(const std::string& name, const Statement& stated);
   void check_preemption(const std::string& victim, const std::string& message);

@@ -23,6 +23,18 @@ struct Delegation : ClusterFixture {
     return workload;
   }
 
+  void slice(const std::string& name, std::int64_t pods, const Json& replaces,
+             std::int64_t seconds = 5) {
+    Json workload = without_level(plain(name, pods));
+    workload["spec"]["priority"] = 5;
+    Json& annotations = workload["metadata"]["annotations"];
+    annotations["kueue.x-k8s.io/elastic-job"] = "true";
+    if (!replaces.is_null())
+      annotations["kueue.x-k8s.io/workload-slice-replacement-for"] = replaces;
+    server.put("workloads", workload);
+    if (seconds > 0) run(seconds);
+  }
+
   Kueue kueue{*this};
 };
 
@@ -269,15 +281,6 @@ TEST_F(Delegation, ATopologyIsNotExtendedToTheHost) {
 
 TEST_F(Delegation, ASliceIsAdmittedWhenAllItsPodsFitAndThenFinishesTheOldOne) {
   serve();
-  const auto slice = [&](const std::string& name, std::int64_t pods, const Json& replaces) {
-    Json workload = without_level(plain(name, pods));
-    workload["metadata"]["annotations"]["kueue.x-k8s.io/elastic-job"] = "true";
-    if (!replaces.is_null())
-      workload["metadata"]["annotations"]["kueue.x-k8s.io/workload-slice-replacement-for"] =
-          replaces;
-    server.put("workloads", workload);
-    run(5);
-  };
   slice("small", 2, {});
   const std::vector<std::string> before = hosts("small");
   slice("other", 1, {});
@@ -289,6 +292,49 @@ TEST_F(Delegation, ASliceIsAdmittedWhenAllItsPodsFitAndThenFinishesTheOldOne) {
   ASSERT_THAT(hosts("large"), SizeIs(4));
   EXPECT_EQ(std::vector({hosts("large")[0], hosts("large")[1]}), before);
   EXPECT_TRUE(is_true(kueue.workload("small"), "Finished"));
+}
+
+TEST_F(Delegation, EachWaitingSliceLearnsWhyItWaits) {
+  serve();
+  slice("small", 1, {});
+  for (const char* name : {"large", "larger"}) {
+    slice(name, 5, "ml/small");
+    EXPECT_THAT(events(name), StartsWith("Quota: the gang cannot grow"));
+    kueue.set_condition(name, "Finished", true);
+  }
+}
+
+TEST_F(Delegation, ASliceIsAdmittedIfTheTopologyEndsAboveTheHost) {
+  server.patch("topologies", "racks", {{"spec", {{"levels", {{{"nodeLabel", kRackLabel}}}}}}});
+  // The model takes every domain for a host, so an open check keeps it from starting pods.
+  server.observe([this](const std::string& resource, const Json& before, const Json& after) {
+    if (resource != "workloads" || !before.is_null()) return;
+    loop.after(0, [this, name = name_of(after)] {
+      server.patch("workloads", name,
+                   {{"status", {{"admissionChecks", {{{"name", "c"}, {"state", "Pending"}}}}}}});
+    });
+  });
+  serve();
+  slice("small", 1, {});
+  slice("large", 3, "ml/small");
+  EXPECT_THAT(hosts("large"), ElementsAre("r", "r", "r"));
+  EXPECT_EQ(number(admission_of(kueue.workload("large")),
+                   {"podSetAssignments", "topologyAssignment", "slices", "domainCount"}),
+            1);
+}
+
+TEST_F(Delegation, ASliceThatArrivesWithTheFirstAdmissionPreempts) {
+  serve();
+  kueue.submit(plain("low", 3), 1);
+  run(5);
+  server.observe([this](const std::string&, const Json& before, const Json& after) {
+    if (name_of(after) == "small" && admission_of(before).is_null() &&
+        !admission_of(after).is_null())
+      loop.after(0, [this] { slice("large", 2, "ml/small", 0); });
+  });
+  slice("small", 1, {}, 40);
+  EXPECT_THAT(hosts("large"), SizeIs(2));
+  EXPECT_FALSE(holds("low"));
 }
 
 TEST_F(Delegation, PodsThatNameTesseraStartOnTheHostsOfTheirWorkload) {

@@ -92,6 +92,8 @@ TEST(Histories, ReachTheHardCases) {
                                    "dryRun=All 422",
                                    "EvictionCancelled",
                                    "a user resizes",
+                                   "fewer pods than its minimum for too long",
+                                   "serve-three-decode-2 Running",
                                    R"("reason":"QueueMissing")",
                                    R"("reason":"BindTimeout")",
                                    R"("reason":"Terminating")"};
