@@ -23,7 +23,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: decode}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -34,7 +34,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: decode}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -45,7 +45,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: decode}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -56,7 +56,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: decode}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -67,4 +67,4 @@ metadata:
   labels: {kai.scheduler/subgroup-name: prefill}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]

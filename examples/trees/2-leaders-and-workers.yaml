@@ -34,7 +34,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: decode-workers}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -45,7 +45,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: decode-workers}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -56,7 +56,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: decode-workers}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -67,7 +67,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: decode-workers}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -78,7 +78,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: prefill-workers}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -89,7 +89,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: prefill-workers}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -100,7 +100,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: prefill-workers}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -111,7 +111,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: prefill-workers}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -122,7 +122,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: decode-leaders}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "2"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "2"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -133,4 +133,4 @@ metadata:
   labels: {kai.scheduler/subgroup-name: prefill-leaders}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "2"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "2"}}}]

@@ -26,7 +26,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: replica-1}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "16"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "16"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -37,7 +37,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: replica-1}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "16"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "16"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -48,7 +48,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: replica-1}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "16"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "16"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -59,7 +59,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: replica-2}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -70,7 +70,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: replica-2}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -81,7 +81,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: replica-2}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -92,7 +92,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: replica-3}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -103,7 +103,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: replica-3}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -114,4 +114,4 @@ metadata:
   labels: {kai.scheduler/subgroup-name: replica-3}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]

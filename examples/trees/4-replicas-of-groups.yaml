@@ -23,7 +23,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: leaders-1}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "1"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "1"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -34,7 +34,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: leaders-2}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "1"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "1"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -45,7 +45,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: workers-1}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "8"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "8"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -56,7 +56,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: workers-1}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "8"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "8"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -67,7 +67,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: workers-1}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "8"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "8"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -78,7 +78,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: workers-2}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "8"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "8"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -89,7 +89,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: workers-2}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "8"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "8"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -100,4 +100,4 @@ metadata:
   labels: {kai.scheduler/subgroup-name: workers-2}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "8"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "8"}}}]

@@ -16,7 +16,7 @@ metadata:
   annotations: {pod-group-name: plain}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -26,7 +26,7 @@ metadata:
   annotations: {pod-group-name: plain}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -36,7 +36,7 @@ metadata:
   annotations: {pod-group-name: plain}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -46,7 +46,7 @@ metadata:
   annotations: {pod-group-name: plain}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -56,4 +56,4 @@ metadata:
   annotations: {pod-group-name: plain}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "4"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "4"}}}]

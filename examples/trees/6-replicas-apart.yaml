@@ -23,7 +23,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: replica-1}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "2"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "2"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -34,7 +34,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: replica-1}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "2"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "2"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -45,7 +45,7 @@ metadata:
   labels: {kai.scheduler/subgroup-name: replica-2}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "2"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "2"}}}]
 ---
 apiVersion: v1
 kind: Pod
@@ -56,4 +56,4 @@ metadata:
   labels: {kai.scheduler/subgroup-name: replica-2}
 spec:
   schedulerName: kai-scheduler
-  containers: [{name: main, resources: {requests: {nvidia.com/gpu: "2"}}}]
+  containers: [{name: main, image: "registry.example.com/serve:1", resources: {limits: {nvidia.com/gpu: "2"}}}]
