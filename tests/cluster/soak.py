@@ -262,6 +262,10 @@ def main() -> int:
         try:
             soak.run(60 * options.minutes)
             plane.api.delete(path_of(service))  # It may have a pod in every rack.
+            # After a restart of the API server, the Job controller can miss the creation of a
+            # pod that is then deleted. It creates no other pod until it is restarted too.
+            plane.stop("kube-controller-manager")
+            plane.start_controllers()
             soak.settle()
         finally:
             for replica in soak.replicas:
