@@ -46,7 +46,7 @@ struct FlavorRejection {
   std::int64_t previous = 0, request = 0, limit = 0, missing = 0;  // quota kinds
   /// Quota kinds in a KAI tree: the queue whose `limit` stands in the way, and how much of that
   /// limit is used. The limit counts all flavors together. Empty: the quota of one flavor stands in
-  /// the way.
+  /// the way. If the queue is in a cohort, `used` is then its own usage of that flavor.
   std::string limiting_queue;
   std::int64_t used = 0;
   std::optional<solver::Refusal> refusal;  // kPlacement

@@ -28,9 +28,8 @@ bool parent_is_short(const PlanQueue& queue, const Ledger& ledger,
   }
   const auto column = ledger.column(*queue.quota, Symbol(rejection.flavor), rejection.resource);
   if (!column) return false;
-  const std::int64_t wanted =
-      topology::saturating_add(topology::saturating_add(rejection.previous, rejection.request),
-                               ledger.usage(*queue.quota, *column));
+  const std::int64_t wanted = topology::saturating_add(
+      topology::saturating_add(rejection.previous, rejection.request), rejection.used);
   return wanted <= ledger.nominal(*queue.quota, *column);
 }
 

@@ -44,6 +44,8 @@ FlavorRejection quota_rejection(const FlavorProblem& problem, const QuotaCheck& 
     rejection.limiting_queue = problem.ledger->name(tightest);
     rejection.limit = problem.ledger->limit(tightest, *check.column);
     rejection.used = problem.ledger->usage(tightest, *check.column);
+  } else if (check.column && problem.ledger->has_parent(*problem.queue->quota)) {
+    rejection.used = problem.ledger->usage(*problem.queue->quota, *check.column);
   }
   return rejection;
 }
