@@ -6,6 +6,7 @@ import contextlib
 import functools
 import itertools
 import json
+import subprocess
 import unittest
 
 from harness import chart, manifests, polling
@@ -13,6 +14,7 @@ from harness.api import collection_path, path_of
 from harness.control_plane import control_plane
 from harness.kubelets import Kubelets
 from harness.manifests import is_released, is_running, rack_of
+from harness.programs import environment, tessera_binary
 from harness.replica import LEASE, Replica
 
 KUEUE = "kueue.x-k8s.io/v1beta2"
@@ -27,6 +29,8 @@ APP_WRAPPER = "workload.codeflare.dev/v1beta2"
 GROVE = "grove.io/v1alpha1"
 POD_GANGS = "scheduler.grove.io/v1alpha1"
 SPARK = "sparkoperator.k8s.io/v1beta2"
+DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+OPTIONAL_DEFINITIONS = ("podgroups.scheduling.run.ai", "resourceinterfaces.kai.scheduler")
 CUSTOM_KINDS = [
     (KUBEFLOW, "TFJob"),
     (KUBEFLOW, "MPIJob"),
@@ -70,6 +74,10 @@ def shared_cluster():
 
 def name_of(item):
     return item["metadata"]["name"]
+
+
+def uids(pods):
+    return {pod["metadata"]["uid"] for pod in pods}
 
 
 class ClusterCase(unittest.TestCase):
@@ -119,6 +127,23 @@ class ClusterCase(unittest.TestCase):
     def add(self, api_version, kind, name, **fields):
         return self.create(manifests.manifest(api_version, kind, name, self.namespace, **fields))
 
+    def define(self, definition):
+        """Creates a CustomResourceDefinition that other tests do not expect."""
+        self.use_definition(name_of(self.api.create(definition)))
+
+    def use_definition(self, name):
+        """Waits until the kind is served, and deletes it after the test."""
+        self.addCleanup(self.plane.client, "kubectl", "delete", "crd", name)
+        self.addCleanup(self.stand_ins.clear)
+        spec = self.api.get(f"{DEFINITIONS}/{name}")["spec"]
+        path = f"/apis/{spec['group']}/{spec['versions'][0]['name']}/{spec['names']['plural']}"
+        self.until("the kind", lambda: self.api.code("GET", path) == 200)
+
+    def install_definitions(self):
+        self.tessera("install-crds")
+        for name in OPTIONAL_DEFINITIONS:
+            self.use_definition(name)
+
     def add_rack(self, name, size, **options):
         """Returns the rack's label. Tessera knows the nodes for certain only if it starts later."""
         for node in manifests.rack(f"{self.namespace}-{name}", size, **options):
@@ -137,6 +162,14 @@ class ClusterCase(unittest.TestCase):
 
     def serve(self, *flags, **keys):
         return self.replica().serve(*flags, **keys).wait_until_ready()
+
+    def tessera(self, *arguments, code=0):
+        command = [tessera_binary(), *arguments, "--kubeconfig", str(self.plane.admin_kubeconfig)]
+        done = subprocess.run(
+            command, env=environment(), capture_output=True, text=True, timeout=60
+        )
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout + done.stderr
 
     def queue_file(self, *items):
         path = self.plane.folder / f"{self.namespace}-queues.json"

@@ -14,6 +14,7 @@ from cluster_case import (
     TRAINER,
     ClusterCase,
     name_of,
+    uids,
 )
 from harness import manifests
 from harness.api import MERGE_PATCH, path_of
@@ -22,10 +23,6 @@ from stand_ins import app_wrapper, grove, jobset, kubeflow, lws, ray
 from stand_ins.objects import add_pod, by_name, label, owned, stop
 
 QUEUED = {"labels": {QUEUE: "main"}}
-
-
-def uids(pods):
-    return {pod["metadata"]["uid"] for pod in pods}
 
 
 class ControllerCase(ClusterCase):
@@ -89,6 +86,27 @@ class Ray(ControllerCase):
         self.api.patch(cluster, {"spec": self.cluster("gate", 0)})
         self.assert_free_nodes(2)
         self.assertEqual(uids(self.running(job, 2)), uids(first))
+
+    def test_a_job_grows_while_its_submitter_runs_outside_the_flavor(self):
+        self.server.stop()
+        outside = self.add_rack("cpu", 1, zone="zone-b")
+        self.serve(queueFiles=[self.queue_file(*manifests.preempting_queue(self.namespace, 16))])
+        term = {"matchExpressions": [{"key": RACK, "operator": "In", "values": [outside]}]}
+        preferred = [{"weight": 100, "preference": term}]
+        affinity = {"nodeAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": preferred}}
+        spec = {
+            "rayClusterSpec": self.cluster("gate"),
+            "submitterPodTemplate": template("ray", "plain", gpus=0, level=None, affinity=affinity),
+        }
+        head = spec["rayClusterSpec"]["headGroupSpec"]["template"]
+        for pod in (head, spec["submitterPodTemplate"]):
+            pod["spec"]["containers"][0]["resources"] = {"requests": {"cpu": "1"}}
+        job = self.add(RAY, "RayJob", "ray", metadata=QUEUED, spec=spec)
+        first = self.running(job, 4)
+        self.assertIn(outside, map(rack_of, first))
+        self.event(job, "Bypassed")
+        self.api.patch(self.made_cluster(job), {"spec": self.cluster("gate", 2)})
+        self.assertLess(uids(first), uids(self.running(job, 6)))
 
     def test_a_job_is_suspended_only_if_kuberay_allows_it(self):
         job = self.add(RAY, "RayJob", "ray", spec={"rayClusterSpec": self.cluster("gate")})

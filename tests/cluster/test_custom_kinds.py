@@ -61,6 +61,19 @@ class CustomKinds(ClusterCase):
         self.add_rack("a", 2)
         self.add_rack("b", 3)
         self.serve(queueFiles=[str(ROOT / "examples/interfaces/modelserver.yaml")])
+        self.assert_model_server_runs()
+
+    def test_an_applied_interface_takes_effect_without_a_restart(self):
+        self.add_rack("a", 2)
+        self.add_rack("b", 3)
+        self.install_definitions()
+        self.serve()
+        requests = self.requests_from_now("tessera")
+        self.plane.client("kubectl", "apply", "-f", f"{ROOT}/examples/interfaces/modelserver.yaml")
+        self.until("a list of the kind", lambda: "modelservers" in str(requests()))
+        self.assert_model_server_runs()
+
+    def assert_model_server_runs(self):
         roles = [{"name": "prefill", "replicas": 2}, {"name": "decode", "replicas": 3}]
         pods = template("chat", "bind", level=None)
         spec = {"roles": roles, "template": pods}

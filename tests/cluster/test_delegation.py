@@ -1,44 +1,24 @@
 # SPDX-License-Identifier: Apache-2.0
 """Delegated queues, and the command that hands a queue over."""
 
-import subprocess
-
 from cluster_case import GANGS, KUEUE, ClusterCase
-from harness.api import collection_path, path_of
 from harness.manifests import preempting_queue
-from harness.programs import environment, tessera_binary
 from stand_ins import kueue
 
 MARKED = {"matchLabels": {"tessera.dev/scheduler": "tessera"}}
 REFUSED = 5
+NEVER = 6
 
 
 class Delegation(ClusterCase):
     def setUp(self):
         super().setUp()
-        definition = self.api.create(kueue.workload_definition())
-        self.addCleanup(self.remove, definition)
-        workloads = collection_path(KUEUE, "Workload")
-        self.until("the kind", lambda: self.api.code("GET", workloads) == 200)
+        self.define(kueue.workload_definition())
         self.add_rack("small", 1)
         self.rack = self.add_rack("large", 4)
         self.objects = preempting_queue(self.namespace, gpus=8)
         self.queue = [self.create(item) for item in self.objects][2]
         self.stand_ins.append(kueue.reconcile_jobs)
-
-    def remove(self, definition):
-        """Other tests expect a cluster without Kueue."""
-        self.stand_ins.clear()
-        self.api.delete(path_of(definition))
-        self.until("the kind to go", lambda: self.api.code("GET", path_of(definition)) == 404)
-
-    def tessera(self, *arguments, code=0):
-        command = [tessera_binary(), *arguments, "--kubeconfig", str(self.plane.admin_kubeconfig)]
-        done = subprocess.run(
-            command, env=environment(), capture_output=True, text=True, timeout=60
-        )
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
-        return done.stdout + done.stderr
 
     def lead(self, **keys):
         self.until("a leader", self.serve(**keys).leads)
@@ -107,3 +87,27 @@ class Delegation(ClusterCase):
         self.running(job, 2)
         said = self.tessera("explain", "job/train", "-n", self.namespace)
         self.assertNotIn("waits", said)
+
+    def test_a_cohort_without_an_object_is_not_reported_as_missing(self):
+        self.api.patch(self.queue, {"spec": {"cohortName": "all", "namespaceSelector": MARKED}})
+        self.lead()
+        self.running(self.add_job("first", 2, "suspend"), 2)
+        for name, size in (("second", 2), ("huge", 3)):
+            event = self.event(self.add_job(name, size, "suspend"), "Quota")
+            self.assertNotIn("not in the input", event["note"])
+        self.assertEqual(event["type"], "Warning")
+
+    def test_explain_takes_the_latest_slice_of_an_elastic_job(self):
+        self.stand_ins.clear()
+        job = self.add_job("train", 1, "suspend")
+        annotations = {"kueue.x-k8s.io/elastic-job": "true"}
+        for name, size in (("b", 1), ("c", 2), ("a", 3)):
+            workload = kueue.workload_of(job)
+            workload["metadata"] |= {"name": name, "annotations": annotations}
+            workload["spec"]["podSets"][0]["count"] = size
+            self.create(workload)
+            annotations["kueue.x-k8s.io/workload-slice-replacement-for"] = (
+                f"{self.namespace}/{name}"
+            )
+        said = self.tessera("explain", "job/train", "-n", self.namespace, code=NEVER)
+        self.assertIn("3 pods", said)

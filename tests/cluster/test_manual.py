@@ -10,7 +10,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from cluster_case import ClusterCase
+from cluster_case import OPTIONAL_DEFINITIONS, ClusterCase
 from harness import manifests, manual, polling
 from harness.replica import fetch
 
@@ -222,6 +222,11 @@ class Live(ManualCase, ClusterCase):
         self.assertIn(self.rack, self.manual("tessera schedule --live -f job.yaml"))
         self.assertIn("Never", self.manual("tessera schedule --live -f examples", code=6))
         self.assertEqual(self.api.items(self.path("batch/v1", "Job")), [])
+
+    def test_the_definitions_are_installed(self):
+        self.assertEqual(self.manual("tessera install-crds").count(" created\n"), 2)
+        for name in OPTIONAL_DEFINITIONS:
+            self.use_definition(name)
 
     def test_an_observer_follows_the_cluster(self):
         self.background("tessera serve --kubeconfig", self.on_our_port())

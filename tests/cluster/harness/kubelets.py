@@ -20,6 +20,7 @@ class Kubelets:
 
     def __init__(self, api: Api) -> None:
         self.overbooked: dict[str, str] = {}
+        self.capacity: dict[str, int] = {}  # These nodes have an unusual number of GPUs.
         self.slow: set[str] = set()  # Pods with these uids terminate only when `remove` is called.
         self._api = api
         self._lock = threading.RLock()
@@ -95,7 +96,7 @@ class Kubelets:
     def _admit(self, pod: Json) -> None:
         limits = (each["resources"].get("limits", {}) for each in pod["spec"]["containers"])
         wanted, held = sum(int(limit.get(GPU, 0)) for limit in limits), self._gpus[node_of(pod)]
-        if sum(held.values()) + wanted > GPUS_PER_NODE:
+        if sum(held.values()) + wanted > self.capacity.get(node_of(pod), GPUS_PER_NODE):
             self.overbooked[node_of(pod)] = pod["metadata"]["name"]
             self._writes.put((pod, "Failed"))
         else:

@@ -78,7 +78,8 @@ def reconcile_job(api, job):
             job, {"status": {"rayClusterName": add_cluster(api, job, spec["rayClusterSpec"])}}
         )
     elif is_ready(api, clusters[0]):
-        submitter = {"spec": {"template": template(name_of(job), "plain", gpus=0, level=None)}}
+        default = template(name_of(job), "plain", gpus=0, level=None)
+        submitter = {"spec": {"template": spec.get("submitterPodTemplate", default)}}
         ensure(api, child(job, "batch/v1", "Job", name_of(job), submitter, {}))
 
 
