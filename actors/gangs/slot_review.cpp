@@ -156,14 +156,23 @@ class SlotReviewer {
       open(s, forecast(slots_[s]));
   }
 
-  /// Gives up the slots on broken nodes that could not be moved, if the minimum allows it.
+  /// An optional replica of a PodGroup has no deadline, so it must not wait for a node that is
+  /// merely full either. A pod that has become larger waits, while the others keep running.
+  bool has_lost_its_node(std::size_t s) const {
+    const Slot& slot = slots_[s];
+    if (!slot.wanted || !view_.avoided_nodes.empty()) return false;
+    if (view_.workload->is_made_of_pods() && !exceeds(slot.wanted->request, slot.charged->request))
+      return true;
+    return !disputed_.contains(s) && is_broken(s);
+  }
+
+  /// Gives up the slots on lost nodes that could not be moved, if the minimum allows it.
   /// Otherwise it tries the last of them, because the rest may then find hosts.
   void shrink() {
     std::vector<bool> dropped(slots_.size());
     std::size_t last = kNoPosition;
     for (std::size_t s = 0; s < slots_.size(); ++s) {
-      if (slots_[s].wanted && view_.avoided_nodes.empty() && !disputed_.contains(s) && is_broken(s))
-        dropped[last = s] = true;
+      if (has_lost_its_node(s)) dropped[last = s] = true;
     }
     if (last == kNoPosition || drop(dropped)) return;
     dropped.assign(slots_.size(), false);

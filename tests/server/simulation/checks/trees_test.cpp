@@ -122,6 +122,19 @@ TEST_F(ScalingTree, BelowItsMinimumItIsEvictedAfterItsGracePeriodOrMaxWait) {
   EXPECT_THAT(events("serve"), HasSubstr("fewer pods than its minimum for too long"));
 }
 
+TEST_F(ScalingTree, AnOptionalReplicaThatCannotBeCompletedGivesItsNodesBack) {
+  scale({"one", "two"});
+  for (const char* name : {"left", "right"}) add_job({name, 1});
+  run(10);
+  const std::set<std::string> kept = members("one");
+  const std::string lost = *members("two").begin();
+  controllers.set_gpus(node(lost), kGpusPerNode - 1);
+  server.delete_pod(lost);
+  run(60);
+  EXPECT_EQ(members(), kept);
+  EXPECT_EQ(slots(), 3);
+}
+
 TEST_F(ScalingTree, ANegativeGracePeriodNeverEnds) {
   tree.spec["stalenessGracePeriod"] = "-1s";
   scale({"one"});
