@@ -79,6 +79,16 @@ void cancel_eviction(core::WorkloadState& gang) {
              nullptr, gang);
 }
 
+/// A gang with open slots does not grow, and one without them needs no repair.
+bool needs_promise(const core::WorkloadState& gang) {
+  if (!gang.promise->grows) return true;
+  if (gang.admission->has_open_slots()) return gang.promise->repairs;
+  std::int64_t wanted = 0;
+  for (const solver::PodSet& each : gang.workload->gang.pod_sets)
+    wanted += each.count - gang.facts.finished_of(each.name).count;
+  return !gang.promise->repairs && gang.admission->pods() < wanted;
+}
+
 }  // namespace
 
 bool applies_to(const core::GangOrder& order, const core::WorkloadState& gang) {
@@ -129,10 +139,7 @@ void settle_slots(core::WorkloadState& gang) {
   gang.admission = std::make_shared<core::Admission>(
       core::with_all_runs(*gang.workload, gang.facts, *gang.admission));
   gang.broken.clear();
-  // A gang with open slots does not grow, and one without them needs no repair.
-  if (gang.promise && gang.promise->grows &&
-      gang.promise->repairs != gang.admission->has_open_slots())
-    gang.promise = nullptr;
+  if (gang.promise && !needs_promise(gang)) gang.promise = nullptr;
   if (!gang.admission->has_open_slots()) {
     gang.reason = core::Reason::kNone;
     return gang.message.clear();
