@@ -323,6 +323,10 @@ void Linker::add_managed_pod(std::size_t at, std::size_t owner) {
   linked.marks.managed = true;
   linked.prepaid =
       linked.prepaid || pod.header.annotation(annotation::kClusterQueue) == core::kPrepaidQueue;
+  // The API server has stored the value of the class in the pod, where it outlasts the class.
+  const bool lacks_class = linked.marks.lacks_priority_class && linked.workload.pod_priority_class;
+  if (lacks_class && pod.asked && pod.priority_class == linked.workload.priority_class)
+    linked.workload.priority = pod.asked->spec.priority.value_or(linked.workload.priority);
   if (pod.header.deleted) return;
   take_refusal(pod.header, linked.workload);
   if (pod.has_other_gate() && linked.workload.held_by.empty())

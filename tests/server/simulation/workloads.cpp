@@ -200,6 +200,8 @@ Json Workloads::next_pod(const Json& owner, std::int64_t index) {
                                         {"operator", "Exists"},
                                         {"effect", "NoExecute"},
                                         {"tolerationSeconds", 300}});
+  const Json& priority = server_.get("priorityclasses", text(pod, {"spec", "priorityClassName"}));
+  if (!priority.is_null()) pod["spec"]["priority"] = priority["value"];
   for (const auto& webhook : webhooks_[name_of(owner)]) webhook(pod);
   return pod;
 }

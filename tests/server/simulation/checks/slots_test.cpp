@@ -200,6 +200,13 @@ TEST_F(Slots, AGangOutlivesItsPriorityClass) {
   fail_over();
   fail_over();
   EXPECT_EQ(running("urgent"), pods);
+  replicas.back().terminate();
+  run(1);
+  while (!server.all("gangs").empty())
+    server.erase("gangs", std::string(server.all("gangs").begin()->first));
+  serve();
+  run(10);
+  EXPECT_EQ(running("urgent"), pods);
 }
 
 TEST_F(Slots, AJobThatAnotherJobOwnsIsAGangOfItsOwn) {
