@@ -53,13 +53,14 @@ void GangActors::configure(const server::Basis& basis) {
 void GangActors::count_queued(const live::GangPtr& gang, bool comes) {
   if (!gang || gang->deactivated || (!gang->waits() && !(gang->promise && gang->promise->grows)))
     return;
-  const auto count = [comes](std::unordered_multiset<std::string>& keys, const std::string& key) {
+  const auto count = [comes](auto& keys, const auto& key) {
     if (comes) keys.insert(key);
     if (!comes) keys.extract(key);
   };
   count(shared_.queued, gang->workload->key());
   if (!gang->promise) return;
-  for (const std::string& victim : gang->promise->waits_for) count(shared_.awaited, victim);
+  for (const std::string& victim : gang->promise->waits_for)
+    count(shared_.awaited, std::pair(victim, gang->workload->key()));
 }
 
 void GangActors::take(const live::GangPtr& before, const live::GangPtr& after) {

@@ -44,15 +44,20 @@ struct Leadership {
   /// Makes the preemptors of that victim back off.
   std::function<void(const core::WorkloadState&)> on_refused_eviction = {};
   std::uint64_t leads_from = 0;  // This is the Mirror::tick() at which it began to lead.
-  std::map<std::string, GangActor*> blocked = {};  // They wait for room on a node.
-  /// These are the keys of the gangs that are queued, and of the victims that those wait for.
-  std::unordered_multiset<std::string> queued = {}, awaited = {};
+  std::map<std::string, GangActor*> blocked = {};    // They wait for room on a node.
+  std::unordered_multiset<std::string> queued = {};  // These are the keys of the queued gangs.
+  /// Each pair has the keys of a victim and of a gang that waits for it.
+  std::multiset<std::pair<std::string, std::string>> awaited = {};
 
-  /// Returns true if a preemptor still needs the victim's room. Without `preemption.hold`, a
-  /// preemptor has no promise that names its victims.
+  /// Returns true if the preemptor still needs the victim's room. Other gangs wait for that room
+  /// too, but may have no right to it. They count only after a failover, when the preemptor is
+  /// unknown. Without `preemption.hold`, a preemptor has no promise that names its victims.
   bool is_awaited(const core::WorkloadState& victim) const {
-    if (profile.hold) return awaited.contains(victim.workload->key());
-    return !victim.preempted || queued.contains(victim.preempted->workload);
+    if (!profile.hold) return !victim.preempted || queued.contains(victim.preempted->workload);
+    const std::string key = victim.workload->key();
+    if (victim.preempted) return awaited.contains({key, victim.preempted->workload});
+    const auto any = awaited.lower_bound({key, ""});
+    return any != awaited.end() && any->first == key;
   }
 };
 

@@ -54,6 +54,24 @@ TEST_F(Victims, TheWholeSetMustFitTheBudget) {
   EXPECT_THAT(running("urgent"), SizeIs(2));
 }
 
+TEST_F(Victims, AnEvictionEndsWithItsPreemptorAlthoughAnotherGangWaitsForTheRoom) {
+  add_stateful_set({.name = "db", .pods = 4});
+  serve();
+  run(10);
+  const auto pods = running("db");
+  refuse({"/eviction"}, 500);
+  add_job(urgent(2));
+  run(3);
+  add_job({"equal", 2});
+  run(3);
+  EXPECT_THAT(says("equal"), StartsWith("Waiting Preempting"));
+  server.erase("jobs", "urgent");
+  run(3);
+  allow_all();
+  run(60);
+  EXPECT_EQ(running("db"), pods);
+}
+
 TEST_F(Victims, AnotherVictimMakesUpTheRestBesideALargeService) {
   add_rack("r", 40);
   add_queue("a", 160);
