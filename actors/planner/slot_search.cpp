@@ -141,9 +141,14 @@ Admission SlotSearch::moved() const {
   std::erase_if(slots,
                 [&](const Slot& slot) { return slot.wanted || !open.contains(slot_key(slot)); });
   Admission part = with_slots(current(), std::move(slots));
-  for (std::size_t p = 0; p < part.pod_sets.size(); ++p)
-    part.pod_sets[p].usage =
-        excess_over(current().pod_sets[p].usage, gang_.admission->pod_sets[p].usage);
+  // The slots have kept their quota. The zeros are needed, because an empty usage stands for the
+  // requests of the pods.
+  for (std::size_t p = 0; p < part.pod_sets.size(); ++p) {
+    const Amounts& needed = current().pod_sets[p].usage;
+    const Amounts excess = excess_over(needed, gang_.admission->pod_sets[p].usage);
+    for (const auto& each : needed)
+      part.pod_sets[p].usage.set(each.resource, excess.get(each.resource));
+  }
   return part;
 }
 

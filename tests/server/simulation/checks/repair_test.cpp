@@ -51,6 +51,17 @@ TEST_F(Repair, NodesThatReturnInTurnAreHeldThroughAFailover) {
   expect_repaired("train", 4);
 }
 
+TEST_F(Repair, AHeldNodeUsesNoFurtherQuota) {
+  add_queue("a", 20);
+  lose_two_nodes();
+  set_gpus({"r-0"}, 4);
+  fail_over();
+  add_rack("s", 1);
+  run(5);
+  EXPECT_THAT(says("train"), HasSubstr("room is held for 1 pod"));
+  EXPECT_THAT(nodes("small"), ElementsAre("s-0"));
+}
+
 TEST_F(Repair, KueuesProfileHoldsNoNode) {
   lose_two_nodes({"kueue-0.19"});
   set_gpus({"r-0"}, 4);
