@@ -336,11 +336,22 @@ class WriteCheck {
     if (!faults.empty() && (!probe.alone || probe.alone->gangs.empty()))
       out.written.fault = cause_text(faults[0]);
     if (!old_.object || probe.only_replicas) return {};
+    if (probe.alone) add_ignored_changes(*probe.alone, out.written.ignored);
     Fixed fixed = changes_of_fixed(objects_, *old_.object, object, probe);
     if (!fact_ && !fixed.causes.empty()) return invalid(kind_->kind, sent_.name, fixed.causes);
     out.changes[0].anew = std::move(fixed.gangs);
     out.changes[0].resizes = fixed.resizes;
     return {};
+  }
+
+  /// A running PodGroup keeps its last valid groups, so its Gang does not show the fault.
+  void add_ignored_changes(const live::Linked& read, std::vector<std::string>& notes) {
+    for (const live::Linked::Gang& each : read.gangs) {
+      if (each.workload.invalid.empty()) continue;
+      const live::GangPtr gang = objects_.gangs().find(each.workload.key());
+      if (gang && gang->admission && gang->workload->is_made_of_pods())
+        notes.push_back("the running gang ignores its changes: " + each.workload.invalid_text());
+    }
   }
 
   Answer<void> keep_edits(const live::Body& was, Checked& out) {

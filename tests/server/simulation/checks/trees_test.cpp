@@ -135,6 +135,17 @@ TEST_F(ScalingTree, AnOptionalReplicaThatCannotBeCompletedGivesItsNodesBack) {
   EXPECT_EQ(slots(), 3);
 }
 
+TEST_F(ScalingTree, AnInvalidChangeStopsNothingAndIsReported) {
+  scale({"one"});
+  const std::set<std::string> first = members();
+  scale({"one", "two"});
+  EXPECT_THAT(events("serve"), Not(HasSubstr("ignores its changes")));
+  tree.spec["stalenessGracePeriod"] = "soon";
+  scale({"one", "two"});
+  EXPECT_EQ(members("one"), first);
+  EXPECT_THAT(events("serve"), AllOf(HasSubstr("ignores its changes"), HasSubstr("soon")));
+}
+
 TEST_F(ScalingTree, ANegativeGracePeriodNeverEnds) {
   tree.spec["stalenessGracePeriod"] = "-1s";
   scale({"one"});
