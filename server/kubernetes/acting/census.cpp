@@ -92,6 +92,9 @@ bool is_never_stale(const Job* group) {
 void add_member_rules(const Mirror& mirror, const SlotTracker& slots, core::GangCondition& out) {
   const Job* group = mirror.job(*slots.view().workload);
   out.has_idle_slots = sum_of(idle_slots(mirror, slots)) > 0;
+  // The pods of a removed subgroup have no slots, but an eviction would stop them too.
+  out.may_run = out.may_run || std::any_of(slots.outsiders().begin(), slots.outsiders().end(),
+                                           std::mem_fn(&Pod::runs));
   if (is_never_stale(group)) {
     out.keeps_pods = true;
   } else if (group != nullptr && group->is_kai_group()) {
