@@ -12,6 +12,7 @@
 #include "model/delegation.h"
 #include "server/kubernetes/reading/discovery.h"
 #include "server/kubernetes/reading/gang_record.h"
+#include "server/kubernetes/reading/predecessors.h"
 #include "server/objects/canonical_text.h"
 
 namespace tessera::kubernetes {
@@ -35,8 +36,13 @@ void add_declared_kind(reader::Value interface) {
   if (kind) live::add_api_kind(kind["group"].text(), kind["kind"].text(), kind["version"].text());
 }
 
+bool lists_kai_groups(const Resource& resource) {
+  return resource.is("scheduling.run.ai", "PodGroup");
+}
+
 /// Decides which record stands for a job. A Gang wins over a Workload, unless the Workload holds
-/// its quota. A Workload whose owners are gone holds nothing. Workloads must be read last.
+/// its quota. A Workload whose owners are gone holds nothing. Workloads must be read last, and
+/// PodGroups after Gangs.
 class Records {
  public:
   /// Returns the text for the loader, or nothing if that is the page as it is.
@@ -46,9 +52,12 @@ class Records {
     for (reader::Value item = items.first(); item; item = item.next()) {
       if (resource == gang_resource()) {
         text += take_gang(item);
-      } else if (!resource.stored->is_workload()) {
-        uids_.insert(core::text_hash(item["metadata"]["uid"].text()));
-      } else if (stands_for_its_owner(item)) {
+        continue;
+      }
+      const bool is_workload = resource.stored->is_workload();
+      if (!is_workload) uids_.insert(core::text_hash(item["metadata"]["uid"].text()));
+      if (!is_workload && !lists_kai_groups(resource)) continue;
+      if (is_workload ? stands_for_its_owner(item) : !was_taken_over(item)) {
         live::append_json(item, text);
         text += '\n';
       } else {
@@ -65,6 +74,13 @@ class Records {
     for (auto owner = gang["metadata"]["ownerReferences"].first(); owner; owner = owner.next())
       with_gangs_.emplace(owner["uid"].text());
     return as_workload(gang) + "\n";
+  }
+
+  /// Returns true if KAI has generated the PodGroup for a job that now has a Gang.
+  bool was_taken_over(reader::Value group) const {
+    const reader::Value metadata = group["metadata"];
+    return is_generated_group(metadata["name"].text()) &&
+           with_gangs_.contains(metadata["ownerReferences"].first()["uid"].text());
   }
 
   bool stands_for_its_owner(reader::Value workload) const {
@@ -135,6 +151,7 @@ Dumped dump_cluster(const Access& access, const DumpSink& sink) {
     }
     std::vector<Resource>& served = found->served;
     served.push_back(gang_resource());
+    std::stable_partition(served.begin(), served.end(), std::not_fn(lists_kai_groups));
     std::stable_partition(served.begin(), served.end(),
                           [](const Resource& each) { return each.kind == "ResourceInterface"; });
     for (const Resource& resource : served) {
