@@ -52,9 +52,7 @@ std::vector<Explained> described_by_hand() {
        "default Auto"},
       {"kinds.defaultDialect", "For a workload whose annotations do not decide."},
       {"kinds.segmentMinimum", "How a gang's minimum is divided among its segments."},
-      {"kinds.kai",
-       "queueLabelKey, nodePoolLabelKey, gangKnative and defaultsPerType, as in KAI. The scheduler "
-       "name kai-scheduler sets replaced."},
+      {"kinds.kai", "queueLabelKey, nodePoolLabelKey, gangKnative, defaultsPerType and replaced."},
       {"resources", "What quota counts, as in Kueue's configuration."},
       {"resources.deviceClassMappings",
        "Device classes that count as a resource: name, deviceClassNames. gpu.nvidia.com counts as "
