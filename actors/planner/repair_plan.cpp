@@ -189,13 +189,16 @@ class RepairTurns {
     if (found.admission) take(std::move(found));
   }
 
+  /// The slots of an undamaged gang move at once, so they hold only nodes that are still tainted.
   Admission search_free_nodes(const Admitted& gang) const {
     const RepairTerms& terms = gang.workload->status.repair;
-    if (terms.stage == Stage::kUndamaged || !gang.admission->has_open_slots()) return {};
+    const bool may_hold = context_.options->profile.open_slots != config::OpenSlots::kMove;
+    if (!may_hold || !gang.admission->has_open_slots()) return {};
     SlotSearch search(context_, tolerating_recovery(gang));
     search.move_together(entitled_slots(terms));
     search.move_singly(entitled_slots(terms));
-    if (terms.stage != Stage::kOverdue) search.return_to_former_hosts();
+    if (terms.stage != Stage::kUndamaged && terms.stage != Stage::kOverdue)
+      search.return_to_former_hosts();
     return search.moved();
   }
 

@@ -42,6 +42,19 @@ TEST_F(Repair, ARebootedNodeIsHeldUntilItsTaintIsGone) {
   expect_repaired("train", 4);
 }
 
+TEST_F(Repair, AGangThatHasItsMinimumHoldsARebootedNodeToo) {
+  add_rack("s", 2);
+  for (const char* name : {"r-0", "r-1", "r-2", "r-3"}) controllers.set_gpus(name, 0);
+  add_job({.name = "train", .pods = 2, .way = Way::kBind, .gpus = 2, .minimum = 1});
+  serve();
+  add_job({"small", 1});
+  set_gpus({"s-0"}, 3);
+  controllers.set_taint_delay(5 * kSecond);
+  controllers.reboot("s-1", 10 * kSecond);
+  run(30);
+  EXPECT_THAT(nodes("train"), ElementsAre("s-0", "s-1"));
+}
+
 TEST_F(Repair, NodesThatReturnInTurnAreHeldThroughAFailover) {
   lose_two_nodes();
   set_gpus({"r-0"}, 4);
