@@ -66,7 +66,8 @@ void TreeService::sync() {
   for (const std::string& name : workloads_.pods_of(kName)) {
     const Json pod = server_.get("pods", name);
     const bool is_wanted = wanted_.contains(leaf_of(pod)) && index_of(pod) < wanted_[leaf_of(pod)];
-    if (!is_wanted || text(pod, {"status", "phase"}) == "Failed") server_.delete_pod(name);
+    if ((deletes_pods && !is_wanted) || text(pod, {"status", "phase"}) == "Failed")
+      server_.delete_pod(name);
     if (reuses_names || !is_terminating(pod)) existing.emplace(leaf_of(pod), index_of(pod));
   }
   for (const auto& [leaf, pods] : wanted_) {

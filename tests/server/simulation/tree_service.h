@@ -33,6 +33,7 @@ class TreeService {
   Json spec{{"minSubGroup", 1}};  // These are the fields of the PodGroup beside its subgroups.
   std::int64_t decoders = 1;      // This is the minimum of each decode leaf.
   bool reuses_names = true;       // A new pod then waits until its predecessor is gone.
+  bool deletes_pods = true;
 
  private:
   void queue();

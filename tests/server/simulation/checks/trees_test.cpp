@@ -61,6 +61,21 @@ TEST_F(ScalingTree, ItsOnlyReplicaCanBeExchanged) {
   EXPECT_EQ(slots(), 3);
 }
 
+TEST_F(ScalingTree, ThePodsOfARemovedReplicaKeepRunningWhenItsSuccessorLosesANode) {
+  scale({"one"});
+  const std::set<std::string> first = members();
+  add_job({"filler", 1});
+  controllers.set_gpus("s-3", 0);
+  tree.deletes_pods = false;
+  tree.pod_spec.way = Way::kBind;
+  refuse({"/binding"}, 500);
+  scale({"two"});
+  ASSERT_THAT(hosts_in(gang_status("serve")["admission"]), Contains("s-0"));
+  controllers.set_gpus("s-0", 0);
+  run(40);
+  EXPECT_EQ(members(), first);
+}
+
 TEST_F(ScalingTree, ARequiredReplicaOutsideTheLevelOfTheRootWaitsAndSaysWhy) {
   tree.spec = {{"topologyConstraint", {{"requiredTopologyLevel", kRackLabel}}},
                {"stalenessGracePeriod", "10s"}};

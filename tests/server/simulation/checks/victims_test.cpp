@@ -72,6 +72,36 @@ TEST_F(Victims, AnEvictionEndsWithItsPreemptorAlthoughAnotherGangWaitsForTheRoom
   EXPECT_EQ(running("db"), pods);
 }
 
+TEST_F(Victims, AnEvictionForAGrowingJobEndsWhenThatJobFails) {
+  add_stateful_set({.name = "db", .pods = 2});
+  add_job(urgent(2));
+  serve();
+  run(10);
+  const auto pods = running("db");
+  refuse({"/eviction"}, 500);
+  workloads.resize("urgent", 4);
+  run(3);
+  ASSERT_THAT(says("db"), StartsWith("Evicting Preempted"));
+  workloads.stop_controller("urgent");
+  workloads.fail_job("urgent");
+  run(3);
+  allow_all();
+  run(60);
+  EXPECT_EQ(running("db"), pods);
+}
+
+TEST_F(Victims, TheCohortIsBlamedOnlyWhileTheQueueHasQuotaLeft) {
+  start_borrower(false);
+  add_rack("s", 4);
+  add_queue("a", 4, true);
+  add_queue("b", 12, true);
+  add_job({"owner", 1});
+  add_job({.name = "more", .queue = "b"});
+  run(10);
+  EXPECT_THAT(says("owner"), StartsWith("Waiting QuotaParent:"));
+  EXPECT_THAT(says("more"), StartsWith("Waiting Quota:"));
+}
+
 TEST_F(Victims, AnotherVictimMakesUpTheRestBesideALargeService) {
   add_rack("r", 40);
   add_queue("a", 160);
