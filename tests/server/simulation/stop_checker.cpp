@@ -16,6 +16,8 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
     kOvertaken{"stop", "a gang that may evict the preemptor takes the room", 3},
     kPodsUnknown{"stop", "the preemptor is suspended, and its pods differ from its template", 2.5},
     kRoomNotHeld{"stop", "the profile holds no room for a preemptor", 3},
+    kRoomReserved{"stop", "in Kueue's rounds, a blocked gang of another queue reserves the room",
+                  0.1},
     kLateKnowledge{"stop", "a fault has delayed what the leader knows", 1},
     kScaledAway{"stop", "the owner has already scaled away all running pods", 0.2},
     kLateAdmission{"stop", "a delayed write has admitted the Workload", 0.5};
@@ -199,6 +201,11 @@ std::optional<Verdict> StopChecker::later_obstacle(const Preemption& stop,
     if (past_.changed(resource) >= stop.horizon) return kRulesChanged;
   }
   if (network_.lag.was_raised_since(stop.time)) return kLateKnowledge;
+  for (const auto& [name, other] : past_.workloads()) {
+    const bool waits_elsewhere = other.waited >= stop.time && other.queues != own.queues;
+    if (!holds_room_ && waits_elsewhere && *other.priorities.rbegin() >= *own.priorities.begin())
+      return kRoomReserved;
+  }
   return std::nullopt;
 }
 
