@@ -3,6 +3,8 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
+#include <unordered_map>
 #include <utility>
 
 #include "topology/topology_graph.h"
@@ -126,8 +128,9 @@ FamilyChoice choose_family(const std::vector<const NodeRecord*>& nodes) {
   return choice;
 }
 
-Result<std::vector<Symbol>> level_labels(const std::vector<const NodeRecord*>& usable,
-                                         std::span<const NodeRecord> nodes, const Family* family) {
+std::vector<Symbol> level_labels(const std::vector<const NodeRecord*>& usable,
+                                 std::span<const NodeRecord> nodes, const Family* family,
+                                 std::vector<std::string>& notes) {
   std::vector<Symbol> labels;
   const auto keep = [&](std::string_view label) {
     const bool kept = any_has(usable, label);
@@ -142,8 +145,11 @@ Result<std::vector<Symbol>> level_labels(const std::vector<const NodeRecord*>& u
     if (!family->ordered) {
       const auto fabric = labels.begin() + static_cast<std::ptrdiff_t>(begin);
       const auto ordered = order_by_refinement({fabric, labels.end()}, nodes);
-      if (!ordered) return tl::unexpected(ordered.error());
-      std::copy(ordered->begin(), ordered->end(), fabric);
+      if (ordered) {
+        std::copy(ordered->begin(), ordered->end(), fabric);
+      } else {
+        notes.push_back(ordered.error().message);
+      }
     }
   }
   if (!keep(kClique) && family != nullptr) keep(family->nvlink);
@@ -190,17 +196,32 @@ std::vector<std::string> keep_nvlink_whole(std::vector<Symbol>& labels,
   return notes;
 }
 
-void sort_out_nodes(DerivedTopology& derived, std::span<const NodeRecord> nodes) {
-  for (std::uint32_t i = 0; i < nodes.size(); ++i) {
-    if (!nodes[i].usable()) continue;
-    const int missing = derived.spec.first_missing(nodes[i]);
-    if (missing < 0) continue;
-    if (derived.spec.allows_unlabelled(nodes[i].labels)) {
-      derived.unlabelled.push_back(NodeId{i});
-    } else {
-      derived.out.push_back({NodeId{i}, LeftOut::kMissingLevel, missing});
-    }
+/// Returns true if each zone is one NVLink domain, and a domain of `fabric` has several of them.
+bool spans_rack_zones(Symbol fabric, Symbol nvlink, const std::vector<const NodeRecord*>& nodes) {
+  const Symbol zone_label = Symbol::find(kZone);
+  std::unordered_map<Symbol, Symbol> rack_of_zone, rack_of_switch;
+  bool spans = false;
+  for (const NodeRecord* node : nodes) {
+    const auto zone = node->labels.find(zone_label), rack = node->labels.find(nvlink),
+               above = node->labels.find(fabric);
+    if (!zone || !rack || !above) continue;
+    rack_of_zone.emplace(*zone, *rack);
+    rack_of_switch.emplace(*above, *rack);
+    if (rack_of_zone.at(*zone) != *rack) return false;
+    spans = spans || rack_of_switch.at(*above) != *rack;
   }
+  return spans;
+}
+
+/// Some clouds make each rack a zone. That level must not cut the switches above the racks.
+void move_zone_below_switches(std::vector<Symbol>& labels,
+                              const std::vector<const NodeRecord*>& nodes) {
+  const auto zone = std::find(labels.begin(), labels.end(), Symbol::find(kZone));
+  const auto nvlink = std::find_if(zone, labels.end(), is_nvlink_label);
+  if (nvlink == labels.end()) return;
+  if (std::any_of(zone + 1, nvlink,
+                  [&](Symbol each) { return spans_rack_zones(each, *nvlink, nodes); }))
+    std::rotate(zone, zone + 1, nvlink);
 }
 
 void add_notes(DerivedTopology& derived, const FamilyChoice& choice,
@@ -216,42 +237,34 @@ void add_notes(DerivedTopology& derived, const FamilyChoice& choice,
   }
   derived.notes.push_back(first);
 
-  for (std::size_t level = 0; level < levels.size(); ++level) {
-    std::vector<std::string> names;
-    for (const LeftOutNode& node : derived.out) {
-      if (node.level == static_cast<int>(level))
-        names.push_back(nodes[index(node.node)].name.str());
+  std::map<std::string, std::vector<std::string>> by_missing_labels;
+  for (const NodeRecord* node : usable_nodes(nodes)) {
+    std::vector<std::string> missing;
+    for (std::size_t level = 0; level + 1 < levels.size(); ++level) {
+      if (!node->labels.find(derived.spec.levels[level].label)) missing.push_back(levels[level]);
     }
-    if (names.empty()) continue;
-    derived.notes.push_back(counted_nodes(names.size()) + " left out, no label " + levels[level] +
-                            ": " + folded_names(names));
+    if (!missing.empty()) by_missing_labels[join(missing)].push_back(node->name.str());
   }
-  if (derived.unlabelled.empty()) return;
-  std::vector<std::string> names;
-  for (const NodeId node : derived.unlabelled) names.push_back(nodes[index(node)].name.str());
-  derived.notes.push_back(
-      counted_nodes(names.size()) +
-      " without fabric labels, only for pods without a topology request: " + folded_names(names));
+  for (const auto& [missing, names] : by_missing_labels)
+    derived.notes.push_back(missing_label_note(missing, names));
 }
 
 }  // namespace
 
-Result<DerivedTopology> derive_topology(std::span<const NodeRecord> nodes) {
+DerivedTopology derive_topology(std::span<const NodeRecord> nodes) {
   const std::vector<const NodeRecord*> usable = usable_nodes(nodes);
   const FamilyChoice choice = choose_family(usable);
-  Result<std::vector<Symbol>> labels = level_labels(usable, nodes, choice.family);
-  if (!labels) return tl::unexpected(labels.error());
-  const std::vector<std::string> cuts = keep_nvlink_whole(*labels, nodes);
+  std::vector<std::string> cuts;
+  std::vector<Symbol> labels = level_labels(usable, nodes, choice.family, cuts);
+  for (std::string& note : keep_nvlink_whole(labels, nodes)) cuts.push_back(std::move(note));
+  move_zone_below_switches(labels, usable);
 
   DerivedTopology derived;
   derived.spec.name = "default";
-  // Without any label of a fabric the cluster is flat: a node needs no label of its name either.
-  const bool flat = labels->size() == 1;
-  derived.spec.unlabelled = flat ? UnlabelledNodes::kKept : UnlabelledNodes::kUnconstrainedOnly;
+  derived.spec.unlabelled = UnlabelledNodes::kKept;
   derived.spec.derived = true;
-  for (const Symbol label : *labels) derived.spec.levels.push_back({label, "", ""});
+  for (const Symbol label : labels) derived.spec.levels.push_back({label, "", ""});
   add_default_names(derived.spec, nodes);
-  sort_out_nodes(derived, nodes);
   add_notes(derived, choice, nodes);
   derived.notes.insert(derived.notes.end(), cuts.begin(), cuts.end());
   return derived;
@@ -265,6 +278,7 @@ std::vector<Symbol> nesting_keys(const Labels& labels) {
   }
   if (nvlink.empty() || all.empty()) return {};
   all.insert(all.end(), nvlink.begin(), nvlink.end());
+  if (const Symbol zone = Symbol::find(kZone); labels.find(zone)) all.push_back(zone);
   return all;
 }
 
@@ -291,6 +305,11 @@ std::optional<Symbol> nvlink_level(const TopologySpec& topology) {
 std::string cut_note(Symbol label, Symbol above, std::span<const NodeRecord> nodes) {
   return "a domain of " + label.str() +
          " counts as several: " + crossing_of(label, above, nodes).value_or("") + kNameTheLevels;
+}
+
+std::string missing_label_note(const std::string& labels, const std::vector<std::string>& nodes) {
+  return counted_nodes(nodes.size()) + " without " + labels +
+         ", closed to pods that require such a level: " + folded_names(nodes);
 }
 
 std::string folded_names(const std::vector<std::string>& names) {

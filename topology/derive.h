@@ -21,18 +21,14 @@ namespace tessera::topology {
 
 struct DerivedTopology {
   TopologySpec spec;               // named "default"
-  std::vector<std::string> notes;  // for people: the family that was taken, the nodes left out
-  /// Usable nodes that have some of the fabric and NVLink labels but lack one that became a level,
-  /// and usable nodes without a hostname label.
-  std::vector<LeftOutNode> out;
-  /// Usable nodes without any fabric or NVLink label: leaves for pod sets that ask for no topology.
-  std::vector<NodeId> unlabelled;
+  std::vector<std::string> notes;  // for people: the family that was taken, and missing labels
 };
 
-/// Only usable nodes decide. kConflict if the labels of a family without a known order cross.
-Result<DerivedTopology> derive_topology(std::span<const NodeRecord> nodes);
+/// Only usable nodes decide. Every node can take the pods that require no level which it lacks.
+DerivedTopology derive_topology(std::span<const NodeRecord> nodes);
 
-/// The keys whose values say whether the NVLink domain of a usable node lies under one switch.
+/// The keys whose values say whether the NVLink domain of a usable node lies under one switch, and
+/// whether it is a zone of its own.
 std::vector<Symbol> nesting_keys(const Labels& labels);
 
 /// True if only the keys of labels and the values of nesting_keys() decide which levels these nodes
@@ -46,6 +42,8 @@ std::optional<Symbol> nvlink_level(const TopologySpec& topology);
 
 /// For notes: the level `above` cuts domains of `label` in two. It must do so.
 std::string cut_note(Symbol label, Symbol above, std::span<const NodeRecord> nodes);
+std::string missing_label_note(const std::string& labels, const std::vector<std::string>& nodes);
+
 /// For notes: "a, b, c and 4 more".
 std::string folded_names(const std::vector<std::string>& names);
 

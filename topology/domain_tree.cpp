@@ -356,6 +356,9 @@ std::optional<Symbol> TopologySpec::value(const NodeRecord& node, std::size_t le
   if (!found && unlabelled == UnlabelledNodes::kKept && label == hostname_label()) {
     return node.name;
   }
+  for (std::size_t finer = level + 1; derived && !found && finer + 1 < levels.size(); ++finer) {
+    if (node.labels.find(levels[finer].label)) return Symbol();
+  }
   return found;
 }
 

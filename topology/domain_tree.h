@@ -61,7 +61,8 @@ struct TopologySpec {
   std::optional<int> find_level(std::string_view text) const;
   /// The first level whose label is missing, or -1. An empty value counts as present.
   int first_missing(const NodeRecord& node) const;
-  /// The value of a level on a node; nothing if the node lacks it.
+  /// Returns nothing if the node lacks the level. In a derived topology, a node that has a finer
+  /// label above the host gets an empty value instead, so that it stays in that finer domain.
   std::optional<Symbol> value(const NodeRecord& node, std::size_t level) const;
   /// True if a node that lacks a level may still be a leaf of an open tree (see DomainTree).
   bool allows_unlabelled(const Labels& labels) const;
@@ -127,6 +128,7 @@ class DomainTree {
              TreeUse use = TreeUse::kOnce);
 
   const TopologySpec& topology() const { return topology_; }
+  bool is_open() const { return open_; }
   int level_count() const { return static_cast<int>(topology_.levels.size()); }
   int leaf_level() const { return level_count() - 1; }
   std::uint32_t domain_count() const { return static_cast<std::uint32_t>(values_.size()); }

@@ -53,41 +53,30 @@ class LevelAdder {
   bool lies_within(Symbol fine, Symbol coarse) const { return !crossing_of(fine, coarse, nodes_); }
 
   void add(Symbol added) {
-    // A node without the label of a level is of no use to any topology request.
+    constexpr std::size_t kMostLevels = 16;
+    if (spec_.levels.size() == kMostLevels)
+      return notes_.push_back("topology \"" + spec_.name + "\" has no level " + added.str() +
+                              ": a topology has at most 16 levels" + kNameTheLevels);
     std::vector<std::string> lacking;
-    bool any_has = false;
     for (const NodeRecord& node : nodes_) {
-      if (!node.usable() || spec_.first_missing(node) >= 0) continue;
-      if (node.labels.find(added)) {
-        any_has = true;
-      } else {
-        lacking.push_back(node.name.str());
-      }
+      if (node.usable() && !node.labels.find(added)) lacking.push_back(node.name.str());
     }
-    if (const std::string why = objection(any_has, lacking); !why.empty())
-      return notes_.push_back("topology \"" + spec_.name + "\" has no level " + added.str() + ": " +
-                              why + kNameTheLevels);
-    if (!lacking.empty()) {
-      notes_.push_back(counted(std::ssize(lacking), "node", "nodes") + " without " + added.str() +
-                       ", only for pods without a topology request: " + folded_names(lacking));
-    }
+    if (!lacking.empty()) notes_.push_back(missing_label_note(added.str(), lacking));
     const std::size_t at = position(added);
-    // Otherwise a node with this label, and none of the fabric, would count as half labelled.
-    spec_.unlabelled = UnlabelledNodes::kKept;
     spec_.levels.insert(spec_.levels.begin() + static_cast<std::ptrdiff_t>(at), {added, "", ""});
   }
 
-  /// Empty: the label can be a level.
-  std::string objection(bool any_has, const std::vector<std::string>& lacking) const {
-    constexpr std::size_t kMostLevels = 16;
-    if (spec_.levels.size() == kMostLevels) return "a topology has at most 16 levels";
-    if (!any_has) return "each node with this label lacks that of another level";
-    for (const TopologyLevel& level : spec_.levels) {
-      if (!lacking.empty() && is_nvlink_label(level.label) && labels_.contains(level.label))
-        return "workloads that name " + level.label.str() +
-               " would lose the nodes that lack it: " + folded_names(lacking);
+  /// Returns true if the nodes of each domain of `level` have one value of the label, or all lack
+  /// it.
+  bool keeps_whole(Symbol added, Symbol level) const {
+    std::unordered_map<Symbol, std::optional<Symbol>> values;
+    for (const NodeRecord& node : nodes_) {
+      const std::optional<Symbol> domain = node.labels.find(level), value = node.labels.find(added);
+      if (!node.usable() || !domain) continue;
+      values.emplace(*domain, value);
+      if (values.at(*domain) != value) return false;
     }
-    return {};
+    return true;
   }
 
   /// Below all levels that hold each value of the label whole, and below all that it must not cut.
@@ -97,7 +86,7 @@ class LevelAdder {
     while (at < host && lies_within(added, label(at))) ++at;
     for (std::size_t kept = host; kept-- > at;) {
       if (!is_nvlink_label(label(kept)) && !labels_.contains(label(kept))) continue;
-      if (lies_within(label(kept), added)) continue;
+      if (keeps_whole(added, label(kept))) continue;
       notes_.push_back(cut_note(added, label(at), nodes_));
       return kept + 1;
     }
@@ -110,7 +99,7 @@ class LevelAdder {
     std::size_t at = lowest;
     for (std::size_t above = lowest; above-- > 0;) {
       const Symbol other = label(above);
-      if (nestings_.contains({added, other}) || !lies_within(other, added)) break;
+      if (nestings_.contains({added, other}) || !keeps_whole(added, other)) break;
       if (is_nvlink_label(other) || nestings_.contains({other, added})) at = above;
     }
     return at;

@@ -149,7 +149,7 @@ std::optional<RoomNeed> room_need(const solver::Gang& gang, std::size_t pod_set,
   const int last = view.tree().leaf_level();
   RoomNeed need{.view = &view, .rack_level = topology.host_level() && last > 0 ? last - 1 : last};
   // A leader may go by the filter of its workers.
-  if (own.unit.empty() || own.count > 1) need.filter = view.filter_class(own.filter);
+  if (own.unit.empty() || own.count > 1) need.filter = view.filter_class_of(own);
   for (const topology::Amount& amount : own.request) {
     const int row = capacity.row(amount.resource);
     if (row >= 0 && amount.value > 0 && amount.resource != topology::pods_resource() &&

@@ -187,6 +187,11 @@ const solver::FlavorView* Cluster::view(FlavorId flavor, bool open) const {
   return views_[index(flavor)].get();
 }
 
+bool Cluster::is_open_to(FlavorId flavor, const solver::PodSet& pods) const {
+  const solver::FlavorView* own = view(flavor, false);
+  return own != nullptr && solver::uses_open_tree(own->tree().topology(), pods);
+}
+
 bool Cluster::update_node(topology::NodeId node, const NodeRecord& before, bool moves,
                           topology::Capacity& capacity, solver::Index& index) {
   const NodeRecord& now = nodes_[topology::index(node)];

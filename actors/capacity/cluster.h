@@ -40,6 +40,11 @@ class Cluster {
   /// Null for flavors without topology. `open`: the view with unlabelled nodes as leaves; if the
   /// flavor has no such view, the plain view.
   const solver::FlavorView* view(FlavorId flavor, bool open) const;
+  /// Returns `open` for a pod set of a flat gang.
+  bool is_open_to(FlavorId flavor, const solver::PodSet& pods) const;
+  const solver::FlavorView* view_for(FlavorId flavor, const solver::PodSet& pods) const {
+    return view(flavor, is_open_to(flavor, pods));
+  }
   /// True if the open tree of the flavor has leaves that the plain tree lacks.
   bool has_open(FlavorId flavor) const { return open_views_[index(flavor)] != nullptr; }
 

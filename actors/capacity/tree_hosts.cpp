@@ -85,8 +85,9 @@ std::span<const std::vector<std::uint32_t>> TreeHosts::domains(
 }
 
 std::shared_ptr<const std::vector<bool>> TreeHosts::barred(const solver::FlavorView& view,
-                                                           const topology::NodeFilter& filter) {
-  const std::shared_ptr<const solver::FilterClass> of = view.filter_class(filter);
+                                                           const topology::NodeFilter& filter,
+                                                           solver::LevelMask levels) {
+  const std::shared_ptr<const solver::FilterClass> of = view.filter_class(filter, levels);
   const auto known = std::find_if(barred_.begin(), barred_.end(), [&](const Barred& each) {
     return each.view == &view && each.of == of;
   });

@@ -40,7 +40,8 @@ class TreeHosts {
   std::optional<topology::LeafId> leaf_of(const solver::FlavorView& view, std::uint32_t host) const;
   /// By host: true where pods with this filter may not go in this view.
   std::shared_ptr<const std::vector<bool>> barred(const solver::FlavorView& view,
-                                                  const topology::NodeFilter& filter);
+                                                  const topology::NodeFilter& filter,
+                                                  solver::LevelMask levels = 0);
   /// By level above the hosts, and by domain of runs(topology): the domain of the view's tree,
   /// which has that topology; UINT32_MAX: none of its hosts is in the tree.
   std::span<const std::vector<std::uint32_t>> domains(const topology::TopologySpec& topology,

@@ -357,7 +357,7 @@ bool Judge::fragmented(const Workload& workload, const Attempt& attempt) const {
     const std::optional<FlavorId> flavor = find_flavor(flavors_, rejection.flavor);
     if (!pod_set.topology.required || !flavor) return false;
     const ClusterUsage& books = worlds_->current();
-    const solver::FlavorView* view = books.cluster().view(*flavor, false);
+    const solver::FlavorView* view = books.cluster().view_for(*flavor, pod_set);
     return room_together(*view, books, pod_set) >= pod_set.count;
   }
   return false;

@@ -25,7 +25,7 @@ std::string cause_text(const solver::CauseCount& cause) {
     case solver::CauseCount::Kind::kAffinity:
       return "node affinity";
     case solver::CauseCount::Kind::kDomain:
-      return "another domain";
+      return cause.detail.empty() ? "another domain" : "no " + cause.detail;
   }
   return "";
 }

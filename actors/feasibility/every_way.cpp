@@ -157,7 +157,7 @@ class Ways {
   }
 
   const solver::FlavorView& view(FlavorId flavor, std::size_t pod_set) const {
-    return *books_.cluster().view(flavor, !pod_sets()[pod_set].topology.explicit_request());
+    return *books_.cluster().view_for(flavor, pod_sets()[pod_set]);
   }
 
   void add_seats(const GangUnit& unit, const std::vector<FlavorId>& flavors) {
@@ -214,7 +214,7 @@ class Ways {
     std::vector<Room> rooms(level ? tree.level(*level).size() : 1U);
     for (Room& room : rooms) room.layers = layers;
     if (counts_[pod_set] == 0) return rooms;
-    const auto excluded = view.filter_class(pod_sets()[filter].filter);
+    const auto excluded = view.filter_class_of(pod_sets()[filter]);
     for (std::uint32_t number = 0; number < tree.leaf_count(); ++number) {
       if (excluded->verdict[number] != 0) continue;
       const DomainId leaf = tree.domain_of(LeafId{number});

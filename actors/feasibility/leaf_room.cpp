@@ -13,7 +13,7 @@ LeafRoom count_leaf_room(const solver::FlavorView& view, const ClusterUsage& boo
   solver::CountRequest request;
   request.view = &view;
   request.worker = solver::pod_amounts(pod_set.request);
-  request.worker_filter = view.filter_class(pod_set.filter);
+  request.worker_filter = view.filter_class_of(pod_set);
   LeafRoom leaves{{}, request.worker_filter->verdict};
   leaves.pods.reserve(view.cells().size());
   const auto resolved = solver::resolve(pod_set.topology, view.tree().topology());
@@ -42,7 +42,7 @@ std::int64_t room_together(const solver::FlavorView& view, const ClusterUsage& b
   solver::CountRequest request;
   request.view = &view;
   request.worker = solver::pod_amounts(pod_set.request);
-  request.worker_filter = view.filter_class(pod_set.filter);
+  request.worker_filter = view.filter_class_of(pod_set);
   const auto resolved = solver::resolve({}, view.tree().topology());
   if (const auto* levels = std::get_if<solver::ResolvedRequest>(&resolved)) {
     JointRoom joint(request, *levels, books.capacity());

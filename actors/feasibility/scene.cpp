@@ -23,7 +23,7 @@ Scene of_group(const RefusedCase& refused, Scene scene) {
   const std::optional<FlavorId> leader = choice->pod_sets[*unit.leader].topology;
   if (!workers || !leader || *workers == *leader) return scene;
   if (scene.flavor != *workers && scene.flavor != *leader) return scene;
-  const bool open = !gang.pod_sets[unit.workers].topology.explicit_request();
+  const bool open = refused.worlds->cluster().is_open_to(*workers, gang.pod_sets[unit.workers]);
   // Kueue places the two apart.
   if (refused.profile->leader_filters == topology::LeaderFilters::kWorkers) {
     scene.alone = true;
@@ -38,7 +38,7 @@ std::optional<Scene> find_scene(const RefusedCase& refused) {
   const Decision& decision = *refused.decision;
   const Workload& workload = refused.workload();
   const auto scene = [&](FlavorId flavor, std::size_t pod_set) {
-    const bool open = !workload.gang.pod_sets[pod_set].topology.explicit_request();
+    const bool open = refused.worlds->cluster().is_open_to(flavor, workload.gang.pod_sets[pod_set]);
     return of_group(refused, Scene{flavor, open, pod_set, std::nullopt, false});
   };
   std::vector<const std::vector<FlavorRejection>*> lists = {&decision.rejections,

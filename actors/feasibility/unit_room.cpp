@@ -106,19 +106,18 @@ UnitRoom::UnitRoom(const RefusedCase& refused, const Scene& scene, const GangUni
   const solver::PodSet& workers = gang.pod_sets[unit.workers];
   request_.view = &view;
   request_.worker = solver::pod_amounts(workers.request);
-  request_.worker_filter = view.filter_class(workers.filter);
+  request_.worker_filter = view.filter_class_of(workers);
   if (unit.leader) {
     const solver::PodSet& leader = gang.pod_sets[*unit.leader];
     const bool own = refused.profile->leader_filters == topology::LeaderFilters::kOwn;
     if (scene.leader_flavor) {
-      const bool open = !leader.topology.explicit_request();
-      const solver::FlavorView& other = *books.cluster().view(*scene.leader_flavor, open);
+      const solver::FlavorView& other = *books.cluster().view_for(*scene.leader_flavor, leader);
       other_ = JointRoom::OtherLeader{&other, solver::pod_amounts(leader.request),
-                                      other.filter_class(own ? leader.filter : workers.filter)};
+                                      other.filter_class_of(own ? leader : workers)};
     } else {
       request_.has_leader = true;
       request_.leader = solver::pod_amounts(leader.request);
-      if (own) request_.leader_filter = view.filter_class(leader.filter);
+      if (own) request_.leader_filter = view.filter_class_of(leader);
     }
   }
   auto joint = std::make_unique<JointRoom>(request_, resolved_, capacity(), other_);

@@ -39,7 +39,7 @@ using FlavorOfResource = FlatMap<Symbol, FlavorId, topology::ByText>;
 struct PodSetFlavors {
   FlavorOfResource by_resource;
   std::optional<FlavorId> topology;  // the one topology flavor among them
-  bool open = false;                 // no topology request: unlabelled nodes may serve it
+  bool open = false;                 // See solver::uses_open_tree().
   Amounts usage;                     // as quota counts it, all pods, resources with a flavor only
 };
 

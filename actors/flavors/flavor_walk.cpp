@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "solver/gang/needed_levels.h"
+
 namespace tessera::core {
 
 FlavorWalk::FlavorWalk(const FlavorProblem& problem, const WalkBounds& bounds,
@@ -211,13 +213,15 @@ void FlavorWalk::take_quota(const Amounts& request) {
 /// the resources that it asks for itself. A member that asks for none gets the topology flavors of
 /// the unit.
 void FlavorWalk::hand_out() {
-  const bool open =
-      std::none_of(found_.pod_sets.begin(), found_.pod_sets.end(), [this](std::size_t i) {
-        return problem_->workload->gang.pod_sets[i].topology.explicit_request();
-      });
+  static const topology::TopologySpec kNoTopology;
+  const topology::TopologySpec* topology = &kNoTopology;
   for (const auto& [resource, taken] : found_.taken) {
     choice_.borrowing_level = std::max(choice_.borrowing_level, taken.rank.level);
+    if (const auto& own = problem_->flavors[index(taken.flavor)].topology) topology = &*own;
   }
+  const bool open = std::all_of(found_.pod_sets.begin(), found_.pod_sets.end(), [&](std::size_t i) {
+    return solver::uses_open_tree(*topology, problem_->workload->gang.pod_sets[i]);
+  });
   for (const std::size_t i : found_.pod_sets) {
     PodSetFlavors& pod_set = choice_.pod_sets[i];
     pod_set.open = open;

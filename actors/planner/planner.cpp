@@ -97,6 +97,33 @@ std::vector<std::int64_t> certain_counts(const solver::Gang& gang, const Admissi
                          : std::vector<std::int64_t>(gang.pod_sets.size(), 0);
 }
 
+/// Nodes without the label of a preferred level look like one domain of it. If the attempt uses
+/// such nodes, this returns a workload that avoids them.
+std::unique_ptr<Workload> on_labeled_nodes(const Workload& workload, const Attempt& attempt,
+                                           std::span<const Flavor> flavors,
+                                           const Cluster& cluster) {
+  std::unique_ptr<Workload> labeled;
+  for (std::size_t p = 0; p < attempt.pod_sets.size(); ++p) {
+    const PodSetDecision& placed = attempt.pod_sets[p];
+    const std::optional<Symbol>& name = workload.gang.pod_sets[p].topology.preferred;
+    const auto flavor = name ? find_flavor(flavors, placed.topology_flavor) : std::nullopt;
+    if (!flavor) continue;
+    const topology::DomainTree& tree = cluster.view(*flavor, placed.open)->tree();
+    const auto level =
+        tree.topology().derived ? tree.topology().find_level(name->view()) : std::nullopt;
+    const auto lacks_label = [&](const solver::LeafPods& each) {
+      return tree.value(tree.ancestor(tree.domain_of(each.leaf), *level)).empty();
+    };
+    if (!level || std::none_of(placed.placement.begin(), placed.placement.end(), lacks_label))
+      continue;
+    if (!labeled) labeled = std::make_unique<Workload>(workload);
+    const Symbol label = tree.topology().levels[static_cast<std::size_t>(*level)].label;
+    require_label({topology::AskedText(label.view()), topology::LabelOperator::kExists, {}},
+                  labeled->gang.pod_sets[p].filter);
+  }
+  return labeled;
+}
+
 /// The gang tries its next flavor as a whole. False: no pod set had this one.
 bool pass_over(std::optional<FlavorId> flavor, const FlavorChoice& choice,
                PassedOver& passed_over) {
@@ -161,11 +188,21 @@ Planner Planner::in_spec_order() const {
 Attempt Planner::evaluate(const Workload& workload, const PlanQueue& queue, ClusterUsage& books,
                           QuotaRule rule, Allowance& allowance) const {
   Attempt anywhere = evaluate_on_any_nodes(workload, queue, books, rule, allowance);
-  if (!anywhere.placed || workload.status.suspect_nodes.empty()) return anywhere;
-  Workload careful = workload;
-  avoid_suspect_nodes(careful);
-  Attempt elsewhere = evaluate_on_any_nodes(careful, queue, books, rule, allowance);
-  return elsewhere.placed ? elsewhere : anywhere;
+  if (!anywhere.placed) return anywhere;
+  const auto prefer = [&](const Workload& narrower) {
+    Attempt attempt = evaluate_on_any_nodes(narrower, queue, books, rule, allowance);
+    if (attempt.placed) anywhere = std::move(attempt);
+  };
+  std::unique_ptr<Workload> careful;
+  if (!workload.status.suspect_nodes.empty()) {
+    careful = std::make_unique<Workload>(workload);
+    avoid_suspect_nodes(*careful);
+    prefer(*careful);
+  }
+  if (const auto labeled =
+          on_labeled_nodes(careful ? *careful : workload, anywhere, flavors_, books.cluster()))
+    prefer(*labeled);
+  return anywhere;
 }
 
 Attempt Planner::evaluate_on_any_nodes(const Workload& workload, const PlanQueue& queue,

@@ -75,7 +75,7 @@ void Refit::take(std::size_t p, const PodSetAssignment& held, std::span<const Sy
     return;
   }
   const solver::Gang& gang = workload_.gang;
-  use(p, *flavor, gang.is_tree() || !gang.pod_sets[p].topology.explicit_request());
+  use(p, *flavor, gang.is_tree() || books_.cluster().is_open_to(*flavor, gang.pod_sets[p]));
   const solver::FlavorView& view = *targets_[p].view;
   if (held.delayed && held.count > 0) return ranks_[p].push_back({held.count, true});
   ranks_[p].reserve(held.domains.size());
@@ -149,7 +149,7 @@ bool Refit::can_use_its_hosts() const {
   if (is_stale()) return false;
   for (std::size_t p = 0; p < ranks_.size(); ++p) {
     if (ranks_[p].empty()) continue;
-    const auto filter = targets_[p].view->filter_class(workload_.gang.pod_sets[p].filter);
+    const auto filter = targets_[p].view->filter_class_of(workload_.gang.pod_sets[p]);
     for (const solver::RankRun& run : ranks_[p]) {
       if (!run.open && filter->verdict[index(tree(p).leaf_of(*run.domain))] != 0) return false;
     }

@@ -36,6 +36,7 @@ class Poser {
     from_.cluster.basis = of_.basis;
     from_.cluster.choice = rules_.domains;
     add_groups();
+    find_needed_levels();
     add_pod_sets();
     for (std::uint32_t g = 0; g < gang_.groups.size(); ++g) {
       if (gang_.groups[g].balance) from_.groups[g].promised = promised(g);
@@ -94,6 +95,23 @@ class Poser {
     }
   }
 
+  /// A host without the finest label is in no such domain, so the search itself avoids it.
+  void find_needed_levels() {
+    levels_.resize(gang_.pod_sets.size());
+    if (rules_.topologies.empty() || !rules_.topologies[0].derived) return;
+    const topology::TopologySpec& derived = rules_.topologies[0];
+    std::vector<solver::LevelMask> of_groups(gang_.groups.size());
+    for (std::size_t g = 0; g < of_groups.size(); ++g) {
+      const solver::GangGroup& group = gang_.groups[g];
+      of_groups[g] = of_groups[group.parent] | solver::needed_levels(derived, group);
+      for (std::uint32_t p = group.pods_begin; p < group.pods_end; ++p) {
+        if (of_.view(p) == nullptr || !of_.view(p)->tree().topology().derived) continue;
+        levels_[p] = (of_groups[g] | solver::needed_levels(derived, gang_.pod_sets[p])) &
+                     ~solver::finest_level(derived);
+      }
+    }
+  }
+
   void add_pod_sets() {
     static const topology::TopologySpec kWithoutLevels;
     std::vector<const solver::FlavorView*> views;
@@ -108,7 +126,7 @@ class Poser {
         pods.barred = everywhere;
         continue;
       }
-      pods.barred = hosts_.barred(*view, gang_.pod_sets[p].filter);
+      pods.barred = hosts_.barred(*view, gang_.pod_sets[p].filter, levels_[p]);
       if (std::find(views.begin(), views.end(), view) == views.end()) views.push_back(view);
     }
     if (from_.topologies.empty()) add_topology(kWithoutLevels);
@@ -183,7 +201,7 @@ class Poser {
       solver::CountRequest request;
       request.view = view;
       request.worker = solver::pod_amounts(pod_set.request);
-      request.worker_filter = view->filter_class(pod_set.filter);
+      request.worker_filter = view->filter_class(pod_set.filter, levels_[p]);
       const auto found =
           index.counts(request, std::get<solver::ResolvedRequest>(solver::resolve({}, topology)),
                        of_.books->capacity(), of_.basis);
@@ -217,6 +235,7 @@ class Poser {
   const Cluster& cluster_;
   TreeHosts& hosts_;
   solver::TreeOfGang from_;
+  std::vector<solver::LevelMask> levels_;  // by pod set
 };
 
 }  // namespace

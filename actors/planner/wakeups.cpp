@@ -100,10 +100,10 @@ class Wakeups {
   bool may_get_other_reason(const Workload& workload) const {
     if (new_records_ == 0 && !changes_.is_incomplete) return false;
     for (std::uint32_t f = 0; f < context_.definitions->flavors.size(); ++f) {
-      const solver::FlavorView* view = usage_.cluster().view(FlavorId{f}, false);
-      if (view == nullptr) continue;
       for (const solver::PodSet& pod_set : workload.gang.pod_sets) {
-        const std::int64_t excluded = view->filter_class(pod_set.filter)->excluded;
+        const solver::FlavorView* view = usage_.cluster().view_for(FlavorId{f}, pod_set);
+        if (view == nullptr) continue;
+        const std::int64_t excluded = view->filter_class_of(pod_set)->excluded;
         if (view->tree().leaf_count() - excluded <= new_records_ &&
             (changes_.is_incomplete || has_new_record(*view)))
           return true;

@@ -92,7 +92,7 @@ class FewestSearch {
                                 gang.has_exclusive_group() ||
                                 overlay_.books().cluster().mixes_leaves()
                             ? nullptr
-                            : demand.view->filter_class(gang.pod_sets[0].filter);
+                            : demand.view->filter_class_of(gang.pod_sets[0]);
     const auto is_in_the_way = [&](const Held::Pods& part) {
       const std::uint32_t leaf = filter ? demand.view->leaf_of(part.cell) : 0;
       return !filter || (leaf != UINT32_MAX && filter->verdict[leaf] == 0);

@@ -70,16 +70,11 @@ void add_spares(const TopologySpec& configured, TopologySpec& read, ReadContext&
 }
 
 void derive(ReadContext& context) {
-  auto derived = topology::derive_topology(context.inventory.nodes);
-  if (!derived) {
-    context.errors.push_back(derived.error());
-    return;
-  }
-  if (derived->spec.levels.empty()) return;
-  for (std::string& note : derived->notes) {
+  topology::DerivedTopology derived = topology::derive_topology(context.inventory.nodes);
+  for (std::string& note : derived.notes) {
     context.warnings.push_back({ErrorCode::kInvalidInput, std::move(note)});
   }
-  context.inventory.topologies.push_back(std::move(derived->spec));
+  context.inventory.topologies.push_back(std::move(derived.spec));
   context.further_levels = topology::carried_labels(context.inventory.nodes);
 }
 

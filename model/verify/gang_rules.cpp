@@ -219,6 +219,9 @@ std::optional<std::string> GangPlaces::domain(std::string_view node, const std::
       if (!value) return std::nullopt;
       path += std::to_string(value->size()) + ":" + *value + "/";
     }
+    const Symbol label = each.levels[static_cast<std::size_t>(*at)].label;
+    if (label != topology::hostname_label() && !record->second->labels.find(label))
+      return std::nullopt;
     return path;
   }
   return std::nullopt;

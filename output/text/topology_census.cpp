@@ -143,7 +143,7 @@ class CensusTaker {
     if (flat_) return count_in(0, {}, position);
     std::vector<Symbol> path;
     for (std::size_t level = 0; level < census_.levels.size(); ++level) {
-      const auto value = node.labels.find(census_.topology.levels[level].label);
+      const auto value = census_.topology.value(node, level);
       if (!value) return;
       path.push_back(*value);
       count_in(level, path, position);

@@ -69,7 +69,7 @@ inline bool is_of_tree(Obstacle obstacle) { return obstacle >= Obstacle::kTreeDo
 /// How many leaves have no room or are filtered out, by cause. Each leaf counts once.
 struct CauseCount {
   enum class Kind : std::uint8_t { kResource, kTaint, kNodeSelector, kAffinity, kDomain } kind;
-  std::string detail;  // resource name; taint text
+  std::string detail;  // resource name; taint text; the label of a level that the node lacks
   std::int64_t leaves = 0;
 };
 

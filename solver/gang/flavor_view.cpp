@@ -2,6 +2,7 @@
 #include "solver/gang/flavor_view.h"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "topology/chunked_rows.h"
@@ -38,6 +39,16 @@ CauseCount cause_of(const FilterVerdict& verdict) {
   return {CauseCount::Kind::kAffinity, "", 0};
 }
 
+/// Returns an empty symbol if the node has the labels of all these levels.
+Symbol missing_label(const topology::NodeRecord& node, const topology::TopologySpec& topology,
+                     LevelMask levels) {
+  for (; levels != 0; levels &= levels - 1) {
+    const Symbol label = topology.levels[static_cast<std::size_t>(std::countr_zero(levels))].label;
+    if (!node.labels.find(label)) return label;
+  }
+  return {};
+}
+
 template <class Table>
 void drop_unused(std::map<std::string, std::shared_ptr<Table>>& tables) {
   for (auto it = tables.begin(); it != tables.end();) {
@@ -66,17 +77,19 @@ void FlavorView::note_number(std::uint32_t leaf) {
   if (index(cells_[leaf]) != leaf) alike_[leaf / topology::kChunkCells] = false;
 }
 
-std::shared_ptr<const FilterClass> FlavorView::filter_class(
-    const topology::NodeFilter& filter) const {
-  return look_up(filter).filter_class;
+std::shared_ptr<const FilterClass> FlavorView::filter_class(const topology::NodeFilter& filter,
+                                                            LevelMask levels) const {
+  if (levels != 0 && !tree_->is_open()) levels &= ~finest_level(tree_->topology());
+  return look_up(filter, levels).filter_class;
 }
 
 std::shared_ptr<const ScoreTable> FlavorView::scores(const topology::NodeFilter& filter) const {
-  return look_up(filter).scores;
+  return look_up(filter, 0).scores;
 }
 
-const FlavorView::Seen& FlavorView::look_up(const topology::NodeFilter& filter) const {
-  const std::uint64_t hash = filter.hash();
+const FlavorView::Seen& FlavorView::look_up(const topology::NodeFilter& filter,
+                                            LevelMask levels) const {
+  const std::uint64_t hash = filter.hash() + levels;
   const auto known = seen_.find(hash);
   if (known != seen_.end() && known->second.filter == filter) return known->second;
   if (seen_.size() >= kMostSeen || classes_.size() >= kMostClasses ||
@@ -84,11 +97,12 @@ const FlavorView::Seen& FlavorView::look_up(const topology::NodeFilter& filter) 
     forget_unused();
   }
   const std::string key = filter.key();
-  std::shared_ptr<FilterClass>& passing = classes_[key];
+  std::shared_ptr<FilterClass>& passing = classes_[std::to_string(levels) + " " + key];
   if (!passing) {
     passing = std::make_shared<FilterClass>();
     passing->id = next_id_++;
     passing->filter = filter;
+    passing->levels = levels;
     passing->filter.adopt_symbols();
     passing->verdict.assign(tree_->leaf_count(), 0);
     CausePositions positions;
@@ -136,8 +150,10 @@ void FlavorView::test_leaf(FilterClass& passing, LeafId leaf, CausePositions* po
   const topology::NodeId node = tree_->nodes(leaf).front();
   const FilterVerdict tested =
       topology::test_node(nodes_[index(node)], passing.filter, tolerations_);
-  if (tested.cause == FilterCause::kNone) return;
-  CauseCount cause = cause_of(tested);
+  const Symbol missing = missing_label(nodes_[index(node)], tree_->topology(), passing.levels);
+  if (tested.cause == FilterCause::kNone && missing.empty()) return;
+  CauseCount cause =
+      missing.empty() ? cause_of(tested) : CauseCount{CauseCount::Kind::kDomain, missing.str(), 0};
   constexpr std::size_t kFew = 16;  // found sooner one after the other
   std::size_t number = passing.causes.size() + 1;
   if (positions != nullptr && passing.causes.size() > kFew) {

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "solver/gang/answer.h"
+#include "solver/gang/needed_levels.h"
 #include "topology/cell_map.h"
 #include "topology/nodes/node_filter.h"
 
@@ -29,6 +30,7 @@ struct FilterClass {
 
   std::uint64_t id = 0;  // unique in its view
   topology::NodeFilter filter;
+  LevelMask levels = 0;                // A node must also have the labels of these levels.
   std::vector<std::uint16_t> verdict;  // by LeafId
   std::vector<CauseCount> causes;      // leaves = how many have it
   std::int64_t excluded = 0;           // leaves that do not pass
@@ -64,7 +66,11 @@ class FlavorView {
   /// The tree moved slots, and the node of the vacated leaf `from` is now in slot `shift.at`.
   void slots_moved(topology::SlotShift shift, topology::LeafId from);
 
-  std::shared_ptr<const FilterClass> filter_class(const topology::NodeFilter& filter) const;
+  std::shared_ptr<const FilterClass> filter_class(const topology::NodeFilter& filter,
+                                                  LevelMask levels = 0) const;
+  std::shared_ptr<const FilterClass> filter_class_of(const PodSet& pods) const {
+    return filter_class(pods.filter, needed_levels(tree_->topology(), pods));
+  }
   /// Null if the filter prefers nothing: every score is 0.
   std::shared_ptr<const ScoreTable> scores(const topology::NodeFilter& filter) const;
 
@@ -76,7 +82,7 @@ class FlavorView {
     std::shared_ptr<const FilterClass> filter_class;
     std::shared_ptr<const ScoreTable> scores;
   };
-  const Seen& look_up(const topology::NodeFilter& filter) const;
+  const Seen& look_up(const topology::NodeFilter& filter, LevelMask levels) const;
   /// Positions of causes by kind and text.
   using CausePositions = std::unordered_map<std::string, std::size_t>;
   void test_leaf(FilterClass& passing, topology::LeafId leaf, CausePositions* positions) const;

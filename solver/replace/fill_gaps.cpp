@@ -29,7 +29,7 @@ class GapFiller {
         assumed_(capacity) {
     counted_.view = &view_;
     counted_.worker = pod_amounts(problem.pod_set->request);
-    counted_.worker_filter = view_.filter_class(problem.pod_set->filter);
+    counted_.worker_filter = view_.filter_class_of(*problem.pod_set);
     if (options.preferred_affinity) counted_.scores = view_.scores(problem.pod_set->filter);
     one_pod_ = capacity.rows_of(counted_.worker);
   }

@@ -320,13 +320,13 @@ class GangPlacer {
     out.view = &view;
     out.worker = pod_amounts(workers.request);
     const auto& given = targets_[unit.workers].filter;
-    out.worker_filter = given ? given : view.filter_class(workers.filter);
+    out.worker_filter = given ? given : view.filter_class_of(workers);
     if (unit.leader) {
       const PodSet& leader = gang_.pod_sets[*unit.leader];
       out.has_leader = true;
       out.leader = pod_amounts(leader.request);
       if (options_.leader_filters == LeaderFilters::kOwn)
-        out.leader_filter = view.filter_class(leader.filter);
+        out.leader_filter = view.filter_class_of(leader);
     }
     if (options_.preferred_affinity) out.scores = view.scores(workers.filter);
     return out;

@@ -73,102 +73,65 @@ struct DeriveCase {
   const char* name;
   std::vector<const char*> nodes;
   const char* levels;  // short labels
-  const char* out;     // "node:level"
-  const char* unlabelled;
 };
 void PrintTo(const DeriveCase& test, std::ostream* out) { *out << test.name; }
 
 const DeriveCase kDerived[] = {
-    {"no_nodes_leave_the_host", {}, "host", "", ""},
-    {"no_labels_leave_the_host", {"a"}, "host", "", ""},
+    {"no_nodes_leave_the_host", {}, "host"},
+    {"no_labels_leave_the_host", {"a"}, "host"},
     {"region_and_zone_each_if_a_usable_node_has_it",
      {"a zone=z", "!b region=r zone=z"},
-     "zone host",
-     "",
-     ""},
+     "zone host"},
     {"a_level_with_one_value_stays",
      {"a region=r zone=z clique=c", "b region=r zone=z clique=d"},
-     "region zone clique host",
-     "",
-     ""},
+     "region zone clique host"},
     {"topograph_tiers_grow_outward",
      {"a tier-0=l tier-1=s tier-2=c topograph/domain=n"},
-     "tier-2 tier-1 tier-0 topograph/domain host",
-     "",
-     ""},
+     "tier-2 tier-1 tier-0 topograph/domain host"},
     {"the_clique_goes_before_the_familys_own_nvlink_label",
      {"a net/leaf=l net/spine=s net/core=c net/accelerator=n clique=q"},
-     "net/core net/spine net/leaf clique host",
-     "",
-     ""},
+     "net/core net/spine net/leaf clique host"},
     {"aws_layers_grow_inward",
      {"a layer-3=3 layer-1=1 layer-2=2 aws/ultraserver-id=u"},
-     "layer-1 layer-2 layer-3 aws/ultraserver-id host",
-     "",
-     ""},
+     "layer-1 layer-2 layer-3 aws/ultraserver-id host"},
     {"gke_sub_block_is_the_nvlink_domain",
      {"a gke/host=h gke/subblock=s gke/block=b"},
-     "gke/block gke/subblock host",
-     "",
-     ""},
+     "gke/block gke/subblock host"},
     {"gke_clique_replaces_the_sub_block",
      {"a gke/subblock=s gke/block=b clique=c"},
-     "gke/block clique host",
-     "",
-     ""},
+     "gke/block clique host"},
     {"oracle_families_are_not_mixed",
      {"a rdma.hpc_island_id=i rdma.network_block_id=n rdma.local_block_id=l host.rack_id=r"},
-     "rdma.hpc_island_id rdma.network_block_id rdma.local_block_id host",
-     "",
-     ""},
+     "rdma.hpc_island_id rdma.network_block_id rdma.local_block_id host"},
     {"coreweave_superpods_hold_leaf_groups",
      {"a cw/superpod=7 cw/leafgroup=11 nvlink=x clique=c1",
       "b cw/superpod=7 cw/leafgroup=12 clique=c2"},
-     "cw/superpod cw/leafgroup clique host",
-     "",
-     ""},
+     "cw/superpod cw/leafgroup clique host"},
     {"coreweave_is_ordered_by_what_the_nodes_say",
      {"a ib/fabric=f1 ib/superpod=1 nvlink=x", "b ib/fabric=f2 ib/superpod=1 nvlink=y"},
-     "ib/superpod ib/fabric nvlink host",
-     "",
-     ""},
-    {"an_nvlink_label_alone_is_a_level", {"a nvlink=x", "b nvlink=y", "c"}, "nvlink host", "", "c"},
-    {"the_family_on_most_nodes_wins",
-     {"a layer-1=x", "b layer-1=x", "c tier-0=l"},
-     "layer-1 host",
-     "",
-     "c"},
-    {"ties_go_to_the_earlier_family", {"a layer-1=x", "b tier-0=l"}, "tier-0 host", "", "a"},
-    {"cordoned_nodes_do_not_vote",
-     {"!a layer-1=x", "!b layer-1=x", "c tier-0=l"},
-     "tier-0 host",
-     "",
-     ""},
-    {"half_a_fabric_is_out_and_none_is_unlabelled",
+     "ib/superpod ib/fabric nvlink host"},
+    {"an_nvlink_label_alone_is_a_level", {"a nvlink=x", "b nvlink=y", "c"}, "nvlink host"},
+    {"the_family_on_most_nodes_wins", {"a layer-1=x", "b layer-1=x", "c tier-0=l"}, "layer-1 host"},
+    {"ties_go_to_the_earlier_family", {"a layer-1=x", "b tier-0=l"}, "tier-0 host"},
+    {"cordoned_nodes_do_not_vote", {"!a layer-1=x", "!b layer-1=x", "c tier-0=l"}, "tier-0 host"},
+    {"nodes_with_a_part_of_the_fabric_stay",
      {"a zone=z net/leaf=l clique=c", "b zone=z net/leaf=l", "c zone=z clique=c", "d zone=z", "e"},
-     "zone net/leaf clique host",
-     "b:clique c:net/leaf",
-     "d e"},
-    {"a_node_without_zone_but_with_fabric_is_out",
+     "zone net/leaf clique host"},
+    {"a_node_without_zone_but_with_fabric_stays",
      {"a zone=z clique=c", "b clique=c"},
-     "zone clique host",
-     "b:zone",
-     ""},
+     "zone clique host"},
     {"a_switch_that_would_cut_an_nvlink_domain_is_no_level",
      {"a tier-1=s tier-0=l topograph/domain=n", "b tier-1=s tier-0=m topograph/domain=n"},
-     "tier-1 topograph/domain host",
-     "",
-     ""},
+     "tier-1 topograph/domain host"},
     {"a_zone_stays_above_cliques_of_one_name",
      {"a zone=y clique=c", "b zone=z clique=c"},
-     "zone clique host",
-     "",
-     ""},
-    {"a_node_without_hostname_is_out",
+     "zone clique host"},
+    {"a_zone_that_is_one_rack_stands_below_the_switches",
+     {"a zone=y ib/superpod=1 clique=c", "b zone=z ib/superpod=1 clique=d"},
+     "ib/superpod zone clique host"},
+    {"a_node_without_hostname_stays",
      {"a clique=c", "b clique=c nohost", "c nohost"},
-     "clique host",
-     "b:host c:clique",
-     ""},
+     "clique host"},
 };
 
 std::string short_levels(const std::vector<TopologyLevel>& levels, const char* expected) {
@@ -185,52 +148,28 @@ std::string short_levels(const std::vector<TopologyLevel>& levels, const char* e
 
 class Derived : public ::testing::TestWithParam<DeriveCase> {};
 
-TEST_P(Derived, HasTheseLevelsAndNamesWhoFellOut) {
+TEST_P(Derived, HasTheseLevelsAndKeepsEveryUsableNode) {
   const std::vector<NodeRecord> nodes = labelled_nodes(GetParam().nodes);
   const auto derived = derive_topology(nodes);
-  ASSERT_TRUE(derived) << derived.error().message;
-  EXPECT_EQ(short_levels(derived->spec.levels, GetParam().levels), GetParam().levels);
-  EXPECT_EQ(derived->spec.name, "default");
-  EXPECT_TRUE(derived->spec.derived);
-  EXPECT_FALSE(derived->notes.empty());
+  EXPECT_EQ(short_levels(derived.spec.levels, GetParam().levels), GetParam().levels);
+  EXPECT_EQ(derived.spec.name, "default");
+  EXPECT_TRUE(derived.spec.derived);
+  EXPECT_FALSE(derived.notes.empty());
 
-  std::vector<std::string> out;
-  for (const LeftOutNode& node : derived->out) {
-    out.push_back(nodes[index(node.node)].name.str() + " " +
-                  derived->spec.levels[static_cast<std::size_t>(node.level)].label.str());
-  }
-  std::vector<std::string> expected_out;
-  for (const std::string& word : test::words(GetParam().out)) {
-    const std::size_t colon = word.find(':');
-    expected_out.push_back(word.substr(0, colon) + " " + full_label(word.substr(colon + 1)));
-  }
-  EXPECT_EQ(out, expected_out);
-  std::vector<std::string> unlabelled;
-  for (const NodeId node : derived->unlabelled) unlabelled.push_back(nodes[index(node)].name.str());
-  EXPECT_EQ(unlabelled, test::words(GetParam().unlabelled));
-
-  // The open tree of the derived topology takes in and leaves out the same nodes.
-  const DomainTree open(derived->spec, nodes, {}, true);
-  std::vector<std::string> left_out;
-  for (const LeftOutNode& node : open.left_out()) {
-    if (node.cause != LeftOut::kMissingLevel) continue;
-    left_out.push_back(nodes[index(node.node)].name.str() + " " +
-                       derived->spec.levels[static_cast<std::size_t>(node.level)].label.str());
-  }
-  EXPECT_EQ(left_out, expected_out);
+  EXPECT_EQ(
+      DomainTree(derived.spec, nodes, {}, true).leaf_count(),
+      std::count_if(nodes.begin(), nodes.end(), [](const auto& each) { return each.usable(); }));
 }
 INSTANTIATE_TEST_SUITE_P(Topologies, Derived, ::testing::ValuesIn(kDerived),
                          [](const auto& test) { return std::string(test.param.name); });
 
-TEST(Derive, CrossingLabelsOfAnUnorderedFamilyAreRefused) {
+TEST(Derive, CrossingLabelsOfAnUnorderedFamilyKeepTheirUsualOrder) {
   const auto derived =
       derive_topology(labelled_nodes({"a cw/fabric=f cw/superpod=1", "b cw/fabric=f cw/superpod=2",
                                       "c cw/fabric=g cw/superpod=1"}));
-  ASSERT_FALSE(derived);
-  EXPECT_EQ(derived.error().code, ErrorCode::kConflict);
-  EXPECT_NE(derived.error().message.find("nodes a and c share backend.coreweave.cloud/superpod"),
-            std::string::npos)
-      << derived.error().message;
+  EXPECT_EQ(derived.spec.levels.at(0).alias, "fabric");
+  EXPECT_THAT(derived.notes.back(),
+              testing::HasSubstr("nodes a and c share backend.coreweave.cloud/superpod"));
 }
 
 TEST(Derive, NotesSayWhichFamilyAndFoldLongLists) {
@@ -240,21 +179,23 @@ TEST(Derive, NotesSayWhichFamilyAndFoldLongLists) {
   std::vector<NodeRecord> nodes;
   for (const std::string& line : lines) nodes.push_back(labelled_node(line));
   const auto derived = derive_topology(nodes);
-  ASSERT_TRUE(derived);
   const std::vector<std::string> expected = {
       "topology \"default\" is derived from node labels, coarsest first: "
       "topology.k8s.aws/network-node-layer-1, topology.k8s.aws/ultraserver-id, "
       "kubernetes.io/hostname; fabric labels of AWS (on 2 nodes), not of topograph on 1",
-      "1 node left out, no label topology.k8s.aws/network-node-layer-1: c",
-      "1 node left out, no label topology.k8s.aws/ultraserver-id: b",
-      "12 nodes without fabric labels, only for pods without a topology request: n10, n11, n12, "
-      "n13, n14, n15, n16, n17, n18, n19 and 2 more"};
-  EXPECT_EQ(derived->notes, expected);
+      "1 node without topology.k8s.aws/network-node-layer-1, closed to pods that require such a "
+      "level: c",
+      "12 nodes without topology.k8s.aws/network-node-layer-1, topology.k8s.aws/ultraserver-id, "
+      "closed to pods that require such a level: n10, n11, n12, n13, n14, n15, n16, n17, n18, n19 "
+      "and 2 more",
+      "1 node without topology.k8s.aws/ultraserver-id, closed to pods that require such a level: "
+      "b"};
+  EXPECT_EQ(derived.notes, expected);
 }
 
 TEST(Derive, NotesNameBothSidesOfAnNvlinkDomain) {
   const auto notes = [](const std::vector<const char*>& lines) {
-    return tessera::joined(derive_topology(labelled_nodes(lines))->notes, "\n");
+    return tessera::joined(derive_topology(labelled_nodes(lines)).notes, "\n");
   };
   EXPECT_THAT(
       notes({"a net/leaf=l clique=c", "b net/leaf=m clique=c"}),
@@ -313,17 +254,16 @@ const NamedCase kNamed[] = {
      {"a zone=z row=1", "b zone=z"},
      "row",
      "zone row host",
-     "1 node without row, only for pods without a topology request: b"},
+     "1 node without row, closed to pods that require such a level: b"},
     {"a_rare_label_takes_no_nodes_from_those_who_name_the_clique",
      {"a clique=c row=1", "b clique=d"},
      "row clique",
-     "clique host",
-     "has no level row: workloads that name nvidia.com/gpu.clique would lose the nodes"},
-    {"a_label_only_outside_the_topology_is_no_level",
-     {"a clique=c", "b row=1"},
+     "row clique host"},
+    {"a_label_of_some_trays_does_not_cut_their_rack",
+     {"a clique=c row=1", "b clique=c"},
      "row",
-     "clique host",
-     "has no level row: each node with this label lacks"},
+     "clique row host"},
+    {"a_label_of_other_nodes_is_a_level", {"a clique=c", "b row=1"}, "row", "row clique host"},
 };
 
 class Named : public ::testing::TestWithParam<NamedCase> {};
@@ -337,7 +277,7 @@ TEST_P(Named, LabelsBecomeLevelsWhateverTheirOrder) {
                      Symbol(mark == std::string::npos ? "" : full_label(word.substr(mark + 1)))});
   }
   for (int turn = 0; turn < 2; ++turn) {
-    TopologySpec spec = derive_topology(nodes)->spec;
+    TopologySpec spec = derive_topology(nodes).spec;
     const std::string notes = tessera::joined(add_named_levels(spec, nodes, named), "\n");
     EXPECT_EQ(short_levels(spec.levels, GetParam().levels), GetParam().levels);
     EXPECT_THAT(notes, testing::HasSubstr(GetParam().note));
@@ -350,7 +290,7 @@ INSTANTIATE_TEST_SUITE_P(Topologies, Named, ::testing::ValuesIn(kNamed),
 
 TEST(NamedLevels, LeaveNodesWithoutAFabricToPodsWithoutARequest) {
   const std::vector<NodeRecord> nodes = labelled_nodes({"cpu pool=p", "gpu pool=q clique=c"});
-  TopologySpec spec = derive_topology(nodes)->spec;
+  TopologySpec spec = derive_topology(nodes).spec;
   add_named_levels(spec, nodes, std::vector<NamedLevel>{{Symbol("pool")}});
   EXPECT_EQ(DomainTree(spec, nodes, {}, true).leaf_count(), 2U);
   EXPECT_EQ(DomainTree(spec, nodes, {}, false).leaf_count(), 1U);
@@ -359,11 +299,10 @@ TEST(NamedLevels, LeaveNodesWithoutAFabricToPodsWithoutARequest) {
 TEST(Derive, WithoutLabelsOfAFabricEachNodeIsAHost) {
   const std::vector<NodeRecord> nodes = {labelled_node("a"), labelled_node("b nohost")};
   const auto derived = derive_topology(nodes);
-  ASSERT_TRUE(derived);
-  EXPECT_EQ(derived->notes,
+  EXPECT_EQ(derived.notes,
             std::vector<std::string>{"topology \"default\" is derived from node labels, coarsest "
                                      "first: kubernetes.io/hostname"});
-  EXPECT_TRUE(derived->out.empty()) << "a node without a hostname label";
+  EXPECT_EQ(derived.spec.first_missing(nodes[1]), -1) << "a node without a hostname label";
 }
 
 /// The labels and states of the sample cluster of two GB200 racks: 36 nodes, one cordoned, one not
@@ -395,20 +334,16 @@ std::vector<NodeRecord> two_racks() {
 TEST(Derive, TwoGb200RacksAreNamedForPeople) {
   const std::vector<NodeRecord> nodes = two_racks();
   const auto derived = derive_topology(nodes);
-  ASSERT_TRUE(derived);
   std::string aliases;
-  for (const TopologyLevel& level : derived->spec.levels) aliases += level.alias + " ";
+  for (const TopologyLevel& level : derived.spec.levels) aliases += level.alias + " ";
   EXPECT_EQ(aliases, "region zone core spine leaf rack host ");
-  const std::optional<int> rack = derived->spec.find_level("rack");
+  const std::optional<int> rack = derived.spec.find_level("rack");
   ASSERT_TRUE(rack);
-  const TopologyLevel& level = derived->spec.levels[static_cast<std::size_t>(*rack)];
+  const TopologyLevel& level = derived.spec.levels[static_cast<std::size_t>(*rack)];
   EXPECT_EQ(level.label.view(), "nvidia.com/gpu.clique");
   EXPECT_EQ(level.display, "network.topology.nvidia.com/accelerator");
-  ASSERT_EQ(derived->out.size(), 1U);
-  EXPECT_EQ(nodes[index(derived->out[0].node)].labels.find(hostname_label()), Symbol("gb-r02-n18"));
-  EXPECT_EQ(derived->out[0].level, rack);
 
-  const DomainTree tree(derived->spec, nodes, {}, false);
+  const DomainTree tree(derived.spec, nodes, {}, false);
   ASSERT_EQ(tree.level(*rack).size(), 2U);
   EXPECT_EQ(tree.children(DomainId{tree.level(*rack).begin}).size(), 17U);
   EXPECT_EQ(tree.children(DomainId{tree.level(*rack).begin + 1}).size(), 16U);

@@ -53,7 +53,7 @@ TEST(ClusterObjects, DeriveTheTopologyOfAllNodesAfterEachChange) {
         told = all.empty() ? "" : levels_text(all[0]);
       }
       const auto derived = topology::derive_topology(records_of(cluster.nodes()));
-      ASSERT_EQ(told, derived && !cluster.nodes().empty() ? levels_text(derived->spec) : "")
+      ASSERT_EQ(told, !cluster.nodes().empty() ? levels_text(derived.spec) : "")
           << "seed " << seed << ", step " << step;
     }
   }

@@ -2,6 +2,9 @@
 // A server without a Topology, whose workloads come and go after its nodes.
 #include <gtest/gtest.h>
 
+#include <random>
+#include <sstream>
+
 #include "tests/server/scheduler/served.h"
 
 namespace tessera::test {
@@ -90,6 +93,100 @@ TEST_F(DerivedLevels, ADynamoGraphGivesWayToTheObjectsOfItsOperator) {
                   "labels: {nvidia.com/dynamo-graph-deployment-name: d, "));
   EXPECT_EQ(gang("dynamographdeployment-d-graph"), nullptr);
   EXPECT_NE(nodes("job-made"), "");
+}
+
+using NodeLabels = std::map<std::string, std::string>;
+const std::string kCliqueKey = "nvidia.com/gpu.clique", kZoneKey = "topology.kubernetes.io/zone",
+                  kLayerKey = "topology.k8s.aws/network-node-layer-";
+/// These are the labels of the node types that clouds document.
+const std::vector<std::vector<std::string>> kNodeTypes = {
+    {},
+    {kZoneKey},
+    {kCliqueKey},
+    {kZoneKey, kLayerKey + "1", kLayerKey + "2", kLayerKey + "3"},
+    {kZoneKey, kLayerKey + "1", kLayerKey + "2", kLayerKey + "3", kLayerKey + "4"},
+    {kZoneKey, kLayerKey + "1", kLayerKey + "2", kLayerKey + "3", "topology.k8s.aws/ultraserver-id",
+     kCliqueKey},
+    {kZoneKey, "cloud.google.com/gce-topology-block", "cloud.google.com/gce-topology-subblock"},
+    {kZoneKey, "cloud.google.com/gce-topology-block", "cloud.google.com/gce-topology-subblock",
+     kCliqueKey},
+    {"oci.oraclecloud.com/rdma.hpc_island_id", "oci.oraclecloud.com/rdma.local_block_id",
+     "oci.oraclecloud.com/host.rack_id", kCliqueKey},
+    {"ib.coreweave.cloud/fabric", "ib.coreweave.cloud/superpod"},
+    {kZoneKey, "ib.coreweave.cloud/fabric", "ib.coreweave.cloud/superpod",
+     "ds.coreweave.com/nvlink.domain"}};
+
+/// Returns two equal nodes, which the label "pair" selects.
+std::string node_pair(const std::string& name, const NodeLabels& labels) {
+  std::ostringstream out;
+  for (const char* end : {"a", "b"}) {
+    out << "---\n{apiVersion: v1, kind: Node, metadata: {name: " << name << end
+        << ", labels: {kubernetes.io/hostname: " << name << end << ", pair: " << name;
+    for (const auto& [key, value] : labels) out << ", " << key << ": " << value;
+    out << "}}, status: {allocatable: {pods: 9, nvidia.com/gpu: 4}, conditions: [{type: Ready, "
+           "status: 'True'}]}}\n";
+  }
+  return out.str();
+}
+
+std::string probe_job(const std::string& selector, const std::string& of_pods,
+                      const std::string& of_job = "") {
+  return "{apiVersion: batch/v1, kind: Job, metadata: {name: probe, annotations: {" + of_job +
+         "}}, spec: {parallelism: 2, template: {metadata: {annotations: {" + of_pods +
+         "}}, spec: {nodeSelector: {" + selector +
+         "}, containers: [{name: c, resources: {limits: {nvidia.com/gpu: 4}}}]}}}}";
+}
+
+/// A pair takes a gang unless that requires a label which the pair lacks.
+void probe_pair(Served& served, const std::string& name, const std::string& key, bool has_key) {
+  const std::string pair = "pair: " + name, podset = "kueue.x-k8s.io/podset-",
+                    both = name + "a " + name + "b ";
+  const std::vector<std::pair<std::string, bool>> jobs = {
+      {probe_job(pair, ""), true},
+      {probe_job(pair, podset + "unconstrained-topology: 'true'"), true},
+      {probe_job(pair, podset + "preferred-topology: " + key), true},
+      {probe_job(pair, podset + "required-topology: " + key), has_key},
+      {probe_job(pair, podset + "slice-size: '1', " + podset + "slice-required-topology: " + key),
+       has_key},
+      {probe_job(pair, "",
+                 "kai.scheduler/topology: default, kai.scheduler/batch-min-member: '1', "
+                 "kai.scheduler/topology-required-placement: " +
+                     key),
+       has_key}};
+  for (const auto& [job, runs] : jobs) {
+    EXPECT_EQ(served.write(job), 200);
+    EXPECT_EQ(served.nodes("job-probe"), runs ? both : "") << job;
+    served.remove(job);
+  }
+}
+
+TEST(MixedNodeTypes, AddingANodeNeverMakesAnotherUnusable) {
+  for (unsigned seed = 0; seed < 60 && !HasFailure(); ++seed) {
+    SCOPED_TRACE("seed " + std::to_string(seed));
+    std::mt19937 random(seed);
+    Served served;
+    std::map<std::string, NodeLabels> pairs;
+    std::vector<std::string> keys;
+    for (const char* added : {"p", "q", "r", "s"}) {
+      for (const std::string& key : kNodeTypes[random() % kNodeTypes.size()])
+        pairs[added][keys.emplace_back(key)] = key == kCliqueKey   ? added
+                                               : random() % 2 == 0 ? "v1"
+                                                                   : "v2";
+      served.write(node_pair(added, pairs[added]));
+      if (keys.empty()) continue;
+      for (const auto& [name, labels] : pairs) {
+        const std::string& key = keys[random() % keys.size()];
+        probe_pair(served, name, key, labels.contains(key));
+      }
+    }
+  }
+}
+
+TEST_F(DerivedLevels, NodesWithoutARackAreNotPreferredAsOne) {
+  write(node_pair("p", {}) + node_pair("q", {{kCliqueKey, "c"}}) +
+        node_pair("r", {{kCliqueKey, "c"}}));
+  write(probe_job("", "kueue.x-k8s.io/podset-preferred-topology: " + kCliqueKey));
+  EXPECT_EQ(nodes("job-probe"), "qa qb ");
 }
 
 }  // namespace
