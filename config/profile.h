@@ -59,6 +59,9 @@ struct Profile {
   bool pod_constraints = true;
   /// Pods with the channel of one ComputeDomain and without a topology request stay together.
   bool compute_domain_placement = true;
+  /// A pod set that requests nothing gets the flavor of its gang. Kueue refuses it in a queue whose
+  /// flavors all have a topology.
+  bool flavor_without_requests = true;
   /// An elastic Job may have a required or preferred level. Kueue refuses it.
   bool elastic_topology = true;
   ReplacedNodes replaced_nodes = ReplacedNodes::kAll;

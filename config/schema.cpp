@@ -189,6 +189,8 @@ std::vector<ProfileField> engine_fields() {
       about(flag("computeDomainPlacement", &Profile::compute_domain_placement),
             "With podConstraints, the pods of a ComputeDomain take one NVLink domain, or as few as "
             "possible."),
+      about(flag("flavorWithoutRequests", &Profile::flavor_without_requests),
+            "A pod set without requests takes a flavor of its gang, or the queue's first."),
       about(choice("messages", &Profile::messages, {"Clear", "Kueue"}), "Wording of conditions."),
       about(number("batch", &Profile::batch, {1, 4096}),
             "Workloads planned in one cycle of rounds: Sequential while time goes on; schedule "

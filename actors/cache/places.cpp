@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "model/slots.h"
+
 namespace tessera::core {
 namespace {
 
@@ -51,7 +53,11 @@ std::optional<FlavorId> Places::flavor_of(const PodSetAssignment& assignment) co
     const std::optional<FlavorId> flavor = find_flavor(flavors_, name.view());
     if (flavor && cluster_->view(*flavor, false)) return flavor;
   }
-  return std::nullopt;
+  const auto needs_quota = [](const SlotRun& run) { return exceeds(run.charged->quota, {}); };
+  const bool needs_no_flavor =
+      assignment.flavors.empty() && assignment.names_hosts() &&
+      std::none_of(assignment.slots.begin(), assignment.slots.end(), needs_quota);
+  return needs_no_flavor ? find_flavor(flavors_, kAnyNodeFlavor) : std::nullopt;
 }
 
 std::optional<CellId> Places::leaf_cell(FlavorId flavor, std::span<const Symbol> values) const {

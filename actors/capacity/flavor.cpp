@@ -120,6 +120,13 @@ std::vector<Flavor> resolve_flavors(const Inventory& inventory) {
     }
     flavors.push_back(std::move(flavor));
   }
+  const auto plain = std::find_if(flavors.begin(), flavors.end(), [](const Flavor& each) {
+    return each.record.topology == kAddedTopology;
+  });
+  if (plain != flavors.end()) {
+    const FlavorRecord record{std::string(kAnyNodeFlavor), {}, {}, {}, plain->record.topology};
+    flavors.push_back({record, Symbol(record.name), plain->topology});
+  }
   std::sort(flavors.begin(), flavors.end(),
             [](const Flavor& a, const Flavor& b) { return a.record.name < b.record.name; });
   return flavors;

@@ -20,6 +20,10 @@ namespace tessera::core {
 enum class FlavorId : std::uint32_t {};
 inline std::size_t index(FlavorId id) { return static_cast<std::size_t>(id); }
 
+/// In a cluster, the pods that need no flavor are placed with this one, which has all nodes. No
+/// queue or admission names it, and it sorts behind all valid names.
+inline constexpr std::string_view kAnyNodeFlavor = "~any-node";
+
 struct Flavor {
   FlavorRecord record;
   Symbol name;  // record.name
@@ -27,6 +31,7 @@ struct Flavor {
       topology;  // of a topology flavor; absent when it does not exist
 
   bool topology_aware() const { return !record.topology.empty(); }
+  bool is_any_node() const { return record.name == kAnyNodeFlavor; }
 };
 
 /// The flavors of the input, sorted by name. An input without flavors has one, `default`, that

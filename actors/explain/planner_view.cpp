@@ -14,7 +14,7 @@ const solver::FlavorView* PlannerView::view(const std::string& flavor, bool open
 std::vector<std::string> PlannerView::topology_flavors() const {
   std::vector<std::string> names;
   for (const Flavor& flavor : planner_->definitions().flavors) {
-    if (flavor.topology) names.push_back(flavor.record.name);
+    if (flavor.topology && !flavor.is_any_node()) names.push_back(flavor.record.name);
   }
   return names;
 }

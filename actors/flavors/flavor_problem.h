@@ -30,6 +30,7 @@ struct FlavorProblem {
   std::span<const Flavor> flavors;
   const Ledger* ledger = nullptr;
   QuotaRule rule = QuotaRule::kAvailable;
+  bool flavor_without_requests = true;  // This is the setting of the profile.
 };
 
 /// The flavor of each resource, in byte order of the resources.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/flavors/flavors.h"
 
+#include "actors/flavors/without_requests.h"
+
 namespace tessera::core {
 namespace {
 
@@ -52,16 +54,26 @@ std::variant<FlavorChoice, FlavorRefusal> choose_flavors(const FlavorProblem& pr
                                                          const PassedOver& passed_over) {
   const NothingFreed policy;
   FlavorWalk walk(problem, {&passed_over, nullptr, nullptr}, policy);
+  std::vector<std::size_t> without_requests;
   while (UnitFinding* found = walk.next()) {
     if (!found->complete) {
       return FlavorRefusal{found->pod_sets.front(), std::move(found->reasons), found->uncovered};
     }
     for (const std::size_t i : found->pod_sets) {
       if (!topology_wanted(*problem.queue, problem.workload->gang.pod_sets[i])) continue;
+      if (may_take_any_flavor(problem, walk.choice(), i)) {
+        without_requests.push_back(i);
+        continue;
+      }
       auto refusal =
           find_topology_flavor(problem, passed_over, found->pod_sets, i, walk.choice().pod_sets[i]);
       if (refusal) return *std::move(refusal);
     }
+  }
+  for (const std::size_t i : without_requests) {
+    take_any_flavor(problem, passed_over, i, walk.choice());
+    if (!walk.choice().pod_sets[i].topology)
+      return FlavorRefusal{i, {topology_flavor_fault(problem, i, {})}, std::nullopt};
   }
   return std::move(walk.choice());
 }

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "actors/flavors/without_requests.h"
+
 namespace tessera::core {
 namespace {
 
@@ -22,6 +24,8 @@ void find_topology_flavors(const FlavorProblem& problem, FlavorScan& scan) {
   for (std::size_t i = 0; i < scan.pod_sets.size(); ++i) {
     const solver::PodSet& pod_set = problem.workload->gang.pod_sets[i];
     if (!topology_wanted(*problem.queue, pod_set)) continue;
+    if (may_take_any_flavor(problem, scan.choice, i)) take_any_flavor(problem, {}, i, scan.choice);
+    if (scan.choice.pod_sets[i].topology) continue;
     const std::vector<FlavorId> found = topology_flavors_of(problem, scan.choice.pod_sets[i]);
     if (found.size() == 1) scan.choice.pod_sets[i].topology = *found.begin();
     if (found.size() == 1 || problem.counts[i] == 0) continue;
@@ -274,7 +278,13 @@ std::optional<Preemption> Nominator::preempt(const Workload& workload, const Pla
 
 Nomination Nominator::evaluate(const Workload& workload, std::span<const std::int64_t> counts,
                                const PlanQueue& queue, ClusterUsage& books, Start start) const {
-  const FlavorProblem problem{&workload, counts, &queue, flavors_, &books.ledger(), rule_};
+  const FlavorProblem problem{&workload,
+                              counts,
+                              &queue,
+                              flavors_,
+                              &books.ledger(),
+                              rule_,
+                              planner_->gives_flavor_without_requests()};
   FlavorScan scan =
       scan_flavors(problem, start.from, start.pinned,
                    preemptor_ != nullptr ? preemptor_->oracle(queue) : VictimOracle{});

@@ -150,7 +150,8 @@ PassedOver flavors_not_held(const Admission* held, std::span<const Flavor> flavo
       const bool is_held = std::any_of(
           pod_set.flavors.begin(), pod_set.flavors.end(),
           [&](const ResourceFlavors::Entry& each) { return each.flavor == flavors[f].name; });
-      if (!is_held) passed_over.insert({p, FlavorId{f}});
+      if (!is_held && !(pod_set.flavors.empty() && flavors[f].is_any_node()))
+        passed_over.insert({p, FlavorId{f}});
     }
   }
   return passed_over;
@@ -164,7 +165,8 @@ Planner::Planner(std::span<const Flavor> flavors,
                   profile.search_tree_steps},
       options_(search_options(profile)),
       partial_admission_(profile.partial_admission),
-      provisions_(provisions) {}
+      provisions_(provisions),
+      flavor_without_requests_(profile.flavor_without_requests) {}
 
 bool Planner::delays(const FlavorProblem& problem, const FlavorChoice& choice) const {
   if (!provisions_ || problem.queue->provisioning.empty()) return false;
@@ -259,7 +261,8 @@ Attempt Planner::evaluate_counts(const Workload& workload, std::span<const std::
                                  const PlanQueue& queue, ClusterUsage& books, QuotaRule rule,
                                  Allowance& allowance) const {
   Attempt attempt;
-  const FlavorProblem problem{&workload, counts, &queue, flavors_, &books.ledger(), rule};
+  const FlavorProblem problem{
+      &workload, counts, &queue, flavors_, &books.ledger(), rule, flavor_without_requests_};
   PassedOver passed_over;
   while (!allowance.over) {
     auto chosen = choose_flavors(problem, passed_over);
@@ -423,7 +426,8 @@ Attempt Planner::evaluate_tree(const Workload& workload, const PlanQueue& queue,
                                const Admission* held, Allowance& allowance) const {
   books.open_locks(workload.gang);
   const std::vector<std::int64_t> certain = certain_counts(workload.gang, held);
-  const FlavorProblem problem{&workload, certain, &queue, flavors_, &books.ledger(), rule};
+  const FlavorProblem problem{
+      &workload, certain, &queue, flavors_, &books.ledger(), rule, flavor_without_requests_};
   Attempt attempt;
   PassedOver passed_over = flavors_not_held(held, flavors_);
   for (;;) {
@@ -460,7 +464,8 @@ std::optional<Planner::TreeProblem> Planner::tree_problem(const Workload& worklo
   const bool is_tree = workload.gang.is_tree();
   const std::vector<std::int64_t> counts =
       is_tree ? certain_counts(workload.gang, held) : pod_counts(workload).most();
-  const FlavorProblem problem{&workload, counts, &queue, flavors_, &books.ledger(), rule};
+  const FlavorProblem problem{
+      &workload, counts, &queue, flavors_, &books.ledger(), rule, flavor_without_requests_};
   const auto chosen = is_tree ? choose_for_tree(problem, flavors_not_held(held, flavors_))
                               : choose_flavors(problem, {});
   const auto* choice = std::get_if<FlavorChoice>(&chosen);

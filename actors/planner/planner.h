@@ -91,6 +91,7 @@ class Planner {
   /// The same planner, but pod sets on different flavors are placed in spec order too, not flavor
   /// by flavor: for whoever tries them in other orders (actors/feasibility/any_order.h).
   Planner in_spec_order() const;
+  bool gives_flavor_without_requests() const { return flavor_without_requests_; }
 
   /// Which counts of its pod sets a workload may get.
   PodCounts pod_counts(const Workload& workload) const {
@@ -146,6 +147,7 @@ class Planner {
   TreeRules tree_rules_;
   solver::SearchOptions options_;
   bool partial_admission_, provisions_;
+  bool flavor_without_requests_;
 };
 
 /// What a pod set holds lies on flavors, and what it gets besides must lie on the same ones.

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "actors/flavors/flavor_problem.h"
+#include "model/slots.h"
 #include "solver/lowering/tree_members.h"
 
 namespace tessera::core {
@@ -26,6 +27,8 @@ std::vector<RoomNeed> room_needs(const Workload& workload, const PlanQueue& queu
     if (size_of(p) > size_of(largest)) largest = p;
   }
   if (!topology_wanted(queue, gang.pod_sets[largest])) return {};
+  // A pod set that needs no quota may use nodes outside the flavors of its queue.
+  if (!exceeds(quota_request(workload, queue, largest, 1), {})) return {};
   std::set<FlavorId> flavors;
   for (const PlanGroup& group : queue.groups)
     flavors.insert(group.flavors.begin(), group.flavors.end());

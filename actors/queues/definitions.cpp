@@ -45,7 +45,15 @@ std::uint32_t Definitions::position(const PlanQueue& queue) const {
 
 void Definitions::add_room(const Admission& admission, std::vector<FlavorId>& room) const {
   if (room.size() == topology_flavors) return;  // `room` has all flavors already
+  // The nodes of a pod set whose flavor has gone, or that has none, may be those of any flavor.
+  const auto add_all = [&] {
+    room.clear();
+    for (std::uint32_t f = 0; f < flavors.size(); ++f) {
+      if (flavors[f].topology) room.push_back(FlavorId{f});
+    }
+  };
   for (const PodSetAssignment& pod_set : admission.pod_sets) {
+    if (pod_set.flavors.empty() && !pod_set.domains.empty()) return add_all();
     Symbol last;  // most often one flavor serves all
     for (const auto& [resource, name] : pod_set.flavors) {
       if (name == last) continue;
@@ -53,12 +61,7 @@ void Definitions::add_room(const Admission& admission, std::vector<FlavorId>& ro
       const std::optional<FlavorId> flavor = find_flavor(flavors, name.view());
       if (!flavor || !flavors[index(*flavor)].topology) {
         if (pod_set.domains.empty()) continue;
-        // Its flavor has gone, so its nodes may be those of any other.
-        room.clear();
-        for (std::uint32_t f = 0; f < flavors.size(); ++f) {
-          if (flavors[f].topology) room.push_back(FlavorId{f});
-        }
-        return;
+        return add_all();
       }
       for (const FlavorId each : neighbours[index(*flavor)]) {
         const auto at = std::lower_bound(room.begin(), room.end(), each);

@@ -18,6 +18,7 @@ PlanQueue open_queue(const std::string& name, std::span<const Flavor> flavors) {
   group.covers_all = true;
   queue.topology_only = true;
   for (std::size_t f = 0; f < flavors.size(); ++f) {
+    if (flavors[f].is_any_node()) continue;
     group.flavors.push_back(FlavorId{static_cast<std::uint32_t>(f)});
     queue.topology_only = queue.topology_only && flavors[f].topology_aware();
   }

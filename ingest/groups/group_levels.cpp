@@ -200,12 +200,7 @@ const Record* sorted_find(const std::vector<Record>& records, const Key& key, co
 void add_queue_topologies(const core::Inventory& inventory, const core::Workload& workload,
                           std::vector<std::string_view>& names) {
   const auto name = [](const auto& each) { return std::string_view(each.name); };
-  const auto* local =
-      sorted_find(inventory.local_queues, std::tie(workload.namespace_name, workload.queue),
-                  [](const auto& each) { return std::tie(each.namespace_name, each.name); });
-  const auto* queue = local == nullptr
-                          ? nullptr
-                          : sorted_find(inventory.cluster_queues, local->cluster_queue, name);
+  const core::ClusterQueueRecord* queue = cluster_queue_of(inventory, workload);
   if (queue == nullptr) return;
   for (const core::ResourceGroup& group : queue->groups) {
     for (const core::FlavorQuotas& each : group.flavors) {
@@ -216,6 +211,16 @@ void add_queue_topologies(const core::Inventory& inventory, const core::Workload
 }
 
 }  // namespace
+
+const core::ClusterQueueRecord* cluster_queue_of(const core::Inventory& inventory,
+                                                 const core::Workload& workload) {
+  const auto* local =
+      sorted_find(inventory.local_queues, std::tie(workload.namespace_name, workload.queue),
+                  [](const auto& each) { return std::tie(each.namespace_name, each.name); });
+  if (local == nullptr) return nullptr;
+  return sorted_find(inventory.cluster_queues, local->cluster_queue,
+                     [](const auto& each) { return std::string_view(each.name); });
+}
 
 const TopologySpec* own_topology(const core::Inventory& inventory, const core::Workload& workload) {
   const std::vector<TopologySpec>& all = inventory.topologies;

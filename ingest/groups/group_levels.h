@@ -20,4 +20,8 @@ const topology::TopologySpec* own_topology(const core::Inventory& inventory,
 void resolve_group_levels(ReadContext& context, const ObjectHeader& header, WrittenLevels& written,
                           core::Workload& workload);
 
+/// Returns null unless the workload names a LocalQueue whose ClusterQueue exists.
+const core::ClusterQueueRecord* cluster_queue_of(const core::Inventory& inventory,
+                                                 const core::Workload& workload);
+
 }  // namespace tessera::ingest

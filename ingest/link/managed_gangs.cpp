@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "ingest/groups/group_levels.h"
 #include "ingest/link/claims.h"
 #include "ingest/link/settle_requests.h"
 #include "ingest/objects/pod_template.h"
@@ -60,6 +61,26 @@ void follow_waiting_pod(const core::PodShape& shape, bool is_first, std::size_t 
   workload.quota_requests[p].raise_to(shape.quota);
 }
 
+/// A webhook may add a sidecar to each pod. A resource that neither the template requests nor the
+/// queue covers needs no quota, unless the pod has it because of its GPUs.
+void exempt_added_resources(const core::ClusterQueueRecord& queue,
+                            const topology::Amounts& of_template,
+                            const config::ResourceRules& rules, core::PodShape& shape) {
+  const topology::Symbol gpu = topology::gpu_resource();
+  const topology::Amounts of_gpus = quota_request({{gpu, shape.request.get(gpu)}}, rules);
+  for (const topology::Amount& each : topology::Amounts(shape.quota)) {
+    const auto covers = [&](const core::ResourceGroup& group) {
+      return std::count(group.covered.begin(), group.covered.end(), each.resource) > 0;
+    };
+    const std::string_view name = each.resource.view();
+    const bool is_gpu = of_gpus.get(each.resource) > 0 || name.ends_with("/gpu") ||
+                        name.starts_with("nvidia.com/gpu") || name.starts_with("nvidia.com/mig-");
+    if (!is_gpu && of_template.get(each.resource) == 0 &&
+        std::none_of(queue.groups.begin(), queue.groups.end(), covers))
+      shape.quota.erase(each.resource);
+  }
+}
+
 void settle_seats(ReadContext& context, const config::Settings& settings, LinkedWorkloads& linked) {
   std::map<std::size_t, std::map<std::string_view, std::size_t>>
       positions;  // by workload and pod set
@@ -86,6 +107,10 @@ void settle_seats(ReadContext& context, const config::Settings& settings, Linked
       shape.request = record->request;
     }
     shape.quota = quota_request(shape.request, settings.resources);
+    const core::ClusterQueueRecord* queue = cluster_queue_of(context.inventory, workload);
+    if (pods != nullptr && queue != nullptr && !workload.queue_is_kai)
+      exempt_added_resources(*queue, workload.quota_requests[named->second], settings.resources,
+                             shape);
     // The pod sets of a gang that is made of its pods have their shapes already.
     if (pods != nullptr && pod.asked && !pod.terminating && !pod.has_own_pod_set) {
       if (record == nullptr)

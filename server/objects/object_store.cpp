@@ -178,7 +178,9 @@ void ObjectStore::mark(Stale stale) {
     const core::Workload& workload = *gang->workload;
     // A template that stands in another object, such as a runtime, may have come after its job.
     if (!stale.claims.empty() && !ingest::missing_claim(workload).empty()) mark(gang->source);
-    if (stale.all || (stale.trees && workload.gang.is_tree()) ||
+    // The queue of a managed gang says which requests of its pods need quota.
+    const bool depends_on_queue = workload.gang.is_tree() || gang->managed;
+    if (stale.all || (stale.trees && depends_on_queue) ||
         stale.namespaces.contains(workload.namespace_name))
       mark(gang->source);
   }

@@ -126,6 +126,7 @@ bool QueueCatalog::complete(const core::PlanQueue& queue, const topology::NodeRe
     for (const core::FlavorId id : group->flavors) {
       const core::Flavor& each = definitions().flavors[index(id)];
       const auto& labels = each.record.node_labels;
+      if (each.is_any_node()) continue;
       if (!std::all_of(labels.begin(), labels.end(), [&](const auto& label) {
             return node.labels.find(label.first) == label.second;
           }))
