@@ -10,6 +10,7 @@
 
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/shown_names.h"
+#include "model/delegation.h"
 
 namespace tessera::ingest {
 namespace {
@@ -250,6 +251,18 @@ void resolve_group_levels(ReadContext& context, const ObjectHeader& header, Writ
                           core::Workload& workload) {
   if (!context.inventory.topologies.empty())
     GroupLevels(context, header, written, workload).resolve();
+}
+
+bool is_only_topology(const TopologySpec& topology, const core::Inventory& inventory,
+                      const core::Workload& workload) {
+  std::vector<std::string_view> names;
+  add_queue_topologies(inventory, workload, names);
+  if (names.empty()) {
+    for (const core::FlavorRecord& flavor : inventory.flavors) names.push_back(flavor.topology);
+  }
+  return std::all_of(names.begin(), names.end(), [&](std::string_view name) {
+    return topology.derived ? !name.empty() && name != core::kAddedTopology : name == topology.name;
+  });
 }
 
 }  // namespace tessera::ingest

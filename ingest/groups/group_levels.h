@@ -24,4 +24,8 @@ void resolve_group_levels(ReadContext& context, const ObjectHeader& header, Writ
 const core::ClusterQueueRecord* cluster_queue_of(const core::Inventory& inventory,
                                                  const core::Workload& workload);
 
+/// Returns true if every flavor that the workload may get has this topology.
+bool is_only_topology(const topology::TopologySpec& topology, const core::Inventory& inventory,
+                      const core::Workload& workload);
+
 }  // namespace tessera::ingest

@@ -200,7 +200,7 @@ bool count_needs(const ReadContext& context, const config::Settings& settings,
     return phrase == kClaimsPhrase || phrase == kPortsPhrase ||
            (phrase == kAntiAffinityPhrase && !repels_others);
   });
-  PodSetsByName domains, labels;
+  PodSetsByName domains, labels, preferred;
   std::string claimed;
   for (std::size_t i = 0; i < templates.size(); ++i) {
     solver::PodSet& pod_set = workload.gang.pod_sets[i];
@@ -219,14 +219,16 @@ bool count_needs(const ReadContext& context, const config::Settings& settings,
     for (std::string& phrase : own.not_honoured) add_not_honoured(workload, std::move(phrase));
     if (!own.compute_domain.empty()) domains[own.compute_domain].insert(pod_set.name);
     for (const topology::Symbol label : needs.together) labels[label.str()].insert(pod_set.name);
+    for (const topology::Symbol label : needs.near) preferred[label.str()].insert(pod_set.name);
   }
   limit_locks(workload);
-  if (require_levels(context, labels, workload) && !draws_others)
+  const bool has_required = require_levels(context, labels, workload);
+  if (profile.compute_domain_placement) prefer_nvlink_domains(context.inventory, domains, workload);
+  const bool has_preferred = prefer_finest_level(context, preferred, workload);
+  if (has_required && has_preferred && !draws_others)
     std::erase(workload.not_honoured, kAffinityPhrase);
   if (!domains.empty()) std::erase(workload.not_honoured, kGroupClaimsPhrase);
-  if (!profile.compute_domain_placement) return true;
-  prefer_nvlink_domains(context.inventory, domains, workload);
-  if (domains.size() == 1 && !claimed.empty())
+  if (profile.compute_domain_placement && domains.size() == 1 && !claimed.empty())
     workload.claimed_domain = workload.namespace_name + "/" + claimed;
   return true;
 }

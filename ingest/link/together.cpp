@@ -125,4 +125,38 @@ void prefer_nvlink_domains(const core::Inventory& inventory, const PodSetsByName
   }
 }
 
+bool prefer_finest_level(const ReadContext& context, const PodSetsByName& labels,
+                         core::Workload& workload) {
+  if (labels.empty()) return true;
+  const bool is_single_pod = workload.origin.kind == "Pod" && workload.total_pods() == 1;
+  if (is_single_pod || !workload.invalid.empty() || !own_levels(workload.gang).empty())
+    return false;
+  const topology::TopologySpec* own = own_topology(context.inventory, workload);
+  // A level would close the other flavors, which a preference must not do.
+  const bool has_levels = own != nullptr && is_only_topology(*own, context.inventory, workload);
+  const auto depth = [&](const std::string& label) -> std::optional<int> {
+    if (!has_levels) return std::nullopt;
+    if (const std::optional<int> level = own->find_level(label)) return level;
+    const bool can_be_added =
+        own->derived && context.further_levels.contains(topology::Symbol(label));
+    return can_be_added ? std::optional(-1) : std::nullopt;
+  };
+  const auto& [label, names] = *std::max_element(
+      labels.begin(), labels.end(),
+      [&](const auto& a, const auto& b) { return depth(a.first) < depth(b.first); });
+  std::optional<topology::Symbol>* preferred =
+      own != nullptr && depth(label)
+          ? levels_of(names, name_in_groups(context.inventory, *own), workload).second
+          : nullptr;
+  if (preferred != nullptr) {
+    *preferred = topology::Symbol(label);
+    return true;
+  }
+  add_not_honoured(workload,
+                   "preferred pod affinity by " + label +
+                       (depth(label) ? " (its pod sets need a topology request)"
+                                     : " (not every flavor of its queue has such a level)"));
+  return false;
+}
+
 }  // namespace tessera::ingest

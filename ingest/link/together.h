@@ -26,4 +26,9 @@ bool require_levels(const ReadContext& context, const PodSetsByName& labels,
 void prefer_nvlink_domains(const core::Inventory& inventory, const PodSetsByName& domains,
                            core::Workload& workload);
 
+/// Unless the gang has a topology request, the pod sets of the finest label prefer one domain of
+/// it. Returns false if that has no effect.
+bool prefer_finest_level(const ReadContext& context, const PodSetsByName& labels,
+                         core::Workload& workload);
+
 }  // namespace tessera::ingest

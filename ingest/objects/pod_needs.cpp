@@ -105,7 +105,17 @@ void NeedsReader::read_terms(const std::string& key, bool repels) {
   const Value terms = pod_.spec["affinity"][key];
   if (terms.size() == 0) return;
   const std::string path = pod_.spec_path + ".affinity." + key;
-  bool other = terms["preferredDuringSchedulingIgnoredDuringExecution"].size() > 0;
+  constexpr const char* kSoftTerms = "preferredDuringSchedulingIgnoredDuringExecution";
+  if (!context_.few_enough(header_, terms[kSoftTerms], kSoftTerms, path)) return;
+  bool other = false;
+  for (Value each = terms[kSoftTerms].first(); each; each = each.next()) {
+    const Value term = each["podAffinityTerm"], label = term["topologyKey"];
+    const bool draws_itself = !repels && !label.text().empty() && own_selector(term);
+    const auto level =
+        draws_itself ? context_.asked_name(header_, label, path, label.text()) : std::nullopt;
+    if (level) needs_.near.push_back(*level);
+    other = other || !level;
+  }
   const Value list = context_.sequence(header_, terms, kHardTerms, path);
   if (!context_.few_enough(header_, list, kHardTerms, path)) return;
   std::size_t number = 0;
@@ -195,6 +205,7 @@ std::string PodNeeds::key() const {
     text.append(claim.of_template ? "t" : "c").append(claim.name) += ',';
   for (const topology::Amount& lock : locks) text.append(lock.resource.view()) += ',';
   for (const topology::Symbol label : together) text.append(label.view()) += ',';
+  for (const topology::Symbol label : near) text.append(label.view()) += '?';
   return text + (other_affinity ? '+' : '-') + (other_anti_affinity ? '+' : '-');
 }
 

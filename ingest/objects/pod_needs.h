@@ -35,12 +35,13 @@ struct PodNeeds {
   std::string compute_domain;                // whose channel a controller will add to the claims
   topology::Amounts locks;                   // of host ports and of anti-affinity by hostname
   std::vector<topology::Symbol> together;    // node labels of required affinity
+  std::vector<topology::Symbol> near;        // node labels of preferred affinity
   bool binds_ports = false, repels = false;  // where the locks come from
   bool other_affinity = false, other_anti_affinity = false;  // terms that are none of these
 
   bool empty() const {
     return claims.empty() && compute_domain.empty() && locks.empty() && together.empty() &&
-           !other_affinity && !other_anti_affinity;
+           near.empty() && !other_affinity && !other_anti_affinity;
   }
 
   /// Equal for equal needs. Empty if there are none.

@@ -179,7 +179,14 @@ void ObjectStore::mark(Stale stale) {
     // A template that stands in another object, such as a runtime, may have come after its job.
     if (!stale.claims.empty() && !ingest::missing_claim(workload).empty()) mark(gang->source);
     // The queue of a managed gang says which requests of its pods need quota.
-    const bool depends_on_queue = workload.gang.is_tree() || gang->managed;
+    // A preferred affinity is honored only if the queue has its level.
+    const auto prefers = [](const solver::PodSet& each) {
+      return each.topology.preferred.has_value();
+    };
+    const std::vector<solver::PodSet>& pod_sets = workload.gang.pod_sets;
+    const bool depends_on_queue = workload.gang.is_tree() || gang->managed ||
+                                  !workload.not_honoured.empty() ||
+                                  std::any_of(pod_sets.begin(), pod_sets.end(), prefers);
     if (stale.all || (stale.trees && depends_on_queue) ||
         stale.namespaces.contains(workload.namespace_name))
       mark(gang->source);

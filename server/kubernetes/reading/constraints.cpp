@@ -59,7 +59,9 @@ class ConstraintReader {
           (is_pod() && !PodSelector(each["labelSelector"]).matches(labels_)))
         return refuse(
             "spec.topologySpreadConstraints: DoNotSchedule is supported only over "
-            "kubernetes.io/hostname, for a selector that matches the pod: use ScheduleAnyway");
+            "kubernetes.io/hostname, for a selector that matches the pod: use ScheduleAnyway, or "
+            "ask for equal parts with the annotations "
+            "kueue.x-k8s.io/podset-slice-required-topology and kueue.x-k8s.io/podset-slice-size");
       apart_.push_back({{"labelSelector", rule["labelSelector"]},
                         {"topologyKey", rule["topologyKey"]},
                         {"matchLabelKeys", rule.value("matchLabelKeys", Json::array())}});
