@@ -302,6 +302,12 @@ std::optional<Symbol> nvlink_level(const TopologySpec& topology) {
   return found;
 }
 
+int rack_level(const TopologySpec& topology) {
+  const int last = static_cast<int>(topology.levels.size()) - (topology.host_level() ? 2 : 1);
+  const std::optional<Symbol> label = nvlink_level(topology);
+  return label ? std::min(last, topology.find_level(label->view()).value_or(last)) : last;
+}
+
 std::string cut_note(Symbol label, Symbol above, std::span<const NodeRecord> nodes) {
   return "a domain of " + label.str() +
          " counts as several: " + crossing_of(label, above, nodes).value_or("") + kNameTheLevels;

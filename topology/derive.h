@@ -40,6 +40,10 @@ bool is_nvlink_label(Symbol label);
 /// The label of the level that stands for NVLink domains: the clique, else the finest rack.
 std::optional<Symbol> nvlink_level(const TopologySpec& topology);
 
+/// Returns the level that reports call a rack: that of NVLink, or else the last above the host. It
+/// is -1 if the host is the only level.
+int rack_level(const TopologySpec& topology);
+
 /// For notes: the level `above` cuts domains of `label` in two. It must do so.
 std::string cut_note(Symbol label, Symbol above, std::span<const NodeRecord> nodes);
 std::string missing_label_note(const std::string& labels, const std::vector<std::string>& nodes);

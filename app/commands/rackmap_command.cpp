@@ -29,10 +29,10 @@ struct RackmapFlags {
   bool ascii = false, ignore_quota = false, no_headers = false;
 };
 
-/// Position of the level with that name or label; the finest level if `level` is empty. Nothing if
+/// Position of the level with that name or label; that of racks if `level` is empty. Nothing if
 /// the topology has no such level.
 std::optional<std::size_t> find_level(const output::Census& census, const std::string& level) {
-  if (level.empty()) return census.levels.size() - 1;
+  if (level.empty()) return census.rack_level;
   const std::optional<int> known = census.topology.find_level(level);
   const std::string label =
       known ? census.topology.levels[static_cast<std::size_t>(*known)].label.str() : level;
@@ -113,9 +113,9 @@ void add_rackmap(CLI::App& app, Run& run) {
   add_profile_flag(*command, flags->input);
   command->add_option("--by", flags->by, "Show each host's GPUs in use, its gang, or its health")
       ->check(CLI::IsMember({"gpus", "gang", "health"}));
-  command->add_option(
-      "--level", flags->level,
-      "Print one line for each domain of this level (default: the level above the host)");
+  command->add_option("--level", flags->level,
+                      "Print one line for each domain of this level (default: the rack, or else "
+                      "the level above the host)");
   command->add_flag("--ignore-quota", flags->ignore_quota,
                     "Place the workloads of -f without checking quota");
   add_now_flag(*command, flags->now);

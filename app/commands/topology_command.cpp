@@ -24,7 +24,7 @@ constexpr const char* kTopologyExamples =
     "  tessera topology show -C dump/ --shape cpu=120,memory=800Gi,nvidia.com/gpu=4\n"
     "  tessera topology show -C dump/ -f train.yaml --shape-of jobset/train/workers\n"
     "WHOLE: hosts that can take one pod of the shape now. STARTn: segments of n such hosts\n"
-    "inside one domain of the level above the host.\n";
+    "inside one rack.\n";
 
 struct TopologyFlags {
   RunFlags run;

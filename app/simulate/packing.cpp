@@ -62,7 +62,7 @@ Room room_of(const core::ClusterView& cluster) {
   std::int32_t racks = 0;
   for (const output::Census& census :
        output::take_census(cluster, output::own_shape(cluster.nodes()))) {
-    for (const output::Domain& rack : census.levels.back().domains) {
+    for (const output::Domain& rack : census.levels[census.rack_level].domains) {
       std::int64_t whole = 0;
       bool in_use = false;
       for (const std::size_t position : rack.hosts) {

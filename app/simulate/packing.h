@@ -2,7 +2,7 @@
 // How well a cluster is packed, and how another profile would pack the same workloads
 // (`tessera compare`).
 //
-// A rack is a domain of the level above the host. Pure functions.
+// A rack is a domain of topology::rack_level(). Pure functions.
 #pragma once
 
 #include <cstdint>

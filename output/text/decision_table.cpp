@@ -9,6 +9,7 @@
 #include "model/preemption.h"
 #include "output/text/decision_text.h"
 #include "output/text/pod_names.h"
+#include "topology/derive.h"
 #include "topology/text/wording.h"
 
 namespace tessera::output {
@@ -133,7 +134,7 @@ Spread spread_of(const ClusterView& cluster, const Decision& decision) {
   std::set<std::string> groups, leaves_seen;
   for (const auto& [view, leaves] : leaves_by_view(decision)) {
     const topology::DomainTree& tree = cluster.view(view.first, view.second)->tree();
-    const int level = grouping_level(tree.topology());
+    const int level = topology::rack_level(tree.topology());
     if (level >= 0) spread.level = level_name(tree.topology(), level);
     for (const solver::LeafPods& leaf : leaves) {
       const topology::DomainId domain = tree.domain_of(leaf.leaf);

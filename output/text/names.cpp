@@ -6,6 +6,7 @@
 #include <set>
 #include <unordered_map>
 
+#include "topology/derive.h"
 #include "topology/text/hostlist.h"
 #include "topology/text/wording.h"
 
@@ -134,16 +135,11 @@ std::vector<std::string> domain_names(const solver::FlavorView& view,
   return names;
 }
 
-int grouping_level(const topology::TopologySpec& topology) {
-  const int last = static_cast<int>(topology.levels.size()) - 1;
-  return topology.host_level() ? last - 1 : last;
-}
-
 std::string placement_text(const solver::FlavorView& view, std::span<const solver::LeafPods> leaves,
                            HostNames names, bool fold, std::size_t most) {
   const topology::DomainTree& tree = view.tree();
   if (!tree.topology().host_level()) return capped(leaves_above_host(view, leaves), most);
-  const int level = grouping_level(tree.topology());
+  const int level = topology::rack_level(tree.topology());
   std::map<DomainId, std::vector<std::string>> groups;  // DomainId order is path order
   for (const solver::LeafPods& leaf : leaves) {
     const DomainId host = tree.domain_of(leaf.leaf);
@@ -183,7 +179,7 @@ std::string short_placement(const solver::FlavorView& view,
   std::string whole = placement_text(view, leaves, names, true);
   if (whole.size() <= most) return whole;
   const topology::DomainTree& tree = view.tree();
-  const int level = grouping_level(tree.topology());
+  const int level = topology::rack_level(tree.topology());
   const bool hosts = tree.topology().host_level();
   const std::string unit =
       hosts ? "host" : level_name(tree.topology(), static_cast<int>(tree.leaf_level()));

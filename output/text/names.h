@@ -29,10 +29,6 @@ std::string domain_name(const solver::FlavorView& view, topology::DomainId domai
 std::vector<std::string> domain_names(const solver::FlavorView& view,
                                       std::span<const topology::DomainId> domains);
 
-/// The level whose domains group hosts in tables: the finest above the host level; -1 for flat
-/// topologies. For topologies that end above the host, their last level.
-int grouping_level(const topology::TopologySpec& topology);
-
 enum class HostNames { kHostnameLabel, kNodeName };
 
 /// "nvl-1: gb-r01-n[01-04]; nvl-2: gb-r02-n[01-09]"; without `fold` every host is listed.

@@ -7,6 +7,7 @@
 #include "ingest/fields/timestamp.h"
 #include "output/text/names.h"
 #include "output/text/preemption_text.h"
+#include "topology/derive.h"
 #include "topology/text/wording.h"
 
 namespace tessera::output {
@@ -29,8 +30,8 @@ std::string reserved_text(const core::ClusterView& cluster, const core::Estimate
     for (const solver::LeafPods& leaf : pod_set.placement) {
       const solver::FlavorView& view = *cluster.view(pod_set.topology_flavor, pod_set.open);
       const topology::DomainId own = view.tree().domain_of(leaf.leaf);
-      const bool is_host = view.tree().topology().host_level();
-      names.insert(domain_name(view, is_host ? view.tree().parent(own).value_or(own) : own));
+      const int level = topology::rack_level(view.tree().topology());
+      names.insert(domain_name(view, level < 0 ? own : view.tree().ancestor(own, level)));
     }
   }
   return "; hosts in " + joined_with_and(first_few({names.begin(), names.end()})) + " are reserved";

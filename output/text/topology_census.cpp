@@ -10,6 +10,7 @@
 #include "output/text/node_summary.h"
 #include "solver/search/place.h"
 #include "topology/closed_cells.h"
+#include "topology/derive.h"
 
 namespace tessera::output {
 namespace {
@@ -131,6 +132,8 @@ class CensusTaker {
           {level_name(census_.topology, static_cast<int>(i)), levels[i].label.str(), {}});
     }
     flat_ = shown == 0;
+    census_.rack_level =
+        static_cast<std::size_t>(std::max(0, topology::rack_level(census_.topology)));
     if (flat_) census_.levels.push_back({"cluster", "", {}});
     positions_.resize(census_.levels.size());
   }
@@ -205,14 +208,14 @@ class CensusTaker {
     }
   }
 
-  /// A segment starts inside one domain of the finest level; levels above sum up.
+  /// A segment starts inside one rack; levels above sum up.
   void add_starts() {
-    for (Domain& domain : census_.levels.back().domains) {
+    for (Domain& domain : census_.levels[census_.rack_level].domains) {
       for (std::size_t i = 0; i < kSegments.size(); ++i) {
         domain.starts[i] = domain.whole / kSegments[i];
       }
     }
-    for (std::size_t level = census_.levels.size() - 1; level > 0; --level) {
+    for (std::size_t level = census_.rack_level; level > 0; --level) {
       // Both levels are in path order.
       auto above = census_.levels[level - 1].domains.begin();
       for (const Domain& part : census_.levels[level].domains) {

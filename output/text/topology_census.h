@@ -63,6 +63,7 @@ struct Census {
   std::vector<Host> hosts;           // nodes with the flavors' labels, by host name
   /// Coarsest first, host level left out; one level "cluster" where hosts are the only level.
   std::vector<CensusLevel> levels;
+  std::size_t rack_level = 0;        // This is a position in `levels`.
   std::vector<std::size_t> outside;  // hosts that lack the label of a level
 };
 

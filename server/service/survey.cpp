@@ -220,7 +220,7 @@ NeverReasons Survey::never_fit(const std::vector<live::GangPtr>& waiting) {
 std::vector<FreeRoom> Survey::free_room() {
   std::vector<FreeRoom> out;
   for (const output::Census& census : planned_->counted_censuses()) {
-    for (const output::Domain& domain : census.levels.back().domains)
+    for (const output::Domain& domain : census.levels[census.rack_level].domains)
       out.push_back({census.topology.name, domain.name, domain.whole, domain.starts});
   }
   return out;

@@ -25,7 +25,7 @@ namespace tessera::server {
 /// Why gangs can never fit, by their keys. The live engine does not tell that from waiting.
 using NeverReasons = std::map<std::string, core::Reason>;
 
-/// Of one domain of the level above the host, for pods that take all GPUs of a host.
+/// Of one rack, for pods that take all GPUs of a host.
 struct FreeRoom {
   std::string topology, domain;
   std::int64_t slots = 0;                     // hosts that can take such a pod

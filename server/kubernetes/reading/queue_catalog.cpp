@@ -4,6 +4,7 @@
 #include "actors/flavors/flavor_problem.h"
 #include "model/slots.h"
 #include "server/kubernetes/reading/delegation_risks.h"
+#include "topology/derive.h"
 
 namespace tessera::kubernetes {
 
@@ -170,14 +171,18 @@ std::int64_t QueueCatalog::racks_of(const core::Admission& admission,
     std::span<const topology::TopologyLevel> levels;
     for (const auto& each : held.flavors) {
       const core::Flavor* own = flavor(each.flavor);
-      if (own != nullptr && own->topology) levels = own->topology->levels;
+      if (own == nullptr || !own->topology) continue;
+      const auto top = own->topology->levels.begin();
+      levels = {top, top + (topology::rack_level(*own->topology) + 1)};
     }
     for (const auto domain : held.domains) {
       std::string path;
-      for (const topology::Symbol value : domain.values.first(domain.values.size() - 1))
+      const std::size_t above =
+          std::min(domain.values.size() - 1, levels.empty() ? SIZE_MAX : levels.size());
+      for (const topology::Symbol value : domain.values.first(above))
         path.append(value.view()) += '/';
       const topology::NodeRecord* node = path.empty() ? node_of(domain.values.back()) : nullptr;
-      for (std::size_t i = 0; node != nullptr && i + 1 < levels.size(); ++i)
+      for (std::size_t i = 0; node != nullptr && i < levels.size(); ++i)
         path.append(node->labels.find(levels[i].label).value_or(topology::Symbol()).view()) += '/';
       if (!path.empty()) racks.insert(std::move(path));
     }

@@ -48,7 +48,7 @@ class QueueCatalog {
   topology::NodeFilter filter_of(const core::PodSetAssignment& held) const;
   /// Returns true if the pod or any flavor tolerates the taint.
   bool tolerates(const topology::Taint& taint, const topology::NodeFilter& pod) const;
-  /// Returns the number of domains that the admission uses at the level above the host.
+  /// Returns the number of racks that the admission uses.
   std::int64_t racks_of(const core::Admission& admission, const core::NodeOfHost& node_of) const;
   /// The flavors cannot be listed. Until one is known, admissions keep the flavors that they name.
   void expect_flavors() { expects_flavors_ = true; }
