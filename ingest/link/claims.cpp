@@ -170,7 +170,7 @@ void settle_devices(ReadContext& context, const config::Settings& settings) {
 void count_needs_of_pods(ReadContext& context, const config::Settings& settings) {
   for (PodObject& pod : context.pods) {
     if ((!pod.needs && pod.in_use.empty()) || !settings.profile_for().pod_constraints) continue;
-    pod.record.request.raise_to(pod.in_use);
+    if (!pod.in_use.empty()) pod.record.request = pod.in_use;
     if (!pod.needs) continue;
     pod.record.request.add(
         counted_needs(context, settings.resources, pod.header.namespace_name, *pod.needs, 1)

@@ -99,7 +99,7 @@ void settle_seats(ReadContext& context, const config::Settings& settings, Linked
     core::PodShape shape;
     if (pod.asked) {
       shape = {pod.asked->pod_set.request, {}, pod.asked->pod_set.filter};
-      shape.request.raise_to(pod.in_use);
+      if (!pod.in_use.empty()) shape.request = pod.in_use;
       add_needs(context, settings, workload, context.pod_resources[pod.asked->spec.resources].needs,
                 pods == nullptr ? 1 : pods->count, shape);
       if (record != nullptr) record->request = shape.request;

@@ -76,6 +76,19 @@ topology::Amounts effective_request(FieldReader& context, const ObjectHeader& he
 topology::Amounts request_in_use(reader::Value pod) {
   FieldReader unused;  // The reader of the pod reports the faults of its spec.
   PodResources resources = read_pod_resources(unused, {}, pod["spec"], "spec");
+  bool is_infeasible = false;
+  for (reader::Value each = pod["status"]["conditions"].first(); each; each = each.next()) {
+    if (each["type"].text() == "PodResizePending")
+      is_infeasible = each["reason"].text() == "Infeasible";
+  }
+  // The kubelet will never carry out an infeasible resize, so only the status counts then.
+  const auto follow = [&](topology::Amounts& requests, reader::Value status) {
+    topology::Amounts used = unused.asked_amounts({}, status["resources"], "requests", "status");
+    used.raise_to(unused.asked_amounts({}, status, "allocatedResources", "status"));
+    for (const auto& [resource, amount] : used)
+      requests.set(resource, is_infeasible ? amount : std::max(amount, requests.get(resource)));
+  };
+  if (resources.pod) follow(resources.pod->requests, pod["status"]);
   const auto raise = [&](std::vector<ContainerResources>& containers, reader::Value specs,
                          reader::Value statuses) {
     std::unordered_map<std::string_view, reader::Value> by_name;
@@ -83,10 +96,8 @@ topology::Amounts request_in_use(reader::Value pod) {
       by_name.emplace(each["name"].text(), each);
     reader::Value spec = specs.first();
     for (std::size_t i = 0; i < containers.size() && !by_name.empty(); ++i, spec = spec.next()) {
-      const reader::Value status = by_name[spec["name"].text()];
-      topology::Amounts& requests = containers[i].requests = containers[i].asked();
-      requests.raise_to(unused.asked_amounts({}, status["resources"], "requests", "status"));
-      requests.raise_to(unused.asked_amounts({}, status, "allocatedResources", "status"));
+      containers[i].requests = containers[i].asked();
+      follow(containers[i].requests, by_name[spec["name"].text()]);
     }
   };
   raise(resources.containers, pod["spec"]["containers"], pod["status"]["containerStatuses"]);

@@ -83,7 +83,8 @@ void read_pod(ReadContext& context, const ObjectHeader& header, reader::Value ro
     // A pod with an unreadable amount is kept: to count a part of its use is nearer to the truth
     // than to count nothing.
     pod.record.request = effective_request(context, header, spec, "spec");
-    if (root["status"]["containerStatuses"] || root["status"]["initContainerStatuses"]) {
+    if (spec["resources"] || root["status"]["containerStatuses"] ||
+        root["status"]["initContainerStatuses"]) {
       if (auto used = request_in_use(root); used != pod.record.request)
         pod.in_use = std::move(used);
     }

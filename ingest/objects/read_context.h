@@ -59,7 +59,7 @@ struct PodObject {
   std::shared_ptr<const PodSetReading> asked;
   std::shared_ptr<const PodNeeds> needs;         // of a bound pod that holds claims or locks
   std::shared_ptr<const reader::Document> text;  // see ReadContext::room_for_pod_texts
-  topology::Amounts in_use;  // set only if its status shows more than its spec requests
+  topology::Amounts in_use;                      // set only if its status differs from its spec
 
   bool has_other_gate() const {
     return std::any_of(gates.begin(), gates.end(),

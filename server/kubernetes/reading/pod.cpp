@@ -134,7 +134,8 @@ Pod pod_of(const Name& name, Value object, const std::string& scheduler_name, Ku
   ingest::FieldReader unused;  // the scheduler reads the pod too, and reports its faults
   pod.request = ingest::effective_request(unused, {}, spec, "spec");
   pod.request.set(topology::pods_resource(), 1);
-  if (object["status"]["containerStatuses"] || object["status"]["initContainerStatuses"]) {
+  if (spec["resources"] || object["status"]["containerStatuses"] ||
+      object["status"]["initContainerStatuses"]) {
     topology::Amounts used = ingest::request_in_use(object);
     used.set(topology::pods_resource(), 1);
     if (used != pod.request) pod.in_use = std::move(used);

@@ -34,7 +34,7 @@ struct Pod {
   Name name;
   std::string uid, version;
   topology::Amounts request;  // with its slot of the resource "pods"
-  topology::Amounts in_use;   // set only while its status shows more than `request`
+  topology::Amounts in_use;   // set only while its status differs from `request`
   std::string labels;         // These are packed_labels().
   std::vector<PodTerm> repels;
   std::vector<std::string> volume_claims;

@@ -10,6 +10,7 @@
 #include "ingest/fields/timestamp.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/objects/job_parts.h"
+#include "model/slots.h"
 #include "topology/nodes/integer.h"
 
 namespace tessera::kubernetes {
@@ -208,15 +209,19 @@ std::string spec_as_created(const Pod& pod, Value object, bool whole) {
 std::string pod_status(const Pod& pod, Value object) {
   if (has_ended(object))
     return R"(,"phase":)" + live::json_string(object["status"]["phase"].text());
-  std::string status = (pod.managed || !pod.gang.empty()) && pod.ready
-                           ? R"(,"conditions":[{"status":"True","type":"Ready"}])"
-                           : "";
+  std::string conditions, status;
+  if ((pod.managed || !pod.gang.empty()) && pod.ready)
+    conditions = R"(,{"status":"True","type":"Ready"})";
+  if (!pod.in_use.empty() && core::exceeds(pod.request, pod.in_use))
+    conditions += R"(,{"reason":"Infeasible","status":"True","type":"PodResizePending"})";
+  if (!conditions.empty()) status = R"(,"conditions":[)" + conditions.substr(1) + "]";
   if (pod.in_use.empty()) return status;
   const Keeps keeps = [](const Place& place) {
     return !place.in_item ||
            is_one_of(place.value.key(), {"name", "resources", "allocatedResources"});
   };
-  for (const char* key : {"containerStatuses", "initContainerStatuses"})
+  for (const char* key :
+       {"containerStatuses", "initContainerStatuses", "resources", "allocatedResources"})
     append_kept({{}, object["status"][key]}, keeps, status);
   return status;
 }
