@@ -7,21 +7,13 @@
 #include <utility>
 
 #include "model/delegation.h"
+#include "topology/text/stable_hash.h"
 
 namespace tessera::core {
 namespace {
 
 using Kind = FlavorRejection::Kind;
 using Unit = std::vector<std::size_t>;
-
-std::uint64_t fnv1a(std::string_view text) {
-  std::uint64_t hash = 14695981039346656037ULL;
-  for (const char c : text) {
-    hash ^= static_cast<unsigned char>(c);
-    hash *= 1099511628211ULL;
-  }
-  return hash;
-}
 
 }  // namespace
 
@@ -37,7 +29,8 @@ std::vector<Symbol> search_order(std::vector<Symbol> resources) {
   if (resources.size() < 2) return resources;
   std::vector<std::pair<std::uint64_t, Symbol>> by_hash;
   by_hash.reserve(resources.size());
-  for (const Symbol resource : resources) by_hash.emplace_back(fnv1a(resource.view()), resource);
+  for (const Symbol resource : resources)
+    by_hash.emplace_back(stable_hash(resource.view()), resource);
   std::sort(by_hash.begin(), by_hash.end(), [](const auto& a, const auto& b) {
     return a.first != b.first ? a.first < b.first : a.second.view() < b.second.view();
   });

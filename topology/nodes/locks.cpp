@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "topology/text/stable_hash.h"
 #include "topology/text/wording.h"
 
 namespace tessera::topology {
@@ -27,9 +28,8 @@ Symbol port_lock(std::string_view protocol, std::uint16_t port) {
 
 Symbol anti_affinity_lock(std::string_view selector) {
   constexpr std::uint64_t kNames = 1'000'003;  // symbols stay for ever
-  std::uint64_t hash = 14695981039346656037U;  // FNV-1a: the name is stored, so it must not vary
-  for (const char c : selector) hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211U;
-  return lock_named(std::string(kAntiAffinityName) + std::to_string(hash % kNames));
+  return lock_named(std::string(kAntiAffinityName) +
+                    std::to_string(stable_hash(selector) % kNames));
 }
 
 Symbol distinct_nodes_lock() {

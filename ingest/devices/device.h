@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+// Device: one entry of a ResourceSlice, with the attributes and capacities that selectors read.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace tessera::ingest {
+
+/// A cluster has many devices, so their fields are packed into one text.
+class DeviceFields {
+ public:
+  enum class Section : char { kAttributes = 'a', kCapacity = 'c' };
+  enum class Type : char { kBool = 'b', kInt = 'i', kString = 's', kQuantity = 'q', kOther = '?' };
+  struct Field {
+    Type type;
+    std::string_view text;
+  };
+
+  /// `name` is as the slice has it, with or without a domain.
+  void add(Section section, std::string_view name, Field field) {
+    packed_.append(key_of(section, name))
+        .append(1, static_cast<char>(field.type))
+        .append(field.text);
+  }
+
+  std::optional<Field> find(Section section, std::string_view name) const {
+    const std::string key = key_of(section, name);
+    const std::size_t at = packed_.find(key);
+    if (at == std::string::npos || at + key.size() == packed_.size()) return std::nullopt;
+    const std::string_view rest = std::string_view(packed_).substr(at + key.size() + 1);
+    return Field{static_cast<Type>(packed_[at + key.size()]), rest.substr(0, rest.find('\0'))};
+  }
+
+ private:
+  static std::string key_of(Section section, std::string_view name) {
+    return std::string{'\0', static_cast<char>(section)}.append(name) += '\1';
+  }
+
+  std::string packed_;
+};
+
+struct Device {
+  std::string name;
+  DeviceFields fields = {};
+  bool is_tainted = false;
+  bool is_ordinary = true;  // A part of a GPU, or the device of a ComputeDomain's daemon, is not.
+  bool is_shared = false;   // Several claims can have it at once.
+};
+
+}  // namespace tessera::ingest

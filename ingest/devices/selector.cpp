@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "ingest/devices/selector.h"
+
+#include <algorithm>
+#include <compare>
+
+#include "ingest/devices/selector_syntax.h"
+#include "topology/nodes/integer.h"
+#include "topology/nodes/quantity.h"
+#include "topology/text/stable_hash.h"
+#include "topology/text/wording.h"
+
+namespace tessera::ingest {
+namespace cel {
+namespace {
+
+/// kDomains is `device.attributes` or `device.capacity`, and kFields is one domain of it.
+enum class Type : std::uint8_t {
+  kUnknown,
+  kError,
+  kBool,
+  kInt,
+  kString,
+  kQuantity,
+  kDomains,
+  kFields
+};
+
+struct Datum {
+  Type type = Type::kUnknown;
+  std::int64_t number = 0;  // A quantity counts in thousandths.
+  std::string text = {};
+  DeviceFields::Section section = DeviceFields::Section::kAttributes;
+
+  bool is(bool truth) const { return type == Type::kBool && (number != 0) == truth; }
+  bool is_map() const { return type == Type::kDomains || type == Type::kFields; }
+};
+
+Datum truth_of(bool value) { return {Type::kBool, value ? 1 : 0}; }
+
+Datum quantity_of(std::string_view text) {
+  const auto quantity = topology::Quantity::parse(text);
+  if (!quantity) return {Type::kError};
+  const std::optional<std::int64_t> milli = quantity->milli_value();
+  return milli ? Datum{Type::kQuantity, *milli} : Datum();
+}
+
+Datum datum_of(DeviceFields::Field field) {
+  using enum DeviceFields::Type;
+  if (field.type == kBool) return truth_of(field.text == "true");
+  if (field.type == kString) return {Type::kString, 0, std::string(field.text)};
+  if (field.type == kQuantity) return quantity_of(field.text);
+  const auto number = field.type == kInt ? topology::parse_integer(field.text) : std::nullopt;
+  return number ? Datum{Type::kInt, *number} : Datum();
+}
+
+Datum compare(Op op, const Datum& a, const Datum& b) {
+  if (a.is_map() || b.is_map()) return {};
+  const std::strong_ordering order =
+      a.type == Type::kString ? a.text <=> b.text : a.number <=> b.number;
+  if (op == Op::kEqual || op == Op::kUnequal)
+    return truth_of((a.type == b.type && std::is_eq(order)) == (op == Op::kEqual));
+  const bool is_of_quantities =
+      op == Op::kCompareTo || op == Op::kIsLessThan || op == Op::kIsGreaterThan;
+  if (a.type != b.type || is_of_quantities != (a.type == Type::kQuantity)) return {Type::kError};
+  if (op == Op::kCompareTo) return {Type::kInt, std::is_eq(order) ? 0 : std::is_lt(order) ? -1 : 1};
+  if (op == Op::kAtMost) return truth_of(std::is_lteq(order));
+  if (op == Op::kAtLeast) return truth_of(std::is_gteq(order));
+  return truth_of(op == Op::kLess || op == Op::kIsLessThan ? std::is_lt(order) : std::is_gt(order));
+}
+
+Datum of_strings(Op op, const Datum& a, const Datum& b) {
+  if (a.type != Type::kString || b.type != Type::kString) return {Type::kError};
+  if (op == Op::kQuantity) return quantity_of(a.text);
+  if (op == Op::kLowerAscii) return {Type::kString, 0, lower_case(a.text)};
+  if (op == Op::kContains) return truth_of(a.text.find(b.text) != std::string::npos);
+  return truth_of(op == Op::kStartsWith ? a.text.starts_with(b.text) : a.text.ends_with(b.text));
+}
+
+struct Evaluator {
+  std::string_view driver;
+  const DeviceFields& fields;
+  FieldTrust trust;
+
+  Datum evaluate(const Term& term) const {
+    switch (term.op) {
+      case Op::kUnknown:
+      case Op::kList:
+        return {};
+      case Op::kBool:
+        return {Type::kBool, term.number};
+      case Op::kInt:
+        return {Type::kInt, term.number};
+      case Op::kString:
+        return {Type::kString, 0, term.text};
+      case Op::kDriver:
+        return {Type::kString, 0, std::string(driver)};
+      case Op::kAttributes:
+        return {Type::kDomains};
+      case Op::kCapacity:
+        return {Type::kDomains, 0, {}, DeviceFields::Section::kCapacity};
+      case Op::kAnd:
+      case Op::kOr:
+        return combine(term, term.op == Op::kOr);
+      default:
+        break;
+    }
+    const Datum first = evaluate(term.operands[0]);
+    if (term.op == Op::kIn && term.operands[1].op == Op::kList)
+      return is_among(first, term.operands[1]);
+    return apply(term.op, first, term.operands.size() > 1 ? evaluate(term.operands[1]) : first);
+  }
+
+  /// As in CEL, one decisive operand outweighs the errors of the others.
+  Datum combine(const Term& term, bool decisive) const {
+    Datum result = truth_of(!decisive);
+    for (const Term& each : term.operands) {
+      Datum own = evaluate(each);
+      if (own.is(decisive)) return own;
+      if (own.type != Type::kBool && result.type != Type::kUnknown)
+        result.type = own.type == Type::kUnknown ? Type::kUnknown : Type::kError;
+    }
+    return result;
+  }
+
+  Datum is_among(const Datum& wanted, const Term& list) const {
+    if (wanted.type == Type::kUnknown || wanted.type == Type::kError) return wanted;
+    bool found = false;
+    for (const Term& each : list.operands) {
+      Datum equal = apply(Op::kEqual, wanted, evaluate(each));
+      if (equal.type != Type::kBool) return equal;
+      found = found || equal.is(true);
+    }
+    return truth_of(found);
+  }
+
+  /// An operation with one operand gets it twice.
+  Datum apply(Op op, const Datum& a, const Datum& b) const {
+    for (const Type type : {Type::kUnknown, Type::kError}) {
+      if (a.type == type || b.type == type) return {type};
+    }
+    switch (op) {
+      case Op::kNot:
+        return a.type == Type::kBool ? truth_of(a.is(false)) : Datum{Type::kError};
+      case Op::kIndex:
+      case Op::kHas:
+        return look_up(op, a, b);
+      case Op::kIn:
+        return look_up(op, b, a);
+      case Op::kQuantity:
+      case Op::kLowerAscii:
+      case Op::kContains:
+      case Op::kStartsWith:
+      case Op::kEndsWith:
+        return of_strings(op, a, b);
+      default:
+        return compare(op, a, b);
+    }
+  }
+
+  /// Every domain exists. A name without a domain belongs to that of the driver.
+  Datum look_up(Op op, const Datum& map, const Datum& key) const {
+    if (!map.is_map() || key.type != Type::kString) return {Type::kError};
+    if (map.type == Type::kDomains)
+      return op == Op::kIndex ? Datum{Type::kFields, 0, key.text, map.section} : Datum();
+    auto field = fields.find(map.section, map.text + "/" + key.text);
+    if (!field && map.text == driver && key.text.find('/') == std::string::npos)
+      field = fields.find(map.section, key.text);
+    if (trust == FieldTrust::kNone || (!field && trust == FieldTrust::kSomeMissing)) return {};
+    if (op != Op::kIndex) return truth_of(field.has_value());
+    return field ? datum_of(*field) : Datum{Type::kError};
+  }
+};
+
+/// A list can only follow `in`, and the map of domains can only be indexed.
+bool is_in_subset(const Term& term, Op parent) {
+  const bool is_map = term.op == Op::kAttributes || term.op == Op::kCapacity;
+  if (term.op == Op::kUnknown || (term.op == Op::kList && parent != Op::kIn) ||
+      (is_map && parent != Op::kIndex))
+    return false;
+  return std::all_of(term.operands.begin(), term.operands.end(),
+                     [&](const Term& each) { return is_in_subset(each, term.op); });
+}
+
+}  // namespace
+}  // namespace cel
+
+DeviceSelector::DeviceSelector(const std::vector<std::string>& expressions) {
+  if (expressions.empty()) return;
+  cel::Term all{cel::Op::kAnd};
+  std::string text;
+  std::size_t budget = cel::kMostTokens;
+  for (const std::string& each : expressions) {
+    all.operands.push_back(cel::parse(each, budget));
+    text.append(each) += '\0';
+  }
+  hash_ = std::max<std::uint64_t>(1, stable_hash(text));
+  is_exact_ = cel::is_in_subset(all, all.op);
+  root_ = std::make_shared<cel::Term>(std::move(all));
+}
+
+bool DeviceSelector::may_match(std::string_view driver, const DeviceFields& fields,
+                               FieldTrust trust) const {
+  if (!root_) return true;
+  const cel::Datum result = cel::Evaluator{driver, fields, trust}.evaluate(*root_);
+  return result.type == cel::Type::kUnknown || result.is(true);
+}
+
+}  // namespace tessera::ingest

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "ingest/devices/selector_syntax.h"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <optional>
+#include <span>
+
+#include "topology/nodes/integer.h"
+
+namespace tessera::ingest::cel {
+namespace {
+
+using Tokens = std::span<const std::string_view>;
+using NamedOp = std::pair<std::string_view, Op>;
+
+constexpr auto kRelations = std::to_array<NamedOp>({{"==", Op::kEqual},
+                                                    {"!=", Op::kUnequal},
+                                                    {"<", Op::kLess},
+                                                    {"<=", Op::kAtMost},
+                                                    {">", Op::kGreater},
+                                                    {">=", Op::kAtLeast},
+                                                    {"in", Op::kIn}});
+constexpr auto kMethods = std::to_array<NamedOp>({{"startsWith", Op::kStartsWith},
+                                                  {"endsWith", Op::kEndsWith},
+                                                  {"contains", Op::kContains},
+                                                  {"compareTo", Op::kCompareTo},
+                                                  {"isLessThan", Op::kIsLessThan},
+                                                  {"isGreaterThan", Op::kIsGreaterThan}});
+constexpr auto kDeviceFields = std::to_array<NamedOp>(
+    {{"driver", Op::kDriver}, {"attributes", Op::kAttributes}, {"capacity", Op::kCapacity}});
+
+Op op_named(std::span<const NamedOp> table, std::string_view name) {
+  const auto found = std::find_if(table.begin(), table.end(),
+                                  [&](const NamedOp& each) { return each.first == name; });
+  return found == table.end() ? Op::kUnknown : found->second;
+}
+
+bool is_of_word(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_'; }
+bool is_quote(char c) { return c == '"' || c == '\''; }
+
+/// Returns 0 for a string that does not end, or that has a prefix or three quotes.
+std::size_t token_length(std::string_view text) {
+  std::size_t end = 1;
+  if (is_of_word(text[0])) {
+    while (end < text.size() && is_of_word(text[end])) ++end;
+    return end < text.size() && is_quote(text[end]) ? 0 : end;
+  }
+  if (is_quote(text[0])) {
+    while (end < text.size() && text[end] != text[0]) end += text[end] == '\\' ? 2U : 1U;
+    return end >= text.size() || text.starts_with(std::string(3, text[0])) ? 0 : end + 1;
+  }
+  if (text.starts_with("//")) return std::min(text.find('\n'), text.size());
+  for (const char* pair : {"&&", "||", "==", "!=", "<=", ">=", ".?"}) {
+    if (text.starts_with(pair)) return 2;
+  }
+  return 1;
+}
+
+std::vector<std::string_view> tokens_of(std::string_view text) {
+  std::vector<std::string_view> tokens;
+  while (!text.empty()) {
+    const std::size_t length = token_length(text);
+    if (length == 0) return {};
+    if (std::isspace(static_cast<unsigned char>(text[0])) == 0 && !text.starts_with("//"))
+      tokens.push_back(text.substr(0, length));
+    text.remove_prefix(length);
+  }
+  return tokens;
+}
+
+/// Returns 1 for a bracket that opens, and -1 for one that closes.
+int nesting_of(std::string_view token) {
+  if (token == "(" || token == "[" || token == "{") return 1;
+  return token == ")" || token == "]" || token == "}" ? -1 : 0;
+}
+
+/// Splits at each separator that stands outside all brackets.
+std::vector<Tokens> split_at(Tokens tokens, std::string_view separator) {
+  std::vector<Tokens> parts;
+  std::size_t begin = 0;
+  int depth = 0;
+  for (std::size_t i = 0; i < tokens.size(); ++i) {
+    depth += nesting_of(tokens[i]);
+    if (depth != 0 || tokens[i] != separator) continue;
+    parts.push_back(tokens.subspan(begin, i - begin));
+    begin = i + 1;
+  }
+  parts.push_back(tokens.subspan(begin));
+  return parts;
+}
+
+Term term_of(Op op, Term first, std::optional<Term> second = {}) {
+  Term term{op};
+  if (op == Op::kUnknown) return term;
+  term.operands.push_back(std::move(first));
+  if (second) term.operands.push_back(*std::move(second));
+  return term;
+}
+
+Term literal_of(std::string_view token) {
+  if (token == "true" || token == "false") return {Op::kBool, {}, {}, token == "true" ? 1 : 0};
+  if (const auto number = topology::parse_integer(token)) return {Op::kInt, {}, {}, *number};
+  if (!is_quote(token[0])) return {};
+  Term term{Op::kString};
+  for (std::size_t i = 1; i + 1 < token.size(); ++i) {
+    if (token[i] == '\\') {
+      ++i;
+      if (!is_quote(token[i]) && token[i] != '\\') return {};
+    }
+    term.text += token[i];
+  }
+  return term;
+}
+
+Term parse_expression(Tokens tokens, std::size_t depth);
+Term parse_member(Tokens tokens, std::size_t depth);
+
+Term parse_list(Tokens inside, std::size_t depth) {
+  Term list{Op::kList};
+  for (const Tokens each : split_at(inside, ",")) {
+    if (!each.empty()) list.operands.push_back(parse_expression(each, depth + 1));
+  }
+  return list;
+}
+
+/// `head` stands before the parentheses.
+Term parse_call(Tokens head, Tokens inside, std::size_t depth) {
+  Term argument = parse_expression(inside, depth + 1);
+  if (head.empty()) return argument;
+  if (head.size() == 1 && head[0] == "quantity") return term_of(Op::kQuantity, std::move(argument));
+  if (head.size() == 1 && head[0] == "has" && argument.op == Op::kIndex)
+    return {Op::kHas, std::move(argument.operands)};
+  if (head.size() < 3 || head[head.size() - 2] != ".") return {};
+  Term object = parse_member(head.first(head.size() - 2), depth);
+  if (head.back() == "lowerAscii" && inside.empty())
+    return term_of(Op::kLowerAscii, std::move(object));
+  return term_of(op_named(kMethods, head.back()), std::move(object), std::move(argument));
+}
+
+/// Reads a value with its fields, indexes and calls from the right.
+Term parse_member(Tokens tokens, std::size_t depth) {
+  const std::size_t size = tokens.size();
+  if (size <= 1) return size == 0 ? Term() : literal_of(tokens[0]);
+  if (size == 2 && tokens[0] == "-") return literal_of(std::string("-").append(tokens[1]));
+  if (tokens[size - 2] == "." && std::isdigit(static_cast<unsigned char>(tokens.back()[0])) == 0) {
+    if (size == 3 && tokens[0] == "device") return {op_named(kDeviceFields, tokens[2])};
+    return term_of(Op::kIndex, parse_member(tokens.first(size - 2), depth),
+                   Term{Op::kString, {}, std::string(tokens.back())});
+  }
+  std::size_t open = size - 1;
+  for (int nesting = nesting_of(tokens[open]); nesting < 0 && open > 0;)
+    nesting += nesting_of(tokens[--open]);
+  if (open == size - 1) return {};
+  const Tokens head = tokens.first(open), inside = tokens.subspan(open + 1, size - open - 2);
+  if (tokens[open] == "(" && tokens.back() == ")") return parse_call(head, inside, depth);
+  if (tokens[open] != "[" || tokens.back() != "]") return {};
+  return head.empty()
+             ? parse_list(inside, depth)
+             : term_of(Op::kIndex, parse_member(head, depth), parse_expression(inside, depth + 1));
+}
+
+Term parse_unary(Tokens tokens, std::size_t depth) {
+  if (tokens.empty() || tokens[0] != "!") return parse_member(tokens, depth);
+  return term_of(Op::kNot, parse_unary(tokens.subspan(1), depth));
+}
+
+Term parse_expression(Tokens tokens, std::size_t depth) {
+  if (depth > kMostNesting || split_at(tokens, "?").size() > 1) return {};
+  for (const auto& [name, op] : {NamedOp("||", Op::kOr), NamedOp("&&", Op::kAnd)}) {
+    const std::vector<Tokens> parts = split_at(tokens, name);
+    if (parts.size() == 1) continue;
+    Term term{op};
+    for (const Tokens each : parts) term.operands.push_back(parse_expression(each, depth));
+    return term;
+  }
+  for (const auto& [name, op] : kRelations) {
+    const std::vector<Tokens> sides = split_at(tokens, name);
+    if (sides.size() == 2)
+      return term_of(op, parse_unary(sides[0], depth), parse_unary(sides[1], depth));
+  }
+  return parse_unary(tokens, depth);
+}
+
+}  // namespace
+
+Term parse(std::string_view expression, std::size_t& budget) {
+  if (expression.size() > kMostBytes) return {};
+  const std::vector<std::string_view> tokens = tokens_of(expression);
+  if (tokens.size() > budget) return {};
+  budget -= tokens.size();
+  return parse_expression(tokens, 0);
+}
+
+}  // namespace tessera::ingest::cel

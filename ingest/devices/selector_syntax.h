@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// Parses the subset of CEL that device selectors may use (docs/guide/devices.md). It never fails:
+// an operand of && or || that is outside the subset becomes the term kUnknown.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace tessera::ingest::cel {
+
+/// An expression beyond the first limit is unknown, and so is an operand beyond the second.
+inline constexpr std::size_t kMostBytes = 10'240, kMostNesting = 16;
+/// This bounds the time of an evaluation, and the depth of its recursion.
+inline constexpr std::size_t kMostTokens = 512;
+
+enum class Op : std::uint8_t {
+  kUnknown,
+  kBool,
+  kInt,
+  kString,
+  kList,
+  kDriver,
+  kAttributes,
+  kCapacity,
+  kIndex,
+  kHas,
+  kIn,
+  kNot,
+  kAnd,
+  kOr,
+  kEqual,
+  kUnequal,
+  kLess,
+  kAtMost,
+  kGreater,
+  kAtLeast,
+  kStartsWith,
+  kEndsWith,
+  kContains,
+  kLowerAscii,
+  kQuantity,
+  kCompareTo,
+  kIsLessThan,
+  kIsGreaterThan,
+};
+
+struct Term {
+  Op op = Op::kUnknown;
+  std::vector<Term> operands = {};
+  std::string text = {};
+  std::int64_t number = 0;
+};
+
+/// Takes its tokens from `budget`. If that is too small, the whole expression is unknown.
+Term parse(std::string_view expression, std::size_t& budget);
+
+}  // namespace tessera::ingest::cel
