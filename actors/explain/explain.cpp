@@ -12,6 +12,7 @@
 #include "solver/search/group_domains.h"
 #include "solver/search/place.h"
 #include "topology/closed_cells.h"
+#include "topology/nodes/device_sets.h"
 
 namespace tessera::core {
 
@@ -221,6 +222,8 @@ void Explainer::name_resource(Binding& binding) const {
   const LimitingResource with_leader(room.capacity(), per_pod, leader);
   const std::optional<std::uint32_t> leads = of_leader ? std::nullopt : leader_leaf(room, within);
   std::vector<std::int64_t> hosts(limiting.resources().size());
+  // One tray that lacks an adapter says more than what limits all the healthy ones.
+  std::set<std::size_t> lacking_devices;
   std::size_t most = 0;
   const DomainRange leaves = leaves_in(tree, within);
   for (std::uint32_t leaf = leaves.begin; leaf < leaves.end; ++leaf) {
@@ -229,11 +232,16 @@ void Explainer::name_resource(Binding& binding) const {
       continue;
     // The leader has room here: what it lacks is a place beside its workers.
     if (room.leader_apart() && of_leader && limiting.pods(view.cells()[leaf]) > 0) return;
-    ++hosts[(leaf == leads ? with_leader : limiting).at(view.cells()[leaf])];
+    const std::size_t limit = (leaf == leads ? with_leader : limiting).at(view.cells()[leaf]);
+    ++hosts[limit];
+    if (topology::is_device_set(limiting.resources()[limit].name) &&
+        limiting.pods(view.cells()[leaf]) == 0)
+      lacking_devices.insert(limit);
   }
   const auto rank = [&](std::size_t i) {
     const std::string_view name = limiting.resources()[i].name.view();
-    return std::pair(hosts[i], name.find('/') != std::string_view::npos);
+    return std::tuple(lacking_devices.contains(i), hosts[i],
+                      name.find('/') != std::string_view::npos);
   };
   for (std::size_t i = 1; i < hosts.size(); ++i) {
     if (rank(i) > rank(most)) most = i;

@@ -24,7 +24,7 @@ read:
   nvidia.com: [dynamographdeployments]
   policy: [poddisruptionbudgets]
   ray.io: [rayclusters, rayjobs, rayservices]
-  resource.k8s.io: [devicetaintrules, resourceclaims, resourceclaimtemplates, resourceslices]
+  resource.k8s.io: [deviceclasses, devicetaintrules, resourceclaims, resourceclaimtemplates, resourceslices]
   resource.nvidia.com: [computedomains]
   run.ai: [distributedinferenceworkloads, distributedworkloads, inferenceworkloads,
            interactiveworkloads, runaijobs, trainingworkloads]

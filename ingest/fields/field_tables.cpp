@@ -32,6 +32,8 @@ const KindTable kTables[] = {
      "@object spec{metadata spec{devices{config constraints requests}}} status"},
     {"resource.k8s.io", "DeviceTaintRule",
      "@object status spec{deviceSelector{device deviceClassName driver pool selectors} taint}"},
+    {"resource.k8s.io", "DeviceClass",
+     "@object spec{config extendedResourceName selectors} status"},
     {"resource.k8s.io", "ResourceSlice", "@object spec status"},
     {"scheduling.k8s.io", "PriorityClass",
      "@object description globalDefault preemptionPolicy value status"},

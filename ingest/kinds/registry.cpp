@@ -53,6 +53,7 @@ auto& limit_ranges(ReadContext& c) { return c.limit_ranges; }
 auto& runtime_classes(ReadContext& c) { return c.runtime_classes; }
 auto& claims(ReadContext& c) { return c.claims; }
 auto& slices(ReadContext& c) { return c.slices; }
+auto& device_classes(ReadContext& c) { return c.device_classes; }
 auto& taint_rules(ReadContext& c) { return c.taint_rules; }
 auto& workload_objects(ReadContext& c) { return c.workload_objects; }
 auto& pod_groups(ReadContext& c) { return c.pod_groups; }
@@ -104,6 +105,8 @@ std::vector<KindReader> make_kinds() {
        read_resource_claim, shelf<claims>()},
       {"resource.k8s.io", "ResourceSlice", of_devices, false, kIdentity, kOther,
        read_resource_slice, shelf<slices>()},
+      {"resource.k8s.io", "DeviceClass", of_devices, false, kIdentity, kOther, read_device_class,
+       shelf<device_classes>()},
       {"resource.k8s.io", "DeviceTaintRule", of_devices, false, kIdentity, kOther,
        read_device_taint_rule, shelf<taint_rules>()},
       {kKueue, "Topology", alpha_and_beta, false, kIdentity, KindRole::kTopology,

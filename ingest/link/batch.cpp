@@ -58,7 +58,9 @@ void Batch::settle_cluster(const Cluster& cluster) {
   settle_interfaces(context_);
   if (cluster.add_nodes) cluster.add_nodes();
   sort_cluster(context_.inventory);
-  settle_devices(context_, settings_);
+  std::sort(context_.claims.begin(), context_.claims.end(),
+            [](const auto& a, const auto& b) { return a.key() < b.key(); });
+  if (cluster.counts_devices) settle_devices(context_, settings_);
   keep_caps(context_);
   if (cluster.warns_of_nodes) check_nodes(context_);
   check_kai_queues(context_);

@@ -24,6 +24,7 @@ class Batch {
     bool has_queues = false, has_flavors = false, has_topology = false;
     bool warns_of_nodes = false;
     std::function<void()> add_nodes = {};  // those that are no objects: Slurm's
+    bool counts_devices = true;            // A server keeps its own DeviceIndex.
   };
   /// The first step, for nodes and definitions: kinds, order, caps, trees of queues, topologies.
   void settle_cluster(const Cluster& cluster);

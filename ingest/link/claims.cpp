@@ -5,9 +5,13 @@
 #include <map>
 #include <set>
 
+#include "ingest/devices/device_index.h"
+#include "ingest/link/settle_requests.h"
 #include "ingest/link/together.h"
 #include "ingest/objects/device_objects.h"
 #include "ingest/objects/job_parts.h"
+#include "model/slots.h"
+#include "topology/nodes/device_sets.h"
 #include "topology/nodes/locks.h"
 
 namespace tessera::ingest {
@@ -29,84 +33,83 @@ const ClaimObject* find_claim(const ReadContext& context, const std::string& nam
   for (; at != context.claims.end() && name_of(*at) == key; ++at) {
     if ((at->kind != ClaimObject::Kind::kClaim) == claim.of_template) return &*at;
   }
-  return claim.generated.empty() ? nullptr
-                                 : find_claim(context, namespace_name, {false, claim.generated});
+  return nullptr;
 }
 
-/// What the needs of one pod amount to.
+/// What the needs of one pod amount to. Its locks are part of `use.room`.
 struct CountedNeeds {
-  topology::Amounts request;
+  DeviceUse use;
   std::string compute_domain = {};
   std::vector<std::string> not_honoured = {};
-  std::set<std::string_view> drivers = {};
 };
 
-CountedNeeds counted_needs(const ReadContext& context, const config::ResourceRules& rules,
-                           const std::string& namespace_name, const PodNeeds& needs,
-                           std::int64_t pods) {
-  CountedNeeds out{needs.locks, needs.compute_domain};
-  for (const ClaimName& name : needs.claims) {
-    const std::string shown =
-        (name.of_template ? "ResourceClaimTemplate " : "ResourceClaim ") + name.name;
-    const ClaimObject* claim = find_claim(context, namespace_name, name);
-    if (claim == nullptr) {
-      out.not_honoured.push_back(std::string(kClaimsOf).append(shown).append(kLacksClaim));
-      continue;
-    }
-    const auto tell = [&](const std::string& what) {
-      out.not_honoured.push_back(std::string(what).append(" in ").append(shown));
-    };
-    std::for_each(claim->not_honoured.begin(), claim->not_honoured.end(), tell);
-    if (!name.of_template && pods > 1) {
-      tell("devices that several pods share");
-      continue;
-    }
-    if (!claim->compute_domain.empty()) out.compute_domain = claim->compute_domain;
-    for (const ClaimObject::Request& each : claim->requests) {
-      out.drivers.insert(each.device_class);
-      const std::string_view resource = rules.resource_of(each.device_class);
-      if (resource.empty()) {
-        tell("device class " + each.device_class + " (resources.deviceClassMappings lacks it)");
-      } else {
-        out.request.add({{topology::Symbol(resource), each.count}});
-      }
-    }
+/// `name` is empty for a template, from which `pods` are made.
+struct Claimant {
+  const std::string& namespace_name;
+  std::string_view name;
+  std::int64_t pods = 1;
+};
+
+/// A template can be replaced while its pods exist, so a pod's own claim says more.
+void count_claim(const ReadContext& context, const config::ResourceRules& rules,
+                 const Claimant& pod, const ClaimName& name, CountedNeeds& out) {
+  const std::string shown =
+      (name.of_template ? "ResourceClaimTemplate " : "ResourceClaim ") + name.name;
+  const ClaimObject* named = find_claim(context, pod.namespace_name, name);
+  const ClaimObject* own =
+      context.allocations && !name.generated.empty()
+          ? context.allocations->find_claim({pod.namespace_name, name.generated})
+          : nullptr;
+  const ClaimObject* claim = own != nullptr ? own : named;
+  if (claim == nullptr)
+    return out.not_honoured.push_back(std::string(kClaimsOf).append(shown).append(kLacksClaim));
+  std::vector<std::string> ignored = claim->not_honoured;
+  const bool is_shared = !name.of_template && pod.pods > 1;
+  if (is_shared) ignored.emplace_back("devices that several pods share");
+  for (const ClaimObject* each : {own, named}) {
+    if (each != nullptr && !is_shared && !each->compute_domain.empty())
+      out.compute_domain = each->compute_domain;
   }
+  if (!pod.name.empty() && !claim->devices.empty() && context.allocations) {
+    if (claim->first_pod.empty() || claim->first_pod == pod.name)
+      out.use.add(context.allocations->use_of(*claim));
+  } else if (!is_shared && claim->source != ClaimObject::Source::kContainers) {
+    for (const ClaimObject::Request& each : claim->requests)
+      out.use.add(context.devices.use_of(each, rules, ignored));
+  }
+  for (std::string& what : ignored) out.not_honoured.push_back(what.append(" in ").append(shown));
+}
+
+CountedNeeds counted_needs(const ReadContext& context, const config::ResourceRules& rules,
+                           const Claimant& pod, const PodNeeds& needs) {
+  CountedNeeds out{{needs.locks}, needs.compute_domain};
+  for (const ClaimName& name : needs.claims) count_claim(context, rules, pod, name, out);
   if (!out.compute_domain.empty()) {
-    out.request.set(topology::channel_lock(), 1);
-    out.drivers.insert(kChannelDriver);
+    out.use.room.set(topology::channel_lock(), 1);
+    out.use.drivers.emplace(kChannelDriver);
   }
   return out;
 }
 
-constexpr std::string_view kDriverLabelPrefix = "devices.tessera.dev/";
-
-/// Kubernetes allocates claims only from ResourceSlices. An input without any slice of a driver is
-/// taken to have left them out. A Workload that Tessera wrote may have such selectors already.
-void select_devices(const ReadContext& context, const CountedNeeds& needs,
-                    topology::NodeFilter& filter) {
-  auto& selector = filter.node_selector;
-  std::erase_if(selector,
-                [](const auto& each) { return each.first.view().starts_with(kDriverLabelPrefix); });
-  for (const std::string_view driver : needs.drivers) {
-    if (context.drivers.contains(driver))
-      selector.emplace_back(std::string(kDriverLabelPrefix).append(driver),
-                            std::string_view("available"));
-  }
-  std::sort(selector.begin(), selector.end(),
-            [](const auto& a, const auto& b) { return a.first.view() < b.first.view(); });
+/// `request` is that of the containers at first. Returns the request as quota counts it.
+topology::Amounts add_use(const ReadContext& context, const config::ResourceRules& rules,
+                          const DeviceUse& use, topology::Amounts& request,
+                          topology::NodeFilter& filter) {
+  context.devices.restrict(request, use, filter);
+  topology::Amounts charged = request;
+  charged.add(use.quota);
+  request.add(use.room);
+  return quota_request(charged, rules);
 }
 
-std::int64_t untainted_devices(const SliceObject& slice, std::span<const TaintRuleObject> rules) {
-  const auto matches = [](const std::string& wanted, const std::string& name) {
-    return wanted.empty() || wanted == name;
-  };
-  return std::count_if(slice.devices.begin(), slice.devices.end(), [&](const std::string& device) {
-    return std::none_of(rules.begin(), rules.end(), [&](const TaintRuleObject& rule) {
-      return matches(rule.pool, slice.pool) && matches(rule.driver, slice.driver) &&
-             matches(rule.device, device);
-    });
-  });
+/// A Workload that `schedule -o json` wrote has its claims, and their sum among its requests.
+void remove_written_use(const DeviceUse& use, topology::Amounts& request) {
+  for (const auto& [resource, amount] : topology::Amounts(request)) {
+    const std::int64_t claimed =
+        topology::is_device_set(resource) ? amount : use.room.get(resource);
+    request.set(resource, amount - claimed);
+    if (claimed > 0 && claimed >= amount) request.erase(resource);
+  }
 }
 
 void limit_locks(core::Workload& workload) {
@@ -127,58 +130,42 @@ void limit_locks(core::Workload& workload) {
 
 }  // namespace
 
-void add_devices(std::span<const SliceObject> slices, std::span<const TaintRuleObject> rules,
-                 const config::Settings& settings, topology::NodeRecord& node) {
-  if (!settings.profile_for().pod_constraints) return;
-  // While a driver replaces the slices of a pool, only those of the newest generation count.
-  std::map<std::pair<std::string_view, std::string_view>, std::int64_t> newest;
-  for (const SliceObject& each : slices) {
-    std::int64_t& generation = newest[{each.driver, each.pool}];
-    generation = std::max(generation, each.generation);
-  }
-  topology::Amounts devices;
-  for (const SliceObject& each : slices) {
-    const std::string_view resource = settings.resources.resource_of(each.driver);
-    if (each.generation != newest[{each.driver, each.pool}]) continue;
-    const std::int64_t count = untainted_devices(each, rules);
-    if (!resource.empty()) devices.add({{topology::Symbol(resource), count}});
-    if (count > 0)
-      node.labels.set(topology::Symbol(std::string(kDriverLabelPrefix) + each.driver),
-                      topology::Symbol("available"));
-  }
-  node.allocatable.raise_to(devices);
-}
-
 void settle_devices(ReadContext& context, const config::Settings& settings) {
-  std::sort(context.claims.begin(), context.claims.end(),
-            [](const auto& a, const auto& b) { return a.key() < b.key(); });
-  std::vector<SliceObject>& slices = context.slices;
-  std::sort(slices.begin(), slices.end(),
-            [](const auto& a, const auto& b) { return a.node < b.node; });
-  for (const SliceObject& each : slices) context.drivers.insert(each.driver);
-  auto first = slices.begin();
-  for (topology::NodeRecord& node : context.inventory.nodes) {
-    if (first == slices.end()) break;
-    first = std::find_if(first, slices.end(),
-                         [&](const auto& each) { return each.node >= node.name.view(); });
-    const auto end = std::find_if(first, slices.end(),
-                                  [&](const auto& each) { return each.node != node.name.view(); });
-    if (first != end) add_devices({first, end}, context.taint_rules, settings, node);
+  if (!settings.profile_for().pod_constraints) return;
+  const auto index = std::make_shared<DeviceIndex>();
+  index->configure(settings.resources);
+  for (const DeviceClassObject& each : context.device_classes) index->set_class(each.name, each);
+  for (std::size_t i = 0; i < context.taint_rules.size(); ++i)
+    index->set_rule(std::to_string(i), context.taint_rules[i]);
+  for (const ClaimObject& each : context.claims) {
+    if (each.kind == ClaimObject::Kind::kClaim)
+      index->set_claim({each.namespace_name, each.name}, each);
+    if (each.kind == ClaimObject::Kind::kTemplate)
+      index->set_template({each.namespace_name, each.name}, each);
   }
+  for (std::size_t i = 0; i < context.slices.size(); ++i)
+    index->set_slice(std::to_string(i), std::move(context.slices[i]));
+  index->settle();
+  if (!context.slices.empty()) {
+    for (topology::NodeRecord& node : context.inventory.nodes) index->equip(node);
+  }
+  context.slices.clear();
+  context.devices = index->catalog();
+  context.allocations = index;
 }
 
 void count_needs_of_pods(ReadContext& context, const config::Settings& settings) {
   for (PodObject& pod : context.pods) {
     if ((!pod.needs && pod.in_use.empty()) || !settings.profile_for().pod_constraints) continue;
     if (!pod.in_use.empty()) pod.record.request = pod.in_use;
-    if (!pod.needs) continue;
-    pod.record.request.add(
-        counted_needs(context, settings.resources, pod.header.namespace_name, *pod.needs, 1)
-            .request);
+    if (!pod.needs || pod.record.node.empty()) continue;
+    pod.record.request.add(counted_needs(context, settings.resources,
+                                         {pod.header.namespace_name, pod.header.name}, *pod.needs)
+                               .use.room);
   }
 }
 
-bool count_needs(const ReadContext& context, const config::Settings& settings,
+void count_needs(const ReadContext& context, const config::Settings& settings,
                  core::Workload& workload) {
   const auto needs_of = [&](std::uint32_t number) -> const PodNeeds& {
     return context.pod_resources[number].needs;
@@ -188,12 +175,10 @@ bool count_needs(const ReadContext& context, const config::Settings& settings,
     return std::any_of(templates.begin(), templates.end(),
                        [&](std::uint32_t number) { return test(needs_of(number)); });
   };
-  if (!any([](const PodNeeds& needs) { return !needs.empty(); })) {
-    limit_locks(workload);
-    return false;
-  }
+  const bool has_needs = any([](const PodNeeds& needs) { return !needs.empty(); });
+  if (!has_needs && context.devices.only_for_claims.empty()) return limit_locks(workload);
   const config::Profile& profile = settings.profile_for(workload.queue, workload.origin.kind);
-  if (!profile.pod_constraints) return false;
+  if (!profile.pod_constraints) return;
   const bool draws_others = any([](const PodNeeds& needs) { return needs.other_affinity; });
   const bool repels_others = any([](const PodNeeds& needs) { return needs.other_anti_affinity; });
   std::erase_if(workload.not_honoured, [&](const std::string& phrase) {
@@ -205,12 +190,11 @@ bool count_needs(const ReadContext& context, const config::Settings& settings,
   for (std::size_t i = 0; i < templates.size(); ++i) {
     solver::PodSet& pod_set = workload.gang.pod_sets[i];
     const PodNeeds& needs = needs_of(templates[i]);
-    CountedNeeds own =
-        counted_needs(context, settings.resources, workload.namespace_name, needs, pod_set.count);
-    // A Workload that `schedule -o json` wrote has its claims, and their sum among its requests.
-    workload.origin_label.empty() ? pod_set.request.raise_to(own.request)
-                                  : pod_set.request.add(own.request);
-    select_devices(context, own, pod_set.filter);
+    CountedNeeds own = counted_needs(context, settings.resources,
+                                     {workload.namespace_name, "", pod_set.count}, needs);
+    if (workload.origin_label.empty()) remove_written_use(own.use, pod_set.request);
+    workload.quota_requests[i] =
+        add_use(context, settings.resources, own.use, pod_set.request, pod_set.filter);
     // A controller that adds the claim makes a ComputeDomain for each base gang.
     if (!own.compute_domain.empty() &&
         (needs.compute_domain.empty() || !workload.base_gang.empty()))
@@ -230,18 +214,18 @@ bool count_needs(const ReadContext& context, const config::Settings& settings,
   if (!domains.empty()) std::erase(workload.not_honoured, kGroupClaimsPhrase);
   if (profile.compute_domain_placement && domains.size() == 1 && !claimed.empty())
     workload.claimed_domain = workload.namespace_name + "/" + claimed;
-  return true;
 }
 
 void add_needs(const ReadContext& context, const config::Settings& settings,
-               const core::Workload& workload, const PodNeeds& needs, std::int64_t pods,
-               core::PodShape& shape) {
-  if (needs.empty() || !settings.profile_for(workload.queue, workload.origin.kind).pod_constraints)
+               const core::Workload& workload, const PodNeeds& needs, const std::string& pod,
+               std::int64_t pods, core::PodShape& shape) {
+  if (!settings.profile_for(workload.queue, workload.origin.kind).pod_constraints) {
+    shape.quota = quota_request(shape.request, settings.resources);
     return;
+  }
   const CountedNeeds counted =
-      counted_needs(context, settings.resources, workload.namespace_name, needs, pods);
-  shape.request.add(counted.request);
-  select_devices(context, counted, shape.filter);
+      counted_needs(context, settings.resources, {workload.namespace_name, pod, pods}, needs);
+  shape.quota = add_use(context, settings.resources, counted.use, shape.request, shape.filter);
 }
 
 std::string_view missing_claim(const core::Workload& workload) {

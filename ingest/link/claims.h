@@ -14,27 +14,20 @@
 
 namespace tessera::ingest {
 
-/// Adds the devices of a node's slices to its resources. A driver's devices count as the class that
-/// has its name. Where a device plugin offers the same resource, the larger number counts.
-/// The node also gets a label for each driver that offers a device, which claiming pods select.
-void add_devices(std::span<const SliceObject> slices, std::span<const TaintRuleObject> rules,
-                 const config::Settings& settings, topology::NodeRecord& node);
-
-/// Sorts the claims of the context, and adds its slices to its nodes, which are sorted.
+/// Makes the index of the devices that the context has read, and adds them to its nodes.
 void settle_devices(ReadContext& context, const config::Settings& settings);
 
 /// Adds to the requests of the bound pods of the context. Call it once, before they are linked.
 void count_needs_of_pods(ReadContext& context, const config::Settings& settings);
 
-/// Adds to the settled requests of a workload, and to its topology request. False if its pods
-/// have no such needs.
-bool count_needs(const ReadContext& context, const config::Settings& settings,
+/// Adds to the settled requests of a workload, and to its topology request.
+void count_needs(const ReadContext& context, const config::Settings& settings,
                  core::Workload& workload);
 
-/// Adds the needs of one pod of the workload to its request and its filter.
+/// Adds the needs of the pod of that name to its shape, and sets its quota. Its pod set has `pods`.
 void add_needs(const ReadContext& context, const config::Settings& settings,
-               const core::Workload& workload, const PodNeeds& needs, std::int64_t pods,
-               core::PodShape& shape);
+               const core::Workload& workload, const PodNeeds& needs, const std::string& pod,
+               std::int64_t pods, core::PodShape& shape);
 
 /// The first object that a claim of the workload names and that is missing, such as
 /// "ResourceClaimTemplate gpus". Empty: none.

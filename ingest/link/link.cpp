@@ -522,7 +522,7 @@ LinkedWorkloads Linker::link(const config::KindSettings& settings) {
                             member.rank});
     const PodObject& own = context_.pods[at];
     result.seated.push_back({linked_[owner].position, own.managed ? own.asked : nullptr, own.in_use,
-                             pod.deleted, linked_[owner].of_pods});
+                             pod.deleted, linked_[owner].of_pods, own.needs});
   }
   if (keep_ != Keep::kNothing) keep_grouping(*(result.grouping = grouping));
   context_.jobs.clear();

@@ -36,6 +36,7 @@ struct SeatedPod {
       asked;  // It is null for a pod that Tessera does not schedule.
   topology::Amounts in_use;
   bool terminating = false, has_own_pod_set = false;
+  std::shared_ptr<const PodNeeds> needs = {};  // These name the claims that were made for it.
 };
 
 /// Positions in inventory.workloads, ascending.

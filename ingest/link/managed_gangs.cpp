@@ -100,13 +100,15 @@ void settle_seats(ReadContext& context, const config::Settings& settings, Linked
     if (pod.asked) {
       shape = {pod.asked->pod_set.request, {}, pod.asked->pod_set.filter};
       if (!pod.in_use.empty()) shape.request = pod.in_use;
-      add_needs(context, settings, workload, context.pod_resources[pod.asked->spec.resources].needs,
-                pods == nullptr ? 1 : pods->count, shape);
+      const PodNeeds& needs =
+          pod.needs ? *pod.needs : context.pod_resources[pod.asked->spec.resources].needs;
+      add_needs(context, settings, workload, needs, seat.pod, pods == nullptr ? 1 : pods->count,
+                shape);
       if (record != nullptr) record->request = shape.request;
     } else if (record != nullptr) {
       shape.request = record->request;
+      shape.quota = quota_request(shape.request, settings.resources);
     }
-    shape.quota = quota_request(shape.request, settings.resources);
     const core::ClusterQueueRecord* queue = cluster_queue_of(context.inventory, workload);
     if (pods != nullptr && queue != nullptr && !workload.queue_is_kai)
       exempt_added_resources(*queue, workload.quota_requests[named->second], settings.resources,

@@ -9,6 +9,7 @@
 #include "ingest/objects/limit_ranges.h"
 #include "ingest/objects/pod_request.h"
 #include "ingest/objects/pod_template.h"
+#include "topology/nodes/device_sets.h"
 #include "topology/nodes/locks.h"
 
 namespace tessera::ingest {
@@ -151,9 +152,13 @@ class Settling {
 }  // namespace
 
 Amounts quota_request(const Amounts& request, const config::ResourceRules& rules) {
-  if (rules.empty()) return topology::without_locks(request);
+  Amounts countable = topology::without_locks(request);
+  for (const topology::Amount& amount : request) {
+    if (topology::is_device_set(amount.resource)) countable.erase(amount.resource);
+  }
+  if (rules.empty()) return countable;
   Amounts kept;
-  for (const topology::Amount& amount : topology::without_locks(request)) {
+  for (const topology::Amount& amount : countable) {
     const auto& prefixes = rules.excluded_prefixes;
     const bool excluded = std::any_of(
         prefixes.begin(), prefixes.end(),
@@ -178,10 +183,7 @@ void settle_requests(const ReadContext& context, const config::Settings& setting
   const Settling settling(context, settings.resources);
   for (core::Workload& workload : workloads) {
     settling.settle(workload);
-    if (!count_needs(context, settings, workload)) continue;
-    for (std::size_t i = 0; i < workload.templates.size(); ++i)
-      workload.quota_requests[i] =
-          quota_request(workload.gang.pod_sets[i].request, settings.resources);
+    count_needs(context, settings, workload);
   }
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/objects/device_objects.h"
 
+#include "ingest/devices/device_index.h"
 #include "ingest/fields/field_text.h"
 
 namespace tessera::ingest {
@@ -12,12 +13,27 @@ using reader::Value;
 constexpr std::string_view kChannelClass = "compute-domain-default-channel.nvidia.com",
                            kDaemonClass = "compute-domain-daemon.nvidia.com";
 
+DeviceSelector read_device_selectors(ReadContext& context, const ObjectHeader& header, Value parent,
+                                     const std::string& path) {
+  const Value list = context.sequence(header, parent, "selectors", path);
+  if (!context.few_enough(header, list, "selectors", path)) return {};
+  std::vector<std::string> expressions;
+  for (Value each = list.first(); each; each = each.next()) {
+    const std::string own = item(path + ".selectors", expressions.size()) + ".cel";
+    if (!each["cel"]["expression"])
+      context.warning(header, each, own + ".expression", "is missing, so any device may match");
+    expressions.push_back(context.text(header, each["cel"], "expression", own).value_or(""));
+  }
+  return DeviceSelector(expressions);
+}
+
 void read_device_request(ReadContext& context, const ObjectHeader& header, Value request,
                          std::string path, ClaimObject& claim) {
   if (request["firstAvailable"].size() > 0) {
     claim.not_honoured.emplace_back("firstAvailable");
     return;
   }
+  const std::string name(request["name"].text());
   if (request["exactly"]) {  // v1beta1 has these fields in the request itself
     request = context.map(header, request, "exactly", path);
     path += ".exactly";
@@ -37,11 +53,11 @@ void read_device_request(ReadContext& context, const ObjectHeader& header, Value
                   in_quotes(mode) + " is unknown (right: ExactCount, All)");
   } else if (device_class == kChannelClass) {
     claim.compute_domain = header.name;
-  } else if (mode == "All") {
-    claim.not_honoured.emplace_back("allocationMode All");
+
   } else if (device_class != kDaemonClass && request["adminAccess"].text() != "true") {
-    claim.requests.push_back({device_class, count});
-    if (request["selectors"].size() > 0) claim.not_honoured.emplace_back("CEL selectors");
+    claim.requests.push_back({name, device_class, count, mode == "All",
+                              read_device_selectors(context, header, request, path)});
+    if (request["tolerations"].size() > 0) claim.not_honoured.emplace_back("device tolerations");
   }
 }
 
@@ -49,15 +65,61 @@ bool repels_claims(Value taint) {
   return taint["effect"].text() == "NoSchedule" || taint["effect"].text() == "NoExecute";
 }
 
-/// False for a device that takes no new claims, and for a part or another form of a GPU.
-bool is_offered(std::string_view driver, Value device) {
-  if (device["basic"]) device = device["basic"];  // v1beta1
-  for (Value taint = device["taints"].first(); taint; taint = taint.next()) {
-    if (repels_claims(taint)) return false;
+DeviceFields::Field attribute_of(Value written) {
+  using enum DeviceFields::Type;
+  for (const auto& [key, type] : {std::pair("string", kString), {"int", kInt}, {"bool", kBool}}) {
+    if (written[key]) return {type, written[key].text()};
   }
-  const Value type = device["attributes"]["type"]["string"];
-  if (driver == kChannelDriver) return !type || type.text() == "channel";
-  return driver != "gpu.nvidia.com" || !type || type.text() == "gpu";
+  return {kOther, ""};
+}
+
+Device device_of(std::string_view driver, Value written) {
+  using enum DeviceFields::Section;
+  Device device{std::string(written["name"].text())};
+  if (written["basic"]) written = written["basic"];  // v1beta1
+  for (Value taint = written["taints"].first(); taint; taint = taint.next())
+    device.is_tainted = device.is_tainted || repels_claims(taint);
+  for (Value each = written["attributes"].first(); each; each = each.next())
+    device.fields.add(kAttributes, each.key(), attribute_of(each));
+  for (Value each = written["capacity"].first(); each; each = each.next())
+    device.fields.add(
+        kCapacity, each.key(),
+        {DeviceFields::Type::kQuantity, (each["value"] ? each["value"] : each).text()});
+  const Value type = written["attributes"]["type"]["string"];
+  if (type && driver == kChannelDriver) device.is_ordinary = type.text() == "channel";
+  if (type && driver == kGpuDriver) device.is_ordinary = type.text() == "gpu";
+  device.is_shared = written["allowMultipleAllocations"].text() == "true";
+  return device;
+}
+
+void read_claim_status(ReadContext& context, const ObjectHeader& header, Value root,
+                       ClaimObject& claim) {
+  const Value annotations = root["metadata"]["annotations"],
+              devices = root["status"]["allocation"]["devices"];
+  if (annotations["resource.kubernetes.io/pod-claim-name"])
+    claim.source = ClaimObject::Source::kTemplate;
+  if (annotations["resource.kubernetes.io/extended-resource-claim"])
+    claim.source = ClaimObject::Source::kContainers;
+  const std::string path = "status.allocation.devices";
+  const Value results = context.sequence(header, devices, "results", path);
+  if (!context.few_enough(header, results, "results", path)) return;
+  std::size_t number = 0;
+  for (Value each = results.first(); each; each = each.next(), ++number) {
+    const auto field = [&](const char* key) {
+      return context.text(header, each, key, item(path + ".results", number)).value_or("");
+    };
+    if (each["adminAccess"].text() != "true")
+      claim.devices.push_back({field("request"), field("driver"), field("pool"), field("device")});
+  }
+  for (Value each = root["status"]["reservedFor"].first(); each && claim.first_pod.empty();
+       each = each.next()) {
+    if (each["resource"].text() == "pods") claim.first_pod = each["name"].text();
+  }
+}
+
+template <class Record>
+std::optional<Record> only_record(std::vector<Record>& records) {
+  return records.empty() ? std::nullopt : std::optional(std::move(records[0]));
 }
 
 }  // namespace
@@ -91,6 +153,7 @@ void read_resource_claim(ReadContext& context, const ObjectHeader& header, Value
   std::size_t number = 0;
   for (Value each = requests.first(); each; each = each.next())
     read_device_request(context, header, each, item(path + ".requests", number++), claim);
+  if (!is_template) read_claim_status(context, header, root, claim);
   if (devices["constraints"].size() > 0) claim.not_honoured.emplace_back("device constraints");
   if (context.error_count() == errors) context.claims.push_back(std::move(claim));
 }
@@ -106,14 +169,14 @@ void read_resource_slice(ReadContext& context, const ObjectHeader& header, Value
       context.integer(header, pool, "generation", "spec.pool", 0, INT64_MAX).value_or(0)};
   for (Value each = context.sequence(header, spec, "devices", "spec").first(); each;
        each = each.next()) {
-    if (is_offered(slice.driver, each)) slice.devices.emplace_back(each["name"].text());
+    slice.devices.push_back(device_of(slice.driver, each));
   }
   if (context.error_count() != errors) return;
   if (slice.driver.empty())
     return context.error(header, spec ? spec : root, "spec.driver", "is missing");
   if (slice.node.empty())
-    return context.warning(header, spec, "spec.nodeName",
-                           "is missing: only devices of one node are counted");
+    context.warning(header, spec, "spec.nodeName",
+                    "is missing: only devices of one node are counted");
   context.slices.push_back(std::move(slice));
 }
 
@@ -142,6 +205,25 @@ void read_device_taint_rule(ReadContext& context, const ObjectHeader& header, Va
   if (of_class == kChannelClass) of_class = kChannelDriver;
   if (rule.driver.empty()) rule.driver = of_class;
   if (of_class.empty() || of_class == rule.driver) context.taint_rules.push_back(std::move(rule));
+}
+
+void read_device_class(ReadContext& context, const ObjectHeader& header, Value root) {
+  const std::size_t errors = context.error_count();
+  const Value spec = context.map(header, root, "spec", "");
+  DeviceClassObject read{header.name,
+                         context.text(header, spec, "extendedResourceName", "spec").value_or(""),
+                         read_device_selectors(context, header, spec, "spec")};
+  if (context.error_count() == errors) context.device_classes.push_back(std::move(read));
+}
+
+void update_index(std::string_view kind, const std::string& namespace_name, const std::string& name,
+                  ReadContext read, DeviceIndex& index) {
+  if (kind == "ResourceSlice") index.set_slice(name, only_record(read.slices));
+  if (kind == "DeviceClass") index.set_class(name, only_record(read.device_classes));
+  if (kind == "DeviceTaintRule") index.set_rule(name, only_record(read.taint_rules));
+  if (kind == "ResourceClaim") index.set_claim({namespace_name, name}, only_record(read.claims));
+  if (kind == "ResourceClaimTemplate")
+    index.set_template({namespace_name, name}, only_record(read.claims));
 }
 
 }  // namespace tessera::ingest

@@ -27,7 +27,7 @@ inline constexpr const char *kGatePhrase = "scheduling gate ", *kPodGroupPhrase 
 struct ClaimName {
   bool of_template = false;  // else the name of a ResourceClaim
   std::string name;
-  std::string generated = {};  // of a bound pod: the ResourceClaim that was made from the template
+  std::string generated = {};  // This is the ResourceClaim that Kubernetes has made for the pod.
 };
 
 struct PodNeeds {

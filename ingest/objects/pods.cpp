@@ -36,14 +36,16 @@ std::shared_ptr<const core::PodCharge> read_charge(const ObjectHeader& header) {
   return std::make_shared<core::PodCharge>(std::move(charge));
 }
 
-/// Of a bound pod. Null if it holds no claim and no lock.
+/// Returns null if the pod has no claim and no lock.
 std::shared_ptr<const PodNeeds> read_held_needs(ReadContext& context, const ObjectHeader& header,
                                                 reader::Value root) {
   const std::size_t errors = context.error_count();
   PodNeeds needs =
       read_pod_needs(context, header, {root["metadata"], root["spec"], "metadata", "spec"});
   context.errors.resize(errors);  // the API server has accepted the pod, and it uses its node
-  if (needs.claims.empty() && needs.locks.empty()) return nullptr;
+  const reader::Value of_containers =
+      root["status"]["extendedResourceClaimStatus"]["resourceClaimName"];
+  if (needs.claims.empty() && needs.locks.empty() && !of_containers) return nullptr;
   reader::Value written = root["spec"]["resourceClaims"].first();
   for (ClaimName& claim : needs.claims) {
     for (auto each = root["status"]["resourceClaimStatuses"].first(); each; each = each.next()) {
@@ -52,6 +54,7 @@ std::shared_ptr<const PodNeeds> read_held_needs(ReadContext& context, const Obje
     }
     written = written.next();
   }
+  if (of_containers) needs.claims.push_back({false, "", std::string(of_containers.text())});
   return std::make_shared<PodNeeds>(std::move(needs));
 }
 
@@ -95,6 +98,7 @@ void read_pod(ReadContext& context, const ObjectHeader& header, reader::Value ro
   } else if (!pod.ended) {
     if (!pod.asked) return;
     pod.record.request = pod.asked->pod_set.request;
+    if (pod.managed && spec["resourceClaims"]) pod.needs = read_held_needs(context, header, root);
     if (const auto group = foreign_pod_group(root["metadata"], spec)) {
       pod.pod_group = group->name + " (" + group->mark + ")";
     }

@@ -19,6 +19,7 @@
 
 #include "ingest/annotations/annotation_keys.h"
 #include "ingest/annotations/group_annotations.h"
+#include "ingest/devices/catalog.h"
 #include "ingest/fields/field_reader.h"
 #include "ingest/objects/pod_resources.h"
 #include "model/inventory.h"
@@ -31,6 +32,7 @@ struct ReplicaRange {
   std::int64_t begin = 0, end = INT64_MAX;
 };
 
+class DeviceIndex;
 struct PodSetReading;
 struct ResourceInterface;
 struct WorkloadKind;
@@ -57,7 +59,7 @@ struct PodObject {
   std::vector<std::pair<std::string, std::string>> node_selector;
   /// Of a pod that waits, or is of a pod group of Kueue: all that it asks for.
   std::shared_ptr<const PodSetReading> asked;
-  std::shared_ptr<const PodNeeds> needs;         // of a bound pod that holds claims or locks
+  std::shared_ptr<const PodNeeds> needs;         // of a bound or managed pod with claims or locks
   std::shared_ptr<const reader::Document> text;  // see ReadContext::room_for_pod_texts
   topology::Amounts in_use;                      // set only if its status differs from its spec
 
@@ -131,35 +133,6 @@ struct RuntimeClassObject {
   topology::Amounts overhead;
 };
 
-/// A ResourceClaim or a ResourceClaimTemplate, or the template that a ComputeDomain stands for.
-struct ClaimObject {
-  enum class Kind : std::uint8_t { kClaim, kComputeDomain, kTemplate };
-  struct Request {
-    std::string device_class;
-    std::int64_t count = 0;
-  };
-
-  Kind kind = Kind::kClaim;
-  std::string namespace_name, name;
-  std::string compute_domain = {};  // not empty: it claims the IMEX channel of that ComputeDomain
-  std::vector<Request> requests = {};
-  std::vector<std::string> not_honoured = {};  // such as "CEL selectors"
-
-  auto key() const { return std::tie(namespace_name, name, kind, compute_domain); }
-};
-
-/// The devices that a ResourceSlice offers on one node.
-struct SliceObject {
-  std::string node, driver, pool;
-  std::int64_t generation = 0;
-  std::vector<std::string> devices = {};
-};
-
-/// A DeviceTaintRule that keeps new claims away. An empty field matches everything.
-struct TaintRuleObject {
-  std::string driver, pool, device;
-};
-
 /// The resources that nodes have. Each is a row of numbers over all cells, so there is a cap.
 class NodeResources {
  public:
@@ -193,7 +166,9 @@ class ReadContext : public FieldReader {
   std::vector<ClaimObject> claims;  // by key(), once everything is read
   std::vector<SliceObject> slices;
   std::vector<TaintRuleObject> taint_rules;
-  std::set<std::string, std::less<>> drivers;  // These have published a ResourceSlice.
+  std::vector<DeviceClassObject> device_classes;
+  DeviceCatalog devices;
+  std::shared_ptr<const DeviceIndex> allocations;  // If it is null, pods count as their templates.
   std::vector<std::shared_ptr<const ResourceInterface>> interfaces;
   /// So many more values of pods are kept for a ResourceInterface that may come later and read
   /// more than their metadata. Such a document lifts the bound.

@@ -2,6 +2,7 @@
 #include "output/text/binding_text.h"
 
 #include "output/text/names.h"
+#include "topology/nodes/device_sets.h"
 #include "topology/nodes/locks.h"
 #include "topology/nodes/quantity.h"
 #include "topology/text/wording.h"
@@ -24,15 +25,19 @@ std::string resource_text(const Binding& binding, const Evidence& evidence) {
   if (binding.resource.empty()) return {};
   if (topology::is_lock(binding.resource))
     return ": a node takes only one pod with " + topology::lock_text(binding.resource);
-  const std::string name = binding.resource.str();
+  const std::string name = topology::resource_phrase(binding.resource);
   const auto amount = [&](std::int64_t value) {
     return topology::amount_text(binding.resource.view(), value) + " " + name;
   };
   if (binding.largest <= 0) return ": no node offers " + name;
+  if (topology::is_whole_set(binding.resource))
+    return ": a pod that claims all " + name +
+           " shares them with no other, and needs them untainted";
   if (binding.largest < binding.asked) {
     return ": a pod asks for " + amount(binding.asked) + ", the largest node has " +
            topology::amount_text(binding.resource.view(), binding.largest);
   }
+  if (topology::is_device_set(binding.resource)) return ": " + name + " run out";
   // Where every host takes one pod, hosts are what runs out.
   const char* const verb = binding.resource == topology::pods_resource() ? " run out" : " runs out";
   return evidence.whole_hosts && !binding.leader_short ? "" : ": " + name + verb;

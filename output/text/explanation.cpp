@@ -14,6 +14,7 @@
 #include "output/text/rejection_text.h"
 #include "output/text/summary.h"
 #include "output/text/table.h"
+#include "topology/nodes/device_sets.h"
 #include "topology/nodes/locks.h"
 #include "topology/text/hostlist.h"
 #include "topology/text/printable.h"
@@ -212,7 +213,7 @@ std::string refused_text(const ClusterView& cluster, const Decision& decision,
   if (options.verbose) {
     if (evidence.binding && !evidence.binding->resource.empty() &&
         !topology::is_lock(evidence.binding->resource))
-      out += labelled("scarcest", evidence.binding->resource.str());
+      out += labelled("scarcest", topology::resource_phrase(evidence.binding->resource));
     out += host_lines(view, evidence, options);
     if (const std::string kueue = kueue_message(cluster, decision); !kueue.empty())
       out += labelled("kueue", kueue);
@@ -258,9 +259,13 @@ std::string asks_text(const solver::PodSet& pod_set, const topology::TopologySpe
   std::string out = counted(pod_set.count, "pod", "pods");
   std::string parts;
   for (const topology::Amount& amount : topology::without_locks(pod_set.request)) {
+    if (topology::is_whole_set(amount.resource)) continue;
+    const bool takes_all =
+        topology::is_device_set(amount.resource) &&
+        pod_set.request.get(topology::whole_set_resource(amount.resource)) >= topology::kWholeSet;
     parts += (parts.empty() ? "" : ", ") +
-             topology::amount_text(amount.resource.view(), amount.value) + " " +
-             amount.resource.str();
+             (takes_all ? "all" : topology::amount_text(amount.resource.view(), amount.value)) +
+             " " + topology::resource_phrase(amount.resource);
   }
   if (!parts.empty()) out += " of " + parts;
   const auto shown = [&](topology::Symbol label) { return shown_level(topology, label.view()); };

@@ -120,7 +120,11 @@ class Connector::State : public Mirror::Listener {
       names.insert(kind);
       unreadable[kind] = sources_.is_denied(kind);
       if (!before.contains(kind))
-        write_log(LogLevel::kWarning, kind + " are unavailable: " + failure);
+        write_log(LogLevel::kWarning, kind + " are unavailable: " + failure +
+                                          (kind == "deviceclasses.resource.k8s.io"
+                                               ? "; each device class is taken for the name of a "
+                                                 "driver, and selectors are ignored"
+                                               : ""));
     }
     for (const auto& [kind, failure] : before) {
       if (!names.contains(kind)) write_log(LogLevel::kInfo, kind + " are no longer unavailable");

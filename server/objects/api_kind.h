@@ -31,6 +31,7 @@ struct ApiKind {
     return reader.namespaced && (group == "resource.k8s.io" || group == "resource.nvidia.com") &&
            built_in;
   }
+  bool is_of_devices() const { return group == "resource.k8s.io"; }
   bool is_of_users() const { return part == Part::kMember || is_claim(); }
   bool takes(std::string_view version) const;
   std::string api_version(const std::string& version) const {

@@ -8,10 +8,12 @@
 #include <unordered_set>
 #include <utility>
 
+#include "ingest/devices/device_index.h"
 #include "ingest/kinds/declared/resource_interface.h"
 #include "ingest/link/batch.h"
 #include "ingest/link/caps.h"
 #include "ingest/link/topologies.h"
+#include "ingest/objects/device_objects.h"
 #include "model/codec/record_text.h"
 #include "topology/derive.h"
 
@@ -70,7 +72,8 @@ std::vector<NodeRecord> records_of(const Nodes& nodes) {
   return records;
 }
 
-ClusterObjects::ClusterObjects() {
+ClusterObjects::ClusterObjects() : devices_(std::make_shared<ingest::DeviceIndex>()) {
+  read_.allocations = devices_;
   configure(std::make_shared<config::Settings>(config::built_in_settings()));
   reader_ = std::make_unique<FamilyReader>(read_, settings_, 0);
 }
@@ -79,7 +82,7 @@ void ClusterObjects::configure(std::shared_ptr<const config::Settings> settings,
                                bool assigns_nodes) {
   settings_ = std::move(settings);
   assigns_nodes_ = assigns_nodes;
-  for (const auto& [name, bare] : devices_.bare()) changed_nodes_.try_emplace(bare->name, bare);
+  devices_->configure(settings_->resources);
   mark_claims();
 }
 
@@ -100,16 +103,50 @@ bool ClusterObjects::has_room_for(const NodeRecord& record) {
                      [this](const auto& each) { return read_.node_resources.add(each.resource); });
 }
 
-void ClusterObjects::set_devices(const Object& object, bool deleted) {
+/// Returns true if jobs may name the object, so that it is a definition too. A cluster has slices
+/// for each node and claims for each pod, and a change of one must touch only that node or pod.
+bool ClusterObjects::set_devices(const Object& object, bool deleted) {
   ingest::ReadContext alone;
   if (!deleted) read_object(alone, object);
-  for (const topology::Symbol name : devices_.set(object.kind->kind, object.name, alone)) {
-    const auto node = nodes_.find(name);
-    if (node == nodes_.end()) continue;
-    const auto bare = devices_.bare().find(name.view());
-    changed_nodes_.try_emplace(name, bare == devices_.bare().end() ? node->second : bare->second);
+  const auto is_of_user = [](const ingest::ClaimObject* claim) {
+    return claim != nullptr && claim->source == ingest::ClaimObject::Source::kUser;
+  };
+  const bool was_of_user = is_of_user(devices_->find_claim({object.namespace_name, object.name}));
+  ingest::update_index(object.kind->kind, object.namespace_name, object.name, std::move(alone),
+                       *devices_);
+  if (object.kind->kind != "ResourceClaim") return object.kind->is_claim();
+  return was_of_user || is_of_user(devices_->find_claim({object.namespace_name, object.name}));
+}
+
+void ClusterObjects::settle_devices() {
+  if (devices_->is_settled()) return;
+  const ingest::DeviceIndex::Changes changes = devices_->settle();
+  for (const std::string& each : changes.nodes) {
+    const topology::Symbol name = topology::Symbol::find(each);
+    if (nodes_.contains(name))
+      changed_nodes_.try_emplace(name, (bare_.contains(name) ? bare_ : nodes_).at(name));
   }
-  if (std::exchange(read_.drivers, devices_.drivers()) != devices_.drivers()) mark_claims();
+  for (const auto& [namespace_name, name] : changes.claims)
+    stale_.allocations.push_back(claim_tie(namespace_name, name));
+  ingest::DeviceCatalog catalog =
+      settings_->profile_for().pod_constraints ? devices_->catalog() : ingest::DeviceCatalog();
+  if (catalog == read_.devices) return;
+  read_.devices = std::move(catalog);
+  mark_claims();
+}
+
+NodePtr ClusterObjects::with_devices(topology::Symbol name, NodePtr bare) {
+  bare_.erase(name);
+  if (!bare || !devices_->has_slices(name.str()) || !settings_->profile_for().pod_constraints)
+    return bare;
+  const auto node = std::make_shared<NodeRecord>(*bare);
+  devices_->equip(*node);
+  bare_[name] = std::move(bare);
+  return node;
+}
+
+bool ClusterObjects::settled() const {
+  return changed_nodes_.empty() && !redefines_ && devices_->is_settled();
 }
 
 bool ClusterObjects::is_default_class(const std::string& name) const {
@@ -119,7 +156,10 @@ bool ClusterObjects::is_default_class(const std::string& name) const {
 
 void ClusterObjects::set_definition(const Object& object, bool deleted) {
   const ingest::KindReader& kind = object.kind->reader;
-  if (NodeDevices::takes(kind.kind)) return set_devices(object, deleted);
+  if (object.kind->is_of_devices()) {
+    const bool is_definition = set_devices(object, deleted);
+    if (!is_definition) return;
+  }
   const bool of_claims = object.kind->is_claim();
   const bool is_class = kind.kind == "PriorityClass" || kind.kind == "WorkloadPriorityClass";
   const bool was_default = is_class && is_default_class(object.name);
@@ -195,7 +235,7 @@ void ClusterObjects::move_nodes(ClusterChanges& changes) {
   changes.nodes = std::exchange(changed_nodes_, {});
   for (auto each = changes.nodes.begin(); each != changes.nodes.end();) {
     auto& [name, record] = *each;
-    record = devices_.equip(name, std::move(record), *settings_);
+    record = with_devices(name, std::move(record));
     const auto at = nodes_.try_emplace(nodes_.end(), name);
     const NodePtr old = std::exchange(at->second, record);
     if (!record) nodes_.erase(at);
@@ -230,7 +270,11 @@ void ClusterObjects::redefine(bool labels_nodes, ClusterChanges& changes) {
   needs_all_nodes_ =
       labels_nodes || caps_flavors() || (derives && !derives_from_samples(inventory.nodes));
   if (needs_all_nodes_) inventory.nodes = records_of(nodes_);
-  Batch(context, *settings_).settle_cluster({has_queues, !inventory.flavors.empty(), has_topology});
+  Batch(context, *settings_)
+      .settle_cluster({.has_queues = has_queues,
+                       .has_flavors = !inventory.flavors.empty(),
+                       .has_topology = has_topology,
+                       .counts_devices = false});
   if (assigns_nodes_) ingest::assign_every_pod_a_node(inventory);
   labelled_ = labels_nodes ? std::optional(Nodes()) : std::nullopt;
   for (NodeRecord& node : std::exchange(inventory.nodes, {})) {
@@ -284,6 +328,7 @@ ClusterChanges ClusterObjects::derive() {
       std::any_of(read_.references.begin(), read_.references.end(),
                   [](const ingest::JobObject& each) { return each.kind->prepare != nullptr; });
   if (labels_nodes && !labelled_) labelled_ = nodes_;
+  settle_devices();
   move_nodes(changes);
   if (redefines_) {
     const std::optional<Nodes> told = std::move(labelled_);

@@ -18,12 +18,12 @@
 
 #include "model/input.h"
 #include "server/objects/family_reader.h"
-#include "server/objects/node_devices.h"
 #include "server/objects/node_samples.h"
 #include "server/objects/unreadable_queues.h"
 
 namespace tessera::live {
 
+using NodePtr = std::shared_ptr<const topology::NodeRecord>;
 using Nodes = std::map<topology::Symbol, NodePtr, topology::ByText>;
 /// Copies, by name.
 std::vector<topology::NodeRecord> records_of(const Nodes& nodes);
@@ -35,7 +35,8 @@ struct Stale {
   std::set<std::string> namespaces;
   std::set<std::string> classes;                               // priority classes by name
   std::set<std::pair<std::string, std::string>> local_queues;  // trees that name them
-  Ties claims;  // the objects that want these names, also bound pods
+  Ties claims;       // the objects that want these names, also bound pods
+  Ties allocations;  // Only the pods that want these names are stale, and any() leaves them out.
 
   bool any() const {
     return all || trees || !namespaces.empty() || !claims.empty() || !classes.empty() ||
@@ -76,7 +77,7 @@ class ClusterObjects {
   /// changes a derived topology. How objects are read does not depend on it.
   std::optional<core::Redefine> name_levels(std::vector<topology::NamedLevel> named);
   const std::vector<topology::NamedLevel>& named_levels() const { return named_; }
-  bool settled() const { return changed_nodes_.empty() && !redefines_; }
+  bool settled() const;
 
   // As of the last derive().
   FamilyReader& reader() { return *reader_; }
@@ -90,7 +91,9 @@ class ClusterObjects {
  private:
   bool is_default_class(const std::string& name) const;
   void mark_claims();
-  void set_devices(const Object& object, bool deleted);
+  bool set_devices(const Object& object, bool deleted);
+  void settle_devices();
+  NodePtr with_devices(topology::Symbol name, NodePtr bare);
   void follow_host(const NodePtr& old, const NodePtr& record, ClusterChanges& changes);
   void move_nodes(ClusterChanges& changes);
   bool caps_flavors() const;
@@ -103,7 +106,8 @@ class ClusterObjects {
   std::optional<Nodes> labelled_;  // by HyperNodes, if there are any
   /// Names by hostname, of the nodes whose name is not their hostname.
   std::unordered_multimap<topology::Symbol, topology::Symbol> names_;
-  NodeDevices devices_;
+  const std::shared_ptr<ingest::DeviceIndex> devices_;
+  Nodes bare_;                // These are the nodes that have slices, as they were read.
   NodeSamples samples_;       // of nodes_
   ingest::ReadContext read_;  // definitions as they were read
   std::map<decltype(ingest::Shelf::remove), std::vector<std::string>>

@@ -152,6 +152,7 @@ FamilyReader::FamilyReader(ingest::ReadContext definitions,
 std::shared_ptr<FamilyReader> FamilyReader::twin() const {
   auto twin = std::make_shared<FamilyReader>(context_, settings_, edition_);
   twin->limits_ = limits_;
+  twin->context_.allocations = nullptr;  // The index belongs to the scheduler's thread.
   return twin;
 }
 
@@ -245,7 +246,10 @@ Probe FamilyReader::probe(const Object& object, bool check, const Object* before
         out.ties.push_back(claim_tie(object.namespace_name, claim.generated));
     }
   };
-  if (!context_.pods.empty() && context_.pods[0].needs) want_claims(*context_.pods[0].needs);
+  if (!context_.pods.empty() && context_.pods[0].needs) {
+    want_claims(*context_.pods[0].needs);
+    out.has_allocations = !context_.pods[0].needs->claims.empty();
+  }
   out.alone = finish();
   for (const ingest::PodResources& each : context_.pod_resources.all()) want_claims(each.needs);
   // A pod alone says little: the rest of its group may follow.

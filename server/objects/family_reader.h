@@ -51,6 +51,7 @@ struct Probe {
   std::vector<Error> unreadable, invalid, warnings;
   std::vector<Error> unknown;      // fields and keys that nothing reads
   std::vector<Error> provisional;  // Another object could mend these faults.
+  bool has_allocations = false;    // It is a pod with claims, whose devices `alone` may not count.
   std::optional<topology::NodeRecord> node;
   Ties ties;
   bool ready = false;

@@ -130,7 +130,7 @@ void ObjectStore::take(const Change& change, Probe probe) {
   }
   const auto [at, is_first] = pending_.try_emplace(&entry);
   Pending& pending = at->second;
-  if (probe.only_replicas) probe.alone.reset();
+  if (probe.only_replicas || probe.has_allocations) probe.alone.reset();
   pending.only_replicas = is_first ? probe.only_replicas : std::nullopt;
   pending.cause = {true, change.fact || pending.cause.fact, false,
                    change.resizes || pending.cause.resizes};
@@ -165,6 +165,11 @@ void ObjectStore::drop_unused(Stale& stale) const {
 }
 
 void ObjectStore::mark(Stale stale) {
+  for (const std::uint64_t claim : stale.allocations) {
+    for (Families::Member* each : families_.wanting(claim)) {
+      if (each->is_pod) pending_.try_emplace(static_cast<Entry*>(each));
+    }
+  }
   if (!stale.any()) return;
   for (auto& [entry, pending] : pending_) pending.alone.reset();
   drop_unused(stale);

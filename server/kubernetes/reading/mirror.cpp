@@ -56,6 +56,12 @@ bool is_made_by_its_owner(const Resource& resource, Value object) {
   return false;
 }
 
+/// Most pods have such a claim of their own, and its template says all that counts.
+bool is_only_a_channel(const ingest::ClaimObject& claim) {
+  return claim.source == ingest::ClaimObject::Source::kTemplate && claim.requests.empty() &&
+         claim.not_honoured.empty();
+}
+
 bool is_admitted(const KueueWorkload* workload) {
   return workload != nullptr && workload->admitted;
 }
@@ -87,10 +93,7 @@ void Mirror::put(const Resource& resource, const Name& name, Value object) {
   ++tick_;
   if (resource.stored == nullptr) return put_unstored(resource, name, object);
   if (resource.stored->is_pod()) return put_pod(name, object);
-  // The template of a pod's own claim says all that counts, and a cluster has one for each pod.
-  if (resource.kind == "ResourceClaim" &&
-      object["metadata"]["annotations"]["resource.kubernetes.io/pod-claim-name"])
-    return;
+  if (resource.stored->is_of_devices()) return put_devices(resource, name, object);
   if (resource.stored->part == live::ApiKind::Part::kMember && !options_.scheduler_name.empty()) {
     return resource.stored->is_workload() ? put_workload(resource, name, object)
                                           : put_job(resource, name, object);
@@ -100,8 +103,6 @@ void Mirror::put(const Resource& resource, const Name& name, Value object) {
             trimmed(resource, object, {.keeps_spec = has_interfaces_}), Feed::Urgency::kSoon);
   if (resource.stored->part == live::ApiKind::Part::kNode) {
     put_node(name.name, object);
-  } else if (live::NodeDevices::takes(resource.kind)) {
-    put_devices(resource, name, object);
   } else if (resource.is("", "Namespace")) {
     put_namespace(name.name, object);
   } else if (resource.kind == "ResourceInterface") {
@@ -173,7 +174,18 @@ void Mirror::put_node(const std::string& name, Value object) {
 }
 
 void Mirror::put_devices(const Resource& resource, const Name& name, Value object) {
-  for (const topology::Symbol host : nodes_.put_devices(resource.kind, name.name, object))
+  ingest::ReadContext read;
+  if (object) {
+    ingest::ObjectHeader header;
+    std::tie(header.kind, header.namespace_name, header.name) =
+        std::tie(resource.kind, name.namespace_name, name.name);
+    resource.stored->reader.read(read, header, object);
+    if (!read.claims.empty() && is_only_a_channel(read.claims[0])) return;
+    feed_.put(resource.stored->key(name.namespace_name, name.name), trimmed(resource, object, {}),
+              Feed::Urgency::kSoon);
+  }
+  for (const topology::Symbol host :
+       nodes_.put_devices(resource.kind, name.namespace_name, name.name, std::move(read)))
     listener_.on_node(host);
   listener_.on_room();
 }
@@ -194,7 +206,7 @@ void Mirror::erase(const Resource& resource, const Name& name) {
     }
   } else if (resource.stored->part == live::ApiKind::Part::kNode) {
     put_node(name.name, {});
-  } else if (live::NodeDevices::takes(resource.kind)) {
+  } else if (resource.stored->is_of_devices()) {
     put_devices(resource, name, {});
   } else if (resource.is("", "Namespace")) {
     put_namespace(name.name, {});

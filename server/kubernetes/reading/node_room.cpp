@@ -5,6 +5,7 @@
 
 #include "ingest/fields/conditions.h"
 #include "ingest/kinds/registry.h"
+#include "ingest/objects/device_objects.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -52,31 +53,37 @@ void NodeRoom::erase(const std::string& name) {
   if (auto& names = by_host_[record->hostname()]; names.erase(name), names.empty())
     by_host_.erase(record->hostname());
   ready_lead_ -= record->ready ? 1 : -1;
-  if (settings_) devices_.equip(record->name, nullptr, *settings_);
   nodes_[name].bare = nodes_[name].record = nullptr;
   subtract(name, {});
 }
 
 void NodeRoom::equip(Node& node) {
-  node.record =
-      settings_ && node.bare ? devices_.equip(node.bare->name, node.bare, *settings_) : node.bare;
+  node.record = node.bare;
+  if (!node.bare || !devices_.has_slices(node.bare->name.str())) return;
+  if (!settings_ || !settings_->profile_for().pod_constraints) return;
+  const auto record = std::make_shared<topology::NodeRecord>(*node.bare);
+  devices_.equip(*record);
+  node.record = record;
 }
 
 void NodeRoom::configure(std::shared_ptr<const config::Settings> settings) {
   if (settings_ == settings) return;
   settings_ = std::move(settings);
+  devices_.configure(settings_->resources);
+  devices_.settle();
   for (auto& [name, node] : nodes_) equip(node);
 }
 
-std::vector<topology::Symbol> NodeRoom::put_devices(std::string_view kind, const std::string& name,
-                                                    reader::Value object) {
-  ingest::ReadContext read;
-  if (object) ingest::find_kind("resource.k8s.io", kind)->read(read, {}, object);
+std::vector<topology::Symbol> NodeRoom::put_devices(std::string_view kind,
+                                                    const std::string& namespace_name,
+                                                    const std::string& name,
+                                                    ingest::ReadContext read) {
+  ingest::update_index(kind, namespace_name, name, std::move(read), devices_);
   std::vector<topology::Symbol> hosts;
-  for (const topology::Symbol each : devices_.set(kind, name, read)) {
-    if (find(each.str()) == nullptr) continue;
-    Node& node = nodes_.at(each.str());
-    const live::NodePtr old = node.record;
+  for (const std::string& each : devices_.settle().nodes) {
+    if (find(each) == nullptr) continue;
+    Node& node = nodes_.at(each);
+    const auto old = node.record;
     equip(node);
     if (old->labels != node.record->labels) hosts.push_back(old->hostname());
   }

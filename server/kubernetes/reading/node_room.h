@@ -8,8 +8,9 @@
 
 #include "actors/gangs/gang_view.h"
 #include "config/settings.h"
+#include "ingest/devices/device_index.h"
+#include "ingest/objects/read_context.h"
 #include "model/document/value.h"
-#include "server/objects/node_devices.h"
 
 namespace tessera::kubernetes {
 
@@ -18,10 +19,12 @@ class NodeRoom {
   /// Returns true if anything that matters to a pod has changed.
   bool put(const std::string& name, reader::Value node);
   void erase(const std::string& name);
-  /// Takes an object for NodeDevices. An absent value removes it. Returns the hostnames that it
-  /// affects.
-  std::vector<topology::Symbol> put_devices(std::string_view kind, const std::string& name,
-                                            reader::Value object);
+  /// Takes the arguments of ingest::update_index(). Returns the hostnames of the nodes whose labels
+  /// it changes.
+  std::vector<topology::Symbol> put_devices(std::string_view kind,
+                                            const std::string& namespace_name,
+                                            const std::string& name, ingest::ReadContext read);
+  const ingest::DeviceIndex& devices() const { return devices_; }
   /// The settings say which resource the devices of each driver are.
   void configure(std::shared_ptr<const config::Settings> settings);
 
@@ -65,7 +68,8 @@ class NodeRoom {
 
  private:
   struct Node {
-    live::NodePtr bare, record;  // Only the second has the devices of ResourceSlices.
+    /// Only the second has the devices of ResourceSlices.
+    std::shared_ptr<const topology::NodeRecord> bare, record;
     topology::Amounts used, leaving;
   };
 
@@ -75,7 +79,7 @@ class NodeRoom {
   std::unordered_map<topology::Symbol, std::set<std::string>> by_host_;
   std::unordered_map<topology::Symbol, topology::Taint> taints_;
   std::int64_t ready_lead_ = 0;  // This many more nodes are ready than are not.
-  live::NodeDevices devices_;
+  ingest::DeviceIndex devices_;
   std::shared_ptr<const config::Settings> settings_;
 };
 

@@ -71,8 +71,21 @@ bool is_read_of_containers(const Place& place) {
 }
 
 bool is_read_of_devices(const Place& place) {
-  if (place.parent.key() == "attributes") return place.value.key() == "type";
-  return !is_one_of(place.value.key(), {"capacity", "consumesCounters", "sharedCounters"});
+  return place.parent.key() == "attributes" ||
+         !is_one_of(place.value.key(), {"consumesCounters", "sharedCounters"});
+}
+
+/// Keeps the allocated devices, and the first pod that they are reserved for.
+std::string claim_status(Value status) {
+  const Keeps keeps = [](const Place& place) {
+    if (place.parent.key() == "reservedFor")
+      return place.value["uid"].text() == place.parent.first()["uid"].text();
+    return !is_one_of(place.value.key(), {"config", "nodeSelector", "allocationTimestamp"});
+  };
+  std::string members;
+  for (const char* key : {"allocation", "reservedFor"})
+    append_kept({{}, status[key]}, keeps, members);
+  return members;
 }
 
 /// Counters, times and messages change often, and say nothing that the pods do not.
@@ -215,6 +228,8 @@ std::string pod_status(const Pod& pod, Value object) {
   if (!pod.in_use.empty() && core::exceeds(pod.request, pod.in_use))
     conditions += R"(,{"reason":"Infeasible","status":"True","type":"PodResizePending"})";
   if (!conditions.empty()) status = R"(,"conditions":[)" + conditions.substr(1) + "]";
+  for (const char* key : {"resourceClaimStatuses", "extendedResourceClaimStatus"})
+    append_all(object["status"][key], status);
   if (pod.in_use.empty()) return status;
   const Keeps keeps = [](const Place& place) {
     return !place.in_item ||
@@ -246,6 +261,8 @@ live::Manifest trimmed(const Resource& resource, Value object, const Trimming& h
   }
   if (resource.stored->is_workload() || !resource.stored->built_in) {
     append_all(object["status"], out.body.status);
+  } else if (resource.kind == "ResourceClaim") {
+    append_map("status", claim_status(object["status"]), out.body.status);
   } else if (resource.stored->reader.role != ingest::KindRole::kQueue &&
              !resource.stored->is_claim()) {
     append_map("status", trimmed_status(resource, object["status"]), out.body.status);

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "ingest/devices/catalog.h"
+
+#include "model/slots.h"
+#include "topology/nodes/device_sets.h"
+
+namespace tessera::ingest {
+namespace {
+
+/// Without its DeviceClass, a class is taken for the name of a driver.
+DeviceUse use_without_class(const ClaimObject::Request& request, const config::ResourceRules& rules,
+                            std::vector<std::string>& ignored) {
+  if (request.takes_all) {
+    ignored.emplace_back("allocationMode All");
+    return {};
+  }
+  if (!request.selector.empty()) ignored.emplace_back("CEL selectors");
+  const topology::Amounts amounts =
+      quota_of_device(rules, request.device_class, false).times(request.count);
+  if (amounts.empty())
+    ignored.push_back("device class " + request.device_class +
+                      " (resources.deviceClassMappings lacks it)");
+  return {amounts, amounts, {request.device_class}};
+}
+
+}  // namespace
+
+void DeviceUse::add(const DeviceUse& other) {
+  room.add(other.room);
+  quota.add(other.quota);
+  drivers.insert(other.drivers.begin(), other.drivers.end());
+}
+
+DeviceUse DeviceCatalog::use_of(const ClaimObject::Request& request,
+                                const config::ResourceRules& rules,
+                                std::vector<std::string>& ignored) const {
+  if (!sets.contains({request.device_class, 0})) return use_without_class(request, rules, ignored);
+  const bool has_own_set = sets.contains(request.set());
+  const Set& of_class = sets.at({request.device_class, 0});
+  const Set& own = has_own_set ? sets.at(request.set()) : of_class;
+  if (!has_own_set) ignored.emplace_back("CEL selectors beyond the limit on different selectors");
+  if (!of_class.is_exact) {
+    ignored.push_back("a CEL term outside Tessera's subset, of DeviceClass " +
+                      request.device_class);
+  } else if (!own.is_exact) {
+    ignored.emplace_back("a CEL term outside Tessera's subset");
+  }
+  const topology::Amounts quota =
+      quota_of_device(rules, request.device_class, own.has_only_gpus || of_class.has_only_gpus);
+  topology::Amounts room = quota;
+  if (!own.extended_resource.empty()) room.set(topology::Symbol(own.extended_resource), 1);
+  for (const Set* each : {&of_class, &own}) {
+    room.set(each->resource, 1);
+    if (each->most > 0) room.set(topology::whole_set_resource(each->resource), 1);
+  }
+  if (!request.takes_all) return {room.times(request.count), quota.times(request.count)};
+  // A set that may be too large must not be required to be unused.
+  const bool is_known = has_own_set && own.is_exact;
+  DeviceUse all{room.times(is_known ? own.least : 1), quota.times(own.most)};
+  if (is_known) all.room.set(topology::whole_set_resource(own.resource), topology::kWholeSet);
+  return all;
+}
+
+/// An input without any slice of a driver is taken to have left them out. A Workload that Tessera
+/// wrote may have such selectors already.
+void DeviceCatalog::restrict(const topology::Amounts& of_containers, const DeviceUse& claims,
+                             topology::NodeFilter& filter) const {
+  auto& selector = filter.node_selector;
+  std::erase_if(selector, [](const auto& each) {
+    return each.first.view().starts_with(topology::kDevicePrefix);
+  });
+  for (const std::string& driver : claims.drivers) {
+    if (drivers.contains(driver)) selector.emplace_back(driver_label(driver), kDeviceLabelValue);
+  }
+  std::sort(selector.begin(), selector.end(),
+            [](const auto& a, const auto& b) { return a.first.view() < b.first.view(); });
+  for (const std::string& resource : only_for_claims) {
+    if (of_containers.get(topology::Symbol(resource)) > 0)
+      core::require_label({topology::AskedText(no_plugin_label(resource)),
+                           topology::LabelOperator::kDoesNotExist,
+                           {}},
+                          filter);
+  }
+}
+
+std::string driver_label(std::string_view driver) {
+  return std::string(topology::kDevicePrefix).append(driver);
+}
+
+std::string no_plugin_label(std::string resource) {
+  if (resource.find('/') == std::string::npos) resource.insert(0, "resource/");
+  return resource.insert(resource.find('/'), ".no-plugin.tessera.dev");
+}
+
+topology::Amounts quota_of_device(const config::ResourceRules& rules, std::string_view device_class,
+                                  bool is_gpu) {
+  topology::Amounts amounts;
+  for (const std::string_view name :
+       {rules.resource_of(device_class), is_gpu ? rules.resource_of(kGpuDriver) : ""}) {
+    if (!name.empty()) amounts.set(topology::Symbol(name), 1);
+  }
+  return amounts;
+}
+
+}  // namespace tessera::ingest

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+// DeviceCatalog: what the requests of a claim amount to before they are allocated. It is a small
+// value that DeviceIndex makes, and it changes only when such an amount does.
+#pragma once
+
+#include <map>
+#include <set>
+
+#include "config/resource_rules.h"
+#include "ingest/devices/records.h"
+#include "topology/nodes/node_filter.h"
+
+namespace tessera::ingest {
+
+/// What claims use of a node, and which part of that counts against quota.
+struct DeviceUse {
+  topology::Amounts room = {}, quota = {};
+  std::set<std::string> drivers = {};  // The node must publish a device of each.
+
+  void add(const DeviceUse& other);
+};
+
+struct DeviceCatalog {
+  struct Set {
+    topology::Symbol resource;
+    std::string extended_resource;
+    bool has_only_gpus = false, is_exact = true;
+    /// These are the fewest and the most devices on a node that has any. They are 0 unless some
+    /// request takes all of them.
+    std::int64_t least = 0, most = 0;
+    friend bool operator==(const Set&, const Set&) = default;
+  };
+
+  std::map<DeviceSetKey, Set> sets;  // A set that cannot be counted by node is absent.
+  std::set<std::string> drivers;     // These have published a ResourceSlice.
+  /// Slices offer these resources to claims, but no class makes them available to containers.
+  std::set<std::string> only_for_claims;
+
+  /// Adds to `ignored` what it could not honor.
+  DeviceUse use_of(const ClaimObject::Request& request, const config::ResourceRules& rules,
+                   std::vector<std::string>& ignored) const;
+  /// Keeps a pod from the nodes that have its amounts, but not in the form in which it asks.
+  void restrict(const topology::Amounts& of_containers, const DeviceUse& claims,
+                topology::NodeFilter& filter) const;
+
+  friend bool operator==(const DeviceCatalog&, const DeviceCatalog&) = default;
+};
+
+/// Tessera's record of a node has these labels. They are never written to a Node or a pod.
+std::string driver_label(std::string_view driver);
+std::string no_plugin_label(std::string resource);
+inline constexpr std::string_view kDeviceLabelValue = "available";
+
+/// Returns 1 of each resource whose quota a device uses that is claimed through this class.
+topology::Amounts quota_of_device(const config::ResourceRules& rules, std::string_view device_class,
+                                  bool is_gpu);
+
+}  // namespace tessera::ingest

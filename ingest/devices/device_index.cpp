@@ -1,0 +1,375 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "ingest/devices/device_index.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "topology/nodes/device_sets.h"
+
+namespace tessera::ingest {
+namespace {
+
+using topology::Amounts;
+using topology::Symbol;
+
+std::string device_path(const std::string& driver, const std::string& pool,
+                        const std::string& device) {
+  return driver + "/" + pool + "/" + device;
+}
+
+bool taints(const TaintRuleObject& rule, const SliceObject& slice, const Device& device) {
+  const auto matches = [](const std::string& wanted, const std::string& name) {
+    return wanted.empty() || wanted == name;
+  };
+  return matches(rule.pool, slice.pool) && matches(rule.driver, slice.driver) &&
+         matches(rule.device, device.name);
+}
+
+bool is_same_device(const ClaimObject::Allocated& allocated, const SliceObject& slice,
+                    const Device& device) {
+  return allocated.device == device.name && allocated.pool == slice.pool &&
+         allocated.driver == slice.driver;
+}
+
+/// Returns null for a request that is not counted, such as one with alternatives.
+const ClaimObject::Request* request_of(const ClaimObject& claim,
+                                       const ClaimObject::Allocated& device) {
+  const auto found = std::find_if(claim.requests.begin(), claim.requests.end(),
+                                  [&](const auto& each) { return each.name == device.request; });
+  return found == claim.requests.end() ? nullptr : &*found;
+}
+
+}  // namespace
+
+void DeviceIndex::configure(const config::ResourceRules& rules) {
+  rules_ = rules;
+  for (const auto& each : nodes_) mark(each.first);
+}
+
+void DeviceIndex::set_class(const std::string& name, std::optional<DeviceClassObject> record) {
+  classes_.erase(name);
+  if (record) classes_[name] = std::make_shared<DeviceClassObject>(*std::move(record));
+  has_other_sets_ = true;
+  for (const auto& each : nodes_) mark(each.first);
+}
+
+void DeviceIndex::set_slice(const std::string& name, std::optional<SliceObject> record) {
+  if (const auto node = node_of_slice_.extract(name)) {
+    mark(node.mapped());
+    const SliceObject old = std::move(nodes_.at(node.mapped()).slices.extract(name).mapped());
+    pools_.erase(pools_.find({old.pool, old.node}));
+    if (!old.node.empty()) --slices_of_driver_[old.driver];
+  }
+  if (!record) return;
+  const std::string& node = node_of_slice_[name] = record->node;
+  mark(node);
+  pools_.emplace(record->pool, node);
+  if (!node.empty()) ++slices_of_driver_[record->driver];
+  nodes_[node].slices[name] = *std::move(record);
+}
+
+void DeviceIndex::set_rule(const std::string& name, std::optional<TaintRuleObject> record) {
+  std::set<std::string> pools;
+  if (const auto old = taint_rules_.extract(name)) pools.insert(old.mapped().pool);
+  if (record) pools.insert((taint_rules_[name] = *std::move(record)).pool);
+  for (const auto& [pool, node] : pools_) {
+    if (pools.contains("") || pools.contains(pool)) mark(node);
+  }
+}
+
+void DeviceIndex::set_template(const Name& name, std::optional<ClaimObject> record) {
+  replace(templates_, name, std::move(record));
+}
+
+void DeviceIndex::set_claim(const Name& name, std::optional<ClaimObject> record) {
+  note_allocation(name, false);
+  replace(claims_, name, std::move(record));
+  note_allocation(name, true);
+  changes_.claims.insert(name);
+}
+
+void DeviceIndex::replace(std::map<Name, ClaimObject>& all, const Name& name,
+                          std::optional<ClaimObject> record) {
+  const auto old = all.extract(name);
+  if (record) has_other_sets_ |= wanted_.count(all[name] = *std::move(record), 1);
+  if (old) has_other_sets_ |= wanted_.count(old.mapped(), -1);
+}
+
+void DeviceIndex::note_allocation(const Name& name, bool holds) {
+  const ClaimObject* claim = find_claim(name);
+  if (claim == nullptr) return;
+  for (const ClaimObject::Allocated& each : claim->devices) {
+    for (const std::string& node : nodes_of_pool(each)) mark(node);
+    const std::pair holder(device_path(each.driver, each.pool, each.device), name);
+    if (holds) holders_.insert(holder);
+    if (!holds) holders_.erase(holder);
+  }
+}
+
+void DeviceIndex::mark(const std::string& node) {
+  changes_.nodes.insert(node);
+  changes_.claims.merge(claims_on(node));
+  count(nodes_[node], -1);
+  nodes_[node].entries.clear();
+}
+
+DeviceIndex::Changes DeviceIndex::settle() {
+  const std::set<std::string> marked = changes_.nodes;
+  if (has_other_sets_) follow_sets();
+  has_other_sets_ = false;
+  Sets all;
+  for (auto& each : sets_) all.push_back(&each.second);
+  for (const std::string& name : marked) {
+    Node& node = nodes_.at(name);
+    list_entries(node);
+    for (Entry& entry : node.entries) classify(entry, all);
+    count(node, 1);
+    if (node.slices.empty()) nodes_.erase(name);
+  }
+  std::erase_if(slices_of_driver_, [](const auto& each) { return each.second == 0; });
+  for (const std::string& node : changes_.nodes) changes_.claims.merge(claims_on(node));
+  return std::exchange(changes_, {});
+}
+
+/// Evaluates only the sets that are new or have changed.
+void DeviceIndex::follow_sets() {
+  std::map<DeviceSetKey, CountedSet> outdated = std::exchange(sets_, {});
+  Sets added;
+  for (auto& [key, set] : wanted_.choose(classes_)) {
+    const auto old = outdated.find(key);
+    if (old != outdated.end() && old->second.device_class == set.device_class &&
+        old->second.demand == set.demand) {
+      sets_.insert(outdated.extract(old));
+    } else {
+      added.push_back(&(sets_[key] = {std::move(set)}));
+    }
+  }
+  if (added.empty() && outdated.empty()) return;
+  for (const auto& each : holders_) changes_.claims.insert(each.second);
+  for (auto& [name, node] : nodes_) {
+    count(node, -1);
+    for (Entry& entry : node.entries) {
+      const Entry before = entry;
+      for (auto& each : outdated) {
+        std::erase(entry.sets, &each.second);
+        std::erase(entry.possible_sets, &each.second);
+      }
+      classify(entry, added);
+      if (entry.sets != before.sets || entry.possible_sets != before.possible_sets)
+        changes_.nodes.insert(name);
+    }
+    count(node, 1);
+  }
+}
+
+void DeviceIndex::list_entries(Node& node) const {
+  // While a driver replaces the slices of a pool, only those of the newest generation count.
+  std::map<std::pair<std::string_view, std::string_view>, std::int64_t> newest;
+  for (const auto& [name, slice] : node.slices) {
+    std::int64_t& generation = newest[{slice.driver, slice.pool}];
+    generation = std::max(generation, slice.generation);
+  }
+  for (const auto& each : node.slices) {
+    const SliceObject& slice = each.second;
+    if (slice.generation != newest[{slice.driver, slice.pool}]) continue;
+    for (const Device& device : slice.devices) {
+      Entry& entry = node.entries.emplace_back(Entry{&slice, &device});
+      const ClaimObject* holder = holder_of(entry);
+      const bool is_held_without_pod = holder != nullptr && holder->first_pod.empty() &&
+                                       holder->source == ClaimObject::Source::kUser;
+      entry.is_offered =
+          !device.is_tainted && !is_held_without_pod &&
+          std::none_of(taint_rules_.begin(), taint_rules_.end(),
+                       [&](const auto& rule) { return taints(rule.second, slice, device); });
+    }
+  }
+}
+
+/// An adapter loses attributes while a pod has it, but stays in the sets that it was allocated
+/// from.
+void DeviceIndex::classify(Entry& entry, const Sets& sets) const {
+  const auto matches = [&](const CountedSet* set, FieldTrust trust = FieldTrust::kComplete) {
+    return set->may_match(entry.slice->driver, *entry.device, trust);
+  };
+  const ClaimObject* holder = holder_of(entry);
+  std::vector<const CountedSet*> own;
+  for (std::size_t i = 0; holder != nullptr && i < holder->devices.size(); ++i) {
+    if (is_same_device(holder->devices[i], *entry.slice, *entry.device))
+      own = sets_of(request_of(*holder, holder->devices[i]));
+  }
+  const bool may_have_changed = holder != nullptr && entry.slice->driver != kGpuDriver;
+  const FieldTrust trust =
+      own.empty() || matches(own.front()) ? FieldTrust::kSomeMissing : FieldTrust::kNone;
+  for (CountedSet* set : sets) {
+    if (std::count(own.begin(), own.end(), set) > 0 || matches(set)) {
+      entry.sets.push_back(set);
+    } else if (may_have_changed && set->demand != DeviceSet::Demand::kNone && matches(set, trust)) {
+      entry.possible_sets.push_back(set);
+    }
+  }
+}
+
+void DeviceIndex::count(const Node& node, int sign) {
+  std::unordered_map<CountedSet*, std::int64_t> sizes;
+  for (const Entry& entry : node.entries) {
+    for (CountedSet* set : entry.sets) {
+      ++sizes[set];
+      set->other_than_gpus += entry.is_gpu() ? 0 : sign;
+      set->uncountable += entry.device->is_shared || entry.slice->node.empty() ? sign : 0;
+    }
+  }
+  for (const auto& [set, size] : sizes) {
+    set->nodes_by_size[size] += sign;
+    if (set->nodes_by_size[size] == 0) set->nodes_by_size.erase(size);
+  }
+}
+
+DeviceCatalog DeviceIndex::catalog() const {
+  DeviceCatalog out;
+  for (const auto& each : slices_of_driver_) out.drivers.insert(each.first);
+  if (out.drivers.empty()) return out;
+  for (const auto& [key, set] : sets_) {
+    const auto& sizes = set.nodes_by_size;
+    const std::string_view mapped = rules_.resource_of(key.first);
+    if (!sizes.empty() && !mapped.empty()) out.only_for_claims.emplace(mapped);
+    if (set.demand == DeviceSet::Demand::kNone || set.uncountable > 0) continue;
+    DeviceCatalog::Set& own =
+        out.sets[key] = {set.resource, set.device_class->extended_resource,
+                         !sizes.empty() && set.other_than_gpus == 0,
+                         set.selector.is_exact() && set.device_class->selector.is_exact()};
+    if (set.demand != DeviceSet::Demand::kAll) continue;
+    own.least = sizes.empty() ? 1 : sizes.begin()->first;
+    own.most = sizes.empty() ? 1 : sizes.rbegin()->first;
+  }
+  for (const auto& each : classes_) out.only_for_claims.erase(each.second->extended_resource);
+  return out;
+}
+
+void DeviceIndex::equip(topology::NodeRecord& node) const {
+  const auto found = nodes_.find(node.name.str());
+  if (found == nodes_.end()) return;
+  Amounts offered, possible, whole;
+  for (const Entry& entry : found->second.entries) {
+    offered.add(resources_of(entry).times(entry.is_offered ? 1 : 0));
+    if (entry.is_offered && entry.device->is_ordinary)
+      node.labels.set(Symbol(driver_label(entry.slice->driver)), Symbol(kDeviceLabelValue));
+    for (const CountedSet* set : entry.possible_sets) possible.add(resources_of(*set));
+    for (const CountedSet* set : entry.sets) {
+      if (set->demand != DeviceSet::Demand::kNone)
+        whole.add({{topology::whole_set_resource(set->resource), entry.is_offered ? 0 : -1}});
+    }
+  }
+  for (const auto& [resource, lacking] : whole)
+    offered.set(resource, topology::kWholeSet + lacking);
+  for (const auto& [resource, amount] : offered) {
+    if (node.allocatable.get(resource) > 0) continue;  // A device plugin offers it.
+    node.allocatable.set(resource, amount);
+    if (!topology::is_device_set(resource))
+      node.labels.set(Symbol(no_plugin_label(resource.str())), Symbol(kDeviceLabelValue));
+  }
+  // A gang that needs these waits for the node to recover, and is not told that it never fits.
+  for (const auto& [resource, amount] : possible) {
+    if (node.allocatable.get(resource) == 0)
+      node.capacity.set(resource, topology::is_whole_set(resource) ? topology::kWholeSet : amount);
+  }
+}
+
+DeviceUse DeviceIndex::use_of(const ClaimObject& claim) const {
+  DeviceUse use;
+  for (const ClaimObject::Allocated& device : claim.devices) {
+    const Entry* entry = find_entry(device);
+    const ClaimObject::Request* request = request_of(claim, device);
+    // A kubelet that restarts removes its slices. NVIDIA's driver names a MIG device as such.
+    const bool is_gpu = entry != nullptr ? entry->is_gpu()
+                                         : device.driver == kGpuDriver &&
+                                               device.device.find("mig") == std::string::npos;
+    Amounts room = quota_of_device(rules_, request == nullptr ? "" : request->device_class, is_gpu);
+    use.quota.add(room);
+    if (entry != nullptr && (!entry->is_offered || entry->slice->node.empty())) continue;
+    if (entry != nullptr) room.raise_to(resources_of(*entry));
+    for (const CountedSet* set : sets_of(request)) room.raise_to(resources_of(*set));
+    use.room.add(room);
+  }
+  for (const ClaimObject::Request& request : claim.requests) {
+    if (!request.takes_all || !sets_.contains(request.set())) continue;
+    const CountedSet& set = sets_.at(request.set());
+    if (set.selector.is_exact() && set.device_class->selector.is_exact())
+      use.room.set(topology::whole_set_resource(set.resource), topology::kWholeSet);
+  }
+  if (claim.source != ClaimObject::Source::kContainers) return use;
+  DeviceUse of_sets;  // The containers request the other resources themselves.
+  for (const auto& [resource, amount] : use.room) {
+    if (topology::is_device_set(resource)) of_sets.room.set(resource, amount);
+  }
+  return of_sets;
+}
+
+/// Returns 1 of each resource that a device counts as because it is in this set.
+Amounts DeviceIndex::resources_of(const CountedSet& set) const {
+  Amounts all = quota_of_device(rules_, set.device_class->name, false);
+  if (!set.device_class->extended_resource.empty())
+    all.set(Symbol(set.device_class->extended_resource), 1);
+  if (set.demand != DeviceSet::Demand::kNone) all.set(set.resource, 1);
+  if (set.demand == DeviceSet::Demand::kAll) all.set(topology::whole_set_resource(set.resource), 1);
+  return all;
+}
+
+Amounts DeviceIndex::resources_of(const Entry& entry) const {
+  const std::string& driver = entry.slice->driver;
+  const bool stands_for_class = entry.device->is_ordinary && !classes_.contains(driver);
+  Amounts all = quota_of_device(rules_, stands_for_class ? driver : "", entry.is_gpu());
+  for (const CountedSet* set : entry.sets) all.raise_to(resources_of(*set));
+  return all;
+}
+
+/// The set of the request's class comes first.
+std::vector<const DeviceIndex::CountedSet*> DeviceIndex::sets_of(
+    const ClaimObject::Request* request) const {
+  std::vector<const CountedSet*> sets;
+  if (request == nullptr) return sets;
+  for (const DeviceSetKey& key : {DeviceSetKey(request->device_class, 0), request->set()}) {
+    if (sets_.contains(key)) sets.push_back(&sets_.at(key));
+  }
+  return sets;
+}
+
+const ClaimObject* DeviceIndex::find_claim(const Name& name) const {
+  const auto found = claims_.find(name);
+  return found == claims_.end() ? nullptr : &found->second;
+}
+
+const ClaimObject* DeviceIndex::holder_of(const Entry& entry) const {
+  if (holders_.empty()) return nullptr;
+  const std::string path = device_path(entry.slice->driver, entry.slice->pool, entry.device->name);
+  const auto found = holders_.lower_bound({path, {}});
+  return found != holders_.end() && found->first == path ? find_claim(found->second) : nullptr;
+}
+
+std::set<DeviceIndex::Name> DeviceIndex::claims_on(const std::string& node) const {
+  std::set<Name> names;
+  if (!has_slices(node)) return names;
+  for (const Entry& entry : nodes_.at(node).entries) {
+    if (const ClaimObject* claim = holder_of(entry))
+      names.emplace(claim->namespace_name, claim->name);
+  }
+  return names;
+}
+
+std::vector<std::string> DeviceIndex::nodes_of_pool(const ClaimObject::Allocated& device) const {
+  std::vector<std::string> nodes;
+  for (auto at = pools_.lower_bound({device.pool, ""});
+       at != pools_.end() && at->first == device.pool; at = pools_.upper_bound(*at))
+    nodes.push_back(at->second);
+  return nodes;
+}
+
+const DeviceIndex::Entry* DeviceIndex::find_entry(const ClaimObject::Allocated& device) const {
+  for (const std::string& node : nodes_of_pool(device)) {
+    for (const Entry& entry : nodes_.at(node).entries) {
+      if (is_same_device(device, *entry.slice, *entry.device)) return &entry;
+    }
+  }
+  return nullptr;
+}
+
+}  // namespace tessera::ingest

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// The objects of Dynamic Resource Allocation, as ingest/objects/device_objects.h reads them.
+#pragma once
+
+#include <tuple>
+
+#include "ingest/devices/selector.h"
+
+namespace tessera::ingest {
+
+inline constexpr std::string_view kGpuDriver = "gpu.nvidia.com",
+                                  kChannelDriver = "compute-domain.nvidia.com";
+
+/// This is the name of a class, and DeviceSelector::hash() of a request's selectors.
+using DeviceSetKey = std::pair<std::string, std::uint64_t>;
+
+/// A ResourceClaim or a ResourceClaimTemplate, or the template that a ComputeDomain stands for.
+struct ClaimObject {
+  enum class Kind : std::uint8_t { kClaim, kComputeDomain, kTemplate };
+  /// Kubernetes makes a claim for one pod from a template, or from the requests of its containers.
+  enum class Source : std::uint8_t { kUser, kTemplate, kContainers };
+  struct Request {
+    std::string name, device_class;
+    std::int64_t count = 0;
+    bool takes_all = false;
+    DeviceSelector selector = {};
+
+    DeviceSetKey set() const { return {device_class, selector.hash()}; }
+  };
+  struct Allocated {
+    std::string request, driver, pool, device;
+  };
+
+  Kind kind = Kind::kClaim;
+  std::string namespace_name, name;
+  std::string compute_domain = {};  // If it is not empty, this claims that ComputeDomain's channel.
+  std::vector<Request> requests = {};
+  std::vector<std::string> not_honoured = {};  // such as "firstAvailable"
+  Source source = Source::kUser;
+  std::vector<Allocated> devices = {};
+  std::string first_pod = {};  // The devices count for the first pod that they are reserved for.
+
+  auto key() const { return std::tie(namespace_name, name, kind, compute_domain); }
+};
+
+struct DeviceClassObject {
+  std::string name, extended_resource;
+  DeviceSelector selector;
+};
+
+struct SliceObject {
+  std::string node;  // It is empty if several nodes can reach the devices.
+  std::string driver, pool;
+  std::int64_t generation = 0;
+  std::vector<Device> devices = {};
+};
+
+/// A DeviceTaintRule that keeps new claims away. An empty field matches everything.
+struct TaintRuleObject {
+  std::string driver, pool, device;
+};
+
+}  // namespace tessera::ingest

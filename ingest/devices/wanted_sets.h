@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// WantedSets: the device sets that claims and templates name, and which of them are counted. The
+// choice depends only on the objects that exist, and not on their order.
+#pragma once
+
+#include <map>
+
+#include "ingest/devices/records.h"
+#include "topology/text/symbol.h"
+
+namespace tessera::ingest {
+
+struct DeviceSet {
+  /// A set becomes a resource of nodes once it is requested.
+  enum class Demand : std::uint8_t { kNone, kSome, kAll };
+
+  std::shared_ptr<const DeviceClassObject> device_class;
+  DeviceSelector selector = {};
+  Demand demand = Demand::kNone;
+  topology::Symbol resource = {};
+
+  bool may_match(std::string_view driver, const Device& device, FieldTrust trust) const {
+    return device_class->selector.may_match(driver, device.fields, trust) &&
+           selector.may_match(driver, device.fields, trust);
+  }
+};
+
+using DeviceClasses = std::map<std::string, std::shared_ptr<const DeviceClassObject>>;
+
+class WantedSets {
+ public:
+  /// These limit the sets with selectors. The namespaces take turns until the second is reached.
+  static constexpr std::size_t kMostOfNamespace = 32, kMostInAll = 256;
+
+  /// A claim has come (1) or gone (-1). Returns true if that may change choose().
+  bool count(const ClaimObject& claim, int sign);
+  /// The result also has a set without selectors for every class.
+  std::map<DeviceSetKey, DeviceSet> choose(const DeviceClasses& classes) const;
+
+ private:
+  struct Wanted {
+    DeviceSelector selector;
+    std::int64_t requests = 0, requests_for_all = 0;
+  };
+
+  std::map<std::string, std::map<DeviceSetKey, Wanted>> by_namespace_;
+};
+
+}  // namespace tessera::ingest

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "topology/nodes/device_sets.h"
+
+#include "topology/text/stable_hash.h"
+
+namespace tessera::topology {
+namespace {
+
+constexpr std::string_view kWholeSuffix = "_all";
+
+}  // namespace
+
+bool is_whole_set(Symbol resource) {
+  return is_device_set(resource) && resource.view().ends_with(kWholeSuffix);
+}
+
+Symbol device_set_resource(std::string_view device_class, std::uint64_t selectors) {
+  constexpr std::uint64_t kNames = 999'983;
+  constexpr std::size_t kLongestClass = 52;  // The name of a resource has at most 63 characters.
+  std::string name = std::string(kDevicePrefix).append(device_class.substr(0, kLongestClass));
+  if (device_class.size() > kLongestClass) selectors ^= stable_hash(device_class);
+  if (selectors != 0) name.append("_").append(std::to_string(selectors % kNames));
+  return Symbol(name);
+}
+
+Symbol whole_set_resource(Symbol set) { return Symbol(set.str().append(kWholeSuffix)); }
+
+std::string resource_phrase(Symbol resource) {
+  if (!is_device_set(resource)) return resource.str();
+  std::string_view name = resource.view().substr(kDevicePrefix.size());
+  if (is_whole_set(resource)) name.remove_suffix(kWholeSuffix.size());
+  const std::size_t end = name.find('_');
+  return std::string(end == std::string_view::npos ? "" : "selected ")
+      .append("devices of class ")
+      .append(name.substr(0, end));
+}
+
+}  // namespace tessera::topology

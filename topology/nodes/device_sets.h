@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+// The names of the resources that stand for device sets. A device set is a DeviceClass together
+// with the selectors of a request (docs/internals/devices.md). Quota never counts these resources.
+#pragma once
+
+#include <string>
+
+#include "topology/nodes/amounts.h"
+
+namespace tessera::topology {
+
+inline constexpr std::string_view kDevicePrefix = "devices.tessera.dev/";
+/// A node offers this amount of whole_set_resource(). A request for all devices takes all of it,
+/// and any other request takes 1 for each device.
+inline constexpr std::int64_t kWholeSet = 1'000'000;
+
+inline bool is_device_set(Symbol resource) { return resource.view().starts_with(kDevicePrefix); }
+bool is_whole_set(Symbol resource);
+
+/// `selectors` is their hash, or 0 if there are none. Symbols are never freed, so a class has only
+/// a million names, and two sets can get the same one.
+Symbol device_set_resource(std::string_view device_class, std::uint64_t selectors);
+Symbol whole_set_resource(Symbol set);
+
+/// Returns a text such as "selected devices of class rdma.example.com" for a device set, and the
+/// name of any other resource.
+std::string resource_phrase(Symbol resource);
+
+}  // namespace tessera::topology
