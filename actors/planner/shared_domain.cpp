@@ -15,10 +15,7 @@ std::int64_t claiming_pods(const Workload& workload) {
   return pods;
 }
 
-/// Each claiming pod needs a node of its own, so the gangs are taken as one pod set.
-DomainNames domain_for_all(const PlanContext& context, const Workload& workload,
-                           const PlanQueue& queue, const std::vector<Window>& windows,
-                           Symbol level) {
+std::int64_t planned_pods(const Workload& workload, const std::vector<Window>& windows) {
   std::int64_t pods = 0;
   for (const Window& window : windows) {
     for (const WindowItem& item : window.items) {
@@ -26,9 +23,15 @@ DomainNames domain_for_all(const PlanContext& context, const Workload& workload,
         pods += claiming_pods(*item.workload);
     }
   }
+  return pods;
+}
+
+/// Each claiming pod needs a node of its own, so the gangs are taken as one pod set.
+DomainNames domain_for_all(const PlanContext& context, const Workload& workload,
+                           const PlanQueue& queue, std::int64_t pods, Symbol level) {
   const std::vector<solver::PodSet>& own = workload.gang.pod_sets;
   const auto sample = std::find_if(own.begin(), own.end(), claims_channel);
-  if (sample == own.end() || pods == claiming_pods(workload) ||
+  if (sample == own.end() || pods <= claiming_pods(workload) ||
       pods > std::ssize(context.worlds->nodes()))
     return {};
   Workload all;
@@ -66,7 +69,10 @@ void share_nvlink_domain(const PlanContext& context, const Workload& workload,
                          domains);
     if (domains.size() > kMostDomains) return;
   }
-  if (domains.empty()) domains = domain_for_all(context, workload, queue, windows, *level);
+  const std::int64_t planned = domains.empty() ? planned_pods(workload, windows) : 0;
+  if (domains.empty() && workload.claimed_nodes > planned)
+    domains = domain_for_all(context, workload, queue, workload.claimed_nodes, *level);
+  if (domains.empty()) domains = domain_for_all(context, workload, queue, planned, *level);
   for (const Symbol domain : domains) {
     Workload confined = workload;
     for (solver::PodSet& pods : confined.gang.pod_sets) {

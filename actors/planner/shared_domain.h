@@ -8,7 +8,8 @@
 namespace tessera::core {
 
 /// Moves a successful attempt to the domain of the gangs that hold nodes already. The first gang
-/// gets a domain that also has room for those that wait in `windows`.
+/// gets a domain that also has room for those that wait in `windows`, or for the ComputeDomain's
+/// numNodes.
 void share_nvlink_domain(const PlanContext& context, const Workload& workload,
                          const PlanQueue& queue, const std::vector<Window>& windows,
                          Attempt& attempt);

@@ -39,6 +39,7 @@ struct ClaimObject {
   Source source = Source::kUser;
   std::vector<Allocated> devices = {};
   std::string first_pod = {};  // The devices count for the first pod that they are reserved for.
+  std::int64_t nodes = 0;      // This is the numNodes of a ComputeDomain.
 
   auto key() const { return std::tie(namespace_name, name, kind, compute_domain); }
 };

@@ -41,6 +41,7 @@ struct CountedNeeds {
   DeviceUse use;
   std::string compute_domain = {};
   std::vector<std::string> not_honoured = {};
+  std::int64_t domain_nodes = 0;
 };
 
 /// `name` is empty for a template, from which `pods` are made.
@@ -63,6 +64,7 @@ void count_claim(const ReadContext& context, const config::ResourceRules& rules,
   const ClaimObject* claim = own != nullptr ? own : named;
   if (claim == nullptr)
     return out.not_honoured.push_back(std::string(kClaimsOf).append(shown).append(kLacksClaim));
+  if (named != nullptr) out.domain_nodes = std::max(out.domain_nodes, named->nodes);
   std::vector<std::string> ignored = claim->not_honoured;
   const bool is_shared = !name.of_template && pod.pods > 1;
   if (is_shared) ignored.emplace_back("devices that several pods share");
@@ -200,6 +202,7 @@ void count_needs(const ReadContext& context, const config::Settings& settings,
         (needs.compute_domain.empty() || !workload.base_gang.empty()))
       claimed =
           own.compute_domain + (needs.compute_domain.empty() ? "" : " of " + workload.base_gang);
+    workload.claimed_nodes = std::max(workload.claimed_nodes, own.domain_nodes);
     for (std::string& phrase : own.not_honoured) add_not_honoured(workload, std::move(phrase));
     if (!own.compute_domain.empty()) domains[own.compute_domain].insert(pod_set.name);
     for (const topology::Symbol label : needs.together) labels[label.str()].insert(pod_set.name);

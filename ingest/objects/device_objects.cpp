@@ -136,6 +136,7 @@ void read_compute_domain(ReadContext& context, const ObjectHeader& header, Value
     return context.error(header, channel ? channel : root, path + ".name", "is missing");
   context.claims.push_back(
       {ClaimObject::Kind::kComputeDomain, header.namespace_name, *name, header.name});
+  context.claims.back().nodes = root["spec"]["numNodes"].integer().value_or(0);
 }
 
 void read_resource_claim(ReadContext& context, const ObjectHeader& header, Value root) {
