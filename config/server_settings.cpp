@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "config/duration.h"
+#include "topology/nodes/integer.h"
 #include "topology/nodes/quantity.h"
 #include "topology/text/nearest.h"
 #include "topology/text/wording.h"
@@ -140,6 +141,11 @@ std::vector<ServerField> kubernetes_fields() {
       flag_field("kubernetes.reclaimIgnoresBudgets", &Server::reclaim_ignores_budgets,
                  "If a disruption budget has blocked the return of borrowed quota for bindTimeout, "
                  "the pods are deleted."),
+      {.path = "kubernetes.evictPodsBelowPriority",
+       .about = "Pods of other schedulers with a priority below this, and below that of a gang's "
+                "pods, are evicted if the gang needs their room.",
+       .type = kPriority,
+       .priority = &Server::evict_below_priority},
       text_field("kubernetes.enforceMaxExecTime", &Server::max_exec_time,
                  "Whether a gang that has passed its max-exec-time-seconds is deactivated only "
                  "when it blocks a reservation, or always, as in Kueue.",
@@ -188,6 +194,8 @@ const std::vector<ServerField>& server_fields() {
 std::string ServerField::written(const ServerSettings& settings) const {
   if (text != nullptr) return settings.*text;
   if (flag != nullptr) return settings.*flag ? "true" : "false";
+  if (priority != nullptr)
+    return settings.*priority ? std::to_string((settings.*priority).value_or(0)) : "null";
   if (list != nullptr) return joined(settings.*list);
   if (type == Type::kTime) return duration_text(settings.*number);
   return type == Type::kBytes ? topology::amount_text("memory", settings.*number)
@@ -199,6 +207,14 @@ std::string ServerField::set(ServerSettings& settings, std::string_view value) c
   if (list != nullptr) {
     (settings.*list).emplace_back(value);
     return value.empty() ? "must not be empty" : "";
+  }
+  if (priority != nullptr) {
+    constexpr std::int64_t kHighest = 1'000'000'000;  // Higher ones belong to critical system pods.
+    const std::int64_t given = topology::parse_integer(value).value_or(INT64_MAX);
+    if (given < INT32_MIN || given > kHighest)
+      return shown + " is not a pod priority (right: a whole number up to 1000000000, such as 0)";
+    settings.*priority = given;
+    return {};
   }
   if (flag != nullptr) {
     if (value != "true" && value != "false") return shown + " is neither true nor false";

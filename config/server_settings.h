@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -42,6 +43,7 @@ struct ServerSettings {
   std::vector<std::string> queue_files;
   std::string max_exec_time = "WhenBlocking", pods_ready_scope = "All";
   bool reclaim_ignores_budgets = false;
+  std::optional<std::int64_t> evict_below_priority;
   std::int64_t bind_timeout = 120 * kNanosPerSecond, max_requests_in_flight = 32;
   std::string lease_namespace = "tessera-system", lease_name = "tessera";
   std::int64_t lease_duration = 15 * kNanosPerSecond, retry_period = 2 * kNanosPerSecond;
@@ -51,7 +53,7 @@ struct ServerSettings {
 
 /// One field of the file.
 struct ServerField {
-  enum class Type : std::uint8_t { kText, kChoice, kCount, kBytes, kTime, kList, kFlag };
+  enum class Type : std::uint8_t { kText, kChoice, kCount, kBytes, kTime, kList, kFlag, kPriority };
 
   std::string path, about;
   Type type = Type::kText;
@@ -59,8 +61,9 @@ struct ServerField {
   std::int64_t ServerSettings::*number = nullptr;  // the others
   std::vector<std::string> choices = {};
   bool needs_restart = false;
-  std::vector<std::string> ServerSettings::*list = nullptr;  // kList
-  bool ServerSettings::*flag = nullptr;                      // kFlag
+  std::vector<std::string> ServerSettings::*list = nullptr;         // kList
+  bool ServerSettings::*flag = nullptr;                             // kFlag
+  std::optional<std::int64_t> ServerSettings::*priority = nullptr;  // kPriority
 
   /// The value as users write it.
   std::string written(const ServerSettings& settings) const;

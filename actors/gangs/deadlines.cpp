@@ -21,6 +21,9 @@ constexpr std::int64_t kMoment = 3'000'000'000;
 constexpr AdmissionEnd kLostNode{EvictionReason::kNodeFailures,
                                  "one of its nodes is lost and cannot be replaced",
                                  AdmissionEnd::Detail::kSlots};
+constexpr AdmissionEnd kLostRoom{EvictionReason::kWithdrawn,
+                                 "pods of another scheduler did not yield",
+                                 AdmissionEnd::Detail::kDenial};
 constexpr AdmissionEnd kLostMembers{EvictionReason::kWithdrawn,
                                     "it has had fewer pods than its minimum for too long"};
 
@@ -58,6 +61,7 @@ auto deadline_table(const GangCondition& gang, const WaitLimits& limits, bool ra
       at_once(gang.is_denied, kGiveBack, {kWithdrawn, "it cannot start", Detail::kDenial}),
       at_once(gang.was_scaled_from_zero, kEvict,
               {kWithdrawn, "it was scaled up from zero, so it is queued again"}),
+      at_once(gang.has_lost_room, kBackOff, kLostRoom),
       {!gang.stop_is_needed, kCancel, Wait::kStop},
       {gang.may_delete_pods, kDeletePods, Wait::kStop, timeout},
       {gang.stop_is_blocked && !gang.stop_is_requested, kCancel, Wait::kStop, to_suspend + timeout},

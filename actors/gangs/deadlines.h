@@ -39,6 +39,7 @@ struct GangCondition {
   bool has_other_scheduler = false;
   bool is_denied = false;  // No pod runs, and the API server denies the writes that start it.
   bool was_scaled_from_zero = false;
+  bool has_lost_room = false;  // No pod runs, and pods that were to yield have kept a node.
   bool is_past_time_limit = false;
 
   bool runs = false;            // A pod is released, and does not terminate.

@@ -222,6 +222,7 @@ class Connector::State : public Mirror::Listener {
       sources_.refresh();
     check_sources();
     mirror_.check_terminating();
+    mirror_.yielding().expire();
     mirror_.check_deleted_jobs();
     stand_ins_.sweep();
     if (seconds % kBetweenDiscoveries == 0) mirror_.refresh_constraints();
@@ -293,7 +294,8 @@ class Connector::State : public Mirror::Listener {
   Feed feed_{{ports_.runtime, ports_.scheduler, actor_, [this] { advance(); },
               std::bind_front(&State::report, this),
               std::bind_front(&ManifestWarnings::set, &manifest_warnings_)}};
-  Mirror mirror_{{observes() ? "" : settings_.scheduler_name, settings_.reclaim_ignores_budgets},
+  Mirror mirror_{{observes() ? "" : settings_.scheduler_name, settings_.reclaim_ignores_budgets,
+                  settings_.evict_below_priority},
                  ports_.runtime,
                  feed_,
                  *this};

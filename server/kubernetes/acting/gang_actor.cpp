@@ -345,6 +345,11 @@ void GangActor::evict() {
 
 void GangActor::carry_out(Directive directive) {
   if (!directive.why.empty()) why_evicted_ = std::move(directive.why);
+  for (const std::string& node : directive.protect) {
+    shared_.mirror.yielding().protect(node, shared_.settings.bind_timeout);
+    writer_.forget_clearing(node);
+    wake(true);
+  }
   if (directive.suspends) writer_.suspend(*shared_.mirror.job(*gang_->workload));
   if (directive.order) return order(*std::move(directive.order));
   if (directive.deactivates) record_.deactivate(*gang_->workload);

@@ -174,6 +174,8 @@ std::string anti_affinity_text(const Mirror& mirror, const core::Workload& workl
   const Job* job = mirror.job(workload);
   std::string key = job == nullptr ? "" : job->repelled_by;
   for (const auto& [name, pod] : mirror.members(workload.uid)) {
+    if (pod->is_outranked)
+      return "some pods of other schedulers do not yield to it, because of its priority";
     if (key.empty()) key = pod->repelled_by;
   }
   if (key.empty()) return {};

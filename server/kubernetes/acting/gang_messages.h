@@ -31,7 +31,7 @@ Trouble growth_trouble(const core::WorkloadState& gang);
 Trouble trouble_of(const core::WorkloadState& gang, const SlotTracker& slots, const NodeRoom& nodes,
                    bool has_lasted);
 
-/// Names a pod that anti-affinity keeps the waiting gang away from, or returns an empty text.
+/// Says which other pods keep the waiting gang away from nodes, or returns an empty text.
 std::string anti_affinity_text(const Mirror& mirror, const core::Workload& workload);
 
 }  // namespace tessera::kubernetes

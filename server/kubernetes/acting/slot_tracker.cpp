@@ -91,6 +91,7 @@ void SlotTracker::look(const core::Workload& workload) {
   view_.pods.clear();
   pods_.clear();
   outsiders_.clear();
+  occupied_.clear();
   std::erase_if(other_pods_, [&](const std::string& name) {
     const auto found = members.find(name);
     if (found != members.end()) observe(*found->second);
@@ -99,10 +100,12 @@ void SlotTracker::look(const core::Workload& workload) {
   std::unordered_map<topology::Symbol, topology::Amounts> taken;
   view_.take_room = [&](std::size_t i, topology::Symbol host) {
     const Pod& pod = *pods_[i];
-    const core::NodeSpace room = mirror_.nodes().room_for(mirror_.nodes().of_host(host),
-                                                          pod.request, taken[host], !pod.binds);
-    if (room != core::NodeSpace::kNever) taken[host].add(pod.request);
-    return room;
+    const std::string node = mirror_.nodes().of_host(host);
+    const PodRoom room = room_for_pod(mirror_, pod, node, taken[host]);
+    if (room.space != core::NodeSpace::kNever) taken[host].add(needs_of(pod));
+    // The victims for the last pod of a node also make room for the earlier ones.
+    if (!room.victims.empty() || room.is_outranked) occupied_[node] = room;
+    return room.space;
   };
   result_ = core::review_slots(view_);
   view_.take_room = nullptr;

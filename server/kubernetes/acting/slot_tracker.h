@@ -7,6 +7,7 @@
 
 #include "actors/gangs/slot_review.h"
 #include "server/kubernetes/acting/gang_facts.h"
+#include "server/kubernetes/acting/pod_room.h"
 
 namespace tessera::kubernetes {
 
@@ -36,6 +37,8 @@ class SlotTracker {
   const std::vector<Pod*>& pods() const { return pods_; }
   /// These are overdue, or their rank is out of range, so they can have no slot.
   const std::vector<Pod*>& outsiders() const { return outsiders_; }
+  /// Returns the nodes of waiting pods on which the room of pods of other schedulers is needed.
+  const std::map<std::string, PodRoom>& occupied() const { return occupied_; }
   /// Returns the number of pods that the view leaves out.
   std::int64_t steady() const { return steady_in_view_; }
 
@@ -58,6 +61,7 @@ class SlotTracker {
   core::GangView view_;
   core::SlotReview result_;
   std::vector<Pod*> pods_, outsiders_;
+  std::map<std::string, PodRoom> occupied_;
   std::int64_t steady_in_view_ = 0;
 };
 

@@ -219,6 +219,7 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
   Directive withdrawn = withdrawal(gang, denial);
   if (withdrawn.order) return withdrawn;
   if (gang.shed) return shedding(gang);
+  if (Directive lost = lost_room(gang); !lost.protect.empty()) return lost;
 
   run_.progress.is_reclaimed = false;
   if (!slots_.result().opens) run_.openings = 0;
@@ -297,6 +298,33 @@ Directive Supervisor::withdrawal(const core::WorkloadState& gang, const std::str
   out.suspends = condition.was_resumed_without_gate;
   // With an outdated count of finished pods, it would be admitted without a slot again.
   if (condition.was_scaled_from_zero) out.order->facts = facts_of(mirror_, gang, false);
+  return out;
+}
+
+/// Finds the nodes that pods of other schedulers have not given up. A gang that runs then opens
+/// those slots, and any other backs off.
+Directive Supervisor::lost_room(const core::WorkloadState& gang) {
+  std::vector<std::string> nodes;
+  std::string why;
+  for (const auto& [node, room] : slots_.occupied()) {
+    if (room.is_outranked) nodes.push_back(node);
+    if (room.is_outranked || !writer_.outcome().clearings.contains(node)) continue;
+    const Clearing& own = writer_.outcome().clearings.at(node);
+    const std::int64_t deadline = own.since + shared_.settings.bind_timeout;
+    set_timer(deadline);
+    const bool has_successor =
+        std::any_of(room.victims.begin(), room.victims.end(),
+                    [&](const Pod* pod) { return pod->bound_since > own.since; });
+    if (own.refusal.empty() && !has_successor && calls_.now() < deadline) continue;
+    nodes.push_back(node);
+    why = has_successor ? "another pod has taken node " + node
+                        : "an eviction from node " + node + " has failed";
+    if (!own.refusal.empty()) why += ": " + own.refusal;
+  }
+  const core::NextStep next =
+      core::immediate_step({.has_lost_room = !why.empty() && census_.running == 0});
+  Directive out = next.end ? ending(gang, next, why) : Directive();
+  out.protect = std::move(nodes);
   return out;
 }
 

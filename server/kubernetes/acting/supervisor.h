@@ -15,7 +15,8 @@ struct Directive {
   bool holds = false;    // The admission is right as it is, and is to be recorded.
   bool releases = false, suspends = false, deactivates = false;
   std::vector<const Pod*> evict = {}, fence = {};
-  std::vector<const Pod*> remove = {};  // These are deleted despite their disruption budget.
+  std::vector<const Pod*> remove = {};    // These are deleted despite their disruption budget.
+  std::vector<std::string> protect = {};  // The pods on these nodes no longer count as yielding.
 };
 
 class Supervisor {
@@ -65,6 +66,7 @@ class Supervisor {
   void set_timer(std::int64_t time);
   std::int64_t end_of_time_limit(const core::WorkloadState& gang) const;
   Directive withdrawal(const core::WorkloadState& gang, const std::string& denial);
+  Directive lost_room(const core::WorkloadState& gang);
   Directive ending(const core::WorkloadState& gang, const core::NextStep& next,
                    const std::string& denial = {});
   std::int64_t count_false_start();

@@ -126,6 +126,49 @@ void WorkloadWriter::delete_pod(const Pod& pod) {
                           [this](const Answer& answer) { note_stop(answer); }});
 }
 
+/// A nomination keeps kube-scheduler from giving the room to the successor of an evicted pod.
+/// Returns false while one is under way.
+bool WorkloadWriter::nominate(const SlotTracker& slots, bool together) {
+  using enum core::PodStep;
+  const core::SlotReview& review = slots.result();
+  const bool awaits_evictions = together && !slots.occupied().empty();
+  bool is_done = true;
+  for (std::size_t i = 0; i < review.steps.size(); ++i) {
+    const core::PodStep step = review.steps[i];
+    const bool waits =
+        step == kAwaitRoom || step == kAwaitPredecessor || (step == kRelease && awaits_evictions);
+    if (!waits) continue;
+    const Pod& pod = *slots.pods()[i];
+    const std::string node = shared_.mirror.nodes().of_host(review.slots[review.slot_of[i]].host);
+    if (pod.gated && pod.nominated != node && calls_.may_send(pod.status_purpose()))
+      calls_.send(pod.status_purpose(), {nominate_request(pod, node), &pod_resource(), pod.name});
+    is_done = is_done && !calls_.is_under_way(pod.status_purpose());
+  }
+  return is_done;
+}
+
+void WorkloadWriter::clear_nodes(const SlotTracker& slots) {
+  for (const auto& [node, room] : slots.occupied()) {
+    for (const Pod* pod : room.victims) {
+      if (!may_send(pod->uid, pod->seen)) continue;
+      outcome_.clearings.try_emplace(node, Clearing{calls_.now()});
+      shared_.mirror.yielding().note_eviction(*pod);
+      const auto answered = [this, own = node, name = pod->name,
+                             uid = pod->uid](const Answer& answer) {
+        if ((is_denial(answer) || answer.violates_budget) && outcome_.clearings.contains(own))
+          outcome_.clearings.at(own).refusal = answer.message;
+        if (answer.ok())
+          shared_.announce({name.namespace_name,
+                            {"v1", "Pod", name.name, uid},
+                            "Preempted",
+                            "a gang of a higher priority needs node " + own,
+                            false});
+      };
+      calls_.send(pod->uid, {evict_request(*pod), &pod_resource(), pod->name, true, answered});
+    }
+  }
+}
+
 void WorkloadWriter::release(const SlotTracker& slots, const core::Admission& held, bool together) {
   using enum core::PodStep;
   const core::SlotReview& review = slots.result();
@@ -141,12 +184,11 @@ void WorkloadWriter::release(const SlotTracker& slots, const core::Admission& he
   for (std::size_t i = 0; i < review.steps.size(); ++i) {
     const Pod& pod = *slots.pods()[i];
     if (together && review.steps[i] == kRelease) all = all && is_current(pod);
-    if (review.steps[i] != kAwaitRoom && review.steps[i] != kAwaitPredecessor) continue;
-    all = false;
-    const std::string node = shared_.mirror.nodes().of_host(review.slots[review.slot_of[i]].host);
-    if (pod.gated && pod.nominated != node && calls_.may_send(pod.status_purpose()))
-      calls_.send(pod.status_purpose(), {nominate_request(pod, node), &pod_resource(), pod.name});
+    if (review.steps[i] == kAwaitRoom || review.steps[i] == kAwaitPredecessor) all = false;
   }
+  const bool is_nominated = nominate(slots, together);
+  if (is_nominated) clear_nodes(slots);
+  if (all) outcome_.clearings.clear();
   for (std::size_t i = 0; (all || !together) && i < review.steps.size(); ++i) {
     Pod& pod = *slots.pods()[i];
     if (review.steps[i] == kRelease && !calls_.is_under_way(pod.uid) && is_current(pod) &&

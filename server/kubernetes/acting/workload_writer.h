@@ -8,6 +8,12 @@
 
 namespace tessera::kubernetes {
 
+/// The evictions of other schedulers' pods from one node.
+struct Clearing {
+  std::int64_t since = 0;  // This is the steady time of the first.
+  std::string refusal = {};
+};
+
 /// What has become of the writes for one admission.
 struct WriteOutcome {
   bool resumed = false;  // The job was seen running.
@@ -15,6 +21,7 @@ struct WriteOutcome {
   std::string stop_refusal = {};  // This is the API server's last message about a refused eviction.
   bool stop_was_denied = false;   // A permission or a policy has refused it, and not a budget.
   int stop_errors = 0;            // This many requests in a row have failed with the code 500.
+  std::map<std::string, Clearing> clearings = {};  // by node
 };
 
 class WorkloadWriter {
@@ -25,6 +32,7 @@ class WorkloadWriter {
 
   const WriteOutcome& outcome() const { return outcome_; }
   void forget_outcome() { outcome_ = {}; }
+  void forget_clearing(const std::string& node) { outcome_.clearings.erase(node); }
   /// Returns the API server's message if it keeps denying a release or a resume, or else an empty
   /// text.
   std::string denial() const { return denials_ >= kMostDenials ? denial_ : ""; }
@@ -35,6 +43,7 @@ class WorkloadWriter {
   bool resume(const Job& job, const core::Workload& workload, bool dry_run = false);
   void suspend(const Job& job);
   /// Releases or nominates the pods as the review says. With `together`, it releases all or none.
+  /// It evicts the pods of other schedulers that are in their way.
   void release(const SlotTracker& slots, const core::Admission& held, bool together);
   /// Sets the condition of each PodGroup whose pods Tessera has bound. Returns true once all have
   /// it.
@@ -49,6 +58,8 @@ class WorkloadWriter {
   bool may_send(const std::string& purpose, std::uint64_t seen);
   void release(Pod& pod, const SlotTracker& slots, const core::Admission& held,
                std::size_t position);
+  bool nominate(const SlotTracker& slots, bool together);
+  void clear_nodes(const SlotTracker& slots);
   void note_start(const Answer& answer, const char* what);
   void note_stop(const Answer& answer);
 

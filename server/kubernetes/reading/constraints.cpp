@@ -128,6 +128,10 @@ class ConstraintReader {
     }
   }
 
+  void avoid_hosts(const Neighbors::Domains& hosts) {
+    require(topology::hostname_label().str(), "NotIn", hosts);
+  }
+
   void refuse_binding(const std::string& needs) {
     if (needs.empty()) return;
     refuse("a pod has " + needs + ", which needs kube-scheduler: use the scheduling gate " +
@@ -252,11 +256,14 @@ live::Manifest constrained_pod(const Surroundings& around, Pod& pod, Value objec
     if (pod.binds) constraints.refuse_binding(needs_of_kube_scheduler(object));
     constraints.read_volumes(pod.binds, false);
     constraints.read_neighbors();
+    const Neighbors::Domains closed = around.yielding.closed_hosts(pod);
+    constraints.avoid_hosts(closed);
+    pod.is_outranked = !closed.empty();
     pod.refusal = constraints.refusal();
     pod.repelled_by = constraints.repelled_by();
-    const bool depends_on_others = !pod.repelled_by.empty() || !pod.repels.empty() ||
-                                   object["spec"]["affinity"]["podAffinity"] ||
-                                   !volume_claims(object, true).empty();
+    const bool depends_on_others =
+        pod.is_outranked || !pod.repelled_by.empty() || !pod.repels.empty() ||
+        object["spec"]["affinity"]["podAffinity"] || !volume_claims(object, true).empty();
     if (depends_on_others || pod.was_outdated) live::append_json(object, pod.text);
     pod.own_nodes = constraints.own_nodes(pod.terms);
   }

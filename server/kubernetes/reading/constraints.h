@@ -7,6 +7,7 @@
 #include "server/kubernetes/reading/job.h"
 #include "server/kubernetes/reading/neighbors.h"
 #include "server/kubernetes/reading/volumes.h"
+#include "server/kubernetes/reading/yielding_pods.h"
 #include "server/objects/object.h"
 
 namespace tessera::kubernetes {
@@ -14,6 +15,7 @@ namespace tessera::kubernetes {
 struct Surroundings {
   Volumes& volumes;
   Neighbors& neighbors;
+  YieldingPods& yielding;
   const std::string& scheduler_name;
   bool has_locks = true;  // The profile has podConstraints.
 };

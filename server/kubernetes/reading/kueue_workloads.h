@@ -48,6 +48,7 @@ class KueueWorkloads {
   void put(const Resource& resource, const Name& name, reader::Value object, std::uint64_t tick,
            std::int64_t now);
   void erase(const Name& name);
+  bool has_delegated_queue() const { return !delegation_.cluster_queues.empty(); }
   void configure(const core::Inventory& definitions, bool holds_room_for_preemptors);
   /// Kueue removes a victim's admission while its pods still terminate, and the preemptor would
   /// then lose its room. Such a change is therefore postponed until this call, and until the

@@ -79,6 +79,7 @@ bool Mirror::configure(const server::Basis& basis) {
   nodes_.configure(basis.settings);
   has_locks_ = basis.settings->profile_for().pod_constraints;
   workloads_.configure(*basis.definitions, basis.settings->profile_for().hold);
+  yielding_.set_delegating(workloads_.has_delegated_queue());
   return queues_.set(basis.definitions);
 }
 
@@ -130,6 +131,7 @@ void Mirror::put_unstored(const Resource& resource, const Name& name, Value obje
   if (std::exchange(all[name.name], budget) != budget) listener_.on_namespace(name.namespace_name);
   if (!object) all.erase(name.name);
   if (all.empty()) budgets_.erase(name.namespace_name);
+  yielding_.note_budgets(name.namespace_name);
 }
 
 /// A pod that has no host from Kueue becomes managed when its Workload is admitted.
@@ -199,6 +201,7 @@ void Mirror::erase(const Resource& resource, const Name& name) {
   if (resource.stored->is_pod()) {
     note_success(name, nullptr, {});
     old_pods_.erase(name);
+    yielding_.erase(name);
     if (auto gone = pods_.extract(name.key())) {
       remove(gone.mapped());
       count_neighbor(gone.mapped(), -1);
@@ -302,7 +305,7 @@ void Mirror::put_pod(const Name& name, Value object) {
       is_admitted(workloads_.find(Name{name.namespace_name, std::string(workload)}.key()));
   Pod pod = pod_of(name, object, options_.scheduler_name, {options_.kueue, has_admitted});
   pod.seen = tick_;
-  pod.since = runtime_.now();
+  pod.since = pod.bound_since = runtime_.now();
   std::tie(pod.overdue, pod.abandoned) = lateness(pod);
   const auto [at, is_new] = pods_.try_emplace(name.key());
   Pod& kept = at->second;
@@ -342,6 +345,7 @@ void Mirror::inherit(const Pod& old, Pod& pod) {
     if (!old.record.empty()) pod.record = old.record;
   }
   pod.was_outdated = old.was_outdated;
+  if (old.bound) pod.bound_since = old.bound_since;
   if (!old.charge.cluster_queue.empty()) pod.charge = old.charge;
   if (!pod.managed && !pod.bound) return;
   std::tie(pod.gang, pod.pod_set, pod.rank, pod.shape, pod.since) =
@@ -435,6 +439,8 @@ void Mirror::mark_outdated(Pod& pod) {
 }
 
 void Mirror::evaluate_outdated() {
+  read_again(yielding_.settle());
+  if (options_.evict_below_priority) listener_.on_room();
   reader::Document document;
   for (const std::string& key : std::exchange(outdated_, {})) {
     const auto pod = pods_.find(key);
@@ -470,6 +476,7 @@ void Mirror::set_unlisted_queues(const std::set<std::string>& kinds) {
 void Mirror::refresh_constraints() {
   read_again(volumes_.forget());
   read_again(neighbors_.forget());
+  read_again(yielding_.forget_readers());
 }
 
 bool Mirror::is_current(const Pod& pod) const {
@@ -479,6 +486,9 @@ bool Mirror::is_current(const Pod& pod) const {
 
 void Mirror::feed_pod(Pod& pod, Value object) {
   const bool observes = options_.scheduler_name.empty();
+  if (!observes && yielding_.is_candidate(pod, object))
+    return yielding_.put(pod, object, trimmed_pod(pod, object, {}));
+  yielding_.erase(pod.name);
   // A pod that has succeeded still counts towards the size of its pod group.
   const bool counts =
       has_ended(object)
@@ -647,6 +657,11 @@ const Job* Mirror::job(const std::string& namespace_name, const core::Origin& or
   return found == jobs_.end() || (!origin.uid.empty() && found->second.uid != origin.uid)
              ? nullptr
              : &found->second;
+}
+
+const Pod* Mirror::pod(const Name& name) const {
+  const auto found = pods_.find(name.key());
+  return found == pods_.end() ? nullptr : &found->second;
 }
 
 const GangRecord* Mirror::record(const Name& name) const {

@@ -25,6 +25,7 @@
 #include "server/kubernetes/reading/queue_catalog.h"
 #include "server/kubernetes/reading/reflector.h"
 #include "server/kubernetes/reading/trim.h"
+#include "server/kubernetes/reading/yielding_pods.h"
 
 namespace tessera::kubernetes {
 
@@ -58,15 +59,12 @@ class Mirror : public ObjectSink {
   struct Options {
     std::string scheduler_name;  // empty: Tessera only observes
     bool reclaim_ignores_budgets = false;
+    std::optional<std::int64_t> evict_below_priority = {};
     KueueState kueue = KueueState::kAbsent;
   };
   using Members = std::map<std::string, Pod*>;  // by name
 
-  struct Budget {
-    PodSelector selector;
-    std::int64_t allowed = 0;
-    friend bool operator==(const Budget&, const Budget&) = default;
-  };
+  using Budget = DisruptionBudget;
   /// The pods that one Gang has released, by name.
   struct Released {
     Members live;
@@ -97,7 +95,8 @@ class Mirror : public ObjectSink {
   void check_deleted_jobs();
   /// Reads all objects again whose copies depend on others, and so forgets those that are gone.
   void refresh_constraints();
-  /// Makes the copies of waiting pods again whose neighbors or volumes have changed.
+  /// Makes the copies of waiting pods again whose neighbors or volumes have changed, and decides
+  /// anew which pods yield.
   void evaluate_outdated();
   bool has_interfaces() const { return has_interfaces_; }
 
@@ -113,6 +112,8 @@ class Mirror : public ObjectSink {
   std::uint64_t tick() const { return tick_; }
   const Options& options() const { return options_; }
   const NodeRoom& nodes() const { return nodes_; }
+  YieldingPods& yielding() { return yielding_; }
+  const YieldingPods& yielding() const { return yielding_; }
   const QueueCatalog& queues() const { return queues_; }
   const KueueWorkloads& workloads() const { return workloads_; }
   /// Returns the pods that have Pod::awaits_workload.
@@ -140,6 +141,7 @@ class Mirror : public ObjectSink {
   }
   /// Returns Completions::in_turns of the job with that uid.
   bool runs_in_turns(const std::string& uid) const { return in_turns_.contains(uid); }
+  const Pod* pod(const Name& name) const;
   const GangRecord* record(const Name& name) const;
   const std::unordered_map<std::string, GangRecord>& records() const { return records_; }
 
@@ -162,7 +164,7 @@ class Mirror : public ObjectSink {
   void put_namespace(const std::string& name, reader::Value object);
   void put_node(const std::string& name, reader::Value object);
   Surroundings surroundings() {
-    return {volumes_, neighbors_, options_.scheduler_name, has_locks_};
+    return {volumes_, neighbors_, yielding_, options_.scheduler_name, has_locks_};
   }
   void add(Pod& pod);
   void remove(Pod& pod);
@@ -201,8 +203,10 @@ class Mirror : public ObjectSink {
   std::unordered_map<std::string, Members> claiming_;  // by Pod::claimant
   std::unordered_map<std::string, Members> awaiting_;  // by the Name::key() of the Workload
   Members waiting_, terminating_;                      // by Name::key()
-  std::unordered_map<std::string, std::map<std::string, Budget>> budgets_;  // by namespace
+  BudgetsByNamespace budgets_;
   Neighbors neighbors_{pods_, nodes_};
+  YieldingPods yielding_{options_.evict_below_priority,
+                         {runtime_, feed_, nodes_, budgets_, [this] { listener_.on_outdated(); }}};
   core::ShapePtr last_shape_;  // Equal pods mostly come one after another, and share it.
 };
 

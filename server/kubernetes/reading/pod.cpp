@@ -35,6 +35,7 @@ bool is_reason_of_rejection(std::string_view reason) {
 void read_managed(Value object, Pod& pod) {
   const Value annotations = object["metadata"]["annotations"], status = object["status"];
   pod.native_group = object["spec"]["schedulingGroup"]["podGroupName"].text();
+  if (object["spec"]["preemptionPolicy"].text() == "Never") pod.priority = INT64_MIN;
   pod.can_succeed = object["spec"]["restartPolicy"].text() != "Always";
   for (Value owner = object["metadata"]["ownerReferences"].first(); owner; owner = owner.next()) {
     if (owner["controller"].text() == "true") pod.controller = owner["uid"].text();
@@ -149,6 +150,8 @@ Pod pod_of(const Name& name, Value object, const std::string& scheduler_name, Ku
   pod.labels = packed_labels(metadata["labels"]);
   pod.repels = required_pod_terms(name.namespace_name, spec["affinity"]["podAntiAffinity"]);
   pod.volume_claims = volume_claims(object, false);
+  pod.has_claims = spec["resourceClaims"].size() > 0;
+  pod.priority = spec["priority"].integer().value_or(0);
   pod.gated = has_our_gate(spec["schedulingGates"]);
   pod.binds = spec["schedulerName"].text() == scheduler_name;
   if (!pod.bound && !pod.binds) pod.node = restricted_node(object);

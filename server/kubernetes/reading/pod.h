@@ -46,6 +46,11 @@ struct Pod {
   bool gated = false;    // it has Tessera's gate
   bool binds = false;    // it names Tessera as its scheduler
 
+  bool has_claims = false;
+  /// A managed pod whose preemptionPolicy is Never has the lowest value, so that nobody yields to
+  /// it.
+  std::int64_t priority = 0;
+
   std::string native_group;  // This is the PodGroup of scheduling.k8s.io that it names.
 
   // Of a pod that names Tessera, or that Tessera has adopted, and that Kueue or KAI has handled.
@@ -73,20 +78,22 @@ struct Pod {
   std::string refusal;             // why it cannot start
   std::string repelled_by;         // Anti-affinity keeps it away from the pod of this Name::key().
   std::string text;  // This is the whole object, if its constraints depend on other objects.
+  bool is_outranked = false;  // Pods that yield to others, but not to it, close a node to it.
   bool was_outdated = false;  // Another object has changed its constraints before.
 
   /// Its whole node affinity, if its volumes restrict it more than the scheduler knows.
   std::optional<std::vector<topology::NodeSelectorTerm>> own_nodes;
 
   // What the API server does not know.
-  bool stale = false;         // What it depends on has changed, so it is being read again.
-  bool overdue = false;       // It is still terminating after its grace period.
-  bool abandoned = false;     // It is overdue on a node that is not ready, so it uses no quota.
-  std::uint64_t seen = 0;     // Mirror::tick() when this version was read
-  std::string claim;          // node of a release of this version that may still arrive
-  std::string claimant;       // This is the uid of the job for which that release was sent.
-  std::int64_t since = 0;     // This is the steady time of its first reading.
-  std::string gang, pod_set;  // as of core::GangSeat
+  bool stale = false;            // What it depends on has changed, so it is being read again.
+  bool overdue = false;          // It is still terminating after its grace period.
+  bool abandoned = false;        // It is overdue on a node that is not ready, so it uses no quota.
+  std::uint64_t seen = 0;        // Mirror::tick() when this version was read
+  std::string claim;             // node of a release of this version that may still arrive
+  std::string claimant;          // This is the uid of the job for which that release was sent.
+  std::int64_t since = 0;        // This is the steady time of its first reading.
+  std::int64_t bound_since = 0;  // This is the steady time of its first reading with a node.
+  std::string gang, pod_set;     // as of core::GangSeat
   std::int64_t rank = -1;
   core::ShapePtr shape;
 
