@@ -85,7 +85,7 @@ resources:
 
 # If it is empty, the chart creates a class of the highest ordinary priority that never preempts.
 priorityClassName: ""
-# Set a key to null to remove it, for example where the platform assigns the user.
+# Set this or one of its keys to null, for example where the platform assigns the user.
 podSecurityContext: {runAsUser: 65532, runAsGroup: 65532, fsGroup: 65532}
 # The replicas prefer different nodes, and different values of this node label.
 spreadBy: topology.kubernetes.io/zone

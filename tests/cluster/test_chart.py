@@ -134,6 +134,22 @@ class Chart(ClusterCase):
             [role] = [item for item in items if item["kind"] == "ClusterRole"]
             self.assertEqual(deletion in role["rules"], granted)
 
+    def test_a_null_security_context_leaves_the_user_to_the_platform(self):
+        for values, user in (({}, 65532), ({"podSecurityContext": None}, None)):
+            [deployment] = chart.render(self.plane, "deployment.yaml", **values)
+            context = deployment["spec"]["template"]["spec"]["securityContext"]
+            self.assertEqual((context.get("runAsUser"), context["runAsNonRoot"]), (user, True))
+
+    def test_recommended_values_make_a_valid_configuration(self):
+        values = ("-f", f"{chart.CHART}/values-recommended.yaml", "-s", "templates/configmap.yaml")
+        rendered = self.plane.client("helm", "template", "tessera", chart.CHART, *values)
+        query = ("--dry-run=client", "-o=jsonpath={.data.config\\.yaml}", "-f", "-")
+        path = self.plane.folder / "recommended.yaml"
+        path.write_text(self.plane.client("kubectl", "create", *query, stdin=rendered))
+        self.assertRegex(path.read_text(), 'evictPodsBelowPriority"?: ?0')
+        self.add_rack("a", 1)
+        self.tessera("topology", "--live", "--config", str(path))
+
     def test_role_covers_every_kind_that_the_program_reads(self):
         kinds = json.loads(fetch(self.serve().api_port, "/-/kinds")[1])["resources"]
         wanted = {("watch", kind["group"], kind["name"]) for kind in kinds}

@@ -60,6 +60,7 @@ labels: {{- include "tessera.labels" . | nindent 2 }}
 {{- define "tessera.podSecurity" -}}
 {{- $fixed := dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault") }}
 {{- $users := dict "runAsUser" 65532 "runAsGroup" 65532 "fsGroup" 65532 }}
-{{- if hasKey .Values "podSecurityContext" }}{{ $users = .Values.podSecurityContext | default dict }}{{ end }}
+{{- /* Helm drops a key that is null. The reused values of an older chart lack spreadBy too. */}}
+{{- if or (hasKey .Values "podSecurityContext") (hasKey .Values "spreadBy") }}{{ $users = .Values.podSecurityContext | default dict }}{{ end }}
 {{- mergeOverwrite $fixed (deepCopy $users) | toJson }}
 {{- end }}

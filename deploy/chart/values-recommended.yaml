@@ -1,0 +1,22 @@
+# SPDX-License-Identifier: Apache-2.0
+# What a new installation should turn on. The defaults in values.yaml stay as they were released.
+
+config:
+  kubernetes:
+    # Idle checks and placeholders make room for gangs.
+    # The price: Tessera evicts pods of other schedulers if their priority is negative.
+    evictPodsBelowPriority: 0
+  profileRules:
+  # Small jobs cannot starve a gang that needs a whole rack.
+  # The price: reserved nodes are idle for a while, above all if jobs declare no time limit.
+  - profile: backfill
+
+admissionPolicies:
+  # Tenants cannot bypass their quota.
+  # The price: a namespace labelled tessera.dev/managed=true refuses pods that avoid Tessera.
+  guardPods: true
+
+flowSchema:
+  # The leader keeps its Lease while the API server is overloaded.
+  # The price: whoever installs the chart needs the permission to create a FlowSchema.
+  enabled: true
