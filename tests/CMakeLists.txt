@@ -57,7 +57,7 @@ tessera_tests(config FOLDERS config LINK tessera_ingest)
 tessera_tests(ingest LINK tessera_test_support
   FOLDERS ingest/reader+ingest/fields+ingest/annotations+ingest/rules+ingest/objects
   ingest/workloads+ingest/drafts+ingest/kinds+ingest/kinds/declared+ingest/groups
-  ingest/link+ingest/slurm+ingest/tables+ingest/load output/text+output/json+output/views)
+  ingest/devices+ingest/link+ingest/slurm+ingest/tables+ingest/load output/text+output/json+output/views)
 tessera_tests(actors LINK tessera_test_support tessera_simulate
   FOLDERS actors/capacity+actors/quota+actors/queues+actors/gangs+actors/cache
   actors/flavors+actors/planner+actors/cycle+actors/preemption+actors/timeline actors/explain+actors/engine)

@@ -442,7 +442,8 @@ void register_grove(WorkloadKinds& kinds) {
            [](const ObjectHeader& below) {
              return below.kind == "Pod" ? below.label(kPodGangLabel) : "";
            },
-       .control = {.gate_advice = "Grove removes the gate, so set both kubernetes.schedulerName "
+       .control = {.gate_advice = "Grove removes the gate, so turn on admissionPolicies.addGate, "
+                                  "or set both kubernetes.schedulerName "
                                   "and the schedulerName of each clique to kai-scheduler"}});
   for (const char* kind : {"PodClique", "PodCliqueScalingGroup"})
     kinds.push_back({.group = "grove.io", .kind = kind, .read = [](Reading&) {}});

@@ -142,7 +142,109 @@ const std::string kFourDevices = "{name: a}, {name: b}, {name: c}, {name: d}";
 const std::string kTwoGpus = claim_template("g", "deviceClassName: gpu.nvidia.com, count: 2");
 const std::string kScattered = nodes({{'a', 2}, {'b', 3}, {'c', 4}});
 
+std::string device_class(const std::string& name, const std::string& expression,
+                         const std::string& more = "") {
+  return "---\n{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: " + name +
+         "}, spec: {" + more + "selectors: [{cel: {expression: \"" + expression + "\"}}]}}\n";
+}
+
+/// Returns a ResourceClaim "own" that has device "a" of node a1 for the pod "p".
+std::string allocated(const std::string& driver, const std::string& of_class) {
+  return "---\n{apiVersion: resource.k8s.io/v1, kind: ResourceClaim, metadata: {name: own}, spec: "
+         "{devices: {requests: [{name: r, exactly: {deviceClassName: " +
+         of_class +
+         "}}]}}, status: {reservedFor: [{resource: pods, name: p}], allocation: {devices: "
+         "{results: [{request: r, driver: " +
+         driver + ", pool: a1, device: a}]}}}}\n";
+}
+
+std::string near(const std::vector<std::string>& keys) {
+  std::string terms;
+  for (const std::string& key : keys)
+    terms += "{weight: 1, podAffinityTerm: {labelSelector: {matchLabels: {app: t}}, topologyKey: " +
+             key + "}}, ";
+  return "affinity: {podAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [" + terms +
+         "]}}, ";
+}
+
+/// Returns a pod on a1 with these members of its spec and its status.
+std::string resized(const std::string& of_spec, const std::string& status) {
+  return "---\n{apiVersion: v1, kind: Node, metadata: {name: a1}, status: {allocatable: {pods: 9, "
+         "cpu: 4}, conditions: [{type: Ready, status: 'True'}]}}\n---\n{apiVersion: v1, kind: Pod, "
+         "metadata: {name: p}, spec: {nodeName: a1, " +
+         of_spec + "}, status: {" + status + "}}\n";
+}
+
+const std::string kOwnClaim = "resourceClaims: [{name: c, resourceClaimName: own}], ";
+const std::string kTwoCpus =
+    claiming_job("t", 1, "spec: {containers: [{name: c, resources: {requests: {cpu: 2}}}]}");
+const std::string kAdapters =
+    nodes({{'a', 2}}) + device_class("nic", "device.driver == 'net'") +
+    slice("a1", "net", kFourDevices) +
+    slice("a2", "net", "{name: a, attributes: {fast: {bool: true}}}, {name: b}");
+const std::string kAllAdapters = claim_template("all", "deviceClassName: nic, allocationMode: All");
+const std::string kClaimedGpus = nodes({{'a', 1}}, 0) + slice("a1", "gpu.nvidia.com", kFourDevices);
+
 const ClaimCase kClaimCases[] = {
+    {"PreferredAffinity", kScattered,
+     claiming_job("t", 4, spec(4, near({"none", "nvidia.com/gpu.clique"}))), "t: c1 c2 c3 c4"},
+    {"PreferredAffinityClosesNoNode", nodes({{'a', 1}, {'x', 1}}),
+     claiming_job("t", 2, spec(4, near({"nvidia.com/gpu.clique"}))), "t: a1 x1"},
+    {"PreferredAffinityAcrossPodSets", kScattered,
+     job_set("t", {{2, spec(4, near({"pool"}))}, {2, spec(3, near({"pool"}))}}), "t: c1 c2 c3 c4"},
+    {"PreferredAffinityByAnUnknownLabel", kScattered, claiming_job("t", 1, spec(4, near({"none"}))),
+     "t: a1", "preferred pod affinity by none"},
+    {"RoomForNumNodes", kScattered,
+     "{apiVersion: resource.nvidia.com/v1beta1, kind: ComputeDomain, metadata: {name: d}, spec: "
+     "{numNodes: 4, channel: {resourceClaimTemplate: {name: d}}}}\n" +
+         claiming_job("t", 1, spec(4, kChannel)),
+     "t: c1"},
+    {"AnInfeasibleResizeTakesNoRoom",
+     resized("containers: [{name: c, resources: {requests: {cpu: 9}}}]",
+             "conditions: [{type: PodResizePending, status: 'True', reason: Infeasible}], "
+             "containerStatuses: [{name: c, resources: {requests: {cpu: 1}}}]"),
+     kTwoCpus, "t: a1"},
+    {"APodLevelResizeKeepsItsRoomUntilItIsDone",
+     resized("resources: {requests: {cpu: 1}}, containers: [{name: c}]",
+             "resources: {requests: {cpu: 3}}"),
+     kTwoCpus, "", "cpu runs out"},
+    {"ASelectorOfAKnownClass", kAdapters,
+     claim_template("n",
+                    "deviceClassName: nic, selectors: [{cel: {expression: "
+                    "\"device.attributes['net'].fast\"}}]") +
+         claiming_job("t", 1, spec(0, claims("n"))) + claiming_job("u", 1, spec(0, claims("n"))),
+     "t: a2", "selected devices of class nic run out"},
+    {"ATermOutsideTheSubset", kAdapters,
+     claim_template("n", "deviceClassName: nic, count: 3, selectors: [{cel: {expression: x}}]") +
+         claiming_job("t", 1, spec(0, claims("n"))),
+     "t: a1", "a CEL term outside"},
+    {"AllTakesTheWholeSetOfAnySize", kAdapters,
+     kAllAdapters + claim_template("n", "deviceClassName: nic") +
+         claiming_job("t", 2, spec(0, claims("all"))) + claiming_job("u", 1, spec(0, claims("n"))),
+     "t: a1 a2"},
+    {"AllNeedsAnUnusedSet", kAdapters + allocated("net", "other") + running("p", "a1", kOwnClaim),
+     kAllAdapters + claiming_job("t", 2, spec(0, claims("all"))), "",
+     "claims all devices of class nic"},
+    {"ASharedClaimCountsOnce",
+     kAdapters + allocated("net", "nic") + running("p", "a1", kOwnClaim) +
+         running("q", "a1", kOwnClaim),
+     claim_template("n", "deviceClassName: nic, count: 3") +
+         claiming_job("t", 1, spec(0, claims("n"))),
+     "t: a1"},
+    {"AnAdapterInUseMayRegainItsAttributes",
+     nodes({{'a', 1}}) + slice("a1", "net", "{name: a}") +
+         device_class("nic", "has(device.attributes['net'].name)") + allocated("net", "other") +
+         running("p", "a1", kOwnClaim),
+     claim_template("n", "deviceClassName: nic") + claiming_job("t", 1, spec(0, claims("n"))), "",
+     "Waiting"},
+    {"AContainerCannotUseClaimedGpus", kClaimedGpus + device_class("gpu.nvidia.com", "true"),
+     claiming_job("t", 1, spec(4, "")), ""},
+    {"AContainerUsesAnExtendedResourceName",
+     kClaimedGpus +
+         device_class("gpu.nvidia.com", "true", "extendedResourceName: nvidia.com/gpu, "),
+     claiming_job("t", 1, spec(4, "")), "t: a1"},
+    {"ThePluginsNumberCounts", nodes({{'a', 1}}, 3) + slice("a1", "gpu.nvidia.com", kFourDevices),
+     claiming_job("t", 1, spec(4, "")), "", "the largest node has 3"},
     {"OneClique", kScattered, domain("d") + claiming_job("t", 4, spec(4, kChannel)),
      "t: c1 c2 c3 c4"},
     {"WaitsForAClique", kScattered + running("p", "c1", kChannel),
@@ -299,6 +401,21 @@ TEST(Locks, DevicesCountAgainstQuotaAndLocksDoNot) {
   };
   EXPECT_THAT(with_pods(1), HasSubstr("Placed"));
   EXPECT_THAT(with_pods(2), HasSubstr("Quota: nvidia.com/gpu"));
+}
+
+TEST(Reports, CallTheNvlinkLevelARackAlthoughItHasALevelBelow) {
+  std::string cluster = nodes({{'a', 2}});
+  for (const std::string host : {"a1", "a2"})
+    cluster.insert(cluster.find("kubernetes.io/hostname: " + host), "tray: tray-" + host + ", ");
+  cluster +=
+      "---\n{apiVersion: kueue.x-k8s.io/v1beta2, kind: Topology, metadata: {name: t}, spec: "
+      "{levels: [{nodeLabel: nvidia.com/gpu.clique}, {nodeLabel: tray}, {nodeLabel: "
+      "kubernetes.io/hostname}]}}\n";
+  for (const char* command : {"schedule", "rackmap"}) {
+    const Answer answer = run({command}, cluster, claiming_job("t", 2, spec(4, "")));
+    EXPECT_EQ(answer.exit, 0);
+    EXPECT_THAT(answer.out + answer.err, Not(HasSubstr("tray")));
+  }
 }
 
 TEST(Locks, ExplainNamesTheHolderAndChecksItsEnd) {

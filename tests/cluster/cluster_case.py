@@ -168,7 +168,7 @@ class ClusterCase(unittest.TestCase):
         done = subprocess.run(
             command, env=environment(), capture_output=True, text=True, timeout=60
         )
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        self.assertIn(code, (None, done.returncode), done.stdout + done.stderr)
         return done.stdout + done.stderr
 
     def queue_file(self, *items):

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """Pods with resource claims, which kube-scheduler allocates on the nodes that Tessera chose."""
 
-from cluster_case import COMPUTE_DOMAINS, JOBSET, ClusterCase, name_of
-from harness import manifests
+from cluster_case import COMPUTE_DOMAINS, GROVE, JOBSET, ClusterCase, name_of
+from harness import chart, manifests
 from harness.manifests import node_of
 from stand_ins.dra_driver import channel_slice, reconcile_daemons
+from stand_ins.grove import reconcile_clique_sets
 from stand_ins.jobset import reconcile_jobsets
 
 DEVICES = "resource.k8s.io/v1"
@@ -60,6 +61,32 @@ class Claims(ClusterCase):
         self.assert_none_released(third)
         self.kubelets.finish(others)
         self.assert_racks(self.running(third, 2), small)
+
+    def test_grove_gets_the_gate_from_the_policy_and_claims_a_channel(self):
+        for item in chart.render(self.plane, "add-gate.yaml", admissionPolicies={"addGate": True}):
+            self.create(item)
+        managed = {"metadata": {"labels": {"tessera.dev/managed": "true"}}}
+        self.api.patch(manifests.manifest("v1", "Namespace", self.namespace), managed)
+        pods = self.claiming_job("serve", 3, "plain")["spec"]["template"]
+        trial = (self.path("v1", "Pod") + "?dryRun=All", manifests.manifest("v1", "Pod", "p", **pods))
+
+        def is_gated():
+            is_loaded = self.api.code("POST", *trial) != 503
+            return is_loaded and self.api.call("POST", *trial)["spec"].get("schedulingGates")
+
+        self.until("the policy", is_gated)
+        self.add_rack_with_channels("small", 2)
+        large = self.add_rack_with_channels("large", 6)
+        self.add_domain("serve")
+        self.stand_ins.append(reconcile_clique_sets)
+        self.serve()
+        role = {"roleName": "worker", "replicas": 3, "podSpec": pods["spec"]}
+        template = {
+            "cliques": [{"name": "worker", "labels": {"app": "serve"}, "spec": role}],
+            "podCliqueScalingGroups": [{"name": "all", "cliqueNames": ["worker"], "replicas": 2}],
+        }
+        serve = self.add(GROVE, "PodCliqueSet", "serve", spec={"replicas": 1, "template": template})
+        self.assert_racks(self.running(serve, 6), large)
 
     def test_roles_of_one_compute_domain_share_a_rack(self):
         self.add_rack_with_channels("small", 2)

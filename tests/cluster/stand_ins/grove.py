@@ -6,6 +6,8 @@ from harness.manifests import child, node_of
 
 from .objects import add_pod, by_name, ensure, is_live, owned
 
+GROVE_GATE = {"name": "grove.io/podgang-pending-creation"}
+
 
 def reconcile_clique_sets(api, namespace):
     for clique_set in by_name(api, GROVE, "PodCliqueSet", namespace).values():
@@ -31,9 +33,11 @@ def reconcile_gang(api, clique_set, replica, may_start):
     body = {"spec": {"podgroups": [group]}}
     api.patch(ensure(api, child(clique_set, POD_GANGS, "PodGang", name, body, base)), body)
     for pod in pods:
-        if may_start and pod["spec"].get("schedulingGates"):
-            api.patch(pod, {"spec": {"schedulingGates": None}})
-    gated = spec["podSpec"] | {"schedulingGates": [{"name": "grove.io/podgang-pending-creation"}]}
+        gates = pod["spec"].get("schedulingGates", [])
+        if may_start and GROVE_GATE in gates:
+            gates.remove(GROVE_GATE)
+            api.patch(pod, {"spec": {"schedulingGates": gates}})
+    gated = spec["podSpec"] | {"schedulingGates": [GROVE_GATE]}
     labels = written["labels"] | {"grove.io/podgang": name, "grove.io/podclique": name}
     for _ in range(spec["replicas"] - len(pods)):
         add_pod(api, clique, {"spec": gated}, labels)

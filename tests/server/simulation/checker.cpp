@@ -209,7 +209,7 @@ Checker::Usage Checker::usage() {
   Usage used;
   for (const auto& [name, pod] : server_.all("pods")) {
     const std::string node = node_of(pod);
-    if (node.empty()) continue;
+    if (node.empty() || is_idle_check(pod)) continue;
     used.by_node[node] += gpus_of(pod);
     const bool may_be_replaced = is_terminating(pod) || changed_nodes_.contains(node);
     used.by_queue[may_be_replaced ? "replaced " + charged_[name] : charged_[name]] += gpus_of(pod);

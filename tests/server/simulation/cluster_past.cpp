@@ -42,6 +42,7 @@ void ClusterPast::note_node(const Json& before, const Json& after) {
 
 void ClusterPast::note_pod(const Json& before, const Json& after) {
   const std::string& app = app_of(after.is_null() ? before : after);
+  if (is_idle_check(before) || is_idle_check(after)) return;
   const std::string from = node_of(before), to = node_of(after);
   if (from != to) by_node_[from].usage_changed = by_node_[to].usage_changed = loop_.now();
   if (from.empty() && !to.empty()) by_workload_[app].started_pod = loop_.now();
@@ -192,6 +193,7 @@ std::map<std::string, std::int64_t> ClusterPast::booked_gpus() {
   }
   for (const auto& [name, pod] : server_.all("pods")) {
     const std::string node = node_of(pod);
+    if (is_idle_check(pod)) continue;
     if (!node.empty() && !empty_slots.extract({app_of(pod), node})) booked[node] += gpus_of(pod);
   }
   return booked;

@@ -3,6 +3,8 @@
 
 #include <array>
 
+#include "tests/server/simulation/adapters.h"
+#include "tests/server/simulation/idle_checks.h"
 #include "tests/server/simulation/rare_events.h"
 
 namespace tessera::simulation {
@@ -12,7 +14,7 @@ constexpr std::int64_t kFaultySeconds = 90;
 
 class History : public Cluster {
  public:
-  History(std::uint64_t seed, PlantedBug bug) : Cluster(seed) {
+  History(std::uint64_t seed, PlantedBug bug) : Cluster(seed), seed_(seed) {
     network.bug = bug;
     server.observe(std::bind_front(&History::follow, this));
   }
@@ -45,6 +47,8 @@ class History : public Cluster {
     if (has_backlog_) sometime([this] { refill_backlog(); }, 30 * kSecond);
     if (loop.percent(35)) sometime([this] { start_deployment(); }, 20 * kSecond);
     if (loop.percent(30)) start_tree();
+    if (seed_ % 4 == 0) start_idle_checks();
+    if (seed_ % 6 == 0) adapters_.emplace(*this);
     keep_replicas_running();
     run(kFaultySeconds);
     come_to_rest();
@@ -198,6 +202,14 @@ class History : public Cluster {
     }
   }
 
+  void start_idle_checks() {
+    options_.settings.evict_below_priority = 0;
+    IdleChecks& checks = idle_checks_.emplace(*this);
+    checks.test_idle_nodes();
+    for (int i = 0; i < 6; ++i) sometime([&checks] { checks.test_idle_nodes(); });
+    for (int i = 0; i < 2; ++i) sometime([this] { server.delete_pod(any_pod_of("idle")); });
+  }
+
   void maybe(std::int64_t percent, std::function<void()> event) {
     if (loop.percent(percent)) sometime(std::move(event));
   }
@@ -211,6 +223,8 @@ class History : public Cluster {
     if (loop.percent(30)) manifest["spec"]["backoffLimit"] = 0;
     if (loop.percent(8)) workloads.limit_pods(name, loop.between(0, job.pods - 1));
     if (rare_) rare_->change_workload(job, manifest);
+    if (adapters_ && job.way != Way::kBind)
+      Adapters::claim(manifest["spec"]["template"], loop.one_of<std::string>({"nic", "rdma"}));
     server.put("jobs", manifest);
     maybe(50, [=, this] { workloads.limit_pods(name, INT64_MAX); });
     maybe(40, [=, this] { workloads.finish_job(name); });
@@ -408,7 +422,10 @@ class History : public Cluster {
     checker.report(7, "the writes, orders or reads of pods do not end");
   }
 
+  const std::uint64_t seed_;
   ReplicaOptions options_;
+  std::optional<IdleChecks> idle_checks_;
+  std::optional<Adapters> adapters_;
   std::optional<RareEvents> rare_;
   std::optional<TreeService> tree_;
   std::array<Replica*, 2> current_{};

@@ -36,6 +36,7 @@ inline const std::string& owner_of(const Json& object) {
 inline const std::string& app_of(const Json& pod) {
   return text(pod, {"metadata", "labels", "app"});
 }
+inline bool is_idle_check(const Json& pod) { return app_of(pod) == "idle"; }
 inline const std::string& rack_of(const Json& node) {
   return text(node, {"metadata", "labels", kRackLabel});
 }

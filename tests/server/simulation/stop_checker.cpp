@@ -30,7 +30,7 @@ StopChecker::StopChecker(Network& network, Workloads& workloads, ClusterPast& pa
 }
 
 void StopChecker::follow(const std::string& resource, const Json& before, const Json& after) {
-  if (!network_.serves_replica) return;
+  if (!network_.serves_replica || is_idle_check(before)) return;
   if (resource == "gangs") {
     const Json& status = field(after, {"status"});
     if (text(status, {"phase"}) == "Evicting" || !field(status, {"requeueState", "shed"}).is_null())

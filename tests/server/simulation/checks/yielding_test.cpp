@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+// Pods of other schedulers yield to a gang if their priority is low enough.
+#include "tests/server/simulation/adapters.h"
+#include "tests/server/simulation/checks/cluster_fixture.h"
+#include "tests/server/simulation/idle_checks.h"
+
+namespace tessera::simulation {
+namespace {
+
+struct Yielding : ClusterFixture {
+  Yielding() { options.settings.evict_below_priority = 0; }
+
+  void start_checks() {
+    checks.test_idle_nodes();
+    serve(options);
+  }
+  void add_check(const std::string& on, const char* patch = "{}") {
+    Json check = checks.pod_on(on);
+    check.merge_patch(Json::parse(patch));
+    server.put("pods", check);
+  }
+  /// The checks have no owner, so the model of budgets takes all that run to be spare.
+  void require_checks(std::int64_t count) {
+    workloads.add_budget("idle", -count);
+    run(2);
+  }
+
+  IdleChecks checks{*this};
+  ReplicaOptions options;
+};
+
+TEST_F(Yielding, IsOffByDefault) {
+  options = {};
+  start_checks();
+  add_job(urgent(1));
+  run(60);
+  EXPECT_THAT(running("idle"), SizeIs(4));
+}
+
+TEST_F(Yielding, OnlyTheNeededPodsGoAndNoGangIsPreempted) {
+  add_job({"low", 1});
+  start_checks();
+  add_job(urgent(2, Way::kSuspend));
+  run(30);
+  EXPECT_THAT(running("urgent"), SizeIs(2));
+  EXPECT_THAT(running("low"), SizeIs(1));
+  EXPECT_THAT(running("idle"), SizeIs(1));
+  EXPECT_THAT(events("idle-0"), HasSubstr("Preempted"));
+}
+
+TEST_F(Yielding, TheLowestPriorityOnANodeGoesFirst) {
+  for (const int priority : {-1, -9}) {
+    Json check = checks.pod_on("r-0");
+    check["spec"]["priority"] = priority;
+    check["spec"]["containers"][0]["resources"]["limits"][kGpu] = "2";
+    server.put("pods", check);
+  }
+  serve(options);
+  add_job({.name = "half", .gpus = 2});
+  run(20);
+  EXPECT_THAT(nodes("half"), ElementsAre("r-0"));
+  EXPECT_THAT(running("idle"), ElementsAre("idle-0"));
+}
+
+TEST_F(Yielding, PodsOfNodesOfKueueAndAtTheThresholdStay) {
+  add_check(
+      "r-0",
+      R"({"metadata":{"ownerReferences":[{"apiVersion":"apps/v1","kind":"DaemonSet","name":"d"}]}})");
+  add_check("r-1", R"({"metadata":{"annotations":{"kubernetes.io/config.mirror":"x"}}})");
+  add_check("r-2", R"({"metadata":{"labels":{"kueue.x-k8s.io/podset":"main"}}})");
+  add_check("r-3", R"({"spec":{"priority":0}})");
+  serve(options);
+  add_job(urgent(1));
+  run(60);
+  EXPECT_THAT(says("urgent"), StartsWith("Waiting"));
+  EXPECT_THAT(network.log, Not(HasSubstr("/eviction")));
+}
+
+TEST_F(Yielding, AGangOfNoHigherPriorityWaitsAndThenDoesNotYieldItself) {
+  start_checks();
+  workloads.inject("low", [](Json& made) { made["spec"]["priority"] = -1; });
+  add_job({"low", 1});
+  run(60);
+  EXPECT_THAT(running("idle"), SizeIs(4));
+  EXPECT_THAT(says("low"), HasSubstr("do not yield to it"));
+  server.delete_pod("idle-2");
+  run(30);
+  add_queue("a", 400);
+  add_job({"wide", 4});
+  run(30);
+  EXPECT_THAT(nodes("low"), ElementsAre("r-2"));
+  EXPECT_THAT(running("idle"), SizeIs(3));
+}
+
+TEST_F(Yielding, ABudgetCountsBeforeAnybodyIsStopped) {
+  add_job({"low", 1});
+  start_checks();
+  run(20);
+  require_checks(1);
+  add_job(urgent(4));
+  run(60);
+  fail_over(options);
+  EXPECT_THAT(running("idle"), SizeIs(3));
+  EXPECT_THAT(events("low"), Not(HasSubstr("Preempted")));
+  require_checks(0);
+  run(40);
+  EXPECT_THAT(running("urgent"), SizeIs(4));
+}
+
+TEST_F(Yielding, AfterARefusalTheGangBacksOff) {
+  start_checks();
+  refuse({"/eviction"}, 403, "a policy forbids it");
+  add_job({"train", 4});
+  run(30);
+  EXPECT_THAT(says("train"),
+              AllOf(StartsWith("Waiting Backoff"), HasSubstr("a policy forbids it")));
+  allow_all();
+  run(150);
+  EXPECT_THAT(running("train"), SizeIs(4));
+}
+
+TEST_F(Yielding, EvictionsThatKeepFailingHaveADeadline) {
+  start_checks();
+  refuse({"/eviction"}, 503);
+  add_job({"train", 4});
+  run(130);
+  EXPECT_THAT(says("train"), StartsWith("Waiting Backoff"));
+}
+
+TEST_F(Yielding, ASuccessorMakesTheGangBackOff) {
+  start_checks();
+  controllers.delay_next_step("idle-3", 15 * kSecond);
+  add_job({"train", 4});
+  run(12);
+  add_check("r-0");
+  run(60);
+  EXPECT_THAT(running("idle"), ElementsAre("idle-4"));
+  EXPECT_THAT(says("train"), AllOf(StartsWith("Waiting Backoff"), HasSubstr("has taken node r-0")));
+}
+
+TEST_F(Yielding, ASpareThatIsBeingTestedRepairsAGang) {
+  add_job({"train", 3});
+  start_checks();
+  run(20);
+  controllers.drain("r-0");
+  run(40);
+  EXPECT_THAT(nodes("train"), ElementsAre("r-1", "r-2", "r-3"));
+  EXPECT_THAT(events("train"), Not(HasSubstr("NodeFailures")));
+}
+
+TEST_F(Yielding, APodGoesForTheDevicesThatItHasClaimed) {
+  Adapters adapters(*this);
+  adapters.add_template("four", "rdma", 4);
+  Json check = checks.pod_on("r-0"), job = job_manifest({"train", 4});
+  check["spec"]["containers"][0].erase("resources");
+  Adapters::claim(check, "nic");
+  Adapters::claim(job["spec"]["template"], "four");
+  server.put("pods", check);
+  serve(options);
+  server.put("jobs", job);
+  run(30);
+  EXPECT_THAT(running("train"), SizeIs(4));
+  EXPECT_THAT(running("idle"), IsEmpty());
+}
+
+}  // namespace
+}  // namespace tessera::simulation
