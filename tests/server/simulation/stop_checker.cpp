@@ -167,6 +167,8 @@ void StopChecker::check_preemption(const std::string& victim, const std::string&
   }
   if (stop.preemptors.empty())
     return network_.report(3, victim + " is stopped, although nobody may preempt it: " + message);
+  if (message.find("(InCohortReclamation); the eviction would violate") != std::string::npos)
+    budget_ignored_at_[stop.preemptors[0]] = stop.time;
   await_preemptor(stop);
 }
 
@@ -175,7 +177,8 @@ void StopChecker::await_preemptor(const Preemption& stop) {
   for (const std::string& name : stop.preemptors) {
     if (past_.workload(name).started_pod >= stop.time) return network_.pass(kPreemptorStarts);
   }
-  if (network_.lag.horizon() < stop.time + kLongestStop)
+  const std::int64_t last_stop = std::max(stop.time, budget_ignored_at_[stop.preemptors[0]]);
+  if (network_.lag.horizon() < last_stop + kLongestStop)
     return loop_.after(kSecond, [this, stop] { await_preemptor(stop); });
   for (const std::string& name : stop.preemptors) {
     if (const auto obstacle = later_obstacle(stop, name)) return network_.pass(*obstacle);

@@ -47,6 +47,8 @@ class StopChecker {
   ClusterPast& past_;
   bool holds_room_;
   std::map<std::string, Statement> statements_;  // by the owner of the Gang
+  /// With reclaimIgnoresBudgets, the last victim of a preemptor is deleted later than the others.
+  std::map<std::string, std::int64_t> budget_ignored_at_;
 };
 
 }  // namespace tessera::simulation
