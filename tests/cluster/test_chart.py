@@ -148,7 +148,7 @@ class Chart(ClusterCase):
         path.write_text(self.plane.client("kubectl", "create", *query, stdin=rendered))
         self.assertRegex(path.read_text(), 'evictPodsBelowPriority"?: ?0')
         self.add_rack("a", 1)
-        self.tessera("topology", "--live", "--config", str(path))
+        self.tessera("rackmap", "--live", "--config", str(path))
 
     def test_role_covers_every_kind_that_the_program_reads(self):
         kinds = json.loads(fetch(self.serve().api_port, "/-/kinds")[1])["resources"]
