@@ -48,6 +48,7 @@ profiles:
     noLimitDelay: 24h               # a gang without a limit is due this long after its arrival
     maxOverrun: 1h                  # this long after its limit, a gang counts as having none
     maxGuess: 72h                   # no reservation waits for a gang without a limit that has run this long
+  flavorWithoutRequests: false      # true: a pod set without requests takes a flavor of its gang or queue
   messages: Kueue                   # Clear | Kueue: words of refusals
   batch: 256                        # 1..4096 workloads planned in one cycle of rounds: Sequential
   search:                           # long searches, with rounds: Sequential and while time goes on

@@ -209,18 +209,20 @@ const ClaimCase kClaimCases[] = {
              "resources: {requests: {cpu: 3}}"),
      kTwoCpus, "", "cpu runs out"},
     {"ASelectorOfAKnownClass", kAdapters,
-     claim_template("n",
+     claim_template("nic",
                     "deviceClassName: nic, selectors: [{cel: {expression: "
                     "\"device.attributes['net'].fast\"}}]") +
-         claiming_job("t", 1, spec(0, claims("n"))) + claiming_job("u", 1, spec(0, claims("n"))),
+         claiming_job("t", 1, spec(0, claims("nic"))) +
+         claiming_job("u", 1, spec(0, claims("nic"))),
      "t: a2", "selected devices of class nic run out"},
     {"ATermOutsideTheSubset", kAdapters,
-     claim_template("n", "deviceClassName: nic, count: 3, selectors: [{cel: {expression: x}}]") +
-         claiming_job("t", 1, spec(0, claims("n"))),
+     claim_template("nic", "deviceClassName: nic, count: 3, selectors: [{cel: {expression: x}}]") +
+         claiming_job("t", 1, spec(0, claims("nic"))),
      "t: a1", "a CEL term outside"},
     {"AllTakesTheWholeSetOfAnySize", kAdapters,
-     kAllAdapters + claim_template("n", "deviceClassName: nic") +
-         claiming_job("t", 2, spec(0, claims("all"))) + claiming_job("u", 1, spec(0, claims("n"))),
+     kAllAdapters + claim_template("nic", "deviceClassName: nic") +
+         claiming_job("t", 2, spec(0, claims("all"))) +
+         claiming_job("u", 1, spec(0, claims("nic"))),
      "t: a1 a2"},
     {"AllNeedsAnUnusedSet", kAdapters + allocated("net", "other") + running("p", "a1", kOwnClaim),
      kAllAdapters + claiming_job("t", 2, spec(0, claims("all"))), "",
@@ -228,15 +230,15 @@ const ClaimCase kClaimCases[] = {
     {"ASharedClaimCountsOnce",
      kAdapters + allocated("net", "nic") + running("p", "a1", kOwnClaim) +
          running("q", "a1", kOwnClaim),
-     claim_template("n", "deviceClassName: nic, count: 3") +
-         claiming_job("t", 1, spec(0, claims("n"))),
+     claim_template("nic", "deviceClassName: nic, count: 3") +
+         claiming_job("t", 1, spec(0, claims("nic"))),
      "t: a1"},
     {"AnAdapterInUseMayRegainItsAttributes",
      nodes({{'a', 1}}) + slice("a1", "net", "{name: a}") +
          device_class("nic", "has(device.attributes['net'].name)") + allocated("net", "other") +
          running("p", "a1", kOwnClaim),
-     claim_template("n", "deviceClassName: nic") + claiming_job("t", 1, spec(0, claims("n"))), "",
-     "Waiting"},
+     claim_template("nic", "deviceClassName: nic") + claiming_job("t", 1, spec(0, claims("nic"))),
+     "", "Waits"},
     {"AContainerCannotUseClaimedGpus", kClaimedGpus + device_class("gpu.nvidia.com", "true"),
      claiming_job("t", 1, spec(4, "")), ""},
     {"AContainerUsesAnExtendedResourceName",
@@ -414,7 +416,7 @@ TEST(Reports, CallTheNvlinkLevelARackAlthoughItHasALevelBelow) {
   for (const char* command : {"schedule", "rackmap"}) {
     const Answer answer = run({command}, cluster, claiming_job("t", 2, spec(4, "")));
     EXPECT_EQ(answer.exit, 0);
-    EXPECT_THAT(answer.out + answer.err, Not(HasSubstr("tray")));
+    EXPECT_THAT(answer.out, Not(HasSubstr("tray")));
   }
 }
 

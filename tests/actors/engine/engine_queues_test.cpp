@@ -207,10 +207,12 @@ TEST(Quota, IgnoredPlacesPodsOfWhichNothingIsCovered) {
   pod_set.request = {};
   pod_set.request.set(Symbol("memory"), 0);
   builder.workload("w", {required(pod_set, kRack)});
-  EngineOptions ignoring;
-  ignoring.ignore_quota = true;
-  EXPECT_EQ(schedule(builder.build()), "w Never Flavor");
-  EXPECT_EQ(schedule(builder.build(), ignoring), "w Placed main[c:2]");
+  EngineOptions options;
+  EXPECT_EQ(schedule(builder.build(), options), "w Placed main[c:2]");
+  options.profile.flavor_without_requests = false;
+  EXPECT_EQ(schedule(builder.build(), options), "w Never Flavor");
+  options.ignore_quota = true;
+  EXPECT_EQ(schedule(builder.build(), options), "w Placed main[c:2]");
 }
 
 struct GateCase {

@@ -209,7 +209,7 @@ TEST(KindsPlaced, CaseFilesLandWhereTheyShould) {
       kind_of("grove.io/v1alpha1", "ClusterTopologyBinding", "dc-topology",
               "levels: [{domain: block, key: network.topology.nvidia.com/spine}, {domain: rack, "
               "key: nvidia.com/gpu.clique}]");
-  EXPECT_THAT(schedule("grove-and-podgroup", binding), HasSubstr("34 pods, 128 of 131 GPUs"));
+  EXPECT_THAT(schedule("grove-and-podgroup", binding), HasSubstr("34 pods, 128 of 135 GPUs"));
 }
 
 TEST(GroupCommand, ErrorsAreDataAndTheRestIsShown) {

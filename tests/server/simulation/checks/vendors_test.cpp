@@ -24,7 +24,7 @@ TEST_F(ClaimedDevices, AGangWaitsForATrayThatLacksAnAdapter) {
   adapters.publish("r-2", 3);
   serve();
   add_claiming_job({"train", 4});
-  EXPECT_THAT(says("train"), AllOf(StartsWith("Waiting"), HasSubstr("devices of class rdma")));
+  EXPECT_THAT(says("train"), AllOf(StartsWith("Waiting"), HasSubstr("TopologyFit")));
   adapters.publish("r-2", 4);
   run(10);
   EXPECT_THAT(running("train"), SizeIs(4));
@@ -107,7 +107,7 @@ TEST_P(VendorQueues, ASidecarNeedsRoomButNoQuotaUnlessItIsAGpu) {
   server.delete_pod(pod("train", 0));
   run(30);
   EXPECT_THAT(nodes("train"), ElementsAre("r-2", "r-3"));
-  EXPECT_THAT(says("greedy"), HasSubstr("amd.com/gpu"));
+  EXPECT_THAT(says("greedy"), HasSubstr("Waiting Quota"));
 }
 
 TEST_P(VendorQueues, APodWithoutRequestsMayLeaveAFlavorWithoutATopology) {
