@@ -103,6 +103,7 @@ int print_trace(const GenerateTraceFlags& flags) {
   ingest::TraceTable table =
       flags.from.empty() ? ingest::TraceTable() : ingest::read_table(flags.from, flags.options);
   ingest::count_dates_from_first({&table, 1});
+  ingest::check_queues(cluster, table);
   const Result<std::string> note =
       flags.from.empty() ? generate_trace(mix, cluster, plan, take)
                          : convert_table(flags, plan, std::move(table.rows), cluster, take);

@@ -93,17 +93,9 @@ Mix read_mix(const std::string& name, std::vector<Error>& errors) {
 }
 
 Result<Mix> fit_mix(Mix mix, const ingest::RowCluster& cluster) {
-  std::vector<std::string> queues;
-  for (const auto& [namespace_name, name] : cluster.queues) queues.push_back(name);
   for (const GangClass& each : mix) {
-    const std::string& queue = each.row.queue;
-    if (queue.empty() || queues.empty() || std::count(queues.begin(), queues.end(), queue) > 0)
-      continue;
-    return fail(ErrorCode::kInvalidInput,
-                std::string("the cluster has no ") +
-                    (cluster.has_kai_queues ? "leaf Queue" : "LocalQueue") + " \"" + queue + "\"" +
-                    did_you_mean(queue, queues),
-                each.where);
+    if (const std::string fault = cluster.queue_fault(each.row); !fault.empty())
+      return fail(ErrorCode::kInvalidInput, fault, each.where);
   }
   std::erase_if(mix,
                 [&](const GangClass& each) { return !cluster.holds(cluster.gang_of(each.row)); });

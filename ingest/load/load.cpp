@@ -336,6 +336,7 @@ Result<void> Loader::State::add_rows(std::vector<TraceTable> tables, TraceOption
   role = Role::kRequest;
   in_trace = true;
   for (TraceTable& table : tables) {
+    check_queues(cluster, table);
     context_.errors.insert(context_.errors.end(), table.errors.begin(), table.errors.end());
     notes_.insert(notes_.end(), table.notes.begin(), table.notes.end());
     for (TraceRow& row : table.rows) {

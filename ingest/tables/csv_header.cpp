@@ -31,17 +31,16 @@ Result<ColumnNames> parse_column_names(const std::string& text) {
 CsvHeader::CsvHeader(std::vector<std::string> line, const ColumnNames& mapped)
     : cells(std::move(line)), columns(cells.size(), kOther) {
   for (std::size_t i = 0; i < cells.size(); ++i) {
-    for (const Column column : {kTime, kRun, kGpus, kLimit, kStart, kEnd}) {
+    for (const Column column : {kTime, kRun, kGpus, kLimit, kStart, kEnd, kQueue, kPriority}) {
       const auto own = mapped.find(kKeys.at(column));
       const bool is_mapped = own != mapped.end();
+      if (is_name(column) && !is_mapped) continue;
       if ((is_mapped || columns[i] == kOther) &&
           lower_case(cells[i]) == lower_case(is_mapped ? own->second : kKeys.at(column)))
         columns[i] = column;
     }
   }
-  if (has(kRun))
-    std::replace_if(
-        columns.begin(), columns.end(), [](Column each) { return each >= kStart; }, kOther);
+  if (has(kRun)) std::replace_if(columns.begin(), columns.end(), is_start_or_end, kOther);
 }
 
 bool CsvHeader::has(Column column) const {
@@ -58,11 +57,11 @@ std::string CsvHeader::name_of(Column column) const {
 std::vector<std::pair<std::string, std::string>> CsvHeader::faults(
     const ColumnNames& mapped) const {
   std::vector<std::pair<std::string, std::string>> all;
-  for (const Column column : {kTime, kRun, kGpus, kLimit, kStart, kEnd}) {
+  for (const Column column : {kTime, kRun, kGpus, kLimit, kStart, kEnd, kQueue, kPriority}) {
     const std::string key = kKeys.at(column);
     if (std::count(columns.begin(), columns.end(), column) > 1)
       all.emplace_back(name_of(column), "is in the header twice");
-    if (has(column) || (column >= kStart && has(kRun))) continue;
+    if (has(column) || (is_start_or_end(column) && has(kRun))) continue;
     const std::size_t before = all.size();
     for (const std::string& cell :
          column == kRun || column == kLimit ? ignored() : std::vector<std::string>()) {

@@ -19,10 +19,24 @@ using ColumnNames = std::map<std::string, std::string>;
 Result<ColumnNames> parse_column_names(const std::string& text);
 
 struct CsvHeader {
-  /// The start and the end are read only in place of a run time.
-  enum Column : std::uint8_t { kTime, kRun, kGpus, kLimit, kStart, kEnd, kOther };
-  static constexpr std::array<const char*, kOther> kKeys = {"time",         "runSeconds", "gpus",
-                                                            "limitSeconds", "start",      "end"};
+  /// The start and the end are read only in place of a run time. The queue and the priority are
+  /// read only if --columns names them, because a log may mean something else by these words.
+  enum Column : std::uint8_t {
+    kTime,
+    kRun,
+    kGpus,
+    kLimit,
+    kStart,
+    kEnd,
+    kQueue,
+    kPriority,
+    kOther
+  };
+  static constexpr std::array<const char*, kOther> kKeys = {
+      "time", "runSeconds", "gpus", "limitSeconds", "start", "end", "queue", "priority"};
+
+  static bool is_start_or_end(Column column) { return column == kStart || column == kEnd; }
+  static bool is_name(Column column) { return column == kQueue || column == kPriority; }
 
   CsvHeader() = default;
   CsvHeader(std::vector<std::string> line, const ColumnNames& mapped);

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "topology/derive.h"
+#include "topology/text/nearest.h"
 #include "topology/text/wording.h"
 
 namespace tessera::ingest {
@@ -212,6 +213,17 @@ std::string RowCluster::line_text(const TraceRow& row, std::int64_t number) cons
          (row.start > 0 ? R"(,"startSeconds":)" + seconds_of_row(*row.start) : "") +
          (row.checkpoint > 0 ? R"(,"checkpointSeconds":)" + seconds_of_row(*row.checkpoint) : "") +
          R"(,"workload":)" + job_text(row, number) + "}\n";
+}
+
+std::string RowCluster::queue_fault(const TraceRow& row) const {
+  const auto is_named = [&](const auto& each) { return each.second == row.queue; };
+  if (row.queue.empty() || queues.empty() || std::any_of(queues.begin(), queues.end(), is_named))
+    return {};
+  std::vector<std::string> known;
+  known.reserve(queues.size());
+  for (const auto& each : queues) known.push_back(each.second);
+  return std::string("the cluster has no ") + (has_kai_queues ? "leaf Queue " : "LocalQueue ") +
+         in_quotes(row.queue) + did_you_mean(row.queue, known);
 }
 
 }  // namespace tessera::ingest

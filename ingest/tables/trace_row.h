@@ -46,6 +46,8 @@ struct RowCluster {
   RowGang gang_of(const TraceRow& row) const;
   /// True if the gang fits the empty cluster.
   bool holds(const RowGang& gang) const;
+  /// Returns why the row's queue cannot be used, or an empty text.
+  std::string queue_fault(const TraceRow& row) const;
   /// The largest power of two that a rack holds.
   std::int64_t slice_trays() const;
   static std::string job_name(std::int64_t number) { return "j" + std::to_string(number); }

@@ -148,6 +148,8 @@ class TableReader {
                          .run = values[kRun],
                          .gpus = std::max<std::int64_t>(1, std::llround(gpus)),
                          .limit_seconds = (values[kLimit] + kBillion - 1) / kBillion,
+                         .priority = cells[kPriority],
+                         .queue = cells[kQueue],
                          .line = line_});
   }
 
@@ -227,7 +229,7 @@ class TableReader {
     for (std::string_view rest = text; !rest.empty();) {
       if (const auto cells = csv_cells(take_line(rest), delimiter_)) {
         for (std::size_t i = 0; i < std::min(cells->size(), header_.cells.size()); ++i) {
-          if (header_.columns[i] != kOther) marks.learn((*cells)[i]);
+          if (header_.columns[i] < kQueue) marks.learn((*cells)[i]);
         }
       }
     }
@@ -257,7 +259,8 @@ class TableReader {
       // pandas writes the numbers of its rows into a first column without a name.
       if (i > 0 && header_.cells[i].empty())
         return report("", in_quotes(cells[i]) + " stands in a column without a name");
-      if (column == kOther) continue;
+      if (CsvHeader::is_name(column)) row[column] = cells[i];
+      if (column >= kQueue) continue;
       const auto date =
           column == kTime || column >= kStart ? seconds_of_date(cells[i]) : std::nullopt;
       if (column == kTime && out_.rows.empty()) out_.has_dates = date.has_value();
@@ -323,6 +326,18 @@ void count_dates_from_first(std::span<TraceTable> tables) {
   for (TraceTable& table : tables) {
     for (TraceRow& row : table.rows) row.arrival -= table.has_dates ? first : 0;
   }
+}
+
+void check_queues(const RowCluster& cluster, TraceTable& table) {
+  std::map<std::string, std::string> faults;
+  for (const TraceRow& row : table.rows) {
+    if (faults.contains(row.queue)) continue;
+    if (const std::string& fault = faults[row.queue] = cluster.queue_fault(row); !fault.empty())
+      table.errors.push_back({ErrorCode::kInvalidInput,
+                              fault + ", so its rows are left out",
+                              {table.file, row.line, 0, "", "queue"}});
+  }
+  std::erase_if(table.rows, [&](const TraceRow& row) { return !faults.at(row.queue).empty(); });
 }
 
 }  // namespace tessera::ingest

@@ -33,4 +33,8 @@ TraceTable read_table(const std::string& path, const TraceOptions& options);
 /// Makes the earliest date of the tables the time 0.
 void count_dates_from_first(std::span<TraceTable> tables);
 
+/// Leaves out the rows whose queue the cluster lacks, with an error for the first row of each
+/// queue.
+void check_queues(const RowCluster& cluster, TraceTable& table);
+
 }  // namespace tessera::ingest

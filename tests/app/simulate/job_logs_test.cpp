@@ -66,5 +66,26 @@ TEST_F(JobLogs, EachLineThatIsNoObjectIsAnError) {
   EXPECT_EQ(report("t.jsonl", kThree + "5\n\"a\"\nnull\n" + kThree)["errors"], 3);
 }
 
+TEST_F(JobLogs, RowsNameTheirQueuesAndPrioritiesOnlyOnRequest) {
+  const std::string head =
+      "\n---\n{apiVersion: kueue.x-k8s.io/v1beta2, metadata: {name: q}, kind: ";
+  const std::string queues = scratch.file(
+      "queues.yaml",
+      head + "WorkloadPriorityClass, value: 9}" + head +
+          "Topology, spec: {levels: [{nodeLabel: kubernetes.io/hostname}]}}" + head +
+          "ResourceFlavor}" + head + "LocalQueue, spec: {clusterQueue: q}}" + head +
+          "ClusterQueue, spec: {namespaceSelector: {}, preemption: {withinClusterQueue: "
+          "LowerPriority}, resourceGroups: [{coveredResources: [nvidia.com/gpu], flavors: [{name: "
+          "q, resources: [{name: nvidia.com/gpu, nominalQuota: 4}]}]}]}}");
+  const std::string log = "time,runSeconds,gpus,queue,priority\n0,900,4,q,\n60,60,4,q,q\n";
+  const std::vector<std::string> named{"-C", queues, "--columns", "queue=queue,priority=priority"};
+  EXPECT_EQ(report("t.csv", log, {"-C", queues})["evictions"], 0);
+  EXPECT_EQ(report("t.csv", log, named)["evictions"], 1);
+  report("t.csv", log + "70,1,4,qq,\n", named);
+  EXPECT_NE(answer.err.find("t.csv:4: queue: the cluster has no LocalQueue \"qq\""),
+            std::string::npos)
+      << answer.err;
+}
+
 }  // namespace
 }  // namespace tessera::app_test
