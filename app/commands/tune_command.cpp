@@ -125,7 +125,7 @@ Session open_tuning(const TuneFlags& flags, RacePlan& plan, Messages& messages, 
       flags.run, input, flags.samples, messages, exit, [&](const config::Settings& settings) {
         plan.baseline = named_profile(settings, flags.baseline);
         const Space space = flags.space.empty()
-                                ? default_space(plan.baseline)
+                                ? default_space(settings, plan.baseline)
                                 : read_space(flags.space, settings, plan.baseline, errors);
         require_none(errors, messages);
         plan.candidates = draw_candidates(
@@ -207,8 +207,9 @@ void add_tune(CLI::App& app, Run& run) {
                    "The number of samples that are kept for the verdict (default: 6)")
       ->check(between(0, 10'000));
   command->add_option("--baseline", flags->baseline, "The profile to beat (default: kueue)");
-  add_file("--space", flags->space,
-           "The profiles to try (default: the built-in ones, and the keys that change placement)");
+  add_file(
+      "--space", flags->space,
+      "The profiles to try (default: all configured ones, and the keys that change placement)");
   add_file("--objective", flags->objective,
            "What to improve (default: the p95 wait of gangs above 64 GPUs)");
   command->add_option("--runs", flags->runs, "Try at most this many candidates (default: 24)")

@@ -88,7 +88,7 @@ std::string Paired::verdict_text() const {
   if (strands) return "worse (more gangs never start)";
   if (verdict != Verdict::kNoise) return verdict_name(verdict);
   if (samples == 0) return "noise (no such gangs)";
-  if (!margin) return "noise (fewer than 3 samples)";
+  if (!margin) return "not tested: add --windows 6, or --seeds 6 for a mix";
   if (*margin == 0) return "noise (equal in every sample)";
   return "noise (could show " + fixed(100 * change_of(metric, *margin), 1) +
          unit_of_change(metric) + ")";

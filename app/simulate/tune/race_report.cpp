@@ -88,23 +88,43 @@ std::string changes_text(const config::Profile& profile, const config::Profile& 
   return joined(changes, " ");
 }
 
+bool has_equal_figures(const Standing& a, const Standing& b) {
+  const auto figures = [](const Standing& each) {
+    return std::tie(each.use.samples, each.use.ours, each.objective.ours);
+  };
+  return figures(a) == figures(b);
+}
+
+/// Returns the named profiles, and the best candidates that do not repeat another's figures.
+std::vector<const Standing*> shown_standings(const RaceResult& result) {
+  std::vector<const Standing*> shown;
+  for (const Standing& each : result.candidates) {
+    const bool is_new = std::none_of(shown.begin(), shown.end(), [&](const Standing* other) {
+      return has_equal_figures(each, *other);
+    });
+    const bool is_named = !each.profile->name.starts_with("candidate-");
+    if (is_named || (is_new && shown.size() < kMostStandingsShown)) shown.push_back(&each);
+  }
+  return shown;
+}
+
 output::Table standings_table(const RacePlan& plan, const RaceResult& result) {
   constexpr auto kRight = output::Table::Align::kRight;
   output::Table table({{"PROFILE"},
                        {"SAMPLES", kRight},
                        {"OBJECTIVE", kRight},
                        {"vs BASELINE (95 %)", kRight},
-                       {"GPU USE", kRight},
+                       {"GPU USE vs BASELINE", kRight},
                        {"VERDICT"},
                        {"FRONT"},
                        {"CHANGES"}});
-  for (const Standing& each : result.candidates) {
-    if (table.rows() == kMostStandingsShown) break;
+  for (const Standing* shown : shown_standings(result)) {
+    const Standing& each = *shown;
     const Paired& aim = each.objective;
     table.add(
         {each.profile->name, std::to_string(each.use.samples),
          aim.samples > 0 ? aim.metric.value_text(aim.ours) : "", aim.change_text(),
-         percent(each.use.ours),
+         (each.use.change() >= 0 ? "+" : "") + fixed(100 * each.use.change(), 1) + " points",
          verdict_name(aim.verdict) + std::string(each.broken.empty() ? "" : ", out of bounds"),
          each.front ? "*" : "", changes_text(*each.profile, plan.baseline)});
   }
@@ -112,6 +132,12 @@ output::Table standings_table(const RacePlan& plan, const RaceResult& result) {
 }
 
 std::string held_back_text(const Standing& held) {
+  const Paired& aim = held.objective;
+  if (aim.verdict == Verdict::kNoise && aim.loss() < 0 && held.broken.empty())
+    return "held back  " + held.profile->name + " changed the " + aim.metric.name() + " by " +
+           aim.change_text() + ", but " +
+           counted(static_cast<std::int64_t>(aim.samples), "sample", "samples") +
+           " cannot rule out chance. Use a longer trace.";
   return "held back  " + held.profile->name + ": " +
          (held.objective.samples > 0 ? held.objective.change_text() + ", " : "") +
          held.objective.verdict_text() +
@@ -163,9 +189,9 @@ output::Report race_report(const RacePlan& plan, const RaceResult& result,
                          " on " + std::to_string(plan.training()) + " samples, " +
                          std::to_string(plan.held_back) + " held back; " + record_text(record));
   out.parts.emplace_back(standings_table(plan, result));
-  if (result.candidates.size() > kMostStandingsShown)
-    out.parts.emplace_back("and " + std::to_string(result.candidates.size() - kMostStandingsShown) +
-                           " more, which -o json lists");
+  if (const std::size_t rest = result.candidates.size() - shown_standings(result).size(); rest > 0)
+    out.parts.emplace_back("and " + std::to_string(rest) +
+                           " more that are no better, which -o json lists");
   return out;
 }
 

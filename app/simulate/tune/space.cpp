@@ -99,10 +99,14 @@ void read_axes(config::ValueReader& file, reader::Value map, const std::string& 
 
 }  // namespace
 
-Space default_space(const config::Profile& baseline) {
+Space default_space(const config::Settings& settings, const config::Profile& baseline) {
   Space space;
-  for (const config::Profile& profile : config::built_in_settings().profiles)
-    space.push_back({profile});
+  for (const config::Profile& profile : settings.profiles) space.push_back({profile});
+  // The user's own profiles come first, so that a small --runs cannot leave them out.
+  const config::Settings built_in = config::built_in_settings();
+  std::stable_partition(space.begin(), space.end(), [&](const Grid& each) {
+    return built_in.find_profile(each.base.name) == nullptr;
+  });
   // These are single points, so that a random draw from the large grids cannot miss them.
   for (config::Profile patient : {config::default_profile(), config::goodput_profile()}) {
     for (const std::int64_t halves : {1, 4, 12}) {

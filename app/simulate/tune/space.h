@@ -23,9 +23,9 @@ struct Grid {
 
 using Space = std::vector<Grid>;
 
-/// The built-in profiles, several patient ones, and a grid around the baseline over the keys that
-/// the schema marks.
-Space default_space(const config::Profile& baseline);
+/// The profiles of the settings, several patient ones, and a grid around the baseline over the keys
+/// that the schema marks.
+Space default_space(const config::Settings& settings, const config::Profile& baseline);
 
 /// With any error, the space must not be used.
 Space read_space(const std::string& file, const config::Settings& settings,

@@ -199,7 +199,7 @@ TEST(Space, IsDrawnWithoutRepeatsAndWholeIfItIsSmall) {
 
 TEST(Space, TheDefaultHasTheKeysThatTheSchemaMarks) {
   std::vector<std::string> keys;
-  const Space space = default_space({});
+  const Space space = default_space(config::built_in_settings(), {});
   for (const Grid& grid : space) {
     for (const Grid::Axis& axis : grid.axes) keys.push_back(axis.field->path);
   }
@@ -212,8 +212,8 @@ TEST(Space, TheDefaultHasTheKeysThatTheSchemaMarks) {
 
 TEST(Space, TheDefaultVariesBackfillBesideABaselineThatCannotHaveIt) {
   const config::Settings settings = config::built_in_settings();
-  const auto drawn =
-      draw_candidates(default_space(*settings.find_profile("kueue-0.19")), settings, 24, 1);
+  const auto drawn = draw_candidates(default_space(settings, *settings.find_profile("kueue-0.19")),
+                                     settings, 24, 1);
   EXPECT_GT(
       std::count_if(drawn.begin(), drawn.end(), [](const auto& each) { return each.backfill; }), 8);
 }
