@@ -146,6 +146,10 @@ std::vector<output::Plot> load_plots(const LoadRecord& record, const LoadFigures
 std::vector<std::string> load_warnings(const LoadFigures& figures) {
   std::vector<std::string> out;
   constexpr int kTooManyRequests = 429;
+  if (figures.dropped > 0)
+    out.emplace_back("the rate was not reached: " + grouped(figures.dropped) + " of " +
+                     grouped(figures.offered(), "gang", "gangs") +
+                     " could not be sent. Lower --rate, or use --batch");
   if (figures.sent_late > figures.offered() / 100)
     out.emplace_back(
         "the client fell behind: it sent " + grouped(figures.sent_late, "gang", "gangs") +

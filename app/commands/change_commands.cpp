@@ -138,8 +138,22 @@ std::vector<std::string> workloads_of(Remote& remote, const RemoteObject& job,
   return names;
 }
 
+/// A user of the plugin usually has a cluster and no server.
+void advise_plugin_user(const ChangeFlags& flags, const std::string& active) {
+  if (!runs_as_kubectl_plugin() || !flags.server.server.empty()) return;
+  try {
+    Remote(flags.server).call({"GET", "/statez"});
+  } catch (const CommandError& error) {
+    throw CommandError(error.exit(),
+                       "in a cluster, set spec.active of the Gang to " + active +
+                           R"(: kubectl patch gang GANG --type merge -p '{"spec":{"active":)" +
+                           active + "}}' (" + error.what() + ")");
+  }
+}
+
 template <bool active>
 int set_active(const ChangeFlags& flags) {
+  advise_plugin_user(flags, active ? "true" : "false");
   const std::string& place = flags.namespace_name;
   return change_each(
       flags, active ? "resumed" : "suspended", [&](Remote& remote, const RemoteObject& each) {

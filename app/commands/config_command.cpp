@@ -8,6 +8,7 @@
 #include "app/console/terminal.h"
 #include "app/session.h"
 #include "config/explain.h"
+#include "config/schema.h"
 #include "config/view.h"
 
 namespace tessera::app {
@@ -30,7 +31,15 @@ int view(const ConfigFlags& flags) {
 int check(const ConfigFlags& flags) {
   Messages messages = start_messages(flags.run);
   ExitCode exit;
-  read_settings(flags.file, messages, exit);
+  const config::Settings settings = read_settings(flags.file, messages, exit);
+  for (const config::Profile& profile : settings.profiles) {
+    for (const config::ProfileField* field :
+         config::differences(profile, config::default_profile())) {
+      if (!profile.backfill && field->path.starts_with("backfill."))
+        messages.note("profile " + profile.name + ": " + field->path +
+                      " has no effect without backfill.enabled: true");
+    }
+  }
   if (messages.errors() == 0 && !write_stdout(flags.file + ": valid\n")) exit.add(Exit::kInternal);
   return finish(flags.run, messages, exit);
 }

@@ -5,6 +5,7 @@
 
 #include <CLI/CLI.hpp>
 #include <cstring>
+#include <nlohmann/json.hpp>
 
 #include "app/commands/verb_flags.h"
 #include "app/console/file_writer.h"
@@ -42,9 +43,14 @@ int serve(const ServeCommand& flags) {
 }
 
 int reload(const VerbFlags& flags) {
-  start_messages(flags.run);
-  Remote(flags.server).call({"POST", "/-/reload"});
+  Messages messages = start_messages(flags.run);
+  const api::Json answer = Remote(flags.server).json({"POST", "/-/reload"});
+  for (const std::string& each : answer.value("warnings", std::vector<std::string>()))
+    messages.warning(each);
   print("the configuration is reloaded\n");
+  if (answer.contains("profile"))
+    messages.note("profile " + api::text_at(answer, "profile") +
+                  " decides; profileRules or serve --profile can choose another");
   return 0;
 }
 

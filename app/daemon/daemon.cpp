@@ -159,14 +159,14 @@ class Daemon {
     return flags_.uses_cluster() || !config_.metrics_address || config_.metrics_address->is_local();
   }
 
-  void ask_for_reload(std::function<void(Result<void>)> done) {
+  void ask_for_reload(std::function<void(Result<Reloaded>)> done) {
     const std::lock_guard lock(mutex_);
     reloads_.push_back(std::move(done));
     kill(getpid(), SIGHUP);
   }
 
   void reload() {
-    std::vector<std::function<void(Result<void>)>> asked;
+    std::vector<std::function<void(Result<Reloaded>)>> asked;
     {
       const std::lock_guard lock(mutex_);
       asked.swap(reloads_);
@@ -174,7 +174,7 @@ class Daemon {
     sd_notify(
         0, ("RELOADING=1\nMONOTONIC_USEC=" + std::to_string(steady_nanoseconds() / 1000)).c_str());
     ServerConfig next = read_server_config(flags_, &config_.settings);
-    Result<void> result;
+    Result<Reloaded> result = Reloaded{next.setup.profile, next.warnings};
     for (const Error& each : next.errors) write_log(LogLevel::kError, each.text());
     if (next.errors.empty()) {
       config_ = std::move(next);
@@ -199,7 +199,7 @@ class Daemon {
   std::vector<std::unique_ptr<http::Listener>> listeners_;
   std::unique_ptr<Service> service_;
   std::mutex mutex_;
-  std::vector<std::function<void(Result<void>)>> reloads_;  // of clients that wait
+  std::vector<std::function<void(Result<Reloaded>)>> reloads_;  // of clients that wait
 };
 
 }  // namespace

@@ -6,9 +6,11 @@
 #include <algorithm>
 #include <array>
 #include <climits>
+#include <nlohmann/json.hpp>
 #include <span>
 #include <vector>
 
+#include "server/api/api_json.h"
 #include "server/api/discovery.h"
 #include "server/http/clocks.h"
 #include "server/routes/browser_guard.h"
@@ -227,14 +229,17 @@ void Router::handle(http::Request request, const http::Respond& respond) {
 
 Routed Router::reload(Call& call) {
   return call.need("POST").and_then([&] { return call.need(Role::kAdmin); }).map([&] {
-    reload_([respond = call.respond](Result<void> done) {
+    reload_([respond = call.respond](Result<Reloaded> done) {
       respond([done = std::move(done)] {
-        return done
-                   ? http::
-                         Response{200,
-                                  R"({"apiVersion":"v1","kind":"Status","status":"Success","code":200})"
-                                  "\n"}
-                   : error_response({422, "the old configuration stays: " + done.error().text()});
+        if (!done)
+          return error_response({422, "the old configuration stays: " + done.error().text()});
+        return http::Response{200, api::text_of({{"apiVersion", "v1"},
+                                                 {"kind", "Status"},
+                                                 {"status", "Success"},
+                                                 {"code", 200},
+                                                 {"profile", done->profile},
+                                                 {"warnings", done->warnings}}) +
+                                       "\n"};
       });
     });
   });

@@ -17,10 +17,15 @@
 
 namespace tessera::server {
 
+struct Reloaded {
+  std::string profile;
+  std::vector<std::string> warnings;
+};
+
 class Router : public http::Handler {
  public:
   /// Reads the configuration again, on another thread, and calls its argument with the result.
-  using Reload = std::function<void(std::function<void(Result<void>)>)>;
+  using Reload = std::function<void(std::function<void(Result<Reloaded>)>)>;
 
   /// `open`: /metrics needs no token. `only_metrics`: it has that path and health, no others.
   explicit Router(Reload reload, bool only_metrics = false, bool open = false)
