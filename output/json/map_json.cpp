@@ -75,7 +75,8 @@ class MapWriter {
     };
     if (scope.only_unhealthy && !any_host([&](std::size_t host) { return is_unhealthy(host); }))
       return false;
-    return rack.name.find(scope.search) != std::string::npos || any_host([&](std::size_t host) {
+    return rack.short_name == scope.search || rack.name.find(scope.search) != std::string::npos ||
+           any_host([&](std::size_t host) {
              return cluster_.nodes()[index(census_.hosts[host].node)].hostname().view().find(
                         scope.search) != std::string_view::npos;
            });
@@ -142,6 +143,7 @@ class MapWriter {
     std::size_t parent = 0;
     for (const Domain* domain : shown) {
       Json& out = all.emplace_back(Json{{"name", domain->name}});
+      if (domain->short_name != domain->name) out["shortName"] = domain->short_name;
       if (level > 0) {
         const std::vector<Domain>& above = census_.levels[level - 1].domains;
         while (!is_within(*domain, above[parent])) ++parent;

@@ -6,6 +6,7 @@
 #include <set>
 #include <unordered_map>
 
+#include "output/text/short_names.h"
 #include "topology/derive.h"
 #include "topology/text/hostlist.h"
 #include "topology/text/wording.h"
@@ -40,7 +41,7 @@ std::string capped(const std::string& parts, std::size_t most) {
 }
 
 /// The value of a domain as people see it: by the level's display label where nodes carry one.
-std::string shown_value(const solver::FlavorView& view, DomainId domain) {
+std::string_view shown_value_view(const solver::FlavorView& view, DomainId domain) {
   const topology::DomainTree& tree = view.tree();
   const int level = tree.level_of(domain);
   const topology::TopologyLevel& l = tree.topology().levels[static_cast<std::size_t>(level)];
@@ -49,28 +50,26 @@ std::string shown_value(const solver::FlavorView& view, DomainId domain) {
     for (int at = level; at < tree.leaf_level(); ++at) first = DomainId{tree.children(first).begin};
     const topology::NodeId node = tree.nodes(tree.leaf_of(first)).front();
     if (auto shown = view.nodes()[index(node)].labels.find(topology::Symbol(l.display)))
-      return shown->str();
+      return shown->view();
   }
-  const std::string value = tree.value(domain).str();
+  const std::string_view value = tree.value(domain).view();
   return value.empty() ? "(none)" : value;
 }
 
-}  // namespace
-
-std::string level_name(const topology::TopologySpec& topology, int level) {
-  const topology::TopologyLevel& l = topology.levels[static_cast<std::size_t>(level)];
-  return l.alias.empty() ? l.label.str() : l.alias;
+std::string shown_value(const solver::FlavorView& view, DomainId domain) {
+  return std::string(shown_value_view(view, domain));
 }
 
-std::string levels_text(const topology::TopologySpec& topology) {
-  std::string out;
-  for (int level = 0; level < static_cast<int>(topology.levels.size()); ++level) {
-    out += (level > 0 ? " > " : "") + level_name(topology, level);
+std::vector<std::string_view> shown_values(const solver::FlavorView& view, int level) {
+  std::vector<std::string_view> values;
+  const topology::DomainRange range = view.tree().level(level);
+  for (std::uint32_t d = range.begin; d < range.end; ++d) {
+    if (view.tree().exists(DomainId{d})) values.push_back(shown_value_view(view, DomainId{d}));
   }
-  return out;
+  return values;
 }
 
-std::string domain_name(const solver::FlavorView& view, DomainId domain) {
+std::string whole_name(const solver::FlavorView& view, DomainId domain) {
   const topology::DomainTree& tree = view.tree();
   const int level = tree.level_of(domain);
   std::string name = shown_value(view, domain);
@@ -98,12 +97,12 @@ std::string domain_name(const solver::FlavorView& view, DomainId domain) {
   return namesakes.empty() ? name : tree.path_text(domain);
 }
 
-std::vector<std::string> domain_names(const solver::FlavorView& view,
-                                      std::span<const DomainId> domains) {
+std::vector<std::string> whole_names(const solver::FlavorView& view,
+                                     std::span<const DomainId> domains) {
   constexpr std::size_t kFew = 16;  // cheaper one by one
   std::vector<std::string> names;
   if (domains.size() <= kFew) {
-    for (const DomainId domain : domains) names.push_back(domain_name(view, domain));
+    for (const DomainId domain : domains) names.push_back(whole_name(view, domain));
     return names;
   }
   const topology::DomainTree& tree = view.tree();
@@ -131,6 +130,42 @@ std::vector<std::string> domain_names(const solver::FlavorView& view,
         name = shown_value(view, tree.ancestor(domain, at)) + "/" + name;
       }
     }
+  }
+  return names;
+}
+
+}  // namespace
+
+std::string level_name(const topology::TopologySpec& topology, int level) {
+  const topology::TopologyLevel& l = topology.levels[static_cast<std::size_t>(level)];
+  return l.alias.empty() ? l.label.str() : l.alias;
+}
+
+std::string levels_text(const topology::TopologySpec& topology) {
+  std::string out;
+  for (int level = 0; level < static_cast<int>(topology.levels.size()); ++level) {
+    out += (level > 0 ? " > " : "") + level_name(topology, level);
+  }
+  return out;
+}
+
+std::string domain_name(const solver::FlavorView& view, DomainId domain) {
+  return domain_names(view, {&domain, 1})[0];
+}
+
+std::vector<std::string> domain_names(const solver::FlavorView& view,
+                                      std::span<const DomainId> domains) {
+  std::vector<std::string> names = whole_names(view, domains);
+  const topology::DomainTree& tree = view.tree();
+  std::vector<std::string_view> values;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    const int level = tree.level_of(domains[i]);
+    const bool is_host = tree.topology().host_level() && level == tree.leaf_level();
+    if (is_host || names[i].size() <= kLongestWholeName ||
+        names[i] != shown_value_view(view, domains[i]))
+      continue;
+    if (values.empty()) values = shown_values(view, level);
+    names[i] = short_name(names[i], values);
   }
   return names;
 }

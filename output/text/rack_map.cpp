@@ -56,7 +56,7 @@ class RackMap {
     for (const std::int64_t start : domain.starts) {
       starts += (starts.empty() ? "" : "/") + std::to_string(start);
     }
-    return {domain.name,
+    return {domain.short_name,
             hosts,
             std::to_string(domain.devices - domain.free) + "/" + std::to_string(domain.devices),
             std::to_string(domain.free),

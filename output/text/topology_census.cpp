@@ -8,6 +8,7 @@
 
 #include "output/text/names.h"
 #include "output/text/node_summary.h"
+#include "output/text/short_names.h"
 #include "solver/search/place.h"
 #include "topology/closed_cells.h"
 #include "topology/derive.h"
@@ -52,6 +53,7 @@ class CensusTaker {
     for (std::size_t i = 0; i < census_.hosts.size(); ++i) place_host(i);
     for (CensusLevel& level : census_.levels) sort_domains(level);
     for (std::size_t level = 1; level < census_.levels.size(); ++level) tell_apart(level);
+    for (CensusLevel& level : census_.levels) abbreviate(level);
     return count(std::move(census_));
   }
 
@@ -205,6 +207,17 @@ class CensusTaker {
     for (Domain& domain : census_.levels[level].domains) {
       while (!std::equal(above->path.begin(), above->path.end(), domain.path.begin())) ++above;
       if (times[domain.name] > 1) domain.name = above->name + "/" + domain.name;
+    }
+  }
+
+  static void abbreviate(CensusLevel& level) {
+    std::vector<std::string_view> names;
+    names.reserve(level.domains.size());
+    for (const Domain& domain : level.domains) names.emplace_back(domain.name);
+    const std::vector<std::string> shortened = short_names(names);
+    for (std::size_t i = 0; i < names.size(); ++i) {
+      const bool is_path = names[i].find('/') != std::string_view::npos;
+      level.domains[i].short_name = is_path ? level.domains[i].name : shortened[i];
     }
   }
 

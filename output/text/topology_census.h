@@ -45,6 +45,7 @@ inline constexpr std::array<std::int64_t, 4> kSegments = {16, 8, 4, 1};
 struct Domain {
   std::vector<topology::Symbol> path;  // values, coarsest first
   std::string name;                    // as people see it
+  std::string short_name = {};         // Tables and the page show this.
   std::vector<std::size_t> hosts;      // positions in Census::hosts, by host name
   std::int64_t usable = 0, devices = 0, free = 0, whole = 0;
   std::array<std::int64_t, 4> starts = {};

@@ -48,7 +48,7 @@ std::string topology_table(const core::ClusterView& cluster, const Census& censu
   for (const CensusLevel& level : census.levels) {
     for (const Domain& domain : level.domains) {
       std::vector<std::string> cells = {level.name,
-                                        domain.name,
+                                        domain.short_name,
                                         std::to_string(domain.hosts.size()),
                                         std::to_string(domain.usable),
                                         std::to_string(domain.devices),

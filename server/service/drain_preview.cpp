@@ -9,7 +9,9 @@
 
 #include "model/broken_hosts.h"
 #include "output/json/json_text.h"
+#include "output/text/preemption_text.h"
 #include "output/text/replacement_text.h"
+#include "output/text/short_names.h"
 #include "topology/text/wording.h"
 
 namespace tessera::server {
@@ -17,7 +19,18 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-/// A domain is named as `rackmap` shows it, or by its value if no other domain has that.
+bool is_named(const output::Domain& domain, const std::string& name) {
+  return domain.name == name || domain.short_name == name || domain.path.back().view() == name;
+}
+
+bool is_abbreviated(const output::Domain& domain, const std::string& name) {
+  const std::string_view value = domain.path.back().view();
+  // A longer text could be the whole name of a rack that is gone, such as UUID.1 beside UUID.12.
+  return name.size() >= output::kShortestPrefix && name.size() <= output::kLongestWholeName &&
+         value.size() > output::kLongestWholeName && value.starts_with(name);
+}
+
+/// A domain is named as `rackmap` shows it, by its value, or by the beginning of a long value.
 api::Answer<void> add_domain(const std::vector<output::Census>& censuses, const std::string& level,
                              const std::string& name, DrainedNodes& nodes) {
   std::set<std::string> levels, matches;
@@ -28,15 +41,19 @@ api::Answer<void> add_domain(const std::vector<output::Census>& censuses, const 
       if (!known ||
           census.topology.levels[static_cast<std::size_t>(*known)].label.view() != each.label)
         continue;
+      const bool is_exact = std::any_of(each.domains.begin(), each.domains.end(),
+                                        [&](const auto& domain) { return is_named(domain, name); });
       for (const output::Domain& domain : each.domains) {
-        if (domain.name != name && domain.path.back().view() != name) continue;
+        if (is_exact ? !is_named(domain, name) : !is_abbreviated(domain, name)) continue;
         matches.insert(domain.name);
         for (const std::size_t host : domain.hosts) nodes.insert(index(census.hosts[host].node));
       }
     }
   }
   if (matches.size() > 1)
-    return api::refuse(409, level + "/" + name + " may mean " + joined_with_and(matches));
+    return api::refuse(409,
+                       level + "/" + name + " may mean " +
+                           joined_with_and(output::first_few({matches.begin(), matches.end()})));
   if (!matches.empty()) return {};
   levels.insert("node");
   return api::refuse(

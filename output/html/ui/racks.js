@@ -84,9 +84,9 @@ class Painter {
   }
 
   /** @type {(rack: Domain) => HTMLElement} */
-  rack({ name, hosts = [], free }) {
+  rack({ name, shortName = name, hosts = [], free }) {
     return element("div", { class: "rack", role: "group", "aria-label": name },
-      element("span", {}, name),
+      element("span", { title: name }, shortName),
       element("div", { class: "hosts" }, ...hosts.map((host) => this.host(host))),
       element("span", {}, `${count(free)} ${this.unit} free`));
   }
@@ -101,11 +101,11 @@ class Painter {
 }
 
 /** @type {(domain: Domain, level: string, unit: string, parameters: URLSearchParams) => HTMLElement} */
-function tile({ name, devices, free, segments, unhealthyHosts, reservedHosts }, level, unit, parameters) {
+function tile({ name, shortName = name, devices, free, segments, unhealthyHosts, reservedHosts }, level, unit, parameters) {
   const href = address("racks", { level, domain: name }, parameters);
   const percent = devices > 0 ? Math.round((100 * (devices - free)) / devices) : 0;
   return element("a", { class: "tile", href, "data-focus": href },
-    element("b", {}, name),
+    element("b", { title: name }, shortName),
     meter(devices - free, devices),
     element("span", {}, `${percent}% used, ${count(free)} ${unit} free`),
     element("span", { class: "faint" }, `${counted(segments[0], "segment")} of 16`),

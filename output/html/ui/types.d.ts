@@ -10,7 +10,7 @@ interface Host {
   workload?: string; origin?: string; several?: boolean;
 }
 interface Figures { usableHosts: number; devices: number; free: number; segments: number[] }
-interface Domain extends Figures { name: string; parent?: string; unhealthyHosts: number; reservedHosts: number; hosts?: Host[] }
+interface Domain extends Figures { name: string; shortName?: string; parent?: string; unhealthyHosts: number; reservedHosts: number; hosts?: Host[] }
 interface ClusterMap extends Answer {
   flavors: string[]; flavor?: string; device?: string; level?: string; parentLevel?: string; hostsOutside?: number;
   totals?: Figures & { hosts: number; racks: number };
@@ -20,7 +20,7 @@ interface ClusterMap extends Answer {
 }
 
 interface Explanation {
-  unit?: string;
+  unit?: string; position?: number; queueLength?: number;
   sentences: { summary?: string[]; asks: string[] };
   reservation?: { holder: string; origin: string };
   levels?: {
@@ -35,7 +35,7 @@ interface Explanation {
 interface Workload {
   workload: string; namespace: string; origin: string; queue: string; clusterQueue: string; result: string; reason: string;
   pods: number; placedPods: number; gpus: number; priority: number;
-  created?: string; startsAt?: string; limitSeconds?: number; evictedBy?: string; message?: string; hosts?: string;
+  since: string; created?: string; startsAt?: string; limitSeconds?: number; evictedBy?: string; message?: string; hosts?: string;
   explanation?: Explanation;
 }
 interface WorkloadList extends Answer { results: Record<string, number>; matched: number; items: Workload[] }

@@ -2,6 +2,8 @@
 // `tessera drain` on a server, and `schedule --replace` on a copy of its state.
 #include <gmock/gmock.h>
 
+#include <regex>
+
 #include "tests/app/daemon/running_server.h"
 
 namespace tessera::app_test {
@@ -85,6 +87,16 @@ TEST_F(Drain, CommandsThatReadTheStateNameTheBrokenNodeAndItsReplacement) {
   EXPECT_EQ(failed.exit, 7);
   EXPECT_THAT(failed.out,
               HasSubstr("2 pods need a new place in rack r0, which has room for only 1"));
+}
+
+TEST_F(Drain, TakesTheShortNameThatTablesShow) {
+  const std::string nodes = std::regex_replace(rack_nodes(8), std::regex(R"(\br(\d)\b)"),
+                                               "7a3f0c1e-$1b2d-4e9a-8c47-0d1e2f3a4b5c.32766");
+  ASSERT_EQ(server.run({"apply", "-f", "-"}, nodes).exit, 0);
+  EXPECT_THAT(server.run({"rackmap"}).out, HasSubstr("\n7a3f0c1e-1  "));
+  EXPECT_THAT(server.run({"drain", "rack/7a3f0c1e"}).err, HasSubstr("may mean"));
+  EXPECT_THAT(server.run({"drain", "rack/7a3f0c1e-0"}).out, HasSubstr("runs on"));
+  EXPECT_EQ(lines_of(server.run({"uncordon", "rack/7a3f0c1e-0b2d"}).out).size(), 4U);
 }
 
 }  // namespace
