@@ -88,4 +88,14 @@ void LiveInventory::apply(const InventoryChanges& changes) {
   }
 }
 
+InventoryChanges LiveInventory::undoing(const InventoryChanges& changes) const {
+  InventoryChanges undo;
+  for (const auto& each : changes.workloads)
+    undo.workloads[each.first] = inventory_->workloads[workloads_.at(each.first)];
+  for (const auto& each : changes.pods)
+    undo.pods[each.first] = inventory_->pods[pods_.at(each.first)];
+  for (const topology::NodeRecord& node : changes.nodes) undo.nodes.push_back(*place_of(node));
+  return undo;
+}
+
 }  // namespace tessera::core

@@ -37,6 +37,9 @@ class LiveInventory {
   /// The positions of the pods that the changes name, and of all pods of the workloads that the
   /// changes or their pods name.
   std::set<std::size_t> pods_near(const InventoryChanges& changes) const;
+  /// Returns the changes that take these back. All that they name must exist.
+  InventoryChanges undoing(const InventoryChanges& changes) const;
+
   bool has_room(const InventoryChanges& changes) const;
   /// Needs has_room().
   void apply(const InventoryChanges& changes);

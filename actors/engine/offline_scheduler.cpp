@@ -8,6 +8,7 @@
 #include "actors/engine/admitted_changes.h"
 #include "actors/engine/local_engine.h"
 #include "actors/engine/report.h"
+#include "actors/explain/competition.h"
 #include "actors/explain/ending.h"
 #include "actors/explain/explain.h"
 #include "actors/explain/node_causes.h"
@@ -19,6 +20,7 @@
 #include "actors/feasibility/counted_pods.h"
 #include "actors/feasibility/held_parts.h"
 #include "actors/planner/as_planned.h"
+#include "actors/planner/fair_order.h"
 #include "actors/queues/shape.h"
 #include "model/held_at_start.h"
 
@@ -53,8 +55,7 @@ class OfflineScheduler::State {
         inventory_(std::move(inventory)),
         definitions_(std::make_shared<const Definitions>(inventory_)),
         engine_(definitions_, offline_options(options, *inventory_), limits_of(options)),
-        judge_(engine_.planner().planner(), definitions_->flavors, engine_.planner().worlds(),
-               engine_.planner().options().ignore_quota),
+        judge_(new_judge()),
         view_(*inventory_, engine_.planner(), positions_) {
     for (const HeldAtStart& held : held_at_start(inventory_)) {
       positions_.emplace(held.admitted.gang, held.position);
@@ -104,8 +105,11 @@ class OfflineScheduler::State {
     if (!slices.empty()) add_slices(gangs, slices, run, decisions);
     add_evictions(decisions);
     end_waiting(gangs, decisions);
+    stage_.reset();
+    backlog_.clear();
     waiting_.clear();
     for (const Decision& each : decisions) {
+      if (each.outcome != Outcome::kPlaced && !each.grows_from) backlog_.push_back(each.workload);
       if (lacks_room_or_quota(each)) waiting_.push_back(each.workload);
     }
     return decisions;
@@ -119,6 +123,21 @@ class OfflineScheduler::State {
            engine_.cycle().look().preemptions.evicting.empty();
   }
 
+  void suppose_waiting(std::vector<std::size_t> waiting) { backlog_ = std::move(waiting); }
+
+  /// More quota would also help the gangs that are too large for the present one.
+  Competition competition(std::size_t position, bool with_more_quota = false) {
+    std::vector<Waiting> others;
+    others.reserve(backlog_.size());
+    for (const std::size_t each : backlog_) others.push_back(waiting_of(each));
+    return competition_of(
+        engine_.planner().context(), waiting_of(position), others, [&](const Workload& each) {
+          const Reason reason = never_reason(each);
+          const bool lacks_quota = reason == Reason::kQuota || reason == Reason::kQuotaParent;
+          return lacks_quota ? !with_more_quota : reason != Reason::kNone;
+        });
+  }
+
   Reason never_reason(const Workload& workload) {
     const Directory::Entry entry = definitions_->directory.enter(workload);
     if (!entry.stands || entry.reason != Reason::kNone) return Reason::kNone;
@@ -126,8 +145,11 @@ class OfflineScheduler::State {
                                *entry.queue);
   }
 
-  bool follow(const InventoryChanges& changes) {
-    if (!may_follow(changes)) return false;
+  bool follow(const InventoryChanges& changes) { return may_follow(changes) && apply(changes); }
+
+  /// Returns false if the planner has built its state anew.
+  bool apply(const InventoryChanges& changes) {
+    told_.clear();
     outlook_.reset();
     waiting_.clear();
     if (!placed_.empty()) holders_.reset();
@@ -142,8 +164,12 @@ class OfflineScheduler::State {
     const std::uint64_t rebuilds = engine_.counters().rebuilds;
     engine_.submit(std::move(inputs));
     const std::vector<GangId> gangs = learn(engine_.settle(), adopted);
-    if (engine_.counters().rebuilds != rebuilds) return false;
     for (const GangId gang : gangs) holding_.emplace(positions_.at(gang), gang);
+    if (engine_.counters().rebuilds != rebuilds) {
+      holders_.reset();
+      judge_ = new_judge();
+      return false;
+    }
     if (!holders_) return true;
     for (const GangId gang : gangs) holders_->gangs.note(gang);
     pods.merge(live_->pods_near(changes));
@@ -153,16 +179,25 @@ class OfflineScheduler::State {
 
   Evidence explain(const Decision& decision, Depth depth) {
     Evidence evidence = decision.preemption ? Evidence() : explain_refusal(decision, depth);
+    if (decision.reason == Reason::kQueueMissing)
+      evidence.local_queues = local_queues_of(inventory_->workloads[decision.workload]);
     if (depth != Depth::kRemedies) return evidence;
     if (decision.preemption || decision.outcome == Outcome::kPlaced) {
       evidence.domain_levels = domain_levels(decision);
       return evidence;
     }
-    if (decision.outcome != Outcome::kWaits) return evidence;
-    if (!outlook_) reserve_for({});
     const Waiting gang = waiting_of(decision.workload);
-    add_preemption_advice(engine_.planner().context(), gang, decision, evidence);
-    if (lacks_room_or_quota(decision)) outlook_->explain(gang, decision.reason, evidence);
+    if (decision.outcome == Outcome::kWaits) {
+      if (!outlook_) reserve_for({});
+      add_preemption_advice(engine_.planner().context(), gang, decision, evidence);
+      if (lacks_room_or_quota(decision)) outlook_->explain(gang, decision.reason, evidence);
+    }
+    const bool advises_quota = std::any_of(
+        evidence.remedies.begin(), evidence.remedies.end(),
+        [](const Remedy& each) { return each.enough && each.kind == Remedy::Kind::kQuota; });
+    evidence.competition = competition(decision.workload, advises_quota);
+    check_promises(*gang.workload, std::bind_front(&State::would_start, this, decision.workload),
+                   evidence);
     return evidence;
   }
 
@@ -250,6 +285,76 @@ class OfflineScheduler::State {
     Evidence evidence;
     std::optional<topology::DomainId> contested;
   };
+
+  Judge new_judge() {
+    return {engine_.planner().planner(), definitions_->flavors, engine_.planner().worlds(),
+            options().ignore_quota};
+  }
+
+  std::vector<std::string> local_queues_of(const Workload& workload) const {
+    std::vector<std::string> names;
+    for (const LocalQueueRecord& each : inventory_->local_queues) {
+      if (each.namespace_name == workload.namespace_name) names.push_back(each.name);
+    }
+    return names;
+  }
+
+  /// Returns an engine that can follow changes, and that holds what this one holds.
+  State& stage() {
+    if (live_) return *this;
+    if (stage_) return *stage_;
+    Inventory copy = *inventory_;
+    for (const auto& [gang, held] : engine_.planner().worlds().live()) {
+      WorkloadStatus& status = copy.workloads[positions_.at(gang)].status;
+      if (!status.admission) status.admitted_at = options().now;
+      status.admission = *held.admission;
+      status.quota_reserved = true;
+    }
+    const auto records = std::make_shared<LiveInventory>(std::move(copy));
+    EngineOptions changing = options();
+    changing.live = true;
+    stage_ = std::make_unique<State>(records->inventory(), changing, records);
+    return *stage_;
+  }
+
+  bool would_start(std::size_t position, const Scenario& scenario) {
+    constexpr std::size_t kMostRehearsed = 10'000;
+    if (backlog_.size() > kMostRehearsed) return false;
+    const auto own = scenario.request ? scenario.request : waiting_of(position).workload;
+    const PlanQueue* queue = definitions_->directory.enter(*own).queue;
+    // Where queues take turns, the order also depends on which refused gangs a server tries again.
+    const bool takes_turns = options().profile.rounds == config::Rounds::kKueue ||
+                             is_ordered_fairly(engine_.planner().context(), *queue);
+    std::vector<Input> all{Submit{own}}, contenders;
+    for (const std::size_t each : backlog_) {
+      const Submit other{{inventory_, &inventory_->workloads[each]}};
+      if (each != position) all.emplace_back(other);
+      if (takes_turns && definitions_->directory.enter(*other.workload).queue != queue)
+        contenders.emplace_back(other);
+    }
+    return stage().rehearse(scenario, std::move(all), std::move(contenders));
+  }
+
+  /// Returns true if, after that change, the first of `all` starts and no contender could. It takes
+  /// everything back.
+  bool rehearse(const Scenario& scenario, std::vector<Input> all, std::vector<Input> contenders) {
+    InventoryChanges changes{{}, {}, scenario.nodes};
+    for (const std::string& key : scenario.finished) {
+      if (!holding_.contains(live_->workloads().at(key))) return false;
+      changes.workloads[key].reset();
+    }
+    for (const std::size_t pod : live_->pods_near(changes))
+      changes.pods[{inventory_->pods[pod].namespace_name, inventory_->pods[pod].name}].reset();
+    for (const auto& key : scenario.pods) changes.pods[key].reset();
+    const InventoryChanges undo = live_->undoing(changes);
+    if (!may_follow(undo)) return false;
+    apply(changes);
+    const bool starts = try_admissions(engine_, std::move(all)).at(0);
+    const std::vector<bool> others =
+        starts ? try_admissions(engine_, std::move(contenders)) : std::vector<bool>();
+    apply(undo);
+    return starts && std::count(others.begin(), others.end(), true) == 0;
+  }
 
   static bool lacks_room_or_quota(const Decision& decision) {
     return decision.outcome == Outcome::kWaits && !decision.preemption && !decision.grows_from &&
@@ -451,7 +556,9 @@ class OfflineScheduler::State {
   Positions positions_;  // of gangs that were submitted or hold something from the start
   PlannerView view_;
   std::vector<std::size_t> waiting_;  // positions, after the last run
+  std::vector<std::size_t> backlog_;  // It also has those that wait for other reasons.
   std::optional<StartOutlook> outlook_;
+  std::unique_ptr<State> stage_;
 };
 
 OfflineScheduler::OfflineScheduler(std::shared_ptr<const Inventory> inventory,
@@ -484,8 +591,12 @@ bool OfflineScheduler::stands_alone(std::size_t workload) const {
   return state_->stands_alone(inventory().workloads[workload]);
 }
 
-Reason OfflineScheduler::never_reason(std::size_t workload) {
-  return state_->never_reason(inventory().workloads[workload]);
+void OfflineScheduler::suppose_waiting(std::vector<std::size_t> waiting) {
+  state_->suppose_waiting(std::move(waiting));
+}
+
+Competition OfflineScheduler::competition(std::size_t workload) {
+  return state_->competition(workload);
 }
 
 bool OfflineScheduler::follow(const InventoryChanges& changes) { return state_->follow(changes); }

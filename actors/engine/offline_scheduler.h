@@ -59,8 +59,10 @@ class OfflineScheduler : public ClusterView {
 
   /// True if a run of this workload alone refuses it as a run of all waiting ones would.
   bool stands_alone(std::size_t workload) const;
-  /// As Judge::never_reason(), for a workload that its queue would evaluate. It needs no run.
-  Reason never_reason(std::size_t workload);
+  /// After run(): these workloads wait, although that run may not have planned them.
+  void suppose_waiting(std::vector<std::size_t> waiting);
+  /// Returns the rivals of a workload among those that wait after the last run.
+  Competition competition(std::size_t workload);
   /// Takes back what earlier runs placed, and applies the changes. The cost grows with the
   /// workloads that they touch. Needs a LiveInventory. False: it cannot follow these, and must not
   /// be used any more.
@@ -71,7 +73,8 @@ class OfflineScheduler : public ClusterView {
   /// Finds the reservations as if these workloads waited too, without planning them.
   void reserve_for(const std::vector<std::size_t>& waiting);
 
-  /// The evidence of a refusal of the last run, on the state after that run.
+  /// The evidence of a refusal of the last run, on the state after that run. With a LiveInventory,
+  /// remedies take that run back, and may move admitted workloads to new positions.
   Evidence explain(const Decision& decision, Depth depth);
 
   // The cluster as it is after the last run.

@@ -180,11 +180,23 @@ Decision Report::waiting_decision(const QueueState& queue, const QueueState::Sta
     decision.waits_in_rounds->inadmissible = !standing.active;
   }
   if (refused.reason == Reason::kNone || refused.reason == Reason::kPatience) {
-    const AsPlanned planned(workload(standing.gang), queue.queue(), engine_->planner().context());
-    judge_->judge(*planned, queue.queue(), refused.attempt, decision);
-    if (refused.reason == Reason::kPatience) decision.reason = refused.reason;
+    judge(queue.queue(), refused, decision);
   }
   return decision;
+}
+
+void Report::judge(const PlanQueue& queue, const RefusedWorkload& refused, Decision& decision) {
+  const auto [known, is_new] = judged_.try_emplace(refused.gang, decision);
+  Decision& verdict = known->second;
+  if (is_new) {
+    judge_->judge(*AsPlanned(*refused.workload, queue, engine_->planner().context()), queue,
+                  refused.attempt, verdict);
+    if (refused.reason == Reason::kPatience) verdict.reason = refused.reason;
+  }
+  verdict.workload = decision.workload;
+  verdict.solver_nanoseconds = decision.solver_nanoseconds;
+  verdict.waits_in_rounds = decision.waits_in_rounds;
+  decision = verdict;
 }
 
 const Workload& Report::workload(GangId gang) const {

@@ -34,6 +34,7 @@ class Report {
                             GangId head);
   /// The last refusal of a workload, brought up to date.
   const RefusedWorkload& refusal(const PlanQueue& queue, GangId gang);
+  void judge(const PlanQueue& queue, const RefusedWorkload& refused, Decision& decision);
   const Workload& workload(GangId gang) const;
 
   const Inventory* inventory_;
@@ -45,6 +46,7 @@ class Report {
   /// Last refusal by gang, and how many were admitted before it.
   std::map<GangId, std::pair<RefusedWorkload, std::size_t>> refused_;
   std::vector<Decision> waiting_;
+  std::map<GangId, Decision> judged_;  // Gangs that share an evaluation share its verdict.
 };
 
 }  // namespace tessera::core

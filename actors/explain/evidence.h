@@ -14,6 +14,7 @@
 
 #include "model/decision.h"
 #include "model/gang_id.h"
+#include "model/inventory.h"
 #include "model/nvlink_domains.h"
 #include "model/workload.h"
 #include "solver/trees/tree_reasons.h"
@@ -22,6 +23,24 @@
 namespace tessera::core {
 
 using topology::Symbol;
+
+/// A change that can be tried together with all waiting gangs.
+struct Scenario {
+  std::vector<std::string> finished = {};                      // These are keys of workloads.
+  std::vector<std::pair<std::string, std::string>> pods = {};  // These pods have ended.
+  std::vector<topology::NodeRecord> nodes = {};
+  std::shared_ptr<const Workload> request = {};  // If it is set, the gang asks for this.
+};
+
+/// The other gangs that want the same nodes or quota as a waiting gang.
+struct Competition {
+  std::int64_t position = 0, queue_length = 0;  // The position counts from 1, and 0 is none.
+  std::int64_t rivals = 0;
+  std::vector<std::shared_ptr<const Workload>> ahead = {};  // These rivals may be served first.
+  bool is_order_fixed = true;  // It is false if shares, rounds or reclaiming decide.
+  /// Some of them are admitted or have a promise, and a Scenario does not plan those.
+  bool has_unplanned = false;
+};
 
 /// One remedy. It was solved again on a copy before it is reported.
 struct Remedy {
@@ -43,7 +62,14 @@ struct Remedy {
   bool enough = false;
   std::int64_t fits = 0, need = 0;  // when not enough: how far it gets, in pods
   std::vector<std::shared_ptr<const Workload>> evicts = {};  // kPolicy and kHead
+  std::size_t jobs = 0;  // With kFinish, this many jobs or pods must end.
+  std::optional<Scenario> scenario = {};
+  bool starts = false;           // It is enough even beside the other waiting gangs.
+  bool fits_when_empty = false;  // A gang that can never fit would then only wait.
 };
+
+/// A remedy with more jobs than this does not name them, because some may not be needed.
+inline constexpr std::size_t kMostJobsOfRemedy = 64;
 
 /// What one level needs and has, in pods. There is an entry for each level where the request wants
 /// pods together: slice layers, the required or preferred level and the levels above. Where pods
@@ -136,11 +162,17 @@ struct EstimatedStart {
   std::vector<PodSetDecision> pod_sets = {};                     // empty: it follows a holder
 };
 
+/// A reservation keeps off only the gangs behind its holder.
+inline bool may_start_later(const EstimatedStart& start, const Competition& others) {
+  return start.reserved ? !others.ahead.empty() : others.rivals > 0;
+}
+
 /// What keeps a gang with the reason Reserved from starting.
 struct HeldBack {
   std::shared_ptr<const Workload> holder;
   std::int64_t until = 0;
   std::int64_t longest_limit = 0;  // seconds with which it would start now; 0: there are none
+  bool starts = false;             // That limit is enough even beside the other waiting gangs.
 };
 
 /// Whom a gang with the reason Patience would evict now, and when it stops waiting.
@@ -176,7 +208,9 @@ struct Evidence {
   std::vector<Blocker> blockers;
   std::vector<Remedy> remedies;
   bool preempts_in_vain = false;  // its queue allows evictions, and none that it allows would help
+  std::vector<std::string> local_queues;  // With QueueMissing, the namespace has these.
   // Only at kRemedies.
+  Competition competition;
   std::optional<EstimatedStart> start;
   std::optional<HeldBack> held_back;
   std::optional<PatientWait> patient;

@@ -11,6 +11,7 @@
 #include "actors/explain/ending.h"
 #include "actors/explain/never.h"
 #include "actors/explain/tree_evidence.h"
+#include "topology/text/wording.h"
 
 namespace tessera::core {
 namespace {
@@ -64,10 +65,27 @@ class Search {
 
  private:
   /// Keeps a solved candidate if it suffices, or if more pods fit than before.
-  void keep(Remedy::Kind kind, std::string subject, const Attempt& attempt) {
+  void keep(Remedy remedy, const Attempt& attempt) {
     const Reach reach = reach_of(workload_, attempt);
-    if (!reach.enough && reach.fits <= before_.fits) return;
-    remedies_.push_back({kind, std::move(subject), reach.enough, reach.fits, reach.need});
+    if (!reach.enough && reach.fits <= before_.fits && !remedy.fits_when_empty) return;
+    std::tie(remedy.enough, remedy.fits, remedy.need) =
+        std::tie(reach.enough, reach.fits, reach.need);
+    remedies_.push_back(std::move(remedy));
+  }
+
+  bool ends_never(const Workload& workload, QuotaRule rule) const {
+    return problem_.decision->outcome == Outcome::kNever &&
+           evaluate(workload, problem_.worlds->empty(), rule).placed;
+  }
+
+  void try_request(Remedy::Kind kind, std::string subject, Workload changed) {
+    changed.compute_domain.clear();  // Its levels have been applied already.
+    const auto request = std::make_shared<const Workload>(std::move(changed));
+    keep({.kind = kind,
+          .subject = std::move(subject),
+          .scenario = Scenario{.request = request},
+          .fits_when_empty = ends_never(*request, problem_.ever())},
+         evaluate(*request, problem_.worlds->current(), rule_));
   }
 
   bool spend() { return candidates_++ < kMaxCandidates; }
@@ -86,10 +104,11 @@ class Search {
     std::string name;            // as people see it
     std::int64_t amount = 0;
     std::vector<std::size_t> bound;  // those pods, in the inventory
+    bool is_of_other_queue = false;
   };
 
   /// The workloads that hold the contested domain; for a refusal by quota, those that hold the
-  /// quota. The one that holds most comes first.
+  /// quota. The one that holds most comes first, but those of its own queue before all others.
   std::vector<Holder> holders() const {
     std::vector<Holder> holders;
     for (const FlavorRejection& rejection : problem_.decision->rejections) {
@@ -97,10 +116,16 @@ class Search {
       if (const auto column = problem_.worlds->current().ledger().column(
               *problem_.queue->quota, Symbol(rejection.flavor), rejection.resource)) {
         for (const auto& [gang, amount] : problem_.worlds->current().quota_holders(*column)) {
-          holders.push_back({gang, display(problem_.positions->at(gang)), amount, {}});
+          const std::string& queue = problem_.worlds->live().at(gang).admission->cluster_queue;
+          holders.push_back({gang,
+                             display(problem_.positions->at(gang)),
+                             amount,
+                             {},
+                             queue != problem_.queue->name});
         }
         std::sort(holders.begin(), holders.end(), [](const Holder& a, const Holder& b) {
-          return std::tuple(-a.amount, a.name, *a.gang) < std::tuple(-b.amount, b.name, *b.gang);
+          return std::tie(a.is_of_other_queue, b.amount, a.name, *a.gang) <
+                 std::tie(b.is_of_other_queue, a.amount, b.name, *b.gang);
         });
         return holders;
       }
@@ -111,28 +136,54 @@ class Search {
     return holders;
   }
 
+  Attempt evaluate_without(std::span<const Holder> ended) const {
+    Ending ending;
+    for (const Holder& each : ended) ending.add(each.gang, each.bound);
+    return evaluate(workload_, ending.books(problem_), rule_);
+  }
+
+  /// Returns true if that is enough.
+  bool try_finishing(std::span<const Holder> ended) {
+    Scenario scenario;
+    std::vector<std::string> names;
+    for (const Holder& each : ended) {
+      names.push_back(each.name);
+      if (each.gang)
+        scenario.finished.push_back(problem_.worlds->live().at(*each.gang).workload->key());
+      for (const std::size_t position : each.bound) {
+        const PodRecord& pod = problem_.inventory->pods[position];
+        scenario.pods.emplace_back(pod.namespace_name, pod.name);
+      }
+    }
+    const Attempt attempt = evaluate_without(ended);
+    keep({.subject = joined_with_and(names), .jobs = ended.size(), .scenario = std::move(scenario)},
+         attempt);
+    return attempt.placed;
+  }
+
+  /// Returns holders whose end is enough, and of which each is needed. If none are, it returns all.
+  std::vector<Holder> needed_of(std::vector<Holder> all) const {
+    std::size_t count = 2;
+    while (!evaluate_without(std::span(all).first(count)).placed) {
+      if (count == all.size()) return all;
+      count = count >= kMostJobsOfRemedy ? all.size() : std::min(2 * count, all.size());
+    }
+    all.resize(count);
+    for (std::size_t i = count; count <= kMostJobsOfRemedy && all.size() > 1 && i-- > 0;) {
+      std::vector<Holder> fewer = all;
+      fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(i));
+      if (evaluate_without(fewer).placed) all = std::move(fewer);
+    }
+    return all;
+  }
+
   void finish_blockers() {
     if (problem_.decision->outcome == Outcome::kNever) return;
-    const std::vector<Holder> all = holders();
+    std::vector<Holder> all = holders();
     bool enough = false;
-    for (std::size_t i = 0; i < std::min(all.size(), kMaxFinishing) && spend(); ++i) {
-      Ending one;
-      one.add(all[i].gang, all[i].bound);
-      ClusterUsage& books = one.books(problem_);
-      const Attempt attempt = evaluate(workload_, books, rule_);
-      enough = enough || attempt.placed;
-      keep(Remedy::Kind::kFinish, all[i].name, attempt);
-    }
-    if (enough || all.size() < 2 || !spend()) return;
-    Ending together;
-    std::string subject;
-    for (std::size_t i = 0; i < all.size(); ++i) {
-      together.add(all[i].gang, all[i].bound);
-      if (i > 0) subject += i + 1 == all.size() ? " and " : ", ";
-      subject += all[i].name;
-    }
-    ClusterUsage& books = together.books(problem_);
-    keep(Remedy::Kind::kFinish, subject, evaluate(workload_, books, rule_));
+    for (std::size_t i = 0; i < std::min(all.size(), kMaxFinishing) && spend(); ++i)
+      enough = try_finishing({&all[i], 1}) || enough;
+    if (!enough && all.size() > 1 && spend()) try_finishing(needed_of(std::move(all)));
   }
 
   /// Broken nodes whose repair could add room, those of the contested domain first.
@@ -171,10 +222,11 @@ class Search {
     for (std::size_t i = 0; i < std::min(nodes.size(), kMaxRepairs) && spend(); ++i) {
       const topology::NodeRecord& node = problem_.inventory->nodes[topology::index(nodes[i])];
       const bool only_cordoned = node.ready && node.unschedulable;
-      problem_.worlds->as_if_healthy(nodes[i], [&](ClusterUsage& books) {
-        keep(only_cordoned ? Remedy::Kind::kUncordon : Remedy::Kind::kRepair, node.name.str(),
-             evaluate(workload_, books, rule_));
-      });
+      const Remedy remedy{.kind = only_cordoned ? Remedy::Kind::kUncordon : Remedy::Kind::kRepair,
+                          .subject = node.name.str(),
+                          .scenario = Scenario{.nodes = {healthy_node(node)}}};
+      problem_.worlds->as_if_healthy(
+          nodes[i], [&](ClusterUsage& books) { keep(remedy, evaluate(workload_, books, rule_)); });
     }
   }
 
@@ -184,8 +236,8 @@ class Search {
     if (reason == Reason::kExclusive || reason == Reason::kSpread) {
       const std::optional<Workload> together = without_apart(workload_, reason);
       if (together && spend()) {
-        keep(Remedy::Kind::kDrop, reason == Reason::kSpread ? "spread" : "exclusive domains",
-             evaluate(*together, problem_.worlds->current(), rule_));
+        try_request(Remedy::Kind::kDrop, reason == Reason::kSpread ? "spread" : "exclusive domains",
+                    *together);
       }
     }
     const solver::Gang& gang = workload_.gang;
@@ -198,8 +250,7 @@ class Search {
         if (group.topology.required == level)
           group.topology.preferred = std::exchange(group.topology.required, std::nullopt);
       }
-      keep(Remedy::Kind::kRelax, level->str(),
-           evaluate(relaxed, problem_.worlds->current(), rule_));
+      try_request(Remedy::Kind::kRelax, level->str(), std::move(relaxed));
     }
   }
 
@@ -219,7 +270,7 @@ class Search {
       each.topology.preferred = each.topology.required;
       each.topology.required.reset();
     }
-    keep(Remedy::Kind::kRelax, level->str(), evaluate(relaxed, problem_.worlds->current(), rule_));
+    try_request(Remedy::Kind::kRelax, level->str(), std::move(relaxed));
   }
 
   /// Tolerates the taint that most leaves carry, then the next one: nodes often have several.
@@ -242,7 +293,7 @@ class Search {
       attempt = evaluate(tolerant, problem_.worlds->current(), rule_);
       rejections = attempt.rejections;
     }
-    if (!subject.empty()) keep(Remedy::Kind::kTolerate, subject, attempt);
+    if (!subject.empty()) try_request(Remedy::Kind::kTolerate, subject, std::move(tolerant));
   }
 
   /// The untolerated taint that most leaves carry, or that made the flavor unfit.
@@ -285,25 +336,17 @@ class Search {
     const Attempt attempt = evaluate(workload_, problem_.worlds->current(), QuotaRule::kIgnore);
     if (attempt.placed) {
       const std::set<std::string> short_of = lacking_quota(attempt);
-      if (!short_of.empty()) keep(Remedy::Kind::kQuota, joined(short_of), attempt);
+      if (!short_of.empty()) keep({Remedy::Kind::kQuota, joined_with_and(short_of)}, attempt);
     } else if (named.size() == 1) {
-      keep(Remedy::Kind::kQuota, *named.begin(), attempt);
+      keep({.kind = Remedy::Kind::kQuota,
+            .subject = *named.begin(),
+            .fits_when_empty = ends_never(workload_, QuotaRule::kIgnore)},
+           attempt);
     }
   }
 
   static std::string quota_text(Symbol resource, const char* of, const std::string& name) {
     return resource.str() + of + name;
-  }
-
-  static std::string joined(const std::set<std::string>& names) {
-    std::string text;
-    std::size_t left = names.size();
-    for (const std::string& name : names) {
-      if (!text.empty()) text += left == 1 ? " and " : ", ";
-      text += name;
-      --left;
-    }
-    return text;
   }
 
   /// The quotas that a placement made without them exceeds. Empty: there is quota for none of it.

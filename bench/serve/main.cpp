@@ -211,6 +211,38 @@ void explanations(const Place& place, int nodes) {
   ask("asked again, with a cordoned node", 20);
 }
 
+/// Each job needs most of a rack, and 1,000 of them wait in 8 sizes.
+void explanations_in_backlog(const Place& place, int nodes) {
+  constexpr int kWaiting = 1000, kTraysOfRack = 18;
+  std::filesystem::remove_all(place.folder);
+  InProcess rig(place.folder);
+  rig.load(nodes, 0);
+  const int racks = nodes / kTraysOfRack;
+  for (int i = 0; i < racks + kWaiting; ++i) {
+    const std::string pods = std::to_string(kTraysOfRack - i % 8);
+    const std::string old = R"("parallelism":8,"completions":8)";
+    std::string job = job_text(static_cast<std::uint64_t>(i), 4);
+    rig.send(writes_of(job.replace(job.find(old), old.size(),
+                                   R"("parallelism":)" + pods + R"(,"completions":)" + pods)));
+    if (i % 100 == 0) rig.drain();
+  }
+  rig.drain();
+  const auto ask = [&](int number) {
+    std::promise<std::string> answered;
+    const double began = seconds_now();
+    rig.service().explain("default/job-j" + std::to_string(number), true,
+                          [&](const auto& text) { answered.set_value(text.value_or("")); });
+    if (answered.get_future().get().find(R"("enough":true)") == std::string::npos)
+      give_up("the gang has no remedy");
+    return kMilli * (seconds_now() - began);
+  };
+  ask(racks + kWaiting - 1);
+  double longest = 0;
+  for (int i = 200; i < kWaiting; i += 101) longest = std::max(longest, ask(racks + i));
+  report("/explain on " + std::to_string(nodes) + " nodes beside 1,000 waiting gangs, longest",
+         longest, "ms", 0, 200);
+}
+
 void large_nodes(const Place& place) {
   for (const int size : {kNodes / 10, kNodes}) {
     std::filesystem::remove_all(place.folder);
@@ -269,6 +301,7 @@ constexpr Row kRows[] = {
     {"recovery", [](const Place& place) { recovery(place, kNodes, 0); }},
     {"large-nodes", large_nodes},
     {"changes", changes},
+    {"backlog", [](const Place& place) { explanations_in_backlog(place, kNodes); }},
     {"busy", [](const Place& place) { report_busy_cluster(place.folder, kNodes); }},
     {"busy-tenth", [](const Place& place) { report_busy_cluster(place.folder, kNodes / 10); }},
     {"days", [](const Place& place) { months(place, 100'000); }},
@@ -282,7 +315,7 @@ int main(int argc, char** argv) {
   if (argc < 3) {
     std::fputs(
         "usage: serve_bench TESSERA FOLDER [throughput replay latency http recovery large-nodes "
-        "changes busy busy-tenth days months]\n",
+        "changes backlog busy busy-tenth days months]\n",
         stderr);
     return 2;
   }

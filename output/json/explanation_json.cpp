@@ -89,7 +89,9 @@ Json remedies_json(const Evidence& evidence) {
     Json entry{{"kind", kKinds[static_cast<std::size_t>(remedy.kind)]},
                {"subject", remedy.subject},
                {"checked", true},
-               {"enough", remedy.enough}};
+               {"enough", remedy.enough},
+               {"starts", remedy.starts}};
+    if (remedy.fits_when_empty) entry["fitsWhenEmpty"] = true;
     for (const auto& victim : remedy.evicts) entry["evicts"].push_back(victim->key());
     if (!remedy.enough) {
       entry["fits"] = remedy.fits;
@@ -216,14 +218,27 @@ void add_preemption(const ClusterView& cluster, const Decision& decision, Json& 
   if (decision.preemption->bounded) out["search"] = "bounded";
 }
 
+constexpr std::size_t kMostGangsNamed = 64;
+
+void add_competition(const core::Competition& competition, Json& out) {
+  if (competition.position == 0) return;
+  out["position"] = competition.position;
+  out["queueLength"] = competition.queue_length;
+  out["aheadCount"] = competition.ahead.size();
+  Json& ahead = out["ahead"] = Json::array();
+  for (std::size_t i = 0; i < std::min(kMostGangsNamed, competition.ahead.size()); ++i)
+    ahead.push_back(competition.ahead[i]->key());
+}
+
 void add_start(const Evidence& evidence, Json& out) {
-  constexpr std::size_t kMostNamed = 64;
   if (const auto& start = evidence.start) {
-    Json& own = out["estimatedStart"] = {{"time", ingest::timestamp_text(start->time)},
-                                         {"basis", start->is_guess ? "Guess" : "Limits"},
-                                         {"reserved", start->reserved},
-                                         {"after", Json::array()}};
-    for (std::size_t i = 0; i < std::min(kMostNamed, start->in_the_way.size()); ++i)
+    Json& own = out["estimatedStart"] = {
+        {"time", ingest::timestamp_text(start->time)},
+        {"basis", start->is_guess ? "Guess" : "Limits"},
+        {"reserved", start->reserved},
+        {"mayBeLater", core::may_start_later(*start, evidence.competition)},
+        {"after", Json::array()}};
+    for (std::size_t i = 0; i < std::min(kMostGangsNamed, start->in_the_way.size()); ++i)
       own["after"].push_back(start->in_the_way[i]->key());
   }
   if (const auto& patient = evidence.patient) {
@@ -267,6 +282,7 @@ Json explanation(const ClusterView& cluster, const Decision& decision, const Evi
   const std::size_t pod_set =
       evidence.binding ? evidence.binding->pod_set : decision.failed_pod_set;
   if (pod_set < workload.gang.pod_sets.size()) out["podSet"] = workload.gang.pod_sets[pod_set].name;
+  add_competition(evidence.competition, out);
   add_start(evidence, out);
   add_evidence(cluster, decision, evidence, most, out);
   return out;
@@ -388,6 +404,19 @@ Json replacement_json(const ClusterView& cluster, std::size_t position,
       {"nodes", std::move(nodes)},
       {"podSets", std::move(pod_sets)}};
   if (replacement.dropped > 0) out["replacement"]["droppedPods"] = replacement.dropped;
+  return out;
+}
+
+Json explanation_json(const WaitRecord& record, const core::Competition& competition) {
+  Json out{{"apiVersion", "tessera.dev/v1alpha1"},
+           {"kind", "Explanation"},
+           {"workload", record.workload},
+           {"origin", record.origin},
+           {"result", core::outcome_name(record.outcome)},
+           {"reason", record.reason},
+           {"message", record.message.empty() ? record.sentence() : record.message},
+           {"remedies", Json::array()}};
+  add_competition(competition, out);
   return out;
 }
 

@@ -12,6 +12,7 @@
 #include "actors/explain/evidence.h"
 #include "model/decision.h"
 #include "model/replacement.h"
+#include "output/text/wait_record.h"
 
 namespace tessera::output {
 
@@ -40,5 +41,9 @@ std::string explanation_line(const core::ClusterView& cluster, std::size_t workl
 /// Of an admitted workload of the input. `evictions`: its own, at least one.
 nlohmann::ordered_json victim_json(const core::ClusterView& cluster,
                                    std::span<const core::Eviction> evictions);
+
+/// Returns the Explanation of a workload of which there is no evidence.
+nlohmann::ordered_json explanation_json(const WaitRecord& record,
+                                        const core::Competition& competition);
 
 }  // namespace tessera::output

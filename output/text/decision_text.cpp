@@ -10,6 +10,7 @@
 #include "output/text/reason_meaning.h"
 #include "output/text/refusal_text.h"
 #include "output/text/rejection_text.h"
+#include "topology/nodes/locks.h"
 #include "topology/text/wording.h"
 
 namespace tessera::output {
@@ -48,6 +49,19 @@ topology::Symbol scarcest(const std::vector<FlavorRejection>& rejections) {
   return topology::Symbol(best);
 }
 
+std::string unused_quota_text(const FlavorRejection& r, const std::string& queue, Form form) {
+  const auto amount = [&](std::int64_t value) {
+    return topology::amount_text(r.resource.view(), value);
+  };
+  const std::int64_t needed = topology::saturating_add(r.previous, r.request);
+  const std::string what = form == Form::kClause && r.resource == topology::gpu_resource()
+                               ? counted(needed, "GPU", "GPUs")
+                               : amount(needed) + " " + r.resource.str();
+  return (form == Form::kClause ? "it needs " : "needs ") + what + " in flavor " + r.flavor +
+         ", and queue " + queue + " has " + amount(std::max<std::int64_t>(0, needed - r.missing)) +
+         " of " + amount(r.limit) + " left";
+}
+
 std::string quota_text(const ClusterView& cluster, const Decision& decision, Form form) {
   if (decision.uncovered_resource) {
     return "no quota of ClusterQueue " + decision.cluster_queue + " covers " +
@@ -59,7 +73,10 @@ std::string quota_text(const ClusterView& cluster, const Decision& decision, For
   std::string out;
   for (const FlavorRejection& r : rejections) {
     if (!is_quota(r) || r.resource != resource || !told.insert(r.flavor).second) continue;
-    out += (out.empty() ? "" : "; ") + clear_rejection(cluster, r, form);
+    const bool is_used_up = r.kind == Kind::kNoUnusedQuota && r.limiting_queue.empty();
+    out +=
+        (out.empty() ? "" : "; ") + (is_used_up ? unused_quota_text(r, decision.cluster_queue, form)
+                                                : clear_rejection(cluster, r, form));
   }
   if (!out.empty() && !decision.detail.empty()) out += "; ";
   return out + decision.detail;
@@ -79,19 +96,30 @@ std::string missing_flavor_text(const ClusterView& cluster, const std::string& f
 }
 
 /// "LocalQueue lq" or "ClusterQueue cq": a kind and a name.
-std::string missing_queue_text(const ClusterView& cluster, const Decision& decision) {
+std::string missing_queue_text(const ClusterView& cluster, const Decision& decision,
+                               const Evidence& evidence, Form form) {
   const std::size_t space = decision.detail.find(' ');
   if (space == std::string::npos) return decision.detail + " is not in the input";
   const std::string kind = decision.detail.substr(0, space);
   const std::string& own = workload_of(cluster, decision).namespace_name;
-  return absent_text(cluster, kind, kind == "LocalQueue" ? own : "",
-                     decision.detail.substr(space + 1), decision.detail);
+  const std::string name = decision.detail.substr(space + 1);
+  if (kind != "LocalQueue") return absent_text(cluster, kind, "", name, decision.detail);
+  if (was_refused(cluster, kind, own, name) ||
+      (form == Form::kShort && evidence.local_queues.empty()))
+    return absent_text(cluster, kind, own, name, decision.detail);
+  return "namespace " + own + " has no LocalQueue \"" + name + "\"" +
+         (evidence.local_queues.empty() ? ""
+                                        : ". It has: " + joined(first_few(evidence.local_queues)));
 }
 
 std::string flavor_text(const ClusterView& cluster, const Decision& decision, Form form) {
   if (decision.rejections.empty()) return missing_flavor_text(cluster, decision.detail);
   std::string out;
   for (const FlavorRejection& r : standing(decision)) {
+    const auto& pod_sets = workload_of(cluster, decision).gang.pod_sets;
+    if (r.kind == Kind::kNoTopologyFlavor &&
+        topology::without_locks(pod_sets[r.pod_set].request).empty())
+      return "pod set " + pod_sets[r.pod_set].name + " requests no resource. Add a CPU request";
     out += (out.empty() ? "" : "; ") + clear_rejection(cluster, r, form);
   }
   return out;
@@ -196,7 +224,7 @@ std::string reason_text(const ClusterView& cluster, const Decision& decision,
     case Reason::kQueueMissing:
       return decision.detail.empty()
                  ? it + "names no queue (label kueue.x-k8s.io/queue-name or kai.scheduler/queue)"
-                 : missing_queue_text(cluster, decision);
+                 : missing_queue_text(cluster, decision, evidence, form);
     case Reason::kQueueStopped:
       return decision.detail + " is stopped";
     case Reason::kBehindHead:

@@ -224,25 +224,35 @@ std::string refused_text(const ClusterView& cluster, const Decision& decision,
   return out;
 }
 
+std::string position_line(const core::Competition& competition) {
+  if (competition.position == 0) return {};
+  return labelled("position", std::to_string(competition.position) + " of " +
+                                  std::to_string(competition.queue_length) + " in its queue");
+}
+
 /// Returns the first lines: the summary, the reason and the queue.
 std::string head_text(const ClusterView& cluster, const Decision& decision,
-                      const Evidence& evidence) {
-  std::string out;
-  if (decision.outcome == Outcome::kPlaced) {
-    out = printable(cluster.workload(decision.workload).origin.display()) + " is placed.\n";
-  } else {
-    for (const std::string& line : summary(cluster, decision, evidence))
-      out += printable(line) + "\n";
+                      const Evidence& evidence, const ExplanationOptions& options) {
+  std::vector<std::string> lines{
+      cluster.workload(decision.workload).origin.display() +
+      (options.why_unscheduled.empty() ? " is placed." : " would be placed.")};
+  if (decision.outcome != Outcome::kPlaced)
+    lines = summary(cluster, decision, evidence, options.verbose);
+  if (!options.why_unscheduled.empty()) lines.push_back(options.why_unscheduled);
+  std::string out, reason(core::reason_name(decision.reason));
+  if (options.record != nullptr) {
+    lines[0] = options.record->sentence();
+    reason = options.record->reason;
   }
+  for (const std::string& line : lines) out += printable(line) + "\n";
   if (decision.evicting) out += victim_lines(cluster, decision.evictions);
   out += "\n";
   const bool bounded = (evidence.tree && !evidence.tree->exhaustive) ||
                        (decision.preemption && decision.preemption->bounded);
   if (decision.reason != core::Reason::kNone)
-    out += labelled("reason", std::string(core::reason_name(decision.reason)) +
-                                  (bounded         ? " (the search was bounded)"
-                                   : evidence.tree ? " (the search was exhaustive)"
-                                                   : ""));
+    out += labelled("reason", reason + (bounded         ? " (the search was bounded)"
+                                        : evidence.tree ? " (the search was exhaustive)"
+                                                        : ""));
   if (decision.cluster_queue.empty()) return out + labelled("profile", cluster.profile().name);
   // Tables show the queue that the workload names, so that name comes first here too.
   const std::string& named = cluster.workload(decision.workload).queue;
@@ -294,7 +304,8 @@ std::string explanation_text(const ClusterView& cluster, const Decision& decisio
                              const Evidence& evidence, const ExplanationOptions& options) {
   const core::Workload& workload = cluster.workload(decision.workload);
   const solver::Gang gang = gang_as_planned(workload, evidence);
-  std::string out = head_text(cluster, decision, evidence);
+  std::string out =
+      head_text(cluster, decision, evidence, options) + position_line(evidence.competition);
   for (std::uint32_t g = 0; g < gang.groups.size(); ++g) {
     out += labelled(g == 0 ? "groups" : "", group_text(gang, g));
   }
@@ -316,6 +327,17 @@ std::string explanation_text(const ClusterView& cluster, const Decision& decisio
   if (decision.outcome == Outcome::kPlaced)
     return out + placed_text(cluster, decision, evidence, options);
   return out + refused_text(cluster, decision, evidence, options);
+}
+
+std::string explanation_text(const WaitRecord& record, const core::Competition& competition) {
+  std::string out = printable(record.sentence()) + "\n";
+  if (!competition.ahead.empty())
+    out +=
+        printable(rivals_text(competition, record.workload.substr(0, record.workload.find('/')))) +
+        ".\n";
+  return record.reason.empty()
+             ? out
+             : out + "\n" + labelled("reason", record.reason) + position_line(competition);
 }
 
 }  // namespace tessera::output

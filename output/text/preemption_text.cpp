@@ -49,6 +49,18 @@ std::string awaited_text(const core::Promise& promise) {
          (promise.waits_for.size() == 1 ? " has ended" : " have ended");
 }
 
+std::string awaited_text(core::Promise promise, const std::string& namespace_name) {
+  const std::size_t hidden = std::erase_if(promise.waits_for, [&](const std::string& key) {
+    return !key.starts_with(namespace_name + "/");
+  });
+  if (hidden == 0) return awaited_text(promise);
+  std::vector<std::string> names = first_few(promise.waits_for);
+  names.push_back(counted(static_cast<std::int64_t>(hidden), "gang of another namespace",
+                          "gangs of other namespaces"));
+  return joined_with_and(names) +
+         (promise.waits_for.size() + hidden == 1 ? " has ended" : " have ended");
+}
+
 std::string evicted_text(const std::string& origin, core::PreemptionReason reason) {
   return "evicted for " + origin + " (" + std::string(core::preemption_name(reason)) + ")";
 }

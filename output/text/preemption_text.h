@@ -14,6 +14,8 @@ namespace tessera::output {
 std::string preempting_text(const core::Preemption& preemption);
 /// "ml/job-a and ml/job-b have ended". Long lists are cut.
 std::string awaited_text(const core::Promise& promise);
+/// The same for a reader who may see only the names of that namespace.
+std::string awaited_text(core::Promise promise, const std::string& namespace_name);
 /// "evicted for job/llm (InCohortReclamation)"
 std::string evicted_text(const std::string& origin, core::PreemptionReason reason);
 /// A line for each, of a gang that still holds its room.

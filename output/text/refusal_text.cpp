@@ -78,6 +78,19 @@ std::string room_text(const core::TreeEvidence& tree) {
   return "its parts fit one by one in " + where + ", but not together";
 }
 
+/// Returns a pair of the node selector that no node has, or an empty text.
+std::string unknown_label(const ClusterView& cluster, const solver::PodSet& pod_set) {
+  for (const auto& wanted : pod_set.filter.node_selector) {
+    const auto has_it = [&](const topology::NodeRecord& node) {
+      const auto value = node.labels.find(wanted.first);
+      return value && value->view() == wanted.second.view();
+    };
+    if (std::none_of(cluster.nodes().begin(), cluster.nodes().end(), has_it))
+      return std::string(wanted.first.view()).append("=").append(wanted.second.view());
+  }
+  return {};
+}
+
 std::string first_rejection_text(const ClusterView& cluster, const Decision& decision, Form form) {
   if (!standing(decision).empty())
     return clear_rejection(cluster, standing(decision).front(), form);
@@ -105,6 +118,10 @@ std::string filter_text(const ClusterView& cluster, const Decision& decision,
   const solver::Gang& gang = cluster.workload(decision.workload).gang;
   const FlavorRejection* failed = failed_placement(decision);
   if (failed == nullptr) return first_rejection_text(cluster, decision, form);
+  const std::string label = decision.reason == Reason::kNodeSelector
+                                ? unknown_label(cluster, gang.pod_sets[failed->pod_set])
+                                : "";
+  if (!label.empty()) return "no node has the label " + label + " of its node selector";
   std::string out, room;
   for (const solver::CauseCount& cause : failed->refusal->causes) {
     if (const auto filter = filter_of(cause, decision.reason)) {

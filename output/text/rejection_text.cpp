@@ -76,14 +76,19 @@ const topology::TopologySpec* topology_of(const core::ClusterView& cluster,
   return view == nullptr ? nullptr : &view->tree().topology();
 }
 
+bool was_refused(const core::ClusterView& cluster, const std::string& kind,
+                 const std::string& namespace_name, const std::string& name) {
+  const auto refused = cluster.refused();
+  return std::any_of(refused.begin(), refused.end(), [&](const auto& each) {
+    return each.kind == kind && each.namespace_name == namespace_name && each.name == name;
+  });
+}
+
 std::string absent_text(const core::ClusterView& cluster, const std::string& kind,
                         const std::string& namespace_name, const std::string& name,
                         const std::string& said) {
-  const auto refused = cluster.refused();
-  const bool faulty = std::any_of(refused.begin(), refused.end(), [&](const auto& each) {
-    return each.kind == kind && each.namespace_name == namespace_name && each.name == name;
-  });
-  return said + (faulty ? " was refused with an error" : " is not in the input");
+  return said + (was_refused(cluster, kind, namespace_name, name) ? " was refused with an error"
+                                                                  : " is not in the input");
 }
 
 std::string kueue_rejection(const core::ClusterView& cluster, const FlavorRejection& r) {

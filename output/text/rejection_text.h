@@ -39,4 +39,8 @@ std::string lacking_text(const solver::Refusal& refusal, const topology::Topolog
 std::string failure_text(const core::ClusterView& cluster, const core::FlavorRejection& rejection,
                          Form form = Form::kShort);
 
+/// Returns true if the input has that object, but with an error.
+bool was_refused(const core::ClusterView& cluster, const std::string& kind,
+                 const std::string& namespace_name, const std::string& name);
+
 }  // namespace tessera::output

@@ -59,7 +59,9 @@ std::string state_text(const core::Inventory& inventory, std::size_t workload, b
   const core::Workload& asked = inventory.workloads[workload];
   std::string out;
   if (asked.status.finished) return "is finished";
-  if (asked.status.admission) {
+  if (asked.status.admission && asked.status.evicted) {
+    out = "is being evicted, and keeps its nodes until its pods are gone";
+  } else if (asked.status.admission) {
     const std::string& queue = asked.status.admission->cluster_queue;
     out = queue.empty() ? "is admitted" : "is admitted in ClusterQueue " + queue;
   } else {

@@ -2,6 +2,7 @@
 #include "output/text/summary.h"
 
 #include <cmath>
+#include <utility>
 
 #include "ingest/fields/timestamp.h"
 #include "output/text/decision_text.h"
@@ -15,11 +16,20 @@
 namespace tessera::output {
 namespace {
 
+std::string finish_condition(const core::Remedy& remedy, const core::Competition& others) {
+  const std::string who = remedy.jobs > core::kMostJobsOfRemedy
+                              ? "the " + std::to_string(remedy.jobs) + " jobs in its way"
+                              : remedy.subject;
+  if (remedy.enough && !remedy.starts) return who + " finished";
+  if (remedy.jobs <= 1) return who + " finishes";
+  // Smaller jobs could take the room bit by bit.
+  return who + (remedy.starts && others.rivals > 0 ? " finish at the same time" : " finish");
+}
+
 std::string remedy_condition(const core::Remedy& remedy, const topology::TopologySpec* topology) {
   using core::Remedy;
   std::string action = remedy_action(remedy, topology);
   switch (remedy.kind) {
-    case Remedy::Kind::kFinish:
     case Remedy::Kind::kDrop:
       return action;
     case Remedy::Kind::kPolicy:
@@ -32,6 +42,63 @@ std::string remedy_condition(const core::Remedy& remedy, const topology::Topolog
       return "you " + action;
   }
 }
+
+std::string rival_count(const core::Competition& others) {
+  const std::int64_t ahead = std::ssize(others.ahead);
+  if (ahead == 0)
+    return counted(others.rivals, "other job", "other jobs") + " may take the room first";
+  return others.is_order_fixed ? counted(ahead, "job is", "jobs are") + " ahead of it"
+                               : counted(ahead, "job", "jobs") + " may go ahead of it";
+}
+
+/// Writes the sentences about the future, and names the rivals only in the first that needs them.
+class Prospects {
+ public:
+  Prospects(const core::ClusterView& cluster, const core::Workload& workload,
+            const core::Evidence& evidence)
+      : cluster_(cluster), workload_(workload), evidence_(evidence) {}
+
+  std::string fits_if(const std::string& condition, bool starts) {
+    if (starts) return "It would start if " + condition + ".";
+    if (others_.rivals == 0)
+      return "It would fit if " + condition + ", but its queue may not admit it.";
+    return "It would fit if " + condition + ", but " +
+           (std::exchange(has_named_, true) ? rival_count(others_)
+                                            : rivals_text(others_, workload_.namespace_name)) +
+           ".";
+  }
+
+  std::string of_remedy(const core::Remedy& remedy) {
+    const std::string condition =
+        remedy.kind == core::Remedy::Kind::kFinish
+            ? finish_condition(remedy, others_)
+            : remedy_condition(remedy, topology_of(cluster_, evidence_.flavor));
+    const bool is_patient = !remedy.evicts.empty() && cluster_.profile().max_patience > 0;
+    if (remedy.enough)
+      return fits_if(condition + (is_patient ? " when its patience ends" : ""), remedy.starts);
+    if (!remedy.fits_when_empty)
+      return "It would not be enough if " + condition + ": " + std::to_string(remedy.fits) +
+             " of " + counted(remedy.need, "pod", "pods") + " would fit.";
+    const bool counts_hosts = evidence_.whole_hosts && workload_.gang.pod_sets.size() == 1;
+    return "If " + condition + ", it could start once " +
+           (counts_hosts ? counted(remedy.need, "host is", "hosts are") : "enough room is") +
+           " free.";
+  }
+
+  std::string of_start(const core::EstimatedStart& start) const {
+    if (start.is_guess || !core::may_start_later(start, others_))
+      return start_sentence(cluster_, start);
+    return "It fits at " + start_text(cluster_, start) + ". " + rival_count(others_) +
+           ", so it may start later.";
+  }
+
+ private:
+  const core::ClusterView& cluster_;
+  const core::Workload& workload_;
+  const core::Evidence& evidence_;
+  const core::Competition& others_ = evidence_.competition;
+  bool has_named_ = false;
+};
 
 std::string patience_sentences(const core::PatientWait& wait) {
   const std::int64_t tenths = std::llround(10 * wait.gpu_hours);
@@ -46,7 +113,7 @@ std::string patience_sentences(const core::PatientWait& wait) {
 }  // namespace
 
 std::vector<std::string> summary(const core::ClusterView& cluster, const core::Decision& decision,
-                                 const core::Evidence& evidence) {
+                                 const core::Evidence& evidence, bool with_failed_remedies) {
   const char* state = decision.outcome == core::Outcome::kNever     ? " can never fit"
                       : decision.outcome == core::Outcome::kInvalid ? " is invalid"
                                                                     : " is waiting";
@@ -59,20 +126,29 @@ std::vector<std::string> summary(const core::ClusterView& cluster, const core::D
     out.push_back(patience_sentences(*evidence.patient));
     out.emplace_back("With the annotation tessera.dev/max-patience: 0s, it would evict now.");
   }
+  Prospects prospects(cluster, cluster.workload(decision.workload), evidence);
   if (evidence.held_back && evidence.held_back->longest_limit > 0)
-    out.push_back("It would start if " + longest_limit_text(*evidence.held_back) + ".");
+    out.push_back(
+        prospects.fits_if(longest_limit_text(*evidence.held_back), evidence.held_back->starts));
   for (const core::Remedy& each : evidence.remedies) {
-    const std::string condition = remedy_condition(each, topology_of(cluster, evidence.flavor));
-    out.push_back(each.enough ? "It would start if " + condition + "."
-                              : "It would not be enough if " + condition + ": " +
-                                    std::to_string(each.fits) + " of " +
-                                    counted(each.need, "pod", "pods") + " would fit.");
+    if (each.enough || each.fits_when_empty || with_failed_remedies)
+      out.push_back(prospects.of_remedy(each));
   }
   if (evidence.preempts_in_vain)
     out.emplace_back(
         "Preemption would not help: no gangs that it may evict would make room for it.");
-  if (evidence.start) out.push_back(start_sentence(cluster, *evidence.start));
+  if (evidence.start) out.push_back(prospects.of_start(*evidence.start));
   return out;
+}
+
+std::string rivals_text(const core::Competition& competition, const std::string& namespace_name) {
+  std::vector<std::string> names;
+  names.reserve(competition.ahead.size());
+  for (const auto& each : competition.ahead) {
+    const bool is_elsewhere = each->namespace_name != namespace_name;
+    names.push_back((is_elsewhere ? each->namespace_name + "/" : "") + each->origin.display());
+  }
+  return rival_count(competition) + (names.empty() ? "" : ": " + joined_with_and(first_few(names)));
 }
 
 }  // namespace tessera::output

@@ -13,6 +13,9 @@ namespace tessera::output {
 
 /// Returns the cause, then the remedies, then the expected start, as one paragraph each.
 std::vector<std::string> summary(const core::ClusterView& cluster, const core::Decision& decision,
-                                 const core::Evidence& evidence);
+                                 const core::Evidence& evidence, bool with_failed_remedies = false);
+
+/// Returns a clause such as "2 jobs are ahead of it: job/a and ml/job/b".
+std::string rivals_text(const core::Competition& competition, const std::string& namespace_name);
 
 }  // namespace tessera::output

@@ -145,16 +145,16 @@ std::string table_columns(const live::ApiKind& kind) {
 }
 
 std::string table_row(const Item& item, std::uint64_t version, std::int64_t now, bool whole,
-                      core::Reason never) {
+                      core::Reason reason, bool never_fits) {
   constexpr std::int64_t kSecond = 1'000'000'000;
   const std::string text = item.text({}, version);
   const Json object = json_of(text);
   Json cells = Json::array({item.name()});
   for (const Column& each : columns_of(item.kind())) {
     std::string cell = each.cell(item, object);
-    if (never != core::Reason::kNone && each.cell == of_gang<state_of>) cell = "Never";
-    if (never != core::Reason::kNone && each.cell == of_gang<reason_of>)
-      cell = core::reason_name(never);
+    if (never_fits && each.cell == of_gang<state_of>) cell = "Never";
+    if (reason != core::Reason::kNone && each.cell == of_gang<reason_of>)
+      cell = core::reason_name(reason);
     cells.push_back(cell.empty() ? "-" : cell);
   }
   cells.push_back(item.created() == INT64_MIN

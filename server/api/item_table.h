@@ -15,9 +15,9 @@ inline constexpr const char* kDrainReason = "tessera.dev/drain-reason";
 /// The value of `columnDefinitions`. Columns of priority 1 are for `-o wide`.
 std::string table_columns(const live::ApiKind& kind);
 /// One entry of `rows`. `now`: nanoseconds since the epoch. `whole`: with all of the object, and
-/// not its metadata alone. `never`: why its gang can never fit, if that is known.
+/// not its metadata alone. A `reason` replaces that of the item's gang.
 std::string table_row(const Item& item, std::uint64_t version, std::int64_t now, bool whole,
-                      core::Reason never = core::Reason::kNone);
+                      core::Reason reason = core::Reason::kNone, bool never_fits = false);
 
 /// Waits, Placed, Running, Evicting, Finished or Invalid.
 std::string state_of(const core::WorkloadState& gang);

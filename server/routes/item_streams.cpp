@@ -26,9 +26,11 @@ std::string list_end(std::uint64_t version, const std::string& more = "") {
 }
 
 std::string row_of(const View& view, const api::Item& item, std::uint64_t version) {
-  const auto never = item.gang ? view.never.find(item.gang->workload->key()) : view.never.end();
+  const auto found = item.gang && item.gang->waits() ? view.reasons.find(item.gang->workload->key())
+                                                     : view.reasons.end();
+  const Summary judged = found == view.reasons.end() ? Summary() : found->second;
   return api::table_row(item, version, now_seconds() * config::kNanosPerSecond, view.whole_rows,
-                        never == view.never.end() ? core::Reason::kNone : never->second);
+                        judged.reason, judged.never_fits);
 }
 
 class ListStream : public http::Stream {

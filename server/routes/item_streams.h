@@ -22,7 +22,7 @@ struct View {
   api::Selector selector = {};
   bool table = false;
   bool whole_rows = false;  // the rows of a table hold whole objects
-  NeverReasons never = {};  // for a table of Workloads
+  Summaries reasons = {};   // for a table of Workloads
 
   /// One item alone. `version`: in place of its own; 0: none.
   std::string text(const api::Item& item, std::uint64_t version = 0) const;

@@ -35,21 +35,18 @@ api::Answer<ListQuery> query_of(const Call& call) {
   return out;
 }
 
-/// Answers with what `render` makes of the view. A table first learns which gangs can never fit.
+/// Answers with what `render` makes of the view. A table first learns why its gangs wait.
 void show(const Call& call, View view, const std::vector<api::Item>& items,
           std::function<http::Response(View)> render) {
-  std::vector<live::GangPtr> waiting;
-  for (const api::Item& each : items) {
-    if (view.table && each.gang && each.gang->waits()) waiting.push_back(each.gang);
-  }
-  if (waiting.empty()) return call.answer(render(std::move(view)));
-  call.service.judge(
-      std::move(waiting), [respond = call.respond, view = std::move(view),
-                           render = std::move(render)](api::Answer<NeverReasons> never) mutable {
-        if (!never) return respond([error = never.error()] { return error_response(error); });
-        view.never = *std::move(never);
-        respond([view = std::move(view), render = std::move(render)] { return render(view); });
-      });
+  const auto waits = [](const api::Item& each) { return each.gang && each.gang->waits(); };
+  if (!view.table || std::none_of(items.begin(), items.end(), waits))
+    return call.answer(render(std::move(view)));
+  call.service.judge([respond = call.respond, view = std::move(view),
+                      render = std::move(render)](api::Answer<Summaries> reasons) mutable {
+    if (!reasons) return respond([error = reasons.error()] { return error_response(error); });
+    view.reasons = *std::move(reasons);
+    respond([view = std::move(view), render = std::move(render)] { return render(view); });
+  });
 }
 
 Routed list(const Call& call, View view, const ListQuery& query, WatchCache::Range range) {

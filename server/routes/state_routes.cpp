@@ -74,7 +74,14 @@ Routed read_metrics(Call& call) {
 }
 
 Routed read_usage(Call& call) {
-  call.answer({200, usage_list_text(queue_usage(call.service.catalogue().state(false))) + "\n"});
+  const auto state = std::make_shared<ClusterState>(call.service.catalogue().state(false));
+  // If the survey is too busy, the reasons of the live engine stand.
+  const auto answer = [state, respond = call.respond](api::Answer<Summaries> judged) {
+    respond([state, reasons = std::move(judged).value_or(Summaries())] {
+      return http::Response{200, usage_list_text(queue_usage(*state, reasons)) + "\n"};
+    });
+  };
+  any_waits(*state) ? call.service.judge(answer) : answer(Summaries());
   return {};
 }
 

@@ -91,13 +91,9 @@ void Diagnostics::preview_drain(DrainQuestion question,
       std::move(done));
 }
 
-void Diagnostics::judge(std::vector<live::GangPtr> waiting,
-                        std::function<void(api::Answer<NeverReasons>)> done) {
-  ask<NeverReasons>(
-      [this, waiting = std::move(waiting)] {
-        return keeping([&] { return survey_.up_to_date().never_fit(waiting); });
-      },
-      std::move(done));
+void Diagnostics::judge(std::function<void(api::Answer<Summaries>)> done) {
+  ask<Summaries>([this] { return keeping([&] { return survey_.up_to_date().reasons(); }); },
+                 std::move(done));
 }
 
 void Diagnostics::count_room(const std::function<void()>& done) {
@@ -112,8 +108,11 @@ void Diagnostics::count_room(const std::function<void()>& done) {
     const std::uint64_t seq = catalogue_.mark().seq;
     auto counted = surveyed<std::vector<FreeRoom>>(
         [&] { return keeping([&] { return survey_.up_to_date().free_room(); }); });
+    auto judged = surveyed<Summaries>(
+        [&] { return keeping([&] { return survey_.up_to_date().reasons(); }); });
     {
       const std::lock_guard lock(mutex_);
+      reasons_ = std::make_shared<Summaries>(std::move(judged).value_or(Summaries()));
       room_ = std::move(counted).value_or(std::vector<FreeRoom>());
     }
     room_seq_ = seq;
@@ -124,6 +123,11 @@ void Diagnostics::count_room(const std::function<void()>& done) {
 std::vector<FreeRoom> Diagnostics::room() {
   const std::lock_guard lock(mutex_);
   return room_;
+}
+
+std::shared_ptr<const Summaries> Diagnostics::reasons() {
+  const std::lock_guard lock(mutex_);
+  return reasons_;
 }
 
 }  // namespace tessera::server

@@ -30,9 +30,8 @@ class Diagnostics {
                std::function<void(api::Answer<std::string>)> done);
   /// As Survey::summarize(). 429 if many wait.
   void summarize(std::set<std::string> keys, std::function<void(api::Answer<Summaries>)> done);
-  /// As Survey::never_fit(). 429 if many wait.
-  void judge(std::vector<live::GangPtr> waiting,
-             std::function<void(api::Answer<NeverReasons>)> done);
+  /// As Survey::reasons(). 429 if many wait.
+  void judge(std::function<void(api::Answer<Summaries>)> done);
   /// As Survey::preview_drain(). 429 if many wait.
   void preview_drain(DrainQuestion question, std::function<void(api::Answer<std::string>)> done);
   /// As Overview::answer(). 429 if many wait.
@@ -42,6 +41,7 @@ class Diagnostics {
   void count_room(const std::function<void()>& done);
   /// As last counted.
   std::vector<FreeRoom> room();
+  std::shared_ptr<const Summaries> reasons();
   /// Frees the engine, if the last question was a minute ago. To be called now and then.
   void drop_idle_survey();
   Worker& actor() { return actor_; }
@@ -60,7 +60,8 @@ class Diagnostics {
   SharedSurvey survey_{catalogue_, clock_};
   Overview overview_{catalogue_, survey_};
 
-  std::mutex mutex_;  // of room_
+  std::mutex mutex_;  // of room_ and reasons_
+  std::shared_ptr<const Summaries> reasons_ = std::make_shared<Summaries>();
   std::vector<FreeRoom> room_;
   std::atomic<std::uint64_t> room_seq_ = 0;
   std::atomic<std::int64_t> room_due_ = 0, kept_until_ = INT64_MAX;

@@ -6,6 +6,7 @@
 #include "output/json/json_text.h"
 #include "server/http/clocks.h"
 #include "server/service/queue_tree.h"
+#include "server/service/queue_usage.h"
 
 namespace tessera::server {
 
@@ -37,6 +38,10 @@ void Overview::catch_up(std::optional<std::uint64_t> seq, const std::function<vo
       std::max(rests_until_, start - kSaved) + kRestFactor * (steady_nanoseconds() - start);
 }
 
+Summaries Overview::reasons_in(const ClusterState& state) {
+  return any_waits(state) ? survey_.up_to_date().reasons() : Summaries();
+}
+
 Survey& Overview::survey(bool counted) {
   const Survey* kept = survey_.as_it_is();
   catch_up(kept == nullptr ? std::nullopt : std::optional(kept->seq()), [&] {
@@ -57,11 +62,8 @@ api::Answer<Overview::Json> Overview::answer(const output::MapScope& scope) {
 api::Answer<Overview::Json> Overview::answer(const RosterQuery& query) {
   catch_up(roster_ ? std::optional(roster_->seq()) : std::nullopt, [&] {
     ClusterState state = catalogue_.state(false);
-    std::vector<live::GangPtr> waiting;
-    std::copy_if(state.gangs.begin(), state.gangs.end(), std::back_inserter(waiting),
-                 [](const live::GangPtr& each) { return each->waits(); });
-    roster_.emplace(std::move(state),
-                    waiting.empty() ? NeverReasons() : survey_.up_to_date().never_fit(waiting));
+    const Summaries reasons = reasons_in(state);
+    roster_.emplace(std::move(state), reasons);
   });
   return roster_->workloads(query).map([&](Json list) {
     std::uint64_t seq = roster_->seq();
@@ -81,8 +83,9 @@ api::Answer<Overview::Json> Overview::answer(const RosterQuery& query) {
 api::Answer<Overview::Json> Overview::answer(OverviewQuestion::Queues) {
   catch_up(queues_ ? std::optional(queues_->at("seq").get<std::uint64_t>()) : std::nullopt, [&] {
     const ClusterState state = catalogue_.state(false);
-    queues_ = std::make_unique<Json>(
-        Json{{"kind", "QueueTree"}, {"seq", state.seq}, {"items", queue_tree(state)}});
+    queues_ = std::make_unique<Json>(Json{{"kind", "QueueTree"},
+                                          {"seq", state.seq},
+                                          {"items", queue_tree(state, reasons_in(state))}});
   });
   return *queues_;
 }

@@ -57,6 +57,7 @@ class Overview {
   api::Answer<Json> answer(const RosterQuery& query);
   api::Answer<Json> answer(OverviewQuestion::Queues);
   Survey& survey(bool counted);
+  Summaries reasons_in(const ClusterState& state);
 
   const WatchCache& catalogue_;
   SharedSurvey& survey_;

@@ -21,9 +21,9 @@ struct TreeNode {
 
 class QueueTree {
  public:
-  explicit QueueTree(const ClusterState& state) {
+  explicit QueueTree(const ClusterState& state, const Summaries& reasons) {
     const core::Inventory& definitions = *state.basis->definitions;
-    std::map<std::string, QueueUsage> usage = queue_usage(state);
+    std::map<std::string, QueueUsage> usage = queue_usage(state, reasons);
     const auto take = [&](const std::string& name) {
       auto found = usage.extract(name);
       return found ? std::move(found.mapped()) : QueueUsage();
@@ -133,6 +133,8 @@ class QueueTree {
 
 }  // namespace
 
-Json queue_tree(const ClusterState& state) { return QueueTree(state).list(); }
+Json queue_tree(const ClusterState& state, const Summaries& reasons) {
+  return QueueTree(state, reasons).list();
+}
 
 }  // namespace tessera::server

@@ -5,11 +5,12 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "server/service/summary.h"
 #include "server/service/watch_cache.h"
 
 namespace tessera::server {
 
 /// A list in pre-order. The figures of an entry include all below it. Needs no nodes and no pods.
-nlohmann::ordered_json queue_tree(const ClusterState& state);
+nlohmann::ordered_json queue_tree(const ClusterState& state, const Summaries& reasons);
 
 }  // namespace tessera::server

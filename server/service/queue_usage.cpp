@@ -58,7 +58,7 @@ void QueueUsage::add_nominal(const std::vector<core::ResourceGroup>& groups) {
   }
 }
 
-std::map<std::string, QueueUsage> queue_usage(const ClusterState& state) {
+std::map<std::string, QueueUsage> queue_usage(const ClusterState& state, const Summaries& reasons) {
   const core::Inventory& definitions = *state.basis->definitions;
   std::map<std::string, QueueUsage> out;
   for (const core::ClusterQueueRecord& queue : definitions.cluster_queues)
@@ -66,7 +66,10 @@ std::map<std::string, QueueUsage> queue_usage(const ClusterState& state) {
   for (const live::GangPtr& gang : state.gangs) {
     if (gang->waits()) {
       QueueUsage& usage = out[shown_queue(gang->cluster_queue)];
-      ++usage.pending[api::waiting_reason(*gang)];
+      const auto judged = reasons.find(gang->workload->key());
+      ++usage.pending[judged == reasons.end()
+                          ? api::waiting_reason(*gang)
+                          : std::string(core::reason_name(judged->second.reason))];
       usage.waiting_gpus =
           topology::saturating_add(usage.waiting_gpus, gang->workload->total_gpus());
     }
@@ -87,8 +90,9 @@ std::map<std::string, QueueUsage> queue_usage(const ClusterState& state) {
   return out;
 }
 
-std::map<std::string, QueueUsage> queue_usage_with_kai(const ClusterState& state) {
-  std::map<std::string, QueueUsage> out = queue_usage(state);
+std::map<std::string, QueueUsage> queue_usage_with_kai(const ClusterState& state,
+                                                       const Summaries& reasons) {
+  std::map<std::string, QueueUsage> out = queue_usage(state, reasons);
   for (const core::KaiQueueRecord& queue : state.basis->definitions->kai_queues)
     out[queue.name].add_nominal(queue);
   return out;
@@ -100,6 +104,11 @@ std::string usage_list_text(const std::map<std::string, QueueUsage>& queues) {
   for (const auto& [name, usage] : queues) items.push_back(usage_text(name, usage));
   return R"({"apiVersion":"tessera.dev/v1alpha1","kind":"QueueUsageList","items":[)" +
          joined(items, ",") + "]}";
+}
+
+bool any_waits(const ClusterState& state) {
+  return std::any_of(state.gangs.begin(), state.gangs.end(),
+                     [](const live::GangPtr& each) { return each->waits(); });
 }
 
 }  // namespace tessera::server

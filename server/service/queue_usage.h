@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "server/service/summary.h"
 #include "server/service/watch_cache.h"
 
 namespace tessera::server {
@@ -32,10 +33,13 @@ struct QueueUsage {
 /// Without queues, users choose the names. One that no object could have is shown as "(other)".
 const std::string& shown_queue(const std::string& name);
 /// By ClusterQueue. Workloads whose queue is missing stand under "". Needs no nodes and no pods.
-std::map<std::string, QueueUsage> queue_usage(const ClusterState& state);
+std::map<std::string, QueueUsage> queue_usage(const ClusterState& state, const Summaries& reasons);
 /// The same with the quotas of KAI Queues.
-std::map<std::string, QueueUsage> queue_usage_with_kai(const ClusterState& state);
+std::map<std::string, QueueUsage> queue_usage_with_kai(const ClusterState& state,
+                                                       const Summaries& reasons);
 /// Returns the JSON of a QueueUsageList.
 std::string usage_list_text(const std::map<std::string, QueueUsage>& queues);
+
+bool any_waits(const ClusterState& state);
 
 }  // namespace tessera::server

@@ -11,17 +11,16 @@
 
 namespace tessera::server {
 
-Roster::Roster(ClusterState state, const NeverReasons& never) : state_(std::move(state)) {
+Roster::Roster(ClusterState state, const Summaries& reasons) : state_(std::move(state)) {
   rows_.reserve(state_.gangs.size());
   for (const live::GangPtr& gang : state_.gangs) {
     const core::Workload& workload = *gang->workload;
     Row& row = rows_.emplace_back(Row{gang.get(), workload.key(), api::state_of(*gang),
                                       api::reason_of(*gang), "", workload.total_pods(),
                                       workload.total_gpus()});
-    if (const auto reason = gang->waits() ? never.find(row.key) : never.end();
-        reason != never.end()) {
-      row.result = "Never";
-      row.reason = core::reason_name(reason->second);
+    if (const auto found = reasons.find(row.key); gang->waits() && found != reasons.end()) {
+      if (found->second.never_fits) row.result = "Never";
+      row.reason = core::reason_name(found->second.reason);
     }
     row.words = workload.namespace_name;
     for (const std::string& each :
@@ -70,6 +69,7 @@ nlohmann::ordered_json Roster::item_of(const Row& row) {
                              {"gpus", row.gpus},
                              {"priority", workload.priority}};
   if (workload.created != INT64_MIN) out["created"] = ingest::timestamp_text(workload.created);
+  out["since"] = ingest::timestamp_text(gang.since);
   if (gang.starts_at != INT64_MIN) out["startsAt"] = ingest::timestamp_text(gang.starts_at);
   if (workload.limit > 0) out["limitSeconds"] = workload.limit / config::kNanosPerSecond;
   if (gang.preempted) out["evictedBy"] = gang.preempted->workload;

@@ -22,7 +22,7 @@ struct RosterQuery {
 class Roster {
  public:
   /// The state needs no nodes and no pods.
-  Roster(ClusterState state, const NeverReasons& never);
+  Roster(ClusterState state, const Summaries& reasons);
 
   std::uint64_t seq() const { return state_.seq; }
   /// 400 if it cannot sort that way.

@@ -283,7 +283,7 @@ class Service::State : public Committer::Listener {
   }
 
   std::string metrics_text() {
-    Metrics::Gauges gauges{queue_usage_with_kai(catalogue_.state(false)),
+    Metrics::Gauges gauges{queue_usage_with_kai(catalogue_.state(false), *surveys_.reasons()),
                            surveys_.room(),
                            settings()->per_domain == "true",
                            writable_,
@@ -436,9 +436,8 @@ void Service::preview_drain(DrainQuestion question,
   state_->surveys_.preview_drain(std::move(question), std::move(done));
 }
 
-void Service::judge(std::vector<live::GangPtr> waiting,
-                    std::function<void(api::Answer<NeverReasons>)> done) {
-  state_->surveys_.judge(std::move(waiting), std::move(done));
+void Service::judge(std::function<void(api::Answer<Summaries>)> done) {
+  state_->surveys_.judge(std::move(done));
 }
 
 void Service::metrics(std::function<void(std::function<std::string()>)> done) {

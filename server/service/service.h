@@ -66,9 +66,8 @@ class Service {
                std::function<void(api::Answer<std::string>)> done);
   /// As Survey::summarize(). 429 if many wait.
   void summarize(std::set<std::string> keys, std::function<void(api::Answer<Summaries>)> done);
-  /// As Survey::never_fit(). 429 if many wait.
-  void judge(std::vector<live::GangPtr> waiting,
-             std::function<void(api::Answer<NeverReasons>)> done);
+  /// As Survey::reasons(). 429 if many wait.
+  void judge(std::function<void(api::Answer<Summaries>)> done);
   /// As Survey::preview_drain(). 429 if many wait.
   void preview_drain(DrainQuestion question, std::function<void(api::Answer<std::string>)> done);
   /// As Overview::answer(). 429 if many wait.

@@ -7,12 +7,17 @@
 #include <set>
 
 #include "actors/engine/offline_scheduler.h"
+#include "config/schema.h"
 #include "output/json/explanation_json.h"
+#include "output/json/json_text.h"
 #include "output/text/decision_text.h"
 #include "output/text/explanation.h"
+#include "output/text/reason_meaning.h"
 #include "output/text/replacement_text.h"
 #include "output/text/state_text.h"
+#include "output/text/summary.h"
 #include "output/text/topology_census.h"
+#include "server/api/item_table.h"
 #include "server/objects/gang_update.h"
 #include "server/service/drain_preview.h"
 
@@ -47,6 +52,36 @@ core::EngineOptions options_of(const ClusterState& state, std::int64_t now) {
   return options;
 }
 
+std::string profile_for_clients(const core::EngineOptions& options) {
+  const config::Settings settings = config::built_in_settings();
+  for (const config::Profile& each : settings.profiles) {
+    if (options.fair_sharing.empty() && config::differences(each, options.profile).empty())
+      return each.name == "default" ? "" : each.name;
+  }
+  return kCustomProfile;
+}
+
+/// The survey knows neither the promises of the live engine nor what makes it hold back admissions.
+bool contradicts(const core::Decision& decision, const core::WorkloadState& gang) {
+  if (gang.reason == core::Reason::kNone) return false;
+  return decision.outcome == core::Outcome::kPlaced ||
+         (decision.reason == core::Reason::kPreempting) !=
+             (gang.reason == core::Reason::kPreempting);
+}
+
+bool names_other_workloads(const core::Decision& decision) {
+  return decision.preemption || decision.reason == core::Reason::kReserved ||
+         decision.reason == core::Reason::kBehindHead;
+}
+
+output::WaitRecord wait_record(const core::WorkloadState& gang) {
+  const std::string meaning(output::reason_meaning(gang.reason));
+  return {.workload = gang.workload->key(),
+          .origin = gang.workload->origin.display(),
+          .reason = api::reason_of(gang),
+          .message = gang.message.empty() ? meaning : meaning + ": " + gang.message};
+}
+
 /// Of a gang that is not planned.
 std::string held_text(const core::OfflineScheduler& engine, std::size_t position, bool json) {
   const core::Workload& workload = engine.workload(position);
@@ -64,7 +99,7 @@ struct Survey::Planned {
       : inventory(std::make_shared<core::LiveInventory>(inventory_of(state, now))),
         engine(inventory, options_of(state, now)) {
     for (std::size_t i = 0; i < state.gangs.size(); ++i) {
-      if (state.gangs[i]->waits()) waiting.insert(i);
+      if (state.gangs[i]->waits()) waiting.emplace(i, state.gangs[i]);
     }
   }
 
@@ -74,7 +109,30 @@ struct Survey::Planned {
     is_counted = is_counted && !engine.profile().backfill;  // a plan ends the reservations
     if (!decisions.empty()) engine.follow({});
     has_all = !alone;
-    decisions = alone ? engine.run({*alone}) : engine.run({waiting.begin(), waiting.end()});
+    decisions = alone ? engine.run({*alone}) : engine.run(backlog());
+    engine.suppose_waiting(backlog());
+  }
+
+  std::vector<std::size_t> backlog() const {
+    std::vector<std::size_t> positions;
+    positions.reserve(waiting.size());
+    for (const auto& each : waiting) positions.push_back(each.first);
+    return positions;
+  }
+
+  std::optional<Summary> summary_of(const core::Decision& decision) const {
+    const core::WorkloadState& gang = *waiting.at(decision.workload);
+    const bool never_fits = decision.outcome == core::Outcome::kNever;
+    const bool is_unevaluated = gang.reason == core::Reason::kNone && !never_fits;
+    if (is_unevaluated || contradicts(decision, gang)) return std::nullopt;
+    return Summary{decision.reason, never_fits};
+  }
+
+  /// Testing the remedies uses up the plan.
+  core::Evidence evidence_of(const core::Decision& decision) {
+    has_all = false;
+    is_counted = is_counted && !engine.profile().backfill;
+    return engine.explain(decision, core::Depth::kRemedies);
   }
 
   /// Null: it was not evaluated.
@@ -104,7 +162,7 @@ struct Survey::Planned {
 
   std::shared_ptr<core::LiveInventory> inventory;
   core::OfflineScheduler engine;
-  std::set<std::size_t> waiting;  // positions
+  std::map<std::size_t, live::GangPtr> waiting;  // by position
   std::vector<core::Decision> decisions;
   bool has_all = false;  // `decisions` are those of all waiting gangs
   // For the map. The nodes keep their domains, so the censuses are only counted again.
@@ -138,7 +196,7 @@ bool Survey::follow(const StateChanges& changes, std::int64_t now) {
     records.pods[key] = pod ? std::optional(*pod) : std::nullopt;
   if (!planned_->engine.follow(records)) return false;
   for (const auto& [key, gang] : changes.gangs) {
-    if (gang && gang->waits()) planned_->waiting.insert(positions.at(key));
+    if (gang && gang->waits()) planned_->waiting.emplace(positions.at(key), gang);
   }
   planned_->decisions.clear();
   planned_->has_all = planned_->has_censuses = planned_->is_counted = false;
@@ -154,7 +212,13 @@ api::Answer<std::string> Survey::explain(const std::string& key, bool json, std:
   if (!planned_->waiting.contains(position)) return held_text(engine, position, json);
   const core::Decision* decision = planned_->decision_of(position);
   if (decision == nullptr) return api::refuse(404, "workload " + key + " was not evaluated");
-  const core::Evidence evidence = engine.explain(*decision, core::Depth::kRemedies);
+  if (const core::WorkloadState& gang = *planned_->waiting.at(position);
+      contradicts(*decision, gang)) {
+    const core::Competition others = engine.competition(position);
+    return json ? output::json_line(output::explanation_json(wait_record(gang), others))
+                : output::explanation_text(wait_record(gang), others);
+  }
+  const core::Evidence evidence = planned_->evidence_of(*decision);
   return json ? output::explanation_line(engine, *decision, evidence)
               : output::explanation_text(engine, *decision, evidence,
                                          {.now_seconds = now / config::kNanosPerSecond});
@@ -165,9 +229,10 @@ nlohmann::ordered_json Survey::brief_explanation(const std::string& key) {
   if (found == planned_->inventory->workloads().end() || !planned_->waiting.contains(found->second))
     return nullptr;
   const core::Decision* decision = planned_->decision_of(found->second);
-  if (decision == nullptr) return nullptr;
-  return output::brief_explanation_json(
-      planned_->engine, *decision, planned_->engine.explain(*decision, core::Depth::kRemedies));
+  if (decision == nullptr || contradicts(*decision, *planned_->waiting.at(found->second)))
+    return nullptr;
+  return output::brief_explanation_json(planned_->engine, *decision,
+                                        planned_->evidence_of(*decision));
 }
 
 void Survey::count_hosts() {
@@ -175,8 +240,7 @@ void Survey::count_hosts() {
   if (std::exchange(own.is_counted, true)) return;
   own.take_plan_back();
   own.counted_censuses();
-  if (own.engine.profile().backfill)
-    own.engine.reserve_for({own.waiting.begin(), own.waiting.end()});
+  if (own.engine.profile().backfill) own.engine.reserve_for(own.backlog());
   own.uses = output::host_uses(own.engine);
 }
 
@@ -190,29 +254,27 @@ std::optional<nlohmann::ordered_json> Survey::map(const output::MapScope& scope)
 Summaries Survey::summarize(const std::set<std::string>& keys) {
   core::OfflineScheduler& engine = planned_->engine;
   planned_->plan(std::nullopt);
+  const std::string profile = profile_for_clients(engine.options());
   Summaries out;
   for (const core::Decision& decision : planned_->decisions) {
     const std::string key = engine.workload(decision.workload).key();
-    if (decision.outcome == core::Outcome::kPlaced || !keys.contains(key)) continue;
-    const std::string text =
-        output::short_reason(engine, decision, engine.explain(decision, core::Depth::kReason));
-    const bool never_fits = decision.outcome == core::Outcome::kNever;
-    if (!text.empty()) out[key] = {(never_fits ? "never fits: " : "") + text, never_fits};
+    if (!keys.contains(key)) continue;
+    Summary& summary = out[key] = planned_->summary_of(decision).value_or(Summary());
+    summary.profile = profile;
+    if (summary.reason != core::Reason::kNone && !names_other_workloads(decision))
+      summary.text =
+          output::summary(engine, decision, engine.explain(decision, core::Depth::kReason))[0];
   }
   return out;
 }
 
-NeverReasons Survey::never_fit(const std::vector<live::GangPtr>& waiting) {
-  const auto& positions = planned_->inventory->workloads();
-  NeverReasons out;
-  for (const live::GangPtr& gang : waiting) {
-    const auto at = positions.find(gang->workload->key());
-    if (at == positions.end() || gang->reason == core::Reason::kBackoff ||
-        gang->reason == core::Reason::kBehindHead || !gang->workload->active || gang->deactivated)
-      continue;
-    const core::Reason reason = planned_->engine.never_reason(at->second);
-    if (reason != core::Reason::kNone && reason != core::Reason::kInvalid)
-      out.emplace(at->first, reason);
+Summaries Survey::reasons() {
+  Summaries out;
+  if (planned_->waiting.empty()) return out;
+  planned_->plan(std::nullopt);
+  for (const core::Decision& decision : planned_->decisions) {
+    if (const auto summary = planned_->summary_of(decision))
+      out.emplace(planned_->engine.workload(decision.workload).key(), *summary);
   }
   return out;
 }

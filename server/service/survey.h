@@ -22,9 +22,6 @@
 
 namespace tessera::server {
 
-/// Why gangs can never fit, by their keys. The live engine does not tell that from waiting.
-using NeverReasons = std::map<std::string, core::Reason>;
-
 /// Of one rack, for pods that take all GPUs of a host.
 struct FreeRoom {
   std::string topology, domain;
@@ -52,7 +49,8 @@ class Survey {
   Summaries summarize(const std::set<std::string>& keys);
   /// As output::brief_explanation_json(). Null: the gang does not wait.
   nlohmann::ordered_json brief_explanation(const std::string& key);
-  NeverReasons never_fit(const std::vector<live::GangPtr>& waiting);
+  /// Returns the summaries of all waiting gangs, without their texts.
+  Summaries reasons();
   std::vector<FreeRoom> free_room();
   /// As drain_preview(). With `evict`, this must be the only use of the survey.
   api::Answer<std::string> preview_drain(const DrainQuestion& question);

@@ -38,7 +38,8 @@ class Visit {
     this.seq = seq;
     const since = new Date(this.readAt).toLocaleTimeString();
     report(behind ? `The server is busy. Last update ${since}` : "Live");
-    const text = JSON.stringify(rest);
+    // The table of workloads shows minutes of waiting.
+    const text = JSON.stringify([rest, this.name === "workloads" && new Date().getMinutes()]);
     if (text === this.drawn) return;
     this.drawn = text;
     const focused = document.activeElement?.getAttribute("data-focus");

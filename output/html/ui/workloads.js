@@ -15,9 +15,20 @@ const COLUMNS = [
   { head: "Pods", sort: "pods", number: true, cell: (item) => `${count(item.placedPods)}/${count(item.pods)}` },
   { head: "GPUs", sort: "gpus", number: true, cell: (item) => count(item.gpus) },
   { head: "Priority", sort: "priority", number: true, cell: (item) => String(item.priority) },
-  { head: "Created", sort: "created", cell: (item) => localTime(item.created) },
+  { head: "Waited", sort: "created", number: true, cell: waited },
   { head: "Starts by", cell: (item) => localTime(item.startsAt) },
 ];
+
+/** Returns the time from its creation until now, or until its admission.
+ * @type {(item: Workload) => string} */
+function waited({ created, since, placedPods, result: state }) {
+  if (!created || state === "Finished") return "";
+  const end = placedPods > 0 || state === "Running" ? Date.parse(since) : Date.now();
+  const minutes = Math.max(0, Math.floor((end - Date.parse(created)) / 60_000));
+  const hours = Math.floor(minutes / 60);
+  if (hours >= 24) return `${Math.floor(hours / 24)}d${hours % 24}h`;
+  return hours > 0 ? `${hours}h${minutes % 60}m` : `${minutes}m`;
+}
 
 /** @type {(item: Workload) => HTMLElement} */
 function result(item) {
@@ -121,6 +132,7 @@ export const workload = {
       definitions("facts", [
         ["Result", result(item)],
         ["Reason", item.reason],
+        ["Position", item.explanation?.position !== undefined && `${item.explanation.position} of ${item.explanation.queueLength} in its queue`],
         ["Detail", !item.explanation && item.message],
         ["Queue", item.queue !== item.clusterQueue && item.queue],
         [item.queue && item.queue !== item.clusterQueue ? "ClusterQueue" : "Queue",

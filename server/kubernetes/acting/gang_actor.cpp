@@ -195,7 +195,7 @@ void GangActor::wait() {
   const auto stuck = std::find_if(members().begin(), members().end(), [](const auto& each) {
     return each.second->overdue && each.second->released();
   });
-  if (stuck != members().end()) status->message += "; " + overdue_text(*stuck->second);
+  if (stuck != members().end()) status->add_to_message("; " + overdue_text(*stuck->second));
   record(*status, Lane::kBackground);
   tell(*status);
   notices_.write_conditions(members(), *calls_);
@@ -219,7 +219,7 @@ std::optional<GangStatus> GangActor::waiting_status() {
       *gang_, shared_.summaries, *calls_, anti_affinity_text(shared_.mirror, *gang_->workload));
   if (status && backs_off && !why_evicted_.empty()) status->message += ": " + why_evicted_;
   if (status && gang_->facts.never_preempts && gang_->message.empty() && !backs_off)
-    status->message += supervisor_.why_it_spares_others(*gang_);
+    status->add_to_message(supervisor_.why_it_spares_others(*gang_));
   return status;
 }
 

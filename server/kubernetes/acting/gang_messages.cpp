@@ -28,7 +28,8 @@ Trouble open_slots_trouble(const core::WorkloadState& gang, const SlotTracker& s
   std::string message =
       who + " waits for a node in place of " + joined(std::vector(names.begin(), names.end()));
   if (gang.promise && !gang.promise->waits_for.empty())
-    return {"NodeHealth", message + ": it gets one when " + output::awaited_text(*gang.promise)};
+    return {"NodeHealth", message + ": it gets one when " +
+                              output::awaited_text(*gang.promise, gang.workload->namespace_name)};
   if (!gang.message.empty()) message += ": " + gang.message;
   if (gang.promise)
     message += "; room is held for " + counted(gang.promise->admission.pods(), "pod", "pods");
@@ -56,7 +57,11 @@ Trouble delay_of_outsider(const core::Workload& workload, const Pod& pod) {
 
 std::string eviction_meaning(const core::WorkloadState& gang, core::EvictionReason reason) {
   if (reason == core::EvictionReason::kPreempted && gang.preempted)
-    return output::evicted_text(gang.preempted->workload, gang.preempted->reason);
+    return output::evicted_text(
+        gang.preempted->workload.starts_with(gang.workload->namespace_name + "/")
+            ? gang.preempted->workload
+            : "a gang of another namespace",
+        gang.preempted->reason);
   return std::string(core::immediate_step({.evicted_for = reason}).end.value().sentence);
 }
 
@@ -116,7 +121,8 @@ Trouble growth_trouble(const core::WorkloadState& gang) {
   if (gang.admission->has_open_slots())
     return {"NodeHealth", start + "it must first replace a node"};
   if (gang.promise && !gang.promise->waits_for.empty())
-    return {"Preempting", "the gang grows when " + output::awaited_text(*gang.promise)};
+    return {"Preempting", "the gang grows when " +
+                              output::awaited_text(*gang.promise, gang.workload->namespace_name)};
   if (gang.facts.awaits_pods) return {"MinMembers", start + core::kMissingPods};
   if (!gang.workload->held_by.empty())
     return {"Gated", start + "it is held by " + gang.workload->held_by};

@@ -9,12 +9,13 @@ namespace {
 
 bool lacks_capacity(const std::string& reason) {
   return reason == "TopologyFit" || reason == "NodeSelector" || reason == "Affinity" ||
-         reason == "Taint" || reason == "Exclusive" || reason == "Spread";
+         reason == "Taint" || reason == "Exclusive" || reason == "Spread" ||
+         reason == "Fragmented" || reason == "NodeHealth";
 }
 
 /// Such a message changes with the cluster, which is not worth a write to each pod.
 bool has_numbers(const std::string& reason) {
-  return lacks_capacity(reason) || reason.starts_with("Quota");
+  return (lacks_capacity(reason) && reason != "NodeHealth") || reason.starts_with("Quota");
 }
 
 void set_conditions(const std::vector<const Pod*>& pods, const Trouble& why, Calls& calls) {

@@ -3,6 +3,7 @@
 
 #include <tuple>
 
+#include "output/text/preemption_text.h"
 #include "output/text/reason_meaning.h"
 #include "server/api/item.h"
 
@@ -11,13 +12,27 @@ namespace {
 
 constexpr std::int64_t kPatience = 3 * kSecond, kFreshTime = 120 * kSecond;
 
+/// Returns true if a second evaluation could not add anything to that reason.
+bool is_final(core::Reason reason) {
+  using enum core::Reason;
+  return reason == kInvalid || reason == kGated || reason == kPreempting || reason == kBackoff;
+}
+
+/// The live engine can know an obstacle that the survey does not, such as a disruption budget.
+bool has_own_detail(const core::WorkloadState& gang) {
+  return !gang.message.empty() && gang.reason != core::Reason::kReserved &&
+         gang.reason != core::Reason::kQueueMissing;
+}
+
 std::string message_of(const core::WorkloadState& gang) {
   std::string meaning(output::reason_meaning(gang.reason));
-  if (gang.message.empty()) return meaning;
-  if (gang.reason == core::Reason::kInvalid || gang.reason == core::Reason::kPreempting)
-    return gang.message;
-  if (gang.reason == core::Reason::kReserved)
-    return "it fits only on hosts that are reserved for " + gang.message;
+  // The holder of a reservation changes as the queue moves, and may be in another namespace.
+  if (gang.message.empty() || gang.reason == core::Reason::kReserved) return meaning;
+  if (gang.reason == core::Reason::kInvalid) return gang.message;
+  if (gang.reason == core::Reason::kPreempting)
+    return gang.promise ? "it starts when " +
+                              output::awaited_text(*gang.promise, gang.workload->namespace_name)
+                        : meaning;
   return (gang.reason == core::Reason::kGated ? "held by " : meaning + ": ") + gang.message;
 }
 
@@ -29,11 +44,9 @@ std::optional<GangStatus> WaitingReason::status(const core::WorkloadState& gang,
   if (gang.deactivated)
     return GangStatus{"Waiting", "Inactive", "spec.active of the Gang is false"};
   GangStatus status{"Waiting", api::waiting_reason(gang), message_of(gang)};
-  if (!gang.message.empty() || gang.reason == core::Reason::kBackoff ||
-      gang.reason == core::Reason::kBehindHead)
-    return status;
+  if (is_final(gang.reason)) return status;
   // The scheduler sees an anti-affinity as a node affinity, which no end of a pod could change.
-  if (!anti_affinity.empty()) {
+  if (!anti_affinity.empty() && gang.message.empty() && gang.reason != core::Reason::kBehindHead) {
     const bool lacks_nodes =
         gang.reason == core::Reason::kAffinity || gang.reason == core::Reason::kTopologyFit;
     status.message = lacks_nodes ? anti_affinity + ", and it does not fit on the remaining nodes"
@@ -53,15 +66,32 @@ std::optional<GangStatus> WaitingReason::status(const core::WorkloadState& gang,
                   [this, now, weak = calls.weak_from_this()](const server::Summary& summary) {
                     const auto owner = weak.lock();
                     if (!owner || asked_ != now) return;
-                    numbers_ = summary;
+                    take(summary, now);
                     owner->wake();
                   });
   }
   if (!numbers_ && !calls.is_past(first_asked_ + kPatience)) return std::nullopt;
   calls.wake_at(asked_ + kFreshTime);
-  if (numbers_ && !numbers_->text.empty()) status.message = numbers_->text;
-  status.never_fits = numbers_ && numbers_->never_fits;
+  if (!numbers_) return status;
+  status.profile = numbers_->profile;
+  if (numbers_->reason == core::Reason::kNone) return status;
+  status.reason = core::reason_name(numbers_->reason);
+  status.never_fits = numbers_->never_fits;
+  if (status.never_fits || !has_own_detail(gang))
+    status.message = numbers_->text.empty() ? std::string(output::reason_meaning(numbers_->reason))
+                                            : numbers_->text;
   return status;
+}
+
+/// Every admission changes the numbers. They are taken ever more rarely, which saves writes.
+void WaitingReason::take(const server::Summary& summary, std::int64_t now) {
+  const auto verdict = [](const server::Summary& each) {
+    return std::tie(each.reason, each.never_fits, each.profile);
+  };
+  const bool has_wait_doubled = now - taken_ >= taken_ - first_asked_;
+  if (numbers_ && verdict(*numbers_) == verdict(summary) && !has_wait_doubled) return;
+  numbers_ = summary;
+  taken_ = now;
 }
 
 }  // namespace tessera::kubernetes

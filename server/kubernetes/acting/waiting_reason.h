@@ -20,12 +20,14 @@ class WaitingReason {
                                    Calls& calls, const std::string& anti_affinity = {});
 
  private:
+  void take(const server::Summary& summary, std::int64_t now);
+
   // What the numbers were asked for.
   core::Reason reason_ = core::Reason::kNone;
   std::int64_t generation_ = 0, since_ = 0;
 
   std::optional<server::Summary> numbers_;
-  std::int64_t first_asked_ = 0, asked_ = 0;  // steady times
+  std::int64_t first_asked_ = 0, asked_ = 0, taken_ = 0;  // steady times
 };
 
 }  // namespace tessera::kubernetes

@@ -153,6 +153,7 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
   }
   if (gang.reason == core::Reason::kPatience)
     out["requeueState"]["queuedAt"] = ingest::timestamp_text(gang.since);
+  if (!status.profile.empty()) out["requeueState"]["profile"] = status.profile;
   if (gang.starts_at != INT64_MIN)
     out["requeueState"]["startsAt"] = ingest::timestamp_text(gang.starts_at);
   if (!gang.facts.suspect_nodes.empty())
@@ -254,6 +255,10 @@ std::string as_workload(Value gang) {
     if (gang["metadata"][key]) out["metadata"][key] = json_of_value(gang["metadata"][key]);
   }
   out["spec"]["queueName"] = gang["status"]["queue"].text();
+  if (const auto terms = terms_in(gang["status"]["admission"]))
+    out["spec"]["priority"] = terms->priority;
+  if (const auto limit = gang["status"]["requeueState"]["progress"]["limitSeconds"].integer())
+    out["spec"]["maximumExecutionTimeSeconds"] = std::clamp<std::int64_t>(*limit, 1, INT32_MAX);
   for (const core::PodSetAssignment& each : admission->pod_sets) {
     Json& pod_set =
         out["spec"]["podSets"].emplace_back(Json{{"name", each.name}, {"count", each.count}});
@@ -280,6 +285,7 @@ std::optional<live::Manifest> stand_in_for(const Name& name, const GangRecord& r
   Json workload = api::json_of(as_workload(document.root()));
   if (workload.is_null()) return std::nullopt;
   workload["metadata"] = {{"namespace", name.namespace_name}, {"name", "gang-" + record.uid}};
+  workload["spec"].erase("maximumExecutionTimeSeconds");
   workload["spec"]["priority"] = INT32_MAX;  // Nobody could stop its pods for a preemptor.
   live::read_shallow(api::text_of(workload), document);
   Result<live::Manifest> manifest = live::manifest_of(document.root());

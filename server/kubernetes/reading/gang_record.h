@@ -48,7 +48,14 @@ struct GangStatus {
   std::int64_t racks = 0, ready = 0;
   core::GangProgress progress = {};
   bool started = false;
-  bool never_fits = false;  // The message says so.
+  bool never_fits = false;   // The message says so.
+  std::string profile = {};  // This is Summary::profile.
+
+  /// `clause` begins with its punctuation.
+  void add_to_message(const std::string& clause) {
+    if (!clause.empty() && message.ends_with('.')) message.pop_back();
+    message += clause;
+  }
 };
 
 /// Leaves the admission out, which can be large. `has_ready` is false for the schema of version

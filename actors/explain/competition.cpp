@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/explain/competition.h"
+
+#include <algorithm>
+#include <unordered_map>
+
+#include "actors/planner/fair_order.h"
+#include "config/server_settings.h"
+
+namespace tessera::core {
+namespace {
+
+/// How the gangs of another queue are ordered against those of a given one.
+enum class Rivalry : std::uint8_t { kNone, kInOrder, kInAnyOrder };
+
+bool may_share_nodes(const Flavor& a, const Flavor& b) {
+  for (const auto& [key, value] : a.record.node_labels) {
+    for (const auto& [other_key, other_value] : b.record.node_labels) {
+      if (key == other_key && value != other_value) return false;
+    }
+  }
+  return true;
+}
+
+class Rivalries {
+ public:
+  Rivalries(const PlanContext& context, const PlanQueue& own) : context_(context), own_(own) {}
+
+  Rivalry with(const PlanQueue& other) {
+    const auto [known, is_new] = known_.try_emplace(&other, Rivalry::kInOrder);
+    if (is_new && &other != &own_) known->second = find(other);
+    return known->second;
+  }
+
+ private:
+  bool any_flavor(const PlanQueue& queue, const std::function<bool(const Flavor&)>& is_such) const {
+    for (const PlanGroup& group : queue.groups) {
+      for (const FlavorId flavor : group.flavors) {
+        if (is_such(context_.definitions->flavors[index(flavor)])) return true;
+      }
+    }
+    return false;
+  }
+
+  Rivalry find(const PlanQueue& other) const {
+    const Ledger& ledger = context_.definitions->ledger;
+    const bool shares_quota =
+        own_.quota && other.quota && ledger.root(*own_.quota) == ledger.root(*other.quota);
+    const bool shares_nodes = any_flavor(own_, [&](const Flavor& ours) {
+      return any_flavor(other, [&](const Flavor& theirs) { return may_share_nodes(ours, theirs); });
+    });
+    if (!shares_quota && !shares_nodes) return Rivalry::kNone;
+    const bool may_reclaim = other.is_kai || (shares_quota && other.preemption.within_cohort !=
+                                                                  PreemptionPolicy::Whom::kNever);
+    const bool takes_turns = context_.options->profile.rounds == config::Rounds::kKueue ||
+                             is_ordered_fairly(context_, own_) ||
+                             is_ordered_fairly(context_, other);
+    return may_reclaim || takes_turns ? Rivalry::kInAnyOrder : Rivalry::kInOrder;
+  }
+
+  const PlanContext& context_;
+  const PlanQueue& own_;
+  std::unordered_map<const PlanQueue*, Rivalry> known_;
+};
+
+const PlanQueue* queue_stood_in(const PlanContext& context, const Workload& workload) {
+  if (!workload.active || workload.status.backs_off) return nullptr;
+  const Directory::Entry entry = context.definitions->directory.enter(workload);
+  return entry.stands ? entry.queue : nullptr;
+}
+
+/// Repairs come before all admissions, and growth comes before those of a lower priority.
+void add_admitted_rivals(const PlanContext& context, const Workload& own, Rivalries& rivalries,
+                         Competition& out) {
+  const auto& queues = context.definitions->directory.queues();
+  for (const auto& [id, held] : context.worlds->live()) {
+    const Workload& other = *held.workload;
+    const bool is_damaged =
+        held.admission->has_open_slots() || !other.status.unhealthy_nodes.empty();
+    const bool wants_more = may_grow(other, context.options->profile.rounds) &&
+                            held.admission->pods() < other.total_pods();
+    if ((!is_damaged && !wants_more) || other.status.evicted) continue;
+    const auto queue = queues.find(held.admission->cluster_queue);
+    const Rivalry rivalry =
+        queue == queues.end() ? Rivalry::kInOrder : rivalries.with(queue->second);
+    if (rivalry == Rivalry::kNone) continue;
+    ++out.rivals;
+    const bool is_before = is_damaged || other.priority > own.priority;
+    if (!is_before && rivalry == Rivalry::kInOrder) continue;
+    out.ahead.push_back(held.workload);
+    out.has_unplanned = true;
+    out.is_order_fixed = out.is_order_fixed && is_before;
+  }
+  std::sort(out.ahead.begin(), out.ahead.end(),
+            [](const auto& a, const auto& b) { return a->key() < b->key(); });
+}
+
+}  // namespace
+
+Competition competition_of(const PlanContext& context, const Waiting& gang,
+                           std::span<const Waiting> waiting,
+                           const std::function<bool(const Workload&)>& never_fits) {
+  const PlanQueue* own = queue_stood_in(context, *gang.workload);
+  if (own == nullptr) return {};
+  Competition out{1, 1};
+  Rivalries rivalries(context, *own);
+  add_admitted_rivals(context, *gang.workload, rivalries, out);
+  std::vector<const Waiting*> ahead;
+  for (const Waiting& other : waiting) {
+    const PlanQueue* queue = queue_stood_in(context, *other.workload);
+    if (queue == nullptr || other.workload == gang.workload) continue;
+    const bool has_promise = other.workload->status.promise != nullptr;
+    const bool is_strict = queue == own && own->strategy == QueueStrategy::kStrictFifo;
+    const auto order = [&](const Waiting& each) {
+      return is_strict ? QueueOrder{each.order().since, each.workload.get()} : each.order();
+    };
+    const bool is_before = has_promise || plans_before(order(other), order(gang));
+    out.queue_length += queue == own ? 1 : 0;
+    out.position += queue == own && is_before ? 1 : 0;
+    const Rivalry rivalry = rivalries.with(*queue);
+    if (rivalry == Rivalry::kNone || (is_strict ? !is_before : never_fits(*other.workload)))
+      continue;
+    ++out.rivals;
+    if (!is_before && rivalry == Rivalry::kInOrder) continue;
+    ahead.push_back(&other);
+    out.is_order_fixed = out.is_order_fixed && rivalry == Rivalry::kInOrder;
+    out.has_unplanned = out.has_unplanned || has_promise;
+  }
+  std::sort(ahead.begin(), ahead.end(), [](const Waiting* a, const Waiting* b) {
+    return plans_before(a->order(), b->order());
+  });
+  for (const Waiting* each : ahead) out.ahead.push_back(each->workload);
+  return out;
+}
+
+void check_promises(const Workload& workload,
+                    const std::function<bool(const Scenario&)>& would_start, Evidence& evidence) {
+  const Competition& others = evidence.competition;
+  const auto holds = [&](const Scenario& scenario) {
+    return !others.has_unplanned && would_start(scenario);
+  };
+  // A KAI Queue can refuse a gang that fits, because it is not preemptible.
+  const bool is_certain = others.ahead.empty() && !workload.queue_is_kai;
+  for (Remedy& each : evidence.remedies) {
+    if (!each.enough) continue;
+    if (each.scenario) {
+      each.starts = is_certain || holds(*each.scenario);
+    } else {
+      const std::int64_t passed = each.kind == Remedy::Kind::kHead ? others.position - 1 : 0;
+      each.starts = std::ssize(others.ahead) <= passed;
+    }
+  }
+  if (!evidence.held_back || evidence.held_back->longest_limit == 0) return;
+  const auto limited = std::make_shared<Workload>(workload);
+  limited->limit = evidence.held_back->longest_limit * config::kNanosPerSecond;
+  evidence.held_back->starts = holds({.request = limited});
+}
+
+}  // namespace tessera::core
