@@ -51,6 +51,7 @@ struct InputFlags {
   ingest::Keep keep = ingest::Keep::kNothing;
   bool like_kueue = false;  // an elastic Job with a level is an error under every profile
   std::optional<config::Dialect> dialect;  // in place of kinds.dialect
+  bool tells_errors = true;  // If it is false, the command reports faulty objects itself.
 
   /// By --server, or by $TESSERA_SERVER if no other input is named.
   bool reads_server() const;

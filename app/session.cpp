@@ -311,7 +311,9 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
                                           std::make_shared<ingest::Loaded>(std::move(all[i + 1])));
   }
   session.read_nanoseconds = steady_nanoseconds() - start;
-  for (const Error& error : session.input->errors) tell_error(error, messages, exit);
+  for (const Error& error : session.input->errors) {
+    if (input.tells_errors) tell_error(error, messages, exit);
+  }
   for (const auto& [reader, read] : session.other_readings) {
     for (const Error& error : read->errors) tell_error(error, messages, exit);
   }

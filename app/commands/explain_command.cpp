@@ -3,8 +3,11 @@
 #include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <set>
 
+#include "app/client/scheduler_records.h"
 #include "app/commands.h"
+#include "app/console/command_error.h"
 #include "app/console/terminal.h"
 #include "app/console/usage_error.h"
 #include "app/session.h"
@@ -17,6 +20,7 @@
 #include "output/text/state_text.h"
 #include "server/http/clocks.h"
 #include "server/kubernetes/reading/gang_record.h"
+#include "server/service/summary.h"
 #include "topology/text/printable.h"
 
 namespace tessera::app {
@@ -40,25 +44,10 @@ struct ExplainFlags {
   bool ignore_quota = false, exit_zero = false;
 };
 
-void add_result(const Decision& decision, ExitCode& exit) {
-  if (decision.outcome == Outcome::kNever) exit.add(Exit::kNever);
-  if (decision.outcome == Outcome::kWaits) exit.add(Exit::kWaits);
-  if (decision.outcome == Outcome::kInvalid) exit.add(Exit::kInvalid);
-}
-
-std::string answer_text(core::OfflineScheduler& engine, const Decision& decision,
-                        const ExplainFlags& flags, std::int64_t present) {
-  const OutputFlags& output = flags.output;
-  const core::Evidence evidence = engine.explain(decision, core::Depth::kRemedies);
-  if (output.format == "json") {
-    return output::json_text(output::explanation_json(engine, decision, evidence));
-  }
-  output::ExplanationOptions options;
-  options.fold_hosts = output.fold();
-  options.node_names = output.format == "wide";
-  options.now_seconds = present;
-  options.verbose = flags.run.verbose || options.node_names;
-  return output::explanation_text(engine, decision, evidence, options);
+void add_result(Outcome outcome, ExitCode& exit) {
+  if (outcome == Outcome::kNever) exit.add(Exit::kNever);
+  if (outcome == Outcome::kWaits) exit.add(Exit::kWaits);
+  if (outcome == Outcome::kInvalid) exit.add(Exit::kInvalid);
 }
 
 /// The answer for a workload that is finished, admitted or running: there is nothing to plan.
@@ -91,42 +80,240 @@ Result<std::size_t> find_explained(const core::Inventory& inventory, std::string
   return ingest::find_workload(inventory, name, namespace_name);
 }
 
+/// Without the scheduler's queues and profile, nobody can tell which gang gets free room.
+void withdraw_promises(core::Evidence& evidence) {
+  if (evidence.competition.rivals == 0) return;
+  evidence.competition.is_order_fixed = false;
+  for (core::Remedy& each : evidence.remedies) each.starts = false;
+}
+
+/// One run of the command.
+class Inquiry {
+ public:
+  Inquiry(const ExplainFlags& flags, std::string name)
+      : flags_(flags),
+        name_(std::move(name)),
+        namespace_name_(flags.namespace_name),
+        messages_(start_messages(flags.run)) {}
+
+  int run() {
+    const std::string text = flags_.input.reads_kubernetes() ? ask_cluster() : ask_input();
+    if (!write_stdout(text)) exit_.add(Exit::kInternal);
+    return finish(flags_.run, messages_, exit_, flags_.exit_zero);
+  }
+
+ private:
+  std::string ask_input() {
+    session_ = open_session(flags_.run, flags_.input, messages_, exit_);
+    const std::vector<std::size_t> list = unplaced();
+    start_engine();
+    describe_input(list);
+    const auto workload = find_explained(inventory(), name_, namespace_name_);
+    if (!workload) return refuse(workload.error());
+    const std::optional<Decision> decision = decide(*workload, list);
+    const bool asks_server = flags_.input.reads_server() && !supposes_a_change() &&
+                             flags_.input.cluster.empty() && flags_.run.config.empty();
+    const auto record =
+        asks_server ? record_of_server(flags_.input.server, inventory().workloads[*workload])
+                    : std::nullopt;
+    if (record && !(decision && record->agrees_with(*decision)))
+      return recorded_text(*record, engine_->competition(*workload));
+    return computed_text(*workload, decision, {});
+  }
+
+  std::string ask_cluster() {
+    if (std::count(name_.begin(), name_.end(), '/') == 2) {
+      namespace_name_ = name_.substr(0, name_.find('/'));
+      name_.erase(0, namespace_name_.size() + 1);
+    }
+    const ClusterGangs gangs(flags_.input.live, namespace_name_);
+    if (!gangs.may_read_cluster()) {
+      if (const RecordedGang* gang = gangs.named(name_, namespace_name_)) {
+        messages_.note(
+            "remedies and the position need the right to list all nodes, pods and Gangs");
+        return recorded_text(gang->record, {});
+      }
+      messages_.note(name_ + ": " + gangs.why_absent());
+    }
+    InputFlags input = flags_.input;
+    input.tells_errors = flags_.run.verbose || !input.request.empty() || !input.cluster.empty();
+    session_ = open_session(flags_.run, input, messages_, exit_);
+    const auto workload = find_explained(inventory(), name_, namespace_name_);
+    tell_own_faults(workload ? inventory().workloads[*workload].origin.name
+                             : name_.substr(name_.find('/') + 1));
+    const RecordedGang* gang =
+        workload ? gangs.of(inventory().workloads[*workload]) : gangs.named(name_, namespace_name_);
+    if (!workload)
+      return gang != nullptr ? recorded_text(gang->record, {}) : refuse(workload.error());
+    if (gang != nullptr && !supposes_a_change()) return ask_gang(*workload, *gang, gangs);
+    std::vector<std::size_t> list = unplaced();
+    std::erase_if(list, [&](std::size_t each) {
+      return each != *workload && gangs.of(inventory().workloads[each]) != nullptr;
+    });
+    start_engine();
+    if (input.tells_errors) describe_input(list);
+    const std::optional<Decision> decision = decide(*workload, list);
+    engine_->suppose_waiting(backlog(gangs));
+    const std::string why =
+        supposes_a_change() ? "This is a forecast with your flags, and not the scheduler's answer."
+        : is_kueue_workload(*workload) ? "This is a forecast. The scheduler's answer is in the "
+                                         "conditions and Events of its Workload."
+                                       : gangs.why_absent();
+    return computed_text(*workload, decision, {.why_unscheduled = why});
+  }
+
+  /// A waiting Gang holds no hosts, so only this one is planned.
+  std::string ask_gang(std::size_t workload, const RecordedGang& gang, const ClusterGangs& gangs) {
+    const bool is_undisturbed =
+        gang.record.reason.empty() && inventory().workloads[workload].status.admission;
+    if (!gang.competes() && !is_undisturbed) return recorded_text(gang.record, {});
+    const bool is_custom = gang.profile == server::kCustomProfile;
+    if (const config::Profile* named =
+            session_.settings.find_profile(gang.profile.empty() ? "default" : gang.profile);
+        named != nullptr && !is_custom)
+      session_.profile = *named;
+    start_engine();
+    if (flags_.run.verbose) describe_input({workload});
+    if (is_undisturbed) return computed_text(workload, std::nullopt, {});
+    const std::optional<Decision> decision = decide(workload, {workload});
+    engine_->suppose_waiting(backlog(gangs));
+    const bool agrees = decision && !decision->preemption && gang.record.agrees_with(*decision);
+    core::Evidence evidence =
+        agrees ? engine_->explain(*decision, core::Depth::kRemedies) : core::Evidence();
+    if (!agrees) evidence.competition = engine_->competition(workload);
+    const bool knows_order = !is_custom || !session_.settings.source.empty();
+    if (!knows_order) evidence.competition = {.rivals = evidence.competition.rivals};
+    if (!knows_order || (!gang.queue.empty() && !inventory().has_queues))
+      withdraw_promises(evidence);
+    return agrees ? evidence_text(*decision, evidence, {.record = &gang.record})
+                  : recorded_text(gang.record, evidence.competition);
+  }
+
+  bool supposes_a_change() const {
+    return !flags_.input.request.empty() || !flags_.input.profile.empty() || !flags_.now.empty() ||
+           flags_.ignore_quota;
+  }
+
+  const core::Inventory& inventory() const { return session_.input->inventory; }
+
+  std::vector<std::size_t> unplaced() const {
+    std::vector<std::size_t> list = session_.input->to_place;
+    list.insert(list.end(), session_.input->waiting_state.begin(),
+                session_.input->waiting_state.end());
+    return list;
+  }
+
+  bool is_kueue_workload(std::size_t workload) const {
+    return inventory().workloads[workload].origin_label.empty();
+  }
+
+  /// Returns the workloads that wait by their Gangs, in a queue of Kueue, or after decide().
+  std::vector<std::size_t> backlog(const ClusterGangs& gangs) const {
+    std::set<std::size_t> all;
+    for (std::size_t i = 0; i < inventory().workloads.size(); ++i) {
+      const RecordedGang* gang = gangs.of(inventory().workloads[i]);
+      if (gang != nullptr && gang->competes() && !inventory().workloads[i].status.admission)
+        all.insert(i);
+    }
+    for (const std::size_t each : session_.input->waiting_state) {
+      if (is_kueue_workload(each)) all.insert(each);
+    }
+    for (const Decision& each : decisions_) {
+      all.erase(each.workload);
+      if (each.outcome != Outcome::kPlaced && !each.grows_from) all.insert(each.workload);
+    }
+    return {all.begin(), all.end()};
+  }
+
+  void start_engine() {
+    core::EngineOptions options = engine_options(session_);
+    options.ignore_quota = flags_.ignore_quota;
+    options.now = read_now(flags_.now, flags_.input);
+    engine_.emplace(session_.state(), options);
+  }
+
+  void describe_input(const std::vector<std::size_t>& list) {
+    tell_accounting(session_, *engine_, engine_->accounting(), list, flags_.output, messages_);
+    tell_broken(session_, messages_);
+    if (flags_.ignore_quota) messages_.note("quota is not checked (--ignore-quota)");
+  }
+
+  void tell_own_faults(const std::string& object_name) {
+    const auto is_own = [&](const Error& each) {
+      return each.where.object.ends_with(namespace_name_ + "/" + object_name);
+    };
+    for (const Error& each : session_.input->warnings) {
+      if (is_own(each)) messages_.warning(each.text());
+    }
+    for (const Error& each : session_.input->errors) {
+      if (!is_own(each)) continue;
+      messages_.error(each);
+      exit_.add(Exit::kInvalid);
+    }
+  }
+
+  std::string refuse(const Error& error) {
+    messages_.error(error);
+    exit_.add(error.code == ErrorCode::kNotFound ? Exit::kNotFound : Exit::kUsage);
+    return {};
+  }
+
+  std::optional<Decision> decide(std::size_t workload, const std::vector<std::size_t>& list) {
+    decisions_ = engine_->run(list);
+    for (const Decision& each : decisions_) {
+      if (each.workload == workload) return each;
+    }
+    return std::nullopt;
+  }
+
+  std::int64_t present() const {
+    return flags_.now.empty() ? now_seconds() : engine_->options().now / config::kNanosPerSecond;
+  }
+
+  std::string computed_text(std::size_t workload, const std::optional<Decision>& decision,
+                            const output::ExplanationOptions& options) {
+    if (!decision) return settled_text(*engine_, workload, flags_.output, present());
+    return evidence_text(*decision, engine_->explain(*decision, core::Depth::kRemedies), options);
+  }
+
+  std::string evidence_text(const Decision& decision, const core::Evidence& evidence,
+                            output::ExplanationOptions options) {
+    add_result(decision.outcome, exit_);
+    if (flags_.output.format == "json") {
+      nlohmann::ordered_json out = output::explanation_json(*engine_, decision, evidence);
+      if (options.record != nullptr)
+        out.update({{"reason", options.record->reason}, {"message", options.record->message}});
+      return output::json_text(out);
+    }
+    options.fold_hosts = flags_.output.fold();
+    options.node_names = flags_.output.format == "wide";
+    options.now_seconds = present();
+    options.verbose = flags_.run.verbose || options.node_names;
+    return output::explanation_text(*engine_, decision, evidence, options);
+  }
+
+  std::string recorded_text(const output::WaitRecord& record, const core::Competition& others) {
+    add_result(record.outcome, exit_);
+    return flags_.output.format == "json"
+               ? output::json_text(output::explanation_json(record, others))
+               : output::explanation_text(record, others);
+  }
+
+  const ExplainFlags& flags_;
+  std::string name_, namespace_name_;
+  Messages messages_;
+  ExitCode exit_;
+  Session session_;
+  std::optional<core::OfflineScheduler> engine_;
+  std::vector<Decision> decisions_;
+};
+
 int explain(const ExplainFlags& flags) {
   if (!flags.after_type.empty() && (flags.name + flags.after_type).find('/') != std::string::npos)
     throw UsageError("unexpected argument \"" + flags.after_type +
                      "\" (a flag such as -f takes one path; repeat the flag)");
-  const std::string name = flags.name + (flags.after_type.empty() ? "" : "/" + flags.after_type);
-  Messages messages = start_messages(flags.run);
-  ExitCode exit;
-  Session session = open_session(flags.run, flags.input, messages, exit);
-  const core::Inventory& inventory = session.input->inventory;
-  std::vector<std::size_t> list = session.input->to_place;
-  list.insert(list.end(), session.input->waiting_state.begin(), session.input->waiting_state.end());
-
-  core::EngineOptions options = engine_options(session);
-  options.ignore_quota = flags.ignore_quota;
-  options.now = read_now(flags.now, flags.input);
-  core::OfflineScheduler engine(session.state(), options);
-  tell_accounting(session, engine, engine.accounting(), list, flags.output, messages);
-  tell_broken(session, messages);
-  if (flags.ignore_quota) messages.note("quota is not checked (--ignore-quota)");
-
-  const auto workload = find_explained(inventory, name, flags.namespace_name);
-  if (!workload) {
-    messages.error(workload.error());
-    exit.add(workload.error().code == ErrorCode::kNotFound ? Exit::kNotFound : Exit::kUsage);
-    return finish(flags.run, messages, exit);
-  }
-  const std::vector<Decision> decisions = engine.run(list);
-  const auto decision = std::find_if(decisions.begin(), decisions.end(),
-                                     [&](const Decision& d) { return d.workload == *workload; });
-  const bool planned = decision != decisions.end();
-  if (planned) add_result(*decision, exit);
-  const std::int64_t present = flags.now.empty() ? now_seconds() : options.now / 1'000'000'000;
-  const std::string text = planned ? answer_text(engine, *decision, flags, present)
-                                   : settled_text(engine, *workload, flags.output, present);
-  if (!write_stdout(text)) exit.add(Exit::kInternal);
-  return finish(flags.run, messages, exit, flags.exit_zero);
+  return Inquiry(flags, flags.name + (flags.after_type.empty() ? "" : "/" + flags.after_type))
+      .run();
 }
 
 }  // namespace

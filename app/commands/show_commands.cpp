@@ -215,7 +215,8 @@ std::string explanation_by_gangs(Remote& cluster, const api::Json& object) {
       };
       out += "Gang " + api::text_at(gang, "metadata.name") + " is " + status("phase") +
              (status("reason").empty() ? "" : " (" + status("reason") + ")") +
-             (status("message").empty() ? "" : ": " + status("message")) + ".\n";
+             (status("message").empty() ? "" : ": " + status("message"));
+      out += out.ends_with('.') ? "\n" : ".\n";
     }
   };
   try {

@@ -57,7 +57,7 @@ class Changes(ClusterCase):
         self.assertTrue(self.fresh(job)["spec"]["suspend"])
         self.api.patch(job, {"spec": {"suspend": False}})
         waiting = self.gang(job, "Waiting", "TopologyFit")["status"]
-        self.assertRegex(waiting["message"], "rack needs 2 hosts")
+        self.assertRegex(waiting["message"], "needs 2 free hosts in one rack")
         self.kubelets.finish(other)
         self.running(job, 2)
 

@@ -68,7 +68,10 @@ class Claims(ClusterCase):
         managed = {"metadata": {"labels": {"tessera.dev/managed": "true"}}}
         self.api.patch(manifests.manifest("v1", "Namespace", self.namespace), managed)
         pods = self.claiming_job("serve", 3, "plain")["spec"]["template"]
-        trial = (self.path("v1", "Pod") + "?dryRun=All", manifests.manifest("v1", "Pod", "p", **pods))
+        trial = (
+            self.path("v1", "Pod") + "?dryRun=All",
+            manifests.manifest("v1", "Pod", "p", **pods),
+        )
 
         def is_gated():
             is_loaded = self.api.code("POST", *trial) != 503

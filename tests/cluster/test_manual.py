@@ -12,6 +12,7 @@ from pathlib import Path
 
 from cluster_case import OPTIONAL_DEFINITIONS, ClusterCase
 from harness import manifests, manual, polling
+from harness.programs import free_port
 from harness.replica import fetch
 
 # The tests of test_delegation.py check these, since they need a stand-in for Kueue.
@@ -180,6 +181,21 @@ class Load(ManualCase):
         self.assertEqual(self.items("tessera get nodes"), [])
 
 
+class Runner(ManualCase):
+    def test_a_job_runs_to_its_end(self):
+        port, config = str(free_port()), "examples/runner/config.yaml"
+        (self.folder / "config").write_text(self.text(config).replace("7280", port))
+        ours = self.on_our_port() | {config: f"{self.folder}/config"}
+        self.background("tessera serve --config examples/runner", ours)
+        changes = {" 7280": f" {port}", "examples": f"{self.folder}/examples"}
+        runner = self.background("python3 examples/runner", changes)
+        self.await_server()
+        server = f"-s 127.0.0.1:{self.shell.port}"
+        self.manual("tessera apply -f examples/gb200/cluster -f", {"apply": f"apply {server}"})
+        polling.until("the end", lambda: "end hello" in runner.log.read_text())
+        self.assertIn("rank 1 runs on", runner.log.read_text())
+
+
 class Live(ManualCase, ClusterCase):
     """One rack of three nodes. Job `first` holds two of them, so Job `train` waits."""
 
@@ -214,7 +230,7 @@ class Live(ManualCase, ClusterCase):
         by_gang = {"job/train": f"gang {gang}"}
         self.assertIn(remedy, self.manual("kubectl tessera explain", by_gang, WAITS))
         with_queues = self.manual("tessera explain job/train -n ml --live -C", code=WAITS)
-        self.assertIn("QueueMissing", with_queues)
+        self.assertIn("TopologyFit", with_queues)  # The scheduler does not have these queues.
 
     def test_a_job_is_tried_without_being_created(self):
         job = manifests.job(self.namespace, "trial", 3, "gate")

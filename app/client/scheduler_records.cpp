@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "app/client/scheduler_records.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "app/console/command_error.h"
+#include "ingest/annotations/annotation_keys.h"
+#include "server/kubernetes/reading/gang_record.h"
+#include "topology/text/wording.h"
+
+namespace tessera::app {
+namespace {
+
+core::Outcome outcome_of_gang(const std::string& phase, const output::WaitRecord& record) {
+  if (phase != "Waiting") return core::Outcome::kPlaced;
+  if (record.reason == "Invalid") return core::Outcome::kInvalid;
+  // The second wording is that of version 0.7.
+  const bool never_fits = record.message.find(" can never fit") != std::string::npos ||
+                          record.message.starts_with("never fits");
+  return never_fits ? core::Outcome::kNever : core::Outcome::kWaits;
+}
+
+/// The name of a Gang is that of its workload with a hash, and may be cut. The owner has the whole
+/// name, except in a group of plain pods.
+std::string origin_of_gang(const api::Json& gang) {
+  const std::string name = api::text_at(gang, "metadata.name");
+  std::string stem = name.substr(0, name.rfind('-'));
+  const api::Json& annotations = api::at(gang, "metadata.annotations");
+  const std::string replica =
+      annotations.is_object()
+          ? annotations.value(std::string(ingest::annotation::kComponentIndex), "")
+          : "";
+  for (const api::Json& owner : api::at(gang, "metadata.ownerReferences")) {
+    core::Origin origin{"", api::text_at(owner, "kind"), api::text_at(owner, "name"),
+                        api::text_at(owner, "uid")};
+    origin.replica = replica;
+    if (kubernetes::record_name("", origin).name == name) return origin.display();
+  }
+  if (const std::size_t dash = stem.find('-'); dash != std::string::npos) stem[dash] = '/';
+  return stem;
+}
+
+RecordedGang recorded_gang(const api::Json& gang) {
+  const auto text = [&](const char* path) { return api::text_at(gang, path); };
+  const std::string phase = text("status.phase");
+  RecordedGang out{{},
+                   text("metadata.namespace"),
+                   text("metadata.name"),
+                   text("status.queue"),
+                   text("status.requeueState.profile")};
+  output::WaitRecord& record = out.record;
+  std::string workload = record.origin = origin_of_gang(gang);
+  std::replace(workload.begin(), workload.end(), '/', '-');
+  record.workload = out.namespace_name + "/" + workload;
+  record.state = phase == "Evicting" ? "being evicted" : lower_case(phase);
+  record.reason = text("status.reason");
+  record.message = text("status.message");
+  record.outcome = outcome_of_gang(phase, record);
+  return out;
+}
+
+bool answers_to(const RecordedGang& gang, const std::string& name) {
+  const std::string& origin = gang.record.origin;
+  const std::size_t slash = name.find('/');
+  const std::string type =
+      slash == std::string::npos ? "" : lower_case(name.substr(0, name.find_first_of("./")));
+  const std::string own = name.substr(slash + 1), kind = origin.substr(0, origin.find('/'));
+  const bool is_of_kind = type.empty() || type == kind || type == kind + "s";
+  return own == gang.name || gang.namespace_name + "/" + own == gang.record.workload ||
+         (is_of_kind && origin == kind + "/" + own);
+}
+
+bool may_list(Remote& cluster, const char* path) {
+  try {
+    cluster.call({"GET", path, {{"limit", "1"}}});
+  } catch (const CommandError& error) {
+    if (error.exit() == Exit::kDenied) return false;
+    throw CommandError(error.exit(),
+                       std::string("the Kubernetes API server cannot be read: ") + error.what());
+  }
+  return true;
+}
+
+}  // namespace
+
+bool RecordedGang::competes() const {
+  static const std::set<std::string> kHeld = {
+      "Inactive", "Invalid", "Gated", "Bypassed", "QueueMissing", "QueueStopped", "Namespace"};
+  return record.outcome != core::Outcome::kPlaced && !kHeld.contains(record.reason);
+}
+
+ClusterGangs::ClusterGangs(const LiveFlags& flags, const std::string& namespace_name) {
+  const kubernetes::Access access = access_of(flags);
+  Remote cluster(access);
+  may_read_cluster_ = may_list(cluster, "/api/v1/nodes") && may_list(cluster, "/api/v1/pods");
+  listing_ = list(cluster, "");
+  if (listing_ != Listing::kDenied) return;
+  may_read_cluster_ = false;
+  listing_ = list(cluster, namespace_name.empty() ? access.namespace_name : namespace_name);
+}
+
+ClusterGangs::Listing ClusterGangs::list(Remote& cluster, const std::string& namespace_name) {
+  try {
+    cluster.list({"GET", kubernetes::gang_resource().path(namespace_name, "")},
+                 [&](api::Json& page) {
+                   for (const api::Json& each : page["items"]) {
+                     const RecordedGang gang = recorded_gang(each);
+                     gangs_[gang.namespace_name + "/" + gang.name] = gang;
+                   }
+                 });
+  } catch (const CommandError& error) {
+    if (error.exit() == Exit::kDenied) return Listing::kDenied;
+    if (error.exit() == Exit::kNotFound) return Listing::kNoSuchKind;
+    throw;
+  }
+  return Listing::kRead;
+}
+
+const RecordedGang* ClusterGangs::of(const core::Workload& workload) const {
+  const auto found = gangs_.find(kubernetes::record_name(workload).key());
+  return found == gangs_.end() ? nullptr : &found->second;
+}
+
+const RecordedGang* ClusterGangs::named(const std::string& name,
+                                        const std::string& namespace_name) const {
+  const RecordedGang* found = nullptr;
+  for (const auto& [key, gang] : gangs_) {
+    const bool is_elsewhere = !namespace_name.empty() && gang.namespace_name != namespace_name;
+    if (is_elsewhere || !answers_to(gang, name)) continue;
+    if (found != nullptr)
+      throw CommandError(Exit::kUsage, name + " may mean the Gangs " + found->namespace_name + "/" +
+                                           found->name + " and " + key);
+    found = &gang;
+  }
+  return found;
+}
+
+std::string ClusterGangs::why_absent() const {
+  if (listing_ == Listing::kNoSuchKind)
+    return "This is a forecast, because Tessera is not installed in the cluster.";
+  if (listing_ == Listing::kDenied)
+    return "You may not list Gangs, so the scheduler's own answer is unknown.";
+  return "It has no Gang. Tessera schedules only jobs that have its gate or scheduler name, or "
+         "that are suspended in a queue that it manages.";
+}
+
+std::optional<output::WaitRecord> record_of_server(const ServerFlags& flags,
+                                                   const core::Workload& workload) {
+  Remote server(flags);
+  api::Json told;
+  try {
+    told = server.json(
+        {"GET", server.kind("wl").path(workload.namespace_name, workload.name) + "/explain"});
+  } catch (const CommandError& error) {
+    if (error.exit() != Exit::kNotFound) throw;
+  }
+  for (const auto outcome :
+       {core::Outcome::kWaits, core::Outcome::kNever, core::Outcome::kInvalid}) {
+    if (api::text_at(told, "result") == core::outcome_name(outcome))
+      return output::WaitRecord{
+          workload.key(), workload.origin.display(),    outcome,
+          "waiting",      api::text_at(told, "reason"), api::text_at(told, "message")};
+  }
+  return std::nullopt;
+}
+
+}  // namespace tessera::app
