@@ -6,7 +6,7 @@
 #include <set>
 
 #include "ingest/devices/device_index.h"
-#include "ingest/link/settle_requests.h"
+#include "ingest/link/quota_request.h"
 #include "ingest/link/together.h"
 #include "ingest/objects/device_objects.h"
 #include "ingest/objects/job_parts.h"

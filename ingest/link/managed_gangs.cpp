@@ -6,7 +6,7 @@
 
 #include "ingest/groups/group_levels.h"
 #include "ingest/link/claims.h"
-#include "ingest/link/settle_requests.h"
+#include "ingest/link/quota_request.h"
 #include "ingest/objects/pod_template.h"
 
 namespace tessera::ingest {

@@ -21,8 +21,4 @@ void settle_requests(const ReadContext& context, const config::Settings& setting
 /// The same for the roles of drafts, which are only shown.
 void settle_requests(const ReadContext& context, Grouping& grouping);
 
-/// The amounts that a pod with the request `request` counts against quota.
-topology::Amounts quota_request(const topology::Amounts& request,
-                                const config::ResourceRules& rules);
-
 }  // namespace tessera::ingest
