@@ -40,6 +40,12 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
     ++network_.findings.stopped_pods;
     if (!leaf_of(before).empty() && statements_[app_of(before)].reason == "Shrinking")
       return check_broken_replica(before);
+    const Json& replicas = field(workloads_.owner(app_of(before)), {"spec", "replicas"});
+    const bool all_are_surplus = replicas.is_number() &&
+                                 index_of(before) >= replicas.get<std::int64_t>() &&
+                                 past_.workload(app_of(before)).staying == 0;
+    if (all_are_surplus && statements_[app_of(before)].reason == "Withdrawn")
+      return network_.pass(kScaledAway);
     const bool is_own_gang = statements_.contains(name_of(before));
     check_stop(app_of(before), statements_[is_own_gang ? name_of(before) : app_of(before)]);
   } else if (resource == "jobs" && before["spec"]["suspend"] < after["spec"]["suspend"]) {
