@@ -217,7 +217,7 @@ const Case kCases[] = {
      kLevels + rack("b1", "r1", 2),
      annotated_job("name: train", 1, "", kOneCpu, ", nodeSelector: {kind: x}"),
      {"schedule"},
-     {"NodeSelector: .* on 2 of 2 nodes"}},
+     {"NodeSelector: no node has the label "}},
     // Who holds the room.
     {"JobThatIsNotInTheInput",
      rack("b1", "r1", 1) +

@@ -35,7 +35,7 @@ class Delegation(ClusterCase):
         self.event(second, "Quota")
         self.assertEqual(self.api.items(self.path(GANGS, "Gang")), [])
         explain = ["explain", "job/second", "-n", self.namespace]
-        self.assertIn("more than the unused quota", self.tessera(*explain, code=7))
+        self.assertRegex(self.tessera(*explain, code=7), "(?s)has 0 of 8 left.*of its Workload")
         self.kubelets.finish(self.pods(first))
         self.running(second, 2)
         workload = self.api.get(self.path(KUEUE, "Workload") + "/of-second")

@@ -156,7 +156,8 @@ class Server(ManualCase):
         ours = {"kubectl": f"kubectl -s http://127.0.0.1:{self.shell.port}"}
         self.manual("kubectl get nodes,topologies", ours)
         self.manual("kubectl get workloads -A -o json", ours)
-        self.assertIn("backfill", self.manual("tessera simulate -C cluster.json "))
+        few = {"--windows 6": "--windows 3"}  # This history has four jobs.
+        self.assertIn("backfill", self.manual("tessera simulate -C cluster.json ", few))
 
 
 class Load(ManualCase):

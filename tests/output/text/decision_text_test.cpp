@@ -12,6 +12,7 @@
 #include "ingest/load/load.h"
 #include "output/json/workload_json.h"
 #include "output/text/explanation.h"
+#include "output/text/preemption_text.h"
 
 namespace tessera::output {
 namespace {
@@ -178,7 +179,8 @@ const TextCase kTexts[] = {
      "couldn't assign flavors to pod set main: Flavor \"f\" does not contain the requested level",
      "NoMatchingFlavor"},
     {"no such queue", workload(1, 1, "", "", "namespace: team-a", "nope"), "Waits QueueMissing",
-     "LocalQueue nope is not in the input", "LocalQueue nope doesn't exist", "Misconfigured"},
+     "namespace team-a has no LocalQueue \"nope\". It has: capped, held, lq",
+     "LocalQueue nope doesn't exist", "Misconfigured"},
     {"a held queue", workload(1, 1, "", "", "namespace: team-a", "held"), "Waits QueueStopped",
      "ClusterQueue held is stopped", "ClusterQueue held is inactive", "Suspended"},
     {"a namespace that does not match", workload(1, 1, "", "", "namespace: plain"),
@@ -411,6 +413,13 @@ TEST(TextsOfRounds, SayWhatAWorkloadWaitsFor) {
     EXPECT_EQ(kueue_message(*decided.engine, decision), c.kueue) << c.name;
     EXPECT_EQ(kueue_reason(*decided.engine, decision), c.kueue_reason) << c.name;
   }
+}
+
+TEST(AwaitedVictims, OfOtherNamespacesAreOnlyCounted) {
+  const core::Promise promise{{}, {"ml/job-a", "ml2/job-b"}};
+  EXPECT_EQ(output::awaited_text(promise, "ml"),
+            "ml/job-a and 1 gang of another namespace have ended");
+  EXPECT_EQ(output::awaited_text(promise, "web"), "2 gangs of other namespaces have ended");
 }
 
 }  // namespace
