@@ -580,6 +580,9 @@ Directive Supervisor::stop(const core::WorkloadState& gang, std::vector<const Po
       out.order->facts->never_preempts = waiting.never_preempts;
     } else if (gang.workload->is_made_of_pods()) {
       out.order->facts.emplace(gang.facts).awaits_pods = true;  // Nothing may create them again.
+    } else if (slots_.facts().finished != gang.facts.finished) {
+      // Until the next report, it still asks for the slots that it has just lost.
+      out.order->facts.emplace(gang.facts).never_preempts = true;
     }
     return out;
   }
