@@ -30,6 +30,8 @@ StopChecker::StopChecker(Network& network, Workloads& workloads, ClusterPast& pa
 }
 
 void StopChecker::follow(const std::string& resource, const Json& before, const Json& after) {
+  // An earlier pod of that name may have had a Gang of its own.
+  if (resource == "pods" && before.is_null()) statements_.erase(name_of(after));
   if (!network_.serves_replica || is_idle_check(before)) return;
   if (resource == "gangs") {
     const Json& status = field(after, {"status"});
