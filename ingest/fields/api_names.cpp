@@ -5,6 +5,8 @@
 
 #include <cstdint>
 
+#include "topology/text/stable_hash.h"
+
 namespace tessera::ingest {
 namespace {
 
@@ -120,8 +122,7 @@ std::string with_hash(const std::string& base, const std::string& identity) {
   constexpr std::size_t kDigits = 5;
   std::string name = base.substr(0, kLongestLabel - kDigits - 1);
   while (!name.empty() && (name.back() == '.' || name.back() == '-')) name.pop_back();
-  std::uint64_t hash = 0xcbf29ce484222325u;  // FNV-1a: the same on every machine
-  for (const char c : identity) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3u;
+  std::uint64_t hash = stable_hash(identity);
   name += '-';
   for (std::size_t i = 0; i < kDigits; ++i, hash >>= 4) name += "0123456789abcdef"[hash & 15];
   return name;
