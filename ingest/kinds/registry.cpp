@@ -75,7 +75,7 @@ void keep_owner(ReadContext& context, const ObjectHeader& header, reader::Value 
 
 std::vector<KindReader> make_kinds() {
   constexpr std::string_view kKueue = "kueue.x-k8s.io";
-  const std::vector<std::string_view> v1 = {"v1"};
+  const std::vector<std::string_view> v1 = {"v1"}, v1beta1 = {"v1beta1"};
   const std::vector<std::string_view> beta = {"v1beta1", "v1beta2"};
   const std::vector<std::string_view> alpha_and_beta = {"v1alpha1", "v1beta1", "v1beta2"};
   const std::vector<std::string_view> v1alpha1 = {"v1alpha1"}, v1alpha2 = {"v1alpha2"}, v2 = {"v2"},
@@ -91,14 +91,8 @@ std::vector<KindReader> make_kinds() {
       {"", "LimitRange", v1, true, kIdentity, kOther, read_limit_range, shelf<limit_ranges>()},
       {"node.k8s.io", "RuntimeClass", v1, false, kIdentity, kOther, read_runtime_class,
        shelf<runtime_classes>()},
-      {"resource.nvidia.com",
-       "ComputeDomain",
-       {"v1beta1"},
-       true,
-       kIdentity,
-       kOther,
-       read_compute_domain,
-       shelf<claims>()},
+      {"resource.nvidia.com", "ComputeDomain", v1beta1, true, kIdentity, kOther,
+       read_compute_domain, shelf<claims>()},
       {"resource.k8s.io", "ResourceClaim", of_devices, true, kIdentity, kOther, read_resource_claim,
        shelf<claims>()},
       {"resource.k8s.io", "ResourceClaimTemplate", of_devices, true, kIdentity, kOther,

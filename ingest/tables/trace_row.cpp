@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "ingest/fields/field_text.h"
 #include "topology/derive.h"
 #include "topology/text/nearest.h"
 #include "topology/text/wording.h"
