@@ -289,5 +289,30 @@ TEST_F(Victims, WaitingPodsAreNotReadAgainWhenTheirNeighborsChange) {
   EXPECT_EQ(network.pod_reads, reads);
 }
 
+TEST_F(Victims, AJobThatFailsWhileItShrinksEvictsNobody) {
+  Json top = named("top");
+  top["value"] = 5000;
+  server.put("priorityclasses", top);
+  add_job({.name = "elastic", .pods = 3, .priority_class = "high", .minimum = 1});
+  serve();
+  add_stateful_set({.name = "db"});
+  run(10);
+  const auto pods = running("db");
+  Json job = job_manifest({.name = "urgent", .priority_class = "top"});
+  job["spec"]["template"]["spec"]["nodeSelector"]["kubernetes.io/hostname"] =
+      node(pod("elastic", 2));
+  controllers.delay_next_step(pod("elastic", 2), 6 * kSecond);
+  server.put("jobs", job);
+  run(3);
+  ASSERT_THAT(says("elastic"), StartsWith("Admitted Preempted"));
+  workloads.stop_controller("elastic");
+  workloads.fail_job("elastic");
+  run(60);
+  EXPECT_THAT(running("urgent"), SizeIs(1));
+  EXPECT_EQ(running("db"), pods);
+  EXPECT_THAT(events("db"),
+              AllOf(Not(HasSubstr("Preempted")), Not(HasSubstr("EvictionCancelled"))));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
