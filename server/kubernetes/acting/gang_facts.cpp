@@ -188,7 +188,9 @@ std::vector<core::BudgetUse> budgets_of(const Mirror& mirror, const core::Worklo
   std::vector<core::BudgetUse> all;
   std::set<const Pod*> covered;
   for (const auto& [name, budget] : mirror.budgets(workload.namespace_name)) {
-    core::BudgetUse use{Name{workload.namespace_name, name}.key(), budget.allowed, 0,
+    const Name full_name{workload.namespace_name, name};
+    const std::int64_t left = budget.allowed - mirror.yielding().share_of(full_name);
+    core::BudgetUse use{full_name.key(), std::max<std::int64_t>(left, 0), 0,
                         suspendable_job(mirror, workload) != nullptr,
                         mirror.options().reclaim_ignores_budgets};
     for (const auto& [own, pod] : mirror.members(workload.uid)) {

@@ -206,7 +206,8 @@ class Mirror : public ObjectSink {
   BudgetsByNamespace budgets_;
   Neighbors neighbors_{pods_, nodes_};
   YieldingPods yielding_{options_.evict_below_priority,
-                         {runtime_, feed_, nodes_, budgets_, [this] { listener_.on_outdated(); }}};
+                         {runtime_, feed_, nodes_, budgets_, [this] { listener_.on_outdated(); },
+                          [this](const std::string& name) { listener_.on_namespace(name); }}};
   core::ShapePtr last_shape_;  // Equal pods mostly come one after another, and share it.
 };
 

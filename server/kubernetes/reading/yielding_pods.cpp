@@ -48,7 +48,7 @@ void YieldingPods::erase(const Name& name) {
 }
 
 void YieldingPods::note_budgets(const std::string& namespace_name) {
-  if (candidates_.empty()) return;
+  if (candidates_.empty() && shares_.empty()) return;
   if (outdated_namespaces_.empty()) ports_.outdated();
   outdated_namespaces_.insert(namespace_name);
 }
@@ -134,6 +134,22 @@ void YieldingPods::share_budgets(const std::string& namespace_name) {
     if (yields && !budgets.empty()) ++used[budgets[0]];
     if (yields != each->yields) set_yields(*each, yields);
   }
+  std::map<std::string, std::int64_t> shares;
+  if (!used.empty()) {
+    for (const auto& [name, budget] : ports_.budgets.at(namespace_name)) {
+      if (used[&budget] > 0) shares[name] = used[&budget];
+    }
+  }
+  if (shares != shares_[namespace_name]) ports_.shares_changed(namespace_name);
+  shares_[namespace_name] = shares;
+  if (shares.empty()) shares_.erase(namespace_name);
+}
+
+std::int64_t YieldingPods::share_of(const Name& budget) const {
+  const auto shares = shares_.find(budget.namespace_name);
+  return shares != shares_.end() && shares->second.contains(budget.name)
+             ? shares->second.at(budget.name)
+             : 0;
 }
 
 void YieldingPods::set_yields(Candidate& each, bool yields) {

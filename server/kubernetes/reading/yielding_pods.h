@@ -3,7 +3,8 @@
 // below kubernetes.evictPodsBelowPriority (docs/internals/slots.md). The mirror owns it.
 //
 // The scheduler has no copy of a pod while it yields. Of the pods under a disruption budget, only
-// as many yield as the budget allows, so that any set of them can be evicted.
+// as many yield as the budget allows, so that any set of them can be evicted. Victims of a
+// preemption get the rest of the budget.
 #pragma once
 
 #include "server/kubernetes/reading/feed.h"
@@ -27,6 +28,7 @@ class YieldingPods {
     const NodeRoom& nodes;
     const BudgetsByNamespace& budgets;
     std::function<void()> outdated;  // It asks for a call of settle() soon.
+    std::function<void(const std::string& namespace_name)> shares_changed;
   };
   struct Candidate {
     const Pod* pod = nullptr;
@@ -58,6 +60,8 @@ class YieldingPods {
   std::set<std::string> settle();
 
   std::vector<const Candidate*> on(const std::string& node) const;
+  /// Returns the number of disruptions that are set aside for yielding pods.
+  std::int64_t share_of(const Name& budget) const;
   /// Returns the hosts on which the pod has no room beside the pods that yield, but not to it.
   std::set<std::string> closed_hosts(const Pod& pod);
 
@@ -79,8 +83,9 @@ class YieldingPods {
   bool delegates_ = false;
   std::map<std::string, Candidate> candidates_;  // by Name::key()
   std::map<std::string, std::set<std::string>> keys_by_node_;
-  std::map<std::string, std::int64_t> evicted_until_;  // by Name::key()
-  std::map<std::string, Protection> protections_;      // by node
+  std::map<std::string, std::int64_t> evicted_until_;                  // by Name::key()
+  std::map<std::string, Protection> protections_;                      // by node
+  std::map<std::string, std::map<std::string, std::int64_t>> shares_;  // by namespace and budget
   std::set<std::string> outdated_namespaces_, readers_, outdated_readers_;
 };
 

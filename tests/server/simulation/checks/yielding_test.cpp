@@ -163,5 +163,24 @@ TEST_F(Yielding, APodGoesForTheDevicesThatItHasClaimed) {
   EXPECT_THAT(running("idle"), IsEmpty());
 }
 
+TEST_F(Yielding, VictimsGetOnlyTheRestOfABudget) {
+  add_stateful_set({.name = "db"});
+  start_checks();
+  run(20);
+  Json budget = named("shared");
+  budget["spec"]["selector"] = Json::object();
+  budget["spec"]["maxUnavailable"] = budget["status"]["disruptionsAllowed"] = 3;
+  server.put("poddisruptionbudgets", budget);
+  run(2);
+  add_job(urgent(4));
+  run(60);
+  EXPECT_THAT(running("idle"), SizeIs(3));
+  EXPECT_THAT(running("db"), SizeIs(1));
+  EXPECT_THAT(says("urgent"), HasSubstr("disruption budget ml/shared"));
+  server.erase("pods", *running("idle").begin());
+  run(60);
+  EXPECT_THAT(running("urgent"), SizeIs(4));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
