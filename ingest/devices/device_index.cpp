@@ -262,9 +262,11 @@ void DeviceIndex::equip(topology::NodeRecord& node) const {
   for (const auto& [resource, lacking] : whole)
     offered.set(resource, topology::kWholeSet + lacking);
   for (const auto& [resource, amount] : offered) {
-    if (node.allocatable.get(resource) > 0) continue;  // A device plugin offers it.
-    node.allocatable.set(resource, amount);
-    if (!topology::is_device_set(resource))
+    const std::int64_t of_plugin = node.allocatable.get(resource);
+    // Without DeviceClasses, the larger number counts.
+    if (of_plugin == 0 || classes_.empty())
+      node.allocatable.set(resource, std::max(amount, of_plugin));
+    if (of_plugin == 0 && !topology::is_device_set(resource))
       node.labels.set(Symbol(no_plugin_label(resource.str())), Symbol(kDeviceLabelValue));
   }
   // A gang that needs these waits for the node to recover, and is not told that it never fits.

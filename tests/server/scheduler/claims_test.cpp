@@ -72,8 +72,6 @@ TEST_F(ServedClaims, NoGangWaitsForATemplateThatTheServerMayNotRead) {
 }
 
 TEST_F(ServedClaims, SlicesComeAndGo) {
-  std::string without_plugin = node_yaml(1);
-  tell(without_plugin.replace(without_plugin.find("nvidia.com/gpu:"), 6, "others"));
   const std::string slice =
       "{apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: s}, spec: {driver: "
       "gpu.nvidia.com, nodeName: n1, devices: [{}, {}, {}, {}, {}, {}]}}";
