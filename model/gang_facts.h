@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "model/reason.h"
 #include "model/workload.h"
 
 namespace tessera::core {
@@ -41,6 +42,9 @@ struct GangFacts {
   /// This was Workload::limit at the admission, whether it came from a label or from a field.
   std::int64_t admitted_limit = 0;
   std::vector<std::string> suspect_nodes = {};  // WorkloadStatus describes these.
+  /// This is kInvalid if `held_by` is a write that the API server denies, and kAffinity if other
+  /// pods keep a waiting gang from some nodes. Only explanations use it.
+  Reason obstacle = Reason::kNone;
 
   /// Returns false if Tessera cannot stop all pods of the gang.
   bool can_stop() const;

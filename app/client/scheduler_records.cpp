@@ -45,11 +45,7 @@ std::string origin_of_gang(const api::Json& gang) {
 RecordedGang recorded_gang(const api::Json& gang) {
   const auto text = [&](const char* path) { return api::text_at(gang, path); };
   const std::string phase = text("status.phase");
-  RecordedGang out{{},
-                   text("metadata.namespace"),
-                   text("metadata.name"),
-                   text("status.queue"),
-                   text("status.requeueState.profile")};
+  RecordedGang out{{}, text("metadata.namespace"), text("metadata.name"), text("status.queue")};
   output::WaitRecord& record = out.record;
   std::string workload = record.origin = origin_of_gang(gang);
   std::replace(workload.begin(), workload.end(), '/', '-');
@@ -58,6 +54,9 @@ RecordedGang recorded_gang(const api::Json& gang) {
   record.reason = text("status.reason");
   record.message = text("status.message");
   record.outcome = outcome_of_gang(phase, record);
+  record.cluster_queue = text("status.admission.clusterQueue");
+  if (const std::string profile = text("status.requeueState.profile"); !profile.empty())
+    record.profile = profile;
   return out;
 }
 
@@ -159,9 +158,15 @@ std::optional<output::WaitRecord> record_of_server(const ServerFlags& flags,
   for (const auto outcome :
        {core::Outcome::kWaits, core::Outcome::kNever, core::Outcome::kInvalid}) {
     if (api::text_at(told, "result") == core::outcome_name(outcome))
-      return output::WaitRecord{
-          workload.key(), workload.origin.display(),    outcome,
-          "waiting",      api::text_at(told, "reason"), api::text_at(told, "message")};
+      return output::WaitRecord{workload.key(),
+                                workload.origin.display(),
+                                outcome,
+                                "waiting",
+                                api::text_at(told, "reason"),
+                                api::text_at(told, "message"),
+                                api::text_at(told, "profile"),
+                                api::text_at(told, "clusterQueue"),
+                                api::text_at(told, "podSet")};
   }
   return std::nullopt;
 }

@@ -17,7 +17,6 @@ namespace tessera::app {
 struct RecordedGang {
   output::WaitRecord record;
   std::string namespace_name, name, queue;
-  std::string profile;  // This is Summary::profile.
 
   /// Returns true if it stands in a queue, and could take room that comes free.
   bool competes() const;

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "actors/queues/definitions.h"
 #include "app/client/scheduler_records.h"
 #include "app/commands.h"
 #include "app/console/command_error.h"
@@ -166,10 +167,10 @@ class Inquiry {
   std::string ask_gang(std::size_t workload, const RecordedGang& gang, const ClusterGangs& gangs) {
     const bool is_undisturbed =
         gang.record.reason.empty() && inventory().workloads[workload].status.admission;
-    if (!gang.competes() && !is_undisturbed) return recorded_text(gang.record, {});
-    const bool is_custom = gang.profile == server::kCustomProfile;
-    if (const config::Profile* named =
-            session_.settings.find_profile(gang.profile.empty() ? "default" : gang.profile);
+    const output::WaitRecord record = with_names(gang.record, inventory().workloads[workload]);
+    if (!gang.competes() && !is_undisturbed) return recorded_text(record, {});
+    const bool is_custom = record.profile == server::kCustomProfile;
+    if (const config::Profile* named = session_.settings.find_profile(record.profile);
         named != nullptr && !is_custom)
       session_.profile = *named;
     start_engine();
@@ -186,7 +187,17 @@ class Inquiry {
     if (!knows_order || (!gang.queue.empty() && !inventory().has_queues))
       withdraw_promises(evidence);
     return agrees ? evidence_text(*decision, evidence, {.record = &gang.record})
-                  : recorded_text(gang.record, evidence.competition);
+                  : recorded_text(record, evidence.competition);
+  }
+
+  /// Adds the names that a waiting Gang does not have.
+  output::WaitRecord with_names(output::WaitRecord record, const core::Workload& workload) const {
+    if (!workload.gang.pod_sets.empty()) record.pod_set = workload.gang.pod_sets[0].name;
+    if (!record.cluster_queue.empty()) return record;
+    const core::Definitions definitions(session_.state());
+    if (const core::PlanQueue* queue = definitions.directory.enter(workload).queue)
+      record.cluster_queue = queue->name;
+    return record;
   }
 
   bool supposes_a_change() const {

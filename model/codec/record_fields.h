@@ -50,8 +50,9 @@ inline constexpr auto kFields<GangFacts> = fields<GangFacts>(
     field("awaitsPods", &GangFacts::awaits_pods), field("budgets", &GangFacts::budgets),
     field("finished", &GangFacts::finished), field("heldBy", &GangFacts::held_by),
     field("lostSlots", &GangFacts::lost_slots), field("maxExecTime", &GangFacts::max_exec_time),
-    field("neverPreempts", &GangFacts::never_preempts), field("protection", &GangFacts::protection),
-    field("repair", &GangFacts::repair), field("suspectNodes", &GangFacts::suspect_nodes));
+    field("neverPreempts", &GangFacts::never_preempts), field("obstacle", &GangFacts::obstacle),
+    field("protection", &GangFacts::protection), field("repair", &GangFacts::repair),
+    field("suspectNodes", &GangFacts::suspect_nodes));
 
 template <>
 inline constexpr auto kFields<AdmittedTerms> = fields<AdmittedTerms>(

@@ -414,8 +414,17 @@ Json explanation_json(const WaitRecord& record, const core::Competition& competi
            {"origin", record.origin},
            {"result", core::outcome_name(record.outcome)},
            {"reason", record.reason},
-           {"message", record.message.empty() ? record.sentence() : record.message},
-           {"remedies", Json::array()}};
+           {"profile", record.profile}};
+  if (!record.cluster_queue.empty()) out["clusterQueue"] = record.cluster_queue;
+  const std::string message = record.message.empty() ? record.sentence() : record.message;
+  out["message"] = message;
+  if (record.outcome == core::Outcome::kPlaced) return out;
+  out["kueueReason"] = record.kueue_reason();
+  out["kueueMessage"] = message;
+  if (!record.pod_set.empty()) out["podSet"] = record.pod_set;
+  out["nodesLookedAt"] = 0;
+  for (const char* list : {"withoutRoom", "leftOut", "remedies", "tried"})
+    out[list] = Json::array();
   add_competition(competition, out);
   return out;
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "output/text/wait_record.h"
 
+#include <map>
+
 namespace tessera::output {
 
 std::string WaitRecord::sentence() const {
@@ -8,6 +10,26 @@ std::string WaitRecord::sentence() const {
                                ? message
                                : origin + " is " + state + (message.empty() ? "" : ": " + message);
   return text.ends_with('.') ? text : text + ".";
+}
+
+std::string WaitRecord::kueue_reason() const {
+  static const std::map<std::string, std::string> kNames = {
+      {"AdmissionCheck", "PendingEvaluation"},
+      {"Affinity", "TopologyPlacementFailed"},
+      {"Flavor", "NoMatchingFlavor"},
+      {"Fragmented", "TopologyPlacementFailed"},
+      {"Inactive", "Deactivated"},
+      {"Invalid", "Misconfigured"},
+      {"LimitRange", "Misconfigured"},
+      {"Namespace", "Misconfigured"},
+      {"NodeHealth", "TopologyPlacementFailed"},
+      {"Preempting", "WaitingForPreemptedWorkloads"},
+      {"QueueMissing", "Misconfigured"},
+      {"QueueStopped", "Suspended"},
+      {"TopologyFit", "TopologyPlacementFailed"}};
+  if (reason == "Quota" || reason == "QuotaParent")
+    return outcome == core::Outcome::kNever ? "ExceedsMaxQuota" : "WaitingForQuota";
+  return kNames.contains(reason) ? kNames.at(reason) : "Pending";
 }
 
 bool WaitRecord::agrees_with(const core::Decision& decision) const {

@@ -14,9 +14,13 @@ struct WaitRecord {
   core::Outcome outcome = core::Outcome::kWaits;
   std::string state = "waiting";  // It completes "job/a is".
   std::string reason = {}, message = {};
+  std::string profile = "default";
+  std::string cluster_queue = {}, pod_set = {};  // These are empty if they are not known.
 
   /// Returns the message as a sentence about the workload.
   std::string sentence() const;
+  /// Returns the closest of Kueue's reasons.
+  std::string kueue_reason() const;
   /// Returns true if the evidence of that decision can stand beside the record.
   bool agrees_with(const core::Decision& decision) const;
 };

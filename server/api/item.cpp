@@ -116,9 +116,17 @@ void add_server_status(const WorkloadState& gang, AssignmentVersion version, Jso
 
 }  // namespace
 
+core::Reason recorded_reason(const WorkloadState& gang) {
+  using enum core::Reason;
+  if (!gang.waits() || gang.deactivated || gang.reason == kNone || gang.reason == kInvalid)
+    return gang.reason;
+  if (gang.facts.awaits_pods) return kMinMembers;
+  return gang.facts.obstacle == kInvalid ? kInvalid : gang.reason;
+}
+
 std::string waiting_reason(const WorkloadState& gang) {
   return std::string(gang.reason == core::Reason::kNone ? "Pending"
-                                                        : core::reason_name(gang.reason));
+                                                        : core::reason_name(recorded_reason(gang)));
 }
 
 std::size_t Item::size() const {

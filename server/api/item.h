@@ -48,6 +48,9 @@ struct Item {
 
 /// Takes what the server wrote out of the status of a Workload that a client sends back.
 void drop_server_status(const live::GangPtr& gang, Json& workload);
+/// Returns the engine's reason, unless the Kubernetes connector has reported a more exact one.
+core::Reason recorded_reason(const core::WorkloadState& gang);
+
 /// As in the condition QuotaReserved.
 std::string waiting_reason(const core::WorkloadState& gang);
 

@@ -108,7 +108,7 @@ std::string state_of(const core::WorkloadState& gang) {
   if (gang.evicting) return "Evicting";
   if (gang.started || gang.runs) return "Running";
   if (gang.admission) return "Placed";
-  return gang.reason == core::Reason::kInvalid ? "Invalid" : "Waits";
+  return recorded_reason(gang) == core::Reason::kInvalid ? "Invalid" : "Waits";
 }
 
 std::string reason_of(const core::WorkloadState& gang) {

@@ -17,6 +17,7 @@
 #include "output/text/state_text.h"
 #include "output/text/summary.h"
 #include "output/text/topology_census.h"
+#include "server/api/item.h"
 #include "server/api/item_table.h"
 #include "server/objects/gang_update.h"
 #include "server/service/drain_preview.h"
@@ -62,8 +63,10 @@ std::string profile_for_clients(const core::EngineOptions& options) {
 }
 
 /// The survey knows neither the promises of the live engine nor what makes it hold back admissions.
+/// It takes the nodes that other pods close to a gang to be closed for good.
 bool contradicts(const core::Decision& decision, const core::WorkloadState& gang) {
   if (gang.reason == core::Reason::kNone) return false;
+  if (gang.facts.awaits_pods || gang.facts.obstacle != core::Reason::kNone) return true;
   return decision.outcome == core::Outcome::kPlaced ||
          (decision.reason == core::Reason::kPreempting) !=
              (gang.reason == core::Reason::kPreempting);
@@ -74,14 +77,21 @@ bool names_other_workloads(const core::Decision& decision) {
          decision.reason == core::Reason::kBehindHead;
 }
 
-output::WaitRecord wait_record(const core::WorkloadState& gang) {
-  const std::string meaning(output::reason_meaning(gang.reason));
-  return {.workload = gang.workload->key(),
-          .origin = gang.workload->origin.display(),
-          .reason = api::reason_of(gang),
-          .message = gang.message.empty() ? meaning : meaning + ": " + gang.message};
+output::WaitRecord wait_record(const core::WorkloadState& gang, const config::Profile& profile) {
+  const core::Reason reason = api::recorded_reason(gang);
+  output::WaitRecord record{.workload = gang.workload->key(),
+                            .origin = gang.workload->origin.display(),
+                            .reason = api::reason_of(gang),
+                            .message = std::string(output::reason_meaning(reason)),
+                            .profile = profile.name,
+                            .cluster_queue = gang.cluster_queue};
+  if (reason == core::Reason::kInvalid) record.outcome = core::Outcome::kInvalid;
+  if (!gang.workload->gang.pod_sets.empty()) record.pod_set = gang.workload->gang.pod_sets[0].name;
+  if (!gang.message.empty()) record.message += ": " + gang.message;
+  if (gang.facts.obstacle == core::Reason::kAffinity)
+    record.message += "; other pods keep it away from some nodes";
+  return record;
 }
-
 /// Of a gang that is not planned.
 std::string held_text(const core::OfflineScheduler& engine, std::size_t position, bool json) {
   const core::Workload& workload = engine.workload(position);
@@ -215,8 +225,9 @@ api::Answer<std::string> Survey::explain(const std::string& key, bool json, std:
   if (const core::WorkloadState& gang = *planned_->waiting.at(position);
       contradicts(*decision, gang)) {
     const core::Competition others = engine.competition(position);
-    return json ? output::json_line(output::explanation_json(wait_record(gang), others))
-                : output::explanation_text(wait_record(gang), others);
+    const output::WaitRecord record = wait_record(gang, engine.profile());
+    return json ? output::json_line(output::explanation_json(record, others))
+                : output::explanation_text(record, others);
   }
   const core::Evidence evidence = planned_->evidence_of(*decision);
   return json ? output::explanation_line(engine, *decision, evidence)

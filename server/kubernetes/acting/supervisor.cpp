@@ -170,6 +170,9 @@ Directive Supervisor::waiting(const core::WorkloadState& gang, const GangRecord*
 core::GangFacts Supervisor::waiting_facts(const core::WorkloadState& gang) const {
   core::GangFacts facts = facts_of(mirror_, gang, false);
   if (facts.held_by.empty()) facts.held_by = writer_.denial();
+  if (!anti_affinity_text(mirror_, *gang.workload).empty())
+    facts.obstacle = core::Reason::kAffinity;
+  if (!writer_.denial().empty()) facts.obstacle = core::Reason::kInvalid;
   const bool has_unplaced_pods =
       unplaced_pods_ && unplaced_pods_ == hash_of(mirror_.members(gang.workload->uid));
   if (has_unplaced_pods || calls_.now() < preempts_from_) facts.never_preempts = true;

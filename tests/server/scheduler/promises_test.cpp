@@ -259,5 +259,28 @@ TEST_F(Explanations, SayWhatToDo) {
   EXPECT_THAT(explained("more"), HasSubstr("4 GPUs in flavor q, and queue q has 2 of 18 left."));
 }
 
+TEST_F(Explanations, GiveTheReasonThatOnlyTheConnectorKnows) {
+  submit(job_yaml("giant", 5));
+  const std::pair<core::GangFacts, const char*> cases[] = {
+      {{.awaits_pods = true}, "MinMembers"},
+      {{.held_by = "a denial", .obstacle = core::Reason::kInvalid}, "Invalid"},
+      {{.obstacle = core::Reason::kAffinity}, "TopologyFit"}};
+  for (const auto& [facts, reason] : cases) {
+    server::ClusterState state = catalogue->state(true);
+    const auto held = std::make_shared<core::WorkloadState>(*state.gangs.at(0));
+    held->facts = facts;
+    state.gangs = {held};
+    server::Survey survey(state, now);
+    auto told = nlohmann::json::parse(survey.explain("default/job-giant", true, now).value());
+    EXPECT_EQ(told["reason"], reason);
+    EXPECT_NE(told["result"], "Never");
+    EXPECT_EQ(told["clusterQueue"], "q");
+    for (const char* key : {"profile", "kueueReason", "kueueMessage", "podSet", "nodesLookedAt",
+                            "withoutRoom", "leftOut", "remedies", "tried"})
+      EXPECT_TRUE(told.contains(key)) << key;
+    EXPECT_EQ(server::queue_usage(state, survey.reasons())["q"].pending[reason], 1);
+  }
+}
+
 }  // namespace
 }  // namespace tessera::test
