@@ -60,6 +60,52 @@ RecordedGang recorded_gang(const api::Json& gang) {
   return out;
 }
 
+/// Returns no items if the kind does not exist, or if the user may not list it.
+std::vector<api::Json> readable_items(Remote& cluster, const http::Request& request) {
+  std::vector<api::Json> items;
+  try {
+    cluster.list(request, [&](api::Json& page) {
+      items.insert(items.end(), page["items"].begin(), page["items"].end());
+    });
+  } catch (const CommandError& error) {
+    if (error.exit() != Exit::kDenied && error.exit() != Exit::kNotFound) throw;
+  }
+  return items;
+}
+
+RecordedGang recorded_workload(const api::Json& workload, const std::vector<api::Json>& events) {
+  RecordedGang out{{},
+                   api::text_at(workload, "metadata.namespace"),
+                   api::text_at(workload, "metadata.name"),
+                   api::text_at(workload, "spec.queueName")};
+  output::WaitRecord& record = out.record;
+  record.workload = out.namespace_name + "/" + out.name;
+  record.origin = "workload/" + out.name;
+  for (const api::Json& owner : api::at(workload, "metadata.ownerReferences"))
+    record.origin = lower_case(api::text_at(owner, "kind")) + "/" + api::text_at(owner, "name");
+  const auto holds = [&](const char* type) {
+    return api::text_at(api::condition_of(workload, type), "status") == "True";
+  };
+  if (holds("Finished") || holds("QuotaReserved")) {
+    record.outcome = core::Outcome::kPlaced;
+    record.state = holds("Finished") ? "finished" : holds("Evicted") ? "being evicted" : "admitted";
+    return out;
+  }
+  record.reason = "Pending";
+  record.message = "its Workload has no recent Event of Tessera";
+  std::string latest;
+  for (const api::Json& event : events) {
+    if (api::at(event, "involvedObject.uid") != api::at(workload, "metadata.uid") ||
+        api::text_at(event, "eventTime") < latest)
+      continue;
+    latest = api::text_at(event, "eventTime");
+    record.reason = api::text_at(event, "reason");
+    record.message = api::text_at(event, "message");
+  }
+  record.outcome = outcome_of_gang("Waiting", record);
+  return out;
+}
+
 bool answers_to(const RecordedGang& gang, const std::string& name) {
   const std::string& origin = gang.record.origin;
   const std::size_t slash = name.find('/');
@@ -94,10 +140,30 @@ ClusterGangs::ClusterGangs(const LiveFlags& flags, const std::string& namespace_
   const kubernetes::Access access = access_of(flags);
   Remote cluster(access);
   may_read_cluster_ = may_list(cluster, "/api/v1/nodes") && may_list(cluster, "/api/v1/pods");
+  const std::string own = namespace_name.empty() ? access.namespace_name : namespace_name;
   listing_ = list(cluster, "");
-  if (listing_ != Listing::kDenied) return;
-  may_read_cluster_ = false;
-  listing_ = list(cluster, namespace_name.empty() ? access.namespace_name : namespace_name);
+  if (listing_ == Listing::kDenied) {
+    may_read_cluster_ = false;
+    listing_ = list(cluster, own);
+  }
+  if (!may_read_cluster_) add_workloads(cluster, own);
+}
+
+/// In a delegated queue, the record consists of a Workload and its Events.
+void ClusterGangs::add_workloads(Remote& cluster, const std::string& namespace_name) {
+  const kubernetes::Resource of_workloads{"kueue.x-k8s.io", "v1beta2", "Workload", "workloads"},
+      of_events{"", "v1", "Event", "events"};
+  const auto workloads = readable_items(cluster, {"GET", of_workloads.path(namespace_name)});
+  if (workloads.empty()) return;
+  const auto events = readable_items(
+      cluster, {"GET",
+                of_events.path(namespace_name),
+                {{"fieldSelector",
+                  "involvedObject.kind=Workload,reportingComponent=tessera.dev/scheduler"}}});
+  for (const api::Json& each : workloads) {
+    const RecordedGang gang = recorded_workload(each, events);
+    gangs_.try_emplace(gang.record.workload, gang);
+  }
 }
 
 ClusterGangs::Listing ClusterGangs::list(Remote& cluster, const std::string& namespace_name) {

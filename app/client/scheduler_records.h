@@ -25,8 +25,8 @@ struct RecordedGang {
 /// The Gangs of a cluster that the user may read.
 class ClusterGangs {
  public:
-  /// A user who may not read the whole cluster gets the Gangs of that namespace, or of the
-  /// kubeconfig's if it is empty.
+  /// A user who may not read the whole cluster gets the Gangs and Workloads of that namespace, or
+  /// of the kubeconfig's if it is empty.
   ClusterGangs(const LiveFlags& flags, const std::string& namespace_name);
 
   bool may_read_cluster() const { return may_read_cluster_; }
@@ -40,6 +40,7 @@ class ClusterGangs {
   enum class Listing : std::uint8_t { kRead, kDenied, kNoSuchKind };
 
   Listing list(Remote& cluster, const std::string& namespace_name);
+  void add_workloads(Remote& cluster, const std::string& namespace_name);
 
   std::map<std::string, RecordedGang> gangs_;  // by namespace and name
   Listing listing_ = Listing::kRead;

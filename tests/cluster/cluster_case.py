@@ -163,6 +163,19 @@ class ClusterCase(unittest.TestCase):
     def serve(self, *flags, **keys):
         return self.replica().serve(*flags, **keys).wait_until_ready()
 
+    def as_reader_of_namespace(self, resources, *arguments):
+        rbac = "rbac.authorization.k8s.io"
+        self.add("v1", "ServiceAccount", "reader")
+        rule = {"apiGroups": ["*"], "resources": resources, "verbs": ["list"]}
+        self.add(rbac + "/v1", "Role", "reader", rules=[rule])
+        role = {"apiGroup": rbac, "kind": "Role", "name": "reader"}
+        account = {"kind": "ServiceAccount", "name": "reader", "namespace": self.namespace}
+        self.add(rbac + "/v1", "RoleBinding", "reader", roleRef=role, subjects=[account])
+        token = self.plane.client("kubectl", "create", "token", "reader", "-n", self.namespace)
+        config = self.plane.kubeconfig("reader", {"token": token.strip()})
+        command = [tessera_binary(), *arguments, "--kubeconfig", config]
+        return subprocess.run(command, env=environment(), capture_output=True, text=True)
+
     def tessera(self, *arguments, code=0):
         command = [tessera_binary(), *arguments, "--kubeconfig", str(self.plane.admin_kubeconfig)]
         done = subprocess.run(

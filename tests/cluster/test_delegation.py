@@ -36,6 +36,8 @@ class Delegation(ClusterCase):
         self.assertEqual(self.api.items(self.path(GANGS, "Gang")), [])
         explain = ["explain", "job/second", "-n", self.namespace]
         self.assertRegex(self.tessera(*explain, code=7), "(?s)has 0 of 8 left.*of its Workload")
+        told = self.as_reader_of_namespace(["workloads", "events"], *explain)
+        self.assertRegex(told.stdout, "(?s)has 0 of 8 left.*reason +Quota", told.stderr)
         self.kubelets.finish(self.pods(first))
         self.running(second, 2)
         workload = self.api.get(self.path(KUEUE, "Workload") + "/of-second")

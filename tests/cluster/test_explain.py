@@ -2,11 +2,9 @@
 """`explain --live` says what the Gang says."""
 
 import json
-import subprocess
 
-from cluster_case import ClusterCase, environment, tessera_binary
+from cluster_case import ClusterCase
 
-RBAC = "rbac.authorization.k8s.io"
 NEVER, WAITS = 6, 7
 
 
@@ -21,18 +19,6 @@ class Explain(ClusterCase):
     def explain(self, name, *flags, code=WAITS):
         return self.tessera("explain", f"job/{name}", "-n", self.namespace, *flags, code=code)
 
-    def as_reader_of_namespace(self, *arguments):
-        self.add("v1", "ServiceAccount", "reader")
-        rule = {"apiGroups": ["tessera.dev"], "resources": ["gangs"], "verbs": ["list"]}
-        self.add(RBAC + "/v1", "Role", "reader", rules=[rule])
-        role = {"apiGroup": RBAC, "kind": "Role", "name": "reader"}
-        account = {"kind": "ServiceAccount", "name": "reader", "namespace": self.namespace}
-        self.add(RBAC + "/v1", "RoleBinding", "reader", roleRef=role, subjects=[account])
-        token = self.plane.client("kubectl", "create", "token", "reader", "-n", self.namespace)
-        config = self.plane.kubeconfig("reader", {"token": token.strip()})
-        command = [tessera_binary(), *arguments, "--kubeconfig", config]
-        return subprocess.run(command, env=environment(), capture_output=True, text=True)
-
     def test_only_the_next_job_gets_a_promise(self):
         for name in ("one", "two"):
             gang = self.gang(self.add_job(name, 2, "gate"), "Waiting", "Fragmented")
@@ -43,7 +29,7 @@ class Explain(ClusterCase):
 
     def test_a_reader_of_one_namespace_gets_the_message_and_no_position(self):
         gang = self.gang(self.add_job("giant", 4, "gate"), "Waiting", "TopologyFit")
-        done = self.as_reader_of_namespace("explain", f"{self.namespace}/job/giant")
+        done = self.as_reader_of_namespace(["gangs"], "explain", f"{self.namespace}/job/giant")
         self.assertEqual(done.returncode, NEVER, done.stderr)
         self.assertEqual(done.stdout, gang["status"]["message"] + "\n\nreason      TopologyFit\n")
 
