@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <atomic>
+#include <chrono>
 #include <deque>
+#include <future>
 #include <utility>
 
 #include "server/api/item_table.h"
@@ -85,6 +87,8 @@ class WatchStream : public http::Stream {
     }
     while (out.size() < std::min(kPieceBytes, options_.buffer_bytes)) {
       if (!events_.empty()) {
+        update_reasons(events_.front());
+        if (next_reasons_.valid()) return out.empty() ? State::kWaits : State::kMore;
         write(events_.front(), out);
         events_.pop_front();
         continue;
@@ -109,6 +113,7 @@ class WatchStream : public http::Stream {
   }
 
   bool ready() override {
+    if (next_reasons_.valid()) return has_next_reasons();
     std::uint64_t version = version_;
     const auto more = catalogue_.events(*view_.kind, version, 1);
     return !more || !more->empty() || steady_nanoseconds() >= options_.until || !options_.allowed();
@@ -127,6 +132,24 @@ class WatchStream : public http::Stream {
   }
 
  private:
+  bool has_next_reasons() const {
+    return next_reasons_.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
+  }
+
+  /// One evaluation serves all events up to its start. If it fails, the engine's reasons stand.
+  void update_reasons(const WatchCache::Event& event) {
+    const bool shows_wait = view_.table && event.after.gang && event.after.gang->waits();
+    if (shows_wait && event.version >= first_unjudged_ && view_.selector.matches(event.after)) {
+      first_unjudged_ = catalogue_.mark().seq + 1;
+      const auto answer = std::make_shared<std::promise<Summaries>>();
+      next_reasons_ = answer->get_future();
+      options_.judge([answer](api::Answer<Summaries> reasons) {
+        answer->set_value(std::move(reasons).value_or(Summaries()));
+      });
+    }
+    if (next_reasons_.valid() && has_next_reasons()) view_.reasons = next_reasons_.get();
+  }
+
   static std::string line(const char* type, const std::string& object) {
     return R"({"type":")" + std::string(type) + R"(","object":)" + object + "}\n";
   }
@@ -149,11 +172,13 @@ class WatchStream : public http::Stream {
                   view_.text(is ? event.after : event.before, event.version));
   }
 
-  const View view_;
+  View view_;
   const WatchCache& catalogue_;
   WatchOptions options_;
   std::atomic<std::uint64_t> version_;  // of the last event that was taken
   std::deque<WatchCache::Event> events_;
+  std::uint64_t first_unjudged_ = 0;
+  std::future<Summaries> next_reasons_;
 };
 
 }  // namespace

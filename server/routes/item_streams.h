@@ -41,6 +41,8 @@ struct WatchOptions {
   std::size_t buffer_bytes = 0;        // of changes that may wait for a client who does not read
   std::function<bool()> allowed = {};  // the watch ends when this is false
   std::shared_ptr<void> ticket = {};   // kept while the watch is open
+  /// A table needs this, which is Service::judge().
+  std::function<void(std::function<void(api::Answer<Summaries>)>)> judge = {};
 };
 /// `catalogue` outlives the stream.
 std::shared_ptr<http::Stream> watch_stream(View view, const WatchCache& catalogue,

@@ -71,6 +71,7 @@ Routed watch(const Call& call, View view, const ListQuery& query, WatchCache::Ra
   WatchOptions options{{}, query.initial_events, query.bookmarks && !view.table};
   options.ticket = watches;
   options.allowed = call.is_known;
+  options.judge = std::bind_front(&Service::judge, &call.service);
   if (watches.use_count() - 1 > call.settings.max_watches)
     return api::refuse(429, "too many watches are open (server.limits.maxWatches)");
   if (query.version > 0 && !query.initial_events) {

@@ -5,8 +5,10 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "config/duration.h"
 #include "ingest/fields/timestamp.h"
 #include "server/api/item_table.h"
+#include "server/http/clocks.h"
 #include "topology/text/wording.h"
 
 namespace tessera::server {
@@ -50,6 +52,14 @@ Roster::Less Roster::order_by(const std::string& field) {
   if (field == "pods") return by([](const Row& row) { return row.pods; });
   if (field == "gpus") return by([](const Row& row) { return row.gpus; });
   if (field == "priority") return by([](const Row& row) { return row.gang->workload->priority; });
+  if (field == "waited") {
+    return by([now = now_seconds()](const Row& row) -> std::int64_t {
+      const core::WorkloadState& gang = *row.gang;
+      if (gang.finished() || gang.workload->created == INT64_MIN) return -1;
+      return (gang.waits() ? now : gang.since / config::kNanosPerSecond) -
+             gang.workload->created / config::kNanosPerSecond;
+    });
+  }
   if (field == "created") return by([](const Row& row) { return row.gang->workload->created; });
   return {};
 }
@@ -80,8 +90,8 @@ nlohmann::ordered_json Roster::item_of(const Row& row) {
 api::Answer<nlohmann::ordered_json> Roster::workloads(const RosterQuery& query) const {
   const Less less = order_by(query.sort);
   if (!less)
-    return api::refuse(400,
-                       "sort must be name, queue, result, reason, pods, gpus, priority or created");
+    return api::refuse(
+        400, "sort must be name, queue, result, reason, pods, gpus, priority, created or waited");
   constexpr std::size_t kMostWords = 16;
   std::istringstream search(lower_case(query.search));
   const std::vector words(std::istream_iterator<std::string>(search), {});

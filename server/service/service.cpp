@@ -437,7 +437,11 @@ void Service::preview_drain(DrainQuestion question,
 }
 
 void Service::judge(std::function<void(api::Answer<Summaries>)> done) {
-  state_->surveys_.judge(std::move(done));
+  state_->surveys_.judge(
+      [s = state_.get(), done = std::move(done)](api::Answer<Summaries> reasons) {
+        done(std::move(reasons));
+        if (s->options_.on_change) s->options_.on_change();  // A watch may wait for this answer.
+      });
 }
 
 void Service::metrics(std::function<void(std::function<std::string()>)> done) {

@@ -15,7 +15,7 @@ const COLUMNS = [
   { head: "Pods", sort: "pods", number: true, cell: (item) => `${count(item.placedPods)}/${count(item.pods)}` },
   { head: "GPUs", sort: "gpus", number: true, cell: (item) => count(item.gpus) },
   { head: "Priority", sort: "priority", number: true, cell: (item) => String(item.priority) },
-  { head: "Waited", sort: "created", number: true, cell: waited },
+  { head: "Waited", sort: "waited", number: true, cell: waited },
   { head: "Starts by", cell: (item) => localTime(item.startsAt) },
 ];
 

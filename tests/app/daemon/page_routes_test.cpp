@@ -55,6 +55,7 @@ TEST_F(Routes, WorkloadsAreSearchedSortedAndCut) {
   };
   EXPECT_EQ(names({}), "job/big job/a ");
   EXPECT_EQ(names({{"sort", "gpus"}}), "job/a job/big ");
+  EXPECT_EQ(names({{"sort", "waited"}, {"descending", "true"}}), "job/big job/a ");
   EXPECT_EQ(names({{"sort", "gpus"}, {"descending", "true"}, {"offset", "1"}}), "job/a ");
   EXPECT_EQ(names({{"search", "NEVER default"}}), "job/big ");
   EXPECT_EQ(names({{"offset", "9223372036854775807"}}), "");

@@ -93,6 +93,22 @@ TEST_F(Routes, ATableTellsNeverFromWaitsAndFollowsTheNodes) {
   EXPECT_EQ(results(kWorkloads), "Placed Placed Waits Waits Never ");
 }
 
+TEST_F(Routes, AWatchOfATableTellsNeverFromWaits) {
+  start();
+  const auto watch = send({"GET",
+                           kWorkloads + "/job-big",
+                           {{"watch", "true"}},
+                           "",
+                           "",
+                           "application/json;as=Table"})
+                         .get()();
+  std::string text;
+  watch.stream->next(text);
+  get(kJobs + "/big/explain");  // This is answered after the watch's question.
+  watch.stream->next(text);
+  EXPECT_THAT(text, HasSubstr(R"("Never","TopologyFit")"));
+}
+
 TEST_F(Routes, LargeBatchesBesideReadersAndNewDefinitionsAreAllKeptOverACrash) {
   constexpr int kWriters = 3, kBatches = 4, kJobsInBatch = 50;
   start();
