@@ -121,22 +121,4 @@ std::int64_t latest_time(const Inventory& inventory) {
   return latest;
 }
 
-std::vector<bool> try_admissions(LocalEngine& engine, std::vector<Input> submits) {
-  engine.submit(std::move(submits));
-  const CycleRecords records = engine.settle();
-  const Cycle::Look state = engine.cycle().look();
-  std::vector<Input> ends;
-  std::vector<bool> starts;
-  for (const auto& record : records) {
-    for (const Submitted& each : record->submitted()) {
-      ends.emplace_back(Finish{each.gang});
-      starts.push_back(state.gangs.find(each.gang)->live() &&
-                       !state.preemptions.evicting.contains(each.gang));
-    }
-  }
-  engine.submit(std::move(ends));
-  engine.settle();
-  return starts;
-}
-
 }  // namespace tessera::core

@@ -33,7 +33,4 @@ std::vector<Eviction> evictions_of(const OfflineRun& run, const Positions& posit
 /// The latest time at which a workload was created or admitted, and at least 0.
 std::int64_t latest_time(const Inventory& inventory);
 
-/// Plans these gangs, and ends them all again. Returns for each whether it was admitted.
-std::vector<bool> try_admissions(LocalEngine& engine, std::vector<Input> submits);
-
 }  // namespace tessera::core

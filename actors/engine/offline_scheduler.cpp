@@ -7,6 +7,7 @@
 
 #include "actors/engine/admitted_changes.h"
 #include "actors/engine/local_engine.h"
+#include "actors/engine/rehearsal.h"
 #include "actors/engine/report.h"
 #include "actors/explain/competition.h"
 #include "actors/explain/ending.h"
@@ -20,7 +21,6 @@
 #include "actors/feasibility/counted_pods.h"
 #include "actors/feasibility/held_parts.h"
 #include "actors/planner/as_planned.h"
-#include "actors/planner/fair_order.h"
 #include "actors/queues/shape.h"
 #include "model/held_at_start.h"
 
@@ -303,14 +303,8 @@ class OfflineScheduler::State {
   State& stage() {
     if (live_) return *this;
     if (stage_) return *stage_;
-    Inventory copy = *inventory_;
-    for (const auto& [gang, held] : engine_.planner().worlds().live()) {
-      WorkloadStatus& status = copy.workloads[positions_.at(gang)].status;
-      if (!status.admission) status.admitted_at = options().now;
-      status.admission = *held.admission;
-      status.quota_reserved = true;
-    }
-    const auto records = std::make_shared<LiveInventory>(std::move(copy));
+    const auto records = std::make_shared<LiveInventory>(
+        with_admissions(*inventory_, engine_.planner().context(), positions_));
     EngineOptions changing = options();
     changing.live = true;
     stage_ = std::make_unique<State>(records->inventory(), changing, records);
@@ -321,39 +315,23 @@ class OfflineScheduler::State {
     constexpr std::size_t kMostRehearsed = 10'000;
     if (backlog_.size() > kMostRehearsed) return false;
     const auto own = scenario.request ? scenario.request : waiting_of(position).workload;
-    const PlanQueue* queue = definitions_->directory.enter(*own).queue;
-    // Where queues take turns, the order also depends on which refused gangs a server tries again.
-    const bool takes_turns = options().profile.rounds == config::Rounds::kKueue ||
-                             is_ordered_fairly(engine_.planner().context(), *queue);
-    std::vector<Input> all{Submit{own}}, contenders;
+    std::vector<Submit> others;
     for (const std::size_t each : backlog_) {
-      const Submit other{{inventory_, &inventory_->workloads[each]}};
-      if (each != position) all.emplace_back(other);
-      if (takes_turns && definitions_->directory.enter(*other.workload).queue != queue)
-        contenders.emplace_back(other);
+      if (each != position) others.push_back({{inventory_, &inventory_->workloads[each]}});
     }
-    return stage().rehearse(scenario, std::move(all), std::move(contenders));
+    return stage().rehearse(scenario, Submit{own}, others);
   }
 
-  /// Returns true if, after that change, the first of `all` starts and no contender could. It takes
-  /// everything back.
-  bool rehearse(const Scenario& scenario, std::vector<Input> all, std::vector<Input> contenders) {
-    InventoryChanges changes{{}, {}, scenario.nodes};
+  bool rehearse(const Scenario& scenario, const Submit& gang, std::span<const Submit> others) {
     for (const std::string& key : scenario.finished) {
       if (!holding_.contains(live_->workloads().at(key))) return false;
-      changes.workloads[key].reset();
     }
-    for (const std::size_t pod : live_->pods_near(changes))
-      changes.pods[{inventory_->pods[pod].namespace_name, inventory_->pods[pod].name}].reset();
-    for (const auto& key : scenario.pods) changes.pods[key].reset();
-    const InventoryChanges undo = live_->undoing(changes);
+    const InventoryChanges changes = changes_of(scenario, *live_), undo = live_->undoing(changes);
     if (!may_follow(undo)) return false;
     apply(changes);
-    const bool starts = try_admissions(engine_, std::move(all)).at(0);
-    const std::vector<bool> others =
-        starts ? try_admissions(engine_, std::move(contenders)) : std::vector<bool>();
+    const bool starts = starts_beside(engine_, gang, others);
     apply(undo);
-    return starts && std::count(others.begin(), others.end(), true) == 0;
+    return starts;
   }
 
   static bool lacks_room_or_quota(const Decision& decision) {

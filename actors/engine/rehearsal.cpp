@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/engine/rehearsal.h"
+
+#include <algorithm>
+
+#include "actors/planner/fair_order.h"
+
+namespace tessera::core {
+namespace {
+
+/// Plans these gangs, and ends them all again. Returns for each whether it was admitted.
+std::vector<bool> try_admissions(LocalEngine& engine, std::vector<Input> submits) {
+  engine.submit(std::move(submits));
+  const CycleRecords records = engine.settle();
+  const Cycle::Look state = engine.cycle().look();
+  std::vector<Input> ends;
+  std::vector<bool> starts;
+  for (const auto& record : records) {
+    for (const Submitted& each : record->submitted()) {
+      ends.emplace_back(Finish{each.gang});
+      starts.push_back(state.gangs.find(each.gang)->live() &&
+                       !state.preemptions.evicting.contains(each.gang));
+    }
+  }
+  engine.submit(std::move(ends));
+  engine.settle();
+  return starts;
+}
+
+}  // namespace
+
+Inventory with_admissions(Inventory inventory, const PlanContext& context,
+                          const Positions& positions) {
+  for (const auto& [gang, held] : context.worlds->live()) {
+    WorkloadStatus& status = inventory.workloads[positions.at(gang)].status;
+    if (!status.admission) status.admitted_at = context.options->now;
+    status.admission = *held.admission;
+    status.quota_reserved = true;
+  }
+  return inventory;
+}
+
+InventoryChanges changes_of(const Scenario& scenario, const LiveInventory& live) {
+  InventoryChanges changes{{}, {}, scenario.nodes};
+  for (const std::string& key : scenario.finished) changes.workloads[key].reset();
+  const std::vector<PodRecord>& pods = live.inventory()->pods;
+  for (const std::size_t pod : live.pods_near(changes))
+    changes.pods[{pods[pod].namespace_name, pods[pod].name}].reset();
+  for (const auto& key : scenario.pods) changes.pods[key].reset();
+  return changes;
+}
+
+bool starts_beside(LocalEngine& engine, const Submit& gang, std::span<const Submit> others) {
+  const PlanContext& context = engine.planner().context();
+  const Directory& directory = context.definitions->directory;
+  const PlanQueue* queue = directory.enter(*gang.workload).queue;
+  // Where queues take turns, the order also depends on which refused gangs a server tries again.
+  const bool takes_turns = context.options->profile.rounds == config::Rounds::kKueue ||
+                           is_ordered_fairly(context, *queue);
+  std::vector<Input> all{gang}, contenders;
+  for (const Submit& other : others) {
+    all.emplace_back(other);
+    if (takes_turns && directory.enter(*other.workload).queue != queue)
+      contenders.emplace_back(other);
+  }
+  if (!try_admissions(engine, std::move(all)).at(0)) return false;
+  const std::vector<bool> starts = try_admissions(engine, std::move(contenders));
+  return std::count(starts.begin(), starts.end(), true) == 0;
+}
+
+}  // namespace tessera::core
