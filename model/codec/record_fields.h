@@ -5,9 +5,29 @@
 #include "model/codec/input_fields.h"
 #include "model/gang_order.h"
 #include "model/stored_object.h"
+#include "model/use_ledger.h"
 #include "model/workload_state.h"
 
 namespace tessera::core {
+
+template <>
+inline constexpr auto kNames<AccountName::Kind> = kAccountKinds;
+template <>
+inline constexpr auto kFields<AccountName> = fields<AccountName>(field("kind", &AccountName::kind),
+                                                                 field("name", &AccountName::name));
+template <>
+inline constexpr auto kFields<UseEntry> =
+    fields<UseEntry>(field("account", &UseEntry::account), field("deleted", &UseEntry::is_deleted),
+                     field("gpuNanoseconds", &UseEntry::gpu_nanoseconds),
+                     field("gpuSeconds", &UseEntry::gpu_seconds), field("gpus", &UseEntry::gpus),
+                     field("held", &UseEntry::held), field("parent", &UseEntry::parent),
+                     field("since", &UseEntry::since), field("time", &UseEntry::time),
+                     field("use", &UseEntry::use), field("weight", &UseEntry::weight, kUseUnit));
+template <>
+inline constexpr auto kFields<UseRecord> = fields<UseRecord>(
+    field("entries", &UseRecord::entries), field("halfLife", &UseRecord::half_life),
+    field("holders", &UseRecord::holders), field("lastEvent", &UseRecord::last_event),
+    field("resumesAt", &UseRecord::resumes_at));
 
 template <>
 inline constexpr auto kFields<CycleRecord> = fields<CycleRecord>(

@@ -31,6 +31,7 @@ template std::string text_of_value(const WorkloadState&);
 template std::string text_of_value(const StoredObject&);
 template std::string text_of_value(const GangOrder&);
 template std::string text_of_value(const AdmittedTerms&);
+template std::string text_of_value(const UseRecord&);
 
 std::vector<Submitted> CycleRecord::submitted() const {
   std::vector<Submitted> out;
