@@ -52,7 +52,12 @@ std::vector<Explained> described_by_hand() {
        "default Auto"},
       {"kinds.defaultDialect", "For a workload whose annotations do not decide."},
       {"kinds.segmentMinimum", "How a gang's minimum is divided among its segments."},
-      {"kinds.kai", "queueLabelKey, nodePoolLabelKey, gangKnative, defaultsPerType and replaced."},
+      {"kinds.kai", "queueLabelKey, nodePoolLabelKey, gangKnative, defaultsPerType and replaced."}};
+}
+
+/// These fields, which concern quota and admission, also have readers of their own.
+std::vector<Explained> admission_fields() {
+  return {
       {"resources", "What quota counts, as in Kueue's configuration."},
       {"resources.deviceClassMappings",
        "Device classes that count as a resource: name, deviceClassNames. gpu.nvidia.com counts as "
@@ -65,6 +70,16 @@ std::vector<Explained> described_by_hand() {
       {"fairSharing.preemptionStrategies",
        "LessThanOrEqualToFinalShare, LessThanInitialShare, or both in this order, which is the "
        "default."},
+      {"admissionFairSharing", "If present, queues that have used less in the past go first."},
+      {"admissionFairSharing.usageHalfLifeTime",
+       "Past use counts half after this time. The range is 0s to 8760h, and the default 168h."},
+      {"admissionFairSharing.usageSamplingInterval",
+       "An admission counts at once as if it had run this long. The default is 5m."},
+      {"admissionFairSharing.resourceWeights",
+       "What one unit of each resource counts, up to 1000. Unless they are listed, nvidia.com/gpu "
+       "counts 1 and other resources count 0."},
+      {"admissionFairSharing.acrossQueues",
+       "If true, the children of a cohort and sibling KAI Queues compete too."},
       {"waitForPodsReady", "Evicts a gang whose pods are not ready in time."},
       {"waitForPodsReady.timeout", "From the admission on."},
       {"waitForPodsReady.recoveryTimeout",
@@ -82,6 +97,7 @@ std::vector<Explained> described_by_hand() {
 
 std::vector<Explained> all_fields() {
   std::vector<Explained> all = described_by_hand();
+  for (Explained& each : admission_fields()) all.push_back(std::move(each));
   for (const ServerField& each : server_fields()) {
     const std::string value = each.written({});
     all.push_back({each.path, each.about,

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "config/fair_use.h"
 #include "config/kind_settings.h"
 #include "config/pods_ready.h"
 #include "config/profile.h"
@@ -35,6 +36,7 @@ struct Settings {
   Where shard_level_where;
   std::optional<PodsReady> pods_ready;     // nothing: pods may take any time
   std::vector<FairStrategy> fair_sharing;  // empty: it is off
+  std::optional<FairUse> fair_use;
   std::vector<topology::TopologySpec> topologies;
   ResourceRules resources;
   KindSettings kinds;

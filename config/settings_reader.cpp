@@ -35,10 +35,15 @@ void SettingsReader::object(const reader::Object& object) {
                   "expected apiVersion: tessera.dev/v1alpha1 and kind: Configuration, found \"" +
                       version + "\" and \"" + kind + "\"");
   }
-  const std::vector<std::string> known{
-      "apiVersion",       "kind",     "threads",      "shards",     "resources",  "topologies",
-      "waitForPodsReady", "profiles", "profileRules", "kinds",      "server",     "store",
-      "effects",          "log",      "metrics",      "kubernetes", "fairSharing"};
+  const std::vector<std::string> known{"apiVersion",       "kind",
+                                       "threads",          "shards",
+                                       "resources",        "topologies",
+                                       "waitForPodsReady", "profiles",
+                                       "profileRules",     "kinds",
+                                       "server",           "store",
+                                       "effects",          "log",
+                                       "metrics",          "kubernetes",
+                                       "fairSharing",      "admissionFairSharing"};
   for (Value v = root.first(); v; v = v.next()) {
     const std::string key(v.key());
     std::size_t i = 0;
@@ -52,6 +57,8 @@ void SettingsReader::object(const reader::Object& object) {
       read_pods_ready(v, key);
     } else if (key == "fairSharing") {
       read_fair_sharing(v, key);
+    } else if (key == "admissionFairSharing") {
+      loaded_.settings.fair_use = read_fair_use(*this, v, key);
     } else if (key == "topologies") {
       for (Value t : entries(v, key)) read_topology(t, numbered(key, i++));
     } else if (key == "resources") {

@@ -35,6 +35,7 @@ class Writer {
       write(settings_.resources);
     if (settings_.kinds != built_in.kinds || options_.effective) write(settings_.kinds);
     if (!settings_.fair_sharing.empty()) write(settings_.fair_sharing);
+    if (settings_.fair_use) write(*settings_.fair_use);
     if (settings_.pods_ready) write(*settings_.pods_ready);
     const auto is_from_file = [&](const Profile& profile) {
       const Profile* same = built_in.find_profile(profile.name);
@@ -175,6 +176,21 @@ class Writer {
       line(each == FairStrategy::kFinalShare ? "  - LessThanOrEqualToFinalShare"
                                              : "  - LessThanInitialShare",
            true);
+  }
+
+  void write(const FairUse& rule) {
+    line("admissionFairSharing:", true);
+    line("  usageHalfLifeTime: " + duration_text(rule.half_life), true);
+    line("  usageSamplingInterval: " + duration_text(rule.look_ahead), true);
+    line(rule.across_queues ? "  acrossQueues: true" : "  acrossQueues: false", true);
+    line("  resourceWeights:", true);
+    for (const auto& [resource, weight] : rule.resource_weights) {
+      std::string fraction =
+          "." + std::to_string(core::kUseUnit + weight % core::kUseUnit).substr(1);
+      fraction.erase(fraction.find_last_not_of(".0") + 1);
+      line("    " + in_quotes(resource) + ": " + std::to_string(weight / core::kUseUnit) + fraction,
+           true);
+    }
   }
 
   void write(const PodsReady& rule) {

@@ -73,6 +73,7 @@ struct ClusterQueueRecord {
   /// Check name -> flavors that need it (empty: all).
   std::map<std::string, std::vector<std::string>> checks;
   Where where;
+  bool shares_by_use = false;  // Its admissionMode is UsageBasedAdmissionFairSharing.
 };
 
 struct CohortRecord {
@@ -85,6 +86,10 @@ struct CohortRecord {
 struct LocalQueueRecord {
   std::string namespace_name, name, cluster_queue;
   StopPolicy stop = StopPolicy::kNone;
+  std::int64_t weight = kUsualWeight;
+  /// Kueue has recorded this use at that time, in thousandths of each resource.
+  Amounts consumed = {};
+  std::int64_t consumed_at = INT64_MAX;
 };
 
 /// What a KAI Queue says of one resource, engine units: whole devices, fractions

@@ -4,6 +4,7 @@
 #include "ingest/fields/conditions.h"
 #include "ingest/fields/field_text.h"
 #include "ingest/fields/fields.h"
+#include "ingest/fields/timestamp.h"
 #include "ingest/objects/quota_groups.h"
 #include "ingest/rules/queue_rules.h"
 
@@ -125,6 +126,40 @@ std::int64_t read_weight(ReadContext& context, const ObjectHeader& header, Value
   return read ? read->nano_value().value_or(INT64_MAX) : core::kUsualWeight;
 }
 
+// Stored queues may have any value in the fields of the next two functions, and must stay valid.
+
+bool shares_by_use(ReadContext& context, const ObjectHeader& header, Value spec) {
+  const Value mode = spec["admissionScope"]["admissionMode"];
+  if (mode.text() == "UsageBasedAdmissionFairSharing") return true;
+  if (mode && mode.text() != "NoAdmissionFairSharing")
+    context.warning(
+        header, mode, "spec.admissionScope.admissionMode",
+        "is ignored: expected UsageBasedAdmissionFairSharing or NoAdmissionFairSharing");
+  return false;
+}
+
+void read_sharing(ReadContext& context, const ObjectHeader& header, Value root,
+                  core::LocalQueueRecord& queue) {
+  const auto quantity = [&](Value value, const char* field) -> std::optional<topology::Quantity> {
+    if (!value || value.is(reader::Type::kNull)) return std::nullopt;
+    if (const auto read = topology::Quantity::parse(value.text());
+        read && !value.text().starts_with('-'))
+      return *read;
+    context.warning(header, value, field, "is ignored: expected a quantity that is not negative");
+    return std::nullopt;
+  };
+  if (const auto weight =
+          quantity(root["spec"]["fairSharing"]["weight"], "spec.fairSharing.weight"))
+    queue.weight = weight->nano_value().value_or(INT64_MAX);
+  const Value status = root["status"]["fairSharing"]["admissionFairSharingStatus"];
+  queue.consumed_at = parse_timestamp(status["lastUpdate"].text()).value_or(INT64_MAX);
+  for (Value each = status["consumedResources"].first(); each; each = each.next()) {
+    if (const auto amount =
+            quantity(each, "status.fairSharing.admissionFairSharingStatus.consumedResources"))
+      queue.consumed.set(topology::Symbol(each.key()), amount->milli_value().value_or(INT64_MAX));
+  }
+}
+
 StopPolicy read_stop(ReadContext& context, const ObjectHeader& header, Value spec) {
   const auto stop = read_word(context, header, spec, "stopPolicy", "spec", kStopPolicies);
   return stop.value_or(StopPolicy::kNone);
@@ -149,6 +184,7 @@ void read_cluster_queue(ReadContext& context, const ObjectHeader& header, Value 
   read_preemption(context, header, spec, queue);
   queue.weight = read_weight(context, header, spec);
   queue.checks = read_checks(context, header, spec);
+  queue.shares_by_use = shares_by_use(context, header, spec);
   RuleCheck(context, header, errors).run(cluster_queue_rules, root);
   if (context.error_count() == errors) {
     context.inventory.cluster_queues.push_back(std::move(queue));
@@ -176,6 +212,7 @@ void read_local_queue(ReadContext& context, const ObjectHeader& header, Value ro
   queue.name = header.name;
   queue.cluster_queue = context.text(header, spec, "clusterQueue", "spec").value_or("");
   queue.stop = read_stop(context, header, spec);
+  read_sharing(context, header, root, queue);
   RuleCheck(context, header, errors).run(local_queue_rules, root);
   if (context.error_count() != errors) return;
   if (queue.cluster_queue.empty()) {  // an API server takes it

@@ -64,6 +64,7 @@ inline constexpr auto kFields<ClusterQueueRecord> = fields<ClusterQueueRecord>(
     field("preemptTriesNextFlavor", &ClusterQueueRecord::preempt_tries_next_flavor, true),
     field("preemption", &ClusterQueueRecord::preemption),
     field("prefersPreemption", &ClusterQueueRecord::prefers_preemption),
+    field("sharesByUse", &ClusterQueueRecord::shares_by_use),
     field("stop", &ClusterQueueRecord::stop), field("strategy", &ClusterQueueRecord::strategy),
     field("weight", &ClusterQueueRecord::weight, kUsualWeight),
     field("where", &ClusterQueueRecord::where));
@@ -77,7 +78,10 @@ inline constexpr auto kFields<CohortRecord> = fields<CohortRecord>(
 template <>
 inline constexpr auto kFields<LocalQueueRecord> = fields<LocalQueueRecord>(
     field("clusterQueue", &LocalQueueRecord::cluster_queue), field("name", &LocalQueueRecord::name),
-    field("namespace", &LocalQueueRecord::namespace_name), field("stop", &LocalQueueRecord::stop));
+    field("namespace", &LocalQueueRecord::namespace_name), field("stop", &LocalQueueRecord::stop),
+    field("weight", &LocalQueueRecord::weight, kUsualWeight),
+    // Kueue changes these two every few minutes, and only a new account reads them.
+    left_out(&LocalQueueRecord::consumed), left_out(&LocalQueueRecord::consumed_at));
 
 template <>
 inline constexpr auto kFields<KaiQuota> = fields<KaiQuota>(field("deserved", &KaiQuota::deserved),

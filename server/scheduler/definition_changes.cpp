@@ -40,7 +40,7 @@ std::optional<Places> changed_places(const core::Inventory& before, const core::
       before.local_queues, after.local_queues,
       [](const auto& each) { return Places::value_type(each.namespace_name, each.name); },
       [](const auto& a, const auto& b) {
-        return a.cluster_queue == b.cluster_queue && a.stop == b.stop;
+        return a.cluster_queue == b.cluster_queue && a.stop == b.stop && a.weight == b.weight;
       },
       out);
   return out;

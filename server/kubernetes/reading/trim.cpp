@@ -261,6 +261,10 @@ live::Manifest trimmed(const Resource& resource, Value object, const Trimming& h
   }
   if (resource.stored->is_workload() || !resource.stored->built_in) {
     append_all(object["status"], out.body.status);
+  } else if (resource.kind == "LocalQueue") {
+    std::string status;
+    append_all(object["status"]["fairSharing"], status);
+    append_map("status", status, out.body.status);
   } else if (resource.kind == "ResourceClaim") {
     append_map("status", claim_status(object["status"]), out.body.status);
   } else if (resource.stored->reader.role != ingest::KindRole::kQueue &&
