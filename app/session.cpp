@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "actors/fair_use/sharing.h"
 #include "app/client/live_cluster.h"
 #include "app/client/saved_state.h"
 #include "app/console/command_error.h"
@@ -375,6 +376,7 @@ core::EngineOptions engine_options(const Session& session) {
   core::EngineOptions options;
   options.profile = session.profile;
   options.fair_sharing = session.settings.fair_sharing;
+  options.fair_use = session.settings.fair_use;
   options.shard_level = session.settings.shard_level;
   options.solver_threads = session.settings.solver_threads;
   return options;
@@ -411,6 +413,9 @@ void tell_accounting(const Session& session, const core::ClusterView& cluster,
   tell_missing_gpus(*session.input, planned, messages);
   tell_not_honoured(*session.input, planned, messages);
   for (const std::string& warning : accounting.queue_warnings) messages.warning(warning);
+  for (const std::string& warning :
+       core::sharing_warnings(session.input->inventory, session.settings.fair_use))
+    messages.warning(warning);
   if (!accounting.shard_fault.empty()) {
     messages.warning(
         Error{ErrorCode::kInvalidInput, accounting.shard_fault, session.settings.shard_level_where}

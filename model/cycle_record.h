@@ -19,6 +19,7 @@
 #include "model/life_change.h"
 #include "model/preemption.h"
 #include "model/replacement.h"
+#include "model/use_ledger.h"
 
 namespace tessera::core {
 
@@ -69,6 +70,7 @@ struct CycleRecord {
   std::optional<std::vector<ReservedStart>> starts = {};
   /// These admitted gangs could not grow. It is filled only with EngineOptions::explains_growth.
   std::vector<RefusedWorkload> not_grown = {};
+  std::optional<UseRecord> use = {};  // It has the changes of the ledger of use.
 
   /// The number of the last input; below `first_input`: there is none.
   std::uint64_t last_input() const { return first_input + inputs.size() - 1; }

@@ -101,6 +101,7 @@ struct WorkloadStatus {
   std::vector<WorkloadCondition> conditions;
   std::shared_ptr<const Promise> promise;
   std::shared_ptr<const Admission> shed;  // the part of `admission` that a preemptor has taken
+  bool holds_reservation = false;
 
   /// As Admitted::since.
   std::int64_t held_since() const { return admitted_at == INT64_MIN ? INT64_MAX : admitted_at; }

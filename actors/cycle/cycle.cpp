@@ -23,6 +23,7 @@ std::shared_ptr<PlanReply> voided(const PlanReply& reply) {
   auto out = std::make_shared<PlanReply>(reply);
   out->plan.refused.clear();
   out->plan.not_grown.clear();
+  out->plan.holders.reset();
   for (QueueOutcomes& queue : out->plan.queues) {
     for (TurnOutcome& outcome : queue.outcomes) {
       outcome.turn = Turn::kNotReached;
@@ -286,7 +287,7 @@ void Cycle::plan() {
   const bool was_postponed = std::exchange(is_postponed_, false);
   if (request->windows.empty() && !frees && !reserves_anew && !was_postponed &&
       request->updates.empty() && request->adopted.empty() && request->replacements.empty() &&
-      !request->definitions) {
+      !request->definitions && !request->arrival) {
     router_.next_request().asked = std::move(request->asked);
     router_.next_request().begins_instant = request->begins_instant;
     return take_plan(std::make_shared<PlanReply>());
@@ -308,6 +309,7 @@ void Cycle::plan() {
 void Cycle::choose_windows(PlanRequest& request) {
   const bool not_now = plan_is_void_ || held_;
   const bool spent = stopped_ || (limits_.plans > 0 && plans_ >= limits_.plans);
+  request.withholds_windows = not_now || spent || router_.gangs().blocks_admission();
   if (!not_now && spent) return;
   const bool over = !not_now && order_ == config::Rounds::kKueue && rounds_.are_over(windows_);
   for (auto& [queue, window] : windows_) {
@@ -372,6 +374,9 @@ void Cycle::hand_over(Plan& plan, CycleRecord& record) {
   router_.tracks().hand_over(std::move(plan.queues), plan.admitted.size());
   router_.tracks().follow_reservations(plan);
   record.starts = std::move(plan.starts);
+  if (plan.holders) router_.set_holders(*plan.holders);
+  if (plan.use) router_.tracks().note_other_use();
+  record.use = std::move(plan.use);
   for (const GangId id : without_promise) {
     if (router_.gangs().find(id)->live()) {
       router_.offer_growth(id);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/capacity/planted_bug.h"
+#include "actors/fair_use/sharing.h"
 #include "actors/queues/admission_checks.h"
 #include "model/held_at_start.h"
 
@@ -36,11 +37,13 @@ GangRouter::GangRouter(std::shared_ptr<const Definitions> definitions, const Eng
                        const CycleLimits& limits)
     : definitions_(std::move(definitions)),
       order_(options.profile.rounds),
+      options_(options),
       limits_(limits),
       gangs_(limits.pods_ready),
       repairs_(options.profile.replacement_max_wait),
       dues_(options.profile, definitions_->inventory->nodes),
       supposed_time_(options.now) {
+  if (options.fair_use) next_.arrival = 0;  // The first cycle opens the ledger.
   tracks_.reset(definitions_);
   for (const HeldAtStart& held : held_at_start(definitions_->inventory)) {
     gangs_.adopt(held.admitted);
@@ -94,6 +97,11 @@ void GangRouter::take_submit(Submit& input, CycleRecord& record) {
     if (limits_.state_grows) ask_repair(held.gang);
   } else {
     step = gangs_.submit(input.workload);
+    if (input.workload->status.holds_reservation) holders_.insert(step.gang);
+    // A new engine gets all waiting gangs again, which must not change the order.
+    const std::int64_t created = input.workload->created;
+    if (options_.fair_use && created <= time())
+      next_.arrival = std::max(next_.arrival.value_or(0), created);
   }
   input.gang = step.gang;
   take_promise(step.gang, *input.workload);
@@ -195,7 +203,19 @@ void GangRouter::apply(const LifeStep& step, CycleRecord& record) {
   }
 }
 
+void GangRouter::set_holders(const std::set<GangId>& holders) {
+  if (holders == holders_) return;
+  holders_.insert(holders.begin(), holders.end());
+  for (const GangId id : std::exchange(holders_, holders)) {
+    const Gang* gang = gangs_.find(id);
+    if (gang != nullptr && gang->queue != Gang::kNoQueue)
+      tracks_.set_holder(gang->queue, id, holders.contains(id));
+  }
+  tracks_.note_other_holders();
+}
+
 void GangRouter::leave(const LifeStep& step) {
+  if (holders_.contains(step.gang)) tracks_.note_other_holders();
   outside_.erase(step.gang);
   if (step.left == LifeStep::Left::kHoldings) {
     repairs_.forget(step.gang);
@@ -258,13 +278,25 @@ Waiting GangRouter::waiting_of(GangId id, const Gang& gang) const {
   const std::int64_t since = gang.evicted_at.value_or(gang.workload->created);
   const std::int64_t queued =
       std::max({since, gang.released_at, gang.workload->status.queued_since});
-  return {id,
-          gang.workload,
-          gang.live() ? INT64_MIN : gang.not_before,
-          gang.evicted_at,
-          gang.live(),
-          dues_.of(*gang.workload, since == INT64_MIN ? time() : since),
-          queued == INT64_MIN ? time() : std::min(queued, time())};
+  Waiting waiting{id,
+                  gang.workload,
+                  gang.live() ? INT64_MIN : gang.not_before,
+                  gang.evicted_at,
+                  gang.live(),
+                  dues_.of(*gang.workload, since == INT64_MIN ? time() : since),
+                  queued == INT64_MIN ? time() : std::min(queued, time())};
+  const bool had_reservation =
+      id == kNoGang ? gang.workload->status.holds_reservation : holders_.contains(id);
+  if (!options_.fair_use && !had_reservation) return waiting;
+  const Directory& directory = definitions_->directory;
+  const PlanQueue* queue = gang.queue == Gang::kNoQueue ? directory.enter(*gang.workload).queue
+                                                        : definitions_->queues[gang.queue];
+  if (queue == nullptr) return waiting;
+  const Sharing sharing(options_, *queue);
+  if (sharing.within_queue) waiting.lane = directory.local_queue(*gang.workload, *queue);
+  waiting.competes = sharing.by_use();
+  waiting.is_holder = had_reservation && sharing.any() && has_due_times() && !gang.live();
+  return waiting;
 }
 
 void GangRouter::follow_base(GangId id, CycleRecord& record) {

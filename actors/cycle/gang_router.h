@@ -7,6 +7,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 
 #include "actors/cycle/base_gangs.h"
 #include "actors/cycle/cycle_limits.h"
@@ -45,6 +46,8 @@ class GangRouter {
   /// Gives a queue that has lost its state all its waiting gangs again.
   void restore_queue(std::uint32_t queue);
 
+  /// These gangs keep their reservations in the next plans.
+  void set_holders(const std::set<GangId>& holders);
   void note_veto(GangId id) { ++vetoes_[id]; }
   void forget_vetoes() { vetoes_.clear(); }
   /// All refused gangs are tried again at that time.
@@ -87,6 +90,7 @@ class GangRouter {
 
   std::shared_ptr<const Definitions> definitions_;
   config::Rounds order_;
+  EngineOptions options_;
   CycleLimits limits_;
   GangTable gangs_;
   QueueTracks tracks_;
@@ -95,6 +99,7 @@ class GangRouter {
   Repairs repairs_;
   DueTimes dues_;
   Promises promises_;
+  std::set<GangId> holders_;
   PlanRequest next_;
   std::int64_t supposed_time_;
   std::int64_t retry_at_ = INT64_MAX;  // see Plan

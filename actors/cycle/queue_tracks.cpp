@@ -116,7 +116,31 @@ void QueueTracks::wake_all() {
   }
 }
 
+void QueueTracks::set_holder(std::uint32_t queue, GangId gang, bool is_holder) {
+  tracks_[queue].next.holders.emplace_back(gang, is_holder);
+  touched_.insert(queue);
+}
+
+void QueueTracks::note_other_holders() {
+  blocked_changed_ = true;
+  for (std::uint32_t q = 0; q < tracks_.size(); ++q) {
+    if (!tracks_[q].holds_back && !tracks_[q].head_follows_use && tracks_[q].next.outcomes.empty())
+      continue;
+    tracks_[q].next.is_reordered = true;
+    touched_.insert(q);
+  }
+}
+
+void QueueTracks::note_other_use() {
+  for (std::uint32_t q = 0; q < tracks_.size(); ++q) {
+    if (!tracks_[q].head_follows_use) continue;
+    tracks_[q].next.is_reordered = true;
+    touched_.insert(q);
+  }
+}
+
 void QueueTracks::follow_reservations(const Plan& plan) {
+  blocked_changed_ = blocked_changed_ || plan.has_unreached_blocked;
   for (const auto& [queue, gang] : plan.lapsed) {
     tracks_[queue].next.lapsed.push_back(gang);
     touched_.insert(queue);
@@ -131,7 +155,10 @@ void QueueTracks::follow_reservations(const Plan& plan) {
 std::vector<Blocked> QueueTracks::blocked() const {
   std::vector<Blocked> all;
   for (const auto& [queue, own] : blocked_) all.insert(all.end(), own.begin(), own.end());
-  std::sort(all.begin(), all.end(), [](const Blocked& a, const Blocked& b) {
+  const auto plain = std::partition(all.begin(), all.end(), [](const Blocked& each) {
+    return each.item.competes || each.item.is_holder;
+  });
+  std::sort(plain, all.end(), [](const Blocked& a, const Blocked& b) {
     if (plans_before(a.item.order(), b.item.order())) return true;
     return !plans_before(b.item.order(), a.item.order()) && a.item.gang < b.item.gang;
   });
@@ -161,6 +188,7 @@ void QueueTracks::note(const Window& window) {
   track.waits_for_placement = window.waits_for_placement;
   track.next_deadline = window.next_deadline;
   track.holds_back = window.holds_back;
+  track.head_follows_use = window.head_follows_use;
   if (window.blocked.empty() && !blocked_.contains(window.queue)) return;
   std::vector<Blocked>& own = blocked_[window.queue];
   const auto is_same = [](const Blocked& a, const Blocked& b) {

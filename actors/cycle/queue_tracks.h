@@ -47,7 +47,12 @@ class QueueTracks {
   void wake_all();
   /// Tells the queues what a plan has found out about reservations.
   void follow_reservations(const Plan& plan);
-  /// The gangs that may be holders, in the order of planning.
+  void set_holder(std::uint32_t queue, GangId gang, bool is_holder);
+  /// The gangs that a reservation holds back have another turn.
+  void note_other_holders();
+  /// The StrictFIFO queues with lanes may have other heads.
+  void note_other_use();
+  /// The gangs that may be holders. Those in the plain order of planning come last, in that order.
   std::vector<Blocked> blocked() const;
   bool has_blocked() const { return !blocked_.empty(); }
   /// True if those are others than at the last call.
@@ -73,7 +78,8 @@ class QueueTracks {
   static constexpr std::uint32_t kNoTree = UINT32_MAX;
   struct Track {
     std::uint32_t tree = kNoTree;  // root of the queue's tree in the ledger
-    bool sleepers = false, waits_for_placement = false, holds_back = false;
+    bool sleepers = false, waits_for_placement = false, holds_back = false,
+         head_follows_use = false;
     std::int64_t next_deadline = INT64_MAX;
     std::size_t waiting = 0;
     QueueStep next;

@@ -19,6 +19,7 @@ struct EngineSetup {
       : actor_threads(settings.actor_threads) {
     options.profile = profile;
     options.fair_sharing = settings.fair_sharing;
+    options.fair_use = settings.fair_use;
     options.live = true;
     options.shard_level = settings.shard_level;
     options.solver_threads = settings.solver_threads;

@@ -84,6 +84,7 @@ class OfflineScheduler::State {
     told_.clear();
     outlook_.reset();
     if (holders_) holders_->ending.books.reset();
+    if (live_) suppose_use(options().past_use);
     std::vector<Input> inputs;
     std::set<std::size_t> slices;
     const auto outdated = outdated_slices(*inventory_, to_place);
@@ -99,6 +100,7 @@ class OfflineScheduler::State {
     engine_.submit(std::move(inputs));
     OfflineRun run = settle_run(engine_);
     const std::vector<GangId> gangs = learn(run.records, to_place);
+    note_reservations(run.records);
     std::vector<Decision> decisions =
         Report(*inventory_, positions_, engine_, judge_, run).decisions();
     evicted_ = {evictions_of(run, positions_, definitions_->ledger, options().now), run.repeats};
@@ -145,7 +147,10 @@ class OfflineScheduler::State {
                                *entry.queue);
   }
 
-  bool follow(const InventoryChanges& changes) { return may_follow(changes) && apply(changes); }
+  bool follow(const InventoryChanges& changes) {
+    with_reservation_.reset();
+    return may_follow(changes) && apply(changes);
+  }
 
   /// Returns false if the planner has built its state anew.
   bool apply(const InventoryChanges& changes) {
@@ -204,6 +209,10 @@ class OfflineScheduler::State {
   void suppose_time(std::int64_t now) {
     outlook_.reset();
     engine_.suppose_time(now);
+  }
+
+  void suppose_use(std::shared_ptr<const UseLedger> past) {
+    engine_.planner().suppose_use(std::move(past));
   }
 
   void reserve_for(std::vector<std::size_t> positions) {
@@ -358,7 +367,19 @@ class OfflineScheduler::State {
   Waiting waiting_of(std::size_t position) const {
     Gang gang;
     gang.workload = {inventory_, &inventory_->workloads[position]};
-    return engine_.cycle().waiting_of(kNoGang, gang);
+    Waiting waiting = engine_.cycle().waiting_of(kNoGang, gang);
+    if (with_reservation_ && waiting.competes)
+      waiting.is_holder = with_reservation_->contains(position);
+    return waiting;
+  }
+
+  void note_reservations(const CycleRecords& records) {
+    std::set<std::size_t>& holders = with_reservation_.emplace();
+    for (const auto& record : records) {
+      if (!record->starts) continue;
+      holders.clear();
+      for (const ReservedStart& each : *record->starts) holders.insert(positions_.at(each.gang));
+    }
   }
 
   /// Exclusive groups own domains from the start, and without queues each name of one is defined.
@@ -535,6 +556,7 @@ class OfflineScheduler::State {
   PlannerView view_;
   std::vector<std::size_t> waiting_;  // positions, after the last run
   std::vector<std::size_t> backlog_;  // It also has those that wait for other reasons.
+  std::optional<std::set<std::size_t>> with_reservation_;  // positions, after the last run
   std::optional<StartOutlook> outlook_;
   std::unique_ptr<State> stage_;
 };
@@ -580,6 +602,9 @@ Competition OfflineScheduler::competition(std::size_t workload) {
 bool OfflineScheduler::follow(const InventoryChanges& changes) { return state_->follow(changes); }
 
 void OfflineScheduler::suppose_time(std::int64_t now) { state_->suppose_time(now); }
+void OfflineScheduler::suppose_use(std::shared_ptr<const UseLedger> past) {
+  state_->suppose_use(std::move(past));
+}
 void OfflineScheduler::reserve_for(const std::vector<std::size_t>& waiting) {
   state_->reserve_for(waiting);
 }

@@ -3,7 +3,8 @@
 
 #include <algorithm>
 
-#include "actors/planner/fair_order.h"
+#include "actors/fair_use/sharing.h"
+#include "actors/fair_use/use_order.h"
 
 namespace tessera::core {
 namespace {
@@ -52,16 +53,16 @@ InventoryChanges changes_of(const Scenario& scenario, const LiveInventory& live)
 
 bool starts_beside(LocalEngine& engine, const Submit& gang, std::span<const Submit> others) {
   const PlanContext& context = engine.planner().context();
-  const Directory& directory = context.definitions->directory;
-  const PlanQueue* queue = directory.enter(*gang.workload).queue;
+  const Entrant own = entrant_of(context, {0, gang.workload.get()});
   // Where queues take turns, the order also depends on which refused gangs a server tries again.
   const bool takes_turns = context.options->profile.rounds == config::Rounds::kKueue ||
-                           is_ordered_fairly(context, *queue);
+                           Sharing(*context.options, *own.queue).any();
   std::vector<Input> all{gang}, contenders;
   for (const Submit& other : others) {
     all.emplace_back(other);
-    if (takes_turns && directory.enter(*other.workload).queue != queue)
-      contenders.emplace_back(other);
+    if (!takes_turns) continue;
+    const Entrant rival = entrant_of(context, {0, other.workload.get()});
+    if (rival.queue != own.queue || rival.lane != own.lane) contenders.emplace_back(other);
   }
   if (!try_admissions(engine, std::move(all)).at(0)) return false;
   const std::vector<bool> starts = try_admissions(engine, std::move(contenders));

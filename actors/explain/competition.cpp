@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <unordered_map>
 
-#include "actors/planner/fair_order.h"
+#include "actors/fair_use/sharing.h"
+#include "actors/fair_use/use_order.h"
+#include "actors/fair_use/use_tracker.h"
 #include "config/server_settings.h"
 
 namespace tessera::core {
@@ -53,8 +55,8 @@ class Rivalries {
     const bool may_reclaim = other.is_kai || (shares_quota && other.preemption.within_cohort !=
                                                                   PreemptionPolicy::Whom::kNever);
     const bool takes_turns = context_.options->profile.rounds == config::Rounds::kKueue ||
-                             is_ordered_fairly(context_, own_) ||
-                             is_ordered_fairly(context_, other);
+                             Sharing(*context_.options, own_).any() ||
+                             Sharing(*context_.options, other).any();
     return may_reclaim || takes_turns ? Rivalry::kInAnyOrder : Rivalry::kInOrder;
   }
 
@@ -95,6 +97,43 @@ void add_admitted_rivals(const PlanContext& context, const Workload& own, Rivalr
             [](const auto& a, const auto& b) { return a->key() < b->key(); });
 }
 
+/// Adds the gang's account and those before it, and counts the other lanes in its position. This is
+/// the present order, which each admission changes.
+void add_past_use(const PlanContext& context, const Waiting& gang,
+                  std::span<const Waiting* const> rivals, Competition& out) {
+  constexpr std::size_t kMostAccounts = 5;
+  const Entrant own = entrant_of(context, gang.order());
+  const auto name_of = [&](const Entrant& each) -> const AccountName& {
+    return context.use->accounts()[account_of(*context.definitions, *each.queue, each.lane)].name;
+  };
+  for (AccountShare& each : shares_at(context.use->ledger(), context.time())) {
+    if (each.account == name_of(own)) out.account = std::move(each);
+  }
+  const auto note_ahead = [&](const Entrant& other) {
+    if (name_of(other) == name_of(own) || (gang.is_holder && !outranks(context, other, own)))
+      return;
+    out.position += other.queue == own.queue ? 1 : 0;
+    std::vector<std::string>& names = out.accounts_ahead;
+    if (names.size() < kMostAccounts && std::ranges::count(names, name_of(other).name) == 0)
+      names.push_back(name_of(other).name);
+  };
+  UseOrder order(context);
+  const UseOrder::Contest contest = order.enter(own, 0);
+  std::vector entrants{own};
+  for (const Waiting* each : rivals) {
+    const Entrant other = entrant_of(context, each->order());
+    if (!compete(context, own, other)) continue;
+    if (each->is_holder && !outranks(context, own, other)) {
+      note_ahead(other);
+    } else {
+      order.enter(other, entrants.size());
+      entrants.push_back(other);
+    }
+  }
+  for (auto next = order.take(contest); next > 0U; next = order.take(contest))
+    note_ahead(entrants[next.value()]);
+}
+
 }  // namespace
 
 Competition competition_of(const PlanContext& context, const Waiting& gang,
@@ -114,11 +153,18 @@ Competition competition_of(const PlanContext& context, const Waiting& gang,
     const auto order = [&](const Waiting& each) {
       return is_strict ? QueueOrder{each.order().since, each.workload.get()} : each.order();
     };
-    const bool is_before = has_promise || plans_before(order(other), order(gang));
+    const bool is_in_lane = queue == own && other.lane == gang.lane;
+    const bool has_equal_rank =
+        gang.competes && is_in_lane && other.workload->priority == gang.workload->priority;
+    const bool is_before = has_promise || (has_equal_rank && other.is_holder != gang.is_holder
+                                               ? other.is_holder
+                                               : plans_before(order(other), order(gang)));
     out.queue_length += queue == own ? 1 : 0;
-    out.position += queue == own && is_before ? 1 : 0;
-    const Rivalry rivalry = rivalries.with(*queue);
-    if (rivalry == Rivalry::kNone || (is_strict ? !is_before : never_fits(*other.workload)))
+    out.position += is_in_lane && is_before ? 1 : 0;
+    const Rivalry rivalry =
+        queue == own && !is_in_lane ? Rivalry::kInAnyOrder : rivalries.with(*queue);
+    if (rivalry == Rivalry::kNone ||
+        (is_strict ? is_in_lane && !is_before : never_fits(*other.workload)))
       continue;
     ++out.rivals;
     if (!is_before && rivalry == Rivalry::kInOrder) continue;
@@ -130,6 +176,7 @@ Competition competition_of(const PlanContext& context, const Waiting& gang,
     return plans_before(a->order(), b->order());
   });
   for (const Waiting* each : ahead) out.ahead.push_back(each->workload);
+  if (gang.competes) add_past_use(context, gang, ahead, out);
   return out;
 }
 

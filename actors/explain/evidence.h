@@ -16,6 +16,7 @@
 #include "model/gang_id.h"
 #include "model/inventory.h"
 #include "model/nvlink_domains.h"
+#include "model/use_ledger.h"
 #include "model/workload.h"
 #include "solver/trees/tree_reasons.h"
 #include "topology/domain_tree.h"
@@ -40,6 +41,9 @@ struct Competition {
   bool is_order_fixed = true;  // It is false if shares, rounds or reclaiming decide.
   /// Some of them are admitted or have a promise, and a Scenario does not plan those.
   bool has_unplanned = false;
+  /// If past use orders the gang, these are its account and up to five that go first.
+  std::optional<AccountShare> account = {};
+  std::vector<std::string> accounts_ahead = {};
 };
 
 /// One remedy. It was solved again on a copy before it is reported.

@@ -18,7 +18,8 @@ StartOutlook::StartOutlook(const PlanContext& context, const std::vector<Waiting
   };
   for (const Waiting& each : waiting) {
     std::optional<Blocked> gang = candidate(each);
-    if (!gang) continue;
+    // The plan has chosen the holders of competing accounts.
+    if (!gang || (each.competes && !each.is_holder)) continue;
     const bool strict =
         context.definitions->queues[gang->queue]->strategy == QueueStrategy::kStrictFifo;
     const std::size_t at =
@@ -39,8 +40,7 @@ std::optional<Blocked> StartOutlook::candidate(const Waiting& gang) const {
   const Directory::Entry entry = context_.definitions->directory.enter(*gang.workload);
   const WorkloadStatus& status = gang.workload->status;
   if (!entry.stands || entry.reason != Reason::kNone || status.backs_off) return std::nullopt;
-  return Blocked{context_.definitions->position(*entry.queue),
-                 {gang.gang, gang.workload, 0, {}, gang.evicted_at, false, gang.due}};
+  return Blocked{context_.definitions->position(*entry.queue), item_of(gang)};
 }
 
 std::vector<ReservedHosts> StartOutlook::reserved() const {

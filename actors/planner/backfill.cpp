@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/cache/trial.h"
+#include "actors/fair_use/sharing.h"
 #include "actors/planner/as_planned.h"
 #include "actors/planner/room_needs.h"
 
@@ -67,6 +68,9 @@ bool same_reservations(const std::vector<Reservation>& a, const std::vector<Rese
 
 void Backfill::begin(const PlanContext& context) {
   context_ = &context;
+  if (context.time() != now_) displaced_.clear();
+  earlier_holders_.clear();
+  kai_shares_.clear();
   timeline_.set_time(now_ = context.time(), context.options->profile);
   reservations_.clear();
 }
@@ -78,8 +82,45 @@ bool Backfill::has_holder(FlavorId flavor) const {
                      [&](const Reservation& each) { return uses(*each.start, own); });
 }
 
+bool Backfill::has_reservation(GangId gang) const {
+  return std::any_of(reservations_.begin(), reservations_.end(),
+                     [&](const Reservation& each) { return each.holder.item.gang == gang; });
+}
+
+Entrant Backfill::entrant(const Blocked& gang) const {
+  return {gang.item.order(), context_->definitions->queues[gang.queue], gang.item.lane};
+}
+
+/// In the plain order, a gang that goes before a holder also has its turn first.
+bool Backfill::may_replace(const Blocked& gang, const Reservation& reservation) const {
+  const Blocked& holder = reservation.holder;
+  const bool is_in_plain_order =
+      !gang.item.is_holder && !holder.item.is_holder && !holder.item.competes;
+  if (is_in_plain_order || was_displaced(gang.item.gang)) return false;
+  const bool passes = outranks(*context_, entrant(gang), entrant(holder)) ||
+                      (compete(*context_, entrant(gang), entrant(holder)) &&
+                       could_reclaim(*context_, *gang.item.workload, *holder.item.workload,
+                                     reservation.start->borrowed));
+  const auto is_reserved = [&](FlavorId flavor) {
+    return uses(*reservation.start, context_->definitions->flavors[index(flavor)]);
+  };
+  return passes && (gang.flavors.empty() ||
+                    std::any_of(gang.flavors.begin(), gang.flavors.end(), is_reserved));
+}
+
 bool Backfill::consider(const Blocked& gang) {
-  if (gang.item.due > now_) return true;
+  if (!gang.item.may_reserve(now_)) return true;
+  const auto replaced =
+      std::find_if(reservations_.begin(), reservations_.end(),
+                   [&](const Reservation& each) { return may_replace(gang, each); });
+  const std::vector<Reservation> behind(replaced, reservations_.end());
+  reservations_.erase(replaced, reservations_.end());
+  const bool waits_for_room = reserve(gang);
+  for (const Reservation& each : behind) reserve(each.holder);
+  return waits_for_room;
+}
+
+bool Backfill::reserve(const Blocked& gang) {
   const std::span<const Flavor> flavors = context_->definitions->flavors;
   bool is_open = false;
   for (std::uint32_t f = 0; f < flavors.size() && !is_open; ++f) {
@@ -162,10 +203,32 @@ Backfill::Borrower Backfill::borrower(const QueueOrder& order, std::int64_t sinc
 }
 
 bool Backfill::binds(const Reservation& reservation, const Borrower& gang) const {
-  return gang.end > time_of(*reservation.start) &&
-         !plans_before(gang.order, reservation.holder.item.order()) &&
-         !could_reclaim(*context_, *gang.order.workload, *reservation.holder.item.workload,
-                        reservation.start->borrowed);
+  if (gang.end <= time_of(*reservation.start)) return false;
+  const Blocked& holder = reservation.holder;
+  const Workload& workload = *gang.order.workload;
+  const bool goes_first =
+      holder.item.competes ? outranks(*context_, entrant_of(*context_, gang.order), entrant(holder))
+                           : plans_before(gang.order, holder.item.order());
+  return !goes_first &&
+         !could_reclaim(*context_, workload, *holder.item.workload, reservation.start->borrowed) &&
+         !yields_to_share(reservation, workload);
+}
+
+bool Backfill::yields_to_share(const Reservation& reservation, const Workload& gang) const {
+  const Blocked& holder = reservation.holder;
+  if (!Sharing(*context_->options, *entrant(holder).queue).by_share) return false;
+  const auto future = static_cast<std::size_t>(&reservation - reservations_.data());
+  return could_evict_for_share(
+      *context_, gang,
+      {*holder.item.workload, reservation.start->pod_sets, reservation.start->borrowed,
+       timeline_.quota_in(future), kai_shares_[holder.item.gang]});
+}
+
+bool Backfill::may_bind_others() const {
+  return std::any_of(reservations_.begin(), reservations_.end(), [&](const Reservation& each) {
+    return context_->definitions->flavors.size() > 1 ||
+           Sharing(*context_->options, *entrant(each.holder).queue).by_share;
+  });
 }
 
 const Reservation* Backfill::in_the_way(const Borrower& gang, const Attempt& attempt) const {
@@ -217,11 +280,19 @@ std::int64_t Backfill::longest_limit(const Borrower& gang) const {
 
 bool Backfill::refresh() {
   const std::vector<Reservation> before = std::exchange(reservations_, {});
-  for (const Reservation& each : before) consider(each.holder);
+  for (const Reservation& each : before) reserve(each.holder);
   return !same_reservations(before, reservations_);
 }
 
-void Backfill::report(Plan& plan) {
+void Backfill::report(Plan& plan, std::set<GangId> unserved) {
+  std::set<GangId>& holders = plan.holders.emplace(std::move(unserved));
+  for (const Reservation& each : reservations_) {
+    if (Sharing(*context_->options, *entrant(each.holder).queue).any())
+      holders.insert(each.holder.item.gang);
+  }
+  for (const GangId gang : earlier_holders_) {
+    if (!holders.contains(gang)) displaced_.insert(gang);
+  }
   plan.reservations_changed = is_new_ || !same_reservations(reported_, reservations_);
   if (plan.reservations_changed) reported_ = reservations_;
   std::vector<ReservedStart> starts;

@@ -3,9 +3,13 @@
 // (docs/internals/backfill.md).
 //
 // One owner: PlannerState. Each plan finds its reservations anew, in the order of planning. What
-// this keeps from one plan to the next only saves searches.
+// this keeps from one instant to the next only saves searches.
 #pragma once
 
+#include <map>
+#include <set>
+
+#include "actors/fair_use/use_order.h"
 #include "actors/planner/plan.h"
 #include "actors/planner/reclaim.h"
 #include "actors/timeline/timeline.h"
@@ -35,10 +39,17 @@ class Backfill {
   void begin(const PlanContext& context);
   /// The definitions have changed.
   void forget_searches() { found_.clear(); }
-  /// Makes the gang a holder if it is due and its flavor has none. Gangs come in the order of
-  /// planning. False: it is due, but room that admitted gangs hold is not what it waits for.
+  /// Makes the gang a holder if it may reserve, and its flavor has no holder or one that it
+  /// replaces. Gangs come in the order of planning. False: it may reserve, but room that admitted
+  /// gangs hold is not what it waits for.
   bool consider(const Blocked& gang);
   const std::vector<Reservation>& reservations() const { return reservations_; }
+  bool has_reservation(GangId gang) const;
+  /// The gang was a holder before this plan.
+  void note_holder(GangId gang) { earlier_holders_.push_back(gang); }
+  /// A gang that has lost its reservation takes no other gang's in the same instant, because the
+  /// rules for that can form a ring.
+  bool was_displaced(GangId gang) const { return displaced_.contains(gang); }
   std::int64_t time_of(const ExpectedStart& start) const { return std::max(start.end, now_); }
 
   /// A gang at that place in the order, which is expected to end at `end`.
@@ -59,8 +70,12 @@ class Backfill {
 
   /// Brings the reservations up to date after admissions. True if one has changed.
   bool refresh();
-  /// Tells the plan how the reservations differ from those of the last plan.
-  void report(Plan& plan);
+  /// Returns true if an admission can change whom the reservations hold back. With several flavors,
+  /// a gang that no longer fits may become a holder itself.
+  bool may_bind_others() const;
+  /// Tells the plan how the reservations differ from those of the last plan. The `unserved` holders
+  /// have not had their turn, and stay.
+  void report(Plan& plan, std::set<GangId> unserved);
 
   /// The start of any gang that lacks only room. With `behind`, it keeps off reserved hosts.
   std::shared_ptr<const ExpectedStart> estimate(const Blocked& gang, bool behind);
@@ -74,6 +89,10 @@ class Backfill {
     std::shared_ptr<const ExpectedStart> start;
   };
 
+  bool reserve(const Blocked& gang);
+  bool may_replace(const Blocked& gang, const Reservation& reservation) const;
+  Entrant entrant(const Blocked& gang) const;
+  bool yields_to_share(const Reservation& reservation, const Workload& gang) const;
   bool binds(const Reservation& reservation, const Borrower& gang) const;
   const Reservation* in_the_way(const Borrower& gang, const Attempt& attempt) const;
   std::vector<topology::CellId> closed_to(const Borrower& gang) const;
@@ -87,9 +106,12 @@ class Backfill {
   const PlanContext* context_ = nullptr;
   std::int64_t now_ = 0;
   std::vector<Reservation> reservations_, reported_;
-  std::vector<ReservedStart> starts_;  // as reported
-  std::vector<Found> found_;           // by future
-  bool is_new_ = true;                 // it has reported nothing, but an earlier one may have
+  std::vector<GangId> earlier_holders_;
+  std::set<GangId> displaced_;
+  mutable std::map<GangId, std::optional<KaiShares>> kai_shares_;  // by holder, for one plan
+  std::vector<ReservedStart> starts_;                              // as reported
+  std::vector<Found> found_;                                       // by future
+  bool is_new_ = true;  // it has reported nothing, but an earlier one may have
 };
 
 }  // namespace tessera::core

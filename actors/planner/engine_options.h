@@ -6,10 +6,12 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "config/fair_use.h"
 #include "config/profile.h"
 
 namespace tessera::core {
@@ -31,6 +33,8 @@ struct EngineOptions {
   std::optional<std::uint32_t> parallel_leaves = {};
   std::int64_t (*clock)() = nullptr;  // nanoseconds, for figures only; decisions never depend on it
   bool explains_growth = false;  // Records say why gangs cannot grow. No decision depends on it.
+  std::optional<config::FairUse> fair_use = {};
+  std::shared_ptr<const UseLedger> past_use = {};  // The ledger starts empty if this is null.
 };
 
 }  // namespace tessera::core

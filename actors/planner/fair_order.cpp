@@ -46,12 +46,6 @@ Tournament::Bid kai_bid(const KaiShares& shares, QuotaNode node, const Workload&
 
 }  // namespace
 
-bool is_ordered_fairly(const PlanContext& context, const PlanQueue& queue) {
-  const EngineOptions& options = *context.options;
-  if (!queue.quota || options.ignore_quota) return false;
-  return queue.is_kai ? options.profile.kai_actions != 0 : !options.fair_sharing.empty();
-}
-
 Tournament fair_order(const PlanContext& context, Preemptor& preemptor,
                       const std::vector<Contender>& contenders) {
   Ledger& ledger = context.worlds->current().scratch_ledger();

@@ -15,9 +15,6 @@ struct Contender {
   QuotaUse use = {};       // what it would take, if its flavors are known
 };
 
-/// True if shares decide when the head of this queue has its turn.
-bool is_ordered_fairly(const PlanContext& context, const PlanQueue& queue);
-
 /// Entries are positions in `contenders`. All three outlive the tournament.
 Tournament fair_order(const PlanContext& context, Preemptor& preemptor,
                       const std::vector<Contender>& contenders);

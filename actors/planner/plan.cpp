@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "actors/fair_use/use_tracker.h"
 #include "actors/queues/admission_checks.h"
 #include "model/wants_more.h"
 
@@ -119,6 +120,10 @@ void PlanBuilder::add(std::size_t window, std::size_t item, Decision decision, b
                     grows,
                     context_->now == INT64_MIN ? INT64_MAX : context_->now};
   grows ? context_->worlds->grow(decision, admitted) : context_->worlds->place(decision, admitted);
+  if (context_->use != nullptr) {
+    context_->use->charge(waiting.gang, context_->worlds->live());
+    context_->use->settle(context_->time());
+  }
   outcome(window, item).turn = Turn::kAdmitted;
   outcome(window, item).grows = held_by(waiting) != nullptr;
   plan_.admitted.push_back(std::move(admitted));

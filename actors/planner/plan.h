@@ -45,10 +45,14 @@ struct Plan {
   std::optional<std::vector<ReservedStart>> starts = {};      // as of CycleRecord
   std::vector<std::pair<std::uint32_t, GangId>> lapsed = {};  // by queue, as of QueueStep
   std::vector<RefusedWorkload> not_grown = {};                // CycleRecord describes these.
+  std::optional<std::set<GangId>> holders = {};  // These gangs are Waiting::is_holder from now on.
+  bool has_unreached_blocked = false;  // The plan ended before a Blocked gang could reserve.
+  std::optional<UseRecord> use = {};
 };
 
 class Backfill;
 class NewAdmissions;
+class UseTracker;
 
 /// What planning works on.
 struct PlanContext {
@@ -62,6 +66,7 @@ struct PlanContext {
   const std::map<std::string, Amounts>* asked = nullptr;  // Window::asked, by KAI Queue
   Backfill* backfill = nullptr;
   const NewAdmissions* new_admissions = nullptr;
+  UseTracker* use = nullptr;  // It is null without admissionFairSharing.
 
   /// The time from which limits count. `now` is a little later in an engine without a clock.
   std::int64_t time() const {

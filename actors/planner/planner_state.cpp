@@ -41,6 +41,20 @@ PlannerState::PlannerState(std::shared_ptr<const Definitions> definitions, Engin
           definitions_, options_, state_of(definitions_->inventory, options_.live), accounting_)) {
   accounting_.queue_warnings = definitions_->directory.warnings();
   lay_out_shards();
+  if (options_.fair_use)
+    use_.emplace(*options_.fair_use, options_.past_use ? *options_.past_use : UseLedger());
+  // An engine with a clock learns the time with its first step.
+  if (use_ && options_.now != INT64_MIN)
+    use_->define(definitions_, worlds().live(), context().time());
+}
+
+void PlannerState::suppose_use(std::shared_ptr<const UseLedger> past) {
+  options_.past_use = std::move(past);
+  if (use_ && options_.past_use) use_->replace(*options_.past_use, context().time());
+}
+
+void PlannerState::charge(GangId gang) {
+  if (use_) use_->charge(gang, worlds().live());
 }
 
 /// Names the flavors whose leaves overlap in more ways than are told apart.
@@ -145,6 +159,7 @@ PlanReply PlannerState::step(const PlanRequest& request) {
                                      : options_.now + 1;
   for (const auto& [queue, amounts] : request.asked) asked_[queue] = amounts;
   const bool anew = !follow(request);
+  if (use_) use_->define(definitions_, worlds().live(), context().time());
   const solver::Workers& workers = worlds().current().live_index().workers();
   const std::uint64_t parallel_before = workers.parallel_runs();
   reply.helped = find_helped(request, anew);
@@ -153,6 +168,10 @@ PlanReply PlannerState::step(const PlanRequest& request) {
   // A node moves first, with all that is held on it. So workloads release to its new shard.
   if (!anew) tell_nodes(outgoing, reply);
   RepairPlan repairs = book_facts(request, anew ? nullptr : &outgoing);
+  if (use_) {
+    use_->note_arrival(request.arrival.value_or(0));
+    use_->settle(context().time());
+  }
   if (!repairs.promises.empty())
     preemptions_ = std::make_shared<PreemptionState>(repairs.applied_to(*preemptions_));
   if (!std::exchange(model_->is_prepared, true)) prepare_searches();
@@ -167,6 +186,8 @@ PlanReply PlannerState::step(const PlanRequest& request) {
   if (!options_.profile.hold) worlds().current().end_promises();
   note_new_admissions(reply.plan);
   reply.plan.cycle = request.cycle;
+  if (use_) reply.plan.use = use_->take_changes();
+  if (request.withholds_windows) reply.plan.holders.reset();
   reply.plan.replacements = std::move(repairs.replacements);
   reply.plan.refused.insert(reply.plan.refused.begin(), repairs.promises.begin(),
                             repairs.promises.end());
@@ -226,12 +247,14 @@ RepairPlan PlannerState::book_facts(const PlanRequest& request, Outgoing* outgoi
   std::set<GangId> untold;  // an owner takes all releases of a step before its adoptions
   const auto release = [&](GangId gang) {
     const Held held = worlds().release(gang);
+    charge(gang);
     new_admissions_.forget(gang);
     if (outgoing != nullptr && !untold.contains(gang)) outgoing->release(gang, held);
   };
   const auto adopt = [&](const Admitted& held) {
     Accounting unused;
     worlds().admit(held, unused);
+    charge(held.gang);
     untold.insert(held.gang);
   };
   const auto exchange = [&](GangId gang, const std::shared_ptr<const Admission>& admission) {
@@ -274,6 +297,7 @@ void PlannerState::reserve(const Plan& plan, Outgoing& outgoing) const {
 void PlannerState::retract(std::span<const GangId> gangs) {
   for (const GangId gang : gangs) {
     const Held held = worlds().retract(gang);
+    charge(gang);
     new_admissions_.forget(gang);
     move_hashes(held, -1, layout_, definitions_->ledger, hashes_);
   }

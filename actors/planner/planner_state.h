@@ -17,6 +17,7 @@
 #include "actors/cache/cluster_cache.h"
 #include "actors/capacity/owner_step.h"
 #include "actors/capacity/shard_state.h"
+#include "actors/fair_use/use_tracker.h"
 #include "actors/planner/backfill.h"
 #include "actors/planner/outgoing.h"
 #include "actors/planner/plan.h"
@@ -45,9 +46,11 @@ struct PlanRequest {
   std::int64_t now = INT64_MIN;
   std::shared_ptr<const PreemptionState> preemptions;
   std::map<std::string, Amounts> asked;  // Window::asked of the KAI Queues that have answered
-  std::vector<Blocked> blocked;          // of all queues, in the order of planning
+  std::vector<Blocked> blocked;          // as QueueTracks::blocked()
   bool begins_instant = false;           // Pods may have started for all earlier admissions.
   std::vector<Sleeper> sleepers;         // These are compared with `updates`.
+  std::optional<std::int64_t> arrival;   // With fair use, this is the time of the latest new gang.
+  bool withholds_windows = false;        // Nothing may be admitted now, so holders may be missing.
 };
 
 /// A node whose cells belong to another shard from now on.
@@ -101,11 +104,22 @@ class PlannerState {
   /// The hashes that the owners should have.
   const OwnerHashes& hashes() const { return hashes_; }
   PlanContext context() {
-    return {definitions_.get(), &model_->planner, &model_->worlds,  &options_, SIZE_MAX, now_,
-            preemptions_.get(), &asked_,          &model_->backfill};
+    return {definitions_.get(),
+            &model_->planner,
+            &model_->worlds,
+            &options_,
+            SIZE_MAX,
+            now_,
+            preemptions_.get(),
+            &asked_,
+            &model_->backfill,
+            nullptr,
+            use_ ? &*use_ : nullptr};
   }
   /// Changes EngineOptions::now.
   void suppose_time(std::int64_t now) { options_.now = now; }
+  /// Changes EngineOptions::past_use, and forgets what was charged since.
+  void suppose_use(std::shared_ptr<const UseLedger> past);
 
  private:
   /// Everything that is made anew when definitions change, or when nodes or pods change so that the
@@ -122,6 +136,7 @@ class PlannerState {
 
   std::vector<SleeperId> find_helped(const PlanRequest& request, bool anew);
   void prepare_searches();
+  void charge(GangId gang);
   Plan plan(const PlanRequest& request);
   RepairPlan book_facts(const PlanRequest& request, Outgoing* outgoing);
   void reserve(const Plan& plan, Outgoing& outgoing) const;
@@ -146,6 +161,7 @@ class PlannerState {
   std::map<std::string, Amounts> asked_;
   std::set<topology::NodeId> touched_;  // nodes that changed in this step
   NewAdmissions new_admissions_;
+  std::optional<UseTracker> use_;
   // The layout and the hashes that the owners of capacity and quota should have.
   ShardLayout layout_;
   OwnerHashes hashes_;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "actors/fair_use/sharing.h"
 #include "actors/planner/as_planned.h"
 #include "actors/planner/backfill.h"
 #include "actors/planner/room_needs.h"
@@ -170,6 +171,7 @@ Contest Preemptor::contest_of(Overlay& overlay, bool only_surplus) const {
   for (const auto& [gang, shed] : shedding_) contest.spared.insert(gang);
   contest.now = context_.now;
   contest.only_surplus = only_surplus;
+  contest.only_for_own_quota = shares_across_queues(*context_.options);
   return contest;
 }
 

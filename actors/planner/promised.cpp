@@ -105,7 +105,11 @@ class PromisedTurns {
   /// them.
   bool takes_reserved_hosts(const WindowItem& item, const Attempt& attempt) {
     for (const auto& [holder, start] : context_.backfill->reservations()) {
-      if (holder.item.workload->priority < item.workload->priority) continue;
+      const bool goes_first = holder.item.competes
+                                  ? outranks(context_, entrant_of(context_, item.order()),
+                                             entrant_of(context_, holder.item.order()))
+                                  : holder.item.workload->priority < item.workload->priority;
+      if (goes_first) continue;
       for (const Held::Pods& part : books_.room_of(*item.workload, attempt.pod_sets).pods) {
         if (std::binary_search(start->cells.begin(), start->cells.end(), part.cell)) return true;
       }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/planner/plan.h"
+#include "actors/quota/kai_shares.h"
 
 namespace tessera::core {
 
@@ -20,5 +21,21 @@ Borrowed borrowed_by(const PlanContext& context, Ledger& ledger, const PlanQueue
 /// Returns true if `owner` fits its queue's own quota now, and may take that back from `borrower`.
 bool could_reclaim(const PlanContext& context, const Workload& owner, const Workload& borrower,
                    const Borrowed& borrowed);
+
+/// A holder at the time of its reserved start.
+struct FutureBorrower {
+  const Workload& workload;
+  const std::vector<PodSetDecision>& pod_sets;
+  const Borrowed& borrowed;
+  Ledger& quota;                         // It does not include the borrower, and stays as it is.
+  std::optional<KaiShares>& kai_shares;  // This is a cache for further calls.
+};
+
+/// Returns true if the gang's share would let it evict the borrower.
+bool could_evict_for_share(const PlanContext& context, const Workload& gang,
+                           const FutureBorrower& borrower);
+
+/// Returns the quota that a queue or cohort has without borrowing.
+std::int64_t own_quota(const PlanContext& context, QuotaNode node, QuotaColumn column);
 
 }  // namespace tessera::core

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "actors/fair_use/sharing.h"
+#include "actors/fair_use/use_order.h"
 #include "actors/planner/as_planned.h"
 #include "actors/planner/fair_order.h"
 #include "actors/planner/growth.h"
@@ -88,7 +90,7 @@ class Round {
     Tournament tournament = fair_order(*context_, preemptor_, contenders);
     for (std::size_t e = 0; e < entries.size(); ++e) {
       const Entry& entry = entries[e];
-      if (!is_ordered_fairly(*context_, *entry.queue)) continue;
+      if (!Sharing(*context_->options, *entry.queue).by_share) continue;
       contenders[e] = {&*entry.workload, *entry.queue->quota, entry.since, use_of(entry)};
       tournament.enter(*entry.queue->quota, e);
     }
@@ -263,7 +265,19 @@ class Round {
 
 Plan plan_round(const PlanContext& context, CycleNumber cycle, int round,
                 const std::vector<Window>& windows) {
-  return Round(context, round, windows).run(cycle);
+  if (context.use == nullptr) return Round(context, round, windows).run(cycle);
+  std::vector<Window> heads = windows;
+  UseOrder order(context);
+  for (Window& window : heads) {
+    if (window.items.size() < 2) continue;
+    UseOrder::Contest contest = 0;
+    for (std::size_t i = 0; i < window.items.size(); ++i)
+      contest = order.enter({window.items[i].order(), context.definitions->queues[window.queue],
+                             window.items[i].lane},
+                            i);
+    window.items = {window.items[order.take(contest).value()]};
+  }
+  return Round(context, round, heads).run(cycle);
 }
 
 }  // namespace tessera::core

@@ -2,15 +2,16 @@
 #include "actors/planner/sequential_plan.h"
 
 #include <algorithm>
-#include <queue>
+#include <set>
 #include <tuple>
 
+#include "actors/fair_use/use_tracker.h"
 #include "actors/planner/as_planned.h"
 #include "actors/planner/backfill.h"
-#include "actors/planner/fair_order.h"
 #include "actors/planner/growth.h"
 #include "actors/planner/nomination.h"
 #include "actors/planner/patience.h"
+#include "actors/planner/plan_heads.h"
 #include "actors/planner/promised.h"
 #include "actors/planner/repair_plan.h"
 #include "actors/planner/shared_domain.h"
@@ -28,26 +29,23 @@ class SequentialPlan {
         backfill_(context.options->profile.backfill ? context.backfill : nullptr),
         builder_(context, windows),
         preemptor_(context),
-        tournament_(fair_order(context, preemptor_, contenders_)) {
+        heads_(context, windows, preemptor_) {
     for (const Window& window : windows) standing_.push_back({queue_of(context, window), {}});
   }
 
   Plan run(CycleNumber cycle, std::size_t most) {
     plan_promised(*context_, *windows_, preemptor_, builder_);
     if (backfill_ != nullptr) backfill_->begin(*context_);
-    for (std::size_t w = 0; w < windows_->size(); ++w) {
-      if (!(*windows_)[w].items.empty() && !(*windows_)[w].promised) offer(w, 0);
-    }
+    offer_heads();
+    // The order by past use is that of one time.
+    const std::int64_t ordered_at = time_of_order();
     for (std::size_t planned = 0;
-         !heads_.empty() && !ends_ && planned < most && !builder_.is_full(); ++planned) {
-      const Head head = take_head();
-      if (!reserve_before(&head.order)) break;
-      if (head.again) {
-        // Nothing behind a refused head of a StrictFIFO queue is planned.
-        if (!standing_[head.window].blocked) grow(head);
-      } else if (!plan_next(head)) {
-        break;
-      }
+         !ends_ && planned < most && !builder_.is_full() && time_of_order() == ordered_at;) {
+      const std::optional<PlanHead> head = heads_.take();
+      const bool may_go_on =
+          serve_holders(head) && head && reserve_before(&head->order) && serve(*head);
+      if (!may_go_on) break;
+      planned += head->blocked == nullptr ? 1 : 0;
     }
     if (backfill_ != nullptr) return finish_with_reservations(cycle);
     return builder_.finish(cycle, preemptor_.retry_at());
@@ -61,49 +59,93 @@ class SequentialPlan {
   };
   struct Standing {
     const PlanQueue* queue;
-    std::map<std::uint32_t, Refused> refused;             // by shape
-    std::optional<std::size_t> contends = {};             // its item in the tournament
-    bool blocked = false;                                 // StrictFIFO: its head was refused
-    std::map<std::uint32_t, TurnOutcome> held_back = {};  // by shape
-  };
-  /// The next item of a window, or one that this plan has placed and that may grow.
-  struct Head {
-    std::size_t window, item;
-    bool again;
-    QueueOrder order;
+    std::map<std::uint32_t, Refused> refused;  // by shape
 
-    /// Of equal heads the one in the first window goes first.
-    bool operator<(const Head& other) const {  // the largest goes first
-      if (core::plans_before(other.order, order)) return true;
-      return !core::plans_before(order, other.order) &&
-             std::tie(other.window, other.item) < std::tie(window, item);
+    bool blocked = false;  // StrictFIFO: its head was refused
+    std::map<std::pair<std::uint32_t, std::uint32_t>, TurnOutcome> held_back =
+        {};  // by lane and shape
+  };
+  PlanHead head(std::size_t window, std::size_t item) const {
+    return {window, item, (*windows_)[window].items[item].order()};
+  }
+
+  std::int64_t time_of_order() const {
+    return context_->use == nullptr ? 0 : context_->use->ledger().last_event();
+  }
+
+  /// Offers the first gang of each lane, and sets the holders apart.
+  void offer_heads() {
+    for (std::size_t w = 0; w < windows_->size() && !(*windows_)[w].promised; ++w) {
+      const std::vector<WindowItem>& items = (*windows_)[w].items;
+      const bool is_strict = standing_[w].queue->strategy == QueueStrategy::kStrictFifo;
+      bool follows_only_growth = true;  // A gang that grows does not block a StrictFIFO queue.
+      for (std::size_t i = 0; i < items.size(); ++i) {
+        const bool begins_lane = i == 0 || items[i - 1].lane != items[i].lane;
+        follows_only_growth = begins_lane || (follows_only_growth && items[i - 1].grows);
+        const bool is_offered =
+            begins_lane ||
+            (is_strict ? items[i].is_holder && follows_only_growth : items[i - 1].is_holder);
+        if (!is_offered) continue;
+        items[i].is_holder ? holders_.push_back(head(w, i)) : heads_.add(head(w, i));
+      }
     }
-  };
-
-  Head head(std::size_t window, std::size_t item) const {
-    return {window, item, false, (*windows_)[window].items[item].order()};
+    for (; !blocked_.empty() && (blocked_[0].item.competes || blocked_[0].item.is_holder);
+         blocked_ = blocked_.subspan(1)) {
+      const PlanHead gang{.order = blocked_[0].item.order(), .blocked = blocked_.data()};
+      blocked_[0].item.is_holder ? holders_.push_back(gang) : heads_.add(gang);
+      ++unreached_blocked_;
+    }
+    std::sort(holders_.begin(), holders_.end());
+    for (const PlanHead& each : holders_) backfill_->note_holder(heads_.item_of(each).gang);
   }
 
-  void offer(std::size_t window, std::size_t at) {
-    const WindowItem& item = (*windows_)[window].items[at];
-    const PlanQueue& queue = *standing_[window].queue;
-    heads_.push(head(window, at));
-    if (item.grows || !is_ordered_fairly(*context_, queue)) return;
-    contenders_.resize(windows_->size());
-    contenders_[window] = {item.workload.get(), *queue.quota, item.order().since};
-    standing_[window].contends = at;
-    tournament_.enter(*queue.quota, window);
+  /// Serves the holders that go before that gang, or all. Returns false if the plan ends, which it
+  /// does when a reservation has ended: the gangs that it held back must compete for the next one.
+  bool serve_holders(const std::optional<PlanHead>& next) {
+    const auto goes_first = [&](const PlanHead& holder) {
+      return !next || backfill_->was_displaced(heads_.item_of(*next).gang) ||
+             !outranks(*context_, heads_.entrant_of(*next), heads_.entrant_of(holder));
+    };
+    while (std::any_of(holders_.begin(), holders_.end(), goes_first)) {
+      const PlanHead holder = holders_.back();
+      const bool may_go_on = reserve_before(&holder.order);
+      if (!may_go_on) return false;
+      if (holder.blocked != nullptr) {
+        serve(holder);
+      } else if (!standing_[holder.window].blocked) {
+        plan_in_queue(holder);
+      }
+      if (ends_) return false;
+      holders_.pop_back();
+      if (!backfill_->has_reservation(heads_.item_of(holder).gang)) return false;
+    }
+    return true;
   }
 
-  /// Under fair sharing, the turn of a head goes to the winner of its tree. Each tree has as many
-  /// turns in the heap as it has heads.
-  Head take_head() {
-    const Head top = heads_.top();
-    heads_.pop();
-    const PlanQueue& queue = *standing_[top.window].queue;
-    if (top.order.grows || !is_ordered_fairly(*context_, queue)) return top;
-    const std::size_t winner = tournament_.take(*queue.quota);
-    return head(winner, *standing_[winner].contends);
+  /// Gives a head its turn. Returns false if the plan ends here, for instance because the next in
+  /// order may be one that no window shows.
+  bool serve(const PlanHead& now) {
+    if (now.blocked != nullptr) {
+      --unreached_blocked_;
+      reserve_for(*now.blocked);
+      return lapsed_.empty();
+    }
+    // Nothing behind a refused head of a StrictFIFO queue is planned.
+    if (standing_[now.window].blocked) return true;
+    const bool is_placed = now.order.grows ? grow(now) : plan_in_queue(now);
+    if (ends_) return false;
+    if (is_placed) offer_growth(now.window, now.item);
+    if (now.again || standing_[now.window].blocked) return true;
+    const std::vector<WindowItem>& items = (*windows_)[now.window].items;
+    const std::size_t next = now.item + 1;
+    if (next < items.size() && items[next].lane == items[now.item].lane)
+      heads_.add(head(now.window, next));
+    return !items[now.item].hides_more;
+  }
+
+  void reserve_for(const Blocked& gang) {
+    const bool may_reserve = backfill_->consider(gang);
+    if (!may_reserve) lapsed_.emplace_back(gang.queue, gang.item.gang);
   }
 
   /// Gives the gangs that were refused earlier their turn to reserve, up to that place in the order
@@ -112,24 +154,24 @@ class SequentialPlan {
     for (;
          !blocked_.empty() && (order == nullptr || plans_before(blocked_[0].item.order(), *order));
          blocked_ = blocked_.subspan(1)) {
-      if (!backfill_->consider(blocked_[0]))
-        lapsed_.emplace_back(blocked_[0].queue, blocked_[0].item.gang);
+      reserve_for(blocked_[0]);
     }
     return lapsed_.empty();
   }
 
-  /// Admissions can move a reservation. The gangs that it has held back then have another turn. So
-  /// they have if there are other flavors: one that fits no more may become the holder of those.
+  /// Admissions can move a reservation. The gangs that it has held back then have another turn.
   Plan finish_with_reservations(CycleNumber cycle) {
-    const bool moved = builder_.placed() > 0 &&
-                       (backfill_->refresh() || (!backfill_->reservations().empty() &&
-                                                 context_->definitions->flavors.size() > 1));
+    const bool moved =
+        builder_.placed() > 0 && (backfill_->refresh() || backfill_->may_bind_others());
     reserve_before(nullptr);
+    std::set<GangId> unserved;
+    for (const PlanHead& each : holders_) unserved.insert(heads_.item_of(each).gang);
     if (!backfill_->reservations().empty())
       retry_at_ = std::min(retry_at_, backfill_->timeline().next_revision());
     Plan plan = builder_.finish(cycle, std::min(retry_at_, preemptor_.retry_at()));
     plan.lapsed = std::move(lapsed_);
-    backfill_->report(plan);
+    plan.has_unreached_blocked = unreached_blocked_ > 0;
+    backfill_->report(plan, std::move(unserved));
     plan.reservations_changed = plan.reservations_changed || moved;
     for (QueueOutcomes& queue : plan.queues) {
       for (TurnOutcome& outcome : queue.outcomes) {
@@ -139,40 +181,27 @@ class SequentialPlan {
     return plan;
   }
 
-  /// Plans the next item of a window. False: the plan ends here, for instance because the next in
-  /// order may be one that no window shows.
-  bool plan_next(const Head& now) {
-    const Window& window = (*windows_)[now.window];
+  bool plan_in_queue(const PlanHead& now) {
     Standing& standing = standing_[now.window];
-    const bool grows = window.items[now.item].grows;
-    const bool placed = grows ? grow(now) : plan(now.window, now.item);
-    if (ends_) return false;
-    if (!placed && !grows && standing.queue->strategy == QueueStrategy::kStrictFifo) {
-      standing.blocked = true;
-      return true;
-    }
-    const std::size_t next = now.item + 1;
-    if (next == window.items.size()) return !window.more;
-    offer(now.window, next);
-    return true;
+    const bool is_placed = plan(now.window, now.item);
+    standing.blocked = !is_placed && standing.queue->strategy == QueueStrategy::kStrictFifo;
+    return is_placed;
   }
 
   /// Adds to what the gang holds. If it still wants more then, it is a head again: those of higher
   /// priority, and those that hold nothing yet, come first.
-  bool grow(const Head& now) {
+  bool grow(const PlanHead& now) {
     const Growth result =
         plan_growth(*context_, *windows_, now.window, now.item, preemptor_, builder_);
     ends_ = result == Growth::kNextPlan;
-    if (result != Growth::kGrew) return false;
-    offer_growth(now.window, now.item);
-    return true;
+    return result == Growth::kGrew;
   }
 
   void offer_growth(std::size_t window, std::size_t item) {
     if (builder_.held_by((*windows_)[window].items[item]) == nullptr) return;
-    Head again = head(window, item);
+    PlanHead again = head(window, item);
     again.again = again.order.grows = true;
-    heads_.push(again);
+    heads_.add(again);
   }
 
   static const PlanQueue* queue_of(const PlanContext& context, const Window& window) {
@@ -193,7 +222,7 @@ class SequentialPlan {
       builder_.turn(window, at, refusal(alike->second));
       return false;
     }
-    const auto held_back = standing.held_back.find(item.shape);
+    const auto held_back = standing.held_back.find({item.lane, item.shape});
     const std::int64_t limit = item.workload->limit;
     if (held_back != standing.held_back.end() &&
         (limit == 0 || limit > held_back->second.longest_limit)) {
@@ -231,7 +260,6 @@ class SequentialPlan {
       told.detail = preemptor_.guarantee_fault(*planned, *standing.queue, attempt.pod_sets);
     if (attempt.placed && told.detail.empty()) {
       builder_.admit(window, at, std::move(attempt.pod_sets), 0, nanoseconds);
-      offer_growth(window, at);
       return true;
     }
     const bool preempts =
@@ -275,7 +303,7 @@ class SequentialPlan {
   }
 
   void reserve(std::size_t window, const WindowItem& item, Hope& hope) {
-    if (hope.reserves && item.due <= context_->time())
+    if (hope.reserves && item.may_reserve(context_->time()))
       hope.reserves = backfill_->consider({(*windows_)[window].queue, item, hope.flavors});
   }
 
@@ -298,7 +326,8 @@ class SequentialPlan {
     RefusedWorkload told;
     told.reason = Reason::kReserved;
     told.detail = reservation->holder.item.workload->origin.display();
-    builder_.refuse(window, at, std::move(told), standing_[window].held_back[item.shape] = outcome);
+    builder_.refuse(window, at, std::move(told),
+                    standing_[window].held_back[{item.lane, item.shape}] = outcome);
     return true;
   }
 
@@ -371,11 +400,11 @@ class SequentialPlan {
   std::int64_t retry_at_ = INT64_MAX;
   PlanBuilder builder_;
   Preemptor preemptor_;
-  std::vector<Contender> contenders_;  // by window
-  Tournament tournament_;
+  PlanHeads heads_;
+  std::vector<PlanHead> holders_;  // They have not had their turn, and the last is next.
+  std::size_t unreached_blocked_ = 0;
   bool ends_ = false;
   std::vector<Standing> standing_;
-  std::priority_queue<Head> heads_;
 };
 
 }  // namespace

@@ -80,7 +80,9 @@ class ClassicalRules final : public Rules {
 }  // namespace
 
 std::unique_ptr<Rules> classical_rules(const Contest& contest, const PreemptionPolicy& policy) {
-  return std::make_unique<ClassicalRules>(contest, policy);
+  PreemptionPolicy allowed = policy;
+  allowed.while_borrowing = policy.while_borrowing && !contest.only_for_own_quota;
+  return std::make_unique<ClassicalRules>(contest, allowed);
 }
 
 }  // namespace tessera::core

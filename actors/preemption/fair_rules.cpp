@@ -74,6 +74,7 @@ class FairRules final : public Rules {
                        : within_nominal_ ? kInCohortReclamation
                                          : kInCohortFairSharing;
     if (candidate.reason != kInCohortFairSharing) return true;
+    if (contest().only_for_own_quota) return false;
     // Shares can hand the room back and forth, so this gang's victims would have gone in vain.
     const NewAdmissions* recent = contest().new_admissions;
     if (recent != nullptr && recent->has_evicted_for(candidate.holder->admitted.gang)) return false;

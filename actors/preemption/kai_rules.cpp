@@ -52,7 +52,10 @@ class KaiRules final : public Rules {
   bool may_reclaim(QuotaNode queue) const {
     const auto [ours, theirs] = ledger().sides(own_, queue);
     const KaiAmounts held = shares_.allocated(theirs);
-    return exceeds(held, shares_.allocatable(theirs)) ||
+    // A parent without quota of its own must not keep a leaf from the quota that it deserves.
+    const bool may_take_share = !contest().only_for_own_quota ||
+                                !exceeds(shares_.allocated(own_, step_), shares_.deserved(own_));
+    return (may_take_share && exceeds(held, shares_.allocatable(theirs))) ||
            (!exceeds(shares_.allocated(ours, step_), shares_.deserved(ours)) &&
             exceeds(held, shares_.deserved(theirs)));
   }

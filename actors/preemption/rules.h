@@ -30,6 +30,7 @@ struct Contest {
   const Budgets* budgets = nullptr;  // It is set once a set of victims has exceeded a budget.
   config::Victims victims = config::Victims::kKueue;
   const NewAdmissions* new_admissions = nullptr;
+  bool only_for_own_quota = false;  // Gangs of other queues are not evicted for a share.
   /// If this is set, the candidates are among these gangs, which are ascending.
   std::optional<std::vector<const Holder*>> only = {};
 };

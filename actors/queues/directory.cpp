@@ -134,6 +134,8 @@ PlanQueue Directory::resolve(const ClusterQueueRecord& record, const Ledger& led
   PlanQueue queue;
   queue.name = record.name;
   queue.strategy = record.strategy;
+  queue.has_cohort = !record.cohort.empty();
+  queue.shares_by_use = record.shares_by_use;
   queue.quota = ledger.queue(record.name);
   queue.missing_cohort = missing_cohort(record.cohort);
   queue.borrow_tries_next_flavor = record.borrow_tries_next_flavor;
@@ -288,6 +290,13 @@ Directory::Entry Directory::find_queue(const Workload& workload) const {
   if (queue.inactive != Reason::kNone)
     return {&queue, false, queue.inactive, queue.inactive_detail};
   return {&queue, true, Reason::kNone, ""};
+}
+
+std::uint32_t Directory::local_queue(const Workload& workload, const PlanQueue& queue) const {
+  if (queue.is_kai) return 0;
+  const auto found = local_queues_.find({workload.namespace_name, workload.queue});
+  if (found == local_queues_.end() || found->second->cluster_queue != queue.name) return 0;
+  return static_cast<std::uint32_t>(found->second - inventory_->local_queues.data()) + 1;
 }
 
 Directory::Entry Directory::enter(const Workload& workload) const {

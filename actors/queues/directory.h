@@ -48,6 +48,7 @@ struct PlanQueue {
   Reason inactive = Reason::kNone;     // why it takes no workload
   std::string inactive_detail;
   std::string missing_cohort;  // the nearest Cohort above it that the input lacks; empty: none
+  bool has_cohort = false, shares_by_use = false;
 };
 
 class Directory {
@@ -63,6 +64,10 @@ class Directory {
   };
   /// Which queue an active workload enters.
   Entry enter(const Workload& workload) const;
+
+  /// Returns the position of the workload's LocalQueue in the inventory, counted from 1. It is 0
+  /// unless that LocalQueue leads to `queue`.
+  std::uint32_t local_queue(const Workload& workload, const PlanQueue& queue) const;
 
   /// Queues by name. In an input without queues: those that the workloads name.
   const std::map<std::string, PlanQueue>& queues() const { return queues_; }
@@ -85,7 +90,7 @@ class Directory {
   std::span<const Flavor> flavors_;
   std::map<std::string, PlanQueue> queues_;
   std::map<std::string, const ClusterQueueRecord*> records_;
-  std::map<std::pair<std::string, std::string>, const LocalQueueRecord*> local_queues_;
+  std::map<std::pair<std::string_view, std::string_view>, const LocalQueueRecord*> local_queues_;
   // The names point into the inventory. Of two records with one name the first counts.
   std::unordered_map<std::string_view, const AdmissionCheckRecord*> checks_;
   std::unordered_map<std::string_view, const NamespaceRecord*> namespaces_;

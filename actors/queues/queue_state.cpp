@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <queue>
 #include <tuple>
 
 #include "actors/queues/shape.h"
@@ -47,6 +48,7 @@ bool plans_before(const QueueOrder& a, const QueueOrder& b) {
 }
 
 bool QueueState::Before::operator()(const Row* a, const Row* b) const {
+  if (a->waiting.lane != b->waiting.lane) return a->waiting.lane < b->waiting.lane;
   if (a->sticky != b->sticky) return a->sticky;
   if (a->priority != b->priority) return a->priority > b->priority;
   if (a->grows != b->grows) return b->grows;
@@ -61,6 +63,7 @@ QueueState::QueueState(const PlanQueue& queue, std::uint32_t position, config::R
     : queue_(&queue), position_(position), order_(order) {}
 
 Window QueueState::step(const QueueStep& step) {
+  const bool ends_back_off = next_deadline() <= step.now;
   if (step.cycle > last_cycle_) {
     last_cycle_ = step.cycle;
     moved_ = false;
@@ -75,8 +78,11 @@ Window QueueState::step(const QueueStep& step) {
     if (step.wake.any()) wake(step.wake);
     end_back_offs(step.now);
     for (const Waiting& waiting : step.submitted) submit(waiting, step.now);
+    for (const auto& [gang, is_holder] : step.holders) set_holder(gang, is_holder);
+    if (step.is_reordered) release_held_back();
   }
   const std::int64_t patient_until = end_patience(step.now);
+  if (refused_head_ != kNoGang) review_head(step, ends_back_off || !step.submitted.empty());
   Window next = window(step.most);
   next.next_deadline = std::min(next.next_deadline, patient_until);
   if (step.due_by != INT64_MIN) add_blocked(step.due_by, next);
@@ -112,6 +118,8 @@ void QueueState::submit(const Waiting& waiting, std::int64_t now, bool alone) {
   row.since = waiting.order().since;
   row.grows = waiting.grows;
   if (!strict()) row.due = waiting.due;
+  row.sticky = waiting.is_holder && !strict();
+  if (waiting.lane > 0) ++lanes_[waiting.lane];
   const auto [shape, first] =
       shapes_.try_emplace(alone ? "alone " + core::text(waiting.gang) : shape_text(waiting));
   if (first) {
@@ -148,6 +156,10 @@ void QueueState::remove(GangId gang) {
     lift_head(shape);
   }
   count_request(row, -1);
+  if (const auto lane = lanes_.find(row.waiting.lane); lane != lanes_.end()) {
+    --lane->second;
+    if (lane->second == 0) lanes_.erase(lane);
+  }
   back_offs_.erase({row.waiting.not_before, gang});
   unfinished_.erase(gang);
   blocked_.erase(gang);
@@ -169,6 +181,7 @@ void QueueState::take_turn(const TurnOutcome& outcome) {
   Row& row = outcome.grows ? begin_to_grow(at->second) : at->second;
   if (outcome.turn == Turn::kAdmitted) return;  // it may grow again
   row.evaluated = outcome.evaluated;
+  if (head_follows_use() && !row.grows) refused_head_ = outcome.gang;
   if (outcome.turn == Turn::kReserved) return hold_back(row, outcome);
   if (outcome.turn == Turn::kNotNominated) {
     // A head that cannot be planned blocks a StrictFIFO queue, unless it is placed already.
@@ -187,6 +200,7 @@ void QueueState::hold_back(Row& row, const TurnOutcome& outcome) {
   holds_back_ = true;
   const Rows& alike = row.shape->active;
   for (auto each = alike.find(&row); each != alike.end(); ++each) {
+    if ((*each)->waiting.lane != row.waiting.lane) break;
     const std::int64_t limit = (*each)->waiting.workload->limit;
     if (*each != &row && limit > 0 && limit <= outcome.longest_limit) continue;
     (*each)->held_back = held_back_;
@@ -205,6 +219,7 @@ QueueState::Row& QueueState::begin_to_grow(Row& row) {
   Waiting waiting = row.waiting;
   waiting.not_before = INT64_MIN;
   waiting.grows = true;
+  waiting.is_holder = false;
   remove(waiting.gang);
   submit(waiting, INT64_MIN);
   return rows_.at(waiting.gang);
@@ -242,6 +257,23 @@ void QueueState::set_sticky(Row& row, bool sticky) {
   row.sticky = sticky;
   aside_.insert(&row);
   if (!was_aside) activate(row);
+}
+
+void QueueState::set_holder(GangId gang, bool is_holder) {
+  const auto found = rows_.find(gang);
+  if (found == rows_.end() || found->second.grows) return;
+  found->second.waiting.is_holder = is_holder;
+  if (!strict()) set_sticky(found->second, is_holder);
+}
+
+void QueueState::review_head(const QueueStep& step, bool has_new_rows) {
+  const auto head = rows_.find(refused_head_);
+  const bool stands = head != rows_.end() && is_refused(head->second);
+  if (stands && !has_new_rows && step.removed.empty() && !step.is_reordered && !step.wake.any())
+    return;
+  if (head != rows_.end()) head->second.evaluated.reset();
+  refused_head_ = kNoGang;
+  wake({.all = true, .flavors = {}, .shapes = {}});
 }
 
 void QueueState::count_request(const Row& row, std::int64_t sign) {
@@ -350,9 +382,10 @@ ScanRecord QueueState::record_of(const Row& row) const {
 }
 
 WindowItem QueueState::item_of(const Row& row) const {
-  const Waiting& waiting = row.waiting;
-  return {waiting.gang,       waiting.workload, row.shape->id, record_of(row),
-          waiting.evicted_at, row.grows,        waiting.due,   waiting.queued_since};
+  WindowItem item = core::item_of(row.waiting);
+  item.shape = row.shape->id;
+  item.record = record_of(row);
+  return item;
 }
 
 /// A gang that a reservation holds back fits now, so less room matters to it as much as more.
@@ -366,32 +399,55 @@ void QueueState::add_sleepers(Window& window) const {
   }
 }
 
-/// Of the gangs that lack room in the same flavors, only one for each flavor can be a holder.
-void QueueState::add_blocked(std::int64_t now, Window& window) const {
-  std::vector<const Row*> due;
+/// Returns the rows that could be holders: for each lane of a refused shape, its present holders
+/// and one row for each flavor.
+std::vector<const QueueState::Row*> QueueState::first_refused() const {
+  std::vector<const Row*> first;
+  if (strict()) {
+    if (heads_.empty()) return first;
+    const auto waiting = std::ranges::find(heads_, false, &Row::grows);
+    const bool holds = waiting != heads_.end() && (*waiting)->waiting.is_holder;
+    const Row* next = holds ? *waiting : *heads_.begin();
+    const Row* head = refused_head_ == kNoGang ? next : &rows_.at(refused_head_);
+    if (head->shape->closed && head->shape->hope.reserves) first.push_back(head);
+    return first;
+  }
   for (const Shape* shape : closed_) {
     if (!shape->hope.reserves) continue;
-    std::size_t left = std::max<std::size_t>(1, shape->hope.flavors.size());
-    for (auto each = shape->active.begin(); each != shape->active.end() && left > 0;
-         ++each, --left) {
-      if (strict() && *each != *heads_.begin()) break;
-      const std::int64_t time = (*each)->waiting.due;
-      if (time <= now) due.push_back(*each);
-      if (time > now) window.next_deadline = std::min(window.next_deadline, time);
+    const Rows& rows = shape->active;
+    for (auto each = rows.begin(); each != rows.end();) {
+      const auto end = rows.upper_bound((*each)->waiting.lane);
+      for (auto left = std::max<std::ptrdiff_t>(1, std::ssize(shape->hope.flavors));
+           each != end && left > 0; ++each) {
+        first.push_back(*each);
+        left -= (*each)->waiting.is_holder ? 0 : 1;
+      }
+      each = end;
     }
   }
-  std::sort(due.begin(), due.end(), Before());
-  for (const Row* row : due) {
+  std::sort(first.begin(), first.end(), Before());
+  return first;
+}
+
+/// Of the gangs of a lane that lack room in the same flavors, only one for each flavor can become a
+/// holder.
+void QueueState::add_blocked(std::int64_t now, Window& window) const {
+  for (const Row* row : first_refused()) {
+    const Waiting& gang = row->waiting;
+    if (!gang.competes && gang.due > now) {
+      window.next_deadline = std::min(window.next_deadline, gang.due);
+      continue;
+    }
     const std::vector<FlavorId>& flavors = row->shape->hope.flavors;
-    const auto taken = std::count_if(window.blocked.begin(), window.blocked.end(),
-                                     [&](const Blocked& each) { return each.flavors == flavors; });
+    std::ptrdiff_t taken = 0;
+    for (auto each = window.blocked.rbegin();
+         each != window.blocked.rend() && each->item.lane == gang.lane; ++each)
+      taken += each->flavors == flavors && !each->item.is_holder ? 1 : 0;
     if (taken < std::max<std::ptrdiff_t>(1, std::ssize(flavors)))
       window.blocked.push_back({position_, item_of(*row), flavors});
   }
 }
 
-/// Merges the rows of all shapes in the queue's order: starts from the head of each shape, and adds
-/// the next row of a shape when the row before it has been taken.
 Window QueueState::window(std::size_t most) const {
   Window window;
   window.queue = position_;
@@ -406,33 +462,55 @@ Window QueueState::window(std::size_t most) const {
   }
   window.waits_for_placement = std::any_of(
       closed_.begin(), closed_.end(), [](const Shape* shape) { return shape->hope.placements; });
-  window.items.reserve(std::min(most, rows_.size()));
-  std::set<Row*, Before> behind;
-  auto head = heads_.begin();
-  while (head != heads_.end() || !behind.empty()) {
-    const bool from_heads =
-        behind.empty() || (head != heads_.end() && Before()(*head, *behind.begin()));
-    Row* row = from_heads ? *head : *behind.begin();
-    if (row->shape->closed || row->blocked || (strict() && is_held_back(*row)))
-      break;  // the blocked head of a StrictFIFO queue
-    if (window.items.size() == most) {
-      window.more = true;
-      break;
-    }
-    from_heads ? void(++head) : void(behind.erase(behind.begin()));
-    if (!is_held_back(*row)) window.items.push_back(item_of(*row));
-    auto next = row->shape->active.upper_bound(row);
-    while (holds_back_ && !strict() && next != row->shape->active.end() && is_held_back(**next))
-      ++next;
-    if (next != row->shape->active.end()) behind.insert(*next);
-  }
+  window.head_follows_use = head_follows_use();
+  if (refused_head_ == kNoGang) add_items(most, window);
   return window;
+}
+
+/// Merges the rows of all shapes in the queue's order: starts from the head of each shape, and adds
+/// the next row of a shape when the row before it has been taken.
+void QueueState::add_items(std::size_t most, Window& window) const {
+  // A plan ends with the last row that a lane shows, so each lane shows at least two.
+  if (!lanes_.empty() && !in_rounds()) most = std::max<std::size_t>(2, most / lanes_.size());
+  window.items.reserve(std::min(
+      std::min(most, rows_.size()) * std::max<std::size_t>(1, lanes_.size()), rows_.size()));
+  const auto is_later = [](Rows::const_iterator a, Rows::const_iterator b) {
+    return Before()(*b, *a);
+  };
+  std::priority_queue<Rows::const_iterator, std::vector<Rows::const_iterator>, decltype(is_later)>
+      behind(is_later);
+  std::size_t in_lane = 0;
+  for (auto head = heads_.begin(); head != heads_.end() || !behind.empty();) {
+    const bool from_heads =
+        behind.empty() || (head != heads_.end() && Before()(*head, *behind.top()));
+    const auto at = from_heads ? (*head)->shape->active.cbegin() : behind.top();
+    from_heads ? void(++head) : behind.pop();
+    const Row& row = **at;
+    if (row.shape->closed || row.blocked || (strict() && is_held_back(row)))
+      return;  // the blocked head of a StrictFIFO queue
+    if (window.items.empty() || window.items.back().lane != row.waiting.lane) in_lane = 0;
+    const Rows& alike = row.shape->active;
+    auto next = std::next(at);
+    if (in_lane == most) {
+      if (most > 0) window.items.back().hides_more = true;
+      if (lanes_.empty()) return;
+      next = alike.upper_bound(row.waiting.lane);
+    } else if (!is_held_back(row)) {
+      window.items.push_back(item_of(row));
+      const bool may_hide_holder = row.grows && strict() && !in_rounds();
+      in_lane += row.waiting.is_holder || may_hide_holder ? 0 : 1;
+    }
+    while (holds_back_ && !strict() && next != alike.end() && is_held_back(**next)) ++next;
+    if (next != alike.end()) behind.push(next);
+  }
 }
 
 std::vector<QueueState::Standing> QueueState::standing() const {
   std::vector<const Row*> rows;
   for (const auto& [gang, row] : rows_) rows.push_back(&row);
   std::sort(rows.begin(), rows.end(), Before());
+  std::stable_partition(rows.begin(), rows.end(),
+                        [&](const Row* row) { return row->waiting.gang == refused_head_; });
   std::vector<Standing> standing;
   for (const Row* row : rows) {
     Standing each{row->waiting.gang,

@@ -59,7 +59,7 @@ class QueueState {
     std::uint64_t held_back = 0;           // it waits for a reservation if this is held_back_
     Shape* shape = nullptr;
     bool grows = false;    // of QueueOrder
-    bool sticky = false;   // it has evicted others, and comes first
+    bool sticky = false;   // it has evicted others or is a holder, and comes first in its lane
     bool aside = false;    // inadmissible by itself, or in back-off
     bool blocked = false;  // the head of a StrictFIFO queue, which cannot be planned
     std::optional<GangId> evaluated;
@@ -68,7 +68,9 @@ class QueueState {
     std::uint64_t record_generation = 0;
   };
   struct Before {
+    using is_transparent = void;  // NOLINT(readability-identifier-naming): for std::set
     bool operator()(const Row* a, const Row* b) const;
+    bool operator()(std::uint32_t lane, const Row* row) const { return lane < row->waiting.lane; }
   };
   using Rows = std::set<Row*, Before>;
   struct Shape {
@@ -96,6 +98,13 @@ class QueueState {
   bool is_held_back(const Row& row) const { return row.held_back == held_back_; }
   void release_held_back();
   void set_sticky(Row& row, bool sticky);
+  void set_holder(GangId gang, bool is_holder);
+  bool head_follows_use() const { return strict() && !in_rounds() && !lanes_.empty(); }
+  bool is_refused(const Row& row) const {
+    return row.shape->closed || row.blocked || is_held_back(row);
+  }
+  /// Lets the planner choose the head of a StrictFIFO queue with lanes again, if that may differ.
+  void review_head(const QueueStep& step, bool has_new_rows);
   void count_request(const Row& row, std::int64_t sign);
   void wake(const Wake& wake);
   void wake_hoping_for_placements();
@@ -112,7 +121,9 @@ class QueueState {
   ScanRecord record_of(const Row& row) const;
   WindowItem item_of(const Row& row) const;
   Window window(std::size_t most) const;
+  void add_items(std::size_t most, Window& window) const;
   void add_sleepers(Window& window) const;
+  std::vector<const Row*> first_refused() const;
   void add_blocked(std::int64_t now, Window& window) const;
 
   const PlanQueue* queue_;
@@ -133,7 +144,9 @@ class QueueState {
   std::uint64_t held_back_ = 1;
   bool moved_ = false, holds_back_ = false;
   GangId sticky_ = kNoGang;
-  topology::Amounts asked_;  // see Window
+  GangId refused_head_ = kNoGang;                         // It is set only if head_follows_use().
+  std::unordered_map<std::uint32_t, std::size_t> lanes_;  // It counts their rows.
+  topology::Amounts asked_;                               // see Window
 };
 
 /// A state for each queue of the definitions, by position. The definitions outlive the states.

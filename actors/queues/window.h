@@ -40,6 +40,11 @@ struct Waiting {
   bool grows = false;                           // it is placed, and wants more
   std::int64_t due = INT64_MIN;                 // as of QueueOrder
   std::int64_t queued_since = 0;                // Its patience counts from this time.
+  /// If LocalQueues compete by past use, each has a lane in its queue: its
+  /// Directory::local_queue().
+  std::uint32_t lane = 0;
+  bool competes = false;   // Past use decides when it has its turn.
+  bool is_holder = false;  // It has a reservation that a fair order must not take from it.
 
   QueueOrder order() const {
     return {evicted_at.value_or(workload->created), workload.get(), grows, due};
@@ -95,6 +100,11 @@ struct WindowItem {
   bool grows = false;                           // as of Waiting
   std::int64_t due = INT64_MIN;                 // as of Waiting
   std::int64_t queued_since = 0;                // as of Waiting
+  std::uint32_t lane = 0;                       // as of Waiting
+  bool competes = false, is_holder = false;     // as of Waiting
+  bool hides_more = false;  // Its lane has further active gangs, which the window does not show.
+
+  bool may_reserve(std::int64_t now) const { return competes || due <= now; }
 
   bool has_waited(std::int64_t time, std::int64_t now) const {
     return topology::saturating_add(queued_since, time) <= now;
@@ -105,6 +115,20 @@ struct WindowItem {
   }
 };
 
+inline WindowItem item_of(const Waiting& gang) {
+  return {gang.gang,
+          gang.workload,
+          0,
+          {},
+          gang.evicted_at,
+          gang.grows,
+          gang.due,
+          gang.queued_since,
+          gang.lane,
+          gang.competes,
+          gang.is_holder};
+}
+
 /// A refused gang that may become the holder of a reservation.
 struct Blocked {
   std::uint32_t queue = 0;
@@ -113,11 +137,10 @@ struct Blocked {
 };
 
 struct Window {
-  std::uint32_t queue = 0;  // position in Directory::queues()
-  std::vector<WindowItem> items;
+  std::uint32_t queue = 0;        // position in Directory::queues()
+  std::vector<WindowItem> items;  // They are sorted by lane.
   /// It is from the coordinator, and its one item is a gang for which room is held.
   bool promised = false;
-  bool more = false;                       // active workloads wait behind the last item
   std::size_t waiting = 0;                 // workloads in the queue, all together
   bool sleepers = false;                   // some wait for a change that could help them
   bool waits_for_placement = false;        // some refusal hopes for placements
@@ -129,6 +152,7 @@ struct Window {
   std::vector<Blocked> blocked = {};   // the first refused gangs that are due, in order
   bool holds_back = false;             // some wait with the reason Reserved
   std::vector<Sleeper> sleeping = {};  // It is filled only if the step has asked for it.
+  bool head_follows_use = false;       // It is a StrictFIFO queue with lanes.
 };
 
 /// What became of a workload of a window.
@@ -175,6 +199,9 @@ struct QueueStep {
   bool reservations_changed = false;  // before the outcomes
   std::vector<GangId> lapsed = {};    // of Window::blocked: no reservation could help them
   bool lists_sleepers = false;
+  // These two take effect last.
+  std::vector<std::pair<GangId, bool>> holders = {};  // These are new values of Waiting::is_holder.
+  bool is_reordered = false;  // The holders or the order of the lanes may have changed.
 };
 
 }  // namespace tessera::core

@@ -200,6 +200,11 @@ std::optional<std::int64_t> Timeline::earliest(std::size_t future,
   return enough;
 }
 
+Ledger& Timeline::quota_in(std::size_t future) const {
+  const bool exists = future < futures_.size() && futures_[future].books;
+  return (exists ? futures_[future].books.value() : worlds_.current()).scratch_ledger();
+}
+
 bool Timeline::stands(std::size_t future) const {
   return future < futures_.size() && futures_[future].stands && !futures_[future].has_promises &&
          !worlds_.current().has_promises();

@@ -42,6 +42,9 @@ class Timeline final : public UsageWatcher {
   /// True if nothing has happened since the last search in that future that could change its
   /// answer.
   bool stands(std::size_t future) const;
+  /// Returns the quota that is in use at the answer of the last search in that future, or now if
+  /// the future is void. The caller must leave it as it was.
+  Ledger& quota_in(std::size_t future) const;
   /// True if a gang without a limit is expected to end at that time.
   bool is_guess(std::int64_t end) const { return last_end(kOpen, end) == end; }
   /// The gangs that end by that time and hold one of these cells, which are ascending. The last to
@@ -90,7 +93,7 @@ class Timeline final : public UsageWatcher {
   std::int64_t max_overrun_ = 0, max_guess_ = 0;
   std::set<std::pair<std::int64_t, GangId>> revisions_;
   std::unordered_map<GangId, Entry> by_gang_;
-  std::deque<Future> futures_;
+  mutable std::deque<Future> futures_;
 };
 
 }  // namespace tessera::core

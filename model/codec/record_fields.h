@@ -34,7 +34,7 @@ inline constexpr auto kFields<CycleRecord> = fields<CycleRecord>(
     field("admitted", &CycleRecord::admitted), field("changes", &CycleRecord::changes),
     field("cycle", &CycleRecord::cycle), field("evicted", &CycleRecord::evicted),
     field("finished", &CycleRecord::finished), field("firstInput", &CycleRecord::first_input),
-    left_out(&CycleRecord::starts), left_out(&CycleRecord::not_grown),
+    left_out(&CycleRecord::starts), left_out(&CycleRecord::not_grown), left_out(&CycleRecord::use),
     left_out(&CycleRecord::inputs), field("now", &CycleRecord::now, INT64_MIN),
     field("planned", &CycleRecord::planned), field("refused", &CycleRecord::refused),
     field("replacements", &CycleRecord::replacements));

@@ -163,6 +163,7 @@ inline constexpr auto kFields<RepairTerms> = fields<RepairTerms>(
 
 template <>
 inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
+    left_out(&WorkloadStatus::holds_reservation),  // WorkloadState::starts_at stores it.
     field("admission", &WorkloadStatus::admission),
     field("admittedAt", &WorkloadStatus::admitted_at, INT64_MIN),
     field("backsOff", &WorkloadStatus::backs_off), field("budgets", &WorkloadStatus::budgets),

@@ -337,6 +337,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   if (out.held_by.empty())
     out.held_by = gang.facts.awaits_pods ? core::kMissingPods : gang.facts.held_by;
   if (!gang.admission) {
+    status.holds_reservation = gang.starts_at != INT64_MIN;
     if (gang.managed) core::leave_out_finished(gang.facts, nullptr, out.gang);
     for (solver::PodSet& pods : out.gang.pod_sets) core::avoid_nodes(gang.avoid, pods.filter);
     return out;
@@ -372,7 +373,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
 
 std::shared_ptr<const core::Workload> engine_form(const core::WorkloadState& gang) {
   if (!gang.admission && gang.admissions == 0 && !gang.managed && !gang.deactivated &&
-      !gang.promise)
+      !gang.promise && gang.starts_at == INT64_MIN)
     return gang.workload;
   return std::make_shared<core::Workload>(engine_workload(gang));
 }

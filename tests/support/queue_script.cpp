@@ -113,7 +113,7 @@ std::string QueueScript::text(const core::Window& window) const {
     const auto stopped = item.record.stopped.find(record_key());
     if (stopped != item.record.stopped.end()) text += '/' + std::to_string(stopped->second);
   }
-  return window.more ? text + " ..." : text;
+  return !window.items.empty() && window.items.back().hides_more ? text + " ..." : text;
 }
 
 }  // namespace tessera::test

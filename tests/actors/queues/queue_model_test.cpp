@@ -220,7 +220,7 @@ std::string joined(const std::vector<std::string>& items, std::size_t most) {
   for (std::size_t i = 0; i < std::min(items.size(), most); ++i) {
     text += (text.empty() ? "" : " ") + items[i];
   }
-  return items.size() > most ? text + " ..." : text;
+  return items.size() > most && most > 0 ? text + " ..." : text;  // The last item has the mark.
 }
 
 class QueueModel : public testing::TestWithParam<ModelCase> {};

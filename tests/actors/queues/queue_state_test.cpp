@@ -49,7 +49,7 @@ const ScriptCase kSequentialCases[] = {
     {"UnreachedKeepsItsTurn", kBest, {{"+a1 +b2", "a1 b2"}, {"a1=unreached", "a1 b2"}}},
     {"NoMoreThanWanted",
      kBest,
-     {{"+a1 +a2 +b3 most=2", "a1 a2 ..."}, {"most=3", "a1 a2 b3"}, {"most=0", " ..."}}},
+     {{"+a1 +a2 +b3 most=2", "a1 a2 ..."}, {"most=3", "a1 a2 b3"}, {"most=0", ""}}},
     {"ClosedShapesAreNotMore", kBest, {{"+a1 +b2", "a1 b2"}, {"b2=no:q most=1", "a1"}}},
     {"TheAdmittedLeave", kBest, {{"+a1 +a2 +b3", "a1 a2 b3"}, {"a1=ok b3=ok", "a2"}}},
     {"TheAdmittedCanComeAgain", kBest, {{"+a1", "a1"}, {"a1=ok", ""}, {"+a1", "a1"}}},
