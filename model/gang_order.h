@@ -13,6 +13,7 @@
 #include "model/gang_facts.h"
 #include "model/life_change.h"
 #include "model/promise.h"
+#include "model/use_ledger.h"
 
 namespace tessera::core {
 
@@ -47,6 +48,9 @@ struct GangOrder {
   bool evicting = false, started = false, active = true;
   std::optional<AdmittedTerms> terms = {};
   std::optional<GangFacts> facts = {};  // Any order may carry them.
+
+  /// An order with the ledger of an earlier leader concerns no single gang.
+  std::shared_ptr<const UseRecord> use = {};
 };
 
 }  // namespace tessera::core

@@ -121,7 +121,7 @@ inline constexpr auto kFields<GangOrder> = fields<GangOrder>(
     field("promise", &GangOrder::promise), field("reason", &GangOrder::reason),
     field("requeueAt", &GangOrder::requeue_at, INT64_MIN), field("requeues", &GangOrder::requeues),
     field("shed", &GangOrder::shed), field("started", &GangOrder::started),
-    field("terms", &GangOrder::terms), field("uid", &GangOrder::uid),
+    field("terms", &GangOrder::terms), field("uid", &GangOrder::uid), field("use", &GangOrder::use),
     field("what", &GangOrder::what), field("workload", &GangOrder::workload));
 template <>
 inline constexpr auto kFields<StoredObject> = fields<StoredObject>(

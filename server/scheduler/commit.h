@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "model/input.h"
+#include "model/use_ledger.h"
 #include "server/api/item.h"
 #include "server/journal/row.h"
 #include "server/objects/cluster_objects.h"
@@ -49,6 +50,15 @@ struct Commit {
   /// Gangs that run without a Workload, by key. Null: it is no such gang any more.
   std::vector<std::pair<std::string, live::GangPtr>> unshown;
   std::shared_ptr<const Basis> basis;  // null: as before
+  // The changes of the ledger of use.
+  bool clears_use = false;  // The ledger is empty before them.
+  std::vector<core::UseRecord> use;
+
+  void update(core::UseLedger& ledger) const {
+    if (clears_use) ledger = {};
+    for (const core::UseRecord& each : use) ledger.apply(each);
+  }
+
   // For the Kubernetes connector, in the order of the changes.
   struct GangChange {
     live::GangPtr before, after;  // one is null if the gang came or went

@@ -84,7 +84,8 @@ EngineFeed::EngineFeed(live::ObjectStore& objects, const MakeEngine& make, const
                        const Turn& turn, bool changed)
     : objects_(objects),
       gangs_(objects.gangs()),
-      orders_by_eviction_(setup.limits.pods_ready && setup.limits.pods_ready->orders_by_eviction) {
+      orders_by_eviction_(setup.limits.pods_ready && setup.limits.pods_ready->orders_by_eviction),
+      tracks_use_(setup.options.fair_use.has_value()) {
   const std::shared_ptr<core::Inventory> state = definitions();
   if (!changed) told_ = known_;
   std::future<void> copied = std::async([&] {
@@ -134,7 +135,8 @@ bool EngineFeed::holds_back(const core::Redefine& change) {
   std::optional<Places> changed =
       change.same_books ? changed_places(*known_->inventory, *change.definitions) : std::nullopt;
   if (!changed || std::any_of(changed->begin(), changed->end(), [&](const auto& place) {
-        return gangs_.has_any(place.first, place.second);
+        const bool is_account = tracks_use_ && !place.second.empty();
+        return is_account || gangs_.has_any(place.first, place.second);
       }))
     return false;
   untold_ = *std::move(changed);
@@ -380,6 +382,7 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
   }
   for (const core::RefusedWorkload& refused : record.refused) take_preemption(refused);
   take_growth_reasons(record);
+  if (record.use) use_.push_back(*record.use);
   if (record.starts) starts_ = *record.starts;
   reopen_scaled_gangs(record);
 }

@@ -14,6 +14,7 @@
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
+#include <utility>
 #include <vector>
 
 #include "actors/queues/definitions.h"
@@ -41,6 +42,9 @@ class EngineFeed {
              const Turn& turn, bool changed);
   /// Hands over `inputs` and the touched gangs, and lets the engine decide.
   void follow(std::vector<core::Input> inputs, const Turn& turn);
+  /// Returns how the ledger of use has changed since the last call.
+  std::vector<core::UseRecord> take_use() { return std::exchange(use_, {}); }
+
   std::int64_t next_deadline() const { return std::min(engine_->next_deadline(), next_start_); }
 
  private:
@@ -78,7 +82,9 @@ class EngineFeed {
   live::ObjectStore& objects_;
   live::WorkloadStore& gangs_;
   const bool orders_by_eviction_;
+  const bool tracks_use_;
   std::unique_ptr<core::Engine> engine_;
+  std::vector<core::UseRecord> use_;
   std::vector<core::ReservedStart> starts_;  // the engine's last word
   std::set<std::string> with_start_;         // the gangs that have been told one
   /// The end and the key of each backoff that a gang shows as its reason.

@@ -99,6 +99,12 @@ Result<core::GangOrder> read_order_row(std::string_view body) {
   return order;
 }
 
+Result<core::UseRecord> read_use_row(std::string_view body) {
+  std::optional<core::UseRecord> record = core::read_use_record(body);
+  if (!record) return fail(ErrorCode::kInternal, "it holds no ledger");
+  return *std::move(record);
+}
+
 std::string only_value(const Row& row) {
   std::string text;
   (void)live::for_each_value(row.body,

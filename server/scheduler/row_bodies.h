@@ -31,6 +31,7 @@ bool holds_object(const Row& row);
 bool holds_gang(const Row& row);
 Result<core::WorkloadState> read_gang_row(std::string_view body);
 Result<core::GangOrder> read_order_row(std::string_view body);
+Result<core::UseRecord> read_use_row(std::string_view body);
 /// Of a body with one key.
 std::string only_value(const Row& row);
 

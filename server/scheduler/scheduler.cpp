@@ -82,6 +82,12 @@ Result<void> Scheduler::configure(Setup setup) {
   objects_.gangs().watch_recovery(settings_->pods_ready &&
                                   settings_->pods_ready->recovery_timeout > 0);
   hosts_ = {};
+  if (!setup_.places()) {  // Only the leader's ledger counts.
+    use_ = {};
+    has_inherited_use_ = false;
+    commit_.clears_use = true;
+    commit_.use.clear();
+  }
   if (!setup_.effects) effects_.clear();
   objects_.gangs().await_acknowledgements(setup_.effects);
   feed_ = nullptr;
@@ -162,7 +168,22 @@ void Scheduler::order(const core::GangOrder& order, std::int64_t now) {
   if (follow(order)) add_row("order", core::text_of_value(order));
 }
 
+/// The connector may repeat an order, but the earlier use must be added only once.
+bool Scheduler::inherit(const core::UseRecord& earlier) {
+  if (has_inherited_use_) return false;
+  has_inherited_use_ = true;
+  use_.inherit(earlier);
+  commit_.use.push_back(use_.record());
+  for (const std::string& key : earlier.holders) {
+    const live::GangPtr gang = objects_.gangs().find(key);
+    if (gang && gang->waits() && !setup_.places()) objects_.gangs().edit(key).starts_at = now_;
+  }
+  feed_ = nullptr;
+  return true;
+}
+
 bool Scheduler::follow(const core::GangOrder& order) {
+  if (order.use) return inherit(*order.use);
   if (!objects_.take(order, now_)) return false;
   if (order.what == core::GangOrder::What::kEvict)
     ordered_[order.workload] = {order.reason, order.requeue_at};
@@ -265,17 +286,37 @@ void Scheduler::turn() {
   } else if (feed_) {
     feed_->follow(std::move(derived.inputs), turn);
   } else {
-    EngineSetup engine(*settings_, *settings_->find_profile(setup_.profile));
-    engine.options.explains_growth = setup_.manages_pods();
     // A standby gives gangs no reasons, so a leader must give them all one.
     feed_ =
-        std::make_unique<EngineFeed>(objects_, make_, engine, turn,
+        std::make_unique<EngineFeed>(objects_, make_, engine_setup(), turn,
                                      cluster.definitions || setup_.role == ClusterRole::kLeader ||
                                          !objects_.gangs().touched().empty());
   }
   if (setup_.role == ClusterRole::kNone) hosts_.note_admissions(objects_, now_);
   write_gangs();
+  write_use();
   end_turn();
+}
+
+EngineSetup Scheduler::engine_setup() const {
+  EngineSetup engine(*settings_, *settings_->find_profile(setup_.profile));
+  engine.options.explains_growth = setup_.manages_pods();
+  engine.options.past_use = std::make_shared<core::UseLedger>(use_);
+  if (!setup_.places()) engine.options.fair_use.reset();
+  return engine;
+}
+
+void Scheduler::write_use() {
+  std::vector<core::UseRecord> changes = feed_ ? feed_->take_use() : std::vector<core::UseRecord>();
+  if (!settings_->fair_use) {
+    const bool had_charges = use_.stop(now_);
+    if (had_charges) changes.push_back(use_.record());
+  }
+  for (core::UseRecord& each : changes) {
+    add_row("usage", core::text_of_value(each));
+    use_.apply(each);
+    commit_.use.push_back(std::move(each));
+  }
 }
 
 void Scheduler::note_pods(live::Derived& derived) {
@@ -361,6 +402,7 @@ Snapshot Scheduler::snapshot() {
     out.entries.push_back({static_cast<const live::ObjectStore::Kept&>(*entry), entry->ties()});
   for (const auto& [key, gang] : objects_.gangs().all()) out.gangs.push_back(gang);
   for (const auto& [id, effect] : effects_) out.effects.push_back(effect);
+  out.use = use_.record();
   return out;
 }
 
@@ -416,6 +458,8 @@ Result<void> Scheduler::apply(const Row& row, ReadRow read, bool of_snapshot) {
   snapshot_hash_ += read.hash;
   if (row.kind == "settings") return configure(Setup::of_row(row.body));
   if (!settings_) return fail(ErrorCode::kInternal, "no settings come before it");
+  if (row.kind == "usage")
+    return read_use_row(row.body).map([&](const core::UseRecord& each) { use_.apply(each); });
   if (row.kind == "effect")
     return read_effect_row(row.body).map([&](const LifeEvent& each) { open_effect(each); });
   if (holds_gang(row)) {
@@ -519,6 +563,7 @@ Commit Scheduler::everything() {
   out.seq = seq_;
   out.settled = false;
   out.tells_events = true;
+  out.use = {use_.record()};
   out.items.reserve(objects_.entries().size() + objects_.gangs().all().size());
   for (const auto& [id, effect] : effects_) out.events.push_back(effect);
   const auto show = [&](api::Item item) {

@@ -83,6 +83,9 @@ class Scheduler {
   void turn();
   void note_pods(live::Derived& derived);
   bool follow(const core::GangOrder& order);
+  bool inherit(const core::UseRecord& earlier);
+  EngineSetup engine_setup() const;
+  void write_use();
   void write_gangs();
   void write_gang(const std::string& key, const live::GangPtr& was);
   void open_effect(const LifeEvent& effect);
@@ -111,6 +114,8 @@ class Scheduler {
 
   Evictions ordered_;  // for the next turn
   HostWatch hosts_;
+  core::UseLedger use_;  // It follows the engine's, and starts the next engine.
+  bool has_inherited_use_ = false;
   Drift drift_;
   DomainWatch domain_watch_;
   Commit commit_;

@@ -50,7 +50,8 @@ Rows Snapshot::next(std::size_t bytes, bool packs) {
   }
   Rows rows;
   const std::size_t first_gang = 1 + entries.size(), first_effect = first_gang + gangs.size(),
-                    end = first_effect + effects.size();
+                    use_row = first_effect + effects.size(),
+                    end = use_row + (use.entries.empty() ? 0 : 1);
   for (std::size_t size = 0; size < bytes && given <= end; ++given) {
     Row& row = rows.emplace_back(Row{head.seq, head.cycle, head.time, "", ""});
     if (given == 0) {
@@ -62,9 +63,12 @@ Rows Snapshot::next(std::size_t bytes, bool packs) {
     } else if (given < first_effect) {
       row.kind = "decision";
       row.body = core::text_of_value(*gangs[given - first_gang]);
-    } else if (given < end) {
+    } else if (given < use_row) {
       row.kind = "effect";
       row.body = effect_row_text(effects[given - first_effect]);
+    } else if (given < end) {
+      row.kind = "usage";
+      row.body = core::text_of_value(use);
     } else {
       row.kind = kBoundary;
       row.body = snapshot_end(hash);

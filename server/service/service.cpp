@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "actors/fair_use/sharing.h"
 #include "server/http/clocks.h"
 #include "server/service/committer.h"
 #include "server/service/decision_log.h"
@@ -102,6 +103,7 @@ class Service::State : public Committer::Listener {
     }
     for (const auto& [gang, warning] : commit.split_domains)
       write_log(LogLevel::kWarning, gang->workload->key() + ": " + warning);
+    if (commit.basis) warn_of_sharing(*commit.basis);
     if (commit.tells_events) effects_.deliver(std::move(commit.events));
     if (commit.basis && !commit.tells_events) effects_.forget();
     if (options_.on_commit) options_.on_commit(commit);
@@ -121,6 +123,15 @@ class Service::State : public Committer::Listener {
   }
 
  private:
+  void warn_of_sharing(const Basis& basis) {
+    const std::set<std::string> logged = std::exchange(sharing_warnings_, {});
+    for (const std::string& each :
+         core::sharing_warnings(*basis.definitions, basis.settings->fair_use)) {
+      if (!logged.contains(each)) write_log(LogLevel::kWarning, each);
+      sharing_warnings_.insert(each);
+    }
+  }
+
   static void tell_recovery(const Stored& stored) {
     if (stored.cut > 0)
       write_log(LogLevel::kWarning, "the journal has a torn tail: " + to_string(stored.cut) +
@@ -317,6 +328,7 @@ class Service::State : public Committer::Listener {
 
   // Of the journal.
   std::optional<Committer> committer_;
+  std::set<std::string> sharing_warnings_;
   DecisionLog decisions_{[](const std::string& line) { write_log(LogLevel::kInfo, line); }};
   bool commit_open_ = false, crowded_ = false, compacts_ = false, finished_ = false;
   std::int64_t committed_at_ = 0;  // when the last commit began

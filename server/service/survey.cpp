@@ -49,11 +49,14 @@ core::EngineOptions options_of(const ClusterState& state, std::int64_t now) {
   if (now != INT64_MAX) options.now = now;
   options.profile = *state.basis->settings->find_profile(state.basis->setup.profile);
   options.fair_sharing = state.basis->settings->fair_sharing;
+  options.fair_use = state.basis->settings->fair_use;
+  options.past_use = state.use;
   options.solver_threads = 1;
   return options;
 }
 
 std::string profile_for_clients(const core::EngineOptions& options) {
+  if (options.fair_use) return kCustomProfile;
   const config::Settings settings = config::built_in_settings();
   for (const config::Profile& each : settings.profiles) {
     if (options.fair_sharing.empty() && config::differences(each, options.profile).empty())
@@ -205,6 +208,7 @@ bool Survey::follow(const StateChanges& changes, std::int64_t now) {
   for (const auto& [key, pod] : changes.pods)
     records.pods[key] = pod ? std::optional(*pod) : std::nullopt;
   if (!planned_->engine.follow(records)) return false;
+  planned_->engine.suppose_use(changes.use);
   for (const auto& [key, gang] : changes.gangs) {
     if (gang && gang->waits()) planned_->waiting.emplace(positions.at(key), gang);
   }

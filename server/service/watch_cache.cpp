@@ -59,6 +59,8 @@ void WatchCache::take(Commit& commit, std::size_t most_events) {
     oldest.dropped = event.version;
     event_bytes_ -= bytes_of(event);
   }
+  commit.update(use_);
+  if (commit.basis || !commit.use.empty()) shared_use_ = nullptr;
   mark_.settled = commit.settled;
   mark_.nodes = nodes_.size();
   if (commit.basis) mark_.basis = commit.basis;
@@ -110,6 +112,18 @@ const WatchCache::Shelf& WatchCache::shelf(const live::ApiKind& kind) const {
 
 bool WatchCache::knows(const Shelf& shelf, std::uint64_t version) const {
   return version >= std::max(first_.value_or(0), shelf.dropped) && version <= mark_.seq;
+}
+
+std::shared_ptr<const core::UseLedger> WatchCache::shared_use() const {
+  const bool is_on = mark_.basis && mark_.basis->settings->fair_use;
+  if (!shared_use_)
+    shared_use_ = std::make_shared<core::UseLedger>(is_on ? use_ : core::UseLedger());
+  return shared_use_;
+}
+
+std::shared_ptr<const core::UseLedger> WatchCache::use() const {
+  const std::lock_guard lock(mutex_);
+  return shared_use();
 }
 
 WatchCache::Mark WatchCache::mark() const {
@@ -188,6 +202,7 @@ std::optional<StateChanges> WatchCache::changes_since(std::uint64_t seq) const {
   const std::lock_guard lock(mutex_);
   if (seq < touches_since_) return std::nullopt;
   StateChanges out{mark_.seq};
+  out.use = shared_use();
   for (auto each = touches_.rbegin(); each != touches_.rend() && each->seq > seq; ++each) {
     if (each->of == Of::kPod) {
       const auto pod = pods_.find(position(each->namespace_name, each->name));
@@ -206,6 +221,7 @@ std::optional<StateChanges> WatchCache::changes_since(std::uint64_t seq) const {
 ClusterState WatchCache::state(bool whole) const {
   const std::lock_guard lock(mutex_);
   ClusterState out{mark_.seq, mark_.basis, {}};
+  out.use = shared_use();
   for (const auto& [place, entry] : shelf(live::workload_kind()).entries) {
     if (entry.item.gang) out.gangs.push_back(entry.item.gang);
   }

@@ -25,6 +25,7 @@ struct ClusterState {
   std::vector<live::GangPtr> gangs;
   std::vector<live::NodePtr> nodes = {};  // by name
   std::vector<std::shared_ptr<const core::PodRecord>> pods = {};
+  std::shared_ptr<const core::UseLedger> use = {};
 };
 
 /// The gangs, bound pods and nodes that differ from an earlier ClusterState. Null: it is gone.
@@ -33,6 +34,7 @@ struct StateChanges {
   std::map<std::string, live::GangPtr> gangs = {};  // by key
   std::map<std::pair<std::string, std::string>, std::shared_ptr<const core::PodRecord>> pods = {};
   live::Nodes nodes = {};
+  std::shared_ptr<const core::UseLedger> use = {};  // This is the whole ledger.
 };
 
 /// 16 hex digits.
@@ -78,6 +80,8 @@ class WatchCache {
   std::vector<api::Item> all() const;
   /// Without `whole`: no nodes and no pods.
   ClusterState state(bool whole) const;
+  /// Returns the ledger of use, which is empty without admissionFairSharing.
+  std::shared_ptr<const core::UseLedger> use() const;
   /// Nothing: definitions or settings have changed since `seq`, or too much else.
   std::optional<StateChanges> changes_since(std::uint64_t seq) const;
 
@@ -106,6 +110,7 @@ class WatchCache {
   void take(ItemChange& change, std::uint64_t hash, bool makes_event);
   void take(core::Input& input);
   const Shelf& shelf(const live::ApiKind& kind) const;
+  std::shared_ptr<const core::UseLedger> shared_use() const;
   bool knows(const Shelf& shelf, std::uint64_t version) const;
 
   mutable std::mutex mutex_;
@@ -114,6 +119,8 @@ class WatchCache {
   std::map<const live::ApiKind*, Shelf> shelves_;
   std::deque<Shelf*> order_;  // of all events
   std::size_t event_bytes_ = 0;
+  core::UseLedger use_;
+  mutable std::shared_ptr<const core::UseLedger> shared_use_;  // It is null after a change.
   live::Nodes nodes_;
   std::map<std::string, std::shared_ptr<const core::PodRecord>> pods_;
   std::map<std::string, live::GangPtr> unshown_;
