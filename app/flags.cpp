@@ -277,4 +277,9 @@ std::int64_t read_now(const std::string& now, const InputFlags& input) {
   return *time;
 }
 
+void add_lease_flag(CLI::App& command, LiveFlags& flags) {
+  command.add_option("--lease", flags.lease, "Tessera's Lease (default: tessera-system/tessera)")
+      ->type_name("NAMESPACE/NAME");
+}
+
 }  // namespace tessera::app

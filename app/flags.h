@@ -100,4 +100,6 @@ void add_now_flag(CLI::App& command, std::string& now);
 /// As EngineOptions::now. Throws UsageError.
 std::int64_t read_now(const std::string& now, const InputFlags& input);
 
+void add_lease_flag(CLI::App& command, LiveFlags& flags);
+
 }  // namespace tessera::app

@@ -16,6 +16,8 @@ struct FairUse {
   std::int64_t half_life = kNanosPerSecond * 3600 * 168, look_ahead = kNanosPerSecond * 300;
   std::map<std::string, std::int64_t> resource_weights = {{"nvidia.com/gpu", core::kUseUnit}};
   bool across_queues = false;
+
+  friend bool operator==(const FairUse&, const FairUse&) = default;
 };
 
 class ValueReader;

@@ -4,6 +4,8 @@
 #include <filesystem>
 
 #include "app/console/command_error.h"
+#include "app/console/usage_error.h"
+#include "ingest/fields/api_names.h"
 #include "server/kubernetes/ports/resource.h"
 #include "server/kubernetes/reading/cluster_dump.h"
 
@@ -37,6 +39,14 @@ void read_live(const LiveFlags& flags, ingest::Loader& loader, Progress& progres
   const int code = read.error().code;
   throw CommandError(code == 401 || code == 403 ? Exit::kDenied : Exit::kUnreachable,
                      "the Kubernetes API server cannot be read: " + read.error().message);
+}
+
+kubernetes::Name lease_of(const LiveFlags& flags) {
+  kubernetes::Name lease = kubernetes::Name::of_key(flags.lease);
+  if (flags.lease != lease.key() || !ingest::object_name_faults(lease.namespace_name).empty() ||
+      !ingest::object_name_faults(lease.name).empty())
+    throw UsageError("--lease: \"" + flags.lease + "\" does not have the form NAMESPACE/NAME");
+  return lease;
 }
 
 }  // namespace tessera::app

@@ -10,6 +10,7 @@
 #include "app/console/terminal.h"
 #include "ingest/load/load.h"
 #include "server/kubernetes/ports/kubeconfig.h"
+#include "server/kubernetes/ports/resource.h"
 
 namespace tessera::app {
 
@@ -20,6 +21,7 @@ struct LiveFlags {
   /// A Gang says what its job holds, but not what the job asks of the topology and of its nodes.
   /// Without Gangs, a running job keeps its whole request, and its bound pods hold the nodes.
   bool reads_gangs = true;
+  std::string lease = "tessera-system/tessera";
 
   bool is_given() const { return live || !kubeconfig.empty() || !context.empty(); }
 };
@@ -28,5 +30,8 @@ struct LiveFlags {
 kubernetes::Access access_of(const LiveFlags& flags);
 void read_live(const LiveFlags& flags, ingest::Loader& loader, Progress& progress,
                Messages& messages);
+
+/// Throws a UsageError if --lease is not a valid name.
+kubernetes::Name lease_of(const LiveFlags& flags);
 
 }  // namespace tessera::app

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "actors/fair_use/sharing.h"
 #include "app/commands.h"
 #include "app/commands/verb_flags.h"
 #include "app/console/command_error.h"
@@ -12,6 +13,7 @@
 #include "ingest/fields/timestamp.h"
 #include "model/delegation.h"
 #include "server/http/clocks.h"
+#include "server/kubernetes/leading/stored_use.h"
 #include "server/kubernetes/ports/api_server.h"
 #include "server/kubernetes/reading/delegation_risks.h"
 #include "server/kubernetes/reading/discovery.h"
@@ -24,7 +26,7 @@ namespace {
 struct DelegateFlags {
   RunFlags run;
   LiveFlags cluster{true, "", ""};
-  std::string queue, lease = "tessera-system/tessera", scheduler_name;
+  std::string queue, scheduler_name;
   bool undo = false, dry_run = false, force = false;
 };
 
@@ -80,16 +82,17 @@ class LiveQueue {
 
 struct Leader {
   std::string scheduler_name, trouble = {};
+  std::optional<config::FairUse> fair_use = {};
 };
 
 /// The time in the Lease is that of another machine, so it may be a minute off.
 Leader find_leader(kubernetes::ApiServer& api, const DelegateFlags& flags) {
-  const kubernetes::Name name = kubernetes::Name::of_key(flags.lease);
+  const kubernetes::Name name = lease_of(flags.cluster);
   const kubernetes::Resource leases{"coordination.k8s.io", "v1", "Lease", "leases"};
   const kubernetes::Answer answer =
       api.call({"get", "", leases.path(name.namespace_name, name.name)});
   if (!answer.ok())
-    return {"", "no leader is known, because the Lease " + flags.lease +
+    return {"", "no leader is known, because the Lease " + flags.cluster.lease +
                     " cannot be read (see --lease): " + answer.message};
   reader::Document document;
   live::read_shallow(answer.body, document);
@@ -101,18 +104,23 @@ Leader find_leader(kubernetes::ApiServer& api, const DelegateFlags& flags) {
                          spec["leaseDurationSeconds"].integer().value_or(0), 0, INT32_MAX);
   if (spec["holderIdentity"].text().empty() ||
       renewed < wall_time() - (valid + 60) * config::kNanosPerSecond) {
-    leader.trouble = "no leader holds the Lease " + flags.lease;
+    leader.trouble = "no leader holds the Lease " + flags.cluster.lease;
   } else if (leader.scheduler_name.empty()) {
     leader.trouble =
         "the leader takes no delegated queues: it is too old, or has suspendedJobs: Manage";
   } else if (!flags.scheduler_name.empty() && flags.scheduler_name != leader.scheduler_name) {
     leader.trouble = "the leader has the scheduler name " + leader.scheduler_name;
   }
+  const auto stored =
+      kubernetes::read_stored_use(api.call({"get", "", kubernetes::stored_use_path(name)}).body);
+  if (stored && stored->term == spec["leaseTransitions"].integer())
+    leader.fair_use = stored->settings;
   return leader;
 }
 
 std::vector<std::string> risks_of(const LiveQueue& queue, const DelegateFlags& flags,
-                                  const std::string& scheduler_name, Messages& messages) {
+                                  const Leader& leader, const std::string& scheduler_name,
+                                  Messages& messages) {
   std::vector<std::string> risks = kubernetes::unsupported_features(queue.object());
   if (!queue.selector())
     risks.emplace_back("it has no namespaceSelector, so the mark would open it to all namespaces");
@@ -128,6 +136,8 @@ std::vector<std::string> risks_of(const LiveQueue& queue, const DelegateFlags& f
     risks.emplace_back("Tessera cannot read it");
     return risks;
   }
+  if (std::string text = core::sharing_warning(*own, leader.fair_use); !text.empty())
+    risks.push_back(std::move(text));
   kubernetes::DelegationRisks shared(all);
   for (const topology::NodeRecord& node : all.nodes) shared.add_node(node);
   for (std::string& each : shared.of(*own, scheduler_name)) risks.push_back(std::move(each));
@@ -137,10 +147,7 @@ std::vector<std::string> risks_of(const LiveQueue& queue, const DelegateFlags& f
 int delegate(const DelegateFlags& flags) {
   if (!ingest::object_name_faults(flags.queue).empty())
     throw UsageError("\"" + flags.queue + "\" is not the name of a ClusterQueue");
-  const kubernetes::Name lease = kubernetes::Name::of_key(flags.lease);
-  if (flags.lease != lease.key() || !ingest::object_name_faults(lease.namespace_name).empty() ||
-      !ingest::object_name_faults(lease.name).empty())
-    throw UsageError("--lease: \"" + flags.lease + "\" does not have the form NAMESPACE/NAME");
+  lease_of(flags.cluster);  // A wrong name is reported before any request.
   Messages messages = start_messages(flags.run);
   const auto say = [&](const std::string& what) {
     if (!flags.run.quiet) print("clusterqueue/" + flags.queue + " " + printable(what) + "\n");
@@ -158,7 +165,7 @@ int delegate(const DelegateFlags& flags) {
   if (name.empty()) name = config::ServerSettings().scheduler_name;
   if (!leader.trouble.empty()) messages.warning(leader.trouble);
   if (queue.mark() == name) return say("is already delegated to " + name);
-  const std::vector<std::string> risks = risks_of(queue, flags, name, messages);
+  const std::vector<std::string> risks = risks_of(queue, flags, leader, name, messages);
   for (const std::string& each : risks)
     messages.warning("ClusterQueue " + flags.queue + ": " + each);
   if (!flags.force && !(risks.empty() && leader.trouble.empty()))
@@ -181,8 +188,7 @@ void add_delegate(CLI::App& app, Run& run) {
   command->add_flag("--undo", flags->undo, "Give the queue back to Kueue's scheduler");
   command->add_flag("--dry-run", flags->dry_run, "Run the checks, and change nothing");
   command->add_flag("--force", flags->force, "Delegate the queue even if a check fails");
-  command->add_option("--lease", flags->lease, "Tessera's Lease (default: tessera-system/tessera)")
-      ->type_name("NAMESPACE/NAME");
+  add_lease_flag(*command, flags->cluster);
   command
       ->add_option("--scheduler-name", flags->scheduler_name,
                    "The value of the mark (default: the name in the Lease, or tessera)")

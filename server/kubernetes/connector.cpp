@@ -13,6 +13,7 @@
 #include "server/kubernetes/acting/takeover.h"
 #include "server/kubernetes/acting/warnings.h"
 #include "server/kubernetes/leading/role_label.h"
+#include "server/kubernetes/leading/use_store.h"
 #include "server/service/log.h"
 
 namespace tessera::kubernetes {
@@ -70,7 +71,9 @@ class Connector::State : public Mirror::Listener {
   bool observes() const { return settings_.mode == "Observe"; }
 
   void start(const std::vector<live::Manifest>& queue_objects) {
-    if (const auto basis = ports_.scheduler.basis()) follow(*basis);
+    server::Commit first;
+    first.basis = ports_.scheduler.basis();
+    take(first);
     role_label_.set(false);  // The pod keeps its labels when its container restarts.
     feed_.forget_recovered();
     for (const live::Manifest& each : queue_objects) mirror_.put_default(each);
@@ -78,7 +81,17 @@ class Connector::State : public Mirror::Listener {
     tick(1);
   }
 
+  void take(const server::Commit& commit) {
+    if (commit.basis) follow(*commit.basis);
+    use_store_.take(commit);
+    for (const server::Commit::GangChange& change : commit.gangs)
+      gangs_.take(change.before, change.after);
+    for (const core::GangSeat& seat : commit.seats) mirror_.seat(seat);
+    for (const auto& [gang, warning] : commit.split_domains) report_split(*gang->workload, warning);
+  }
+
   void follow(const server::Basis& basis) {
+    warnings_.configure(basis.settings->fair_use);
     gangs_.configure(basis);
     if (mirror_.configure(basis)) gangs_.wake_namespace("");
     definitions_ = basis.definitions;
@@ -163,9 +176,10 @@ class Connector::State : public Mirror::Listener {
       sources_.drop_unlisted_members();
       return advance();
     }
-    if (phase_ != Phase::kListed) return;
+    if (phase_ != Phase::kListed || use_store_.is_loading()) return;
     phase_ = Phase::kAdopting;
     stand_ins_.add(gangs_.all(), sources_.unavailable());
+    send_earlier_use();
     feed_.order(adoptions(mirror_, gangs_.all(), gangs_.profile(), ports_.runtime.wall_time()),
                 visibility_ = visibility(), [this] {
                   phase_ = Phase::kLeading;
@@ -174,10 +188,23 @@ class Connector::State : public Mirror::Listener {
                 });
   }
 
+  void take_earlier_use(std::shared_ptr<const core::UseRecord> record) {
+    earlier_use_ = std::move(record);
+    phase_ >= Phase::kAdopting ? send_earlier_use() : advance();
+  }
+
+  void send_earlier_use() {
+    if (!earlier_use_) return;
+    core::GangOrder order;
+    order.use = std::exchange(earlier_use_, nullptr);
+    feed_.order({std::move(order)}, std::nullopt, [this] { use_store_.note_inherited(); });
+  }
+
   void win(std::int64_t term) {
     write_log(LogLevel::kInfo,
               ports_.runtime.identity() + " leads, in term " + std::to_string(term));
     term_ = term;
+    use_store_.lead(term);
     phase_ = Phase::kWon;
     if (ready_) return advance();
     // The first list may have begun too early. It starts again now, and not after its last page.
@@ -225,6 +252,7 @@ class Connector::State : public Mirror::Listener {
     mirror_.yielding().expire();
     mirror_.check_deleted_jobs();
     stand_ins_.sweep();
+    if (phase_ == Phase::kLeading) use_store_.tick();
     if (seconds % kBetweenDiscoveries == 0) mirror_.refresh_constraints();
     if (phase_ == Phase::kLeading) send_warnings(seconds % kBetweenSweeps == 0);
     actor_->post_after(kSecond, [this, seconds] { tick(seconds + 1); });
@@ -311,6 +339,10 @@ class Connector::State : public Mirror::Listener {
                      Summaries(ports_.runtime, ports_.scheduler, actor_), ports_.metrics,
                      [this](Event event) { events_.add(std::move(event)), send_events(); }}};
   StandIns stand_ins_{mirror_, feed_};
+  UseStore use_store_{{settings_.lease_namespace, settings_.lease_name},
+                      {ports_.runtime, ports_.api, actor_, lease_,
+                       std::bind_front(&State::take_earlier_use, this)}};
+  std::shared_ptr<const core::UseRecord> earlier_use_;  // The scheduler does not have it yet.
   Warnings warnings_{mirror_, gangs_.all(), ports_.runtime, settings_.scheduler_name};
   ManifestWarnings manifest_warnings_{mirror_, gangs_.all()};
   const std::shared_ptr<Calls> calls_ = std::make_shared<Calls>(
@@ -333,16 +365,14 @@ Connector::Connector(Ports ports, const config::ServerSettings& settings)
 Connector::~Connector() = default;
 
 void Connector::take(server::Commit& commit) {
-  if (commit.gangs.empty() && commit.seats.empty() && !commit.basis) return;
-  state_->actor_->post([s = state_.get(), gangs = std::move(commit.gangs),
-                        seats = std::move(commit.seats), basis = commit.basis,
-                        splits = commit.split_domains] {
-    if (basis) s->follow(*basis);
-    for (const server::Commit::GangChange& change : gangs)
-      s->gangs_.take(change.before, change.after);
-    for (const core::GangSeat& seat : seats) s->mirror_.seat(seat);
-    for (const auto& [gang, warning] : splits) s->report_split(*gang->workload, warning);
-  });
+  if (commit.gangs.empty() && commit.seats.empty() && !commit.basis && commit.use.empty()) return;
+  server::Commit part;
+  part.gangs = std::move(commit.gangs);
+  part.seats = std::move(commit.seats);
+  part.use = std::move(commit.use);
+  part.basis = commit.basis;
+  part.split_domains = commit.split_domains;
+  state_->actor_->post([s = state_.get(), part = std::move(part)] { s->take(part); });
 }
 
 void Connector::start(std::vector<live::Manifest> queue_objects) {
@@ -371,6 +401,7 @@ bool Connector::deposed() const { return state_->deposed_; }
 void Connector::stop() {
   state_->ports_.api.stop();
   state_->ports_.runtime.stop();
+  if (state_->phase_ == State::Phase::kLeading) state_->use_store_.flush(state_->ports_.lease_api);
   if (!state_->observes()) state_->lease_.give_back();
   state_->ports_.lease_api.stop();
 }

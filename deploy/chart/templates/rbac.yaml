@@ -65,6 +65,10 @@ rules:
   resources: [leases]
   resourceNames: [{{ quote $lease.name }}]
   verbs: [get, update]
+- apiGroups: [""]
+  resources: [configmaps]
+  resourceNames: [{{ printf "%s-usage" $lease.name | quote }}]
+  verbs: [get, update]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/kubernetes/acting/warnings.h"
 
+#include "actors/fair_use/sharing.h"
 #include "model/delegation.h"
 
 namespace tessera::kubernetes {
@@ -55,6 +56,8 @@ void Warnings::add_delegation_risks(std::vector<Event>& all) {
     }
     std::vector<std::string> own = risks_->of(queue, scheduler_name_);
     own.insert(own.end(), object->unsupported.begin(), object->unsupported.end());
+    if (std::string text = core::sharing_warning(queue, fair_use_); !text.empty())
+      own.push_back(std::move(text));
     for (const std::string& risk : own)
       all.push_back(
           {"", object->origin, "UnsafeDelegation", "the queue is delegated, but " + risk});

@@ -5,6 +5,7 @@
 #include <set>
 #include <vector>
 
+#include "config/fair_use.h"
 #include "server/kubernetes/acting/pod_requests.h"
 #include "server/kubernetes/reading/delegation_risks.h"
 #include "server/kubernetes/reading/mirror.h"
@@ -18,6 +19,7 @@ class Warnings {
            Runtime& runtime, const std::string& scheduler_name)
       : mirror_(mirror), gangs_(gangs), runtime_(runtime), scheduler_name_(scheduler_name) {}
 
+  void configure(std::optional<config::FairUse> fair_use) { fair_use_ = std::move(fair_use); }
   /// Returns the warnings that did not apply at the last call.
   std::vector<Event> check(const std::shared_ptr<const core::Inventory>& definitions);
 
@@ -33,6 +35,7 @@ class Warnings {
   std::shared_ptr<const core::Inventory> definitions_;
   std::optional<DelegationRisks> risks_;  // Making this visits every node, so it is kept.
   std::int64_t risks_expire_ = 0;
+  std::optional<config::FairUse> fair_use_;
   std::set<std::pair<std::string, std::string>> sent_;  // Each has a uid and a note.
   std::set<std::string> unsuspended_;                   // These are the uids of jobs.
 };

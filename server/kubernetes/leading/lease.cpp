@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "ingest/fields/timestamp.h"
 #include "model/delegation.h"
 #include "server/api/api_json.h"
 #include "server/kubernetes/ports/resource.h"
@@ -71,6 +72,10 @@ void Lease::read() {
 }
 
 void Lease::write(const std::string& holder) {
+  if (!term_ && seen_.holder != identity_)
+    earlier_renewal_ =
+        ingest::parse_timestamp(api::text_at(api::json_of(seen_.text), "spec.renewTime"))
+            .value_or(0);
   ports_.api.send(write_request(seen_, holder), ports_.actor,
                   [this, sent = ports_.runtime.now()](Answer& answer) { hear(answer, sent); });
 }

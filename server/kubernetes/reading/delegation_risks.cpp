@@ -11,8 +11,7 @@ namespace tessera::kubernetes {
 std::vector<std::string> unsupported_features(reader::Value cluster_queue) {
   const reader::Value spec = cluster_queue["spec"];
   std::vector<std::string> found;
-  if (spec["admissionScope"]["admissionMode"].text() == "UsageBasedAdmissionFairSharing")
-    found.emplace_back("it sets spec.admissionScope, but Tessera does not order by past usage");
+
   if (spec["concurrentAdmissionPolicy"])
     found.emplace_back("it sets spec.concurrentAdmissionPolicy, which Tessera does not support");
   return found;
