@@ -311,6 +311,7 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
       session.other_readings.emplace_back(further[i].profile_for(),
                                           std::make_shared<ingest::Loaded>(std::move(all[i + 1])));
   }
+  if (dump) session.continue_from(dump->use);
   session.read_nanoseconds = steady_nanoseconds() - start;
   for (const Error& error : session.input->errors) {
     if (input.tells_errors) tell_error(error, messages, exit);
@@ -372,11 +373,19 @@ std::vector<bool> chosen_workloads(const Session& session, const std::string& na
   return chosen;
 }
 
+void Session::continue_from(const core::UseRecord& use) {
+  past_use = std::make_shared<core::UseLedger>(use);
+  if (use.holders.empty()) return;
+  for (core::Workload& each : input->inventory.workloads)
+    each.status.holds_reservation = std::ranges::count(use.holders, each.key()) > 0;
+}
+
 core::EngineOptions engine_options(const Session& session) {
   core::EngineOptions options;
   options.profile = session.profile;
   options.fair_sharing = session.settings.fair_sharing;
   options.fair_use = session.settings.fair_use;
+  options.past_use = session.past_use;
   options.shard_level = session.settings.shard_level;
   options.solver_threads = session.settings.solver_threads;
   return options;

@@ -30,6 +30,10 @@ struct Session {
   /// The input as other profiles read it, where that differs.
   std::vector<std::pair<config::Profile, std::shared_ptr<ingest::Loaded>>> other_readings;
 
+  std::shared_ptr<const core::UseLedger> past_use;
+
+  /// Takes over the ledger and the holders of a scheduler.
+  void continue_from(const core::UseRecord& use);
   /// The session of one of the profiles that open_session() was told of.
   Session under(const config::Profile& other) const;
 

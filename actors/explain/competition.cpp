@@ -97,12 +97,24 @@ void add_admitted_rivals(const PlanContext& context, const Workload& own, Rivalr
             [](const auto& a, const auto& b) { return a->key() < b->key(); });
 }
 
+/// Unless room is held for a preemptor, a victim whose account goes first takes its room back.
+bool may_lose_to_victim(const PlanContext& context, const Entrant& own) {
+  if (context.options->profile.hold) return false;
+  return std::ranges::any_of(context.worlds->live(), [&](const auto& each) {
+    const Workload& workload = *each.second.workload;
+    const Entrant other = entrant_of(context, {0, &workload});
+    return other.queue == own.queue && other.lane != own.lane &&
+           workload.priority < own.order.workload->priority;
+  });
+}
+
 /// Adds the gang's account and those before it, and counts the other lanes in its position. This is
 /// the present order, which each admission changes.
 void add_past_use(const PlanContext& context, const Waiting& gang,
                   std::span<const Waiting* const> rivals, Competition& out) {
   constexpr std::size_t kMostAccounts = 5;
   const Entrant own = entrant_of(context, gang.order());
+  out.has_unplanned = out.has_unplanned || may_lose_to_victim(context, own);
   const auto name_of = [&](const Entrant& each) -> const AccountName& {
     return context.use->accounts()[account_of(*context.definitions, *each.queue, each.lane)].name;
   };
@@ -194,7 +206,7 @@ void check_promises(const Workload& workload,
       each.starts = is_certain || holds(*each.scenario);
     } else {
       const std::int64_t passed = each.kind == Remedy::Kind::kHead ? others.position - 1 : 0;
-      each.starts = std::ssize(others.ahead) <= passed;
+      each.starts = std::ssize(others.ahead) <= passed && !others.has_unplanned;
     }
   }
   if (!evidence.held_back || evidence.held_back->longest_limit == 0) return;

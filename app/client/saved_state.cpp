@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "app/daemon/daemon.h"
+#include "ingest/reader/load_settings.h"
 
 namespace tessera::app {
 
@@ -57,15 +58,22 @@ std::unique_ptr<server::Scheduler> scheduler_of_snapshot(const std::string& path
 
 StateDump dump_of_server(const ServerFlags& flags) {
   Remote remote(flags);
-  return {server::Setup::of_row(remote.call({"GET", "/-/settings"}).body),
-          remote.call({"GET", "/-/dump"}).body};
+  StateDump out{server::Setup::of_row(remote.call({"GET", "/-/settings"}).body),
+                remote.call({"GET", "/-/dump"}).body};
+  if (config::parse_settings(out.setup.configuration, "").settings.fair_use)
+    out.use = core::read_use_record(remote.call({"GET", "/-/ledger"}).body).value_or(out.use);
+  return out;
 }
 
 StateDump dump_of_snapshot(const std::string& path) {
   const std::unique_ptr<server::Scheduler> scheduler = scheduler_of_snapshot(path);
-  StateDump out{scheduler->setup(), ""};
-  for (const server::ItemChange& each : scheduler->everything().items)
+  const server::Commit all = scheduler->everything();
+  StateDump out{scheduler->setup(), "", all.use.at(0)};
+  for (const server::ItemChange& each : all.items) {
     out.objects += each.item.text() + "\n";
+    if (each.item.gang && each.item.gang->starts_at != INT64_MIN)
+      out.use.holders.push_back(each.item.gang->workload->key());
+  }
   return out;
 }
 

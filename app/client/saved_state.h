@@ -25,6 +25,7 @@ std::unique_ptr<server::Scheduler> scheduler_of_snapshot(const std::string& path
 struct StateDump {
   server::Setup setup;
   std::string objects;  // JSON lines
+  core::UseRecord use = {};
 };
 StateDump dump_of_server(const ServerFlags& flags);
 StateDump dump_of_snapshot(const std::string& path);

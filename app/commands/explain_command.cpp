@@ -6,6 +6,7 @@
 #include <set>
 
 #include "actors/queues/definitions.h"
+#include "app/client/recent_use.h"
 #include "app/client/scheduler_records.h"
 #include "app/commands.h"
 #include "app/console/command_error.h"
@@ -139,6 +140,7 @@ class Inquiry {
     InputFlags input = flags_.input;
     input.tells_errors = flags_.run.verbose || !input.request.empty() || !input.cluster.empty();
     session_ = open_session(flags_.run, input, messages_, exit_);
+    read_past_use();
     const auto workload = find_explained(inventory(), name_, namespace_name_);
     tell_own_faults(workload ? inventory().workloads[*workload].origin.name
                              : name_.substr(name_.find('/') + 1));
@@ -182,12 +184,25 @@ class Inquiry {
     core::Evidence evidence =
         agrees ? engine_->explain(*decision, core::Depth::kRemedies) : core::Evidence();
     if (!agrees) evidence.competition = engine_->competition(workload);
-    const bool knows_order = !is_custom || !session_.settings.source.empty();
-    if (!knows_order) evidence.competition = {.rivals = evidence.competition.rivals};
+    const bool lacks_ledger = session_.settings.fair_use && session_.past_use->entries().empty();
+    if (lacks_ledger || !is_custom) evidence.competition.account.reset();
+    const bool knows_order = !is_custom || (!session_.settings.source.empty() && !lacks_ledger);
+    if (!knows_order) {
+      evidence.competition.position = 0;
+      evidence.competition.ahead.clear();
+    }
     if (!knows_order || (!gang.queue.empty() && !inventory().has_queues))
       withdraw_promises(evidence);
     return agrees ? evidence_text(*decision, evidence, {.record = &gang.record})
                   : recorded_text(record, evidence.competition);
+  }
+
+  void read_past_use() {
+    Remote cluster(access_of(flags_.input.live));
+    const kubernetes::StoredUse stored =
+        stored_use(cluster, flags_.input.live, LedgerNeed::kOptional);
+    if (!session_.settings.fair_use) session_.settings.fair_use = stored.settings;
+    session_.continue_from(stored.record);
   }
 
   /// Adds the names that a waiting Gang does not have.
@@ -340,6 +355,7 @@ void add_explain(CLI::App& app, Run& run) {
   command->add_option("NAME", flags->after_type,
                       "Its name, if the first argument is only its type");
   add_cluster_flag(*command, flags->input);
+  add_lease_flag(*command, flags->input.live);
   add_watch_flag(*command, flags->input);
   add_request_flag(*command, flags->input);
   add_profile_flag(*command, flags->input);

@@ -8,6 +8,7 @@
 
 #include "app/client/cluster_usage.h"
 #include "app/client/item_printer.h"
+#include "app/client/recent_use.h"
 #include "app/commands/verb_flags.h"
 #include "app/console/usage_error.h"
 #include "output/text/table.h"
@@ -245,15 +246,15 @@ int describe(const ShowFlags& flags) {
 
 std::string usage_table(const api::Json& usage, bool headers) {
   constexpr auto kRight = output::Table::Align::kRight;
-  output::Table table({{"QUEUE"},
-                       {"ADMITTED", kRight},
-                       {"WAITING", kRight},
-                       {"FLAVOR"},
-                       {"RESOURCE"},
-                       {"RESERVED", kRight},
-                       {"QUOTA", kRight},
-                       {"WAITING FOR"}});
-  for (const api::Json& queue : api::at(usage, "items")) {
+  std::vector<output::Table::Column> columns{
+      {"QUEUE"},    {"ADMITTED", kRight}, {"WAITING", kRight}, {"FLAVOR"},
+      {"RESOURCE"}, {"RESERVED", kRight}, {"QUOTA", kRight},   {"WAITING FOR"}};
+  const api::Json& items = api::at(usage, "items");
+  const bool has_use = std::any_of(
+      items.begin(), items.end(), [](const api::Json& each) { return each.contains("recentUse"); });
+  if (has_use) columns.insert(columns.end() - 1, {"RECENT USE", kRight});
+  output::Table table(columns);
+  for (const api::Json& queue : items) {
     std::int64_t waiting = 0;
     std::vector<std::string> reasons;
     for (const auto& each : api::at(queue, "pending").items()) {
@@ -261,11 +262,14 @@ std::string usage_table(const api::Json& usage, bool headers) {
       reasons.push_back(each.key() + " " + api::text_of(each.value()));
     }
     const api::Json& quotas = api::at(queue, "quotas");
-    for (const api::Json& quota : quotas.empty() ? api::json_of("[{}]") : quotas)
-      table.add({api::text_at(queue, "queue"), api::text_at(queue, "admitted"),
-                 std::to_string(waiting), api::text_at(quota, "flavor"),
-                 api::text_at(quota, "resource"), api::text_at(quota, "reserved"),
-                 api::text_at(quota, "nominal"), joined(reasons)});
+    for (const api::Json& quota : quotas.empty() ? api::json_of("[{}]") : quotas) {
+      std::vector cells{api::text_at(queue, "queue"),    api::text_at(queue, "admitted"),
+                        std::to_string(waiting),         api::text_at(quota, "flavor"),
+                        api::text_at(quota, "resource"), api::text_at(quota, "reserved"),
+                        api::text_at(quota, "nominal"),  joined(reasons)};
+      if (has_use) cells.insert(cells.end() - 1, use_text(api::at(queue, "recentUse")));
+      table.add(std::move(cells));
+    }
   }
   return table.text(headers);
 }
@@ -275,8 +279,9 @@ int top(const ShowFlags& flags) {
   std::string place;
   Remote remote = connect(flags, place);
   const auto text = [&] {
-    const api::Json usage =
+    api::Json usage =
         remote.is_cluster() ? cluster_usage(remote) : remote.json({"GET", "/-/usage"});
+    add_recent_use(recent_use(remote, flags.live, LedgerNeed::kOptional), usage);
     return flags.output.format == "json" ? api::text_of(usage) + "\n"
                                          : usage_table(usage, !flags.output.no_headers);
   };
@@ -287,6 +292,20 @@ int top(const ShowFlags& flags) {
     if (now != shown) print((shown.empty() ? "" : "\n") + now);
     shown = now;
   }
+}
+
+int show_use(const ShowFlags& flags) {
+  Messages messages = start_messages(flags.run);
+  std::string place;
+  Remote remote = connect(flags, place);
+  const api::Json accounts = recent_use(remote, flags.live, LedgerNeed::kRequired);
+  if (api::at(accounts, "items").empty())
+    messages.note(
+        "no use is recorded: that needs queues, and admissionFairSharing in the scheduler's "
+        "configuration");
+  print(flags.output.format == "json" ? api::text_of(accounts) + "\n"
+                                      : recent_use_table(accounts, !flags.output.no_headers));
+  return 0;
 }
 
 void add_source_flags(CLI::App& command, ShowFlags& flags) {
@@ -336,6 +355,14 @@ void add_show_commands(CLI::App& app, Run& run) {
   tops->add_flag("-w,--watch", of_top->watch,
                  "Keep running, and print the table after each change");
   add_source_flags(*tops, *of_top);
+  add_lease_flag(*tops, of_top->live);
+
+  const auto [uses, of_use] =
+      add_command(app, run, "usage", "Show each queue's past use beside its weight",
+                  "  tessera usage\n  kubectl tessera usage -o json\n", show_use);
+  add_output_flag(*uses, of_use->output, {"table", "json"});
+  add_source_flags(*uses, *of_use);
+  add_lease_flag(*uses, of_use->live);
 }
 
 }  // namespace tessera::app

@@ -11,6 +11,7 @@
 #include "output/json/json_text.h"
 #include "output/json/placed_assignment.h"
 #include "output/json/pod_set_json.h"
+#include "output/json/use_json.h"
 #include "output/text/binding_text.h"
 #include "output/text/decision_text.h"
 #include "output/text/explanation.h"
@@ -221,6 +222,10 @@ void add_preemption(const ClusterView& cluster, const Decision& decision, Json& 
 constexpr std::size_t kMostGangsNamed = 64;
 
 void add_competition(const core::Competition& competition, Json& out) {
+  if (competition.account) {
+    out["fairUse"] = account_json(*competition.account);
+    out["fairUse"]["ahead"] = competition.accounts_ahead;
+  }
   if (competition.position == 0) return;
   out["position"] = competition.position;
   out["queueLength"] = competition.queue_length;

@@ -331,6 +331,7 @@ std::string explanation_text(const ClusterView& cluster, const Decision& decisio
 
 std::string explanation_text(const WaitRecord& record, const core::Competition& competition) {
   std::string out = printable(record.sentence()) + "\n";
+  if (competition.account) out += printable(past_use_text(competition)) + "\n";
   if (!competition.ahead.empty())
     out +=
         printable(rivals_text(competition, record.workload.substr(0, record.workload.find('/')))) +

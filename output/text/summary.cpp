@@ -126,6 +126,8 @@ std::vector<std::string> summary(const core::ClusterView& cluster, const core::D
     out.push_back(patience_sentences(*evidence.patient));
     out.emplace_back("With the annotation tessera.dev/max-patience: 0s, it would evict now.");
   }
+  if (evidence.competition.account && decision.outcome == core::Outcome::kWaits)
+    out.push_back(past_use_text(evidence.competition));
   Prospects prospects(cluster, cluster.workload(decision.workload), evidence);
   if (evidence.held_back && evidence.held_back->longest_limit > 0)
     out.push_back(
@@ -149,6 +151,19 @@ std::string rivals_text(const core::Competition& competition, const std::string&
     names.push_back((is_elsewhere ? each->namespace_name + "/" : "") + each->origin.display());
   }
   return rival_count(competition) + (names.empty() ? "" : ": " + joined_with_and(first_few(names)));
+}
+
+std::string past_use_text(const core::Competition& competition) {
+  const auto percent = [](double share) {
+    return std::to_string(std::llround(100 * share)) + " %";
+  };
+  const core::AccountShare& own = competition.account.value();
+  const std::vector<std::string>& ahead = competition.accounts_ahead;
+  return "Its queue has had " + percent(own.use_share) + " of the recent use, with " +
+         percent(own.weight_share) + " of the weight." +
+         (ahead.empty()
+              ? ""
+              : " " + joined_with_and(ahead) + (ahead.size() == 1 ? " goes first." : " go first."));
 }
 
 }  // namespace tessera::output

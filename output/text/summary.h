@@ -18,4 +18,7 @@ std::vector<std::string> summary(const core::ClusterView& cluster, const core::D
 /// Returns a clause such as "2 jobs are ahead of it: job/a and ml/job/b".
 std::string rivals_text(const core::Competition& competition, const std::string& namespace_name);
 
+/// Returns the sentences about Competition::account, which must be set.
+std::string past_use_text(const core::Competition& competition);
+
 }  // namespace tessera::output

@@ -62,6 +62,8 @@ constexpr Route kRoutes[] = {
     {"/statez", Role::kViewer, read_statez},
     {"/metrics", Role::kViewer, read_metrics},
     {"/-/usage", Role::kViewer, read_usage},
+    {"/-/recent-use", Role::kViewer, read_recent_use},
+    {"/-/ledger", Role::kViewer, read_ledger},
     {"/-/map", Role::kViewer, read_map},
     {"/-/workloads", Role::kViewer, read_workloads},
     {"/-/queues", Role::kViewer, read_queues},

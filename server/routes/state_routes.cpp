@@ -7,7 +7,11 @@
 #include <nlohmann/json.hpp>
 
 #include "ingest/fields/timestamp.h"
+#include "model/codec/record_text.h"
+#include "output/json/json_text.h"
+#include "output/json/use_json.h"
 #include "server/api/item_table.h"
+#include "server/http/clocks.h"
 #include "server/scheduler/row_bodies.h"
 #include "server/service/survey.h"
 #include "topology/text/wording.h"
@@ -82,6 +86,22 @@ Routed read_usage(Call& call) {
     });
   };
   any_waits(*state) ? call.service.judge(answer) : answer(Summaries());
+  return {};
+}
+
+Routed read_recent_use(Call& call) {
+  const auto shares = core::shares_at(*call.service.catalogue().use(), wall_time());
+  call.answer({200, output::json_line(output::recent_use_json(shares))});
+  return {};
+}
+
+Routed read_ledger(Call& call) {
+  const ClusterState state = call.service.catalogue().state(false);
+  core::UseRecord record = state.use->record();
+  for (const live::GangPtr& gang : state.gangs) {
+    if (gang->starts_at != INT64_MIN) record.holders.push_back(gang->workload->key());
+  }
+  call.answer({200, core::text_of_value(record)});
   return {};
 }
 

@@ -11,6 +11,8 @@ namespace tessera::server {
 Routed read_statez(Call& call);
 Routed read_metrics(Call& call);
 Routed read_usage(Call& call);
+Routed read_recent_use(Call& call);
+Routed read_ledger(Call& call);
 Routed read_dump(Call& call);
 Routed read_setup(Call& call);
 Routed read_journal(Call& call);

@@ -69,6 +69,19 @@ void add_queues(const std::map<std::string, QueueUsage>& queues, Registry& regis
   }
 }
 
+void add_accounts(const std::vector<core::AccountShare>& accounts, Registry& registry) {
+  const auto use = gauges_of(registry, "queue_recent_use",
+                             "The decayed average of what a queue or cohort has held.");
+  auto& held = family(prometheus::BuildCounter(), registry, "queue_gpu_seconds_total",
+                      "The GPU time that a queue or cohort has held.");
+  for (const core::AccountShare& each : accounts) {
+    const Labels labels{{"kind", std::string(each.account.kind_name())},
+                        {"queue", each.account.name}};
+    use(labels, each.recent_use);
+    held.Add(labels).Increment(each.gpu_seconds);
+  }
+}
+
 void add_room(const Metrics::Gauges& gauges, Registry& registry) {
   const auto slots = gauges_of(registry, "free_slots", "Hosts with all their GPUs free.");
   const auto startable = gauges_of(registry, "startable_segments",
@@ -241,6 +254,7 @@ std::string Metrics::text(const Gauges& gauges) const {
   if (state_->role != ClusterRole::kStandby) {
     add_queues(gauges.queues, now);
     add_room(gauges, now);
+    add_accounts(gauges.accounts, now);
   }
   state_->add_sources(now);
   const auto depth = gauges_of(now, "mailbox_depth", "Messages that wait for an actor.");

@@ -28,6 +28,7 @@ class Metrics {
     std::vector<FreeRoom> room;
     bool per_domain = false, writable = true, reloaded = true;
     std::map<std::string, std::int64_t> mailboxes;  // by actor
+    std::vector<core::AccountShare> accounts = {};
   };
 
   explicit Metrics(std::string version);

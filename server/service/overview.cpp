@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "output/json/json_text.h"
+#include "output/json/use_json.h"
 #include "server/http/clocks.h"
 #include "server/service/queue_tree.h"
 #include "server/service/queue_usage.h"
@@ -87,7 +88,10 @@ api::Answer<Overview::Json> Overview::answer(OverviewQuestion::Queues) {
                                           {"seq", state.seq},
                                           {"items", queue_tree(state, reasons_in(state))}});
   });
-  return *queues_;
+  Json out = *queues_;
+  out["accounts"] =
+      output::recent_use_json(core::shares_at(*catalogue_.use(), wall_time()))["items"];
+  return out;
 }
 
 api::Answer<std::string> Overview::answer(const OverviewQuestion& question) {

@@ -303,6 +303,7 @@ class Service::State : public Committer::Listener {
                             {"intake", intake_actor_.depth()},
                             {"journal", journal_actor_.depth()},
                             {"survey", surveys_.actor().depth()}}};
+    gauges.accounts = core::shares_at(*catalogue_.use(), clock_.now());
     return metrics_.text(gauges);
   }
 

@@ -89,3 +89,19 @@ panels:
   - refId: B
     expr: histogram_quantile(0.99, sum by (le) (rate(tessera_kubernetes_release_seconds_bucket{job=~"$job"}[5m])))
     legendFormat: "release of pods"
+- title: Recent use by queue
+  type: timeseries
+  gridPos: {x: 0, "y": 28, w: 12, h: 8}
+  datasource: *source
+  targets:
+  - refId: A
+    expr: max by (kind, queue) (tessera_queue_recent_use{job=~"$job"})
+    legendFormat: "{{kind}} {{queue}}"
+- title: GPU-hours by queue
+  type: timeseries
+  gridPos: {x: 12, "y": 28, w: 12, h: 8}
+  datasource: *source
+  targets:
+  - refId: A
+    expr: max by (kind, queue) (tessera_queue_gpu_seconds_total{job=~"$job"}) / 3600
+    legendFormat: "{{kind}} {{queue}}"

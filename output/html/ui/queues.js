@@ -35,12 +35,28 @@ function quotaText({ flavor, resource, used, nominal, borrowed }) {
   return `${resource}${flavor && ` in ${flavor}`}: ${amountText(resource, used)}${nominal ? ` of ${amountText(resource, nominal)}` : ""}${borrows}`;
 }
 
+/** @type {(depth: number, name: import("./dom.js").Child) => HTMLElement} */
+function indented(depth, name) {
+  const label = element("span", {}, depth > 0 && "\u2514 ", name);
+  label.style.paddingLeft = `${1.2 * Math.max(0, depth - 1)}rem`;
+  return label;
+}
+
+/** @type {(accounts: Account[]) => HTMLElement[]} */
+function recentUse(accounts) {
+  if (accounts.length === 0) return [];
+  /** @type {(share: number) => string} */
+  const percent = (share) => `${Math.round(100 * share)} %`;
+  const columns = ["Name", "Kind", "Weight", "Share of weight", "Recent use", "Share of use", "GPU-hours"].map((head, i) => ({ head, number: i > 1 }));
+  const rows = accounts.map((each) => [indented(each.depth, each.name), each.kind, String(each.weight), percent(each.weightShare),
+    String(Number(each.recentUse.toPrecision(3))), percent(each.useShare), count(Math.round(each.gpuHours))]);
+  return [element("h2", {}, "Recent use among siblings"), table(columns, rows)];
+}
+
 /** @type {(queue: Queue, isLeaf: boolean) => import("./dom.js").Child[]} */
 function row(queue, isLeaf) {
   const { name, kind, depth, admitted, pending, waitingGpus, quotas } = queue;
-  const label = element("span", {}, depth > 0 && "\u2514 ",
-    isLeaf && name ? link(address("workloads", { queue: name }), name) : element("b", {}, nameOf(queue)));
-  label.style.paddingLeft = `${1.2 * Math.max(0, depth - 1)}rem`;
+  const label = indented(depth, isLeaf && name ? link(address("workloads", { queue: name }), name) : element("b", {}, nameOf(queue)));
   const hasQuota = quotas.some(({ resource, nominal }) => resource === GPU && nominal);
   const onlyGpus = quotas.length === 1 && quotas[0].resource === GPU;
   return [
@@ -76,7 +92,7 @@ export const queues = {
   path: "-/queues",
   sent: [],
   title: () => "Queues",
-  draw({ items }, _, into) {
+  draw({ items, accounts }, _, into) {
     chart?.destroy();
     chart = undefined;
     const title = element("h1", {}, "Queues");
@@ -91,7 +107,7 @@ export const queues = {
     const canvas = element("canvas", { role: "img", "aria-label": "GPUs by queue, as in the table" });
     const frame = element("div", {}, canvas);
     frame.style.height = `${6 + 1.8 * busiest.length}rem`;
-    fill(into, title, table(columns, items.map((each, i) => row(each, isLeaf(each, i)))),
+    fill(into, title, table(columns, items.map((each, i) => row(each, isLeaf(each, i)))), ...recentUse(accounts),
       element("h2", {}, busiest.length < MOST_BARS ? "GPUs by queue" : `GPUs of the ${MOST_BARS} busiest queues`),
       element("div", { class: "plots" }, frame));
     chart = plot(busiest, canvas);

@@ -47,7 +47,10 @@ interface Queue {
   name: string; kind: string; depth: number; admitted: number; waitingGpus: number;
   pending: Record<string, number>; quotas: Quota[];
 }
-interface QueueTree extends Answer { items: Queue[] }
+interface Account {
+  kind: string; name: string; depth: number; weight: number; weightShare: number; recentUse: number; useShare: number; gpuHours: number;
+}
+interface QueueTree extends Answer { items: Queue[]; accounts: Account[] }
 
 /** One of the page's views. Its parameters are those of the address, after the question mark. */
 interface View<Data = Answer> {
