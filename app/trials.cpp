@@ -164,6 +164,7 @@ Trial run_trial(const Session& session, const core::EngineStart& start,
   if (watch.hash) report.result.hash = watch.hash->finish();
   report.wall_nanoseconds = steady_nanoseconds() - began;
   report.comparison = compare_with_history(*session.input, gangs, report.result, gpus);
+  report.by_queue = figures_by_queue(*start.definitions, gangs, report.result);
   watch.look_before(INT64_MAX);
   trial.moments = std::move(watch.moments);
   if (options.keeps_waits) add_waits(gangs, trial);

@@ -55,6 +55,7 @@ class Simulation {
         has_outages_(!outages.empty()),
         max_grace_(max_grace) {
     gangs_.reserve(trace.size());
+    result_.gpu_hours_of.resize(trace.size());
   }
 
   SimulationResult run(const ClusterGpus& cluster);
@@ -284,6 +285,8 @@ void Simulation::resize(GangId id, std::int64_t gpus) {
   sum = topology::saturating_add(sum, gpus);
   if (!at) return;
   changes_.emplace_back(now_, gpus);
+  const std::int64_t rest = std::max<std::int64_t>(0, result_.account.until - now_);
+  result_.gpu_hours_of[*at] += static_cast<double>(gpus) * static_cast<double>(rest) / 3600e9;
   if (gangs_[*at].start && !gangs_[*at].end) gangs_[*at].job.resize(now_, gpus);
 }
 

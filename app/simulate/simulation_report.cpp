@@ -141,6 +141,12 @@ Json simulation_tree(const SimulationReport& report) {
            {"warnings", report.warnings}};
   for (std::size_t part = 0; part < core::GpuAccount::kParts; ++part)
     out["gpuHours"][core::GpuAccount::kKeys.at(part)] = result.account.hours.at(part);
+  out["byQueue"] = Json::array();
+  for (const QueueFigures& each : report.by_queue)
+    out["byQueue"].push_back({{"kind", each.account.kind_name()},
+                              {"name", each.account.name},
+                              {"gpuHours", each.gpu_hours},
+                              {"totalWaitSeconds", waits_json(each.total_waits)}});
   if (report.comparison) out["history"] = comparison_json(*report.comparison);
   for (const auto& workload : result.ring) out["evictionRing"].push_back(workload->key());
   if (result.stopped) out["interrupted"] = true;

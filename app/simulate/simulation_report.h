@@ -9,6 +9,7 @@
 #include <string>
 
 #include "app/simulate/comparison.h"
+#include "app/simulate/queue_figures.h"
 #include "output/html/report.h"
 
 namespace tessera::app {
@@ -24,6 +25,7 @@ struct SimulationReport {
   std::optional<core::Comparison> comparison;  // if the trace is a history
   std::int64_t wall_nanoseconds = 0;
   int errors = 0, warnings = 0;
+  std::vector<QueueFigures> by_queue = {};
 };
 
 /// `kind: Simulation`; percentiles over no gang at all are null.

@@ -62,6 +62,7 @@ struct SimulationResult {
   std::array<Waits, kSizeClasses> waits_by_size;
   /// A total wait is all the time in which a gang was queued or stalled.
   std::vector<std::int64_t> total_wait_of;  // This is parallel to `starts`.
+  std::vector<double> gpu_hours_of;         // So is this. It counts until the last arrival.
   Waits total_waits;
   std::array<Waits, kSizeClasses> total_waits_by_size;
   std::map<std::int64_t, Waits, std::greater<>> total_waits_by_priority;

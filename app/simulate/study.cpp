@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <boost/algorithm/string/case_conv.hpp>
+#include <map>
 #include <nlohmann/json.hpp>
 
 #include "app/simulate/figure_text.h"
@@ -88,6 +89,41 @@ output::Plot account_plot(const Study& study) {
                            kColors.at(part)});
     for (const std::vector<Trial>& trials : study)
       plot.series.back().points.emplace_back(percent_of(trials, part), 0);
+  }
+  return plot;
+}
+
+/// The first bar divides the weight among the queues, and each further bar the GPU-hours of a
+/// profile.
+output::Plot shares_plot(const Study& study) {
+  constexpr std::size_t kMostNamed = 8;
+  output::Plot plot{"GPU-hours of the queues against their weights", "%", "profile"};
+  plot.bars = {"weight"};
+  std::map<std::string, std::vector<double>> parts;  // by queue and bar
+  std::vector<double> totals(study.size() + 1);
+  const auto add = [&](const QueueFigures& queue, std::size_t bar, double amount) {
+    parts.try_emplace(queue.account.name, totals.size()).first->second[bar] += amount;
+    totals[bar] += amount;
+  };
+  for (const std::vector<Trial>& trials : study) {
+    for (const Trial& trial : trials) {
+      for (const QueueFigures& each : trial.report.by_queue) {
+        if (!each.weight_share) continue;
+        add(each, 0, *each.weight_share);
+        add(each, plot.bars.size(), each.gpu_hours);
+      }
+    }
+    plot.bars.push_back(trials[0].report.profile);
+  }
+  std::multimap<double, std::string, std::greater<>> by_use;
+  for (const auto& [name, own] : parts) by_use.emplace(own[1], name);
+  for (const auto& [use, name] : by_use) {
+    const std::size_t color = plot.series.size();
+    if (color <= kMostNamed)
+      plot.series.push_back({color < kMostNamed ? name : "others", {totals.size(), {0, 0}}, color});
+    for (std::size_t bar = 0; bar < totals.size(); ++bar)
+      plot.series.back().points[bar].first +=
+          totals[bar] > 0 ? 100 * parts[name][bar] / totals[bar] : 0;
   }
   return plot;
 }
@@ -197,7 +233,10 @@ std::vector<output::Plot> study_plots(const Study& study) {
       startable.series.back().points.emplace_back(hours, moment.startable16);
     }
   }
-  return {account_plot(study), waits, use, waiting, startable};
+  std::vector plots{account_plot(study), waits, use, waiting, startable};
+  if (output::Plot shares = shares_plot(study); shares.series.size() > 1)
+    plots.push_back(std::move(shares));
+  return plots;
 }
 
 }  // namespace tessera::app
