@@ -220,8 +220,14 @@ TEST(Settings, AMistakeNamesItsPlaceAndTheNearestName) {
       {"misspelt choice", "profiles:\n- name: x\n  messages: Kueu\n",
        "config.yaml:5:13: profiles[0].messages: \"Kueu\" is not one of Clear, Kueue (did you mean "
        "\"Kueue\"?)"},
-      {"a key of a later version", "admissionFairSharing: {}\n",
-       "config.yaml:3:1: admissionFairSharing: unknown field"},
+      {"a key of a later version", "maintenanceWindows: {}\n",
+       "config.yaml:3:1: maintenanceWindows: unknown field"},
+      {"too long a half-life", "admissionFairSharing: {usageHalfLifeTime: 8761h}\n",
+       "config.yaml:3:43: admissionFairSharing.usageHalfLifeTime: expected a duration from 0s to "
+       "8760h"},
+      {"a negative weight", "admissionFairSharing: {resourceWeights: {cpu: -1}}\n",
+       "config.yaml:3:47: admissionFairSharing.resourceWeights.cpu: expected a number from 0 to "
+       "1000"},
       {"a misspelt limit", "server: {limits: {maxWatchs: 1}}\n",
        "config.yaml:3:19: server.limits.maxWatchs: unknown field (did you mean \"maxWatches\"?)"},
       {"a time without its unit", "store: {retainJournal: 30}\n",
@@ -383,6 +389,18 @@ TEST(Settings, AnotherKindOfFileIsRefused) {
   ASSERT_EQ(loaded.errors.size(), 1u);
   EXPECT_THAT(loaded.errors[0].text(),
               testing::HasSubstr("expected apiVersion: tessera.dev/v1alpha1"));
+}
+
+TEST(View, KeepsTheSettingsOfFairUse) {
+  const LoadedSettings first = parse(
+      "admissionFairSharing: {usageHalfLifeTime: 0s, usageSamplingInterval: 1.5s, acrossQueues: "
+      "true, resourceWeights: {cpu: 10, memory: 1e-9}}\n");
+  const FairUse expected{
+      0,
+      1'500'000'000,
+      {{"cpu", 10'000'000'000}, {"memory", 1}, {"nvidia.com/gpu", 1'000'000'000}},
+      true};
+  EXPECT_EQ(parse_settings(view(first.settings, {}), "view").settings.fair_use, expected);
 }
 
 TEST(View, IsReadBackAsTheSameSettings) {

@@ -18,6 +18,8 @@ std::string with_numbers(std::string text, std::initializer_list<int> numbers) {
   return text;
 }
 
+int local_queue(int queue, int user) { return 100 + 10 * queue + user; }
+
 class StoryObserver : public core::SimulationObserver {
  public:
   void admitted(std::int64_t now, const core::Admitted& gang) override {
@@ -92,6 +94,7 @@ int job_number(const std::string& key) { return std::stoi(key.substr(key.rfind('
 
 std::string Story::settings() const {
   return "profiles: [{name: story, " + profile + "}]\n" +
+         (fair_use.empty() ? "" : "admissionFairSharing: " + fair_use + "\n") +
          (shares_fairly ? "fairSharing: {preemptionStrategies: [LessThanOrEqualToFinalShare, "
                           "LessThanInitialShare]}\n"
                         : "");
@@ -124,22 +127,30 @@ std::string Story::cluster() const {
             (p == 3 ? ", preemptionPolicy: Never}\n" : "}\n");
   int q = 0;
   for (const int quota : quotas) {
-    text += is_kai
-                ? with_numbers(
-                      "---\n{apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: q$}, "
-                      "spec: {resources: {cpu: {quota: -1, limit: -1}, "
-                      "memory: {quota: -1, limit: -1}, gpu: {quota: $, limit: $, overQuotaWeight: "
-                      "1}}}}\n",
-                      {q, 4 * quota, 4 * (quota + borrowing_limit)})
-                : with_numbers(
-                      kueue +
-                          "ClusterQueue, spec: {cohortName: c, namespaceSelector: {}, preemption: "
-                          "{withinClusterQueue: LowerPriority, reclaimWithinCohort: Any}, "
-                          "resourceGroups: [{coveredResources: [nvidia.com/gpu], flavors: [{name: "
-                          "q0, resources: [{name: nvidia.com/gpu, nominalQuota: $, borrowingLimit: "
-                          "$}]}]}]}}\n" +
-                          kueue + "LocalQueue, spec: {clusterQueue: q$}}\n",
-                      {q, 4 * quota, 4 * borrowing_limit, q, q});
+    const int weight = weights.at(static_cast<std::size_t>(q));
+    text +=
+        is_kai
+            ? with_numbers(
+                  "---\n{apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: q$}, "
+                  "spec: {resources: {cpu: {quota: -1, limit: -1}, "
+                  "memory: {quota: -1, limit: -1}, gpu: {quota: $, limit: $, overQuotaWeight: "
+                  "$}}}}\n",
+                  {q, 4 * quota, 4 * (quota + borrowing_limit), weight})
+            : with_numbers(
+                  kueue + "ClusterQueue, spec: {cohortName: c, namespaceSelector: {}, " + policy +
+                      (user_weights.empty()
+                           ? ""
+                           : ", admissionScope: {admissionMode: UsageBasedAdmissionFairSharing}") +
+                      ", fairSharing: {weight: $}, "
+                      "resourceGroups: [{coveredResources: [nvidia.com/gpu], flavors: [{name: "
+                      "q0, resources: [{name: nvidia.com/gpu, nominalQuota: $, borrowingLimit: "
+                      "$}]}]}]}}\n" +
+                      kueue + "LocalQueue, spec: {clusterQueue: q$}}\n",
+                  {q, weight, 4 * quota, 4 * borrowing_limit, q, q});
+    for (int user = 0; !is_kai && user < std::ssize(user_weights); ++user)
+      text +=
+          with_numbers(kueue + "LocalQueue, spec: {clusterQueue: q$, fairSharing: {weight: $}}}\n",
+                       {local_queue(q, user), q, user_weights[static_cast<std::size_t>(user)]});
     ++q;
   }
   return text;
@@ -163,7 +174,9 @@ std::string Story::job(std::size_t number) const {
                : "") +
           "spec: {priorityClassName: p$, terminationGracePeriodSeconds: $, containers: [{name: c, "
           "resources: {limits: {nvidia.com/gpu: 4}}}]}}}}",
-      {static_cast<int>(number), own.queue, own.pods, own.priority, own.grace});
+      {static_cast<int>(number),
+       is_kai || user_weights.empty() ? own.queue : local_queue(own.queue, own.user), own.pods,
+       own.priority, own.grace});
 }
 
 StoryLog Story::simulate(core::SimulationResult* result) const {
@@ -198,7 +211,8 @@ StoryLog Story::simulate(core::SimulationResult* result) const {
                            {.profile = chosen,
                             .fair_sharing = read.settings.fair_sharing,
                             .live = true,
-                            .solver_threads = 1},
+                            .solver_threads = 1,
+                            .fair_use = read.settings.fair_use},
                            {.batch = static_cast<std::size_t>(chosen.batch)});
   StoryObserver observer;
   core::SimulationResult own =

@@ -17,6 +17,7 @@ struct StoryJob {
   int least = 0;  // If this is positive, the job is elastic.
   int limit = 0, checkpoint = 0, start = 0, grace = 30;
   bool in_rack = false, is_urgent = false, recovers_from_memory = false;
+  int user = 0;
 };
 
 struct StoryEvent {
@@ -46,6 +47,10 @@ struct Story {
   std::vector<Failure> failures = {};
   int nodes = 4, borrowing_limit = 99;
   bool is_kai = false, shares_fairly = false;
+  std::string fair_use = {};             // This is the value of admissionFairSharing.
+  std::vector<int> weights = {1, 1, 1};  // by queue
+  std::vector<int> user_weights = {};  // Each user has a competing LocalQueue in each ClusterQueue.
+  std::string policy = "preemption: {withinClusterQueue: LowerPriority, reclaimWithinCohort: Any}";
 
   std::string settings() const;
   static std::string node(int number, bool is_ready = true);

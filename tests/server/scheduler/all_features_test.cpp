@@ -58,6 +58,16 @@ Story random_story(unsigned seed) {
   return story;
 }
 
+void share_by_use(Story& story) {
+  std::mt19937 bits(static_cast<unsigned>(story.jobs.back().at * 100 + story.jobs[0].run));
+  story.fair_use =
+      std::string("{usageHalfLifeTime: 5m, acrossQueues: ") + (bits() % 3 > 0 ? "true}" : "false}");
+  story.weights = {1, 2, 3};
+  if (bits() % 3 > 0) story.user_weights = {1, 2, 0};
+  if (bits() % 4 == 0) story.policy += ", queueingStrategy: StrictFIFO";
+  for (StoryJob& job : story.jobs) job.user = static_cast<int>(bits() % 3);
+}
+
 class StoryCheck {
  public:
   StoryCheck(const Story& story, StoryLog log)
@@ -167,6 +177,23 @@ TEST(AllFeatures, HoldTogetherInTheSimulator) {
 
 TEST(AllFeatures, HoldTogetherInAServerThatRestarts) {
   check_random_stories(60, [](const Story& story) { return serve_story(story, 20'000, 7); });
+}
+
+TEST(AllFeatures, HoldTogetherWithPastUse) {
+  check_random_stories(300, [](Story& story) {
+    share_by_use(story);
+    return story.simulate();
+  });
+  check_random_stories(40, [](Story& story) {
+    share_by_use(story);
+    return serve_story(story, 20'000, 7);
+  });
+}
+
+TEST(AllFeatures, HoldWhenAHolderWaitsBehindAGangThatGrows) {
+  Story story = random_story(336);
+  share_by_use(story);
+  EXPECT_GT(StoryCheck(story, story.simulate()).preemptions, 0);
 }
 
 TEST(AllFeatures, HoldTogetherWhenPodsEndAtOnce) {

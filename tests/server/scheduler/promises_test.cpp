@@ -29,14 +29,17 @@ struct BackloggedServer : Served {
       "profiles: [{name: eager, extends: backfill, backfill: {limitWeight: 0, workWeight: 0, "
       "noLimitDelay: 0s}}]\n";
 
+  static constexpr std::array kPastUse = {"", "admissionFairSharing: {}\n", "",
+                                          "admissionFairSharing: {acrossQueues: true}\n"};
+
   explicit BackloggedServer(unsigned seed)
-      : Served(
-            false,
-            kEager + std::string(
-                         seed % 3 == 0
-                             ? "fairSharing: {preemptionStrategies: [LessThanOrEqualToFinalShare]}"
-                             : ""),
-            kProfiles.at(seed % kProfiles.size())),
+      : Served(false,
+               kEager + std::string(kPastUse.at(seed % kPastUse.size())) +
+                   std::string(
+                       seed % 3 == 0
+                           ? "fairSharing: {preemptionStrategies: [LessThanOrEqualToFinalShare]}"
+                           : ""),
+               kProfiles.at(seed % kProfiles.size())),
         random(seed) {
     std::string objects = queue_yamls(0)[0] + queue_yamls(0)[1];
     for (int i = 4 * between(1, 4); i-- > 0;)
@@ -58,7 +61,9 @@ struct BackloggedServer : Served {
   void store(const std::string& yaml) { EXPECT_LT(write(yaml), 300) << yaml; }
 
   std::string add_queue(const std::string& name) {
-    std::string spec = "cohortName: all, " + sometimes("queueingStrategy: StrictFIFO, ");
+    std::string spec =
+        "cohortName: all, admissionScope: {admissionMode: UsageBasedAdmissionFairSharing}, " +
+        sometimes("queueingStrategy: StrictFIFO, ");
     spec += "preemption: {" + sometimes("reclaimWithinCohort: Any, ");
     spec += between(0, 2) == 0 ? "withinClusterQueue: LowerPriority" : "withinClusterQueue: Never";
     const std::vector<std::string> plain = queue_yamls(4 * between(2, 12));
@@ -66,14 +71,16 @@ struct BackloggedServer : Served {
     queues[name] = rewritten(rewritten(rewritten(plain[2], "{name: q}", named), "namespaceSelector",
                                        spec + "}, namespaceSelector"),
                              "}]}]}]}}", sometimes(", borrowingLimit: 0") + "}]}]}]}}");
-    return queues[name] +
-           rewritten(rewritten(plain[3], "{name: q}", named), "Queue: q", "Queue: " + name);
+    const std::string local = rewritten(plain[3], "Queue: q", "Queue: " + name);
+    return queues[name] + rewritten(local, "{name: q}", named) +
+           rewritten(local, "{name: q}", "{name: " + name + "-other}");
   }
 
   void add_job(const std::string& name) {
     now += 1'000'000'000;
     std::string labels =
         "queue-name: q" + std::to_string(between(0, static_cast<int>(queues.size()) - 1));
+    labels += sometimes("-other");
     labels += sometimes(", kueue.x-k8s.io/priority-class: high");
     labels +=
         ", kueue.x-k8s.io/max-exec-time-seconds: '" + std::to_string(between(1, 9) * 1000) + "'";
@@ -84,7 +91,7 @@ struct BackloggedServer : Served {
 
   /// Makes the condition of a promise true, and returns its kind.
   std::string fulfill(const std::string& job, const std::string& condition) {
-    const std::string& queue = queues.at(gang("job-" + job)->workload->queue);
+    const std::string& queue = queues.at(gang("job-" + job)->cluster_queue);
     if (condition.starts_with("job/")) {
       std::string ended;
       std::istringstream words(condition);

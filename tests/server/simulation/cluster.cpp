@@ -24,6 +24,45 @@ void Cluster::add_queue(const std::string& name, std::int64_t gpus, bool in_coho
   server.put("localqueues", local);
 }
 
+void Cluster::share_by_use(ReplicaOptions& options) {
+  options.configuration +=
+      "admissionFairSharing: {usageHalfLifeTime: 5m, usageSamplingInterval: 10s, acrossQueues: "
+      "true}\n";
+  server.put("configmaps", named("tessera-usage"));
+  Json change;
+  change["spec"]["admissionScope"]["admissionMode"] = "UsageBasedAdmissionFairSharing";
+  for (const auto& [name, queue] : server.all("clusterqueues"))
+    server.patch("clusterqueues", name, change);
+}
+
+std::int64_t Cluster::stored_use(const std::string& queue, const char* key) {
+  const Json ledger = Json::parse(
+      text(server.get("configmaps", "tessera-usage"), {"data", "ledger"}), nullptr, false);
+  for (const Json& each : field(ledger, {"entries"})) {
+    if (each["account"] == Json{{"kind", "ClusterQueue"}, {"name", queue}})
+      return number(each, {key});
+  }
+  return -1;
+}
+
+void Cluster::check_stored_use() {
+  if (server.all("configmaps").empty()) return;
+  std::map<std::string, std::int64_t> held;
+  for (const char* resource : {"gangs", "workloads"}) {
+    for (const auto& [name, each] : server.all(resource)) {
+      if (is_true(each, "Finished")) continue;
+      for (const Json& pod_set : field(admission_of(each), {"podSetAssignments"}))
+        held[text(admission_of(each), {"clusterQueue"})] +=
+            number(pod_set, {"resourceUsage", kGpu});
+    }
+  }
+  for (const auto& [name, queue] : server.all("clusterqueues")) {
+    if (const std::int64_t charged = stored_use(name, "gpus"); charged != held[name])
+      checker.report(2, "the ledger charges " + name + " for " + std::to_string(charged) +
+                            " GPUs, and not " + std::to_string(held[name]));
+  }
+}
+
 void Cluster::add_volume(const std::string& claim, const std::string& label,
                          const std::string& value) {
   Json volume = named(claim), own = named(claim);

@@ -15,6 +15,12 @@ struct Cluster {
   explicit Cluster(std::uint64_t seed = 1);
 
   /// The nodes of rack "r" are "r-0", "r-1" and so on.
+  /// Lets all queues and LocalQueues compete by past use under these options.
+  void share_by_use(ReplicaOptions& options);
+  /// Returns a number of a ClusterQueue in the stored ledger.
+  std::int64_t stored_use(const std::string& queue, const char* key);
+  /// At rest, the stored ledger must charge what the Gangs and Workloads hold.
+  void check_stored_use();
   void add_rack(const std::string& rack, std::int64_t nodes);
   /// Adds a ClusterQueue and a LocalQueue of that name, with their flavor and topology.
   void add_queue(const std::string& name, std::int64_t gpus, bool in_cohort = false);

@@ -15,7 +15,7 @@ class DelegatedHistory : public Cluster {
     server.observe(std::bind_front(&DelegatedHistory::follow, this));
   }
 
-  void play() {
+  void play(bool shares_by_use) {
     const std::int64_t rack_size = loop.between(2, 5);
     for (std::int64_t i = loop.between(1, 3); i > 0; --i)
       add_rack("r" + std::to_string(i), rack_size);
@@ -27,6 +27,7 @@ class DelegatedHistory : public Cluster {
     }
     options_.profile = loop.one_of<std::string>({"hasty", "kueue-0.19", "reserving", "patient"});
     options_.settings.lease_duration = 5 * kSecond;
+    if (shares_by_use) share_by_use(options_);
     // Kueue's rounds retry a workload only after an event in its own cohort.
     fills_all_room_ =
         options_.profile == "hasty" || (options_.profile == "kueue-0.19" && in_cohort);
@@ -140,6 +141,7 @@ class DelegatedHistory : public Cluster {
   }
 
   void check_progress() {
+    check_stored_use();
     if (overbooked_ && !inherited_) checker.report(1, kueue_.overbooking() + " stays overbooked");
     if (overbooked_) return;
     const FakeApiServer::Objects all = server.all("workloads");
@@ -190,7 +192,7 @@ class DelegatedHistory : public Cluster {
 Outcome run_delegated_history(std::uint64_t seed) {
   DelegatedHistory history(seed);
   try {
-    history.play();
+    history.play(seed % 5 == 0);
   } catch (const std::exception& error) {
     history.network.findings.violation = std::string("crash: ") + error.what();
   }

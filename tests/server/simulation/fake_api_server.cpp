@@ -42,6 +42,7 @@ const std::map<std::string, ServedKind>& served_kinds() {
       {"queues", {"scheduling.run.ai/v2", "Queue", false, true}},
       {"customresourcedefinitions", {"apiextensions.k8s.io/v1", "CustomResourceDefinition"}},
       {"gangs", {"tessera.dev/v1alpha1", "Gang", true}},
+      {"configmaps", {"v1", "ConfigMap", true}},
       {"leases", {"coordination.k8s.io/v1", "Lease", true}},
       {"events", {"events.k8s.io/v1", "Event", true}}};
   return kKinds;

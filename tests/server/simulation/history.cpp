@@ -21,6 +21,7 @@ class History : public Cluster {
 
   void play() {
     build_cluster();
+    if (seed_ % 5 == 0) share_by_use(options_);
     if (loop.percent(30))
       rare_.emplace(
           *this, [this](auto event) { sometime(std::move(event)); }, options_);
@@ -417,6 +418,7 @@ class History : public Cluster {
       });
       if (network.activity() != before || backs_off) continue;
       checker.check_usage(current_.at(current_[0]->leads() ? 0 : 1)->planned_gpus());
+      check_stored_use();
       return checker.check_progress();
     }
     checker.report(7, "the writes, orders or reads of pods do not end");

@@ -5,7 +5,7 @@ namespace tessera::simulation {
 
 RareEvents::RareEvents(Cluster& cluster, Sometime sometime, ReplicaOptions& options)
     : cluster_(cluster), sometime_(std::move(sometime)) {
-  if (loop_.percent(25)) options.configuration = "waitForPodsReady: {timeout: 2m}";
+  if (loop_.percent(25)) options.configuration += "waitForPodsReady: {timeout: 2m}";
   options.settings.pods_ready_scope = "BatchJobs";
   if (loop_.percent(20)) taint_nodes();
   if (loop_.percent(30)) {
