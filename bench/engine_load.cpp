@@ -18,12 +18,13 @@ using topology::Symbol;
 constexpr const char* kFlavor = "gb200";
 constexpr std::size_t kInstant = 4'000;  // gangs of one instant while the cluster is filled
 
-std::string queue_name(std::size_t i) { return "q" + std::to_string(i + 10); }
+std::string queue_name(std::size_t i) { return "q" + std::to_string(i + 1000); }
 
-core::ClusterQueueRecord cluster_queue(std::size_t i, std::int64_t gpus) {
+core::ClusterQueueRecord cluster_queue(const EngineSpec& spec, std::size_t i, std::int64_t gpus) {
   core::ClusterQueueRecord record;
   record.name = queue_name(i);
-  record.cohort = "c" + std::to_string(i % EngineLoad::kCohorts);
+  record.cohort = "c" + std::to_string(i % spec.cohorts);
+  record.shares_by_use = spec.local_queues > spec.cluster_queues;
   record.namespace_selector = topology::LabelSelector{};
   core::ResourceGroup group;
   group.covered = {topology::cpu_resource(), Symbol("memory"), topology::gpu_resource()};
@@ -35,9 +36,9 @@ core::ClusterQueueRecord cluster_queue(std::size_t i, std::int64_t gpus) {
   return record;
 }
 
-std::shared_ptr<const core::Inventory> make_inventory(std::uint32_t nodes) {
+std::shared_ptr<const core::Inventory> make_inventory(const EngineSpec& spec) {
   core::Inventory inventory;
-  inventory.nodes = Cluster({WorldSpec::Shape::kNvl, nodes, 0}).nodes;
+  inventory.nodes = Cluster({WorldSpec::Shape::kNvl, spec.nodes, 0}).nodes;
   inventory.topologies.push_back(topology_of_worlds());
   core::FlavorRecord flavor;
   flavor.name = kFlavor;
@@ -45,10 +46,12 @@ std::shared_ptr<const core::Inventory> make_inventory(std::uint32_t nodes) {
   inventory.flavors.push_back(std::move(flavor));
   inventory.namespaces.push_back({"ns", {}});
   constexpr std::int64_t kGpus = 4;
-  for (std::size_t i = 0; i < EngineLoad::kQueues; ++i) {
-    inventory.cluster_queues.push_back(cluster_queue(i, nodes * kGpus / EngineLoad::kQueues));
-    inventory.local_queues.push_back({"ns", queue_name(i), queue_name(i), core::StopPolicy::kNone});
-  }
+  for (std::size_t i = 0; i < spec.cluster_queues; ++i)
+    inventory.cluster_queues.push_back(
+        cluster_queue(spec, i, spec.nodes * kGpus / spec.cluster_queues));
+  for (std::size_t i = 0; i < spec.local_queues; ++i)
+    inventory.local_queues.push_back(
+        {"ns", queue_name(i), queue_name(i % spec.cluster_queues), core::StopPolicy::kNone});
   inventory.has_queues = inventory.has_flavors = true;
   return std::make_shared<const core::Inventory>(std::move(inventory));
 }
@@ -57,6 +60,7 @@ std::unique_ptr<core::Engine> make_engine(const std::shared_ptr<const core::Inve
                                           EngineSpec& spec) {
   core::EngineOptions options;
   options.live = spec.live;
+  if (spec.shares_by_use) options.fair_use.emplace().across_queues = true;
   if (spec.balanced) options.profile.balanced_placement = config::BalancedPlacement::kWhenFewer;
   if (spec.runner == Runner::kLocal) {
     return std::make_unique<core::LocalEngine>(std::make_shared<const core::Definitions>(inventory),
@@ -73,7 +77,7 @@ std::unique_ptr<core::Engine> make_engine(const std::shared_ptr<const core::Inve
 const char* text(Runner runner) { return runner == Runner::kLocal ? "local" : "actors"; }
 
 EngineLoad::EngineLoad(EngineSpec spec)
-    : inventory_(make_inventory(spec.nodes)), shape_(nvl_gangs()[kOneRack]), random_(spec.seed) {
+    : inventory_(make_inventory(spec)), shape_(nvl_gangs()[kOneRack]), random_(spec.seed) {
   for (const topology::NodeRecord& node : inventory_->nodes) {
     if (node.usable()) gpus_ += node.allocatable.get(topology::gpu_resource());
   }
@@ -87,7 +91,7 @@ core::Input EngineLoad::arrival(const solver::Gang& gang) {
   workload->name = "gang-" + std::to_string(number);
   workload->uid = "uid-" + std::to_string(number);
   workload->origin = {"batch/v1", "Job", workload->name, workload->uid};
-  workload->queue = queue_name(number % kQueues);
+  workload->queue = queue_name(number % inventory_->local_queues.size());
   workload->created = static_cast<std::int64_t>(number);
   workload->gang = gang;
   for (const solver::PodSet& pod_set : gang.pod_sets) {

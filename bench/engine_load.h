@@ -33,12 +33,13 @@ struct EngineSpec {
   std::function<void(const core::CycleRecord&)> published{};  // See actors::Hooks.
   std::uint32_t seed = 13;
   bool live = false;  // nodes may change
+  /// The LocalQueues take turns among the ClusterQueues, and those among the cohorts.
+  std::uint32_t local_queues = 16, cluster_queues = 16, cohorts = 4;
+  bool shares_by_use = false;
 };
 
 class EngineLoad {
  public:
-  static constexpr std::uint32_t kQueues = 16, kCohorts = 4;
-
   explicit EngineLoad(EngineSpec spec);
 
   core::Engine& driver() { return *driver_; }

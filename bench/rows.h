@@ -44,6 +44,7 @@ void add_replacement_rows(std::uint32_t nodes);
 void add_preemption_rows();
 /// Adds the rows of reservations.
 void add_backfill_rows();
+void add_fair_use_rows(std::uint32_t nodes);
 /// Adds rows of the engine's memory for gangs.
 void add_engine_memory_rows();
 /// Adds the row of the memory after up to ten million gangs. It takes minutes.

@@ -61,6 +61,7 @@ const TableReporter::Measure TableReporter::Measure::kAll[] = {
     {"bytes", "", " MB", 1e-6, false},
     {"seconds", "", " s", 1, false},
     {"avoided_percent", "Avoided", " %", 1, true},
+    {"percent_of_baseline", "Ratio", " %", 1, true},
 };
 
 bool TableReporter::ReportContext(const Context& context) {
