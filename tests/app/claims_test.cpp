@@ -245,7 +245,9 @@ const ClaimCase kClaimCases[] = {
      kClaimedGpus +
          device_class("gpu.nvidia.com", "true", "extendedResourceName: nvidia.com/gpu, "),
      claiming_job("t", 1, spec(4, "")), "t: a1"},
-    {"ThePluginsNumberCounts", nodes({{'a', 1}}, 3) + slice("a1", "gpu.nvidia.com", kFourDevices),
+    {"ThePluginsNumberCounts",
+     nodes({{'a', 1}}, 3) + slice("a1", "gpu.nvidia.com", kFourDevices) +
+         device_class("gpu.nvidia.com", "true"),
      claiming_job("t", 1, spec(4, "")), "", "the largest node has 3"},
     {"OneClique", kScattered, domain("d") + claiming_job("t", 4, spec(4, kChannel)),
      "t: c1 c2 c3 c4"},
