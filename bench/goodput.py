@@ -8,30 +8,20 @@ checkpoints and failures, so these are drawn.
 import argparse
 import json
 import random
-import subprocess
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from os import cpu_count
 from pathlib import Path
 from statistics import geometric_mean, mean
-from typing import Any
 
-Json = dict[str, Any]
+from simulations import Json, run, with_interval, write_lines
+
 JOBS = 3000
 PROFILES = ["kueue-0.19", "default", "backfill", "goodput", "patient"]
 SETTINGS = """apiVersion: tessera.dev/v1alpha1
 kind: Configuration
 profiles: [{name: patient, preemption: {maxPatience: 2h}}]
 """
-
-
-def run(*words: object) -> str:
-    return subprocess.run(list(map(str, words)), check=True, capture_output=True, text=True).stdout
-
-
-def write_lines(path: Path, objects: list[Json]) -> Path:
-    path.write_text("".join(json.dumps(each) + "\n" for each in objects))
-    return path
 
 
 def cluster_with(program: str, queues: int) -> list[Json]:
@@ -93,16 +83,21 @@ def row(ours: list[Json], baseline: list[Json]) -> str:
     ]
     large = geometric_mean(map(large_wait, ours)) / geometric_mean(map(large_wait, baseline))
     high = mean(each["totalWaitSeconds"]["byPriority"][0]["p95"] for each in ours) / 60
-    return " | ".join([*(f"{each:.1f}" for each in shares), f"{large:.2f}", f"{high:.0f} min"])
+    pairs = zip(ours, baseline, strict=True)
+    gain = with_interval([100 * (a["usefulShare"] - b["usefulShare"]) for a, b in pairs])
+    cells = [gain if ours is not baseline else "", *(f"{each:.1f}" for each in shares)]
+    return " | ".join([*cells, f"{large:.2f}", f"{high:.0f} min"])
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", help="the path of tessera")
     parser.add_argument("sources", nargs="+", help="built-in mixes, or job logs in CSV")
-    parser.add_argument("--windows", type=int, default=3, help="the windows of each source")
+    parser.add_argument("--windows", type=int, default=12, help="the windows of each source")
     given = parser.parse_args()
-    print("| Queues | Profile | Useful | Preempted | Failures | Large gangs | Highest priority |")
+    print(
+        "| Queues | Profile | Gain | Useful | Preempted | Failures | Large gangs | Top priority |"
+    )
     with ThreadPoolExecutor(cpu_count()) as pool:
         for queues in (1, 3):
             tasks = [
