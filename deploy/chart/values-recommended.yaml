@@ -9,7 +9,9 @@ config:
   profileRules:
   # Small jobs cannot starve a gang that needs a whole rack.
   # The price: reserved nodes are idle for a while, above all if jobs declare no time limit.
-  - profile: backfill
+  # Patience: a gang waits a while before it evicts others, so less work is lost.
+  # The price: gangs of the highest priority can wait for up to two hours. To avoid that, use `backfill`.
+  - profile: goodput
 
 admissionPolicies:
   # Tenants cannot bypass their quota.
