@@ -1,0 +1,6 @@
+apiVersion: tessera.dev/v1alpha1
+kind: Configuration
+admissionFairSharing:
+  usageHalfLifeTime: 168h
+profileRules:
+- profile: backfill
