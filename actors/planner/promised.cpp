@@ -68,6 +68,10 @@ class PromisedTurns {
     const std::vector<std::string>& awaited = promise(w).waits_for;
     const bool has_victims = std::any_of(awaited.begin(), awaited.end(),
                                          [&](const auto& key) { return evicting.contains(key); });
+    if (item.grows && !attempt.placed && !has_victims && !evicting.empty()) {
+      if (Attempt promised = grow_with_promised_quota(w); promised.placed)
+        attempt = std::move(promised);
+    }
     const bool stands =
         !stale_.contains(w) && (has_victims || (!attempt.placed && fits_after_other_evictions(w)));
     if (stands && attempt.placed && takes_reserved_hosts(item, attempt)) attempt = {};
@@ -92,6 +96,30 @@ class PromisedTurns {
       return allowed_growth(context_, preemptor_, context_.worlds->live().at(item.gang), queue(w));
     return context_.planner->evaluate(*AsPlanned(*item.workload, queue(w), context_), queue(w),
                                       books_, context_.rule());
+  }
+
+  /// Other preemptors and their victims count twice against quota for now. As in
+  /// start_as_promised(), their promises need not count against quota that this gang was promised.
+  Attempt grow_with_promised_quota(std::size_t w) {
+    const GangId own = windows_[w].items[0].gang;
+    const auto placed = builder_.placed_gangs();
+    const auto book_others = [&](bool with_quota) {
+      for (const auto& [gang, other] : context_.preemptions->promises) {
+        if (gang == own || std::ranges::count(placed, gang) > 0) continue;
+        Admission held = other.promise->admission;
+        if (!with_quota) held.cluster_queue.clear();
+        books_.promise(gang, *other.workload, held);
+      }
+    };
+    book_others(false);
+    Attempt attempt = evaluate(w);
+    book_others(true);
+    attempt.placed =
+        attempt.placed && std::ranges::equal(attempt.pod_sets, promise(w).admission.pod_sets,
+                                             [](const auto& added, const auto& promised) {
+                                               return added.count <= promised.count;
+                                             });
+    return attempt;
   }
 
   /// Its own victims are gone, but another preemptor and its victims may both hold quota for now.
