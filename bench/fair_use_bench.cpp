@@ -49,7 +49,7 @@ void add_fair_use_rows(std::uint32_t nodes) {
     const std::string queues = in_cohort ? "cohort" : "users";
     add_row("BM_FairUse", nodes, queues, 200,
             [=](benchmark::State& state) { run_fair_use(state, spec, 85); });
-    add_row("BM_FairUse", nodes, queues + "-backlog", 200,
+    add_row("BM_FairUse", nodes, queues + "-backlog", 40,
             [=](benchmark::State& state) { run_fair_use(state, spec, 110); });
   }
 }

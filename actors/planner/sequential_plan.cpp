@@ -39,8 +39,8 @@ class SequentialPlan {
     offer_heads();
     // The order by past use is that of one time.
     const std::int64_t ordered_at = time_of_order();
-    for (std::size_t planned = 0;
-         !ends_ && planned < most && !builder_.is_full() && time_of_order() == ordered_at;) {
+    for (std::size_t planned = 0; !ends_ && planned < most + reused_ && !builder_.is_full() &&
+                                  time_of_order() == ordered_at;) {
       const std::optional<PlanHead> head = heads_.take();
       const bool may_go_on =
           serve_holders(head) && head && reserve_before(&head->order) && serve(*head);
@@ -125,6 +125,8 @@ class SequentialPlan {
   /// Gives a head its turn. Returns false if the plan ends here, for instance because the next in
   /// order may be one that no window shows.
   bool serve(const PlanHead& now) {
+    if (only_refuses_ && now.blocked != nullptr) return true;
+    if (only_refuses_ && (now.order.grows || !heads_.item_of(now).competes)) return false;
     if (now.blocked != nullptr) {
       --unreached_blocked_;
       reserve_for(*now.blocked);
@@ -137,10 +139,23 @@ class SequentialPlan {
     if (is_placed) offer_growth(now.window, now.item);
     if (now.again || standing_[now.window].blocked) return true;
     const std::vector<WindowItem>& items = (*windows_)[now.window].items;
-    const std::size_t next = now.item + 1;
-    if (next < items.size() && items[next].lane == items[now.item].lane)
-      heads_.add(head(now.window, next));
-    return !items[now.item].hides_more;
+    std::size_t next = now.item + 1;
+    const auto is_in_lane = [&] {
+      return next < items.size() && items[next].lane == items[now.item].lane;
+    };
+    while (!is_placed && is_in_lane() && needs_no_turn(standing_[now.window], items[next])) ++next;
+    if (is_in_lane()) heads_.add(head(now.window, next));
+    if (!items[next - 1].hides_more) return true;
+    only_refuses_ = items[now.item].competes && !is_placed && holders_.empty();
+    return only_refuses_;
+  }
+
+  /// Returns true if the refusal of the gang's shape lasts, and the gang cannot become a holder.
+  static bool needs_no_turn(const Standing& standing, const WindowItem& item) {
+    const auto alike = standing.refused.find(item.shape);
+    if (!item.competes || alike == standing.refused.end()) return false;
+    const Hope& hope = alike->second.hope;
+    return !hope.placements && hope.patience == 0 && !hope.reserves;
   }
 
   void reserve_for(const Blocked& gang) {
@@ -218,6 +233,7 @@ class SequentialPlan {
     }
     const auto alike = standing.refused.find(item.shape);
     if (alike != standing.refused.end() && still_stands(alike->second, item)) {
+      reused_ += item.competes ? 1 : 0;
       reserve(window, item, alike->second.hope);
       builder_.turn(window, at, refusal(alike->second));
       return false;
@@ -253,6 +269,8 @@ class SequentialPlan {
     const AsPlanned planned(*item.workload, *standing.queue, *context_);
     std::optional<YieldedNodes> yielded;
     Attempt attempt = place(*planned, *standing.queue, yielded);
+    ends_ = attempt.placed && only_refuses_;
+    if (ends_) return false;
     if (attempt.placed && is_held_back(window, at, *planned, attempt)) return false;
     const std::int64_t nanoseconds = context_->clock() - start;
     RefusedWorkload told;
@@ -303,7 +321,7 @@ class SequentialPlan {
   }
 
   void reserve(std::size_t window, const WindowItem& item, Hope& hope) {
-    if (hope.reserves && item.may_reserve(context_->time()))
+    if (hope.reserves && !only_refuses_ && item.may_reserve(context_->time()))
       hope.reserves = backfill_->consider({(*windows_)[window].queue, item, hope.flavors});
   }
 
@@ -361,7 +379,8 @@ class SequentialPlan {
     if (!found || (found->victims.empty() && preemptor_.claimed().empty()) ||
         !preemptor_.guarantee_fault(workload, queue, found->pod_sets).empty())
       return nullptr;
-    ends_ = builder_.has_placed_any(found->victims) || may_have_placed_borrower(queue, *found);
+    ends_ = only_refuses_ || builder_.has_placed_any(found->victims) ||
+            may_have_placed_borrower(queue, *found);
     patience = open_patience(*context_, item, *found);
     return ends_ || patience > 0 ? nullptr
                                  : preemptor_.commit(item.gang, workload, queue, *std::move(found));
@@ -403,7 +422,11 @@ class SequentialPlan {
   PlanHeads heads_;
   std::vector<PlanHead> holders_;  // They have not had their turn, and the last is next.
   std::size_t unreached_blocked_ = 0;
+  std::size_t reused_ = 0;  // These turns have repeated a refusal, which costs next to nothing.
   bool ends_ = false;
+  /// The next gang in order is hidden. A refusal does not depend on the order, so the plan goes on
+  /// until a gang could start. Otherwise, each account with a backlog would need a plan of its own.
+  bool only_refuses_ = false;
   std::vector<Standing> standing_;
 };
 
