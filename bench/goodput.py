@@ -93,7 +93,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", help="the path of tessera")
     parser.add_argument("sources", nargs="+", help="built-in mixes, or job logs in CSV")
-    parser.add_argument("--windows", type=int, default=12, help="the windows of each source")
+    parser.add_argument("--windows", type=int, default=10, help="the windows of each source")
     given = parser.parse_args()
     print(
         "| Queues | Profile | Gain | Useful | Preempted | Failures | Large gangs | Top priority |"
