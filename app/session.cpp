@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "actors/fair_use/sharing.h"
+#include "actors/planner/sharing.h"
 #include "app/client/live_cluster.h"
 #include "app/client/saved_state.h"
 #include "app/console/command_error.h"
@@ -377,7 +377,8 @@ void Session::continue_from(const core::UseRecord& use) {
   past_use = std::make_shared<core::UseLedger>(use);
   if (use.holders.empty()) return;
   for (core::Workload& each : input->inventory.workloads)
-    each.status.holds_reservation = std::ranges::count(use.holders, each.key()) > 0;
+    each.status.holds_reservation =
+        std::count(use.holders.begin(), use.holders.end(), each.key()) > 0;
 }
 
 core::EngineOptions engine_options(const Session& session) {

@@ -5,7 +5,6 @@
 #include <array>
 #include <utility>
 
-#include "model/codec/record_text.h"
 #include "topology/nodes/amounts.h"
 
 namespace tessera::core {
@@ -142,20 +141,6 @@ UseRecord UseLedger::record() const {
   UseRecord out{half_life_, last_event_, resumes_at_};
   for (const auto& [name, entry] : entries_) out.entries.push_back(entry);
   return out;
-}
-
-std::optional<UseRecord> read_use_record(std::string_view text) {
-  UseRecord record;
-  const bool is_read = read_value(text, record);
-  if (!is_read || !text.empty() ||
-      std::min({record.half_life, record.last_event, record.resumes_at}) < 0)
-    return std::nullopt;
-  for (const UseEntry& each : record.entries) {
-    if (std::min({each.weight, each.since, each.time, each.use, each.held, each.gpus,
-                  each.gpu_seconds, each.gpu_nanoseconds}) < 0)
-      return std::nullopt;
-  }
-  return record;
 }
 
 std::vector<AccountShare> shares_at(const UseLedger& ledger, std::int64_t time) {

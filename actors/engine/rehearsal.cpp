@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "actors/fair_use/sharing.h"
-#include "actors/fair_use/use_order.h"
+#include "actors/planner/sharing.h"
+#include "actors/planner/use_order.h"
 
 namespace tessera::core {
 namespace {

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <unordered_map>
 
-#include "actors/fair_use/sharing.h"
-#include "actors/fair_use/use_order.h"
 #include "actors/fair_use/use_tracker.h"
+#include "actors/planner/sharing.h"
+#include "actors/planner/use_order.h"
 #include "config/server_settings.h"
 
 namespace tessera::core {
@@ -100,7 +100,8 @@ void add_admitted_rivals(const PlanContext& context, const Workload& own, Rivalr
 /// Unless room is held for a preemptor, a victim whose account goes first takes its room back.
 bool may_lose_to_victim(const PlanContext& context, const Entrant& own) {
   if (context.options->profile.hold) return false;
-  return std::ranges::any_of(context.worlds->live(), [&](const auto& each) {
+  const auto& admitted = context.worlds->live();
+  return std::any_of(admitted.begin(), admitted.end(), [&](const auto& each) {
     const Workload& workload = *each.second.workload;
     const Entrant other = entrant_of(context, {0, &workload});
     return other.queue == own.queue && other.lane != own.lane &&
@@ -126,7 +127,8 @@ void add_past_use(const PlanContext& context, const Waiting& gang,
       return;
     out.position += other.queue == own.queue ? 1 : 0;
     std::vector<std::string>& names = out.accounts_ahead;
-    if (names.size() < kMostAccounts && std::ranges::count(names, name_of(other).name) == 0)
+    if (names.size() < kMostAccounts &&
+        std::count(names.begin(), names.end(), name_of(other).name) == 0)
       names.push_back(name_of(other).name);
   };
   UseOrder order(context);

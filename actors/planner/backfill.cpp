@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "actors/cache/trial.h"
-#include "actors/fair_use/sharing.h"
 #include "actors/planner/as_planned.h"
 #include "actors/planner/room_needs.h"
+#include "actors/planner/sharing.h"
 
 namespace tessera::core {
 namespace {

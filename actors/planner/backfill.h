@@ -9,9 +9,9 @@
 #include <map>
 #include <set>
 
-#include "actors/fair_use/use_order.h"
 #include "actors/planner/plan.h"
 #include "actors/planner/reclaim.h"
+#include "actors/planner/use_order.h"
 #include "actors/timeline/timeline.h"
 
 namespace tessera::core {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "actors/fair_use/sharing.h"
+#include "actors/planner/sharing.h"
 
 namespace tessera::core {
 

@@ -9,8 +9,8 @@
 #include <queue>
 #include <vector>
 
-#include "actors/fair_use/use_order.h"
 #include "actors/planner/fair_order.h"
+#include "actors/planner/use_order.h"
 
 namespace tessera::core {
 

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "actors/fair_use/sharing.h"
 #include "actors/planner/as_planned.h"
 #include "actors/planner/backfill.h"
 #include "actors/planner/room_needs.h"
+#include "actors/planner/sharing.h"
 #include "model/surplus.h"
 #include "solver/lowering/tree_members.h"
 

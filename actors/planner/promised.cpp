@@ -105,7 +105,7 @@ class PromisedTurns {
     const auto placed = builder_.placed_gangs();
     const auto book_others = [&](bool with_quota) {
       for (const auto& [gang, other] : context_.preemptions->promises) {
-        if (gang == own || std::ranges::count(placed, gang) > 0) continue;
+        if (gang == own || placed.contains(gang)) continue;
         Admission held = other.promise->admission;
         if (!with_quota) held.cluster_queue.clear();
         books_.promise(gang, *other.workload, held);
@@ -114,11 +114,12 @@ class PromisedTurns {
     book_others(false);
     Attempt attempt = evaluate(w);
     book_others(true);
+    const std::vector<PodSetAssignment>& most = promise(w).admission.pod_sets;
     attempt.placed =
-        attempt.placed && std::ranges::equal(attempt.pod_sets, promise(w).admission.pod_sets,
-                                             [](const auto& added, const auto& promised) {
-                                               return added.count <= promised.count;
-                                             });
+        attempt.placed && std::equal(attempt.pod_sets.begin(), attempt.pod_sets.end(), most.begin(),
+                                     most.end(), [](const auto& added, const auto& promised) {
+                                       return added.count <= promised.count;
+                                     });
     return attempt;
   }
 

@@ -132,10 +132,11 @@ bool could_evict_for_share(const PlanContext& context, const Workload& gang,
            exceeds_kai_share(*kai, ledger, their_side, kai->allocatable(their_side));
   const Share own = shares.of(our_side), initial_share = shares.of(their_side);
   return initial_share.borrows &&
-         std::ranges::any_of(context.options->fair_sharing, [&](config::FairStrategy each) {
-           return each == config::FairStrategy::kInitialShare ? own < initial_share
-                                                              : own <= final_share;
-         });
+         std::any_of(context.options->fair_sharing.begin(), context.options->fair_sharing.end(),
+                     [&](config::FairStrategy each) {
+                       return each == config::FairStrategy::kInitialShare ? own < initial_share
+                                                                          : own <= final_share;
+                     });
 }
 
 }  // namespace tessera::core

@@ -4,13 +4,13 @@
 #include <algorithm>
 #include <tuple>
 
-#include "actors/fair_use/sharing.h"
-#include "actors/fair_use/use_order.h"
 #include "actors/planner/as_planned.h"
 #include "actors/planner/fair_order.h"
 #include "actors/planner/growth.h"
 #include "actors/planner/nomination.h"
 #include "actors/planner/promised.h"
+#include "actors/planner/sharing.h"
+#include "actors/planner/use_order.h"
 
 namespace tessera::core {
 namespace {

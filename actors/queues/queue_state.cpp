@@ -405,7 +405,8 @@ std::vector<const QueueState::Row*> QueueState::first_refused() const {
   std::vector<const Row*> first;
   if (strict()) {
     if (heads_.empty()) return first;
-    const auto waiting = std::ranges::find(heads_, false, &Row::grows);
+    const auto waiting =
+        std::find_if(heads_.begin(), heads_.end(), [](const Row* row) { return !row->grows; });
     const bool holds = waiting != heads_.end() && (*waiting)->waiting.is_holder;
     const Row* next = holds ? *waiting : *heads_.begin();
     const Row* head = refused_head_ == kNoGang ? next : &rows_.at(refused_head_);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "model/codec/record_text.h"
 
+#include <algorithm>
+
 #include "model/codec/record_fields.h"
 #include "model/codec/text_writer.h"
 
@@ -32,6 +34,20 @@ template std::string text_of_value(const StoredObject&);
 template std::string text_of_value(const GangOrder&);
 template std::string text_of_value(const AdmittedTerms&);
 template std::string text_of_value(const UseRecord&);
+
+std::optional<UseRecord> read_use_record(std::string_view text) {
+  UseRecord record;
+  const bool is_read = read_value(text, record);
+  if (!is_read || !text.empty() ||
+      std::min({record.half_life, record.last_event, record.resumes_at}) < 0)
+    return std::nullopt;
+  for (const UseEntry& each : record.entries) {
+    if (std::min({each.weight, each.since, each.time, each.use, each.held, each.gpus,
+                  each.gpu_seconds, each.gpu_nanoseconds}) < 0)
+      return std::nullopt;
+  }
+  return record;
+}
 
 std::vector<Submitted> CycleRecord::submitted() const {
   std::vector<Submitted> out;

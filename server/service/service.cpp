@@ -8,7 +8,7 @@
 #include <optional>
 #include <utility>
 
-#include "actors/fair_use/sharing.h"
+#include "actors/planner/sharing.h"
 #include "server/http/clocks.h"
 #include "server/service/committer.h"
 #include "server/service/decision_log.h"

@@ -46,7 +46,8 @@ std::optional<StoredUse> read_stored_use(const std::string& config_map, std::int
   std::optional<core::UseRecord> record =
       core::read_use_record(api::text_at(object, "data.ledger"));
   const auto is_too_late = [&](const core::UseEntry& each) { return each.time > latest; };
-  if (!record || record->last_event > latest || std::ranges::any_of(record->entries, is_too_late))
+  if (!record || record->last_event > latest ||
+      std::any_of(record->entries.begin(), record->entries.end(), is_too_late))
     return std::nullopt;
   return StoredUse{
       *std::move(record),

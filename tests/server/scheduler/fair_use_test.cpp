@@ -57,7 +57,7 @@ class TeamsOracle {
   explicit TeamsOracle(const Story& story) : story_(story), starts_(story.jobs.size(), -1) {}
 
   std::vector<int> play() {
-    for (; std::ranges::count(starts_, -1) > 0; now_ += 10) {
+    for (; std::count(starts_.begin(), starts_.end(), -1) > 0; now_ += 10) {
       int free = story_.nodes;
       bool has_event = false;
       for (std::size_t j = 0; j < starts_.size(); ++j) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "actors/fair_use/sharing.h"
+#include "actors/planner/sharing.h"
 
 namespace tessera::core {
 

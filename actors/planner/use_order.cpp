@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "actors/fair_use/use_order.h"
+#include "actors/planner/use_order.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "actors/fair_use/sharing.h"
 #include "actors/fair_use/use_tracker.h"
 #include "actors/planner/reclaim.h"
+#include "actors/planner/sharing.h"
 
 namespace tessera::core {
 namespace {
@@ -26,17 +26,18 @@ bool fits_own_quota(const PlanContext& context, QuotaNode node, const Entrant& g
   for (std::size_t p = 0; p < workload.quota_requests.size(); ++p)
     asked.add(
         workload.quota_requests[p].times(gang.order.grows ? 1 : workload.gang.pod_sets[p].count));
-  return std::ranges::all_of(gang.queue->groups, [&](const PlanGroup& group) {
-    return std::ranges::any_of(group.flavors, [&](FlavorId flavor) {
-      return std::all_of(asked.begin(), asked.end(), [&](const topology::Amount& each) {
-        if (each.value == 0 || !group.covers(each.resource)) return true;
-        const auto column =
-            quota.column(node, context.definitions->flavors[index(flavor)].name, each.resource);
-        return !column ||
-               each.value <= own_quota(context, node, *column) - quota.usage(node, *column);
+  return std::all_of(
+      gang.queue->groups.begin(), gang.queue->groups.end(), [&](const PlanGroup& group) {
+        return std::any_of(group.flavors.begin(), group.flavors.end(), [&](FlavorId flavor) {
+          return std::all_of(asked.begin(), asked.end(), [&](const topology::Amount& each) {
+            if (each.value == 0 || !group.covers(each.resource)) return true;
+            const auto column =
+                quota.column(node, context.definitions->flavors[index(flavor)].name, each.resource);
+            return !column ||
+                   each.value <= own_quota(context, node, *column) - quota.usage(node, *column);
+          });
+        });
       });
-    });
-  });
 }
 
 }  // namespace
