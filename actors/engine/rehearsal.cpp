@@ -12,7 +12,7 @@ namespace {
 /// Plans these gangs, and ends them all again. Returns for each whether it was admitted.
 std::vector<bool> try_admissions(LocalEngine& engine, std::vector<Input> submits) {
   engine.submit(std::move(submits));
-  const CycleRecords records = engine.settle();
+  const auto records = engine.settle();
   const Cycle::Look state = engine.cycle().look();
   std::vector<Input> ends;
   std::vector<bool> starts;
