@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// UseTracker: charges the admitted gangs to their accounts in a UseLedger. The planner owns it.
+// Start here. UseTracker: charges admitted gangs to their accounts. The planner owns it.
 //
 // Charges reach the ledger with settle(), so a gang that is only booked again changes no entry.
 #pragma once

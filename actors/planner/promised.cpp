@@ -98,7 +98,7 @@ class PromisedTurns {
                                       books_, context_.rule());
   }
 
-  /// Other preemptors and their victims count twice against quota for now. As in
+  /// Until an eviction ends, both its preemptor and its victims count against quota. As in
   /// start_as_promised(), their promises need not count against quota that this gang was promised.
   Attempt grow_with_promised_quota(std::size_t w) {
     const GangId own = windows_[w].items[0].gang;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Start here. Sharing: which of the fair orders apply to a queue (docs/internals/fair-use.md).
+// Sharing: which of the fair orders apply to a queue (docs/internals/fair-use.md).
 #pragma once
 
 #include <string>
