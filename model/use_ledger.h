@@ -90,9 +90,6 @@ class UseLedger {
   std::int64_t half_life_ = 0, last_event_ = 0, resumes_at_ = 0;
 };
 
-/// Returns nothing unless the text is a UseRecord whose numbers are in their ranges.
-std::optional<UseRecord> read_use_record(std::string_view text);
-
 /// An account at one time, with its parts of what it and its siblings have together.
 struct AccountShare {
   AccountName account;

@@ -6,6 +6,7 @@
 
 #include "app/daemon/daemon.h"
 #include "ingest/reader/load_settings.h"
+#include "model/codec/record_text.h"
 
 namespace tessera::app {
 

@@ -28,4 +28,7 @@ std::string text_of_value(const T& value);
 template <class T>
 bool read_value(std::string_view& text, T& out);
 
+/// Returns nothing unless the text is a UseRecord whose numbers are in their ranges.
+std::optional<UseRecord> read_use_record(std::string_view text);
+
 }  // namespace tessera::core
