@@ -33,17 +33,17 @@ bool read_ready(ReadContext& context, const ObjectHeader& header, Value status) 
 }  // namespace
 
 topology::Labels read_labels(ReadContext& context, const ObjectHeader& header, Value root) {
-  topology::Labels labels;
+  std::vector<topology::Labels::Entry> labels;
   const Value entries = context.map(header, root["metadata"], "labels", "metadata");
+  labels.reserve(entries.size());
   for (Value entry = entries.first(); entry; entry = entry.next()) {
     if (entry.is(Type::kMap) || entry.is(Type::kSequence)) {
       context.error(header, entry, member("metadata.labels", entry.key()), "must be a text");
     } else {
-      labels.set(Symbol(entry.key()), Symbol(entry.text()));
+      labels.emplace_back(Symbol(entry.key()), Symbol(entry.text()));
     }
   }
-  labels.shrink_to_fit();
-  return labels;
+  return topology::Labels(std::move(labels));
 }
 
 std::vector<topology::Taint> read_taints(ReadContext& context, const ObjectHeader& header, Value in,

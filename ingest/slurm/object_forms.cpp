@@ -82,9 +82,10 @@ void read_instance(Site& site, Value instance) {
     layout.of_links = true;
     layout.units.push_back({Symbol(name), hosts, children, site.at(line_of(instance))});
   };
-  topology::Labels& labels = site.instances.emplace_back(host[0], topology::Labels()).second;
+  std::vector<topology::Labels::Entry> labels;
   for (Value v = instance["labels"].first(); v; v = v.next())
-    labels.set(Symbol(v.key()), Symbol(v.text()));
+    labels.emplace_back(v.key(), v.text());
+  site.instances.emplace_back(host[0], topology::Labels(std::move(labels)));
   Hosts below;
   for (Value v = layers.first(); v && !v.text().empty(); v = v.next()) {
     link(LayoutKind::kTree, v.text(), below.empty() ? host : Hosts(), below);

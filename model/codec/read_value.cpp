@@ -125,7 +125,15 @@ class CanonicalReader {
       return true;
     });
   }
-  bool read(topology::Labels& out) { return read_map<Symbol>(out); }
+  bool read(topology::Labels& out) {
+    std::vector<topology::Labels::Entry> entries;
+    const bool good = read_parts("{}", [&] {
+      auto& [key, value] = entries.emplace_back();
+      return read(key) && skip(":") && read(value);
+    });
+    out = topology::Labels(std::move(entries));
+    return good;
+  }
   bool read(Amounts& out) { return read_map<std::int64_t>(out); }
   bool read(ResourceFlavors& out) { return read_map<Symbol>(out); }
   bool read(DomainList& out) {

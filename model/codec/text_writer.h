@@ -148,10 +148,8 @@ class TextWriter {
     out_->close('}');
   }
   void write(const topology::Labels& labels) {
-    std::map<std::string_view, Symbol> sorted;  // Labels are not in byte order
-    for (const auto& [key, value] : labels) sorted.emplace(key.view(), value);
     out_->put('{');
-    for (const auto& [key, value] : sorted) write_entry(key, value);
+    for (const auto& [key, value] : labels.by_text()) write_entry(key.view(), value);
     out_->close('}');
   }
   void write(const Amounts& amounts) {

@@ -21,7 +21,9 @@ bool NodeSamples::count(const topology::NodeRecord& node, int sign, By by) {
   Sort& sort = at->second;
   if (is_new) {
     sort.sample.ready = node.usable();
-    for (const auto& [key, value] : node.labels) sort.sample.labels.set(key, key);
+    std::vector<topology::Labels::Entry> labels(node.labels.begin(), node.labels.end());
+    for (auto& [key, value] : labels) value = key;
+    sort.sample.labels = topology::Labels(std::move(labels));
     if (node.usable()) sort.nesting_keys = topology::nesting_keys(node.labels);
   }
   std::vector<topology::Symbol> values;

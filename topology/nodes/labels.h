@@ -6,6 +6,7 @@
 // both sides. A selector adds no symbols (asked_text.h).
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -15,20 +16,30 @@
 
 namespace tessera::topology {
 
+/// Copies share their entries, since a server has several copies of each node.
 class Labels {
  public:
+  using Entry = std::pair<Symbol, Symbol>;
+
+  Labels() = default;
+  /// The last entry of each key counts.
+  explicit Labels(std::vector<Entry> entries);
+
   std::optional<Symbol> find(Symbol key) const;
   std::optional<Symbol> find(const AskedText& key) const;
-  void set(Symbol key, Symbol value);  // a later value replaces an earlier one
-  bool empty() const { return entries_.empty(); }
-  std::size_t size() const { return entries_.size(); }
-  auto begin() const { return entries_.begin(); }  // sorted by Symbol id, not by text
-  auto end() const { return entries_.end(); }
-  void shrink_to_fit() { entries_.shrink_to_fit(); }
-  friend bool operator==(const Labels&, const Labels&) = default;
+  /// Adds or replaces one label. It copies all others, so use the constructor for many.
+  void set(Symbol key, Symbol value);
+  bool empty() const { return size() == 0; }
+  std::size_t size() const { return entries_ ? size_ : 0; }
+  const Entry* begin() const { return entries_.get(); }  // sorted by Symbol id, not by text
+  const Entry* end() const { return begin() + size(); }
+  /// Returns the entries in the byte order of their keys.
+  std::vector<Entry> by_text() const;
+  bool operator==(const Labels& other) const;
 
  private:
-  std::vector<std::pair<Symbol, Symbol>> entries_;
+  std::shared_ptr<const Entry[]> entries_;
+  std::size_t size_ = 0;
 };
 
 enum class LabelOperator : std::uint8_t { kIn, kNotIn, kExists, kDoesNotExist, kGt, kLt };

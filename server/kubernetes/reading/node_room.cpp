@@ -19,8 +19,10 @@ topology::NodeRecord node_record_of(const std::string& name, reader::Value node)
   record.ready = ingest::condition_is_true(node["status"], "Ready");
   record.unschedulable = node["spec"]["unschedulable"].text() == "true";
   record.allocatable = unused.amounts({}, node["status"], "allocatable", "status");
+  std::vector<topology::Labels::Entry> labels;
   for (reader::Value each = node["metadata"]["labels"].first(); each; each = each.next())
-    record.labels.set(Symbol(each.key()), Symbol(each.text()));
+    labels.emplace_back(each.key(), each.text());
+  record.labels = topology::Labels(std::move(labels));
   for (reader::Value each = node["spec"]["taints"].first(); each; each = each.next()) {
     const std::string_view effect = each["effect"].text();
     if (effect != "PreferNoSchedule")
