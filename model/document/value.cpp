@@ -8,8 +8,7 @@
 namespace tessera::reader {
 namespace {
 
-// Members. Up to this size a linear search over siblings is as fast as a tree. The labels of a node
-// are fewer.
+// Members. Up to this size a linear search over siblings is as fast as a tree.
 constexpr std::uint32_t kLargeMap = 64;
 
 }  // namespace
@@ -26,7 +25,7 @@ std::string_view Value::text() const {
   if (document_ == nullptr) return {};
   const Document::Node& node = document_->nodes_[index_];
   if (node.is_container()) return {};
-  return std::string_view(document_->texts_).substr(node.text_offset, node.text_size);
+  return {document_->texts_.data() + node.text_offset, node.text_size};
 }
 
 bool Value::boolean() const { return is(Type::kBool) && text() == "true"; }
@@ -126,11 +125,29 @@ std::uint32_t Document::end_of(std::uint32_t index) const {
   return index + 1;
 }
 
+char* Document::adopt(std::string text) {
+  constexpr std::size_t kBytesPerNode = 16;
+  clear();
+  texts_ = std::move(text);
+  nodes_.reserve(texts_.size() / kBytesPerNode);
+  return texts_.data();
+}
+
+/// Returns the offset of the text in `texts_`.
+inline std::uint32_t Document::keep(std::string_view text) {
+  if (text.empty()) return 0;
+  const std::less<const char*> is_before;
+  if (!is_before(text.data(), texts_.data()) &&
+      is_before(text.data(), texts_.data() + texts_.size()))
+    return static_cast<std::uint32_t>(text.data() - texts_.data());
+  texts_.append(text);
+  return static_cast<std::uint32_t>(texts_.size() - text.size());
+}
+
 void Document::key(std::string_view text, Position at) {
-  key_offset_ = static_cast<std::uint32_t>(texts_.size());
+  key_offset_ = keep(text);
   key_size_ = static_cast<std::uint32_t>(text.size());
   key_at_ = at;
-  texts_.append(text);
 }
 
 void Document::scalar(Type type, std::string_view text, Position at) { add(type, text, at); }
@@ -153,9 +170,8 @@ std::uint32_t Document::add(Type type, std::string_view text, Position at) {
   node.type = type;
   node.at = at;
   if (!node.is_container()) {
-    node.text_offset = static_cast<std::uint32_t>(texts_.size());
+    node.text_offset = keep(text);
     node.text_size = static_cast<std::uint32_t>(text.size());
-    texts_.append(text);
   }
   if (open_.empty()) return index;
 
@@ -167,31 +183,22 @@ std::uint32_t Document::add(Type type, std::string_view text, Position at) {
     node.key_offset = key_offset_;
     node.key_size = key_size_;
     node.key_at = key_at_;
-    if (parent.text_size >= kLargeMap) remember_key(open_.back(), index);
   }
   return index;
 }
 
 std::string_view Document::key_of(const Node& node) const {
-  return std::string_view(texts_).substr(node.key_offset, node.key_size);
-}
-
-void Document::remember_key(std::uint32_t map, std::uint32_t child) {
-  if (!large_.empty() && large_.back().map == map) {
-    large_.back().keys.emplace(key_of(nodes_[child]));
-    return;
-  }
-  LargeMap& large = large_.emplace_back();
-  large.map = map;
-  for (std::uint32_t entry = map + 1; entry != 0; entry = nodes_[entry].next) {
-    large.keys.emplace(key_of(nodes_[entry]));
-  }
+  return {texts_.data() + node.key_offset, node.key_size};
 }
 
 bool Document::has_key(std::string_view text) const {
   if (open_.empty() || last_child_.back() == 0) return false;
-  if (!large_.empty() && large_.back().map == open_.back()) {
-    return large_.back().keys.find(text) != large_.back().keys.end();
+  if (const std::uint32_t map = open_.back(); nodes_[map].text_size >= kLargeMap) {
+    if (large_.empty() || large_.back().map != map) large_.push_back({map, map + 1});
+    LargeMap& large = large_.back();
+    for (; large.next != last_child_.back(); large.next = nodes_[large.next].next)
+      large.keys.emplace(key_of(nodes_[large.next]));
+    return key_of(nodes_[large.next]) == text || large.keys.contains(text);
   }
   for (std::uint32_t entry = open_.back() + 1; entry != 0; entry = nodes_[entry].next) {
     if (key_of(nodes_[entry]) == text) return true;

@@ -81,6 +81,10 @@ class Document {
   /// Replaces what it holds by a copy of a tree of another Document. The root has no key.
   void copy(Value tree);
 
+  /// Clears the document, and takes a text that a parser may change in place. Keys and scalars that
+  /// lie in it are not copied. No others may be added while the returned address is in use.
+  char* adopt(std::string text);
+
   // Events. A key precedes each value of a map. The caller keeps begin/end balanced.
   void key(std::string_view text, Position at);
   void scalar(Type type, std::string_view text, Position at);
@@ -108,20 +112,20 @@ class Document {
   // The keys of an open map that is too large for a linear search. A tree, not a hash table, so
   // that hostile keys cannot make it slow.
   struct LargeMap {
-    std::uint32_t map = 0;
-    std::set<std::string, std::less<>> keys;
+    std::uint32_t map = 0, next = 0;  // The keys from this entry on may be missing.
+    std::set<std::string, std::less<>> keys = {};
   };
 
   std::uint32_t end_of(std::uint32_t index) const;
   std::uint32_t add(Type type, std::string_view text, Position at);
   std::string_view key_of(const Node& node) const;
-  void remember_key(std::uint32_t map, std::uint32_t child);
+  std::uint32_t keep(std::string_view text);
 
   std::vector<Node> nodes_;
   std::string texts_;
   std::vector<std::uint32_t> open_;        // containers being built
   std::vector<std::uint32_t> last_child_;  // parallel to open_, 0 = none yet
-  std::vector<LargeMap> large_;            // innermost last
+  mutable std::vector<LargeMap> large_;    // innermost last
   std::uint32_t key_offset_ = 0, key_size_ = 0;
   Position key_at_;
 };

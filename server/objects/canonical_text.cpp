@@ -8,14 +8,19 @@
 namespace tessera::live {
 namespace {
 
+/// This follows the text, since the parser does not say where it has found a boolean.
+constexpr std::string_view kBooleans("\0truefalse", 10);
+
 // NOLINTBEGIN(readability-identifier-naming): RapidJSON calls these names.
 class Builder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, Builder> {
  public:
-  Builder(reader::Document& out, std::uint32_t kept_depth)
-      : out_(out), most_depth_(kept_depth), kept_depth_(kept_depth) {}
+  Builder(reader::Document& out, std::uint32_t kept_depth, std::string_view booleans)
+      : out_(out), booleans_(booleans), most_depth_(kept_depth), kept_depth_(kept_depth) {}
 
   bool Null() { return add(reader::Type::kNull, ""); }
-  bool Bool(bool value) { return add(reader::Type::kBool, value ? "true" : "false"); }
+  bool Bool(bool value) {
+    return add(reader::Type::kBool, value ? booleans_.substr(1, 4) : booleans_.substr(5));
+  }
   bool RawNumber(const char* text, unsigned size, bool) {
     return add(reader::Type::kNumber, {text, size});
   }
@@ -55,6 +60,7 @@ class Builder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, Builder> 
   }
 
   reader::Document& out_;
+  const std::string_view booleans_;
   const std::uint32_t most_depth_;
   std::uint32_t kept_depth_;  // a map or list in one of this depth becomes null
   std::uint32_t depth_ = 0, parts_ = 0;
@@ -64,9 +70,10 @@ class Builder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, Builder> 
 template <unsigned kMoreFlags>
 bool parse_in_place(std::string& text, reader::Document& out, std::uint32_t kept_depth) {
   constexpr unsigned kFlags = rapidjson::kParseInsituFlag | rapidjson::kParseNumbersAsStringsFlag;
-  out.clear();
-  Builder builder(out, kept_depth);
-  rapidjson::InsituStringStream stream(text.data());
+  const std::size_t size = text.size();
+  char* const first = out.adopt(std::move(text.append(kBooleans)));
+  Builder builder(out, kept_depth, {first + size, kBooleans.size()});
+  rapidjson::InsituStringStream stream(first);
   return !rapidjson::Reader().Parse<kFlags | kMoreFlags>(stream, builder).IsError();
 }
 
