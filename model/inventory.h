@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "model/pod_record.h"
 #include "model/workload.h"
 #include "topology/domain_tree.h"
 #include "topology/nodes/node_filter.h"
@@ -119,32 +120,6 @@ struct NamespaceRecord {
   topology::Labels labels;
 };
 
-/// The quota that a pod which Tessera has released uses while no slot stands for it.
-struct PodCharge {
-  std::string cluster_queue;
-  ResourceFlavors flavors = {};
-  Amounts quota = {};
-};
-
-/// A bound, unfinished pod: use of its node unless its workload's assignment is in the input.
-struct PodRecord {
-  std::string namespace_name, name;
-  topology::AskedText node;
-  Amounts request;                // effective, without the pod slot
-  bool tas_annotated = false;     // carries one of the five TAS annotations
-  std::string workload;           // key() of the workload it belongs to, if that is in the input
-  std::string owner;              // "job/x" of a workload that is not in the input; empty: none
-  topology::AskedText kai_queue;  // KAI Queue that its workload names; empty: none
-  /// The node label whose domain the pod keeps exclusive groups out of. Empty: there is none, or
-  /// the groups of its workload say so.
-  topology::AskedText exclusive_label = {};
-  bool exclusive_in_all_namespaces = false;
-  bool terminating = false;
-  std::shared_ptr<const PodCharge> charge = {};
-
-  bool uses_quota() const { return charge || !kai_queue.empty(); }
-};
-
 /// An object that could not be read: an error names what is wrong with it.
 struct RefusedObject {
   std::string kind, namespace_name, name;
@@ -160,7 +135,7 @@ struct Inventory {
   std::vector<KaiQueueRecord> kai_queues;
   std::vector<AdmissionCheckRecord> checks;
   std::vector<NamespaceRecord> namespaces;
-  std::vector<PodRecord> pods;
+  PodList pods;
   std::vector<Workload> workloads;     // admitted, waiting and to be placed
   bool has_queues = false;             // any ClusterQueue, LocalQueue or Queue in the input
   bool has_flavors = false;            // any ResourceFlavor in the input

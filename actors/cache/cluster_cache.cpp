@@ -9,13 +9,17 @@
 namespace tessera::core {
 namespace {
 
+/// A tree has about one spare slot for every 16 nodes.
+std::size_t coming_nodes(std::size_t nodes) {
+  constexpr std::size_t kFew = 1024;
+  return std::max(std::min(kFew, nodes), nodes / 16);
+}
+
 /// Keeps room behind the nodes of live worlds. Returns for how many more.
 std::uint32_t make_room(WorldState& state) {
-  constexpr std::size_t kFew = 1024;
   if (state.own_nodes.empty()) return 0;
   const std::size_t nodes = state.own_nodes.size();
-  // A tree has about one spare slot for every 16 nodes.
-  const std::size_t coming = std::max(std::min(kFew, nodes), nodes / 16);
+  const std::size_t coming = coming_nodes(nodes);
   state.own_nodes.reserve(nodes + coming);
   state.nodes = state.own_nodes;
   return static_cast<std::uint32_t>(coming);
@@ -25,11 +29,12 @@ std::uint32_t make_room(WorldState& state) {
 
 WorldState state_of(const std::shared_ptr<const Inventory>& inventory, bool live) {
   WorldState state;
-  if (live) state.own_nodes = inventory->nodes;
-  state.nodes = live ? std::span<const topology::NodeRecord>(state.own_nodes) : inventory->nodes;
-  for (const PodRecord& pod : inventory->pods) {
-    state.pods.insert_or_assign({pod.namespace_name, pod.name}, pod);
+  if (live) {
+    state.own_nodes.reserve(inventory->nodes.size() + coming_nodes(inventory->nodes.size()));
+    state.own_nodes = inventory->nodes;
   }
+  state.nodes = live ? std::span<const topology::NodeRecord>(state.own_nodes) : inventory->nodes;
+  state.pods.insert(inventory->pods.pointers().begin(), inventory->pods.pointers().end());
   for (HeldAtStart& held : held_at_start(inventory)) {
     state.live.emplace(held.admitted.gang, std::move(held.admitted));
   }
@@ -56,7 +61,7 @@ ClusterCache::ClusterCache(WorldState state, std::span<const Flavor> flavors,
       is_live() || !state_.exclusive.empty() ? topology::TreeUse::kLive : topology::TreeUse::kOnce;
   cluster_ = std::make_unique<Cluster>(state_.nodes, flavors, profile, use, coming);
   current_ = std::make_unique<ClusterUsage>(*cluster_, flavors, ledger, index, topologies);
-  for (const auto& [key, pod] : state_.pods) index_pod(pod);
+  for (const PodPtr& pod : state_.pods) index_pod(*pod);
   for (const auto& [gang, admitted] : state_.live) {
     if (!admitted.workload->claimed_domain.empty())
       claiming_.emplace(admitted.workload->claimed_domain, gang);
@@ -74,8 +79,8 @@ void ClusterCache::book_state(ClusterUsage& books, RunningClaims& claims,
   books.count_pods(state_.pods, state_.live, profile_.pod_usage, accounting);
   for (const auto& [key, workload] : state_.exclusive)
     claims.set_workload(*workload, pods_of_.contains(key), books);
-  for (const auto& [key, pod] : state_.pods) {
-    if (!pod.exclusive_label.empty()) claims.set_pod(pod, true, books);
+  for (const PodPtr& pod : state_.pods) {
+    if (!pod->exclusive_label.empty()) claims.set_pod(*pod, true, books);
   }
 }
 
@@ -300,10 +305,9 @@ const KaiAmounts& ClusterCache::kai_total() {
   for (const topology::NodeRecord& node : state_.nodes) {
     if (node.usable()) sum.add(node.allocatable);
   }
-  for (const PodKey& key : current_->others().counted) {
-    const auto pod = state_.pods.find(key);
-    if (pod != state_.pods.end() && pod->second.kai_queue.empty() && pod->second.workload.empty())
-      sum.subtract(pod->second.request);
+  for (const PodPtr& pod : state_.pods) {
+    if (pod->kai_queue.empty() && pod->workload.empty() && current_->counts(*pod))
+      sum.subtract(pod->request);
   }
   kai_total_ = kai_amounts(sum);
   for (std::int64_t& each : *kai_total_) each = std::max<std::int64_t>(0, each);
@@ -470,7 +474,7 @@ std::vector<const PodRecord*> ClusterCache::pods_of(const std::string& workload)
   const auto found = pods_of_.find(workload);
   if (found == pods_of_.end()) return pods;
   for (const auto& [node, keys] : found->second) {
-    for (const PodKey& key : keys) pods.push_back(&state_.pods.at(key));
+    for (const PodKey& key : keys) pods.push_back(state_.pods.find(key)->get());
   }
   return pods;
 }
@@ -482,7 +486,7 @@ std::vector<const PodRecord*> ClusterCache::pods_of(const std::string& workload,
   if (found == pods_of_.end()) return pods;
   const auto here = found->second.find(node);
   if (here == found->second.end()) return pods;
-  for (const PodKey& key : here->second) pods.push_back(&state_.pods.at(key));
+  for (const PodKey& key : here->second) pods.push_back(state_.pods.find(key)->get());
   return pods;
 }
 
@@ -527,9 +531,9 @@ void ClusterCache::recount(const std::vector<const PodRecord*>& pods, const Admi
     counted.insert(counted.end(), strays.begin(), strays.end());
   }
   for (const PodRecord* pod : counted) current_->count_pod(*pod, profile_.pod_usage);
-  const auto& now = current_->others().counted;
+
   for (std::size_t i = 0; i < pods.size(); ++i) {
-    const bool counts = now.count({pods[i]->namespace_name, pods[i]->name}) > 0;
+    const bool counts = current_->counts(*pods[i]);
     if (pods[i]->charge) count_quota(*pods[i], admitted == nullptr || (stood_for && counts));
     if (before[i].has_value() == counts) continue;
     touched_.push_back(before[i] ? *before[i] : *cluster_->find_node(pods[i]->node.view()));
@@ -571,7 +575,7 @@ ClusterCache::Followed ClusterCache::update_pod(const PodRecord& record) {
   if (record.workload.empty()) kai_total_.reset();
   const PodKey key{record.namespace_name, record.name};
   Followed followed = delete_pod(key);
-  state_.pods.insert_or_assign(key, record);
+  state_.pods.insert(std::make_shared<PodRecord>(record));
   stale_ = stale_ || !follow_claims(record, true);
   index_pod(record);
   if (stale_) return give_up();
@@ -592,10 +596,10 @@ ClusterCache::Followed ClusterCache::update_pod(const PodRecord& record) {
 }
 
 ClusterCache::Followed ClusterCache::delete_pod(const PodKey& key) {
-  if (current_->others().counted.contains(key)) kai_total_.reset();
   const auto at = state_.pods.find(key);
   if (at == state_.pods.end()) return {};
-  const PodRecord record = at->second;
+  const PodRecord record = **at;
+  if (record.workload.empty()) kai_total_.reset();
   state_.pods.erase(at);
   const auto of_workload = pods_of_.find(record.workload);
   if (of_workload != pods_of_.end()) {

@@ -39,7 +39,7 @@ using PodKey = std::pair<std::string, std::string>;
 struct WorldState {
   std::span<const topology::NodeRecord> nodes;  // sorted by name
   std::vector<topology::NodeRecord> own_nodes;  // live worlds only: `nodes` shows these
-  std::map<PodKey, PodRecord> pods;             // bound
+  SortedPods pods;                              // bound
   std::unordered_map<GangId, Admitted> live;    // workloads that hold something
   /// By key, workloads of the input with exclusive groups. They own domains while pods of them run.
   std::map<std::string, std::shared_ptr<const Workload>> exclusive;

@@ -82,9 +82,10 @@ bool has_domains(const Admission& admission) {
                      [](const PodSetAssignment& each) { return !each.domains.empty(); });
 }
 
-void ClusterUsage::count_pods(const std::map<std::pair<std::string, std::string>, PodRecord>& pods,
+void ClusterUsage::count_pods(const SortedPods& pods,
                               const std::unordered_map<GangId, Admitted>& live,
                               config::PodUsage rule, Accounting& accounting) {
+  others_.rule = rule;
   if (pods.empty()) return;
   HoldersByKey assigned, holders;
   for (const auto& [gang, admitted] : live) {
@@ -93,28 +94,58 @@ void ClusterUsage::count_pods(const std::map<std::pair<std::string, std::string>
     }
     holders.emplace(admitted.workload->key(), admitted.workload.get());
   }
-  std::set<std::string> unknown;
-  for (const auto& [key, pod] : pods) {
+  std::vector<const PodRecord*> lone;
+  for (const PodPtr& each : pods) {
+    const PodRecord& pod = *each;
     if (pod.uses_quota())
-      count_quota(pod, !stands_for(holders, pod) || (pod.charge && others_.counted.contains(key)));
+      count_quota(pod, !stands_for(holders, pod) || (pod.charge && counts(pod)));
     // An assignment counts in place of its pods, except under Kueue's rule.
     const bool stood_for = rule == config::PodUsage::kAll && stands_for(assigned, pod);
-    if (stood_for && others_.counted.count(key) == 0) {
+    if (stood_for && !counts(pod)) {
       ++accounting.pods_of_known;
       continue;
     }
-    if (!count_pod(pod, rule)) {
-      if (rule != config::PodUsage::kAll && pod.tas_annotated) {
-        const bool known = !pod.workload.empty() && assigned.count(pod.workload) > 0;
-        ++(known ? accounting.pods_of_known : accounting.not_counted);
-      }
-      continue;
+    if (rule != config::PodUsage::kAll && pod.tas_annotated) {
+      const bool known = !pod.workload.empty() && assigned.count(pod.workload) > 0;
+      ++(known ? accounting.pods_of_known : accounting.not_counted);
+    } else if (pod.workload.empty()) {
+      lone.push_back(&pod);
+    } else if (count_pod(pod, rule)) {
+      ++accounting.bound_pods;
     }
-    ++accounting.bound_pods;
-    if (pod.workload.empty() && !pod.owner.empty())
-      unknown.insert(pod.namespace_name + " " + pod.owner);
   }
-  accounting.unknown_owners.assign(unknown.begin(), unknown.end());
+  count_lone_pods(lone, accounting);
+}
+
+/// Counts pods without a workload. Each node has many, so it is looked up and charged only once.
+void ClusterUsage::count_lone_pods(const std::vector<const PodRecord*>& pods,
+                                   Accounting& accounting) {
+  struct Use {
+    std::optional<topology::NodeId> node;
+    Amounts amounts;
+  };
+  std::unordered_map<std::string_view, Use> by_node;
+  std::set<PodName> owners;
+  for (const PodRecord* pod : pods) {
+    const auto [at, is_new] = by_node.try_emplace(pod->node.view());
+    if (is_new) at->second.node = cluster_->find_node(at->first);
+    if (!at->second.node) continue;
+    at->second.amounts.add(solver::pod_amounts(pod->request));
+    ++accounting.bound_pods;
+    if (!pod->owner.empty()) owners.insert(PodName(pod->namespace_name, pod->owner.view()));
+  }
+  for (const auto& [name, use] : by_node) {
+    if (use.node) count_use(use.amounts, *use.node);
+  }
+  accounting.unknown_owners.clear();
+  for (const auto& [namespace_name, owner] : owners)
+    accounting.unknown_owners.emplace_back(namespace_name).append(" ").append(owner);
+}
+
+bool ClusterUsage::counts(const PodRecord& pod) const {
+  if (!pod.workload.empty()) return others_.counted.contains({pod.namespace_name, pod.name});
+  return others_.rule && (others_.rule == config::PodUsage::kAll || !pod.tas_annotated) &&
+         cluster_->number_of(pod.node.view());
 }
 
 /// Under Kueue's rule it is the annotations that decide: pods with TAS annotations never count, and
@@ -123,14 +154,15 @@ std::optional<topology::NodeId> ClusterUsage::count_pod(const PodRecord& pod,
                                                         config::PodUsage rule) {
   if (rule != config::PodUsage::kAll && pod.tas_annotated) return std::nullopt;
   const std::optional<topology::NodeId> node = cluster_->find_node(pod.node.view());
-  if (!node || !others_.counted.emplace(pod.namespace_name, pod.name).second) return node;
-  count_use(pod, *node, 1);
+  if (!node) return node;
+  const bool is_new =
+      pod.workload.empty() || others_.counted.emplace(pod.namespace_name, pod.name).second;
+  if (is_new) count_use(solver::pod_amounts(pod.request), *node);
   return node;
 }
 
-/// `sign` is 1 for a pod that comes, and -1 for one that goes.
-void ClusterUsage::count_use(const PodRecord& pod, topology::NodeId node, int sign) {
-  const Amounts amounts = solver::pod_amounts(pod.request).times(sign);
+/// The amounts are negative for a pod that goes.
+void ClusterUsage::count_use(const Amounts& amounts, topology::NodeId node) {
   capacity_.add_pod(node, amounts);
   spares_.follow(node, capacity_);
   others_.pods[node].add(topology::without_locks(amounts));
@@ -173,9 +205,10 @@ void ClusterUsage::book_lock(Symbol lock) {
 }
 
 std::optional<topology::NodeId> ClusterUsage::discount_pod(const PodRecord& pod) {
-  if (others_.counted.erase({pod.namespace_name, pod.name}) == 0) return std::nullopt;
+  if (!counts(pod)) return std::nullopt;
+  others_.counted.erase({pod.namespace_name, pod.name});
   const std::optional<topology::NodeId> node = cluster_->find_node(pod.node.view());
-  count_use(pod, *node, -1);
+  count_use(solver::pod_amounts(pod.request).times(-1), *node);
   return node;
 }
 
@@ -461,7 +494,7 @@ ClusterUsage ClusterUsage::without(std::span<const GangId> gangs,
   std::set<std::string_view> owners;
   std::set<std::uint32_t> left;  // hosts of pods that own their domains by themselves
   for (const PodRecord* pod : pods) {
-    if (others_.counted.count({pod->namespace_name, pod->name}) == 0) continue;
+    if (!counts(*pod)) continue;
     if (!gone.emplace(pod->namespace_name, pod->name).second) continue;
     const std::optional<topology::NodeId> node = cluster_->find_node(pod->node.view());
     books.capacity_.remove_pod(*node, solver::pod_amounts(pod->request));

@@ -73,12 +73,13 @@ class ClusterUsage {
              std::span<const PodRecord* const> pods, Accounting& accounting);
   /// Counts the bound pods of the input as use, by the rule of the profile. After the admissions:
   /// their pods are settled.
-  void count_pods(const std::map<std::pair<std::string, std::string>, PodRecord>& pods,
-                  const std::unordered_map<GangId, Admitted>& live, config::PodUsage rule,
-                  Accounting& accounting);
+  void count_pods(const SortedPods& pods, const std::unordered_map<GangId, Admitted>& live,
+                  config::PodUsage rule, Accounting& accounting);
   /// Counts one pod for which no admission stands. Returns the node that it uses, or nothing if the
-  /// pod does not count. A pod that is counted already stays so.
+  /// pod does not count. A pod of a workload that is counted already stays so.
   std::optional<topology::NodeId> count_pod(const PodRecord& pod, config::PodUsage rule);
+  /// Returns true if the pod, which exists in this world, uses its node by itself.
+  bool counts(const PodRecord& pod) const;
   /// Undoes count_pod(), if the pod was counted.
   std::optional<topology::NodeId> discount_pod(const PodRecord& pod);
   /// Counts the quota that a pod uses in a KAI Queue, or ends that. Returns the changes, which
@@ -140,7 +141,8 @@ class ClusterUsage {
                  Held& held) const;
   bool may_claim(const Workload& workload, const Held& wanted, const Claims::List& own) const;
   void add_variants(const Workload& workload, const Admission& admission, Held& held);
-  void count_use(const PodRecord& pod, topology::NodeId node, int sign);
+  void count_use(const Amounts& amounts, topology::NodeId node);
+  void count_lone_pods(const std::vector<const PodRecord*>& pods, Accounting& accounting);
   void book_lock(Symbol lock);
 
   const Cluster* cluster_;

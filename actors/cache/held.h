@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <unordered_map>
@@ -16,6 +17,7 @@
 #include <vector>
 
 #include "actors/quota/ledger.h"
+#include "config/profile.h"
 #include "topology/capacity.h"
 
 namespace tessera::core {
@@ -72,7 +74,10 @@ struct Held {
 struct OthersUse {
   std::map<topology::NodeId, topology::Amounts> pods;  // without locks
   std::unordered_map<topology::Symbol, std::map<topology::NodeId, std::int64_t>> locks;
-  std::set<std::pair<std::string, std::string>> counted;  // (namespace, name)
+  /// These are the namespaces and names of the pods of workloads. Whether any other pod counts
+  /// follows from `rule`, which is absent in a world without pods.
+  std::set<std::pair<std::string, std::string>> counted;
+  std::optional<config::PodUsage> rule;
   std::map<std::pair<std::string, std::string>, std::vector<Held::Quota>> quota;
 };
 

@@ -10,7 +10,7 @@ LiveInventory::LiveInventory(Inventory inventory)
       flavors_(resolve_flavors(*inventory_)) {
   constexpr std::size_t kLeastRoom = 4096;
   inventory_->workloads.reserve(2 * inventory_->workloads.size() + kLeastRoom);
-  inventory_->pods.reserve(2 * inventory_->pods.size() + kLeastRoom);
+
   for (std::size_t i = 0; i < inventory_->workloads.size(); ++i)
     workloads_[inventory_->workloads[i].key()] = i;
   for (std::size_t i = 0; i < inventory_->pods.size(); ++i) index_pod(i);
@@ -18,7 +18,7 @@ LiveInventory::LiveInventory(Inventory inventory)
 
 void LiveInventory::index_pod(std::size_t position) {
   const PodRecord& pod = inventory_->pods[position];
-  pods_[{pod.namespace_name, pod.name}] = position;
+  pods_.insert_or_assign(pods_.end(), pod.key(), position);
   if (!pod.workload.empty()) pods_of_[pod.workload].insert(position);
 }
 
@@ -53,12 +53,9 @@ std::set<std::size_t> LiveInventory::pods_near(const InventoryChanges& changes) 
 }
 
 bool LiveInventory::has_room(const InventoryChanges& changes) const {
-  const auto new_pods = static_cast<std::size_t>(
-      std::count_if(changes.pods.begin(), changes.pods.end(),
-                    [](const auto& each) { return each.second.has_value(); }));
   return inventory_->workloads.size() + changes.workloads.size() <=
              inventory_->workloads.capacity() &&
-         pods_.size() + new_pods <= inventory_->pods.capacity() &&
+
          std::all_of(changes.nodes.begin(), changes.nodes.end(),
                      [&](const auto& node) { return place_of(node) != nullptr; });
 }
@@ -73,16 +70,16 @@ void LiveInventory::apply(const InventoryChanges& changes) {
   }
   for (const auto& [key, pod] : changes.pods) {
     if (const auto old = pods_.extract(key)) {
-      const PodRecord ended = std::exchange(inventory_->pods[old.mapped()], {});
+      const PodRecord ended = std::exchange(inventory_->pods.edit(old.mapped()), {});
       if (!ended.workload.empty()) pods_of_[ended.workload].erase(old.mapped());
       empty_pods_.push_back(old.mapped());
     }
     if (!pod) continue;
     if (empty_pods_.empty()) {
       empty_pods_.push_back(inventory_->pods.size());
-      inventory_->pods.emplace_back();
+      inventory_->pods.push_back({});
     }
-    inventory_->pods[empty_pods_.back()] = *pod;
+    inventory_->pods.edit(empty_pods_.back()) = *pod;
     index_pod(empty_pods_.back());
     empty_pods_.pop_back();
   }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // LiveInventory: an Inventory whose workloads, pods and nodes change while an engine points at it.
 //
-// Records never move. A changed workload gets a new position, out of a limited number, and the old
-// one stays as it is. A pod that ends becomes empty, until a later pod takes its position. A node
-// changes in its place, and keeps its domains and flavors. One thread at a time.
+// Workloads and nodes never move. A changed workload gets a new position, out of a limited number,
+// and the old one stays as it is. A pod that ends becomes empty, until a later pod takes its
+// position. A node changes in its place, and keeps its domains and flavors. One thread at a time.
 #pragma once
 
 #include <map>
@@ -53,7 +53,7 @@ class LiveInventory {
   std::vector<Flavor> flavors_;
   std::vector<std::size_t> empty_pods_;
   std::unordered_map<std::string, std::size_t> workloads_;
-  std::map<std::pair<std::string, std::string>, std::size_t> pods_;
+  std::map<PodName, std::size_t> pods_;
   std::unordered_map<std::string, std::set<std::size_t>> pods_of_;  // by workload
 };
 

@@ -44,7 +44,7 @@ Inventory with_admissions(Inventory inventory, const PlanContext& context,
 InventoryChanges changes_of(const Scenario& scenario, const LiveInventory& live) {
   InventoryChanges changes{{}, {}, scenario.nodes};
   for (const std::string& key : scenario.finished) changes.workloads[key].reset();
-  const std::vector<PodRecord>& pods = live.inventory()->pods;
+  const PodList& pods = live.inventory()->pods;
   for (const std::size_t pod : live.pods_near(changes))
     changes.pods[{pods[pod].namespace_name, pods[pod].name}].reset();
   for (const auto& key : scenario.pods) changes.pods[key].reset();

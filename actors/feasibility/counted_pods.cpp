@@ -23,7 +23,7 @@ CountedPods::CountedPods(const Inventory& inventory, const ClusterUsage& books,
     : inventory_(&inventory),
       books_(&books),
       workloads_(workloads != nullptr ? workloads : &own_workloads_) {
-  const std::vector<PodRecord>& pods = inventory.pods;
+  const PodList& pods = inventory.pods;
   const bool named = workloads == nullptr &&
                      std::any_of(pods.begin(), pods.end(),
                                  [](const PodRecord& pod) { return !pod.workload.empty(); });
@@ -35,7 +35,7 @@ CountedPods::CountedPods(const Inventory& inventory, const ClusterUsage& books,
 
 std::vector<std::vector<std::size_t>*> CountedPods::lists_of(std::size_t pod) {
   const PodRecord& record = inventory_->pods[pod];
-  if (!books_->others().counted.contains({record.namespace_name, record.name})) return {};
+  if (!books_->counts(record)) return {};
   std::vector lists = {&by_owner_[{record.namespace_name, name_of(pod)}]};
   if (const auto node = books_->cluster().find_node(record.node.view()))
     lists.push_back(&by_node_[topology::index(*node)]);
@@ -63,7 +63,7 @@ std::span<const std::size_t> CountedPods::of(const std::string& namespace_name,
 std::string CountedPods::name_of(std::size_t pod) const {
   if (const auto workload = workload_of(pod)) return display_name(inventory_->workloads[*workload]);
   const PodRecord& record = inventory_->pods[pod];
-  return record.owner.empty() ? "pod/" + record.name : record.owner;
+  return record.owner.empty() ? "pod/" + record.name : record.owner.str();
 }
 
 std::optional<std::size_t> CountedPods::workload_of(std::size_t pod) const {

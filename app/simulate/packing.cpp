@@ -123,8 +123,8 @@ Packing pack_again(core::Inventory inventory, const std::vector<std::string>& wo
     found->second = i;
     ask_again(inventory.workloads[i]);
   }
-  std::erase_if(inventory.pods,
-                [&](const core::PodRecord& pod) { return positions.contains(pod.workload); });
+  std::erase_if(inventory.pods.pointers(),
+                [&](const core::PodPtr& pod) { return positions.contains(pod->workload); });
   for (core::LocalQueueRecord& queue : inventory.local_queues) queue.stop = core::StopPolicy::kNone;
   for (core::ClusterQueueRecord& queue : inventory.cluster_queues)
     queue.stop = core::StopPolicy::kNone;

@@ -150,8 +150,9 @@ class Linker {
     std::string pod_set = {};  // of a managed pod, as the next
     std::int64_t rank = -1;
   };
-  std::vector<Member> members_;                               // parallel to the pods
-  std::vector<std::optional<std::size_t>> pod_owners_;        // parallel to inventory.pods
+  std::vector<Member> members_;  // parallel to the pods
+  std::vector<core::PodRecord> bound_;
+  std::vector<std::optional<std::size_t>> pod_owners_;        // parallel to bound_
   std::vector<std::pair<std::size_t, std::size_t>> managed_;  // pods, and their workloads
   UnsizedPodSets unsized_{context_.pod_resources};
   std::set<std::string> running_pods_, ended_pods_;  // of -f, that belong to no workload
@@ -364,7 +365,7 @@ void Linker::add_pod(std::size_t at) {
     // If a job has no Workload object, only its bound pods show that it runs.
     linked.running = linked.running || (!linked.from_object && !linked.of_pods);
   } else {
-    if (!owned) pod.record.owner = absent_owner(pod.header);
+    if (!owned) pod.record.owner = topology::AskedText(absent_owner(pod.header));
     if (asked) {
       running_pods_.insert(pod.header.namespace_name + "/" + pod.header.name + " on " +
                            pod.record.node.str());
@@ -373,7 +374,7 @@ void Linker::add_pod(std::size_t at) {
   if (!owner || !linked_[*owner].workload.gang.has_exclusive_group())
     read_exclusive_label(pod.header, pod.record);
   pod.record.kai_queue = topology::AskedText(kai_queue);
-  context_.inventory.pods.push_back(keep_ == Keep::kNothing ? std::move(pod.record) : pod.record);
+  bound_.push_back(keep_ == Keep::kNothing ? std::move(pod.record) : pod.record);
 }
 
 /// Names workloads in byte order of namespace, kind, name and apiVersion. So the same workload gets
@@ -397,13 +398,11 @@ void Linker::name_all() {
 }
 
 void Linker::name_pods() {
-  std::vector<core::PodRecord>& pods = context_.inventory.pods;
-  for (std::size_t i = 0; i < pods.size(); ++i) {
-    if (pod_owners_[i]) pods[i].workload = linked_[*pod_owners_[i]].workload.key();
+  for (std::size_t i = 0; i < bound_.size(); ++i) {
+    if (pod_owners_[i]) bound_[i].workload = linked_[*pod_owners_[i]].workload.key();
+    context_.inventory.pods.push_back(std::move(bound_[i]));
   }
-  std::sort(pods.begin(), pods.end(), [](const core::PodRecord& a, const core::PodRecord& b) {
-    return std::tie(a.namespace_name, a.name) < std::tie(b.namespace_name, b.name);
-  });
+  context_.inventory.pods.sort();
 }
 
 /// A new object of -f without a creation time was made now: it is the newest of the run. Its time

@@ -27,13 +27,9 @@ void check_device_claims(core::Workload& workload) {
 }
 
 /// Returns null if the pod has no node.
-core::PodRecord* bound_pod_of(const core::GangSeat& seat, std::vector<core::PodRecord>& pods) {
-  const auto key = std::tie(seat.namespace_name, seat.pod);
-  const auto found = std::partition_point(pods.begin(), pods.end(), [&](const auto& pod) {
-    return std::tie(pod.namespace_name, pod.name) < key;
-  });
-  return found != pods.end() && std::tie(found->namespace_name, found->name) == key ? &*found
-                                                                                    : nullptr;
+core::PodRecord* bound_pod_of(const core::GangSeat& seat, core::PodList& pods) {
+  const std::size_t position = pods.find({seat.namespace_name, seat.pod});
+  return position == pods.size() ? nullptr : &pods.edit(position);
 }
 
 /// Adds the labels that `other` selects, unless `filter` selects other values of them.
@@ -147,8 +143,9 @@ void settle_managed_gangs(ReadContext& context, const config::Settings& settings
     if (linked.marks[i].managed) check_device_claims(context.inventory.workloads[i]);
   }
   settle_seats(context, settings, linked);
-  for (core::PodRecord& pod : context.inventory.pods) {
-    if (!pod.charge) continue;
+  for (std::size_t i = 0; i < context.inventory.pods.size(); ++i) {
+    if (!context.inventory.pods[i].charge) continue;
+    core::PodRecord& pod = context.inventory.pods.edit(i);
     auto charge = std::make_shared<core::PodCharge>(*pod.charge);
     charge->quota = quota_request(pod.request, settings.resources);
     charge->quota.set(topology::pods_resource(), 1);

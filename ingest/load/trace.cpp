@@ -314,7 +314,7 @@ std::vector<core::Workload> Trace::link(ReadContext& context, const config::Kind
       line_of.push_back(i);
     }
     one.inventory.workloads.clear();
-    one.inventory.pods.clear();
+    one.inventory.pods = {};
   }
   std::swap(one.pod_resources, context.pod_resources);
   fold_warnings(one.name_faults, 0);
@@ -377,8 +377,8 @@ void Trace::settle_history(ReadContext& context, Loaded& out) {
     workload.status.finished = true;
     again.insert(workload.key());
   }
-  std::erase_if(context.inventory.pods,
-                [&](const core::PodRecord& pod) { return again.contains(pod.workload); });
+  std::erase_if(context.inventory.pods.pointers(),
+                [&](const core::PodPtr& pod) { return again.contains(pod->workload); });
   std::erase_if(out.waiting_state,
                 [&](std::size_t i) { return context.inventory.workloads[i].status.finished; });
 }

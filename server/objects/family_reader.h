@@ -39,7 +39,7 @@ struct Linked {
     std::optional<std::set<std::string>> bound_pods = {};
   };
   std::vector<Gang> gangs;
-  std::vector<core::PodRecord> pods;  // bound
+  core::PodList pods;  // bound
   std::vector<core::RefusedObject> refused;
   std::vector<core::GangSeat> seats = {};
   std::set<std::string> asked_classes = {};  // as of ReadContext

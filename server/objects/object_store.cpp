@@ -582,8 +582,9 @@ ObjectStore::BoundPods ObjectStore::pods_of(const Family& family,
     out.unknown_gangs = out.unknown_gangs || at == names.end();
     renamed[read.workload.key()] = at == names.end() ? "" : at->second;
   }
-  for (core::PodRecord& pod : out.pods) {
-    if (const auto at = renamed.find(pod.workload); at != renamed.end()) pod.workload = at->second;
+  for (std::size_t i = 0; i < out.pods.size(); ++i) {
+    if (const auto at = renamed.find(out.pods[i].workload); at != renamed.end())
+      out.pods.edit(i).workload = at->second;
   }
   for (core::GangSeat& seat : out.seats) {
     if (const auto at = renamed.find(seat.gang); at != renamed.end()) seat.gang = at->second;
@@ -592,26 +593,28 @@ ObjectStore::BoundPods ObjectStore::pods_of(const Family& family,
 }
 
 /// `pods`: by name.
-void ObjectStore::take_pods(const Family& family, const std::vector<core::PodRecord>& pods) {
+void ObjectStore::take_pods(const Family& family, const core::PodList& pods) {
   for (Entry* entry : family) {
     if (!entry->is_pod) continue;
-    const std::string_view name = entry->object ? std::string_view(entry->object->name) : "";
-    const auto at = std::partition_point(pods.begin(), pods.end(),
-                                         [&](const auto& pod) { return pod.name < name; });
+    const std::size_t position =
+        entry->object ? pods.find({entry->object->namespace_name, entry->object->name})
+                      : pods.size();
+    const core::PodPtr at = position < pods.size() ? pods.pointers()[position] : nullptr;
     if (entry->pod) gangs_.count_pod(*entry->pod, entry->ready, -1);
     if (const auto pending = pending_.find(entry); pending != pending_.end())
       entry->ready = pending->second.ready.value_or(entry->ready);
-    const bool gone = at == pods.end() || at->name != name;
-    if (entry->pod && !entry->pod->terminating && (gone || at->terminating))
+
+    if (entry->pod && !entry->pod->terminating && (!at || at->terminating))
       gangs_.note_ended_pod(*entry->pod);
-    if (gone) {
-      if (entry->pod)
-        derived_.inputs.emplace_back(core::PodDelete{entry->pod->namespace_name, entry->pod->name});
-      entry->pod = nullptr;
+    if (!at) {
+      if (!entry->pod) continue;
+      derived_.inputs.emplace_back(core::PodDelete{entry->pod->namespace_name, entry->pod->name});
+      derived_.pods.push_back({std::exchange(entry->pod, nullptr), true});
       continue;
     }
     if (!entry->pod || core::text_of_value(*entry->pod) != core::text_of_value(*at)) {
-      entry->pod = std::make_shared<core::PodRecord>(*at);
+      entry->pod = at;
+      derived_.pods.push_back({at});
       derived_.inputs.emplace_back(core::PodUpdate{*at});
       gangs_.note_new_pod(at->workload);
     }

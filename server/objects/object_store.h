@@ -31,10 +31,16 @@ struct Change {
   bool resizes = false;                // other admitted gangs follow its new number of pods
 };
 
+struct PodChange {
+  core::PodPtr record;
+  bool is_gone = false;
+};
+
 /// What differs, besides WorkloadStore::touched().
 struct Derived {
   ClusterChanges cluster;
-  std::vector<core::Input> inputs;    // of those changes, and of pods
+  std::vector<core::Input> inputs;  // of those changes, and of pods
+  std::vector<PodChange> pods;
   std::vector<core::GangSeat> seats;  // of managed pods, if they differ
   std::uint64_t hash = 0;             // of the inputs and of the gangs
   bool restarts = false;  // pods of exclusive groups run without an admission: only a new engine
@@ -109,7 +115,7 @@ class ObjectStore {
     std::optional<ingest::ReplicaRange> only_replicas;  // as of Probe, if this is its only change
   };
   struct BoundPods {
-    std::vector<core::PodRecord> pods;
+    core::PodList pods;
     std::vector<core::GangSeat> seats;
     bool unknown_gangs = false;  // the objects make gangs that are not among the names
   };
@@ -133,7 +139,7 @@ class ObjectStore {
   Names end_gangs(const Family& family, const Linked& linked, std::vector<std::string>& unread);
   std::string take_gang(Linked::Gang read, const std::string& key);
   BoundPods pods_of(const Family& family, const std::vector<std::string>& keys, const Names& names);
-  void take_pods(const Family& family, const std::vector<core::PodRecord>& pods);
+  void take_pods(const Family& family, const core::PodList& pods);
   void take_seats(std::vector<core::GangSeat> seats, const Names& renamed);
   void mark_active_jobs();
   void done(Entry& entry);

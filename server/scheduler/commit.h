@@ -14,7 +14,7 @@
 #include "model/use_ledger.h"
 #include "server/api/item.h"
 #include "server/journal/row.h"
-#include "server/objects/cluster_objects.h"
+#include "server/objects/object_store.h"
 #include "server/scheduler/life_event.h"
 #include "server/scheduler/setup.h"
 
@@ -45,8 +45,8 @@ struct Commit {
       split_domains;  // These are DomainWatch's warnings.
 
   // For explanations.
-  live::Nodes nodes;              // null: it is gone
-  std::vector<core::Input> pods;  // PodUpdate and PodDelete
+  live::Nodes nodes;  // null: it is gone
+  std::vector<live::PodChange> pods;
   /// Gangs that run without a Workload, by key. Null: it is no such gang any more.
   std::vector<std::pair<std::string, live::GangPtr>> unshown;
   std::shared_ptr<const Basis> basis;  // null: as before

@@ -91,7 +91,7 @@ EngineFeed::EngineFeed(live::ObjectStore& objects, const MakeEngine& make, const
   std::future<void> copied = std::async([&] {
     state->nodes = live::records_of(objects.cluster().nodes());
     for (const auto& [key, entry] : objects.entries()) {
-      if (entry->pod) state->pods.push_back(*entry->pod);
+      if (entry->pod) state->pods.pointers().push_back(entry->pod);
     }
   });
   std::vector<core::Input> submits = add_gangs(*state);

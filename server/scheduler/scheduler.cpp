@@ -321,11 +321,7 @@ void Scheduler::write_use() {
 
 void Scheduler::note_pods(live::Derived& derived) {
   std::move(derived.seats.begin(), derived.seats.end(), std::back_inserter(commit_.seats));
-  for (const core::Input& input : derived.inputs) {
-    if (std::holds_alternative<core::PodUpdate>(input) ||
-        std::holds_alternative<core::PodDelete>(input))
-      commit_.pods.push_back(input);
-  }
+  std::move(derived.pods.begin(), derived.pods.end(), std::back_inserter(commit_.pods));
 }
 
 /// Admissions come last, so that an effect that frees nodes has a lower id than one that uses them.
@@ -575,7 +571,7 @@ Commit Scheduler::everything() {
     show(object.kind->is_workload()
              ? api::find_item(objects_, *object.kind, object.namespace_name, object.name)
              : api::Item{entry->object});
-    if (entry->pod) out.pods.emplace_back(core::PodUpdate{*entry->pod});
+    if (entry->pod) out.pods.push_back({entry->pod});
   }
   for (const auto& [key, gang] : objects_.gangs().all()) {
     if (!gang->stored && gang->shown()) show({nullptr, gang});

@@ -38,7 +38,7 @@ core::Inventory inventory_of(const ClusterState& state, std::int64_t now) {
   if (state.basis->setup.role != ClusterRole::kNone) live::add_implicit_cohorts(inventory);
   inventory.nodes.reserve(state.nodes.size());
   for (const auto& node : state.nodes) inventory.nodes.push_back(*node);
-  for (const auto& pod : state.pods) inventory.pods.push_back(*pod);
+  inventory.pods.pointers() = state.pods;
   for (const live::GangPtr& gang : state.gangs)
     inventory.workloads.push_back(workload_of(*gang, now));
   return inventory;

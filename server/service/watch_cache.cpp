@@ -46,7 +46,7 @@ void WatchCache::take(Commit& commit, std::size_t most_events) {
     if (!node) nodes_.erase(at);
     touch("", name.str(), Of::kNode);
   }
-  for (core::Input& input : commit.pods) take(input);
+  for (const live::PodChange& each : commit.pods) take(each);
   for (const auto& [key, gang] : commit.unshown) {
     touch(key.substr(0, key.find('/')), key.substr(key.find('/') + 1), Of::kGang);
     unshown_.erase(key);
@@ -79,7 +79,8 @@ void WatchCache::touch(const std::string& namespace_name, const std::string& nam
 void WatchCache::take(ItemChange& change, std::uint64_t hash, bool makes_event) {
   const api::Item& item = change.item;
   Shelf& shelf = shelves_[&item.kind()];
-  const auto at = shelf.entries.try_emplace(position(item.namespace_name(), item.name())).first;
+  const auto at =
+      shelf.entries.try_emplace(shelf.entries.end(), position(item.namespace_name(), item.name()));
   Entry& entry = at->second;
   if (change.gone && entry.item && entry.item.uid() != item.uid()) return;
   if (item.kind().is_workload()) touch(item.namespace_name(), item.name(), Of::kGang);
@@ -93,14 +94,14 @@ void WatchCache::take(ItemChange& change, std::uint64_t hash, bool makes_event) 
   order_.push_back(&shelf);
 }
 
-void WatchCache::take(core::Input& input) {
-  if (auto* pod = std::get_if<core::PodUpdate>(&input)) {
-    touch(pod->record.namespace_name, pod->record.name, Of::kPod);
-    auto& kept = pods_[position(pod->record.namespace_name, pod->record.name)];
-    kept = std::make_shared<core::PodRecord>(std::move(pod->record));
-  } else if (const auto* ended = std::get_if<core::PodDelete>(&input)) {
-    touch(ended->namespace_name, ended->name, Of::kPod);
-    pods_.erase(position(ended->namespace_name, ended->name));
+void WatchCache::take(const live::PodChange& change) {
+  const core::PodPtr& pod = change.record;
+  touch(pod->namespace_name, pod->name, Of::kPod);
+  const auto at = pods_.insert(pods_.end(), pod);  // A list brings its pods in order.
+  if (change.is_gone) {
+    pods_.erase(at);
+  } else if (*at != pod) {
+    pods_.insert(pods_.erase(at), pod);
   }
 }
 
@@ -205,8 +206,8 @@ std::optional<StateChanges> WatchCache::changes_since(std::uint64_t seq) const {
   out.use = shared_use();
   for (auto each = touches_.rbegin(); each != touches_.rend() && each->seq > seq; ++each) {
     if (each->of == Of::kPod) {
-      const auto pod = pods_.find(position(each->namespace_name, each->name));
-      out.pods[{each->namespace_name, each->name}] = pod == pods_.end() ? nullptr : pod->second;
+      const auto pod = pods_.find(core::PodName(each->namespace_name, each->name));
+      out.pods[{each->namespace_name, each->name}] = pod == pods_.end() ? nullptr : *pod;
     } else if (each->of == Of::kNode) {
       const topology::Symbol name(each->name);
       const auto node = nodes_.find(name);
@@ -228,7 +229,7 @@ ClusterState WatchCache::state(bool whole) const {
   if (!whole) return out;
   for (const auto& [key, gang] : unshown_) out.gangs.push_back(gang);
   for (const auto& [name, node] : nodes_) out.nodes.push_back(node);
-  for (const auto& [place, pod] : pods_) out.pods.push_back(pod);
+  out.pods.assign(pods_.begin(), pods_.end());
   return out;
 }
 

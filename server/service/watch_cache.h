@@ -64,7 +64,7 @@ class WatchCache {
     std::shared_ptr<const Basis> basis;
   };
 
-  /// The first commit is what recovery found: it makes no events. Takes its pods apart.
+  /// The first commit is what recovery found: it makes no events.
   void take(Commit& commit, std::size_t most_events);
 
   Mark mark() const;
@@ -108,7 +108,7 @@ class WatchCache {
   void touch(const std::string& namespace_name, const std::string& name, Of of);
   live::GangPtr gang_of(const Touch& touch) const;
   void take(ItemChange& change, std::uint64_t hash, bool makes_event);
-  void take(core::Input& input);
+  void take(const live::PodChange& change);
   const Shelf& shelf(const live::ApiKind& kind) const;
   std::shared_ptr<const core::UseLedger> shared_use() const;
   bool knows(const Shelf& shelf, std::uint64_t version) const;
@@ -122,7 +122,7 @@ class WatchCache {
   core::UseLedger use_;
   mutable std::shared_ptr<const core::UseLedger> shared_use_;  // It is null after a change.
   live::Nodes nodes_;
-  std::map<std::string, std::shared_ptr<const core::PodRecord>> pods_;
+  core::SortedPods pods_;
   std::map<std::string, live::GangPtr> unshown_;
   std::deque<Touch> touches_;
   std::uint64_t touches_since_ = 0;  // they tell all that has changed after this row

@@ -218,7 +218,7 @@ core::PodRecord& ClusterBuilder::bound_pod(const std::string& name, const std::s
   record.node = Symbol(node);
   record.request = amounts(gpus);
   inventory_.pods.push_back(std::move(record));
-  return inventory_.pods.back();
+  return inventory_.pods.edit(inventory_.pods.size() - 1);
 }
 
 core::Inventory ClusterBuilder::build() const {
@@ -232,7 +232,7 @@ core::Inventory ClusterBuilder::build() const {
   std::sort(inventory.kai_queues.begin(), inventory.kai_queues.end(), by_name);
   std::sort(inventory.local_queues.begin(), inventory.local_queues.end(), by_name);
   std::sort(inventory.workloads.begin(), inventory.workloads.end(), by_name);
-  std::sort(inventory.pods.begin(), inventory.pods.end(), by_name);
+  inventory.pods.sort();
   return inventory;
 }
 

@@ -39,12 +39,12 @@ std::string finish(Inventory& inventory, const std::string& subject) {
       workload.status.finished = true;
     }
     const auto gone = [&](const core::PodRecord& pod) {
-      return "pod/" + pod.name == name || pod.owner == name ||
+      return "pod/" + pod.name == name || pod.owner.view() == name ||
              std::count(ended.begin(), ended.end(), pod.workload) > 0;
     };
-    const auto kept = std::remove_if(inventory.pods.begin(), inventory.pods.end(), gone);
-    if (!found && kept == inventory.pods.end()) return name + " is nothing that could end";
-    inventory.pods.erase(kept, inventory.pods.end());
+    const auto removed =
+        std::erase_if(inventory.pods.pointers(), [&](const auto& pod) { return gone(*pod); });
+    if (!found && removed == 0) return name + " is nothing that could end";
   }
   return "";
 }

@@ -238,7 +238,7 @@ TEST_P(Admissions, AreBookedByWhatTheyCarry) {
 TEST_P(Admissions, FollowTheirPods) {
   const Inventory all = inventory_of(GetParam());
   auto without = std::make_shared<Inventory>(all);
-  without->pods.clear();
+  without->pods = {};
   EngineOptions options;
   options.live = true;
   const auto definitions =
@@ -264,7 +264,8 @@ TEST(AdmissionsInKueuesRule, AnnotatedPodsAreNoUseWhereverTheyRun) {
   EngineOptions options;
   options.profile.pod_usage = config::PodUsage::kKueueNonTas;
   for (const bool annotated : {true, false}) {
-    for (PodRecord& pod : inventory.pods) pod.tas_annotated = annotated;
+    for (std::size_t i = 0; i < inventory.pods.size(); ++i)
+      inventory.pods.edit(i).tas_annotated = annotated;
     const PlannerState planner(
         std::make_shared<const Definitions>(std::make_shared<const Inventory>(inventory)), options);
     EXPECT_EQ(free_text(planner.worlds().current()), annotated ? "a=8 b=0" : "a=0 b=0");
@@ -274,7 +275,7 @@ TEST(AdmissionsInKueuesRule, AnnotatedPodsAreNoUseWhereverTheyRun) {
 
 TEST(AdmissionsOfOddPods, APodThatAsksForMoreThanItsPodSetStillTakesItsSeat) {
   Inventory inventory = inventory_of({"", kTwo, kHosts, {"f host a:2"}, "a:2", "", ""});
-  inventory.pods[1].request.set(topology::gpu_resource(), 3);
+  inventory.pods.edit(1).request.set(topology::gpu_resource(), 3);
   const PlannerState planner(
       std::make_shared<const Definitions>(std::make_shared<const Inventory>(inventory)), {});
   EXPECT_EQ(free_text(planner.worlds().current()), "a=6 b=8");
@@ -285,7 +286,7 @@ TEST(AdmissionsOfOddPods, APodOfAnotherPodSetTakesNoSeatOfThisOne) {
       inventory_of({"", kTwo, kHosts, {"f host a:1", "f host b:1"}, "a:1", "", ""});
   Workload& workload = inventory.workloads.front();
   workload.gang.pod_sets[1].request.set(topology::gpu_resource(), 3);
-  inventory.pods[0].request.set(topology::gpu_resource(), 3);
+  inventory.pods.edit(0).request.set(topology::gpu_resource(), 3);
   const PlannerState planner(
       std::make_shared<const Definitions>(std::make_shared<const Inventory>(inventory)), {});
   EXPECT_EQ(free_text(planner.worlds().current()), "a=4 b=5");

@@ -62,7 +62,10 @@ class Life {
     return std::string(found != nullptr ? phase_name(found->phase) : "Finished");
   }
   std::size_t pods_of_planner() const {
-    return engine_->planner().worlds().current().others().counted.size();
+    std::int64_t pods = 0;
+    for (const auto& [node, use] : engine_->planner().worlds().current().others().pods)
+      pods += use.get(topology::pods_resource());
+    return static_cast<std::size_t>(pods);
   }
   /// GPUs in use for planner, shards, ledger and quota root, which must agree.
   std::int64_t gpus() const {

@@ -70,7 +70,7 @@ Inventory shuffled(Inventory inventory, std::uint32_t seed) {
   shuffle(inventory.kai_queues, random);
   shuffle(inventory.local_queues, random);
   shuffle(inventory.flavors, random);
-  shuffle(inventory.pods, random);
+  shuffle(inventory.pods.pointers(), random);
   return inventory;
 }
 

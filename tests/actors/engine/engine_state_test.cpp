@@ -170,8 +170,8 @@ INSTANTIATE_TEST_SUITE_P(Cases, BoundPods, testing::ValuesIn(kPodCases),
 TEST(State, OwnersThatAreNotInTheInputAreNamedOnce) {
   ClusterBuilder builder;
   builder.hosts("b/r1/a:8");
-  builder.bound_pod("p1", "a", 1).owner = "job/x";
-  builder.bound_pod("p2", "a", 1).owner = "job/x";
+  builder.bound_pod("p1", "a", 1).owner = topology::AskedText("job/x");
+  builder.bound_pod("p2", "a", 1).owner = topology::AskedText("job/x");
   const Inventory inventory = builder.build();
   const OfflineScheduler engine(inventory, {});
   EXPECT_EQ(engine.accounting().unknown_owners, std::vector<std::string>{"ns job/x"});

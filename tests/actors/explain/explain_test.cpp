@@ -283,7 +283,7 @@ TEST(Binding, CountsWhatEarlierPodSetsLeave) {
 TEST(Binding, OfBoundPodsTheirOwnerBlocksUnlessTheyUseOtherThings) {
   ClusterBuilder builder = two_racks();
   for (const char* host : {"a1", "a2", "c1", "c2"})
-    builder.bound_pod(std::string("p-") + host, host, 1).owner = "job/old";
+    builder.bound_pod(std::string("p-") + host, host, 1).owner = topology::AskedText("job/old");
   builder.bound_pod("logs", "a1", 0);
   builder.workload("w", {required(pods("main", 2, 4), kRack)});
   const Explained explained(builder);

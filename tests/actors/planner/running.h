@@ -19,7 +19,7 @@ class Running {
  public:
   explicit Running(Inventory inventory, EngineOptions options = {})
       : nodes_(inventory.nodes),
-        pods_(inventory.pods),
+        pods_(inventory.pods.begin(), inventory.pods.end()),
         definitions_(std::make_shared<Inventory>(std::move(inventory))) {
     CycleLimits limits;
     options.live = true;
@@ -77,7 +77,8 @@ class Running {
     inventory.nodes = nodes_;
     std::sort(inventory.nodes.begin(), inventory.nodes.end(),
               [](const auto& a, const auto& b) { return a.name.view() < b.name.view(); });
-    inventory.pods = pods_;
+    inventory.pods = {};
+    for (const PodRecord& pod : pods_) inventory.pods.push_back(pod);
     inventory.workloads.clear();
     for (const auto& [number, admitted] : live()) {
       inventory.workloads.push_back(*admitted.workload);

@@ -54,7 +54,7 @@ std::string pod_links(const core::Inventory& inventory) {
   for (const core::PodRecord& pod : inventory.pods) {
     text += (text.empty() ? "" : " ") + pod.name;
     if (!pod.workload.empty()) text += ">" + pod.workload;
-    if (!pod.owner.empty()) text += "!" + pod.owner;
+    if (!pod.owner.empty()) text += "!" + pod.owner.str();
   }
   return text.empty() ? "-" : text;
 }

@@ -119,8 +119,7 @@ core::Inventory inventory_of(const TreeVector& vector) {
     pod.request = without_slot(bound.total);
     out.pods.push_back(std::move(pod));
   }
-  std::sort(out.pods.begin(), out.pods.end(),
-            [](const auto& a, const auto& b) { return a.name < b.name; });
+  out.pods.sort();
   std::int64_t created = 0;
   for (const TreeVectorGang& gang : vector.gangs) {
     core::Workload workload;
