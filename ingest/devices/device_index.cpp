@@ -54,26 +54,31 @@ void DeviceIndex::set_class(const std::string& name, std::optional<DeviceClassOb
 }
 
 void DeviceIndex::set_slice(const std::string& name, std::optional<SliceObject> record) {
-  if (const auto node = node_of_slice_.extract(name)) {
-    mark(node.mapped());
-    const SliceObject old = std::move(nodes_.at(node.mapped()).slices.extract(name).mapped());
-    pools_.erase(pools_.find({old.pool, old.node}));
+  if (const auto known = slices_.extract(name)) {
+    const SliceObject& old = *known.mapped();
+    mark(old.node);
+    // Other slices can have equal entries, whose texts must stay.
+    pools_.erase(
+        std::find_if(pools_.lower_bound({old.pool, old.node}), pools_.end(),
+                     [&](const auto& each) { return each.first.data() == old.pool.data(); }));
     if (!old.node.empty()) --slices_of_driver_[old.driver];
+    nodes_.at(old.node).slices.erase(name);
   }
   if (!record) return;
-  const std::string& node = node_of_slice_[name] = record->node;
-  mark(node);
-  pools_.emplace(record->pool, node);
-  if (!node.empty()) ++slices_of_driver_[record->driver];
-  nodes_[node].slices[name] = *std::move(record);
+  mark(record->node);
+  auto& of_node = nodes_[record->node].slices;
+  const auto& [kept_name, slice] = *of_node.emplace(name, *std::move(record)).first;
+  slices_.emplace(kept_name, &slice);
+  pools_.emplace(slice.pool, slice.node);
+  if (!slice.node.empty()) ++slices_of_driver_[slice.driver];
 }
 
 void DeviceIndex::set_rule(const std::string& name, std::optional<TaintRuleObject> record) {
-  std::set<std::string> pools;
+  std::set<std::string, std::less<>> pools;
   if (const auto old = taint_rules_.extract(name)) pools.insert(old.mapped().pool);
   if (record) pools.insert((taint_rules_[name] = *std::move(record)).pool);
   for (const auto& [pool, node] : pools_) {
-    if (pools.contains("") || pools.contains(pool)) mark(node);
+    if (pools.contains("") || pools.contains(pool)) mark(std::string(node));
   }
 }
 
@@ -109,8 +114,9 @@ void DeviceIndex::note_allocation(const Name& name, bool holds) {
 void DeviceIndex::mark(const std::string& node) {
   changes_.nodes.insert(node);
   changes_.claims.merge(claims_on(node));
-  count(nodes_[node], -1);
-  nodes_[node].entries.clear();
+  Node& own = nodes_[node];
+  count(own, -1);
+  own.entries.clear();
 }
 
 DeviceIndex::Changes DeviceIndex::settle() {
@@ -122,6 +128,7 @@ DeviceIndex::Changes DeviceIndex::settle() {
   for (const std::string& name : marked) {
     Node& node = nodes_.at(name);
     list_entries(node);
+    node.entries.shrink_to_fit();
     for (Entry& entry : node.entries) classify(entry, all);
     count(node, 1);
     if (node.slices.empty()) nodes_.erase(name);
@@ -349,7 +356,7 @@ const ClaimObject* DeviceIndex::holder_of(const Entry& entry) const {
 
 std::set<DeviceIndex::Name> DeviceIndex::claims_on(const std::string& node) const {
   std::set<Name> names;
-  if (!has_slices(node)) return names;
+  if (holders_.empty() || !has_slices(node)) return names;
   for (const Entry& entry : nodes_.at(node).entries) {
     if (const ClaimObject* claim = holder_of(entry))
       names.emplace(claim->namespace_name, claim->name);
@@ -361,7 +368,7 @@ std::vector<std::string> DeviceIndex::nodes_of_pool(const ClaimObject::Allocated
   std::vector<std::string> nodes;
   for (auto at = pools_.lower_bound({device.pool, ""});
        at != pools_.end() && at->first == device.pool; at = pools_.upper_bound(*at))
-    nodes.push_back(at->second);
+    nodes.emplace_back(at->second);
   return nodes;
 }
 

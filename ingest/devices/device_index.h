@@ -91,8 +91,10 @@ class DeviceIndex {
   WantedSets wanted_;
   std::map<DeviceSetKey, CountedSet> sets_;
   std::unordered_map<std::string, Node> nodes_;
-  std::unordered_map<std::string, std::string> node_of_slice_;
-  std::multiset<std::pair<std::string, std::string>> pools_;  // Each slice adds its pool and node.
+  // The texts of these two are those of the slices in `nodes_`.
+  std::unordered_map<std::string_view, const SliceObject*> slices_;
+  std::multiset<std::pair<std::string_view, std::string_view>>
+      pools_;  // Each slice adds its pool and node.
   std::map<std::string, std::int64_t> slices_of_driver_;
   std::set<std::pair<std::string, Name>> holders_;  // Each has the path of a device, and a claim.
   Changes changes_;
