@@ -16,6 +16,7 @@
 #include "model/gang_id.h"
 #include "model/inventory.h"
 #include "model/life_change.h"
+#include "model/use_ledger.h"
 
 namespace tessera::core {
 
@@ -105,6 +106,8 @@ struct Redefine {
   std::shared_ptr<const Inventory> definitions;
   /// Flavors, topologies and quota are as before, so books and owners stay.
   bool same_books = false;
+  /// If this is set, past use continues from this ledger. A new leader sends it.
+  std::shared_ptr<const UseLedger> past_use = {};
 };
 
 using Input =

@@ -147,6 +147,7 @@ void GangRouter::redefine(const Redefine& input, CycleRecord& record) {
       old->queues.begin(), old->queues.end(), definitions_->queues.begin(),
       definitions_->queues.end(), [](const auto* a, const auto* b) { return a->name == b->name; });
   next_.definitions = definitions_;
+  if (input.past_use) next_.past_use = input.past_use;
   next_.new_books = next_.new_books || !input.same_books;
   tracks_.reset(definitions_);
   outside_.clear();

@@ -266,6 +266,9 @@ RepairPlan PlannerState::book_facts(const PlanRequest& request, Outgoing* outgoi
   for (const GangId gang : request.released) release(gang);
   for (const Admitted& held : request.adopted) adopt(held);
   for (const auto& [gang, keeps] : request.shrunk) exchange(gang, keeps);
+  if (options_.fair_use && request.past_use)
+    use_.emplace(*options_.fair_use, *request.past_use)
+        .define(definitions_, worlds().live(), context().time());
   book_promises(context());
   RepairPlan repairs = request.replacements.empty()
                            ? RepairPlan()
@@ -311,6 +314,7 @@ bool PlannerState::follow(const PlanRequest& request) {
   touched_.clear();
   if (request.definitions) {
     definitions_ = request.definitions;
+
     model_->backfill.forget_searches();
   }
   if (!request.updates.empty()) worlds().begin_updates();

@@ -51,6 +51,7 @@ struct PlanRequest {
   std::vector<Sleeper> sleepers;         // These are compared with `updates`.
   std::optional<std::int64_t> arrival;   // With fair use, this is the time of the latest new gang.
   bool withholds_windows = false;        // Nothing may be admitted now, so holders may be missing.
+  std::shared_ptr<const UseLedger> past_use;  // Redefine describes this.
 };
 
 /// A node whose cells belong to another shard from now on.

@@ -102,7 +102,8 @@ inline constexpr auto kFields<PodDelete> = fields<PodDelete>(field("name", &PodD
                                                                    &PodDelete::namespace_name));
 
 template <>
-inline constexpr auto kFields<Redefine> = fields<Redefine>(
-    field("definitions", &Redefine::definitions), field("sameBooks", &Redefine::same_books));
+inline constexpr auto kFields<Redefine> =
+    fields<Redefine>(field("definitions", &Redefine::definitions),
+                     field("sameBooks", &Redefine::same_books), left_out(&Redefine::past_use));
 
 }  // namespace tessera::core

@@ -30,6 +30,11 @@ bool same_node(const NodeRecord& a, const NodeRecord& b) {
   return parts(a) == parts(b);
 }
 
+bool has_queue_objects(const core::Inventory& inventory) {
+  return !inventory.cluster_queues.empty() || !inventory.local_queues.empty() ||
+         !inventory.kai_queues.empty();
+}
+
 Nodes differences(const Nodes& before, const Nodes& after) {
   Nodes changed;
   for (const auto& [name, node] : before) {
@@ -86,7 +91,12 @@ void ClusterObjects::configure(std::shared_ptr<const config::Settings> settings,
   mark_claims();
 }
 
-/// Has the waiting gangs and all objects with claims read again.
+void ClusterObjects::expect_queues(bool expects) {
+  const bool has_effect = expects != expects_queues_ && !has_queue_objects(read_.inventory);
+  expects_queues_ = expects;
+  if (has_effect) mark_claims();
+}
+
 void ClusterObjects::mark_claims() {
   redefines_ = stale_.all = true;
   for (const ingest::ClaimObject& each : read_.claims)
@@ -261,8 +271,7 @@ bool ClusterObjects::caps_flavors() const {
 void ClusterObjects::redefine(bool labels_nodes, ClusterChanges& changes) {
   ingest::ReadContext context = read_;
   core::Inventory& inventory = context.inventory;
-  const bool has_queues = expects_queues_ || !inventory.cluster_queues.empty() ||
-                          !inventory.local_queues.empty() || !inventory.kai_queues.empty();
+  const bool has_queues = expects_queues_ || has_queue_objects(inventory);
   const bool has_topology = inventory.topologies.size() + context.kai_topologies.size() > 0;
   const bool derives = !has_topology && settings_->topologies.empty();
   samples_by_ = derives ? NodeSamples::By::kPlace : NodeSamples::By::kSort;

@@ -59,10 +59,12 @@ class ClusterObjects {
   ClusterObjects();
   /// `assigns_nodes`: see assign_every_pod_a_node().
   void configure(std::shared_ptr<const config::Settings> settings, bool assigns_nodes = false);
-  /// Names the kinds that define queues and cannot be listed. A change needs configure() too.
+  /// Names the kinds that define queues and cannot be listed. A change needs mark_claims() too.
   void set_unreadable(std::set<std::string> kinds) { unreadable_ = std::move(kinds); }
-  /// If this is set, quota stays on while no queue exists. A change needs configure() too.
-  void expect_queues(bool expects) { expects_queues_ = expects; }
+  /// If this is set, quota stays on while no queue exists.
+  void expect_queues(bool expects);
+  /// Has the waiting gangs and all objects with claims read again.
+  void mark_claims();
   std::string unreadable_queue_of(const core::Workload& workload) const {
     return unreadable_queue(workload, read_.inventory, unreadable_);
   }
@@ -90,7 +92,7 @@ class ClusterObjects {
 
  private:
   bool is_default_class(const std::string& name) const;
-  void mark_claims();
+
   bool set_devices(const Object& object, bool deleted);
   void settle_devices();
   NodePtr with_devices(topology::Symbol name, NodePtr bare);

@@ -85,7 +85,8 @@ EngineFeed::EngineFeed(live::ObjectStore& objects, const MakeEngine& make, const
     : objects_(objects),
       gangs_(objects.gangs()),
       orders_by_eviction_(setup.limits.pods_ready && setup.limits.pods_ready->orders_by_eviction),
-      tracks_use_(setup.options.fair_use.has_value()) {
+      tracks_use_(setup.options.fair_use.has_value()),
+      places_(turn.places) {
   const std::shared_ptr<core::Inventory> state = definitions();
   if (!changed) told_ = known_;
   std::future<void> copied = std::async([&] {
@@ -161,6 +162,29 @@ void EngineFeed::follow(std::vector<core::Input> inputs, const Turn& turn) {
   Instant instant{std::move(inputs), {}};
   add_touched({}, instant);
   decide(std::move(instant), turn);
+}
+
+void EngineFeed::take_over(std::vector<core::Input> inputs, const core::UseLedger& use,
+                           const Turn& turn) {
+  Instant adoptions{std::move(inputs), {}};
+  for (const auto& [id, key] : std::map<core::GangId, std::string>(keys_.begin(), keys_.end()))
+    adoptions.inputs.emplace_back(core::Finish{id});
+  ids_.clear();
+  keys_.clear();
+  adoptions.inputs.emplace_back(core::Redefine{definitions(), true});
+  core::Inventory held;
+  std::vector<core::Input> submits = add_gangs(held);
+  for (core::Workload& each : held.workloads) {
+    if (gangs_.find(each.key())->admission)
+      adoptions.submits.emplace_back(
+          core::Submit{std::make_shared<core::Workload>(std::move(each)), core::kNoGang, true});
+  }
+  run(std::move(adoptions), {turn.now, false, {}, {}});
+  places_ = true;
+  decided_ = false;
+  decide({{core::Redefine{known_->inventory, true, std::make_shared<core::UseLedger>(use)}},
+          std::move(submits)},
+         turn);
 }
 
 /// `told`: gangs as the engine knows them, if it has heard of them in this turn.
@@ -382,7 +406,7 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
   }
   for (const core::RefusedWorkload& refused : record.refused) take_preemption(refused);
   take_growth_reasons(record);
-  if (record.use) use_.push_back(*record.use);
+  if (record.use && places_) use_.push_back(*record.use);
   if (record.starts) starts_ = *record.starts;
   reopen_scaled_gangs(record);
 }

@@ -42,6 +42,10 @@ class EngineFeed {
              const Turn& turn, bool changed);
   /// Hands over `inputs` and the touched gangs, and lets the engine decide.
   void follow(std::vector<core::Input> inputs, const Turn& turn);
+  /// Makes a standby's engine that of a leader. It keeps its nodes and pods, but takes all gangs
+  /// and the ledger as a new engine would.
+  void take_over(std::vector<core::Input> inputs, const core::UseLedger& use, const Turn& turn);
+  bool places() const { return places_; }
   /// Returns how the ledger of use has changed since the last call.
   std::vector<core::UseRecord> take_use() { return std::exchange(use_, {}); }
 
@@ -83,6 +87,7 @@ class EngineFeed {
   live::WorkloadStore& gangs_;
   const bool orders_by_eviction_;
   const bool tracks_use_;
+  bool places_;
   std::unique_ptr<core::Engine> engine_;
   std::vector<core::UseRecord> use_;
   std::vector<core::ReservedStart> starts_;  // the engine's last word

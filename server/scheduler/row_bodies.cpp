@@ -116,6 +116,7 @@ AdvanceRow AdvanceRow::of(const Row& row) {
   AdvanceRow out;
   (void)live::for_each_value(row.body, [&](const reader::Object& each) {
     out.derived = number_of(each.root["derived"].text());
+    out.is_loading = each.root["loading"].boolean();
     for (reader::Value key = each.root["released"].first(); key; key = key.next())
       out.released.emplace_back(key.text());
   });
@@ -127,6 +128,7 @@ std::string AdvanceRow::text() const {
   for (const std::string& key : released)
     keys += (keys.empty() ? "" : ",") + live::json_string(key);
   return R"({"derived":")" + std::to_string(derived) + "\"" +
+         (is_loading ? R"(,"loading":true)" : "") +
          (keys.empty() ? "" : R"(,"released":[)" + keys + "]") + "}";
 }
 

@@ -39,6 +39,7 @@ std::string only_value(const Row& row);
 struct AdvanceRow {
   std::uint64_t derived = 0;               // Derived::hash
   std::vector<std::string> released = {};  // gangs whose objects were read again in this turn
+  bool is_loading = false;                 // No engine has run in this turn.
 
   static AdvanceRow of(const Row& row);
   std::string text() const;

@@ -70,9 +70,13 @@ Result<void> Scheduler::configure(Setup setup) {
   }
   if (settings->find_profile(setup.profile) == nullptr)
     return fail(ErrorCode::kInvalidInput, "there is no profile \"" + setup.profile + "\"");
-  if (settings != settings_ || setup.manages_pods() != setup_.manages_pods() ||
-      setup.visibility != setup_.visibility)
+  const bool takes_over = settings == settings_ && setup_.role == ClusterRole::kStandby &&
+                          setup.role == ClusterRole::kLeader;
+  if (settings != settings_ || setup.manages_pods() != setup_.manages_pods())
     objects_.cluster().configure(settings_ = settings, setup.manages_pods());
+  if (setup.visibility.sees_claims != setup_.visibility.sees_claims ||
+      setup.visibility.unreadable != setup_.visibility.unreadable)
+    objects_.cluster().mark_claims();
   setup_ = std::move(setup);
   objects_.queue_only_managed(setup_.manages_pods());
   objects_.await_claims(setup_.visibility.sees_claims);
@@ -90,7 +94,7 @@ Result<void> Scheduler::configure(Setup setup) {
   }
   if (!setup_.effects) effects_.clear();
   objects_.gangs().await_acknowledgements(setup_.effects);
-  feed_ = nullptr;
+  if (!takes_over) feed_ = nullptr;
   basis_ = nullptr;
   return {};
 }
@@ -102,6 +106,13 @@ Result<void> Scheduler::start(Setup setup, std::int64_t now) {
     add_row("settings", setup_.row_body(*settings_));
     turn();
   });
+}
+
+void Scheduler::end_loading(std::int64_t now) {
+  if (!is_loading_) return;
+  is_loading_ = false;
+  now_ = std::max(now_, now);
+  turn();
 }
 
 std::vector<api::Answer<api::Written>> Scheduler::write(std::vector<api::Write> writes,
@@ -178,7 +189,7 @@ bool Scheduler::inherit(const core::UseRecord& earlier) {
     const live::GangPtr gang = objects_.gangs().find(key);
     if (gang && gang->waits() && !setup_.places()) objects_.gangs().edit(key).starts_at = now_;
   }
-  feed_ = nullptr;
+  if (setup_.places()) feed_ = nullptr;
   return true;
 }
 
@@ -232,10 +243,18 @@ void Scheduler::expire(std::int64_t now, std::int64_t retain, std::size_t most) 
   }
 }
 
+std::int64_t Scheduler::engine_deadline() const {
+  if (is_loading_) return INT64_MAX;
+  return feed_ ? std::min(feed_->next_deadline(), hosts_.next_deadline()) : engine_due_;
+}
+
+std::int64_t Scheduler::next_deadline() const {
+  return objects_.settled() ? engine_deadline() : now_;
+}
+
 Commit Scheduler::settle(std::int64_t now, bool all) {
   now_ = std::max(now_, now);
-  if (now_ >= (feed_ ? std::min(feed_->next_deadline(), hosts_.next_deadline()) : engine_due_))
-    turn();
+  if (now_ >= engine_deadline()) turn();
   // Each eviction that ends at once takes a turn. A longer chain continues in the next call.
   constexpr int kMostTurns = 256;
   for (int turns = 0; turns < kMostTurns && !objects_.settled(); ++turns) {
@@ -256,7 +275,7 @@ Commit Scheduler::settle(std::int64_t now, bool all) {
 
 void Scheduler::turn() {
   live::Derived derived = objects_.derive(now_, seq_);
-  add_row("advance", AdvanceRow{derived.hash}.text());
+  add_row("advance", AdvanceRow{derived.hash, {}, is_loading_}.text());
   turn_due_.reset();
   incomplete_.clear();
   if (derived.restarts) feed_ = nullptr;
@@ -277,32 +296,42 @@ void Scheduler::turn() {
   EngineFeed::Turn turn{now_, setup_.places(),
                         evictions_for(cluster, objects_.gangs(), setup_.places()), read_again};
   turn.evictions.merge(std::exchange(ordered_, {}));
-  // In place, each new rack costs a pass over the tree, so a cluster that is loaded batch by batch
-  // would take quadratic time. Without gangs nothing is decided, and the engine can wait.
-  constexpr std::size_t kManyNodes = 1000;
-  if (cluster.nodes.size() >= kManyNodes && objects_.gangs().all().empty()) {
-    feed_ = nullptr;
-    engine_due_ = now_ + 2 * config::kNanosPerSecond;
-  } else if (feed_) {
-    feed_->follow(std::move(derived.inputs), turn);
-  } else {
-    // A standby gives gangs no reasons, so a leader must give them all one.
-    feed_ =
-        std::make_unique<EngineFeed>(objects_, make_, engine_setup(), turn,
-                                     cluster.definitions || setup_.role == ClusterRole::kLeader ||
-                                         !objects_.gangs().touched().empty());
-  }
+  run_engine(derived, turn);
   if (setup_.role == ClusterRole::kNone) hosts_.note_admissions(objects_, now_);
   write_gangs();
   write_use();
   end_turn();
 }
 
+void Scheduler::run_engine(live::Derived& derived, const EngineFeed::Turn& turn) {
+  // In place, each new rack costs a pass over the tree, so a cluster that is loaded batch by batch
+  // would take quadratic time. Without gangs nothing is decided, and the engine can wait.
+  constexpr std::size_t kManyNodes = 1000;
+  const bool loads_nodes = setup_.role == ClusterRole::kNone &&
+                           derived.cluster.nodes.size() >= kManyNodes &&
+                           objects_.gangs().all().empty();
+  if (is_loading_ || loads_nodes) {
+    feed_ = nullptr;
+    objects_.gangs().end_observations();
+    engine_due_ = now_ + 2 * config::kNanosPerSecond;
+  } else if (!feed_) {
+    // In a cluster, the gangs have no reasons yet, or only those of a standby.
+    feed_ = std::make_unique<EngineFeed>(objects_, make_, engine_setup(), turn,
+                                         derived.cluster.definitions ||
+                                             setup_.role != ClusterRole::kNone ||
+                                             !objects_.gangs().touched().empty());
+  } else if (feed_->places() == turn.places) {
+    feed_->follow(std::move(derived.inputs), turn);
+  } else {
+    feed_->take_over(std::move(derived.inputs), use_, turn);
+  }
+}
+
 EngineSetup Scheduler::engine_setup() const {
   EngineSetup engine(*settings_, *settings_->find_profile(setup_.profile));
   engine.options.explains_growth = setup_.manages_pods();
   engine.options.past_use = std::make_shared<core::UseLedger>(use_);
-  if (!setup_.places()) engine.options.fair_use.reset();
+  if (setup_.role == ClusterRole::kObserver) engine.options.fair_use.reset();
   return engine;
 }
 
@@ -545,6 +574,7 @@ Result<Commit> Scheduler::repeat(const Row& row, const Setup& other) {
     seq_ = row.seq - 1;
     turns_ = row.cycle - 1;
     now_ = row.time;
+    is_loading_ = AdvanceRow::of(row).is_loading;
     turn();
     effects_.clear();
   } else if (row.kind == "effect-acked") {

@@ -46,8 +46,12 @@ class Scheduler {
   /// After recover(): everything that there is, without rows. Its events are the open effects.
   Commit everything();
   /// Starts a new engine. At each start before any write, and when the configuration changes.
+  /// A standby that becomes the leader keeps its engine.
   Result<void> start(Setup setup, std::int64_t now);
 
+  /// While a replica loads its cluster, no engine runs, since one is built faster than it is fed.
+  void begin_loading() { is_loading_ = true; }
+  void end_loading(std::int64_t now);
   /// One answer for each write. Each is judged after those before it. One without a uid
   /// gets its uid and time here.
   std::vector<api::Answer<api::Written>> write(std::vector<api::Write> writes, std::int64_t now,
@@ -63,6 +67,8 @@ class Scheduler {
   /// large PodGroup that stays incomplete wait a second for another change.
   Commit settle(std::int64_t now, bool all = false);
 
+  /// Returns the time at which settle() has work, if no change comes first.
+  std::int64_t next_deadline() const;
   /// Only after recover(), or after settle() with `all`.
   Snapshot snapshot();
   /// Of the last row.
@@ -81,6 +87,8 @@ class Scheduler {
   void note_urgency(const api::Checked& checked, bool bound);
   void end_turn();
   void turn();
+  void run_engine(live::Derived& derived, const EngineFeed::Turn& turn);
+  std::int64_t engine_deadline() const;
   void note_pods(live::Derived& derived);
   bool follow(const core::GangOrder& order);
   bool inherit(const core::UseRecord& earlier);
@@ -106,6 +114,7 @@ class Scheduler {
   live::ObjectStore objects_;
   std::unique_ptr<EngineFeed> feed_;
   std::int64_t engine_due_ = 0;  // without a feed: when to start one, if no change comes first
+  bool is_loading_ = false;
   std::uint64_t seq_ = 0, turns_ = 0, snapshot_hash_ = 0;
   std::int64_t now_ = 0;
 

@@ -29,6 +29,7 @@ Result<void> Intake::configure(Setup setup, const config::ServerSettings& settin
     setup.role = scheduler_->setup().role;
     setup.visibility = scheduler_->setup().visibility;
   }
+  if (!started_ && setup.role != ClusterRole::kNone) scheduler_->begin_loading();
   if (!started_ || setup != scheduler_->setup()) {
     if (Result<void> done = scheduler_->start(std::move(setup), now); !done) return done;
   }
@@ -46,6 +47,7 @@ void Intake::write(std::vector<api::Write> writes, std::function<void(Results)> 
 
 void Intake::order(const std::vector<core::GangOrder>& orders,
                    const std::optional<Visibility>& lead, std::int64_t now) {
+  scheduler_->end_loading(now);
   for (const core::GangOrder& each : orders) scheduler_->order(each, now);
   if (!lead) return;
   Setup setup = scheduler_->setup();
@@ -67,6 +69,8 @@ bool Intake::is_due(std::int64_t now, Save save) {
   if (save == Save::kAlways) return true;
   if (save == Save::kNo || unsaved_ == 0) return false;
   if (save == Save::kIfChanged || now - saved_at_ >= settings_.snapshot_interval) return true;
+  // A replica loads its cluster again after a restart, so an early snapshot would gain little.
+  if (scheduler_->setup().role != ClusterRole::kNone) return false;
   if (unsaved_ >= kSomeRows && open_.empty() && now - written_at_ >= kQuiet) return true;
   live::ObjectStore& objects = scheduler_->objects();
   return unsaved_ >= kManyRows &&

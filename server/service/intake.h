@@ -47,7 +47,8 @@ class Intake {
     scheduler_->acknowledge(effect, now, rejected);
   }
   std::size_t open_effects() const { return scheduler_->open_effects(); }
-  /// As Service::order().
+  std::int64_t next_deadline() const { return scheduler_->next_deadline(); }
+  /// As Service::order(). The first call, even without orders, says that the cluster is loaded.
   void order(const std::vector<core::GangOrder>& orders, const std::optional<Visibility>& lead,
              std::int64_t now);
   /// `done` gets the state at the end of this turn; null if that is not durable.

@@ -83,7 +83,7 @@ class Service::State : public Committer::Listener {
     });
     if (!started) return started;
     for (Worker* worker : {&saver_actor_, &surveys_.actor()}) worker->give_way();
-    tick();
+    intake_actor_.post([this] { plan_tick(); });
     tick_journal();
     return {};
   }
@@ -178,6 +178,7 @@ class Service::State : public Committer::Listener {
     const Liveness::Turn turn(*options_.liveness);
     turn_open_ = false;
     auto parcel = std::make_shared<Parcel>(intake_->end_turn(clock_.now(), save));
+    plan_tick();
     if (!parcel->commit.rows.empty())
       metrics_.time(Metrics::Timed::kCycle, steady_nanoseconds() - turn_began_);
     if (parcel->commit.rows.empty() && parcel->replies.empty() && !parcel->snapshot) return;
@@ -191,9 +192,19 @@ class Service::State : public Committer::Listener {
     });
   }
 
-  void tick() {
-    if (writable_) in_turn([] {});
-    intake_actor_.post_after(kTick, [this] { tick(); });
+  /// An idle server wakes once a second, and more often only when a deadline is near.
+  void plan_tick() {
+    const std::int64_t now = clock_.now();
+    const std::int64_t delay =
+        std::clamp(intake_->next_deadline(), now + kTick, now + kNanosPerSecond) - now;
+    const std::int64_t due = steady_nanoseconds() + delay;
+    if (due + kTick > tick_due_) return;
+    tick_due_ = due;
+    intake_actor_.post_after(delay, [this, due] {
+      if (due != tick_due_) return;
+      tick_due_ = INT64_MAX;
+      writable_ ? in_turn([] {}) : plan_tick();
+    });
   }
 
   /// A few clients gain less from a shared commit than they lose by the wait.
@@ -325,7 +336,7 @@ class Service::State : public Committer::Listener {
   // Of the intake.
   std::optional<Intake> intake_;
   bool turn_open_ = false, stopped_ = false;
-  std::int64_t turn_began_ = 0;
+  std::int64_t turn_began_ = 0, tick_due_ = INT64_MAX;
 
   // Of the journal.
   std::optional<Committer> committer_;

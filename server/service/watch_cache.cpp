@@ -63,8 +63,11 @@ void WatchCache::take(Commit& commit, std::size_t most_events) {
   if (commit.basis || !commit.use.empty()) shared_use_ = nullptr;
   mark_.settled = commit.settled;
   mark_.nodes = nodes_.size();
-  if (commit.basis) mark_.basis = commit.basis;
-  if (commit.basis) touches_since_ = commit.seq;
+  if (!commit.basis) return;
+  const auto old = std::exchange(mark_.basis, commit.basis);
+  if (!old || old->settings != commit.basis->settings ||
+      old->definitions != commit.basis->definitions)
+    touches_since_ = commit.seq;
 }
 
 void WatchCache::touch(const std::string& namespace_name, const std::string& name, Of of) {
