@@ -128,6 +128,10 @@ bool ClusterObjects::set_devices(const Object& object, bool deleted) {
   return was_of_user || is_of_user(devices_->find_claim({object.namespace_name, object.name}));
 }
 
+void ClusterObjects::set_slice(const std::string& name, ingest::SliceObject slice) {
+  devices_->set_slice(name, std::move(slice));
+}
+
 void ClusterObjects::settle_devices() {
   if (devices_->is_settled()) return;
   const ingest::DeviceIndex::Changes changes = devices_->settle();

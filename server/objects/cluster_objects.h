@@ -74,6 +74,8 @@ class ClusterObjects {
   /// False if the node would bring one kind of resource too many.
   bool has_room_for(const topology::NodeRecord& record);
   void set_definition(const Object& object, bool deleted);
+  /// Does the same for a ResourceSlice that has been read.
+  void set_slice(const std::string& name, ingest::SliceObject slice);
   ClusterChanges derive();
   /// After derive(): the levels that all gangs name, sorted. Gives the new definitions if that
   /// changes a derived topology. How objects are read does not depend on it.

@@ -21,12 +21,15 @@ Ties ties_of(const ingest::ObjectHeader& header) {
       ties.push_back(((within + core::text_hash(name)) >> 12U << 1U) | (offers ? 1U : 0U));
   };
   add(header.name, true);
-  add(header.uid, true);
+  // A cluster has many such pods, and an owner reference always has a name.
+  const bool is_daemon_pod =
+      header.kind == "Pod" && header.owners.size() == 1 && header.owners[0].kind == "DaemonSet";
+  if (!is_daemon_pod) add(header.uid, true);
   // These two stand for their owners, also for an owner that is not there.
   const bool stands_in = header.kind == "Workload" || header.kind == "PodGroup";
   for (const ingest::ObjectHeader::Owner& owner : header.owners) {
     add(owner.name, stands_in);
-    add(owner.uid, stands_in);
+    if (!is_daemon_pod) add(owner.uid, stands_in);
   }
   constexpr std::size_t kUidSize = 36;  // KAI names a group pg-NAME-UID
   if (stands_in && header.name.starts_with("pg-") && header.name.size() > kUidSize)

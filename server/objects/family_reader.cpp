@@ -8,6 +8,7 @@
 
 #include "actors/capacity/state_hash.h"
 #include "ingest/annotations/annotation_keys.h"
+#include "ingest/fields/api_names.h"
 #include "ingest/fields/conditions.h"
 #include "ingest/fields/field_tables.h"
 #include "ingest/groups/pod_groups.h"
@@ -61,6 +62,20 @@ std::int64_t asked_count(const core::Workload& workload, const solver::PodSet& p
     if (pods.pod_set == pod_set.name) return pods.asked;
   }
   return pod_set.count;
+}
+
+/// Returns the record of a bound pod, or null if the probe says anything else too.
+core::PodPtr only_record(const Probe& probe) {
+  const bool has_findings = !probe.unreadable.empty() || !probe.invalid.empty() ||
+                            !probe.warnings.empty() || !probe.unknown.empty() ||
+                            !probe.provisional.empty();
+  if (has_findings || probe.has_allocations || probe.ready || !probe.pod_group.empty() ||
+      !probe.alone)
+    return nullptr;
+  const Linked& read = *probe.alone;
+  return read.gangs.empty() && read.refused.empty() && read.pods.size() == 1
+             ? read.pods.pointers()[0]
+             : nullptr;
 }
 
 /// Returns the value for Probe::only_replicas.
@@ -118,6 +133,7 @@ Probe probe_alone(const Object& object, bool check) {
   read_object(alone, object, check);
   take_findings(alone, out);
   if (!alone.inventory.nodes.empty()) out.node = std::move(alone.inventory.nodes[0]);
+  if (!alone.slices.empty()) out.slice = std::move(alone.slices[0]);
   return out;
 }
 
@@ -225,6 +241,36 @@ std::vector<Error> FamilyReader::faults_of(const Linked& linked) const {
 
 Probe FamilyReader::probe(const Object& object, bool check, const Object* before) {
   if (object.kind->part != ApiKind::Part::kMember) return probe_alone(object, check);
+  if (object.shared_body() && !check && ingest::object_name_faults(object.name).empty())
+    return probe_daemon_pod(object);
+  return probe_member(object, check, before);
+}
+
+Probe FamilyReader::probe_daemon_pod(const Object& pod) {
+  constexpr std::size_t kMostSamples = 256;
+  const auto known = samples_.find(pod.shared_body());
+  if (known == samples_.end() || known->second.header.namespace_name != pod.namespace_name) {
+    Probe out = probe_member(pod, false, nullptr);
+    if (samples_.size() == kMostSamples) samples_.clear();
+    if (const core::PodPtr record = only_record(out);
+        record && record->node.view() == pod.node_name()) {
+      ingest::ReadContext unused;
+      samples_[pod.shared_body()] = {read_object(unused, pod).header, record};
+    }
+    return out;
+  }
+  PodSample& sample = known->second;
+  core::PodRecord record = *sample.record;
+  record.name = sample.header.name = pod.name;
+  record.node = topology::AskedText(pod.node_name());
+  sample.header.uid = pod.uid;
+  Probe out;
+  out.ties = ties_of(sample.header);
+  out.alone.emplace().pods.push_back(std::move(record));
+  return out;
+}
+
+Probe FamilyReader::probe_member(const Object& object, bool check, const Object* before) {
   Probe out;
   begin(object.namespace_name);
   if (before != nullptr) out.only_replicas = replicas_of_new_status(*before, object);

@@ -2,8 +2,8 @@
 // FamilyReader: reads a few objects with the loader's readers, and links them against the present
 // definitions.
 //
-// One owner. It keeps nothing of what it has read, and always reads the canonical
-// text: so an object is read alike when it comes and after a restart.
+// One owner. It always reads the canonical text, so an object is read alike when it comes and
+// after a restart. It reads equal pods of a DaemonSet only once.
 #pragma once
 
 #include <map>
@@ -53,6 +53,7 @@ struct Probe {
   std::vector<Error> provisional;  // Another object could mend these faults.
   bool has_allocations = false;    // It is a pod with claims, whose devices `alone` may not count.
   std::optional<topology::NodeRecord> node;
+  std::optional<ingest::SliceObject> slice;
   Ties ties;
   bool ready = false;
   std::string pod_group;  // that a pod names
@@ -97,6 +98,14 @@ class FamilyReader {
               const std::vector<const core::WorkloadState*>& held = {});
 
  private:
+  /// What a pod with a shared body was read as.
+  struct PodSample {
+    ingest::ObjectHeader header;
+    core::PodPtr record;
+  };
+
+  Probe probe_member(const Object& object, bool check, const Object* before);
+  Probe probe_daemon_pod(const Object& pod);
   void begin(const std::string& namespace_name);
   Linked finish();
   std::vector<Error> faults_of(const Linked& linked) const;
@@ -106,6 +115,7 @@ class FamilyReader {
   ingest::ReadContext context_;
   Batch batch_{context_, *settings_};
   std::map<std::string, std::vector<ingest::LimitRangeObject>> limits_;  // by namespace
+  std::map<std::shared_ptr<const std::string>, PodSample> samples_;  // The keys are shared bodies.
 };
 
 }  // namespace tessera::live

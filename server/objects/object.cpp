@@ -5,6 +5,7 @@
 #include <array>
 #include <cstdlib>
 #include <functional>
+#include <unordered_map>
 
 #include "actors/capacity/state_hash.h"
 #include "ingest/fields/timestamp.h"
@@ -25,17 +26,43 @@ void put_hex(std::uint64_t number, std::string& text, std::size_t from, std::siz
   for (; to > from; number >>= 4U) text[--to] = kHex[number & 15U];
 }
 
-void append_string(std::string_view text, std::string& out) {
-  out += '"';
-  std::size_t from = 0;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const auto c = static_cast<unsigned char>(text[i]);
-    if (c >= 0x20 && c != '"' && c != '\\') continue;
-    out.append(text, from, i - from) += '\\';
-    from = c >= 0x20 ? i : i + 1;
-    if (c < 0x20) out += {'u', '0', '0', kHex[c >> 4U], kHex[c & 15U]};
-  }
-  out.append(text, from) += '"';
+/// It has no branch for each character, so it is faster than the loop that escapes.
+bool needs_escapes(std::string_view text) {
+  static constexpr auto kIsEscaped = [] {
+    std::array<std::uint8_t, 256> table{};
+    std::fill_n(table.begin(), 0x20, 1);
+    table['"'] = table['\\'] = 1;
+    return table;
+  }();
+  unsigned found = 0;
+  for (const char c : text) found |= kIsEscaped[static_cast<unsigned char>(c)];
+  return found != 0;
+}
+
+constexpr std::string_view kNodeKey = R"("nodeName":")", kAfterNode = R"("}})";
+
+/// Returns the length of Object::shared_body() in the body of a pod, or 0.
+std::size_t shared_length(std::string_view body) {
+  constexpr std::size_t kLongest = 16'384;
+  if (body.size() > kLongest || !body.ends_with(kAfterNode) ||
+      body.find("DaemonSet") == std::string_view::npos)
+    return 0;
+  body.remove_suffix(kAfterNode.size());
+  const std::size_t length = body.find_last_of(R"("\)") + 1;
+  const bool ends_with_node = body.substr(0, length).ends_with(kNodeKey) && length < body.size();
+  return ends_with_node && body.find(kNodeKey.substr(1)) + kNodeKey.size() - 1 == length ? length
+                                                                                         : 0;
+}
+
+/// Equal texts get the same copy, as long as this thread remembers it.
+std::shared_ptr<const std::string> shared_copy(std::string_view text) {
+  constexpr std::size_t kMostTexts = 256;
+  thread_local std::unordered_map<std::string_view, std::shared_ptr<const std::string>> copies;
+  if (const auto known = copies.find(text); known != copies.end()) return known->second;
+  if (copies.size() == kMostTexts) copies.clear();
+  auto copy = std::make_shared<const std::string>(text);
+  copies.emplace(*copy, copy);
+  return copy;
 }
 
 std::vector<Value> sorted_members(Value map) {
@@ -131,6 +158,19 @@ const char* wrong_type(Value member) {
 
 }  // namespace
 
+void append_string(std::string_view text, std::string& out) {
+  out += '"';
+  std::size_t from = 0;
+  for (std::size_t i = needs_escapes(text) ? 0 : text.size(); i < text.size(); ++i) {
+    const auto c = static_cast<unsigned char>(text[i]);
+    if (c >= 0x20 && c != '"' && c != '\\') continue;
+    out.append(text, from, i - from) += '\\';
+    from = c >= 0x20 ? i : i + 1;
+    if (c < 0x20) out += {'u', '0', '0', kHex[c >> 4U], kHex[c & 15U]};
+  }
+  out.append(text, from) += '"';
+}
+
 std::string json_string(std::string_view text) {
   std::string out;
   append_string(text, out);
@@ -176,13 +216,25 @@ Result<Manifest> manifest_of(Value root) {
   return out;
 }
 
+void Object::set_sizes(const std::array<std::size_t, 3>& sizes) {
+  for (std::size_t i = 0; i < sizes.size(); ++i) sizes_[i] = static_cast<std::uint32_t>(sizes[i]);
+  shared_ = nullptr;
+}
+
 void Object::pack(std::string_view plain) {
   hash_ = core::text_hash(plain);
-  packed_ = size() < kPackedFrom ? std::string(plain) : compress(plain);
+  if (const std::size_t length = kind == &pod_kind() ? shared_length(plain) : 0; length > 0) {
+    shared_ = shared_copy(plain.substr(0, length));
+    packed_ = plain.substr(length, plain.size() - length - kAfterNode.size());
+  } else {
+    packed_ = size() < kPackedFrom ? std::string(plain) : compress(plain);
+  }
 }
 
 void Object::append_plain(std::string& out) const {
-  if (size() < kPackedFrom) {
+  if (shared_) {
+    out.append(*shared_).append(packed_).append(kAfterNode);
+  } else if (size() < kPackedFrom) {
     out += packed_;
   } else {
     out += decompress(packed_).value();
@@ -190,12 +242,14 @@ void Object::append_plain(std::string& out) const {
 }
 
 void Object::set_body(const Body& body) {
-  sizes_ = {body.metadata.size(), body.spec.size(), body.status.size()};
-  pack(body.metadata + '}' + body.spec + body.status + '}');
+  set_sizes({body.metadata.size(), body.spec.size(), body.status.size()});
+  std::string plain;
+  plain.reserve(size() + 2);
+  pack(plain.append(body.metadata).append("}").append(body.spec).append(body.status).append("}"));
 }
 
 bool Object::set_body(std::string_view text, const std::array<std::size_t, 3>& sizes) {
-  sizes_ = sizes;
+  set_sizes(sizes);
   if (*std::max_element(sizes.begin(), sizes.end()) > text.size() || size() + 2 > text.size())
     return false;
   pack(text.substr(text.size() - size() - 2));
@@ -203,13 +257,13 @@ bool Object::set_body(std::string_view text, const std::array<std::size_t, 3>& s
 }
 
 std::string_view Object::compressed_body() const {
-  return size() < kPackedFrom ? std::string_view() : packed_;
+  return shared_ || size() < kPackedFrom ? std::string_view() : packed_;
 }
 
 bool Object::set_compressed_body(std::string bytes, const std::array<std::size_t, 3>& sizes,
                                  std::uint64_t hash) {
   packed_ = std::move(bytes);
-  sizes_ = sizes;
+  set_sizes(sizes);
   hash_ = hash;
   return size() >= kPackedFrom;
 }

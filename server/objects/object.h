@@ -53,7 +53,7 @@ class Object {
   void set_body(const Body& body);
   Body body() const;
   /// Of the three parts of the body.
-  const std::array<std::size_t, 3>& sizes() const { return sizes_; }
+  std::array<std::size_t, 3> sizes() const { return {sizes_[0], sizes_[1], sizes_[2]}; }
   std::size_t size() const { return sizes_[0] + sizes_[1] + sizes_[2]; }
   /// The whole object. `shown_version`: its resourceVersion; 0: none.
   std::string text(std::uint64_t shown_version = 0) const;
@@ -65,21 +65,30 @@ class Object {
   bool set_compressed_body(std::string bytes, const std::array<std::size_t, 3>& sizes,
                            std::uint64_t hash);
 
+  /// The pods of a DaemonSet share their body up to the name of the node, which ends it. This
+  /// returns that part, or null for any other object.
+  const std::shared_ptr<const std::string>& shared_body() const { return shared_; }
+  /// This needs a shared body.
+  std::string_view node_name() const { return packed_; }
+
   std::string key() const { return kind->key(namespace_name, name); }
   std::uint64_t body_hash() const { return hash_; }
 
  private:
+  void set_sizes(const std::array<std::size_t, 3>& sizes);
   void pack(std::string_view plain);
   void append_plain(std::string& out) const;
 
+  std::shared_ptr<const std::string> shared_;
   std::string packed_;
-  std::array<std::size_t, 3> sizes_{};
+  std::array<std::uint32_t, 3> sizes_{};
   std::uint64_t hash_ = 0;
 };
 using ObjectPtr = std::shared_ptr<const Object>;
 
 /// `text` as a JSON string.
 std::string json_string(std::string_view text);
+void append_string(std::string_view text, std::string& out);
 void append_json(reader::Value value, std::string& out);
 /// Parses JSON or YAML and hands over each object. Returns the first fault.
 Result<void> for_each_value(std::string_view text,

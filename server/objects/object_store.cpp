@@ -116,6 +116,8 @@ void ObjectStore::take(const Change& change, Probe probe) {
       entry.node =
           probe.node ? std::make_shared<topology::NodeRecord>(*std::move(probe.node)) : nullptr;
       cluster_.set_node(topology::Symbol(object.name), entry.node);
+    } else if (probe.slice) {
+      cluster_.set_slice(object.name, *std::move(probe.slice));
     } else {
       cluster_.set_definition(object, change.deleted);
     }
@@ -204,8 +206,9 @@ void ObjectStore::mark(Stale stale) {
   }
   // An object that made no gang may make one now.
   for (const auto& [key, entry] : entries_) {
+    if (entry->is_pod) continue;
     const bool member = !entry->object || entry->object->kind->part == ApiKind::Part::kMember;
-    if (member && !entry->is_pod && gangs_.of_source(entry->key).empty()) mark(entry->key);
+    if (member && gangs_.of_source(entry->key).empty()) mark(entry->key);
   }
 }
 

@@ -21,12 +21,12 @@ std::uint64_t number_of(std::string_view text) {
 std::string object_row_text(const live::Change& change, const live::ObjectStore::Saved* entry,
                             std::string* packed) {
   const live::Object& object = *change.object;
-  core::StoredObject head{
-      object.api_version, object.kind->kind, object.namespace_name,
-      object.name,        object.uid,        object.created,
-      object.generation,  object.version,    {object.sizes().begin(), object.sizes().end()},
-      change.deleted,     change.fact,       change.edit,
-      change.anew,        change.resizes};
+  const std::array<std::size_t, 3> sizes = object.sizes();
+  core::StoredObject head{object.api_version, object.kind->kind, object.namespace_name,
+                          object.name,        object.uid,        object.created,
+                          object.generation,  object.version,    {sizes.begin(), sizes.end()},
+                          change.deleted,     change.fact,       change.edit,
+                          change.anew,        change.resizes};
   if (entry != nullptr) {
     head.ties = entry->ties;
     head.node = entry->node;
