@@ -56,7 +56,12 @@ class Connector::State : public Mirror::Listener {
   void on_room() override { gangs_.wake_blocked(); }
   void on_kinds() override {
     kinds_changed_ = true;
+    ++loads_;
     actor_->post([this] { advance(); });
+  }
+  void on_kind_update() override {
+    rediscover_ = true;
+    sources_.refresh();
   }
   void on_stale(const Resource& resource, const Name& name) override {
     refresh(resource, name, {});
@@ -149,15 +154,32 @@ class Connector::State : public Mirror::Listener {
       feed_.order({}, visibility_ = visibility(), [] {});
   }
 
-  /// Takes the next step of the start or of a takeover, if all that was asked for is loaded.
+  void note_source_state() {
+    ++loads_;
+    check_sources();
+    advance();
+  }
+
+  /// Takes the next step of the start or of a takeover, when the scheduler has all that is loaded
+  /// now. Later events do not delay that step, but a further list does.
   void advance() {
-    if (!feed_.idle()) return;
-    if (kinds_changed_ && sources_.loaded()) {
+    if (!sources_.loaded() || awaited_loads_ == loads_) return;
+    awaited_loads_ = loads_;
+    const auto resume = [this, loads = loads_] {
+      if (loads != loads_) return;
+      awaited_loads_.reset();
+      if (sources_.loaded()) take_step();
+    };
+    if (ready_ || !sources_.has_members()) return feed_.after_pending(resume);
+    feed_.order({}, std::nullopt, resume);  // The first order ends the scheduler's load.
+  }
+
+  void take_step() {
+    if (kinds_changed_) {
       kinds_changed_ = false;
       rediscover_ = true;  // discovery may learn of a new kind a little later than a watch does
       return sources_.discover();
     }
-    if (!sources_.loaded()) return;
     mirror_.set_unlisted_queues(sources_.visibility().unreadable);
     const bool reads_otherwise =
         std::exchange(knew_interfaces_, mirror_.has_interfaces()) != mirror_.has_interfaces();
@@ -319,21 +341,20 @@ class Connector::State : public Mirror::Listener {
                 [this] { return trouble(); }}};
 
   // Of the shared thread.
-  Feed feed_{{ports_.runtime, ports_.scheduler, actor_, [this] { advance(); },
-              std::bind_front(&State::report, this),
+  Feed feed_{{ports_.runtime, ports_.scheduler, actor_, std::bind_front(&State::report, this),
               std::bind_front(&ManifestWarnings::set, &manifest_warnings_)}};
   Mirror mirror_{{observes() ? "" : settings_.scheduler_name, settings_.reclaim_ignores_budgets,
                   settings_.evict_below_priority},
                  ports_.runtime,
                  feed_,
                  *this};
-  Sources sources_{
-      {{ports_.runtime, ports_.api, actor_, mirror_, [this] { check_sources(), advance(); },
-        [this](const Resource& each) { ports_.metrics.count_relist(each.name()); }},
-       ports_.runtime.spawn("discovery", true),
-       std::bind_front(&State::follow_kueue, this)},
-      observes(),
-      settings_.suspended_jobs != "Manage"};
+  Sources sources_{{{ports_.runtime, ports_.api, actor_, mirror_, [this] { note_source_state(); },
+                     [this](const Resource& each) { ports_.metrics.count_relist(each.name()); }},
+                    ports_.runtime.spawn("discovery", true),
+                    std::bind_front(&State::follow_kueue, this),
+                    [this] { check_sources(), advance(); }},
+                   observes(),
+                   settings_.suspended_jobs != "Manage"};
   GangActors gangs_{actor_,
                     {settings_, ports_.runtime, ports_.api, sources_, mirror_, feed_, lease_,
                      Summaries(ports_.runtime, ports_.scheduler, actor_), ports_.metrics,
@@ -354,6 +375,8 @@ class Connector::State : public Mirror::Listener {
   bool had_queues_ = false;
   Phase phase_ = Phase::kStandby;
   std::int64_t term_ = 0;
+  std::uint64_t loads_ = 0;  // It grows when a list ends or fails, and when the kinds change.
+  std::optional<std::uint64_t> awaited_loads_;
   bool kinds_changed_ = true, rediscover_ = false, relists_ = false, knew_interfaces_ = false;
 };
 

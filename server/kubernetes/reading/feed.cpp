@@ -4,8 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/capacity/state_hash.h"
-
 namespace tessera::kubernetes {
 namespace {
 
@@ -34,8 +32,10 @@ void Feed::forget_recovered() {
 
 void Feed::put(const std::string& key, live::Manifest manifest, Urgency urgency) {
   const live::Body& body = manifest.body;
-  const std::uint64_t hash = core::text_hash(manifest.api_version + manifest.uid + body.metadata +
-                                             body.spec + body.status);
+  std::uint64_t hash = 0;
+  for (const std::string_view part : std::initializer_list<std::string_view>{
+           manifest.api_version, manifest.uid, body.metadata, body.spec, body.status})
+    hash = 31 * hash + std::hash<std::string_view>()(part);
   if (std::exchange(hashes_[key], hash) != hash)
     add(key, write_of(api::Write::Verb::kApply, std::move(manifest)), urgency);
 }
@@ -47,7 +47,8 @@ void Feed::erase(const std::string& key, live::Manifest manifest, Urgency urgenc
 
 void Feed::add(const std::string& key, api::Write write, Urgency urgency) {
   refused_.erase(key);
-  writes_.insert_or_assign(key, std::move(write));
+  Writes& waiting = round_.contains(key) ? round_ : writes_;
+  waiting.insert_or_assign(waiting.end(), key, std::move(write));
   urgent_ = urgent_ || urgency == Urgency::kSoon || writes_.size() >= kMostWrites;
   plan(0);
 }
@@ -59,10 +60,19 @@ void Feed::order(std::vector<core::GangOrder> orders, std::optional<server::Visi
   plan(0);
 }
 
+void Feed::after_pending(std::function<void()> done) {
+  if (idle()) return done();
+  order({}, std::nullopt, std::move(done));
+  orders_.back().only_waits = true;
+}
+
+bool Feed::is_behind() const { return writes_.size() + round_.size() > kMostWrites; }
+
 void Feed::plan(std::int64_t delay) {
   if (busy_) return;
   const std::int64_t now = ports_.runtime.now();
-  const std::int64_t due = std::max(now + delay, writes_.size() >= kMostWrites ? now
+  const bool has_batch = !round_.empty() || writes_.size() >= kMostWrites;
+  const std::int64_t due = std::max(now + delay, has_batch ? now
                                                  : urgent_ ? flushed_ + kLeastPause
                                                            : now + kLongestDelay);
   if (due >= due_) return;
@@ -76,25 +86,30 @@ void Feed::flush() {
   busy_ = true;
   due_ = INT64_MAX;
   flushed_ = ports_.runtime.now();
+  if (round_.empty()) {
+    round_.swap(writes_);
+    round_orders_.swap(orders_);
+    urgent_ = false;
+  }
   const auto sent = sent_ = std::make_shared<Writes>();
   std::vector<api::Write> writes;
   std::size_t bytes = 0;
-  while (!writes_.empty() && writes.size() < kMostWrites) {
-    writes.push_back(sent->insert(writes_.extract(writes_.begin())).position->second);
+  writes.reserve(std::min(round_.size(), kMostWrites));
+  while (!round_.empty() && writes.size() < kMostWrites) {
+    writes.push_back(sent->insert(sent->end(), round_.extract(round_.begin()))->second);
     bytes += writes.back().manifest.body.size();
   }
-  urgent_ = !writes_.empty();
-  auto orders = std::make_shared<std::vector<Orders>>(urgent_ ? std::vector<Orders>()
-                                                              : std::exchange(orders_, {}));
-  if (writes.empty()) return send_orders(std::move(*orders));
-  const auto hear = [this, sent, orders](const server::Results& results) {
+  if (writes.empty()) return send_orders(std::exchange(round_orders_, {}));
+  const auto hear = [this, sent](const server::Results& results) {
     if (!results) {
       writes_.merge(*sent);
-      orders_.insert(orders_.begin(), orders->begin(), orders->end());
+      writes_.merge(std::exchange(round_, {}));
+      orders_.insert(orders_.begin(), round_orders_.begin(), round_orders_.end());
+      round_orders_.clear();
       return end_batch(kSecond);
     }
     take_results(*sent, results);
-    send_orders(std::move(*orders));
+    round_.empty() ? send_orders(std::exchange(round_orders_, {})) : end_batch(0);
   };
   ports_.scheduler.write(std::move(writes), bytes,
                          [actor = ports_.actor, hear](server::Results got) {
@@ -111,7 +126,8 @@ void Feed::take_results(const Writes& sent, const server::Results& results) {
       ports_.warnings(key, write.manifest, written->ignored);
     if (write.verb == api::Write::Verb::kDelete || (written && written->fault.empty())) continue;
     const bool lacks_room = !written && written.error().code == 507;
-    if (lacks_room && !writes_.contains(key)) refused_.emplace(key, write);
+    const bool has_newer_copy = !was_refused && writes_.contains(key);
+    if (lacks_room && !has_newer_copy) refused_.emplace(key, write);
     if (!lacks_room || !was_refused)
       ports_.fault(write.manifest, written ? written->fault : written.error().message);
   }
@@ -123,15 +139,15 @@ void Feed::take_results(const Writes& sent, const server::Results& results) {
 }
 
 void Feed::retry_refused() {
-  // The batch in flight may hold these copies already.
-  if (busy_) return ports_.actor->post_after(kLeastPause, [this] { retry_refused(); });
   retry_planned_ = false;
-  writes_.insert(refused_.begin(), refused_.end());
+  for (const auto& each : refused_) {
+    if (!round_.contains(each.first)) writes_.insert(each);
+  }
   plan(0);
 }
 
 void Feed::send_orders(std::vector<Orders> all) {
-  if (all.empty()) return end_batch(0);
+  const bool only_waits = std::all_of(all.begin(), all.end(), std::mem_fn(&Orders::only_waits));
   std::vector<core::GangOrder> orders;
   std::optional<server::Visibility> lead;
   for (const Orders& each : all) {
@@ -144,6 +160,7 @@ void Feed::send_orders(std::vector<Orders> all) {
     for (std::size_t i = 0; durable && i < all.size(); ++i) all[i].done();
     end_batch(durable ? 0 : kSecond);
   };
+  if (only_waits) return hear(true);
   ports_.scheduler.order(std::move(orders), std::move(lead),
                          [actor = ports_.actor, hear](bool durable) {
                            actor->post([hear, durable] { hear(durable); });
@@ -153,7 +170,7 @@ void Feed::send_orders(std::vector<Orders> all) {
 void Feed::end_batch(std::int64_t pause) {
   busy_ = false;
   sent_ = nullptr;
-  idle() ? ports_.drained() : plan(pause);
+  if (!idle()) plan(pause);
 }
 
 }  // namespace tessera::kubernetes

@@ -3,7 +3,8 @@
 // time.
 //
 // A copy that equals the last one is dropped, and of several that wait only the last is sent. An
-// order follows all copies that were put before it. All calls come from actors that share a thread.
+// order follows all copies that were put before it, and never waits for later ones. All calls come
+// from actors that share a thread.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +27,7 @@ class Feed {
     Runtime& runtime;
     SchedulerPort& scheduler;
     ActorPtr actor;
-    std::function<void()> drained;
+
     /// The scheduler cannot read the object, or can make no gang of it.
     std::function<void(const live::Manifest&, const std::string& why)> fault;
     /// The scheduler has read or deleted the object with that key, and these are its warnings now.
@@ -48,21 +49,26 @@ class Feed {
   /// `done` is called when the scheduler has acted, after the commit has been posted to the actor.
   void order(std::vector<core::GangOrder> orders, std::optional<server::Visibility> lead,
              std::function<void()> done);
+  /// Calls `done` when the scheduler has taken all that was put so far, which may be at once.
+  void after_pending(std::function<void()> done);
+  /// Returns true if the copies that wait would fill more than the next batch.
+  bool is_behind() const;
   /// Returns true if the scheduler has not answered the last copy of that object yet.
   bool is_pending(const std::string& key) const {
-    return writes_.contains(key) || (sent_ && sent_->contains(key));
+    return writes_.contains(key) || round_.contains(key) || (sent_ && sent_->contains(key));
   }
-  bool idle() const { return !busy_ && writes_.empty() && orders_.empty(); }
 
  private:
   struct Orders {
     std::vector<core::GangOrder> orders;
     std::optional<server::Visibility> lead;
     std::function<void()> done;
+    bool only_waits = false;  // The scheduler does not hear of it.
   };
   using Writes = std::map<std::string, api::Write>;
 
   void add(const std::string& key, api::Write write, Urgency urgency);
+  bool idle() const { return !busy_ && writes_.empty() && round_.empty() && orders_.empty(); }
   void plan(std::int64_t delay);
   void flush();
   void take_results(const Writes& sent, const server::Results& results);
@@ -73,6 +79,9 @@ class Feed {
   const Ports ports_;
   std::unordered_map<std::string, std::uint64_t> hashes_;  // of the last copies
   Writes writes_;
+  // A round is all that waited at one time. Its orders follow its last batch.
+  Writes round_;
+  std::vector<Orders> round_orders_;
   std::shared_ptr<Writes> sent_;
   Writes refused_;  // The scheduler had no room for these, so they are sent again.
   Backoff refusals_;

@@ -114,7 +114,11 @@ void Mirror::put(const Resource& resource, const Name& name, Value object) {
 
 /// Takes an object that the scheduler does not read. An absent value erases it.
 void Mirror::put_unstored(const Resource& resource, const Name& name, Value object) {
-  if (resource.kind == "CustomResourceDefinition") return listener_.on_kinds();
+  if (resource.kind == "CustomResourceDefinition") {
+    if (!object) custom_kinds_.erase(name.name);
+    const bool comes_or_goes = !object || custom_kinds_.insert(name.name).second;
+    return comes_or_goes ? listener_.on_kinds() : listener_.on_kind_update();
+  }
   if (resource == gang_resource()) {
     GangRecord& record = records_[name.key()];
     const GangRecord old = std::exchange(record, record_of(object));

@@ -49,8 +49,10 @@ class Mirror : public ObjectSink {
     virtual void on_workload(const Name& name) = 0;
     virtual void on_node(topology::Symbol host) = 0;
     virtual void on_room() = 0;
-    /// A CustomResourceDefinition or a ResourceInterface has changed.
+    /// A CustomResourceDefinition has come or gone, or a ResourceInterface has changed.
     virtual void on_kinds() = 0;
+    /// A known CustomResourceDefinition has changed.
+    virtual void on_kind_update() = 0;
     /// The object must be read again, because something that its copy depends on has changed.
     virtual void on_stale(const Resource& resource, const Name& name) = 0;
     /// Mirror::evaluate_outdated() should be called soon.
@@ -198,7 +200,7 @@ class Mirror : public ObjectSink {
   std::map<std::string, Job> deleted_jobs_;
   std::map<std::string, live::Manifest> defaults_;
 
-  std::unordered_set<std::string> in_turns_, terminating_namespaces_;
+  std::unordered_set<std::string> in_turns_, terminating_namespaces_, custom_kinds_;
   std::unordered_map<std::string, Members> members_;   // by the uid of the gang
   std::unordered_map<std::string, Members> claiming_;  // by Pod::claimant
   std::unordered_map<std::string, Members> awaiting_;  // by the Name::key() of the Workload

@@ -80,7 +80,7 @@ void Sources::take(Discovery found) {
   }
   follow();
   if (std::exchange(ask_again_, false)) return discover();
-  ports_.reflector.state_changed();
+  ports_.followed();
 }
 
 void Sources::follow() {

@@ -25,6 +25,8 @@ class Sources {
     ActorPtr asker;  // with a thread of its own, which may wait for answers
     /// Called before any reflector starts for the resources that were found.
     std::function<void(const Discovery&)> discovered;
+    /// This is called after those reflectors have started.
+    std::function<void()> followed;
   };
 
   /// An observer reads no Gangs, volumes or disruption budgets, and always reads Kueue's Workloads.
