@@ -183,13 +183,13 @@ class Connector::State : public Mirror::Listener {
     mirror_.set_unlisted_queues(sources_.visibility().unreadable);
     const bool reads_otherwise =
         std::exchange(knew_interfaces_, mirror_.has_interfaces()) != mirror_.has_interfaces();
-    if (!sources_.has_members() || phase_ == Phase::kWon || std::exchange(relists_, false) ||
-        reads_otherwise) {
+    const bool lists = !sources_.has_members() || relists_ || reads_otherwise;
+    if (lists || phase_ == Phase::kWon) {
       if (phase_ == Phase::kWon) phase_ = Phase::kListing;
       relists_ = false;
       // Competing from here on saves a first leader from listing all pods twice.
       if (!sources_.has_members() && !observes()) lease_.start();
-      return sources_.list_members();
+      return lists ? sources_.list_members() : sources_.catch_up_members();
     }
     if (!ready_.exchange(true)) write_log(LogLevel::kInfo, "the cluster is loaded");
     had_queues_ = had_queues_ || definitions_->has_queues;
@@ -231,7 +231,7 @@ class Connector::State : public Mirror::Listener {
     if (ready_) return advance();
     // The first list may have begun too early. It starts again now, and not after its last page.
     phase_ = Phase::kListing;
-    sources_.list_members();
+    sources_.catch_up_members();
   }
 
   void lose(const std::string& holder) {

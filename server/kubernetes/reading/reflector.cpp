@@ -71,8 +71,38 @@ void Reflector::list() {
   restart_list();
 }
 
+void Reflector::catch_up() {
+  constexpr std::size_t kFewPages = 8;  // These arrive sooner than a bookmark.
+  if (complete_list_ != lists_ || known_.size() <= kFewPages * page_size_) return list();
+  interrupt();
+  state_ = State::kListing;
+  Request request{"list", resource_.name(), resource_.path() + "?limit=1"};
+  request.lane = Lane::kUnlimited;
+  request.timeout = 10 * kSecond;
+  request_ = ports_.api.send(std::move(request), ports_.actor,
+                             guarded([this](Answer& answer) { take_current_version(answer); }));
+}
+
+void Reflector::take_current_version(Answer& answer) {
+  request_ = 0;
+  const bool is_read = answer.ok() && live::read_shallow(std::move(answer.body), document_);
+  const std::uint64_t current = is_read ? version_of(document_.root()) : 0;
+  // Versions go back if etcd is restored from a backup.
+  if (current == 0 || current < version_number(version_)) return restart_list();
+  awaited_version_ = current;
+  watch();
+  check_caught_up();
+}
+
+void Reflector::check_caught_up() {
+  if (!awaited_version_ || version_number(version_) < *awaited_version_) return;
+  awaited_version_.reset();
+  set_state(State::kListed);
+}
+
 void Reflector::restart_list() {
   interrupt();
+  awaited_version_.reset();
   if (!version_.empty()) ports_.relisted(resource_);
   ++lists_;
   ask_page("");
@@ -110,6 +140,7 @@ void Reflector::take_page(const std::string& after, Answer& answer) {
   heard_at_ = ports_.runtime.now();
   const reader::Value metadata = page.root()["metadata"];
   const std::string next(metadata["continue"].text());
+  if (!next.empty()) page_size_ = page.root()["items"].size();
   if (!next.empty() && early.empty()) ask_page(next);
   for (reader::Value item = page.root()["items"].first(); item; item = item.next()) {
     const Name name = name_of(item);
@@ -136,6 +167,7 @@ void Reflector::note_failed_list(const Answer& answer) {
 }
 
 void Reflector::end_list(std::string_view version) {
+  complete_list_ = lists_;
   version_ = version;
   std::erase_if(known_, [&](const auto& each) {
     if (each.second.list == lists_ &&
@@ -149,7 +181,9 @@ void Reflector::end_list(std::string_view version) {
 }
 
 void Reflector::watch() {
-  const std::int64_t seconds = 25 + ports_.runtime.random_up_to(10), began = ports_.runtime.now();
+  // The server sends a bookmark about two seconds before a watch ends.
+  const std::int64_t seconds = awaited_version_ ? 3 : 25 + ports_.runtime.random_up_to(10),
+                     began = ports_.runtime.now();
   Request request{"watch", resource_.name(),
                   resource_.path() + "?watch=true&allowWatchBookmarks=true&resourceVersion=" +
                       http::escaped(version_) + "&timeoutSeconds=" + std::to_string(seconds)};
@@ -162,15 +196,18 @@ void Reflector::watch() {
     actor->post([take, bytes = std::string(piece)] { take(bytes); });
   };
   request_ = ports_.api.send(std::move(request), ports_.actor,
-                             guarded([this, began, seconds](Answer& answer) {
-                               end_watch(answer, ports_.runtime.now() - began, seconds * kSecond);
+                             guarded([this, began, seconds, from = version_](Answer& answer) {
+                               end_watch(answer, ports_.runtime.now() - began, seconds * kSecond,
+                                         version_ != from);
                              }));
 }
 
 /// `asked` is the time after which the server should have ended the watch.
-void Reflector::end_watch(const Answer& answer, std::int64_t lasted, std::int64_t asked) {
+void Reflector::end_watch(const Answer& answer, std::int64_t lasted, std::int64_t asked,
+                          bool has_advanced) {
   request_ = 0;
-  if (lasted > 10 * kSecond) {
+  if (awaited_version_ && !has_advanced) return restart_list();
+  if (lasted > std::min(10 * kSecond, asked / 2)) {
     backoff_ = {};
     if (answer.ok()) {
       heard_at_ = ports_.runtime.now();
@@ -192,6 +229,7 @@ void Reflector::take_bytes(const std::string& bytes) {
       return later({}, [this] { restart_list(); });
   }
   unread_.append(bytes, from);
+  check_caught_up();
 }
 
 /// False: the watch cannot go on.

@@ -27,7 +27,7 @@ class ObjectSink {
 class Reflector : public std::enable_shared_from_this<Reflector> {
  public:
   enum class State : std::uint8_t {
-    kListing,      // since the last call of list()
+    kListing,      // since the last call of list() or catch_up()
     kUnavailable,  // forbidden, not served, or several lists have failed; it tries again
     kListed,
   };
@@ -56,6 +56,10 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
   void list();
   /// The same in another version of the resource. The objects stay meanwhile.
   void list_as(Resource resource) { resource_ = std::move(resource), list(); }
+  /// Like list(), it is listed again only when it knows all that the server holds now. If a list
+  /// would be long, it only asks for the current version, and waits until the watch has passed
+  /// that.
+  void catch_up();
   /// Ends the watch, and erases all objects.
   void end();
   /// The object as a write or a GET has returned it.
@@ -84,7 +88,9 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
   void end_list(std::string_view version);
   void note_failed_list(const Answer& answer);
   void watch();
-  void end_watch(const Answer& answer, std::int64_t lasted, std::int64_t asked);
+  void take_current_version(Answer& answer);
+  void check_caught_up();
+  void end_watch(const Answer& answer, std::int64_t lasted, std::int64_t asked, bool has_advanced);
   void take_bytes(const std::string& bytes);
   bool take_event(std::string line);
   void put(const Name& name, reader::Value object);
@@ -96,6 +102,9 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
   std::unordered_map<std::string, Known> known_;  // by Name::key()
   std::string version_;                           // up to which all changes are known
   std::uint64_t lists_ = 0, epoch_ = 0, request_ = 0;
+  std::uint64_t complete_list_ = 0;  // This is the number of the last list that has ended.
+  std::size_t page_size_ = 500;      // A server may send smaller pages than it is asked for.
+  std::optional<std::uint64_t> awaited_version_;  // catch_up() waits for this.
   Backoff backoff_;
   int failed_lists_ = 0;  // in a row
   std::string failure_;

@@ -112,6 +112,12 @@ void Sources::list_members() {
   follow();
 }
 
+void Sources::catch_up_members() {
+  for (const auto& [name, reflector] : reflectors_) {
+    if (is_member(reflector->resource())) reflector->catch_up();
+  }
+}
+
 void Sources::drop_unlisted_members() {
   for (const auto& [name, reflector] : reflectors_) {
     if (!is_member(reflector->resource()) || reflector->state() == Reflector::State::kListed)

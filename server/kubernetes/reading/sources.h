@@ -40,6 +40,8 @@ class Sources {
   bool has_skipped_groups() const { return !found_.failures.empty(); }
   /// Lists jobs, pods and Gangs from now on; if it does so already, it lists them again.
   void list_members();
+  /// Has them catch up with the cluster, as Reflector::catch_up() says.
+  void catch_up_members();
   /// Erases the jobs of the kinds that could not be listed again, because they may be out of date.
   void drop_unlisted_members();
   bool has_members() const { return members_; }
