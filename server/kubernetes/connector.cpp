@@ -270,6 +270,7 @@ class Connector::State : public Mirror::Listener {
         seconds % (sources_.has_skipped_groups() ? kBetweenSweeps : kBetweenDiscoveries) == 0)
       sources_.refresh();
     check_sources();
+    if (!ready_) log_progress(seconds);
     mirror_.check_terminating();
     mirror_.yielding().expire();
     mirror_.check_deleted_jobs();
@@ -278,6 +279,13 @@ class Connector::State : public Mirror::Listener {
     if (seconds % kBetweenDiscoveries == 0) mirror_.refresh_constraints();
     if (phase_ == Phase::kLeading) send_warnings(seconds % kBetweenSweeps == 0);
     actor_->post_after(kSecond, [this, seconds] { tick(seconds + 1); });
+  }
+
+  void log_progress(std::int64_t seconds) {
+    constexpr std::int64_t kBetweenLines = 5;
+    if (seconds % kBetweenLines != 0 || progress_ == sources_.progress()) return;
+    progress_ = sources_.progress();
+    write_log(LogLevel::kInfo, "loading the cluster: " + progress_ + " so far");
   }
 
   void send_warnings(bool sweeps) {
@@ -372,6 +380,7 @@ class Connector::State : public Mirror::Listener {
   std::map<std::string, std::string> unavailable_;  // as of the last check
   server::Visibility visibility_;                   // as the scheduler knows it
   std::shared_ptr<const core::Inventory> definitions_ = std::make_shared<core::Inventory>();
+  std::string progress_;  // This was logged last.
   bool had_queues_ = false;
   Phase phase_ = Phase::kStandby;
   std::int64_t term_ = 0;

@@ -9,7 +9,7 @@ void read_again(ApiClient& api, Sources& sources, const ActorPtr& actor, const R
                 const Name& name, std::function<void(const Answer&)> done) {
   const Reflector* known = sources.find(resource);
   api.send({"get", resource.name(), resource.path(name.namespace_name, name.name)}, actor,
-           [&sources, resource, name, uid = known == nullptr ? "" : known->uid_of(name),
+           [&sources, resource, name, uid = known == nullptr ? 0 : known->uid_hash(name),
             done = std::move(done)](Answer& answer) {
              Reflector* reflector = sources.find(resource);
              if (reflector != nullptr && answer.ok())

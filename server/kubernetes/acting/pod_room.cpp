@@ -11,14 +11,15 @@ using core::NodeSpace;
 /// The room for one pod on one node, as it would be without some of the pods there.
 class RoomOnNode {
  public:
-  RoomOnNode(const Mirror& mirror, const Pod& pod, const std::string& node,
-             const topology::Amounts& taken)
-      : nodes_(mirror.nodes()), pod_(pod), node_(node), taken_(taken) {
+  RoomOnNode(const Mirror& mirror, const Pod& pod, const std::string& node, topology::Amounts taken)
+      : nodes_(mirror.nodes()), pod_(pod), node_(node), taken_(std::move(taken)) {
     for (const auto& name : nodes_.devices().claims_on(node)) {
       const ingest::ClaimObject& claim = *nodes_.devices().find_claim(name);
       const Pod* holder = mirror.pod({claim.namespace_name, claim.first_pod});
       if (holder != nullptr && holder != &pod)
         devices_.emplace_back(holder, nodes_.devices().use_of(claim).room);
+      if (mirror.foreign_pods().contains({claim.namespace_name, claim.first_pod}))
+        taken_.add(nodes_.devices().use_of(claim).room);
     }
   }
 
@@ -43,7 +44,7 @@ class RoomOnNode {
   const NodeRoom& nodes_;
   const Pod& pod_;
   const std::string& node_;
-  const topology::Amounts& taken_;
+  topology::Amounts taken_;
   std::vector<std::pair<const Pod*, topology::Amounts>> devices_;
 };
 

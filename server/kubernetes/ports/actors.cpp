@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/kubernetes/ports/actors.h"
 
+#include <oneapi/tbb/task_arena.h>
 #include <unistd.h>
 
 #include <array>
@@ -8,12 +9,16 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 #include <climits>
+#include <condition_variable>
+#include <deque>
 #include <mutex>
 #include <random>
 #include <unordered_set>
 
 #include "server/service/watch_cache.h"
 #include "server/service/worker.h"
+#include "topology/cores.h"
+#include "topology/thread_probe.h"
 
 namespace tessera::kubernetes {
 
@@ -22,11 +27,29 @@ struct Actors::Members {
   std::unordered_set<server::Worker*> all;
   std::atomic<bool> stopped = false;
   std::shared_ptr<server::Liveness> liveness;
+  std::deque<std::function<void()>> tasks;  // These have not begun.
+  int open_tasks = 0;
+  std::condition_variable task_ended;
+
+  void run_task() {
+    std::unique_lock lock(mutex);
+    std::function<void()> task = std::move(tasks.front());
+    tasks.pop_front();
+    lock.unlock();
+    if (!stopped) task();
+    task = nullptr;
+    lock.lock();
+    --open_tasks;
+    task_ended.notify_all();
+  }
 };
 
 struct Actors::System {
   std::unique_ptr<caf::actor_system_config> config = server::one_pooled_thread();
   caf::actor_system system{*config};
+  oneapi::tbb::task_arena arena{std::clamp(topology::usable_cores(), 2, 4)};
+  // oneTBB crashes if the system gives it no thread.
+  bool has_threads = !topology::try_threads(arena.max_concurrency() - 1, 0);
 };
 
 class Actors::Member : public Actor {
@@ -78,6 +101,15 @@ ActorPtr Actors::spawn(const char* name, bool own_thread) {
   return std::make_shared<Member>(system_->system, name, own_thread, members_);
 }
 
+void Actors::compute(std::function<void()> task) {
+  if (!system_->has_threads) return task();
+  const std::lock_guard lock(members_->mutex);
+  if (members_->stopped) return;
+  members_->tasks.push_back(std::move(task));
+  ++members_->open_tasks;
+  system_->arena.enqueue([members = members_.get()] { members->run_task(); });
+}
+
 std::int64_t Actors::random_up_to(std::int64_t most) {
   thread_local std::mt19937_64 random{std::random_device()()};
   return std::uniform_int_distribution<std::int64_t>(0, most)(random);
@@ -85,10 +117,11 @@ std::int64_t Actors::random_up_to(std::int64_t most) {
 
 void Actors::stop() {
   {
-    const std::lock_guard lock(members_->mutex);
+    std::unique_lock lock(members_->mutex);
     members_->stopped = true;
     for (server::Worker* worker : members_->all) worker->end();
     members_->all.clear();
+    members_->task_ended.wait(lock, [this] { return members_->open_tasks == 0; });
   }
   system_->system.await_all_actors_done();
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Actors: the Runtime of the program, with CAF actors and the clocks of the machine. CAF stays
-// behind this header. Any thread may call.
+// Actors: the Runtime of the program, with CAF actors, oneTBB tasks and the clocks of the machine.
+// Both libraries stay behind this header. Any thread may call.
 #pragma once
 
 #include "server/kubernetes/ports/runtime.h"
@@ -16,6 +16,7 @@ class Actors final : public Runtime {
   ~Actors() override;
 
   ActorPtr spawn(const char* name, bool own_thread) override;
+  void compute(std::function<void()> task) override;
   void stop() override;
   std::int64_t now() override { return steady_nanoseconds(); }
   std::int64_t wall_time() override { return tessera::wall_time(); }

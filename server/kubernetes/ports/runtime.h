@@ -30,6 +30,8 @@ class Runtime {
 
   /// `name` outlives the actor.
   virtual ActorPtr spawn(const char* name, bool own_thread) = 0;
+  /// Runs the task on any thread, beside the actors and other tasks.
+  virtual void compute(std::function<void()> task) = 0;
   /// No call runs after it has returned. Later posts are dropped.
   virtual void stop() = 0;
 

@@ -90,20 +90,22 @@ void Mirror::put_default(const live::Manifest& manifest) {
   feed_.put(key, defaults_[key] = manifest, Feed::Urgency::kSoon);
 }
 
-void Mirror::put(const Resource& resource, const Name& name, Value object) {
+void Mirror::put(const Resource& resource, const Name& name, Value object, Prepared&& prepared) {
   ++tick_;
   if (resource.stored == nullptr) return put_unstored(resource, name, object);
-  if (resource.stored->is_pod()) return put_pod(name, object);
-  if (resource.stored->is_of_devices()) return put_devices(resource, name, object);
+  if (resource.stored->is_pod()) return put_pod(name, object, prepared);
+  if (resource.stored->is_of_devices()) return put_devices(resource, name, object, prepared);
   if (resource.stored->part == live::ApiKind::Part::kMember && !options_.scheduler_name.empty()) {
     return resource.stored->is_workload() ? put_workload(resource, name, object)
                                           : put_job(resource, name, object);
   }
   queues_.put(resource, name.name, object);
   feed_.put(resource.stored->key(name.namespace_name, name.name),
-            trimmed(resource, object, {.keeps_spec = has_interfaces_}), Feed::Urgency::kSoon);
+            prepared.copy ? *std::move(prepared.copy)
+                          : trimmed(resource, object, {.keeps_spec = has_interfaces_}),
+            Feed::Urgency::kSoon);
   if (resource.stored->part == live::ApiKind::Part::kNode) {
-    put_node(name.name, object);
+    put_node(name.name, std::move(prepared.node));
   } else if (resource.is("", "Namespace")) {
     put_namespace(name.name, object);
   } else if (resource.kind == "ResourceInterface") {
@@ -170,26 +172,27 @@ void Mirror::put_namespace(const std::string& name, Value object) {
   listener_.on_namespace(name);
 }
 
-void Mirror::put_node(const std::string& name, Value object) {
-  const topology::NodeRecord* old = nodes_.find(name);
+void Mirror::put_node(const std::string& name, std::optional<topology::NodeRecord> node) {
+  const topology::NodeRecord* old = nodes_.find_bare(name);
   const auto host = old == nullptr ? std::nullopt : std::optional(old->hostname());
-  if (!object) nodes_.erase(name);
-  if (object && !nodes_.put(name, object)) return;
+  if (!node) nodes_.erase(name);
+  if (node && !nodes_.put(*std::move(node))) return;
   if (host) listener_.on_node(*host);
   listener_.on_room();
 }
 
-void Mirror::put_devices(const Resource& resource, const Name& name, Value object) {
-  ingest::ReadContext read;
-  if (object) {
-    ingest::ObjectHeader header;
-    std::tie(header.kind, header.namespace_name, header.name) =
-        std::tie(resource.kind, name.namespace_name, name.name);
-    resource.stored->reader.read(read, header, object);
-    if (!read.claims.empty() && is_only_a_channel(read.claims[0])) return;
-    feed_.put(resource.stored->key(name.namespace_name, name.name), trimmed(resource, object, {}),
-              Feed::Urgency::kSoon);
-  }
+void Mirror::put_devices(const Resource& resource, const Name& name, Value object,
+                         Prepared& prepared) {
+  ingest::ReadContext read = prepared.copy ? ingest::ReadContext() : read_devices(resource, object);
+  read.slices = std::move(prepared.slices);
+  if (!read.claims.empty() && is_only_a_channel(read.claims[0])) return;
+  feed_.put(resource.stored->key(name.namespace_name, name.name),
+            prepared.copy ? *std::move(prepared.copy) : trimmed(resource, object, {}),
+            Feed::Urgency::kSoon);
+  index_devices(resource, name, std::move(read));
+}
+
+void Mirror::index_devices(const Resource& resource, const Name& name, ingest::ReadContext read) {
   for (const topology::Symbol host :
        nodes_.put_devices(resource.kind, name.namespace_name, name.name, std::move(read)))
     listener_.on_node(host);
@@ -206,6 +209,7 @@ void Mirror::erase(const Resource& resource, const Name& name) {
     note_success(name, nullptr, {});
     old_pods_.erase(name);
     yielding_.erase(name);
+    expand_pod(name.key());
     if (auto gone = pods_.extract(name.key())) {
       remove(gone.mapped());
       count_neighbor(gone.mapped(), -1);
@@ -214,7 +218,7 @@ void Mirror::erase(const Resource& resource, const Name& name) {
   } else if (resource.stored->part == live::ApiKind::Part::kNode) {
     put_node(name.name, {});
   } else if (resource.stored->is_of_devices()) {
-    put_devices(resource, name, {});
+    index_devices(resource, name, ingest::ReadContext());
   } else if (resource.is("", "Namespace")) {
     put_namespace(name.name, {});
   } else if (const auto job = jobs_.extract(key)) {
@@ -302,16 +306,25 @@ void Mirror::remove(Pod& pod) {
   listener_.on_pod(pod);
 }
 
-void Mirror::put_pod(const Name& name, Value object) {
+/// A foreign pod is a whole Pod while it changes.
+void Mirror::expand_pod(const std::string& key) {
+  if (std::optional<Pod> pod = foreign_.extract(key)) (pods_[key] = *std::move(pod)).seen = tick_;
+}
+
+void Mirror::put_pod(const Name& name, Value object, Prepared& prepared) {
   const std::string_view workload = kueue_workload_of(object);
   const bool has_admitted =
       !workload.empty() &&
       is_admitted(workloads_.find(Name{name.namespace_name, std::string(workload)}.key()));
-  Pod pod = pod_of(name, object, options_.scheduler_name, {options_.kueue, has_admitted});
+  Pod pod = prepared.pod
+                ? *std::move(prepared.pod)
+                : pod_of(name, object, options_.scheduler_name, {options_.kueue, has_admitted});
   pod.seen = tick_;
   pod.since = pod.bound_since = runtime_.now();
   std::tie(pod.overdue, pod.abandoned) = lateness(pod);
-  const auto [at, is_new] = pods_.try_emplace(name.key());
+  std::string key = name.key();
+  expand_pod(key);
+  const auto [at, is_new] = pods_.try_emplace(std::move(key));
   Pod& kept = at->second;
   if (!is_new) remove(kept);
   if (!pod.record.empty() && (kept.uid != pod.uid || kept.charge.cluster_queue.empty()))
@@ -330,16 +343,16 @@ void Mirror::put_pod(const Name& name, Value object) {
   if (moves && !ended) count_neighbor(kept, 1);
   if (old.uid != kept.uid) note_volumes(old, false);
   note_volumes(kept, !ended && kept.runs());
-  feed_pod(kept, object);
+  feed_pod(kept, object, prepared.copy);
   // A pod that is deleted may exit with 0 although its work is not done.
   const bool succeeded = !kept.terminating && object["status"]["phase"].text() == "Succeeded";
   note_success(name, &kept,
                succeeded ? object["metadata"]["annotations"][kSlotAnnotation].text() : "");
-  if (ended) {
-    pods_.erase(at);
-  } else {
-    add(kept);
-  }
+  if (!ended) add(kept);
+  const bool is_foreign =
+      !ended && ForeignPods::can_hold(kept) && !yielding_.is_candidate(kept, object);
+  if (is_foreign) foreign_.add(kept);
+  if (ended || is_foreign) pods_.erase(at);
 }
 
 void Mirror::inherit(const Pod& old, Pod& pod) {
@@ -450,7 +463,7 @@ void Mirror::evaluate_outdated() {
     const auto pod = pods_.find(key);
     if (pod == pods_.end() || pod->second.text.empty()) continue;
     live::read_shallow(pod->second.text, document);
-    put(pod_resource(), Name::of_key(key), document.root());
+    put(pod_resource(), Name::of_key(key), document.root(), {});
   }
 }
 
@@ -488,7 +501,7 @@ bool Mirror::is_current(const Pod& pod) const {
          !feed_.is_pending(live::pod_kind().key(pod.name.namespace_name, pod.name.name));
 }
 
-void Mirror::feed_pod(Pod& pod, Value object) {
+void Mirror::feed_pod(Pod& pod, Value object, std::optional<live::Manifest>& foreign_copy) {
   const bool observes = options_.scheduler_name.empty();
   if (!observes && yielding_.is_candidate(pod, object))
     return yielding_.put(pod, object, trimmed_pod(pod, object, {}));
@@ -506,7 +519,11 @@ void Mirror::feed_pod(Pod& pod, Value object) {
   Trimming how{.keeps_spec = has_interfaces_,
 
                .waiting_pods = observes};
-  if (!pod.managed) return feed_.put(key, trimmed_pod(pod, object, how), Feed::Urgency::kSoon);
+  if (!pod.managed)
+    return feed_.put(
+        key,
+        foreign_copy && pod.gang.empty() ? *std::move(foreign_copy) : trimmed_pod(pod, object, how),
+        Feed::Urgency::kSoon);
   how.scheduled = "true";
   how.keeps_owners =
       !has_unknown_controller(object) && is_made_by_its_owner(pod_resource(), object);
@@ -592,7 +609,9 @@ void Mirror::put_job(const Resource& resource, const Name& name, Value object) {
 }
 
 void Mirror::seat(const core::GangSeat& seat) {
-  const auto found = pods_.find(Name{seat.namespace_name, seat.pod}.key());
+  const std::string key = Name{seat.namespace_name, seat.pod}.key();
+  expand_pod(key);
+  const auto found = pods_.find(key);
   if (found == pods_.end() || found->second.uid != seat.pod_uid ||
       !(found->second.managed || found->second.bound))
     return;

@@ -78,7 +78,14 @@ class Mirror : public ObjectSink {
 
   /// An object of the configuration. It counts while the cluster has none of that name.
   void put_default(const live::Manifest& manifest);
-  void put(const Resource& resource, const Name& name, reader::Value object) override;
+  Prepared prepare(const Resource& resource, reader::Value object) const override {
+    return prepare_object(resource, object, options_.scheduler_name);
+  }
+  void when_ready(const std::function<void()>& ask) override {
+    feed_.is_behind() ? feed_.after_pending(ask) : ask();
+  }
+  void put(const Resource& resource, const Name& name, reader::Value object,
+           Prepared&& prepared) override;
   void erase(const Resource& resource, const Name& name) override;
   /// True if that differs, so that jobs must be listed again.
   bool set_kueue(KueueState state) { return std::exchange(options_.kueue, state) != state; }
@@ -143,13 +150,16 @@ class Mirror : public ObjectSink {
   }
   /// Returns Completions::in_turns of the job with that uid.
   bool runs_in_turns(const std::string& uid) const { return in_turns_.contains(uid); }
+  /// It does not find those of foreign_pods().
   const Pod* pod(const Name& name) const;
+  const ForeignPods& foreign_pods() const { return foreign_; }
   const GangRecord* record(const Name& name) const;
   const std::unordered_map<std::string, GangRecord>& records() const { return records_; }
 
  private:
-  void put_pod(const Name& name, reader::Value object);
-  void feed_pod(Pod& pod, reader::Value object);
+  void put_pod(const Name& name, reader::Value object, Prepared& prepared);
+  void feed_pod(Pod& pod, reader::Value object, std::optional<live::Manifest>& foreign_copy);
+  void expand_pod(const std::string& key);
   static void inherit(const Pod& old, Pod& pod);
   Charge trusted_charge(const Pod& pod) const;
   std::pair<bool, bool> lateness(const Pod& pod) const;
@@ -162,9 +172,11 @@ class Mirror : public ObjectSink {
   void put_unstored(const Resource& resource, const Name& name, reader::Value object);
   void put_workload(const Resource& resource, const Name& name, reader::Value object);
   void prepay(const Pod& pod);
-  void put_devices(const Resource& resource, const Name& name, reader::Value object);
+  void put_devices(const Resource& resource, const Name& name, reader::Value object,
+                   Prepared& prepared);
+  void index_devices(const Resource& resource, const Name& name, ingest::ReadContext read);
   void put_namespace(const std::string& name, reader::Value object);
-  void put_node(const std::string& name, reader::Value object);
+  void put_node(const std::string& name, std::optional<topology::NodeRecord> node);
   Surroundings surroundings() {
     return {volumes_, neighbors_, yielding_, options_.scheduler_name, has_locks_};
   }
@@ -189,6 +201,7 @@ class Mirror : public ObjectSink {
                             [this](const Name& name) { listener_.on_workload(name); }};
   // By Name::key().
   std::unordered_map<std::string, Pod> pods_;
+  ForeignPods foreign_;  // These are not in `pods_`.
   std::unordered_map<std::string, GangRecord> records_;
   std::unordered_map<std::string, Released> released_;
   std::set<std::string> outdated_;
@@ -206,7 +219,7 @@ class Mirror : public ObjectSink {
   std::unordered_map<std::string, Members> awaiting_;  // by the Name::key() of the Workload
   Members waiting_, terminating_;                      // by Name::key()
   BudgetsByNamespace budgets_;
-  Neighbors neighbors_{pods_, nodes_};
+  Neighbors neighbors_{pods_, foreign_, nodes_};
   YieldingPods yielding_{options_.evict_below_priority,
                          {runtime_, feed_, nodes_, budgets_, [this] { listener_.on_outdated(); },
                           [this](const std::string& name) { listener_.on_namespace(name); }}};

@@ -60,6 +60,10 @@ const Neighbors::Found& Neighbors::selected_by(const PodTerm& term, bool locks,
     if (selection.has(each->second))
       add_domain(each->second.used_node(), each->first, term, selection.found);
   }
+  if (is_new)
+    foreign_.for_each_selected(term, [&](const std::string& key, const std::string& node) {
+      add_domain(node, key, term, selection.found);
+    });
   selection.readers.insert(reader);
   return selection.found;
 }

@@ -6,8 +6,8 @@
 #include <map>
 #include <unordered_map>
 
+#include "server/kubernetes/reading/foreign_pods.h"
 #include "server/kubernetes/reading/node_room.h"
-#include "server/kubernetes/reading/pod.h"
 
 namespace tessera::kubernetes {
 
@@ -25,8 +25,9 @@ class Neighbors {
     std::vector<PodTerm> terms;  // Any pod that one of these selects is concerned too.
   };
 
-  Neighbors(const std::unordered_map<std::string, Pod>& pods, const NodeRoom& nodes)
-      : pods_(pods), nodes_(nodes) {}
+  Neighbors(const std::unordered_map<std::string, Pod>& pods, const ForeignPods& foreign,
+            const NodeRoom& nodes)
+      : pods_(pods), foreign_(foreign), nodes_(nodes) {}
 
   /// The pod has come to its node (`sign` is 1), or has left it (-1).
   Change count(const Pod& pod, int sign);
@@ -57,6 +58,7 @@ class Neighbors {
                   Found& found) const;
 
   const std::unordered_map<std::string, Pod>& pods_;
+  const ForeignPods& foreign_;
   const NodeRoom& nodes_;
   std::map<std::pair<std::string, bool>, Selection> selections_;
   std::map<std::string, Holders> holders_;

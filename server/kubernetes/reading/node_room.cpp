@@ -8,7 +8,6 @@
 #include "ingest/objects/device_objects.h"
 
 namespace tessera::kubernetes {
-namespace {
 
 topology::NodeRecord node_record_of(const std::string& name, reader::Value node) {
   using topology::Symbol;
@@ -32,25 +31,23 @@ topology::NodeRecord node_record_of(const std::string& name, reader::Value node)
   return record;
 }
 
-}  // namespace
-
-bool NodeRoom::put(const std::string& name, reader::Value node) {
-  topology::NodeRecord record = node_record_of(name, node);
+bool NodeRoom::put(topology::NodeRecord record) {
+  const std::string name = record.name.str();
   const auto parts = [](const topology::NodeRecord& n) {
     return std::tie(n.ready, n.unschedulable, n.allocatable, n.labels, n.taints);
   };
-  if (find(name) != nullptr && parts(*nodes_.at(name).bare) == parts(record)) return false;
+  if (find_bare(name) != nullptr && parts(*nodes_.at(name).bare) == parts(record)) return false;
   erase(name);
   by_host_[record.hostname()].insert(name);
   for (const topology::Taint& each : record.taints) taints_[each.key] = each;
   ready_lead_ += record.ready ? 1 : -1;
   nodes_[name].bare = std::make_shared<topology::NodeRecord>(std::move(record));
-  equip(nodes_[name]);
+
   return true;
 }
 
 void NodeRoom::erase(const std::string& name) {
-  const topology::NodeRecord* record = find(name);
+  const topology::NodeRecord* record = find_bare(name);
   if (record == nullptr) return;
   if (auto& names = by_host_[record->hostname()]; names.erase(name), names.empty())
     by_host_.erase(record->hostname());
@@ -59,13 +56,16 @@ void NodeRoom::erase(const std::string& name) {
   subtract(name, {});
 }
 
-void NodeRoom::equip(Node& node) {
+const topology::NodeRecord& NodeRoom::equipped(const Node& node) const {
+  if (node.record) return *node.record;
   node.record = node.bare;
-  if (!node.bare || !devices_.has_slices(node.bare->name.str())) return;
-  if (!settings_ || !settings_->profile_for().pod_constraints) return;
-  const auto record = std::make_shared<topology::NodeRecord>(*node.bare);
-  devices_.equip(*record);
-  node.record = record;
+  if (settings_ && settings_->profile_for().pod_constraints &&
+      devices_.has_slices(node.bare->name.str())) {
+    const auto record = std::make_shared<topology::NodeRecord>(*node.bare);
+    devices_.equip(*record);
+    node.record = record;
+  }
+  return *node.record;
 }
 
 void NodeRoom::configure(std::shared_ptr<const config::Settings> settings) {
@@ -73,7 +73,9 @@ void NodeRoom::configure(std::shared_ptr<const config::Settings> settings) {
   settings_ = std::move(settings);
   devices_.configure(settings_->resources);
   devices_.settle();
-  for (auto& [name, node] : nodes_) equip(node);
+  for (auto& [name, node] : nodes_) {
+    if (std::exchange(node.record, nullptr)) equipped(node);
+  }
 }
 
 std::vector<topology::Symbol> NodeRoom::put_devices(std::string_view kind,
@@ -83,11 +85,10 @@ std::vector<topology::Symbol> NodeRoom::put_devices(std::string_view kind,
   ingest::update_index(kind, namespace_name, name, std::move(read), devices_);
   std::vector<topology::Symbol> hosts;
   for (const std::string& each : devices_.settle().nodes) {
-    if (find(each) == nullptr) continue;
-    Node& node = nodes_.at(each);
-    const auto old = node.record;
-    equip(node);
-    if (old->labels != node.record->labels) hosts.push_back(old->hostname());
+    if (find_bare(each) == nullptr) continue;
+    const Node& node = nodes_.at(each);
+    const auto old = std::exchange(node.record, nullptr);
+    if (old && old->labels != equipped(node).labels) hosts.push_back(old->hostname());
   }
   return hosts;
 }
@@ -105,19 +106,24 @@ void NodeRoom::subtract(const std::string& name, const topology::Amounts& reques
   Node& node = found->second;
   node.used.subtract(request);
   if (leaves) node.leaving.subtract(request);
-  if (!node.record && node.used.get(topology::pods_resource()) == 0) nodes_.erase(found);
+  if (!node.bare && node.used.get(topology::pods_resource()) == 0) nodes_.erase(found);
 }
 
 const topology::NodeRecord* NodeRoom::find(const std::string& name) const {
   const auto found = nodes_.find(name);
-  return found != nodes_.end() && found->second.record ? &*found->second.record : nullptr;
+  return found != nodes_.end() && found->second.bare ? &equipped(found->second) : nullptr;
+}
+
+const topology::NodeRecord* NodeRoom::find_bare(const std::string& name) const {
+  const auto found = nodes_.find(name);
+  return found == nodes_.end() ? nullptr : found->second.bare.get();
 }
 
 core::NodeSpace NodeRoom::room_for(const std::string& name, const topology::Amounts& request,
                                    const topology::Amounts& besides, bool uses_slices) const {
   if (!usable(name)) return core::NodeSpace::kNever;
   const Node& node = nodes_.at(name);
-  const topology::NodeRecord& offered = uses_slices ? *node.record : *node.bare;
+  const topology::NodeRecord& offered = uses_slices ? equipped(node) : *node.bare;
   core::NodeSpace room = core::NodeSpace::kNow;
   for (const auto& [resource, amount] : request) {
     const std::int64_t used =

@@ -14,13 +14,15 @@
 
 namespace tessera::kubernetes {
 
+topology::NodeRecord node_record_of(const std::string& name, reader::Value node);
+
 class NodeRoom {
  public:
   /// Returns true if anything that matters to a pod has changed.
-  bool put(const std::string& name, reader::Value node);
+  bool put(topology::NodeRecord record);
   void erase(const std::string& name);
   /// Takes the arguments of ingest::update_index(). Returns the hostnames of the nodes whose labels
-  /// it changes.
+  /// it changes, of those that find() has shown.
   std::vector<topology::Symbol> put_devices(std::string_view kind,
                                             const std::string& namespace_name,
                                             const std::string& name, ingest::ReadContext read);
@@ -35,6 +37,8 @@ class NodeRoom {
 
   /// Returns null if the node does not exist.
   const topology::NodeRecord* find(const std::string& name) const;
+  /// Returns the node without the devices of its ResourceSlices.
+  const topology::NodeRecord* find_bare(const std::string& name) const;
   bool is_ready(const std::string& name) const {
     return find(name) != nullptr && find(name)->ready;
   }
@@ -54,7 +58,7 @@ class NodeRoom {
 
   void for_each(const std::function<void(const topology::NodeRecord&)>& visit) const {
     for (const auto& [name, node] : nodes_) {
-      if (node.record) visit(*node.record);
+      if (node.bare) visit(equipped(node));
     }
   }
 
@@ -68,12 +72,13 @@ class NodeRoom {
 
  private:
   struct Node {
-    /// Only the second has the devices of ResourceSlices.
-    std::shared_ptr<const topology::NodeRecord> bare, record;
+    std::shared_ptr<const topology::NodeRecord> bare;
+    /// This has the devices of ResourceSlices too. It is null until it is first needed.
+    mutable std::shared_ptr<const topology::NodeRecord> record;
     topology::Amounts used, leaving;
   };
 
-  void equip(Node& node);
+  const topology::NodeRecord& equipped(const Node& node) const;
 
   std::unordered_map<std::string, Node> nodes_;
   std::unordered_map<topology::Symbol, std::set<std::string>> by_host_;

@@ -20,11 +20,6 @@ std::uint64_t version_of(reader::Value object) {
   return version_number(object["metadata"]["resourceVersion"].text());
 }
 
-Name name_of(reader::Value object) {
-  const reader::Value metadata = object["metadata"];
-  return {std::string(metadata["namespace"].text()), std::string(metadata["name"].text())};
-}
-
 /// The token for the next page, if the list has its metadata before its items.
 std::string token_before_items(std::string_view page) {
   constexpr std::size_t kHeadBytes = 2048;
@@ -44,6 +39,24 @@ void ask_for_less(const Resource& resource, const char* form, Request& request) 
 
 }  // namespace
 
+/// A task reads it. Until then, the reflector looks only at `is_read`.
+struct Reflector::Page {
+  std::string after;
+  Answer answer;
+  bool has_early_token = false, is_read = false;
+  reader::Document document = {};
+  std::vector<std::pair<reader::Value, Prepared>> items = {};
+
+  void read(const Resource& resource, const ObjectSink& sink) {
+    const bool is_good = answer.ok() && live::read_shallow(std::move(answer.body), document);
+    if (!is_good) return document.clear();
+    const reader::Value all = document.root()["items"];
+    items.reserve(all.size());
+    for (reader::Value item = all.first(); item; item = item.next())
+      items.emplace_back(item, sink.prepare(resource, item));
+  }
+};
+
 template <class Function>
 auto Reflector::guarded(Function call) {
   return [weak = weak_from_this(), epoch = epoch_, call = std::move(call)](auto&&... arguments) {
@@ -54,6 +67,8 @@ auto Reflector::guarded(Function call) {
 void Reflector::interrupt() {
   ++epoch_;
   unread_.clear();
+  pages_.clear();
+  next_token_.clear();
   if (request_ != 0) ports_.api.cancel(std::exchange(request_, 0));
 }
 
@@ -119,37 +134,65 @@ void Reflector::ask_page(const std::string& after) {
   Request request = list_request(resource_, after);
   request.lane = Lane::kUnlimited;
   ask_for_less(resource_, "PartialObjectMetadataList", request);
-  request_ = ports_.api.send(std::move(request), ports_.actor,
-                             guarded([this, after](Answer& answer) { take_page(after, answer); }));
+  request_ =
+      ports_.api.send(std::move(request), ports_.actor,
+                      guarded([this, after](Answer& answer) { receive_page(after, answer); }));
 }
 
-void Reflector::take_page(const std::string& after, Answer& answer) {
+/// The server sends the next page while earlier ones are read. Their number bounds the memory.
+void Reflector::ask_next_page() {
+  constexpr std::size_t kMostPages = 3;
+  if (next_token_.empty() || pages_.size() >= kMostPages) return;
+  ports_.sink.when_ready(
+      guarded([this, token = std::exchange(next_token_, {})] { ask_page(token); }));
+}
+
+void Reflector::receive_page(const std::string& after, Answer& answer) {
   request_ = 0;
-  if (answer.code == 410) return later(answer, [this] { restart_list(); });
-  // The server prepares the next page while this one is read.
-  const std::string early = answer.ok() ? token_before_items(answer.body) : "";
-  if (!early.empty()) ask_page(early);
-  reader::Document page;
-  if (!answer.ok() || !live::read_shallow(std::move(answer.body), page) ||
-      page.root()["metadata"]["resourceVersion"].text().empty()) {
-    later(answer, [this, after] { ask_page(after); });
-    return note_failed_list(answer);
+  next_token_ = answer.ok() ? token_before_items(answer.body) : "";
+  auto page = pages_.emplace_back(
+      std::make_shared<Page>(Page{after, std::move(answer), !next_token_.empty()}));
+  ask_next_page();
+  const auto done = guarded([this, &own = *page] {
+    own.is_read = true;
+    take_pages();
+  });
+  ports_.runtime.compute([page = std::move(page), done, resource = resource_, &sink = ports_.sink,
+                          actor = ports_.actor] {
+    page->read(resource, sink);
+    actor->post(done);
+  });
+}
+
+void Reflector::take_pages() {
+  while (!pages_.empty() && pages_.front()->is_read) {
+    const std::shared_ptr<Page> page = std::move(pages_.front());
+    pages_.pop_front();
+    take_page(*page);
+  }
+}
+
+void Reflector::take_page(Page& page) {
+  if (page.answer.code == 410) return later(page.answer, [this] { restart_list(); });
+  const reader::Value metadata = page.document.root()["metadata"];
+  if (metadata["resourceVersion"].text().empty()) {
+    later(page.answer, [this, after = page.after] { ask_page(after); });
+    return note_failed_list(page.answer);
   }
   failed_lists_ = 0;
   failure_.clear();
   heard_at_ = ports_.runtime.now();
-  const reader::Value metadata = page.root()["metadata"];
-  const std::string next(metadata["continue"].text());
-  if (!next.empty()) page_size_ = page.root()["items"].size();
-  if (!next.empty() && early.empty()) ask_page(next);
-  for (reader::Value item = page.root()["items"].first(); item; item = item.next()) {
+  const std::string_view next = metadata["continue"].text();
+  if (!next.empty()) page_size_ = page.items.size();
+  if (!page.has_early_token) next_token_ = next;
+  ask_next_page();
+  for (auto& [item, prepared] : page.items) {
     const Name name = name_of(item);
-    const auto known = known_.find(name.key());
+    Known& known = known_[name.key()];
     // The answer to a write may have overtaken this list.
-    if (known == known_.end() || known->second.list != lists_ ||
-        known->second.version < version_of(item))
-      put(name, item);
-    known_.at(name.key()).listed = true;
+    if (known.list != lists_ || known.version < version_of(item))
+      put(name, item, known, std::move(prepared));
+    known.listed = true;
   }
   if (next.empty()) end_list(metadata["resourceVersion"].text());
 }
@@ -256,10 +299,13 @@ bool Reflector::take_event(std::string line) {
 }
 
 void Reflector::put(const Name& name, reader::Value object) {
-  Known& known = known_[name.key()];
-  known = {std::string(object["metadata"]["uid"].text()), version_of(object), lists_,
-           known.list == lists_ && known.listed};
-  ports_.sink.put(resource_, name, object);
+  put(name, object, known_[name.key()], ports_.sink.prepare(resource_, object));
+}
+
+void Reflector::put(const Name& name, reader::Value object, Known& known, Prepared&& prepared) {
+  known = {std::hash<std::string_view>()(object["metadata"]["uid"].text()), version_of(object),
+           lists_, known.list == lists_ && known.listed};
+  ports_.sink.put(resource_, name, object, std::move(prepared));
 }
 
 void Reflector::take_answer(std::string body) {
@@ -274,13 +320,13 @@ void Reflector::take_answer(std::string body) {
     put(name, object);
 }
 
-std::string Reflector::uid_of(const Name& name) const {
+std::size_t Reflector::uid_hash(const Name& name) const {
   const auto known = known_.find(name.key());
-  return known == known_.end() ? "" : known->second.uid;
+  return known == known_.end() ? 0 : known->second.uid;
 }
 
-void Reflector::take_absence(const Name& name, const std::string& uid) {
-  if (uid.empty() || uid_of(name) != uid) return;
+void Reflector::take_absence(const Name& name, std::size_t uid) {
+  if (uid == 0 || uid_hash(name) != uid) return;
   known_.erase(name.key());
   ports_.sink.erase(resource_, name);
 }

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <string>
@@ -14,13 +15,19 @@
 #include "model/document/value.h"
 #include "server/kubernetes/ports/api_client.h"
 #include "server/kubernetes/ports/resource.h"
+#include "server/kubernetes/reading/prepared.h"
 
 namespace tessera::kubernetes {
 
 class ObjectSink {
  public:
   virtual ~ObjectSink() = default;
-  virtual void put(const Resource& resource, const Name& name, reader::Value object) = 0;
+  /// Any thread may call this, and only this.
+  virtual Prepared prepare(const Resource&, reader::Value) const { return {}; }
+  /// Calls `ask` when the sink has room for another page.
+  virtual void when_ready(const std::function<void()>& ask) { ask(); }
+  virtual void put(const Resource& resource, const Name& name, reader::Value object,
+                   Prepared&& prepared) = 0;
   virtual void erase(const Resource& resource, const Name& name) = 0;
 };
 
@@ -50,6 +57,7 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
   const std::string& failure() const { return failure_; }
   /// Returns true if it fails because the kind is forbidden or not served, which can last.
   bool is_denied() const { return is_failing() && denied_; }
+  std::size_t size() const { return known_.size(); }
   /// Returns the time since the server last sent a page or an event, or ended a watch normally.
   std::int64_t age() const { return ports_.runtime.now() - heard_at_; }
   /// Lists from the first page, and then watches.
@@ -64,18 +72,20 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
   void end();
   /// The object as a write or a GET has returned it.
   void take_answer(std::string body);
-  /// Says which object of that name is known, for take_absence(). Empty: none.
-  std::string uid_of(const Name& name) const;
+  /// Says which object of that name is known, for take_absence(). It is 0 for none.
+  std::size_t uid_hash(const Name& name) const;
   /// A request that was sent while the object had that uid has got 404.
-  void take_absence(const Name& name, const std::string& uid);
+  void take_absence(const Name& name, std::size_t uid);
 
  private:
   struct Known {
-    std::string uid;
+    std::size_t uid = 0;  // This is a hash.
     std::uint64_t version = 0;
-    std::uint64_t list = 0;  // the last one during which it was seen
+    std::uint32_t list = 0;  // the last one during which it was seen
     bool listed = false;     // that list has it
   };
+
+  struct Page;
 
   void interrupt();
   /// `call` runs only while the present list or watch goes on.
@@ -84,7 +94,10 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
   void later(const Answer& failure, std::function<void()> call);
   void restart_list();
   void ask_page(const std::string& after);
-  void take_page(const std::string& after, Answer& answer);
+  void ask_next_page();
+  void receive_page(const std::string& after, Answer& answer);
+  void take_pages();
+  void take_page(Page& page);
   void end_list(std::string_view version);
   void note_failed_list(const Answer& answer);
   void watch();
@@ -94,6 +107,7 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
   void take_bytes(const std::string& bytes);
   bool take_event(std::string line);
   void put(const Name& name, reader::Value object);
+  void put(const Name& name, reader::Value object, Known& known, Prepared&& prepared);
   void set_state(State state);
 
   Resource resource_;
@@ -101,10 +115,13 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
   State state_ = State::kListing;
   std::unordered_map<std::string, Known> known_;  // by Name::key()
   std::string version_;                           // up to which all changes are known
-  std::uint64_t lists_ = 0, epoch_ = 0, request_ = 0;
-  std::uint64_t complete_list_ = 0;  // This is the number of the last list that has ended.
+  std::uint32_t lists_ = 0;
+  std::uint64_t epoch_ = 0, request_ = 0;
+  std::uint32_t complete_list_ = 0;  // This is the number of the last list that has ended.
   std::size_t page_size_ = 500;      // A server may send smaller pages than it is asked for.
   std::optional<std::uint64_t> awaited_version_;  // catch_up() waits for this.
+  std::deque<std::shared_ptr<Page>> pages_;       // These have arrived, and are taken in order.
+  std::string next_token_;  // This names a page that has not been asked for yet.
   Backoff backoff_;
   int failed_lists_ = 0;  // in a row
   std::string failure_;

@@ -7,6 +7,7 @@
 #include "server/kubernetes/reading/volumes.h"
 #include "server/objects/unreadable_queues.h"
 #include "server/service/log.h"
+#include "topology/text/wording.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -181,6 +182,14 @@ std::map<std::string, std::int64_t> Sources::ages() const {
   std::map<std::string, std::int64_t> all;
   for (const auto& [name, reflector] : reflectors_) all[name] = reflector->age();
   return all;
+}
+
+std::string Sources::progress() const {
+  std::int64_t nodes = 0, pods = 0, others = 0;
+  for (const auto& [name, reflector] : reflectors_)
+    (name == "nodes" ? nodes : name == "pods" ? pods : others) += std::ssize(*reflector);
+  return counted(nodes, "node", "nodes") + ", " + counted(pods, "pod", "pods") + " and " +
+         counted(others, "other object", "other objects");
 }
 
 Reflector* Sources::find(const Resource& resource) const {

@@ -56,6 +56,8 @@ class Sources {
   server::Visibility visibility() const;
   /// Returns Reflector::age() of each kind.
   std::map<std::string, std::int64_t> ages() const;
+  /// Says how many nodes, pods and other objects are known.
+  std::string progress() const;
   /// Null: the resource is not watched.
   Reflector* find(const Resource& resource) const;
 

@@ -39,7 +39,10 @@ void append_kept(const Place& place, const Keeps& keeps, std::string& out) {
   const Value value = place.value;
   const std::size_t begin = out.size();
   out += ',';
-  if (!place.parent.is(Type::kSequence)) (out += live::json_string(value.key())) += ':';
+  if (!place.parent.is(Type::kSequence)) {
+    live::append_string(value.key(), out);
+    out += ':';
+  }
   if (value.size() == 0) return live::append_json(value, out);
   const bool is_list = value.is(Type::kSequence);
   const std::size_t first = out.size();

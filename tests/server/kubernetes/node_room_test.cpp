@@ -19,17 +19,17 @@ TEST(NodeRoom, CountsPodsOfANodeThatComesLaterAndPrefersAUsableNodeOfAHostname) 
   };
   kubernetes::NodeRoom room;
   room.add("old", gpus(3));
-  room.put("old", node("True"));
+  room.put(kubernetes::node_record_of("old", node("True")));
   using enum core::NodeSpace;
   EXPECT_EQ(room.room_for("old", gpus(1)), kNow);
   EXPECT_EQ(room.room_for("old", gpus(2)), kNever);
   EXPECT_EQ(room.room_for("old", gpus(1), gpus(1)), kNever);
   room.add("old", gpus(1), true);
   EXPECT_EQ(room.room_for("old", gpus(1)), kLater);
-  EXPECT_FALSE(room.put("old", node("True")));
-  EXPECT_TRUE(room.put("old", node("False")));
+  EXPECT_FALSE(room.put(kubernetes::node_record_of("old", node("True"))));
+  EXPECT_TRUE(room.put(kubernetes::node_record_of("old", node("False"))));
   EXPECT_TRUE(room.most_are_unready());
-  room.put("replacement", node("True"));
+  room.put(kubernetes::node_record_of("replacement", node("True")));
   EXPECT_EQ(room.of_host(topology::Symbol("h")), "replacement");
 }
 

@@ -61,7 +61,8 @@ class Reflecting : public testing::Test, kubernetes::ObjectSink {
   }
 
  private:
-  void put(const Resource&, const Name& name, reader::Value object) override {
+  void put(const Resource&, const Name& name, reader::Value object,
+           kubernetes::Prepared&&) override {
     tell((name.name + "@").append(object["metadata"]["resourceVersion"].text()));
   }
   void erase(const Resource&, const Name& name) override { tell("-" + name.name); }

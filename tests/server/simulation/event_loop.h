@@ -48,6 +48,9 @@ class Process final : public kubernetes::Runtime {
   Process(EventLoop& loop, std::string identity) : loop_(loop), identity_(std::move(identity)) {}
 
   kubernetes::ActorPtr spawn(const char* name, bool own_thread) override;
+  void compute(std::function<void()> task) override {
+    after(random_up_to(10 * kMillisecond), std::move(task));
+  }
   void stop() override { alive_ = false; }
   std::int64_t now() override { return loop_.read_clock() - lost_time_; }
   std::int64_t wall_time() override { return loop_.wall_time(); }

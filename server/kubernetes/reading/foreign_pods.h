@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// ForeignPods: the pods of other schedulers that only use their nodes. They are most of a cluster's
+// pods, so each keeps a few fields of a Pod, and shares those that are equal. Mirror owns it.
+#pragma once
+
+#include <functional>
+#include <unordered_map>
+
+#include "server/kubernetes/reading/pod.h"
+
+namespace tessera::kubernetes {
+
+class ForeignPods {
+ public:
+  /// Returns true if no field of the pod would be lost here.
+  static bool can_hold(const Pod& pod);
+
+  void add(const Pod& pod);
+  bool contains(const Name& name) const { return pods_.contains(name.key()); }
+  /// Removes and returns the pod with that Name::key(), if it is here.
+  std::optional<Pod> extract(const std::string& key);
+  using Visit = std::function<void(const std::string& key, const std::string& node)>;
+  void for_each_selected(const PodTerm& term, const Visit& visit) const;
+
+ private:
+  struct Shared {
+    std::string namespace_name, labels;
+    topology::Amounts request;
+    std::int64_t priority = 0;
+    bool ready = false;
+  };
+  struct Own {
+    std::shared_ptr<const Shared> shared;
+    std::string uid, version;
+    topology::AskedText node;
+    std::int64_t bound_since = 0;
+  };
+
+  std::unordered_map<std::string, Own> pods_;
+  std::unordered_map<std::string, std::shared_ptr<const Shared>> recent_;  // The keys are labels.
+};
+
+}  // namespace tessera::kubernetes

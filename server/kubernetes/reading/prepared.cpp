@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/kubernetes/reading/prepared.h"
+
+#include "ingest/objects/job_parts.h"
+#include "server/kubernetes/reading/node_room.h"
+#include "server/kubernetes/reading/trim.h"
+
+namespace tessera::kubernetes {
+namespace {
+
+bool is_bound_by_others(reader::Value pod, const std::string& scheduler_name) {
+  const reader::Value spec = pod["spec"], metadata = pod["metadata"];
+  return !spec["nodeName"].text().empty() && spec["schedulerName"].text() != scheduler_name &&
+         !spec["schedulingGates"] && !metadata["annotations"][kGangAnnotation] &&
+         kueue_workload_of(pod).empty() && !metadata["labels"][ingest::kPodGroupNameLabel];
+}
+
+}  // namespace
+
+Name name_of(reader::Value object) {
+  const reader::Value metadata = object["metadata"];
+  return {std::string(metadata["namespace"].text()), std::string(metadata["name"].text())};
+}
+
+ingest::ReadContext read_devices(const Resource& resource, reader::Value object) {
+  const Name name = name_of(object);
+  ingest::ObjectHeader header;
+  std::tie(header.kind, header.namespace_name, header.name) =
+      std::tie(resource.kind, name.namespace_name, name.name);
+  ingest::ReadContext read;
+  resource.stored->reader.read(read, header, object);
+  return read;
+}
+
+Prepared prepare_object(const Resource& resource, reader::Value object,
+                        const std::string& scheduler_name) {
+  Prepared out;
+  if (resource.is("", "Pod") && is_bound_by_others(object, scheduler_name)) {
+    out.copy =
+        trimmed_pod(out.pod.emplace(pod_of(name_of(object), object, scheduler_name)), object, {});
+  } else if (resource.is("", "Node")) {
+    out.node = node_record_of(name_of(object).name, object);
+    out.copy = trimmed(resource, object, {});
+  } else if (resource.is("resource.k8s.io", "ResourceSlice")) {
+    out.slices = read_devices(resource, object).slices;
+    out.copy = trimmed(resource, object, {});
+  }
+  return out;
+}
+
+}  // namespace tessera::kubernetes
