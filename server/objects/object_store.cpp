@@ -11,6 +11,7 @@
 #include "ingest/link/claims.h"
 #include "model/codec/record_text.h"
 #include "server/objects/gang_orders.h"
+#include "server/objects/gang_size.h"
 #include "server/objects/resizing.h"
 
 namespace tessera::live {
@@ -24,6 +25,20 @@ std::vector<const Object*> objects_of(const std::vector<Entry*>& family) {
     if (each->object) objects.push_back(each->object.get());
   }
   return objects;
+}
+
+/// A gang whose admission could not be stored must not preempt. One that runs does not grow.
+void limit_size(const Nodes& nodes, const core::WorkloadState& gang, core::Workload& workload) {
+  const auto limit = exceeded_node_limit(workload.total_pods(), nodes);
+  if (!limit || workload.status.quota_reserved) return;
+  const std::string why = "it has " + std::to_string(workload.total_pods()) +
+                          " pods, but an admission can name at most " + std::to_string(*limit) +
+                          " nodes of this cluster: split the workload";
+  if (gang.admission) {
+    workload.held_by = "its size: " + why;
+  } else {
+    workload.invalid.push_back({ErrorCode::kConflict, why});
+  }
 }
 
 /// Deletions first, so that their names are free; then by arrival.
@@ -562,6 +577,7 @@ std::string ObjectStore::take_gang(Linked::Gang read, const std::string& key) {
     gang.of_pods = workload.origin.api_version == "v1";
     gang.since = now_;
   }
+  if (only_managed_) limit_size(cluster_.nodes(), gang, workload);
   std::string taken = workload.key();
   if (update_gang(gang, std::move(read), cause, now_)) gangs_.put(std::move(gang));
   return taken;

@@ -13,6 +13,7 @@
 #include "server/api/api_json.h"
 #include "server/api/item.h"
 #include "server/kubernetes/reading/job.h"
+#include "server/objects/gang_size.h"
 #include "server/objects/object.h"
 
 namespace tessera::kubernetes {
@@ -104,9 +105,8 @@ std::string admission_text(const core::WorkloadState& gang, const NodeRoom& node
       names.domains.push_back({{nodes.of_host(domain.values.back())}, domain.pods});
     if (!names.domains.empty()) all["podSetAssignments"][p]["nodes"] = packed(names);
   }
-  // By default etcd takes 1.5 MiB. The margin is for the rest of the Gang.
-  constexpr std::size_t kMostBytes = std::size_t{1536 - 24} * 1024;
-  if (std::string text = api::text_of(all); text.size() <= kMostBytes) return text;
+
+  if (std::string text = api::text_of(all); text.size() <= live::kMostAdmissionBytes) return text;
   for (Json& each : all["podSetAssignments"]) each.erase("nodes");
   return api::text_of(all);
 }
