@@ -110,6 +110,12 @@ void GangActor::pass() {
   passed_at_ = calls_->now();
   rests_until_ = passed_at_ + kRestPerPod * static_cast<std::int64_t>(pods);
   reconcile();
+  // The bindings and starts of released pods come one by one, and nothing waits for their pass.
+  constexpr std::int64_t kRestAfterRelease = 100 * kMillisecond;
+  const Census& census = supervisor_.census();
+  if (live::may_run(gang_) && start_.complete && census.waiting == 0 &&
+      census.ready < census.running)
+    rests_until_ = std::max(rests_until_, passed_at_ + kRestAfterRelease);
 }
 
 void GangActor::reconcile() {
