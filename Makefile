@@ -123,7 +123,7 @@ cluster-test: cluster-program ## test against a local control plane; TESTS="fail
 cluster-soak: cluster-program ## run random Jobs for MINUTES while the leader and the API server fail; SEED=7 fixes the choices
 	$(CLUSTER_PYTHON) tests/cluster/soak.py --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))
 
-bench-cluster: cluster-program ## measure beside kube-scheduler; ROWS="bind gate latency event start" and NODES="1008 5004" select
+bench-cluster: cluster-program ## measure beside kube-scheduler; ROWS="bind gate latency event size" and NODES="1008 5004" select
 	$(CLUSTER_PYTHON) bench/cluster/main.py $(if $(ROWS),--rows $(ROWS)) $(if $(NODES),--nodes $(NODES))
 
 bench-serve: deps ## measure the server on 100,000 nodes; ROWS="latency http" names some rows

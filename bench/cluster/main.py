@@ -11,21 +11,25 @@ from harness.control_plane import control_plane
 from harness.programs import tessera_binary
 from latency import latency
 from rates import bind, gate
+from size import size
 from stage import Stage
-from start import start
 
-ROWS = {"bind": bind, "gate": gate, "latency": latency, "event": event, "start": start}
+ROWS = {"bind": bind, "gate": gate, "latency": latency, "event": event}
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--rows", nargs="+", choices=ROWS, default=ROWS)
+    parser.add_argument("--rows", nargs="+", choices=[*ROWS, "size"], default=[*ROWS, "size"])
     parser.add_argument("--nodes", nargs="+", type=int, default=[1008, 5004])
     options = parser.parse_args()
     if min(options.nodes) < 108:
         parser.error("--nodes must be at least 108, which is six racks")
     tessera_binary()
     for nodes in options.nodes:
+        if "size" in options.rows:
+            size(nodes)
+        if ROWS.keys().isdisjoint(options.rows):
+            continue
         with control_plane() as plane:
             stage = Stage(plane, nodes)
             print(f"== {len(stage.nodes)} nodes")

@@ -50,10 +50,12 @@ class Stage:
         create_all(self.api, (node for rack in racks for node in rack))
         self.nodes: list[str] = [node["metadata"]["name"] for rack in racks for node in rack]
 
-    def add_gangs(self, count: int, way: str) -> None:
+    def add_gangs(self, count: int, way: str, queue: str | None = None) -> None:
         """Creates Jobs and their pods, of one GPU each, as the Job controller would."""
         names = (f"gang-{number}" for number in range(count))
-        create_all(self.api, (manifests.job(NAMESPACE, n, GANG_SIZE, way, gpus=1) for n in names))
+        create_all(
+            self.api, (manifests.job(NAMESPACE, n, GANG_SIZE, way, queue, gpus=1) for n in names)
+        )
         pods = []
         for job in self.api.items(JOBS):
             job |= {"apiVersion": "batch/v1", "kind": "Job"}
