@@ -32,7 +32,7 @@ void Feed::forget_recovered() {
 
 void Feed::put(const std::string& key, live::Manifest manifest, Urgency urgency) {
   const live::Body& body = manifest.body;
-  std::uint64_t hash = 0;
+  std::uint64_t hash = 1;
   for (const std::string_view part : std::initializer_list<std::string_view>{
            manifest.api_version, manifest.uid, body.metadata, body.spec, body.status})
     hash = 31 * hash + std::hash<std::string_view>()(part);

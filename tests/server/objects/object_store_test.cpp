@@ -108,5 +108,38 @@ TEST(BatchLimit, NothingBehindItIsRead) {
   EXPECT_EQ(api::writes_of(three + "]", {}, 2).error().code, 413);
 }
 
+/// Its keys are such that the name of the node ends its canonical text.
+std::string daemon_pod(int number, std::mt19937& random) {
+  const auto one_of = [&](const std::vector<std::string>& all) {
+    return all[random() % all.size()];
+  };
+  return "---\n{apiVersion: v1, kind: Pod, metadata: {name: p" + std::to_string(number) +
+         ", namespace: " + one_of({"a", "a", "b"}) +
+         ", ownerReferences: [{apiVersion: apps/v1, kind: DaemonSet, name: d, uid: u}], labels: {" +
+         one_of({"", "", "kai.scheduler/queue: k", "nodeName: x"}) +
+         "}}, spec: {containers: [{name: c, image: " + one_of({"i", std::string(2000, 'i')}) +
+         ", ports: [" + one_of({"", "{containerPort: 80, hostPort: 80}"}) +
+         "], resources: {requests: {cpu: " + one_of({"1", "2"}) +
+         "}}}], nodeName: " + one_of({"n1", "n2", "n3", R"('n"4')"}) + "}}\n";
+}
+
+TEST(DaemonPods, ShareTheirBodiesAndAreReadAsInAFreshLoad) {
+  std::mt19937 random(1);  // NOLINT(cert-msc51-cpp): the test must be repeatable
+  std::string text;
+  for (int i = 0; i < 400; ++i) text += daemon_pod(i, random);
+  const std::vector<api::Write> writes = api::writes_of(text, {.facts = true}).value();
+  ObjectStore objects;
+  take_all(objects, writes, random);
+  EXPECT_EQ(as_served(objects), as_loaded(objects));
+  std::set<const std::string*> bodies;
+  for (const api::Write& each : writes) {
+    const ObjectPtr pod =
+        objects.find(pod_kind().key(each.manifest.namespace_name, each.manifest.name));
+    EXPECT_EQ(pod->body(), each.manifest.body);
+    if (pod->shared_body()) bodies.insert(pod->shared_body().get());
+  }
+  EXPECT_EQ(bodies.size(), 16U);
+}
+
 }  // namespace
 }  // namespace tessera::live

@@ -74,6 +74,34 @@ void Cluster::add_volume(const std::string& claim, const std::string& label,
   server.put("persistentvolumeclaims", own);
 }
 
+void Cluster::add_daemon_pods() {
+  server.set_page_size(2);
+  const auto& nodes = server.all("nodes");
+  for (std::int64_t i = 0; i < 18; ++i) {
+    Json pod = named("agent-" + std::to_string(i));
+    pod["metadata"]["labels"]["app"] = "agent";
+    pod["metadata"]["ownerReferences"][0] = {{"apiVersion", "apps/v1"},
+                                             {"kind", "DaemonSet"},
+                                             {"name", "agent"},
+                                             {"uid", "agent"},
+                                             {"controller", true}};
+    pod["spec"]["containers"][0] = {{"name", "main"},
+                                    {"resources", {{"requests", {{"cpu", "1"}}}}}};
+    pod["spec"]["nodeName"] = std::next(nodes.begin(), i % std::ssize(nodes))->first;
+    pod["status"]["phase"] = "Pending";
+    server.put("pods", pod);
+  }
+}
+
+void Cluster::send_steady_events(std::int64_t duration) {
+  for (std::int64_t delay = 0; delay < duration; delay += 5 * kMillisecond) {
+    loop.after(delay, [this] {
+      server.patch("pods", "agent-0",
+                   {{"metadata", {{"labels", {{"time", std::to_string(loop.now())}}}}}});
+    });
+  }
+}
+
 Replica& Cluster::start(ReplicaOptions options) {
   return replicas.emplace_back(network, "replica-" + std::to_string(replicas.size()),
                                std::move(options));

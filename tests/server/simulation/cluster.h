@@ -35,6 +35,10 @@ struct Cluster {
   void add_deployment(const JobSpec& spec) { server.put("deployments", deployment_manifest(spec)); }
   /// Adds a bound claim whose volume only the nodes with that label can reach.
   void add_volume(const std::string& claim, const std::string& label, const std::string& value);
+  /// Adds the pods "agent-0" and so on, and makes their list too long to repeat at a takeover.
+  void add_daemon_pods();
+  /// Changes a label of one of them 200 times a second.
+  void send_steady_events(std::int64_t duration);
   Replica& start(ReplicaOptions options = {});
   void run(std::int64_t seconds) { loop.run_for(seconds * kSecond); }
 

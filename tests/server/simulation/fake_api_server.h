@@ -41,6 +41,11 @@ class FakeApiServer {
   Answer handle(const Request& request);
   /// Sends the events after the request's resourceVersion, and then all new ones.
   void watch(const Request& request, Watcher watcher);
+  /// Returns the line of a watch that has sent everything.
+  std::string bookmark() const {
+    return R"({"type":"BOOKMARK","object":{"metadata":{"resourceVersion":")" +
+           std::to_string(version_) + "\"}}}\n";
+  }
   /// Forgets the history, so that older versions and the tokens of lists get 410.
   void compact();
   /// Serves a kind that is absent by default.

@@ -49,6 +49,7 @@ class History : public Cluster {
     if (loop.percent(35)) sometime([this] { start_deployment(); }, 20 * kSecond);
     if (loop.percent(30)) start_tree();
     if (seed_ % 4 == 0) start_idle_checks();
+    if (seed_ % 4 == 1) prepare_large_failovers();
     if (seed_ % 6 == 0) adapters_.emplace(*this);
     keep_replicas_running();
     run(kFaultySeconds);
@@ -201,6 +202,20 @@ class History : public Cluster {
       maybe(40,
             [&tree, leaf = any() + "-decode", this] { tree.set_pods(leaf, loop.between(0, 3)); });
     }
+  }
+
+  /// The standby's watch lags, and catches up beside steady events, by a bookmark or by a list.
+  void prepare_large_failovers() {
+    add_daemon_pods();
+    network.standby_lag = loop.between(0, 8 * kSecond);
+    network.sends_bookmarks = loop.percent(80);
+    server.observe([this](const std::string& resource, const Json& before, const Json& after) {
+      const auto term = [](const Json& lease) {
+        return number(lease, {"spec", "leaseTransitions"});
+      };
+      if (resource == "leases" && term(before) != term(after) && loop.percent(50))
+        send_steady_events(kSecond);
+    });
   }
 
   void start_idle_checks() {

@@ -119,13 +119,16 @@ void Connection::open_watch(std::uint64_t id, const Request& request) {
     bool open = true;
   };
   const auto stream = std::make_shared<Stream>(Stream{request.pieces});
-  const auto next_delay = [this, stream] {
+  const auto next_delay = [this, stream, of_pods = request.resource == "pods"] {
+    const bool stands_by = text(network_.server.get("leases", "tessera"),
+                                {"spec", "holderIdentity"}) != process_.identity();
+    const std::int64_t usual = of_pods && stands_by ? network_.standby_lag : 0;
     const std::int64_t lag =
-        fails(network_.rates.lagging_watch, 15 * kSecond) ? loop_.between(0, 15 * kSecond) : 0;
+        fails(network_.rates.lagging_watch, 15 * kSecond) ? loop_.between(0, 15 * kSecond) : usual;
     stream->last_delivery = std::max(stream->last_delivery, loop_.now() + latency() + lag);
     return stream->last_delivery - loop_.now();
   };
-  network_.server.watch(request, [=, this](const std::string& line) {
+  const auto send_line = [=, this](const std::string& line) {
     stream->open = stream->open && open_.contains(id) && !network_.silent_watches;
     if (!stream->open) return false;
     stream->open = !fails(network_.rates.broken_watch);
@@ -135,8 +138,18 @@ void Connection::open_watch(std::uint64_t id, const Request& request) {
                 });
     if (!stream->open) answer_after(next_delay(), id, {0, "", "connection reset"});
     return stream->open;
-  });
-  loop_.after(std::stoll(Target(request.path).query["timeoutSeconds"]) * kSecond, [=, this] {
+  };
+  const std::int64_t duration = std::stoll(Target(request.path).query["timeoutSeconds"]) * kSecond;
+  // Long watches get no bookmark, so that a compaction still ends them with 410.
+  const bool is_short = duration < 10 * kSecond;
+  if (is_short && network_.bug == PlantedBug::kEarlyBookmark) {
+    send_line(network_.server.bookmark());
+    stream->last_delivery += kSecond;
+  }
+  network_.server.watch(request, send_line);
+  if (is_short && network_.sends_bookmarks)
+    loop_.after(duration - 2 * kSecond, [=, this] { send_line(network_.server.bookmark()); });
+  loop_.after(duration, [=, this] {
     if (std::exchange(stream->open, false) && !network_.silent_watches)
       answer_after(next_delay(), id, {200});
   });

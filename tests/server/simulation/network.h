@@ -14,10 +14,11 @@ namespace tessera::simulation {
 /// Bugs that the simulation must find. They are planted in the ports, so the product has no hook.
 enum class PlantedBug : std::uint8_t {
   kNone,
-  kNoFence,         // A fence only reads its pod.
-  kNoConfirmation,  // A leader reads the Lease from its memory.
-  kNoAdoption,      // A new leader ignores the recorded admissions.
-  // There is one of these for each guarantee, in their order.
+  kNoFence,           // A fence only reads its pod.
+  kNoConfirmation,    // A leader reads the Lease from its memory.
+  kNoAdoption,        // A new leader ignores the recorded admissions.
+  kEarlyBookmark,     // A watch that catches up says so before its events.
+                      // There is one of these for each guarantee, in their order.
   kNoVolumeAffinity,  // The node affinity of volumes is not read.
   kNoPodCharge,       // A pod without a slot uses no quota.
   kEvictsForOneSlot,  // Each change of slots evicts the gang.
@@ -64,6 +65,8 @@ struct Network {
   Findings findings = {};
   bool serves_replica = false;   // A request of a replica is taking effect.
   bool denies_releases = false;  // An admission policy denies changes to pods.
+  bool sends_bookmarks = true;
+  std::int64_t standby_lag = 0;  // A standby hears of pods this much later.
   bool silent_watches = false;   // They stay open, but deliver nothing.
   std::vector<std::function<void()>> late_requests = {};
   std::string log = {};

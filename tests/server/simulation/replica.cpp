@@ -83,8 +83,14 @@ Replica::Replica(Network& network, const std::string& identity, ReplicaOptions o
   auto scheduler = std::make_unique<server::Scheduler>([this](auto state, const auto& setup) {
     auto engine = server::local_engine(std::move(state), setup);
     engine_ = &dynamic_cast<core::LocalEngine&>(*engine);
+    ++engines_;
     return engine;
   });
+  scheduler_ = scheduler.get();
+  network.server.observe(
+      [this](const std::string& resource, const Json& before, const Json& after) {
+        if (resource == "leases") note_lease(before, after);
+      });
   require(scheduler->recover(options_.journal, false));
   for (const server::ItemChange& each : scheduler->everything().items)
     recovered_.push_back(each.item);
@@ -119,6 +125,29 @@ std::map<std::string, std::int64_t> Replica::planned_gpus() {
   return used;
 }
 
+void Replica::note_lease(const Json& before, const Json& after) {
+  const auto holds = [this](const Json& lease) {
+    return text(lease, {"spec", "holderIdentity"}) == process_.identity();
+  };
+  if (holds(before) || !holds(after) || scheduler_->setup().places()) return;
+  for (const auto& [name, pod] : network_.server.all("pods")) {
+    if (!node_of(pod).empty() &&
+        !text(pod, {"metadata", "annotations", "tessera.dev/gang"}).empty())
+      released_before_[name] = text(pod, {"metadata", "uid"});
+  }
+}
+
+/// A new leader must know each pod that was released before it got the Lease.
+void Replica::check_takeover() {
+  for (const auto& [name, uid] : std::exchange(released_before_, {})) {
+    const Json& pod = network_.server.get("pods", name);
+    if (text(pod, {"metadata", "uid"}) != uid || has_ended(pod)) continue;
+    const live::ObjectPtr known = scheduler_->objects().find("pods/ml/" + name);
+    if (!known || known->uid != uid || known->text().find("nodeName") == std::string::npos)
+      network_.report(1, "the new leader does not know the release of " + name);
+  }
+}
+
 void Replica::kill() {
   process_.stop();
   api_.stop();
@@ -140,6 +169,7 @@ void Replica::order(std::vector<core::GangOrder> orders, std::optional<server::V
     std::erase_if(orders,
                   [](const auto& each) { return each.what == core::GangOrder::What::kAdopt; });
   for (core::GangOrder& each : orders) plant(network_.bug, each);
+  if (lead) check_takeover();
   network_.orders += std::ssize(orders);
   intake_->order(orders, lead, process_.wall_time());
   intake_->write(
@@ -158,7 +188,8 @@ void Replica::end_turn() {
   server::Parcel parcel = intake_->end_turn(process_.wall_time(), server::Intake::Save::kNo);
   if (parcel.commit.rows.empty() && parcel.replies.empty()) return;
   undurable_.push_back(std::move(parcel));
-  process_.after(process_.random_up_to(20 * kMillisecond), [this] { commit(); });
+  process_.after(options_.least_commit_time + process_.random_up_to(20 * kMillisecond),
+                 [this] { commit(); });
 }
 
 /// As in a real server, rows that cannot be written stay, and their clients hear of a failure.

@@ -19,6 +19,7 @@ struct ReplicaOptions {
   bool disk_full = false;
   std::string configuration = {};      // These are further lines of the file.
   std::string open_slots = "Preempt";  // It applies to the profiles that are not built in.
+  std::int64_t least_commit_time = 0;
 };
 
 class Replica final : private kubernetes::SchedulerPort {
@@ -35,6 +36,7 @@ class Replica final : private kubernetes::SchedulerPort {
   Connection& lease_api() { return lease_api_; }
   kubernetes::ReplicaStatus status() const { return connector_.status(); }
   bool leads() const { return process_.alive() && status().role == "leader"; }
+  std::int64_t engines() const { return engines_; }
   std::string metrics() const { return metrics_.text({}); }
   const server::Rows& journal() const { return options_.journal; }
   /// Returns by usable node the GPUs that the planner counts as used, without its promises.
@@ -51,6 +53,8 @@ class Replica final : private kubernetes::SchedulerPort {
   /// The explaining engine takes part in no decision, so it is left out.
   void summarize(std::set<std::string>, std::function<void(Texts)> done) override { done({}); }
 
+  void note_lease(const Json& before, const Json& after);
+  void check_takeover();
   void tick();
   void end_turn();
   void commit();
@@ -64,7 +68,10 @@ class Replica final : private kubernetes::SchedulerPort {
   std::optional<server::Intake> intake_;
   std::vector<api::Item> recovered_;
   std::vector<server::Parcel> undurable_;
-  core::LocalEngine* engine_ = nullptr;  // The intake owns it.
+  core::LocalEngine* engine_ = nullptr;     // The intake owns it.
+  server::Scheduler* scheduler_ = nullptr;  // The intake owns it.
+  std::int64_t engines_ = 0;
+  std::map<std::string, std::string> released_before_;  // These are names and uids of pods.
   bool writable_ = true;
   kubernetes::Connector connector_{{process_, api_, lease_api_, *this, metrics_},
                                    options_.settings};

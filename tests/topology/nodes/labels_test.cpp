@@ -20,6 +20,18 @@ TEST(Labels, KeepTheLastValueOfAKeyInAnyOrder) {
   EXPECT_FALSE(one.find(Symbol("row")));
 }
 
+TEST(Labels, ACopyChangesAloneAndSortsByText) {
+  const Symbol z("sorted-z"), m("sorted-m"), a("sorted-a");
+  using Entries = std::vector<Labels::Entry>;
+  const Labels first(Entries{{m, a}, {z, a}, {m, z}});
+  Labels copy = first;
+  copy.set(z, m);
+  EXPECT_EQ(first.by_text(), (Entries{{m, z}, {z, a}}));
+  EXPECT_EQ(copy.by_text(), (Entries{{m, z}, {z, m}}));
+  const Symbol last("sorted-zz");
+  EXPECT_EQ(Labels(Entries{{a, a}, {last, a}}).by_text(), (Entries{{a, a}, {last, a}}));
+}
+
 TEST(Labels, AnEmptyValueIsNotAnAbsentOne) {
   Labels labels;
   labels.set(Symbol("gpu"), Symbol());
