@@ -10,6 +10,7 @@
 #include "ingest/annotations/annotation_keys.h"
 #include "server/kubernetes/acting/gang_actors.h"
 #include "server/kubernetes/acting/manifest_warnings.h"
+#include "server/kubernetes/acting/pod_requests.h"
 #include "server/kubernetes/acting/takeover.h"
 #include "server/kubernetes/acting/warnings.h"
 #include "server/kubernetes/leading/role_label.h"
@@ -41,6 +42,9 @@ class Connector::State : public Mirror::Listener {
                  "the scheduling gate tessera.dev/gang was removed without a release, so the pod "
                  "starts outside its gang's placement: leave that gate to Tessera"});
     actor_->post([this] { send_events(); });
+  }
+  void on_quiet_watch(const Pod& pod) override {
+    if (lease_.is_held()) ports_.api.send(fence_request(pod, term_), [](const Answer&) {});
   }
   void on_namespace(const std::string& namespace_name) override {
     gangs_.wake_namespace(namespace_name);

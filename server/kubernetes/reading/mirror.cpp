@@ -231,6 +231,14 @@ void Mirror::erase(const Resource& resource, const Name& name) {
   fallback == defaults_.end() ? unfeed(resource, name) : put_default(fallback->second);
 }
 
+void Mirror::provoke_event(const Resource& resource) {
+  if (resource != pod_resource()) return;
+  if (!waiting_.empty()) return listener_.on_quiet_watch(*waiting_.begin()->second);
+  for (const auto& [record, pods] : released_) {
+    if (!pods.live.empty()) return listener_.on_quiet_watch(*pods.live.begin()->second);
+  }
+}
+
 void Mirror::keep_if_claiming(const std::string& key, const Job& job) {
   if (claiming_.contains(job.uid)) deleted_jobs_.try_emplace(key, job);
 }

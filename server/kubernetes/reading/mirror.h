@@ -41,6 +41,8 @@ class Mirror : public ObjectSink {
     virtual void on_pod(const Pod& pod) = 0;
     /// Somebody else has removed the gate from the pod.
     virtual void on_ungated(const Pod& pod) = 0;
+    /// The pod should get a new version, so that the watch of pods has an event.
+    virtual void on_quiet_watch(const Pod& pod) = 0;
     /// A disruption budget of the namespace has changed, or its deletion has begun.
     virtual void on_namespace(const std::string& namespace_name) = 0;
     /// With `admits`, the Gang holds other quota than before.
@@ -86,6 +88,7 @@ class Mirror : public ObjectSink {
   }
   void put(const Resource& resource, const Name& name, reader::Value object,
            Prepared&& prepared) override;
+  void provoke_event(const Resource& resource) override;
   void erase(const Resource& resource, const Name& name) override;
   /// True if that differs, so that jobs must be listed again.
   bool set_kueue(KueueState state) { return std::exchange(options_.kueue, state) != state; }

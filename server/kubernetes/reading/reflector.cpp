@@ -224,6 +224,7 @@ void Reflector::end_list(std::string_view version) {
 }
 
 void Reflector::watch() {
+  if (awaited_version_ > version_number(version_)) ports_.sink.provoke_event(resource_);
   // The server sends a bookmark about two seconds before a watch ends.
   const std::int64_t seconds = awaited_version_ ? 3 : 25 + ports_.runtime.random_up_to(10),
                      began = ports_.runtime.now();

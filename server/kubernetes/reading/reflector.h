@@ -28,6 +28,8 @@ class ObjectSink {
   virtual void when_ready(const std::function<void()>& ask) { ask(); }
   virtual void put(const Resource& resource, const Name& name, reader::Value object,
                    Prepared&& prepared) = 0;
+  /// A watch waits for any new event of the resource. The sink may cause one.
+  virtual void provoke_event(const Resource&) {}
   virtual void erase(const Resource& resource, const Name& name) = 0;
 };
 

@@ -20,8 +20,8 @@ struct LargeCluster : ClusterFixture {
     ASSERT_THAT(running("first"), SizeIs(3));
     network.log.clear();
     leader.terminate();
-    add_job({"second", 2});
-    add_job({"third", 1});
+    add_job({"second", 2, Way::kSuspend});
+    add_job({"third", 1, Way::kSuspend});
     run(15);
   }
   void expect_kept_bookings() {
@@ -59,7 +59,15 @@ TEST_F(LargeCluster, ALaggingStandbyCatchesUpWithoutAListOrANewEngine) {
   EXPECT_EQ(replicas.back().engines(), 1);
 }
 
-TEST_F(LargeCluster, WithoutBookmarksAQuietClusterIsListed) {
+TEST_F(LargeCluster, WithoutBookmarksAWriteToOnePodEndsTheWait) {
+  network.sends_bookmarks = false;
+  fail_over_with_lag();
+  expect_kept_bookings();
+  EXPECT_FALSE(has_listed_pods());
+}
+
+TEST_F(LargeCluster, WithoutAnyEventTheClusterIsListed) {
+  refuse({"patch", "tessera.dev/term"}, 403);
   network.sends_bookmarks = false;
   fail_over_with_lag();
   expect_kept_bookings();
