@@ -47,9 +47,11 @@ class Daemon {
         each->follow_cluster([this] { return connector_->status(); });
     }
     take_config();
-    auto store = Journal::open(config_.settings.data_dir, hooks.store);
+    JournalOptions journal_options = hooks.store;
+    if (config_.cluster) journal_options.page_bytes = 16'384;
+    auto store = Journal::open(config_.settings.data_dir, journal_options);
     if (!store && sets_aside(store.error()))
-      store = Journal::open(config_.settings.data_dir, hooks.store);
+      store = Journal::open(config_.settings.data_dir, journal_options);
     if (!store) return fail(store.error());
     if (Result<void> listening = listen(); !listening) return listening;
     ServiceOptions options = hooks.service;
@@ -67,7 +69,7 @@ class Daemon {
     };
     auto service = start_with(*std::move(store));
     if (!service && sets_aside(service.error()))
-      service = Journal::open(config_.settings.data_dir, hooks.store).and_then(start_with);
+      service = Journal::open(config_.settings.data_dir, journal_options).and_then(start_with);
     if (!service) return fail(service.error());
     service_ = *std::move(service);
     if (connector_)

@@ -2,6 +2,7 @@
 #include "server/http/transport.h"
 
 #include <curl/curl.h>
+#include <poll.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
@@ -68,6 +69,7 @@ class Transfer {
   Transfer(const Transfer&) = delete;
   Transfer& operator=(const Transfer&) = delete;
 
+  bool is_stream() const { return static_cast<bool>(exchange_.pieces); }
   const Queued& queued() const { return queued_; }
   void end(CURLcode code) {
     if (code != CURLE_OK)
@@ -244,6 +246,19 @@ class Transport::Loop {
     return true;
   }
 
+  /// Waking costs more than an event does. While only streams are open, the events that follow a
+  /// first one are therefore read together. A new request ends the pause.
+  void let_events_gather() const {
+    constexpr int kMilliseconds = 20;
+    epoll_event event{};
+    pollfd call{wake_, POLLIN, 0};
+    const auto is_stream = [](const auto& each) { return each.second.is_stream(); };
+    const bool is_timer_far = due_ - steady_nanoseconds() > kMilliseconds * kNanosPerMilli;
+    if (counted_ == 0 && is_timer_far && !open_.empty() &&
+        std::all_of(open_.begin(), open_.end(), is_stream) && epoll_wait(poll_, &event, 1, 0) == 0)
+      poll(&call, 1, kMilliseconds);
+  }
+
   void await_sockets() {
     std::array<epoll_event, 64> events{};
     const std::int64_t wait =
@@ -266,6 +281,7 @@ class Transport::Loop {
 
   void run() {
     while (take_calls()) {
+      let_events_gather();
       await_sockets();
       for (int left = 0; const CURLMsg* message = curl_multi_info_read(multi_, &left);) {
         Transfer* transfer = nullptr;

@@ -178,8 +178,9 @@ class Journal::State {
   }
 
   bool checkpoint(bool now) {
-    constexpr int kPages = 250;  // the next commit waits meanwhile
-    const bool due = sql_ && writes_ && (now || sql_->logged_pages() >= kPages);
+    constexpr int kBytes = 250 * 4096;  // the next commit waits meanwhile
+    const bool due =
+        sql_ && writes_ && (now || sql_->logged_pages() >= kBytes / options_.page_bytes);
     if (due) sql_->checkpoint();
     return due;
   }
@@ -238,6 +239,7 @@ class Journal::State {
       connect();
     }
     if (format_ == 0) {
+      sql_->run("PRAGMA page_size=" + to_string(options_.page_bytes));
       sql_->run(std::string("PRAGMA journal_mode=WAL; BEGIN;") + kTables +
                 "PRAGMA user_version=" + to_string(kStoreFormat) + "; COMMIT");
       format_ = kStoreFormat;

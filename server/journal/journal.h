@@ -22,6 +22,7 @@ namespace tessera::server {
 struct JournalOptions {
   bool only_reads = false;  // no row changes, and no store is created
   bool syncs = true;        // false: for the test that shows what a power cut then loses
+  int page_bytes = 4096;    // It applies to a new file. Larger pages suit large commits.
 };
 
 /// What read() found.

@@ -81,8 +81,11 @@ std::vector<const ApiKind*> api_kinds() {
 }
 
 const ApiKind* find_api_kind(std::string_view group, std::string_view name) {
+  // Objects of one kind come in long runs, and no kind is ever removed.
+  thread_local const ApiKind* last = nullptr;
+  if (last != nullptr && last->kind == name && last->group == group) return last;
   const std::lock_guard lock(kind_table().mutex);
-  return kind_table().find(group, name);
+  return last = kind_table().find(group, name);
 }
 
 const ApiKind* add_api_kind(std::string_view group, std::string_view kind,

@@ -14,8 +14,13 @@ constexpr std::string_view kBooleans("\0truefalse", 10);
 // NOLINTBEGIN(readability-identifier-naming): RapidJSON calls these names.
 class Builder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, Builder> {
  public:
-  Builder(reader::Document& out, std::uint32_t kept_depth, std::string_view booleans)
-      : out_(out), booleans_(booleans), most_depth_(kept_depth), kept_depth_(kept_depth) {}
+  Builder(reader::Document& out, std::uint32_t kept_depth, std::uint32_t deepest,
+          std::string_view booleans)
+      : out_(out),
+        booleans_(booleans),
+        deepest_(deepest),
+        most_depth_(kept_depth),
+        kept_depth_(kept_depth) {}
 
   bool Null() { return add(reader::Type::kNull, ""); }
   bool Bool(bool value) {
@@ -48,7 +53,7 @@ class Builder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, Builder> 
     return true;
   }
   bool begin(reader::Type type) {
-    if (depth_ >= kept_depth_) return add(reader::Type::kNull, ""), ++depth_, true;
+    if (depth_ >= kept_depth_) return add(reader::Type::kNull, ""), ++depth_ < deepest_;
     out_.begin(type, next());
     return ++depth_ < reader::Limits().max_depth;
   }
@@ -61,7 +66,7 @@ class Builder : public rapidjson::BaseReaderHandler<rapidjson::UTF8<>, Builder> 
 
   reader::Document& out_;
   const std::string_view booleans_;
-  const std::uint32_t most_depth_;
+  const std::uint32_t deepest_, most_depth_;
   std::uint32_t kept_depth_;  // a map or list in one of this depth becomes null
   std::uint32_t depth_ = 0, parts_ = 0;
 };
@@ -72,7 +77,8 @@ bool parse_in_place(std::string& text, reader::Document& out, std::uint32_t kept
   constexpr unsigned kFlags = rapidjson::kParseInsituFlag | rapidjson::kParseNumbersAsStringsFlag;
   const std::size_t size = text.size();
   char* const first = out.adopt(std::move(text.append(kBooleans)));
-  Builder builder(out, kept_depth, {first + size, kBooleans.size()});
+  Builder builder(out, kept_depth, kMoreFlags == 0 ? reader::Limits().max_depth : UINT32_MAX,
+                  {first + size, kBooleans.size()});
   rapidjson::InsituStringStream stream(first);
   return !rapidjson::Reader().Parse<kFlags | kMoreFlags>(stream, builder).IsError();
 }
@@ -83,8 +89,13 @@ bool read_canonical(std::string text, reader::Document& out) {
   return parse_in_place<0>(text, out, UINT32_MAX);
 }
 
+/// The recursive parser is faster, but gives up on a text that is nested deeply.
 bool read_shallow(std::string text, reader::Document& out) {
-  return parse_in_place<rapidjson::kParseIterativeFlag>(text, out, reader::Limits().max_depth / 2);
+  const std::uint32_t kept_depth = reader::Limits().max_depth / 2;
+  std::string copy;
+  copy.reserve(text.size() + kBooleans.size());
+  return parse_in_place<0>(copy.append(text), out, kept_depth) ||
+         parse_in_place<rapidjson::kParseIterativeFlag>(text, out, kept_depth);
 }
 
 }  // namespace tessera::live

@@ -255,7 +255,7 @@ void ObjectStore::follow_named_levels() {
   derived_.cluster.definitions = std::move(changed);
 }
 
-Derived ObjectStore::derive(std::int64_t now, std::uint64_t seq) {
+Derived ObjectStore::derive(std::int64_t now, std::uint64_t seq, bool has_engine) {
   now_ = now;
   seq_ = seq;
   uids_ = growth_in_turn_ = replicas_in_turn_ = 0;
@@ -266,6 +266,7 @@ Derived ObjectStore::derive(std::int64_t now, std::uint64_t seq) {
   while (!pending_.empty()) read_pending();
   follow_named_levels();
   gangs_.follow_pods(cluster_.nodes());
+  if (!has_engine) return std::exchange(derived_, {});
   for (const core::Input& input : derived_.inputs)
     derived_.hash += core::text_hash(core::text_of_value(input));
   for (const auto& [key, before] : gangs_.touched()) {

@@ -74,8 +74,8 @@ class ObjectStore {
   void take(const Change& change, Probe probe);
   /// Returns false if the order no longer applies.
   bool take(const core::GangOrder& order, std::int64_t now);
-  /// `seq`: the number of the last row, for new uids.
-  Derived derive(std::int64_t now, std::uint64_t seq);
+  /// `seq`: the number of the last row, for new uids. Unless `has_engine`, the result has no hash.
+  Derived derive(std::int64_t now, std::uint64_t seq, bool has_engine = true);
   /// After derive(), in the same turn: these gangs have given back what they held, so their objects
   /// count again as they are now. Returns the inputs and seats that differ by that.
   Derived read_again(const std::vector<std::string>& released);

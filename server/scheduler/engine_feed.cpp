@@ -91,9 +91,13 @@ EngineFeed::EngineFeed(live::ObjectStore& objects, const MakeEngine& make, const
   if (!changed) told_ = known_;
   std::future<void> copied = std::async([&] {
     state->nodes = live::records_of(objects.cluster().nodes());
+    // A list brings its pods by name, and the engine sorts them fastest in that order.
+    std::vector<std::pair<std::uint64_t, core::PodPtr>> pods;
     for (const auto& [key, entry] : objects.entries()) {
-      if (entry->pod) state->pods.pointers().push_back(entry->pod);
+      if (entry->pod) pods.emplace_back(entry->object->version, entry->pod);
     }
+    std::sort(pods.begin(), pods.end());
+    for (auto& each : pods) state->pods.pointers().push_back(std::move(each.second));
   });
   std::vector<core::Input> submits = add_gangs(*state);
   copied.get();

@@ -274,7 +274,7 @@ Commit Scheduler::settle(std::int64_t now, bool all) {
 }
 
 void Scheduler::turn() {
-  live::Derived derived = objects_.derive(now_, seq_);
+  live::Derived derived = objects_.derive(now_, seq_, !is_loading_);
   add_row("advance", AdvanceRow{derived.hash, {}, is_loading_}.text());
   turn_due_.reset();
   incomplete_.clear();
@@ -467,7 +467,7 @@ Result<void> Scheduler::apply_boundary(const Row& row, bool of_snapshot) {
 void Scheduler::apply_advance(const Row& row) {
   const AdvanceRow read = AdvanceRow::of(row);
   ordered_.clear();
-  if (objects_.derive(now_, seq_ - 1).hash != read.derived) drift_.begin();
+  if (objects_.derive(now_, seq_ - 1, !read.is_loading).hash != read.derived) drift_.begin();
   std::vector<std::string> released = read.released;
   std::erase_if(released, [&](const std::string& key) { return !objects_.gangs().find(key); });
   for (const std::string& key : released) live::release(objects_.gangs().edit(key), now_);

@@ -18,7 +18,7 @@ class RoomOnNode {
       const Pod* holder = mirror.pod({claim.namespace_name, claim.first_pod});
       if (holder != nullptr && holder != &pod)
         devices_.emplace_back(holder, nodes_.devices().use_of(claim).room);
-      if (mirror.foreign_pods().contains({claim.namespace_name, claim.first_pod}))
+      if (mirror.foreign_pods().contains(Name{claim.namespace_name, claim.first_pod}.key()))
         taken_.add(nodes_.devices().use_of(claim).room);
     }
   }

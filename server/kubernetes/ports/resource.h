@@ -32,7 +32,12 @@ struct Resource {
 /// Names an object among those of its resource.
 struct Name {
   std::string namespace_name, name;
-  std::string key() const { return namespace_name + "/" + name; }
+  std::string key() const {
+    std::string text;
+    text.reserve(namespace_name.size() + name.size() + 1);
+    (text.append(namespace_name) += '/') += name;
+    return text;
+  }
   static Name of_key(const std::string& key) {
     return {key.substr(0, key.find('/')), key.substr(key.find('/') + 1)};
   }

@@ -16,7 +16,7 @@ class ForeignPods {
   static bool can_hold(const Pod& pod);
 
   void add(const Pod& pod);
-  bool contains(const Name& name) const { return pods_.contains(name.key()); }
+  bool contains(const std::string& key) const { return pods_.contains(key); }
   /// Removes and returns the pod with that Name::key(), if it is here.
   std::optional<Pod> extract(const std::string& key);
   using Visit = std::function<void(const std::string& key, const std::string& node)>;

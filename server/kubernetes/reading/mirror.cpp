@@ -319,18 +319,32 @@ void Mirror::expand_pod(const std::string& key) {
   if (std::optional<Pod> pod = foreign_.extract(key)) (pods_[key] = *std::move(pod)).seen = tick_;
 }
 
+bool Mirror::only_uses_node(const Pod& pod, Value object) const {
+  return ForeignPods::can_hold(pod) && !has_ended(object) && !yielding_.is_candidate(pod, object);
+}
+
 void Mirror::put_pod(const Name& name, Value object, Prepared& prepared) {
+  std::string key = name.key();
+  const bool is_known = pods_.contains(key) || foreign_.contains(key) || succeeded_.contains(key);
+  if (!is_known && prepared.pod && only_uses_node(*prepared.pod, object)) {
+    Pod& pod = *prepared.pod;
+    pod.bound_since = runtime_.now();
+    old_pods_.put(pod, object);
+    count_neighbor(pod, 1);
+    feed_pod(pod, object, prepared.copy);
+    add(pod);
+    return foreign_.add(pod);
+  }
   const std::string_view workload = kueue_workload_of(object);
   const bool has_admitted =
       !workload.empty() &&
       is_admitted(workloads_.find(Name{name.namespace_name, std::string(workload)}.key()));
   Pod pod = prepared.pod
-                ? *std::move(prepared.pod)
+                ? std::move(*prepared.pod)
                 : pod_of(name, object, options_.scheduler_name, {options_.kueue, has_admitted});
   pod.seen = tick_;
   pod.since = pod.bound_since = runtime_.now();
   std::tie(pod.overdue, pod.abandoned) = lateness(pod);
-  std::string key = name.key();
   expand_pod(key);
   const auto [at, is_new] = pods_.try_emplace(std::move(key));
   Pod& kept = at->second;
@@ -357,8 +371,7 @@ void Mirror::put_pod(const Name& name, Value object, Prepared& prepared) {
   note_success(name, &kept,
                succeeded ? object["metadata"]["annotations"][kSlotAnnotation].text() : "");
   if (!ended) add(kept);
-  const bool is_foreign =
-      !ended && ForeignPods::can_hold(kept) && !yielding_.is_candidate(kept, object);
+  const bool is_foreign = only_uses_node(kept, object);
   if (is_foreign) foreign_.add(kept);
   if (ended || is_foreign) pods_.erase(at);
 }

@@ -36,8 +36,8 @@ Prepared prepare_object(const Resource& resource, reader::Value object,
                         const std::string& scheduler_name) {
   Prepared out;
   if (resource.is("", "Pod") && is_bound_by_others(object, scheduler_name)) {
-    out.copy =
-        trimmed_pod(out.pod.emplace(pod_of(name_of(object), object, scheduler_name)), object, {});
+    out.pod = std::make_unique<Pod>(pod_of(name_of(object), object, scheduler_name));
+    out.copy = trimmed_pod(*out.pod, object, {});
   } else if (resource.is("", "Node")) {
     out.node = node_record_of(name_of(object).name, object);
     out.copy = trimmed(resource, object, {});

@@ -3,6 +3,7 @@
 // thread may make it. It covers the kinds that grow with a cluster, and is empty for all others.
 #pragma once
 
+#include <memory>
 #include <optional>
 
 #include "ingest/objects/read_context.h"
@@ -15,7 +16,7 @@ struct Prepared {
   std::optional<live::Manifest> copy;  // This is trimmed for the scheduler.
   std::optional<topology::NodeRecord> node;
   std::vector<ingest::SliceObject> slices;
-  std::optional<Pod> pod;  // It is bound, and neither Tessera nor Kueue has marked it.
+  std::unique_ptr<Pod> pod;  // It is bound, and neither Tessera nor Kueue has marked it.
 };
 
 Name name_of(reader::Value object);

@@ -29,6 +29,8 @@ struct Place {
 };
 using Keeps = std::function<bool(const Place&)>;
 
+constexpr std::size_t kShortText = 256;  // This much room saves most texts from growing in steps.
+
 bool is_one_of(std::string_view key, std::initializer_list<std::string_view> keys) {
   return std::find(keys.begin(), keys.end(), key) != keys.end();
 }
@@ -59,13 +61,15 @@ void append_kept(const Place& place, const Keeps& keeps, std::string& out) {
 }
 
 void append_all(Value member, std::string& out) {
-  append_kept(
-      {{}, member}, [](const Place&) { return true; }, out);
+  static const Keeps kAll = [](const Place&) { return true; };
+  if (member) append_kept({{}, member}, kAll, out);
 }
 
 /// Appends `,"key":{members}` unless there are none.
 void append_map(std::string_view key, const std::string& members, std::string& out) {
-  if (!members.empty()) out.append(",\"").append(key).append("\":{").append(members, 1) += '}';
+  if (members.empty()) return;
+  out.reserve(out.size() + key.size() + members.size() + sizeof(R"(,"":{)"));
+  out.append(",\"").append(key).append("\":{").append(members, 1) += '}';
 }
 
 bool is_read_of_containers(const Place& place) {
@@ -126,6 +130,7 @@ live::Manifest with_metadata(const Resource& resource, Value object, const Trimm
   out.uid = metadata["uid"].text();
   out.created = ingest::parse_timestamp(metadata["creationTimestamp"].text());
   std::string annotations, labels;
+  labels.reserve(std::size_t{64} * metadata["labels"].size());
   for (Value each = metadata["annotations"].first(); each; each = each.next()) {
     const std::string_view key = each.key();
     // Kueue's Workloads are not read where Tessera schedules, so nothing may wait for one.
@@ -152,6 +157,7 @@ live::Manifest with_metadata(const Resource& resource, Value object, const Trimm
   for (Value each = metadata["labels"].first(); each; each = each.next()) {
     if (each.key() != ingest::kPrebuiltLabel || how.scheduled.empty()) append_all(each, labels);
   }
+  out.body.metadata.reserve(annotations.size() + labels.size() + kShortText);
   append_map("annotations", annotations, out.body.metadata);
   append_all(metadata["deletionTimestamp"], out.body.metadata);
   append_map("labels", labels, out.body.metadata);
@@ -283,6 +289,7 @@ live::Manifest trimmed_pod(const Pod& pod, Value object, const Trimming& how) {
                       (!pod.bound || object["metadata"]["labels"][ingest::kPodGroupNameLabel]));
   live::Manifest out = with_metadata(pod_resource(), object, how, asks ? "" : "kueue.x-k8s.io/");
   std::string spec;
+  spec.reserve(kShortText);
   if (asks) {
     spec = spec_as_created(pod, object, how.keeps_spec);
   } else {
