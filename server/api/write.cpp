@@ -306,6 +306,8 @@ class WriteCheck {
         write_.ahead && !old_ && write_.ahead->fact == fact_ &&
         (write_.ahead->edition == reader.edition() || kind_->part != ApiKind::Part::kMember);
     ReadObject read = was_read ? std::move(*write_.ahead) : read_with(reader, edit, was);
+    if (read.probe.node && read.probe.node->labels == sent_.kept_labels)
+      read.probe.node->labels = sent_.kept_labels;
     const std::shared_ptr<live::Object>& object = read.object;
     object->version = seq_;
     Checked out{{old_ ? kChanged : kCreated, {object}},

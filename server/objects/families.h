@@ -67,7 +67,8 @@ class Families {
     std::uint64_t walk = 0;  // the last one that began here
   };
 
-  HashMap<std::uint64_t, std::unique_ptr<Name>> names_;  // by the tie without its lowest bit
+  /// The key is the tie without its lowest bit.
+  HashMap<std::uint64_t, std::unique_ptr<Name>> names_ = dense_map<decltype(names_)>();
   std::uint64_t walks_ = 0;
 };
 

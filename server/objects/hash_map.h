@@ -14,4 +14,12 @@ template <class Key, class Value>
 using HashMap = tsl::robin_map<Key, Value, std::hash<Key>, std::equal_to<Key>,
                                std::allocator<std::pair<Key, Value>>, true>;
 
+/// Returns a map that grows late, for a table whose slots take a large part of a server's memory.
+template <class Map>
+Map dense_map() {
+  Map map;
+  map.max_load_factor(0.85F);
+  return map;
+}
+
 }  // namespace tessera::live

@@ -38,6 +38,8 @@ struct Manifest {
   bool bound = false;  // it has spec.nodeName
   Body body;
   std::vector<Error> malformed;  // metadata that typed clients could not read
+  /// If the sender keeps the labels of a node, the server shares them instead of an equal copy.
+  topology::Labels kept_labels = {};
 };
 
 /// Fails if `root` or its metadata is no map, or a name is no text.

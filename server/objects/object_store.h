@@ -144,7 +144,8 @@ class ObjectStore {
   void mark_active_jobs();
   void done(Entry& entry);
 
-  HashMap<std::string_view, std::unique_ptr<Entry>> entries_;  // by Entry::key
+  HashMap<std::string_view, std::unique_ptr<Entry>> entries_ =
+      dense_map<decltype(entries_)>();  // by Entry::key
   std::size_t bytes_ = 0, pod_count_ = 0, growth_in_turn_ = 0, replicas_in_turn_ = 0;
   HashMap<std::string, std::size_t> by_namespace_;
   /// By the hash of its name: a gang that waits may depend on such a priority class.

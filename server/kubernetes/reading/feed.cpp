@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/capacity/state_hash.h"
+
 namespace tessera::kubernetes {
 namespace {
 
@@ -30,18 +32,22 @@ void Feed::forget_recovered() {
   }
 }
 
+Feed::KeyHash Feed::hash_of(const std::string& key) {
+  return {std::hash<std::string>()(key), core::text_hash(key)};
+}
+
 void Feed::put(const std::string& key, live::Manifest manifest, Urgency urgency) {
   const live::Body& body = manifest.body;
   std::uint64_t hash = 1;
   for (const std::string_view part : std::initializer_list<std::string_view>{
            manifest.api_version, manifest.uid, body.metadata, body.spec, body.status})
     hash = 31 * hash + std::hash<std::string_view>()(part);
-  if (std::exchange(hashes_[key], hash) != hash)
+  if (std::exchange(hashes_[hash_of(key)], hash) != hash)
     add(key, write_of(api::Write::Verb::kApply, std::move(manifest)), urgency);
 }
 
 void Feed::erase(const std::string& key, live::Manifest manifest, Urgency urgency) {
-  if (hashes_.erase(key) > 0)
+  if (hashes_.erase(hash_of(key)) > 0)
     add(key, write_of(api::Write::Verb::kDelete, std::move(manifest)), urgency);
 }
 

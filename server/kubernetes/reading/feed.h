@@ -11,7 +11,6 @@
 #include <functional>
 #include <map>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
 #include "model/gang_order.h"
@@ -65,8 +64,18 @@ class Feed {
     std::function<void()> done;
     bool only_waits = false;  // The scheduler does not hear of it.
   };
+  /// Two unrelated hashes stand for a key, which would take three times the memory.
+  struct KeyHash {
+    std::uint64_t first = 0, second = 0;
+    bool operator==(const KeyHash&) const = default;
+  };
+  struct ByFirst {
+    std::size_t operator()(const KeyHash& key) const { return key.first; }
+  };
+  using Hashes = tsl::robin_map<KeyHash, std::uint64_t, ByFirst>;
   using Writes = std::map<std::string, api::Write>;
 
+  static KeyHash hash_of(const std::string& key);
   void add(const std::string& key, api::Write write, Urgency urgency);
   bool idle() const { return !busy_ && writes_.empty() && round_.empty() && orders_.empty(); }
   void plan(std::int64_t delay);
@@ -77,7 +86,7 @@ class Feed {
   void end_batch(std::int64_t pause);
 
   const Ports ports_;
-  std::unordered_map<std::string, std::uint64_t> hashes_;  // of the last copies
+  Hashes hashes_ = live::dense_map<Hashes>();  // of the last copies
   Writes writes_;
   // A round is all that waited at one time. Its orders follow its last batch.
   Writes round_;

@@ -3,6 +3,8 @@
 
 #include <tuple>
 
+#include "topology/nodes/integer.h"
+
 namespace tessera::kubernetes {
 
 bool ForeignPods::can_hold(const Pod& pod) {
@@ -24,11 +26,12 @@ void ForeignPods::add(const Pod& pod) {
   if (!is_equal)
     shared = std::make_shared<Shared>(
         Shared{pod.name.namespace_name, pod.labels, pod.request, pod.priority, pod.ready});
-  pods_.emplace(pod.name.key(),
-                Own{shared, pod.uid, pod.version, topology::AskedText(pod.node), pod.bound_since});
+  pods_.emplace(pod.name.key(), Own{shared, std::hash<std::string>()(pod.uid),
+                                    topology::parse_integer(pod.version).value_or(0),
+                                    topology::AskedText(pod.node), pod.bound_since});
 }
 
-std::optional<Pod> ForeignPods::extract(const std::string& key) {
+std::optional<Pod> ForeignPods::extract(const std::string& key, const std::string& uid) {
   const auto found = pods_.extract(key);
   if (!found) return std::nullopt;
   const Own& own = found.mapped();
@@ -37,9 +40,10 @@ std::optional<Pod> ForeignPods::extract(const std::string& key) {
   pod.node = own.node.str();
   pod.bound = true;
   pod.since = pod.bound_since = own.bound_since;
-  std::tie(pod.uid, pod.version, pod.labels, pod.request, pod.priority, pod.ready) =
-      std::tie(own.uid, own.version, own.shared->labels, own.shared->request, own.shared->priority,
-               own.shared->ready);
+  if (own.uid_hash == std::hash<std::string>()(uid)) pod.uid = uid;
+  pod.version = std::to_string(own.version);
+  std::tie(pod.labels, pod.request, pod.priority, pod.ready) =
+      std::tie(own.shared->labels, own.shared->request, own.shared->priority, own.shared->ready);
   return pod;
 }
 

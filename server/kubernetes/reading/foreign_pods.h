@@ -17,8 +17,12 @@ class ForeignPods {
 
   void add(const Pod& pod);
   bool contains(const std::string& key) const { return pods_.contains(key); }
-  /// Removes and returns the pod with that Name::key(), if it is here.
-  std::optional<Pod> extract(const std::string& key);
+  bool has_uid(const std::string& key, const std::string& uid) const {
+    return contains(key) && pods_.at(key).uid_hash == std::hash<std::string>()(uid);
+  }
+  /// Removes and returns the pod with that Name::key(), if it is here. Its uid is empty unless it
+  /// is the given one.
+  std::optional<Pod> extract(const std::string& key, const std::string& uid);
   using Visit = std::function<void(const std::string& key, const std::string& node)>;
   void for_each_selected(const PodTerm& term, const Visit& visit) const;
 
@@ -31,7 +35,8 @@ class ForeignPods {
   };
   struct Own {
     std::shared_ptr<const Shared> shared;
-    std::string uid, version;
+    std::size_t uid_hash = 0;
+    std::int64_t version = 0;
     topology::AskedText node;
     std::int64_t bound_since = 0;
   };

@@ -209,7 +209,7 @@ void Mirror::erase(const Resource& resource, const Name& name) {
     note_success(name, nullptr, {});
     old_pods_.erase(name);
     yielding_.erase(name);
-    expand_pod(name.key());
+    expand_pod(name.key(), {});
     if (auto gone = pods_.extract(name.key())) {
       remove(gone.mapped());
       count_neighbor(gone.mapped(), -1);
@@ -315,8 +315,9 @@ void Mirror::remove(Pod& pod) {
 }
 
 /// A foreign pod is a whole Pod while it changes.
-void Mirror::expand_pod(const std::string& key) {
-  if (std::optional<Pod> pod = foreign_.extract(key)) (pods_[key] = *std::move(pod)).seen = tick_;
+void Mirror::expand_pod(const std::string& key, const std::string& uid) {
+  if (std::optional<Pod> pod = foreign_.extract(key, uid))
+    (pods_[key] = *std::move(pod)).seen = tick_;
 }
 
 bool Mirror::only_uses_node(const Pod& pod, Value object) const {
@@ -345,7 +346,7 @@ void Mirror::put_pod(const Name& name, Value object, Prepared& prepared) {
   pod.seen = tick_;
   pod.since = pod.bound_since = runtime_.now();
   std::tie(pod.overdue, pod.abandoned) = lateness(pod);
-  expand_pod(key);
+  expand_pod(key, pod.uid);
   const auto [at, is_new] = pods_.try_emplace(std::move(key));
   Pod& kept = at->second;
   if (!is_new) remove(kept);
@@ -631,7 +632,7 @@ void Mirror::put_job(const Resource& resource, const Name& name, Value object) {
 
 void Mirror::seat(const core::GangSeat& seat) {
   const std::string key = Name{seat.namespace_name, seat.pod}.key();
-  expand_pod(key);
+  if (foreign_.has_uid(key, seat.pod_uid)) expand_pod(key, seat.pod_uid);
   const auto found = pods_.find(key);
   if (found == pods_.end() || found->second.uid != seat.pod_uid ||
       !(found->second.managed || found->second.bound))

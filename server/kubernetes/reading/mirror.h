@@ -163,7 +163,7 @@ class Mirror : public ObjectSink {
   void put_pod(const Name& name, reader::Value object, Prepared& prepared);
   void feed_pod(Pod& pod, reader::Value object, std::optional<live::Manifest>& foreign_copy);
   bool only_uses_node(const Pod& pod, reader::Value object) const;
-  void expand_pod(const std::string& key);
+  void expand_pod(const std::string& key, const std::string& uid);
   static void inherit(const Pod& old, Pod& pod);
   Charge trusted_charge(const Pod& pod) const;
   std::pair<bool, bool> lateness(const Pod& pod) const;

@@ -40,7 +40,7 @@ Prepared prepare_object(const Resource& resource, reader::Value object,
     out.copy = trimmed_pod(*out.pod, object, {});
   } else if (resource.is("", "Node")) {
     out.node = node_record_of(name_of(object).name, object);
-    out.copy = trimmed(resource, object, {});
+    out.copy.emplace(trimmed(resource, object, {})).kept_labels = out.node->labels;
   } else if (resource.is("resource.k8s.io", "ResourceSlice")) {
     out.slices = read_devices(resource, object).slices;
     out.copy = trimmed(resource, object, {});
