@@ -72,8 +72,8 @@ class PromisedTurns {
       if (Attempt promised = grow_with_promised_quota(w); promised.placed)
         attempt = std::move(promised);
     }
-    const bool stands =
-        !stale_.contains(w) && (has_victims || (!attempt.placed && fits_after_other_evictions(w)));
+    const bool stands = !stale_.contains(w) && !awaits_protected_gang(w) &&
+                        (has_victims || (!attempt.placed && fits_after_other_evictions(w)));
     if (stands && attempt.placed && takes_reserved_hosts(item, attempt)) attempt = {};
     if (attempt.placed && item.grows) return builder_.grow(w, 0, std::move(attempt.pod_sets), 0);
     if (attempt.placed) {
@@ -121,6 +121,19 @@ class PromisedTurns {
                                        return added.count <= promised.count;
                                      });
     return attempt;
+  }
+
+  /// The promise cannot be kept then, even while its other victims are still ending.
+  bool awaits_protected_gang(std::size_t w) const {
+    const std::vector<std::string>& awaited = promise(w).waits_for;
+    const auto& evicting = context_.preemptions->evicting;
+    return std::any_of(evicting.begin(), evicting.end(), [&](const auto& each) {
+      const auto live = context_.worlds->live().find(each.first);
+      if (live == context_.worlds->live().end()) return false;
+      const Workload& victim = *live->second.workload;
+      return victim.status.protection == Protection::kFull &&
+             std::count(awaited.begin(), awaited.end(), victim.key()) > 0;
+    });
   }
 
   /// Its own victims are gone, but another preemptor and its victims may both hold quota for now.

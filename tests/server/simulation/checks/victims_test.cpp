@@ -314,5 +314,31 @@ TEST_F(Victims, AJobThatFailsWhileItShrinksEvictsNobody) {
               AllOf(Not(HasSubstr("Preempted")), Not(HasSubstr("EvictionCancelled"))));
 }
 
+TEST_F(Victims, APromiseEndsWhenOneOfSeveralVictimsCannotStop) {
+  ReplicaOptions options;
+  options.settings.reclaim_ignores_budgets = true;
+  serve(options);
+  add_stateful_set({"service", 2});
+  add_job({"low", 2});
+  run(10);
+  workloads.add_budget("service", 0);
+  network.intercept = [](const Request& request) -> std::optional<Answer> {
+    const bool stops = request.resource == "pods/eviction" ||
+                       (request.verb == "patch" && request.resource == "jobs.batch");
+    return stops ? std::optional(Answer{0, "", "connection reset"}) : std::nullopt;
+  };
+  set_active("service", false);
+  run(1);
+  add_job(urgent(4));
+  run(2);
+  ASSERT_THAT(says("urgent"), StartsWith("Waiting Preempting"));
+  refuse({"patch", "/jobs/"}, 0);
+  run(12);
+  allow_all();
+  run(120);
+  EXPECT_THAT(says("urgent"), StartsWith("Waiting Quota"));
+  EXPECT_THAT(running("low"), SizeIs(2));
+}
+
 }  // namespace
 }  // namespace tessera::simulation
