@@ -204,7 +204,9 @@ std::optional<Verdict> StopChecker::later_obstacle(const Preemption& stop,
   for (const auto& [name, other] : past_.workloads()) {
     if (other.started_pod < stop.time) continue;
     if (!holds_room_) return kRoomNotHeld;
-    if (name != stop.victim && may_preempt(other, own)) return kOvertaken;
+    const bool was_promoted = other.changed >= stop.time && other.priorities.size() > 1 &&
+                              *other.priorities.rbegin() > *own.priorities.rbegin();
+    if ((name != stop.victim || was_promoted) && may_preempt(other, own)) return kOvertaken;
   }
   if (past_.changed("nodes") >= stop.horizon) return kNodeChanged;
   for (const char* resource :
