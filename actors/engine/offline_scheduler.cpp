@@ -152,6 +152,8 @@ class OfflineScheduler::State {
     return may_follow(changes) && apply(changes);
   }
 
+  std::uint64_t rebuilds() const { return engine_.counters().rebuilds; }
+
   /// Returns false if the planner has built its state anew.
   bool apply(const InventoryChanges& changes) {
     told_.clear();
@@ -166,11 +168,11 @@ class OfflineScheduler::State {
     live_->apply(changes);
     if (!changes.nodes.empty()) judge_.forget_best_cases();
     const std::vector<std::size_t> adopted = add_beginnings(changes, inputs);
-    const std::uint64_t rebuilds = engine_.counters().rebuilds;
+    const std::uint64_t earlier_rebuilds = rebuilds();
     engine_.submit(std::move(inputs));
     const std::vector<GangId> gangs = learn(engine_.settle(), adopted);
     for (const GangId gang : gangs) holding_.emplace(positions_.at(gang), gang);
-    if (engine_.counters().rebuilds != rebuilds) {
+    if (rebuilds() != earlier_rebuilds) {
       holders_.reset();
       judge_ = new_judge();
       return false;
@@ -600,6 +602,7 @@ Competition OfflineScheduler::competition(std::size_t workload) {
 }
 
 bool OfflineScheduler::follow(const InventoryChanges& changes) { return state_->follow(changes); }
+std::uint64_t OfflineScheduler::rebuilds() const { return state_->rebuilds(); }
 
 void OfflineScheduler::suppose_time(std::int64_t now) { state_->suppose_time(now); }
 void OfflineScheduler::suppose_use(std::shared_ptr<const UseLedger> past) {

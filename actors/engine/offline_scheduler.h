@@ -67,6 +67,8 @@ class OfflineScheduler : public ClusterView {
   /// workloads that they touch. Needs a LiveInventory. False: it cannot follow these, and must not
   /// be used any more.
   bool follow(const InventoryChanges& changes);
+  /// Returns how often the cells and the capacity have been built anew.
+  std::uint64_t rebuilds() const;
 
   /// Changes EngineOptions::now for later runs and explanations.
   void suppose_time(std::int64_t now);

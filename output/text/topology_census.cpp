@@ -43,7 +43,11 @@ std::int64_t room_on(const core::ClusterView& cluster, topology::CellId cell, co
 class CensusTaker {
  public:
   CensusTaker(const core::ClusterView& cluster, const Shape& shape, const std::string& flavor)
-      : cluster_(cluster), shape_(shape), view_(*cluster.view(flavor)), nodes_(cluster.nodes()) {
+      : cluster_(cluster),
+        shape_(shape),
+        view_(*cluster.view(flavor)),
+        nodes_(cluster.nodes()),
+        filter_(shape.filtered ? view_.filter_class(shape.filter) : nullptr) {
     census_.topology = view_.tree().topology();
   }
 
@@ -51,7 +55,8 @@ class CensusTaker {
     list_hosts();
     make_levels();
     for (std::size_t i = 0; i < census_.hosts.size(); ++i) place_host(i);
-    for (CensusLevel& level : census_.levels) sort_domains(level);
+    for (CensusLevel& level : census_.levels)
+      std::sort(level.domains.begin(), level.domains.end(), is_before);
     for (std::size_t level = 1; level < census_.levels.size(); ++level) tell_apart(level);
     for (CensusLevel& level : census_.levels) abbreviate(level);
     return count(std::move(census_));
@@ -60,7 +65,8 @@ class CensusTaker {
   Census count(Census census) {
     census_ = std::move(census);
     count_devices();
-    deal_leaves();
+    for (std::uint32_t leaf = 0; leaf < view_.tree().leaf_count(); ++leaf)
+      deal(topology::LeafId{leaf});
     for (CensusLevel& level : census_.levels) {
       for (Domain& domain : level.domains) sum_up(domain);
     }
@@ -68,7 +74,25 @@ class CensusTaker {
     return std::move(census_);
   }
 
+  Census count(Census census, std::span<const topology::CellId> cells) {
+    census_ = std::move(census);
+    for (const topology::CellId cell : cells) {
+      if (view_.leaf_of(cell) == UINT32_MAX) continue;
+      const topology::LeafId leaf{view_.leaf_of(cell)};
+      for (const topology::NodeId node : view_.tree().nodes(leaf)) {
+        add_to_domains(host_of(node), -1);
+        clear(host_of(node));
+      }
+      deal(leaf);
+      for (const topology::NodeId node : view_.tree().nodes(leaf)) add_to_domains(host_of(node), 1);
+    }
+    add_starts();
+    return std::move(census_);
+  }
+
  private:
+  Host& host_of(topology::NodeId node) { return census_.hosts[census_.host_of[index(node)]]; }
+
   void list_hosts() {
     std::vector<bool> of_flavor(nodes_.size(), true);
     for (const topology::LeftOutNode& node : view_.tree().left_out()) {
@@ -83,6 +107,9 @@ class CensusTaker {
     std::sort(census_.hosts.begin(), census_.hosts.end(), [&](const Host& a, const Host& b) {
       return std::tie(names[index(a.node)], a.node) < std::tie(names[index(b.node)], b.node);
     });
+    census_.host_of.assign(nodes_.size(), SIZE_MAX);
+    for (std::size_t i = 0; i < census_.hosts.size(); ++i)
+      census_.host_of[index(census_.hosts[i].node)] = i;
   }
 
   void count_devices() {
@@ -90,39 +117,34 @@ class CensusTaker {
       return node.allocatable.get(topology::gpu_resource()) > 0;
     });
     census_.device = gpus ? topology::gpu_resource() : topology::pods_resource();
-    for (Host& host : census_.hosts) {
-      const std::int64_t devices = nodes_[index(host.node)].allocatable.get(census_.device);
-      host = {.node = host.node, .devices = std::max<std::int64_t>(0, devices)};
-    }
+    for (Host& host : census_.hosts) clear(host);
   }
 
-  /// Gives the hosts of each leaf what is free on the leaf.
-  void deal_leaves() {
-    std::vector<std::size_t> host_of(nodes_.size(), SIZE_MAX);
-    for (std::size_t i = 0; i < census_.hosts.size(); ++i)
-      host_of[index(census_.hosts[i].node)] = i;
-    const auto filter = shape_.filtered ? view_.filter_class(shape_.filter) : nullptr;
-    for (std::uint32_t l = 0; l < view_.tree().leaf_count(); ++l) {
-      if (!view_.tree().shown(topology::LeafId{l})) continue;  // a live tree keeps unusable nodes
-      const topology::CellId cell = view_.cells()[l];
-      std::int64_t free = free_amount(cluster_, cell, census_.device);
-      std::int64_t room = filter != nullptr && filter->verdict[l] != 0
-                              ? 0
-                              : room_on(cluster_, cell, shape_.own ? Shape{} : shape_);
-      const auto leaf_nodes = view_.tree().nodes(topology::LeafId{l});
-      for (const topology::NodeId node : leaf_nodes) {
-        if (!nodes_[index(node)].usable()) continue;
-        Host& host = census_.hosts[host_of[index(node)]];
-        host.in_tree = true;
-        host.free = std::min(free, host.devices);
-        free -= host.free;
-        host.room = leaf_nodes.size() == 1 ? room : std::min<std::int64_t>(room, 1);
-        if (shape_.own) {
-          const std::int64_t built = built_gpus(nodes_[index(node)]);
-          host.room = built > 0 && host.free >= built ? std::min<std::int64_t>(room, 1) : 0;
-        }
-        room -= host.room;
+  void clear(Host& host) const {
+    const std::int64_t devices = nodes_[index(host.node)].allocatable.get(census_.device);
+    host = {.node = host.node, .devices = std::max<std::int64_t>(0, devices)};
+  }
+
+  /// Gives the hosts of the leaf what is free on the leaf.
+  void deal(topology::LeafId leaf) {
+    if (!view_.tree().shown(leaf)) return;  // a live tree keeps unusable nodes
+    const topology::CellId cell = view_.cells()[index(leaf)];
+    std::int64_t free = free_amount(cluster_, cell, census_.device);
+    const bool is_excluded = filter_ != nullptr && filter_->verdict[index(leaf)] != 0;
+    std::int64_t room = is_excluded ? 0 : room_on(cluster_, cell, shape_.own ? Shape{} : shape_);
+    const auto leaf_nodes = view_.tree().nodes(leaf);
+    for (const topology::NodeId node : leaf_nodes) {
+      if (!nodes_[index(node)].usable()) continue;
+      Host& host = host_of(node);
+      host.in_tree = true;
+      host.free = std::min(free, host.devices);
+      free -= host.free;
+      host.room = leaf_nodes.size() == 1 ? room : std::min<std::int64_t>(room, 1);
+      if (shape_.own) {
+        const std::int64_t built = built_gpus(nodes_[index(node)]);
+        host.room = built > 0 && host.free >= built ? std::min<std::int64_t>(room, 1) : 0;
       }
+      room -= host.room;
     }
   }
 
@@ -172,14 +194,26 @@ class CensusTaker {
 
   void sum_up(Domain& domain) const {
     domain.usable = domain.devices = domain.free = domain.whole = 0;
-    domain.starts = {};
-    for (const std::size_t position : domain.hosts) {
-      const Host& host = census_.hosts[position];
-      if (!host.in_tree) continue;
-      ++domain.usable;
-      domain.devices += host.devices;
-      domain.free += host.free;
-      if (host.room > 0) ++domain.whole;
+    for (const std::size_t position : domain.hosts) add(census_.hosts[position], 1, domain);
+  }
+
+  static void add(const Host& host, int sign, Domain& domain) {
+    if (!host.in_tree) return;
+    domain.usable += sign;
+    domain.devices += sign * host.devices;
+    domain.free += sign * host.free;
+    if (host.room > 0) domain.whole += sign;
+  }
+
+  /// The host has the labels of all levels.
+  void add_to_domains(const Host& host, int sign) {
+    Domain wanted;
+    for (std::size_t level = 0; level < census_.levels.size(); ++level) {
+      if (const auto value = census_.topology.value(nodes_[index(host.node)], level);
+          value && !census_.levels[level].label.empty())
+        wanted.path.push_back(*value);
+      std::vector<Domain>& domains = census_.levels[level].domains;
+      add(host, sign, *std::lower_bound(domains.begin(), domains.end(), wanted, is_before));
     }
   }
 
@@ -191,11 +225,9 @@ class CensusTaker {
     return value.empty() ? "(none)" : value.str();
   }
 
-  static void sort_domains(CensusLevel& level) {
-    std::sort(level.domains.begin(), level.domains.end(), [](const Domain& a, const Domain& b) {
-      return std::lexicographical_compare(a.path.begin(), a.path.end(), b.path.begin(),
-                                          b.path.end(), topology::ByText());
-    });
+  static bool is_before(const Domain& a, const Domain& b) {
+    return std::lexicographical_compare(a.path.begin(), a.path.end(), b.path.begin(), b.path.end(),
+                                        topology::ByText());
   }
 
   /// Domains of one name get the name of the domain above before theirs: "east/rack-1".
@@ -229,6 +261,7 @@ class CensusTaker {
       }
     }
     for (std::size_t level = census_.rack_level; level > 0; --level) {
+      for (Domain& domain : census_.levels[level - 1].domains) domain.starts = {};
       // Both levels are in path order.
       auto above = census_.levels[level - 1].domains.begin();
       for (const Domain& part : census_.levels[level].domains) {
@@ -242,6 +275,7 @@ class CensusTaker {
   const Shape& shape_;
   const solver::FlavorView& view_;
   const std::span<const NodeRecord> nodes_;
+  const std::shared_ptr<const solver::FilterClass> filter_;
   Census census_;
   bool flat_ = false;
   std::vector<std::map<std::vector<std::string>, std::size_t>> positions_;  // by level, by path
@@ -300,6 +334,12 @@ std::vector<Census> take_census(const core::ClusterView& cluster, const Shape& s
 void recount(const core::ClusterView& cluster, const Shape& shape, Census& census) {
   CensusTaker taker(cluster, shape, census.flavors.front());
   census = taker.count(std::move(census));
+}
+
+void recount(const core::ClusterView& cluster, const Shape& shape,
+             std::span<const topology::CellId> cells, Census& census) {
+  CensusTaker taker(cluster, shape, census.flavors.front());
+  census = taker.count(std::move(census), cells);
 }
 
 std::vector<HostUse> host_uses(const core::ClusterView& cluster) {

@@ -62,6 +62,8 @@ struct Census {
   std::vector<std::string> flavors;  // that share it
   topology::Symbol device;           // nvidia.com/gpu, or pods where no node has GPUs
   std::vector<Host> hosts;           // nodes with the flavors' labels, by host name
+  /// For each node, this has its position in `hosts`, or SIZE_MAX.
+  std::vector<std::size_t> host_of;
   /// Coarsest first, host level left out; one level "cluster" where hosts are the only level.
   std::vector<CensusLevel> levels;
   std::size_t rack_level = 0;        // This is a position in `levels`.
@@ -73,6 +75,9 @@ std::vector<Census> take_census(const core::ClusterView& cluster, const Shape& s
 
 /// Counts again. The cluster has the flavors, nodes and labels with which the census was taken.
 void recount(const core::ClusterView& cluster, const Shape& shape, Census& census);
+/// Does the same for the hosts of some cells. No other host and no Census::device has changed.
+void recount(const core::ClusterView& cluster, const Shape& shape,
+             std::span<const topology::CellId> cells, Census& census);
 
 /// Who has a host, and why it takes no pods.
 struct HostUse {

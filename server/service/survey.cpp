@@ -21,6 +21,7 @@
 #include "server/api/item_table.h"
 #include "server/objects/gang_update.h"
 #include "server/service/drain_preview.h"
+#include "server/service/kept_census.h"
 
 namespace tessera::server {
 namespace {
@@ -165,12 +166,10 @@ struct Survey::Planned {
   }
 
   const std::vector<output::Census>& counted_censuses() {
-    if (std::exchange(has_censuses, true)) return *censuses;
+    if (std::exchange(has_censuses, true)) return censuses.all();
     take_plan_back();
-    const output::Shape shape = output::own_shape(engine.nodes());
-    if (!censuses) return censuses.emplace(output::take_census(engine, shape));
-    for (output::Census& each : *censuses) output::recount(engine, shape, each);
-    return *censuses;
+    censuses.count();
+    return censuses.all();
   }
 
   std::shared_ptr<core::LiveInventory> inventory;
@@ -178,8 +177,7 @@ struct Survey::Planned {
   std::map<std::size_t, live::GangPtr> waiting;  // by position
   std::vector<core::Decision> decisions;
   bool has_all = false;  // `decisions` are those of all waiting gangs
-  // For the map. The nodes keep their domains, so the censuses are only counted again.
-  std::optional<std::vector<output::Census>> censuses;
+  KeptCensus censuses{engine};
   std::vector<output::HostUse> uses;
   bool has_censuses = false, is_counted = false;  // They are up to date; and `uses` too.
 };
@@ -199,6 +197,7 @@ bool Survey::follow(const StateChanges& changes, std::int64_t now) {
   core::InventoryChanges records;
   for (const auto& [name, node] : changes.nodes) {
     if (!node) return false;
+    planned_->censuses.note(*node);
     records.nodes.push_back(*node);
   }
   for (const auto& [key, gang] : changes.gangs) {
@@ -261,7 +260,7 @@ void Survey::count_hosts() {
 
 std::optional<nlohmann::ordered_json> Survey::map(const output::MapScope& scope) {
   count_hosts();
-  auto map = output::map_json(planned_->engine, *planned_->censuses, planned_->uses, scope);
+  auto map = output::map_json(planned_->engine, planned_->censuses.all(), planned_->uses, scope);
   if (map) (*map)["waitingWorkloads"] = planned_->waiting.size();
   return map;
 }

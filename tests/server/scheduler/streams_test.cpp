@@ -188,6 +188,7 @@ void change_node(Served& served, std::mt19937& random) {
       R"({"status":{"conditions":[{"type":"Ready","status":"True"}]}})",
       R"({"status":{"allocatable":{"nvidia.com/gpu":3},"capacity":{"nvidia.com/gpu":4}}})",
       R"({"status":{"allocatable":{"nvidia.com/gpu":8}}})",
+      R"({"status":{"allocatable":{"nvidia.com/gpu":0}}})",
       R"({"status":{"allocatable":{"example.com/fpga":1}}})",
       R"({"metadata":{"labels":{"nvidia.com/gpu.clique":"r0"}}})"};
   const std::string node = node_yaml(static_cast<int>(random() % 32));
@@ -203,6 +204,8 @@ std::string map_text(server::Survey& survey) {
       if (host.value("several", false)) host["workload"] = host["origin"] = nullptr;
     }
   }
+  for (const server::FreeRoom& each : survey.free_room())
+    map["room"].push_back({each.domain, each.slots, each.segments});
   return map.dump(1);
 }
 
