@@ -13,7 +13,7 @@ void Fence::stop(const Pod& pod) {
                         }});
 }
 
-bool Fence::stop_inherited(const Mirror::Members& members) {
+bool Fence::stop_inherited(const Members& members) {
   if (!inherited_) return true;
   // A pod that comes later cannot be released by the earlier leader, whose confirmation would fail.
   if (!unfenced_) {
@@ -30,7 +30,7 @@ bool Fence::stop_inherited(const Mirror::Members& members) {
   return !inherited_;
 }
 
-bool Fence::stop_all(const Mirror::Members& members) {
+bool Fence::stop_all(const Members& members) {
   bool done = stop_inherited(members);
   for (const auto& [name, pod] : members) {
     if (pod->released()) continue;

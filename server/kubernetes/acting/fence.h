@@ -22,9 +22,9 @@ class Fence {
   /// Until those of the earlier leader are fenced.
   bool inherited() const { return inherited_; }
   /// True if no release of an earlier leader can arrive any more.
-  bool stop_inherited(const Mirror::Members& members);
+  bool stop_inherited(const Members& members);
   /// The same for all releases. It also takes back the nodes that pods were nominated for.
-  bool stop_all(const Mirror::Members& members);
+  bool stop_all(const Members& members);
   void stop(const Pod& pod);
 
  private:

@@ -75,7 +75,7 @@ class GangActor {
   void send(core::GangOrder order);
   void announce(std::string reason, std::string note, bool warning);
   void tell(const GangStatus& status);
-  const Mirror::Members& members() const { return shared_.mirror.members(gang_->workload->uid); }
+  const Members& members() const { return shared_.mirror.members(gang_->workload->uid); }
 
   Leadership& shared_;
   const ActorPtr actor_;

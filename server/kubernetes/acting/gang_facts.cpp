@@ -95,7 +95,7 @@ bool lacks_pods_to_grow(const Mirror& mirror, const core::WorkloadState& gang,
                         const core::GangFacts& facts) {
   const std::int64_t wanted = gang.workload->total_pods() - finished_in(facts);
   if (!gang.admission || gang.admission->pods() >= wanted) return false;
-  const Mirror::Members& members = mirror.members(gang.workload->uid);
+  const Members& members = mirror.members(gang.workload->uid);
   const auto pods = std::count_if(members.begin(), members.end(),
                                   [](const auto& each) { return !each.second->terminating; });
   return pods <= gang.admission->pods() || lacks_pods(mirror, gang, facts);
@@ -178,7 +178,7 @@ std::int64_t labeled_limit(const Mirror& mirror, const core::Workload& workload)
   if (workload.limit == 0) return 0;
   if (const Job* job = mirror.job(workload); job != nullptr && job->max_exec_time > 0)
     return job->max_exec_time;
-  const Mirror::Members& members = mirror.members(workload.uid);
+  const Members& members = mirror.members(workload.uid);
   if (members.empty()) return 0;
   return core::limit_of_seconds(topology::parse_integer(
       label_in(members.begin()->second->labels, kMaxExecTimeLabel).value_or("")));

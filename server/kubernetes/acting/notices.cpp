@@ -91,7 +91,7 @@ void Notices::tell(const GangStatus& status, Event event, Calls& calls) {
   events_.send(calls);
 }
 
-void Notices::write_conditions(const Mirror::Members& members, Calls& calls) const {
+void Notices::write_conditions(const Members& members, Calls& calls) const {
   if (reason_.empty()) return;
   std::vector<const Pod*> pods;
   pods.reserve(members.size());

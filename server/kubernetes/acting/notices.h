@@ -43,7 +43,7 @@ class Notices {
     events_.send(calls);
   }
   /// Brings the conditions of pods that wait up to what was told, a few at a time.
-  void write_conditions(const Mirror::Members& members, Calls& calls) const;
+  void write_conditions(const Members& members, Calls& calls) const;
   /// Does the same for the pods of an admitted gang that wait for a slot. Their condition changes
   /// at most once a minute.
   void write_growth_conditions(const SlotTracker& slots, Trouble why, Calls& calls);

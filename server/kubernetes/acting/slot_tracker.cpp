@@ -84,7 +84,7 @@ void SlotTracker::start_over(const core::WorkloadState& gang, const core::Admiss
 }
 
 void SlotTracker::look(const core::Workload& workload) {
-  const Mirror::Members& members = mirror_.members(workload.uid);
+  const Members& members = mirror_.members(workload.uid);
   view_.slots = other_slots_;
   view_.left_out = steady_counts_;
   steady_in_view_ = std::ssize(steady_);

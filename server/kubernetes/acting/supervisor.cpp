@@ -40,7 +40,7 @@ void forbid_preemption(core::GangFacts& facts) {
   if (facts.repair.stage == kPreempts) facts.repair.stage = kHolds;
 }
 
-bool any_runs(const Mirror::Members& pods) {
+bool any_runs(const Members& pods) {
   return std::any_of(pods.begin(), pods.end(),
                      [](const auto& each) { return each.second->runs(); });
 }
@@ -68,7 +68,7 @@ void add_suspects(const std::vector<std::string>& nodes, core::GangFacts& facts)
 }
 
 /// A pod that has started may only be waiting for one that has not.
-std::vector<std::string> nodes_of_stuck_pods(const Mirror::Members& pods) {
+std::vector<std::string> nodes_of_stuck_pods(const Members& pods) {
   std::vector<const Pod*> unstarted, unready;
   for (const auto& [name, pod] : pods) {
     if (pod->bound && !pod->terminating && !pod->ready)
@@ -106,7 +106,7 @@ bool is_any_broken(const SlotTracker& slots) {
                      });
 }
 
-std::uint64_t hash_of(const Mirror::Members& pods) {
+std::uint64_t hash_of(const Members& pods) {
   std::uint64_t sum = 0;
   for (const auto& [name, pod] : pods) sum += core::text_hash(pod->uid);
   return sum;
@@ -139,7 +139,7 @@ void Supervisor::note_pod(const Pod& pod) {
 /// An admission policy may add the gate to the pods of a job whose template lacks it.
 bool Supervisor::has_escaped(const core::Workload& workload) const {
   const Job* job = suspendable_job(mirror_, workload);
-  const Mirror::Members& members = mirror_.members(workload.uid);
+  const Members& members = mirror_.members(workload.uid);
   return job != nullptr && job->escaped &&
          std::none_of(members.begin(), members.end(),
                       [](const auto& each) { return each.second->managed; });

@@ -16,8 +16,8 @@ namespace {
 using Booked = std::unordered_map<std::string, topology::Amounts>;  // by node
 
 /// Adds the slots that no released pod has. Unless it `must`, it does so only if all of them fit.
-bool book(const core::Admission& admission, const Mirror::Members& members, const NodeRoom& room,
-          bool must, Booked& booked) {
+bool book(const core::Admission& admission, const Members& members, const NodeRoom& room, bool must,
+          Booked& booked) {
   std::unordered_map<std::string, std::int64_t> released;
   for (const auto& [name, pod] : members) ++released[pod->node];
   Booked with;
@@ -66,7 +66,7 @@ void adopt_from_predecessors(const Mirror& mirror,
   };
   std::map<std::string, const core::WorkloadState*> found;
   for (const auto& [key, gang] : gangs) {
-    const Mirror::Members& members = mirror.members(gang->workload->uid);
+    const Members& members = mirror.members(gang->workload->uid);
     const Job* job = mirror.job(*gang->workload);
     if (!gang->finished() && !mirror.records().contains(key) &&
         (job == nullptr || !(job->suspended || job->terminating)) &&
@@ -120,7 +120,7 @@ std::vector<core::GangOrder> adoptions(const Mirror& mirror,
   for (const auto& [key, record] : mirror.records()) {
     const auto gang = gangs.find(key);
     if (gang == gangs.end() || gang->second->finished()) continue;
-    const Mirror::Members& members = mirror.members(gang->second->workload->uid);
+    const Members& members = mirror.members(gang->second->workload->uid);
     order.emplace_back(std::any_of(members.begin(), members.end(),
                                    [](const auto& each) { return each.second->released(); }),
                        record.term, key);
@@ -132,7 +132,7 @@ std::vector<core::GangOrder> adoptions(const Mirror& mirror,
   Booked booked;
   for (const auto& [released, term, key] : order) {
     core::WorkloadState gang = *gangs.at(key);
-    const Mirror::Members& members = mirror.members(gang.workload->uid);
+    const Members& members = mirror.members(gang.workload->uid);
     core::GangOrder& adoption = orders.emplace_back(adoption_of(mirror.records().at(key), gang));
     if (adoption.admission && gang.workload->is_made_of_pods()) {
       const auto restored = std::make_shared<core::Workload>(*gang.workload);
@@ -186,7 +186,7 @@ void StandIns::follow(const Name& record, std::int64_t term) {
 void StandIns::sweep() {
   std::erase_if(ending_, [&](const auto& each) {
     const auto& [key, workload] = each;
-    const Mirror::Members& pods = mirror_.released(Name::of_key(key)).live;
+    const Members& pods = mirror_.released(Name::of_key(key)).live;
     if (std::any_of(pods.begin(), pods.end(), [](const auto& pod) { return pod.second->stale; }))
       return false;
     feed_.erase(live::workload_kind().key(workload.namespace_name, workload.name), workload,

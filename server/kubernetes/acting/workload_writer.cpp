@@ -45,7 +45,7 @@ void WorkloadWriter::test_denial(const core::Workload& workload) {
     resume(*job, workload, true);
     return;
   }
-  const Mirror::Members& members = shared_.mirror.members(workload.uid);
+  const Members& members = shared_.mirror.members(workload.uid);
   const auto found = members.find(denied_pod_);
   if (found == members.end() || found->second->released()) {
     denials_ = 0;
@@ -91,7 +91,7 @@ void WorkloadWriter::suspend(const Job& job) {
                             [this](const Answer& answer) { note_stop(answer); }});
 }
 
-bool WorkloadWriter::mark_groups_scheduled(const Mirror::Members& members) {
+bool WorkloadWriter::mark_groups_scheduled(const Members& members) {
   bool done = true;
   for (const auto& [name, pod] : members) {
     if (pod->native_group.empty() || !pod->binds || !pod->bound) continue;

@@ -47,7 +47,7 @@ class WorkloadWriter {
   void release(const SlotTracker& slots, const core::Admission& held, bool together);
   /// Sets the condition of each PodGroup whose pods Tessera has bound. Returns true once all have
   /// it.
-  bool mark_groups_scheduled(const Mirror::Members& members);
+  bool mark_groups_scheduled(const Members& members);
   void evict(const Pod& pod);
   void delete_pod(const Pod& pod);
 

@@ -6,55 +6,13 @@
 #include "ingest/drafts/workload_kind.h"
 #include "ingest/objects/job_parts.h"
 #include "model/delegation.h"
+#include "server/kubernetes/reading/owners.h"
 #include "server/objects/canonical_text.h"
 
 namespace tessera::kubernetes {
 namespace {
 
 using reader::Value;
-
-const live::ApiKind* kind_named(std::string_view api_version, std::string_view kind) {
-  return live::find_api_kind(ingest::split_api_version(api_version).group, kind);
-}
-
-/// The pod of a controller that Tessera knows nothing of is a gang of its own.
-bool has_unknown_controller(Value pod) {
-  for (Value owner = pod["metadata"]["ownerReferences"].first(); owner; owner = owner.next()) {
-    if (kind_named(owner["apiVersion"].text(), owner["kind"].text()) != nullptr) return false;
-  }
-  return true;
-}
-
-bool has_helper_label(Value labels) {
-  const ingest::WorkloadKinds& kinds = ingest::workload_kinds();
-  return std::any_of(kinds.begin(), kinds.end(), [&](const ingest::WorkloadKind& each) {
-    return !each.control.helper_label.empty() && labels[each.control.helper_label];
-  });
-}
-
-/// An owner reference may only tie two lifetimes together. Such an object is a workload of its own.
-bool is_made_by_its_owner(const Resource& resource, Value object) {
-  const Value labels = object["metadata"]["labels"];
-  for (Value owner = object["metadata"]["ownerReferences"].first(); owner; owner = owner.next()) {
-    const std::string_view kind = owner["kind"].text();
-    const bool makes_only_pods =
-        ingest::control_of(owner["apiVersion"].text(), kind).makes_only_pods;
-    const bool has_own_queue = bool(labels[ingest::kQueueLabel]);
-    const bool is_controlled = owner["controller"].text() == "true" || !has_own_queue;
-    if (kind == "Pod") {
-      // A leader of a LeaderWorkerSet owns its workers, and a Spark driver its executors.
-      if (resource == pod_resource()
-              ? !has_own_queue || has_helper_label(labels)
-              : ingest::control_of(resource.api_version(), resource.kind).may_be_made_for_pod &&
-                    is_controlled)
-        return true;
-    } else if (resource == pod_resource() ? !makes_only_pods || is_controlled
-                                          : !makes_only_pods && is_controlled) {
-      return true;
-    }
-  }
-  return false;
-}
 
 /// Most pods have such a claim of their own, and its template says all that counts.
 bool is_only_a_channel(const ingest::ClaimObject& claim) {
@@ -64,13 +22,6 @@ bool is_only_a_channel(const ingest::ClaimObject& claim) {
 
 bool is_admitted(const KueueWorkload* workload) {
   return workload != nullptr && workload->admitted;
-}
-
-template <class Map>
-const typename Map::mapped_type& entry_or_empty(const Map& map, const std::string& key) {
-  static const typename Map::mapped_type kEmpty{};
-  const auto found = map.find(key);
-  return found == map.end() ? kEmpty : found->second;
 }
 
 }  // namespace
@@ -206,7 +157,7 @@ void Mirror::erase(const Resource& resource, const Name& name) {
   queues_.put(resource, name.name, {});
   const std::string key = resource.stored->key(name.namespace_name, name.name);
   if (resource.stored->is_pod()) {
-    note_success(name, nullptr, {});
+    index_.remove_success(name);
     old_pods_.erase(name);
     yielding_.erase(name);
     expand_pod(name.key(), {});
@@ -233,20 +184,17 @@ void Mirror::erase(const Resource& resource, const Name& name) {
 
 void Mirror::provoke_event(const Resource& resource) {
   if (resource != pod_resource()) return;
-  if (!waiting_.empty()) return listener_.on_quiet_watch(*waiting_.begin()->second);
-  for (const auto& [record, pods] : released_) {
-    if (!pods.live.empty()) return listener_.on_quiet_watch(*pods.live.begin()->second);
-  }
+  if (const Pod* pod = index_.any_own_pod()) listener_.on_quiet_watch(*pod);
 }
 
 void Mirror::keep_if_claiming(const std::string& key, const Job& job) {
-  if (claiming_.contains(job.uid)) deleted_jobs_.try_emplace(key, job);
+  if (!index_.claiming(job.uid).empty()) deleted_jobs_.try_emplace(key, job);
 }
 
 void Mirror::check_deleted_jobs() {
   std::erase_if(deleted_jobs_, [&](const auto& each) {
     const auto& [key, job] = each;
-    const Members& pods = entry_or_empty(claiming_, job.uid);
+    const Members& pods = index_.claiming(job.uid);
     for (const auto& [name, pod] : pods) {
       if (!std::exchange(pod->stale, true)) listener_.on_stale(pod_resource(), pod->name);
     }
@@ -269,49 +217,19 @@ void Mirror::unfeed(const Resource& resource, const Name& name) {
 
 void Mirror::add(Pod& pod) {
   nodes_.add(pod.used_node(), pod.usage(), pod.leaves());
-  if (pod.managed && !pod.released() && !pod.terminating) waiting_[pod.name.key()] = &pod;
-  if (!pod.claim.empty()) claiming_[pod.claimant][pod.name.key()] = &pod;
-  if (pod.ends_at != 0 && pod.released()) terminating_[pod.name.key()] = &pod;
-  if (!pod.record.empty())
-    released_[Name{pod.name.namespace_name, pod.record}.key()].live[pod.name.name] = &pod;
-  if (pod.awaits_workload) {
-    const Name workload{pod.name.namespace_name, pod.workload};
-    awaiting_[workload.key()][pod.name.name] = &pod;
-    listener_.on_workload(workload);
-  }
-  if (pod.gang.empty()) return;
-  members_[pod.gang][pod.name.name] = &pod;
-  listener_.on_pod(pod);
+  index_.add(pod);
+  if (pod.awaits_workload) listener_.on_workload({pod.name.namespace_name, pod.workload});
+  if (!pod.gang.empty()) listener_.on_pod(pod);
 }
 
 void Mirror::remove(Pod& pod) {
   nodes_.subtract(pod.used_node(), pod.usage(), pod.leaves());
   if (!pod.used_node().empty()) listener_.on_room();
-  if (pod.managed) waiting_.erase(pod.name.key());
-  if (pod.terminating) terminating_.erase(pod.name.key());
-  if (!pod.claim.empty()) {
-    Members& claiming = claiming_[pod.claimant];
-    claiming.erase(pod.name.key());
-    if (claiming.empty()) claiming_.erase(pod.claimant);
-  }
+  index_.remove(pod);
   if (!adopters_.empty()) {
     if (const auto adopter = adopters_.extract(pod.name.key())) read_again({adopter.mapped()});
   }
-  if (!pod.record.empty()) {
-    const auto own = released_.find(Name{pod.name.namespace_name, pod.record}.key());
-    own->second.live.erase(pod.name.name);
-    if (own->second.live.empty() && own->second.succeeded.empty()) released_.erase(own);
-  }
-  if (pod.awaits_workload) {
-    const auto own = awaiting_.find(Name{pod.name.namespace_name, pod.workload}.key());
-    own->second.erase(pod.name.name);
-    if (own->second.empty()) awaiting_.erase(own);
-  }
-  const auto members = members_.find(pod.gang);
-  if (members == members_.end()) return;
-  members->second.erase(pod.name.name);
-  if (members->second.empty()) members_.erase(members);
-  listener_.on_pod(pod);
+  if (!pod.gang.empty()) listener_.on_pod(pod);
 }
 
 /// A foreign pod is a whole Pod while it changes.
@@ -326,7 +244,7 @@ bool Mirror::only_uses_node(const Pod& pod, Value object) const {
 
 void Mirror::put_pod(const Name& name, Value object, Prepared& prepared) {
   std::string key = name.key();
-  const bool is_known = pods_.contains(key) || foreign_.contains(key) || succeeded_.contains(key);
+  const bool is_known = pods_.contains(key) || foreign_.contains(key) || index_.has_succeeded(key);
   if (!is_known && prepared.pod && only_uses_node(*prepared.pod, object)) {
     Pod& pod = *prepared.pod;
     pod.bound_since = runtime_.now();
@@ -367,10 +285,7 @@ void Mirror::put_pod(const Name& name, Value object, Prepared& prepared) {
   if (old.uid != kept.uid) note_volumes(old, false);
   note_volumes(kept, !ended && kept.runs());
   feed_pod(kept, object, prepared.copy);
-  // A pod that is deleted may exit with 0 although its work is not done.
-  const bool succeeded = !kept.terminating && object["status"]["phase"].text() == "Succeeded";
-  note_success(name, &kept,
-               succeeded ? object["metadata"]["annotations"][kSlotAnnotation].text() : "");
+  note_success(kept, object);
   if (!ended) add(kept);
   const bool is_foreign = only_uses_node(kept, object);
   if (is_foreign) foreign_.add(kept);
@@ -429,7 +344,7 @@ void Mirror::set_stand_in(const Name& record, bool exists) {
 
 void Mirror::check_terminating() {
   std::set<std::string> workloads_with_pods;
-  for (const auto& [key, pod] : terminating_) {
+  for (const auto& [key, pod] : index_.terminating()) {
     if (!pod->overdue && !pod->workload.empty())
       workloads_with_pods.insert(Name{pod->name.namespace_name, pod->workload}.key());
     if (pod->stale || lateness(*pod) == std::pair(pod->overdue, pod->abandoned)) continue;
@@ -439,23 +354,20 @@ void Mirror::check_terminating() {
   workloads_.finish_preemptions(workloads_with_pods);
 }
 
-/// An empty `slot` means that the pod has not succeeded.
-void Mirror::note_success(const Name& name, const Pod* pod, std::string_view slot) {
-  if (const auto known = succeeded_.extract(name.key())) {
-    Released& own = released_.at(known.mapped());
-    own.succeeded.erase(name.name);
-    if (own.live.empty() && own.succeeded.empty()) released_.erase(known.mapped());
-  }
+void Mirror::note_success(const Pod& pod, Value object) {
+  index_.remove_success(pod.name);
+  // A pod that is deleted may exit with 0 although its work is not done.
+  if (pod.terminating || object["status"]["phase"].text() != "Succeeded") return;
+  const std::string_view slot = object["metadata"]["annotations"][kSlotAnnotation].text();
   if (slot.empty()) return;
-  released_[succeeded_[name.key()] = Name{name.namespace_name, pod->record}.key()]
-      .succeeded[name.name] = slot;
-  if (!pod->gang.empty()) listener_.on_change(pod->gang, true);
+  index_.add_success(pod, slot);
+  if (!pod.gang.empty()) listener_.on_change(pod.gang, true);
 }
 
 void Mirror::count_neighbor(const Pod& pod, int sign) {
   Neighbors::Change change = neighbors_.count(pod, sign);
   for (const PodTerm& term : change.terms) {
-    for (const auto& [key, other] : waiting_) {
+    for (const auto& [key, other] : waiting()) {
       if (term.selects(other->name.namespace_name, other->labels) &&
           !holds_lock(other->repels, term))
         change.readers.insert(key);
@@ -492,7 +404,7 @@ void Mirror::evaluate_outdated() {
 void Mirror::read_again(const std::set<std::string>& readers) {
   for (const std::string& key : readers) {
     const auto pod = pods_.find(key);
-    if (pod != pods_.end() && (pod->second.awaits_workload || waiting_.contains(key)))
+    if (pod != pods_.end() && (pod->second.awaits_workload || waiting().contains(key)))
       mark_outdated(pod->second);
     if (const auto job = jobs_.find(key); job != jobs_.end())
       listener_.on_stale(job->second.resource, job->second.name);
@@ -538,9 +450,7 @@ void Mirror::feed_pod(Pod& pod, Value object, std::optional<live::Manifest>& for
     constrained_pod(surroundings(), pod, object, [](const auto&) { return live::Manifest(); });
   if (!counts) return unfeed(pod_resource(), pod.name);
   const std::string key = live::pod_kind().key(pod.name.namespace_name, pod.name.name);
-  Trimming how{.keeps_spec = has_interfaces_,
-
-               .waiting_pods = observes};
+  Trimming how{.keeps_spec = has_interfaces_, .waiting_pods = observes};
   if (!pod.managed)
     return feed_.put(
         key,
@@ -649,7 +559,8 @@ void Mirror::seat(const core::GangSeat& seat) {
 
 void Mirror::claim(Pod& pod, const std::string& node, const std::string& job_uid) {
   if (!pod.claim.empty()) return;
-  claiming_[pod.claimant = job_uid][pod.name.key()] = &pod;
+  pod.claimant = job_uid;
+  index_.note_claim(pod);
   nodes_.add(pod.claim = node, pod.usage());
   count_neighbor(pod, 1);
 }
@@ -669,30 +580,20 @@ void Mirror::note_bound(const Name& name, const std::string& uid) {
   if (found == pods_.end() || found->second.uid != uid || found->second.claim.empty()) return;
   found->second.node = found->second.claim;
   found->second.bound = true;
-  waiting_.erase(found->first);
-}
-
-const Mirror::Members& Mirror::members(const std::string& gang_uid) const {
-  return entry_or_empty(members_, gang_uid);
-}
-
-const Mirror::Members& Mirror::awaiting(const Name& workload) const {
-  return entry_or_empty(awaiting_, workload.key());
+  index_.note_bound(found->second);
 }
 
 const std::map<std::string, Mirror::Budget>& Mirror::budgets(
     const std::string& namespace_name) const {
-  return entry_or_empty(budgets_, namespace_name);
+  static const std::map<std::string, Budget> kNone;
+  const auto found = budgets_.find(namespace_name);
+  return found == budgets_.end() ? kNone : found->second;
 }
 
 bool Mirror::has_budget(const Pod& pod) const {
   const std::map<std::string, Budget>& all = budgets(pod.name.namespace_name);
   return std::any_of(all.begin(), all.end(),
                      [&](const auto& each) { return each.second.selector.matches(pod.labels); });
-}
-
-const Mirror::Released& Mirror::released(const Name& record) const {
-  return entry_or_empty(released_, record.key());
 }
 
 const Job* Mirror::job(const std::string& namespace_name, const core::Origin& origin) const {

@@ -22,6 +22,7 @@
 #include "server/kubernetes/reading/kueue_workloads.h"
 #include "server/kubernetes/reading/node_room.h"
 #include "server/kubernetes/reading/old_pods.h"
+#include "server/kubernetes/reading/pod_index.h"
 #include "server/kubernetes/reading/queue_catalog.h"
 #include "server/kubernetes/reading/reflector.h"
 #include "server/kubernetes/reading/trim.h"
@@ -66,14 +67,7 @@ class Mirror : public ObjectSink {
     std::optional<std::int64_t> evict_below_priority = {};
     KueueState kueue = KueueState::kAbsent;
   };
-  using Members = std::map<std::string, Pod*>;  // by name
-
   using Budget = DisruptionBudget;
-  /// The pods that one Gang has released, by name.
-  struct Released {
-    Members live;
-    std::map<std::string, std::string> succeeded;  // The values are those of kSlotAnnotation.
-  };
 
   Mirror(Options options, Runtime& runtime, Feed& feed, Listener& listener)
       : options_(std::move(options)), runtime_(runtime), feed_(feed), listener_(listener) {}
@@ -129,18 +123,18 @@ class Mirror : public ObjectSink {
   const QueueCatalog& queues() const { return queues_; }
   const KueueWorkloads& workloads() const { return workloads_; }
   /// Returns the pods that have Pod::awaits_workload.
-  const Members& awaiting(const Name& workload) const;
+  const Members& awaiting(const Name& workload) const { return index_.awaiting(workload); }
   const std::map<std::string, Budget>& budgets(const std::string& namespace_name) const;
   bool has_budget(const Pod& pod) const;
   bool is_terminating(const std::string& namespace_name) const {
     return terminating_namespaces_.contains(namespace_name);
   }
-  const Released& released(const Name& record) const;
+  const Released& released(const Name& record) const { return index_.released(record); }
   /// Returns true if the seat of the pod follows from all that the mirror knows.
   bool is_current(const Pod& pod) const;
-  const Members& members(const std::string& gang_uid) const;
+  const Members& members(const std::string& gang_uid) const { return index_.members(gang_uid); }
   /// Returns the managed pods that are not released, by Name::key().
-  const Members& waiting() const { return waiting_; }
+  const Members& waiting() const { return index_.waiting(); }
   /// Null: there is none. So below.
   /// An origin without a uid matches by name.
   const Job* job(const std::string& namespace_name, const core::Origin& origin) const;
@@ -169,7 +163,7 @@ class Mirror : public ObjectSink {
   std::pair<bool, bool> lateness(const Pod& pod) const;
   void count_neighbor(const Pod& pod, int sign);
   void note_volumes(const Pod& pod, bool runs);
-  void note_success(const Name& name, const Pod* pod, std::string_view slot);
+  void note_success(const Pod& pod, reader::Value object);
   void mark_outdated(Pod& pod);
   void read_again(const std::set<std::string>& readers);
   std::string awaited_orphan(const Job& job, const std::string& key, reader::Value spec);
@@ -207,21 +201,16 @@ class Mirror : public ObjectSink {
   std::unordered_map<std::string, Pod> pods_;
   ForeignPods foreign_;  // These are not in `pods_`.
   std::unordered_map<std::string, GangRecord> records_;
-  std::unordered_map<std::string, Released> released_;
   std::set<std::string> outdated_;
   std::unordered_set<std::string> stand_ins_;
-  std::unordered_map<std::string, std::string> adopters_;   // The values are keys of `jobs_`.
-  std::unordered_map<std::string, std::string> succeeded_;  // The values are keys of `released_`.
+  std::unordered_map<std::string, std::string> adopters_;  // The values are keys of `jobs_`.
   // By live::ApiKind::key().
   std::unordered_map<std::string, Job> jobs_;
   std::map<std::string, Job> deleted_jobs_;
   std::map<std::string, live::Manifest> defaults_;
 
   std::unordered_set<std::string> in_turns_, terminating_namespaces_, custom_kinds_;
-  std::unordered_map<std::string, Members> members_;   // by the uid of the gang
-  std::unordered_map<std::string, Members> claiming_;  // by Pod::claimant
-  std::unordered_map<std::string, Members> awaiting_;  // by the Name::key() of the Workload
-  Members waiting_, terminating_;                      // by Name::key()
+  PodIndex index_;
   BudgetsByNamespace budgets_;
   Neighbors neighbors_{pods_, foreign_, nodes_};
   YieldingPods yielding_{options_.evict_below_priority,
