@@ -266,7 +266,8 @@ void add_now_flag(CLI::App& command, std::string& now) {
       ->type_name("TIME");
 }
 
-std::int64_t read_now(const std::string& now, const InputFlags& input) {
+std::int64_t read_now(const InputFlags& input) {
+  const std::string& now = input.now;
   if (now.empty())
     return input.reads_server() || input.reads_kubernetes() ? now_seconds() * 1'000'000'000
                                                             : INT64_MIN;

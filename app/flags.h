@@ -46,6 +46,7 @@ struct InputFlags {
   LiveFlags live;                           // the same
   bool watch = false, may_be_live = false;  // the second: the command has --live
   std::string profile;
+  std::string now;
   ingest::TraceOptions trace_options;
   bool keep_fields = false;  // see Loader::keep_fields()
   ingest::Keep keep = ingest::Keep::kNothing;
@@ -98,7 +99,7 @@ Messages start_messages(const RunFlags& flags);
 
 void add_now_flag(CLI::App& command, std::string& now);
 /// As EngineOptions::now. Throws UsageError.
-std::int64_t read_now(const std::string& now, const InputFlags& input);
+std::int64_t read_now(const InputFlags& input);
 
 void add_lease_flag(CLI::App& command, LiveFlags& flags);
 

@@ -297,6 +297,7 @@ Session open_session(const RunFlags& run, const InputFlags& input, Messages& mes
     ingest::Loader loader(session.settings);
     if (input.keep_fields) loader.keep_fields();
     loader.keep(input.keep);
+    if (!input.now.empty()) loader.suppose_time(read_now(input));
     loader.change_trace(input.trace_options);
     for (const config::Settings& each : further) loader.also_with(each);
     if (dump)

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "solver/index/node_update.h"
+#include "topology/nodes/planned_taint.h"
 
 namespace tessera::core {
 namespace {
@@ -49,11 +50,13 @@ struct FlavorTrees {
 bool is_device(Symbol resource) { return resource.view().find('/') != std::string_view::npos; }
 
 /// Taints that the node controller sets from conditions, and removes when the condition ends.
+/// A plan of Slurm passes in the same way.
 bool is_condition_taint(const topology::Taint& taint) {
   constexpr std::string_view kPrefix = "node.kubernetes.io/";
   constexpr std::string_view kConditions[] = {
       "not-ready",     "unreachable",  "unschedulable",       "memory-pressure",
       "disk-pressure", "pid-pressure", "network-unavailable", "out-of-service"};
+  if (topology::is_plan(taint)) return true;
   const std::string_view key = taint.key.view();
   if (key.substr(0, kPrefix.size()) != kPrefix) return false;
   return std::find(std::begin(kConditions), std::end(kConditions), key.substr(kPrefix.size())) !=

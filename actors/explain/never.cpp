@@ -7,6 +7,7 @@
 #include "actors/feasibility/any_order.h"
 #include "actors/feasibility/leaf_room.h"
 #include "actors/queues/shape.h"
+#include "topology/nodes/planned_taint.h"
 
 namespace tessera::core {
 namespace {
@@ -88,6 +89,15 @@ Workload lifted(const Workload& workload, CauseKind kind) {
   return copy;
 }
 
+Workload ignoring_plans(Workload workload) {
+  topology::Toleration plans;
+  plans.key = topology::AskedText(topology::kPlannedTaint);
+  plans.op = topology::TolerationOperator::kExists;
+  for (solver::PodSet& pod_set : workload.gang.pod_sets)
+    pod_set.filter.tolerations.push_back(plans);
+  return workload;
+}
+
 /// True if this kind of filter can keep a pod from a node.
 bool any_filter(const Workload& workload, std::span<const topology::NodeRecord> nodes,
                 CauseKind kind) {
@@ -161,7 +171,11 @@ void Judge::judge(const Workload& workload, const PlanQueue& queue, Attempt atte
   } else {
     decision.outcome = Outcome::kWaits;
     if (!fits) {
-      decision.reason = Reason::kNodeHealth;
+      const auto nodes = worlds_->current().cluster().nodes();
+      const bool awaits_plan =
+          std::any_of(nodes.begin(), nodes.end(), topology::is_planned) &&
+          planner_->evaluate(ignoring_plans(workload), queue, worlds_->empty(), ever()).placed;
+      decision.reason = awaits_plan ? Reason::kTaint : Reason::kNodeHealth;
     } else {
       decision.reason = dominant_reason(workload, queue, attempt, worlds_->current(), now());
       // The nodes that the workload itself chose would do: they have no room now.

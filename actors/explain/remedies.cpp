@@ -11,6 +11,7 @@
 #include "actors/explain/ending.h"
 #include "actors/explain/never.h"
 #include "actors/explain/tree_evidence.h"
+#include "topology/nodes/planned_taint.h"
 #include "topology/text/wording.h"
 
 namespace tessera::core {
@@ -221,6 +222,7 @@ class Search {
     }
     for (std::size_t i = 0; i < std::min(nodes.size(), kMaxRepairs) && spend(); ++i) {
       const topology::NodeRecord& node = problem_.inventory->nodes[topology::index(nodes[i])];
+      if (topology::is_planned(node)) continue;
       const bool only_cordoned = node.ready && node.unschedulable;
       const Remedy remedy{.kind = only_cordoned ? Remedy::Kind::kUncordon : Remedy::Kind::kRepair,
                           .subject = node.name.str(),
@@ -281,7 +283,7 @@ class Search {
     Attempt attempt;
     for (int taints = 0; taints < kMaxTaints && !attempt.placed; ++taints) {
       const std::optional<topology::Taint> taint = largest_taint(rejections);
-      if (!taint || !spend()) break;
+      if (!taint || topology::is_plan(*taint) || !spend()) break;
       topology::Toleration toleration;
       toleration.key = taint->key;
       toleration.value = taint->value;

@@ -42,7 +42,7 @@ struct ExplainFlags {
   RunFlags run;
   InputFlags input;
   OutputFlags output;
-  std::string name, after_type, namespace_name, now;
+  std::string name, after_type, namespace_name;
   bool ignore_quota = false, exit_zero = false;
 };
 
@@ -216,8 +216,8 @@ class Inquiry {
   }
 
   bool supposes_a_change() const {
-    return !flags_.input.request.empty() || !flags_.input.profile.empty() || !flags_.now.empty() ||
-           flags_.ignore_quota;
+    return !flags_.input.request.empty() || !flags_.input.profile.empty() ||
+           !flags_.input.now.empty() || flags_.ignore_quota;
   }
 
   const core::Inventory& inventory() const { return session_.input->inventory; }
@@ -254,7 +254,7 @@ class Inquiry {
   void start_engine() {
     core::EngineOptions options = engine_options(session_);
     options.ignore_quota = flags_.ignore_quota;
-    options.now = read_now(flags_.now, flags_.input);
+    options.now = read_now(flags_.input);
     engine_.emplace(session_.state(), options);
   }
 
@@ -293,7 +293,8 @@ class Inquiry {
   }
 
   std::int64_t present() const {
-    return flags_.now.empty() ? now_seconds() : engine_->options().now / config::kNanosPerSecond;
+    return flags_.input.now.empty() ? now_seconds()
+                                    : engine_->options().now / config::kNanosPerSecond;
   }
 
   std::string computed_text(std::size_t workload, const std::optional<Decision>& decision,
@@ -363,7 +364,7 @@ void add_explain(CLI::App& app, Run& run) {
   add_output_flag(*command, flags->output, {"text", "wide", "json"});
   add_hostlist_flag(*command, flags->output);
   command->add_flag("--ignore-quota", flags->ignore_quota, "Do not check quota");
-  add_now_flag(*command, flags->now);
+  add_now_flag(*command, flags->input.now);
   command->add_flag("--exit-zero", flags->exit_zero,
                     "Exit with 0 even if a workload waits or can never fit");
   add_run_flags(*command, flags->run);

@@ -25,7 +25,7 @@ constexpr const char* kRackmapExamples =
 struct RackmapFlags {
   RunFlags run;
   InputFlags input;
-  std::string by = "gpus", level, now;
+  std::string by = "gpus", level;
   bool ascii = false, ignore_quota = false, no_headers = false;
 };
 
@@ -74,7 +74,7 @@ int rackmap(const RackmapFlags& flags) {
   const Session session = open_session(flags.run, flags.input, messages, exit);
   core::EngineOptions options = engine_options(session);
   options.ignore_quota = flags.ignore_quota;
-  options.now = read_now(flags.now, flags.input);
+  options.now = read_now(flags.input);
   core::OfflineScheduler engine(session.state(), options);
   tell_accounting(session, engine, engine.accounting(), session.input->to_place, {}, messages);
   tell_broken(session, messages);
@@ -118,7 +118,7 @@ void add_rackmap(CLI::App& app, Run& run) {
                       "the level above the host)");
   command->add_flag("--ignore-quota", flags->ignore_quota,
                     "Place the workloads of -f without checking quota");
-  add_now_flag(*command, flags->now);
+  add_now_flag(*command, flags->input.now);
   command->add_flag("--no-headers", flags->no_headers, "Do not print the header and the legend");
   command->add_flag("--ascii", flags->ascii, "This has no effect, since the map is always ASCII");
   add_run_flags(*command, flags->run);

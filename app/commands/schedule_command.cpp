@@ -52,8 +52,7 @@ struct ScheduleFlags {
   RunFlags run;
   InputFlags input;
   OutputFlags output;
-  std::string namespace_name, only, summary_file, slice, version = "v1beta2", required, preferred,
-                                                         now;
+  std::string namespace_name, only, summary_file, slice, version = "v1beta2", required, preferred;
   bool all_namespaces = false, ignore_quota = false, with_waiting = false, exit_zero = false;
   bool pack = false, replace = false, evict = false;
   int rounds = 0;
@@ -405,7 +404,7 @@ int schedule(const ScheduleFlags& flags) {
   Messages messages = start_messages(flags.run);
   ExitCode exit;
   const ingest::WhatIf what_if = what_if_of(flags);
-  const std::int64_t now = read_now(flags.now, flags.input);
+  const std::int64_t now = read_now(flags.input);
   InputFlags input = flags.input;
   input.keep_fields = flags.output.format == "json";
   if (flags.output.format == "patch") input.keep = ingest::Keep::kGangs;
@@ -505,7 +504,7 @@ void add_schedule(CLI::App& app, Run& run) {
                     "First find nodes for admitted gangs that have pods on broken nodes, or that "
                     "still lack nodes");
   command->add_flag("--evict", flags->evict, "Assume that evicted gangs end at once, and continue");
-  add_now_flag(*command, flags->now);
+  add_now_flag(*command, flags->input.now);
   command
       ->add_option("--rounds", flags->rounds,
                    "Stop after this many rounds (default: when nothing changes)")

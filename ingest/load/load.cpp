@@ -76,6 +76,7 @@ class Loader::State : public reader::Sink {
   bool in_trace = false;
   bool keeps_fields = false;
   Keep keep = Keep::kNothing;
+  std::optional<std::int64_t> now;
   std::uint64_t bytes = 0;
 
  private:
@@ -305,7 +306,7 @@ void Loader::State::settle_cluster() {
         context_.workload_objects.emplace_back(std::move(job.header), std::move(job.workload));
       });
   };
-  slurm_.add_jobs(add_past, notes_);
+  slurm_.add_jobs(now, add_past, notes_);
   if (slurm_.any()) live::sort_cluster(inventory);
 }
 
@@ -481,6 +482,7 @@ void Loader::read_trace_text(std::string_view text, std::string_view file) {
 Loaded Loader::finish() { return std::move(finish_all()[0]); }
 
 std::vector<Loaded> Loader::finish_all() {
+  for (const auto& state : states_) state->now = now_;
   std::vector<Loaded> all;
   for (auto& state : std::exchange(states_, {}))
     all.push_back(std::exchange(state, nullptr)->finish(tables_, trace_options_));

@@ -37,6 +37,9 @@ class Loader {
   /// Before anything is read: also reads everything with these settings, which outlive the loader.
   /// Each text is parsed once.
   void also_with(const config::Settings& settings);
+  /// Sets the time, in nanoseconds, from which Slurm jobs would run.
+  void suppose_time(std::optional<std::int64_t> now) { now_ = now; }
+
   /// Before a trace is read.
   void change_trace(TraceOptions options) { trace_options_ = std::move(options); }
 
@@ -58,6 +61,7 @@ class Loader {
   class Sinks;
   const config::Settings& settings_;
   const reader::Cutting cutting_;
+  std::optional<std::int64_t> now_;
   TraceOptions trace_options_;
   std::vector<TraceTable> tables_;
   std::vector<std::unique_ptr<State>> states_;

@@ -89,6 +89,16 @@ void read_pending(const Site& site, const Record& record, Job& job) {
     job.not_honoured.emplace_back("the common start of a heterogeneous job");
 }
 
+void read_plan(Site& site, const Record& record, Job& job) {
+  if (!job.held_by.empty()) return;
+  job.planned_hosts = site.hosts(record["schedulednodes"]);
+  if (!job.planned_hosts.empty()) {
+    job.planned_start = record["starttime"].instant().value_or(0) / 1'000'000'000;
+  } else if (record["statereason"].text == "Resources") {
+    job.planned_start = 0;  // It is first in line, so plans that name no job are its own.
+  }
+}
+
 /// Slurm's priorities have 32 bits without a sign, those of workloads 31. The highest, which
 /// priority/basic gives, and the usual ones stay apart.
 std::int64_t priority_of(const Record& record) {
@@ -118,11 +128,15 @@ void read_queued_job(Site& site, reader::Value object) {
   job.exclusive_blocks = says(record["shared"], " topo ") || says(record["exclusive"], " topo ");
   job.exclusive = job.exclusive_blocks || says(record["shared"], " none ") ||
                   says(record["exclusive"], " true node ");
+  site.latest_time =
+      std::max({site.latest_time, job.submitted, record["lastschedevaluation"].instant(),
+                runs ? record["starttime"].instant() : std::nullopt});
   if (runs) {
     read_allocation(site, record, object, job);
     if (job.running.empty()) return;
   } else {
     read_pending(site, record, job);
+    read_plan(site, record, job);
   }
   add_job(site, std::move(job), record["jobid"].text, static_cast<int>(object.position().line));
 }

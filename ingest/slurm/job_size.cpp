@@ -6,6 +6,7 @@
 
 #include "ingest/slurm/job_filter.h"
 #include "topology/nodes/integer.h"
+#include "topology/nodes/planned_taint.h"
 #include "topology/text/wording.h"
 
 namespace tessera::ingest::slurm {
@@ -169,6 +170,12 @@ JobRules rules_in_force(const Site& site, const Partition& partition) {
 }
 
 bool JobSizes::holds(const Pool& pool, const solver::PodSet& pods, bool idle) {
+  static const std::vector<topology::Toleration> kAnyPlan = {
+      {topology::AskedText(topology::kPlannedTaint),
+       topology::TolerationOperator::kExists,
+       {},
+       {},
+       {}}};
   std::int64_t found = 0;
   for (const Pool::Node& node : pool.nodes) {
     const Amounts& size = node.record->allocatable;
@@ -179,7 +186,7 @@ bool JobSizes::holds(const Pool& pool, const solver::PodSet& pods, bool idle) {
                                   amount.resource == memory_resource();
     };
     if ((node.idle || !idle) && std::all_of(pods.request.begin(), pods.request.end(), has) &&
-        test_node(*node.record, pods.filter, {}).cause == topology::FilterCause::kNone)
+        test_node(*node.record, pods.filter, kAnyPlan).cause == topology::FilterCause::kNone)
       ++found;
     if (found == pods.count || --node_tests_left_ < 0) return true;
   }

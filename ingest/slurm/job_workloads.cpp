@@ -10,7 +10,9 @@
 #include "ingest/fields/shown_names.h"
 #include "ingest/slurm/job_gang.h"
 #include "ingest/slurm/usage.h"
+#include "topology/derive.h"
 #include "topology/nodes/locks.h"
+#include "topology/nodes/planned_taint.h"
 #include "topology/text/wording.h"
 
 namespace tessera::ingest::slurm {
@@ -31,7 +33,8 @@ Layout layout_of_labels(const core::Inventory& inventory) {
   }
   const topology::TopologySpec& spec = inventory.topologies[0];
   if (spec.levels.size() == 1 && spec.host_level()) return {};
-  const topology::TopologyLevel& rack = *(spec.levels.end() - (spec.host_level() ? 2 : 1));
+  const topology::TopologyLevel& rack =
+      spec.levels[static_cast<std::size_t>(topology::rack_level(spec))];
   std::map<std::string, std::int64_t> sizes;
   std::int64_t largest = 1;
   for (const topology::NodeRecord& node : inventory.nodes) {
@@ -65,8 +68,9 @@ void add_node(const Machine& machine, const topology::NodeRecord& node, Pool& po
   pool.cpus_per_core =
       std::gcd(first ? 0 : pool.cpus_per_core, per_core == nullptr ? 1 : *per_core);
   pool.largest.raise_to(node.allocatable);
-  pool.tainted = pool.tainted || !node.taints.empty();
-  pool.nodes.push_back({&node, node.ready && !node.unschedulable &&
+  pool.tainted =
+      pool.tainted || !std::all_of(node.taints.begin(), node.taints.end(), topology::is_plan);
+  pool.nodes.push_back({&node, node.usable() && !topology::is_planned(node) &&
                                    (state == nullptr || state->load == NodeState::Load::kIdle)});
 }
 

@@ -110,8 +110,9 @@ NodeState parse_state(std::string_view text, std::string& unknown) {
   using Load = NodeState::Load;
   NodeState state;
   state.drained = text.find_first_of("$@^%!") != std::string_view::npos;
-  bool silent = text.find('*') != std::string_view::npos,
-       asleep = text.find_first_of("~#") != std::string_view::npos;
+  state.planned = text.find('-') != std::string_view::npos;
+  state.asleep = text.find_first_of("~#") != std::string_view::npos;
+  bool silent = text.find('*') != std::string_view::npos;
   for (const std::string& written : split(text, "+,*~#!%$@^- ")) {
     const std::string word = " " + plain_key(written) + " ";
     const auto is = [&](std::string_view words) {
@@ -128,8 +129,10 @@ NodeState parse_state(std::string_view text, std::string& unknown) {
     } else if (is(" notresponding norespond ")) {
       silent = true;
     } else if (is(" power powereddown poweringup powerup powup ")) {
-      asleep = true;  // Slurm wakes it for a job
-    } else if (!is(" idle mix mixed cloud dynamic dynamicnorm dynamicfuture external plnd planned "
+      state.asleep = true;  // Slurm wakes it for a job
+    } else if (is(" plnd planned ")) {
+      state.planned = true;
+    } else if (!is(" idle mix mixed cloud dynamic dynamicnorm dynamicfuture external "
                    "resume undrain rebootcanceled ")) {
       state.drained = true;
       if (!is(" drain drained drng draining fail failg failing maint maintenance resv reserved "
@@ -138,7 +141,7 @@ NodeState parse_state(std::string_view text, std::string& unknown) {
         unknown = written;
     }
   }
-  state.down = state.down || (silent && !asleep);
+  state.down = state.down || (silent && !state.asleep);
   return state;
 }
 

@@ -42,7 +42,7 @@ struct Gres {
 struct NodeState {
   enum class Load : std::uint8_t { kIdle, kSome, kFull, kClosed };  // kClosed: whatever runs there
   Load load = Load::kIdle;
-  bool down = false, drained = false;
+  bool down = false, drained = false, planned = false, asleep = false;
 };
 
 /// What one line says of each of its nodes. What it does not say is absent.
@@ -125,6 +125,9 @@ struct Job {
   std::optional<std::int64_t> seconds;
   std::int64_t priority = 0;
   std::optional<std::int64_t> submitted, started, ended;  // nanoseconds
+  /// Slurm expects to start the pending job on these hosts, at this time in seconds.
+  Hosts planned_hosts;
+  std::optional<std::int64_t> planned_start;  // 0 means that Slurm has not said when.
   bool has_id = false, of_history = false;
   std::map<std::string, int> lines;                 // of its options
   std::vector<std::pair<Symbol, Amounts>> running;  // by host
@@ -160,6 +163,7 @@ struct Site {
   std::deque<Job> jobs = {};
   std::map<std::string, Where> included = {};  // by the name of the file
   std::map<std::string, int> errors_of_file = {};
+  std::optional<std::int64_t> latest_time = {};  // The list of jobs is at least as recent.
   bool has_history = false;
   std::string history_fault = {};  // why a history cannot be compared
 

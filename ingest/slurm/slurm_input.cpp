@@ -12,6 +12,7 @@
 #include "ingest/drafts/shapes.h"
 #include "ingest/slurm/forms.h"
 #include "ingest/slurm/job_workloads.h"
+#include "ingest/slurm/plans.h"
 #include "ingest/slurm/settings.h"
 #include "ingest/slurm/usage.h"
 #include "topology/nodes/integer.h"
@@ -109,7 +110,7 @@ void SlurmInput::add_cluster(std::vector<std::string>& notes) {
   if (named.size() > 1) notes.push_back("Slurm's topologies: " + joined(named));
 }
 
-void SlurmInput::add_jobs(const std::function<void(PastJob)>& past,
+void SlurmInput::add_jobs(std::optional<std::int64_t> now, const std::function<void(PastJob)>& past,
                           std::vector<std::string>& notes) {
   if (!any()) return;
   constexpr std::int64_t kNano = 1'000'000'000;
@@ -128,8 +129,10 @@ void SlurmInput::add_jobs(const std::function<void(PastJob)>& past,
   }
   JobWorkloads maker(site, *state_->machines);
   for (const auto& each : written) maker.expect(objects[each.second].second);
+  const bool has_plans = !history && mark_planned_nodes(site, *state_->machines);
   for (Job& job : site.jobs) {
     core::Workload workload = maker.workload_of(job);
+    if (has_plans) tolerate_plans(job, now ? now : site.latest_time, workload);
     ObjectHeader header = header_of(job, workload);
     if (history) {
       past({std::move(header), std::move(workload), job.submitted, job.started, job.ended,

@@ -42,7 +42,9 @@ class SlurmInput {
   void add_cluster(std::vector<std::string>& notes);
   /// Workloads, bound pods, flavors and queues, unsorted. After topologies are settled. With a
   /// history the cluster starts empty: what runs now is in the history.
-  void add_jobs(const std::function<void(PastJob)>& past, std::vector<std::string>& notes);
+  /// Without `now`, it is the latest time in the list of jobs.
+  void add_jobs(std::optional<std::int64_t> now, const std::function<void(PastJob)>& past,
+                std::vector<std::string>& notes);
 
   bool any() const;
   /// Why the history cannot be compared with a simulation; else empty.

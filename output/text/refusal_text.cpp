@@ -7,6 +7,8 @@
 #include "output/text/binding_text.h"
 #include "output/text/names.h"
 #include "output/text/preemption_text.h"
+#include "topology/nodes/planned_taint.h"
+#include "topology/text/hostlist.h"
 #include "topology/text/wording.h"
 
 namespace tessera::output {
@@ -19,6 +21,21 @@ using core::FlavorRejection;
 using core::Outcome;
 using core::Reason;
 using Kind = FlavorRejection::Kind;
+
+/// Returns an empty text unless plans of Slurm close nodes to the workload.
+std::string planned_text(const core::ClusterView& cluster, const core::Decision& decision) {
+  if (decision.reason != Reason::kTaint || decision.outcome != Outcome::kWaits) return {};
+  const topology::NodeFilter& filter = cluster.workload(decision.workload).gang.pod_sets[0].filter;
+  std::vector<std::string> closed;
+  for (const topology::NodeRecord& node : cluster.nodes()) {
+    if (topology::is_planned(node) &&
+        test_node(node, filter, {}).cause == topology::FilterCause::kTaint)
+      closed.push_back(node.name.str());
+  }
+  return closed.empty()
+             ? ""
+             : "it needs nodes that Slurm has planned for pending jobs: " + fold_hosts(closed);
+}
 
 /// "taint k=v:NoSchedule" or "node selector": what kept leaves out, as a reason names it.
 std::optional<std::string> filter_of(const solver::CauseCount& cause, Reason reason) {
@@ -118,6 +135,7 @@ std::string filter_text(const ClusterView& cluster, const Decision& decision,
   const solver::Gang& gang = cluster.workload(decision.workload).gang;
   const FlavorRejection* failed = failed_placement(decision);
   if (failed == nullptr) return first_rejection_text(cluster, decision, form);
+  if (std::string planned = planned_text(cluster, decision); !planned.empty()) return planned;
   const std::string label = decision.reason == Reason::kNodeSelector
                                 ? unknown_label(cluster, gang.pod_sets[failed->pod_set])
                                 : "";

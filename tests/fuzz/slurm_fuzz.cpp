@@ -37,7 +37,8 @@ void read_all(std::string_view text) {
   for (const std::string& part : slurm::split(text, "\f"))
     reader::read_text(part, std::to_string(part.size()), {}, sink);
   sink.input.add_cluster(notes);
-  sink.input.add_jobs([](const slurm::PastJob& job) { check(job.workload); }, notes);
+  sink.input.add_jobs(
+      {}, [](const slurm::PastJob& job) { check(job.workload); }, notes);
   for (const auto& each : sink.context.workload_objects) check(each.second);
   const auto& nodes = sink.context.inventory.nodes;
   for (std::size_t i = 1; i < nodes.size(); ++i) {
