@@ -140,7 +140,10 @@ void Machines::describe(const Machine& machine) const {
   if (const NodeState* state = machine.get(&NodeFacts::state)) {
     own.ready = own.ready && !state->down;
     own.unschedulable = own.unschedulable || state->drained;
+    if (state->asleep) mark(own, Symbol(kAsleepLabel));
   }
+  if (!site_.version.empty() && !machine.facts.empty())
+    own.labels.set(Symbol(kVersionLabel), Symbol(site_.version));
   if (const auto* features = machine.get(&NodeFacts::features)) {
     for (const std::string& feature : *features)
       mark(own, Symbol(label_key(kFeatureLabel, feature)));

@@ -17,6 +17,10 @@ namespace tessera::ingest::slurm {
 
 /// The label that has Slurm's name of a node, where that is not its hostname label.
 inline constexpr std::string_view kNameLabel = "slurm/name";
+/// All nodes of Slurm have this label if Site::version is known.
+inline constexpr std::string_view kVersionLabel = "slurm/version";
+/// A node with this label is powered down, or is still powering up.
+inline constexpr std::string_view kAsleepLabel = "slurm/asleep";
 
 struct Machine {
   Symbol name;                               // Slurm's

@@ -162,6 +162,8 @@ void read_nodes(Site& site, const Record& record, Source source) {
   site.spend(list, facts.hosts.size() *
                        ((facts.features ? facts.features->size() : 0) +
                         (facts.gres ? facts.gres->types.size() + facts.gres->amounts.size() : 0)));
+  if (const std::string release = record["version"].text.substr(0, 5); release.find('.') == 2)
+    site.version = std::max(site.version, release);
   if (record["topology"]) site.joins.emplace_back(facts.hosts, record["topology"]);
   site.nodes.back() = std::move(facts);
 }

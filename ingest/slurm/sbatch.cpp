@@ -2,6 +2,7 @@
 #include "ingest/slurm/sbatch.h"
 
 #include <algorithm>
+#include <array>
 
 #include "ingest/fields/field_text.h"
 #include "topology/text/nearest.h"
@@ -234,6 +235,8 @@ Job& SbatchOptions::submit(Site& site, const std::string& script, int line) cons
   Job& job = add_job(site, {}, name ? name.text : file.substr(0, file.find('.')), line);
   job.slurm_name = name.given() ? name.text : file;
   job.not_honoured.assign(not_honoured_.begin(), not_honoured_.end());
+  if (record_["distribution"].text.starts_with("arbitrary"))
+    job.not_honoured.emplace_back("the hosts of an arbitrary distribution");
   job.partition = record_["partition"].text;
   job.constraint = record_["constraint"];
   job.nodelist = record_["nodelist"];
@@ -251,6 +254,20 @@ Job& SbatchOptions::submit(Site& site, const std::string& script, int line) cons
     job.invalid.push_back(std::move(fault.error));
   }
   return job;
+}
+
+bool may_change_nodes(std::string_view phrase) {
+  // These decide when a job starts, or how it uses its nodes.
+  static const std::vector<std::string> kOptions = split(
+      "--bb --bbf --begin --deadline --dependency --distribution --licenses --network --nice "
+      "--power --priority --qos --reboot --resv-ports --time-min",
+      " ");
+  // The first two begin the options of Pyxis. The others leave a choice that Slurm accepts.
+  constexpr std::array kBeginnings = {"--container-", "--no-container-", "uneven shares",
+                                      "the time in --switches"};
+  return std::count(kOptions.begin(), kOptions.end(), phrase) == 0 &&
+         std::none_of(kBeginnings.begin(), kBeginnings.end(),
+                      [&](const char* each) { return phrase.starts_with(each); });
 }
 
 Job& add_job(Site& site, Job job, std::string name, int line) {

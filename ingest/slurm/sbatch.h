@@ -34,6 +34,9 @@ class SbatchOptions {
   std::optional<Error> fault_;
 };
 
+/// Returns true if this entry of Job::not_honoured can change the number or the choice of nodes.
+bool may_change_nodes(std::string_view phrase);
+
 /// Of the file that is being read.
 Job& add_job(Site& site, Job job, std::string name, int line);
 /// Adds "gpu:h100:4" to one of the job's amounts.

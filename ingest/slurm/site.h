@@ -164,6 +164,7 @@ struct Site {
   std::map<std::string, Where> included = {};  // by the name of the file
   std::map<std::string, int> errors_of_file = {};
   std::optional<std::int64_t> latest_time = {};  // The list of jobs is at least as recent.
+  std::string version = {};  // This is the newest release that a node reports, such as "25.05".
   bool has_history = false;
   std::string history_fault = {};  // why a history cannot be compared
 

@@ -12,7 +12,8 @@
 
 namespace tessera::output {
 
-/// A line for each placed workload. Returns a sentence for each workload that gets none.
+/// A line for each placed workload. Returns a sentence for each workload that gets none,
+/// or whose line leaves the choice of nodes to Slurm.
 std::vector<std::string> write_sbatch_options(const core::ClusterView& cluster,
                                               std::span<const core::Decision> decisions,
                                               const TextSink& out);

@@ -81,7 +81,7 @@ class Files(ManualCase):
         options = self.manual("tessera schedule -C examples/slurm")
         self.assertIn("--nodelist=", options)
         changes = {"-C site": "-C examples/slurm/cluster", "$script": "examples/slurm/train.sbatch"}
-        submitted = self.manual("options=$(tessera", changes | {"sbatch $options": "echo $options"})
+        submitted = self.manual("sbatch $(tessera", changes | {"sbatch $(": "echo $("})
         self.assertEqual(submitted.split()[:-1], options.split())
         self.assertIn("is waiting", self.manual("tessera explain pretrain", code=WAITS))
         self.assertIn("rack", self.manual("tessera topology show -C"))

@@ -97,5 +97,44 @@ TEST_F(SbatchAdvice, APlanIsOpenToItsOwnJobAndIsNamedToOthers) {
             7);
 }
 
+TEST_F(SbatchAdvice, SlurmChoosesIfAnOptionThatIsNotHonouredConcernsNodes) {
+  for (const char* option :
+       {"--array=1-4", "--reservation=r", "--ntasks-per-gpu=1", "--contiguous", "--prefer=x",
+        "-N2-4", "-p p,q", "-C x*2", "-m arbitrary", "--site-plugin=1", "\n#SBATCH hetjob"}) {
+    const Answer answer = advise(std::string("-N2 ") + option);
+    EXPECT_EQ(answer.out, "--job-name=j\n") << option;
+    EXPECT_THAT(answer.err, HasSubstr("Slurm chooses the nodes")) << option;
+    EXPECT_EQ(answer.exit, 0) << option;
+  }
+  for (const char* option :
+       {"-N2 --qos=high", "-N2 -d afterok:1", "-N2 -m block", "-N2 --container-writable", "-n16"})
+    EXPECT_THAT(advise(option).out, EndsWith("--nodes=2 --nodelist=a[1-2]\n")) << option;
+}
+
+TEST_F(SbatchAdvice, AJobIsNotTiedToANodeThatMustBoot) {
+  states["a1"] = "IDLE+POWERED_DOWN";
+  EXPECT_EQ(advise("-N2").out, "--job-name=j\n");
+}
+
+TEST_F(SbatchAdvice, SeveralSegmentsHaveANodeListOnlySince2511) {
+  version = "25.11.0";
+  EXPECT_THAT(advise("-N6 --segment=3").out, EndsWith("--nodelist=a[1-3],b[1-3]\n"));
+  version = "25.05.8";
+  EXPECT_THAT(advise("-N6 --segment=3").out, EndsWith("--segment=3 --exclude=a4,b4\n"));
+  EXPECT_THAT(advise("-N6 --segment=3 --exclusive=topo").out, EndsWith("--exclude=a4,b4\n"));
+  EXPECT_THAT(advise("-N8 --segment=4").out, EndsWith("--segment=4\n"));
+  EXPECT_THAT(advise("-N3 --segment=3").out, EndsWith("--nodelist=a[1-3]\n"));
+  version = "(null)";
+  EXPECT_THAT(advise("-N6 --segment=3").err, HasSubstr("need Slurm 25.11"));
+}
+
+TEST_F(SbatchAdvice, AManifestInSeveralBlocksGetsSegmentsAndGpusPerNode) {
+  const std::string job =
+      "{apiVersion: batch/v1, kind: Job, metadata: {name: j}, spec: {parallelism: 6, template: "
+      "{spec: {containers: [{name: c, resources: {limits: {nvidia.com/gpu: 4}}}]}}}}";
+  EXPECT_THAT(run({"schedule", "-f", "-", "-o", "slurm"}, job).out,
+              HasSubstr("--nodes=6 --segment=2 --gpus-per-node=4 --nodelist="));
+}
+
 }  // namespace
 }  // namespace tessera::app_test
