@@ -9,22 +9,12 @@
 #include "app/console/file_writer.h"
 #include "app/console/signals.h"
 #include "app/console/terminal.h"
+#include "topology/text/shell_word.h"
 
 namespace tessera::app {
 namespace {
 
 std::string remembered_command;
-
-std::string shell_word(std::string_view word) {
-  const auto is_plain = [](unsigned char c) {
-    return std::isalnum(c) != 0 ||
-           std::string_view("-_./:=,+@%").find(static_cast<char>(c)) != std::string_view::npos;
-  };
-  if (!word.empty() && std::all_of(word.begin(), word.end(), is_plain)) return std::string(word);
-  std::string out = "'";
-  for (const char c : word) out += c == '\'' ? R"('\'')" : std::string(1, c);
-  return out + "'";
-}
 
 }  // namespace
 

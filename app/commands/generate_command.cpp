@@ -111,6 +111,7 @@ int print_trace(const GenerateTraceFlags& flags) {
   if (!note) table.errors.push_back(note.error());
   if (note && !note->empty()) table.notes.push_back(*note);
   for (const std::string& each : table.notes) messages.note(each);
+  for (const Error& each : table.warnings) messages.warning(each.text());
   require_none(table.errors, messages);
   return finish(flags.run, messages, exit);
 }

@@ -7,6 +7,7 @@
 #include "app/console/file_writer.h"
 #include "server/http/clocks.h"
 #include "topology/text/printable.h"
+#include "topology/text/shell_word.h"
 
 namespace tessera::app {
 namespace {
@@ -86,7 +87,7 @@ int load_snapshot(const SnapshotFlags& flags) {
     store->checkpoint(rows.back().kind == server::kBoundary);
     return Result<void>();
   });
-  messages.note("loaded; go on with: tessera serve --data-dir " + flags.data_dir);
+  messages.note("loaded; go on with: tessera serve --data-dir " + shell_word(flags.data_dir));
   return 0;
 }
 

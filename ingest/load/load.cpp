@@ -339,6 +339,7 @@ Result<void> Loader::State::add_rows(std::vector<TraceTable> tables, TraceOption
   for (TraceTable& table : tables) {
     check_queues(cluster, table);
     context_.errors.insert(context_.errors.end(), table.errors.begin(), table.errors.end());
+    context_.warnings.insert(context_.warnings.end(), table.warnings.begin(), table.warnings.end());
     notes_.insert(notes_.end(), table.notes.begin(), table.notes.end());
     for (TraceRow& row : table.rows) {
       given.complete(row);

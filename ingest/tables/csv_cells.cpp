@@ -33,6 +33,8 @@ std::optional<std::vector<std::string>> csv_cells(std::string_view line, char de
   std::vector<std::string> cells;
   const auto add = [](void* bytes, std::size_t size, void* to) {
     std::string cell = size == 0 ? "" : std::string(static_cast<const char*>(bytes), size);
+    std::erase(cell, '\r');
+    std::replace(cell.begin(), cell.end(), '\n', ' ');
     cell.erase(cell.find_last_not_of(' ') + 1);
     cell.erase(0, cell.find_first_not_of(' '));
     static_cast<std::vector<std::string>*>(to)->push_back(std::move(cell));
@@ -46,6 +48,32 @@ std::optional<std::vector<std::string>> csv_cells(std::string_view line, char de
   csv_free(&parser);
   if (!whole) return std::nullopt;
   return cells;
+}
+
+std::string_view take_row(std::string_view& text, std::string_view delimiters, int& lines) {
+  std::string_view rest = text;
+  std::ptrdiff_t quotes = 0;
+  int taken = 0;
+  for (; !rest.empty() && (taken == 0 || quotes % 2 != 0); ++taken) {
+    const std::string_view line = take_line(rest);
+    quotes += std::count(line.begin(), line.end(), '"');
+  }
+  const std::string_view row = text.substr(0, text.size() - rest.size());
+  const auto is_valid = [&](char delimiter) { return csv_cells(row, delimiter).has_value(); };
+  if (taken <= 1 || std::none_of(delimiters.begin(), delimiters.end(), is_valid)) {
+    ++lines;
+    return take_line(text);
+  }
+  lines += taken;
+  text = rest;
+  return row;
+}
+
+std::string as_csv_cell(const std::string& text) {
+  if (text.find_first_of(",\"") == std::string::npos) return text;
+  std::string quoted = "\"";
+  for (const char c : text) quoted.append(c == '"' ? 2 : 1, c);
+  return quoted + '"';
 }
 
 void DecimalMarks::learn(std::string_view cell) {

@@ -6,6 +6,7 @@
 #include "ingest/fields/field_text.h"
 #include "ingest/tables/csv_cells.h"
 #include "topology/text/nearest.h"
+#include "topology/text/shell_word.h"
 #include "topology/text/wording.h"
 
 namespace tessera::ingest {
@@ -80,11 +81,11 @@ std::string CsvHeader::advice() const {
   constexpr std::size_t kMostShown = 40;
   const auto guess = [&](Column column, std::initializer_list<const char*> words) {
     const std::string key = std::string(kKeys.at(column)) + "=";
-    if (has(column)) return key + name_of(column);
+    if (has(column)) return as_csv_cell(key + name_of(column));
     for (const char* word : words) {
       for (const std::string& cell : ignored()) {
         if (cell.size() <= kMostShown && lower_case(cell).find(word) != std::string::npos)
-          return key + cell;
+          return as_csv_cell(key + cell);
       }
     }
     return key + "NAME";
@@ -97,8 +98,8 @@ std::string CsvHeader::advice() const {
   for (std::size_t i = 0; i < std::min(cells.size(), kMostShown); ++i)
     shown.push_back(in_quotes(cells[i]));
   return "; the file has " + joined(shown) + ": map its names, for example with --columns " +
-         guess(kTime, {"submi", "creat", "arriv"}) + "," + run + "," +
-         guess(kGpus, {"gpus", "gpu_num", "num_gpu", "gpu"});
+         shell_word(guess(kTime, {"submi", "creat", "arriv"}) + "," + run + "," +
+                    guess(kGpus, {"gpus", "gpu_num", "num_gpu", "gpu"}));
 }
 
 std::vector<std::string> CsvHeader::ignored() const {

@@ -76,6 +76,8 @@ class TableReader {
       read_swf(text);
     } else if (read_header(text)) {
       read_csv(text);
+      leave_out_unset_arrivals();
+      warn_of_day_numbers();
     }
     if (faults_ > kMostTold) {
       out_.errors.push_back(
@@ -98,11 +100,54 @@ class TableReader {
   using Column = CsvHeader::Column;
   using enum CsvHeader::Column;
   static constexpr std::int64_t kMostTold = 100;
+  static constexpr std::int64_t kFirstDay = 86'400 * kBillion, kYear2001 = kBillion * kBillion;
+  static constexpr const char* kNoArrival = "no time of arrival";
 
   void report(const std::string& column, std::string message) {
     if (++faults_ > kMostTold) return;
     out_.errors.push_back(
         {ErrorCode::kInvalidInput, std::move(message), {out_.file, line_, 0, "", column}});
+  }
+
+  std::string_view next_row(std::string_view& text, std::string_view delimiters) {
+    line_ = lines_taken_ + 1;
+    return take_row(text, delimiters, lines_taken_);
+  }
+
+  /// A database writes 0 for a time that is not set, which is in the first day of 1970 as a date.
+  void leave_out_unset_arrivals() {
+    const auto is_unset = [](const TraceRow& row) { return row.arrival < kFirstDay; };
+    const auto is_recent = [](const TraceRow& row) { return row.arrival >= kYear2001; };
+    const auto unset = std::count_if(out_.rows.begin(), out_.rows.end(), is_unset);
+    const auto recent = std::count_if(out_.rows.begin(), out_.rows.end(), is_recent);
+    if (unset == 0 || recent == 0 || unset + recent < std::ssize(out_.rows)) return;
+    std::erase_if(out_.rows, is_unset);
+    left_out_[kNoArrival] += unset;
+  }
+
+  /// A spreadsheet counts days from 1900. These are the years 2000 to 2070.
+  void warn_of_day_numbers() {
+    const auto is_day = [](const TraceRow& row) {
+      return row.arrival >= 36'526 * kBillion && row.arrival < 62'094 * kBillion;
+    };
+    if (out_.rows.empty() || out_.has_dates ||
+        !std::all_of(out_.rows.begin(), out_.rows.end(), is_day))
+      return;
+    out_.warnings.push_back({ErrorCode::kInvalidInput,
+                             "the times look like a spreadsheet's day numbers, but are read as "
+                             "seconds: save them as dates such as 2026-03-01 08:00:00",
+                             {out_.file, out_.rows[0].line, 0, "", header_.name_of(kTime)}});
+  }
+
+  /// Returns why the row is left out, or null.
+  const char* unusable(const RowCells& cells,
+                       const std::array<std::int64_t, kOther>& values) const {
+    if (values[kGpus] == 0) return "no GPUs";
+    if (!cells[kRun].empty()) return nullptr;
+    if (cells[kEnd].empty() || (header_.has(kStart) && cells[kStart].empty())) return "no run time";
+    if (header_.has(kStart) && values[kStart] < values[kTime]) return "a start before the arrival";
+    if (values[kEnd] < kFirstDay && values[kTime] >= kYear2001) return "no run time";
+    return values[kTime] < kFirstDay && values[kEnd] >= kYear2001 ? kNoArrival : nullptr;
   }
 
   void add(const RowCells& cells) {
@@ -129,9 +174,8 @@ class TableReader {
       values[column] = *value;
     }
     const Column begin = header_.has(kStart) ? kStart : kTime;
-    if (values[kGpus] == 0 ||
-        (cells[kRun].empty() && (cells[begin].empty() || cells[kEnd].empty()))) {
-      ++left_out_[values[kGpus] == 0 ? "no GPUs" : "no run time"];
+    if (const char* cause = unusable(cells, values)) {
+      ++left_out_[cause];
       return;
     }
     if (cells[kRun].empty()) values[kRun] = values[kEnd] - values[begin];
@@ -189,8 +233,7 @@ class TableReader {
       });
     };
     while (!text.empty() && titles <= kMostTitles) {
-      ++line_;
-      const std::string_view line = take_line(text);
+      const std::string_view line = next_row(text, ",;\t");
       out_.is_sacct = titles == 0 && line.find('|') != std::string_view::npos &&
                       line.find("JobID") != std::string_view::npos;
       if (out_.is_sacct) {
@@ -226,16 +269,16 @@ class TableReader {
 
   void read_csv(std::string_view text) {
     DecimalMarks marks(delimiter_);
+    int lines = 0;
     for (std::string_view rest = text; !rest.empty();) {
-      if (const auto cells = csv_cells(take_line(rest), delimiter_)) {
+      if (const auto cells = csv_cells(take_row(rest, {&delimiter_, 1}, lines), delimiter_)) {
         for (std::size_t i = 0; i < std::min(cells->size(), header_.cells.size()); ++i) {
           if (header_.columns[i] < kQueue) marks.learn((*cells)[i]);
         }
       }
     }
     while (!text.empty()) {
-      ++line_;
-      if (const auto cells = csv_cells(take_line(text), delimiter_)) {
+      if (const auto cells = csv_cells(next_row(text, {&delimiter_, 1}), delimiter_)) {
         read_row(*cells, marks);
       } else {
         report("", "a quote is misplaced or is not closed");
@@ -280,7 +323,7 @@ class TableReader {
 
   const TraceOptions& options_;
   TraceTable out_;
-  int line_ = 0;
+  int line_ = 0, lines_taken_ = 0;
   std::int64_t faults_ = 0;
   char delimiter_ = ',';
   CsvHeader header_;
@@ -318,7 +361,7 @@ TraceTable read_table(const std::string& path, const TraceOptions& options) {
   return std::move(sink.table);
 }
 
-void count_dates_from_first(std::span<TraceTable> tables) {
+std::int64_t count_dates_from_first(std::span<TraceTable> tables) {
   std::int64_t first = INT64_MAX;
   for (const TraceTable& table : tables) {
     if (table.has_dates && !table.rows.empty()) first = std::min(first, table.rows[0].arrival);
@@ -326,6 +369,7 @@ void count_dates_from_first(std::span<TraceTable> tables) {
   for (TraceTable& table : tables) {
     for (TraceRow& row : table.rows) row.arrival -= table.has_dates ? first : 0;
   }
+  return first == INT64_MAX ? 0 : first;
 }
 
 void check_queues(const RowCluster& cluster, TraceTable& table) {

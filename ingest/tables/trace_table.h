@@ -18,6 +18,7 @@ struct TraceTable {
   std::vector<TraceRow> rows;  // by arrival
   std::vector<Error> errors;
   std::vector<std::string> notes;
+  std::vector<Error> warnings = {};
   bool has_dates = false;  // Its arrivals count from 1970.
   bool is_sacct = false;   // It is the output of sacct, which another reader takes.
 };
@@ -30,8 +31,8 @@ TraceTable read_table_text(std::string_view text, std::string_view file,
                            const TraceOptions& options = {});
 TraceTable read_table(const std::string& path, const TraceOptions& options);
 
-/// Makes the earliest date of the tables the time 0.
-void count_dates_from_first(std::span<TraceTable> tables);
+/// Makes the earliest date of the tables the time 0. Returns that date, or 0 if they have none.
+std::int64_t count_dates_from_first(std::span<TraceTable> tables);
 
 /// Leaves out the rows whose queue the cluster lacks, with an error for the first row of each
 /// queue.

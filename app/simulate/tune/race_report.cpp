@@ -8,6 +8,7 @@
 #include "config/view.h"
 #include "output/json/json_text.h"
 #include "topology/text/printable.h"
+#include "topology/text/shell_word.h"
 
 namespace tessera::app {
 namespace {
@@ -149,8 +150,9 @@ std::string conclusion(const RaceResult& result, const RaceRecord& record) {
   if (!result.has_best) return "no candidate meets the constraints: no change is recommended";
   if (!result.recommended()) return "no change is recommended";
   return result.held_back->profile->name + " is recommended" +
-         (record.written.empty() ? ""
-                                 : "; use it with --config " + record.written + " --profile tuned");
+         (record.written.empty()
+              ? ""
+              : "; use it with --config " + shell_word(record.written) + " --profile tuned");
 }
 
 output::Plot standings_plot(const RacePlan& plan, const RaceResult& result) {

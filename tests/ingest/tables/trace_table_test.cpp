@@ -124,5 +124,51 @@ TEST(TraceTable, AForeignLogIsReadWithItsOwnColumnsAndDates) {
     EXPECT_FALSE(parse_column_names(wrong)) << wrong;
 }
 
+TEST(TraceTable, ATimeThatIsNotSetLeavesItsRowOut) {
+  const std::string head = "time,start,end,gpus\n1800000000,1800000000,1800000060,4\n";
+  const std::pair<std::string, std::string> cases[] = {
+      {head + "1800000000,0,1800000060,4", "a start before the arrival"},
+      {head + "1800000000,1970-01-01 01:00,1800000060,4", "a start before the arrival"},
+      {head + "1800000000,1800000000,0,4", "no run time"},
+      {head + "0,0,1800000060,4", "no time of arrival"},
+      {"time,runSeconds,gpus\n1800000000,60,4\n0,60,4", "no time of arrival"}};
+  for (const auto& [text, cause] : cases) {
+    const TraceTable table = read_table_text(text, "t.csv");
+    EXPECT_EQ(rows_text(table), "1800000000000/60000/4/0 ") << text;
+    EXPECT_THAT(table.notes, testing::ElementsAre("1 row of t.csv left out: " + cause));
+  }
+}
+
+TEST(TraceTable, AQuotedCellSpansLinesButAnOpenQuoteSpoilsOnlyItsOwn) {
+  const TraceTable table = read_table_text(
+      "time;\"run\r\ntime\";gpus;command\n"
+      "0;1;1;\"a \"\"b\"\"\n\n9;9;9;c\"\n"
+      "1;1;2;\"open\n"
+      "2;1;3;\"x\ny\"\n",
+      "t.csv", {.columns = {{"runSeconds", "run time"}}});
+  EXPECT_EQ(rows_text(table), "0/1000/1/0 2000/1000/3/0 ");
+  ASSERT_EQ(table.errors.size(), 1U);
+  EXPECT_EQ(table.errors[0].where.line, 6);
+}
+
+TEST(TraceTable, TheSuggestedColumnsAreOneWordOfAShell) {
+  const std::string text = "Submit $(x),\"Duration, s\",Job's GPUs\n0,60,4\n";
+  EXPECT_THAT(
+      read_table_text(text, "t.csv").errors.at(0).message,
+      testing::EndsWith(R"( 'time=Submit $(x),"runSeconds=Duration, s",gpus=Job'\''s GPUs')"));
+  const auto columns =
+      parse_column_names(R"(time=Submit $(x),"runSeconds=Duration, s",gpus=Job's GPUs)");
+  EXPECT_EQ(rows_text(read_table_text(text, "t.csv", {.columns = columns.value()})),
+            "0/60000/4/0 ");
+}
+
+TEST(TraceTable, DayNumbersCauseAWarning) {
+  const std::string text = "time,runSeconds,gpus\n46023.5,60,4\n46024,60,4\n";
+  EXPECT_THAT(
+      read_table_text(text, "t.csv").warnings.at(0).text(),
+      testing::StartsWith("t.csv:2: time: the times look like a spreadsheet's day numbers"));
+  EXPECT_TRUE(read_table_text(text + "0,60,4", "t.csv").warnings.empty());
+}
+
 }  // namespace
 }  // namespace tessera::ingest
