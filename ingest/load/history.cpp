@@ -64,4 +64,20 @@ PastTimes times_of_job(reader::Value job) {
   return times;
 }
 
+void move_to_trace_clock(std::int64_t origin, std::int64_t first_arrival, core::Inventory& state) {
+  std::int64_t latest = 0;
+  for (const core::Workload& each : state.workloads) {
+    if (!each.status.finished) latest = std::max({latest, each.made, each.status.admitted_at});
+  }
+  const std::int64_t shift = std::max(origin, latest - first_arrival);
+  const auto move_back = [&](std::int64_t& time) {
+    if (time >= 0 && time != INT64_MAX) time -= shift;
+  };
+  for (core::Workload& each : state.workloads) {
+    core::WorkloadStatus& status = each.status;
+    for (std::int64_t* time : {&each.created, &each.made, &status.admitted_at, &status.requeue_at})
+      move_back(*time);
+  }
+}
+
 }  // namespace tessera::ingest

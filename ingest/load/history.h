@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "model/document/value.h"
+#include "model/inventory.h"
 
 namespace tessera::ingest {
 
@@ -25,5 +26,9 @@ struct PastTimes {
 PastTimes times_of_workload(reader::Value workload);
 /// Reads the creation, the start and the end of a batch Job.
 PastTimes times_of_job(reader::Value job);
+
+/// Moves the times of the state to the clock of a trace, whose time 0 is the date `origin`. They
+/// move further back if a workload would otherwise begin after the first arrival.
+void move_to_trace_clock(std::int64_t origin, std::int64_t first_arrival, core::Inventory& state);
 
 }  // namespace tessera::ingest

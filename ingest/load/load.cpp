@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <set>
 #include <tuple>
 
 #include "ingest/annotations/kept_fields.h"
@@ -84,6 +85,7 @@ class Loader::State : public reader::Sink {
 
   void watch_event(const reader::Object& event);
   void trace_line(const reader::Object& line);
+  bool refuse_other_history(const reader::Object& line);
   void apply(const reader::Object& object, Action action);
   /// A header with the kind and version of the object. Nothing, and an error, if the object does
   /// not name them.
@@ -101,6 +103,7 @@ class Loader::State : public reader::Sink {
   FieldCheck field_check_{context_};
   ObjectIndex index_;
   Trace trace_;
+  std::set<std::pair<std::string, std::string>> refused_histories_;  // These are files and kinds.
   // Of the row of a table whose line is being read.
   std::optional<Where> row_;
   std::string row_form_;
@@ -178,10 +181,24 @@ std::optional<ObjectHeader> Loader::State::type_of(const reader::Object& object)
   return header;
 }
 
+/// Returns false for a line of a trace. Other objects get one error for each file and kind.
+bool Loader::State::refuse_other_history(const reader::Object& line) {
+  const std::string_view kind = line.root["kind"] ? line.root["kind"].text() : line.list_kind;
+  if (kind.empty() || line.root["time"] || line.root["workload"]) return false;
+  if (refused_histories_.emplace(line.file, kind).second)
+    refuse(line, line.root, "kind",
+           "the objects of " + ingest::in_quotes(kind) +
+               " are left out: a history has Workloads or Jobs with a creationTimestamp, or is the "
+               "table that sacct prints");
+  return true;
+}
+
 void Loader::State::trace_line(const reader::Object& line) {
   ++objects_;
+  if (!row_) trace_.note_file(line.file);
   if (line.root["nodeFailure"]) return trace_.add_failure(context_, line);
   const std::optional<PastTimes> past = past_of(line);
+  if (!past && refuse_other_history(line)) return;
   const std::optional<TraceTimes> times =
       past ? trace_.times_of(*past) : read_trace_times(context_, line);
   if (!times) return;
@@ -318,7 +335,7 @@ Result<void> Loader::State::add_rows(std::vector<TraceTable> tables, TraceOption
     return fail(ErrorCode::kUsage, "--columns works only on traces in CSV");
   if (tables.empty() && !options.draw) return {};
   const TraceOptions given = options;
-  count_dates_from_first(tables);
+  trace_.note_origin(count_dates_from_first(tables));
   const RowCluster cluster(context_.inventory);
   if (options.draw) {
     Result<std::vector<TraceRow>> rows = std::exchange(options, {}).draw(cluster);

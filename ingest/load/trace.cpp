@@ -13,6 +13,7 @@
 #include "ingest/link/link.h"
 #include "ingest/link/names.h"
 #include "ingest/link/settle_requests.h"
+#include "ingest/reader/limits.h"
 #include "model/codec/record_text.h"
 #include "topology/nodes/quantity.h"
 #include "topology/text/nearest.h"
@@ -198,6 +199,21 @@ void Trace::fold_warnings(std::vector<Error>& warnings, std::size_t first) {
   warnings.erase(warnings.begin() + static_cast<std::ptrdiff_t>(first), warnings.end());
 }
 
+void Trace::fold_errors(std::vector<Error>& errors) const {
+  const std::int64_t most = reader::Limits().max_errors;
+  std::map<std::string, std::int64_t> counts;
+  for (Error& error : std::exchange(errors, {})) {
+    const bool may_be_hidden = files_.contains(error.where.file) && error.code != ErrorCode::kLimit;
+    if (!may_be_hidden || ++counts[error.where.file] <= most) errors.push_back(std::move(error));
+  }
+  for (const auto& [file, count] : counts) {
+    if (count > most)
+      errors.push_back({ErrorCode::kInvalidInput,
+                        counted(count - most, "more error is", "more errors are") + " not shown",
+                        {file, 0, 0, "", ""}});
+  }
+}
+
 void Trace::tell_warnings(std::vector<Error>& warnings) {
   for (Warning& warning : warnings_) {
     if (warning.count > 1) {
@@ -360,6 +376,7 @@ void Trace::settle_history(ReadContext& context, Loaded& out) {
   }
   out.of_history = !latest.empty() || !left_out_.empty() || !out.history_fault.empty();
   if (!out.of_history) return;
+  if (!latest.empty()) note_origin(begin);
   std::erase_if(lines_,
                 [](const Line& line) { return line.lists.empty() && line.form == kNoForm; });
   if (latest.size() < lines_.size()) out.history_fault = "the trace has lines that are no history";
@@ -433,6 +450,8 @@ void Trace::finish(ReadContext& context, const config::Settings& settings,
                          times.recovers_from_memory});
   }
   lines_.clear();
+  fold_errors(context.errors);
+  if (!out.trace.empty()) move_to_trace_clock(origin_, out.trace[0].arrival, context.inventory);
 }
 
 }  // namespace tessera::ingest

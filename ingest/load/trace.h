@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -71,6 +72,13 @@ class Trace {
 
   /// Reads a line {"time": seconds, "nodeFailure": {"node": name, "downSeconds": seconds}}.
   void add_failure(ReadContext& context, const reader::Object& line);
+  /// Only the first errors of this file are shown.
+  void note_file(std::string_view file) {
+    if (!files_.contains(file)) files_.emplace(file);
+  }
+  /// The time 0 of the trace stands for this date.
+  void note_origin(std::int64_t date) { origin_ = date; }
+
   /// For add(). Nothing: the job is counted as left out.
   std::optional<TraceTimes> times_of(const PastTimes& past);
 
@@ -117,6 +125,7 @@ class Trace {
   void link_line(Line& line, ReadContext& one, Priorities& priorities,
                  const config::KindSettings& kinds);
   std::size_t count_out_of_order() const;
+  void fold_errors(std::vector<Error>& errors) const;
   void settle_failures(ReadContext& context, Loaded& out);
   void settle_history(ReadContext& context, Loaded& out);
 
@@ -125,6 +134,8 @@ class Trace {
     std::int64_t count = 0;
   };
 
+  std::set<std::string, std::less<>> files_;
+  std::int64_t origin_ = 0;
   std::vector<Line> lines_;
   std::vector<NodeFailure> failures_;
   std::vector<Form> forms_;

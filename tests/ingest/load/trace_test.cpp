@@ -241,5 +241,35 @@ TEST(Trace, FileThatIsNotThereIsAnError) {
   EXPECT_EQ(loaded.errors[0].code, ErrorCode::kNotFound);
 }
 
+TEST(TraceErrors, AreOneForAnotherKindOfHistoryAndAtMostAHundredForAFile) {
+  std::string sets, faulty;
+  for (int i = 0; i < 150; ++i) {
+    sets += "{\"apiVersion\":\"jobset.x-k8s.io/v1alpha2\",\"kind\":\"JobSet\"}\n";
+    faulty += line(R"("time":-1)");
+  }
+  const ingest::Loaded of_sets = load_trace(sets),
+                       loaded = load_trace(faulty + line(R"("time":1)"));
+  ASSERT_EQ(of_sets.errors.size(), 1U);
+  EXPECT_THAT(of_sets.errors[0].message, HasSubstr("a history has Workloads or Jobs"));
+  ASSERT_EQ(loaded.errors.size(), 101U);
+  EXPECT_EQ(loaded.errors.back().text(), "t.jsonl: 50 more errors are not shown");
+  EXPECT_EQ(loaded.trace.size(), 1U);
+}
+
+TEST(TraceClock, HasNoWorkloadOfTheStateInItsFuture) {
+  const auto seconds_of_state = [](const std::string& trace) {
+    const std::string state = traced_job("old", R"(,"creationTimestamp":"2026-03-01T00:00:00Z")");
+    return load_trace(trace, state).inventory.workloads.at(0).made / 1'000'000'000;
+  };
+  const auto history = [](const std::string& day) {
+    std::string job = traced_job("a", R"(,"creationTimestamp":")" + day + "T00:00:00Z\"");
+    return job.insert(1, R"("status":{"startTime":")" + day + "T00:00:00Z\"},");
+  };
+  EXPECT_EQ(seconds_of_state(line(R"("time":5)")), 5);
+  EXPECT_EQ(seconds_of_state(line(R"("time":1800000000)")), 1'772'323'200);
+  EXPECT_EQ(seconds_of_state(history("2026-03-02")), -86'400);
+  EXPECT_EQ(seconds_of_state(history("2026-02-01")), 0);
+}
+
 }  // namespace
 }  // namespace tessera::test
