@@ -44,6 +44,9 @@ void add_child_jobs(Reading& in, const ReplicatedJob& job, PodRole& role, GroupD
   const Cursor own = job.metadata.annotation(annotation::kJobSetExclusive);
   const auto exclusive = level_at(in, own ? own : in.annotation(annotation::kJobSetExclusive));
   if (!in.kai() && !exclusive) return;
+  constexpr const char* kBySelector = "alpha.jobset.sigs.k8s.io/node-selector";
+  if (exclusive && (job.metadata.annotation(kBySelector) || in.annotation(kBySelector)))
+    in.not_honoured.push_back(std::string("annotation ") + kBySelector);
   std::int64_t least = job.size.pods();
   if (in.kai()) {
     const Cursor asked = job.metadata.annotation(kBatchMinMember);

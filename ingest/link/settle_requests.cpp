@@ -7,9 +7,11 @@
 #include "ingest/fields/field_text.h"
 #include "ingest/link/claims.h"
 #include "ingest/link/quota_request.h"
+#include "ingest/objects/job_parts.h"
 #include "ingest/objects/limit_ranges.h"
 #include "ingest/objects/pod_request.h"
 #include "ingest/objects/pod_template.h"
+#include "model/delegation.h"
 
 namespace tessera::ingest {
 namespace {
@@ -106,6 +108,19 @@ class Settling {
   std::map<std::string, LimitRangeObject> limits_;   // by namespace
 };
 
+/// KAI counts these resources as GPUs of a queue, but Tessera counts only nvidia.com/gpu.
+void name_uncounted_gpus(core::Workload& workload) {
+  if (!workload.queue_is_kai || workload.queue == core::kPrepaidQueue) return;
+  for (const Amounts& request : workload.quota_requests) {
+    for (const auto& [resource, amount] : request) {
+      const bool is_gpu =
+          resource.view().starts_with("nvidia.com/mig-") || resource.view() == "amd.com/gpu";
+      if (is_gpu && amount > 0)
+        add_not_honoured(workload, "the GPU quota of a KAI Queue for " + resource.str());
+    }
+  }
+}
+
 }  // namespace
 
 void settle_requests(const ReadContext& context, const config::Settings& settings,
@@ -114,6 +129,7 @@ void settle_requests(const ReadContext& context, const config::Settings& setting
   for (core::Workload& workload : workloads) {
     settling.settle(workload);
     count_needs(context, settings, workload);
+    name_uncounted_gpus(workload);
   }
 }
 
