@@ -89,7 +89,9 @@ std::vector<Explained> admission_fields() {
       {"waitForPodsReady.requeuingStrategy",
        "timestamp, backoffLimitCount, backoffBaseSeconds and backoffMaxSeconds, as in Kueue."},
       {"profileRules",
-       "A list of {queue, kind, profile}. The first rule that matches names the profile."},
+       "A list of {queue, kind, profile}. The first rule that matches names the profile. queue is "
+       "a LocalQueue or a KAI Queue. A server has one profile, so it ignores rules with a queue or "
+       "a kind."},
       {"profiles", "A list of named sets of choices."},
       {"profiles.name", "default, kueue-0.19, backfill and goodput are built in."},
       {"profiles.extends", "The profile that gives all other values.", "default default"}};
@@ -119,6 +121,15 @@ std::vector<Explained> all_fields() {
     if (each.form == ProfileField::Form::kPlain) all.back().choices = each.choices;
   }
   return all;
+}
+
+/// Leaves out the words that the page and the head of its column say once.
+std::string values_cell(std::string values) {
+  for (const std::string_view word : {"default ", "; one of false, true", "needs a "}) {
+    if (const std::size_t at = values.find(word); at != std::string::npos)
+      values.erase(at, word.size());
+  }
+  return values;
 }
 
 }  // namespace
@@ -157,17 +168,18 @@ std::string reference_markdown() {
       "otherwise\n`/etc/tessera/config.yaml` if it exists. "
       "The file begins with `apiVersion: tessera.dev/v1alpha1` and\n`kind: Configuration`. An "
       "unknown key is an error. "
-      "`tessera config view --effective` prints a complete file.\n";
+      "`tessera config view --effective` prints a complete file.\nA key that is marked \"restart\" "
+      "cannot be reloaded.\n";
   const std::vector<Explained> all = all_fields();
   for (const Explained& top : all) {
     if (top.path.find('.') != std::string::npos) continue;
     std::string rows;
     for (const Explained& each : all) {
       if (each.path.starts_with(top.path + "."))
-        rows += "| `" + each.path + "` | " + each.about + " | " + each.values + " |\n";
+        rows += "| `" + each.path + "` | " + each.about + " | " + values_cell(each.values) + " |\n";
     }
     text += "\n## " + top.path + "\n\n" + top.about + "\n";
-    if (!rows.empty()) text += "\n| Key | Meaning | Values |\n|---|---|---|\n" + rows;
+    if (!rows.empty()) text += "\n| Key | Meaning | Default and values |\n|---|---|---|\n" + rows;
   }
   return text;
 }
