@@ -22,7 +22,22 @@ install(FILES ${CMAKE_CURRENT_BINARY_DIR}/kubectl-tessera DESTINATION ${CMAKE_IN
 install(DIRECTORY chart DESTINATION ${CMAKE_INSTALL_DATADIR}/tessera COMPONENT program)
 install(DIRECTORY ../examples DESTINATION ${CMAKE_INSTALL_DATADIR}/tessera USE_SOURCE_PERMISSIONS COMPONENT program)
 install(DIRECTORY ../docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT program)
-install(FILES ../LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright COMPONENT program)
+
+# The copyright file has our license, and the notices of the Debian packages that are compiled in.
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS debian/compiled-in)
+file(READ ../LICENSE copyright)
+string(APPEND copyright "\nThe following libraries are compiled into the program.\n")
+file(STRINGS debian/compiled-in libraries)
+foreach(library IN LISTS libraries)
+  string(REGEX REPLACE ":.*" "" package "${library}")
+  string(APPEND copyright "\n== ${library}\n\n")
+  if(EXISTS /usr/share/doc/${package}/copyright)
+    file(READ /usr/share/doc/${package}/copyright notice)
+    string(APPEND copyright "${notice}")
+  endif()
+endforeach()
+file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/copyright "${copyright}")
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/copyright DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT program)
 
 install(FILES systemd/tessera.service DESTINATION /lib/systemd/system COMPONENT service EXCLUDE_FROM_ALL)
 install(FILES systemd/tessera.conf DESTINATION lib/sysusers.d COMPONENT service EXCLUDE_FROM_ALL)
