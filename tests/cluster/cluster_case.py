@@ -14,7 +14,7 @@ from harness.api import collection_path, path_of
 from harness.control_plane import control_plane
 from harness.kubelets import Kubelets
 from harness.manifests import is_released, is_running, rack_of
-from harness.programs import environment, tessera_binary
+from harness.programs import environment, kubernetes_minor, tessera_binary
 from harness.replica import LEASE, Replica
 
 KUEUE = "kueue.x-k8s.io/v1beta2"
@@ -70,6 +70,10 @@ def shared_cluster():
     plane.start_controllers()
     plane.start_scheduler()
     return plane, stack.enter_context(Kubelets(plane.api))
+
+
+def needs_kubernetes(minor, api):
+    return unittest.skipIf(kubernetes_minor() < minor, f"{api} needs Kubernetes 1.{minor}")
 
 
 def name_of(item):

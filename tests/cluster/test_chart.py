@@ -5,7 +5,7 @@ import json
 import re
 import sys
 
-from cluster_case import GANGS, ClusterCase
+from cluster_case import GANGS, ClusterCase, needs_kubernetes
 from harness import chart, manifests
 from harness.api import MERGE_PATCH, Api, collection_of, path_of
 from harness.control_plane import SYSTEM
@@ -191,6 +191,7 @@ class Chart(ClusterCase):
         self.until("an orphan", lambda: "ownerReferences" not in self.fresh(gang)["metadata"])
         self.api.delete(path_of(gang))
 
+    @needs_kubernetes(34, "MutatingAdmissionPolicy")
     def test_optional_policy_gates_the_pods_of_managed_namespaces(self):
         for item in chart.render(self.plane, "add-gate.yaml", admissionPolicies={"addGate": True}):
             self.create(item)
@@ -215,6 +216,7 @@ class Chart(ClusterCase):
         self.assertEqual(gates(managed, [daemons]), [])
         self.assertEqual(gates(self.namespace), [])
 
+    @needs_kubernetes(34, "MutatingAdmissionPolicy")
     def test_optional_policy_takes_the_pods_of_replaced_schedulers(self):
         values = {"replaceSchedulers": ["kai-scheduler", "it's"]}
         for item in chart.render(self.plane, "replace-schedulers.yaml", admissionPolicies=values):

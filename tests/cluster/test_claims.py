@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Pods with resource claims, which kube-scheduler allocates on the nodes that Tessera chose."""
 
-from cluster_case import COMPUTE_DOMAINS, GROVE, JOBSET, ClusterCase, name_of
+from cluster_case import COMPUTE_DOMAINS, GROVE, JOBSET, ClusterCase, name_of, needs_kubernetes
 from harness import chart, manifests
 from harness.manifests import node_of
 from stand_ins.dra_driver import channel_slice, reconcile_daemons
@@ -12,6 +12,7 @@ DEVICES = "resource.k8s.io/v1"
 CHANNEL_CLASS = "compute-domain-default-channel.nvidia.com"
 
 
+@needs_kubernetes(34, DEVICES)
 class Claims(ClusterCase):
     def setUp(self):
         super().setUp()

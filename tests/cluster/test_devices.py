@@ -5,7 +5,7 @@ import collections
 import os
 import random
 
-from cluster_case import ClusterCase, name_of
+from cluster_case import ClusterCase, name_of, needs_kubernetes
 from harness.api import path_of
 from harness.manifests import RACK, is_released, manifest, node_of
 
@@ -76,6 +76,7 @@ class Combination:
         return len({(each["deviceClassName"], str(each["selectors"])) for each in self.probe}) > 1
 
 
+@needs_kubernetes(34, DEVICES)
 class Devices(ClusterCase):
     def publish(self, each):
         node = self.add_rack(each.name, 1) + "-n01.node"

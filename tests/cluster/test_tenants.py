@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What a tenant with the role `edit` can do in a namespace that the chart guards."""
 
-from cluster_case import ClusterCase
+from cluster_case import ClusterCase, needs_kubernetes
 from harness import chart, manifests
 from harness.api import MERGE_PATCH, Api, ApiError, collection_of, path_of
 from harness.control_plane import SYSTEM
@@ -58,12 +58,15 @@ class GuardedNamespace(ClusterCase):
         owned = {"ownerReferences": [DAEMON_SET]}
         self.assertEqual(self.refusal("plain", owned, gpus=0), "")
         adapter = {"name": "init", "image": "a", "resources": {"limits": {"rdma/ib": "1"}}}
-        for options in (
-            {"gpus": 1},
-            {"gpus": 0, "initContainers": [adapter]},
-            {"gpus": 0, "resourceClaims": [{"name": "gpu", "resourceClaimName": "gpu"}]},
-        ):
+        for options in ({"gpus": 1}, {"gpus": 0, "initContainers": [adapter]}):
             self.assertIn("DaemonSet is exempt", self.refusal("plain", owned, **options))
+
+    @needs_kubernetes(34, "spec.resourceClaims")
+    def test_a_daemon_set_with_a_claim_is_not_exempt(self):
+        owned = {"ownerReferences": [DAEMON_SET]}
+        claims = [{"name": "gpu", "resourceClaimName": "gpu"}]
+        refusal = self.refusal("plain", owned, gpus=0, resourceClaims=claims)
+        self.assertIn("DaemonSet is exempt", refusal)
 
     def test_only_tessera_and_administrators_change_the_gate_and_the_annotations(self):
         self.add_rack("a", 1)

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from .api import Api, Json
 from .polling import until
-from .programs import Process, find, free_port, run
+from .programs import Process, find, free_port, kubernetes_minor, run
 
 SYSTEM = "tessera-system"
 # The node lifecycle controller is left out, so nodes stay ready without heartbeats. The stand-in
@@ -25,6 +25,10 @@ CONTROLLERS = (
 )
 # This is high enough that no component waits for its own rate limiter.
 CLIENT_QPS = 5000
+MUTATING_POLICIES = [
+    "--feature-gates=MutatingAdmissionPolicy=true",
+    "--runtime-config=admissionregistration.k8s.io/v1beta1=true",
+]
 
 
 class ControlPlane:
@@ -93,8 +97,7 @@ class ControlPlane:
             "--service-account-key-file=signing.key",
             "--service-account-signing-key-file=signing.key",
             "--disable-admission-plugins=TaintNodesByCondition",
-            "--feature-gates=MutatingAdmissionPolicy=true",
-            "--runtime-config=admissionregistration.k8s.io/v1beta1=true",
+            *(MUTATING_POLICIES if kubernetes_minor() >= 34 else []),
             *(audit if self._audit else []),
             *flags,
         )

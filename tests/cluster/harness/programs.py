@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Finds the programs of Kubernetes and runs them as child processes."""
 
+import functools
 import os
 import random
 import shlex
@@ -36,6 +37,12 @@ def tessera_binary() -> str:
     if not path.is_file():
         sys.exit(f"{path} does not exist. Run `make program`, or set TESSERA_BINARY.")
     return str(path.absolute())
+
+
+@functools.cache
+def kubernetes_minor() -> int:
+    """Returns 34 for Kubernetes 1.34."""
+    return int(run([find("kube-apiserver"), "--version"], ROOT).split(".")[1])
 
 
 def free_port() -> int:

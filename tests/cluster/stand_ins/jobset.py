@@ -15,7 +15,9 @@ def reconcile_jobsets(api, namespace):
     """A failed Job restarts all Jobs. A completed Job stays completed through a suspension."""
     for jobset in by_name(api, JOBSET, "JobSet", namespace).values():
         jobs = owned(api, jobset, "batch/v1", "Job")
-        if any(has_condition(job, "FailureTarget") for job in jobs.values()):
+        # Before Kubernetes 1.31, a Job at its backoffLimit gets only the second condition.
+        failures = ("FailureTarget", "Failed")
+        if any(has_condition(job, each) for job in jobs.values() for each in failures):
             stop(api, jobs.values())
             continue
         for replicated in jobset["spec"]["replicatedJobs"]:
