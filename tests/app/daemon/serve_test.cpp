@@ -153,11 +153,12 @@ TEST_F(Serve, TheFilesOfFormat1AreReadAndDecidedAlike) {
 
 /// All folders hold waiting, admitted, running and evicted workloads, and open effects. Those of
 /// format 2 were upgraded from format 1, and have a compressed body in a snapshot.
+/// That of version 0.7 began empty, and has victims that are still ending.
 TEST_F(Serve, FoldersOfEachFormatOpenWithEveryObjectAndAdmission) {
   const std::string golden = source_file("tests/data/journal/");
   configure("", "effects: {url: 'http://" + host + ":7273/'}\n");
-  for (const std::string how :
-       {"format-1/stopped", "format-1/killed", "format-2/stopped", "format-2/killed"}) {
+  for (const std::string how : {"format-1/stopped", "format-1/killed", "format-2/stopped",
+                                "format-2/killed", "format-2/killed-0.7"}) {
     std::filesystem::remove_all(data);
     std::filesystem::copy(golden + how, data);
     EXPECT_EQ(tessera({"replay", "--data-dir", data}).exit, 0) << how;

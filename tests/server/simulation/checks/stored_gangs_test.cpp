@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The Gangs that version 0.6 wrote are taken over. The data comes from a real control plane, in
-// which four Jobs of two pods use all quota, one Job waits and one is held.
+// The Gangs that earlier versions wrote are taken over. The data comes from a real control plane,
+// in which four Jobs of two pods use all quota, one Job waits and one is held.
 #include <fstream>
 
 #include "tests/server/simulation/checks/cluster_fixture.h"
@@ -8,9 +8,9 @@
 namespace tessera::simulation {
 namespace {
 
-struct StoredGangs : ClusterFixture {
+struct StoredGangs : ClusterFixture, testing::WithParamInterface<std::string> {
   StoredGangs() {
-    std::ifstream lines(TESSERA_TEST_DATA "/gangs/v1alpha1-0.6.jsonl");
+    std::ifstream lines(TESSERA_TEST_DATA "/gangs/v1alpha1-" + GetParam() + ".jsonl");
     for (std::string line; std::getline(lines, line);) {
       Json row = Json::parse(line);
       // The model of the Job controller takes any condition for the end of the Job, even Suspended.
@@ -20,7 +20,7 @@ struct StoredGangs : ClusterFixture {
   }
 };
 
-TEST_F(StoredGangs, KeepTheirPodsAndEveryFieldOfTheirAdmissions) {
+TEST_P(StoredGangs, KeepTheirPodsAndEveryFieldOfTheirAdmissions) {
   const FakeApiServer::Objects gangs = server.all("gangs"), pods = server.all("pods");
   ASSERT_THAT(pods, SizeIs(8));
   serve();
@@ -36,7 +36,7 @@ TEST_F(StoredGangs, KeepTheirPodsAndEveryFieldOfTheirAdmissions) {
   }
 }
 
-TEST_F(StoredGangs, UseQuotaUntilTheyEnd) {
+TEST_P(StoredGangs, UseQuotaUntilTheyEnd) {
   serve();
   EXPECT_THAT(says("waiting"), StartsWith("Waiting Quota"));
   for (const char* name : {"gate", "bind", "suspend", "elastic"}) workloads.finish_job(name);
@@ -44,6 +44,8 @@ TEST_F(StoredGangs, UseQuotaUntilTheyEnd) {
   EXPECT_THAT(running("waiting"), SizeIs(2));
   EXPECT_THAT(says("held"), StartsWith("Waiting Inactive"));
 }
+
+INSTANTIATE_TEST_SUITE_P(Releases, StoredGangs, testing::Values("0.6", "0.7"));
 
 }  // namespace
 }  // namespace tessera::simulation
