@@ -66,7 +66,7 @@ e2e: package ## install the image and the chart on real kubelets, lose a node, a
 	tests/e2e/run
 
 test: ## build everything and run every test
-	@echo "A first run takes about half an hour on two cores. Later runs compile only what has changed."
+	@echo "A first run takes 30 to 60 minutes on two cores. Later runs compile only what has changed."
 	@$(MAKE) --no-print-directory deps
 	cmake --preset release
 	cmake --build --preset release --parallel $(JOBS)

@@ -90,12 +90,16 @@ class Files(ManualCase):
         self.manual("tessera generate cluster", {"48": "8"})
         self.assertEqual(self.text("cluster.jsonl").count('"Node"'), 8 * 18)
         self.manual("tessera generate trace", {"96000": "600"})
-        self.manual("tessera tune")
+        self.manual("tessera tune -C cluster")
         self.assertIn("<canvas", self.text("tune.html"))
         self.manual("tessera simulate -C cluster.jsonl --mix", {"--seeds": "--gangs 200 --seeds"})
         self.assertIn("spread", self.text("compare.html"))
         (self.folder / "jobs.csv").write_text("submit_time,duration,gpu_num\n0,60,8\n5,60,4\n")
         self.assertRegex(self.manual("tessera simulate -C cluster.jsonl --trace"), "2 gangs")
+
+    def test_one_command_tunes_a_generated_cluster(self):
+        shown = self.manual("tessera tune -C <", {"--mix": "--gangs 100 --mix"})
+        self.assertIn("is recommended", shown)
 
     def test_a_token_is_printed_and_only_its_hash_is_stored(self):
         token = self.manual("tessera token create alice --role").strip()
