@@ -42,6 +42,7 @@ admissionPolicies:
   # Only Tessera may write a Gang's status. Without this, whoever may patch a Gang can book nodes.
   protectStatus: true
   # Adds the scheduling gate to new pods in namespaces labelled tessera.dev/managed=true.
+  # DaemonSet pods, pods that name a node, and Tessera's own are exempt.
   # It needs the MutatingAdmissionPolicy API, which is off by default before Kubernetes 1.36.
   addGate: false
   # New pods that name one of these schedulers get the default scheduler and the scheduling gate.
@@ -52,6 +53,7 @@ admissionPolicies:
 
 crd:
   # Before an upgrade, a Job applies the Gang CustomResourceDefinition of the new image.
+  # Its permission exists only during the upgrade. `helm uninstall` keeps the definition.
   update: true
 
 # A Service RELEASE-page that leads to the leader's page and read-only API, over TLS and with tokens.
@@ -70,10 +72,12 @@ monitoring:
   labels: {}  # The labels by which your Prometheus selects both, for example {release: prometheus}.
   dashboardLabels: {grafana_dashboard: "1"}
 
-# Gives the requests for the Lease the API server's priority level `leader-election`.
+# Gives the requests for the Lease the API server's priority level `leader-election`,
+# so that a busy API server does not delay them.
 flowSchema:
   enabled: false
 
+# Lets a drain evict only one replica at a time.
 podDisruptionBudget:
   enabled: true
 
