@@ -22,6 +22,7 @@
 #include "ingest/load/unknown_kinds.h"
 #include "ingest/reader/reader.h"
 #include "ingest/slurm/slurm_input.h"
+#include "topology/nodes/planned_taint.h"
 #include "topology/text/nearest.h"
 
 namespace tessera::ingest {
@@ -392,6 +393,11 @@ Loaded Loader::State::finish(std::vector<TraceTable> tables, TraceOptions option
   check_cluster_queues(context_);
   loaded.waiting_state = std::move(linked.waiting_state);
   trace_.finish(context_, settings_, options, loaded);
+  if (!loaded.trace.empty()) {
+    // A simulation leaves out Slurm's pending jobs, so their plans would never end.
+    for (topology::NodeRecord& node : inventory.nodes)
+      std::erase_if(node.taints, topology::is_plan);
+  }
   loaded.kept_fields = std::move(kept_fields_);
   loaded.notes.insert(loaded.notes.end(), notes_.begin(), notes_.end());
   loaded.notes.insert(loaded.notes.end(), linked.notes.begin(), linked.notes.end());

@@ -41,6 +41,8 @@ void tolerate_plans(const Job& job, std::optional<std::int64_t> now, core::Workl
                                          {},
                                          {}});
   };
+  // `compare` places running jobs again, and no plan keeps them away.
+  if (!job.running.empty()) tolerate(topology::TolerationOperator::kGt, -1);
   if (job.planned_start) tolerate(topology::TolerationOperator::kEqual, *job.planned_start);
   if (now && job.seconds > 0)
     tolerate(topology::TolerationOperator::kGt,

@@ -85,6 +85,13 @@ TEST_F(SbatchAdvice, AJobGetsExactlyTheNodesThatNoPlanNeedsBeforeItEnds) {
   EXPECT_GT(std::min(exits[0], exits[7]), 10);
 }
 
+TEST_F(SbatchAdvice, ASimulationHasNoPlans) {
+  plan(1, "a1,b1", 9000);
+  EXPECT_THAT(
+      run({"simulate", "--trace", scratch.file("t.csv", "time,runSeconds,gpus\n0,9,16\n")}).out,
+      HasSubstr("1 finished"));
+}
+
 TEST_F(SbatchAdvice, APlanIsOpenToItsOwnJobAndIsNamedToOthers) {
   plan(1, "b[1-4]", 9000);
   plan(2, "a[1-4]", 5000);
