@@ -92,9 +92,6 @@ bool is_never_stale(const Job* group) {
 void add_member_rules(const Mirror& mirror, const SlotTracker& slots, core::GangCondition& out) {
   const Job* group = mirror.job(*slots.view().workload);
   out.has_idle_slots = sum_of(idle_slots(mirror, slots)) > 0;
-  // The pods of a removed subgroup have no slots, but an eviction would stop them too.
-  out.may_run = out.may_run || std::any_of(slots.outsiders().begin(), slots.outsiders().end(),
-                                           std::mem_fn(&Pod::runs));
   if (is_never_stale(group)) {
     out.keeps_pods = true;
   } else if (group != nullptr && group->is_kai_group()) {
@@ -150,6 +147,9 @@ Census count_pods(const SlotTracker& slots, const NodeRoom& nodes) {
     pods.ready += has_slot && pod.ready ? 1 : 0;
     if (pod.released() && !pod.bound && !pod.controller.empty()) pods.unbound.push_back(&pod);
   }
+  pods.has_former_members =
+      workload.is_made_of_pods() &&
+      std::any_of(slots.outsiders().begin(), slots.outsiders().end(), std::mem_fn(&Pod::runs));
   const bool needs_all = !pods.began && makes_all_pods_at_once(workload);
   pods.lacks_pods =
       pods.seated < pods.slots &&
@@ -186,7 +186,7 @@ core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots,
   const Job* job = suspendable_job(mirror, workload);
   core::GangCondition out;
   out.runs = pods.running > 0;
-  out.may_run = pods.on_deleted_node;
+  out.may_run = pods.on_deleted_node || pods.has_former_members;
   out.lacks_slots = lacks_slots(slots, pods, progress);
   out.has_idle_slots = pods.has_idle_slots && job != nullptr && !job->completions.in_turns &&
                        (pods.seated >= progress.size ||

@@ -12,11 +12,15 @@ namespace tessera::kubernetes {
 struct Census {
   std::int64_t slots = 0, seated = 0, waiting = 0, running = 0, bound = 0, ready = 0;
   bool terminating = false, needs_room = false, lacks_pods = false;
+  bool has_former_members = false;       // Pods of a removed subgroup still run, without slots.
   bool began = false;                    // A pod of this admission has been released.
   bool on_deleted_node = false;          // A pod that does not terminate is bound there.
   bool has_idle_slots = false;           // It is a Job or PodGroup with fewer pods than slots.
   bool misses_pods = false;              // A pod set has only some pods, and all are ready.
   std::vector<const Pod*> unbound = {};  // A controller would create these again.
+
+  /// Returns true if an eviction would stop a running pod.
+  bool any_runs() const { return running > 0 || has_former_members; }
 };
 
 Census count_pods(const SlotTracker& slots, const NodeRoom& nodes);

@@ -288,7 +288,7 @@ Directive Supervisor::withdrawal(const core::WorkloadState& gang, const std::str
       .was_resumed_without_gate =
           !run_.inherited && !written.sent_resume && has_escaped(*gang.workload),
       .has_other_scheduler = !gang.managed && census_.waiting == 0,
-      .is_denied = !denial.empty() && census_.running == 0,
+      .is_denied = !denial.empty() && !census_.any_runs(),
       // Growth never reserves nodes, so a gang that holds nothing is queued again.
       .was_scaled_from_zero =
           holds_nothing && census_.waiting > 0 &&
@@ -325,7 +325,7 @@ Directive Supervisor::lost_room(const core::WorkloadState& gang) {
     if (!own.refusal.empty()) why += ": " + own.refusal;
   }
   const core::NextStep next =
-      core::immediate_step({.has_lost_room = !why.empty() && census_.running == 0});
+      core::immediate_step({.has_lost_room = !why.empty() && !census_.any_runs()});
   Directive out = next.end ? ending(gang, next, why) : Directive();
   out.protect = std::move(nodes);
   return out;

@@ -76,6 +76,20 @@ TEST_F(ScalingTree, ThePodsOfARemovedReplicaKeepRunningWhenItsSuccessorLosesANod
   EXPECT_EQ(members(), first);
 }
 
+TEST_F(ScalingTree, ThePodsOfARemovedReplicaKeepRunningWhileItsSuccessorIsDenied) {
+  scale({"one"});
+  const std::set<std::string> first = members();
+  tree.deletes_pods = false;
+  tree.pod_spec.way = Way::kBind;
+  refuse({"/binding"}, 422, "denied by a change freeze");
+  scale({"two"});
+  EXPECT_THAT(members(), AllOf(SizeIs(3), first));
+  EXPECT_THAT(says("serve"), HasSubstr("change freeze"));
+  network.intercept = nullptr;
+  run(30);
+  EXPECT_THAT(members("two"), SizeIs(3));
+}
+
 TEST_F(ScalingTree, ARequiredReplicaOutsideTheLevelOfTheRootWaitsAndSaysWhy) {
   tree.spec = {{"topologyConstraint", {{"requiredTopologyLevel", kRackLabel}}},
                {"stalenessGracePeriod", "10s"}};
