@@ -7,6 +7,8 @@
 
 namespace tessera::kubernetes {
 
+constexpr std::int64_t kLargestClockError = 3600 * kSecond;
+
 void UseStore::take(const server::Commit& commit) {
   if (commit.basis && commit.basis->settings->fair_use != settings_) {
     settings_ = commit.basis->settings->fair_use;
@@ -45,7 +47,6 @@ void UseStore::tick() {
 }
 
 void UseStore::load(const Answer& answer) {
-  constexpr std::int64_t kLargestClockError = 3600 * kSecond;
   if (!answer.ok()) {
     phase_ = Phase::kUnread;
     finish(answer);
@@ -58,6 +59,7 @@ void UseStore::load(const Answer& answer) {
                       path_ + " is damaged, so the past use of all queues starts from 0");
   next_try_ = INT64_MIN;
   phase_ = Phase::kCurrent;
+  if (stored) inherited_term_ = stored->term;
   if (!stored || stored->record.entries.empty()) return ports_.read(nullptr);
   // Nothing is known about the terms of leaders that wrote no ledger.
   const std::int64_t led_until = stored->term == term_ - 1 ? ports_.lease.earlier_renewal() : 0;
@@ -69,6 +71,10 @@ void UseStore::load(const Answer& answer) {
 /// The request has the resourceVersion of `read`, so it cannot undo the write of a later leader.
 std::optional<Request> UseStore::write_request(const Answer& read) const {
   if (!read.ok() || !ports_.lease.is_held()) return std::nullopt;
+  // A process whose clock has stood still does not know yet that it has a successor.
+  const std::optional<StoredUse> stored =
+      read_stored_use(read.body, ports_.runtime.wall_time() + kLargestClockError);
+  if (stored && stored->term > term_ && stored->term != inherited_term_) return std::nullopt;
   StoredUse own{ledger_.record(), settings_, term_};
   own.record.holders = {holders_.begin(), holders_.end()};
   return request("update", with_stored_use(read.body, std::move(own)));

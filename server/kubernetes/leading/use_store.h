@@ -61,6 +61,7 @@ class UseStore {
   std::set<std::string> holders_;
   Phase phase_ = Phase::kStandby;
   std::int64_t term_ = 0;
+  std::int64_t inherited_term_ = 0;  // It is above `term_` if somebody has deleted the Lease.
   std::uint64_t changes_ = 1, written_ = 0;
   std::int64_t next_try_ = INT64_MIN;  // It is a steady time, and INT64_MAX during a request.
   int last_code_ = 200;

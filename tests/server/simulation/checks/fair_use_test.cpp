@@ -123,5 +123,22 @@ TEST(StoredUse, DropsTheIdleEntriesWithTheLeastUse) {
   EXPECT_EQ(kept.entries.back().use, 5001 - std::ssize(kept.entries));
 }
 
+using LedgerTerms = ClusterFixture;
+
+TEST_F(LedgerTerms, ALaterTermIsOverwrittenOnlyByALeaderThatHasInheritedIt) {
+  ReplicaOptions sharing;
+  share_by_use(sharing);
+  Replica& first = serve(sharing);
+  run(70);
+  server.patch("configmaps", "tessera-usage", {{"data", {{"term", "99"}}}});
+  add_job({"work", 1});
+  run(130);
+  EXPECT_EQ(stored_use("a", "gpus"), 0);
+  first.terminate();
+  serve(sharing);
+  run(130);
+  EXPECT_EQ(stored_use("a", "gpus"), kGpusPerNode);
+}
+
 }  // namespace
 }  // namespace tessera::simulation
