@@ -46,8 +46,8 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
     const bool all_are_surplus = replicas.is_number() &&
                                  index_of(before) >= replicas.get<std::int64_t>() &&
                                  past_.workload(app_of(before)).staying == 0;
-    if (all_are_surplus && statements_[app_of(before)].reason == "Withdrawn")
-      return network_.pass(kScaledAway);
+    const std::string reason = all_are_surplus ? statements_[app_of(before)].reason : "";
+    if (reason == "Withdrawn" || reason == "NodeFailures") return network_.pass(kScaledAway);
     const bool is_own_gang = statements_.contains(name_of(before));
     check_stop(app_of(before), statements_[is_own_gang ? name_of(before) : app_of(before)]);
   } else if (resource == "jobs" && before["spec"]["suspend"] < after["spec"]["suspend"]) {
