@@ -36,7 +36,7 @@ std::vector<std::string> manual_pages() {
   std::vector<std::string> pages = files_below("docs", {".md"});
   pages.emplace_back("README.md");
   pages.emplace_back("CONTRIBUTING.md");
-pages.emplace_back("SECURITY.md");
+  pages.emplace_back("SECURITY.md");
   return pages;
 }
 
