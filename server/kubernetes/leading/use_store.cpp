@@ -59,13 +59,21 @@ void UseStore::load(const Answer& answer) {
                       path_ + " is damaged, so the past use of all queues starts from 0");
   next_try_ = INT64_MIN;
   phase_ = Phase::kCurrent;
-  if (stored) inherited_term_ = stored->term;
+  if (stored && stored->term > term_) accept_higher_term(stored->term);
   if (!stored || stored->record.entries.empty()) return ports_.read(nullptr);
   // Nothing is known about the terms of leaders that wrote no ledger.
   const std::int64_t led_until = stored->term == term_ - 1 ? ports_.lease.earlier_renewal() : 0;
   stored->record.resumes_at = std::min(now, std::max(stored->record.last_event, led_until));
   phase_ = Phase::kInheriting;
   ports_.read(std::make_shared<core::UseRecord>(std::move(stored->record)));
+}
+
+/// A higher term belongs to a successor, or to a Lease that somebody has deleted. Only in the
+/// second case does this process still lead.
+void UseStore::accept_higher_term(std::int64_t term) {
+  ports_.lease.confirm([this, term, actor = ports_.actor] {
+    actor->post([this, term] { inherited_term_ = term; });
+  });
 }
 
 /// The request has the resourceVersion of `read`, so it cannot undo the write of a later leader.

@@ -23,7 +23,7 @@ class UseStore {
     Runtime& runtime;
     ApiClient& api;
     ActorPtr actor;
-    const Lease& lease;
+    Lease& lease;
     /// It is called after each try to read, with the record of an earlier leader if there is one.
     std::function<void(std::shared_ptr<const core::UseRecord>)> read;
   };
@@ -51,6 +51,7 @@ class UseStore {
   Request request(const char* verb, std::string body = {}) const;
   std::optional<Request> write_request(const Answer& read) const;
   void load(const Answer& answer);
+  void accept_higher_term(std::int64_t term);
   void write(const Answer& read);
   void finish(const Answer& answer);
 
@@ -61,7 +62,7 @@ class UseStore {
   std::set<std::string> holders_;
   Phase phase_ = Phase::kStandby;
   std::int64_t term_ = 0;
-  std::int64_t inherited_term_ = 0;  // It is above `term_` if somebody has deleted the Lease.
+  std::int64_t inherited_term_ = 0;  // It is a term above `term_` that may be overwritten.
   std::uint64_t changes_ = 1, written_ = 0;
   std::int64_t next_try_ = INT64_MIN;  // It is a steady time, and INT64_MAX during a request.
   int last_code_ = 200;

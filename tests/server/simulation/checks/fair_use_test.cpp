@@ -125,6 +125,24 @@ TEST(StoredUse, DropsTheIdleEntriesWithTheLeastUse) {
 
 using LedgerTerms = ClusterFixture;
 
+TEST_F(LedgerTerms, ALaterTermInTheFirstReadIsOverwrittenOnlyAfterTheLeaseIsConfirmed) {
+  const auto term = [&] {
+    return text(server.get("configmaps", "tessera-usage"), {"data", "term"});
+  };
+  ReplicaOptions sharing;
+  share_by_use(sharing);
+  sharing.settings.lease_duration = 600 * kSecond;
+  refuse({"get", "tessera-usage"}, 500);
+  serve(sharing).lease_api().stall(200 * kSecond);
+  const std::string ledger = kubernetes::with_stored_use("{}", {{3600 * kSecond}, {}, 99});
+  server.patch("configmaps", "tessera-usage", Json::parse(ledger));
+  allow_all();
+  run(190);
+  EXPECT_EQ(term(), "99");
+  run(130);
+  EXPECT_EQ(term(), "1");
+}
+
 TEST_F(LedgerTerms, ALaterTermIsOverwrittenOnlyByALeaderThatHasInheritedIt) {
   ReplicaOptions sharing;
   share_by_use(sharing);
