@@ -90,11 +90,8 @@ Workload lifted(const Workload& workload, CauseKind kind) {
 }
 
 Workload ignoring_plans(Workload workload) {
-  topology::Toleration plans;
-  plans.key = topology::AskedText(topology::kPlannedTaint);
-  plans.op = topology::TolerationOperator::kExists;
   for (solver::PodSet& pod_set : workload.gang.pod_sets)
-    pod_set.filter.tolerations.push_back(plans);
+    pod_set.filter.tolerations.push_back(topology::toleration_of_all_plans());
   return workload;
 }
 

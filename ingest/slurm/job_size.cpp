@@ -170,12 +170,7 @@ JobRules rules_in_force(const Site& site, const Partition& partition) {
 }
 
 bool JobSizes::holds(const Pool& pool, const solver::PodSet& pods, bool idle) {
-  static const std::vector<topology::Toleration> kAnyPlan = {
-      {topology::AskedText(topology::kPlannedTaint),
-       topology::TolerationOperator::kExists,
-       {},
-       {},
-       {}}};
+  static const std::vector<topology::Toleration> kAnyPlan = {topology::toleration_of_all_plans()};
   std::int64_t found = 0;
   for (const Pool::Node& node : pool.nodes) {
     const Amounts& size = node.record->allocatable;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "topology/nodes/node_filter.h"
 #include "topology/nodes/node_record.h"
 
 namespace tessera::topology {
@@ -13,6 +14,10 @@ namespace tessera::topology {
 inline constexpr std::string_view kPlannedTaint = "slurm/planned";
 
 inline bool is_plan(const Taint& taint) { return taint.key.view() == kPlannedTaint; }
+
+inline Toleration toleration_of_all_plans() {
+  return {AskedText(kPlannedTaint), TolerationOperator::kExists, {}, {}, {}};
+}
 
 inline bool is_planned(const NodeRecord& node) {
   return std::any_of(node.taints.begin(), node.taints.end(), is_plan);
