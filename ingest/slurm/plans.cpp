@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "ingest/slurm/plans.h"
 
+#include <algorithm>
+
+#include "ingest/slurm/sbatch.h"
 #include "topology/nodes/planned_taint.h"
 
 namespace tessera::ingest::slurm {
@@ -44,7 +47,10 @@ void tolerate_plans(const Job& job, std::optional<std::int64_t> now, core::Workl
   // `compare` places running jobs again, and no plan keeps them away.
   if (!job.running.empty()) tolerate(topology::TolerationOperator::kGt, -1);
   if (job.planned_start) tolerate(topology::TolerationOperator::kEqual, *job.planned_start);
-  if (now && job.seconds > 0)
+  const bool starts_now =
+      workload.held_by.empty() &&
+      std::none_of(workload.not_honoured.begin(), workload.not_honoured.end(), may_delay_start);
+  if (starts_now && now && job.seconds > 0)
     tolerate(topology::TolerationOperator::kGt,
              *now / 1'000'000'000 + *job.seconds + kMarginSeconds);
 }

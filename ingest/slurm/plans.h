@@ -10,7 +10,8 @@ namespace tessera::ingest::slurm {
 /// Taints each planned node with its earliest plan. Returns false if there is no such node.
 bool mark_planned_nodes(const Site& site, const Machines& machines);
 
-/// Opens the job's own plan to its workload, and all plans that begin after its time limit.
+/// Opens the job's own plan to its workload. A job that can start at once also gets all plans that
+/// begin after its time limit.
 void tolerate_plans(const Job& job, std::optional<std::int64_t> now, core::Workload& workload);
 
 }  // namespace tessera::ingest::slurm

@@ -2,7 +2,6 @@
 #include "ingest/slurm/sbatch.h"
 
 #include <algorithm>
-#include <array>
 
 #include "ingest/fields/field_text.h"
 #include "topology/text/nearest.h"
@@ -11,10 +10,14 @@
 namespace tessera::ingest::slurm {
 namespace {
 
+/// What an option does in Slurm that Tessera does not follow.
+enum class IgnoredEffect : std::uint8_t { kNone, kOnRun, kOnStart, kOnNodes };
+
 struct SbatchOption {
   std::string name;
   char letter = 0;
-  bool takes_value = false, named = false;
+  bool takes_value = false;
+  IgnoredEffect ignored = IgnoredEffect::kNone;
 };
 
 /// "N,nodes=": its letter, its name, and = if it must have a value.
@@ -31,19 +34,25 @@ const std::vector<SbatchOption>& sbatch_options() {
       "mail-type= mail-user= mem-bind= k,no-kill no-requeue oom-kill-step open-mode= o,output= "
       "parsable profile= propagate Q,quiet requeue signal= stepmgr test-only tres-bind= uid= "
       "v,verbose W,wait wait-all-nodes= wckey= wrap= use-min-nodes";
-  constexpr std::string_view kNamed =
-      "a,array= batch= bb= bbf= b,begin= cluster-constraint= M,clusters= contiguous S,core-spec= "
-      "cores-per-socket= deadline= delay-boot= d,dependency= m,distribution= extra= "
-      "B,extra-node-info= gpus-per-socket= gres-flags= hint= L,licenses= mcs-label= network= nice "
+  constexpr std::string_view kChangeRun =
+      "deadline= m,distribution= network= nice power= priority= q,qos= resv-ports time-min=";
+  constexpr std::string_view kDelayStart = "bb= bbf= b,begin= d,dependency= L,licenses= reboot";
+  constexpr std::string_view kChangeNodes =
+      "a,array= batch= cluster-constraint= M,clusters= contiguous S,core-spec= cores-per-socket= "
+      "delay-boot= extra= B,extra-node-info= gpus-per-socket= gres-flags= hint= mcs-label= "
       "F,nodefile= ntasks-per-core= ntasks-per-gpu= ntasks-per-socket= O,overcommit "
-      "s,oversubscribe power= prefer= priority= q,qos= reboot reservation= resv-ports "
-      "sockets-per-node= spread-job thread-spec= threads-per-core= time-min= tmp= tres-per-task=";
+      "s,oversubscribe prefer= reservation= sockets-per-node= spread-job thread-spec= "
+      "threads-per-core= tmp= tres-per-task=";
   static const std::vector<SbatchOption> kAll = [&] {
     std::vector<SbatchOption> all;
-    for (const std::string_view table : {kRead, kHarmless, kNamed}) {
+    for (const auto& [table, ignored] : {std::pair(kRead, IgnoredEffect::kNone),
+                                         {kHarmless, IgnoredEffect::kNone},
+                                         {kChangeRun, IgnoredEffect::kOnRun},
+                                         {kDelayStart, IgnoredEffect::kOnStart},
+                                         {kChangeNodes, IgnoredEffect::kOnNodes}}) {
       for (const std::string& word : split(table, " "))
         all.push_back({"--" + split(word, ",=").back(), word[1] == ',' ? word[0] : '\0',
-                       word.ends_with('='), table == kNamed});
+                       word.ends_with('='), ignored});
     }
     return all;
   }();
@@ -66,6 +75,19 @@ const SbatchOption* find_option(const Field& word) {
   if (found == nullptr && (!near.empty() || word.text[1] != '-'))
     word.refuse("sbatch has no such option" + near);
   return found;
+}
+
+/// `phrase` is an entry of Job::not_honoured. Whatever is unknown may change the nodes.
+IgnoredEffect ignored_effect(std::string_view phrase) {
+  for (const SbatchOption& each : sbatch_options()) {
+    if (each.name == phrase && each.ignored != IgnoredEffect::kNone) return each.ignored;
+  }
+  // The first two begin the options of Pyxis. The others leave a choice that Slurm accepts.
+  for (const char* start :
+       {"--container-", "--no-container-", "uneven shares", "the time in --switches"}) {
+    if (phrase.starts_with(start)) return IgnoredEffect::kOnRun;
+  }
+  return IgnoredEffect::kOnNodes;
 }
 
 void read_amounts(const Site& site, const Record& options, Job& job) {
@@ -168,7 +190,7 @@ std::size_t SbatchOptions::add_option(const std::vector<std::string>& words, std
     const Field written{"option", is_long ? word.substr(0, end) : std::string{'-', word[letter]},
                         line};
     const SbatchOption* option = find_option(written);
-    if (option == nullptr || option->named)
+    if (option == nullptr || option->ignored != IgnoredEffect::kNone)
       not_honoured_.insert(option == nullptr ? written.text : option->name);
     if (option == nullptr) break;
     Field field{option->name, "", line};
@@ -257,17 +279,11 @@ Job& SbatchOptions::submit(Site& site, const std::string& script, int line) cons
 }
 
 bool may_change_nodes(std::string_view phrase) {
-  // These decide when a job starts, or how it uses its nodes.
-  static const std::vector<std::string> kOptions = split(
-      "--bb --bbf --begin --deadline --dependency --distribution --licenses --network --nice "
-      "--power --priority --qos --reboot --resv-ports --time-min",
-      " ");
-  // The first two begin the options of Pyxis. The others leave a choice that Slurm accepts.
-  constexpr std::array kBeginnings = {"--container-", "--no-container-", "uneven shares",
-                                      "the time in --switches"};
-  return std::count(kOptions.begin(), kOptions.end(), phrase) == 0 &&
-         std::none_of(kBeginnings.begin(), kBeginnings.end(),
-                      [&](const char* each) { return phrase.starts_with(each); });
+  return ignored_effect(phrase) == IgnoredEffect::kOnNodes;
+}
+
+bool may_delay_start(std::string_view phrase) {
+  return ignored_effect(phrase) == IgnoredEffect::kOnStart;
 }
 
 Job& add_job(Site& site, Job job, std::string name, int line) {

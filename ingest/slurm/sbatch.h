@@ -36,6 +36,8 @@ class SbatchOptions {
 
 /// Returns true if this entry of Job::not_honoured can change the number or the choice of nodes.
 bool may_change_nodes(std::string_view phrase);
+/// Returns true if it can make the job wait although its nodes are free.
+bool may_delay_start(std::string_view phrase);
 
 /// Of the file that is being read.
 Job& add_job(Site& site, Job job, std::string name, int line);

@@ -104,6 +104,14 @@ TEST_F(SbatchAdvice, APlanIsOpenToItsOwnJobAndIsNamedToOthers) {
             7);
 }
 
+TEST_F(SbatchAdvice, AShortJobThatMayStartLaterAvoidsAllPlans) {
+  plan(1, "a[1-4]", 9000);
+  EXPECT_THAT(advise("-N4 -t10 --qos=high").out, EndsWith("=a[1-4]\n"));
+  for (const char* option :
+       {"--begin=now+3hours", "-d afterok:7", "-L solver", "--reboot", "--bb=x"})
+    EXPECT_THAT(advise(std::string("-N4 -t10 ") + option).out, EndsWith("=b[1-4]\n")) << option;
+}
+
 TEST_F(SbatchAdvice, SlurmChoosesIfAnOptionThatIsNotHonouredConcernsNodes) {
   for (const char* option :
        {"--array=1-4", "--reservation=r", "--ntasks-per-gpu=1", "--contiguous", "--prefer=x",
