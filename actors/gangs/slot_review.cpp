@@ -8,6 +8,21 @@
 namespace tessera::core {
 namespace {
 
+/// Returns the keys of the taints on these slots' nodes, without those of node conditions and
+/// drains.
+std::set<std::string_view> site_taint_keys(const GangView& view, const std::vector<Slot>& slots) {
+  std::set<std::string_view> keys;
+  for (const Slot& slot : slots) {
+    const topology::NodeRecord* node = view.node_of(slot.host);
+    if (node == nullptr) continue;
+    for (const topology::Taint& taint : node->taints) {
+      const std::string_view key = taint.key.view();
+      if (key != kDrainTaint && !key.starts_with("node.kubernetes.io/")) keys.insert(key);
+    }
+  }
+  return keys;
+}
+
 class SlotReviewer {
  public:
   using State = ObservedPod::State;
@@ -32,6 +47,7 @@ class SlotReviewer {
   SlotReview run() {
     if (!view_.sheds) {
       free_unneeded();
+      if (view_.began) expect_tolerations();
       for (std::size_t s = 0; s < slots_.size(); ++s) {
         if (match_.pod_of[s] != kNoPosition)
           out_.steps[match_.pod_of[s]] = review_pod(s, match_.pod_of[s]);
@@ -140,6 +156,28 @@ class SlotReviewer {
     return !can_use(s, {forecast(slots_[s]).filter.tolerations, {}, {}, {}});
   }
 
+  /// Only a pod shows the tolerations that it gets. While a pod set of a running gang has none, it
+  /// is
+  /// expected to tolerate the taints of the gang's nodes.
+  void expect_tolerations() {
+    std::vector<std::int64_t> pods = view_.left_out;
+    for (std::size_t s = 0; s < slots_.size(); ++s)
+      pods[slots_[s].pod_set] += match_.pod_of[s] == kNoPosition ? 0 : 1;
+    std::set<std::size_t> empty_sets;
+    for (const Slot& slot : slots_) {
+      if (pods[slot.pod_set] == 0) empty_sets.insert(slot.pod_set);
+    }
+    if (empty_sets.empty()) return;
+    const std::set<std::string_view> keys = site_taint_keys(view_, slots_);
+    for (const std::size_t p : empty_sets) {
+      auto& expected = expected_[p] = view_.workload->gang.pod_sets[p].filter.tolerations;
+      tolerations_[p] = &expected;
+      for (const std::string_view key : keys)
+        expected.push_back(
+            {topology::AskedText(key), topology::TolerationOperator::kExists, {}, {}, {}});
+    }
+  }
+
   PodShape forecast(const Slot& slot) const {
     PodShape shape{slot.charged->request, slot.charged->quota,
                    view_.workload->gang.pod_sets[slot.pod_set].filter};
@@ -224,6 +262,7 @@ class SlotReviewer {
   std::vector<bool> freed_;
   const std::map<std::size_t, NodeLabels> disputed_;
   std::map<std::size_t, const std::vector<topology::Toleration>*> tolerations_;  // by pod set
+  std::map<std::size_t, std::vector<topology::Toleration>> expected_;  // for those without a pod
   /// The empty slots of these pod sets may hold the only node, or the wrong domain, for a pod.
   std::set<std::size_t> in_the_way_;
   SlotReview out_;

@@ -160,4 +160,10 @@ void Controllers::repair_node(const std::string& name) {
   for (const std::string& pod : pods_on(name)) queue(pod, loop_.between(0, kSecond));
 }
 
+void Controllers::taint_gpu_nodes() {
+  const Json taints = Json::array({{{"key", kGpu}, {"effect", "NoSchedule"}}});
+  for (const auto& [name, node] : server_.all("nodes"))
+    server_.patch("nodes", name, {{"spec", {{"taints", taints}}}});
+}
+
 }  // namespace tessera::simulation

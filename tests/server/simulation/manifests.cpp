@@ -229,4 +229,8 @@ Json cluster_queue_manifest(const std::string& name, std::int64_t gpus, bool in_
   return queue;
 }
 
+void tolerate_gpu_nodes(Json& pod) {
+  pod["spec"]["tolerations"].push_back({{"key", kGpu}, {"operator", "Exists"}});
+}
+
 }  // namespace tessera::simulation

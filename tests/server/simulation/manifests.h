@@ -70,6 +70,8 @@ inline bool is_live(const Json& pod) {
   return !pod.is_null() && !has_ended(pod) && !is_terminating(pod);
 }
 bool is_usable(const Json& node);
+/// Adds the toleration of the admission plugin ExtendedResourceToleration.
+void tolerate_gpu_nodes(Json& pod);
 /// Returns true if the node is usable, has all its GPUs, and has no taint that evicts pods.
 bool is_healthy(const Json& node);
 /// Takes a pod or a template.

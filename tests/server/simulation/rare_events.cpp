@@ -45,17 +45,11 @@ void RareEvents::restore_definitions() {
 
 void RareEvents::taint_nodes() {
   has_taints_ = true;
-  const Json taints = Json::array({{{"key", kGpu}, {"effect", "NoSchedule"}}});
-  for (const auto& [name, node] : server_.all("nodes"))
-    server_.patch("nodes", name, {{"spec", {{"taints", taints}}}});
+  cluster_.controllers.taint_gpu_nodes();
 }
 
 void RareEvents::tolerate_taints(const std::string& name) {
-  if (has_taints_) {
-    cluster_.workloads.inject(name, [](Json& pod) {
-      pod["spec"]["tolerations"].push_back({{"key", kGpu}, {"operator", "Exists"}});
-    });
-  }
+  if (has_taints_) cluster_.workloads.inject(name, tolerate_gpu_nodes);
 }
 
 void RareEvents::change_workload(const JobSpec& spec, Json& manifest) {

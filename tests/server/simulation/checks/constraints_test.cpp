@@ -122,25 +122,32 @@ TEST_F(Constraints, ASuspendedJobGetsTheTolerationThatAdmissionAdds) {
     server.patch(
         "nodes", name,
         {{"spec", {{"taints", Json::array({{{"key", kGpu}, {"effect", "NoSchedule"}}})}}}});
-  workloads.inject("train", [](Json& made) {
-    made["spec"]["tolerations"][0] = {{"key", kGpu}, {"operator", "Exists"}};
-  });
+  workloads.inject("train", tolerate_gpu_nodes);
   add_job({"train", 2, Way::kSuspend});
   serve();
   EXPECT_THAT(running("train"), SizeIs(2)) << says("train");
+}
+
+TEST_F(Constraints, AJobWithoutPodsKeepsTheNodesThatItsPodsTolerated) {
+  controllers.taint_gpu_nodes();
+  workloads.inject("train", tolerate_gpu_nodes);
+  add_job({"train", 2});
+  serve();
+  const Json admission = gang_status("train")["admission"];
+  ASSERT_THAT(running("train"), SizeIs(2));
+  workloads.limit_pods("train", 0);
+  for (const std::string& name : running("train")) server.delete_pod(name);
+  run(15);
+  fail_over();
+  EXPECT_EQ(gang_status("train")["admission"], admission) << says("train");
 }
 
 TEST_F(Constraints, AJobBehindOneOfItsShapeGetsItsTolerationToo) {
   add_queue("a", 4);
   add_job({"running", 1});
   serve();
-  for (const auto& [name, object] : server.all("nodes"))
-    server.patch(
-        "nodes", name,
-        {{"spec", {{"taints", Json::array({{{"key", kGpu}, {"effect", "NoSchedule"}}})}}}});
-  workloads.inject("second", [](Json& made) {
-    made["spec"]["tolerations"][0] = {{"key", kGpu}, {"operator", "Exists"}};
-  });
+  controllers.taint_gpu_nodes();
+  workloads.inject("second", tolerate_gpu_nodes);
   workloads.limit_pods("first", 0);
   for (const char* name : {"first", "second"}) {
     add_job({name, 1, Way::kSuspend});

@@ -54,6 +54,23 @@ TEST_F(ScalingTree, ReplicasAreAddedExchangedAndRemovedWhileTheOthersRun) {
   EXPECT_EQ(members(), first);
 }
 
+TEST_F(ScalingTree, ANewLeaderKeepsTheTaintedNodeOfASubgroupWithoutPods) {
+  controllers.taint_gpu_nodes();
+  workloads.inject("serve", tolerate_gpu_nodes);
+  tree.spec["stalenessGracePeriod"] = "-1s";
+  scale({"one"});
+  const std::multiset<std::string> before = nodes("serve");
+  const std::set<std::string> decoders = members("one-decode");
+  tree.set_pods("one-prefill", 0);
+  run(15);
+  fail_over();
+  EXPECT_EQ(open_slots(slots_of(gang_status("serve")["admission"])), 0);
+  tree.set_pods("one-prefill", 1);
+  run(10);
+  EXPECT_EQ(nodes("serve"), before);
+  EXPECT_THAT(members("one-decode"), AllOf(SizeIs(2), decoders));
+}
+
 TEST_F(ScalingTree, ItsOnlyReplicaCanBeExchanged) {
   scale({"one"});
   scale({"two"});
