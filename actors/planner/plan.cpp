@@ -34,6 +34,11 @@ Hope hope_of_growth(const PlanContext& context) {
   return hope;
 }
 
+bool lacks_unused_quota(const Attempt& attempt) {
+  return std::any_of(attempt.rejections.begin(), attempt.rejections.end(),
+                     [](const auto& each) { return each.kind == Kind::kNoUnusedQuota; });
+}
+
 Hope hope_of(const Workload& workload, const PlanQueue& queue, const Attempt& attempt,
              const PlanContext& context) {
   Hope hope;
@@ -43,8 +48,8 @@ Hope hope_of(const Workload& workload, const PlanQueue& queue, const Attempt& at
     hope.placements = !workload.gang.is_tree() || context.definitions->flavors.size() > 1;
     return hope;
   }
+  hope.quota = lacks_unused_quota(attempt);
   for (const FlavorRejection& rejection : attempt.rejections) {
-    if (rejection.kind == Kind::kNoUnusedQuota) hope.quota = true;
     if (rejection.kind != Kind::kPlacement) continue;
     if (const auto flavor = find_flavor(context.definitions->flavors, rejection.flavor))
       hope.flavors.push_back(*flavor);

@@ -144,5 +144,6 @@ Hope hope_of_growth(const PlanContext& context);
 /// What could help a workload that an evaluation refused.
 Hope hope_of(const Workload& workload, const PlanQueue& queue, const Attempt& attempt,
              const PlanContext& context);
+bool lacks_unused_quota(const Attempt& attempt);
 
 }  // namespace tessera::core

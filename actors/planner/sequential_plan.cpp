@@ -290,6 +290,7 @@ class SequentialPlan {
                     hope_of(*item.workload, *standing.queue, attempt, *context_)};
     if (preempts || attempt.placed)
       refused.hope = {true, refused.hope.placements, hope_of_growth(*context_).flavors};
+    refused.hope.lacked_quota = attempt.placed || lacks_unused_quota(attempt);
     refused.hope.is_provisional = preempts && preemptor_.spares_for_now();
     told.reason = told.preemption  ? Reason::kPreempting
                   : attempt.placed ? Reason::kQuota

@@ -84,6 +84,7 @@ class Wakeups {
     const Workload& workload = *sleeper.workload;
     const PlanQueue& queue = *context_.definitions->queues[sleeper.id.queue];
     if (may_get_other_reason(workload)) return true;
+    if (changes_.quota && sleeper.hope.lacked_quota) return true;
     // Such a gang may become the holder of a reservation although it cannot start yet.
     const bool may_reserve = context_.options->profile.backfill && !sleeper.hope.reserves;
     if (!is_disturbed(sleeper, queue) && !sees_change(sleeper, may_reserve)) return false;

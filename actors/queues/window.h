@@ -63,6 +63,8 @@ struct Hope {
   std::int64_t patience = 0;
   /// Its search for victims spared some gangs only for the moment, so any update is worth a try.
   bool is_provisional = false;
+  /// It was refused for quota, so free quota changes its reason even if it still cannot start.
+  bool lacked_quota = false;
 };
 
 struct SleeperId {

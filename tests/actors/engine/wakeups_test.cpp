@@ -81,6 +81,26 @@ TEST_F(BesideAWaitingGang, ItComesBeforeAGangThatArrivesWithTheRoom) {
   EXPECT_EQ(victims(), 1U);
 }
 
+TEST_F(BesideAWaitingGang, FreeQuotaWakesOnlyAGangThatLackedIt) {
+  PodRecord orphan = small_pod("e");
+  PodCharge charge{"q", {}, {{topology::gpu_resource(), 80}}};
+  charge.flavors.set(topology::gpu_resource(), Symbol("f"));
+  orphan.charge = std::make_shared<PodCharge>(std::move(charge));
+  running_.update(orphan);
+  Workload large = gang("large", 3, 4);
+  large.gang.pod_sets[0] = test::required(large.gang.pod_sets[0], test::kRack);
+  large.priority = 1;
+  running_.submit(large);
+  running_.engine().submit({PodDelete{"ns", "small"}});
+  std::vector<std::string> refused_for_room;
+  for (const auto& record : running_.engine().settle()) {
+    for (const RefusedWorkload& each : record->refused) {
+      if (each.attempt.refusal() != nullptr) refused_for_room.push_back(each.workload->name);
+    }
+  }
+  EXPECT_EQ(refused_for_room, std::vector<std::string>{"large"});
+}
+
 TEST(ExclusiveDomains, LabelsAndPodsAreFollowedInPlace) {
   ClusterBuilder builder = base(100);
   Running running(builder.build());
