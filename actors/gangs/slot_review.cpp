@@ -157,8 +157,7 @@ class SlotReviewer {
   }
 
   /// Only a pod shows the tolerations that it gets. While a pod set of a running gang has none, it
-  /// is
-  /// expected to tolerate the taints of the gang's nodes.
+  /// is expected to tolerate the taints of the gang's nodes.
   void expect_tolerations() {
     std::vector<std::int64_t> pods = view_.left_out;
     for (std::size_t s = 0; s < slots_.size(); ++s)
