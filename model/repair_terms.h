@@ -19,11 +19,9 @@ struct RepairTerms {
   };
 
   Stage stage = Stage::kUndamaged;
-  std::int64_t since = 0;  // Patience counts from this time, in nanoseconds since the epoch.
   /// These slots have a pod that starts without the others. They are ascending pairs of the
   /// position of a pod set and a rank.
   std::vector<std::pair<std::int64_t, std::int64_t>> independent = {};
-  std::int64_t max_wait = 0;  // If it is not 0, it replaces replacement.maxWait.
 
   friend bool operator==(const RepairTerms&, const RepairTerms&) = default;
 };

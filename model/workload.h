@@ -85,6 +85,8 @@ struct Workload {
   std::int64_t checkpoint_interval = 0;
   /// This lowers `preemption.maxPatience` for the gang.
   std::int64_t max_patience = INT64_MAX;
+  /// It serves requests, so it has no patience unless it asks, and no end unless it has a limit.
+  bool is_service = false;
   /// The longest that it says it will run, from its admission. 0: it has none.
   std::int64_t limit = 0;
   /// These are the Origin::display() of the jobs that a PodGroup stands for. They are not stored.
@@ -107,6 +109,9 @@ struct Workload {
   WorkloadStatus status;
 
   bool is_preemptible() const { return preemptible.value_or(priority < 100); }
+  std::int64_t longest_patience() const {
+    return is_service && max_patience == INT64_MAX ? 0 : max_patience;
+  }
   /// Returns true if its pods come and go one by one, and so say how large it is.
   bool is_made_of_pods() const { return gang.is_tree() && origin.kind == "PodGroup"; }
   bool is_base_gang() const { return !base_gang.empty() && base_gang == origin.display(); }

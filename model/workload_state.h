@@ -67,8 +67,9 @@ struct WorkloadState {
   bool overdue = false;  // It has passed its limit, and a reservation waits for its nodes.
   bool evicting = false;
   bool stopped = false;  // of a managed gang that loses pods: GangOrder::What::kStopped
-  std::optional<EvictionReason> eviction;  // the last one, until it is admitted again
-  std::optional<PreemptedBy> preempted;    // if that was a preemption
+  std::optional<EvictionReason> eviction;   // the last one, until it is admitted again
+  std::optional<PreemptedBy> preempted;     // if that was a preemption
+  std::int64_t eviction_began = INT64_MIN;  // It counts only while `eviction` is set.
   std::shared_ptr<const Promise> promise;
   /// What a preemptor has taken from `admission`. The gang holds it until these pods are gone.
   std::shared_ptr<const Admission> shed;
@@ -90,6 +91,11 @@ struct WorkloadState {
 
   bool finished() const { return workload->status.finished; }
   bool waits() const { return !admission && !finished() && !runs; }
+  /// An evicted gang has waited since its admission began to end, and not only since it ended.
+  std::int64_t queued_since() const {
+    const bool was_evicted = !admission && eviction && eviction_began != INT64_MIN;
+    return was_evicted ? eviction_began : since;
+  }
   /// True if clients see a Workload for it.
   bool shown() const { return stored || (!expired && (!runs || edits || finished())); }
   /// True if it holds its nodes and its checks are ready: its pods may start.

@@ -176,10 +176,8 @@ void GangRouter::apply(const LifeStep& step, CycleRecord& record) {
     promises_.note_eviction(step.gang);
     if (promises_.is_for_repair(step.gang)) end_promise(step.gang);
   }
-  if (step.evicted) {
-    record.evicted.push_back(step.gang);
-    gangs_.note_release(step.gang, time());
-  }
+  if (step.begins_eviction) gangs_.note_eviction(step.gang, time());
+  if (step.evicted) record.evicted.push_back(step.gang);
   if (step.stopped_growing && promises_.is_for_growth(step.gang)) end_promise(step.gang);
   if (step.evicted || step.next == LifeStep::Next::kEnds) promises_.end_eviction(step.gang);
   if (step.stopped_growing && step.queue != Gang::kNoQueue) tracks_.remove(step.queue, step.gang);
@@ -278,7 +276,7 @@ void GangRouter::enter(GangId id, CycleRecord& record) {
 Waiting GangRouter::waiting_of(GangId id, const Gang& gang) const {
   const std::int64_t since = gang.evicted_at.value_or(gang.workload->created);
   const std::int64_t queued =
-      std::max({since, gang.released_at, gang.workload->status.queued_since});
+      std::max({since, gang.eviction_began, gang.workload->status.queued_since});
   Waiting waiting{id,
                   gang.workload,
                   gang.live() ? INT64_MIN : gang.not_before,

@@ -9,7 +9,7 @@ void withdraw(const Withdrawal& withdrawal, GangRouter& router, CycleRecord& rec
   const GangId id = withdrawal.gang;
   if (!withdrawal.growth) {
     LifeStep step = router.gangs().take(Evict{id});
-    step.evicted = false;  // Its patience does not begin again.
+    step.evicted = step.begins_eviction = false;  // Its patience does not begin again.
     record.evicted.push_back(id);
     return router.apply(step, record);
   }

@@ -21,7 +21,7 @@ void note_no_victims(Evidence& evidence) {
 
 PatientWait patient_wait(const PlanContext& context, const Waiting& gang, const Preemption& found) {
   const Patience patience = patience_of(context, *gang.workload, found);
-  PatientWait out{patience.cost / 3600, topology::saturating_add(gang.queued_since, patience.wait),
+  PatientWait out{patience.cost(gang.queued_since) / 3600, patience.end(gang.queued_since),
                   topology::saturating_add(gang.queued_since, patience.longest)};
   for (const Victim& victim : found.victims) out.victims.push_back(victim.held.workload);
   return out;

@@ -213,6 +213,7 @@ LifeStep GangTable::spare(GangId id, const Gang& before) {
   Entry& entry = *gangs_.find(id);
   LifeStep out{id, {{LifeChange::Kind::kSpared, id}}};
   entry.second.phase = before.phase;
+  entry.second.eviction_began = before.eviction_began;
   set_deadline(entry, before.deadline);
   note_unready(id);
   if (before.grows && !std::exchange(entry.second.grows, true)) out.next = LifeStep::Next::kGrows;
@@ -284,6 +285,7 @@ void GangTable::begin_eviction(Entry& entry, EvictionReason reason, std::int64_t
   gang.evicted_elsewhere = false;
   gang.not_before = requeue_at;
   set_deadline(entry, INT64_MAX);
+  out.begins_eviction = true;
   out.changes.push_back(
       {LifeChange::Kind::kEvicting, entry.first, reason, requeue_at, gang.requeues});
 }
@@ -292,6 +294,7 @@ void GangTable::begin_eviction(Entry& entry, EvictionReason reason, std::int64_t
 void GangTable::end_eviction(Entry& entry, LifeStep& out) {
   Gang& gang = entry.second;
   out.evicted = true;
+  out.begins_eviction = gang.phase != GangPhase::kEvicting;
   gang.evicted_elsewhere = false;
   leave(entry, out);
   if (gang.live()) move_phase(gang.phase, GangPhase::kEvicting, *gang.workload);

@@ -39,7 +39,7 @@ struct Gang {
   std::int64_t not_before = INT64_MIN;         // end of its back-off, while it has one
   std::int64_t deadline = INT64_MAX;           // its next deadline; INT64_MAX: none
   std::int64_t requeues = 0;                   // times that its pods were not ready in time
-  std::int64_t released_at = INT64_MIN;        // Its last eviction ended at this time.
+  std::int64_t eviction_began = INT64_MIN;     // Its last admission began to end at this time.
   bool evicted_elsewhere = false;              // it came as Evicting, and no record has said so yet
 
   bool live() const { return holds(phase); }
@@ -65,6 +65,7 @@ struct LifeStep {
   GangId gang = kNoGang;
   std::vector<LifeChange> changes = {};  // for the record
   bool evicted = false;                  // for the record, CycleRecord::evicted
+  bool begins_eviction = false;          // Its admission begins to end, and may end in this step.
   bool stopped_growing = false;          // `queue` lets it grow no more
   Left left = Left::kNothing;
   std::uint32_t queue = Gang::kNoQueue;
@@ -123,7 +124,7 @@ class GangTable {
 
   /// Null: unknown, or it ended.
   const Gang* find(GangId id) const;
-  void note_release(GangId id, std::int64_t now) { gangs_.at(id).released_at = now; }
+  void note_eviction(GangId id, std::int64_t now) { gangs_.at(id).eviction_began = now; }
   void put_in_queue(GangId id, std::uint32_t queue);
   /// Ascending.
   std::vector<GangId> ids() const;

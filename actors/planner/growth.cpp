@@ -171,8 +171,9 @@ Growth plan_growth(const PlanContext& context, const std::vector<Window>& window
   }
   if (builder.held_by(waiting) == nullptr) return Growth::kWaits;  // Its admission was retracted.
   bool preempts = false;
-  const auto refuse = [&](bool reserved = false, std::int64_t patience = 0) {
-    if (reserved || patience > 0) explain(reserved ? Reason::kReserved : Reason::kPatience);
+  const auto refuse = [&](bool reserved = false,
+                          const std::shared_ptr<const Patience>& patience = {}) {
+    if (reserved || patience) explain(reserved ? Reason::kReserved : Reason::kPatience);
     builder.refuse_growth(window, item, reserved, patience, preempts && preemptor.spares_for_now());
     return Growth::kWaits;
   };
@@ -202,8 +203,7 @@ Growth plan_growth(const PlanContext& context, const std::vector<Window>& window
   }
   if (!found) return refuse();
   if (builder.has_placed_any(found->victims)) return Growth::kNextPlan;
-  if (const std::int64_t patience = open_patience(context, waiting, *found))
-    return refuse(false, patience);
+  if (const auto patience = open_patience(context, waiting, *found)) return refuse(false, patience);
   if (preemptor.postpone_growth(gang.gang)) return refuse();
   RefusedWorkload told;
   told.grows = true;

@@ -145,14 +145,14 @@ const Admission* PlanBuilder::held_by(const WindowItem& item) const {
 }
 
 void PlanBuilder::refuse_growth(std::size_t window, std::size_t item, bool reserved,
-                                std::int64_t patience, bool is_provisional) {
+                                std::shared_ptr<const Patience> patience, bool is_provisional) {
   TurnOutcome outcome;
   outcome.turn = Turn::kRefused;
   outcome.grows = true;
   outcome.evaluated = (*windows_)[window].items[item].gang;
   outcome.hope = hope_of_growth(*context_);
   outcome.hope.placements = reserved;
-  outcome.hope.patience = patience;
+  outcome.hope.patience = std::move(patience);
   outcome.hope.is_provisional = is_provisional;
   turn(window, item, std::move(outcome));
   ++plan_.solves;

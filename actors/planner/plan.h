@@ -93,8 +93,8 @@ class PlanBuilder {
             std::int64_t nanoseconds);
   /// The workload, which is placed, cannot grow now.
   /// `reserved`: it could on hosts that are reserved.
-  void refuse_growth(std::size_t window, std::size_t item, bool reserved, std::int64_t patience,
-                     bool is_provisional);
+  void refuse_growth(std::size_t window, std::size_t item, bool reserved,
+                     std::shared_ptr<const Patience> patience, bool is_provisional);
   void explain_growth(std::size_t window, std::size_t item, RefusedWorkload why);
   /// What the workload holds, if it is placed, holds its minimum only, and may grow; null: not so.
   const Admission* held_by(const WindowItem& item) const;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/planner/repair_plan.h"
 
-#include "actors/planner/patience.h"
+#include "actors/planner/preemptor.h"
 #include "actors/planner/replacing.h"
 #include "actors/planner/slot_preemption.h"
 #include "actors/planner/slot_search.h"
@@ -162,14 +162,7 @@ class RepairTurns {
         preempt_for_slots(context_, preemptor(), gang, search.workload(), *queue);
     failure.retry_at = preemptor().retry_at();
     if (!found) return;
-    const std::int64_t max_wait =
-        terms.max_wait > 0 ? terms.max_wait : context_.options->profile.replacement_max_wait;
-    const std::int64_t patient_until =
-        terms.since + std::min(patience_of(context_, *gang.workload, *found).wait,
-                               max_wait > 0 ? max_wait / 2 : INT64_MAX);
-    if (patient_until > context_.now) failure.retry_at = patient_until;
-    failure.will_preempt = !found->victims.empty() &&
-                           (terms.stage == Stage::kAwaitsPods || patient_until > context_.now);
+    failure.will_preempt = !found->victims.empty() && terms.stage == Stage::kAwaitsPods;
     if (failure.will_preempt) return;
     for (const Victim& each : found->victims) victims_.insert(each.held.gang);
     set_promise(gang, preemptor().commit(gang.gang, *gang.workload, *queue, *std::move(found)));

@@ -155,7 +155,7 @@ class SequentialPlan {
     const auto alike = standing.refused.find(item.shape);
     if (!item.competes || alike == standing.refused.end()) return false;
     const Hope& hope = alike->second.hope;
-    return !hope.placements && hope.patience == 0 && !hope.reserves;
+    return !hope.placements && !hope.patience && !hope.reserves;
   }
 
   void reserve_for(const Blocked& gang) {
@@ -282,9 +282,9 @@ class SequentialPlan {
     }
     const bool preempts =
         !attempt.placed && !attempt.invalid() && preemptor_.may_preempt(*standing.queue);
-    std::int64_t patience = 0;
+    std::shared_ptr<const Patience> patience;
     if (preempts) told.preemption = preempt(item, *planned, *standing.queue, patience);
-    if (preempts && !told.preemption && patience == 0) told.detail = preemptor_.obstacle();
+    if (preempts && !told.preemption && !patience) told.detail = preemptor_.obstacle();
     if (ends_) return false;
     Refused refused{item.gang, builder_.placed(),
                     hope_of(*item.workload, *standing.queue, attempt, *context_)};
@@ -299,7 +299,7 @@ class SequentialPlan {
         backfill_ != nullptr && told.reason == Reason::kNone && waits_for_ends(attempt);
     reserve(window, item, refused.hope);
     refused.hope.patience = patience;
-    if (patience > 0) told.reason = Reason::kPatience;
+    if (patience) told.reason = Reason::kPatience;
     if (!attempt.placed) told.attempt = std::move(attempt);
     told.nanoseconds = context_->clock() - start;
     if (told.preemption && told.preemption->is_held) {
@@ -364,7 +364,8 @@ class SequentialPlan {
   /// evicted by the plan that admits it, so that plan ends first. If the gang has victims
   /// but still waits for room, this sets `patience`.
   std::shared_ptr<const Preemption> preempt(const WindowItem& item, const Workload& workload,
-                                            const PlanQueue& queue, std::int64_t& patience) {
+                                            const PlanQueue& queue,
+                                            std::shared_ptr<const Patience>& patience) {
     preemptor_.search_for(item.gang);
     if (!preemptor_.could_make_room(workload, queue)) return nullptr;
     std::optional<Preemption> found;
@@ -383,8 +384,8 @@ class SequentialPlan {
     ends_ = only_refuses_ || builder_.has_placed_any(found->victims) ||
             may_have_placed_borrower(queue, *found);
     patience = open_patience(*context_, item, *found);
-    return ends_ || patience > 0 ? nullptr
-                                 : preemptor_.commit(item.gang, workload, queue, *std::move(found));
+    return ends_ || patience ? nullptr
+                             : preemptor_.commit(item.gang, workload, queue, *std::move(found));
   }
 
   /// A borrower that this plan has placed must give way before a running one is evicted. Only the
@@ -399,7 +400,7 @@ class SequentialPlan {
   ClusterUsage& books() { return context_->worlds->current(); }
 
   bool still_stands(const Refused& refused, const WindowItem& item) const {
-    if (refused.hope.patience > 0 && item.has_waited(refused.hope.patience, context_->time()))
+    if (refused.hope.patience && refused.hope.patience->end(item.queued_since) <= context_->time())
       return false;
     return !refused.hope.placements || refused.placed_before == builder_.placed();
   }

@@ -348,10 +348,9 @@ std::int64_t QueueState::end_patience(std::int64_t now) {
   std::int64_t next = INT64_MAX;
   std::vector<Waiting> ended;
   for (const Shape* shape : closed_) {
-    if (shape->hope.patience == 0) continue;
+    if (!shape->hope.patience) continue;
     for (const Row* row : shape->active) {
-      const std::int64_t end =
-          topology::saturating_add(row->waiting.queued_since, shape->hope.patience);
+      const std::int64_t end = shape->hope.patience->end(row->waiting.queued_since);
       if (end <= now) ended.push_back(row->waiting);
       if (end > now) next = std::min(next, end);
     }

@@ -86,7 +86,7 @@ std::string shape_of(const Workload& workload, const PlanQueue& queue) {
   if (queue.is_kai) shape += workload.is_preemptible() ? '+' : '-';
   if (workload.never_preempts) shape += 'n';
   if (workload.status.spares_others) shape += 's';
-  if (workload.max_patience != INT64_MAX) append(shape, workload.max_patience);
+  if (workload.longest_patience() != INT64_MAX) append(shape, workload.longest_patience());
   if (workload.preemption_delay > 0) append(shape, workload.created);
   return shape;
 }

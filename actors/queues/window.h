@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "actors/capacity/flavor.h"
+#include "actors/queues/patience.h"
 #include "actors/queues/scan_record.h"
 #include "model/cycle_number.h"
 #include "model/gang_id.h"
@@ -59,8 +60,8 @@ struct Hope {
                             // admission can make the search choose otherwise
   std::vector<FlavorId> flavors;  // room on nodes of these flavors comes free; ascending
   bool reserves = false;          // with backfill: a reservation could help it
-  /// If this is positive, the refusal does not stand for a gang that has been queued for so long.
-  std::int64_t patience = 0;
+  /// If this is set, the refusal stands for a gang only until its patience ends.
+  std::shared_ptr<const Patience> patience = {};
   /// Its search for victims spared some gangs only for the moment, so any update is worth a try.
   bool is_provisional = false;
   /// It was refused for quota, so free quota changes its reason even if it still cannot start.
@@ -107,10 +108,6 @@ struct WindowItem {
   bool hides_more = false;  // Its lane has further active gangs, which the window does not show.
 
   bool may_reserve(std::int64_t now) const { return competes || due <= now; }
-
-  bool has_waited(std::int64_t time, std::int64_t now) const {
-    return topology::saturating_add(queued_since, time) <= now;
-  }
 
   QueueOrder order() const {
     return {evicted_at.value_or(workload->created), workload.get(), grows, due};

@@ -31,6 +31,12 @@ void read_preemption_hints(const ObjectHeader& header, core::Workload& workload)
   }
 }
 
+bool is_service_kind(std::string_view group, std::string_view kind) {
+  if (group == "apps") return kind == "Deployment" || kind == "ReplicaSet" || kind == "StatefulSet";
+  if (group == "ray.io") return kind == "RayCluster" || kind == "RayService";
+  return group == "leaderworkerset.x-k8s.io" && kind == "LeaderWorkerSet";
+}
+
 void check_preemption_hints(FieldReader& context, const ObjectHeader& header,
                             reader::Value metadata) {
   for (const PreemptionHint& hint : kPreemptionHints) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The annotations tessera.dev/checkpoint-interval and tessera.dev/max-patience.
+// What patience depends on: the annotations tessera.dev/checkpoint-interval and
+// tessera.dev/max-patience, and whether the workload is a service.
 #pragma once
 
 #include "ingest/fields/field_reader.h"
@@ -9,6 +10,9 @@ namespace tessera::ingest {
 
 /// Sets the values that the object declares, and leaves the others as they are.
 void read_preemption_hints(const ObjectHeader& header, core::Workload& workload);
+
+/// Returns true if the workloads of that kind are Workload::is_service.
+bool is_service_kind(std::string_view group, std::string_view kind);
 
 /// Warns of the values that read_preemption_hints() ignores.
 void check_preemption_hints(FieldReader& context, const ObjectHeader& header,

@@ -268,7 +268,8 @@ void Linker::add_gang(GangDraft& gang) {
   std::optional<std::size_t> at = workloads_.of_gang(gang);
   if (at && linked_[*at].is_of_running_kueue() && is_managed(gang)) at.reset();
   if (at) join(linked_[*at], gang);
-  if (!at) at = pod_group_of(gang);
+  const std::optional<std::size_t> pod_group = at ? std::nullopt : pod_group_of(gang);
+  if (pod_group) at = pod_group;
   const bool own = !at;
   if (own) {
     at = linked_.size();
@@ -284,6 +285,8 @@ void Linker::add_gang(GangDraft& gang) {
   Linked& linked = linked_[gang.workload = *at];
   take_marks(gang, linked);
   if (!own) read_preemption_hints(*gang.header, linked.workload);
+  if (!pod_group && gang.kind != nullptr && is_service_kind(gang.kind->group, gang.kind->kind))
+    linked.workload.is_service = true;
   for (const std::int64_t limit : {gang.limit, limit_by_label(*gang.header)})
     linked.workload.limit = core::smaller_limit(linked.workload.limit, limit);
   if (gang.header->role == Role::kRequest && (own || gang.subject->kind != "Pod"))

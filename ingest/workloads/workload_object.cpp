@@ -298,6 +298,10 @@ void WorkloadReader::read() {
   workload_.elastic = is_elastic(header_);
   read_preemption_hints(header_, workload_);
   check_preemption_hints(context_, header_, root_["metadata"]);
+  workload_.is_service =
+      std::any_of(header_.owners.begin(), header_.owners.end(), [](const auto& owner) {
+        return is_service_kind(split_api_version(owner.api_version).group, owner.kind);
+      });
   workload_.replaces = header_.annotation(annotation::kReplacesSlice);
   workload_.of_pod_group = !header_.owners.empty() && header_.owners[0].kind == "Pod" &&
                            (header_.owners.size() > 1 ||

@@ -56,6 +56,12 @@ struct LeftOut {
   M T::*member;
 };
 
+/// A key with a number that an earlier release has written. The reader passes over it.
+struct Retired {
+  static constexpr bool kWritten = false;
+  std::string_view quoted_key;  // "key":
+};
+
 namespace internal {
 
 /// Converts to any type, so that the compiler can count the members of a struct.
@@ -103,7 +109,8 @@ consteval auto left_out(M T::*member) {
 template <class T, class... Entries>
 consteval auto fields(Entries... entries) {
   static_assert(internal::member_count<T>() < internal::kMostMembers);
-  static_assert(sizeof...(Entries) == internal::member_count<T>(),
+  constexpr std::size_t kRetired = (std::size_t{std::is_same_v<Entries, Retired>} + ... + 0);
+  static_assert(sizeof...(Entries) - kRetired == internal::member_count<T>(),
                 "a table names every member of its struct: field() or left_out()");
   std::string_view last;
   [[maybe_unused]] const auto check = [&last](const auto& entry) {

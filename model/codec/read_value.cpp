@@ -22,9 +22,15 @@ class CanonicalReader {
   template <HasFields T>
   bool read(T& out) {
     bool good = skip("{");
-    for_each_field<T>([&](const auto& field) {
-      if (good && skip(field.quoted_key())) good = read(out.*field.member) && ends_part('}');
-    });
+    const auto read_entry = [&]<class Entry>(const Entry& entry) {
+      if constexpr (Entry::kWritten) {
+        if (good && skip(entry.quoted_key())) good = read(out.*entry.member) && ends_part('}');
+      } else if constexpr (std::is_same_v<Entry, Retired>) {
+        std::int64_t unused = 0;
+        if (good && skip(entry.quoted_key)) good = read(unused) && ends_part('}');
+      }
+    };
+    std::apply([&](const auto&... entries) { (read_entry(entries), ...); }, kFields<T>);
     return good && skip("}");
   }
 

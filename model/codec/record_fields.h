@@ -87,6 +87,7 @@ inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
     field("checks", &WorkloadState::checks), field("clusterQueue", &WorkloadState::cluster_queue),
     field("deactivated", &WorkloadState::deactivated), field("edits", &WorkloadState::edits),
     field("evicting", &WorkloadState::evicting), field("eviction", &WorkloadState::eviction),
+    field("evictionBegan", &WorkloadState::eviction_began, INT64_MIN),
     field("expired", &WorkloadState::expired), field("facts", &WorkloadState::facts),
     field("generation", &WorkloadState::generation, 1), field("given", &WorkloadState::given),
     field("growthReason", &WorkloadState::growth_reason),

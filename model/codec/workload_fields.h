@@ -157,9 +157,9 @@ inline constexpr std::array<std::string_view, 5> kNames<RepairTerms::Stage> = {
 static_assert(kNames<RepairTerms::Stage>.size() == values_up_to(RepairTerms::Stage::kOverdue));
 
 template <>
-inline constexpr auto kFields<RepairTerms> = fields<RepairTerms>(
-    field("independent", &RepairTerms::independent), field("maxWait", &RepairTerms::max_wait),
-    field("since", &RepairTerms::since), field("stage", &RepairTerms::stage));
+inline constexpr auto kFields<RepairTerms> =
+    fields<RepairTerms>(field("independent", &RepairTerms::independent), Retired{R"("maxWait":)"},
+                        Retired{R"("since":)"}, field("stage", &RepairTerms::stage));
 
 template <>
 inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
@@ -197,9 +197,10 @@ inline constexpr auto kFields<Workload> = fields<Workload>(
     field("gang", &Workload::gang),
     field("graceSeconds", &Workload::grace_seconds, kUsualGraceSeconds),
     field("heldBy", &Workload::held_by), field("heldByTemplate", &Workload::held_by_template),
-    field("invalid", &Workload::invalid), field("jobUid", &Workload::job_uid),
-    left_out(&Workload::jobs), field("keepsSurplus", &Workload::keeps_surplus),
-    field("limit", &Workload::limit), field("made", &Workload::made, INT64_MIN),
+    field("invalid", &Workload::invalid), field("isService", &Workload::is_service),
+    field("jobUid", &Workload::job_uid), left_out(&Workload::jobs),
+    field("keepsSurplus", &Workload::keeps_surplus), field("limit", &Workload::limit),
+    field("made", &Workload::made, INT64_MIN),
     field("maxPatience", &Workload::max_patience, INT64_MAX), field("name", &Workload::name),
     field("namespace", &Workload::namespace_name),
     field("neverPreempts", &Workload::never_preempts),

@@ -38,7 +38,9 @@ void adopt_record(const core::GangOrder& order, core::WorkloadState& gang, std::
   gang.message.clear();
   gang.started = order.started;
   gang.evicting = order.evicting;
-  if (order.evicting) gang.eviction = order.reason;
+  if (!order.evicting) return;
+  gang.eviction = order.reason;
+  gang.eviction_began = now;
 }
 
 void hold_slots(std::shared_ptr<const core::Admission> held,

@@ -109,6 +109,7 @@ core::Workload as_admitted(const core::WorkloadState& gang, const core::Workload
   kept.limit = read.limit;
   kept.checkpoint_interval = read.checkpoint_interval;
   kept.max_patience = read.max_patience;
+  kept.is_service = read.is_service;
   if (cause.changed && read.queue == kept.queue) kept.preemptible = read.preemptible;
   const bool named = read.priority_class != kept.priority_class || gang.stored ||
                      (gang.edits && gang.edits->priority);
@@ -329,7 +330,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.requeues = std::max(status.requeues, gang.requeues);
   status.requeue_at = std::max(status.requeue_at, gang.requeue_at);
   status.promise = gang.promise;
-  if (gang.admissions > 0 || gang.managed) status.queued_since = gang.since;
+  if (gang.admissions > 0 || gang.managed) status.queued_since = gang.queued_since();
   status.protection = std::max(status.protection, gang.facts.protection);
   status.suspect_nodes = gang.facts.suspect_nodes;
   status.budgets = gang.facts.budgets;

@@ -50,6 +50,7 @@ bool holds_otherwise(const core::WorkloadState& before, const core::WorkloadStat
           before.workload->limit != after.workload->limit || before.facts != after.facts ||
           before.workload->checkpoint_interval != after.workload->checkpoint_interval ||
           before.workload->max_patience != after.workload->max_patience ||
+          before.workload->is_service != after.workload->is_service ||
           checks_differ(before, after) || booked(before) != booked(after));
 }
 
@@ -448,6 +449,7 @@ void EngineFeed::take(const core::LifeChange& change, std::int64_t now) {
   if (gang.promise && gang.promise->grows) gang.promise = nullptr;
   gang.evicting = true;
   gang.eviction = change.reason;
+  gang.eviction_began = now;
   gang.requeues = change.requeues + (change.reason == core::EvictionReason::kBindTimeout ? 1 : 0);
   gang.requeue_at = change.requeue_at;
   if (orders_by_eviction_ && change.reason == core::EvictionReason::kPodsReadyTimeout)
@@ -531,11 +533,7 @@ void EngineFeed::take(const core::Replacement& replacement, std::int64_t now) {
   const std::string& key = keys_.at(replacement.gang);
   const std::optional<core::FlavorRejection>& failure = replacement.rejection;
   if (replacement.will_preempt) {
-    const bool awaits_pods =
-        gangs_.find(key)->facts.repair.stage == core::RepairTerms::Stage::kAwaitsPods;
-    set_reason(key, core::Reason::kPatience,
-               awaits_pods ? "it will preempt when its pods exist"
-                           : "it will preempt when its patience ends",
+    set_reason(key, core::Reason::kPatience, "it will preempt when its pods exist",
                gangs_.find(key)->cluster_queue);
   } else if (failure && !failure->refusal) {
     set_reason(key, core::Reason::kQuota, "its queue and flavor have no quota for the new request",

@@ -225,14 +225,13 @@ core::RepairTerms repair_terms(const SlotTracker& slots, const Census& pods,
       std::any_of(review.slots.begin(), review.slots.end(),
                   [](const core::Slot& each) { return each.wanted != nullptr; });
   if (!is_damaged || profile.open_slots == config::OpenSlots::kMove) return {};
-  core::RepairTerms terms{kHolds, progress.since(core::Wait::kSlots)};
-  if (condition.grace_period) terms.max_wait = std::max<std::int64_t>(1, *condition.grace_period);
-  const bool is_late = terms.since != 0 && profile.replacement_max_wait > 0 &&
-                       now - terms.since >= profile.replacement_max_wait;
+  core::RepairTerms terms{kHolds};
+  const std::int64_t since = progress.since(core::Wait::kSlots);
+  const bool is_late =
+      since != 0 && profile.replacement_max_wait > 0 && now - since >= profile.replacement_max_wait;
   if (is_late && condition.keeps_pods && !condition.awaits_victims) {
     terms.stage = kOverdue;
-  } else if (terms.since != 0 && !review.changed &&
-             profile.open_slots == config::OpenSlots::kPreempt) {
+  } else if (since != 0 && !review.changed && profile.open_slots == config::OpenSlots::kPreempt) {
     terms.stage = stage_of_preemption(slots, pods);
   }
   const bool pods_start_singly =

@@ -152,7 +152,7 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
     if (gang.promise->repairs) out["requeueState"]["promise"]["repairs"] = true;
   }
   if (gang.reason == core::Reason::kPatience)
-    out["requeueState"]["queuedAt"] = ingest::timestamp_text(gang.since);
+    out["requeueState"]["queuedAt"] = ingest::timestamp_text(gang.queued_since());
   if (!status.profile.empty()) out["requeueState"]["profile"] = status.profile;
   if (gang.starts_at != INT64_MIN)
     out["requeueState"]["startsAt"] = ingest::timestamp_text(gang.starts_at);

@@ -134,6 +134,13 @@ TEST(RecordText, GoesBehindWhatTheTextHolds) {
   EXPECT_EQ(text, R"(before,{"v":1})");
 }
 
+TEST(RecordText, OfVersion08WithThePatienceOfARepairIsRead) {
+  std::string_view text = R"({"facts":{"repair":{"maxWait":5,"since":7,"stage":"Holds"}}})";
+  GangOrder order;
+  ASSERT_TRUE(read_value(text, order));
+  EXPECT_EQ(order.facts.value().repair.stage, RepairTerms::Stage::kHolds);
+}
+
 TEST(RecordText, ThatIsCutShortIsRefused) {
   Dice dice(1);
   const std::string text = text_of_value(random_value<WorkloadState>(dice, 60));

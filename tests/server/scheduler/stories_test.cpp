@@ -38,11 +38,35 @@ TEST_P(Stories, APreemptorWaitsAsLongAsTheEvictionWouldCost) {
   Story story{{{.pods = 4, .checkpoint = 50}, {.at = 100, .pods = 2, .priority = 1}}, patient};
   EXPECT_EQ(events(story, "evicted"), "400 j0, ");  // 4 x (50 + 100) / 2
   story.jobs[0].checkpoint = 0;
-  EXPECT_EQ(events(story, "evicted"), "1300 j0, ");
-  story.jobs[0].run = 500;
-  EXPECT_EQ(events(story, ""), "0 starts j0, 500 ends j0, 500 starts j1, ");
+  EXPECT_EQ(events(story, "evicted"), "500 j0, ");  // 4 x (100 + 100) / 2
+  story.jobs[0].run = 450;
+  EXPECT_EQ(events(story, ""), "0 starts j0, 450 ends j0, 450 starts j1, ");
   story.jobs[1].is_urgent = true;
   EXPECT_EQ(events(story, "evicted"), "100 j0, ");
+}
+
+TEST_P(Stories, AVictimThatStartedDuringTheWaitCostsNothing) {
+  // j3 takes the nodes of j0. When j1 ends too, j2 has nobody left to wait for.
+  const Story story{
+      {{0, 2, 110}, {0, 2, 120}, {.at = 100, .pods = 4, .priority = 1}, {.at = 105, .pods = 2}},
+      patient};
+  EXPECT_EQ(events(story, "evicted"), "120 j3, ");
+}
+
+TEST_P(Stories, AnEvictedGangHasWaitedSinceItsEvictionBegan) {
+  // j0 loses its node for good, and j1 takes the others. The node returns at 1000.
+  const Story story{
+      {{.pods = 4, .priority = 1}, {.at = 10, .pods = 3}}, patient, {99}, {{100, 0, 900}}};
+  EXPECT_EQ(events(story, "evicted"), "700 j0, 1000 j1, ");
+}
+
+TEST_P(Stories, EachGangOfOneShapeHasItsOwnPatience) {
+  // j2 is due before j1, and has 190 seconds of patience. That of j1 is 110 seconds.
+  const Story story{{{.pods = 4},
+                     {.at = 10, .pods = 4, .priority = 1, .limit = 9000},
+                     {.at = 90, .pods = 4, .priority = 1, .limit = 5000}},
+                    "extends: backfill, batch: 1, " + patient};
+  EXPECT_EQ(events(story, "starts"), "0 j0, 150 j1, ");
 }
 
 TEST_P(Stories, ThePatienceOfAGangBehindOneOfItsShapeEndsInTime) {

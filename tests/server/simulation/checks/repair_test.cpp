@@ -174,14 +174,30 @@ TEST_F(Repair, AnOpenSlotPreemptsOnlyOnceItsPodExists) {
   expect_repaired("urgent", 3);
 }
 
-TEST_F(Repair, PatienceEndsBeforeTheDeadline) {
+TEST_F(Repair, ARepairHasNoPatience) {
   occupy_spare({"goodput"});
   run(3600);
   controllers.drain("r-0");
-  run(280);
-  EXPECT_THAT(running("low"), SizeIs(1));
-  run(60);
+  run(30);
   expect_repaired("urgent", 3);
+}
+
+TEST_F(Repair, AServiceHasPatienceOnlyIfItAsks) {
+  install_deployments();
+  for (const char* name : {"one", "two", "three", "four"}) add_job({name, 1});
+  serve({"goodput"});
+  run(3600);
+  add_deployment({"web", 1, Way::kGate, "a", kGpusPerNode, "high"});
+  add_stateful_set({"notebook", 1, Way::kGate, "a", kGpusPerNode, "high"});
+  Json patient = stateful_set_manifest({"patient", 1, Way::kGate, "a", kGpusPerNode, "high"});
+  patient["metadata"]["annotations"]["tessera.dev/max-patience"] = "5m";
+  server.put("statefulsets", patient);
+  run(280);
+  EXPECT_THAT(running("web"), SizeIs(1));
+  EXPECT_THAT(running("notebook"), SizeIs(1));
+  EXPECT_THAT(says("patient"), StartsWith("Waiting Patience"));
+  run(50);
+  EXPECT_THAT(running("patient"), SizeIs(1));
 }
 
 TEST_F(Repair, AnOpenSlotLeavesThePreemptorsRoomAlone) {
