@@ -102,6 +102,10 @@ struct Profile {
   /// A key ends when no cycle has used it for so many cycles.
   std::int64_t index_max_age_cycles = 10'000;
 
+  /// This is replacement.maxWait for the waits that must end even if that is 0.
+  std::int64_t bounded_max_wait() const {
+    return replacement_max_wait > 0 ? replacement_max_wait : Profile().replacement_max_wait;
+  }
   /// Kueue's rounds have an order of their own.
   bool contradicts_itself() const {
     return (backfill || max_patience > 0) && rounds == Rounds::kKueue;

@@ -11,7 +11,7 @@ namespace tessera::core {
 
 struct RepairTerms {
   enum class Stage : std::uint8_t {
-    kUndamaged,   // The gang has its minimum, or does not run. Each slot moves as soon as it can.
+    kUndamaged,   // The gang has its minimum, or has not run. Each slot moves as soon as it can.
     kHolds,       // The slots hold nodes until all of them can move.
     kAwaitsPods,  // They may also preempt once their pods exist.
     kPreempts,
@@ -22,6 +22,8 @@ struct RepairTerms {
   /// These slots have a pod that starts without the others. They are ascending pairs of the
   /// position of a pod set and a rank.
   std::vector<std::pair<std::int64_t, std::int64_t>> independent = {};
+  /// The gang restarts and none of its pods is left on a node, so its other slots may move too.
+  bool moves_whole = false;
 
   friend bool operator==(const RepairTerms&, const RepairTerms&) = default;
 };

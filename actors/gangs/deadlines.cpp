@@ -26,9 +26,12 @@ constexpr AdmissionEnd kLostRoom{EvictionReason::kWithdrawn,
                                  AdmissionEnd::Detail::kDenial};
 constexpr AdmissionEnd kLostMembers{EvictionReason::kWithdrawn,
                                     "it has had fewer pods than its minimum for too long"};
+constexpr AdmissionEnd kCrashLoop{EvictionReason::kBindTimeout,
+                                  "its restarts have taken too long, and it has no pods"};
 
 /// The first row that is due decides.
-auto deadline_table(const GangCondition& gang, const WaitLimits& limits, bool ran) {
+auto deadline_table(const GangCondition& gang, const WaitLimits& limits,
+                    const GangProgress& progress) {
   using enum EvictionReason;
   using enum GangStep;
   using Detail = AdmissionEnd::Detail;
@@ -39,9 +42,11 @@ auto deadline_table(const GangCondition& gang, const WaitLimits& limits, bool ra
     return at_once(gang.evicted_for == end.reason, kStop, end);
   };
   const std::int64_t timeout = limits.bind_timeout, to_suspend = gang.can_suspend ? timeout : 0;
-  const bool restarts = gang.can_suspend && (!ran || gang.recall_fails_job);
-  const bool is_stranded = !gang.runs && !gang.may_run && gang.tried_moving;
-  const bool may_evict = gang.tried_moving && !gang.keeps_pods && !gang.awaits_victims;
+  const bool starts_over = gang.can_suspend && (!progress.ran || gang.recall_fails_job);
+  const bool is_stranded = !gang.runs && !gang.may_run && !gang.restarts && gang.tried_moving;
+  const bool has_pods_to_keep = gang.keeps_pods && !gang.restarts;
+  const bool may_evict = gang.tried_moving && !has_pods_to_keep && !gang.awaits_victims;
+  const std::int64_t restart_time_left = limits.restart_time - progress.restart_time;
   const bool is_hopeless = gang.lacks_slots && !gang.will_preempt && !gang.grace_period &&
                            (gang.lost_for_good || (gang.lost_node && limits.evicts_on_failure));
   const std::int64_t max_wait =
@@ -75,15 +80,22 @@ auto deadline_table(const GangCondition& gang, const WaitLimits& limits, bool ra
       {may_evict && is_hopeless, kEvict, Wait::kSlots, kMoment, kLostNode},
       {may_evict && max_wait > 0, kEvict, Wait::kSlots, max_wait,
        gang.lacks_slots ? kLostNode : kLostMembers},
+      {may_evict && gang.lacks_slots, kEvict, Wait::kRestart, restart_time_left, kLostNode},
+      {gang.lacks_pods && !gang.lacks_slots, kBackOff, Wait::kRestart, restart_time_left,
+       kCrashLoop},
       {gang.runs, kFreeIdleSlots, Wait::kPods, timeout},
-      {true, kBackOff, Wait::kPods, timeout, {kBindTimeout, kMissingPods}},
+      {!gang.restarts || gang.may_be_scaled_away,
+       kBackOff,
+       Wait::kPods,
+       timeout,
+       {kBindTimeout, kMissingPods}},
       {gang.unbound_on_broken_node && !gang.recall_fails_job, kRecall, Wait::kBinding},
-      {restarts && !gang.has_added_pods,
+      {starts_over && !gang.has_added_pods,
        kBackOff,
        Wait::kBinding,
        timeout,
        {kBindTimeout, "a pod did not reach its node in time", Detail::kUnboundPod}},
-      {!restarts, kRecall, Wait::kBinding, timeout},
+      {!starts_over, kRecall, Wait::kBinding, timeout},
       at_once(gang.is_past_time_limit, kDeactivate,
               {kDeactivated,
                "it has run longer than its max-exec-time-seconds, or its deadline at admission"}),
@@ -93,7 +105,7 @@ auto deadline_table(const GangCondition& gang, const WaitLimits& limits, bool ra
 NextStep first_due(const GangCondition& gang, const WaitLimits& limits, std::int64_t now,
                    const GangProgress& progress) {
   NextStep next;
-  for (const DeadlineRow& row : deadline_table(gang, limits, progress.ran)) {
+  for (const DeadlineRow& row : deadline_table(gang, limits, progress)) {
     if (!row.applies || (row.wait && progress.since(*row.wait) == 0)) continue;
     const std::int64_t since = row.wait ? progress.since(*row.wait) : now;
     if (now - since >= row.limit)
@@ -101,6 +113,20 @@ NextStep first_due(const GangCondition& gang, const WaitLimits& limits, std::int
     next.due = std::min(next.due, since + std::min(row.limit, INT64_MAX - now));
   }
   return next;
+}
+
+/// The time is renewed only when the gang stops being whole, so that a healthy gang needs no write.
+void add_up_restarts(const GangCondition& gang, std::int64_t limit, std::int64_t now,
+                     GangProgress& progress) {
+  const bool is_whole = gang.runs && !gang.lacks_slots && !gang.lacks_members;
+  if (!is_whole && progress.whole_since != 0) {
+    if (now - progress.whole_since >= limit) progress.restart_time = 0;
+    progress.whole_since = 0;
+  }
+  if (const std::int64_t since = progress.since(Wait::kRestart); since != 0 && !gang.restarts)
+    progress.restart_time += std::max<std::int64_t>(0, now - since);
+  if (is_whole && progress.restart_time > 0 && progress.whole_since == 0)
+    progress.whole_since = now;
 }
 
 }  // namespace
@@ -116,6 +142,10 @@ NextStep next_step(const GangCondition& gang, const WaitLimits& limits, std::int
   const bool suspects_control_plane = gang.runs && gang.most_nodes_unready && !gang.lost_for_good;
   follow(Wait::kSlots, (gang.lacks_slots || gang.lacks_members) && !suspects_control_plane);
   follow(Wait::kStop, gang.stops);
+  add_up_restarts(gang, limits.restart_time, now, progress);
+  // The controller may wait for the old pods to end, and those have a deadline of their own.
+  follow(Wait::kRestart,
+         gang.restarts && (!gang.has_terminating_pods || progress.since(Wait::kRestart) != 0));
   return first_due(gang, limits, now, progress);
 }
 

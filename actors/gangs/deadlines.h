@@ -14,18 +14,22 @@
 
 namespace tessera::core {
 
-enum class Wait : std::uint8_t { kPods, kBinding, kSlots, kStop };
+enum class Wait : std::uint8_t { kPods, kBinding, kSlots, kStop, kRestart };
+/// The Gang records the last wait together with the other times of restarts.
 inline constexpr std::array<std::string_view, 4> kWaitNames = {"pods", "binding", "slots", "stop"};
 
 /// What the deadlines of one admission depend on. The Gang records it, so a failover restarts none.
 struct GangProgress {
-  std::array<std::int64_t, kWaitNames.size()> waits{};  // Each is when that wait began, or 0.
+  std::array<std::int64_t, kWaitNames.size() + 1> waits{};  // Each is when that wait began, or 0.
   /// The number of slots with which the gang was admitted or last ran. Later slots never cause its
   /// eviction.
   std::int64_t size = 0;
   std::int64_t former_size = 0;  // A flat gang that has shrunk had this many slots before.
-  bool ran = false;              // All pods that had a slot were bound at the same time.
-  bool is_reclaimed = false;     // Its pods are being stopped to return borrowed quota.
+  /// Earlier restarts have taken this long. It is forgotten if the gang then runs whole for
+  /// WaitLimits::restart_time, counted from `whole_since`.
+  std::int64_t restart_time = 0, whole_since = 0;
+  bool ran = false;           // All pods that had a slot were bound at the same time.
+  bool is_reclaimed = false;  // Its pods are being stopped to return borrowed quota.
 
   std::int64_t& since(Wait wait) { return waits.at(static_cast<std::size_t>(wait)); }
   std::int64_t since(Wait wait) const { return waits.at(static_cast<std::size_t>(wait)); }
@@ -42,9 +46,13 @@ struct GangCondition {
   bool has_lost_room = false;  // No pod runs, and pods that were to yield have kept a node.
   bool is_past_time_limit = false;
 
-  bool runs = false;            // A pod is released, and does not terminate.
-  bool may_run = false;         // The node of a pod was deleted, but may register again.
-  bool lacks_pods = false;      // Too few pods exist for it to start.
+  bool runs = false;     // A pod is released, and does not terminate.
+  bool may_run = false;  // The node of a pod was deleted, but may register again.
+  /// It has run, none of its pods does now, and it keeps the rights of repair.
+  bool restarts = false;
+  bool has_terminating_pods = false;
+  bool may_be_scaled_away = false;  // It is a PodGroup, whose pods alone show that it is wanted.
+  bool lacks_pods = false;          // Too few pods exist for it to start.
   bool has_idle_slots = false;  // It runs, and can do without the slots whose pods do not appear.
   bool lacks_slots = false;  // It is below its minimum, because slots are missing, open or held up.
   bool lacks_members =
@@ -71,6 +79,7 @@ struct WaitLimits {
   std::int64_t bind_timeout = 0;
   std::int64_t max_wait = 0;  // 0 means no limit.
   bool evicts_on_failure = false;
+  std::int64_t restart_time = 0;  // All restarts of the gang share it.
 };
 
 enum class GangStep : std::uint8_t {

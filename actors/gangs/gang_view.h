@@ -38,6 +38,8 @@ struct GangView {
   std::vector<std::string> avoided_nodes = {};
   /// The kubelets of these hosts have just rejected a pod, so its slot looks for another host once.
   std::vector<Symbol> rejecting_hosts = {};
+  /// By pod set, this many finished ranks run again after a restart. It may be empty.
+  std::vector<std::int64_t> restarted_ranks = {};
   NodeOfHost node_of = {};
   /// Takes the room for the pod at that position, unless the answer is kNever.
   std::function<NodeSpace(std::size_t pod, Symbol host)> take_room = {};

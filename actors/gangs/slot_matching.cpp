@@ -57,6 +57,8 @@ class SlotMatcher {
       return is_free(own_slot(pod)) ? own_slot(pod) : kNoPosition;
     });
     seat_all(State::kWaiting, [&](const ObservedPod& pod) { return other_slot(pod); });
+    if (!restarted_ranks_.empty() && !view_.sheds)
+      seat_all(State::kWaiting, [&](const ObservedPod& pod) { return reopen(pod); });
     return std::move(out_);
   }
 
@@ -149,14 +151,30 @@ class SlotMatcher {
   /// use that.
   std::size_t adopt(const ObservedPod& pod) {
     std::size_t s = is_free(own_slot(pod)) ? own_slot(pod) : other_slot(pod);
-    if (s == kNoPosition) s = add_slot(pod);
+    if (s == kNoPosition) s = add_slot(pod, pod.host, charge_for(*pod.shape));
     if (s == kNoPosition) return s;
     out_.slots[s].host = pod.host;
     out_.changed = true;
     return s;
   }
 
-  std::size_t add_slot(const ObservedPod& pod) {
+  /// A rank that had finished gets a slot with no charge, which the review then opens. It names the
+  /// host of another slot, near which the search begins.
+  std::size_t reopen(const ObservedPod& pod) {
+    if (pod.pod_set == kNoPosition || restarted_ranks_[pod.pod_set] == 0 || view_.slots.empty())
+      return kNoPosition;
+    const auto suitability = [&](const Slot& slot) {
+      const topology::NodeRecord* node = view_.node_of(slot.host);
+      return std::pair(node != nullptr && node->usable(), slot.pod_set == pod.pod_set);
+    };
+    const auto near = std::max_element(
+        view_.slots.begin(), view_.slots.end(),
+        [&](const Slot& a, const Slot& b) { return suitability(a) < suitability(b); });
+    --restarted_ranks_[pod.pod_set];
+    return add_slot(pod, near->host, charge_for({}));
+  }
+
+  std::size_t add_slot(const ObservedPod& pod, Symbol host, ShapePtr charged) {
     const std::vector<solver::PodSet>& pod_sets = view_.workload->gang.pod_sets;
     std::size_t p = pod.pod_set;
     for (std::size_t each = 0; pod.pod_set == kNoPosition && each < pod_sets.size(); ++each) {
@@ -168,7 +186,7 @@ class SlotMatcher {
     std::int64_t rank = pod.rank;
     while (rank < 0 || by_rank_.contains({p, rank})) rank = next_ranks_[p]++;
     ++out_.held[p];
-    out_.slots.push_back({p, -1, pod.host, charge_for(*pod.shape)});
+    out_.slots.push_back({p, -1, host, std::move(charged)});
     out_.pod_of.push_back(kNoPosition);
     out_.vacating.push_back(false);
     set_rank(out_.slots.size() - 1, rank);
@@ -182,6 +200,7 @@ class SlotMatcher {
   std::unordered_map<Symbol, std::vector<std::size_t>> by_host_;
   std::map<std::tuple<std::size_t, Fit, const PodShape*>, std::size_t> cursors_;
   std::map<std::size_t, std::int64_t> next_ranks_;
+  std::vector<std::int64_t> restarted_ranks_ = view_.restarted_ranks;
 };
 
 }  // namespace

@@ -188,6 +188,8 @@ class SlotReviewer {
   void review_empty(std::size_t s) {
     // Nothing creates a single pod again, so another node would stay empty.
     if (view_.workload->origin.kind == "Pod" && view_.workload->total_pods() == 1) return;
+    // Its last pod knew better than a forecast which taints it tolerates.
+    if (slots_[s].wanted && expected_.contains(slots_[s].pod_set)) return;
     if (slots_[s].wanted || in_the_way_.contains(slots_[s].pod_set) || was_rejected(s) ||
         is_broken(s))
       open(s, forecast(slots_[s]));

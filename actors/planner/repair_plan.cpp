@@ -27,6 +27,32 @@ Admitted tolerating_recovery(Admitted gang) {
   return gang;
 }
 
+/// Opens the other slots too. Their pods are expected to tolerate what those of the open ones do.
+Admitted with_all_slots_open(Admitted gang) {
+  std::vector<Slot> slots = slots_of(*gang.admission);
+  std::map<std::size_t, topology::NodeFilter> filters;  // by pod set
+  for (const Slot& slot : slots) {
+    if (slot.wanted) filters.try_emplace(slot.pod_set, slot.wanted->filter);
+  }
+  const std::vector<topology::Toleration> tolerations = filters.begin()->second.tolerations;
+  ShapePtr last;
+  for (Slot& slot : slots) {
+    if (slot.wanted) continue;
+    const auto [filter, is_new] =
+        filters.try_emplace(slot.pod_set, gang.workload->gang.pod_sets[slot.pod_set].filter);
+    if (is_new && filter->second.tolerations.empty()) filter->second.tolerations = tolerations;
+    PodShape shape{slot.charged->request, slot.charged->quota, filter->second};
+    if (!last || *last != shape) last = std::make_shared<PodShape>(std::move(shape));
+    slot.wanted = last;
+  }
+  gang.admission = std::make_shared<Admission>(with_slots(*gang.admission, std::move(slots)));
+  return gang;
+}
+
+bool is_complete(const Replacement& found) {
+  return found.admission && !found.admission->has_open_slots();
+}
+
 bool has_same_slots(const Admission& a, const Admission& b) {
   const std::vector<Slot> own = slots_of(a), other = slots_of(b);
   return std::equal(
@@ -114,10 +140,42 @@ class RepairTurns {
     return search.result();
   }
 
+  /// Calls `search` with a gang whose slots are all open, while its nodes are free.
+  template <class Search>
+  auto as_a_whole(const Admitted& gang, const Search& search) {
+    Trial trial(usage_);
+    Held room = usage_.held().at(gang.gang);
+    room.quota.clear();
+    trial.release(trial.keep(std::move(room)));
+    return search(with_all_slots_open(gang));
+  }
+
+  /// A slot never leaves its flavor, so such a gang must give its admission up.
+  bool fits_other_flavor(const Admitted& gang) {
+    const Directory::Entry entry = context_.definitions->directory.enter(*gang.workload);
+    if (entry.reason != Reason::kNone || context_.definitions->flavors.size() < 2) return false;
+    Trial trial(usage_);
+    trial.release(usage_.held().at(gang.gang));
+    const Attempt attempt = context_.planner->evaluate(
+        *AsPlanned(*gang.workload, *entry.queue, context_), *entry.queue, usage_, context_.rule());
+    const auto keeps_flavors = [](const PodSetDecision& now, const PodSetAssignment& before) {
+      return now.count == 0 || before.count == 0 || now.flavors == before.flavors;
+    };
+    const std::vector<PodSetAssignment>& before = gang.admission->pod_sets;
+    return attempt.placed && !std::equal(attempt.pod_sets.begin(), attempt.pod_sets.end(),
+                                         before.begin(), before.end(), keeps_flavors);
+  }
+
   void complete(const Admitted& gang) {
     usage_.end_promise(gang.gang);
+    const bool moves_whole = gang.workload->status.repair.moves_whole;
     Replacement found = search_all(gang);
-    if (found.admission && !found.admission->has_open_slots()) {
+    if (moves_whole && !is_complete(found)) {
+      Replacement whole = as_a_whole(gang, [&](const Admitted& open) { return search_all(open); });
+      whole.hosts = found.hosts;
+      if (is_complete(whole)) found = std::move(whole);
+    }
+    if (is_complete(found)) {
       take(std::move(found));
       return set_promise(gang, nullptr);
     }
@@ -127,6 +185,9 @@ class RepairTurns {
                         .rejection = found.rejection};
     if (promise_stands(gang)) {
       usage_.promise(gang.gang, *gang.workload, promise_of(gang.gang)->admission);
+    } else if (moves_whole && fits_other_flavor(gang)) {
+      failure.evicts = true;
+      return take(std::move(failure));
     } else {
       preempt(gang, failure);
     }
@@ -158,12 +219,22 @@ class RepairTurns {
         queue != nullptr &&
         context_.definitions->directory.enter(*gang.workload).reason == Reason::kNone;
     if (!is_in_queue || !preemptor().may_preempt(*queue)) return;
-    std::optional<Preemption> found =
-        preempt_for_slots(context_, preemptor(), gang, search.workload(), *queue);
+    Admitted repaired = gang;
+    const auto find_victims = [&](const Admitted& tried) {
+      repaired = tried;
+      return preempt_for_slots(context_, preemptor(), tried, search.workload(), *queue);
+    };
+    std::optional<Preemption> found = find_victims(gang);
+    if (!found && terms.moves_whole) found = as_a_whole(gang, find_victims);
     failure.retry_at = preemptor().retry_at();
     if (!found) return;
     failure.will_preempt = !found->victims.empty() && terms.stage == Stage::kAwaitsPods;
     if (failure.will_preempt) return;
+    if (repaired.admission != gang.admission)
+      take({.gang = gang.gang,
+            .result = Replacement::Result::kReplaced,
+            .hosts = failure.hosts,
+            .admission = repaired.admission});
     for (const Victim& each : found->victims) victims_.insert(each.held.gang);
     set_promise(gang, preemptor().commit(gang.gang, *gang.workload, *queue, *std::move(found)));
   }

@@ -159,7 +159,8 @@ static_assert(kNames<RepairTerms::Stage>.size() == values_up_to(RepairTerms::Sta
 template <>
 inline constexpr auto kFields<RepairTerms> =
     fields<RepairTerms>(field("independent", &RepairTerms::independent), Retired{R"("maxWait":)"},
-                        Retired{R"("since":)"}, field("stage", &RepairTerms::stage));
+                        field("movesWhole", &RepairTerms::moves_whole), Retired{R"("since":)"},
+                        field("stage", &RepairTerms::stage));
 
 template <>
 inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(

@@ -60,6 +60,19 @@ spec:
               racks:
                 description: The number of racks that the admission uses.
                 type: integer
+              restarts:
+                description: The time that the admitted gang has spent without a running pod. Its restarts share one replacement.maxWait.
+                type: object
+                properties:
+                  since:
+                    description: When the present restart began.
+                    type: string
+                  usedSeconds:
+                    description: How long the earlier restarts have taken.
+                    type: integer
+                  wholeSince:
+                    description: Since when the gang has run whole. After replacement.maxWait, the earlier restarts no longer count.
+                    type: string
               term:
                 description: The leaseTransitions of the Lease when this status was written.
                 type: integer

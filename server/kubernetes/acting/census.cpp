@@ -33,7 +33,8 @@ bool lacks_slots(const SlotTracker& slots, const Census& pods, const core::GangP
 }
 
 /// The slots preempt only for pods that exist, and only if the gang then has its minimum.
-core::RepairTerms::Stage stage_of_preemption(const SlotTracker& slots, const Census& pods) {
+core::RepairTerms::Stage stage_of_preemption(const SlotTracker& slots, const Census& pods,
+                                             bool restarts) {
   using enum core::RepairTerms::Stage;
   const core::Workload& workload = *slots.view().workload;
   const core::SlotReview& review = slots.result();
@@ -43,12 +44,37 @@ core::RepairTerms::Stage stage_of_preemption(const SlotTracker& slots, const Cen
   const bool has_held_pod =
       std::any_of(seen.begin(), seen.end(), [](const auto& each) { return each.held; });
   if (has_held_pod || !core::meets_minimum(workload.gang, slots.facts(), repaired)) return kHolds;
-  // A StatefulSet may create a pod only after the previous one is ready.
-  const bool creates_rest_later =
-      !makes_all_pods_at_once(workload) && !workload.is_made_of_pods() && !pods.terminating &&
-      slots.outsiders().empty() &&
-      std::count(review.steps.begin(), review.steps.end(), core::PodStep::kAwaitHost) > 0;
+  // A StatefulSet may create a pod only after the previous one is ready. In a restart, that one
+  // waits for the open slots even if it has a host.
+  const bool has_blocked_pod = restarts ? pods.seated > 0
+                                        : std::count(review.steps.begin(), review.steps.end(),
+                                                     core::PodStep::kAwaitHost) > 0;
+  const bool creates_rest_later = !makes_all_pods_at_once(workload) &&
+                                  !workload.is_made_of_pods() && !pods.terminating &&
+                                  slots.outsiders().empty() && has_blocked_pod;
   return pods.seated == pods.slots || creates_rest_later ? kPreempts : kAwaitsPods;
+}
+
+/// Returns true if the slot is open because its pod asks for more, or for other nodes. A slot
+/// without a charge is that of a rank that had finished.
+bool has_changed_pod(const core::Slot& slot, const core::GangView& view) {
+  if (!slot.wanted || slot.charged->request.empty()) return false;
+  if (core::exceeds(slot.wanted->request, slot.charged->request)) return true;
+  const topology::NodeRecord* node = view.node_of(slot.host);
+  if (node == nullptr) return false;
+  const std::vector<topology::Toleration> any_taint{
+      {{}, topology::TolerationOperator::kExists, {}, {}, {}}};
+  return topology::test_node(*node, slot.wanted->filter, any_taint).cause !=
+         topology::FilterCause::kNone;
+}
+
+/// A Job whose pods take turns is without a running pod again and again in its normal course.
+bool is_restarting(const Job* job, const SlotTracker& slots, const core::GangCondition& gang) {
+  const std::vector<core::Slot>& held = slots.result().slots;
+  const bool takes_turns = job != nullptr && job->completions.in_turns;
+  return !gang.runs && !gang.may_run && !held.empty() && !takes_turns &&
+         std::none_of(held.begin(), held.end(),
+                      [&](const core::Slot& each) { return has_changed_pod(each, slots.view()); });
 }
 
 /// Counts by pod set the pods that have a slot, and those that are still terminating.
@@ -179,7 +205,8 @@ core::GangProgress progress_after(core::GangProgress progress, const core::Workl
 }
 
 core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots, const Census& pods,
-                                 const core::GangProgress& progress) {
+                                 const core::GangProgress& progress,
+                                 const config::Profile& profile) {
   const core::Workload& workload = *slots.view().workload;
   const core::SlotReview& review = slots.result();
   const NodeRoom& nodes = mirror.nodes();
@@ -187,6 +214,10 @@ core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots,
   core::GangCondition out;
   out.runs = pods.running > 0;
   out.may_run = pods.on_deleted_node || pods.has_former_members;
+  out.restarts = progress.ran && profile.open_slots != config::OpenSlots::kMove &&
+                 is_restarting(mirror.job(workload), slots, out);
+  out.has_terminating_pods = pods.terminating;
+  out.may_be_scaled_away = workload.is_made_of_pods();
   out.lacks_slots = lacks_slots(slots, pods, progress);
   out.has_idle_slots = pods.has_idle_slots && job != nullptr && !job->completions.in_turns &&
                        (pods.seated >= progress.size ||
@@ -221,7 +252,7 @@ core::RepairTerms repair_terms(const SlotTracker& slots, const Census& pods,
   using enum core::RepairTerms::Stage;
   const core::SlotReview& review = slots.result();
   const bool is_damaged =
-      condition.runs && condition.lacks_slots &&
+      (condition.runs || condition.restarts) && condition.lacks_slots &&
       std::any_of(review.slots.begin(), review.slots.end(),
                   [](const core::Slot& each) { return each.wanted != nullptr; });
   if (!is_damaged || profile.open_slots == config::OpenSlots::kMove) return {};
@@ -229,10 +260,17 @@ core::RepairTerms repair_terms(const SlotTracker& slots, const Census& pods,
   const std::int64_t since = progress.since(core::Wait::kSlots);
   const bool is_late =
       since != 0 && profile.replacement_max_wait > 0 && now - since >= profile.replacement_max_wait;
-  if (is_late && condition.keeps_pods && !condition.awaits_victims) {
+  if (is_late && condition.runs && condition.keeps_pods && !condition.awaits_victims) {
     terms.stage = kOverdue;
   } else if (since != 0 && !review.changed && profile.open_slots == config::OpenSlots::kPreempt) {
-    terms.stage = stage_of_preemption(slots, pods);
+    terms.stage = stage_of_preemption(slots, pods, condition.restarts);
+  }
+  if (condition.restarts) {
+    const std::vector<core::ObservedPod>& seen = slots.view().pods;
+    terms.moves_whole =
+        !pods.terminating &&
+        std::none_of(seen.begin(), seen.end(), std::mem_fn(&core::ObservedPod::has_own_nodes));
+    return terms;
   }
   const bool pods_start_singly =
       terms.stage == kOverdue || ingest::control_of(*slots.view().workload).has_stable_pods;

@@ -29,7 +29,8 @@ core::GangProgress progress_after(core::GangProgress progress, const core::Workl
                                   const SlotTracker& slots, const Census& pods);
 /// Fills in what follows from the gang's slots, pods and nodes.
 core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots, const Census& pods,
-                                 const core::GangProgress& progress);
+                                 const core::GangProgress& progress,
+                                 const config::Profile& profile);
 /// Returns the number of empty slots that each pod set can do without.
 std::vector<std::int64_t> idle_slots(const Mirror& mirror, const SlotTracker& slots);
 /// `now` is a wall time.

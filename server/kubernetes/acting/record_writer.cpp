@@ -31,7 +31,7 @@ bool RecordWriter::is_active(const core::Workload& workload) const {
 
 bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& status, Lane lane) {
   if (calls_.is_under_way(kRecordPurpose) && lane != Lane::kUrgent) return false;
-  const std::string rest = status_text(gang, status, term_, schema_has_ready_);
+  const std::string rest = status_text(gang, status, term_, schema_);
   const GangRecord* old = current();
   if (old != nullptr && !calls_.is_under_way(kRecordPurpose)) {
     const auto wanted = std::tie(old->version, status.admission, rest);
@@ -48,18 +48,15 @@ bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& stat
   const std::string text = with_admission(status, rest);
   Request request = write_record(*gang.workload, all, old, is_active(*gang.workload), text);
   request.lane = lane;
-  const auto answered = [this, text, admits = status.admission != nullptr](const Answer& answer) {
+  const auto answered = [this, text, admits = status.admission != nullptr,
+                         restarts = status.has_restarts()](const Answer& answer) {
     if (admits && (answer.rejected() || answer.code == 403)) {
       refusal_ = "its Gang cannot be written: " + answer.message;
       ++refusals_;
     }
     if (!answer.ok()) return;
     if (admits) forget_refusal();
-    if (current() != nullptr && current()->phase != "Finished" && current()->term == term_ &&
-        current()->ready.empty() && std::exchange(schema_has_ready_, false))
-      server::write_log(server::LogLevel::kWarning,
-                        "the installed definition of Gang lacks status.ready, so the column READY "
-                        "is missing: run `tessera update-crd`, and restart Tessera");
+    note_schema(restarts);
     // A schema that drops a field must not cause a busy loop.
     if (current() != nullptr && current()->status == text) {
       rewrites_ = {};
@@ -69,6 +66,21 @@ bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& stat
   };
   calls_.send(kRecordPurpose, {std::move(request), &gang_resource(), name_, false, answered});
   return false;
+}
+
+void RecordWriter::note_schema(bool sent_restarts) {
+  const GangRecord* stored = current();
+  if (stored == nullptr || stored->phase == "Finished" || stored->term != term_) return;
+  const auto warn = [](const std::string& lack) {
+    server::write_log(server::LogLevel::kWarning,
+                      "the installed definition of Gang lacks " + lack +
+                          ": run `tessera update-crd`, and restart Tessera");
+  };
+  if (stored->ready.empty() && std::exchange(schema_.has_ready, false))
+    warn("status.ready, so the column READY is missing");
+  if (sent_restarts && stored->has_admission && !stored->has_restarts &&
+      std::exchange(schema_.has_restarts, false))
+    warn("status.restarts, so a failover renews the time for restarts");
 }
 
 void RecordWriter::deactivate(const core::Workload& workload) {

@@ -15,7 +15,7 @@ class RecordWriter {
   RecordWriter(Name name, Leadership& shared, Calls& calls, Confirmation& confirmation)
       : name_(std::move(name)),
         term_(shared.term),
-        schema_has_ready_(shared.schema_has_ready),
+        schema_(shared.schema),
         inactive_records_(shared.inactive_records),
         mirror_(shared.mirror),
         calls_(calls),
@@ -42,10 +42,12 @@ class RecordWriter {
   static constexpr int kMostRefusals = 3;
 
   bool may_write();
+  /// Finds out from the Gang that was just written which fields its definition lacks.
+  void note_schema(bool sent_restarts);
 
   const Name name_;
   const std::int64_t term_;
-  bool& schema_has_ready_;
+  GangSchema& schema_;
   const std::vector<Name>& inactive_records_;
   const Mirror& mirror_;
   Calls& calls_;

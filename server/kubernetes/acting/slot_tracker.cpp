@@ -21,6 +21,17 @@ core::ShapePtr shape_on_own_nodes(const Pod& pod) {
   return shape;
 }
 
+/// Returns by pod set how many ranks no longer count as finished, or nothing if there are none.
+std::vector<std::int64_t> restarted_ranks(const core::WorkloadState& gang,
+                                          const core::GangFacts& now) {
+  if (finished_in(now) >= finished_in(gang.facts)) return {};
+  std::vector<std::int64_t> ranks;
+  for (const solver::PodSet& pods : gang.workload->gang.pod_sets)
+    ranks.push_back(std::max<std::int64_t>(
+        0, gang.facts.finished_of(pods.name).count - now.finished_of(pods.name).count));
+  return ranks;
+}
+
 }  // namespace
 
 void SlotTracker::note_pod(const std::string& name) {
@@ -79,6 +90,11 @@ void SlotTracker::start_over(const core::WorkloadState& gang, const core::Admiss
     view_.flavors.push_back(mirror_.queues().filter_of(each));
   view_.node_of = mirror_.nodes().by_host();
   view_.sheds = gang.shed != nullptr;
+  // A Job never runs a finished index again. Its count falls only when it is scaled up.
+  const bool may_restart_ranks = job != nullptr && job->control->completions == nullptr &&
+                                 mirror_.profile().open_slots != config::OpenSlots::kMove;
+  view_.restarted_ranks =
+      may_restart_ranks ? restarted_ranks(gang, facts_) : std::vector<std::int64_t>();
   view_.takes_turns = job == nullptr || !(job->control->has_stable_pods ||
                                           (job->completions.indexed && !job->completions.in_turns));
 }

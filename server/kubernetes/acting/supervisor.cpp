@@ -226,7 +226,8 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
 
   run_.progress.is_reclaimed = false;
   if (!slots_.result().opens) run_.openings = 0;
-  core::GangCondition condition = condition_of(mirror_, slots_, census_, run_.progress);
+  core::GangCondition condition =
+      condition_of(mirror_, slots_, census_, run_.progress, shared_.profile);
   condition.keeps_pods = condition.keeps_pods || !gang.facts.can_stop();
   condition.will_preempt = gang.reason == core::Reason::kPatience;
   condition.awaits_victims =
@@ -403,7 +404,8 @@ core::NextStep Supervisor::step_for(const core::GangCondition& condition) {
   const core::NextStep next =
       core::next_step(condition,
                       {shared_.settings.bind_timeout, profile.replacement_max_wait,
-                       profile.replacement_failure == config::ReplacementFailure::kEvict},
+                       profile.replacement_failure == config::ReplacementFailure::kEvict,
+                       profile.bounded_max_wait()},
                       now, run_.progress);
   // These two states also depend on other gangs and on nodes that the gang does not use.
   const bool is_damaged = condition.lacks_slots || condition.lacks_members;
@@ -456,7 +458,8 @@ Directive Supervisor::go_on(const core::WorkloadState& gang, const core::NextSte
       counts_as_ready(mirror_, gang, slots_, census_, only_batch_jobs))
     return {order_to(What::kStarted)};
   Directive out{.holds = true, .fence = pods_to_fence(slots_)};
-  out.releases = out.fence.empty() && (condition.runs || !census_.lacks_pods);
+  const bool can_start = !census_.lacks_pods && !(condition.restarts && condition.lacks_slots);
+  out.releases = out.fence.empty() && (condition.runs || can_start);
   if (next.step != GangStep::kRecall) return out;
   out.evict = census_.unbound;
   if (condition.unbound_on_broken_node) {

@@ -54,8 +54,9 @@ void open_broken_slots(const Mirror& mirror, const core::WorkloadState& gang,
   adoption.admission = std::make_shared<core::Admission>(core::with_slots(held, std::move(slots)));
   if (progress.size == 0) progress.size = held.pods();
   const Census pods = count_pods(tracker, mirror.nodes());
-  adoption.facts->repair = repair_terms(
-      tracker, pods, condition_of(mirror, tracker, pods, progress), progress, profile, now);
+  adoption.facts->repair =
+      repair_terms(tracker, pods, condition_of(mirror, tracker, pods, progress, profile), progress,
+                   profile, now);
 }
 
 void adopt_from_predecessors(const Mirror& mirror,
@@ -148,12 +149,15 @@ std::vector<core::GangOrder> adoptions(const Mirror& mirror,
         core::with_all_runs(*gang.workload, {}, *adoption.admission));
     if (complete_admission(mirror, gang, *held)) adoption.admission = held;
     adoption.reason = core::EvictionReason::kWithdrawn;
+    const core::GangProgress& progress = mirror.records().at(key).progress;
+    if ((released || progress.ran) && !adoption.shed &&
+        profile.open_slots != config::OpenSlots::kMove)
+      open_broken_slots(mirror, gang, *held, progress, profile, now, adoption);
+    const core::Admission& kept =
+        adoption.admission->has_open_slots() && !released ? *adoption.admission : *held;
     // A deposed leader may have written it after its successor gave the quota to another gang.
     adoption.evicting =
-        (!released && term < last_term) || !book(*held, members, mirror.nodes(), released, booked);
-    if (released && !adoption.shed && profile.open_slots != config::OpenSlots::kMove)
-      open_broken_slots(mirror, gang, *held, mirror.records().at(key).progress, profile, now,
-                        adoption);
+        (!released && term < last_term) || !book(kept, members, mirror.nodes(), released, booked);
   }
   adopt_from_predecessors(mirror, gangs, orders);
   return orders;

@@ -52,6 +52,23 @@ void read_progress(Value written, GangRecord& out) {
   out.max_exec_time = core::limit_of_seconds(written["maxExecTimeSeconds"].integer());
 }
 
+void read_restarts(Value written, core::GangProgress& out) {
+  const auto time = [&](const char* key) {
+    return std::max<std::int64_t>(0, ingest::parse_timestamp(written[key].text()).value_or(0));
+  };
+  out.since(core::Wait::kRestart) = time("since");
+  out.restart_time = core::limit_of_seconds(written["usedSeconds"].integer());
+  out.whole_since = time("wholeSince");
+}
+
+Json restarts_json(const core::GangProgress& progress) {
+  Json out{{"usedSeconds", (progress.restart_time + kSecond - 1) / kSecond}};
+  if (const std::int64_t since = progress.since(core::Wait::kRestart))
+    out["since"] = ingest::timestamp_text(since);
+  if (progress.whole_since != 0) out["wholeSince"] = ingest::timestamp_text(progress.whole_since);
+  return out;
+}
+
 Json progress_json(const GangStatus& status, const core::WorkloadState& gang) {
   Json out;
   for (std::size_t i = 0; i < core::kWaitNames.size(); ++i) {
@@ -103,6 +120,8 @@ GangRecord record_of(Value object) {
   out.terms = terms_in(status["admission"]);
   out.ready = status["ready"].text();
   read_progress(status["requeueState"]["progress"], out);
+  read_restarts(status["restarts"], out.progress);
+  out.has_restarts = status["restarts"].size() > 0;
   for (Value node = status["requeueState"]["suspectNodes"].first(); node; node = node.next())
     out.suspect_nodes.emplace_back(node.text());
   out.cluster_queue = status["admission"]["clusterQueue"].text();
@@ -125,7 +144,7 @@ Name record_name(const std::string& namespace_name, const core::Origin& origin) 
 }
 
 std::string status_text(const core::WorkloadState& gang, const GangStatus& status,
-                        std::int64_t term, bool has_ready) {
+                        std::int64_t term, GangSchema schema) {
   constexpr std::size_t kLongestMessage = 4096;
   Json out{{"phase", status.phase}, {"pods", gang.workload->total_pods()}, {"term", term}};
   if (!gang.workload->queue.empty()) out["queue"] = gang.workload->queue;
@@ -133,7 +152,9 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
   if (!status.message.empty()) out["message"] = status.message.substr(0, kLongestMessage);
   std::int64_t wanted = gang.workload->total_pods();
   for (const core::FinishedPods& each : gang.facts.finished) wanted -= each.count;
-  if (has_ready && !gang.finished())
+  if (schema.has_restarts && status.has_restarts())
+    out["restarts"] = restarts_json(status.progress);
+  if (schema.has_ready && !gang.finished())
     out["ready"] = std::to_string(status.ready) + "/" + std::to_string(wanted);
   if (status.racks > 0) out["racks"] = status.racks;
   if (gang.requeues > 0) {

@@ -29,7 +29,7 @@ struct GangRecord {
   std::optional<core::AdmittedTerms> terms;
   core::GangProgress progress;
   std::vector<std::string> suspect_nodes;
-  bool started = false;
+  bool started = false, has_restarts = false;
   std::int64_t term = 0, max_exec_time = 0, admitted_limit = 0;
   std::uint64_t seen = 0;  // Mirror::tick() when this version was read
 };
@@ -51,6 +51,9 @@ struct GangStatus {
   bool never_fits = false;   // The message says so.
   std::string profile = {};  // This is Summary::profile.
 
+  bool has_restarts() const {
+    return admission && (progress.since(core::Wait::kRestart) != 0 || progress.restart_time > 0);
+  }
   /// `clause` begins with its punctuation.
   void add_to_message(const std::string& clause) {
     if (!clause.empty() && message.ends_with('.')) message.pop_back();
@@ -58,10 +61,14 @@ struct GangStatus {
   }
 };
 
-/// Leaves the admission out, which can be large. `has_ready` is false for the schema of version
-/// 0.6.
+/// Says which of the newer fields of the status the installed definition of Gang has.
+struct GangSchema {
+  bool has_ready = true, has_restarts = true;
+};
+
+/// Leaves the admission out, which can be large.
 std::string status_text(const core::WorkloadState& gang, const GangStatus& status,
-                        std::int64_t term, bool has_ready = true);
+                        std::int64_t term, GangSchema schema = {});
 /// Adds the admission to a status_text().
 std::string with_admission(const GangStatus& status, const std::string& text);
 

@@ -28,8 +28,8 @@ bool is_admitted(const KueueWorkload* workload) {
 
 bool Mirror::configure(const server::Basis& basis) {
   nodes_.configure(basis.settings);
-  has_locks_ = basis.settings->profile_for().pod_constraints;
-  workloads_.configure(*basis.definitions, basis.settings->profile_for().hold);
+  profile_ = basis.settings->profile_for();
+  workloads_.configure(*basis.definitions, profile_.hold);
   yielding_.set_delegating(workloads_.has_delegated_queue());
   return queues_.set(basis.definitions);
 }

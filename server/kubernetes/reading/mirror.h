@@ -69,6 +69,7 @@ class Mirror : public ObjectSink {
   };
   using Budget = DisruptionBudget;
 
+  const config::Profile& profile() const { return profile_; }
   Mirror(Options options, Runtime& runtime, Feed& feed, Listener& listener)
       : options_(std::move(options)), runtime_(runtime), feed_(feed), listener_(listener) {}
 
@@ -176,7 +177,7 @@ class Mirror : public ObjectSink {
   void put_namespace(const std::string& name, reader::Value object);
   void put_node(const std::string& name, std::optional<topology::NodeRecord> node);
   Surroundings surroundings() {
-    return {volumes_, neighbors_, yielding_, options_.scheduler_name, has_locks_};
+    return {volumes_, neighbors_, yielding_, options_.scheduler_name, profile_.pod_constraints};
   }
   void add(Pod& pod);
   void remove(Pod& pod);
@@ -190,7 +191,8 @@ class Mirror : public ObjectSink {
   Feed& feed_;
   Listener& listener_;
   std::uint64_t tick_ = 0;
-  bool has_interfaces_ = false, has_locks_ = true;
+  config::Profile profile_;
+  bool has_interfaces_ = false;
   QueueCatalog queues_;
   Volumes volumes_;
   NodeRoom nodes_;
