@@ -56,7 +56,7 @@ enum class Protection : std::uint8_t {
   kUnlessReclaimed,  // Its pods can only be deleted, which is allowed to reclaim quota.
 };
 
-/// A disruption budget that covers ready pods of a gang.
+/// A disruption budget that an eviction of the gang would use.
 struct BudgetUse {
   std::string name;  // This is "namespace/name".
   std::int64_t allowed = 0, pods = 0;

@@ -194,11 +194,11 @@ std::vector<core::BudgetUse> budgets_of(const Mirror& mirror, const core::Worklo
                         suspendable_job(mirror, workload) != nullptr,
                         mirror.options().reclaim_ignores_budgets};
     for (const auto& [own, pod] : mirror.members(workload.uid)) {
-      if (!pod->runs() || !pod->ready || !budget.selector.matches(pod->labels)) continue;
-      ++use.pods;
+      if (!pod->runs() || !budget.covers(*pod)) continue;
       // The eviction API refuses every pod that has several budgets.
-      if (covered.contains(pod)) use.allowed = 0;
-      covered.insert(pod);
+      const bool has_other_budget = !covered.insert(pod).second;
+      if (has_other_budget) use.allowed = 0;
+      use.pods += has_other_budget || budget.guards(*pod) ? 1 : 0;
     }
     if (use.pods > 0) all.push_back(std::move(use));
   }

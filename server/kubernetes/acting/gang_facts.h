@@ -42,7 +42,7 @@ bool complete_admission(const Mirror& mirror, const core::WorkloadState& gang,
 /// Returns the present value of the label max-exec-time-seconds in nanoseconds, or 0.
 std::int64_t labeled_limit(const Mirror& mirror, const core::Workload& workload);
 
-/// Returns the disruption budgets that cover ready pods of the gang.
+/// Returns the disruption budgets that an eviction of the gang's pods would use.
 std::vector<core::BudgetUse> budgets_of(const Mirror& mirror, const core::Workload& workload);
 
 /// `admitted` is true if the gang has an admission or is about to take one over.

@@ -109,11 +109,10 @@ bool WorkloadWriter::mark_groups_scheduled(const Members& members) {
 void WorkloadWriter::evict(const Pod& pod) {
   const auto& budgets = shared_.mirror.budgets(pod.name.namespace_name);
   const auto forbids = [&](const auto& each) {
-    return each.second.allowed <= 0 && each.second.selector.matches(pod.labels);
+    return each.second.allowed <= 0 && each.second.guards(pod);
   };
   // After one refusal, it waits until the budget changes.
-  if (!outcome_.stop_refusal.empty() && pod.ready &&
-      std::any_of(budgets.begin(), budgets.end(), forbids))
+  if (!outcome_.stop_refusal.empty() && std::any_of(budgets.begin(), budgets.end(), forbids))
     return;
   if (pod.runs() && may_send(pod.uid, pod.seen))
     calls_.send(pod.uid, {evict_request(pod), &pod_resource(), pod.name, true,

@@ -82,8 +82,7 @@ void Mirror::put_unstored(const Resource& resource, const Name& name, Value obje
   }
   if (resource.kind != "PodDisruptionBudget")
     return read_again(volumes_.put(resource, name, object));
-  const Budget budget{PodSelector(object["spec"]["selector"]),
-                      object["status"]["disruptionsAllowed"].integer().value_or(0)};
+  const Budget budget = Budget::of(object);
   std::map<std::string, Budget>& all = budgets_[name.namespace_name];
   if (std::exchange(all[name.name], budget) != budget) listener_.on_namespace(name.namespace_name);
   if (!object) all.erase(name.name);

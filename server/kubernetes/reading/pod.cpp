@@ -41,7 +41,6 @@ void read_managed(Value object, Pod& pod) {
     if (owner["controller"].text() == "true") pod.controller = owner["uid"].text();
   }
   if (!pod.released()) return;
-  pod.started = status["phase"].text() == "Running";
   pod.rejected = has_ended(object) && is_reason_of_rejection(status["reason"].text());
   pod.record = annotations[kGangAnnotation].text();
   pod.charge = {std::string(annotations[ingest::annotation::kClusterQueue].text()),
@@ -160,6 +159,7 @@ Pod pod_of(const Name& name, Value object, const std::string& scheduler_name, Ku
   follow_predecessors(object, scheduler_name, kueue, pod);
   if (pod.managed) read_managed(object, pod);
   if (!pod.managed && pod.terminating) pod.workload = kueue_workload_of(object);
+  pod.started = object["status"]["phase"].text() == "Running";
   pod.ready = ingest::condition_is_true(object["status"], "Ready");
   if ((pod.managed || pod.awaits_workload) && !pod.released()) read_unreleased(object, pod);
   return pod;

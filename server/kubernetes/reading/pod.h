@@ -41,6 +41,7 @@ struct Pod {
   std::int64_t ends_at = 0;  // The grace period of a terminating pod ends at this wall time.
   std::string node;          // that it is bound or restricted to; empty: it is not released
   bool bound = false, terminating = false, ready = false;
+  bool started = false;  // Its phase is Running.
 
   bool managed = false;  // Tessera schedules it
   bool gated = false;    // it has Tessera's gate
@@ -66,7 +67,6 @@ struct Pod {
   std::string
       trouble;  // It says why a released pod is not bound, or why a container does not start.
   std::string controller;  // This is its uid.
-  bool started = false;    // Its phase is Running.
   bool rejected = false;   // Its kubelet has failed it at admission.
   bool can_succeed = false;
 

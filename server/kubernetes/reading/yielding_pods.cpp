@@ -17,6 +17,14 @@ bool belongs_to_its_node(reader::Value metadata) {
 
 }  // namespace
 
+DisruptionBudget DisruptionBudget::of(reader::Value object) {
+  const auto count = [&](const char* key) { return object["status"][key].integer().value_or(0); };
+  const bool is_met =
+      count("desiredHealthy") > 0 && count("currentHealthy") >= count("desiredHealthy");
+  return {PodSelector(object["spec"]["selector"]), count("disruptionsAllowed"),
+          !is_met && object["spec"]["unhealthyPodEvictionPolicy"].text() != "AlwaysAllow"};
+}
+
 bool YieldingPods::is_candidate(const Pod& pod, reader::Value object) const {
   if (pod.priority >= threshold_ || pod.managed || pod.binds || !pod.bound || has_ended(object))
     return false;
@@ -100,10 +108,11 @@ bool YieldingPods::is_unprotected(const Candidate& each) const {
 std::vector<const DisruptionBudget*> YieldingPods::budgets_of(const Pod& pod) const {
   std::vector<const DisruptionBudget*> covering;
   const auto all = ports_.budgets.find(pod.name.namespace_name);
-  if (all == ports_.budgets.end() || !pod.ready || pod.terminating) return covering;
+  if (all == ports_.budgets.end()) return covering;
   for (const auto& [name, budget] : all->second) {
-    if (budget.selector.matches(pod.labels)) covering.push_back(&budget);
+    if (budget.covers(pod)) covering.push_back(&budget);
   }
+  if (covering.size() == 1 && !covering[0]->guards(pod)) covering.clear();
   return covering;
 }
 

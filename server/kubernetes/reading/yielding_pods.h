@@ -16,6 +16,16 @@ namespace tessera::kubernetes {
 struct DisruptionBudget {
   PodSelector selector;
   std::int64_t allowed = 0;
+  bool guards_unready = false;  // A pod that runs but is not ready needs a disruption too.
+
+  /// An absent value gives a budget that selects nothing.
+  static DisruptionBudget of(reader::Value object);
+  /// Returns true if the API server looks at this budget when the pod is evicted.
+  bool covers(const Pod& pod) const {
+    return (pod.started || pod.ready) && !pod.terminating && selector.matches(pod.labels);
+  }
+  /// Returns true if the eviction of the pod needs one of the allowed disruptions.
+  bool guards(const Pod& pod) const { return (pod.ready || guards_unready) && covers(pod); }
   friend bool operator==(const DisruptionBudget&, const DisruptionBudget&) = default;
 };
 using BudgetsByNamespace = std::unordered_map<std::string, std::map<std::string, DisruptionBudget>>;
