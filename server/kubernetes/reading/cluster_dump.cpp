@@ -107,6 +107,11 @@ Dumped dump_resource(ApiServer& api, const Resource& resource, Records& records,
   do {
     Answer answer = call_patiently(api, list_request(resource, after));
     reader::Document page;
+    // After a slow list has expired, the API server offers the rest as it is now.
+    if (answer.code == 410 && live::read_shallow(answer.body, page)) {
+      if (const std::string_view rest = page.root()["metadata"]["continue"].text(); !rest.empty())
+        answer = call_patiently(api, list_request(resource, rest));
+    }
     if (answer.ok() && !live::read_shallow(answer.body, page))
       answer = {0, "", "the list is malformed"};
     if (!answer.ok()) return tl::unexpected(std::move(answer));

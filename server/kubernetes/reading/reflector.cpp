@@ -6,10 +6,14 @@
 #include "server/http/curl_setup.h"
 #include "server/kubernetes/reading/discovery.h"
 #include "server/objects/canonical_text.h"
+#include "server/service/log.h"
 #include "topology/nodes/integer.h"
 
 namespace tessera::kubernetes {
 namespace {
+
+/// A kind counts as failing once this many of its lists in a row have expired.
+constexpr int kMostExpiredLists = 2;
 
 /// The versions of one resource are numbers that grow.
 std::uint64_t version_number(std::string_view version) {
@@ -48,7 +52,8 @@ struct Reflector::Page {
   std::vector<std::pair<reader::Value, Prepared>> items = {};
 
   void read(const Resource& resource, const ObjectSink& sink) {
-    const bool is_good = answer.ok() && live::read_shallow(std::move(answer.body), document);
+    const bool is_good =
+        (answer.ok() || answer.code == 410) && live::read_shallow(std::move(answer.body), document);
     if (!is_good) return document.clear();
     const reader::Value all = document.root()["items"];
     items.reserve(all.size());
@@ -58,23 +63,25 @@ struct Reflector::Page {
 };
 
 template <class Function>
-auto Reflector::guarded(Function call) {
-  return [weak = weak_from_this(), epoch = epoch_, call = std::move(call)](auto&&... arguments) {
-    if (const auto self = weak.lock(); self && self->epoch_ == epoch) call(arguments...);
+auto Reflector::guarded(const Requests& requests, Function call) {
+  return [weak = weak_from_this(), &requests, epoch = requests.epoch,
+          call = std::move(call)](auto&&... arguments) {
+    if (const auto self = weak.lock(); self && requests.epoch == epoch) call(arguments...);
   };
 }
 
-void Reflector::interrupt() {
-  ++epoch_;
-  unread_.clear();
+void Reflector::interrupt(Requests& requests) {
+  ++requests.epoch;
+  if (requests.open != 0) ports_.api.cancel(std::exchange(requests.open, 0));
+  if (&requests == &watch_) return unread_.clear();
   pages_.clear();
   next_token_.clear();
-  if (request_ != 0) ports_.api.cancel(std::exchange(request_, 0));
 }
 
-void Reflector::later(const Answer& failure, std::function<void()> call) {
-  interrupt();
-  ports_.actor->post_after(backoff_.next(ports_.runtime, failure), guarded(std::move(call)));
+void Reflector::later(Requests& requests, const Answer& failure, std::function<void()> call) {
+  interrupt(requests);
+  ports_.actor->post_after(requests.backoff.next(ports_.runtime, failure),
+                           guarded(requests, std::move(call)));
 }
 
 void Reflector::set_state(State state) {
@@ -88,18 +95,19 @@ void Reflector::list() {
 
 void Reflector::catch_up() {
   constexpr std::size_t kFewPages = 8;  // These arrive sooner than a bookmark.
-  if (complete_list_ != lists_ || known_.size() <= kFewPages * page_size_) return list();
+  if (is_listing() || known_.size() <= kFewPages * page_size_) return list();
   interrupt();
   state_ = State::kListing;
   Request request{"list", resource_.name(), resource_.path() + "?limit=1"};
   request.lane = Lane::kUnlimited;
   request.timeout = 10 * kSecond;
-  request_ = ports_.api.send(std::move(request), ports_.actor,
-                             guarded([this](Answer& answer) { take_current_version(answer); }));
+  list_.open =
+      ports_.api.send(std::move(request), ports_.actor,
+                      guarded(list_, [this](Answer& answer) { take_current_version(answer); }));
 }
 
 void Reflector::take_current_version(Answer& answer) {
-  request_ = 0;
+  list_.open = 0;
   const bool is_read = answer.ok() && live::read_shallow(std::move(answer.body), document_);
   const std::uint64_t current = is_read ? version_of(document_.root()) : 0;
   // Versions go back if etcd is restored from a backup.
@@ -120,6 +128,7 @@ void Reflector::restart_list() {
   awaited_version_.reset();
   if (!version_.empty()) ports_.relisted(resource_);
   ++lists_;
+  deleted_.clear();
   ask_page("");
 }
 
@@ -134,9 +143,9 @@ void Reflector::ask_page(const std::string& after) {
   Request request = list_request(resource_, after);
   request.lane = Lane::kUnlimited;
   ask_for_less(resource_, "PartialObjectMetadataList", request);
-  request_ =
-      ports_.api.send(std::move(request), ports_.actor,
-                      guarded([this, after](Answer& answer) { receive_page(after, answer); }));
+  list_.open = ports_.api.send(
+      std::move(request), ports_.actor,
+      guarded(list_, [this, after](Answer& answer) { receive_page(after, answer); }));
 }
 
 /// The server sends the next page while earlier ones are read. Their number bounds the memory.
@@ -144,16 +153,16 @@ void Reflector::ask_next_page() {
   constexpr std::size_t kMostPages = 3;
   if (next_token_.empty() || pages_.size() >= kMostPages) return;
   ports_.sink.when_ready(
-      guarded([this, token = std::exchange(next_token_, {})] { ask_page(token); }));
+      guarded(list_, [this, token = std::exchange(next_token_, {})] { ask_page(token); }));
 }
 
 void Reflector::receive_page(const std::string& after, Answer& answer) {
-  request_ = 0;
+  list_.open = 0;
   next_token_ = answer.ok() ? token_before_items(answer.body) : "";
   auto page = pages_.emplace_back(
       std::make_shared<Page>(Page{after, std::move(answer), !next_token_.empty()}));
   ask_next_page();
-  const auto done = guarded([this, &own = *page] {
+  const auto done = guarded(list_, [this, &own = *page] {
     own.is_read = true;
     take_pages();
   });
@@ -173,28 +182,58 @@ void Reflector::take_pages() {
 }
 
 void Reflector::take_page(Page& page) {
-  if (page.answer.code == 410) return later(page.answer, [this] { restart_list(); });
+  if (page.answer.code == 410) return go_on_after_expiry(page);
   const reader::Value metadata = page.document.root()["metadata"];
   if (metadata["resourceVersion"].text().empty()) {
-    later(page.answer, [this, after = page.after] { ask_page(after); });
+    later(list_, page.answer, [this, after = page.after] { ask_page(after); });
     return note_failed_list(page.answer);
   }
   failed_lists_ = 0;
-  failure_.clear();
+  list_.backoff = {};
+  if (expired_lists_ < kMostExpiredLists) failure_.clear();
   heard_at_ = ports_.runtime.now();
   const std::string_view next = metadata["continue"].text();
   if (!next.empty()) page_size_ = page.items.size();
   if (!page.has_early_token) next_token_ = next;
   ask_next_page();
-  for (auto& [item, prepared] : page.items) {
-    const Name name = name_of(item);
-    Known& known = known_[name.key()];
-    // The answer to a write may have overtaken this list.
-    if (known.list != lists_ || known.version < version_of(item))
-      put(name, item, known, std::move(prepared));
-    known.listed = true;
+  for (auto& [item, prepared] : page.items) take_item(item, std::move(prepared));
+  if (page.after.empty()) {
+    version_ = metadata["resourceVersion"].text();
+    list_version_ = version_number(version_);
+    watch();
   }
-  if (next.empty()) end_list(metadata["resourceVersion"].text());
+  if (next.empty()) end_list();
+}
+
+/// The watch, or the answer to a write, may have overtaken the list.
+void Reflector::take_item(reader::Value item, Prepared&& prepared) {
+  const Name name = name_of(item);
+  std::string key = name.key();
+  if (const auto gone = deleted_.find(key);
+      gone != deleted_.end() && gone->second >= version_of(item))
+    return;
+  Known& known = known_[std::move(key)];
+  if (known.list != lists_ || known.version < version_of(item))
+    put(name, item, known, std::move(prepared));
+  known.listed = true;
+}
+
+/// The API server offers a token for the rest of the list as it is now. The watch has the changes
+/// since the first page.
+void Reflector::go_on_after_expiry(const Page& page) {
+  const std::string token(page.document.root()["metadata"]["continue"].text());
+  if (!token.empty() && !page.after.empty()) {
+    if (std::exchange(continued_list_, lists_) != lists_)
+      server::write_log(
+          server::LogLevel::kWarning,
+          "the list of " + resource_.name() +
+              " is so slow that its snapshot has expired, so it continues with newer pages");
+    return later(list_, page.answer, [this, token] { ask_page(token); });
+  }
+  later(list_, page.answer, [this] { restart_list(); });
+  if (++expired_lists_ < kMostExpiredLists) return;
+  failure_ = "each list expires before its last page";
+  set_state(State::kUnavailable);
 }
 
 void Reflector::note_failed_list(const Answer& answer) {
@@ -209,17 +248,17 @@ void Reflector::note_failed_list(const Answer& answer) {
   set_state(State::kUnavailable);
 }
 
-void Reflector::end_list(std::string_view version) {
+void Reflector::end_list() {
   complete_list_ = lists_;
-  version_ = version;
+  expired_lists_ = 0;
+  failure_.clear();
+  deleted_.clear();
   std::erase_if(known_, [&](const auto& each) {
-    if (each.second.list == lists_ &&
-        (each.second.listed || each.second.version > version_number(version_)))
+    if (each.second.list == lists_ && (each.second.listed || each.second.version > list_version_))
       return false;
     ports_.sink.erase(resource_, Name::of_key(each.first));
     return true;
   });
-  watch();
   set_state(State::kListed);
 }
 
@@ -234,43 +273,47 @@ void Reflector::watch() {
   request.lane = Lane::kUnlimited;
   request.timeout = (seconds + 10) * kSecond;  // a dead connection looks like a quiet one
   ask_for_less(resource_, "PartialObjectMetadata", request);
-  request.pieces = [actor = ports_.actor, take = guarded([this](const auto& bytes) {
+  request.pieces = [actor = ports_.actor, take = guarded(watch_, [this](const auto& bytes) {
                                             take_bytes(bytes);
                                           })](std::string_view piece) {
     actor->post([take, bytes = std::string(piece)] { take(bytes); });
   };
-  request_ = ports_.api.send(std::move(request), ports_.actor,
-                             guarded([this, began, seconds, from = version_](Answer& answer) {
-                               end_watch(answer, ports_.runtime.now() - began, seconds * kSecond,
-                                         version_ != from);
-                             }));
+  watch_.open = ports_.api.send(
+      std::move(request), ports_.actor,
+      guarded(watch_, [this, began, seconds, from = version_](Answer& answer) {
+        end_watch(answer, ports_.runtime.now() - began, seconds * kSecond, version_ != from);
+      }));
 }
 
 /// `asked` is the time after which the server should have ended the watch.
 void Reflector::end_watch(const Answer& answer, std::int64_t lasted, std::int64_t asked,
                           bool has_advanced) {
-  request_ = 0;
+  watch_.open = 0;
   if (awaited_version_ && !has_advanced) return restart_list();
   if (lasted > std::min(10 * kSecond, asked / 2)) {
-    backoff_ = {};
+    watch_.backoff = {};
     if (answer.ok()) {
       heard_at_ = ports_.runtime.now();
-      interrupt();
+      interrupt(watch_);
       return watch();
     }
   }
   // After any other failure, lists keep the objects current even if no watch ever works.
   const bool resumes = answer.ok() || answer.code == 401 || answer.code == 429 || answer.code == 0;
-  const bool lists = !resumes || lasted >= asked || age() > 2 * asked;
-  later(answer, [this, lists] { lists ? restart_list() : watch(); });
+  retry_watch(answer, !resumes || lasted >= asked || age() > 2 * asked);
+}
+
+/// A list that is under way must end, so the watch is tried again until it has.
+void Reflector::retry_watch(const Answer& failure, bool needs_list) {
+  later(watch_, failure,
+        [this, needs_list] { needs_list && !is_listing() ? restart_list() : watch(); });
 }
 
 void Reflector::take_bytes(const std::string& bytes) {
   std::size_t from = 0;
   for (std::size_t end = 0; (end = bytes.find('\n', from)) != std::string::npos; from = end + 1) {
     unread_.append(bytes, from, end - from);
-    if (!unread_.empty() && !take_event(std::exchange(unread_, {})))
-      return later({}, [this] { restart_list(); });
+    if (!unread_.empty() && !take_event(std::exchange(unread_, {}))) return retry_watch({}, true);
   }
   unread_.append(bytes, from);
   check_caught_up();
@@ -285,14 +328,17 @@ bool Reflector::take_event(std::string line) {
   if (type == "ERROR" || version.empty()) return false;
   version_ = version;
   heard_at_ = ports_.runtime.now();
-  backoff_ = {};
+  watch_.backoff = {};
   if (type == "BOOKMARK") return true;
   const Name name = name_of(object);
   const auto known = known_.find(name.key());
-  if (known != known_.end() && known->second.version > version_of(object)) return true;
+  // The versions of an earlier list say nothing, because they go back if etcd is restored.
+  const bool is_current = known != known_.end() && known->second.list == lists_;
+  if (is_current && known->second.version > version_of(object)) return true;
   if (type == "DELETED") {
+    if (is_listing()) deleted_[name.key()] = version_of(object);
     if (known != known_.end()) known_.erase(known), ports_.sink.erase(resource_, name);
-  } else if (known == known_.end() || known->second.version != version_of(object) ||
+  } else if (!is_current || known->second.version != version_of(object) ||
              version_of(object) == 0) {
     put(name, object);
   }

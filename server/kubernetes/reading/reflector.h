@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reflector: lists and watches one resource, and tells a sink of each object that changes or goes.
 //
+// The watch begins with the first page of a list, so a list that outlasts its snapshot can go on
+// with newer pages, and still misses no change.
+//
 // Answers to writes count at once too. An object is never told in an older version than before,
 // unless a new list says so. All calls come from actors that share a thread.
 #pragma once
@@ -54,7 +57,8 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
 
   const Resource& resource() const { return resource_; }
   State state() const { return state_; }
-  /// Returns true from the time that it becomes unavailable until it gets a page again.
+  /// Returns true from the time that it becomes unavailable until it gets a page again. If its
+  /// lists keep expiring, that lasts until one ends.
   bool is_failing() const { return !failure_.empty(); }
   const std::string& failure() const { return failure_; }
   /// Returns true if it fails because the kind is forbidden or not served, which can last.
@@ -62,7 +66,7 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
   std::size_t size() const { return known_.size(); }
   /// Returns the time since the server last sent a page or an event, or ended a watch normally.
   std::int64_t age() const { return ports_.runtime.now() - heard_at_; }
-  /// Lists from the first page, and then watches.
+  /// Lists from the first page, and watches.
   void list();
   /// The same in another version of the resource. The objects stay meanwhile.
   void list_as(Resource resource) { resource_ = std::move(resource), list(); }
@@ -88,24 +92,34 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
   };
 
   struct Page;
+  /// The requests of the list, or those of the watch. At most one is under way.
+  struct Requests {
+    std::uint64_t epoch = 0, open = 0;
+    Backoff backoff;
+  };
 
-  void interrupt();
-  /// `call` runs only while the present list or watch goes on.
+  bool is_listing() const { return complete_list_ != lists_; }
+  void interrupt(Requests& requests);
+  void interrupt() { interrupt(list_), interrupt(watch_); }
+  /// `call` runs only if the requests have not been interrupted meanwhile.
   template <class Function>
-  auto guarded(Function call);
-  void later(const Answer& failure, std::function<void()> call);
+  auto guarded(const Requests& requests, Function call);
+  void later(Requests& requests, const Answer& failure, std::function<void()> call);
   void restart_list();
   void ask_page(const std::string& after);
   void ask_next_page();
   void receive_page(const std::string& after, Answer& answer);
   void take_pages();
   void take_page(Page& page);
-  void end_list(std::string_view version);
+  void take_item(reader::Value item, Prepared&& prepared);
+  void go_on_after_expiry(const Page& page);
+  void end_list();
   void note_failed_list(const Answer& answer);
   void watch();
   void take_current_version(Answer& answer);
   void check_caught_up();
   void end_watch(const Answer& answer, std::int64_t lasted, std::int64_t asked, bool has_advanced);
+  void retry_watch(const Answer& failure, bool needs_list);
   void take_bytes(const std::string& bytes);
   bool take_event(std::string line);
   void put(const Name& name, reader::Value object);
@@ -118,14 +132,18 @@ class Reflector : public std::enable_shared_from_this<Reflector> {
   std::unordered_map<std::string, Known> known_;  // by Name::key()
   std::string version_;                           // up to which all changes are known
   std::uint32_t lists_ = 0;
-  std::uint64_t epoch_ = 0, request_ = 0;
+  Requests list_, watch_;
+  std::uint64_t list_version_ = 0;  // This is the version of the first page of the last list.
+  /// These are the versions of the deletions that the watch has shown during the present list.
+  std::unordered_map<std::string, std::uint64_t> deleted_;
   std::uint32_t complete_list_ = 0;  // This is the number of the last list that has ended.
   std::size_t page_size_ = 500;      // A server may send smaller pages than it is asked for.
   std::optional<std::uint64_t> awaited_version_;  // catch_up() waits for this.
   std::deque<std::shared_ptr<Page>> pages_;       // These have arrived, and are taken in order.
   std::string next_token_;  // This names a page that has not been asked for yet.
-  Backoff backoff_;
-  int failed_lists_ = 0;  // in a row
+  int failed_lists_ = 0;    // in a row
+  int expired_lists_ = 0;   // This many in a row could not go on after their snapshot had expired.
+  std::uint32_t continued_list_ = 0;  // This is the last list that could.
   std::string failure_;
   bool denied_ = false;
   std::int64_t asked_at_ = 0, heard_at_ = ports_.runtime.now();
