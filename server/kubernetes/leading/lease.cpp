@@ -13,6 +13,8 @@
 
 namespace tessera::kubernetes {
 
+constexpr const char* kUnsavedUseAnnotation = "tessera.dev/use-unsaved-since";
+
 Lease::Lease(const config::ServerSettings& settings, Ports ports)
     : settings_(settings), identity_(ports.runtime.identity()), ports_(std::move(ports)) {}
 
@@ -45,6 +47,9 @@ Request Lease::write_request(const Seen& old, const std::string& holder) const {
   // `tessera delegate` learns from this whether a leader would decide for the queue.
   lease["metadata"]["annotations"][core::kDelegationMark] =
       settings_.suspended_jobs == "Manage" ? "" : settings_.scheduler_name;
+  lease["metadata"]["annotations"].erase(kUnsavedUseAnnotation);
+  if (const std::int64_t since = unsaved_use_since_)
+    lease["metadata"]["annotations"][kUnsavedUseAnnotation] = ingest::timestamp_text(since);
   api::Json& spec = lease["spec"];
   spec["holderIdentity"] = holder;
   spec["leaseDurationSeconds"] =
@@ -72,10 +77,16 @@ void Lease::read() {
 }
 
 void Lease::write(const std::string& holder) {
-  if (!term_ && seen_.holder != identity_)
-    earlier_renewal_ =
-        ingest::parse_timestamp(api::text_at(api::json_of(seen_.text), "spec.renewTime"))
+  if (!term_ && seen_.holder != identity_) {
+    const api::Json lease = api::json_of(seen_.text);
+    const api::Json& notes = api::at(lease, "metadata.annotations");
+    const bool has_note =
+        notes.contains(kUnsavedUseAnnotation) && notes[kUnsavedUseAnnotation].is_string();
+    earlier_use_end_ =
+        ingest::parse_timestamp(has_note ? notes[kUnsavedUseAnnotation].get<std::string>()
+                                         : api::text_at(lease, "spec.renewTime"))
             .value_or(0);
+  }
   ports_.api.send(write_request(seen_, holder), ports_.actor,
                   [this, sent = ports_.runtime.now()](Answer& answer) { hear(answer, sent); });
 }

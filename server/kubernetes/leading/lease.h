@@ -40,8 +40,12 @@ class Lease {
   bool is_held() const { return ports_.runtime.now() < held_until_; }
   /// Returns the holder that was seen last.
   std::string holder() const;
-  /// Returns the wall time at which the last leader before this one renewed the Lease, or 0.
-  std::int64_t earlier_renewal() const { return earlier_renewal_; }
+  /// Returns the wall time until which the last leader before this one led with a stored ledger of
+  /// use that was up to date, or 0.
+  std::int64_t earlier_use_end() const { return earlier_use_end_; }
+  /// Each renewal notes that the stored ledger has been out of date since that wall time. 0 ends
+  /// that.
+  void note_unsaved_use(std::int64_t since) { unsaved_use_since_ = since; }
   /// Calls `confirmed` once a GET that is sent after this call has shown that this process leads.
   /// One GET serves all who wait.
   void confirm(std::function<void()> confirmed);
@@ -71,7 +75,7 @@ class Lease {
   const config::ServerSettings settings_;
   const std::string identity_;
   const Ports ports_;
-  std::atomic<std::int64_t> held_until_ = INT64_MIN, earlier_renewal_ = 0;
+  std::atomic<std::int64_t> held_until_ = INT64_MIN, earlier_use_end_ = 0, unsaved_use_since_ = 0;
   mutable std::mutex mutex_;  // for writing seen_, and for reading it on other threads
   Seen seen_;
   std::int64_t changed_ = 0;          // steady time at which that version was first seen

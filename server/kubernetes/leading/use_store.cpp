@@ -40,6 +40,7 @@ Request UseStore::request(const char* verb, std::string body) const {
 
 void UseStore::tick() {
   const bool loads = phase_ == Phase::kFirstRead || phase_ == Phase::kUnread;
+  if (has_news() && unsaved_since_ == 0) unsaved_since_ = ports_.runtime.wall_time();
   if (!settings_ || !(loads || has_news()) || ports_.runtime.now() < next_try_) return;
   next_try_ = INT64_MAX;
   ports_.api.send(request("get"), ports_.actor,
@@ -62,7 +63,7 @@ void UseStore::load(const Answer& answer) {
   if (stored && stored->term > term_) accept_higher_term(stored->term);
   if (!stored || stored->record.entries.empty()) return ports_.read(nullptr);
   // Nothing is known about the terms of leaders that wrote no ledger.
-  const std::int64_t led_until = stored->term == term_ - 1 ? ports_.lease.earlier_renewal() : 0;
+  const std::int64_t led_until = stored->term == term_ - 1 ? ports_.lease.earlier_use_end() : 0;
   stored->record.resumes_at = std::min(now, std::max(stored->record.last_event, led_until));
   phase_ = Phase::kInheriting;
   ports_.read(std::make_shared<core::UseRecord>(std::move(stored->record)));
@@ -92,7 +93,7 @@ void UseStore::write(const Answer& read) {
   std::optional<Request> update = write_request(read);
   if (!update) return finish(read);
   ports_.api.send(*std::move(update), ports_.actor, [this, sent = changes_](Answer& answer) {
-    if (answer.ok()) written_ = sent;
+    if (answer.ok()) std::tie(written_, unsaved_since_) = std::pair(sent, 0);
     finish(answer);
   });
 }
@@ -103,6 +104,8 @@ void UseStore::finish(const Answer& answer) {
     server::write_log(server::LogLevel::kWarning,
                       "the past use of queues is not stored in " + path_ + ": " + answer.message);
   last_code_ = answer.code;
+  // The next leader would otherwise charge the stored amounts until the last renewal.
+  ports_.lease.note_unsaved_use(answer.ok() ? 0 : unsaved_since_);
 }
 
 void UseStore::flush(ApiClient& api) {

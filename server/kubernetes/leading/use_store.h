@@ -65,6 +65,7 @@ class UseStore {
   std::int64_t inherited_term_ = 0;  // It is a term above `term_` that may be overwritten.
   std::uint64_t changes_ = 1, written_ = 0;
   std::int64_t next_try_ = INT64_MIN;  // It is a steady time, and INT64_MAX during a request.
+  std::int64_t unsaved_since_ = 0;     // A write has been due since this wall time, or it is 0.
   int last_code_ = 200;
 };
 
