@@ -92,10 +92,19 @@ std::vector<const Pod*> pods_to_fence(const SlotTracker& slots) {
   return pods;
 }
 
+constexpr std::int64_t kLongestPause = 3600 * kSecond;
+
+/// Counts a refusal, and returns how many came before it. They are forgotten once the pause after
+/// the last one has been over for as long as the longest pause.
+std::int64_t count_refusal(int& refusals, std::int64_t pause_ended, std::int64_t now) {
+  if (now - pause_ended > kLongestPause) refusals = 0;
+  return refusals++;
+}
+
 /// Returns `first`, doubled that many times, but at most an hour.
 std::int64_t doubled(std::int64_t first, std::int64_t times) {
-  return std::min(3600 * kSecond, topology::saturating_mul(
-                                      first, std::int64_t{1} << std::min<std::int64_t>(times, 42)));
+  return std::min(kLongestPause, topology::saturating_mul(
+                                     first, std::int64_t{1} << std::min<std::int64_t>(times, 42)));
 }
 
 bool is_any_broken(const SlotTracker& slots) {
@@ -183,7 +192,9 @@ core::GangFacts Supervisor::waiting_facts(const core::WorkloadState& gang) const
 core::GangOrder Supervisor::back_off(const core::WorkloadState& gang) {
   // The refusals for several victims of one preemption count once.
   if (calls_.now() >= preempts_from_)
-    preempts_from_ = calls_.now() + doubled(10 * kSecond, std::int64_t{2} * refused_preemptions_++);
+    preempts_from_ = calls_.now() +
+                     doubled(10 * kSecond,
+                             2 * count_refusal(refused_preemptions_, preempts_from_, calls_.now()));
   core::GangOrder report = report_of(gang.facts);
   forbid_preemption(*report.facts);
   return report;
@@ -555,7 +566,9 @@ Directive Supervisor::cancellation(const core::WorkloadState& gang, bool was_blo
   core::GangOrder order = order_to(What::kCancel);
   order.facts.emplace(gang.facts).budgets = budgets_of(mirror_, *gang.workload);
   if (was_blocked) {
-    spared_until_ = calls_.now() + doubled(4 * shared_.settings.bind_timeout, blocked_evictions_++);
+    spared_until_ =
+        calls_.now() + doubled(4 * shared_.settings.bind_timeout,
+                               count_refusal(blocked_evictions_, spared_until_, calls_.now()));
     order.facts->protection = core::Protection::kFull;
   }
   return {std::move(order)};
