@@ -43,8 +43,16 @@ class Connector::State : public Mirror::Listener {
                  "starts outside its gang's placement: leave that gate to Tessera"});
     actor_->post([this] { send_events(); });
   }
-  void on_quiet_watch(const Pod& pod) override {
-    if (lease_.is_held()) ports_.api.send(fence_request(pod, term_), [](const Answer&) {});
+  /// Only a replica that does not know its own pod writes to that of a tenant.
+  void on_quiet_watch(const Pod* scheduled) override {
+    if (!lease_.is_held()) return;
+    if (!settings_.labelled_pod.empty()) {
+      ports_.api.send(
+          touch_request(Name::of_key(settings_.labelled_pod), term_, ports_.runtime.wall_time()),
+          [](const Answer&) {});
+    } else if (scheduled != nullptr) {
+      ports_.api.send(fence_request(*scheduled, term_), [](const Answer&) {});
+    }
   }
   void on_namespace(const std::string& namespace_name) override {
     gangs_.wake_namespace(namespace_name);

@@ -50,12 +50,10 @@ spec:
         - --mode={{ .Values.mode }}
         - --config=/etc/tessera/config.yaml
         - --data-dir=/var/lib/tessera/data
-        {{- if (.Values.page).enabled }}
         - --label-pod={{ .Release.Namespace }}/$(POD_NAME)
         env:
         - name: POD_NAME
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
-        {{- end }}
         ports:
         - name: metrics
           containerPort: {{ .Values.config.server.metricsAddress | splitList ":" | last }}

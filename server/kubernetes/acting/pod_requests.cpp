@@ -79,6 +79,13 @@ Request fence_request(const Pod& pod, std::int64_t term) {
                 kMergePatch);
 }
 
+Request touch_request(const Name& pod, std::int64_t term, std::int64_t wall_time) {
+  const std::string value = std::to_string(term) + "." + std::to_string(wall_time);
+  return {"patch", "pods", pod_resource().path(pod.namespace_name, pod.name),
+          api::text_of({{"metadata", {{"annotations", {{kFenceAnnotation, value}}}}}}),
+          kMergePatch};
+}
+
 Request evict_request(const Pod& pod) {
   return to_pod("create", pod, "/eviction",
                 {{"apiVersion", "policy/v1"},

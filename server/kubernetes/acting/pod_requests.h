@@ -19,6 +19,8 @@ Request release_request(const Pod& pod, const std::string& node,
                         std::span<const topology::Toleration> tolerations);
 /// Gives the pod a new version, so that no release that is still on its way can arrive.
 Request fence_request(const Pod& pod, std::int64_t term);
+/// Gives the pod of that name a new version, whichever pod it is.
+Request touch_request(const Name& pod, std::int64_t term, std::int64_t wall_time);
 Request evict_request(const Pod& pod);
 /// The pod gets its grace period, but no disruption budget is asked.
 Request delete_request(const Pod& pod);

@@ -182,8 +182,7 @@ void Mirror::erase(const Resource& resource, const Name& name) {
 }
 
 void Mirror::provoke_event(const Resource& resource) {
-  if (resource != pod_resource()) return;
-  if (const Pod* pod = index_.any_own_pod()) listener_.on_quiet_watch(*pod);
+  if (resource == pod_resource()) listener_.on_quiet_watch(index_.any_own_pod());
 }
 
 void Mirror::keep_if_claiming(const std::string& key, const Job& job) {

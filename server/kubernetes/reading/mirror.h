@@ -42,8 +42,9 @@ class Mirror : public ObjectSink {
     virtual void on_pod(const Pod& pod) = 0;
     /// Somebody else has removed the gate from the pod.
     virtual void on_ungated(const Pod& pod) = 0;
-    /// The pod should get a new version, so that the watch of pods has an event.
-    virtual void on_quiet_watch(const Pod& pod) = 0;
+    /// Some pod should get a new version, so that the watch of pods has an event. `scheduled` is
+    /// one that Tessera schedules, or null.
+    virtual void on_quiet_watch(const Pod* scheduled) = 0;
     /// A disruption budget of the namespace has changed, or its deletion has begun.
     virtual void on_namespace(const std::string& namespace_name) = 0;
     /// With `admits`, the Gang holds other quota than before.
