@@ -39,7 +39,7 @@ struct Replacement {
   std::optional<FlavorRejection> rejection = {};    // kFailed
   bool evicts = false;                              // the gang does not wait for these hosts
   std::int64_t dropped = 0;                         // The gang has given up this many surplus pods.
-  /// The gang has victims, but waits for its pods or for the end of its patience.
+  /// The gang has victims, but waits for its pods.
   bool will_preempt = false;
   std::int64_t retry_at = INT64_MAX;  // From then on it may be allowed to preempt.
 

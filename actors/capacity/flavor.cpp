@@ -82,12 +82,13 @@ std::optional<Symbol> first_unknown_level(const topology::TopologySpec& topology
   return std::nullopt;
 }
 
-std::optional<FlavorRejection> topology_mismatch(const Flavor& flavor,
-                                                 const solver::PodSet& pod_set, bool implied,
+std::optional<FlavorRejection> topology_mismatch(const Flavor& flavor, const solver::Gang& gang,
+                                                 std::size_t position, bool implied,
                                                  bool own_resources) {
   FlavorRejection rejection;
   const bool aware = flavor.topology_aware() && !gives_only_quota(flavor.record, implied);
-  if (!pod_set.topology.explicit_request()) {
+  const solver::PodSet& pod_set = gang.pod_sets[position];
+  if (implied ? !pod_set.topology.explicit_request() : !asks_for_level(gang, position)) {
     rejection.kind = Kind::kOnlyTopologyAware;
     return aware && !implied ? std::optional(rejection) : std::nullopt;
   }
@@ -132,9 +133,22 @@ std::vector<Flavor> resolve_flavors(const Inventory& inventory) {
   return flavors;
 }
 
-std::optional<FlavorRejection> mismatch(const Flavor& flavor, const solver::PodSet& pod_set,
-                                        bool implied, bool own_resources) {
-  if (auto topology = topology_mismatch(flavor, pod_set, implied, own_resources)) return topology;
+bool asks_for_level(const solver::Gang& gang, std::size_t pod_set) {
+  const auto binds_it = [&](const solver::GangGroup& group) {
+    const auto levels = group.levels();
+    return group.pods_begin <= pod_set && pod_set < gang.groups[group.end - 1].pods_end &&
+           std::any_of(levels.begin(), levels.end(),
+                       [](const auto& each) { return each.has_value(); });
+  };
+  return gang.pod_sets[pod_set].topology.explicit_request() ||
+         std::any_of(gang.groups.begin(), gang.groups.end(), binds_it);
+}
+
+std::optional<FlavorRejection> mismatch(const Flavor& flavor, const solver::Gang& gang,
+                                        std::size_t position, bool implied, bool own_resources) {
+  if (auto topology = topology_mismatch(flavor, gang, position, implied, own_resources))
+    return topology;
+  const solver::PodSet& pod_set = gang.pod_sets[position];
   FlavorRejection rejection;
   if (const topology::Taint* taint = topology::first_untolerated(
           flavor.record.node_taints, pod_set.filter.tolerations, flavor.record.tolerations)) {

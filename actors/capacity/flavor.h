@@ -48,11 +48,14 @@ std::vector<Symbol> changed_labels(const topology::Labels& before, const topolog
 /// The flavor of that name, if any.
 std::optional<FlavorId> find_flavor(std::span<const Flavor> flavors, std::string_view name);
 
+/// Returns true if the pod set, or a group that contains it, names a level.
+bool asks_for_level(const solver::Gang& gang, std::size_t pod_set);
+
 /// Why a flavor cannot serve a pod set (the first cause in Kueue's order); nothing if it can.
 /// `flavor` and `pod_set` of the answer are not filled. `implied`: the queue has topology flavors
 /// only. `own_resources`: some requested resource of the group is requested by
 /// the pods themselves, not made by a transformation.
-std::optional<FlavorRejection> mismatch(const Flavor& flavor, const solver::PodSet& pod_set,
-                                        bool implied, bool own_resources);
+std::optional<FlavorRejection> mismatch(const Flavor& flavor, const solver::Gang& gang,
+                                        std::size_t position, bool implied, bool own_resources);
 
 }  // namespace tessera::core

@@ -150,7 +150,7 @@ class Ways {
       found = flavor;
     }
     if (!found || !flavors_[index(*found)].topology) return std::nullopt;
-    if (mismatch(flavors_[index(*found)], pod_sets()[pod_set], queue_.topology_only, true)) {
+    if (mismatch(flavors_[index(*found)], workload_.gang, pod_set, queue_.topology_only, true)) {
       return std::nullopt;
     }
     return found;

@@ -38,8 +38,8 @@ std::vector<Symbol> search_order(std::vector<Symbol> resources) {
   return resources;
 }
 
-bool topology_wanted(const PlanQueue& queue, const solver::PodSet& pod_set) {
-  return pod_set.topology.explicit_request() || queue.topology_only;
+bool topology_wanted(const PlanQueue& queue, const solver::Gang& gang, std::size_t pod_set) {
+  return queue.topology_only || asks_for_level(gang, pod_set);
 }
 
 const PlanGroup* group_of(const PlanQueue& queue, Symbol resource) {
@@ -75,8 +75,8 @@ std::optional<FlavorRejection> unit_mismatch(const FlavorProblem& problem, const
       return amount.resource == topology::pods_resource() ||
              pod_set.request.find(amount.resource) != nullptr;
     });
-    auto rejection =
-        mismatch(problem.flavors[index(flavor)], pod_set, problem.queue->topology_only, own);
+    auto rejection = mismatch(problem.flavors[index(flavor)], problem.workload->gang, i,
+                              problem.queue->topology_only, own);
     if (!rejection) continue;
     rejection->pod_set = i;
     rejection->flavor = problem.flavors[index(flavor)].record.name;

@@ -75,7 +75,7 @@ std::optional<FlavorRejection> unit_mismatch(const FlavorProblem& problem,
                                              const std::vector<std::size_t>& unit, FlavorId flavor,
                                              const Amounts& request);
 
-bool topology_wanted(const PlanQueue& queue, const solver::PodSet& pod_set);
+bool topology_wanted(const PlanQueue& queue, const solver::Gang& gang, std::size_t pod_set);
 
 /// The topology flavors among those of a pod set, ascending.
 std::vector<FlavorId> topology_flavors_of(const FlavorProblem& problem,

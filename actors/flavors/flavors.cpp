@@ -60,7 +60,7 @@ std::variant<FlavorChoice, FlavorRefusal> choose_flavors(const FlavorProblem& pr
       return FlavorRefusal{found->pod_sets.front(), std::move(found->reasons), found->uncovered};
     }
     for (const std::size_t i : found->pod_sets) {
-      if (!topology_wanted(*problem.queue, problem.workload->gang.pod_sets[i])) continue;
+      if (!topology_wanted(*problem.queue, problem.workload->gang, i)) continue;
       if (may_take_any_flavor(problem, walk.choice(), i)) {
         without_requests.push_back(i);
         continue;

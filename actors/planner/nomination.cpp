@@ -22,8 +22,7 @@ Mode mode_of(const std::vector<PodSetScan>& pod_sets) {
 /// Finds the one topology flavor of every pod set that needs one.
 void find_topology_flavors(const FlavorProblem& problem, FlavorScan& scan) {
   for (std::size_t i = 0; i < scan.pod_sets.size(); ++i) {
-    const solver::PodSet& pod_set = problem.workload->gang.pod_sets[i];
-    if (!topology_wanted(*problem.queue, pod_set)) continue;
+    if (!topology_wanted(*problem.queue, problem.workload->gang, i)) continue;
     if (may_take_any_flavor(problem, scan.choice, i)) take_any_flavor(problem, {}, i, scan.choice);
     if (scan.choice.pod_sets[i].topology) continue;
     const std::vector<FlavorId> found = topology_flavors_of(problem, scan.choice.pod_sets[i]);

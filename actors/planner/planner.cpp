@@ -34,29 +34,42 @@ constexpr std::int64_t kMostTried = 32;
 /// decides about another.
 bool places_may_clash(const Workload& workload) { return workload.gang.pod_sets.size() > 1; }
 
+/// Gives each pod set of `undecided` that has one the first flavor that can take a pod by that
+/// rule.
+void choose_for_one_pod(FlavorProblem problem, QuotaRule rule, const PassedOver& passed_over,
+                        std::vector<std::size_t>& undecided, FlavorChoice& choice) {
+  std::vector<std::int64_t> one(problem.counts.size(), 1);
+  problem.counts = one;
+  problem.rule = rule;
+  while (!undecided.empty()) {
+    auto chosen = choose_flavors(problem, passed_over);
+    if (auto* refusal = std::get_if<FlavorRefusal>(&chosen)) {
+      if (std::exchange(one[refusal->pod_set], 0) == 0) return;  // no flavor serves it
+      continue;
+    }
+    std::erase_if(undecided, [&](std::size_t p) {
+      choice.pod_sets[p] = std::move(std::get<FlavorChoice>(chosen).pod_sets[p]);
+      return one[p] > 0;
+    });
+    return;
+  }
+}
+
 /// Flavors of every pod set that has one at all. Those of which no pod is certain (`counts` 0) take
-/// the first flavor that matches: their quota is looked at when it is known how many are placed.
+/// the first flavor that could ever pay for a pod, or else the first that matches. Their quota is
+/// looked at when it is known how many are placed.
 std::variant<FlavorChoice, FlavorRefusal> choose_for_tree(const FlavorProblem& problem,
                                                           const PassedOver& passed_over) {
   auto chosen = choose_flavors(problem, passed_over);
   auto* choice = std::get_if<FlavorChoice>(&chosen);
   if (choice == nullptr) return chosen;
-  std::vector<std::int64_t> one(problem.counts.size(), 1);
-  FlavorProblem any = problem;
-  any.counts = one;
-  any.rule = QuotaRule::kIgnore;
-  while (std::find(problem.counts.begin(), problem.counts.end(), 0) != problem.counts.end()) {
-    auto others = choose_flavors(any, passed_over);
-    if (auto* refusal = std::get_if<FlavorRefusal>(&others)) {
-      if (std::exchange(one[refusal->pod_set], 0) == 0) break;  // no flavor serves it
-      continue;
-    }
-    for (std::size_t p = 0; p < one.size(); ++p) {
-      if (problem.counts[p] == 0)
-        choice->pod_sets[p] = std::move(std::get<FlavorChoice>(others).pod_sets[p]);
-    }
-    break;
+  std::vector<std::size_t> undecided;
+  for (std::size_t p = 0; p < problem.counts.size(); ++p) {
+    if (problem.counts[p] == 0) undecided.push_back(p);
   }
+  if (problem.rule != QuotaRule::kIgnore && problem.flavors.size() > 1)
+    choose_for_one_pod(problem, QuotaRule::kMaximum, passed_over, undecided, *choice);
+  choose_for_one_pod(problem, QuotaRule::kIgnore, passed_over, undecided, *choice);
   // Nodes that lack labels serve groups without a level.
   for (PodSetFlavors& each : choice->pod_sets) each.open = true;
   return chosen;
@@ -134,6 +147,17 @@ bool pass_over(std::optional<FlavorId> flavor, const FlavorChoice& choice,
                      std::any_of(own.by_resource.begin(), own.by_resource.end(),
                                  [&](const auto& each) { return each.second == flavor; });
     if (flavor && has) passed_over.insert({p, *flavor});
+  }
+  return passed_over.size() > before;
+}
+
+/// The pod sets that hold nothing yet try their next flavors. Returns false if none had one.
+bool pass_over_unheld(const Admission& held, const FlavorChoice& choice, PassedOver& passed_over) {
+  const std::size_t before = passed_over.size();
+  for (std::size_t p = 0; p < choice.pod_sets.size(); ++p) {
+    const bool holds_pods = p < held.pod_sets.size() && held.pod_sets[p].count > 0;
+    if (const std::optional<FlavorId> flavor = choice.pod_sets[p].topology; flavor && !holds_pods)
+      passed_over.insert({p, *flavor});
   }
   return passed_over.size() > before;
 }
@@ -443,7 +467,12 @@ Attempt Planner::evaluate_tree(const Workload& workload, const PlanQueue& queue,
                                        {&workload, &workload.gang, &choice, &books,
                                         topology::Basis::kFree, held},
                                        part, allowance);
-    if (tried.rejections.empty() || allowance.over) return tried;
+    if (tried.placed || allowance.over) return tried;
+    if (tried.rejections.empty()) {  // A growth that places no pod has no rejection.
+      if (held == nullptr || flavors_.size() == 1 || !pass_over_unheld(*held, choice, passed_over))
+        return tried;
+      continue;
+    }
     const FlavorRejection& first = tried.rejections.front();
     if (attempt.rejections.empty()) attempt.failed_pod_set = first.pod_set;
     if (attempt.rejections.empty() || !first.flavor.empty()) {

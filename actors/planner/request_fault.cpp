@@ -61,7 +61,7 @@ std::optional<FlavorRejection> level_fault(const Workload& workload, const PlanQ
   std::optional<FlavorRejection> first;
   for (const FlavorId id : topology_flavors(queue, flavors)) {
     const Flavor& flavor = flavors[index(id)];
-    if (mismatch(flavor, pod_set, queue.topology_only, true)) continue;
+    if (mismatch(flavor, workload.gang, i, queue.topology_only, true)) continue;
     auto resolved = solver::resolve(pod_set.topology, *flavor.topology);
     auto* refusal = std::get_if<solver::Refusal>(&resolved);
     if (!refusal) return std::nullopt;

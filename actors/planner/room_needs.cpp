@@ -26,7 +26,7 @@ std::vector<RoomNeed> room_needs(const Workload& workload, const PlanQueue& queu
   for (std::size_t p = 1; p < counts.size(); ++p) {
     if (size_of(p) > size_of(largest)) largest = p;
   }
-  if (!topology_wanted(queue, gang.pod_sets[largest])) return {};
+  if (!topology_wanted(queue, gang, largest)) return {};
   // A pod set that needs no quota may use nodes outside the flavors of its queue.
   if (!exceeds(quota_request(workload, queue, largest, 1), {})) return {};
   std::set<FlavorId> flavors;
