@@ -104,19 +104,25 @@ bool Backfill::may_replace(const Blocked& gang, const Reservation& reservation) 
   const auto is_reserved = [&](FlavorId flavor) {
     return uses(*reservation.start, context_->definitions->flavors[index(flavor)]);
   };
-  return passes && (gang.flavors.empty() ||
-                    std::any_of(gang.flavors.begin(), gang.flavors.end(), is_reserved));
+  const auto has_reserved = [&](const std::vector<FlavorId>& flavors) {
+    return std::any_of(flavors.begin(), flavors.end(), is_reserved);
+  };
+  if (!passes || !gang.flavors.empty()) return passes && has_reserved(gang.flavors);
+  const std::vector<PlanGroup>& groups = context_->definitions->queues[gang.queue]->groups;
+  return std::any_of(groups.begin(), groups.end(),
+                     [&](const PlanGroup& each) { return has_reserved(each.flavors); });
 }
 
 bool Backfill::consider(const Blocked& gang) {
   if (!gang.item.may_reserve(now_)) return true;
-  const auto replaced =
-      std::find_if(reservations_.begin(), reservations_.end(),
-                   [&](const Reservation& each) { return may_replace(gang, each); });
-  const std::vector<Reservation> behind(replaced, reservations_.end());
-  reservations_.erase(replaced, reservations_.end());
+  const auto yields = [&](const Reservation& each) { return may_replace(gang, each); };
+  const auto first = std::find_if(reservations_.begin(), reservations_.end(), yields);
+  std::vector<Reservation> behind(first, reservations_.end());
+  reservations_.erase(first, reservations_.end());
+  const auto replaced = std::stable_partition(behind.begin(), behind.end(), std::not_fn(yields));
+  for (auto each = behind.begin(); each != replaced; ++each) reserve(each->holder);
   const bool waits_for_room = reserve(gang);
-  for (const Reservation& each : behind) reserve(each.holder);
+  for (auto each = replaced; each != behind.end(); ++each) reserve(each->holder);
   return waits_for_room;
 }
 
