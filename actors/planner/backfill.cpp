@@ -5,6 +5,7 @@
 
 #include "actors/cache/trial.h"
 #include "actors/planner/as_planned.h"
+#include "actors/planner/refit.h"
 #include "actors/planner/room_needs.h"
 #include "actors/planner/sharing.h"
 
@@ -73,6 +74,15 @@ void Backfill::begin(const PlanContext& context) {
   kai_shares_.clear();
   timeline_.set_time(now_ = context.time(), context.options->profile);
   reservations_.clear();
+  std::erase_if(last_hosts_, [&](const auto& each) {
+    return context.worlds->live().contains(each.second.holder.gang);
+  });
+}
+
+std::int64_t Backfill::next_revision() const {
+  std::int64_t next = reservations_.empty() ? INT64_MAX : timeline_.next_revision();
+  for (const Reservation& each : reservations_) next = std::min(next, each.start->kept_until);
+  return next;
 }
 
 bool Backfill::has_holder(FlavorId flavor) const {
@@ -136,12 +146,50 @@ bool Backfill::reserve(const Blocked& gang) {
   }
   if (!is_open) return true;
   std::shared_ptr<const ExpectedStart> start = find(gang, closed_to({gang.item.order()}));
+  if (!start) start = keep_last_hosts(gang);
   if (!start) return false;
   for (std::uint32_t f = 0; f < flavors.size(); ++f) {
     if (uses(*start, flavors[f]) && has_holder(FlavorId{f})) return true;
   }
+  remember(gang, start);
   reservations_.push_back({gang, std::move(start)});
   return true;
+}
+
+void Backfill::remember(const Blocked& gang, const std::shared_ptr<const ExpectedStart>& start) {
+  const std::span<const Flavor> flavors = context_->definitions->flavors;
+  for (std::uint32_t f = 0; f < flavors.size(); ++f) {
+    if (!uses(*start, flavors[f])) continue;
+    LastHosts& last = last_hosts_[FlavorId{f}];
+    const bool has_same_hosts = last.start == start || start->kept_until != INT64_MAX;
+    last.holder = gang.item;
+    last.start = start;
+    if (has_same_hosts) continue;
+    Decision decision;
+    decision.pod_sets = start->pod_sets;
+    last.hosts = admission_of(decision, *gang.item.workload, context_->worlds->cluster(), flavors);
+  }
+}
+
+/// A health check often returns a node within minutes, and the other hosts would be gone by then.
+std::shared_ptr<const ExpectedStart> Backfill::keep_last_hosts(const Blocked& gang) {
+  const auto found = std::find_if(last_hosts_.begin(), last_hosts_.end(), [&](const auto& each) {
+    return each.second.holder.gang == gang.item.gang &&
+           each.second.holder.workload == gang.item.workload;
+  });
+  if (found == last_hosts_.end() || found->second.start->kept_until <= now_) return nullptr;
+  const Workload& workload = *gang.item.workload;
+  const Refit refit(*context_, workload, found->second.hosts);
+  ExpectedStart start = *found->second.start;
+  start.pod_sets = refit.decided();
+  if (refit.can_use_its_hosts() && context_->worlds->empty().room_for(workload, start.pod_sets))
+    return nullptr;
+  if (start.kept_until == INT64_MAX)
+    start.kept_until =
+        topology::saturating_add(now_, context_->options->profile.bounded_max_wait());
+  start.cells = with_overlaps(cells_of(*context_, workload, start.pod_sets),
+                              context_->worlds->current().capacity().cells());
+  return start.cells.empty() ? nullptr : std::make_shared<const ExpectedStart>(std::move(start));
 }
 
 std::shared_ptr<const ExpectedStart> Backfill::estimate(const Blocked& gang, bool behind) {
@@ -305,7 +353,7 @@ void Backfill::report(Plan& plan, std::set<GangId> unserved) {
   starts.reserve(reservations_.size());
   for (const Reservation& each : reservations_) {
     starts.push_back({each.holder.item.gang, each.start->end, each.start->is_guess});
-    if (each.start->end <= now_)
+    if (each.start->end <= now_ && each.start->kept_until == INT64_MAX)
       starts.back().overdue = timeline_.in_the_way(each.start->end, each.start->cells);
   }
   if (starts != starts_ || is_new_) plan.starts = starts_ = std::move(starts);

@@ -2,8 +2,9 @@
 // Backfill: the reservations of a plan, and what they leave to the gangs behind their holders
 // (docs/internals/backfill.md).
 //
-// One owner: PlannerState. Each plan finds its reservations anew, in the order of planning. What
-// this keeps from one instant to the next only saves searches.
+// One owner: PlannerState. Each plan finds its reservations anew, in the order of planning. The one
+// exception is a holder that fits nowhere while one of its hosts is broken: it keeps its last
+// hosts.
 #pragma once
 
 #include <map>
@@ -23,6 +24,7 @@ struct ExpectedStart {
   std::vector<PodSetDecision> pod_sets = {};
   std::vector<topology::CellId> cells = {};  // all that its hosts have, ascending
   Borrowed borrowed = {};
+  std::int64_t kept_until = INT64_MAX;  // It is set while one of its hosts is broken.
 };
 
 struct Reservation {
@@ -50,6 +52,8 @@ class Backfill {
   /// A gang that has lost its reservation takes no other gang's in the same instant, because the
   /// rules for that can form a ring.
   bool was_displaced(GangId gang) const { return displaced_.contains(gang); }
+  /// Returns the next time at which a reservation may move or end by itself, or INT64_MAX.
+  std::int64_t next_revision() const;
   std::int64_t time_of(const ExpectedStart& start) const { return std::max(start.end, now_); }
 
   /// A gang at that place in the order, which is expected to end at `end`.
@@ -89,7 +93,16 @@ class Backfill {
     std::shared_ptr<const ExpectedStart> start;
   };
 
+  /// The last reservation of a flavor, by the names of its hosts.
+  struct LastHosts {
+    WindowItem holder;
+    std::shared_ptr<const ExpectedStart> start;
+    Admission hosts;
+  };
+
   bool reserve(const Blocked& gang);
+  void remember(const Blocked& gang, const std::shared_ptr<const ExpectedStart>& start);
+  std::shared_ptr<const ExpectedStart> keep_last_hosts(const Blocked& gang);
   bool may_replace(const Blocked& gang, const Reservation& reservation) const;
   Entrant entrant(const Blocked& gang) const;
   bool yields_to_share(const Reservation& reservation, const Workload& gang) const;
@@ -111,6 +124,7 @@ class Backfill {
   mutable std::map<GangId, std::optional<KaiShares>> kai_shares_;  // by holder, for one plan
   std::vector<ReservedStart> starts_;                              // as reported
   std::vector<Found> found_;                                       // by future
+  std::map<FlavorId, LastHosts> last_hosts_;
   bool is_new_ = true;  // it has reported nothing, but an earlier one may have
 };
 

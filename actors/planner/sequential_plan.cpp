@@ -181,8 +181,7 @@ class SequentialPlan {
     reserve_before(nullptr);
     std::set<GangId> unserved;
     for (const PlanHead& each : holders_) unserved.insert(heads_.item_of(each).gang);
-    if (!backfill_->reservations().empty())
-      retry_at_ = std::min(retry_at_, backfill_->timeline().next_revision());
+    retry_at_ = std::min(retry_at_, backfill_->next_revision());
     Plan plan = builder_.finish(cycle, std::min(retry_at_, preemptor_.retry_at()));
     plan.lapsed = std::move(lapsed_);
     plan.has_unreached_blocked = unreached_blocked_ > 0;

@@ -65,7 +65,8 @@ void Timeline::came(const Admitted& gang, const Held& held) {
   if (limit <= 0 || revision <= *now_)
     std::tie(kind, key, revision) =
         std::tuple(kOpen, -since, topology::saturating_add(since, max_guess_));
-  if (revision <= *now_) std::tie(kind, key, revision) = std::tuple(kLimited, INT64_MAX, INT64_MAX);
+  const bool never_ends = revision <= *now_ || (kind == kOpen && gang.workload->is_service);
+  if (never_ends) std::tie(kind, key, revision) = std::tuple(kLimited, INT64_MAX, INT64_MAX);
   if (revision != INT64_MAX) revisions_.emplace(revision, gang.gang);
   by_gang_[gang.gang] = {kind, key, lines_[kind].try_emplace({key, gang.gang}, &held).first,
                          revision};
