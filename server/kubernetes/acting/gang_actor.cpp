@@ -244,6 +244,7 @@ void GangActor::run() {
     return tell(status);
   }
   if (!directive.holds) return carry_out(std::move(directive));
+  writer_.withdraw_nominations(supervisor_.slots());
   const Census& pods = supervisor_.census();
   if (pods.needs_room) shared_.blocked.emplace(record_.name().key(), this);
   if (writer_.outcome().sent_release && pods.waiting == 0 && pods.running >= pods.slots &&

@@ -146,6 +146,25 @@ bool WorkloadWriter::nominate(const SlotTracker& slots, bool together) {
   return is_done;
 }
 
+/// kube-scheduler would keep that node's room from the gang that gets it next.
+void WorkloadWriter::withdraw_nominations(const SlotTracker& slots) {
+  const auto withdraw = [this](const Pod& pod) {
+    if (!pod.nominated.empty() && !pod.released() && calls_.may_send(pod.status_purpose()))
+      calls_.send(pod.status_purpose(), {nominate_request(pod, ""), &pod_resource(), pod.name});
+  };
+  const core::SlotReview& review = slots.result();
+  for (std::size_t i = 0; i < review.steps.size(); ++i) {
+    const Pod& pod = *slots.pods()[i];
+    if (pod.nominated.empty()) continue;
+    const core::Slot* slot =
+        review.slot_of[i] == core::kNoPosition ? nullptr : &review.slots[review.slot_of[i]];
+    const bool has_that_node = slot != nullptr && !slot->wanted &&
+                               shared_.mirror.nodes().of_host(slot->host) == pod.nominated;
+    if (!has_that_node) withdraw(pod);
+  }
+  for (const Pod* pod : slots.outsiders()) withdraw(*pod);
+}
+
 void WorkloadWriter::clear_nodes(const SlotTracker& slots) {
   for (const auto& [node, room] : slots.occupied()) {
     for (const Pod* pod : room.victims) {

@@ -45,6 +45,8 @@ class WorkloadWriter {
   /// Releases or nominates the pods as the review says. With `together`, it releases all or none.
   /// It evicts the pods of other schedulers that are in their way.
   void release(const SlotTracker& slots, const core::Admission& held, bool together);
+  /// Takes back the nominations of the pods that no longer wait for a certain node.
+  void withdraw_nominations(const SlotTracker& slots);
   /// Sets the condition of each PodGroup whose pods Tessera has bound. Returns true once all have
   /// it.
   bool mark_groups_scheduled(const Members& members);

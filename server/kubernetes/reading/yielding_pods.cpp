@@ -15,6 +15,14 @@ bool belongs_to_its_node(reader::Value metadata) {
   return static_cast<bool>(metadata["annotations"]["kubernetes.io/config.mirror"]);
 }
 
+/// A nomination does not keep claimed devices from the successor of an evicted pod. Only GPUs of a
+/// device plugin would keep that successor off the node.
+bool would_return_by_claim(const Pod& pod, reader::Value object) {
+  const bool has_claimed_gpus = object["status"]["extendedResourceClaimStatus"] ||
+                                (pod.has_claims && pod.request.get(topology::gpu_resource()) == 0);
+  return has_claimed_gpus && object["metadata"]["ownerReferences"].size() > 0;
+}
+
 }  // namespace
 
 DisruptionBudget DisruptionBudget::of(reader::Value object) {
@@ -31,7 +39,8 @@ bool YieldingPods::is_candidate(const Pod& pod, reader::Value object) const {
   const reader::Value labels = object["metadata"]["labels"];
   const bool is_of_kueue = is_handled_by_kueue(object) || labels["kueue.x-k8s.io/podset"] ||
                            labels["kueue.x-k8s.io/managed"];
-  return !is_of_kueue && !belongs_to_its_node(object["metadata"]);
+  return !is_of_kueue && !belongs_to_its_node(object["metadata"]) &&
+         !would_return_by_claim(pod, object);
 }
 
 void YieldingPods::put(const Pod& pod, reader::Value object, live::Manifest copy) {
