@@ -51,6 +51,8 @@ auto deadline_table(const GangCondition& gang, const WaitLimits& limits,
                            (gang.lost_for_good || (gang.lost_node && limits.evicts_on_failure));
   const std::int64_t max_wait =
       gang.grace_period ? std::max(*gang.grace_period, kMoment) : limits.max_wait;
+  const bool awaits_first_pods = !gang.runs && (!gang.restarts || gang.may_be_scaled_away);
+  const bool stops_group = gang.has_broken_group && max_wait > 0;
   return std::to_array<DeadlineRow>({
       begun({kPreempted, "evicted for another gang"}),
       begun({kDeactivated, "the gang is not active"}),
@@ -83,12 +85,9 @@ auto deadline_table(const GangCondition& gang, const WaitLimits& limits,
       {may_evict && gang.lacks_slots, kEvict, Wait::kRestart, restart_time_left, kLostNode},
       {gang.lacks_pods && !gang.lacks_slots, kBackOff, Wait::kRestart, restart_time_left,
        kCrashLoop},
-      {gang.runs, kFreeIdleSlots, Wait::kPods, timeout},
-      {!gang.restarts || gang.may_be_scaled_away,
-       kBackOff,
-       Wait::kPods,
-       timeout,
-       {kBindTimeout, kMissingPods}},
+      {stops_group, kStopBrokenGroups, Wait::kPods, max_wait},
+      {gang.runs && !stops_group, kFreeIdleSlots, Wait::kPods, timeout},
+      {awaits_first_pods, kBackOff, Wait::kPods, timeout, {kBindTimeout, kMissingPods}},
       {gang.unbound_on_broken_node && !gang.recall_fails_job, kRecall, Wait::kBinding},
       {starts_over && !gang.has_added_pods,
        kBackOff,

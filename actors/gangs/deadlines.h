@@ -57,6 +57,7 @@ struct GangCondition {
   bool lacks_slots = false;  // It is below its minimum, because slots are missing, open or held up.
   bool lacks_members =
       false;  // It is a PodGroup that runs below its minimum, because pods are gone.
+  bool has_broken_group = false;  // The same holds for an optional subgroup that still has pods.
   /// The gang may stay below its minimum for this long, in place of WaitLimits::max_wait.
   std::optional<std::int64_t> grace_period = {};
   bool tried_moving = false;   // The planner has found no hosts for its open slots.
@@ -91,8 +92,9 @@ enum class GangStep : std::uint8_t {
   kPlaceAnew,  // It gives its nodes back, and stops no pod.
   kBackOff,    // It is evicted, and placed anew after a backoff.
   kFreeIdleSlots,
-  kRecall,  // Its unbound pods are evicted, and their slots move.
-  kEvict,   // It is queued again without a backoff.
+  kStopBrokenGroups,  // Their idle slots are freed too.
+  kRecall,            // Its unbound pods are evicted, and their slots move.
+  kEvict,             // It is queued again without a backoff.
   kUseEvictionApi,
   kDeletePods,
   kCancel,

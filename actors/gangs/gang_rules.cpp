@@ -70,6 +70,17 @@ bool meets_minimum(const solver::Gang& gang, const GangFacts& facts,
                     });
 }
 
+bool has_broken_group(const solver::Gang& gang, const GangFacts& facts,
+                      std::span<const std::int64_t> pods, std::span<const std::int64_t> slots) {
+  const std::vector<bool> met = met_groups(gang, facts, pods),
+                          was_met = met_groups(gang, facts, slots);
+  const std::vector<std::uint32_t> groups = groups_of_pod_sets(gang);
+  for (std::size_t p = 0; met[0] && p < pods.size(); ++p) {
+    if (pods[p] > 0 && was_met[groups[p]] && !met[groups[p]]) return true;
+  }
+  return false;
+}
+
 bool extend_to_whole_groups(const GangView& view, std::span<const Slot> slots,
                             std::vector<bool>& dropped) {
   const solver::Gang& gang = view.workload->gang;

@@ -12,6 +12,11 @@ namespace tessera::core {
 bool meets_minimum(const solver::Gang& gang, const GangFacts& facts,
                    std::span<const std::int64_t> pods);
 
+/// Returns true if the tree has its minimum with `pods`, but an optional group that still has some
+/// of them is below its own, which it would meet with all its `slots`. Both are by pod set.
+bool has_broken_group(const solver::Gang& gang, const GangFacts& facts,
+                      std::span<const std::int64_t> pods, std::span<const std::int64_t> slots);
+
 /// Extends the marked slots by the rest of their slices, and of the groups that fall below their
 /// minimum. Returns false if the gang cannot do without them.
 bool extend_to_whole_groups(const GangView& view, std::span<const Slot> slots,

@@ -2,6 +2,7 @@
 #include "server/kubernetes/acting/census.h"
 
 #include <numeric>
+#include <set>
 
 #include "actors/gangs/gang_rules.h"
 #include "ingest/kinds/registry.h"
@@ -114,20 +115,7 @@ bool is_never_stale(const Job* group) {
   return group != nullptr && group->staleness.value_or(0) < 0;
 }
 
-/// Only KAI's PodGroups are evicted for missing pods, because kube-scheduler evicts none.
-void add_member_rules(const Mirror& mirror, const SlotTracker& slots, core::GangCondition& out) {
-  const Job* group = mirror.job(*slots.view().workload);
-  out.has_idle_slots = sum_of(idle_slots(mirror, slots)) > 0;
-  if (is_never_stale(group)) {
-    out.keeps_pods = true;
-  } else if (group != nullptr && group->is_kai_group()) {
-    out.lacks_members = out.runs && has_lost_members(slots);
-    out.grace_period = group->staleness;
-  }
-}
-
-}  // namespace
-
+/// Returns the number of empty slots that each pod set can do without.
 std::vector<std::int64_t> idle_slots(const Mirror& mirror, const SlotTracker& slots) {
   const core::Workload& workload = *slots.view().workload;
   const std::vector<std::int64_t> held = held_slots(slots), present = present_pods(slots);
@@ -150,6 +138,36 @@ std::vector<std::int64_t> idle_slots(const Mirror& mirror, const SlotTracker& sl
     }
   }
   return idle;
+}
+
+/// Only KAI's PodGroups are evicted for missing pods, because kube-scheduler evicts none.
+void add_member_rules(const Mirror& mirror, const SlotTracker& slots, core::GangCondition& out) {
+  const Job* group = mirror.job(*slots.view().workload);
+  out.has_idle_slots = sum_of(idle_slots(mirror, slots)) > 0;
+  if (is_never_stale(group)) {
+    out.keeps_pods = true;
+  } else if (group != nullptr && group->is_kai_group()) {
+    out.lacks_members = out.runs && has_lost_members(slots);
+    out.has_broken_group = out.runs && out.has_idle_slots &&
+                           core::has_broken_group(slots.view().workload->gang, slots.facts(),
+                                                  present_pods(slots), held_slots(slots));
+    out.grace_period = group->staleness;
+  }
+}
+
+}  // namespace
+
+std::vector<bool> slots_to_free(const Mirror& mirror, const SlotTracker& slots) {
+  const core::SlotReview& review = slots.result();
+  std::vector<std::int64_t> idle = idle_slots(mirror, slots);
+  const std::set<std::size_t> used(review.slot_of.begin(), review.slot_of.end());
+  std::vector<bool> marked(review.slots.size());
+  for (std::size_t s = marked.size(); s-- > 0;) {
+    std::int64_t& left = idle[review.slots[s].pod_set];
+    marked[s] = !used.contains(s) && left > 0;
+    if (marked[s]) --left;
+  }
+  return marked;
 }
 
 Census count_pods(const SlotTracker& slots, const NodeRoom& nodes) {

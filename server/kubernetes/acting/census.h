@@ -31,8 +31,8 @@ core::GangProgress progress_after(core::GangProgress progress, const core::Workl
 core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots, const Census& pods,
                                  const core::GangProgress& progress,
                                  const config::Profile& profile);
-/// Returns the number of empty slots that each pod set can do without.
-std::vector<std::int64_t> idle_slots(const Mirror& mirror, const SlotTracker& slots);
+/// Marks the empty slots that the gang can do without, beginning with the highest ranks.
+std::vector<bool> slots_to_free(const Mirror& mirror, const SlotTracker& slots);
 /// `now` is a wall time.
 core::RepairTerms repair_terms(const SlotTracker& slots, const Census& pods,
                                const core::GangCondition& condition,

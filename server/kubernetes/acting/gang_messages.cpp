@@ -142,7 +142,7 @@ Trouble trouble_of(const core::WorkloadState& gang, const SlotTracker& slots, co
     const std::string pods = counted(gang.shed->pods(), "pod is ", "pods are ");
     if (gang.preempted)
       return {"Preempted", pods + eviction_meaning(gang, core::EvictionReason::kPreempted)};
-    return {"Shrinking", pods + "stopped, because the gang has lost a part of its nodes"};
+    return {"Shrinking", pods + "stopped, because the gang has lost a part of its nodes or pods"};
   }
   Trouble found = open_slots_trouble(gang, slots, nodes);
   for (const Pod* pod : slots.pods()) {

@@ -252,8 +252,9 @@ Directive Supervisor::admitted(const core::WorkloadState& gang, const std::strin
   if (order) return revise(*std::move(order));
   run_.rejecting_nodes.clear();
   slots_.forget_rejections();
-  return next.step == GangStep::kFreeIdleSlots ? free_idle_slots(gang)
-                                               : go_on(gang, next, condition);
+  const bool frees_slots =
+      next.step == GangStep::kFreeIdleSlots || next.step == GangStep::kStopBrokenGroups;
+  return frees_slots ? free_idle_slots(gang, next.step) : go_on(gang, next, condition);
 }
 
 /// A slot is given up only when no release to it can arrive any more.
@@ -344,25 +345,31 @@ Directive Supervisor::lost_room(const core::WorkloadState& gang) {
 }
 
 /// The gang does not grow again until one of its pods waits for a slot.
-Directive Supervisor::free_idle_slots(const core::WorkloadState& gang) {
+Directive Supervisor::free_idle_slots(const core::WorkloadState& gang, GangStep step) {
   slots_.reset();
   slots_.review(gang, *gang.admission, true, run_.avoided);
   const core::SlotReview& review = slots_.result();
   if (review.changed) return {revision(gang, gang.facts, true)};
-  std::vector<std::int64_t> idle = idle_slots(mirror_, slots_);
-  const std::set<std::size_t> used(review.slot_of.begin(), review.slot_of.end());
-  std::vector<core::Slot> kept;
-  for (std::size_t s = review.slots.size(); s-- > 0;) {
-    std::int64_t& left = idle[review.slots[s].pod_set];
-    if (used.contains(s) || left == 0) {
-      kept.push_back(review.slots[s]);
-    } else {
-      --left;
-    }
+  std::vector<bool> dropped = slots_to_free(mirror_, slots_);
+  if (std::vector<bool> groups = dropped;
+      step == GangStep::kStopBrokenGroups &&
+      core::extend_to_whole_groups(slots_.view(), review.slots, groups))
+    dropped = std::move(groups);
+  std::vector<core::Slot> kept, shed;
+  for (std::size_t s = 0; s < review.slots.size(); ++s) {
+    if (!dropped[s]) kept.push_back(review.slots[s]);
+  }
+  for (std::size_t i = 0; i < review.slot_of.size(); ++i) {
+    const std::size_t s = review.slot_of[i];
+    if (s != core::kNoPosition && dropped[s] && !slots_.pods()[i]->used_node().empty())
+      shed.push_back(review.slots[s]);
   }
   Directive out{order_to(What::kRevise)};
   out.order->admission =
       std::make_shared<core::Admission>(core::with_slots(*gang.admission, std::move(kept)));
+  if (!shed.empty())
+    out.order->shed =
+        std::make_shared<core::Admission>(core::with_slots(*gang.admission, std::move(shed)));
   out.order->facts.emplace(gang.facts).awaits_pods = !gang.workload->is_made_of_pods();
   run_.progress.since(Wait::kPods) = 0;
   return out;

@@ -75,7 +75,7 @@ class Supervisor {
   std::optional<core::GangOrder> revision(const core::WorkloadState& gang, core::GangFacts facts,
                                           bool is_whole) const;
   Directive revise(core::GangOrder order);
-  Directive free_idle_slots(const core::WorkloadState& gang);
+  Directive free_idle_slots(const core::WorkloadState& gang, core::GangStep step);
   Directive go_on(const core::WorkloadState& gang, const core::NextStep& next,
                   const core::GangCondition& condition);
 
