@@ -14,6 +14,7 @@ Profile kueue_0_19_profile() {
   profile.pod_usage = PodUsage::kKueueNonTas;
   profile.shared_leaves_above_host = false;
   profile.pod_constraints = profile.compute_domain_placement = false;
+  profile.tolerated_cordons = false;
   profile.elastic_topology = profile.flavor_without_requests = false;
   profile.replaced_nodes = ReplacedNodes::kFirst;
   profile.replacement_place = ReplacementPlace::kAny;

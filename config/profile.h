@@ -57,6 +57,9 @@ struct Profile {
   bool partial_admission = true;
   /// Resource claims, host ports and required pod affinity count. Kueue does not look at them.
   bool pod_constraints = true;
+  /// A pod whose toleration names the key of a cordon may use cordoned nodes. Kueue leaves them
+  /// out.
+  bool tolerated_cordons = true;
   /// Pods with the channel of one ComputeDomain and without a topology request stay together.
   bool compute_domain_placement = true;
   /// A pod set that requests nothing gets the flavor of its gang. Kueue refuses it in a queue whose

@@ -72,6 +72,9 @@ std::vector<ProfileField> placement_fields() {
             "Preferred node affinity ranks domains before capacity does."),
       about(choice("leaderFilters", &Profile::leader_filters, {"Own", "Workers"}),
             "Whose node filters decide where a group's leader may go."),
+      about(flag("toleratedCordons", &Profile::tolerated_cordons),
+            "A pod may use a cordoned node if one of its tolerations names "
+            "node.kubernetes.io/unschedulable."),
   };
 }
 

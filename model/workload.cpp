@@ -35,6 +35,12 @@ std::int64_t Workload::total_gpus() const {
   return gpus;
 }
 
+bool tolerates_cordon(const Workload& workload) {
+  const std::vector<solver::PodSet>& all = workload.gang.pod_sets;
+  return std::any_of(all.begin(), all.end(),
+                     [](const auto& each) { return each.filter.tolerates_cordon(); });
+}
+
 bool asks_for_locks(const Workload& workload) {
   const auto& all = workload.gang.pod_sets;
   return std::any_of(all.begin(), all.end(), [](const solver::PodSet& each) {

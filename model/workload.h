@@ -133,5 +133,7 @@ inline std::int64_t limit_of_seconds(std::optional<std::int64_t> seconds) {
 }
 
 bool asks_for_locks(const Workload& workload);
+/// Returns true if NodeFilter::tolerates_cordon() holds for one of its pod sets.
+bool tolerates_cordon(const Workload& workload);
 
 }  // namespace tessera::core

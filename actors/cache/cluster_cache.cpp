@@ -41,6 +41,7 @@ WorldState state_of(const std::shared_ptr<const Inventory>& inventory, bool live
   for (const Workload& workload : inventory->workloads) {
     if (workload.gang.has_exclusive_group())
       state.exclusive[workload.key()] = {inventory, &workload};
+    state.tolerates_cordon = state.tolerates_cordon || tolerates_cordon(workload);
   }
   return state;
 }
@@ -57,8 +58,9 @@ ClusterCache::ClusterCache(WorldState state, std::span<const Flavor> flavors,
       idle_(ledger) {
   const std::uint32_t coming = make_room(state_);
   // Pods on cordoned nodes matter to exclusive groups, and only a live tree books them.
+  const bool needs_cordoned_nodes = !state_.exclusive.empty() || state_.tolerates_cordon;
   const auto use =
-      is_live() || !state_.exclusive.empty() ? topology::TreeUse::kLive : topology::TreeUse::kOnce;
+      is_live() || needs_cordoned_nodes ? topology::TreeUse::kLive : topology::TreeUse::kOnce;
   cluster_ = std::make_unique<Cluster>(state_.nodes, flavors, profile, use, coming);
   current_ = std::make_unique<ClusterUsage>(*cluster_, flavors, ledger, index, topologies);
   for (const PodPtr& pod : state_.pods) index_pod(*pod);

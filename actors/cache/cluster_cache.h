@@ -43,6 +43,7 @@ struct WorldState {
   std::unordered_map<GangId, Admitted> live;    // workloads that hold something
   /// By key, workloads of the input with exclusive groups. They own domains while pods of them run.
   std::map<std::string, std::shared_ptr<const Workload>> exclusive;
+  bool tolerates_cordon = false;  // A workload of the input may use cordoned nodes.
 };
 /// The state of an inventory, whose nodes outlive it. `live`: the state has its own nodes, which
 /// may change.

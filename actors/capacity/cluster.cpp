@@ -64,7 +64,8 @@ bool is_condition_taint(const topology::Taint& taint) {
 }
 
 bool has_same_place(const NodeRecord& a, const NodeRecord& b) {
-  return a.labels == b.labels && a.taints == b.taints && a.usable() == b.usable();
+  return a.labels == b.labels && a.taints == b.taints && a.ready == b.ready &&
+         a.usable() == b.usable();
 }
 
 std::size_t count_sorted(std::span<const NodeRecord> nodes) {
@@ -127,7 +128,8 @@ Cluster::Cluster(std::span<const NodeRecord> nodes, std::span<const Flavor> flav
   const auto make_view = [&](std::size_t flavor) {
     const std::size_t at = entry++;
     auto view = std::make_unique<solver::FlavorView>(*trees[at], cells_->cells_of_tree(at), nodes,
-                                                     flavors[flavor].record.tolerations);
+                                                     flavors[flavor].record.tolerations,
+                                                     profile.tolerated_cordons);
     trees_[numbers[at]].views.push_back(view.get());
     return view;
   };

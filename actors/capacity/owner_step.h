@@ -24,6 +24,7 @@ struct CellPods {
   std::uint32_t request;  // position in BatchItems::pod_amounts
   topology::CellId cell;
   std::int64_t pods;
+  bool tolerates_cordon = false;  // The node need not be usable.
 };
 
 /// The gangs that ask in one cycle. All messages of the cycle share it.

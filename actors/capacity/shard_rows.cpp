@@ -179,9 +179,11 @@ bool ShardRows::has_room(std::uint32_t slot, std::span<const Entry> per_pod,
   });
 }
 
-bool ShardRows::fits(std::uint32_t slot, std::span<const Entry> per_pod, std::int64_t pods) const {
+bool ShardRows::fits(std::uint32_t slot, std::span<const Entry> per_pod, std::int64_t pods,
+                     bool tolerates_cordon) const {
   const Cell& cell = cells_by_slot_[slot];
-  if ((cell.host && cell.unusable > 0) || !has_room(slot, per_pod, pods)) return false;
+  if ((cell.host && cell.unusable > 0 && !tolerates_cordon) || !has_room(slot, per_pod, pods))
+    return false;
   const std::span<const CellId> observers = cells_->observers(cell.id);
   return std::all_of(observers.begin(), observers.end(), [&](CellId observer) {
     return has_room(this->slot(observer), per_pod, pods);

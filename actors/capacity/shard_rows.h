@@ -85,8 +85,10 @@ class ShardRows {
   /// Throws BrokenInvariant for a cell of another shard.
   std::uint32_t slot(CellId cell) const;
   CellId cell(std::uint32_t slot) const { return cells_by_slot_[slot].id; }
-  /// As Capacity::fits(), except that a host cell takes nothing while one of its nodes is unusable.
-  bool fits(std::uint32_t slot, std::span<const Entry> per_pod, std::int64_t pods) const;
+  /// As Capacity::fits(), except that a host cell takes nothing while one of its nodes is unusable,
+  /// unless the pods tolerate a cordon.
+  bool fits(std::uint32_t slot, std::span<const Entry> per_pod, std::int64_t pods,
+            bool tolerates_cordon) const;
   /// Negative `pods`: gives back.
   void book(std::uint32_t slot, std::span<const Entry> per_pod, std::int64_t pods);
   std::int64_t free(CellId cell, topology::Symbol resource) const;

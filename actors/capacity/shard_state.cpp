@@ -157,7 +157,7 @@ bool ShardState::reserve_item(const BatchItems& items, std::span<const CellPods>
     RequestId& request = requests[each.request];
     if (request == kNotInterned) request = intern(items.pod_amounts[each.request]);
     const std::uint32_t slot = rows_.slot(each.cell);
-    if (!rows_.fits(slot, requests_[request].entries, each.pods)) {
+    if (!rows_.fits(slot, requests_[request].entries, each.pods, each.tolerates_cordon)) {
       std::for_each(parts.rbegin(), parts.rend(), [this](const Part& part) { give_back(part); });
       return false;
     }

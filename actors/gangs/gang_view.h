@@ -43,9 +43,10 @@ struct GangView {
   NodeOfHost node_of = {};
   /// Takes the room for the pod at that position, unless the answer is kNever.
   std::function<NodeSpace(std::size_t pod, Symbol host)> take_room = {};
-  bool takes_turns = true;  // A pod may use the slot of another rank.
-  bool began = false;       // A pod has been released.
-  bool sheds = false;       // Its pods without a slot are being stopped.
+  bool tolerated_cordons = true;  // This is the setting of the profile.
+  bool takes_turns = true;        // A pod may use the slot of another rank.
+  bool began = false;             // A pod has been released.
+  bool sheds = false;             // Its pods without a slot are being stopped.
 
   /// The rank of a member of a PodGroup is only its position among the pods that exist.
   bool has_fixed_ranks() const { return !workload->is_made_of_pods(); }

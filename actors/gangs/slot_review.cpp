@@ -97,7 +97,7 @@ class SlotReviewer {
   bool can_use(std::size_t s, const topology::NodeFilter& own) const {
     const topology::NodeRecord* node = view_.node_of(slots_[s].host);
     const topology::NodeFilter& flavor = view_.flavors[slots_[s].pod_set];
-    return node != nullptr && node->usable() &&
+    return node != nullptr && topology::is_open_to(*node, own, view_.tolerated_cordons) &&
            std::all_of(flavor.node_selector.begin(), flavor.node_selector.end(),
                        [&](const auto& label) {
                          return node->labels.find(label.first).value_or(Symbol()).view() ==

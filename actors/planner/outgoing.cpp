@@ -78,13 +78,16 @@ void Outgoing::end_releases() {
   for (auto& [root, step] : roots_) step->hash = hashes_->roots[root];
 }
 
-void Outgoing::reserve(GangId gang, const Held& held) {
+void Outgoing::reserve(const Admitted& admitted, const Held& held) {
+  const GangId gang = admitted.gang;
+  const bool takes_cordoned = tolerates_cordon(*admitted.workload);
   const auto item = static_cast<std::uint32_t>(items_->gangs.size());
   items_->gangs.push_back(gang);
   for (const Held::Pods& part : held.pods) {
     if (planted(PlantedBug::kQuotaWithoutCapacity)) break;
     shard(layout_->of(part.cell))
-        .reserve.push_back({item, request(held.requests[part.pod_set]), part.cell, part.pods});
+        .reserve.push_back(
+            {item, request(held.requests[part.pod_set]), part.cell, part.pods, takes_cordoned});
   }
   if (with_quota_) {
     for (const Held::Quota& part : held.quota) {

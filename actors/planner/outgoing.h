@@ -38,7 +38,7 @@ class Outgoing {
   /// Called after all releases: takes the hashes that the owners compare with their own.
   void end_releases();
   /// Adds the next item of the plan.
-  void reserve(GangId gang, const Held& held);
+  void reserve(const Admitted& admitted, const Held& held);
 
   std::map<ShardId, std::shared_ptr<const ShardStep>> shards();
   std::map<QuotaNode, std::shared_ptr<const RootStep>> roots();

@@ -288,11 +288,11 @@ void PlannerState::reserve(const Plan& plan, Outgoing& outgoing) const {
   for (const Admitted& admitted : plan.admitted) {
     const auto rest = later.find(admitted.gang);
     if (rest == later.end()) {
-      outgoing.reserve(admitted.gang, books.held().at(admitted.gang));
+      outgoing.reserve(admitted, books.held().at(admitted.gang));
       continue;
     }
     if (admitted.grows) --rest->second;
-    outgoing.reserve(admitted.gang,
+    outgoing.reserve(admitted,
                      books.part(admitted.gang, books.growths(admitted.gang) - rest->second));
   }
 }

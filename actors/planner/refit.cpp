@@ -88,7 +88,8 @@ void Refit::take(std::size_t p, const PodSetAssignment& held, std::span<const Sy
     const topology::LeafId leaf = leaf_at(places.find(held, domain), books_.cluster(), view, held);
     const bool known = topology::index(leaf) != UINT32_MAX;
     if (!known && !unknown_[p]) unknown_[p] = name;
-    if (!(known && view.tree().shown(leaf)) && !hidden_[p]) hidden_[p] = name;
+    if (!(known && view.is_open_to(leaf, workload_.gang.pod_sets[p].filter)) && !hidden_[p])
+      hidden_[p] = name;
     if (known) ranks_[p].push_back({domain.pods, false, view.tree().domain_of(leaf)});
   }
 }

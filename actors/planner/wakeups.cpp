@@ -167,8 +167,10 @@ class Wakeups {
     const topology::NodeRecord& now = record_of(node);
     for (const solver::PodSet& pod_set : gang.pod_sets) {
       const auto serves = [&](const topology::NodeRecord& record) {
-        return record.usable() && topology::test_node(record, pod_set.filter, tolerations).cause ==
-                                      topology::FilterCause::kNone;
+        return topology::is_open_to(record, pod_set.filter,
+                                    context_.options->profile.tolerated_cordons) &&
+               topology::test_node(record, pod_set.filter, tolerations).cause ==
+                   topology::FilterCause::kNone;
       };
       const bool served = serves(*change.before), serves_now = serves(now);
       effect.gains = effect.gains || (serves_now && !served);

@@ -14,6 +14,7 @@ profiles:
   elasticSlices: Whole              # Whole | Partial: how a slice beyond the minimum of a gang tree starts
   preferredAffinity: false          # true: preferred node affinity ranks domains
   leaderFilters: Workers            # Own | Workers: which tolerations and selectors a leader obeys
+  toleratedCordons: false           # true: a toleration that names the key of a cordon opens cordoned nodes
   podUsage: KueueNonTas             # All | KueueNonTas: with KueueNonTas, pods with topology annotations do not count as use
   overlappingFlavors: true          # true: flavors over the same nodes share their room
   sharedLeavesAboveHost: false      # true: domains above the host see all flavors' bookings

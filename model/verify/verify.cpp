@@ -68,7 +68,7 @@ class Verifier {
         broken("Node", subject, "is on " + pod.node + ", which is no node of the cluster");
         continue;
       }
-      if (!node->second->usable()) {
+      if (!topology::is_open_to(*node->second, workload.gang.pod_sets[pod.pod_set].filter, true)) {
         broken("Node", subject, "is on " + pod.node + ", which takes no pods");
       }
       if (!passes_filter(workload.gang.pod_sets[pod.pod_set].filter, flavor_tolerations_,

@@ -60,11 +60,12 @@ void drop_unused(std::map<std::string, std::shared_ptr<Table>>& tables) {
 
 FlavorView::FlavorView(const topology::DomainTree& tree, std::span<const topology::CellId> cells,
                        std::span<const topology::NodeRecord> nodes,
-                       std::vector<topology::Toleration> tolerations)
+                       std::vector<topology::Toleration> tolerations, bool tolerated_cordons)
     : tree_(&tree),
       cells_(cells.begin(), cells.end()),
       nodes_(nodes),
       tolerations_(std::move(tolerations)),
+      tolerated_cordons_(tolerated_cordons),
       alike_(cells.size() / topology::kChunkCells + 1, true) {
   std::uint32_t cell_count = 0;
   for (const topology::CellId cell : cells_) cell_count = std::max(cell_count, index(cell) + 1);
@@ -133,6 +134,13 @@ void FlavorView::forget_unused() const {
   drop_unused(scores_);
 }
 
+bool FlavorView::is_open_to(LeafId leaf, const topology::NodeFilter& filter) const {
+  if (tree_->shown(leaf)) return true;
+  const auto hosts = tree_->nodes(leaf);
+  return hosts.size() == 1 &&
+         topology::is_open_to(nodes_[index(hosts.front())], filter, tolerated_cordons_);
+}
+
 /// Replaces the verdict of one leaf. `positions`: kept by a caller that tests many leaves, since
 /// each node may have a taint of its own.
 void FlavorView::test_leaf(FilterClass& passing, LeafId leaf, CausePositions* positions) const {
@@ -140,7 +148,7 @@ void FlavorView::test_leaf(FilterClass& passing, LeafId leaf, CausePositions* po
   if (verdict != 0) --passing.excluded;
   if (verdict != 0 && verdict != FilterClass::kAbsentLeaf) --passing.causes[verdict - 1U].leaves;
   verdict = 0;
-  if (!tree_->shown(leaf)) {
+  if (!is_open_to(leaf, passing.filter)) {
     verdict = FilterClass::kAbsentLeaf;
     ++passing.excluded;
     return;

@@ -47,7 +47,11 @@ class FlavorView {
  public:
   FlavorView(const topology::DomainTree& tree, std::span<const topology::CellId> cells,
              std::span<const topology::NodeRecord> nodes,
-             std::vector<topology::Toleration> tolerations);
+             std::vector<topology::Toleration> tolerations, bool tolerated_cordons = false);
+
+  /// Returns true if the leaf is shown, or is a cordoned host of a live tree that the filter
+  /// tolerates.
+  bool is_open_to(topology::LeafId leaf, const topology::NodeFilter& filter) const;
 
   const topology::DomainTree& tree() const { return *tree_; }
   std::span<const topology::CellId> cells() const { return cells_; }  // by LeafId
@@ -95,6 +99,7 @@ class FlavorView {
   std::vector<topology::CellId> cells_;  // by LeafId
   std::span<const topology::NodeRecord> nodes_;
   std::vector<topology::Toleration> tolerations_;
+  bool tolerated_cordons_;
   std::vector<std::uint32_t> leaves_;  // by CellId
   std::vector<bool> alike_;            // by chunk of leaves, see numbered_alike()
   mutable std::uint64_t next_id_ = 1;

@@ -122,7 +122,8 @@ class GangPlacer {
             unit.leader ? 1 : 0,
             ordering_for(request, options_, to_count.scores != nullptr),
             options_.balanced,
-            &steps_};
+            &steps_,
+            to_count.worker_filter->excluded < std::ssize(to_count.worker_filter->verdict)};
   }
 
   void undo(const SearchUnit& unit, std::size_t taken) {

@@ -26,6 +26,7 @@ struct SearchProblem {
   Ordering ordering;
   BalancedPlacement balanced = BalancedPlacement::kOff;
   Steps* steps = nullptr;
+  bool has_open_leaf = false;  // Some leaf passes the filter, although none may be shown.
 
   std::int64_t slices() const { return pods / request->slice_size; }  // K
   Load load() const { return {pods, leaders, request->slice_size, Unit::kSlices}; }

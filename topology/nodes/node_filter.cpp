@@ -209,6 +209,16 @@ void NodeFilter::adopt_symbols() {
   for (PreferredTerm& each : preferred) topology::adopt_symbols(each.term);
 }
 
+bool NodeFilter::tolerates_cordon() const {
+  return std::any_of(tolerations.begin(), tolerations.end(), [](const Toleration& each) {
+    const bool takes_empty_value =
+        each.op == TolerationOperator::kExists ||
+        (each.op == TolerationOperator::kEqual && each.value.view().empty());
+    return each.key.view() == "node.kubernetes.io/unschedulable" && takes_empty_value &&
+           each.effect.value_or(TaintEffect::kNoSchedule) == TaintEffect::kNoSchedule;
+  });
+}
+
 std::int64_t NodeFilter::score(const NodeRecord& node) const {
   std::int64_t sum = 0;
   for (const PreferredTerm& preferred_term : preferred) {

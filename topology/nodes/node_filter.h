@@ -61,9 +61,19 @@ struct NodeFilter {
   /// AskedText::adopt_symbol() of every text: worth it before many nodes are tested.
   void adopt_symbols();
 
+  /// Returns true if a toleration names the key of a cordon. One for all taints does not count,
+  /// because many manifests have it without wanting a node that is being drained.
+  bool tolerates_cordon() const;
+
   /// Sum of the weights of the preferred terms that match.
   std::int64_t score(const NodeRecord& node) const;
 };
+
+/// Returns true if the node is ready, and is either not cordoned or open to this filter.
+inline bool is_open_to(const NodeRecord& node, const NodeFilter& filter,
+                       bool cordons_can_be_tolerated) {
+  return node.usable() || (node.ready && cordons_can_be_tolerated && filter.tolerates_cordon());
+}
 
 enum class FilterCause : std::uint8_t { kNone, kTaint, kNodeSelector, kAffinity };
 

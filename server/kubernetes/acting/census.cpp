@@ -170,6 +170,12 @@ std::vector<bool> slots_to_free(const Mirror& mirror, const SlotTracker& slots) 
   return marked;
 }
 
+bool can_reach_its_node(const Mirror& mirror, const Pod& pod) {
+  const topology::NodeRecord* node = mirror.nodes().find(pod.node);
+  return node != nullptr &&
+         topology::is_open_to(*node, pod.shape->filter, mirror.profile().tolerated_cordons);
+}
+
 Census count_pods(const SlotTracker& slots, const NodeRoom& nodes) {
   const core::Workload& workload = *slots.view().workload;
   const core::SlotReview& review = slots.result();
@@ -255,7 +261,7 @@ core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots,
                                 pods.running >= std::min(pods.slots, least_pods_of(workload)));
   out.unbound_on_broken_node =
       std::any_of(pods.unbound.begin(), pods.unbound.end(),
-                  [&](const Pod* pod) { return !nodes.usable(pod->node); });
+                  [&](const Pod* pod) { return !can_reach_its_node(mirror, *pod); });
   out.can_suspend = job != nullptr;
   out.recall_fails_job = job != nullptr && std::ssize(pods.unbound) > job->spare_failures;
   out.has_added_pods = progress.ran && pods.bound >= progress.size;

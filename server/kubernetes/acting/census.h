@@ -23,6 +23,8 @@ struct Census {
   bool any_runs() const { return running > 0 || has_former_members; }
 };
 
+/// Returns true if the node of a released pod can still take it.
+bool can_reach_its_node(const Mirror& mirror, const Pod& pod);
 Census count_pods(const SlotTracker& slots, const NodeRoom& nodes);
 /// Returns the progress with the size that the gang has reached.
 core::GangProgress progress_after(core::GangProgress progress, const core::WorkloadState& gang,

@@ -90,6 +90,7 @@ void SlotTracker::start_over(const core::WorkloadState& gang, const core::Admiss
     view_.flavors.push_back(mirror_.queues().filter_of(each));
   view_.node_of = mirror_.nodes().by_host();
   view_.sheds = gang.shed != nullptr;
+  view_.tolerated_cordons = mirror_.profile().tolerated_cordons;
   // A Job never runs a finished index again. Its count falls only when it is scaled up.
   const bool may_restart_ranks = job != nullptr && job->control->completions == nullptr &&
                                  mirror_.profile().open_slots != config::OpenSlots::kMove;

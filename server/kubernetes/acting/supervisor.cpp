@@ -481,7 +481,7 @@ Directive Supervisor::go_on(const core::WorkloadState& gang, const core::NextSte
   if (next.step != GangStep::kRecall) return out;
   out.evict = census_.unbound;
   if (condition.unbound_on_broken_node) {
-    std::erase_if(out.evict, [&](const Pod* pod) { return mirror_.nodes().usable(pod->node); });
+    std::erase_if(out.evict, [&](const Pod* pod) { return can_reach_its_node(mirror_, *pod); });
   } else {
     run_.avoided = nodes_of(out.evict);
     run_.avoids_until = calls_.now() + shared_.settings.bind_timeout;

@@ -121,7 +121,7 @@ const topology::NodeRecord* NodeRoom::find_bare(const std::string& name) const {
 
 core::NodeSpace NodeRoom::room_for(const std::string& name, const topology::Amounts& request,
                                    const topology::Amounts& besides, bool uses_slices) const {
-  if (!usable(name)) return core::NodeSpace::kNever;
+  if (!is_ready(name)) return core::NodeSpace::kNever;
   const Node& node = nodes_.at(name);
   const topology::NodeRecord& offered = uses_slices ? equipped(node) : *node.bare;
   core::NodeSpace room = core::NodeSpace::kNow;

@@ -51,8 +51,9 @@ class NodeRoom {
     return taints_.contains(key) ? &taints_.at(key) : nullptr;
   }
   bool most_are_unready() const { return ready_lead_ < 0; }
-  /// `besides` counts as used too. `uses_slices` is false for a pod that kube-scheduler will not
-  /// see, because only kube-scheduler allocates the devices of ResourceSlices.
+  /// It looks at neither cordons nor taints. `besides` counts as used too. `uses_slices` is false
+  /// for a pod that kube-scheduler will not see, because only kube-scheduler allocates the devices
+  /// of ResourceSlices.
   core::NodeSpace room_for(const std::string& name, const topology::Amounts& request,
                            const topology::Amounts& besides = {}, bool uses_slices = true) const;
 
