@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "actors/cache/seats.h"
 #include "model/grown.h"
 #include "model/held_at_start.h"
 
@@ -536,7 +537,11 @@ void ClusterCache::recount(const std::vector<const PodRecord*>& pods, const Admi
 
   for (std::size_t i = 0; i < pods.size(); ++i) {
     const bool counts = current_->counts(*pods[i]);
-    if (pods[i]->charge) count_quota(*pods[i], admitted == nullptr || (stood_for && counts));
+    if (pods[i]->charge) {
+      const bool is_unpaid_stray =
+          stood_for && counts && !is_paid_by_open_slot(*cluster_, *admitted->admission, *pods[i]);
+      count_quota(*pods[i], admitted == nullptr || is_unpaid_stray);
+    }
     if (before[i].has_value() == counts) continue;
     touched_.push_back(before[i] ? *before[i] : *cluster_->find_node(pods[i]->node.view()));
     note_use(*pods[i], touched_.back(), counts ? 1 : -1);

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "actors/cache/seats.h"
 #include "actors/capacity/state_hash.h"
 #include "model/broken_invariant.h"
 #include "topology/nodes/locks.h"
@@ -88,17 +89,24 @@ void ClusterUsage::count_pods(const SortedPods& pods,
   others_.rule = rule;
   if (pods.empty()) return;
   HoldersByKey assigned, holders;
+  std::map<std::string, const Admission*> damaged;
   for (const auto& [gang, admitted] : live) {
     if (has_domains(*admitted.admission)) {
       assigned.emplace(admitted.workload->key(), admitted.workload.get());
     }
     holders.emplace(admitted.workload->key(), admitted.workload.get());
+    if (admitted.admission->has_open_slots())
+      damaged.emplace(admitted.workload->key(), admitted.admission.get());
   }
+  const auto is_unpaid_stray = [&](const PodRecord& pod) {
+    if (!pod.charge || !counts(pod)) return false;
+    const auto own = damaged.find(pod.workload);
+    return own == damaged.end() || !is_paid_by_open_slot(*cluster_, *own->second, pod);
+  };
   std::vector<const PodRecord*> lone;
   for (const PodPtr& each : pods) {
     const PodRecord& pod = *each;
-    if (pod.uses_quota())
-      count_quota(pod, !stands_for(holders, pod) || (pod.charge && counts(pod)));
+    if (pod.uses_quota()) count_quota(pod, !stands_for(holders, pod) || is_unpaid_stray(pod));
     // An assignment counts in place of its pods, except under Kueue's rule.
     const bool stood_for = rule == config::PodUsage::kAll && stands_for(assigned, pod);
     if (stood_for && !counts(pod)) {

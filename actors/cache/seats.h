@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "actors/capacity/cluster.h"
+#include "model/workload.h"
 
 namespace tessera::core {
 
@@ -51,5 +52,9 @@ class Seats {
   std::vector<const Amounts*> known_, unplaced_;  // requests; `known_` each once
   Numbers at_cell_, at_node_;
 };
+
+/// Returns true if a pod without a seat is on the host of an open slot, whose quota therefore pays
+/// for it. A second charge would make its queue look like a borrower until the pod has ended.
+bool is_paid_by_open_slot(const Cluster& cluster, const Admission& admission, const PodRecord& pod);
 
 }  // namespace tessera::core
