@@ -20,6 +20,43 @@ bool is_from_outside(const Input& input) {
          std::holds_alternative<NodeDelete>(input) || std::holds_alternative<Redefine>(input);
 }
 
+bool share_quota_or_flavor(const PlanQueue& a, const PlanQueue& b, const Ledger& ledger) {
+  if (!a.quota || !b.quota || ledger.root(*a.quota) == ledger.root(*b.quota)) return true;
+  for (const PlanGroup& one : a.groups) {
+    for (const PlanGroup& other : b.groups) {
+      if (std::find_first_of(one.flavors.begin(), one.flavors.end(), other.flavors.begin(),
+                             other.flavors.end()) != one.flavors.end())
+        return true;
+    }
+  }
+  return false;
+}
+
+/// Forgets who has evicted whom. The arrival or end of a gang is no news to the queues that share
+/// nothing with its own.
+void forget_evictions(const Input& news, const GangTable& gangs, const Definitions& definitions,
+                      Promises& promises) {
+  const auto queue_of = [&](GangId id) -> const PlanQueue* {
+    const Gang* gang = gangs.find(id);
+    const bool is_queued = gang != nullptr && gang->queue < definitions.queues.size();
+    return is_queued ? definitions.queues[gang->queue] : nullptr;
+  };
+  if (promises.state().history.empty()) return;
+  const PlanQueue* changed = nullptr;
+  if (const auto* submit = std::get_if<Submit>(&news))
+    changed = definitions.directory.enter(*submit->workload).queue;
+  if (const auto* finish = std::get_if<Finish>(&news)) changed = queue_of(finish->gang);
+  std::vector<std::pair<GangId, GangId>> kept;
+  for (const auto& [victim, preemptor] : promises.state().history) {
+    const PlanQueue* own = changed == nullptr ? nullptr : queue_of(preemptor);
+    if (own != nullptr && !share_quota_or_flavor(*own, *changed, definitions.ledger))
+      kept.emplace_back(victim, preemptor);
+  }
+  if (kept.size() == promises.state().history.size()) return;
+  promises.forget_history();
+  for (const auto& [victim, preemptor] : kept) promises.note_history(victim, preemptor);
+}
+
 /// No quota can be checked for slots whose flavor is not known, for example while flavors cannot be
 /// listed.
 bool has_slots_of_unknown_flavor(const Admission& admission, const Definitions& definitions) {
@@ -57,7 +94,7 @@ GangRouter::GangRouter(std::shared_ptr<const Definitions> definitions, const Eng
 }
 
 void GangRouter::take(Input& input, CycleRecord& record) {
-  if (is_from_outside(input)) promises_.forget_history();
+  if (is_from_outside(input)) forget_evictions(input, gangs_, *definitions_, promises_);
   std::visit(
       [&](auto& each) {
         using Each = std::decay_t<decltype(each)>;

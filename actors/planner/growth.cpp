@@ -201,10 +201,12 @@ Growth plan_growth(const PlanContext& context, const std::vector<Window>& window
   } else if (context.options->explains_growth) {
     builder.explain_growth(window, item, growth_obstacle(context, preemptor, gang, queue));
   }
+  // The search may also have spared a gang only because it has lost pods in this instant.
+  const bool is_postponed = preempts && preemptor.postpone_growth(gang.gang);
   if (!found) return refuse();
   if (builder.has_placed_any(found->victims)) return Growth::kNextPlan;
   if (const auto patience = open_patience(context, waiting, *found)) return refuse(false, patience);
-  if (preemptor.postpone_growth(gang.gang)) return refuse();
+  if (is_postponed) return refuse();
   RefusedWorkload told;
   told.grows = true;
   told.preemption = preemptor.commit(gang.gang, *gang.workload, queue, *std::move(found));
