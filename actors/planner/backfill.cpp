@@ -57,19 +57,34 @@ bool uses(const ExpectedStart& start, const Flavor& flavor) {
 
 /// A guess recedes as time passes, and that is no news.
 bool same_reservations(const std::vector<Reservation>& a, const std::vector<Reservation>& b) {
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](const auto& x, const auto& y) {
-    return x.holder.item.gang == y.holder.item.gang &&
-           (x.start == y.start ||
-            (x.start->cells == y.start->cells && x.start->borrowed == y.start->borrowed &&
-             (x.start->end == y.start->end || (x.start->is_guess && y.start->is_guess))));
-  });
+  return std::is_permutation(
+      a.begin(), a.end(), b.begin(), b.end(), [](const auto& x, const auto& y) {
+        return x.holder.item.gang == y.holder.item.gang &&
+               (x.start == y.start ||
+                (x.start->cells == y.start->cells && x.start->borrowed == y.start->borrowed &&
+                 (x.start->end == y.start->end || (x.start->is_guess && y.start->is_guess))));
+      });
+}
+
+bool has_deleted_host(const Cluster& cluster, const Admission& hosts) {
+  for (const PodSetAssignment& pods : hosts.pod_sets) {
+    if (!pods.names_hosts()) continue;
+    for (const DomainList::Domain domain : pods.domains) {
+      const auto node = cluster.find_host(domain.values.back());
+      if (!node || cluster.tree_hosts().is_deleted(*node)) return true;
+    }
+  }
+  return false;
 }
 
 }  // namespace
 
 void Backfill::begin(const PlanContext& context) {
   context_ = &context;
-  if (context.time() != now_) displaced_.clear();
+  if (context.time() != now_) {
+    displaced_.clear();
+    recent_reports_.clear();
+  }
   earlier_holders_.clear();
   kai_shares_.clear();
   timeline_.set_time(now_ = context.time(), context.options->profile);
@@ -77,6 +92,17 @@ void Backfill::begin(const PlanContext& context) {
   std::erase_if(last_hosts_, [&](const auto& each) {
     return context.worlds->live().contains(each.second.holder.gang);
   });
+}
+
+/// Only the times of a start are kept, because its numbers belong to the old books.
+void Backfill::inherit(const Backfill& earlier) {
+  last_hosts_ = earlier.last_hosts_;
+  for (auto& [flavor, last] : last_hosts_) {
+    last.start =
+        std::make_shared<const ExpectedStart>(ExpectedStart{.end = last.start->end,
+                                                            .is_guess = last.start->is_guess,
+                                                            .kept_until = last.start->kept_until});
+  }
 }
 
 std::int64_t Backfill::next_revision() const {
@@ -160,7 +186,7 @@ void Backfill::remember(const Blocked& gang, const std::shared_ptr<const Expecte
   const std::span<const Flavor> flavors = context_->definitions->flavors;
   for (std::uint32_t f = 0; f < flavors.size(); ++f) {
     if (!uses(*start, flavors[f])) continue;
-    LastHosts& last = last_hosts_[FlavorId{f}];
+    LastHosts& last = last_hosts_[flavors[f].record.name];
     const bool has_same_hosts = last.start == start || start->kept_until != INT64_MAX;
     last.holder = gang.item;
     last.start = start;
@@ -175,9 +201,11 @@ void Backfill::remember(const Blocked& gang, const std::shared_ptr<const Expecte
 std::shared_ptr<const ExpectedStart> Backfill::keep_last_hosts(const Blocked& gang) {
   const auto found = std::find_if(last_hosts_.begin(), last_hosts_.end(), [&](const auto& each) {
     return each.second.holder.gang == gang.item.gang &&
-           each.second.holder.workload == gang.item.workload;
+           each.second.holder.workload->total_pods() == gang.item.workload->total_pods();
   });
-  if (found == last_hosts_.end() || found->second.start->kept_until <= now_) return nullptr;
+  if (found == last_hosts_.end() || found->second.start->kept_until <= now_ ||
+      has_deleted_host(context_->worlds->cluster(), found->second.hosts))
+    return nullptr;
   const Workload& workload = *gang.item.workload;
   const Refit refit(*context_, workload, found->second.hosts);
   ExpectedStart start = *found->second.start;
@@ -338,7 +366,23 @@ bool Backfill::refresh() {
   return !same_reservations(before, reservations_);
 }
 
+/// A change wakes gangs, whose turns end the next plan elsewhere, which can undo the change.
+bool Backfill::comes_round_again(const std::vector<Reservation>& all) const {
+  constexpr std::ptrdiff_t kMostRounds = 3;
+  const auto is_same = [&](const auto& each) { return same_reservations(each, all); };
+  return !all.empty() &&
+         std::count_if(recent_reports_.begin(), recent_reports_.end(), is_same) >= kMostRounds;
+}
+
 void Backfill::report(Plan& plan, std::set<GangId> unserved) {
+  constexpr std::size_t kMostReports = 64;
+  // A holder that this plan has not reached keeps its reservation. Reporting that as a change would
+  // release the gang that ended the plan, again and again.
+  std::vector<Reservation> all = reservations_;
+  for (const Reservation& each : reported_) {
+    const GangId gang = each.holder.item.gang;
+    if (unserved.contains(gang) && !has_reservation(gang)) all.push_back(each);
+  }
   std::set<GangId>& holders = plan.holders.emplace(std::move(unserved));
   for (const Reservation& each : reservations_) {
     if (Sharing(*context_->options, *entrant(each.holder).queue).any())
@@ -347,11 +391,13 @@ void Backfill::report(Plan& plan, std::set<GangId> unserved) {
   for (const GangId gang : earlier_holders_) {
     if (!holders.contains(gang)) displaced_.insert(gang);
   }
-  plan.reservations_changed = is_new_ || !same_reservations(reported_, reservations_);
-  if (plan.reservations_changed) reported_ = reservations_;
+  if (!plan.admitted.empty() || recent_reports_.size() >= kMostReports) recent_reports_.clear();
+  plan.reservations_changed =
+      is_new_ || (!same_reservations(reported_, all) && !comes_round_again(all));
+  if (plan.reservations_changed) recent_reports_.push_back(reported_ = all);
   std::vector<ReservedStart> starts;
-  starts.reserve(reservations_.size());
-  for (const Reservation& each : reservations_) {
+  starts.reserve(all.size());
+  for (const Reservation& each : all) {
     starts.push_back({each.holder.item.gang, each.start->end, each.start->is_guess});
     if (each.start->end <= now_ && each.start->kept_until == INT64_MAX)
       starts.back().overdue = timeline_.in_the_way(each.start->end, each.start->cells);

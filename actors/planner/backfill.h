@@ -41,6 +41,8 @@ class Backfill {
   void begin(const PlanContext& context);
   /// The definitions have changed.
   void forget_searches() { found_.clear(); }
+  /// Takes over the last hosts from the books that these replace.
+  void inherit(const Backfill& earlier);
   /// Makes the gang a holder if it may reserve, and its flavor has no holder or one that it
   /// replaces. Gangs come in the order of planning. False: it may reserve, but room that admitted
   /// gangs hold is not what it waits for.
@@ -110,6 +112,7 @@ class Backfill {
   const Reservation* in_the_way(const Borrower& gang, const Attempt& attempt) const;
   std::vector<topology::CellId> closed_to(const Borrower& gang) const;
   bool has_holder(FlavorId flavor) const;
+  bool comes_round_again(const std::vector<Reservation>& all) const;
   std::shared_ptr<const ExpectedStart> find(const Blocked& gang,
                                             std::vector<topology::CellId> closed);
   std::shared_ptr<const ExpectedStart> search(const Blocked& gang, bool is_new,
@@ -119,12 +122,14 @@ class Backfill {
   const PlanContext* context_ = nullptr;
   std::int64_t now_ = 0;
   std::vector<Reservation> reservations_, reported_;
+  /// These are the last reports of this instant since its last admission.
+  std::vector<std::vector<Reservation>> recent_reports_;
   std::vector<GangId> earlier_holders_;
   std::set<GangId> displaced_;
   mutable std::map<GangId, std::optional<KaiShares>> kai_shares_;  // by holder, for one plan
   std::vector<ReservedStart> starts_;                              // as reported
   std::vector<Found> found_;                                       // by future
-  std::map<FlavorId, LastHosts> last_hosts_;
+  std::map<std::string, LastHosts> last_hosts_;                    // by the name of the flavor
   bool is_new_ = true;  // it has reported nothing, but an earlier one may have
 };
 

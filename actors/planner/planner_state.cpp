@@ -324,7 +324,9 @@ bool PlannerState::follow(const PlanRequest& request) {
     touched_.clear();
     accounting_ = {};
     accounting_.queue_warnings = definitions_->directory.warnings();
-    model_ = std::make_unique<Model>(definitions_, options_, std::move(state), accounting_);
+    auto model = std::make_unique<Model>(definitions_, options_, std::move(state), accounting_);
+    model->backfill.inherit(model_->backfill);
+    model_ = std::move(model);
   }
   return in_place;
 }
