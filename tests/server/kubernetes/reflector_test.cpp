@@ -97,12 +97,17 @@ class Reflecting : public testing::Test, kubernetes::ObjectSink {
 TEST_F(Reflecting, AWatchResumesAndANewListShowsDeletions) {
   server.next().answer(200, page(5, listed_pod("a", 1), "x+y"));
   {
-    const MockServer::Call second = server.next();
-    EXPECT_EQ(second.line(), "GET /api/v1/pods?limit=500&continue=x%2By");
-    second.answer(200, page(5, listed_pod("b", 2)));
-  }
-  {
-    const MockServer::Call watch = server.next();
+    // The watch begins with the first page, so either request may come first.
+    const MockServer::Call one = server.next(), other = server.next();
+    const bool is_watch_first = one.line().find("watch=true") != std::string::npos;
+    const MockServer::Call& watch = is_watch_first ? one : other;
+    {
+      const MockServer::Call& second = is_watch_first ? other : one;
+      EXPECT_EQ(second.line(), "GET /api/v1/pods?limit=500&continue=x%2By");
+      const std::string body = page(5, listed_pod("b", 2));
+      second.answer(200, body, "Content-Length: " + std::to_string(body.size()) + "\r\n");
+    }
+    for (const char* expected : {"a@1", "b@2"}) EXPECT_EQ(told(), expected);
     EXPECT_THAT(watch.line(), HasSubstr("&resourceVersion=5&"));
     const std::string event = watch_event("ADDED", listed_pod("c", 6));
     watch.answer(200, event.substr(0, 20));
@@ -113,15 +118,12 @@ TEST_F(Reflecting, AWatchResumesAndANewListShowsDeletions) {
     EXPECT_THAT(watch.line(), HasSubstr("&resourceVersion=9&"));
     watch.answer(200, watch_event("ERROR", R"({"code":410})"));
   }
-  server.next().answer(200, page(12, listed_pod("a", 1), "old"));
-  server.next().answer(410);
   {
     const MockServer::Call list = server.next();
     EXPECT_THAT(list.line(), Not(HasSubstr("continue")));
     list.answer(200, page(13, listed_pod("a", 1) + "," + listed_pod("c", 11)));
   }
-  for (const char* expected : {"a@1", "b@2", "c@6", "a@1", "a@1", "c@11", "-b"})
-    EXPECT_EQ(told(), expected);
+  for (const char* expected : {"c@6", "a@1", "c@11", "-b"}) EXPECT_EQ(told(), expected);
 }
 
 TEST_F(Reflecting, AnAnswerCountsAtOnceAndBringsNoDeletedObjectBack) {

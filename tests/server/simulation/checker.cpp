@@ -8,6 +8,7 @@ namespace {
 
 constexpr Verdict kNodeFits{"node of a release", "it takes the pod"},
     kNodeChangedLately{"node of a release", "it has changed within the lag", 0.5},
+    kOnItsRank{"rank of a release", "the pod gets the node of its rank"},
     kInOneRack{"rack of a release", "it is that of the other pods"},
     kRackChanged{"rack of a release", "a node of the gang has changed its rack", 0.5},
     kHasOrphan{"rack of a release", "an orphan of the workload has started by itself", 0.1},
@@ -80,6 +81,8 @@ void Checker::note_record(const Json& gang) {
   Recorded& own = recorded_[name_of(gang)];
   if (field(gang, {"status", "admission"}).is_null()) own = {};
   own.nodes.merge(recorded_nodes(gang));
+  for (const RecordedSlot& slot : slots_of(admission_of(gang)))
+    own.ranks.emplace(slot.rank, slot.node);
   for (const std::string& node : changed_nodes_) {
     if (own.nodes.contains(node) && past_.node(node).changed >= network_.lag.horizon())
       on_changed_nodes_.insert(app_of_gang(gang));
@@ -114,6 +117,22 @@ void Checker::check_release(const Json& pod) {
   const Json& owner = workloads_.owner(owner_of(pod));
   if (!owner.is_null() && !is_deployment(owner)) check_siblings(pod, what, gang.slots);
   if (!leaf_of(pod).empty()) check_replica(pod, what, gang);
+  check_rank(pod, what, gang);
+}
+
+/// Only an Indexed Job that runs all its indexes at once, and a StatefulSet, have fixed ranks.
+void Checker::check_rank(const Json& pod, const std::string& what, const Recorded& gang) {
+  const Json& owner = workloads_.owner(owner_of(pod));
+  const bool has_fixed_ranks = text(owner, {"kind"}) == "StatefulSet" ||
+                               (text(owner, {"spec", "completionMode"}) == "Indexed" &&
+                                size_of(owner) == number(owner, {"spec", "completions"}));
+  if (!has_fixed_ranks) return;
+  const std::string& host =
+      text(server_.get("nodes", node_of(pod)), {"metadata", "labels", "kubernetes.io/hostname"});
+  if (gang.ranks.contains({index_of(pod), node_of(pod)}) ||
+      gang.ranks.contains({index_of(pod), host}))
+    return network_.pass(kOnItsRank);
+  report(1, what + " ignores the node of its rank");
 }
 
 void Checker::check_replica(const Json& pod, const std::string& what, const Recorded& gang) {
@@ -135,7 +154,8 @@ void Checker::check_tree(const Json& group, const Json& gang, bool may_be_passed
   if (runs != slots_by_leaf(gang)) report(5, "the pods of the PodGroup differ from its slots");
   std::map<std::string, std::int64_t> empty_nodes;  // by rack
   for (const auto& [name, node] : server_.all("nodes"))
-    empty_nodes[rack_of(node)] += is_healthy(node) && used.by_node[name] == 0 ? 1 : 0;
+    empty_nodes[rack_of(node)] +=
+        pool_of(node) == "gpu" && is_healthy(node) && used.by_node[name] == 0 ? 1 : 0;
   for (const std::string& name : workloads_.pods_of(name_of(group))) {
     const Json& pod = server_.get("pods", name);
     if (!is_live(pod) || is_running(pod)) continue;
@@ -170,7 +190,7 @@ void Checker::check_node(const std::string& name, std::int64_t gpus, const Json&
     return std::any_of(tolerations.begin(), tolerations.end(),
                        [&](const Json& each) { return each["key"] == taint["key"]; });
   });
-  if (is_usable(node) && tolerates && gpus <= number(node, {"status", "allocatable", kGpu}))
+  if (is_open_to(node, pod) && tolerates && gpus <= number(node, {"status", "allocatable", kGpu}))
     return network_.pass(kNodeFits);
   if (past_.node(name).changed >= network_.lag.horizon()) return network_.pass(kNodeChangedLately);
   report(1, what + " ignores the GPUs, the cordon or a taint of the node");
@@ -188,12 +208,10 @@ void Checker::check_siblings(const Json& pod, const std::string& what, std::int6
                 text(each, {"metadata", "annotations", "tessera.dev/gang"}).starts_with("pod-");
     if (is_spread(pod) && name != name_of(pod) && node_of(each) == node_of(pod))
       report(1, what + " breaks its spread constraint");
-    if (index_of(each) < size_of(workloads_.owner(app_of(pod))))
+    if (index_of(each) < size_of(workloads_.owner(app_of(pod))) && part_of(each) == part_of(pod))
       racks.insert(rack_of(server_.get("nodes", node_of(each))));
   }
-  const bool has_slices =
-      field(pod, {"metadata", "annotations"}).contains("kueue.x-k8s.io/podset-slice-size");
-  if (racks.size() <= 1 || has_slices) {
+  if (racks.size() <= 1) {
     network_.pass(kInOneRack);
   } else if (has_loner || on_changed_nodes_.contains(app_of(pod))) {
     network_.pass(has_loner ? kHasOrphan : kRackChanged);
@@ -223,8 +241,7 @@ std::int64_t Checker::free_quota(const std::string& queue, Usage& used) {
   std::int64_t free = 0;
   for (const auto& [name, each] : queues_) {
     if (name == queue || (!cohort.empty() && text(each, {"spec", "cohortName"}) == cohort))
-      free += number(each, {"spec", "resourceGroups", "flavors", "resources", "nominalQuota"}) -
-              used.by_queue[name];
+      free += nominal_gpus(each) - used.by_queue[name];
   }
   return free;
 }

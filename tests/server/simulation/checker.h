@@ -4,6 +4,7 @@
 #pragma once
 
 #include "tests/server/simulation/repair_checker.h"
+#include "tests/server/simulation/restart_checker.h"
 #include "tests/server/simulation/stop_checker.h"
 
 namespace tessera::simulation {
@@ -19,6 +20,8 @@ class Checker {
   }
   /// From now on it checks guarantee 8.
   void check_repairs() { repairs_.emplace(network_, workloads_, past_); }
+  /// From now on it checks guarantee 9.
+  void check_restarts() { restarts_.emplace(network_, workloads_, past_); }
   /// From now on it does not check guarantee 2.
   void ignore_quota() { checks_quota_ = false; }
   /// Returns true if the running pod can take its whole node without harm to any workload.
@@ -41,6 +44,7 @@ class Checker {
   /// What a Gang has held since it last had no admission.
   struct Recorded {
     std::set<std::string> nodes;
+    std::set<std::pair<std::int64_t, std::string>> ranks;  // Each rank has had these nodes.
     std::string queue;
     std::int64_t slots = 0;
     std::set<std::string>
@@ -52,6 +56,7 @@ class Checker {
   void check_node(const std::string& name, std::int64_t gpus, const Json& pod,
                   const std::string& what);
   void check_release(const Json& pod);
+  void check_rank(const Json& pod, const std::string& what, const Recorded& gang);
   void check_siblings(const Json& pod, const std::string& what, std::int64_t slots);
   void check_replica(const Json& pod, const std::string& what, const Recorded& gang);
   void check_tree(const Json& group, const Json& gang, bool may_be_passed, Usage& used);
@@ -68,6 +73,7 @@ class Checker {
   ClusterPast past_{network_, workloads_};
   std::optional<StopChecker> stops_;
   std::optional<RepairChecker> repairs_;
+  std::optional<RestartChecker> restarts_;
   std::set<std::string> on_changed_nodes_;  // These workloads had a slot on one of the next.
   std::set<std::string> changed_nodes_;     // They have changed their rack, or were deleted.
   std::map<std::string, Json> queues_;      // The quota of a deleted queue still counts.

@@ -7,9 +7,41 @@ namespace tessera::simulation {
 
 Cluster::Cluster(std::uint64_t seed) : loop(seed) { tessera::server::configure_log("off", "text"); }
 
-void Cluster::add_rack(const std::string& rack, std::int64_t nodes) {
+void Cluster::add_rack(const std::string& rack, std::int64_t nodes, const std::string& pool) {
   for (std::int64_t i = 0; i < nodes; ++i)
-    server.put("nodes", node_manifest(rack + "-" + std::to_string(i), rack));
+    server.put("nodes", node_manifest(rack + "-" + std::to_string(i), rack, pool));
+}
+
+void Cluster::add_cpu_flavor() {
+  Json node = node_manifest("cpu-0", "", "cpu"), flavor = named("cpu");
+  node["metadata"]["labels"].erase(kRackLabel);
+  node["status"]["allocatable"].erase(kGpu);
+  flavor["spec"]["nodeLabels"]["pool"] = "cpu";
+  server.put("nodes", node);
+  server.put("resourceflavors", flavor);
+  for (auto [name, queue] : FakeApiServer::Objects(server.all("clusterqueues"))) {
+    Json& flavors = queue["spec"]["resourceGroups"][0]["flavors"];
+    Json first{{"name", "cpu"}};
+    first["resources"][0] = {{"name", kGpu}, {"nominalQuota", 0}};
+    flavors.insert(flavors.begin(), first);
+    server.put("clusterqueues", queue);
+  }
+}
+
+void Cluster::add_second_cohort(std::int64_t nodes) {
+  add_rack("lab", nodes, "lab");
+  add_queue("lab", kGpusPerNode * nodes, true);
+  Json flavor = named("lab"), queue = server.get("clusterqueues", "lab");
+  flavor["spec"] = {{"topologyName", "racks"}, {"nodeLabels", {{"pool", "lab"}}}};
+  queue["spec"]["cohortName"] = "lab";
+  queue["spec"]["resourceGroups"][0]["flavors"][0]["name"] = "lab";
+  server.put("resourceflavors", flavor);
+  server.put("clusterqueues", queue);
+}
+
+void Cluster::taint_gpu_nodes() {
+  controllers.taint_gpu_nodes();
+  workloads.inject("", tolerate_gpu_nodes);
 }
 
 void Cluster::add_queue(const std::string& name, std::int64_t gpus, bool in_cohort) {

@@ -14,14 +14,20 @@ namespace tessera::simulation {
 struct Cluster {
   explicit Cluster(std::uint64_t seed = 1);
 
-  /// The nodes of rack "r" are "r-0", "r-1" and so on.
   /// Lets all queues and LocalQueues compete by past use under these options.
   void share_by_use(ReplicaOptions& options);
   /// Returns a number of a ClusterQueue in the stored ledger.
   std::int64_t stored_use(const std::string& queue, const char* key);
   /// At rest, the stored ledger must charge what the Gangs and Workloads hold.
   void check_stored_use();
-  void add_rack(const std::string& rack, std::int64_t nodes);
+  /// The nodes of rack "r" are "r-0", "r-1" and so on.
+  void add_rack(const std::string& rack, std::int64_t nodes, const std::string& pool = "gpu");
+  /// Adds a node without GPUs, whose flavor each existing queue then lists first.
+  void add_cpu_flavor();
+  /// Adds the queue "lab" in a cohort of its own, with the flavor, pool and rack "lab".
+  void add_second_cohort(std::int64_t nodes);
+  /// Taints the GPU nodes, and lets admission add the toleration to each pod.
+  void taint_gpu_nodes();
   /// Adds a ClusterQueue and a LocalQueue of that name, with their flavor and topology.
   void add_queue(const std::string& name, std::int64_t gpus, bool in_cohort = false);
   void add_job(const JobSpec& job) { server.put("jobs", job_manifest(job)); }

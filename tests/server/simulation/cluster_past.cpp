@@ -9,12 +9,21 @@ ClusterPast::ClusterPast(Network& network, Workloads& workloads)
 }
 
 void ClusterPast::follow(const std::string& resource, const Json& before, const Json& after) {
+  const Json& object = after.is_null() ? before : after;
+  const bool changes_charge =
+      resource == "pods"
+          ? node_of(before) != node_of(after) || gpus_of(before) != gpus_of(after)
+          : resource == "gangs" || resource == "workloads" || resource == "clusterqueues";
+  if (changes_charge) note_borrowing();
+  if (is_idle_check(object) || name_of(object) == "idle") note_idle_checks();
   if (resource == "pods") return note_pod(before, after);
   if (resource == "nodes") return note_node(before, after);
   if (resource == "gangs") return note_gang(before, after);
   if (resource == "workloads") return note_kueue_workload(before, after);
   const auto differs = [&](Path path) { return field(before, path) != field(after, path); };
-  if (before.is_null() || after.is_null() || differs({"spec"}))
+  // The status of their budget decides which idle checks a preemptor can count on.
+  const bool frees_other_checks = name_of(object) == "idle" && differs({"status"});
+  if (before.is_null() || after.is_null() || differs({"spec"}) || frees_other_checks)
     by_resource_[resource] = loop_.now();
   if (resource == "priorityclasses") {
     for (const auto& [name, past] : by_workload_) note_workload(name);
@@ -24,12 +33,36 @@ void ClusterPast::follow(const std::string& resource, const Json& before, const 
     note_tree(after);
   }
   if (resource != "jobs" && resource != "statefulsets" && resource != "deployments") return;
-  const std::string& name = name_of(after.is_null() ? before : after);
+  const std::string& name = name_of(object);
   const bool asks_otherwise = wanted_pods(before) != wanted_pods(after) ||
                               differs({"metadata", "labels"}) ||
                               differs({"spec", "template", "metadata", "labels"});
   if (!before.is_null() && asks_otherwise) by_workload_[name].changed = loop_.now();
   note_workload(name);
+}
+
+bool ClusterPast::may_reclaim(const std::string& own, const std::string& other,
+                              std::int64_t since) {
+  const std::string& cohort = text(server_.get("clusterqueues", own), {"spec", "cohortName"});
+  return !cohort.empty() &&
+         cohort == text(server_.get("clusterqueues", other), {"spec", "cohortName"}) &&
+         borrowed_.try_emplace(other, kNever).first->second >= since;
+}
+
+void ClusterPast::note_borrowing() {
+  std::map<std::string, std::int64_t> charged = charged_gpus();
+  for (const auto& [name, queue] : server_.all("clusterqueues"))
+    note(borrowed_.try_emplace(name, kNever).first->second, charged[name] > nominal_gpus(queue));
+}
+
+void ClusterPast::note_idle_checks() {
+  std::set<std::string> guarded;
+  for (const auto& [name, pod] : server_.all("pods")) {
+    if (is_idle_check(pod) && !server_.get("poddisruptionbudgets", "idle").is_null())
+      guarded.insert(node_of(pod));
+  }
+  for (const auto& [name, node] : server_.all("nodes"))
+    note(by_node_[name].guarded, guarded.contains(name));
 }
 
 void ClusterPast::note_node(const Json& before, const Json& after) {
@@ -159,6 +192,8 @@ std::int64_t ClusterPast::running(const std::string& name) {
 bool ClusterPast::may_use(const Json& pod, const Json& node) {
   const std::string& claim = text(pod, {"spec", "volumes", "persistentVolumeClaim", "claimName"});
   if (node.is_null()) return true;
+  const bool is_of_other_queues = pool_of(node) == "cpu" || pool_of(node) == "lab";
+  if (is_of_other_queues && text(pod, {"spec", "nodeSelector", "pool"}).empty()) return false;
   for (const auto& [label, value] : field(pod, {"spec", "nodeSelector"}).items()) {
     if (field(node, {"metadata", "labels", label}) != value) return false;
   }
@@ -170,11 +205,11 @@ bool ClusterPast::may_use(const Json& pod, const Json& node) {
   return rule[0]["values"][0] == text(node, {"metadata", "labels", text(rule, {"key"})});
 }
 
-std::set<std::string> ClusterPast::racks(const std::string& name, const std::string& replica) {
+std::set<std::string> ClusterPast::racks(const std::string& name, const std::string& part) {
   std::set<std::string> all;
   for (const std::string& each : workloads_.pods_of(name)) {
     const Json& pod = server_.get("pods", each);
-    if (is_running(pod) && replica_of(leaf_of(pod)) == replica)
+    if (is_running(pod) && part_of(pod) == part)
       all.insert(rack_of(server_.get("nodes", node_of(pod))));
   }
   all.erase("");
@@ -197,6 +232,40 @@ std::map<std::string, std::int64_t> ClusterPast::booked_gpus() {
     if (!node.empty() && !empty_slots.extract({app_of(pod), node})) booked[node] += gpus_of(pod);
   }
   return booked;
+}
+
+std::map<std::string, std::int64_t> ClusterPast::charged_gpus() {
+  std::map<std::string, std::int64_t> charged;
+  std::multiset<std::pair<std::string, std::string>> empty_slots;  // by owner and node
+  for (const char* resource : {"gangs", "workloads"}) {
+    for (const auto& [name, record] : server_.all(resource)) {
+      if (is_true(record, "Finished")) continue;
+      const Json& shed = field(record, {"status", "requeueState", "shed", "admission"});
+      for (const Json* part : {&admission_of(record), &promise_of(record), &shed}) {
+        for (const Json& each : field(*part, {"podSetAssignments"}))
+          charged[text(*part, {"clusterQueue"})] += number(each, {"resourceUsage", kGpu});
+      }
+      for (const std::string& node : hosts_in(admission_of(record)))
+        empty_slots.emplace(app_of_gang(record), node);
+    }
+  }
+  for (const auto& [name, pod] : server_.all("pods")) {
+    if (!node_of(pod).empty() && !empty_slots.extract({app_of(pod), node_of(pod)}))
+      charged[text(pod, {"metadata", "annotations", "tessera.dev/cluster-queue"})] += gpus_of(pod);
+  }
+  return charged;
+}
+
+bool ClusterPast::has_own_quota(const std::string& queue, std::int64_t gpus,
+                                std::map<std::string, std::int64_t> charged) {
+  const Json& own = server_.get("clusterqueues", queue);
+  const std::string& cohort = text(own, {"spec", "cohortName"});
+  std::int64_t unused = 0;
+  for (const auto& [name, each] : server_.all("clusterqueues")) {
+    if (name == queue || (!cohort.empty() && text(each, {"spec", "cohortName"}) == cohort))
+      unused += nominal_gpus(each) - charged[name];
+  }
+  return gpus <= std::min(unused, nominal_gpus(own) - charged[queue]);
 }
 
 }  // namespace tessera::simulation

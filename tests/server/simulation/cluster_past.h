@@ -23,6 +23,7 @@ struct WorkloadPast {
 struct NodePast {
   std::int64_t changed = kNever, usage_changed = kNever;
   std::int64_t drained = kNever;  // It was cordoned or deleted.
+  std::int64_t guarded = kNever;  // It had an idle check that a budget covers.
 };
 
 class ClusterPast {
@@ -39,18 +40,28 @@ class ClusterPast {
     return by_resource_.try_emplace(resource, kNever).first->second;
   }
 
+  /// Returns true if the other queue is in the same cohort, and has borrowed since that time.
+  bool may_reclaim(const std::string& own, const std::string& other, std::int64_t since);
+
   /// Counts the running pods of a workload whose nodes exist.
   std::int64_t running(const std::string& name);
-  /// Returns the racks of those pods, or of those in one replica of a TreeService.
-  std::set<std::string> racks(const std::string& name, const std::string& replica = {});
+  /// Returns the racks of those pods that have this part_of().
+  std::set<std::string> racks(const std::string& name, const std::string& part = {});
   PodsByLeaf count_by_leaf(const std::function<bool(const Json&)>& counts);
-  /// Tests the pod's node selector and volume.
+  /// Tests the pod's pool, node selector and volume.
   bool may_use(const Json& pod, const Json& node);
   /// Returns by node the GPUs that released pods use or that Gangs hold for pods.
   std::map<std::string, std::int64_t> booked_gpus();
+  /// Returns by queue at least the GPUs that admissions, promises and pods are charged for.
+  std::map<std::string, std::int64_t> charged_gpus();
+  /// Returns true if the queue can get that many GPUs more without borrowing.
+  bool has_own_quota(const std::string& queue, std::int64_t gpus,
+                     std::map<std::string, std::int64_t> charged);
 
  private:
   void follow(const std::string& resource, const Json& before, const Json& after);
+  void note_borrowing();
+  void note_idle_checks();
   void note_node(const Json& before, const Json& after);
   void note_pod(const Json& before, const Json& after);
   void note_gang(const Json& before, const Json& after);
@@ -69,7 +80,7 @@ class ClusterPast {
   Workloads& workloads_;
   std::map<std::string, WorkloadPast> by_workload_, by_replica_;
   std::map<std::string, NodePast> by_node_;
-  std::map<std::string, std::int64_t> by_resource_;
+  std::map<std::string, std::int64_t> by_resource_, borrowed_;
 };
 
 }  // namespace tessera::simulation

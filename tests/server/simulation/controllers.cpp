@@ -84,16 +84,29 @@ void Controllers::sync_pod(const std::string& name) {
     status["containerStatuses"][0]["state"]["waiting"]["reason"] = "ImagePullBackOff";
     server_.patch("pods", name, {{"status", status}});
   } else if (!has_ended(pod) && !is_running(pod)) {
-    Json status{{"phase", "Running"}};
-    status["conditions"][0] = {{"type", "Ready"}, {"status", "True"}};
-    server_.patch("pods", name, {{"status", status}});
+    run_pod(name, start_time_ == 0 ? 0 : loop_.between(0, start_time_));
   }
+}
+
+void Controllers::run_pod(const std::string& name, std::int64_t ready_after) {
+  Json status{{"phase", "Running"}};
+  status["conditions"][0] = {{"type", "Ready"}, {"status", ready_after == 0 ? "True" : "False"}};
+  server_.patch("pods", name, {{"status", status}});
+  if (ready_after == 0) return;
+  loop_.after(ready_after, [=, this, uid = text(server_.get("pods", name), {"metadata", "uid"})] {
+    const Json& pod = server_.get("pods", name);
+    if (is_running(pod) && text(pod, {"metadata", "uid"}) == uid) run_pod(name, 0);
+  });
+}
+
+void Controllers::crash_in_place(const std::string& pod, std::int64_t duration) {
+  if (is_ready(server_.get("pods", pod))) run_pod(pod, duration);
 }
 
 /// The checker has made sure that the node of a released pod has room.
 void Controllers::schedule(const Json& pod) {
   const std::string node = node_of(pod);
-  if (is_usable(server_.get("nodes", node)) && !unbindable_.contains(node))
+  if (is_open_to(server_.get("nodes", node), pod) && !unbindable_.contains(node))
     server_.patch("pods", name_of(pod), {{"spec", {{"nodeName", node}}}});
 }
 
@@ -162,8 +175,9 @@ void Controllers::repair_node(const std::string& name) {
 
 void Controllers::taint_gpu_nodes() {
   const Json taints = Json::array({{{"key", kGpu}, {"effect", "NoSchedule"}}});
-  for (const auto& [name, node] : server_.all("nodes"))
-    server_.patch("nodes", name, {{"spec", {{"taints", taints}}}});
+  for (const auto& [name, node] : server_.all("nodes")) {
+    if (pool_of(node) != "cpu") server_.patch("nodes", name, {{"spec", {{"taints", taints}}}});
+  }
 }
 
 }  // namespace tessera::simulation

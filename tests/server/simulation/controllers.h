@@ -35,6 +35,10 @@ class Controllers {
   void set_unbindable(const std::string& node, bool unbindable);
   /// A pod on such a node never becomes ready.
   void lose_image(const std::string& node) { without_image_.insert(node); }
+  /// A pod that runs becomes ready within this time.
+  void set_start_time(std::int64_t longest) { start_time_ = longest; }
+  /// The container of a running pod crashes again and again, so it is not ready for that time.
+  void crash_in_place(const std::string& pod, std::int64_t duration);
   /// The pods of a deleted node stay at least this long.
   void set_orphan_delay(std::int64_t delay) { orphan_delay_ = delay; }
   /// The kubelet does not react to the pod for this time.
@@ -45,6 +49,7 @@ class Controllers {
   void queue(const std::string& name, std::int64_t delay);
   void sync_pod(const std::string& name);
   void schedule(const Json& pod);
+  void run_pod(const std::string& name, std::int64_t ready_after);
   std::vector<std::string> pods_on(const std::string& node);
   void set_ready(const std::string& node, bool ready);
 
@@ -52,7 +57,7 @@ class Controllers {
   FakeApiServer& server_;
   std::set<std::string> dead_nodes_, unbindable_, without_image_, queued_;
   std::set<std::string> rejecting_, once_unbindable_;
-  std::int64_t orphan_delay_ = 0, taint_delay_ = 0;
+  std::int64_t orphan_delay_ = 0, taint_delay_ = 0, start_time_ = 0;
 };
 
 }  // namespace tessera::simulation

@@ -9,6 +9,12 @@
 namespace tessera::simulation {
 namespace {
 
+constexpr std::string_view kAtRest = "waiting Workload at rest";
+constexpr Verdict kLacksRoom{kAtRest, "it does not fit"},
+    kHeldBack{kAtRest, "the reservation of another Workload may be in its way", 6},
+    kNotRetried{kAtRest, "Kueue's rounds retry it only after an event in its own cohort", 2},
+    kOverbookedEarlier{kAtRest, "the leader has inherited an overbooking", 0.5};
+
 class DelegatedHistory : public Cluster {
  public:
   explicit DelegatedHistory(std::uint64_t seed) : Cluster(seed) {
@@ -28,9 +34,9 @@ class DelegatedHistory : public Cluster {
     options_.profile = loop.one_of<std::string>({"hasty", "kueue-0.19", "reserving", "patient"});
     options_.settings.lease_duration = 5 * kSecond;
     if (shares_by_use) share_by_use(options_);
-    // Kueue's rounds retry a workload only after an event in its own cohort.
-    fills_all_room_ =
-        options_.profile == "hasty" || (options_.profile == "kueue-0.19" && in_cohort);
+    if (options_.profile == "kueue-0.19" && !in_cohort) may_leave_room_ = kNotRetried;
+    if (options_.profile == "reserving" || options_.profile == "patient")
+      may_leave_room_ = kHeldBack;
     checker.check_stops(options_.profile != "kueue-0.19");
     calm_ = loop.percent(35);
     const auto rate = [this] { return calm_ ? 0 : loop.one_of<std::int64_t>({0, 0, 1, 4, 15}); };
@@ -143,7 +149,7 @@ class DelegatedHistory : public Cluster {
   void check_progress() {
     check_stored_use();
     if (overbooked_ && !inherited_) checker.report(1, kueue_.overbooking() + " stays overbooked");
-    if (overbooked_) return;
+    if (overbooked_) return network.pass(kOverbookedEarlier);
     const FakeApiServer::Objects all = server.all("workloads");
     for (const auto& [name, workload] : all) {
       if (is_true(workload, "Finished") || field(workload, {"spec", "active"}) == false) continue;
@@ -152,10 +158,24 @@ class DelegatedHistory : public Cluster {
         if (std::ssize(running(name)) != pods) checker.report(5, name + " lacks pods");
       } else if (events(name).empty()) {
         checker.report(6, name + " waits without an Event");
-      } else if (fills_all_room_ && fits(name, pods)) {
+      } else if (!fits(name, pods)) {
+        network.pass(kLacksRoom);
+      } else if (may_leave_room_ && has_other_waiting(name)) {
+        network.pass(*may_leave_room_);
+      } else {
         checker.report(5, name + " waits although it fits");
       }
     }
+  }
+
+  /// Without one, only Kueue's rounds can leave room unused.
+  bool has_other_waiting(const std::string& name) {
+    const auto& all = server.all("workloads");
+    return options_.profile == "kueue-0.19" ||
+           std::any_of(all.begin(), all.end(), [&](const auto& each) {
+             return each.first != name && !is_true(each.second, "QuotaReserved") &&
+                    !is_true(each.second, "Finished");
+           });
   }
 
   /// It tries each run of nodes that are neighbors by name. The history ends here, so nobody sees
@@ -183,7 +203,7 @@ class DelegatedHistory : public Cluster {
   std::array<Replica*, 2> current_{};
   std::vector<std::string> nodes_;
   std::int64_t term_began_ = 0;
-  bool fills_all_room_ = false;
+  std::optional<Verdict> may_leave_room_;  // This says why the profile may.
   bool calm_ = false, resting_ = false, overbooked_ = false, inherited_ = false;
 };
 

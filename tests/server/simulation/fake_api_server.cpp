@@ -136,8 +136,10 @@ Answer FakeApiServer::handle(const Request& request) {
   if (target.subresource == "binding") return bind(old, body);
   if (const bool evicts = target.subresource == "eviction"; evicts || request.verb == "delete") {
     if (!meets(old, (evicts ? body["deleteOptions"] : body)["preconditions"])) return conflict();
-    if (evicts && !take_disruption(old))
+    if (evicts && !take_disruption(old)) {
+      on_refused_eviction(old);
       return {429, "", "the eviction would violate the pod's disruption budget", 0, true};
+    }
     target.resource == "pods" ? delete_pod(target.name) : erase(target.resource, target.name);
     return {evicts ? 201 : 200, R"({"kind":"Status"})"};
   }
@@ -157,21 +159,30 @@ Answer FakeApiServer::handle(const Request& request) {
   return update(target, old, std::move(object));
 }
 
+/// A token is a number and the last name of its page. As with a real server, the answer to an
+/// expired one has a token without a number, which continues with the present objects.
 Answer FakeApiServer::list(Target& target) {
+  const std::string& token = target.query["continue"];
+  const std::string last_name = token.substr(token.find('.') + 1);
   Listing rest{version_, {}};
-  if (const std::string& token = target.query["continue"]; token.empty()) {
-    for (const auto& [name, item] : stores_[target.resource].texts) rest.items.push_back(item);
+  if (token.empty() || token.starts_with('.')) {
+    const auto& texts = stores_[target.resource].texts;
+    rest.items.assign(texts.upper_bound(last_name), texts.end());
   } else if (listings_.contains(token)) {
     rest = listings_[token];
   } else {
-    return {410, "", "the token is too old"};
+    return {410, R"({"kind":"Status","metadata":{"continue":".)" + last_name + R"("},"code":410})",
+            "the token is too old"};
   }
   const std::size_t count =
       std::min({rest.items.size(), page_size_, std::stoul(target.query["limit"])});
-  const std::string next = count < rest.items.size() ? std::to_string(++tokens_) : "";
+  const std::string next = count < rest.items.size()
+                               ? std::to_string(++tokens_) + "." + rest.items[count - 1].first
+                               : "";
   std::string page = R"({"metadata":{"resourceVersion":")" + std::to_string(rest.version) +
                      R"(","continue":")" + next + R"("},"items":[)";
-  for (std::size_t i = 0; i < count; ++i) page.append(i == 0 ? "" : ",").append(rest.items[i]);
+  for (std::size_t i = 0; i < count; ++i)
+    page.append(i == 0 ? "" : ",").append(rest.items[i].second);
   rest.items.erase(rest.items.begin(), rest.items.begin() + static_cast<std::ptrdiff_t>(count));
   if (!next.empty()) listings_[next] = std::move(rest);
   return {200, page + "]}"};
@@ -237,7 +248,7 @@ void FakeApiServer::watch(const Request& request, Watcher watcher) {
 }
 
 void FakeApiServer::compact() {
-  listings_.clear();
+  expire_lists();
   for (auto& [resource, store] : stores_) {
     store.compacted = version_;
     store.events.clear();
@@ -301,6 +312,11 @@ void FakeApiServer::erase(const std::string& resource, const std::string& name) 
 bool FakeApiServer::take_disruption(const Json& pod) {
   const Json& budget = get("poddisruptionbudgets", app_of(pod));
   if (budget.is_null() || !is_running(pod)) return true;
+  const std::int64_t desired = number(budget, {"status", "desiredHealthy"});
+  const bool lets_unready_go =
+      text(budget, {"spec", "unhealthyPodEvictionPolicy"}) == "AlwaysAllow" ||
+      (desired > 0 && number(budget, {"status", "currentHealthy"}) >= desired);
+  if (!is_ready(pod) && lets_unready_go) return true;
   const std::int64_t allowed = number(budget, {"status", "disruptionsAllowed"});
   if (allowed > 0)
     patch("poddisruptionbudgets", app_of(pod), {{"status", {{"disruptionsAllowed", allowed - 1}}}});

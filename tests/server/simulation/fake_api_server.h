@@ -48,6 +48,8 @@ class FakeApiServer {
   }
   /// Forgets the history, so that older versions and the tokens of lists get 410.
   void compact();
+  /// Only the tokens of lists get 410, as when etcd is compacted behind the watch cache.
+  void expire_lists() { listings_.clear(); }
   /// Serves a kind that is absent by default.
   /// `api_version` replaces the usual one, because several groups have PodGroups.
   void install(const std::string& resource, const std::string& api_version = {}) {
@@ -72,6 +74,8 @@ class FakeApiServer {
   /// Returns false if a budget forbids the eviction of the pod. A budget has the name of the app
   /// that it selects.
   bool take_disruption(const Json& pod);
+  /// It is called with each pod whose eviction by a client a budget forbids.
+  std::function<void(const Json& pod)> on_refused_eviction = [](const Json&) {};
   /// An observer must not change any object.
   void observe(Observer observer) { observers_.push_back(std::move(observer)); }
 
@@ -86,7 +90,7 @@ class FakeApiServer {
   /// The rest of a list, as it was when its first page was read.
   struct Listing {
     std::int64_t version = 0;
-    std::vector<std::string> items;
+    std::vector<std::pair<std::string, std::string>> items;  // These are names and texts.
   };
 
   Answer list(Target& target);

@@ -6,6 +6,7 @@
 #include "tests/server/simulation/adapters.h"
 #include "tests/server/simulation/idle_checks.h"
 #include "tests/server/simulation/rare_events.h"
+#include "tests/server/simulation/training.h"
 
 namespace tessera::simulation {
 namespace {
@@ -20,9 +21,13 @@ class History : public Cluster {
   }
 
   void play() {
+    const bool has_rare_events = loop.percent(30);
     build_cluster();
+    // Rare events may delete all queues, and any pod could then use the nodes of that cohort.
+    if (!has_rare_events && loop.percent(35)) add_second_cohort(2);
+    if (loop.percent(50)) taint_gpu_nodes();
     if (seed_ % 5 == 0) share_by_use(options_);
-    if (loop.percent(30))
+    if (has_rare_events)
       rare_.emplace(
           *this, [this](auto event) { sometime(std::move(event)); }, options_);
     // A third of the histories have no faults, and a third have only failovers.
@@ -31,6 +36,7 @@ class History : public Cluster {
     sound_network_ = third <= 1;
     checker.check_stops();
     checker.check_repairs();
+    checker.check_restarts();
     const auto rate = [this] {
       return sound_network_ ? 0 : loop.one_of<std::int64_t>({0, 0, 0, 1, 4, 15});
     };
@@ -39,11 +45,13 @@ class History : public Cluster {
     for (std::int64_t i = loop.between(2, 12); i > 0; --i)
       sometime([this, i] { submit("job" + std::to_string(i)); });
     for (std::int64_t i = loop.between(0, 3); i > 0; --i) sometime([this] { harm_node(nodes_); });
-    if (loop.percent(50)) start_training();
+    if (loop.percent(60)) training_.start(racks_, rack_size_);
+    if (!server.get("clusterqueues", "lab").is_null()) start_lab_jobs();
     for (std::int64_t i = calm_ ? 0 : loop.between(sound_network_ ? 1 : 0, 3); i > 0; --i)
       sometime([this] { harm_replica(); });
     if (loop.percent(30)) sometime([this] { server.compact(); });
     if (!sound_network_ && loop.percent(30)) sometime([this] { deny_a_kind(); });
+    if (!sound_network_ && loop.percent(20)) sometime([this] { slow_lists_down(); });
     if (loop.percent(10)) sometime([this] { freeze_pods(); });
     if (has_backlog_) sometime([this] { refill_backlog(); }, 30 * kSecond);
     if (loop.percent(35)) sometime([this] { start_deployment(); }, 20 * kSecond);
@@ -60,8 +68,8 @@ class History : public Cluster {
   void build_cluster() {
     rack_size_ = loop.between(2, 6);
     has_backlog_ = loop.percent(70);
-    for (std::int64_t i = loop.between(1, has_backlog_ ? 2 : 4); i > 0; --i)
-      add_rack("r" + std::to_string(i), rack_size_);
+    racks_ = loop.between(1, has_backlog_ ? 2 : 4);
+    for (std::int64_t i = racks_; i > 0; --i) add_rack("r" + std::to_string(i), rack_size_);
     for (const auto& [name, node] : server.all("nodes")) nodes_.push_back(name);
     const bool in_cohort = loop.percent(50);
     for (const char* queue : {"a", "b"}) {
@@ -72,6 +80,12 @@ class History : public Cluster {
           kGpusPerNode * (is_ample ? 2 * std::ssize(nodes_) : loop.between(2, std::ssize(nodes_))),
           in_cohort);
     }
+    if (in_cohort && loop.percent(30)) {  // The second queue only borrows.
+      add_queue("a", kGpusPerNode * std::ssize(nodes_), true);
+      add_queue("b", 0, true);
+    }
+    if (loop.percent(40)) add_cpu_flavor();
+    if (loop.percent(50)) controllers.set_start_time(loop.between(kSecond, 15 * kSecond));
     install_deployments();
     workloads.enforce_backoff_limits();
     controllers.set_taint_delay(loop.between(0, 5 * kSecond));
@@ -125,7 +139,8 @@ class History : public Cluster {
           },
           20 * kSecond);
     }
-    maybe(15, [=, this] { workloads.add_budget(name, loop.between(0, 1)); });
+    maybe(15, [=, this] { add_budget(name, loop.between(0, 1)); });
+    maybe(20, [=, this] { crash_in_place(name); });
     maybe(30, [=, this] { server.erase("poddisruptionbudgets", name); });
     maybe(10, [=, this] {
       workloads.patch(
@@ -139,22 +154,45 @@ class History : public Cluster {
     maybe(15, [=, this] { server.erase(resource_of(workloads.owner(name)), name); });
   }
 
-  /// Starts a Job that fills most of a rack, and later harms its nodes.
-  void start_training() {
-    if (rare_) rare_->tolerate_taints("train");
-    add_job({"train", std::max<std::int64_t>(2, rack_size_ - loop.between(0, 1)),
-             loop.one_of<Way>({Way::kGate, Way::kBind, Way::kSuspend}), "a", kGpusPerNode,
-             "p" + std::to_string(loop.between(1, 3))});
-    for (std::int64_t i = loop.between(1, 2); i > 0; --i) {
-      sometime(
-          [this] {
-            std::vector<std::string> own;
-            for (const std::string& pod : running("train"))
-              own.push_back(node_of(server.get("pods", pod)));
-            if (!own.empty()) harm_node(own);
-          },
-          60 * kSecond);
+  void add_budget(const std::string& name, std::int64_t max_unavailable) {
+    workloads.add_budget(name, max_unavailable);
+    if (loop.percent(25))
+      server.patch("poddisruptionbudgets", name,
+                   {{"spec", {{"unhealthyPodEvictionPolicy", "AlwaysAllow"}}}});
+  }
+
+  /// Some pods of the workload keep running, but are not ready for a while.
+  void crash_in_place(const std::string& name) {
+    for (const std::string& pod : running(name)) {
+      if (loop.percent(60)) controllers.crash_in_place(pod, loop.between(kSecond, 60 * kSecond));
     }
+  }
+
+  /// These Jobs compete only with each other.
+  void start_lab_jobs() {
+    for (int i = 0; i < 3; ++i) {
+      const JobSpec job{.name = "lab" + std::to_string(i),
+                        .pods = loop.between(1, 2),
+                        .queue = "lab",
+                        .priority_class = "p" + std::to_string(loop.between(1, 3)),
+                        .pool = "lab"};
+      sometime([=, this] { add_job(job); });
+      maybe(40, [=, this] { workloads.finish_job(job.name); });
+    }
+  }
+
+  /// From now on a list of pods takes up to minutes, and its tokens expire meanwhile.
+  void slow_lists_down() {
+    network.note("the API server suffers slow lists");
+    network.page_time = loop.between(4 * kSecond, 12 * kSecond);
+    server.set_page_size(5);
+    server.compact();
+    expire_lists_regularly();
+  }
+
+  void expire_lists_regularly() {
+    server.expire_lists();
+    loop.after(15 * kSecond, [this] { expire_lists_regularly(); });
   }
 
   /// Submits small Jobs so that two of them always wait.
@@ -164,7 +202,6 @@ class History : public Cluster {
     };
     if (std::count_if(backlog_.begin(), backlog_.end(), waits) < 2) {
       const std::string name = backlog_.emplace_back("small" + std::to_string(backlog_.size()));
-      if (rare_) rare_->tolerate_taints(name);
       add_job({name, loop.one_of<std::int64_t>({1, 1, 2}),
                loop.one_of<Way>({Way::kGate, Way::kGate, Way::kSuspend}),
                loop.one_of<std::string>({"a", "a", "b"}), kGpusPerNode, "p1"});
@@ -175,10 +212,10 @@ class History : public Cluster {
 
   /// Each pod of a Deployment is a gang, so its budget covers several gangs.
   void start_deployment() {
-    if (rare_) rare_->tolerate_taints("web");
     add_deployment({"web", loop.between(2, rack_size_ + 1),
                     loop.one_of<Way>({Way::kGate, Way::kBind}), "a", kGpusPerNode, "p1"});
-    if (loop.percent(80)) workloads.add_budget("web", loop.between(1, 2));
+    if (loop.percent(80)) add_budget("web", loop.between(1, 2));
+    maybe(50, [this] { crash_in_place("web"); });
     maybe(20, [this] { workloads.resize("web", loop.between(1, rack_size_)); });
     maybe(10, [this] { server.erase("deployments", "web"); });
   }
@@ -186,7 +223,6 @@ class History : public Cluster {
   /// The service gains, loses and exchanges replicas, and single pods come and go.
   void start_tree() {
     TreeService& tree = tree_.emplace(loop, server, workloads);
-    if (rare_) rare_->tolerate_taints(TreeService::kName);
     tree.pod_spec.way = loop.one_of<Way>({Way::kGate, Way::kBind});
     tree.pod_spec.gpus = loop.one_of<std::int64_t>({2, 2, 4});
     tree.decoders = loop.between(1, 2);
@@ -224,6 +260,9 @@ class History : public Cluster {
     checks.test_idle_nodes();
     for (int i = 0; i < 6; ++i) sometime([&checks] { checks.test_idle_nodes(); });
     for (int i = 0; i < 2; ++i) sometime([this] { server.delete_pod(any_pod_of("idle")); });
+    if (loop.percent(60)) return;
+    checks.add_budget(loop.between(1, 3));
+    sometime([this] { crash_in_place("idle"); });
   }
 
   void maybe(std::int64_t percent, std::function<void()> event) {
@@ -237,6 +276,9 @@ class History : public Cluster {
     const bool indexed = loop.percent(85);
     if (!indexed) manifest["spec"]["completionMode"] = "NonIndexed";
     if (loop.percent(30)) manifest["spec"]["backoffLimit"] = 0;
+    if (loop.percent(20)) workloads.end_ranks_together(name);
+    if (loop.percent(20)) workloads.back_off_after_failures(name);
+    if (loop.percent(8)) tolerate_cordon(manifest["spec"]["template"]);
     if (loop.percent(8)) workloads.limit_pods(name, loop.between(0, job.pods - 1));
     if (rare_) rare_->change_workload(job, manifest);
     if (adapters_ && job.way != Way::kBind)
@@ -263,7 +305,7 @@ class History : public Cluster {
     if (rare_) rare_->change_workload(set, manifest);
     server.put("statefulsets", manifest);
     maybe(40, [=, this] { workloads.roll(name, loop.one_of<std::int64_t>({1, 2, 4})); });
-    maybe(30, [=, this] { workloads.add_budget(name, loop.between(0, 1)); });
+    maybe(30, [=, this] { add_budget(name, loop.between(0, 1)); });
     maybe(10, [=, this] {
       const Json again = workloads.owner(name);
       if (again.is_null()) return;
@@ -414,6 +456,7 @@ class History : public Cluster {
     network.rates = {};
     network.intercept = nullptr;
     network.denies_releases = false;
+    server.erase("poddisruptionbudgets", "idle");
     for (const std::string& node : nodes_) {
       controllers.set_unbindable(node, false);
       if (text(server.get("nodes", node), {"status", "conditions", "status"}) == "Unknown" &&
@@ -431,8 +474,11 @@ class History : public Cluster {
       const bool backs_off = std::any_of(gangs.begin(), gangs.end(), [](const auto& each) {
         return text(each.second, {"status", "reason"}) == "Backoff";
       });
-      if (network.activity() != before || backs_off) continue;
-      checker.check_usage(current_.at(current_[0]->leads() ? 0 : 1)->planned_gpus());
+      const bool still_lists = network.lag.was_raised_since(loop.now() - kPeriodSeconds * kSecond);
+      if (network.activity() != before || backs_off || still_lists) continue;
+      Replica& leader = *current_.at(current_[0]->leads() ? 0 : 1);
+      if (!leader.leads() || leader.engines() == 0) return checker.report(5, "no replica works");
+      checker.check_usage(leader.planned_gpus());
       check_stored_use();
       return checker.check_progress();
     }
@@ -445,9 +491,12 @@ class History : public Cluster {
   std::optional<Adapters> adapters_;
   std::optional<RareEvents> rare_;
   std::optional<TreeService> tree_;
+  Training training_{
+      *this,
+      {std::bind_front(&History::sometime, this), std::bind_front(&History::harm_node, this)}};
   std::array<Replica*, 2> current_{};
   std::vector<std::string> nodes_, backlog_;
-  std::int64_t rack_size_ = 0, strike_rate_ = 0, quiet_until_ = 0;
+  std::int64_t racks_ = 0, rack_size_ = 0, strike_rate_ = 0, quiet_until_ = 0;
   bool calm_ = false, sound_network_ = false, has_backlog_ = false, resting_ = false;
 };
 

@@ -5,12 +5,29 @@ namespace tessera::simulation {
 namespace {
 
 constexpr Verdict kEvictedForSlot{"idle check", "it is evicted from a node with a slot"},
+    kBudgetChanged{"idle check", "its budget has changed since the admission, and keeps it", 5},
     kStartedLately{"idle check", "it has started within the lag before a release", 5};
 
 }  // namespace
 
 IdleChecks::IdleChecks(Cluster& cluster) : cluster_(cluster) {
   server_.observe(std::bind_front(&IdleChecks::follow, this));
+  server_.on_refused_eviction = std::bind_front(&IdleChecks::check_refusal, this);
+}
+
+void IdleChecks::add_budget(std::int64_t min_available) {
+  Json budget = named("idle");
+  budget["spec"] = {{"minAvailable", min_available},
+                    {"selector", {{"matchLabels", {{"app", "idle"}}}}}};
+  server_.put("poddisruptionbudgets", budget);
+}
+
+void IdleChecks::check_refusal(const Json& pod) {
+  if (!is_idle_check(pod)) return;
+  const bool was_known = changed_ < booked_since_[node_of(pod)] - Lag::kUsual &&
+                         !cluster_.network.lag.was_raised_since(changed_);
+  if (!was_known) return cluster_.network.pass(kBudgetChanged);
+  cluster_.checker.report(3, "a gang has the node of " + name_of(pod) + ", which its budget keeps");
 }
 
 Json IdleChecks::pod_on(const std::string& node) {
@@ -44,7 +61,14 @@ void IdleChecks::follow(const std::string& resource, const Json& before, const J
   if (resource == "gangs") {
     for (const std::string& node : hosts_in(admission_of(before)))
       booked_at_[node] = cluster_.loop.now();
+    const std::vector<std::string> old = hosts_in(admission_of(before));
+    for (const std::string& node : hosts_in(admission_of(after))) {
+      if (std::count(old.begin(), old.end(), node) == 0) booked_since_[node] = cluster_.loop.now();
+    }
   }
+  if (const Json& object = after.is_null() ? before : after;
+      is_idle_check(object) || name_of(object) == "idle")
+    changed_ = cluster_.loop.now();
   if (resource != "pods" || !cluster_.network.serves_replica) return;
   if (node_of(before).empty() && !node_of(after).empty()) return check_release(after);
   if (!is_idle_check(before) || !is_live(before) || is_live(after)) return;

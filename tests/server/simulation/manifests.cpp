@@ -70,6 +70,13 @@ bool is_running(const Json& pod) {
   return text(pod, {"status", "phase"}) == "Running" && !is_terminating(pod);
 }
 
+bool is_ready(const Json& pod) { return is_running(pod) && is_true(pod, "Ready"); }
+
+std::int64_t nominal_gpus(const Json& queue) {
+  const Json& flavors = field(queue, {"spec", "resourceGroups", "flavors"});
+  return flavors.empty() ? 0 : number(flavors.back(), {"resources", "nominalQuota"});
+}
+
 bool is_usable(const Json& node) {
   return text(node, {"status", "conditions", "status"}) == "True" &&
          field(node, {"spec", "unschedulable"}) != true;
@@ -138,7 +145,7 @@ std::vector<RecordedSlot> slots_of(const Json& admission) {
       const int last = std::stoi(range.substr(range.find('-') + 1));
       for (int rank = std::stoi(range); rank <= last; ++rank)
         slots.push_back(
-            {hosts.at(slots.size()), number(run, {"requests", kGpu}), run.contains("open")});
+            {hosts.at(slots.size()), number(run, {"requests", kGpu}), run.contains("open"), rank});
     }
   }
   return slots;
@@ -149,12 +156,26 @@ std::int64_t open_slots(const std::vector<RecordedSlot>& slots) {
                        [](const RecordedSlot& each) { return each.open; });
 }
 
+constexpr const char* kCordonKey = "node.kubernetes.io/unschedulable";
+
+void tolerate_cordon(Json& pod) {
+  pod["spec"]["tolerations"].push_back({{"key", kCordonKey}, {"operator", "Exists"}});
+}
+
+bool is_open_to(const Json& node, const Json& pod) {
+  const Json& tolerations = field(pod, {"spec", "tolerations"});
+  const bool tolerates = std::any_of(tolerations.begin(), tolerations.end(), [](const Json& each) {
+    return text(each, {"key"}) == kCordonKey;
+  });
+  return is_usable(node) || (tolerates && text(node, {"status", "conditions", "status"}) == "True");
+}
+
 Json named(const std::string& name) { return {{"metadata", {{"name", name}}}}; }
 
-Json node_manifest(const std::string& name, const std::string& rack) {
+Json node_manifest(const std::string& name, const std::string& rack, const std::string& pool) {
   Json node = named(name);
   node["metadata"]["labels"] = {
-      {"kubernetes.io/hostname", name}, {kRackLabel, rack}, {"pool", "gpu"}, {"zone", rack}};
+      {"kubernetes.io/hostname", name}, {kRackLabel, rack}, {"pool", pool}, {"zone", rack}};
   node["metadata"]["labels"][kParityLabel] = std::to_string(name.back() % 2);
   node["status"]["allocatable"] = {
       {"cpu", "144"}, {"pods", "110"}, {kGpu, std::to_string(kGpusPerNode)}};
@@ -171,6 +192,7 @@ Json pod_manifest(const JobSpec& pod) {
   out["metadata"]["labels"]["app"] = pod.name;
   if (!pod.claim.empty())
     spec["volumes"][0] = {{"name", "data"}, {"persistentVolumeClaim", {{"claimName", pod.claim}}}};
+  if (!pod.pool.empty()) spec["nodeSelector"]["pool"] = pod.pool;
   if (pod.way == Way::kGate) spec["schedulingGates"][0]["name"] = "tessera.dev/gang";
   if (pod.way == Way::kBind) spec["schedulerName"] = "tessera";
   if (!pod.priority_class.empty()) spec["priorityClassName"] = pod.priority_class;
@@ -182,6 +204,10 @@ Json job_manifest(const JobSpec& job) {
   pod["metadata"]["annotations"]["kueue.x-k8s.io/podset-required-topology"] = kRackLabel;
   pod["metadata"]["labels"]["app"] = job.name;
   pod["spec"] = out["spec"];
+  if (job.slice > 0) {
+    pod["metadata"]["annotations"] = {{"kueue.x-k8s.io/podset-slice-required-topology", kRackLabel},
+                                      {kSliceAnnotation, std::to_string(job.slice)}};
+  }
   if (job.minimum > 0) {
     pod["metadata"].erase("annotations");
     out["metadata"]["annotations"] = {

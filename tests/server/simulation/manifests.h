@@ -18,6 +18,7 @@ inline constexpr const char* kIndexLabel = "batch.kubernetes.io/job-completion-i
 inline constexpr const char* kUnreachableTaint = "node.kubernetes.io/unreachable";
 /// Its value is 0 or 1, by the number of the node in its rack.
 inline constexpr const char* kParityLabel = "parity";
+inline constexpr const char* kSliceAnnotation = "kueue.x-k8s.io/podset-slice-size";
 inline constexpr std::int64_t kGpusPerNode = 4;
 
 using Path = std::initializer_list<std::string_view>;
@@ -39,6 +40,10 @@ inline const std::string& app_of(const Json& pod) {
 inline bool is_idle_check(const Json& pod) { return app_of(pod) == "idle"; }
 inline const std::string& rack_of(const Json& node) {
   return text(node, {"metadata", "labels", kRackLabel});
+}
+/// Each pool of nodes is the flavor of that name.
+inline const std::string& pool_of(const Json& node) {
+  return text(node, {"metadata", "labels", "pool"});
 }
 inline bool is_deployment(const Json& owner) { return text(owner, {"kind"}) == "Deployment"; }
 inline bool is_service(const Json& owner) {
@@ -66,6 +71,7 @@ std::int64_t wanted_pods(const Json& owner);
 std::int64_t least_pods(const Json& owner);
 bool has_ended(const Json& pod);
 bool is_running(const Json& pod);
+bool is_ready(const Json& pod);
 inline bool is_live(const Json& pod) {
   return !pod.is_null() && !has_ended(pod) && !is_terminating(pod);
 }
@@ -95,6 +101,12 @@ inline const Json& promise_of(const Json& gang) {
 inline bool awaits_victims(const Json& gang) {
   return !field(gang, {"status", "requeueState", "promise", "waitsFor"}).empty();
 }
+inline std::int64_t priority_of(const Json& gang) {
+  return number(admission_of(gang), {"terms", "priority"});
+}
+inline bool is_admitted(const Json& gang) { return text(gang, {"status", "phase"}) == "Admitted"; }
+/// Returns the nominal GPUs of a ClusterQueue, which are those of its last flavor.
+std::int64_t nominal_gpus(const Json& queue);
 /// The name of a pod begins with that of its workload, and a hyphen.
 inline std::string app_of_gang(const Json& gang) {
   return owner_of(gang).substr(0, owner_of(gang).find('-'));
@@ -108,6 +120,7 @@ struct RecordedSlot {
   std::string node;
   std::int64_t gpus = 0;
   bool open = false;
+  std::int64_t rank = 0;
 };
 std::vector<RecordedSlot> slots_of(const Json& admission);
 std::int64_t open_slots(const std::vector<RecordedSlot>& slots);
@@ -127,10 +140,17 @@ struct JobSpec {
   std::int64_t minimum = 0;  // 0 means all pods.
   std::int64_t more_completions = 0;
   std::string claim = {};
+  std::int64_t slice = 0;  // If it is set, only each slice of this many pods requires one rack.
+  std::string pool = {};   // The pods select it. Without one, they use the pool "gpu".
 };
 
+void tolerate_cordon(Json& pod);
+/// Returns true if the node is ready, and has no cordon that the pod does not tolerate by its key.
+bool is_open_to(const Json& node, const Json& pod);
+
 Json named(const std::string& name);
-Json node_manifest(const std::string& name, const std::string& rack);
+Json node_manifest(const std::string& name, const std::string& rack,
+                   const std::string& pool = "gpu");
 Json job_manifest(const JobSpec& job);
 Json stateful_set_manifest(const JobSpec& set);
 Json deployment_manifest(const JobSpec& deployment);

@@ -53,6 +53,10 @@ std::uint64_t Connection::send(Request request, std::function<void(Answer)> done
                                  ? network_.rates.late_to_pod
                                  : 0);
   std::int64_t delay = std::max<std::int64_t>(0, stalled_until_ - loop_.now()) + latency();
+  if (request.verb == "list" && request.resource == "pods" && network_.page_time > 0) {
+    delay += network_.page_time;
+    network_.lag.add_fault(delay);
+  }
   const auto arrive = [this, id,
                        pending = std::make_shared<std::optional<Request>>(std::move(request))] {
     if (const auto taken = std::exchange(*pending, std::nullopt)) deliver(id, *taken);
@@ -92,6 +96,7 @@ Answer Connection::call(Request request) {
   const bool skips_fence = network_.bug == PlantedBug::kNoFence &&
                            request.body.find("tessera.dev/term") != std::string::npos;
   network_.serves_replica = true;
+  network_.serves_deletion = request.verb == "delete";
   Answer answer = refused       ? *refused
                   : skips_fence ? pretend_fence(network_.server, request)
                                 : network_.server.handle(request);

@@ -64,9 +64,11 @@ struct Network {
   Lag lag{loop};
   Findings findings = {};
   bool serves_replica = false;   // A request of a replica is taking effect.
+  bool serves_deletion = false;  // That request is a DELETE.
   bool denies_releases = false;  // An admission policy denies changes to pods.
   bool sends_bookmarks = true;
   std::int64_t standby_lag = 0;  // A standby hears of pods this much later.
+  std::int64_t page_time = 0;    // Each page of pods takes this long.
   bool silent_watches = false;   // They stay open, but deliver nothing.
   std::vector<std::function<void()>> late_requests = {};
   std::string log = {};

@@ -7,7 +7,6 @@ RareEvents::RareEvents(Cluster& cluster, Sometime sometime, ReplicaOptions& opti
     : cluster_(cluster), sometime_(std::move(sometime)) {
   if (loop_.percent(25)) options.configuration += "waitForPodsReady: {timeout: 2m}";
   options.settings.pods_ready_scope = "BatchJobs";
-  if (loop_.percent(20)) taint_nodes();
   if (loop_.percent(30)) {
     sometime_([this] {
       delete_definition("priorityclasses", "p" + std::to_string(loop_.between(1, 3)));
@@ -43,18 +42,8 @@ void RareEvents::restore_definitions() {
     server_.put(resource, std::move(object));
 }
 
-void RareEvents::taint_nodes() {
-  has_taints_ = true;
-  cluster_.controllers.taint_gpu_nodes();
-}
-
-void RareEvents::tolerate_taints(const std::string& name) {
-  if (has_taints_) cluster_.workloads.inject(name, tolerate_gpu_nodes);
-}
-
 void RareEvents::change_workload(const JobSpec& spec, Json& manifest) {
   const std::string name = spec.name;
-  tolerate_taints(name);
   if (spec.gpus < kGpusPerNode && loop_.percent(40)) {
     manifest["spec"]["template"]["spec"]["topologySpreadConstraints"][0] = {
         {"maxSkew", 1},

@@ -16,8 +16,6 @@ class RareEvents {
 
   /// Changes a Job or StatefulSet before it is created, and plans events for it.
   void change_workload(const JobSpec& spec, Json& manifest);
-  /// Lets admission add the toleration to the pods of that workload, if the nodes are tainted.
-  void tolerate_taints(const std::string& name);
   /// Gives a small pod its whole node, if the node and the quota have room and no workload waits.
   /// GPUs stand for any resource that Kubernetes can resize.
   void resize_in_place(const std::string& pod);
@@ -27,7 +25,6 @@ class RareEvents {
  private:
   void delete_definition(const std::string& resource, const std::string& name);
   void delete_queues();
-  void taint_nodes();
   void add_claims(const std::string& set);
 
   Cluster& cluster_;
@@ -35,7 +32,6 @@ class RareEvents {
   FakeApiServer& server_ = cluster_.server;
   Sometime sometime_;
   std::vector<std::pair<std::string, Json>> deleted_;
-  bool has_taints_ = false;
 };
 
 }  // namespace tessera::simulation

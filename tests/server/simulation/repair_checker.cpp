@@ -6,21 +6,33 @@
 namespace tessera::simulation {
 namespace {
 
-constexpr std::string_view kBesideOpenSlot = "admission beside an open slot";
+constexpr std::string_view kBesideOpenSlot = "node taken beside an open slot";
 constexpr Verdict kUseless{kBesideOpenSlot, "no waiting pod of the damaged gang can use the node"},
-    kHigherPriority{kBesideOpenSlot, "the admitted gang has a higher priority"},
+    kHigherPriority{kBesideOpenSlot, "the priority of the taker is high enough"},
+    kReclaims{kBesideOpenSlot, "the taker may reclaim from the queue of the damaged gang"},
+    kHoldsOthers{kBesideOpenSlot, "the open slots hold other room"},
+    kStaysDamaged{kBesideOpenSlot, "the node repairs the taker, but would not repair the other"},
     kFreedForPreemptor{kBesideOpenSlot, "the node was freed for a preemptor"},
     kServedElsewhere{kBesideOpenSlot, "the open slots change at the same time", 2},
     kOpenedLately{kBesideOpenSlot, "the slot has opened within the lag", 3};
 
-std::int64_t priority_of(const Json& gang) {
-  return number(admission_of(gang), {"terms", "priority"});
+std::int64_t open_slots_of(const Json& gang) {
+  return is_admitted(gang) ? open_slots(slots_of(admission_of(gang))) : 0;
 }
 
-/// Counts the open slots for which no node is held.
-std::int64_t unserved_slots(const Json& gang) {
-  if (text(gang, {"status", "phase"}) != "Admitted") return 0;
-  return open_slots(slots_of(admission_of(gang))) - std::ssize(hosts_in(promise_of(gang)));
+/// Counts the open slots for which no node is held, apart from the one that another gang takes.
+std::int64_t unserved_slots(const Json& gang, const std::string& taken) {
+  std::vector<std::string> held = hosts_in(promise_of(gang));
+  std::erase(held, taken);
+  return open_slots_of(gang) - std::ssize(held);
+}
+
+std::set<std::string> kept_nodes(const Json& gang) {
+  std::set<std::string> nodes;
+  for (const RecordedSlot& slot : slots_of(admission_of(gang))) {
+    if (!slot.open) nodes.insert(slot.node);
+  }
+  return nodes;
 }
 
 /// Returns false for a pod of a PodGroup whose own leaf has no open slot.
@@ -44,51 +56,63 @@ RepairChecker::RepairChecker(Network& network, Workloads& workloads, ClusterPast
 void RepairChecker::follow(const std::string& resource, const Json& before, const Json& after) {
   if (resource != "gangs") return;
   const std::string& name = name_of(after.is_null() ? before : after);
-  const std::int64_t now = network_.loop.now();
-  for (const Json* gang : {&before, &after}) {
-    if (text(*gang, {"status", "reason"}) != "Preempted") continue;
-    for (const std::string& node : hosts_in(admission_of(*gang))) preempted_at_[node] = now;
-  }
-  if (awaits_victims(before)) {
-    for (const std::string& node : hosts_in(promise_of(before))) preempted_at_[node] = now;
-  }
-  const std::int64_t unserved = unserved_slots(after);
-  if (unserved != unserved_slots(before)) open_since_[name] = now;
-  if (unserved <= 0) open_since_.erase(name);
+  note_victims(before, after);
+  if (open_slots_of(after) != open_slots_of(before)) open_since_[name] = network_.loop.now();
+  if (open_slots_of(after) == 0) open_since_.erase(name);
   // A gang that has slots or pods already is repaired or adopted, and not admitted.
   const bool is_admission =
       admission_of(before).is_null() && past_.running(app_of_gang(after)) == 0;
   const bool is_growth =
       !admission_of(before).is_null() &&
       hosts_in(admission_of(after)).size() > hosts_in(admission_of(before)).size();
-  if (!is_admission && !is_growth) return;
-  const std::vector<std::string> old = hosts_in(admission_of(before));
-  for (const std::string& node : hosts_in(admission_of(after))) {
-    if (std::count(old.begin(), old.end(), node) > 0) continue;
+  if (!is_admission && !is_growth && open_slots_of(before) == 0) return;
+  const std::set<std::string> old = kept_nodes(before);
+  for (const std::string& node : kept_nodes(after)) {
+    if (old.contains(node)) continue;
     for (const auto& [other, since] : open_since_) {
-      if (other != name) check_admission(after, node, server_.get("gangs", other));
+      if (other == name) continue;
+      is_admission || is_growth ? check_admission(after, node, server_.get("gangs", other))
+                                : check_move(after, node, server_.get("gangs", other));
     }
   }
 }
 
-bool RepairChecker::could_use(const Json& damaged, const Json& node, const Json& admitted) {
+void RepairChecker::note_victims(const Json& before, const Json& after) {
+  const std::int64_t now = network_.loop.now();
+  for (const Json* gang : {&before, &after}) {
+    if (text(*gang, {"status", "reason"}) != "Preempted") continue;
+    for (const std::string& node : hosts_in(admission_of(*gang))) preempted_at_[node] = now;
+  }
+  if (!awaits_victims(before)) return;
+  for (const std::string& node : hosts_in(promise_of(before))) preempted_at_[node] = now;
+}
+
+/// A gang without a running pod keeps the racks of its slots while it waits.
+std::set<std::string> RepairChecker::required_racks(const Json& damaged, const Json& pod) {
+  const std::string app = app_of_gang(damaged);
+  if (past_.running(app) > 0 || !part_of(pod).empty()) return past_.racks(app, part_of(pod));
+  std::set<std::string> racks;
+  for (const std::string& node : kept_nodes(damaged))
+    racks.insert(rack_of(server_.get("nodes", node)));
+  return racks;
+}
+
+bool RepairChecker::could_use(const Json& damaged, const Json& node, const Json& taker) {
   const std::string app = app_of_gang(damaged);
   if (workloads_.nodes().was_unbindable(name_of(node))) return false;
   std::int64_t free =
       number(node, {"status", "allocatable", kGpu}) - past_.booked_gpus()[name_of(node)];
-  for (const RecordedSlot& slot : slots_of(admission_of(admitted)))
+  for (const RecordedSlot& slot : slots_of(admission_of(taker)))
     free += slot.node == name_of(node) ? slot.gpus : 0;
   std::int64_t paid = kGpusPerNode;
   for (const RecordedSlot& slot : slots_of(admission_of(damaged))) {
     if (slot.open) paid = std::min(paid, slot.gpus);
   }
-  const std::vector<std::string> held = hosts_in(promise_of(damaged));
-  if (free < kGpusPerNode || std::count(held.begin(), held.end(), name_of(node)) > 0) return false;
+  if (free < kGpusPerNode) return false;
   const std::set<std::string> pods = workloads_.pods_of(app);
   return std::any_of(pods.begin(), pods.end(), [&](const std::string& name) {
     const Json& pod = server_.get("pods", name);
-    const bool is_in_its_rack =
-        past_.racks(app, replica_of(leaf_of(pod))) == std::set{rack_of(node)};
+    const bool is_in_its_rack = required_racks(damaged, pod) == std::set{rack_of(node)};
     return is_in_its_rack && has_open_slot(damaged, pod) && is_live(pod) && node_of(pod).empty() &&
            gpus_of(pod) <= paid && past_.may_use(pod, node);
   });
@@ -96,18 +120,40 @@ bool RepairChecker::could_use(const Json& damaged, const Json& node, const Json&
 
 void RepairChecker::check_admission(const Json& admitted, const std::string& node,
                                     const Json& damaged) {
-  const std::int64_t horizon = network_.lag.horizon(), since = open_since_.at(name_of(damaged));
   if (!could_use(damaged, server_.get("nodes", node), admitted)) return network_.pass(kUseless);
   if (priority_of(admitted) > priority_of(damaged)) return network_.pass(kHigherPriority);
+  const std::string &own = text(admission_of(admitted), {"clusterQueue"}),
+                    &other = text(admission_of(damaged), {"clusterQueue"});
+  const bool reclaims = own != other && past_.may_reclaim(own, other, network_.lag.horizon()) &&
+                        past_.has_own_quota(own, 0, past_.charged_gpus());
+  if (reclaims) return network_.pass(kReclaims);
+  check_passed_over(node, damaged,
+                    name_of(admitted) + " is admitted to " + node + ", which an open slot of " +
+                        name_of(damaged) + " could use");
+}
+
+void RepairChecker::check_move(const Json& repaired, const std::string& node, const Json& damaged) {
+  if (!could_use(damaged, server_.get("nodes", node), repaired)) return network_.pass(kUseless);
+  if (priority_of(repaired) >= priority_of(damaged)) return network_.pass(kHigherPriority);
+  if (open_slots_of(damaged) > 1) return network_.pass(kStaysDamaged);
+  check_passed_over(node, damaged,
+                    name_of(repaired) + " is repaired with " + node + " before " +
+                        name_of(damaged) + ", which has a higher priority");
+}
+
+void RepairChecker::check_passed_over(const std::string& node, const Json& damaged,
+                                      const std::string& violation) {
+  const std::int64_t since = open_since_.at(name_of(damaged));
+  if (unserved_slots(damaged, node) <= 0) return network_.pass(kHoldsOthers);
   if (preempted_at_.contains(node) && preempted_at_[node] >= network_.loop.now() - Lag::kUsual)
     return network_.pass(kFreedForPreemptor);
-  if (since >= horizon) return network_.pass(kOpenedLately);
+  if (since >= network_.lag.horizon()) return network_.pass(kOpenedLately);
   // The two Gangs of one decision are written in any order.
-  network_.loop.after(Lag::kUsual, [=, this, own = name_of(admitted), other = name_of(damaged)] {
-    if (!open_since_.contains(other) || open_since_[other] != since)
-      return network_.pass(kServedElsewhere);
-    network_.report(
-        8, own + " is admitted to " + node + ", which an open slot of " + other + " could use");
+  network_.loop.after(Lag::kUsual, [=, this, other = name_of(damaged)] {
+    // If the node is still held, it has room for both.
+    const bool is_unchanged = open_since_.contains(other) && open_since_[other] == since &&
+                              unserved_slots(server_.get("gangs", other), "") > 0;
+    is_unchanged ? network_.report(8, violation) : network_.pass(kServedElsewhere);
   });
 }
 

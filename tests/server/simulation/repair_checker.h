@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // RepairChecker: verifies guarantee 8. No gang is admitted to a node that an open slot of at least
-// its priority could use.
+// its priority could use, and no slot moves to a node that would repair a higher priority.
 #pragma once
 
 #include "tests/server/simulation/cluster_past.h"
@@ -13,14 +13,21 @@ class RepairChecker {
 
  private:
   void follow(const std::string& resource, const Json& before, const Json& after);
+  void note_victims(const Json& before, const Json& after);
   void check_admission(const Json& admitted, const std::string& node, const Json& damaged);
-  bool could_use(const Json& damaged, const Json& node, const Json& admitted);
+  void check_move(const Json& repaired, const std::string& node, const Json& damaged);
+  /// Reports the violation, unless the damaged gang was served or the node was freed for a
+  /// preemptor.
+  void check_passed_over(const std::string& node, const Json& damaged,
+                         const std::string& violation);
+  bool could_use(const Json& damaged, const Json& node, const Json& taker);
+  std::set<std::string> required_racks(const Json& damaged, const Json& pod);
 
   Network& network_;
   FakeApiServer& server_ = network_.server;
   Workloads& workloads_;
   ClusterPast& past_;
-  /// This says since when each Gang has had its present open slots.
+  /// This says since when each Gang has had its present number of open slots.
   std::map<std::string, std::int64_t> open_since_;
   /// This says when a victim of a preemption last held each node.
   std::map<std::string, std::int64_t> preempted_at_;

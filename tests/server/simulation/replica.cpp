@@ -23,7 +23,7 @@ profiles:
 - {name: reserving, extends: backfill, )" +
          replacement + R"(,
    backfill: {limitWeight: 0, workWeight: 0, noLimitDelay: 0s}}
-- {name: patient, extends: reserving, preemption: {maxPatience: 20s}}
+- {name: patient, extends: reserving, preemption: {maxPatience: 60s}}
 )" + options.configuration;
 }
 

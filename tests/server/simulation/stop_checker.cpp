@@ -10,6 +10,13 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
     kDeadlinePassed{"stop", "a pod is missing at its deadline, and no spare fits"},
     kReplicaBroken{"stop", "its replica has lost a node"},
     kPreemptorStarts{"stop", "the preemptor starts"},
+    kNodeNeeded{"victim", "the preemptor gets one of its nodes"},
+    kQuotaNeeded{"victim", "the preemptor lacks quota"},
+    kPromiseUnseen{"victim", "no Gang has shown the room of the preemptor", 2},
+    kBorrowsUnseen{"stop", "the victim's queue borrows through an admission that is written later",
+                   0.5},
+    kChargedTwice{"stop",
+                  "the victim's pods have outgrown their slots, and count twice for a moment", 0.1},
     kPreemptorChanged{"stop", "the preemptor is changed or held later", 4},
     kNodeChanged{"stop", "a node changes before the preemptor starts", 1.5},
     kRulesChanged{"stop", "a queue, class or budget changes before the preemptor starts", 0.5},
@@ -35,9 +42,16 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
   if (!network_.serves_replica || is_idle_check(before)) return;
   if (resource == "gangs") {
     const Json& status = field(after, {"status"});
-    if (text(status, {"phase"}) == "Evicting" || !field(status, {"requeueState", "shed"}).is_null())
-      statements_[owner_of(after)] = {text(status, {"reason"}), text(status, {"message"}),
-                                      slots_of(admission_of(after))};
+    note_promise(after);
+    const auto stops = [](const Json& gang) {
+      return text(gang, {"status", "phase"}) == "Evicting" ||
+             !field(gang, {"status", "requeueState", "shed"}).is_null();
+    };
+    if (!stops(after)) return;
+    Statement& stated = statements_[owner_of(after)];
+    stated = {text(status, {"reason"}), text(status, {"message"}), slots_of(admission_of(after)),
+              stops(before) ? stated.horizon : network_.lag.horizon(),
+              slots_of(field(status, {"requeueState", "shed", "admission"}))};
   } else if (resource == "pods" && is_running(before) && !is_running(after)) {
     ++network_.findings.stopped_pods;
     if (!leaf_of(before).empty() && statements_[app_of(before)].reason == "Shrinking")
@@ -63,13 +77,14 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
     if (pods == 0 || evicted["reason"] != "Preempted") return;
     if (!is_true(after, "Preempted") && network_.lag.is_raised())
       return network_.pass(kLateAdmission);
-    check_preemption(name_of(after), text(evicted, {"message"}));
+    check_preemption(name_of(after),
+                     {"Preempted", text(evicted, {"message"}), {}, network_.lag.horizon()});
   }
 }
 
 void StopChecker::check_stop(const std::string& name, const Statement& stated) {
   if (past_.workload(name).inactive >= network_.lag.horizon()) return network_.pass(kRequested);
-  if (stated.reason == "Preempted") return check_preemption(name, stated.message);
+  if (stated.reason == "Preempted") return check_preemption(name, stated);
   check_missing_pod(name, stated);
 }
 
@@ -141,7 +156,8 @@ bool StopChecker::spares_fit(const std::string& name, const Statement& stated) {
   std::int64_t spares = 0;
   for (const auto& [key, node] : server_.all("nodes")) {
     const bool is_known_empty =
-        booked[key] == 0 && past_.node(key).usage_changed < network_.lag.horizon();
+        booked[key] == 0 &&
+        std::max(past_.node(key).usage_changed, past_.node(key).guarded) < network_.lag.horizon();
     if (is_known_empty && is_healthy(node) && !workloads_.nodes().was_unbindable(key) &&
         racks == std::set{rack_of(node)} && past_.may_use(pod, node))
       ++spares;
@@ -149,43 +165,92 @@ bool StopChecker::spares_fit(const std::string& name, const Statement& stated) {
   return is_paid && spares >= std::max<std::int64_t>(1, open_slots(stated.slots));
 }
 
-bool StopChecker::may_preempt(const WorkloadPast& preemptor, const WorkloadPast& victim) {
+bool StopChecker::may_preempt(const WorkloadPast& preemptor, const WorkloadPast& victim,
+                              std::int64_t since) {
   if (preemptor.priorities.empty() || victim.priorities.empty()) return false;
-  const bool has_cohort = !text(server_.get("clusterqueues", "a"), {"spec", "cohortName"}).empty();
   const bool is_higher = *preemptor.priorities.rbegin() > *victim.priorities.begin();
   for (const std::string& own : preemptor.queues) {
     for (const std::string& other : victim.queues) {
-      if (own == other ? is_higher : has_cohort) return true;
+      if (own == other ? is_higher : past_.may_reclaim(own, other, since)) return true;
     }
   }
   return false;
 }
 
-void StopChecker::check_preemption(const std::string& victim, const std::string& message) {
+void StopChecker::check_preemption(const std::string& victim, const Statement& stated) {
+  const std::string& message = stated.message;
   Preemption stop{victim, {}, loop_.now(), network_.lag.horizon()};
   const std::size_t key = message.find("ml/");
   const std::string named =
       key == std::string::npos
           ? ""
           : "-" + message.substr(key + 3, message.find(' ', key) - key - 3) + "-";
+  bool is_in_cohort = false;
   for (const auto& [name, past] : past_.workloads()) {
     const bool is_named = named.empty() || named.find("-" + name + "-") != std::string::npos;
-    if (is_named && past.waited >= stop.horizon && may_preempt(past, past_.workload(victim)))
-      stop.preemptors.push_back(name);
+    if (!is_named || past.waited < stop.horizon) continue;
+    if (may_preempt(past, past_.workload(victim), stated.horizon)) stop.preemptors.push_back(name);
+    is_in_cohort = is_in_cohort || may_preempt(past, past_.workload(victim), kNever);
   }
+  const bool has_new_claims =
+      past_.workload(victim).started_pod >= stated.horizon &&
+      !field(workloads_.owner(victim), {"spec", "template", "spec", "resourceClaims"}).is_null();
+  if (stop.preemptors.empty() && is_in_cohort && has_new_claims)
+    return network_.pass(kChargedTwice);
+  if (stop.preemptors.empty() && is_in_cohort)
+    return loop_.after(kLongestStop, [=, this] { check_later_borrower(stop, message); });
   if (stop.preemptors.empty())
     return network_.report(3, victim + " is stopped, although nobody may preempt it: " + message);
-  if (message.find("(InCohortReclamation); the eviction would violate") != std::string::npos)
-    budget_ignored_at_[stop.preemptors[0]] = stop.time;
+  if (network_.serves_deletion) budget_ignored_at_[stop.preemptors[0]] = stop.time;
+  if (!named.empty() && !stated.slots.empty())
+    loop_.after(Lag::kUsual, [=, this] { check_need(victim, stop.preemptors[0], stated); });
   await_preemptor(stop);
 }
 
+/// The leader counts the quota of a gang from its decision on, and a Workload shows no promise.
+void StopChecker::check_later_borrower(const Preemption& stop, const std::string& message) {
+  for (const auto& [name, other] : past_.workloads()) {
+    const bool is_neighbor =
+        name != stop.victim && other.queues == past_.workload(stop.victim).queues;
+    if (is_neighbor && other.started_pod >= stop.time) return network_.pass(kBorrowsUnseen);
+  }
+  network_.report(3, stop.victim + " is stopped, although its queue does not borrow: " + message);
+}
+
+void StopChecker::note_promise(const Json& gang) {
+  const std::string app = app_of_gang(gang);
+  for (const std::string& node : hosts_in(admission_of(gang))) admitted_[app][node] = loop_.now();
+  if (!awaits_victims(gang)) return;
+  for (const std::string& node : hosts_in(promise_of(gang))) promised_[app][node] = loop_.now();
+  if (!past_.has_own_quota(text(promise_of(gang), {"clusterQueue"}), 0, past_.charged_gpus()))
+    lacked_quota_[app] = loop_.now();
+}
+
+void StopChecker::check_need(const std::string& victim, const std::string& preemptor,
+                             const Statement& stated) {
+  std::set<std::string> nodes;
+  for (const auto& [node, time] : promised_[preemptor]) {
+    if (time >= stated.horizon) nodes.insert(node);
+  }
+  // A Gang shows no promise if the victims end before it is written.
+  const auto is_promised = [&](const RecordedSlot& slot) {
+    return nodes.contains(slot.node) || admitted_[preemptor][slot.node] >= stated.horizon;
+  };
+  if (std::any_of(stated.slots.begin(), stated.slots.end(), is_promised) ||
+      std::any_of(stated.shed.begin(), stated.shed.end(), is_promised))
+    return network_.pass(kNodeNeeded);
+  if (nodes.empty()) return network_.pass(kPromiseUnseen);
+  if (lacked_quota_[preemptor] >= stated.horizon) return network_.pass(kQuotaNeeded);
+  network_.report(
+      3, victim + " is stopped, although " + preemptor + " needs neither its nodes nor its quota");
+}
+
 void StopChecker::await_preemptor(const Preemption& stop) {
-  constexpr std::int64_t kLongestStop = 25 * kSecond;  // A pod is overdue after 20 seconds.
   for (const std::string& name : stop.preemptors) {
     if (past_.workload(name).started_pod >= stop.time) return network_.pass(kPreemptorStarts);
   }
-  const std::int64_t last_stop = std::max(stop.time, budget_ignored_at_[stop.preemptors[0]]);
+  const std::int64_t last_stop = std::max({stop.time, budget_ignored_at_[stop.preemptors[0]],
+                                           workloads_.creates_from(stop.preemptors[0])});
   if (network_.lag.horizon() < last_stop + kLongestStop)
     return loop_.after(kSecond, [this, stop] { await_preemptor(stop); });
   for (const std::string& name : stop.preemptors) {
@@ -206,7 +271,7 @@ std::optional<Verdict> StopChecker::later_obstacle(const Preemption& stop,
     if (!holds_room_) return kRoomNotHeld;
     const bool was_promoted = other.changed >= stop.time && other.priorities.size() > 1 &&
                               *other.priorities.rbegin() > *own.priorities.rbegin();
-    if ((name != stop.victim || was_promoted) && may_preempt(other, own)) return kOvertaken;
+    if ((name != stop.victim || was_promoted) && may_preempt(other, own, kNever)) return kOvertaken;
   }
   if (past_.changed("nodes") >= stop.horizon) return kNodeChanged;
   for (const char* resource :

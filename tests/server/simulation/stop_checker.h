@@ -9,7 +9,9 @@ namespace tessera::simulation {
 
 /// The settings of the replicas in a history.
 inline constexpr std::int64_t kBindTimeout = 20 * kSecond, kMaxWait = 40 * kSecond,
-                              kReadyTimeout = 120 * kSecond;
+                              kReadyTimeout = 120 * kSecond, kMaxPatience = 60 * kSecond;
+/// A victim is gone or overdue after this time.
+inline constexpr std::int64_t kLongestStop = 25 * kSecond;
 
 class StopChecker {
  public:
@@ -21,6 +23,8 @@ class StopChecker {
   struct Statement {
     std::string reason, message;
     std::vector<RecordedSlot> slots;
+    std::int64_t horizon = kNever;        // The leader knew all that had happened before this time.
+    std::vector<RecordedSlot> shed = {};  // These are no longer among the `slots`.
   };
   struct Preemption {
     std::string victim;
@@ -35,10 +39,14 @@ class StopChecker {
   std::int64_t deadline_of(const std::string& name, const Statement& stated);
   void check_missing_pod(const std::string& name, const Statement& stated);
   bool spares_fit(const std::string& name, const Statement& stated);
-  void check_preemption(const std::string& victim, const std::string& message);
+  void check_preemption(const std::string& victim, const Statement& stated);
+  void check_later_borrower(const Preemption& stop, const std::string& message);
+  void note_promise(const Json& gang);
+  void check_need(const std::string& victim, const std::string& preemptor, const Statement& stated);
   void await_preemptor(const Preemption& stop);
   std::optional<Verdict> later_obstacle(const Preemption& stop, const std::string& preemptor);
-  bool may_preempt(const WorkloadPast& preemptor, const WorkloadPast& victim);
+  /// A victim of another queue counts only if that has borrowed since that time.
+  bool may_preempt(const WorkloadPast& preemptor, const WorkloadPast& victim, std::int64_t since);
 
   Network& network_;
   EventLoop& loop_ = network_.loop;
@@ -47,6 +55,9 @@ class StopChecker {
   ClusterPast& past_;
   bool holds_room_;
   std::map<std::string, Statement> statements_;  // by the owner of the Gang
+  /// These say by workload when each node was last promised to it, and when it last lacked quota.
+  std::map<std::string, std::map<std::string, std::int64_t>> promised_, admitted_;
+  std::map<std::string, std::int64_t> lacked_quota_;
   /// With reclaimIgnoresBudgets, the last victim of a preemptor is deleted later than the others.
   std::map<std::string, std::int64_t> budget_ignored_at_;
 };

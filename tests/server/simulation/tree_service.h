@@ -12,6 +12,12 @@ inline const std::string& leaf_of(const Json& pod) {
 }
 inline std::string replica_of(const std::string& leaf) { return leaf.substr(0, leaf.find('-')); }
 
+/// Names the part of a workload that requires one rack: a replica, a slice, or else nothing.
+inline std::string part_of(const Json& pod) {
+  const std::int64_t slice = number(pod, {"metadata", "annotations", kSliceAnnotation});
+  return slice > 0 ? std::to_string(index_of(pod) / slice) : replica_of(leaf_of(pod));
+}
+
 using PodsByLeaf = std::map<std::string, std::int64_t>;
 /// Returns for each replica of the PodGroup whether these pods meet its minimum.
 std::map<std::string, bool> whole_replicas(const Json& group, PodsByLeaf pods);

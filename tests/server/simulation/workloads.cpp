@@ -45,8 +45,31 @@ void Workloads::follow(const std::string& resource, const Json& before, const Js
   if (before.is_null()) pods_[app_of(object)].insert(name_of(object));
   if (after.is_null()) pods_[app_of(object)].erase(name_of(object));
   if (is_live(before) && !is_live(after) && !uncounted_.contains(name_of(before)))
-    ++failures_[app_of(before)];
+    note_failure(app_of(before));
   queue(app_of(object));
+}
+
+/// The real backoff goes from 10 seconds to 6 minutes. This one is scaled like the deadlines.
+void Workloads::note_failure(const std::string& name) {
+  ++failures_[name];
+  if (const auto found = backoffs_.find(name); found != backoffs_.end()) {
+    JobBackoff& own = found->second;
+    own.pause = std::clamp(2 * own.pause, kSecond, 32 * kSecond);
+    own.until = loop_.now() + own.pause;
+    loop_.after(own.pause, [=, this] { queue(name); });
+  }
+  if (coupled_.contains(name) && !is_crashing_)
+    loop_.after(loop_.between(0, 2 * kSecond), [=, this] { crash(name); });
+}
+
+void Workloads::crash(const std::string& name) {
+  is_crashing_ = true;
+  for (const std::string& each : pods_of(name)) {
+    const Json& pod = server_.get("pods", each);
+    if (is_running(pod) && !nodes_.is_dead(node_of(pod)))
+      server_.patch("pods", each, {{"status", {{"phase", "Failed"}, {"conditions", nullptr}}}});
+  }
+  is_crashing_ = false;
 }
 
 void Workloads::queue(const std::string& name) {
@@ -122,6 +145,7 @@ void Workloads::sync_job(const std::string& name) {
       active.insert(index_of(pod));
     }
   }
+  if (loop_.now() < creates_from(name)) return;
   const std::int64_t most = is_limited(name) ? std::min(wanted, limits_[name]) : wanted;
   for (std::int64_t index = 0; std::ssize(active) < most; ++index) {
     if (finished_[name].contains(index) || !active.insert(index).second) continue;
@@ -148,7 +172,7 @@ void Workloads::sync_stateful_set(const std::string& name) {
     if (pod.is_null() && !(is_limited(name) && index >= limits_[name]) &&
         (all_run || text(set, {"spec", "podManagementPolicy"}) == "Parallel"))
       create_pod(set, index);
-    all_run = all_run && is_running(pod);
+    all_run = all_run && is_ready(pod);
   }
   if (all_run) server_.delete_pod(outdated);
 }
@@ -177,11 +201,17 @@ bool Workloads::differs_from_template(const std::string& name) {
 void Workloads::sync_budget(const std::string& name) {
   const Json& budget = server_.get("poddisruptionbudgets", name);
   if (budget.is_null()) return;
-  std::int64_t allowed = number(budget, {"spec", "maxUnavailable"}) - size_of(owner(name));
-  for (const std::string& pod : pods_[name])
-    allowed += is_running(server_.get("pods", pod)) ? 1 : 0;
-  server_.patch("poddisruptionbudgets", name,
-                {{"status", {{"disruptionsAllowed", std::max<std::int64_t>(0, allowed)}}}});
+  const std::int64_t desired =
+      budget["spec"].contains("minAvailable")
+          ? number(budget, {"spec", "minAvailable"})
+          : std::max<std::int64_t>(
+                0, size_of(owner(name)) - number(budget, {"spec", "maxUnavailable"}));
+  std::int64_t healthy = 0;
+  for (const std::string& pod : pods_[name]) healthy += is_ready(server_.get("pods", pod)) ? 1 : 0;
+  const Json status{{"currentHealthy", healthy},
+                    {"desiredHealthy", desired},
+                    {"disruptionsAllowed", std::max<std::int64_t>(0, healthy - desired)}};
+  server_.patch("poddisruptionbudgets", name, {{"status", status}});
 }
 
 Json Workloads::next_pod(const Json& owner, std::int64_t index) {
@@ -202,7 +232,9 @@ Json Workloads::next_pod(const Json& owner, std::int64_t index) {
                                         {"tolerationSeconds", 300}});
   const Json& priority = server_.get("priorityclasses", text(pod, {"spec", "priorityClassName"}));
   if (!priority.is_null()) pod["spec"]["priority"] = priority["value"];
-  for (const auto& webhook : webhooks_[name_of(owner)]) webhook(pod);
+  for (const std::string& name : {std::string(), name_of(owner)}) {
+    for (const auto& webhook : webhooks_[name]) webhook(pod);
+  }
   return pod;
 }
 

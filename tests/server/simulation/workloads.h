@@ -29,13 +29,23 @@ class Workloads {
   /// Deletes the workload without its pods.
   void orphan(const std::string& name);
   void add_budget(const std::string& name, std::int64_t max_unavailable);
+  /// Fails each running pod of the workload whose kubelet works.
+  void crash(const std::string& name);
+  /// From now on, the other ranks of the Job crash soon after one has failed or was deleted.
+  void end_ranks_together(const std::string& name) { coupled_.insert(name); }
+  /// From now on, the Job creates no pod for a while after a failure. The pause doubles with each.
+  void back_off_after_failures(const std::string& name) { backoffs_[name]; }
+  /// Returns the end of the Job's latest backoff, or 0.
+  std::int64_t creates_from(const std::string& name) const {
+    return backoffs_.contains(name) ? backoffs_.at(name).until : 0;
+  }
 
   /// No more than this many pods of the workload can exist, as under a ResourceQuota.
   void limit_pods(const std::string& name, std::int64_t most);
   bool is_limited(const std::string& name) {
     return limits_.contains(name) && limits_[name] < wanted_pods(owner(name));
   }
-  /// Changes each new pod of the workload, as a webhook does.
+  /// Changes each new pod of the workload, as a webhook does. An empty name stands for all.
   void inject(const std::string& name, std::function<void(Json&)> change) {
     webhooks_[name].push_back(std::move(change));
   }
@@ -50,6 +60,11 @@ class Workloads {
   void stop_controller(const std::string& name) { stopped_.insert(name); }
 
  private:
+  struct JobBackoff {
+    std::int64_t pause = 0, until = 0;
+  };
+
+  void note_failure(const std::string& name);
   void follow(const std::string& resource, const Json& before, const Json& after);
   void queue(const std::string& name);
   void collect_garbage(const std::string& name);
@@ -64,7 +79,9 @@ class Workloads {
   EventLoop& loop_;
   FakeApiServer& server_;
   const Controllers& nodes_;
-  std::set<std::string> queued_, stopped_;
+  std::set<std::string> queued_, stopped_, coupled_;
+  std::map<std::string, JobBackoff> backoffs_;
+  bool is_crashing_ = false;  // The pods that end now follow another rank.
   std::map<std::string, std::set<std::string>> pods_;
   std::map<std::string, std::map<std::int64_t, bool>>
       finished_;  // True means that the index has succeeded.

@@ -67,6 +67,31 @@ TEST_F(PastUse, OnlyAGangThatStillRunsIsChargedForTheTimeWithoutALeader) {
   EXPECT_THAT(stored_use("b", "gpuSeconds") / 4, testing::AnyOf(998, 999, 1000, 1001));
 }
 
+TEST_F(PastUse, ALedgerThatCouldNotBeWrittenIsChargedOnlyWhileItWasTrue) {
+  add_job({"ends", 1});
+  serve(options);
+  run(95);
+  ASSERT_EQ(stored_use("a", "gpus"), 4);
+  refuse({"update", "configmaps"}, 403);
+  server.erase("jobs", "ends");
+  run(3000);
+  replicas.back().kill();
+  allow_all();
+  serve(options);
+  run(100);
+  EXPECT_EQ(stored_use("a", "gpus"), 0);
+  EXPECT_NEAR(static_cast<double>(stored_use("a", "gpuSeconds")) / 4, 100, 5);
+}
+
+TEST_F(PastUse, AHolderInAnotherCohortDoesNotHelpAFlood) {
+  add_second_cohort(1);
+  use_and_queue_up();
+  for (const char* name : {"lab-runs", "lab-waits"})
+    add_job({.name = name, .queue = "lab", .pool = "lab"});
+  run(10);
+  EXPECT_EQ(next_to_start(), "light");
+}
+
 TEST_F(PastUse, TheHolderSurvivesAFailover) {
   options.profile = "backfill";
   use_and_queue_up();

@@ -11,10 +11,10 @@ struct LargeCluster : ClusterFixture {
   LargeCluster() { add_daemon_pods(); }
 
   /// The leader starts a Job, and ends before the standby has heard of its pods.
-  void fail_over_with_lag() {
+  void fail_over_with_lag(const ReplicaOptions& standby = {}) {
     network.standby_lag = 8 * kSecond;
     Replica& leader = serve();
-    serve();
+    serve(standby);
     add_job({"first", 3});
     run(4);
     ASSERT_THAT(running("first"), SizeIs(3));
@@ -64,6 +64,22 @@ TEST_F(LargeCluster, WithoutBookmarksAWriteToOnePodEndsTheWait) {
   fail_over_with_lag();
   expect_kept_bookings();
   EXPECT_FALSE(has_listed_pods());
+}
+
+TEST_F(LargeCluster, ALeaderThatKnowsItsOwnPodWritesToNoTenant) {
+  Json own = named("tessera-1");
+  own["spec"]["containers"][0]["name"] = "tessera";
+  server.put("pods", own);
+  ReplicaOptions standby;
+  standby.settings.labelled_pod = "ml/tessera-1";
+  network.sends_bookmarks = false;
+  fail_over_with_lag(standby);
+  expect_kept_bookings();
+  EXPECT_FALSE(has_listed_pods());
+  for (const auto& [name, pod] : server.all("pods"))
+    EXPECT_EQ(field(pod, {"metadata", "annotations"}).contains("tessera.dev/term"),
+              name == "tessera-1")
+        << name;
 }
 
 TEST_F(LargeCluster, WithoutAnyEventTheClusterIsListed) {

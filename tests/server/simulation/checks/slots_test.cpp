@@ -18,6 +18,39 @@ TEST_F(Slots, AFailedGpuMovesOnePod) {
   EXPECT_EQ(gang_status("train")["ready"], "3/3");
 }
 
+TEST_F(Slots, APodThatLosesItsSlotLosesItsNomination) {
+  add_job({.name = "sweep", .pods = 4, .minimum = 1, .more_completions = 50});
+  serve();
+  const std::string first = pod("sweep", 0), own = node(first);
+  controllers.delay_next_step(first, 20 * kSecond);
+  server.delete_pod(first);
+  run(5);
+  const auto nominated = [this] {
+    std::string nodes;
+    for (const auto& [name, each] : server.all("pods"))
+      nodes += text(each, {"status", "nominatedNodeName"});
+    return nodes;
+  };
+  ASSERT_EQ(nominated(), own);
+  server.patch("nodes", own, {{"spec", {{"unschedulable", true}}}});
+  run(5);
+  EXPECT_EQ(nominated(), "");
+}
+
+TEST_F(Slots, APodThatNamesTheCordonRunsAndRestartsOnACordonedNode) {
+  for (const char* name : {"r-0", "r-1", "r-2", "r-3"})
+    server.patch("nodes", name, {{"spec", {{"unschedulable", true}}}});
+  workloads.inject("burn-in", tolerate_cordon);
+  add_job({"burn-in", 2});
+  add_job({"other", 1});
+  serve();
+  const auto first = nodes("burn-in");
+  workloads.crash("burn-in");
+  run(10);
+  EXPECT_THAT(nodes("burn-in"), AllOf(SizeIs(2), first));
+  EXPECT_THAT(says("other"), StartsWith("Waiting"));
+}
+
 TEST_F(Slots, APodLeavesANodeThatHasChangedItsRack) {
   add_stateful_set({"db", 2});
   serve();

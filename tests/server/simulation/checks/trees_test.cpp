@@ -39,6 +39,45 @@ struct ScalingTree : ClusterFixture {
   TreeService tree{loop, server, workloads};
 };
 
+TEST_F(ScalingTree, AnAddedReplicaTriesEachFlavor) {
+  add_cpu_flavor();
+  scale({"one"});
+  scale({"one", "two"});
+  EXPECT_THAT(members(), SizeIs(6));
+  // The first flavor now has quota, and lacks only room.
+  Json queue = server.get("clusterqueues", "a");
+  queue["spec"]["resourceGroups"][0]["flavors"][0]["resources"][0]["nominalQuota"] = 100;
+  server.put("clusterqueues", queue);
+  scale({"one", "three"});
+  EXPECT_THAT(members("three"), SizeIs(3));
+}
+
+TEST_F(ScalingTree, AnOptionalReplicaThatHasLostAPodStopsAfterTheGracePeriod) {
+  tree.spec["stalenessGracePeriod"] = "30s";
+  scale({"one", "two"});
+  const std::set<std::string> first = members("one");
+  tree.set_pods("two-decode", 1);
+  run(28);
+  EXPECT_THAT(members("two"), SizeIs(2));
+  run(40);
+  EXPECT_EQ(members(), first);
+  EXPECT_EQ(slots(), 3U);
+  tree.set_pods("two-decode", 2);
+  run(25);
+  EXPECT_THAT(members("two"), SizeIs(3));
+}
+
+TEST_F(ScalingTree, PreemptionHintsGetNoWarning) {
+  scale({"one"});
+  server.patch(
+      "podgroups", "serve",
+      {{"metadata",
+        {{"annotations",
+          {{"tessera.dev/max-patience", "0s"}, {"tessera.dev/checkpoint-interval", "1h"}}}}}});
+  run(25);
+  EXPECT_THAT(events("serve"), Not(HasSubstr("ManifestWarning")));
+}
+
 TEST_F(ScalingTree, ReplicasAreAddedExchangedAndRemovedWhileTheOthersRun) {
   scale({"one"});
   const std::set<std::string> first = members();

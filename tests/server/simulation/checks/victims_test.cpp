@@ -54,6 +54,92 @@ TEST_F(Victims, TheWholeSetMustFitTheBudget) {
   EXPECT_THAT(running("urgent"), SizeIs(2));
 }
 
+TEST_F(Victims, UnreadyPodsNeedADisruptionUnlessTheirBudgetLetsThemGo) {
+  add_queue("a", 400);
+  add_job({"healthy", 1});
+  serve();
+  const auto pods = start_web(3, 1), healthy = running("healthy");
+  for (const std::string& each : pods) controllers.crash_in_place(each, 1000 * kSecond);
+  run(5);
+  add_job(urgent(3));
+  run(300);
+  EXPECT_EQ(running("healthy"), healthy);
+  EXPECT_THAT(says("urgent"), HasSubstr("disruption budget ml/web"));
+  server.patch("poddisruptionbudgets", "web",
+               {{"spec", {{"unhealthyPodEvictionPolicy", "AlwaysAllow"}}}});
+  run(30);
+  EXPECT_THAT(running("urgent"), SizeIs(3));
+}
+
+TEST_F(Victims, APodThatEndsOnADrainedNodeDoesNotMakeItsQueueBorrow) {
+  add_queue("a", 16, true);
+  add_queue("b", 16, true);
+  add_stateful_set({.name = "db", .pods = 4});
+  serve();
+  run(10);
+  add_job({.name = "other", .queue = "b"});
+  controllers.delay_next_step("db-0", 20 * kSecond);
+  controllers.drain(node("db-0"));
+  run(60);
+  EXPECT_THAT(running("db"), SizeIs(3));
+}
+
+TEST_F(Victims, RefusalsOfLongAgoDoNotLengthenABackoff) {
+  add_stateful_set({.name = "db", .pods = 4});
+  ReplicaOptions options;
+  options.settings.bind_timeout = 10 * kSecond;
+  serve(options);
+  add_job(urgent(1));
+  const auto be_refused_for = [this](std::int64_t seconds) {
+    network.intercept = [](const Request& request) -> std::optional<Answer> {
+      if (!request.path.ends_with("/eviction")) return std::nullopt;
+      return Answer{429, "", "the eviction would violate the pod's disruption budget", 0, true};
+    };
+    set_active("urgent", true);
+    run(seconds);
+    allow_all();
+  };
+  be_refused_for(4000);
+  set_active("urgent", false);
+  run(8000);
+  be_refused_for(15);
+  EXPECT_THAT(running("urgent"), IsEmpty());
+  run(120);
+  EXPECT_THAT(running("urgent"), SizeIs(1));
+}
+
+TEST_F(Victims, AReservationDoesNotWaitForAService) {
+  add_rack("s", 4);
+  add_queue("a", 400);
+  add_job({.name = "short", .pods = 4, .limit_seconds = 3600});
+  serve({"reserving"});
+  start_web(1, 1);
+  add_job({"wide", 4});
+  run(5);
+  add_job({"beside-web", 3});
+  run(10);
+  EXPECT_THAT(running("beside-web"), SizeIs(3));
+  EXPECT_THAT(text(gang_status("wide"), {"requeueState", "startsAt"}), HasSubstr("T09:00:"));
+}
+
+TEST_F(Victims, AReservationOutlastsACordonDuringOtherChanges) {
+  add_job({.name = "short", .limit_seconds = 3600});
+  serve({"reserving"});
+  add_job({"wide", 4});
+  run(5);
+  add_job({"small", 1});
+  server.patch("nodes", "r-3", {{"spec", {{"unschedulable", true}}}});
+  run(10);
+  add_queue("b", 4);
+  workloads.patch("wide", {{"metadata", {{"annotations", {{"tessera.dev/max-patience", "1s"}}}}}});
+  run(10);
+  EXPECT_THAT(says("small"), StartsWith("Waiting Reserved"));
+  server.patch("nodes", "r-3", {{"spec", {{"unschedulable", false}}}});
+  workloads.finish_job("short");
+  run(10);
+  EXPECT_THAT(running("wide"), SizeIs(4));
+}
+
 TEST_F(Victims, AnEvictionEndsWithItsPreemptorAlthoughAnotherGangWaitsForTheRoom) {
   add_stateful_set({.name = "db", .pods = 4});
   serve();

@@ -19,15 +19,42 @@ struct Yielding : ClusterFixture {
     check.merge_patch(Json::parse(patch));
     server.put("pods", check);
   }
-  /// The checks have no owner, so the model of budgets takes all that run to be spare.
   void require_checks(std::int64_t count) {
-    workloads.add_budget("idle", -count);
+    checks.add_budget(count);
     run(2);
   }
 
   IdleChecks checks{*this};
   ReplicaOptions options;
 };
+
+TEST_F(Yielding, AnUnreadyPodYieldsOnlyIfItsBudgetLetsItGo) {
+  start_checks();
+  for (const std::string& each : running("idle")) controllers.crash_in_place(each, 1000 * kSecond);
+  require_checks(1);
+  add_job(urgent(1));
+  run(30);
+  EXPECT_THAT(says("urgent"), StartsWith("Waiting"));
+  EXPECT_THAT(network.log, Not(HasSubstr("/eviction")));
+  server.patch("poddisruptionbudgets", "idle",
+               {{"spec", {{"unhealthyPodEvictionPolicy", "AlwaysAllow"}}}});
+  run(30);
+  EXPECT_THAT(running("urgent"), SizeIs(1));
+}
+
+TEST_F(Yielding, APodWhoseSuccessorWouldClaimTheGpusAgainIsNotEvicted) {
+  for (const char* name : {"r-0", "r-1", "r-2", "r-3"}) {
+    add_check(
+        name,
+        R"({"metadata": {"ownerReferences": [{"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "idle"}]},
+                        "status": {"extendedResourceClaimStatus": {"resourceClaimName": "gpus"}}})");
+  }
+  workloads.stop_controller("idle");
+  serve(options);
+  add_job(urgent(1));
+  run(30);
+  EXPECT_THAT(running("idle"), SizeIs(4));
+}
 
 TEST_F(Yielding, IsOffByDefault) {
   options = {};
@@ -169,7 +196,8 @@ TEST_F(Yielding, VictimsGetOnlyTheRestOfABudget) {
   run(20);
   Json budget = named("shared");
   budget["spec"]["selector"] = Json::object();
-  budget["spec"]["maxUnavailable"] = budget["status"]["disruptionsAllowed"] = 3;
+  // The model counts only the pods of an owner with the budget's name, and there are none.
+  budget["spec"]["minAvailable"] = -3;
   server.put("poddisruptionbudgets", budget);
   run(2);
   add_job(urgent(4));

@@ -1,0 +1,228 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/server/simulation/restart_checker.h"
+
+#include <algorithm>
+
+#include "tests/server/simulation/stop_checker.h"
+
+namespace tessera::simulation {
+namespace {
+
+constexpr std::string_view kEndOfRestart = "admission that ends during a restart",
+                           kReturn = "stopped Job that can have nodes";
+constexpr Verdict kTimeIsUp{kEndOfRestart, "it has lacked pods for maxWait"},
+    kDrained{kEndOfRestart, "one of its nodes is drained or deleted"},
+    kNoRestart{kEndOfRestart, "it is preempted, held, or cannot start its pods"},
+    kEndedInFailover{kEndOfRestart, "a fault has delayed what the leader knows", 10},
+    kRunsAgain{kReturn, "it runs again in time"}, kLosesChance{kReturn, "it no longer can"},
+    kBehindReservation{kReturn, "a gang of at least its priority has a reservation", 10};
+
+/// The leader needs this long to free a rack and start a gang there.
+constexpr std::int64_t kReturnTime = kLongestStop + 5 * kSecond;
+
+const std::string& queue_of(const Json& job) {
+  return text(job, {"metadata", "labels", kQueueLabel});
+}
+
+bool has_node(const Json& admission, const std::string& node) {
+  const std::vector<std::string> hosts = hosts_in(admission);
+  return std::count(hosts.begin(), hosts.end(), node) > 0;
+}
+
+/// Only for these does the checker know all that decides whether they fit.
+bool is_plain(const Json& job, const Json& pod) {
+  return gpus_of(pod) == kGpusPerNode && gpus_of(job["spec"]["template"]) == kGpusPerNode &&
+         field(pod, {"spec", "resourceClaims"}).is_null() &&
+         field(job, {"metadata", "annotations"}).empty() && owner_of(job).empty();
+}
+
+}  // namespace
+
+RestartChecker::RestartChecker(Network& network, Workloads& workloads, ClusterPast& past)
+    : network_(network), workloads_(workloads), past_(past) {
+  server_.observe(std::bind_front(&RestartChecker::follow, this));
+  look();
+}
+
+void RestartChecker::look() {
+  for (const auto& [name, gang] : server_.all("gangs")) {
+    const Json& job = server_.get("jobs", owner_of(gang));
+    const std::int64_t wanted = job.is_null() ? 0 : wanted_pods(job);
+    if (wanted == 0 || size_of(job) != number(job, {"spec", "completions"})) {
+      runs_.erase(owner_of(gang));
+      continue;
+    }
+    const std::int64_t running = past_.running(name_of(job));
+    if (running < wanted && !runs_.contains(name_of(job))) continue;
+    const auto [known, is_new] = runs_.try_emplace(name_of(job));
+    Run& run = known->second;
+    // It may have run for a moment and restarted since its admission.
+    if (is_new && is_admitted(gang)) run.incomplete_time = loop_.now() - admitted_at_[name];
+    run.stopped = running > 0 ? kStill : std::min(run.stopped, loop_.now());
+    if (is_admitted(gang)) note_admitted(job, gang, run);
+    check_return(job, gang, run);
+  }
+  loop_.after(kSecond, [this] { look(); });
+}
+
+void RestartChecker::note_admitted(const Json& job, const Json& gang, Run& run) {
+  const bool is_whole = past_.running(name_of(job)) >= least_pods(job);
+  run.whole_since = is_whole ? std::min(run.whole_since, loop_.now()) : kStill;
+  run.was_whole = run.was_whole || run.whole_since < network_.lag.horizon();
+  run.left = kStill;
+  if (!is_whole) run.incomplete_time += kSecond;
+  // The Gang records its times a few seconds late, so a new leader may count less.
+  if (network_.lag.is_raised() || run.whole_since < loop_.now() - kMaxWait + 5 * kSecond)
+    run.empty_time = 0;
+  const std::set<std::string> pods = workloads_.pods_of(name_of(job));
+  const bool is_empty = std::none_of(pods.begin(), pods.end(), [&](const std::string& pod) {
+    return !node_of(server_.get("pods", pod)).empty();
+  });
+  if (run.was_whole && is_empty && !awaits_victims(gang)) run.empty_time += kSecond;
+  if (run.empty_time > kMaxWait + 15 * kSecond)
+    network_.report(9,
+                    name_of(job) + " keeps its nodes, although its restarts have used up maxWait");
+}
+
+void RestartChecker::follow(const std::string& resource, const Json& before, const Json& after) {
+  if (resource != "gangs") return;
+  if (!is_admitted(before) && is_admitted(after)) admitted_at_[name_of(after)] = loop_.now();
+  const auto found = runs_.find(owner_of(before));
+  if (found == runs_.end() || !is_admitted(before)) return;
+  const auto admitted_at = [](const Json& gang) {
+    return text(admission_of(gang), {"admittedAt"});
+  };
+  if (is_admitted(after) && admitted_at(after) == admitted_at(before)) return;
+  Run& run = found->second;
+  const bool restarts = run.was_whole && past_.running(found->first) == 0;
+  if (restarts && text(after, {"status", "phase"}) == "Evicting") check_end(before, after, run);
+  run = {.stopped = run.stopped, .left = loop_.now()};
+}
+
+void RestartChecker::check_end(const Json& before, const Json& after, const Run& run) {
+  const std::string &name = owner_of(before), &reason = text(after, {"status", "reason"});
+  const std::int64_t horizon = network_.lag.horizon();
+  const std::vector<std::string> nodes = hosts_in(admission_of(before));
+  const auto any_node = [&](const auto& test) {
+    return std::any_of(nodes.begin(), nodes.end(), test);
+  };
+  // A pod that does not reach its node has a deadline of its own.
+  const bool is_unbindable = any_node([&](const auto& each) {
+    return workloads_.nodes().was_unbindable(each) ||
+           past_.node(each).guarded >= loop_.now() - kBindTimeout;
+  });
+  const bool is_for_failure =
+      reason == "NodeFailures" || reason == "BindTimeout" ||
+      (reason == "Withdrawn" && open_slots(slots_of(admission_of(after))) > 0);
+  const bool is_relabeled =
+      any_node([&](const auto& each) { return rack_of(server_.get("nodes", each)) == "other"; });
+  if (!is_for_failure || is_unbindable || is_relabeled) return network_.pass(kNoRestart);
+  // This checker looks only once a second, and a Gang records times in whole seconds.
+  if (run.incomplete_time + 5 * kSecond >= kMaxWait) return network_.pass(kTimeIsUp);
+  if (any_node([&](const auto& each) { return past_.node(each).drained >= horizon; }))
+    return network_.pass(kDrained);
+  if (network_.lag.is_raised()) return network_.pass(kEndedInFailover);
+  network_.report(9, name + " loses its nodes with the reason " + reason + " after " +
+                         std::to_string(run.incomplete_time / kSecond) + " seconds of a restart");
+}
+
+void RestartChecker::check_return(const Json& job, const Json& gang, Run& run) {
+  const std::string& reason = text(gang, {"status", "reason"});
+  const bool may_start = run.stopped != kStill && !network_.lag.is_raised() &&
+                         field(gang, {"spec", "active"}) != false && reason != "Backoff" &&
+                         reason != "Invalid" && !network_.denies_releases &&
+                         workloads_.creates_from(name_of(job)) <= loop_.now();
+  const std::optional<std::int64_t> time = may_start ? time_to_return(job, run) : std::nullopt;
+  if (!time) {
+    if (std::exchange(run.due, kStill) != kStill)
+      network_.pass(run.stopped == kStill ? kRunsAgain : kLosesChance);
+    return;
+  }
+  run.due = std::min(run.due, loop_.now() + *time);
+  if (loop_.now() < run.due) return;
+  run.due = kStill;
+  const std::int64_t priority = *past_.workload(name_of(job)).priorities.begin();
+  for (const auto& [name, other] : server_.all("gangs")) {
+    const std::set<std::int64_t>& priorities = past_.workload(app_of_gang(other)).priorities;
+    const bool goes_first = !priorities.empty() && *priorities.rbegin() >= priority;
+    if (name != name_of(gang) && goes_first && !is_admitted(gang) &&
+        !text(other, {"status", "requeueState", "startsAt"}).empty())
+      return network_.pass(kBehindReservation);
+  }
+  network_.report(9, name_of(job) + " does not run again, although its queue can get it a rack");
+}
+
+std::optional<std::int64_t> RestartChecker::time_to_return(const Json& job, const Run& run) {
+  const Json pod = workloads_.next_pod(job, 0);
+  const bool has_terms = pod["spec"].contains("priority") &&
+                         !server_.get("localqueues", queue_of(job)).is_null() &&
+                         past_.workload(name_of(job)).queues.size() == 1;
+  if (!is_plain(job, pod) || !has_terms || workloads_.is_limited(name_of(job))) return std::nullopt;
+  struct Rack {
+    std::int64_t nodes = 0;
+    std::set<std::string> victims;
+  };
+  std::map<std::string, Rack> racks;
+  for (const auto& [name, node] : server_.all("nodes")) {
+    const bool is_sound = is_healthy(node) && past_.may_use(pod, node) &&
+                          !workloads_.nodes().is_dead(name) && past_.node(name).guarded == kNever &&
+                          !workloads_.nodes().was_unbindable(name);
+    if (auto victims = is_sound ? victims_on(name, job) : std::nullopt) {
+      ++racks[rack_of(node)].nodes;
+      racks[rack_of(node)].victims.merge(*victims);
+    }
+  }
+  std::optional<std::int64_t> time;
+  for (const auto& [name, rack] : racks) {
+    if (rack.nodes < wanted_pods(job)) continue;
+    std::map<std::string, std::int64_t> charged = past_.charged_gpus();
+    for (const auto& [key, gang] : server_.all("gangs")) {
+      if (!rack.victims.contains(key) && owner_of(gang) != name_of(job)) continue;
+      for (const RecordedSlot& slot : slots_of(admission_of(gang)))
+        charged[text(admission_of(gang), {"clusterQueue"})] -= slot.gpus;
+    }
+    if (past_.has_own_quota(queue_of(job), wanted_pods(job) * kGpusPerNode, charged))
+      time = kReturnTime;
+  }
+  // Only a victim that was there before the Job lost its admission can make it patient.
+  const auto is_older = [&](const auto& each) {
+    const Json& gang = server_.get("gangs", each.first);
+    return is_admitted(gang) && owner_of(gang) != name_of(job) && run.left != kStill &&
+           each.second < run.left;
+  };
+  if (time && std::any_of(admitted_at_.begin(), admitted_at_.end(), is_older))
+    *time += kMaxPatience;
+  return time;
+}
+
+/// Returns the Gangs that must leave the node, or nothing if the Job cannot have it.
+std::optional<std::set<std::string>> RestartChecker::victims_on(const std::string& node,
+                                                                const Json& job) {
+  std::set<std::string> victims, apps;
+  for (const auto& [name, gang] : server_.all("gangs")) {
+    if (owner_of(gang) == name_of(job)) continue;
+    if (has_node(promise_of(gang), node)) return std::nullopt;
+    if (!has_node(admission_of(gang), node)) continue;
+    if (!may_evict(job, gang)) return std::nullopt;
+    victims.insert(name);
+    apps.insert(app_of_gang(gang));
+  }
+  for (const auto& [name, pod] : server_.all("pods")) {
+    if (node_of(pod) == node && !is_idle_check(pod) && !apps.contains(app_of(pod)))
+      return std::nullopt;
+  }
+  return victims;
+}
+
+bool RestartChecker::may_evict(const Json& job, const Json& gang) {
+  const bool is_protected = !server_.get("poddisruptionbudgets", app_of_gang(gang)).is_null() ||
+                            server_.get("jobs", owner_of(gang)).is_null();
+  if (is_protected) return false;
+  const std::string& queue = text(admission_of(gang), {"clusterQueue"});
+  if (queue == queue_of(job))
+    return priority_of(gang) < *past_.workload(name_of(job)).priorities.begin();
+  const Json& other = server_.get("clusterqueues", queue);
+  return nominal_gpus(other) == 0 && !text(other, {"spec", "cohortName"}).empty();
+}
+
+}  // namespace tessera::simulation

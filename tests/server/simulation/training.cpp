@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/server/simulation/training.h"
+
+namespace tessera::simulation {
+
+void Training::start(std::int64_t racks, std::int64_t rack_size) {
+  if (rack_size >= 4 && loop_.percent(55)) return start_rivals(rack_size);
+  JobSpec job = spec_of("train", std::max<std::int64_t>(2, rack_size - loop_.between(0, 1)));
+  if (racks > 1 && loop_.percent(35)) job.slice = std::exchange(job.pods, 2 * job.pods);
+  submit(job);
+  for (std::int64_t i = loop_.between(1, 2); i > 0; --i) {
+    ports_.sometime(
+        [this] {
+          if (const auto nodes = nodes_of("train"); !nodes.empty()) ports_.harm_node(nodes);
+        },
+        60 * kSecond);
+  }
+  if (loop_.percent(40)) crash_repeatedly(loop_.one_of<std::int64_t>({1, 1, 20}));
+}
+
+JobSpec Training::spec_of(const std::string& name, std::int64_t pods) {
+  return {name, pods,         loop_.one_of<Way>({Way::kGate, Way::kBind, Way::kSuspend}),
+          "a",  kGpusPerNode, "p" + std::to_string(loop_.between(1, 3))};
+}
+
+void Training::submit(const JobSpec& job) {
+  Json manifest = job_manifest(job);
+  manifest["spec"]["backoffLimit"] = 1000;
+  if (loop_.percent(60)) cluster_.workloads.end_ranks_together(job.name);
+  if (loop_.percent(50)) cluster_.workloads.back_off_after_failures(job.name);
+  cluster_.server.put("jobs", manifest);
+}
+
+/// Two Jobs share a rack and lose a node each, so they compete for the first one that returns.
+void Training::start_rivals(std::int64_t rack_size) {
+  JobSpec train = spec_of("train", rack_size / 2), rival = spec_of("rival", rack_size - train.pods);
+  if (rival.priority_class == train.priority_class)
+    rival.priority_class = train.priority_class == "p3" ? "p2" : "p3";
+  if (loop_.percent(75)) rival.queue = "b";  // Otherwise one of them preempts the other.
+  submit(train);
+  submit(rival);
+  ports_.sometime(
+      [this] {
+        for (const char* name : {"train", "rival"}) {
+          const std::vector<std::string> nodes = nodes_of(name);
+          if (nodes.empty()) continue;
+          cluster_.network.note("a node of " + std::string(name) + " suffers a reboot");
+          cluster_.controllers.reboot(loop_.one_of(nodes),
+                                      loop_.between(8 * kSecond, 35 * kSecond));
+        }
+      },
+      30 * kSecond);
+}
+
+void Training::crash_repeatedly(std::int64_t times) {
+  if (times == 0) return;
+  ports_.sometime(
+      [=, this] {
+        cluster_.network.note("all ranks of train crash");
+        cluster_.workloads.crash("train");
+        crash_repeatedly(times - 1);
+      },
+      (times > 1 ? 10 : 60) * kSecond);
+}
+
+std::vector<std::string> Training::nodes_of(const std::string& name) {
+  std::vector<std::string> nodes;
+  for (const std::string& pod : cluster_.running(name))
+    nodes.push_back(node_of(cluster_.server.get("pods", pod)));
+  return nodes;
+}
+
+}  // namespace tessera::simulation

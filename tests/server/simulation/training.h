@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// Training: the long Jobs of a history, which fill most of a rack or two, lose nodes and crash.
+#pragma once
+
+#include "tests/server/simulation/cluster.h"
+
+namespace tessera::simulation {
+
+class Training {
+ public:
+  struct Ports {
+    /// Runs an event within that time, unless the faults have stopped by then.
+    std::function<void(std::function<void()>, std::int64_t within)> sometime;
+    /// Lets one of these nodes fail in some way.
+    std::function<void(const std::vector<std::string>&)> harm_node;
+  };
+
+  Training(Cluster& cluster, Ports ports) : cluster_(cluster), ports_(std::move(ports)) {}
+
+  /// Submits the Jobs, and plans their failures.
+  void start(std::int64_t racks, std::int64_t rack_size);
+
+ private:
+  JobSpec spec_of(const std::string& name, std::int64_t pods);
+  void submit(const JobSpec& job);
+  void start_rivals(std::int64_t rack_size);
+  void crash_repeatedly(std::int64_t times);
+  std::vector<std::string> nodes_of(const std::string& name);
+
+  Cluster& cluster_;
+  EventLoop& loop_ = cluster_.loop;
+  const Ports ports_;
+};
+
+}  // namespace tessera::simulation
