@@ -172,6 +172,46 @@ TEST(Schedule, InvalidInputIsNamedAndTheRestAnswered) {
   EXPECT_THAT(run.out, HasSubstr("Placed"));
 }
 
+TEST(Schedule, OnlyATolerationThatNamesTheCordonOpensACordonedNode) {
+  const Scratch scratch;
+  const std::string nodes =
+      scratch.file("nodes.yaml", kNode + std::string("spec: {unschedulable: true}\n"));
+  const auto result = [&](const std::string& toleration, const std::string& profile) {
+    const std::string request =
+        "{apiVersion: batch/v1, kind: Job, metadata: {name: j}, spec: {template: {spec: {"
+        "tolerations: [" +
+        toleration + "], containers: [{name: c, resources: {requests: {cpu: 1}}}]}}}}\n";
+    return tessera({"schedule", "-C", nodes, "-f", "-", "--profile", profile}, request).out;
+  };
+  const std::string named = "{key: node.kubernetes.io/unschedulable, operator: Exists}";
+  EXPECT_THAT(result(named, "default"), HasSubstr("1 placed"));
+  EXPECT_THAT(result(named, "kueue-0.19"), HasSubstr("0 placed"));
+  EXPECT_THAT(result("{operator: Exists}", "default"), HasSubstr("0 placed"));
+}
+
+TEST(Schedule, ATreeWithRackLevelsPassesOverAFlavorWithoutATopology) {
+  const Answer run = tessera({"schedule", "-C", kNodes, "-C", "-", "-f",
+                              source_file("tests/data/tree-in-mixed-queue.yaml")},
+                             R"(
+{apiVersion: kueue.x-k8s.io/v1beta2, kind: Topology, metadata: {name: racks},
+ spec: {levels: [{nodeLabel: nvidia.com/gpu.clique}, {nodeLabel: kubernetes.io/hostname}]}}
+---
+{apiVersion: kueue.x-k8s.io/v1beta2, kind: ResourceFlavor, metadata: {name: cpu}}
+---
+{apiVersion: kueue.x-k8s.io/v1beta2, kind: ResourceFlavor, metadata: {name: gpu},
+ spec: {topologyName: racks, nodeLabels: {kubernetes.io/os: linux}}}
+---
+{apiVersion: kueue.x-k8s.io/v1beta2, kind: ClusterQueue, metadata: {name: a},
+ spec: {namespaceSelector: {}, resourceGroups: [{coveredResources: [nvidia.com/gpu], flavors: [
+   {name: cpu, resources: [{name: nvidia.com/gpu, nominalQuota: 0}]},
+   {name: gpu, resources: [{name: nvidia.com/gpu, nominalQuota: 100}]}]}]}}
+---
+{apiVersion: kueue.x-k8s.io/v1beta2, kind: LocalQueue, metadata: {name: main, namespace: ml},
+ spec: {clusterQueue: a}}
+)");
+  EXPECT_THAT(run.out, HasSubstr("1 placed")) << run.err;
+}
+
 TEST(Schedule, WaitsBehindWhatRuns) {
   const Scratch scratch;
   const std::string pod =

@@ -20,9 +20,42 @@ std::string with_numbers(std::string text, std::initializer_list<int> numbers) {
 
 int local_queue(int queue, int user) { return 100 + 10 * queue + user; }
 
+constexpr const char* kKueueObject =
+    "---\n{apiVersion: kueue.x-k8s.io/v1beta2, metadata: {name: q$}, kind: ";
+/// No node has this flavor, and no queue has quota in it.
+constexpr int kEmptyFlavor = 2;
+
+std::string flavor_quota(int flavor, int nodes, int borrowing_limit) {
+  return with_numbers(
+      "{name: q$, resources: [{name: nvidia.com/gpu, nominalQuota: $, borrowingLimit: $}]}, ",
+      {flavor, 4 * nodes, 4 * borrowing_limit});
+}
+
+std::string queue_objects(const Story& story, int q, const std::string& cohort,
+                          const std::string& flavors) {
+  const std::string kueue = kKueueObject;
+  const int weight = q == Story::kLab ? 1 : story.weights.at(static_cast<std::size_t>(q));
+  std::string text =
+      with_numbers(kueue + "ClusterQueue, spec: {cohortName: " + cohort +
+                       ", namespaceSelector: {}, " + story.policy +
+                       (story.user_weights.empty()
+                            ? ""
+                            : ", admissionScope: {admissionMode: UsageBasedAdmissionFairSharing}") +
+                       ", fairSharing: {weight: $}, resourceGroups: [{coveredResources: "
+                       "[nvidia.com/gpu], flavors: [" +
+                       flavors + "]}]}}\n" + kueue + "LocalQueue, spec: {clusterQueue: q$}}\n",
+                   {q, weight, q, q});
+  for (int user = 0; user < std::ssize(story.user_weights); ++user)
+    text +=
+        with_numbers(kueue + "LocalQueue, spec: {clusterQueue: q$, fairSharing: {weight: $}}}\n",
+                     {local_queue(q, user), q, story.user_weights[static_cast<std::size_t>(user)]});
+  return text;
+}
+
 class StoryObserver : public core::SimulationObserver {
  public:
   void admitted(std::int64_t now, const core::Admitted& gang) override {
+    jobs_[gang.gang] = static_cast<std::size_t>(job_number(gang.workload->key()));
     for (const int node : nodes_of(*gang.admission)) held_[gang.gang].push_back(node);
     add(now, gang.grows ? "grows" : "starts", gang.gang);
   }
@@ -62,11 +95,12 @@ class StoryObserver : public core::SimulationObserver {
 
  private:
   void add(std::int64_t now, const char* what, core::GangId gang, const std::string& by = "") {
-    log.push_back({static_cast<int>(now / kStorySecond), what, core::index(gang) - 1, held_[gang],
+    log.push_back({static_cast<int>(now / kStorySecond), what, jobs_.at(gang), held_[gang],
                    by.empty() ? -1 : job_number(by)});
   }
 
   std::map<core::GangId, std::vector<int>> held_;
+  std::map<core::GangId, std::size_t> jobs_;
   int instants_ = 0;
 };
 
@@ -100,25 +134,29 @@ std::string Story::settings() const {
                         : "");
 }
 
-std::string Story::node(int number, bool is_ready) {
+std::string Story::node(int number, bool is_ready) const {
   return with_numbers(
-             "---\n{apiVersion: v1, kind: Node, metadata: {name: n$, labels: {os: linux, "
+             "---\n{apiVersion: v1, kind: Node, metadata: {name: n$, labels: {pool: p$, "
              "kubernetes.io/hostname: n$, rack: r$}}, "
              "status: {allocatable: {nvidia.com/gpu: 4, pods: 9}, conditions: [{type: Ready, "
              "status: ",
-             {100 + number, 100 + number, number / 4}) +
+             {100 + number, flavor_of(number), 100 + number, number / 4}) +
          (is_ready ? "'True'" : "'False'") + "}]}}\n";
 }
 
 std::string Story::cluster() const {
-  const std::string kueue =
-      "---\n{apiVersion: kueue.x-k8s.io/v1beta2, metadata: {name: q$}, kind: ";
+  const std::string kueue = kKueueObject;
   std::string text = with_numbers(
       kueue +
-          "Topology, spec: {levels: [{nodeLabel: rack}, {nodeLabel: kubernetes.io/hostname}]}}\n" +
-          kueue + "ResourceFlavor, spec: {nodeLabels: {os: linux}, topologyName: q0}}\n",
-      {0, 0});
-  for (int n = 0; n < nodes; ++n) text += node(n);
+          "Topology, spec: {levels: [{nodeLabel: rack}, {nodeLabel: kubernetes.io/hostname}]}}\n",
+      {0});
+  for (const int flavor : {0, 1, kEmptyFlavor, kLab}) {
+    if (flavor == 0 || (flavor == kLab ? has_lab : has_flavors))
+      text += with_numbers(
+          kueue + "ResourceFlavor, spec: {nodeLabels: {pool: p$}, topologyName: q0}}\n",
+          {flavor, flavor});
+  }
+  for (int n = 0; n < nodes + (has_lab ? 4 : 0); ++n) text += node(n);
   for (int p = 0; p < 4; ++p)
     text += with_numbers(
                 "---\n{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: "
@@ -128,31 +166,21 @@ std::string Story::cluster() const {
   int q = 0;
   for (const int quota : quotas) {
     const int weight = weights.at(static_cast<std::size_t>(q));
-    text +=
-        is_kai
-            ? with_numbers(
-                  "---\n{apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: q$}, "
-                  "spec: {resources: {cpu: {quota: -1, limit: -1}, "
-                  "memory: {quota: -1, limit: -1}, gpu: {quota: $, limit: $, overQuotaWeight: "
-                  "$}}}}\n",
-                  {q, 4 * quota, 4 * (quota + borrowing_limit), weight})
-            : with_numbers(
-                  kueue + "ClusterQueue, spec: {cohortName: c, namespaceSelector: {}, " + policy +
-                      (user_weights.empty()
-                           ? ""
-                           : ", admissionScope: {admissionMode: UsageBasedAdmissionFairSharing}") +
-                      ", fairSharing: {weight: $}, "
-                      "resourceGroups: [{coveredResources: [nvidia.com/gpu], flavors: [{name: "
-                      "q0, resources: [{name: nvidia.com/gpu, nominalQuota: $, borrowingLimit: "
-                      "$}]}]}]}}\n" +
-                      kueue + "LocalQueue, spec: {clusterQueue: q$}}\n",
-                  {q, weight, 4 * quota, 4 * borrowing_limit, q, q});
-    for (int user = 0; !is_kai && user < std::ssize(user_weights); ++user)
-      text +=
-          with_numbers(kueue + "LocalQueue, spec: {clusterQueue: q$, fairSharing: {weight: $}}}\n",
-                       {local_queue(q, user), q, user_weights[static_cast<std::size_t>(user)]});
+    std::string flavors = flavor_quota(0, quota, borrowing_limit);
+    if (has_flavors)
+      flavors =
+          flavor_quota(kEmptyFlavor, 0, 0) + flavors + flavor_quota(1, quota, borrowing_limit);
+    text += is_kai
+                ? with_numbers(
+                      "---\n{apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: q$}, "
+                      "spec: {resources: {cpu: {quota: -1, limit: -1}, "
+                      "memory: {quota: -1, limit: -1}, gpu: {quota: $, limit: $, overQuotaWeight: "
+                      "$}}}}\n",
+                      {q, 4 * quota, 4 * (quota + borrowing_limit), weight})
+                : queue_objects(*this, q, "c", flavors);
     ++q;
   }
+  if (has_lab) text += queue_objects(*this, kLab, "lab", flavor_quota(kLab, 4, 0));
   return text;
 }
 
@@ -184,7 +212,9 @@ StoryLog Story::simulate(core::SimulationResult* result) const {
       "apiVersion: tessera.dev/v1alpha1\nkind: Configuration\n" + settings(), "story");
   ingest::Loader loader(read.settings);
   loader.read_text(cluster(), "cluster", ingest::Role::kState);
-  for (std::size_t j = 0; j < jobs.size(); ++j) {
+  std::multimap<int, std::size_t> by_arrival;
+  for (std::size_t j = 0; j < jobs.size(); ++j) by_arrival.emplace(jobs[j].at, j);
+  for (const auto& [at, j] : by_arrival) {
     const StoryJob& own = jobs[j];
     loader.read_trace_text(
         with_numbers("{time: $, runSeconds: $, startSeconds: $, checkpointSeconds: $, recovery: ",

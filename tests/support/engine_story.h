@@ -51,9 +51,18 @@ struct Story {
   std::vector<int> weights = {1, 1, 1};  // by queue
   std::vector<int> user_weights = {};  // Each user has a competing LocalQueue in each ClusterQueue.
   std::string policy = "preemption: {withinClusterQueue: LowerPriority, reclaimWithinCohort: Any}";
+  /// The queues then list a flavor without GPUs first, and the second rack is a flavor of its own.
+  /// Each queue has its quota in both flavors with GPUs.
+  bool has_flavors = false;
+  /// A further rack is the flavor of the queue kLab, which has a cohort of its own.
+  bool has_lab = false;
+  static constexpr int kLab = 3;
 
+  int flavor_of(int node) const {
+    return node >= nodes ? kLab : has_flavors && node / 4 == 1 ? 1 : 0;
+  }
   std::string settings() const;
-  static std::string node(int number, bool is_ready = true);
+  std::string node(int number, bool is_ready = true) const;
   std::string cluster() const;
   std::string job(std::size_t number) const;
   StoryLog simulate(core::SimulationResult* result = nullptr) const;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Random stories mix preemption, fair sharing, backfill, patience, elastic gangs and node failures.
+// Random stories mix preemption, fair sharing, backfill, patience, elastic gangs, node failures,
+// flavors and cohorts.
 // The checks read only the log of events, and share no code with the engine.
 #include <gtest/gtest.h>
 
@@ -68,6 +69,30 @@ void share_by_use(Story& story) {
   for (StoryJob& job : story.jobs) job.user = static_cast<int>(bits() % 3);
 }
 
+/// Half of the stories get several flavors, and each gets the nodes and the queue of a lab.
+void add_flavors(Story& story) {
+  story.is_kai = false;
+  story.has_lab = true;
+  story.has_flavors = story.jobs[0].run % 20 == 0;
+  for (StoryJob& job : story.jobs) {
+    if (story.has_flavors && job.least == 0) job.pods = std::min(job.pods, 4);
+  }
+  if (story.jobs[1].run % 30 != 0) share_by_use(story);
+}
+
+/// The lab gets more Jobs than it can run at once.
+void add_lab_jobs(Story& story) {
+  const std::vector<StoryJob> others = story.jobs;
+  for (std::size_t j = 0; j < others.size(); j += 3) {
+    StoryJob job = others[j];
+    job.queue = Story::kLab;
+    job.at += 10;
+    job.pods = std::min(job.pods, 4);
+    job.least = std::min(job.least, job.pods);
+    story.jobs.push_back(job);
+  }
+}
+
 class StoryCheck {
  public:
   StoryCheck(const Story& story, StoryLog log)
@@ -91,7 +116,9 @@ class StoryCheck {
  private:
   void check_holdings() const {
     std::set<int> taken;
-    std::array<std::ptrdiff_t, 3> used{}, guaranteed{};
+    std::map<std::pair<int, int>, std::ptrdiff_t> used;  // by queue and flavor
+    std::map<int, std::ptrdiff_t> in_flavor;
+    std::array<std::ptrdiff_t, 3> guaranteed{};
     for (std::size_t j = 0; j < held_.size(); ++j) {
       const StoryJob& job = story_.jobs[j];
       const auto pods = std::ssize(held_[j]);
@@ -102,12 +129,19 @@ class StoryCheck {
       }
       EXPECT_TRUE(pods == 0 ||
                   (pods <= job.pods && pods >= (job.least > 0 ? job.least : job.pods)));
-      EXPECT_LE(used.at(queue) += pods, story_.quotas[queue] + story_.borrowing_limit);
+      if (pods == 0) continue;
+      const int flavor = story_.flavor_of(held_[j][0]);
+      for (const int node : held_[j]) EXPECT_EQ(story_.flavor_of(node), flavor);
+      EXPECT_EQ(flavor == Story::kLab, job.queue == Story::kLab);
+      if (job.queue == Story::kLab) continue;
+      in_flavor[flavor] += pods;
+      EXPECT_LE((used[{job.queue, flavor}] += pods), story_.quotas[queue] + story_.borrowing_limit);
       EXPECT_LE(guaranteed.at(queue) += story_.is_kai && job.priority >= 2 ? pods : 0,
                 story_.quotas[queue]);
     }
-    EXPECT_TRUE(story_.is_kai || std::ssize(taken) <= std::accumulate(story_.quotas.begin(),
-                                                                      story_.quotas.end(), 0));
+    for (const auto& [flavor, pods] : in_flavor)
+      EXPECT_TRUE(story_.is_kai ||
+                  pods <= std::accumulate(story_.quotas.begin(), story_.quotas.end(), 0));
   }
 
   /// The preemptor gets nodes within the longest grace period, unless a node fails, it stops
@@ -116,7 +150,8 @@ class StoryCheck {
     const auto by = static_cast<std::size_t>(eviction.by);
     const auto may_evict = [&](std::size_t a, std::size_t b) {
       const StoryJob &x = story_.jobs[a], &y = story_.jobs[b];
-      return x.priority != 3 && (x.queue != y.queue || x.priority > y.priority);
+      const bool share_a_cohort = (x.queue == Story::kLab) == (y.queue == Story::kLab);
+      return share_a_cohort && x.priority != 3 && (x.queue != y.queue || x.priority > y.priority);
     };
     EXPECT_TRUE(may_evict(by, eviction.job));
     const int end = eviction.at + kLongestGrace;
@@ -188,6 +223,58 @@ TEST(AllFeatures, HoldTogetherWithPastUse) {
     share_by_use(story);
     return serve_story(story, 20'000, 7);
   });
+}
+
+TEST(AllFeatures, HoldTogetherWithSeveralFlavorsAndCohorts) {
+  check_random_stories(200, [](Story& story) {
+    add_flavors(story);
+    add_lab_jobs(story);
+    return story.simulate();
+  });
+  check_random_stories(20, [](Story& story) {
+    add_flavors(story);
+    add_lab_jobs(story);
+    return serve_story(story, 20'000, 7);
+  });
+}
+
+/// Returns the events of the first `jobs` jobs by their time. The order within one instant does not
+/// count.
+std::set<std::pair<int, std::string>> decisions_in(const StoryLog& log, std::size_t jobs) {
+  std::set<std::pair<int, std::string>> all;
+  for (const StoryEvent& each : log) {
+    if (each.job < jobs) all.emplace(each.at, text_of({each}) + testing::PrintToString(each.nodes));
+  }
+  return all;
+}
+
+void expect_no_effect_of_the_lab(const Story& story) {
+  Story with_lab = story;
+  add_lab_jobs(with_lab);
+  EXPECT_EQ(decisions_in(with_lab.simulate(), story.jobs.size()),
+            decisions_in(story.simulate(), story.jobs.size()))
+      << story.settings();
+}
+
+TEST(AllFeatures, JobsOfAnUnrelatedCohortDoNotLetAPreemptorEvictItsVictimAgain) {
+  Story story = random_story(13);
+  add_flavors(story);
+  expect_no_effect_of_the_lab(story);
+}
+
+/// These stories have no preemption and no growth. Any event makes a preemptor search again, and
+/// the turns of gangs that grow depend on where a plan ends.
+TEST(AllFeatures, JobsOfAnUnrelatedCohortChangeNoDecision) {
+  for (unsigned seed = 0; seed < soaked(300U, 30U); ++seed) {
+    SCOPED_TRACE(seed);
+    Story story = random_story(seed);
+    story.policy = "preemption: {}";
+    for (StoryJob& job : story.jobs) {
+      if (job.least > 0) job.pods = std::exchange(job.least, 0);
+    }
+    add_flavors(story);
+    expect_no_effect_of_the_lab(story);
+  }
 }
 
 TEST(AllFeatures, HoldWhenAHolderWaitsBehindAGangThatGrows) {

@@ -24,7 +24,7 @@ class StoryServer : public Served {
     at_ = at;
     now += kHalfStep;
     for (const Story::Failure& each : story_.failures) {
-      if (at == each.at || at == each.at + each.down) write(Story::node(each.node, at != each.at));
+      if (at == each.at || at == each.at + each.down) write(story_.node(each.node, at != each.at));
     }
     for (std::size_t j = 0; j < jobs_.size(); ++j) {
       if (story_.jobs[j].at == at) write(story_.job(j));

@@ -48,9 +48,9 @@ TEST_P(Stories, APreemptorWaitsAsLongAsTheEvictionWouldCost) {
 TEST_P(Stories, AVictimThatStartedDuringTheWaitCostsNothing) {
   // j3 takes the nodes of j0. When j1 ends too, j2 has nobody left to wait for.
   const Story story{
-      {{0, 2, 110}, {0, 2, 120}, {.at = 100, .pods = 4, .priority = 1}, {.at = 105, .pods = 2}},
+      {{0, 2, 120}, {0, 2, 130}, {.at = 100, .pods = 4, .priority = 1}, {.at = 110, .pods = 2}},
       patient};
-  EXPECT_EQ(events(story, "evicted"), "120 j3, ");
+  EXPECT_EQ(events(story, "evicted"), "130 j3, ");
 }
 
 TEST_P(Stories, AnEvictedGangHasWaitedSinceItsEvictionBegan) {
@@ -76,6 +76,18 @@ TEST_P(Stories, ThePatienceOfAGangBehindOneOfItsShapeEndsInTime) {
                      {.at = 200, .pods = 4, .priority = 1, .limit = 5000}},
                     "extends: backfill, batch: 1, " + patient};
   EXPECT_EQ(events(story, "starts"), "0 j0, 280 j1, ");
+}
+
+TEST_P(Stories, AHolderKeepsItsHostsForMaxWaitWhileOneIsBroken) {
+  // j1 needs all four nodes, and waits for j0. The last node fails at 50.
+  Story story{{{.run = 200, .limit = 200}, {.at = 10, .pods = 4}, {.at = 20, .pods = 2}},
+              reserving + ", replacement: {maxWait: 100s}",
+              {99},
+              {{50, 3, 30}}};
+  const auto starts = [&] { return text_of(story.simulate(), "starts").substr(0, 14); };
+  EXPECT_EQ(starts(), "0 j0, 200 j1, ");
+  story.failures[0].down = 500;
+  EXPECT_EQ(starts(), "0 j0, 150 j2, ");
 }
 
 TEST_P(Stories, TheOwnerOfQuotaStartsBeforeABorrowerWhomItWouldEvict) {
