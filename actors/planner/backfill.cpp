@@ -383,17 +383,19 @@ void Backfill::report(Plan& plan, std::set<GangId> unserved) {
     const GangId gang = each.holder.item.gang;
     if (unserved.contains(gang) && !has_reservation(gang)) all.push_back(each);
   }
+  if (!plan.admitted.empty() || recent_reports_.size() >= kMostReports) recent_reports_.clear();
+  const bool is_ring = comes_round_again(all);
   std::set<GangId>& holders = plan.holders.emplace(std::move(unserved));
   for (const Reservation& each : reservations_) {
-    if (Sharing(*context_->options, *entrant(each.holder).queue).any())
-      holders.insert(each.holder.item.gang);
+    const GangId gang = each.holder.item.gang;
+    const bool stays_displaced = is_ring && was_displaced(gang);
+    if (!stays_displaced && Sharing(*context_->options, *entrant(each.holder).queue).any())
+      holders.insert(gang);
   }
   for (const GangId gang : earlier_holders_) {
     if (!holders.contains(gang)) displaced_.insert(gang);
   }
-  if (!plan.admitted.empty() || recent_reports_.size() >= kMostReports) recent_reports_.clear();
-  plan.reservations_changed =
-      is_new_ || (!same_reservations(reported_, all) && !comes_round_again(all));
+  plan.reservations_changed = is_new_ || (!is_ring && !same_reservations(reported_, all));
   if (plan.reservations_changed) recent_reports_.push_back(reported_ = all);
   std::vector<ReservedStart> starts;
   starts.reserve(all.size());
