@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "ingest/annotations/annotation_keys.h"
 #include "ingest/fields/api_names.h"
 #include "ingest/fields/fields.h"
 #include "topology/nodes/integer.h"
@@ -132,7 +131,7 @@ AnnotationPlaces read_group_annotations(FieldReader& context, const ObjectHeader
   for (reader::Value v = annotations.first(); v; v = v.next()) {
     const std::optional<GroupKey> key = group_key(v.key());
     const bool is_preemption_hint =
-        v.key() == annotation::kMaxPatience || v.key() == annotation::kCheckpointInterval;
+        v.key() == "tessera.dev/max-patience" || v.key() == "tessera.dev/checkpoint-interval";
     if (!key || is_preemption_hint) continue;
     const std::string field = member("metadata.annotations", v.key());
     if (!key->known()) {
