@@ -257,7 +257,9 @@ class Chart(ClusterCase):
                 text = text.replace(mount, f"{replica.folder}{mount}")
             return text
 
-        arguments = [outside(each).replace("$(POD_NAME)", "tessera-0") for each in container["args"]]
+        arguments = [
+            outside(each).replace("$(POD_NAME)", "tessera-0") for each in container["args"]
+        ]
         for name, text in config_map["data"].items():
             (replica.folder / "etc/tessera" / name).write_text(outside(text))
         account = replica.mount_account(self.plane.token(pod["serviceAccountName"]))

@@ -31,7 +31,9 @@ class Restarts(ClusterCase):
         """It needs a status subresource, and serves webhooks although nothing calls them."""
         definition = manifests.definition(JOBSET, "JobSet")
         (version,) = definition["spec"]["versions"]
-        self.api.patch(definition, {"spec": {"versions": [version | {"subresources": {"status": {}}}]}})
+        self.api.patch(
+            definition, {"spec": {"versions": [version | {"subresources": {"status": {}}}]}}
+        )
         self.addCleanup(self.api.patch, definition, {"spec": {"versions": [version]}})
         folder = self.plane.folder
         settings = {
@@ -60,7 +62,9 @@ class Restarts(ClusterCase):
             "successPolicy": {"operator": "All"},
             "network": {"enableDNSHostnames": False},
         }
-        self.train = self.add(JOBSET, "JobSet", "train", metadata={"labels": {QUEUE: "main"}}, spec=spec)
+        self.train = self.add(
+            JOBSET, "JobSet", "train", metadata={"labels": {QUEUE: "main"}}, spec=spec
+        )
         pods = self.running(self.train, size)
         self.backlog = [self.add_job(f"small-{i}", 1, "suspend") for i in range(4)]
         self.gang(self.backlog[-1], "Waiting")
