@@ -140,9 +140,8 @@ Cluster::Cluster(std::span<const NodeRecord> nodes, std::span<const Flavor> flav
   empty_ = std::make_unique<topology::Capacity>(cells_, nodes);
   shares_leaves_above_host_ = profile.shared_leaves_above_host;
   const auto of_hosts = [](const Tree& each) { return each.tree->topology().host_level(); };
-  mixes_leaves_ = shares_leaves_above_host_ &&
-                  std::any_of(trees_.begin(), trees_.end(), of_hosts) &&
-                  !std::all_of(trees_.begin(), trees_.end(), of_hosts);
+  const auto with_hosts = std::count_if(trees_.begin(), trees_.end(), of_hosts);
+  mixes_leaves_ = shares_leaves_above_host_ && with_hosts > 0 && with_hosts < std::ssize(trees_);
 }
 
 NodesByLabel& Cluster::by_label() const {

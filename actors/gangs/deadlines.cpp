@@ -29,15 +29,26 @@ constexpr AdmissionEnd kLostMembers{EvictionReason::kWithdrawn,
 constexpr AdmissionEnd kCrashLoop{EvictionReason::kBindTimeout,
                                   "its restarts have taken too long, and it has no pods"};
 
+constexpr AdmissionEnd kNeverBound{EvictionReason::kBindTimeout,
+                                   "a pod did not reach its node in time",
+                                   AdmissionEnd::Detail::kUnboundPod};
+
+DeadlineRow at_once(bool applies, GangStep step, AdmissionEnd end) {
+  return {applies, step, {}, 0, end};
+}
+
+bool is_hopeless(const GangCondition& gang, const WaitLimits& limits) {
+  return gang.lacks_slots && !gang.will_preempt && !gang.grace_period &&
+         (gang.lost_for_good || (gang.lost_node && limits.evicts_on_failure));
+}
+
 /// The first row that is due decides.
 auto deadline_table(const GangCondition& gang, const WaitLimits& limits,
                     const GangProgress& progress) {
   using enum EvictionReason;
   using enum GangStep;
   using Detail = AdmissionEnd::Detail;
-  const auto at_once = [](bool applies, GangStep step, AdmissionEnd end) {
-    return DeadlineRow{applies, step, {}, 0, end};
-  };
+
   const auto begun = [&](AdmissionEnd end) {
     return at_once(gang.evicted_for == end.reason, kStop, end);
   };
@@ -47,8 +58,7 @@ auto deadline_table(const GangCondition& gang, const WaitLimits& limits,
   const bool has_pods_to_keep = gang.keeps_pods && !gang.restarts;
   const bool may_evict = gang.tried_moving && !has_pods_to_keep && !gang.awaits_victims;
   const std::int64_t restart_time_left = limits.restart_time - progress.restart_time;
-  const bool is_hopeless = gang.lacks_slots && !gang.will_preempt && !gang.grace_period &&
-                           (gang.lost_for_good || (gang.lost_node && limits.evicts_on_failure));
+
   const std::int64_t max_wait =
       gang.grace_period ? std::max(*gang.grace_period, kMoment) : limits.max_wait;
   const bool awaits_first_pods = !gang.runs && (!gang.restarts || gang.may_be_scaled_away);
@@ -79,7 +89,7 @@ auto deadline_table(const GangCondition& gang, const WaitLimits& limits,
        Wait::kSlots,
        0,
        {kWithdrawn, "its pods cannot use its nodes", Detail::kSlots}},
-      {may_evict && is_hopeless, kEvict, Wait::kSlots, kMoment, kLostNode},
+      {may_evict && is_hopeless(gang, limits), kEvict, Wait::kSlots, kMoment, kLostNode},
       {may_evict && max_wait > 0, kEvict, Wait::kSlots, max_wait,
        gang.lacks_slots ? kLostNode : kLostMembers},
       {may_evict && gang.lacks_slots, kEvict, Wait::kRestart, restart_time_left, kLostNode},
@@ -89,11 +99,7 @@ auto deadline_table(const GangCondition& gang, const WaitLimits& limits,
       {gang.runs && !stops_group, kFreeIdleSlots, Wait::kPods, timeout},
       {awaits_first_pods, kBackOff, Wait::kPods, timeout, {kBindTimeout, kMissingPods}},
       {gang.unbound_on_broken_node && !gang.recall_fails_job, kRecall, Wait::kBinding},
-      {starts_over && !gang.has_added_pods,
-       kBackOff,
-       Wait::kBinding,
-       timeout,
-       {kBindTimeout, "a pod did not reach its node in time", Detail::kUnboundPod}},
+      {starts_over && !gang.has_added_pods, kBackOff, Wait::kBinding, timeout, kNeverBound},
       {!starts_over, kRecall, Wait::kBinding, timeout},
       at_once(gang.is_past_time_limit, kDeactivate,
               {kDeactivated,
