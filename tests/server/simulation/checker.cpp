@@ -8,6 +8,7 @@ namespace {
 
 constexpr Verdict kNodeFits{"node of a release", "it takes the pod"},
     kNodeChangedLately{"node of a release", "it has changed within the lag", 0.5},
+    kRankTaken{"rank of a release", "a pod on a node that has registered again has its slot", 0.01},
     kOnItsRank{"rank of a release", "the pod gets the node of its rank"},
     kInOneRack{"rack of a release", "it is that of the other pods"},
     kRackChanged{"rack of a release", "a node of the gang has changed its rack", 0.5},
@@ -132,6 +133,14 @@ void Checker::check_rank(const Json& pod, const std::string& what, const Recorde
   if (gang.ranks.contains({index_of(pod), node_of(pod)}) ||
       gang.ranks.contains({index_of(pod), host}))
     return network_.pass(kOnItsRank);
+  for (const std::string& name : workloads_.pods_of(app_of(pod))) {
+    const Json& other = server_.get("pods", name);
+    const bool has_its_node = is_running(other) &&
+                              gang.ranks.contains({index_of(pod), node_of(other)}) &&
+                              gang.ranks.contains({index_of(other), node_of(pod)});
+    if (has_its_node && past_.node(node_of(other)).drained >= network_.lag.horizon())
+      return network_.pass(kRankTaken);
+  }
   report(1, what + " ignores the node of its rank");
 }
 

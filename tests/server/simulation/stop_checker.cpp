@@ -17,6 +17,7 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
                    0.5},
     kChargedTwice{"stop",
                   "the victim's pods have outgrown their slots, and count twice for a moment", 0.1},
+    kVictimDeleted{"stop", "the victim is deleted, and its pods outlast the held room", 0.2},
     kPreemptorChanged{"stop", "the preemptor is changed or held later", 4},
     kNodeChanged{"stop", "a node changes before the preemptor starts", 1.5},
     kRulesChanged{"stop", "a queue, class or budget changes before the preemptor starts", 0.5},
@@ -279,6 +280,9 @@ std::optional<Verdict> StopChecker::later_obstacle(const Preemption& stop,
     if (past_.changed(resource) >= stop.horizon) return kRulesChanged;
   }
   if (network_.lag.was_raised_since(stop.time)) return kLateKnowledge;
+  if (past_.changed("jobs") >= stop.time && stop.victim.starts_with("job") &&
+      workloads_.owner(stop.victim).is_null())
+    return kVictimDeleted;
   for (const auto& [name, other] : past_.workloads()) {
     const bool waits_elsewhere = other.waited >= stop.time && other.queues != own.queues;
     if (!holds_room_ && waits_elsewhere && *other.priorities.rbegin() >= *own.priorities.begin())
