@@ -159,7 +159,12 @@ class RepairTurns {
     const Attempt attempt = context_.planner->evaluate(
         *AsPlanned(*gang.workload, *entry.queue, context_), *entry.queue, usage_, context_.rule());
     const auto keeps_flavors = [](const PodSetDecision& now, const PodSetAssignment& before) {
-      return now.count == 0 || before.count == 0 || now.flavors == before.flavors;
+      const auto was_held = [&](const auto& one) {
+        return std::any_of(before.flavors.begin(), before.flavors.end(),
+                           [&](const auto& other) { return other.flavor == one.flavor; });
+      };
+      return now.count == 0 || before.count == 0 ||
+             std::all_of(now.flavors.begin(), now.flavors.end(), was_held);
     };
     const std::vector<PodSetAssignment>& before = gang.admission->pod_sets;
     return attempt.placed && !std::equal(attempt.pod_sets.begin(), attempt.pod_sets.end(),
