@@ -114,7 +114,7 @@ bool RepairChecker::could_use(const Json& damaged, const Json& node, const Json&
     const Json& pod = server_.get("pods", name);
     const bool is_in_its_rack = required_racks(damaged, pod) == std::set{rack_of(node)};
     return is_in_its_rack && has_open_slot(damaged, pod) && is_live(pod) && node_of(pod).empty() &&
-           gpus_of(pod) <= paid && past_.may_use(pod, node);
+           gpus_of(pod) <= paid && past_.may_use(pod, node) && is_open_to(node, pod);
   });
 }
 

@@ -18,6 +18,7 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
     kChargedTwice{"stop",
                   "the victim's pods have outgrown their slots, and count twice for a moment", 0.1},
     kVictimDeleted{"stop", "the victim is deleted, and its pods outlast the held room", 0.2},
+    kGrowthTaken{"victim", "the preemptor gets room that was held for the victim to grow", 0.2},
     kPreemptorChanged{"stop", "the preemptor is changed or held later", 4},
     kNodeChanged{"stop", "a node changes before the preemptor starts", 1.5},
     kRulesChanged{"stop", "a queue, class or budget changes before the preemptor starts", 0.5},
@@ -241,6 +242,10 @@ void StopChecker::check_need(const std::string& victim, const std::string& preem
       std::any_of(stated.shed.begin(), stated.shed.end(), is_promised))
     return network_.pass(kNodeNeeded);
   if (nodes.empty()) return network_.pass(kPromiseUnseen);
+  for (const auto& [node, time] : promised_[victim]) {
+    if (nodes.contains(node) && time >= stated.horizon - kLongestStop)
+      return network_.pass(kGrowthTaken);
+  }
   if (lacked_quota_[preemptor] >= stated.horizon) return network_.pass(kQuotaNeeded);
   network_.report(
       3, victim + " is stopped, although " + preemptor + " needs neither its nodes nor its quota");
