@@ -5,6 +5,7 @@
 #include <fstream>
 #include <iomanip>
 
+#include "tests/server/simulation/cluster.h"
 #include "tests/server/simulation/history.h"
 #include "tests/support/soak.h"
 
@@ -144,7 +145,26 @@ TEST(PlantedConnectorBugs, IgnoresSparesBreaksGuarantee3) {
 }
 
 TEST(PlantedConnectorBugs, WholeBudgetBreaksGuarantee3) {
-  EXPECT_TRUE(breaks(3, PlantedBug::kWholeBudget, kUsualHistories));
+  const auto violation_with = [](PlantedBug bug) {
+    Cluster cluster(1);
+    cluster.network.bug = bug;
+    cluster.checker.check_stops();
+    cluster.add_rack("r", 4);
+    cluster.add_queue("a", 16);
+    cluster.install_deployments();
+    Json high = named("high");
+    high["value"] = 1000;
+    cluster.server.put("priorityclasses", high);
+    cluster.start({});
+    cluster.add_deployment({"web", 4});
+    cluster.workloads.add_budget("web", 1);
+    cluster.run(20);
+    cluster.add_job({"urgent", 2, Way::kGate, "a", kGpusPerNode, "high"});
+    cluster.run(100);
+    return std::string(cluster.checker.violation());
+  };
+  EXPECT_THAT(violation_with(PlantedBug::kWholeBudget), testing::StartsWith("guarantee 3"));
+  EXPECT_EQ(violation_with({}), "");
 }
 
 TEST(PlantedConnectorBugs, NoHeldNodesBreaksGuarantee8) {
