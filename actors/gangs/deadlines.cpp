@@ -28,7 +28,11 @@ constexpr AdmissionEnd kLostMembers{EvictionReason::kWithdrawn,
                                     "it has had fewer pods than its minimum for too long"};
 constexpr AdmissionEnd kCrashLoop{EvictionReason::kBindTimeout,
                                   "its restarts have taken too long, and it has no pods"};
-
+constexpr AdmissionEnd kUselessNodes{EvictionReason::kWithdrawn, "its pods cannot use its nodes",
+                                     AdmissionEnd::Detail::kSlots};
+constexpr AdmissionEnd kPastTimeLimit{
+    EvictionReason::kDeactivated,
+    "it has run longer than its max-exec-time-seconds, or its deadline at admission"};
 constexpr AdmissionEnd kNeverBound{EvictionReason::kBindTimeout,
                                    "a pod did not reach its node in time",
                                    AdmissionEnd::Detail::kUnboundPod};
@@ -84,11 +88,7 @@ auto deadline_table(const GangCondition& gang, const WaitLimits& limits,
       {gang.stop_is_blocked && !gang.stop_is_requested, kCancel, Wait::kStop, to_suspend + timeout},
       {true, kUseEvictionApi, Wait::kStop, to_suspend},
       {is_stranded && gang.lost_node, kPlaceAnew, Wait::kSlots, 0, kLostNode},
-      {is_stranded,
-       kPlaceAnew,
-       Wait::kSlots,
-       0,
-       {kWithdrawn, "its pods cannot use its nodes", Detail::kSlots}},
+      {is_stranded, kPlaceAnew, Wait::kSlots, 0, kUselessNodes},
       {may_evict && is_hopeless(gang, limits), kEvict, Wait::kSlots, kMoment, kLostNode},
       {may_evict && max_wait > 0, kEvict, Wait::kSlots, max_wait,
        gang.lacks_slots ? kLostNode : kLostMembers},
@@ -101,9 +101,7 @@ auto deadline_table(const GangCondition& gang, const WaitLimits& limits,
       {gang.unbound_on_broken_node && !gang.recall_fails_job, kRecall, Wait::kBinding},
       {starts_over && !gang.has_added_pods, kBackOff, Wait::kBinding, timeout, kNeverBound},
       {!starts_over, kRecall, Wait::kBinding, timeout},
-      at_once(gang.is_past_time_limit, kDeactivate,
-              {kDeactivated,
-               "it has run longer than its max-exec-time-seconds, or its deadline at admission"}),
+      at_once(gang.is_past_time_limit, kDeactivate, kPastTimeLimit),
   });
 }
 
