@@ -70,6 +70,7 @@ void RestartChecker::note_admitted(const Json& job, const Json& gang, Run& run) 
   run.whole_since = is_whole ? std::min(run.whole_since, loop_.now()) : kStill;
   run.was_whole = run.was_whole || run.whole_since < network_.lag.horizon();
   run.left = kStill;
+  run.was_behind_reservation = false;
   if (!is_whole) run.incomplete_time += kSecond;
   // The Gang records its times a few seconds late, so a new leader may count less.
   if (network_.lag.is_raised() || run.whole_since < loop_.now() - kMaxWait + 5 * kSecond)
@@ -134,7 +135,7 @@ void RestartChecker::check_return(const Json& job, const Json& gang, Run& run) {
                          workloads_.creates_from(name_of(job)) <= loop_.now();
   const std::optional<std::int64_t> time = may_start ? time_to_return(job, run) : std::nullopt;
   if (!time) {
-    if (std::exchange(run.due, kStill) != kStill)
+    if (std::exchange(run.due, kStill) != kStill && !run.was_behind_reservation)
       network_.pass(run.stopped == kStill ? kRunsAgain : kLosesChance);
     return;
   }
@@ -145,9 +146,11 @@ void RestartChecker::check_return(const Json& job, const Json& gang, Run& run) {
   for (const auto& [name, other] : server_.all("gangs")) {
     const std::set<std::int64_t>& priorities = past_.workload(app_of_gang(other)).priorities;
     const bool goes_first = !priorities.empty() && *priorities.rbegin() >= priority;
-    if (name != name_of(gang) && goes_first && !is_admitted(gang) &&
-        !text(other, {"status", "requeueState", "startsAt"}).empty())
-      return network_.pass(kBehindReservation);
+    const bool is_behind = name != name_of(gang) && goes_first && !is_admitted(gang) &&
+                           !text(other, {"status", "requeueState", "startsAt"}).empty();
+    if (!is_behind) continue;
+    if (!std::exchange(run.was_behind_reservation, true)) network_.pass(kBehindReservation);
+    return;
   }
   network_.report(9, name_of(job) + " does not run again, although its queue can get it a rack");
 }

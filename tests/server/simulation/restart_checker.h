@@ -15,9 +15,10 @@ class RestartChecker {
  private:
   /// What is known of a Job whose pods have all run at the same time.
   struct Run {
-    std::int64_t stopped = kStill;  // Its last pod stopped running at this time.
-    std::int64_t due = kStill;      // It must run again by this time.
-    std::int64_t left = kStill;     // Its last admission ended at this time, if it has none.
+    std::int64_t stopped = kStill;        // Its last pod stopped running at this time.
+    std::int64_t due = kStill;            // It must run again by this time.
+    std::int64_t left = kStill;           // Its last admission ended at this time, if it has none.
+    bool was_behind_reservation = false;  // Each wait counts once, however long it lasts.
     // These are about its present admission.
     std::int64_t whole_since = kStill;
     bool was_whole = false;

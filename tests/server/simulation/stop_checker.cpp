@@ -13,7 +13,7 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
     kNodeNeeded{"victim", "the preemptor gets one of its nodes"},
     kQuotaNeeded{"victim", "the preemptor lacks quota"},
     kPromiseUnseen{"victim", "no Gang has shown the room of the preemptor", 2},
-    kBorrowsUnseen{"stop", "the victim's queue borrows through an admission that is written later",
+    kBorrowsUnseen{"stop", "the victim's queue borrows through a decision that is not written yet",
                    0.5},
     kChargedTwice{"stop",
                   "the victim's pods have outgrown their slots, and count twice for a moment", 0.1},
@@ -76,6 +76,8 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
     const Json& evicted = condition_of(after, "Evicted");
     const std::int64_t pods = past_.running(name_of(after));
     network_.findings.stopped_pods += pods;
+    if (text(condition_of(after, "Preempted"), {"reason"}) == "InClusterQueue")
+      promised_in_[text(after, {"spec", "queueName"})] = loop_.now();
     if (pods == 0 || evicted["reason"] != "Preempted") return;
     if (!is_true(after, "Preempted") && network_.lag.is_raised())
       return network_.pass(kLateAdmission);
@@ -211,9 +213,14 @@ void StopChecker::check_preemption(const std::string& victim, const Statement& s
 
 /// The leader counts the quota of a gang from its decision on, and a Workload shows no promise.
 void StopChecker::check_later_borrower(const Preemption& stop, const std::string& message) {
+  const WorkloadPast& own = past_.workload(stop.victim);
+  const bool may_have_grown = !server_.get("podgroups", stop.victim).is_null() &&
+                              own.changed >= stop.horizon && own.waited >= stop.horizon;
+  const auto has_promise = [&](const auto& queue) { return promised_in_[queue] >= stop.horizon; };
+  if (may_have_grown || std::any_of(own.queues.begin(), own.queues.end(), has_promise))
+    return network_.pass(kBorrowsUnseen);
   for (const auto& [name, other] : past_.workloads()) {
-    const bool is_neighbor =
-        name != stop.victim && other.queues == past_.workload(stop.victim).queues;
+    const bool is_neighbor = name != stop.victim && other.queues == own.queues;
     if (is_neighbor && other.started_pod >= stop.time) return network_.pass(kBorrowsUnseen);
   }
   network_.report(3, stop.victim + " is stopped, although its queue does not borrow: " + message);

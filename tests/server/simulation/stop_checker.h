@@ -58,6 +58,8 @@ class StopChecker {
   /// These say by workload when each node was last promised to it, and when it last lacked quota.
   std::map<std::string, std::map<std::string, std::int64_t>> promised_, admitted_;
   std::map<std::string, std::int64_t> lacked_quota_;
+  /// This says by queue when one of its Workloads last preempted another one.
+  std::map<std::string, std::int64_t> promised_in_;
   /// With reclaimIgnoresBudgets, the last victim of a preemptor is deleted later than the others.
   std::map<std::string, std::int64_t> budget_ignored_at_;
 };
