@@ -59,9 +59,16 @@ void Spares::hold(Level& level, std::uint32_t domain, topology::Capacity& capaci
   };
   // A host without GPUs cannot stand in for a tray.
   const bool trays = std::any_of(inside.begin(), inside.end(), has_gpus);
+  const auto has_slot = [&](std::uint32_t host) {
+    const auto cells = capacity.cells().cells_of_node(topology::NodeId{host});
+    return std::any_of(cells.begin(), cells.end(), [&](topology::CellId cell) {
+      return capacity.cells().is_host(cell) && topology::has_bookings(capacity, cell);
+    });
+  };
   std::int64_t left = level.topology->levels[static_cast<std::size_t>(level.level)].spares;
   for (const std::uint32_t host : inside) {
-    if (has_gpus(host) == trays && !is_healthy(cluster_->nodes()[host])) --left;
+    // The spare stays closed for as long as a gang on the broken host may need it.
+    if (has_gpus(host) == trays && !is_healthy(cluster_->nodes()[host]) && !has_slot(host)) --left;
   }
   for (auto at = inside.rbegin(); at != inside.rend(); ++at) {
     const bool held = !none && left > 0 && has_gpus(*at) == trays &&

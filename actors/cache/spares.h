@@ -2,9 +2,9 @@
 // Spares: the hosts that stay idle under `sparePolicy: Hold`.
 //
 // Part of ClusterUsage, which tells it of every change. Always: a domain holds its last idle,
-// healthy hosts, as many as it has spares less its broken hosts. That follows from the state alone,
-// so a restart holds the same hosts. Held hosts are closed in the capacity
-// (topology/closed_cells.h). Void when the labels of a node change.
+// healthy hosts, as many as it has spares less its broken hosts on which no gang has a slot. That
+// follows from the state alone, so a restart holds the same hosts. Held hosts are closed in the
+// capacity (topology/closed_cells.h). Void when the labels of a node change.
 #pragma once
 
 #include <span>
