@@ -44,4 +44,11 @@ Profile goodput_profile() {
   return profile;
 }
 
+Profile long_jobs_profile() {
+  Profile profile = goodput_profile();
+  profile.name = "long-jobs";
+  profile.protected_gpus = 512;
+  return profile;
+}
+
 }  // namespace tessera::config

@@ -73,6 +73,9 @@ struct Profile {
   /// Nanoseconds for which a gang may lack a node before it is evicted. 0 means no limit.
   std::int64_t replacement_max_wait = 600'000'000'000;
   OpenSlots open_slots = OpenSlots::kPreempt;
+  /// A gang of at least this many GPUs may displace smaller ones after it has lost a node. With 0,
+  /// no gang may.
+  std::int64_t protected_gpus = 0;
   Victims victims = Victims::kLeastAtRisk;
   /// A preemptor first waits for room, for at most this many nanoseconds.
   std::int64_t max_patience = 0;
@@ -109,9 +112,15 @@ struct Profile {
   std::int64_t bounded_max_wait() const {
     return replacement_max_wait > 0 ? replacement_max_wait : Profile().replacement_max_wait;
   }
+  bool supports_displacement() const {
+    return hold && rounds == Rounds::kSequential && open_slots == OpenSlots::kPreempt;
+  }
   /// Kueue's rounds have an order of their own.
-  bool contradicts_itself() const {
+  bool needs_other_rounds() const {
     return (backfill || max_patience > 0) && rounds == Rounds::kKueue;
+  }
+  bool contradicts_itself() const {
+    return needs_other_rounds() || (protected_gpus > 0 && !supports_displacement());
   }
 };
 
@@ -119,5 +128,6 @@ Profile default_profile();
 Profile kueue_0_19_profile();
 Profile backfill_profile();
 Profile goodput_profile();
+Profile long_jobs_profile();
 
 }  // namespace tessera::config

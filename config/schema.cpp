@@ -96,6 +96,9 @@ std::vector<ProfileField> change_fields() {
       about(choice("replacement.openSlots", &Profile::open_slots, {"Move", "Hold", "Preempt"}),
             "In a cluster, slots that have lost their nodes only move to free ones, also hold "
             "nodes until all can move, or also preempt."),
+      about(number("replacement.protectedGpus", &Profile::protected_gpus, {0, 1'000'000'000}),
+            "A gang with at least this many GPUs may evict smaller gangs of any queue to replace "
+            "a lost node. With 0, no gang may."),
   };
 }
 

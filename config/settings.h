@@ -60,7 +60,7 @@ struct Settings {
 /// The name that `name` stands for: "kueue" is short for "kueue-0.19".
 std::string_view full_profile_name(std::string_view name);
 
-/// Built-in settings: profiles `default`, `kueue-0.19` and `backfill`.
+/// Returns the settings of an empty file, with the built-in profiles.
 Settings built_in_settings();
 
 struct LoadedSettings {

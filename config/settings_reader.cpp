@@ -251,6 +251,7 @@ void SettingsReader::read_profile(Value value, const std::string& path) {
   // The file may spell out a built-in profile, as `config view --effective` does.
   if (built_in && !value["extends"] && (!built_in->backfill || value["backfill"]["enabled"]) &&
       (built_in->max_patience == 0 || value["preemption"]["maxPatience"]) &&
+      (built_in->protected_gpus == 0 || value["replacement"]["protectedGpus"]) &&
       std::all_of(draft.values.begin(), draft.values.end(), as_built_in)) {
     for (Profile& each : profiles) {
       if (keeps_fewest && has_name(each)) each.victims = Victims::kFewest;
@@ -310,10 +311,16 @@ void SettingsReader::resolve_profiles(const std::vector<std::string>& names) {
     for (const auto& [field, value] : draft.values) field->set(*made[at], value);
   }
   for (std::size_t i = built_in; i < made.size(); ++i) {
-    if (made[i] && made[i]->contradicts_itself()) {
+    if (made[i] && made[i]->needs_other_rounds()) {
       Where where = drafts_[i - built_in].where;
       where.field += made[i]->backfill ? ".backfill.enabled" : ".preemption.maxPatience";
       error({ErrorCode::kInvalidInput, "needs rounds: Sequential", where});
+    } else if (made[i] && made[i]->contradicts_itself()) {
+      Where where = drafts_[i - built_in].where;
+      where.field += ".replacement.protectedGpus";
+      error({ErrorCode::kInvalidInput,
+             "needs preemption.hold: true, rounds: Sequential and replacement.openSlots: Preempt",
+             where});
     } else if (made[i]) {
       loaded_.settings.profiles.push_back(*std::move(made[i]));
     }

@@ -25,10 +25,11 @@ struct GangOrder {
     kActivate,
     kDeactivate,
     kAvoidNothing,
-    kReport,   // Only the facts change.
-    kRevise,   // The gang holds `admission` and `shed` from now on, or nothing if both are null.
-    kCancel,   // The gang keeps the pods that it was to lose.
-    kStarted,  // Its pods count as ready.
+    kReport,     // Only the facts change.
+    kRevise,     // The gang holds `admission` and `shed` from now on, or nothing if both are null.
+    kCancel,     // The gang keeps the pods that it was to lose.
+    kStarted,    // Its pods count as ready.
+    kRecovered,  // A pod runs again after the gang has lost a node.
   };
 
   What what = What::kAdopt;
@@ -51,6 +52,7 @@ struct GangOrder {
 
   /// An order with the ledger of an earlier leader concerns no single gang.
   std::shared_ptr<const UseRecord> use = {};
+  bool lost_node = false;  // With kAdopt, this is WorkloadState::lost_node.
 };
 
 }  // namespace tessera::core

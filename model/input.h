@@ -55,6 +55,10 @@ struct Unready {
 struct Replace {
   GangId gang{};
   std::vector<Symbol> hosts;
+  /// If this is set, the workload holds it from now on, and its open slots follow `terms`. The
+  /// caller then keeps the deadlines, as a cluster's connector does.
+  std::shared_ptr<const Admission> slots = {};
+  std::optional<RepairTerms> terms = {};
 };
 
 /// A workload gives back what it holds and waits again, not before `requeue_at`.

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "model/gang_id.h"
+#include "model/workload.h"
 
 namespace tessera::core {
 
@@ -31,6 +32,11 @@ inline std::string eviction_name(EvictionReason reason) {
                                  "NodeFailures",   "ClusterQueueStopped", "LocalQueueStopped",
                                  "BindTimeout",    "Preempted",           "Withdrawn"};
   return kNames.at(static_cast<std::size_t>(reason));
+}
+
+/// Returns true if such an eviction sets WorkloadState::lost_node.
+inline bool is_loss_of_node(EvictionReason reason, const Workload& gang, const RepairTerms& terms) {
+  return reason == EvictionReason::kNodeFailures && !terms.without_failure && !gang.is_delegated;
 }
 
 struct LifeChange {

@@ -31,15 +31,17 @@ enum class PreemptionReason : std::uint8_t {
   kPreempt,
   kReclaim,
   kConsolidate,
+  kRepair,  // The victim is displaced by a gang that has lost a node.
 };
-inline constexpr std::array<std::string_view, 7> kPreemptionReasons = {
+inline constexpr std::array<std::string_view, 8> kPreemptionReasons = {
     "InClusterQueue",
     "InCohortReclamation",
     "InCohortReclaimWhileBorrowing",
     "InCohortFairSharing",
     "Preempt",
     "Reclaim",
-    "Consolidate"};
+    "Consolidate",
+    "Repair"};
 inline std::string_view preemption_name(PreemptionReason reason) {
   return kPreemptionReasons.at(static_cast<std::size_t>(reason));
 }

@@ -24,6 +24,8 @@ struct RepairTerms {
   std::vector<std::pair<std::int64_t, std::int64_t>> independent = {};
   /// The gang restarts and none of its pods is left on a node, so its other slots may move too.
   bool moves_whole = false;
+  /// The gang lacks slots for another cause than a broken node, so it displaces nobody.
+  bool without_failure = false;
 
   friend bool operator==(const RepairTerms&, const RepairTerms&) = default;
 };

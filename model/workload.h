@@ -79,6 +79,8 @@ struct Workload {
   std::int64_t preemption_delay = 0;
   /// Its PriorityClass has `preemptionPolicy: Never`.
   bool never_preempts = false;
+  /// It is a Workload of a queue that Kueue has delegated to Tessera.
+  bool is_delegated = false;
   /// It is disrupted only as a whole, so it has no surplus pods.
   bool keeps_surplus = false;
   /// The declared time between two checkpoints, or 0 if it declares none.
@@ -121,6 +123,12 @@ struct Workload {
   std::int64_t total_pods() const;
   /// Total of `nvidia.com/gpu` over all pods.
   std::int64_t total_gpus() const;
+  /// Returns the GPUs of its minimum size.
+  std::int64_t least_gpus() const;
+  /// The argument is `replacement.protectedGpus`.
+  bool has_protected_size(std::int64_t protected_gpus) const {
+    return protected_gpus > 0 && least_gpus() >= protected_gpus;
+  }
 };
 
 /// The smaller of two limits, of which 0 or less is none.

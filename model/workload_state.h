@@ -70,6 +70,9 @@ struct WorkloadState {
   std::optional<EvictionReason> eviction;   // the last one, until it is admitted again
   std::optional<PreemptedBy> preempted;     // if that was a preemption
   std::int64_t eviction_began = INT64_MIN;  // It counts only while `eviction` is set.
+  /// It was evicted because a node was broken, and has not run since. If it has the protected size,
+  /// it is recovering (docs/guide/long-jobs.md).
+  bool lost_node = false;
   std::shared_ptr<const Promise> promise;
   /// What a preemptor has taken from `admission`. The gang holds it until these pods are gone.
   std::shared_ptr<const Admission> shed;

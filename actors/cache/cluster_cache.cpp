@@ -211,7 +211,7 @@ void ClusterCache::add_occupant(const Admitted& admitted) {
 
 RackSource ClusterCache::rack_source() {
   if (!occupants_) {
-    occupants_.emplace(cluster_->cells()->cell_count());
+    occupants_.emplace(cluster_->cells()->cell_count(), profile_.protected_gpus);
     for (const auto& [gang, admitted] : state_.live) add_occupant(admitted);
   }
   return {current_->capacity(), *occupants_, current_->live_index().workers()};

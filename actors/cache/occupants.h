@@ -17,7 +17,7 @@ namespace tessera::core {
 struct Occupant {
   GangId gang{};
   QuotaNode queue{};
-  bool is_base = false;
+  bool is_base = false, has_protected_size = false;
   std::int64_t priority = 0, since = 0, checkpoint_interval = 0;
   const PodRequest* request = nullptr;
   std::int64_t pods = 0;
@@ -28,14 +28,17 @@ class Occupants {
   /// The queue of a gang whose queue does not exist.
   static constexpr QuotaNode kNoQueue{UINT32_MAX};
 
-  explicit Occupants(std::uint32_t cells) : by_cell_(cells) {}
+  /// `protected_gpus` is that of the profile.
+  Occupants(std::uint32_t cells, std::int64_t protected_gpus)
+      : by_cell_(cells), protected_gpus_(protected_gpus) {}
 
   /// `held` must stay as it is until remove().
   void add(const Admitted& gang, QuotaNode queue, const Held& held) {
     const Workload& workload = *gang.workload;
+    const bool is_protected = workload.has_protected_size(protected_gpus_);
     for (const Held::Pods& part : held.pods) {
       by_cell_[index(part.cell)].push_back(
-          {gang.gang, queue, workload.is_base_gang(), workload.priority, gang.since,
+          {gang.gang, queue, workload.is_base_gang(), is_protected, workload.priority, gang.since,
            workload.checkpoint_interval, held.requests[part.pod_set].get(), part.pods});
     }
   }
@@ -47,6 +50,7 @@ class Occupants {
 
  private:
   std::vector<std::vector<Occupant>> by_cell_;
+  std::int64_t protected_gpus_;
 };
 
 }  // namespace tessera::core

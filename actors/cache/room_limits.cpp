@@ -26,8 +26,9 @@ std::int64_t most_in_one_domain(const RoomNeed& need, std::span<const std::int64
 bool Evictable::includes(const Occupant& occupant) const {
   const auto own = std::partition_point(
       queues.begin(), queues.end(), [&](const auto& each) { return each.first < occupant.queue; });
-  return (own != queues.end() && own->first == occupant.queue &&
-          occupant.priority <= own->second) ||
+  const bool is_in_reach =
+      own != queues.end() && own->first == occupant.queue && occupant.priority <= own->second;
+  return (is_in_reach && !(is_displacement && occupant.has_protected_size)) ||
          std::binary_search(gangs.begin(), gangs.end(), occupant.gang);
 }
 

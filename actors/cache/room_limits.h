@@ -17,7 +17,8 @@ namespace tessera::core {
 struct Evictable {
   /// Those of each queue whose priority is at most this. The queues are ascending.
   std::vector<std::pair<QuotaNode, std::int64_t>> queues;
-  std::vector<GangId> gangs;  // These are ascending too.
+  std::vector<GangId> gangs;     // These are ascending too.
+  bool is_displacement = false;  // It then leaves out the queues' gangs of the protected size.
 
   bool includes(const Occupant& occupant) const;
   friend bool operator==(const Evictable&, const Evictable&) = default;

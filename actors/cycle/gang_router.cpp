@@ -111,7 +111,7 @@ void GangRouter::take(Input& input, CycleRecord& record) {
         } else if constexpr (std::is_same_v<Each, Redefine>) {
           redefine(each, record);
         } else if constexpr (std::is_same_v<Each, Replace>) {
-          repairs_.ask(each);
+          take_replace(each, record);
         } else if constexpr (!std::is_same_v<Each, Hold>) {
           if constexpr (std::is_same_v<Each, NodeUpdate>) dues_.note(each.record);
           if constexpr (std::is_same_v<Each, NodeDelete>) dues_.forget(each.name);
@@ -143,6 +143,21 @@ void GangRouter::take_submit(Submit& input, CycleRecord& record) {
   input.gang = step.gang;
   take_promise(step.gang, *input.workload);
   apply(step, record);
+}
+
+void GangRouter::take_replace(const Replace& input, CycleRecord& record) {
+  if (!input.slots) return repairs_.ask(input);
+  const Gang* gang = gangs_.find(input.gang);
+  if (gang == nullptr || !gang->evictable()) return;
+  apply(gangs_.begin_to_shed(input.gang), record);  // It does not grow while it has open slots.
+  if (promises_.is_for_repair(input.gang) && !input.slots->has_open_slots())
+    end_promise(input.gang);
+  tracks_.note_freed(gang->queue, gang->admission.get());
+  gangs_.replace(input.gang, input.slots);
+  next_.shrunk.emplace_back(input.gang, input.slots);
+  if (input.slots->has_open_slots()) return repairs_.ask(input, INT64_MAX);
+  repairs_.forget(input.gang);
+  offer_growth(input.gang);
 }
 
 /// The promise that the status of a workload has, in place of any other.
@@ -321,6 +336,9 @@ Waiting GangRouter::waiting_of(GangId id, const Gang& gang) const {
                   gang.live(),
                   dues_.of(*gang.workload, since == INT64_MIN ? time() : since),
                   queued == INT64_MIN ? time() : std::min(queued, time())};
+  const bool lost_node = id == kNoGang ? gang.workload->status.lost_node : gang.lost_node;
+  waiting.recovers = lost_node && !gang.live() &&
+                     gang.workload->has_protected_size(options_.profile.protected_gpus);
   const bool had_reservation =
       id == kNoGang ? gang.workload->status.holds_reservation : holders_.contains(id);
   if (!options_.fair_use && !had_reservation) return waiting;

@@ -77,6 +77,7 @@ class GangRouter {
 
  private:
   void take_submit(Submit& input, CycleRecord& record);
+  void take_replace(const Replace& input, CycleRecord& record);
   void take_time(const Advance& input, CycleRecord& record);
   void redefine(const Redefine& input, CycleRecord& record);
   void leave(const LifeStep& step);

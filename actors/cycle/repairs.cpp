@@ -10,7 +10,7 @@ namespace tessera::core {
 void Repairs::ask(Replace asked, std::int64_t since) {
   Open& open = open_[asked.gang];
   if (!open.hosts.empty()) since = open.since;
-  open = {.hosts = std::move(asked.hosts), .since = since};
+  open = {.hosts = std::move(asked.hosts), .terms = std::move(asked.terms), .since = since};
 }
 
 std::int64_t Repairs::limit_of(const Open& open) const {
@@ -40,7 +40,8 @@ std::vector<Replace> Repairs::take_due(const GangTable& gangs) {
                    [](const auto& a, const auto& b) { return plans_before(a.first, b.first); });
   std::vector<Replace> due;
   due.reserve(order.size());
-  for (const auto& [place, id] : order) due.push_back({id, open_.at(id).hosts});
+  for (const auto& [place, id] : order)
+    due.push_back({id, open_.at(id).hosts, nullptr, open_.at(id).terms});
   return due;
 }
 

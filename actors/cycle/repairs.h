@@ -41,6 +41,7 @@ class Repairs {
  private:
   struct Open {
     std::vector<Symbol> hosts;
+    std::optional<RepairTerms> terms = {};  // Replace describes these.
     bool due = true, will_preempt = false;
     int failures = 0;
     std::int64_t not_before = INT64_MIN, since = INT64_MIN, retry_at = INT64_MAX;

@@ -16,7 +16,7 @@ class ByVictims final : public ShortagePolicy {
     const std::int64_t wanted = check.wanted();
     const PreemptionPolicy& policy = problem.queue->preemption;
     const bool while_borrowing =
-        policy.while_borrowing ||
+        policy.while_borrowing || victims_.displaces ||
         (victims_.fair_sharing && policy.within_cohort != PreemptionPolicy::Whom::kNever);
     // These are Kueue's policies. KAI reclaims by other rules.
     const bool may_preempt =

@@ -42,6 +42,7 @@ struct VictimOracle {
   std::function<std::optional<FlavorRank>(const FlavorProblem&, const QuotaCheck&)> rank = {};
   bool fair_sharing = false;
   bool level_first = false;  // as of FlavorRank::worse_than()
+  bool displaces = false;    // The gang may evict even if it then borrows.
 };
 
 /// `from`: where to start. `pinned`: only these flavors (recomputation within a round); null: all.

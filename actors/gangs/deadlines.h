@@ -10,6 +10,7 @@
 #include <optional>
 #include <string_view>
 
+#include "config/profile.h"
 #include "model/life_change.h"
 
 namespace tessera::core {
@@ -82,6 +83,12 @@ struct WaitLimits {
   bool evicts_on_failure = false;
   std::int64_t restart_time = 0;  // All restarts of the gang share it.
 };
+
+inline WaitLimits wait_limits(const config::Profile& profile, std::int64_t bind_timeout) {
+  return {bind_timeout, profile.replacement_max_wait,
+          profile.replacement_failure == config::ReplacementFailure::kEvict,
+          profile.bounded_max_wait()};
+}
 
 enum class GangStep : std::uint8_t {
   kGoOn,

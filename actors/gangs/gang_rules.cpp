@@ -104,6 +104,16 @@ bool extend_to_whole_groups(const GangView& view, std::span<const Slot> slots,
   return met[0];
 }
 
+void note_lost_nodes(const GangView& view, std::span<const Slot> slots, GangCondition& condition) {
+  for (const Slot& slot : slots) {
+    if (!slot.wanted) continue;
+    const topology::NodeRecord* node = view.node_of(slot.host);
+    if (node == nullptr || node->unschedulable || drain_taint(*node) != nullptr)
+      condition.lost_for_good = true;
+    if (node == nullptr || !node->usable() || !node->taints.empty()) condition.lost_node = true;
+  }
+}
+
 std::vector<SlotAnchor> anchors_of(const solver::Gang& gang, std::span<const Slot> slots) {
   const std::vector<std::uint32_t> groups = groups_of_pod_sets(gang);
   std::vector<std::vector<SharedDomain>> rules(groups.size());

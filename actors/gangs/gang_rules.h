@@ -4,6 +4,7 @@
 
 #include <map>
 
+#include "actors/gangs/deadlines.h"
 #include "actors/gangs/slot_matching.h"
 
 namespace tessera::core {
@@ -21,6 +22,9 @@ bool has_broken_group(const solver::Gang& gang, const GangFacts& facts,
 /// minimum. Returns false if the gang cannot do without them.
 bool extend_to_whole_groups(const GangView& view, std::span<const Slot> slots,
                             std::vector<bool>& dropped);
+
+/// Fills in what the table of deadlines asks about the nodes of the open slots.
+void note_lost_nodes(const GangView& view, std::span<const Slot> slots, GangCondition& condition);
 
 /// Where the slots that keep their hosts require an open slot to go.
 struct SlotAnchor {

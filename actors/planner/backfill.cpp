@@ -8,6 +8,7 @@
 #include "actors/planner/refit.h"
 #include "actors/planner/room_needs.h"
 #include "actors/planner/sharing.h"
+#include "actors/preemption/displacement.h"
 
 namespace tessera::core {
 namespace {
@@ -288,6 +289,12 @@ bool Backfill::binds(const Reservation& reservation, const Borrower& gang) const
   if (gang.end <= time_of(*reservation.start)) return false;
   const Blocked& holder = reservation.holder;
   const Workload& workload = *gang.order.workload;
+  if (gang.order.recovers && workload.priority >= holder.item.workload->priority) return false;
+  // A recovering holder can take its hosts back from this gang, so they need not stand idle.
+  const std::int64_t protected_gpus = context_->options->profile.protected_gpus;
+  if (holder.item.recovers && may_displace(*holder.item.workload, protected_gpus) &&
+      is_displaceable(workload, *holder.item.workload, protected_gpus))
+    return false;
   const bool goes_first =
       holder.item.competes ? outranks(*context_, entrant_of(*context_, gang.order), entrant(holder))
                            : plans_before(gang.order, holder.item.order());

@@ -28,7 +28,7 @@ void PlanHeads::add(const PlanHead& head) {
 }
 
 bool PlanHeads::has_turn_by_share(const PlanHead& head) const {
-  return head.blocked == nullptr && !head.order.grows &&
+  return head.blocked == nullptr && !head.order.grows && !head.order.recovers &&
          Sharing(*context_.options, *entrant_of(head).queue).by_share;
 }
 

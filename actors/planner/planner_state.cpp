@@ -211,7 +211,9 @@ std::vector<SleeperId> PlannerState::find_helped(const PlanRequest& request, boo
 /// From now on the lists of admitted gangs follow by deltas, so the first search for victims need
 /// not wait for them.
 void PlannerState::prepare_searches() {
-  const auto preempts = [](const PlanQueue* queue) { return queue->preemption.any(); };
+  const auto preempts = [&](const PlanQueue* queue) {
+    return queue->preemption.any() || (queue->quota && options_.profile.protected_gpus > 0);
+  };
   if (std::none_of(definitions_->queues.begin(), definitions_->queues.end(), preempts)) return;
   worlds().holders();
   worlds().rack_source();

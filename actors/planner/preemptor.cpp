@@ -7,6 +7,7 @@
 #include "actors/planner/backfill.h"
 #include "actors/planner/room_needs.h"
 #include "actors/planner/sharing.h"
+#include "actors/preemption/displacement.h"
 #include "model/surplus.h"
 #include "solver/lowering/tree_members.h"
 
@@ -74,15 +75,21 @@ bool Preemptor::is_forbidden(const Workload& workload) const {
 
 bool Preemptor::may_preempt(const PlanQueue& queue) const {
   if (context_.options->ignore_quota) return false;
+  if (displaces()) return queue.quota.has_value();
   return queue.is_kai ? (context_.options->profile.kai_actions & ~config::kAllocate) != 0
                       : queue.preemption.any();
+}
+
+bool Preemptor::may_displace(const Workload& workload, const PlanQueue& queue) const {
+  return queue.quota && !context_.options->ignore_quota &&
+         core::may_displace(workload, context_.options->profile.protected_gpus);
 }
 
 /// Kueue's rules take gangs of another queue only while that queue borrows.
 Evictable Preemptor::evictable_by(const Workload& workload, const PlanQueue& queue) {
   using Whom = PreemptionPolicy::Whom;
   const Ledger& ledger = books().ledger();
-  Evictable evictable;
+  Evictable evictable{{}, {}, displaces()};
   const auto add = [&](QuotaNode node, Whom whom) {
     if (whom == Whom::kNever || is_forbidden(workload)) return;
     evictable.queues.emplace_back(
@@ -90,21 +97,31 @@ Evictable Preemptor::evictable_by(const Workload& workload, const PlanQueue& que
                                  : topology::saturating_sub(workload.priority,
                                                             whom == Whom::kLowerPriority ? 1 : 0));
   };
-  add(*queue.quota, queue.preemption.within_queue);
+  const PreemptionPolicy policy = displaces() ? PreemptionPolicy() : queue.preemption;
+  for (std::size_t q = 0; displaces() && q < context_.definitions->queues.size(); ++q) {
+    if (const std::optional<QuotaNode> node = context_.definitions->queues[q]->quota)
+      evictable.queues.emplace_back(*node, workload.priority);
+  }
+  add(*queue.quota, policy.within_queue);
   for (std::vector open{ledger.root(*queue.quota)};
-       queue.preemption.within_cohort != Whom::kNever && !open.empty();) {
+       policy.within_cohort != Whom::kNever && !open.empty();) {
     const QuotaNode node = open.back();
     open.pop_back();
     open.insert(open.end(), ledger.children(node).begin(), ledger.children(node).end());
     bool borrows = false;
     ledger.for_each_borrowed(node, [&](QuotaColumn, std::int64_t) { borrows = true; });
-    if (borrows && node != queue.quota) add(node, queue.preemption.within_cohort);
+    if (borrows && node != queue.quota) add(node, policy.within_cohort);
   }
   std::sort(evictable.queues.begin(), evictable.queues.end());
   for (const GangId gang : claimed()) {
     const Admitted& held = context_.worlds->live().at(gang);
     const QuotaNode own = ledger.queue(held.admission->cluster_queue).value_or(Occupants::kNoQueue);
-    if (!evictable.includes({.gang = gang, .queue = own, .priority = held.workload->priority}))
+    const bool is_protected =
+        held.workload->has_protected_size(context_.options->profile.protected_gpus);
+    if (!evictable.includes({.gang = gang,
+                             .queue = own,
+                             .has_protected_size = is_protected,
+                             .priority = held.workload->priority}))
       evictable.gangs.push_back(gang);
   }
   return evictable;
@@ -167,7 +184,8 @@ Contest Preemptor::contest_of(Overlay& overlay, bool only_surplus) const {
   contest.spared.insert(gone_.begin(), gone_.end());
   contest.victims = context_.options->profile.victims;
   contest.new_admissions = context_.new_admissions;
-  contest.by_room = contest.victims != config::Victims::kKueue && overlay.demand().view != nullptr;
+  contest.by_room = (displaces() || contest.victims != config::Victims::kKueue) &&
+                    overlay.demand().view != nullptr;
   for (const auto& [gang, shed] : shedding_) contest.spared.insert(gang);
   contest.now = context_.now;
   contest.only_surplus = only_surplus;
@@ -189,12 +207,21 @@ std::unique_ptr<Rules> Preemptor::kueue_rules(const Contest& contest, const Plan
                             : fair_rules(contest, queue.preemption, strategies, fair_shares_);
 }
 
+std::unique_ptr<Rules> Preemptor::displacement(const Contest& contest) {
+  const bool has_kai_queues = !context_.definitions->inventory->kai_queues.empty();
+  return displacement_rules(
+      contest, {displaces_below_, (context_.options->profile.kai_actions & config::kReclaim) != 0,
+                has_kai_queues ? &kai_shares() : nullptr, &retry_at_});
+}
+
 /// Only rounds use the rank of a resource group's only flavor.
 VictimOracle Preemptor::oracle(const PlanQueue& queue) {
   const bool in_rounds = context_.options->profile.rounds == config::Rounds::kKueue;
-  VictimOracle out{
-      {}, !context_.options->fair_sharing.empty(), in_rounds && queue.prefers_preemption};
-  if (!may_preempt(queue)) return out;
+  VictimOracle out{{},
+                   !context_.options->fair_sharing.empty(),
+                   in_rounds && queue.prefers_preemption,
+                   displaces()};
+  if (displaces() || !may_preempt(queue)) return out;
   out.rank = [this, in_rounds](const FlavorProblem& problem,
                                const QuotaCheck& check) -> std::optional<FlavorRank> {
     if (!in_rounds && group_of(*problem.queue, check.resource)->flavors.size() == 1)
@@ -308,11 +335,12 @@ Preemption Preemptor::choose(Rules& rules, Overlay& overlay, bool shrinks) const
 
 Preemption Preemptor::search(const PlanQueue& queue, const Demand& demand) {
   if (is_forbidden(*demand.workload)) return {};
-  if (queue.is_kai) return search_kai(demand);
+  if (queue.is_kai && !displaces()) return search_kai(demand);
   books().open_locks(demand.workload->gang);
-  return choose(
-      demand, [&](const Contest& contest) { return kueue_rules(contest, queue); }, may_shrink(),
-      evictable_by(*demand.workload, queue));
+  const auto rules = [&](const Contest& contest) {
+    return displaces() ? displacement(contest) : kueue_rules(contest, queue);
+  };
+  return choose(demand, rules, may_shrink(), evictable_by(*demand.workload, queue));
 }
 
 std::optional<Preemption> Preemptor::search_for_more(GangId gang, const PlanQueue& queue,

@@ -25,6 +25,17 @@ class Preemptor {
   explicit Preemptor(const PlanContext& context);
 
   bool may_preempt(const PlanQueue& queue) const;
+  /// Returns true if the gang may displace others once it has lost a node.
+  bool may_displace(const Workload& workload, const PlanQueue& queue) const;
+  /// Calls `search`, in which the rules of displacement take the place of those of the queue.
+  /// Gangs with at least `protected_gpus` GPUs are no victims.
+  template <class Search>
+  std::optional<Preemption> displacing(std::int64_t protected_gpus, const Search& search) {
+    displaces_below_ = protected_gpus;
+    std::optional<Preemption> found = search();
+    displaces_below_ = 0;
+    return found;
+  }
   /// Returns true if the PriorityClass or the status of the gang forbids it to evict others.
   bool is_forbidden(const Workload& workload) const;
   /// The next searches are for this gang. They spare `spared` and, if room is held, those that have
@@ -86,7 +97,9 @@ class Preemptor {
  private:
   ClusterUsage& books() const { return context_.worlds->current(); }
   Contest contest_of(Overlay& overlay, bool only_surplus = false) const;
+  bool displaces() const { return displaces_below_ > 0; }
   Evictable evictable_by(const Workload& workload, const PlanQueue& queue);
+  std::unique_ptr<Rules> displacement(const Contest& contest);
   bool may_shrink() const;
   bool needs_guarantee(const Workload& workload, const PlanQueue& queue) const;
   KaiAmounts guarantee_left(QuotaNode node);
@@ -115,6 +128,7 @@ class Preemptor {
   std::map<GangId, std::shared_ptr<const Promise>> guaranteed_;
   std::string blocking_budget_;
   std::int64_t retry_at_ = INT64_MAX;
+  std::int64_t displaces_below_ = 0;  // It is set only during displacing().
 };
 
 }  // namespace tessera::core

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "actors/preemption/rules.h"
 #include "actors/quota/fair_share.h"
 
 namespace tessera::core {
@@ -10,14 +11,10 @@ namespace {
 
 bool policy_reclaims(const PlanContext& context, const PlanQueue& queue, const Workload& owner,
                      const Workload& borrower) {
-  using Whom = PreemptionPolicy::Whom;
   if (queue.is_kai)
     return (context.options->profile.kai_actions & config::kReclaim) != 0 &&
            borrower.is_preemptible();
-  const Whom whom = queue.preemption.within_cohort;
-  if (whom == Whom::kAny || whom == Whom::kNever) return whom == Whom::kAny;
-  if (owner.priority != borrower.priority) return owner.priority > borrower.priority;
-  return whom != Whom::kLowerPriority && owner.created < borrower.created;
+  return policy_allows(queue.preemption.within_cohort, owner, borrower);
 }
 
 /// Returns the queue of a gang whose policy lets it evict the borrower, or null.

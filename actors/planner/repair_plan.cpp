@@ -69,6 +69,7 @@ class RepairTurns {
   /// The gangs that can be completed go first, and may take the free nodes that others held.
   RepairPlan run(std::span<const Replace> asked) {
     for (const Replace& each : asked) {
+      if (each.terms) take_terms(each.gang, *each.terms);
       const Promise* old = promise_of(each.gang);
       if (old != nullptr && old->holds_free_nodes()) usage_.end_promise(each.gang);
     }
@@ -91,7 +92,18 @@ class RepairTurns {
   }
 
  private:
-  Admitted held(GangId gang) const { return context_.worlds->live().at(gang); }
+  Admitted held(GangId gang) const {
+    Admitted own = context_.worlds->live().at(gang);
+    if (const auto revised = with_terms_.find(gang); revised != with_terms_.end())
+      own.workload = revised->second;
+    return own;
+  }
+
+  void take_terms(GangId gang, const RepairTerms& terms) {
+    const auto revised = std::make_shared<Workload>(*held(gang).workload);
+    revised->status.repair = terms;
+    with_terms_[gang] = revised;
+  }
 
   const Promise* promise_of(GangId gang) const {
     if (context_.preemptions == nullptr || !context_.preemptions->promises.contains(gang))
@@ -223,14 +235,21 @@ class RepairTurns {
     const bool is_in_queue =
         queue != nullptr &&
         context_.definitions->directory.enter(*gang.workload).reason == Reason::kNone;
-    if (!is_in_queue || !preemptor().may_preempt(*queue)) return;
+    if (!is_in_queue) return;
     Admitted repaired = gang;
     const auto find_victims = [&](const Admitted& tried) {
       repaired = tried;
       return preempt_for_slots(context_, preemptor(), tried, search.workload(), *queue);
     };
-    std::optional<Preemption> found = find_victims(gang);
-    if (!found && terms.moves_whole) found = as_a_whole(gang, find_victims);
+    const auto find_for_slots_or_whole = [&] {
+      std::optional<Preemption> found = find_victims(gang);
+      return !found && terms.moves_whole ? as_a_whole(gang, find_victims) : found;
+    };
+    std::optional<Preemption> found;
+    if (preemptor().may_preempt(*queue)) found = find_for_slots_or_whole();
+    if (!found && !terms.without_failure && preemptor().may_displace(*gang.workload, *queue))
+      found =
+          preemptor().displacing(context_.options->profile.protected_gpus, find_for_slots_or_whole);
     failure.retry_at = preemptor().retry_at();
     if (!found) return;
     failure.will_preempt = !found->victims.empty() && terms.stage == Stage::kAwaitsPods;
@@ -285,6 +304,7 @@ class RepairTurns {
   const ExchangeAdmission& exchange_;
   ClusterUsage& usage_;
   std::optional<Preemptor> preemptor_;
+  std::map<GangId, std::shared_ptr<const Workload>> with_terms_;  // Replace::terms gives these.
   std::set<GangId> victims_;
   std::vector<Replacement> incomplete_;
   RepairPlan out_;

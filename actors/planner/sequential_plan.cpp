@@ -248,11 +248,18 @@ class SequentialPlan {
     return evaluate(window, at);
   }
 
+  bool may_displace(const WindowItem& item, const PlanQueue& queue) const {
+    return item.recovers && preemptor_.may_displace(*item.workload, queue);
+  }
+  bool may_evict(const WindowItem& item, const PlanQueue& queue) const {
+    return preemptor_.may_preempt(queue) || may_displace(item, queue);
+  }
+
   /// Before a gang preempts, it may take the free nodes that open slots of a lower priority hold.
-  Attempt place(const Workload& workload, const PlanQueue& queue,
+  Attempt place(const WindowItem& item, const Workload& workload, const PlanQueue& queue,
                 std::optional<YieldedNodes>& yielded) {
     Attempt attempt = context_->planner->evaluate(workload, queue, books(), context_->rule());
-    if (!attempt.placed && preemptor_.may_preempt(queue) && !preemptor_.is_forbidden(workload)) {
+    if (!attempt.placed && may_evict(item, queue) && !preemptor_.is_forbidden(workload)) {
       yielded.emplace(*context_, workload.priority);
       if (!yielded->empty())
         attempt = context_->planner->evaluate(workload, queue, books(), context_->rule());
@@ -267,7 +274,7 @@ class SequentialPlan {
     const std::int64_t start = context_->clock();
     const AsPlanned planned(*item.workload, *standing.queue, *context_);
     std::optional<YieldedNodes> yielded;
-    Attempt attempt = place(*planned, *standing.queue, yielded);
+    Attempt attempt = place(item, *planned, *standing.queue, yielded);
     ends_ = attempt.placed && only_refuses_;
     if (ends_) return false;
     if (attempt.placed && is_held_back(window, at, *planned, attempt)) return false;
@@ -279,8 +286,7 @@ class SequentialPlan {
       builder_.admit(window, at, std::move(attempt.pod_sets), 0, nanoseconds);
       return true;
     }
-    const bool preempts =
-        !attempt.placed && !attempt.invalid() && preemptor_.may_preempt(*standing.queue);
+    const bool preempts = !attempt.placed && !attempt.invalid() && may_evict(item, *standing.queue);
     std::shared_ptr<const Patience> patience;
     if (preempts) told.preemption = preempt(item, *planned, *standing.queue, patience);
     if (preempts && !told.preemption && !patience) told.detail = preemptor_.obstacle();
@@ -291,6 +297,7 @@ class SequentialPlan {
       refused.hope = {true, refused.hope.placements, hope_of_growth(*context_).flavors};
     refused.hope.lacked_quota = attempt.placed || lacks_unused_quota(attempt);
     refused.hope.is_provisional = preempts && preemptor_.spares_for_now();
+    refused.hope.displaces = preempts && may_displace(item, *standing.queue);
     told.reason = told.preemption  ? Reason::kPreempting
                   : attempt.placed ? Reason::kQuota
                                    : Reason::kNone;
@@ -359,14 +366,11 @@ class SequentialPlan {
                                                                std::max(limit - longest, kSecond)));
   }
 
-  /// It searches on the books as they will be when all victims so far are gone. A gang is not
-  /// evicted by the plan that admits it, so that plan ends first. If the gang has victims
-  /// but still waits for room, this sets `patience`.
-  std::shared_ptr<const Preemption> preempt(const WindowItem& item, const Workload& workload,
-                                            const PlanQueue& queue,
-                                            std::shared_ptr<const Patience>& patience) {
-    preemptor_.search_for(item.gang);
-    if (!preemptor_.could_make_room(workload, queue)) return nullptr;
+  /// It searches on the books as they will be when all victims so far are gone.
+  std::optional<Preemption> find_victims(const WindowItem& item, const Workload& workload,
+                                         const PlanQueue& queue) {
+    if (!preemptor_.may_preempt(queue) || !preemptor_.could_make_room(workload, queue))
+      return std::nullopt;
     std::optional<Preemption> found;
     const auto search = [&] {
       const Preemptor::Gone gone(preemptor_, workload, preemptor_.claimed());
@@ -379,7 +383,21 @@ class SequentialPlan {
         : backfill_->without_reserved(backfill_->borrower(item.order(), INT64_MAX), search);
     if (!found || (found->victims.empty() && preemptor_.claimed().empty()) ||
         !preemptor_.guarantee_fault(workload, queue, found->pod_sets).empty())
-      return nullptr;
+      return std::nullopt;
+    return found;
+  }
+
+  /// A gang is not evicted by the plan that admits it, so that plan ends first. If the gang has
+  /// victims but still waits for room, this sets `patience`.
+  std::shared_ptr<const Preemption> preempt(const WindowItem& item, const Workload& workload,
+                                            const PlanQueue& queue,
+                                            std::shared_ptr<const Patience>& patience) {
+    preemptor_.search_for(item.gang);
+    const auto search = [&] { return find_victims(item, workload, queue); };
+    std::optional<Preemption> found = search();
+    if (!found && may_displace(item, queue))
+      found = preemptor_.displacing(context_->options->profile.protected_gpus, search);
+    if (!found) return nullptr;
     ends_ = only_refuses_ || builder_.has_placed_any(found->victims) ||
             may_have_placed_borrower(queue, *found);
     patience = open_patience(*context_, item, *found);

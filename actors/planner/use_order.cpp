@@ -60,7 +60,8 @@ bool compete(const PlanContext& context, const Entrant& a, const Entrant& b) {
 }
 
 bool outranks(const PlanContext& context, const Entrant& gang, const Entrant& holder) {
-  if (!compete(context, gang, holder)) return plans_before(gang.order, holder.order);
+  if (!compete(context, gang, holder) || gang.order.recovers || holder.order.recovers)
+    return plans_before(gang.order, holder.order);
   if (gang.queue == holder.queue)
     return gang.order.workload->priority > holder.order.workload->priority &&
            (gang.lane == holder.lane || ranks_lanes_by_priority(context, *gang.queue));
@@ -125,7 +126,9 @@ UseOrder::Bid UseOrder::bid_of(std::uint32_t seat) const {
   } else if (ranks_lanes_by_priority(context_, *gang.queue)) {
     bid.priority = gang.order.workload->priority;
   }
-  return bid;
+  if (!gang.order.recovers) return bid;
+  // A recovering gang yields only to a higher priority in its own queue, and never to past use.
+  return {bid.entry, seat, false, account.local_queue == nullptr ? INT64_MAX : bid.priority, -1, 1};
 }
 
 bool UseOrder::loses(const Bid& a, const Bid& b) const {

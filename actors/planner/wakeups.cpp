@@ -88,7 +88,8 @@ class Wakeups {
     // Such a gang may become the holder of a reservation although it cannot start yet.
     const bool may_reserve = context_.options->profile.backfill && !sleeper.hope.reserves;
     if (!is_disturbed(sleeper, queue) && !sees_change(sleeper, may_reserve)) return false;
-    return may_reserve || sleeper.grows || !preemptor_.may_preempt(queue) ||
+    return may_reserve || sleeper.grows || sleeper.hope.displaces ||
+           !preemptor_.may_preempt(queue) ||
            preemptor_.could_make_room(*AsPlanned(workload, queue, context_), queue);
   }
 

@@ -45,8 +45,10 @@ class BestDomains {
     const topology::DomainRange leaves = leaves_below(need_.view->tree(), domain);
     for (const topology::CellId cell : need_.view->cells().subspan(leaves.begin, leaves.size())) {
       for (const Occupant& each : source_.occupants.on(cell)) {
-        if (each.queue == contest_.overlay->demand().queue &&
-            turns_.emplace(each.gang, turn_of(each)).second)
+        const bool may_be_candidate = evictable_.is_displacement
+                                          ? each.queue != Occupants::kNoQueue
+                                          : each.queue == contest_.overlay->demand().queue;
+        if (may_be_candidate && turns_.emplace(each.gang, turn_of(each)).second)
           contest_.only->push_back(&contest_.holders->at(each.gang));
       }
     }
@@ -79,10 +81,12 @@ std::optional<std::vector<const Holder*>> holders_of_best_domains(Contest contes
   const Demand& demand = overlay.demand();
   const bool evicts_only_own =
       evictable.queues.size() == 1 && evictable.queues[0].first == demand.queue;
-  if (!demand.need || !demand.need->level || !evicts_only_own ||
+  const bool ranks_all_alike = evicts_only_own || evictable.is_displacement;
+  std::size_t gangs = 0;
+  for (const auto& [queue, priority] : evictable.queues) gangs += contest.holders->of(queue).size();
+  if (!demand.need || !demand.need->level || !ranks_all_alike ||
       contest.victims == config::Victims::kFewest || !overlay.is_monotone() ||
-      !overlay.books().claims().all().empty() ||
-      !is_worth_counting_racks(*demand.need, contest.holders->of(demand.queue).size()) ||
+      !overlay.books().claims().all().empty() || !is_worth_counting_racks(*demand.need, gangs) ||
       !overlay.has_quota(true) || overlay.has_room())
     return std::nullopt;
   return BestDomains(std::move(contest), *demand.need, evictable, source).run(make);

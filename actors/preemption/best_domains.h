@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Narrows the search for victims to the domains that the preemptor would get first.
 //
-// It applies to a preemptor that needs one domain, has its quota, and evicts only from its own
-// queue. The candidates of other domains cannot help it, and would all be spared in the end. So
-// victims_as_kueue() gives the same answer for these gangs as for all.
+// It applies to a preemptor that needs one domain, has its quota, and either displaces or evicts
+// only from its own queue. The candidates of other domains cannot help it, and would all be spared
+// in the end. So victims_as_kueue() gives the same answer for these gangs as for all.
 #pragma once
 
 #include <functional>

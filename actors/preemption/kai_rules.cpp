@@ -80,13 +80,8 @@ class KaiRules final : public Rules {
   /// The nearest value at or above the victim's leaf, or for a reclaim its side of the tree.
   std::int64_t min_runtime(QuotaNode queue) const {
     const bool reclaims = terms_.action == config::kReclaim;
-    std::optional<QuotaNode> at = reclaims ? ledger().sides(own_, queue).second : queue;
-    for (; at; at = ledger().parent(*at)) {
-      const KaiQueueRecord& record = shares_.record(*at);
-      if (const auto& time = reclaims ? record.reclaim_min_runtime : record.preempt_min_runtime)
-        return *time;
-    }
-    return 0;
+    return kai_min_runtime(shares_, ledger(), reclaims ? ledger().sides(own_, queue).second : queue,
+                           terms_.action);
   }
 
   void add_queue(QuotaNode queue) {
@@ -117,6 +112,17 @@ class KaiRules final : public Rules {
 };
 
 }  // namespace
+
+std::int64_t kai_min_runtime(const KaiShares& shares, const Ledger& ledger, QuotaNode queue,
+                             config::KaiAction action) {
+  for (std::optional<QuotaNode> at = queue; at; at = ledger.parent(*at)) {
+    const KaiQueueRecord& record = shares.record(*at);
+    const auto& time =
+        action == config::kReclaim ? record.reclaim_min_runtime : record.preempt_min_runtime;
+    if (time) return *time;
+  }
+  return 0;
+}
 
 std::unique_ptr<Rules> kai_rules(const Contest& contest, KaiTerms terms) {
   return std::make_unique<KaiRules>(contest, std::move(terms));

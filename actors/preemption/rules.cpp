@@ -5,6 +5,13 @@
 
 namespace tessera::core {
 
+bool policy_allows(PreemptionPolicy::Whom whom, const Workload& gang, const Workload& victim) {
+  using Whom = PreemptionPolicy::Whom;
+  if (whom == Whom::kAny || whom == Whom::kNever) return whom == Whom::kAny;
+  if (gang.priority != victim.priority) return gang.priority > victim.priority;
+  return whom != Whom::kLowerPriority && gang.created < victim.created;
+}
+
 bool Rules::take_until_fit(bool borrows) {
   return std::any_of(candidates_.begin(), candidates_.end(), [&](Candidate& each) {
     if (!allows(each, borrows)) return false;
@@ -27,24 +34,14 @@ void Rules::add_candidates(QuotaNode queue, PreemptionPolicy::Whom whom, std::ui
   using Whom = PreemptionPolicy::Whom;
   const PlanQueue* own = contest_.definitions->queue_of_node[static_cast<std::size_t>(queue)];
   if (whom == Whom::kNever || own == nullptr || own->inactive != Reason::kNone) return;
-  const Demand& asked = demand();
-  const Workload& preemptor = *asked.workload;
-  const auto holds_room = [&](const Holder& holder) {
-    const auto& pods = holder.held->pods;
-    return std::any_of(pods.begin(), pods.end(), [&](const Held::Pods& part) {
-      return asked.view->leaf_of(part.cell) != UINT32_MAX;
-    });
-  };
+  const Workload& preemptor = *demand().workload;
   // It returns false if no later gang can be a candidate.
   const auto consider = [&](const Holder& holder) {
     if (whom != Whom::kAny && holder.priority >= preemptor.priority) {
       if (whom == Whom::kLowerPriority || holder.priority > preemptor.priority) return false;
       if (holder.admitted.workload->created <= preemptor.created) return true;
     }
-    if (std::find_first_of(holder.columns.begin(), holder.columns.end(), asked.contested.begin(),
-                           asked.contested.end()) != holder.columns.end() ||
-        (contest_.by_room && holds_room(holder)))
-      add_candidate(holder, list);
+    if (is_in_the_way(holder)) add_candidate(holder, list);
     return true;
   };
   if (contest_.only) {
@@ -56,6 +53,17 @@ void Rules::add_candidates(QuotaNode queue, PreemptionPolicy::Whom whom, std::ui
   for (const Holder& each : contest_.holders->of(queue)) {
     if (!consider(each)) return;
   }
+}
+
+bool Rules::is_in_the_way(const Holder& holder) const {
+  const Demand& asked = demand();
+  const auto is_on_its_nodes = [&](const Held::Pods& part) {
+    return asked.view->leaf_of(part.cell) != UINT32_MAX;
+  };
+  return std::find_first_of(holder.columns.begin(), holder.columns.end(), asked.contested.begin(),
+                            asked.contested.end()) != holder.columns.end() ||
+         (contest_.by_room &&
+          std::any_of(holder.held->pods.begin(), holder.held->pods.end(), is_on_its_nodes));
 }
 
 void Rules::add_candidate(const Holder& holder, std::uint8_t list) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Rules: whom the policies of the queues let one preemptor evict. There are Kueue's classical
-// rules, its rules of fair sharing, and those of KAI's actions (docs/guide/preemption.md).
+// rules, its rules of fair sharing, and those of KAI's actions (docs/guide/preemption.md). The
+// rules of displacement are in displacement.h.
 #pragma once
 
 #include <map>
@@ -64,6 +65,8 @@ class Rules {
   /// Adds the gangs of an active queue that Kueue's policy allows.
   void add_candidates(QuotaNode queue, PreemptionPolicy::Whom whom, std::uint8_t list);
   void add_candidate(const Holder& holder, std::uint8_t list);
+  /// Returns true if the gang uses contested quota, or room that counts by Contest::by_room.
+  bool is_in_the_way(const Holder& holder) const;
   /// The order is by rank, then by time at risk, and then that of Holder.
   void sort_candidates();
   static bool goes_before(const Candidate& a, const Candidate& b);
@@ -75,6 +78,9 @@ class Rules {
   std::vector<Candidate> candidates_;
   std::vector<bool> attempts_{true};
 };
+
+/// Returns true if a policy with this value lets the gang evict the victim.
+bool policy_allows(PreemptionPolicy::Whom whom, const Workload& gang, const Workload& victim);
 
 std::unique_ptr<Rules> classical_rules(const Contest& contest, const PreemptionPolicy& policy);
 /// All outlive the rules.
@@ -91,5 +97,9 @@ struct KaiTerms {
   std::int64_t* retry_at = nullptr;
 };
 std::unique_ptr<Rules> kai_rules(const Contest& contest, KaiTerms terms);
+
+/// Returns the nearest minimum run time against that action, at or above a KAI Queue, or 0.
+std::int64_t kai_min_runtime(const KaiShares& shares, const Ledger& ledger, QuotaNode queue,
+                             config::KaiAction action);
 
 }  // namespace tessera::core

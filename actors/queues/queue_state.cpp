@@ -43,14 +43,16 @@ void Wake::add_room(const std::vector<FlavorId>& freed) {
 
 bool plans_before(const QueueOrder& a, const QueueOrder& b) {
   const Workload &x = *a.workload, &y = *b.workload;
-  return std::tie(y.priority, a.grows, a.due, a.since, x.uid, x.namespace_name, x.name) <
-         std::tie(x.priority, b.grows, b.due, b.since, y.uid, y.namespace_name, y.name);
+  return std::tie(y.priority, b.recovers, a.grows, a.due, a.since, x.uid, x.namespace_name,
+                  x.name) <
+         std::tie(x.priority, a.recovers, b.grows, b.due, b.since, y.uid, y.namespace_name, y.name);
 }
 
 bool QueueState::Before::operator()(const Row* a, const Row* b) const {
   if (a->waiting.lane != b->waiting.lane) return a->waiting.lane < b->waiting.lane;
   if (a->sticky != b->sticky) return a->sticky;
   if (a->priority != b->priority) return a->priority > b->priority;
+  if (a->recovers != b->recovers) return a->recovers;
   if (a->grows != b->grows) return b->grows;
   if (a->due != b->due) return a->due < b->due;
   if (a->since != b->since) return a->since < b->since;
@@ -93,6 +95,7 @@ Window QueueState::step(const QueueStep& step) {
 std::string QueueState::shape_text(const Waiting& waiting) const {
   // No other shape begins like this: they begin with a priority or with the length of a name.
   if (waiting.grows) return "grows " + core::text(waiting.gang);
+  if (waiting.recovers) return "recovers " + core::text(waiting.gang);
   const Workload& workload = *waiting.workload;
   // The first row of a shape is to be the first that is due.
   if (waiting.due != INT64_MIN)
@@ -117,6 +120,7 @@ void QueueState::submit(const Waiting& waiting, std::int64_t now, bool alone) {
   row.priority = waiting.workload->priority;
   row.since = waiting.order().since;
   row.grows = waiting.grows;
+  row.recovers = waiting.recovers;
   if (!strict()) row.due = waiting.due;
   row.sticky = waiting.is_holder && !strict();
   if (waiting.lane > 0) ++lanes_[waiting.lane];
@@ -219,7 +223,7 @@ QueueState::Row& QueueState::begin_to_grow(Row& row) {
   Waiting waiting = row.waiting;
   waiting.not_before = INT64_MIN;
   waiting.grows = true;
-  waiting.is_holder = false;
+  waiting.is_holder = waiting.recovers = false;
   remove(waiting.gang);
   submit(waiting, INT64_MIN);
   return rows_.at(waiting.gang);

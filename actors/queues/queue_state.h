@@ -58,7 +58,7 @@ class QueueState {
     std::int64_t due = INT64_MIN;          // of QueueOrder; a StrictFIFO queue keeps its own order
     std::uint64_t held_back = 0;           // it waits for a reservation if this is held_back_
     Shape* shape = nullptr;
-    bool grows = false;    // of QueueOrder
+    bool grows = false, recovers = false;  // of QueueOrder
     bool sticky = false;   // it has evicted others or is a holder, and comes first in its lane
     bool aside = false;    // inadmissible by itself, or in back-off
     bool blocked = false;  // the head of a StrictFIFO queue, which cannot be planned

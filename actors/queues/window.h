@@ -21,14 +21,15 @@
 
 namespace tessera::core {
 
-/// The order of planning: priority descending, those that hold nothing yet before
-/// those that grow, due time, time, uid, namespace, name. `since`: queue-order time, which an
-/// eviction may move behind Workload::created.
+/// The order of planning: priority descending, those that recover, those that hold nothing yet
+/// before those that grow, due time, time, uid, namespace, name. `since`: queue-order time, which
+/// an eviction may move behind Workload::created.
 struct QueueOrder {
   std::int64_t since;
   const Workload* workload;
   bool grows = false;
   std::int64_t due = INT64_MIN;  // without backfill, all have this
+  bool recovers = false;         // It has the protected size, and waits because it has lost a node.
 };
 bool plans_before(const QueueOrder& a, const QueueOrder& b);
 
@@ -46,9 +47,10 @@ struct Waiting {
   std::uint32_t lane = 0;
   bool competes = false;   // Past use decides when it has its turn.
   bool is_holder = false;  // It has a reservation that a fair order must not take from it.
+  bool recovers = false;   // QueueOrder describes this.
 
   QueueOrder order() const {
-    return {evicted_at.value_or(workload->created), workload.get(), grows, due};
+    return {evicted_at.value_or(workload->created), workload.get(), grows, due, recovers};
   }
 };
 
@@ -66,6 +68,7 @@ struct Hope {
   bool is_provisional = false;
   /// It was refused for quota, so free quota changes its reason even if it still cannot start.
   bool lacked_quota = false;
+  bool displaces = false;  // It may evict more gangs than the policy of its queue allows.
 };
 
 struct SleeperId {
@@ -105,12 +108,13 @@ struct WindowItem {
   std::int64_t queued_since = 0;                // as of Waiting
   std::uint32_t lane = 0;                       // as of Waiting
   bool competes = false, is_holder = false;     // as of Waiting
+  bool recovers = false;                        // as of Waiting
   bool hides_more = false;  // Its lane has further active gangs, which the window does not show.
 
   bool may_reserve(std::int64_t now) const { return competes || due <= now; }
 
   QueueOrder order() const {
-    return {evicted_at.value_or(workload->created), workload.get(), grows, due};
+    return {evicted_at.value_or(workload->created), workload.get(), grows, due, recovers};
   }
 };
 
@@ -125,7 +129,8 @@ inline WindowItem item_of(const Waiting& gang) {
           gang.queued_since,
           gang.lane,
           gang.competes,
-          gang.is_holder};
+          gang.is_holder,
+          gang.recovers};
 }
 
 /// A refused gang that may become the holder of a reservation.

@@ -141,6 +141,9 @@ class Inquiry {
     input.tells_errors = flags_.run.verbose || !input.request.empty() || !input.cluster.empty();
     session_ = open_session(flags_.run, input, messages_, exit_);
     read_past_use();
+    for (core::Workload& each : session_.input->inventory.workloads) {
+      if (const RecordedGang* gang = gangs.of(each)) each.status.lost_node = gang->lost_node;
+    }
     const auto workload = find_explained(inventory(), name_, namespace_name_);
     tell_own_faults(workload ? inventory().workloads[*workload].origin.name
                              : name_.substr(name_.find('/') + 1));

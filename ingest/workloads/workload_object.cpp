@@ -318,6 +318,7 @@ void WorkloadReader::read() {
   read_workload_status(context_, header_, context_.map(header_, root_, "status", ""), workload_);
   if (header_.annotation(annotation::kScheduled) == core::kKueuesWorkload)
     workload_.status.protection = core::Protection::kFull;
+  workload_.is_delegated = header_.annotation(annotation::kScheduled) == core::kDelegatedWorkload;
   RuleCheck(context_, header_, errors_before).run(workload_rules, root_);
   // With a fault it is kept for what it holds: its nodes must not read as empty.
   const bool broken = header_.faulty || context_.error_count() != errors_before;

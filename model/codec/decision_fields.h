@@ -110,7 +110,7 @@ inline constexpr auto kFields<Admitted> = fields<Admitted>(
     field("grows", &Admitted::grows), field("waitsForChecks", &Admitted::waits_for_checks));
 
 template <>
-inline constexpr std::array<std::string_view, 7> kNames<PreemptionReason> = kPreemptionReasons;
+inline constexpr auto kNames<PreemptionReason> = kPreemptionReasons;
 
 template <>
 inline constexpr auto kFields<Victim> = fields<Victim>(field("already", &Victim::already),

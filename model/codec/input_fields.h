@@ -52,7 +52,9 @@ inline constexpr auto kFields<Unready> = fields<Unready>(field("gang", &Unready:
                                                          field("since", &Unready::since));
 template <>
 inline constexpr auto kFields<Replace> = fields<Replace>(field("gang", &Replace::gang),
-                                                         field("hosts", &Replace::hosts));
+                                                         field("hosts", &Replace::hosts),
+                                                         field("slots", &Replace::slots),
+                                                         field("terms", &Replace::terms));
 template <>
 inline constexpr auto kFields<Submit> = fields<Submit>(field("gang", &Submit::gang),
                                                        field("holds", &Submit::holds),

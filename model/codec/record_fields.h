@@ -91,6 +91,7 @@ inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
     field("expired", &WorkloadState::expired), field("facts", &WorkloadState::facts),
     field("generation", &WorkloadState::generation, 1), field("given", &WorkloadState::given),
     field("growthReason", &WorkloadState::growth_reason),
+    field("lostNode", &WorkloadState::lost_node),
     field("lostSince", &WorkloadState::lost_since, INT64_MIN),
     field("managed", &WorkloadState::managed), field("message", &WorkloadState::message),
     field("moves", &WorkloadState::moves), field("ofPods", &WorkloadState::of_pods),
@@ -109,21 +110,22 @@ inline constexpr auto kFields<WorkloadState> = fields<WorkloadState>(
     field("unreadySince", &WorkloadState::unready_since, INT64_MIN),
     field("version", &WorkloadState::version), field("workload", &WorkloadState::workload));
 template <>
-inline constexpr std::array<std::string_view, 10> kNames<GangOrder::What> = {
-    "Adopt",        "Evict",  "Stopped", "Activate", "Deactivate",
-    "AvoidNothing", "Report", "Revise",  "Cancel",   "Started"};
-static_assert(kNames<GangOrder::What>.size() == values_up_to(GangOrder::What::kStarted));
+inline constexpr std::array<std::string_view, 11> kNames<GangOrder::What> = {
+    "Adopt",  "Evict",  "Stopped", "Activate", "Deactivate", "AvoidNothing",
+    "Report", "Revise", "Cancel",  "Started",  "Recovered"};
+static_assert(kNames<GangOrder::What>.size() == values_up_to(GangOrder::What::kRecovered));
 template <>
 inline constexpr auto kFields<GangOrder> = fields<GangOrder>(
     field("active", &GangOrder::active, true), field("admission", &GangOrder::admission),
     field("admissions", &GangOrder::admissions),
     field("admittedAt", &GangOrder::admitted_at, INT64_MIN), field("avoid", &GangOrder::avoid),
     field("evicting", &GangOrder::evicting), field("facts", &GangOrder::facts),
-    field("promise", &GangOrder::promise), field("reason", &GangOrder::reason),
-    field("requeueAt", &GangOrder::requeue_at, INT64_MIN), field("requeues", &GangOrder::requeues),
-    field("shed", &GangOrder::shed), field("started", &GangOrder::started),
-    field("terms", &GangOrder::terms), field("uid", &GangOrder::uid), field("use", &GangOrder::use),
-    field("what", &GangOrder::what), field("workload", &GangOrder::workload));
+    field("lostNode", &GangOrder::lost_node), field("promise", &GangOrder::promise),
+    field("reason", &GangOrder::reason), field("requeueAt", &GangOrder::requeue_at, INT64_MIN),
+    field("requeues", &GangOrder::requeues), field("shed", &GangOrder::shed),
+    field("started", &GangOrder::started), field("terms", &GangOrder::terms),
+    field("uid", &GangOrder::uid), field("use", &GangOrder::use), field("what", &GangOrder::what),
+    field("workload", &GangOrder::workload));
 template <>
 inline constexpr auto kFields<StoredObject> = fields<StoredObject>(
     field("anew", &StoredObject::anew), field("apiVersion", &StoredObject::api_version),

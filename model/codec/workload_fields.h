@@ -157,10 +157,10 @@ inline constexpr std::array<std::string_view, 5> kNames<RepairTerms::Stage> = {
 static_assert(kNames<RepairTerms::Stage>.size() == values_up_to(RepairTerms::Stage::kOverdue));
 
 template <>
-inline constexpr auto kFields<RepairTerms> =
-    fields<RepairTerms>(field("independent", &RepairTerms::independent), Retired{R"("maxWait":)"},
-                        field("movesWhole", &RepairTerms::moves_whole), Retired{R"("since":)"},
-                        field("stage", &RepairTerms::stage));
+inline constexpr auto kFields<RepairTerms> = fields<RepairTerms>(
+    field("independent", &RepairTerms::independent), Retired{R"("maxWait":)"},
+    field("movesWhole", &RepairTerms::moves_whole), Retired{R"("since":)"},
+    field("stage", &RepairTerms::stage), field("withoutFailure", &RepairTerms::without_failure));
 
 template <>
 inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
@@ -171,6 +171,7 @@ inline constexpr auto kFields<WorkloadStatus> = fields<WorkloadStatus>(
     field("checks", &WorkloadStatus::checks), field("conditions", &WorkloadStatus::conditions),
     field("evicted", &WorkloadStatus::evicted), field("finished", &WorkloadStatus::finished),
     field("limitIsEnforced", &WorkloadStatus::limit_is_enforced),
+    field("lostNode", &WorkloadStatus::lost_node),
     field("lostSince", &WorkloadStatus::lost_since, INT64_MIN),
     field("podsReady", &WorkloadStatus::pods_ready), field("promise", &WorkloadStatus::promise),
     field("protection", &WorkloadStatus::protection),
@@ -198,10 +199,10 @@ inline constexpr auto kFields<Workload> = fields<Workload>(
     field("gang", &Workload::gang),
     field("graceSeconds", &Workload::grace_seconds, kUsualGraceSeconds),
     field("heldBy", &Workload::held_by), field("heldByTemplate", &Workload::held_by_template),
-    field("invalid", &Workload::invalid), field("isService", &Workload::is_service),
-    field("jobUid", &Workload::job_uid), left_out(&Workload::jobs),
-    field("keepsSurplus", &Workload::keeps_surplus), field("limit", &Workload::limit),
-    field("made", &Workload::made, INT64_MIN),
+    field("invalid", &Workload::invalid), field("isDelegated", &Workload::is_delegated),
+    field("isService", &Workload::is_service), field("jobUid", &Workload::job_uid),
+    left_out(&Workload::jobs), field("keepsSurplus", &Workload::keeps_surplus),
+    field("limit", &Workload::limit), field("made", &Workload::made, INT64_MIN),
     field("maxPatience", &Workload::max_patience, INT64_MAX), field("name", &Workload::name),
     field("namespace", &Workload::namespace_name),
     field("neverPreempts", &Workload::never_preempts),

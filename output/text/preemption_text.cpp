@@ -62,7 +62,9 @@ std::string awaited_text(core::Promise promise, const std::string& namespace_nam
 }
 
 std::string evicted_text(const std::string& origin, core::PreemptionReason reason) {
-  return "evicted for " + origin + " (" + std::string(core::preemption_name(reason)) + ")";
+  const bool is_displaced = reason == core::PreemptionReason::kRepair;
+  return "evicted for " + origin + (is_displaced ? ", which has lost a node (" : " (") +
+         std::string(core::preemption_name(reason)) + ")";
 }
 
 std::string victim_lines(const core::ClusterView& cluster,
@@ -89,7 +91,8 @@ std::string kueue_eviction_text(const core::ClusterView& cluster, const core::Ev
                                   "Fair Sharing within the cohort",
                                   "prioritization in the Queue",
                                   "reclamation between Queues",
-                                  "consolidation"};
+                                  "consolidation",
+                                  "the repair of a workload that has lost a node"};
   const core::Workload& by = cluster.workload(eviction.by);
   const auto or_unknown = [](const std::string& id) { return id.empty() ? "UNKNOWN" : id; };
   return "Preempted to accommodate a workload (UID: " + or_unknown(by.uid) +

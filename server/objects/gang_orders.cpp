@@ -27,6 +27,7 @@ void restore_terms(const core::AdmittedTerms& terms, const core::Admission& held
 void adopt_record(const core::GangOrder& order, core::WorkloadState& gang, std::int64_t now) {
   gang.avoid = order.avoid;
   gang.deactivated = !order.active;
+  gang.lost_node = order.lost_node && order.active;
   gang.requeues = order.requeues;
   gang.requeue_at = order.requeue_at;
   if (order.admission) release(gang, now);
@@ -124,12 +125,16 @@ void follow_order(const core::GangOrder& order, core::WorkloadState& gang, std::
     case OrderKind::kActivate:
     case OrderKind::kDeactivate:
       gang.deactivated = order.what == OrderKind::kDeactivate;
+      gang.lost_node = false;
       gang.requeues = 0;
       gang.requeue_at = INT64_MIN;
       return;
     case OrderKind::kEvict:
     case OrderKind::kAvoidNothing:
       gang.avoid = order.avoid;
+      return;
+    case OrderKind::kRecovered:
+      gang.lost_node = false;
       return;
     case OrderKind::kStarted:
     case OrderKind::kReport:

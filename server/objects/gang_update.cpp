@@ -214,6 +214,28 @@ void start_afresh(core::WorkloadState& gang, const core::Workload& asked, Cause 
   gang.requeue_at = INT64_MIN;
 }
 
+/// The pods of a PodGroup come and go, so only its minimum shows how large its user wants it.
+bool is_enlarged(const core::Workload& old, const core::Workload& asked) {
+  if (!asked.is_made_of_pods()) return asked.total_gpus() > old.total_gpus();
+  const auto minimum = [](const core::Workload& each) {
+    std::int64_t pods = 0;
+    for (const solver::GangGroup& group : each.gang.groups)
+      pods = topology::saturating_add(pods, group.min_pods);
+    return pods;
+  };
+  return minimum(asked) > minimum(old);
+}
+
+/// Tessera suspends a job only while it evicts the gang, so any other suspension is a user's.
+void end_recovery_of_changed_job(core::WorkloadState& gang, const core::Workload* old,
+                                 bool toggled) {
+  if (!gang.lost_node || old == nullptr) return;
+  const bool was_suspended = toggled && gang.suspended && !gang.evicting;
+  if (was_suspended || !gang.workload->active || gang.finished() ||
+      is_enlarged(*old, *gang.workload))
+    gang.lost_node = false;
+}
+
 /// The connector has counted the finished pods for the old size, so the gang might preempt for pods
 /// that will never exist. The connector's next report ends the hold.
 void hold_until_recounted(core::WorkloadState& gang) {
@@ -284,6 +306,7 @@ bool update_gang(core::WorkloadState& gang, Linked::Gang read, Cause cause, std:
   if (asks_anew) start_afresh(gang, workload, cause);
   if (asks_anew || (old && old->priority != workload.priority)) ++gang.generation;
   gang.workload = std::make_shared<core::Workload>(std::move(workload));
+  end_recovery_of_changed_job(gang, old.get(), toggled);
   if (gang.promise && gang.promise->grows && old->total_pods() != gang.workload->total_pods())
     gang.promise = nullptr;
   if (has_slots && old && old->total_pods() < gang.workload->total_pods())
@@ -330,6 +353,7 @@ core::Workload engine_workload(const core::WorkloadState& gang) {
   status.requeues = std::max(status.requeues, gang.requeues);
   status.requeue_at = std::max(status.requeue_at, gang.requeue_at);
   status.promise = gang.promise;
+  status.lost_node = gang.lost_node;
   if (gang.admissions > 0 || gang.managed) status.queued_since = gang.queued_since();
   status.protection = std::max(status.protection, gang.facts.protection);
   status.suspect_nodes = gang.facts.suspect_nodes;

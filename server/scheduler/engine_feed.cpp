@@ -405,6 +405,8 @@ void EngineFeed::take(const core::CycleRecord& record, std::int64_t now) {
     gang.eviction.reset();
     gang.preempted.reset();
     gang.avoid.clear();
+    // In a cluster, the admission may still be withdrawn, so the connector says when a pod runs.
+    gang.lost_node = gang.lost_node && gang.managed;
     if (gang.managed) gang.facts.admitted_limit = gang.workload->limit;
     // This saves the connector a report before it releases the pods.
     if (gang.admission->pods() >= gang.workload->total_pods()) gang.facts.never_preempts = false;
@@ -442,6 +444,7 @@ void EngineFeed::take(const core::LifeChange& change, std::int64_t now) {
   if (change.kind == kStarted) gang.started = true;
   if (change.kind == kSuspended && gang.workload->active) gang.deactivated = true;
   if (change.kind == kSuspended || change.kind == kSpared) gang.promise = nullptr;
+  if (change.kind == kSuspended) gang.lost_node = false;
   if (change.kind == kShrunk) gang.shed = nullptr;
   if (change.kind == kShrunk) gang.preempted.reset();
   if (change.kind == kShrunk || change.kind == kEvicting) gang.stopped = false;
@@ -450,6 +453,8 @@ void EngineFeed::take(const core::LifeChange& change, std::int64_t now) {
   gang.evicting = true;
   gang.eviction = change.reason;
   gang.eviction_began = now;
+  gang.lost_node = (gang.lost_node && gang.managed) ||
+                   core::is_loss_of_node(change.reason, *gang.workload, gang.facts.repair);
   gang.requeues = change.requeues + (change.reason == core::EvictionReason::kBindTimeout ? 1 : 0);
   gang.requeue_at = change.requeue_at;
   if (orders_by_eviction_ && change.reason == core::EvictionReason::kPodsReadyTimeout)

@@ -32,7 +32,10 @@ std::vector<LifeEvent> life_events(const live::GangPtr& before, const live::Gang
                                                            : core::EvictionReason::kRequested);
     evicted->version = seq;
     events.push_back({2 * seq, kEvict, std::move(evicted)});
-    if (after->preempted) events.back().preemptor = after->preempted->workload;
+    if (after->preempted) {
+      events.back().preemptor = after->preempted->workload;
+      events.back().is_displaced = after->preempted->reason == core::PreemptionReason::kRepair;
+    }
   }
   if (may_run(after) && (!keeps || admitted)) {
     const std::int64_t waited = before && !before->admission ? after->since - before->since : 0;

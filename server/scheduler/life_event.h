@@ -22,6 +22,7 @@ struct LifeEvent {
   std::int64_t waited = 0;     // kAdmit: nanoseconds, never below 0
   bool adopted = false;        // kAdmit: an earlier leader has admitted it
   std::string preemptor = {};  // kEvict: the key of the gang that it is evicted for, if any
+  bool is_displaced = false;   // kEvict: that gang has lost a node
 
   std::string_view name() const;
   /// False: the receiver of effects does not hear of it.

@@ -12,6 +12,7 @@
 #include <mutex>
 
 #include "output/text/topology_census.h"
+#include "server/service/stall_meter.h"
 
 namespace tessera::server {
 namespace {
@@ -115,6 +116,7 @@ struct Metrics::State {
     std::string label;
     prometheus::Counter* admitted;
     prometheus::Histogram* waits;
+    prometheus::Counter *displaced, *stalled;
   };
 
   /// Without queues, users choose the names. So only the first ones get series of their own.
@@ -125,7 +127,18 @@ struct Metrics::State {
     const std::string label = queues.size() < kMostQueues ? name : "(other)";
     const std::vector<double> buckets{0.01, 0.1, 1, 10, 60, 300, 900, 3600, 14400, 86400};
     return queues[label] = {label, &admitted.Add({{"queue", label}}),
-                            &waits.Add({{"queue", label}}, buckets)};
+                            &waits.Add({{"queue", label}}, buckets),
+                            &displaced.Add({{"queue", label}}), &stalled.Add({{"queue", label}})};
+  }
+
+  /// Only the leader counts, so that sums over replicas are right.
+  void count_stalls(std::int64_t now) {
+    std::unique_lock lock(mutex);
+    const std::map<std::string, double> by_queue = stalls.take(now);
+    lock.unlock();
+    if (role != ClusterRole::kLeader) return;
+    for (const auto& [name, gpu_seconds] : by_queue)
+      queue(shown_queue(name)).stalled->Increment(gpu_seconds);
   }
 
   void add_sources(Registry& scrape) {
@@ -154,6 +167,12 @@ struct Metrics::State {
   &evicted = family(prometheus::BuildCounter(), registry, "evicted_workloads_total", "Evictions."),
   &effects =
       family(prometheus::BuildCounter(), registry, "effect_posts_total", "POSTs of effects.");
+  prometheus::Family<prometheus::Counter>& displaced =
+      family(prometheus::BuildCounter(), registry, "displaced_workloads_total",
+             "Evictions for a gang that has lost a node.");
+  prometheus::Family<prometheus::Counter>& stalled =
+      family(prometheus::BuildCounter(), registry, "stalled_gpu_seconds_total",
+             "The GPU time for which gangs have stood still because they lost a node.");
   prometheus::Family<prometheus::Histogram>& waits =
       family(prometheus::BuildHistogram(), registry, "admission_wait_seconds",
              "Time in the queue before an admission.");
@@ -178,6 +197,7 @@ struct Metrics::State {
       family(prometheus::BuildGauge(), registry, "kubernetes_leader", "1 if this replica leads.");
   std::mutex mutex;
   std::map<std::string, Queue> queues;
+  StallMeter stalls;
   std::map<std::string, std::int64_t> watch_ages;
   std::set<std::string> unavailable;
   std::atomic<ClusterRole> role = ClusterRole::kNone;
@@ -199,10 +219,16 @@ void Metrics::count(const LifeEvent& event) {
     state_->evicted
         .Add({{"queue", queue.label}, {"reason", core::eviction_name(*event.gang->eviction)}})
         .Increment();
+    if (event.is_displaced) queue.displaced->Increment();
     return;
   }
   queue.admitted->Increment();
   queue.waits->Observe(seconds(event.waited));
+}
+
+void Metrics::note_gang(const live::GangPtr& before, const live::GangPtr& after, std::int64_t now) {
+  const std::lock_guard lock(state_->mutex);
+  state_->stalls.note(before, after, now);
 }
 
 void Metrics::count_work(const core::EngineCounters& before, const core::EngineCounters& now) {
@@ -250,6 +276,7 @@ std::string Metrics::text(const Gauges& gauges) const {
   for (const auto& [name, usage] : gauges.queues) {
     if (!name.empty()) state_->queue(name);
   }
+  state_->count_stalls(gauges.now);
   Registry now;
   if (state_->role != ClusterRole::kStandby) {
     add_queues(gauges.queues, now);

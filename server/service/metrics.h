@@ -29,6 +29,7 @@ class Metrics {
     bool per_domain = false, writable = true, reloaded = true;
     std::map<std::string, std::int64_t> mailboxes;  // by actor
     std::vector<core::AccountShare> accounts = {};
+    std::int64_t now = 0;  // This is on the clock of note_gang().
   };
 
   explicit Metrics(std::string version);
@@ -36,6 +37,8 @@ class Metrics {
 
   void time(Timed what, std::int64_t nanoseconds);
   void count(const LifeEvent& event);
+  /// Follows a gang of a cluster, as StallMeter::note() does.
+  void note_gang(const live::GangPtr& before, const live::GangPtr& after, std::int64_t now);
   /// Counts what one engine has done between two readings.
   void count_work(const core::EngineCounters& before, const core::EngineCounters& now);
   void count_effect(bool acknowledged);

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "actors/planner/sharing.h"
+#include "actors/preemption/displacement.h"
 #include "server/http/clocks.h"
 #include "server/service/committer.h"
 #include "server/service/decision_log.h"
@@ -101,9 +102,11 @@ class Service::State : public Committer::Listener {
       metrics_.count(event);
       decisions_.add(event, committed_at_);
     }
+    for (const auto& [before, after] : commit.gangs)
+      metrics_.note_gang(before, after, committed_at_);
     for (const auto& [gang, warning] : commit.split_domains)
       write_log(LogLevel::kWarning, gang->workload->key() + ": " + warning);
-    if (commit.basis) warn_of_sharing(*commit.basis);
+    if (commit.basis) warn_of_settings(*commit.basis);
     if (commit.tells_events) effects_.deliver(std::move(commit.events));
     if (commit.basis && !commit.tells_events) effects_.forget();
     if (options_.on_commit) options_.on_commit(commit);
@@ -123,12 +126,16 @@ class Service::State : public Committer::Listener {
   }
 
  private:
-  void warn_of_sharing(const Basis& basis) {
-    const std::set<std::string> logged = std::exchange(sharing_warnings_, {});
-    for (const std::string& each :
-         core::sharing_warnings(*basis.definitions, basis.settings->fair_use)) {
+  void warn_of_settings(const Basis& basis) {
+    const std::set<std::string> logged = std::exchange(setting_warnings_, {});
+    std::vector<std::string> all =
+        core::sharing_warnings(*basis.definitions, basis.settings->fair_use);
+    if (const config::Profile* profile = basis.settings->find_profile(basis.setup.profile))
+      all.push_back(core::displacement_warning(*basis.definitions, profile->protected_gpus));
+    std::erase(all, "");
+    for (const std::string& each : all) {
       if (!logged.contains(each)) write_log(LogLevel::kWarning, each);
-      sharing_warnings_.insert(each);
+      setting_warnings_.insert(each);
     }
   }
 
@@ -315,6 +322,7 @@ class Service::State : public Committer::Listener {
                             {"journal", journal_actor_.depth()},
                             {"survey", surveys_.actor().depth()}}};
     gauges.accounts = core::shares_at(*catalogue_.use(), clock_.now());
+    gauges.now = steady_nanoseconds();
     return metrics_.text(gauges);
   }
 
@@ -340,7 +348,7 @@ class Service::State : public Committer::Listener {
 
   // Of the journal.
   std::optional<Committer> committer_;
-  std::set<std::string> sharing_warnings_;
+  std::set<std::string> setting_warnings_;
   DecisionLog decisions_{[](const std::string& line) { write_log(LogLevel::kInfo, line); }};
   bool commit_open_ = false, crowded_ = false, compacts_ = false, finished_ = false;
   std::int64_t committed_at_ = 0;  // when the last commit began

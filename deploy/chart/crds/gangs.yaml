@@ -60,6 +60,12 @@ spec:
               racks:
                 description: The number of racks that the admission uses.
                 type: integer
+              lostNode:
+                description: The gang was evicted because a node was broken, and has not run since.
+                type: boolean
+              recovering:
+                description: The gang has lost a node and has at least replacement.protectedGpus GPUs, so it goes first and may evict smaller gangs.
+                type: boolean
               restarts:
                 description: The time that the admitted gang has spent without a running pod. Its restarts share one replacement.maxWait.
                 type: object

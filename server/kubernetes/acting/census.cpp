@@ -4,8 +4,10 @@
 #include <numeric>
 #include <set>
 
+#include "actors/capacity/cluster.h"
 #include "actors/gangs/gang_rules.h"
 #include "ingest/kinds/registry.h"
+#include "topology/nodes/locks.h"
 
 namespace tessera::kubernetes {
 namespace {
@@ -56,17 +58,49 @@ core::RepairTerms::Stage stage_of_preemption(const SlotTracker& slots, const Cen
   return pods.seated == pods.slots || creates_rest_later ? kPreempts : kAwaitsPods;
 }
 
-/// Returns true if the slot is open because its pod asks for more, or for other nodes. A slot
-/// without a charge is that of a rank that had finished.
+/// A slot without a charge is that of a rank that had finished.
+bool has_larger_pod(const core::Slot& slot) {
+  return !slot.charged->request.empty() &&
+         core::exceeds(slot.wanted->request, slot.charged->request);
+}
+
+/// Returns true if the slot is open because its pod asks for more, or for other nodes.
 bool has_changed_pod(const core::Slot& slot, const core::GangView& view) {
   if (!slot.wanted || slot.charged->request.empty()) return false;
-  if (core::exceeds(slot.wanted->request, slot.charged->request)) return true;
+  if (has_larger_pod(slot)) return true;
   const topology::NodeRecord* node = view.node_of(slot.host);
   if (node == nullptr) return false;
   const std::vector<topology::Toleration> any_taint{
       {{}, topology::TolerationOperator::kExists, {}, {}, {}}};
   return topology::test_node(*node, slot.wanted->filter, any_taint).cause !=
          topology::FilterCause::kNone;
+}
+
+bool is_on_broken_node(const core::Slot& slot, const core::GangView& view) {
+  const topology::NodeRecord* node = view.node_of(slot.host);
+  if (node == nullptr || !core::is_healthy(*node)) return true;
+  const std::vector<std::string>& suspects = view.facts->suspect_nodes;
+  const bool rejects_pods =
+      std::count(suspects.begin(), suspects.end(), node->name.view()) > 0 ||
+      std::count(view.rejecting_hosts.begin(), view.rejecting_hosts.end(), slot.host) > 0;
+  const topology::NodeFilter tolerations{slot.wanted->filter.tolerations, {}, {}, {}};
+  return rejects_pods ||
+         core::exceeds(topology::without_locks(slot.charged->request), node->allocatable) ||
+         topology::test_node(*node, tolerations, view.flavors[slot.pod_set].tolerations).cause !=
+             topology::FilterCause::kNone;
+}
+
+/// Returns true if a slot is open because its node is broken, and none because its pod has changed.
+bool has_node_failure(const SlotTracker& slots) {
+  bool has_failure = false;
+  for (const core::Slot& slot : slots.result().slots) {
+    if (!slot.wanted) continue;
+    const bool is_broken = is_on_broken_node(slot, slots.view());
+    // The filter of a pod also refuses a broken node that it is to avoid.
+    if (is_broken ? has_larger_pod(slot) : has_changed_pod(slot, slots.view())) return false;
+    has_failure = has_failure || is_broken;
+  }
+  return has_failure;
 }
 
 /// A Job whose pods take turns is without a running pod again and again in its normal course.
@@ -246,13 +280,7 @@ core::GangCondition condition_of(const Mirror& mirror, const SlotTracker& slots,
   out.has_idle_slots = pods.has_idle_slots && job != nullptr && !job->completions.in_turns &&
                        (pods.seated >= progress.size ||
                         core::meets_minimum(workload.gang, slots.facts(), review.seated));
-  for (const core::Slot& slot : review.slots) {
-    if (!slot.wanted) continue;
-    const topology::NodeRecord* node = slots.view().node_of(slot.host);
-    out.lost_for_good = out.lost_for_good || node == nullptr || node->unschedulable ||
-                        core::drain_taint(*node) != nullptr;
-    out.lost_node = out.lost_node || node == nullptr || !node->usable() || !node->taints.empty();
-  }
+  core::note_lost_nodes(slots.view(), review.slots, out);
   out.keeps_pods = ingest::control_of(workload).has_stable_pods;
   out.most_nodes_unready = nodes.most_are_unready();
   // kube-scheduler binds no pod of a PodGroup until it has the minimum.
@@ -279,8 +307,10 @@ core::RepairTerms repair_terms(const SlotTracker& slots, const Census& pods,
       (condition.runs || condition.restarts) && condition.lacks_slots &&
       std::any_of(review.slots.begin(), review.slots.end(),
                   [](const core::Slot& each) { return each.wanted != nullptr; });
-  if (!is_damaged || profile.open_slots == config::OpenSlots::kMove) return {};
-  core::RepairTerms terms{kHolds};
+  core::RepairTerms terms{.without_failure = (condition.lacks_slots || condition.lacks_members) &&
+                                             !has_node_failure(slots)};
+  if (!is_damaged || profile.open_slots == config::OpenSlots::kMove) return terms;
+  terms.stage = kHolds;
   const std::int64_t since = progress.since(core::Wait::kSlots);
   const bool is_late =
       since != 0 && profile.replacement_max_wait > 0 && now - since >= profile.replacement_max_wait;

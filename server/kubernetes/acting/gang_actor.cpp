@@ -202,6 +202,7 @@ void GangActor::wait() {
     return each.second->overdue && each.second->released();
   });
   if (stuck != members().end()) status->add_to_message("; " + overdue_text(*stuck->second));
+  status->add_to_message(recovery_clause(*gang_, shared_.profile.protected_gpus));
   record(*status, Lane::kBackground);
   tell(*status);
   notices_.write_conditions(members(), *calls_);

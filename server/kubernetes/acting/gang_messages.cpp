@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/kubernetes/acting/gang_messages.h"
 
+#include "actors/preemption/displacement.h"
 #include "ingest/kinds/registry.h"
 #include "ingest/workloads/workload_admission.h"
 #include "output/text/pod_names.h"
@@ -56,13 +57,24 @@ Trouble delay_of_outsider(const core::Workload& workload, const Pod& pod) {
 }  // namespace
 
 std::string eviction_meaning(const core::WorkloadState& gang, core::EvictionReason reason) {
-  if (reason == core::EvictionReason::kPreempted && gang.preempted)
-    return output::evicted_text(
-        gang.preempted->workload.starts_with(gang.workload->namespace_name + "/")
-            ? gang.preempted->workload
-            : "a gang of another namespace",
-        gang.preempted->reason);
+  if (reason == core::EvictionReason::kPreempted && gang.preempted) {
+    const core::PreemptedBy& by = *gang.preempted;
+    const std::string& name =
+        by.reason == core::PreemptionReason::kRepair ? by.origin : by.workload;
+    return output::evicted_text(by.workload.starts_with(gang.workload->namespace_name + "/")
+                                    ? name
+                                    : "a gang of another namespace",
+                                by.reason);
+  }
   return std::string(core::immediate_step({.evicted_for = reason}).end.value().sentence);
+}
+
+std::string recovery_clause(const core::WorkloadState& gang, std::int64_t protected_gpus) {
+  const bool displaces = gang.lost_node && !gang.cluster_queue.empty() &&
+                         core::may_displace(*gang.workload, protected_gpus);
+  return displaces ? ". It has lost a node, and may evict gangs with fewer than " +
+                         counted(protected_gpus, "GPU", "GPUs") + "."
+                   : "";
 }
 
 std::string admitted_note(const Name& gang, const core::Admission& admission, std::int64_t racks) {

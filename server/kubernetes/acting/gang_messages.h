@@ -6,6 +6,9 @@
 
 namespace tessera::kubernetes {
 
+/// Returns what the message of a waiting gang adds if the gang may displace others.
+std::string recovery_clause(const core::WorkloadState& gang, std::int64_t protected_gpus);
+
 std::string admitted_note(const Name& gang, const core::Admission& admission, std::int64_t racks);
 std::string moves_note(const core::WorkloadState& gang, const NodeRoom& room);
 std::string eviction_meaning(const core::WorkloadState& gang, core::EvictionReason reason);

@@ -31,7 +31,8 @@ bool RecordWriter::is_active(const core::Workload& workload) const {
 
 bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& status, Lane lane) {
   if (calls_.is_under_way(kRecordPurpose) && lane != Lane::kUrgent) return false;
-  const std::string rest = status_text(gang, status, term_, schema_);
+  const std::string rest =
+      status_text(gang, status, term_, schema_, mirror_.profile().protected_gpus);
   const GangRecord* old = current();
   if (old != nullptr && !calls_.is_under_way(kRecordPurpose)) {
     const auto wanted = std::tie(old->version, status.admission, rest);
@@ -49,14 +50,15 @@ bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& stat
   Request request = write_record(*gang.workload, all, old, is_active(*gang.workload), text);
   request.lane = lane;
   const auto answered = [this, text, admits = status.admission != nullptr,
-                         restarts = status.has_restarts()](const Answer& answer) {
+                         restarts = status.has_restarts(),
+                         lost_node = gang.lost_node](const Answer& answer) {
     if (admits && (answer.rejected() || answer.code == 403)) {
       refusal_ = "its Gang cannot be written: " + answer.message;
       ++refusals_;
     }
     if (!answer.ok()) return;
     if (admits) forget_refusal();
-    note_schema(restarts);
+    note_schema(restarts, lost_node);
     // A schema that drops a field must not cause a busy loop.
     if (current() != nullptr && current()->status == text) {
       rewrites_ = {};
@@ -68,7 +70,7 @@ bool RecordWriter::write(const core::WorkloadState& gang, const GangStatus& stat
   return false;
 }
 
-void RecordWriter::note_schema(bool sent_restarts) {
+void RecordWriter::note_schema(bool sent_restarts, bool sent_lost_node) {
   const GangRecord* stored = current();
   if (stored == nullptr || stored->phase == "Finished" || stored->term != term_) return;
   const auto warn = [](const std::string& lack) {
@@ -81,6 +83,8 @@ void RecordWriter::note_schema(bool sent_restarts) {
   if (sent_restarts && stored->has_admission && !stored->has_restarts &&
       std::exchange(schema_.has_restarts, false))
     warn("status.restarts, so a failover renews the time for restarts");
+  if (sent_lost_node && !stored->lost_node && std::exchange(schema_.has_recovery, false))
+    warn("status.lostNode and status.recovering, so a failover ends the recovery of a gang");
 }
 
 void RecordWriter::deactivate(const core::Workload& workload) {

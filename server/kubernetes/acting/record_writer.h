@@ -43,7 +43,7 @@ class RecordWriter {
 
   bool may_write();
   /// Finds out from the Gang that was just written which fields its definition lacks.
-  void note_schema(bool sent_restarts);
+  void note_schema(bool sent_restarts, bool sent_lost_node);
 
   const Name name_;
   const std::int64_t term_;

@@ -417,13 +417,9 @@ std::optional<core::GangOrder> Supervisor::revision(const core::WorkloadState& g
 }
 
 core::NextStep Supervisor::step_for(const core::GangCondition& condition) {
-  const config::Profile& profile = shared_.profile;
   const std::int64_t now = shared_.runtime.wall_time();
   const core::NextStep next =
-      core::next_step(condition,
-                      {shared_.settings.bind_timeout, profile.replacement_max_wait,
-                       profile.replacement_failure == config::ReplacementFailure::kEvict,
-                       profile.bounded_max_wait()},
+      core::next_step(condition, core::wait_limits(shared_.profile, shared_.settings.bind_timeout),
                       now, run_.progress);
   // These two states also depend on other gangs and on nodes that the gang does not use.
   const bool is_damaged = condition.lacks_slots || condition.lacks_members;
@@ -471,6 +467,7 @@ Directive Supervisor::ending(const core::WorkloadState& gang, const core::NextSt
 
 Directive Supervisor::go_on(const core::WorkloadState& gang, const core::NextStep& next,
                             const core::GangCondition& condition) {
+  if (gang.lost_node && census_.bound > 0) return {order_to(What::kRecovered)};
   const bool only_batch_jobs = shared_.settings.pods_ready_scope != "All";
   if (shared_.waits_for_ready && !gang.started &&
       counts_as_ready(mirror_, gang, slots_, census_, only_batch_jobs))

@@ -122,6 +122,7 @@ GangRecord record_of(Value object) {
   read_progress(status["requeueState"]["progress"], out);
   read_restarts(status["restarts"], out.progress);
   out.has_restarts = status["restarts"].size() > 0;
+  out.lost_node = status["lostNode"].text() == "true";
   for (Value node = status["requeueState"]["suspectNodes"].first(); node; node = node.next())
     out.suspect_nodes.emplace_back(node.text());
   out.cluster_queue = status["admission"]["clusterQueue"].text();
@@ -144,7 +145,7 @@ Name record_name(const std::string& namespace_name, const core::Origin& origin) 
 }
 
 std::string status_text(const core::WorkloadState& gang, const GangStatus& status,
-                        std::int64_t term, GangSchema schema) {
+                        std::int64_t term, GangSchema schema, std::int64_t protected_gpus) {
   constexpr std::size_t kLongestMessage = 4096;
   Json out{{"phase", status.phase}, {"pods", gang.workload->total_pods()}, {"term", term}};
   if (!gang.workload->queue.empty()) out["queue"] = gang.workload->queue;
@@ -154,6 +155,10 @@ std::string status_text(const core::WorkloadState& gang, const GangStatus& statu
   for (const core::FinishedPods& each : gang.facts.finished) wanted -= each.count;
   if (schema.has_restarts && status.has_restarts())
     out["restarts"] = restarts_json(status.progress);
+  if (schema.has_recovery && gang.lost_node) {
+    out["lostNode"] = true;
+    if (gang.workload->has_protected_size(protected_gpus)) out["recovering"] = true;
+  }
   if (schema.has_ready && !gang.finished())
     out["ready"] = std::to_string(status.ready) + "/" + std::to_string(wanted);
   if (status.racks > 0) out["racks"] = status.racks;
@@ -237,6 +242,9 @@ core::GangOrder adoption_of(const GangRecord& record, const core::WorkloadState&
   core::GangOrder out{core::GangOrder::What::kAdopt, gang.workload->key(), gang.workload->uid,
                       gang.admissions};
   out.active = record.active;
+  const bool was_enlarged = !gang.workload->is_made_of_pods() &&
+                            gang.workload->total_pods() > status["pods"].integer().value_or(0);
+  out.lost_node = record.lost_node && !was_enlarged;
   const std::shared_ptr<core::Admission> admission = admission_in(status);
   if (admission) infer_slots(*gang.workload, *admission);
   out.admission = admission;

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// Displacement: a large gang that has lost a node evicts smaller gangs of any queue, whatever the
+// quotas and policies of the queues (docs/guide/long-jobs.md).
+//
+// `protected_gpus` is always the value of `replacement.protectedGpus`.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "actors/preemption/rules.h"
+
+namespace tessera::core {
+
+/// Returns true if the gang may displace others once it has lost a node.
+bool may_displace(const Workload& gang, std::int64_t protected_gpus);
+
+/// Returns false if the victim is safe from the gang, wherever and whenever it runs.
+bool is_displaceable(const Workload& victim, const Workload& gang, std::int64_t protected_gpus);
+
+struct DisplacementTerms {
+  std::int64_t protected_gpus = 0;
+  bool kai_reclaims = false;              // The profile has KAI's action reclaim.
+  const KaiShares* kai_shares = nullptr;  // It is null if there are no KAI Queues.
+  /// The rules lower this to the time at which a minimum run time ends.
+  std::int64_t* retry_at = nullptr;
+};
+std::unique_ptr<Rules> displacement_rules(const Contest& contest, const DisplacementTerms& terms);
+
+/// Says why the setting has no effect in this cluster, or returns an empty text.
+std::string displacement_warning(const Inventory& cluster, std::int64_t protected_gpus);
+
+}  // namespace tessera::core
