@@ -53,7 +53,7 @@ void each_number(Figures& figures, const Visit& visit) {
     }
   }
   visit(figures.left_waiting);
-  for (double* share : {&figures.gpu_use_loaded, &figures.useful_share}) {
+  for (double* share : {&figures.gpu_use_loaded, &figures.useful_share, &figures.training_share}) {
     auto bits = std::bit_cast<std::int64_t>(*share);
     visit(bits);
     *share = std::bit_cast<double>(bits);
@@ -84,7 +84,8 @@ ResultFiles::ResultFiles(std::string folder, const Session& session, std::size_t
     hash_state(cluster, own.input->inventory);
     for (const ingest::NodeFailure& each : own.input->failures)
       add_to_hash(cluster, each.node.str() + " " + std::to_string(each.at) + " " +
-                               std::to_string(each.down));
+                               std::to_string(each.down) + (each.drained ? " drained" : ""));
+    if (own.repairs_as_cluster) add_to_hash(cluster, "--repair Cluster");
     std::vector<std::uint64_t>& hashes =
         readings_.emplace_back(own.profile, std::vector(samples, cluster)).second;
     for (std::size_t sample = 0; sample < samples; ++sample) {

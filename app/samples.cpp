@@ -37,19 +37,40 @@ Result<std::vector<ingest::TraceRow>> draw_samples(const Mix& mix,
   return rows;
 }
 
-void draw_in_place_of_files(const SampleFlags& flags, ingest::TraceOptions& options,
-                            Messages& messages) {
+/// Each sample has failures of its own, since they begin long before its first arrival.
+void draw_failures(const Mix& mix, const SampleFlags& flags, Session& session) {
+  ingest::Loaded& input = *session.input;
+  if (mix.failures.empty() || input.trace.empty()) return;
+  double expected = 0;
+  for (std::size_t sample = 0; sample < flags.count; ++sample) {
+    const std::span<const ingest::TraceEntry> trace = sample_of(session, sample, flags.count);
+    const std::int64_t begin = trace.front().arrival, length = trace.back().arrival - begin;
+    expected += expected_failures(input.inventory.nodes.size(), mix, length);
+    require_few_failures(expected);
+    const auto take = [&](const ingest::NodeFailure& drawn) {
+      ingest::NodeFailure& failure = input.failures.emplace_back(drawn);
+      failure.at += begin;
+      failure.first_gang = static_cast<std::size_t>(trace.data() - input.trace.data());
+    };
+    failure_source(input.inventory.nodes, mix, flags.seed + sample, take)(length);
+  }
+  for (const auto& [profile, read] : session.other_readings) read->failures = input.failures;
+}
+
+Mix draw_in_place_of_files(const SampleFlags& flags, ingest::TraceOptions& options,
+                           Messages& messages) {
   if (flags.gangs * static_cast<std::int64_t>(flags.count) > ingest::kMostRows)
     throw UsageError("--gangs times the number of samples must be at most " +
                      std::to_string(ingest::kMostRows));
   std::vector<Error> errors;
-  const Mix mix = read_mix(flags.mix, errors);
+  Mix mix = read_mix(flags.mix, errors);
   require_none(errors, messages);
   TracePlan plan{.gangs = flags.gangs, .seed = flags.seed};
   plan.load = options.load.value_or(plan.load);
   options.draw = [mix, plan, count = flags.count, &messages](const ingest::RowCluster& cluster) {
     return draw_samples(mix, cluster, plan, count, messages);
   };
+  return mix;
 }
 
 /// Gangs that would be evicted for ever.
@@ -83,7 +104,7 @@ void add_sample_flags(CLI::App& command, InputFlags& input, SampleFlags& flags) 
   CLI::Option* mix = command
                          .add_option("--mix", flags.mix,
                                      "Generate the jobs from a mix instead of reading a trace: "
-                                     "mixed, llm, sweep or a file")
+                                     "mixed, llm, sweep, pretraining or a file")
                          ->check(named_path())
                          ->excludes("--trace")
                          ->excludes("--rows")
@@ -105,6 +126,11 @@ void add_sample_flags(CLI::App& command, InputFlags& input, SampleFlags& flags) 
       .add_option("--jobs", flags.jobs,
                   "The number of simulations that run at once (default: the number of cores)")
       ->check(between(1, 1024));
+  command
+      .add_option("--repair", flags.repair,
+                  "Replace lost nodes as the standalone server does, or as in a Kubernetes cluster "
+                  "(default: Standalone)")
+      ->check(CLI::IsMember({"Standalone", "Cluster"}));
 }
 
 Session open_samples(const RunFlags& run, InputFlags input, const SampleFlags& flags,
@@ -112,8 +138,10 @@ Session open_samples(const RunFlags& run, InputFlags input, const SampleFlags& f
   if (!input.has_state()) throw UsageError("the cluster is missing: -C PATH");
   if (input.trace.empty() && flags.mix.empty())
     throw UsageError("the trace is missing: --trace FILE");
-  if (!flags.mix.empty()) draw_in_place_of_files(flags, input.trace_options, messages);
+  const Mix mix =
+      flags.mix.empty() ? Mix() : draw_in_place_of_files(flags, input.trace_options, messages);
   Session session = open_session(run, input, messages, exit, others);
+  session.repairs_as_cluster = flags.repair == "Cluster";
   const std::size_t gangs = session.input->trace.size();
   const bool too_few = flags.count > std::max<std::size_t>(1, gangs);
   if (messages.errors() > 0 && (too_few || (gangs == 0 && !flags.mix.empty())))
@@ -130,6 +158,7 @@ Session open_samples(const RunFlags& run, InputFlags input, const SampleFlags& f
                          "profiles " + session.profile.name + " and " + profile.name +
                              " accept different lines of the trace: correct the lines above");
   }
+  draw_failures(mix, flags, session);
   return session;
 }
 
@@ -151,6 +180,12 @@ void tell_samples(const Session& session, const core::EngineStart& start, const 
         "the trace has node failures but no checkpoints, so a job that loses a node starts from "
         "its beginning (see --checkpoint)");
   require_none(endless_gangs(session), messages);
+}
+
+void require_few_failures(double expected) {
+  if (expected > static_cast<double>(ingest::kMostRows))
+    throw UsageError("the mix would draw more than " + std::to_string(ingest::kMostRows) +
+                     " node failures: lower their rate, or the number of samples");
 }
 
 std::span<const ingest::TraceEntry> sample_of(const Session& session, std::size_t sample,

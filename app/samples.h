@@ -19,6 +19,7 @@ struct SampleFlags {
   std::size_t count = 1;
   std::uint64_t seed = 1;
   int jobs = 0;  // simulations at once; 0: as many as cores
+  std::string repair = "Standalone";
 };
 
 /// --trace with its options, --mix, and the other flags above. `flags.count` is the default.
@@ -32,6 +33,9 @@ Session open_samples(const RunFlags& run, InputFlags input, const SampleFlags& f
 /// Reports what was read. Throws if a simulation would never end.
 void tell_samples(const Session& session, const core::EngineStart& start, const OutputFlags& output,
                   Messages& messages);
+
+/// Throws if a mix would draw more failures than a trace may have.
+void require_few_failures(double expected);
 
 /// All samples have equally many gangs, but the last also takes the rest.
 std::span<const ingest::TraceEntry> sample_of(const Session& session, std::size_t sample,

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "actors/planner/sharing.h"
+#include "actors/preemption/displacement.h"
 #include "app/client/live_cluster.h"
 #include "app/client/saved_state.h"
 #include "app/console/command_error.h"
@@ -426,6 +427,10 @@ void tell_accounting(const Session& session, const core::ClusterView& cluster,
   for (const std::string& warning : accounting.queue_warnings) messages.warning(warning);
   for (const std::string& warning :
        core::sharing_warnings(session.input->inventory, session.settings.fair_use))
+    messages.warning(warning);
+  if (const std::string warning =
+          core::displacement_warning(session.input->inventory, session.profile.protected_gpus);
+      !warning.empty())
     messages.warning(warning);
   if (!accounting.shard_fault.empty()) {
     messages.warning(

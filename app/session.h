@@ -31,6 +31,7 @@ struct Session {
   std::vector<std::pair<config::Profile, std::shared_ptr<ingest::Loaded>>> other_readings;
 
   std::shared_ptr<const core::UseLedger> past_use;
+  bool repairs_as_cluster = false;  // A simulation has `--repair Cluster`.
 
   /// Takes over the ledger and the holders of a scheduler.
   void continue_from(const core::UseRecord& use);

@@ -35,14 +35,18 @@ std::vector<core::Arrival> arrivals(const Session& session,
   return out;
 }
 
-std::vector<core::Outage> outages_of(const ingest::Loaded& input) {
+std::vector<core::Outage> outages_of(const Session& session,
+                                     std::span<const ingest::TraceEntry> trace) {
+  const ingest::Loaded& input = *session.input;
   const std::vector<topology::NodeRecord>& nodes = input.inventory.nodes;
   std::vector<core::Outage> out;
   for (const ingest::NodeFailure& failure : input.failures) {
+    if (failure.first_gang && &input.trace[*failure.first_gang] != trace.data()) continue;
     const auto node = std::partition_point(nodes.begin(), nodes.end(), [&](const auto& each) {
       return each.name.view() < failure.node.view();
     });
-    out.push_back({&*node, failure.at, topology::saturating_add(failure.at, failure.down)});
+    out.push_back({&*node, failure.at, topology::saturating_add(failure.at, failure.down),
+                   failure.drained && session.repairs_as_cluster});
   }
   return out;
 }
@@ -159,8 +163,10 @@ Trial run_trial(const Session& session, const core::EngineStart& start,
   report.gpus = nodes.gpus;
   const std::unique_ptr<core::Engine> engine = make_engine(session, start);
   const std::int64_t began = steady_nanoseconds();
-  report.result = core::simulate(*engine, gangs, gpus, &watch, outages_of(*session.input),
-                                 session.profile.max_grace);
+  std::optional<core::ClusterRepairs> repairs;
+  if (session.repairs_as_cluster) repairs.emplace(session.profile, session.input->inventory.nodes);
+  report.result = core::simulate(*engine, gangs, gpus, &watch, outages_of(session, trace),
+                                 session.profile.max_grace, repairs ? &*repairs : nullptr);
   if (watch.hash) report.result.hash = watch.hash->finish();
   report.wall_nanoseconds = steady_nanoseconds() - began;
   report.comparison = compare_with_history(*session.input, gangs, report.result, gpus);

@@ -33,7 +33,7 @@ core::Inventory state_of_server(const ServerFlags& server) {
 /// Twice what the gangs need in the mean, and enough for the largest.
 std::int64_t racks_for(const Mix& mix, const ingest::RowCluster& cluster, double at_once) {
   double weights = 0, gpus = 0, largest = 0;
-  for (const GangClass& each : mix) {
+  for (const GangClass& each : mix.classes) {
     const auto size = static_cast<double>(cluster.gang_of(each.row).gpus());
     weights += each.weight;
     gpus += each.weight * size;
@@ -149,7 +149,8 @@ LoadObjects::LoadObjects(const ServerFlags& server, std::string run, const Mix& 
   cluster_.racks.assign(static_cast<std::size_t>(racks), cluster_.rack_trays);
   cluster_.usable_gpus = nodes() * cluster_.tray_gpus;
   Mix own = mix;
-  for (GangClass& each : own) each.row.queue = each.row.priority = "";  // these are of real work
+  for (GangClass& each : own.classes)
+    each.row.queue = each.row.priority = "";  // these are of real work
   const Result<Mix> fitted = fit_mix(own, cluster_);
   if (!fitted) throw CommandError(Exit::kInvalid, fitted.error().text());
   next_gang_ = gang_source(*fitted, 1);

@@ -5,6 +5,7 @@
 #include "app/commands.h"
 #include "app/commands/verb_flags.h"
 #include "app/console/usage_error.h"
+#include "app/samples.h"
 #include "app/session.h"
 #include "app/simulate/generated_cluster.h"
 #include "app/simulate/generated_trace.h"
@@ -91,13 +92,16 @@ int print_trace(const GenerateTraceFlags& flags) {
                                           : Limits::kLoose;
   LinePrinter out;
   std::int64_t number = 0;
-  const auto add_failures =
-      failure_source(session.input->inventory.nodes,
-                     {flags.failure_rate, read_duration("--repair-time", flags.repair)}, plan.seed,
-                     [&](std::string_view line) { out.add(line); });
+  const std::vector<topology::NodeRecord>& nodes = session.input->inventory.nodes;
+  const auto print_failure = [&](const ingest::NodeFailure& each) { out.add(failure_line(each)); };
+  require_few_failures(expected_failures(nodes.size(), mix, 0));
+  const std::array sources = {
+      failure_source(nodes, {flags.failure_rate, read_duration("--repair-time", flags.repair)},
+                     plan.seed, print_failure),
+      failure_source(nodes, mix, plan.seed, print_failure)};
   const TakeRow take = [&](ingest::TraceRow row) {
     flags.options.complete(row);
-    add_failures(row.arrival);
+    for (const FailureSource& add_failures : sources) add_failures(row.arrival);
     out.add(cluster.line_text(row, number++));
   };
   ingest::TraceTable table =
@@ -160,15 +164,16 @@ void add_generate_trace(CLI::App& parent, Run& run) {
                           ->check(named_path())
                           ->type_name("FILE");
   add_trace_options(*command, flags->options);
-  CLI::Option* mix = command
-                         ->add_option("--mix", flags->mix,
-                                      "Generate the jobs from a mix: mixed, llm, sweep or a file")
-                         ->check(named_path())
-                         ->excludes(from)
-                         ->excludes("--rows")
-                         ->excludes("--gpu-factor")
-                         ->excludes("--columns")
-                         ->type_name("NAME|FILE");
+  CLI::Option* mix =
+      command
+          ->add_option("--mix", flags->mix,
+                       "Generate the jobs from a mix: mixed, llm, sweep, pretraining or a file")
+          ->check(named_path())
+          ->excludes(from)
+          ->excludes("--rows")
+          ->excludes("--gpu-factor")
+          ->excludes("--columns")
+          ->type_name("NAME|FILE");
   command
       ->add_option("--gangs", flags->plan.gangs, "The number of gangs to generate (default: 10000)")
       ->check(between(1, 1e9))

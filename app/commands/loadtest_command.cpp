@@ -107,6 +107,9 @@ int loadtest(const LoadtestFlags& flags) {
   std::vector<Error> errors;
   const Mix mix = read_mix(flags.mix, errors);
   require_none(errors, messages);
+  if (!mix.permanent.empty() || !mix.failures.empty())
+    throw UsageError(
+        "a load test has no permanent gangs and no failures: use this mix in simulate");
   const auto thresholds = flags.thresholds.empty() ? std::vector<Threshold>()
                                                    : read_thresholds(flags.thresholds, errors);
   require_none(errors, messages);

@@ -35,6 +35,7 @@ constexpr const char* kSimulateExamples =
     "  tessera simulate -C dump/ --trace jan.jsonl --profile kueue  as Kueue would\n"
     "  tessera simulate -C dump/ --trace jan.csv --windows 6 --profile kueue --profile default\n"
     "  tessera simulate -C dump/ --mix llm --seeds 5 --load 0.8 --report llm.html\n"
+    "  tessera simulate -C dump/ --mix pretraining --repair Cluster --profile long-jobs\n"
     "  tessera simulate -C dump/ --trace jan.jsonl -o json --decisions jan-decisions.jsonl\n"
     "  tessera simulate -C slurm/ --trace sacct.txt                 against what Slurm did\n"
     "  tessera simulate -C dump/ --trace workloads.json             against what Kueue did\n"
@@ -296,6 +297,7 @@ void add_simulate(CLI::App& app, Run& run) {
       ->excludes("--columns")
       ->excludes("--start-time")
       ->excludes("--checkpoint")
+      ->excludes("--repair")
       ->excludes("--report")
       ->excludes("--server")
       ->excludes("--snapshot")

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "app/simulate/mix.h"
+#include "ingest/load/loaded.h"
 
 namespace tessera::app {
 
@@ -33,11 +34,24 @@ struct FailurePlan {
   double rate = 0;                          // failures of one node in a day
   std::int64_t repair = 3'600'000'000'000;  // nanoseconds
 };
-/// Each call hands over the lines of the failures up to that time. They are a Poisson process over
-/// all nodes, which outlive the source, and do not change what else is drawn.
-std::function<void(std::int64_t until)> failure_source(std::span<const topology::NodeRecord> nodes,
-                                                       FailurePlan plan, std::uint64_t seed,
-                                                       std::function<void(std::string_view)> take);
+using TakeFailure = std::function<void(const ingest::NodeFailure&)>;
+/// Each call hands over the failures up to that time. They are a Poisson process over all nodes,
+/// which outlive the source, and do not change what else is drawn.
+using FailureSource = std::function<void(std::int64_t until)>;
+
+FailureSource failure_source(std::span<const topology::NodeRecord> nodes, FailurePlan plan,
+                             std::uint64_t seed, TakeFailure take);
+
+/// The failures of a mix begin this long before its first arrival, so some nodes start down.
+inline constexpr double kDaysOfEarlierFailures = 120;
+/// A failure that has not ended by the time 0 is handed over as if it began then.
+FailureSource failure_source(std::span<const topology::NodeRecord> nodes, const Mix& mix,
+                             std::uint64_t seed, TakeFailure take);
+/// Returns how many failures the source of a mix draws in the mean, up to that time.
+double expected_failures(std::size_t nodes, const Mix& mix, std::int64_t until);
+
+/// Returns a line of a trace, with its end.
+std::string failure_line(const ingest::NodeFailure& failure);
 
 /// Hands over the rows by arrival, or fails before the first. The result is a note, or empty.
 Result<std::string> generate_trace(const Mix& mix, const ingest::RowCluster& cluster,

@@ -25,7 +25,7 @@ std::int64_t Outages::next_change() const {
 void Outages::advance(std::int64_t now, std::vector<Input>& inputs,
                       const std::function<void(Symbol, bool)>& changed) {
   for (; !coming_.empty() && coming_.front().begin <= now; coming_ = coming_.subspan(1)) {
-    const auto& [node, begin, end] = coming_.front();
+    const auto& [node, begin, end, is_drained] = coming_.front();
     if (begin < now && end <= now) continue;  // it was over before the first gang came
     ++failures_;
     std::int64_t& until = down_until_.try_emplace(node, INT64_MIN).first->second;
@@ -33,6 +33,7 @@ void Outages::advance(std::int64_t now, std::vector<Input>& inputs,
     if (std::exchange(until, end) == INT64_MIN) down_gpus_ += usable_gpus_of(*node);
     topology::NodeRecord down = *node;
     down.ready = false;
+    down.unschedulable = down.unschedulable || is_drained;
     if (end == INT64_MAX) {
       down.taints.push_back({Symbol(kDrainTaint), Symbol(""), topology::TaintEffect::kNoExecute});
     } else {

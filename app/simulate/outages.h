@@ -20,6 +20,7 @@ namespace tessera::core {
 struct Outage {
   const topology::NodeRecord* node = nullptr;  // as it is while it works
   std::int64_t begin = 0, end = INT64_MAX;
+  bool is_drained = false;  // The node is cordoned too, so no gang waits for it.
 };
 
 class Outages {

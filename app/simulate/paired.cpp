@@ -43,26 +43,27 @@ Figures figures_of(const core::SimulationResult& result) {
             out.total_waits.begin());
   out.total_waits[kAllSizes] = result.total_waits;
   out.useful_share = result.account.share(core::GpuAccount::kUseful);
+  out.training_share = result.training_share().value_or(out.training_share);
   return out;
 }
 
 std::optional<double> Metric::of(const Figures& figures) const {
-  if (wait == nullptr) return of_account ? figures.useful_share : figures.gpu_use_loaded;
-  const core::Waits& waits = (of_account ? figures.total_waits : figures.waits)[size];
+  if (kind == Kind::kGpuUse) return figures.gpu_use_loaded;
+  if (kind == Kind::kUsefulShare) return figures.useful_share;
+  if (kind == Kind::kTrainingShare)
+    return figures.training_share < 0 ? std::nullopt : std::optional(figures.training_share);
+  const core::Waits& waits = (kind == Kind::kTotalWait ? figures.total_waits : figures.waits)[size];
   if (waits.gangs == 0) return std::nullopt;
   return seconds(waits.*wait);
 }
 
-const char* Metric::key() const {
-  if (wait == nullptr) return of_account ? "usefulShare" : "gpuUseLoaded";
-  return of_account ? "totalWaitSeconds" : "waitSeconds";
-}
-
 std::string Metric::name() const {
-  if (wait == nullptr) return of_account ? "useful share" : "GPU use under load";
+  if (kind == Kind::kGpuUse) return "GPU use under load";
+  if (kind == Kind::kUsefulShare) return "useful share";
+  if (kind == Kind::kTrainingShare) return "training share";
   const nlohmann::ordered_json rank = percentile_of(*this);
   return (rank.is_string() ? rank.get<std::string>() : "p" + rank.dump()) +
-         (of_account ? " total wait" : " wait") +
+         (kind == Kind::kTotalWait ? " total wait" : " wait") +
          (size == kAllSizes ? "" : std::string(" of ") + kSizeNames[size] + " GPUs");
 }
 

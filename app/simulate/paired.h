@@ -26,20 +26,25 @@ struct Figures {
   std::int64_t left_waiting = 0;
   std::array<core::Waits, kAllSizes + 1> total_waits = {};
   double useful_share = 0;
+  double training_share = -1;  // It is negative if no gang has one.
 };
 
 Figures figures_of(const core::SimulationResult& result);
 
 struct Metric {
-  /// A figure of the waits. If it is null, the metric is a share of the GPU time.
+  enum class Kind : std::uint8_t { kWait, kGpuUse, kTotalWait, kUsefulShare, kTrainingShare };
+  static constexpr std::array kKeys = {"waitSeconds", "gpuUseLoaded", "totalWaitSeconds",
+                                       "usefulShare", "trainingShare"};
+
+  /// A figure of the waits. If it is null, the metric is a share.
   std::int64_t core::Waits::*wait = nullptr;
   std::size_t size = kAllSizes;
   bool maximise = wait == nullptr;
-  bool of_account = false;  // It is a total wait, or the useful share.
+  Kind kind = wait == nullptr ? Kind::kGpuUse : Kind::kWait;
 
   /// "totalWaitSeconds"
-  const char* key() const;
-  /// Seconds, or a share. Nothing if no gang of the size was admitted.
+  const char* key() const { return kKeys.at(static_cast<std::size_t>(kind)); }
+  /// Returns seconds or a share, or nothing if the simulation had no such gang.
   std::optional<double> of(const Figures& figures) const;
   /// "p95 wait of gangs of >64 GPUs"
   std::string name() const;

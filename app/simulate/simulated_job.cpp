@@ -63,6 +63,9 @@ void SimulatedJob::fall_back(GpuAccount::Part cause) {
     const std::int64_t middle = begin + std::min(kept, end - begin);
     kept -= middle - begin;
     book(GpuAccount::kUseful, {begin, middle});
+    if (const std::int64_t counted = std::min(middle, result_->account.until);
+        permanent_ != nullptr && counted > begin)
+      permanent_->work.emplace_back(begin, counted);
     book(cause, {middle, end});
     lose({middle, end});
   }

@@ -15,10 +15,12 @@ namespace tessera::core {
 
 class SimulatedJob {
  public:
-  /// Both outlive this. The job adds to the account and to the lost GPU time of the result.
-  SimulatedJob(const Arrival& arrival, SimulationResult& result)
+  /// All outlive this. The job adds to the account and to the lost GPU time of the result, and to
+  /// the work of `permanent` unless that is null.
+  SimulatedJob(const Arrival& arrival, SimulationResult& result, PermanentGang* permanent = nullptr)
       : arrival_(&arrival),
         result_(&result),
+        permanent_(permanent),
         since_(arrival.at),
         start_left_(arrival.start.value_or(0)) {}
 
@@ -32,6 +34,8 @@ class SimulatedJob {
   /// Returns the time that it has lost since it last began to run.
   std::int64_t stop(std::int64_t end, GpuAccount::Part cause);
 
+  /// Returns null if the job has a run time.
+  PermanentGang* permanent() const { return permanent_; }
   bool is_stalled() const { return state_ == State::kStalled; }
   std::int64_t gpus() const;
   /// These two are valid while it runs.
@@ -53,6 +57,7 @@ class SimulatedJob {
 
   const Arrival* arrival_;
   SimulationResult* result_;
+  PermanentGang* permanent_;
   State state_ = State::kQueued;
   GpuAccount::Part start_part_ = GpuAccount::kStarting;
   std::int64_t since_, start_left_;

@@ -47,13 +47,14 @@ void for_each_new_victim(const CycleRecord& record, const auto& visit) {
 class Simulation {
  public:
   Simulation(Engine& driver, const std::vector<Arrival>& trace, SimulationObserver* observer,
-             std::span<const Outage> outages, std::int64_t max_grace)
+             std::span<const Outage> outages, std::int64_t max_grace, ClusterRepairs* repairs)
       : driver_(driver),
         trace_(trace),
         observer_(observer),
         outages_(outages),
         has_outages_(!outages.empty()),
-        max_grace_(max_grace) {
+        max_grace_(max_grace),
+        repairs_(repairs) {
     gangs_.reserve(trace.size());
     result_.gpu_hours_of.resize(trace.size());
   }
@@ -91,7 +92,8 @@ class Simulation {
   std::int64_t next_instant();
   bool only_ring_remains();
   std::vector<Input> inputs();
-  CycleRecords run_instant();
+  std::vector<Input> reviews();
+  CycleRecords run_instant(std::vector<Input> first);
   std::int64_t grace_of(const Workload& workload) const;
   void end_grace(GangId id);
   void take(const CycleRecord& record);
@@ -127,6 +129,7 @@ class Simulation {
   Outages outages_;
   const bool has_outages_;
   const std::int64_t max_grace_;
+  ClusterRepairs* repairs_;  // It may be null.
   /// Preempted gangs, also of the state, by the end of their grace period.
   std::set<std::pair<std::int64_t, GangId>> in_grace_;
   std::map<GangId, Loss> losses_;
@@ -135,7 +138,7 @@ class Simulation {
   std::size_t known_ = 0;  // of the arrived, those whose ids are known
   std::unordered_map<GangId, std::size_t> positions_;
   std::priority_queue<Event, std::vector<Event>, std::greater<>> events_;
-  std::map<std::size_t, std::vector<Symbol>> lost_hosts_;  // No list is empty.
+  std::map<std::size_t, std::vector<Symbol>> lost_hosts_;  // With open slots, it may be empty.
   /// Each entry has a time, and the change of the GPUs that the gangs of the trace hold.
   std::vector<std::pair<std::int64_t, std::int64_t>> changes_;
   std::int64_t held_ = 0, state_change_ = 0;  // The second is for the workloads of the state.
@@ -156,6 +159,7 @@ std::int64_t Simulation::next_instant() {
   while (!events_.empty() && is_void(events_.top())) events_.pop();
   if (!events_.empty()) next = std::min(next, events_.top().time);
   if (!in_grace_.empty()) next = std::min(next, in_grace_.begin()->first);
+  if (repairs_ != nullptr) next = std::min(next, repairs_->next_deadline());
   if (begun && result_.finished < std::ssize(trace_)) next = std::min(next, outages_.next_change());
   return next;
 }
@@ -196,18 +200,40 @@ std::vector<Input> Simulation::inputs() {
   for (; arrived_ < trace_.size() && trace_[arrived_].at == now_; ++arrived_) {
     const Arrival& arrival = trace_[arrived_];
     inputs.emplace_back(Submit{arrival.workload});
-    gangs_.push_back({{arrival, result_}});
+    PermanentGang* permanent = nullptr;
+    if (arrival.run == kNever)
+      permanent = &(result_.permanent[arrived_] = {arrival.workload, arrival.at});
+    gangs_.push_back({{arrival, result_, permanent}});
     queued_gpus_.insert(arrival.workload->total_gpus());
     ring_.note_progress();
   }
   return inputs;
 }
 
+/// As in a cluster, slots open only after a cycle has seen that their nodes are broken.
+std::vector<Input> Simulation::reviews() {
+  std::vector<Input> inputs;
+  if (repairs_ == nullptr) return inputs;
+  for (auto next = lost_hosts_.begin(); next != lost_hosts_.end();) {
+    const std::size_t at = (next++)->first;
+    Gang& gang = gangs_[at];
+    if (losses_.contains(gang.id) || gang.is_leaving) continue;
+    const auto slots = repairs_->review(gang.id, trace_[at], *gang.admission, now_, inputs);
+    if (!slots) continue;
+    const std::int64_t change =
+        Admitted{gang.id, trace_[at].workload, slots, {}}.gpus() - gang.job.gpus();
+    if (change != 0) resize(gang.id, change);
+    hold(at, slots);
+    follow_lost_hosts(at);
+  }
+  return inputs;
+}
+
 /// Pods that end at once do so within the instant. If their gang then preempts a gang that the
 /// instant has admitted, that admission is withdrawn.
-CycleRecords Simulation::run_instant() {
+CycleRecords Simulation::run_instant(std::vector<Input> first) {
   CycleRecords records;
-  for (std::vector<Input> next = inputs(); !next.empty();) {
+  for (std::vector<Input> next = std::move(first); !next.empty();) {
     driver_.submit(std::exchange(next, {}));
     for (const auto& record : driver_.settle()) {
       records.push_back(record);
@@ -300,6 +326,7 @@ void Simulation::release(GangId id, const Workload& workload, std::int64_t gpus)
   gangs_[*at].admission = nullptr;
   gangs_[*at].is_leaving = false;
   lost_hosts_.erase(*at);
+  if (repairs_ != nullptr) repairs_->forget(id);
 }
 
 void Simulation::forget_loss(GangId id) {
@@ -333,29 +360,32 @@ void Simulation::follow_host(Symbol host, bool down, std::vector<Input>& inputs)
       ++gang.epoch;
       gang.job.stall(now_, pods_on(*gang.admission, lost) < gang.admission->pods());
     }
-    if (!gang.is_leaving) inputs.emplace_back(Replace{gang.id, lost});
+    if (!gang.is_leaving && repairs_ == nullptr) inputs.emplace_back(Replace{gang.id, lost});
     follow_lost_hosts(at);
   }
 }
 
-/// The job runs again once its admission names no failed host.
+/// The job runs again once its admission has no open slot, and names no failed host.
 void Simulation::follow_lost_hosts(std::size_t at) {
   const Gang& gang = gangs_[at];
   std::vector<Symbol>& lost = lost_hosts_[at];
   std::erase_if(lost, [&](Symbol host) { return pods_on(*gang.admission, {host}) == 0; });
-  if (!lost.empty()) return;
+  if (!lost.empty() || gang.admission->has_open_slots()) return;
   lost_hosts_.erase(at);
+  if (repairs_ != nullptr) repairs_->note_whole(gang.id, now_);
   if (gang.job.is_stalled()) run_job(at);
 }
 
 void Simulation::replace(const Replacement& replacement) {
   const std::optional<std::size_t> at = position(replacement.gang);
   if (!at || !replacement.admission) return;
-  ++result_.replacements;
   const Admitted held{replacement.gang, trace_[*at].workload, replacement.admission, {}};
   if (replacement.dropped > 0) resize(held.gang, held.gpus() - gangs_[*at].job.gpus());
   hold(*at, held.admission);
   follow_lost_hosts(*at);
+  if (held.admission->has_open_slots()) return;
+  ++result_.replacements;
+  if (PermanentGang* permanent = gangs_[*at].job.permanent()) ++permanent->replacements;
   if (observer_ != nullptr) observer_->replaced(now_, replacement, *held.workload);
 }
 
@@ -367,6 +397,7 @@ void Simulation::stop(std::size_t at, std::int64_t end, SimulatedEviction& evict
       end, eviction.by.empty() ? GpuAccount::kLostToFailures : GpuAccount::kLostToPreemption);
   if (gang.job.saved() > saved && trace_[at].run != kNever) ring_.note_progress();
   eviction.lost_seconds = static_cast<double>(lost) / 1e9;
+  if (PermanentGang* permanent = gang.job.permanent()) ++permanent->evictions;
   gang.start.reset();
   ++gang.epoch;
 }
@@ -410,6 +441,7 @@ void Simulation::preempt(const RefusedWorkload& by, const Victim& victim) {
   ring_.note_preemption(held.gang, held.workload, by.gang, by.workload);
   losses_[held.gang] = {end, victim.lost(), by.workload->key(), victim.shed != nullptr};
   in_grace_.emplace(end, held.gang);
+  if (repairs_ != nullptr) repairs_->forget(held.gang);  // It has no deadline while pods end.
   if (victim.shed) return;
   SimulatedEviction eviction{held.gang, held.workload.get(),
                              std::string(preemption_name(victim.reason)), by.workload->key()};
@@ -436,6 +468,7 @@ void Simulation::finish(GangId id) {
 
 /// What frees a node comes before what takes it.
 void Simulation::take(const CycleRecord& record) {
+  if (repairs_ != nullptr) repairs_->note(record);
   for (const Input& input : record.inputs) {
     const auto* gone = std::get_if<PodsGone>(&input);
     if (gone != nullptr && in_grace_.erase({now_, gone->gang}) > 0) end_grace(gone->gang);
@@ -491,10 +524,12 @@ SimulationResult Simulation::run(const ClusterGpus& cluster) {
     if (result_.stopped) break;
     if (arrived_ > 0) book_cluster(cluster, next);
     now_ = next;
-    const CycleRecords records = run_instant();
-    for (const auto& record : without_withdrawn(records)) take(*record);
-    for (const auto& record : records) {
-      if (observer_ != nullptr) observer_->recorded(record);
+    for (std::vector<Input> first = inputs(); !first.empty(); first = reviews()) {
+      const CycleRecords records = run_instant(std::move(first));
+      for (const auto& record : without_withdrawn(records)) take(*record);
+      for (const auto& record : records) {
+        if (observer_ != nullptr) observer_->recorded(record);
+      }
     }
     if (only_ring_remains()) {
       result_.ring = ring_.members();
@@ -579,8 +614,9 @@ SizeClass size_class(std::int64_t gpus) {
 
 SimulationResult simulate(Engine& driver, const std::vector<Arrival>& trace,
                           const ClusterGpus& cluster, SimulationObserver* observer,
-                          std::span<const Outage> outages, std::int64_t max_grace) {
-  return Simulation(driver, trace, observer, outages, max_grace).run(cluster);
+                          std::span<const Outage> outages, std::int64_t max_grace,
+                          ClusterRepairs* repairs) {
+  return Simulation(driver, trace, observer, outages, max_grace, repairs).run(cluster);
 }
 
 }  // namespace tessera::core

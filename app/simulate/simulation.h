@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "actors/engine/engine.h"
+#include "app/simulate/cluster_repairs.h"
 #include "app/simulate/outages.h"
 #include "app/simulate/simulation_result.h"
 
@@ -49,9 +50,11 @@ class SimulationObserver {
 };
 
 /// `trace` is sorted by time; gangs of one instant arrive in the order of the trace. `observer` may
-/// be null. Only gangs of the trace lose pods to `outages`.
+/// be null. Only gangs of the trace lose pods to `outages`. Without `repairs`, lost nodes are
+/// replaced as in the standalone server.
 SimulationResult simulate(Engine& driver, const std::vector<Arrival>& trace,
                           const ClusterGpus& cluster, SimulationObserver* observer = nullptr,
-                          std::span<const Outage> outages = {}, std::int64_t max_grace = INT64_MAX);
+                          std::span<const Outage> outages = {}, std::int64_t max_grace = INT64_MAX,
+                          ClusterRepairs* repairs = nullptr);
 
 }  // namespace tessera::core

@@ -53,6 +53,19 @@ Json total_waits_json(const core::SimulationResult& result) {
   return out;
 }
 
+Json share_json(std::optional<double> share) { return share ? Json(*share) : Json(); }
+
+Json permanent_json(const core::SimulationResult& result) {
+  Json out = Json::array();
+  for (const auto& [position, gang] : result.permanent)
+    out.push_back({{"workload", gang.workload->key()},
+                   {"gpus", gang.workload->total_gpus()},
+                   {"evictions", gang.evictions},
+                   {"replacements", gang.replacements},
+                   {"trainingShare", share_json(gang.training_share(result.account.until))}});
+  return out;
+}
+
 /// "9.0 % fragmented, 0.9 too few, 10.6 no demand"
 std::string shares_text(const core::GpuAccount& account, std::size_t begin, std::size_t end) {
   std::string out;
@@ -93,6 +106,22 @@ Json comparison_json(const core::Comparison& both) {
               {"sameStartOrder", both.same_order}};
 }
 
+void add_losses(const core::SimulationResult& result, output::Report& out) {
+  const std::string evictions = grouped(result.evictions, "eviction, ", "evictions, ") +
+                                grouped(result.lost_gpu_hours()) + " GPU-hours lost";
+  if (result.node_failures > 0)
+    out.parts.emplace_back(grouped(result.node_failures, "node failure: ", "node failures: ") +
+                           grouped(result.replacements, "replacement, ", "replacements, ") +
+                           evictions);
+  else if (result.evictions > 0)
+    out.parts.emplace_back(evictions);
+  if (const std::optional<double> share = result.training_share())
+    out.parts.emplace_back("training share " + percent(*share) + " (" +
+                           grouped(std::ssize(result.permanent), "gang", "gangs") +
+                           " without a run time), " + grouped(result.displaced(), "gang", "gangs") +
+                           " displaced");
+}
+
 std::string comparison_text(const core::Comparison& both) {
   if (!both.not_comparable.empty()) return "not comparable: " + printable(both.not_comparable);
   const auto points = [](double share) { return fixed(100 * share, 1); };
@@ -122,6 +151,7 @@ Json simulation_tree(const SimulationReport& report) {
            {"evictionsByReason", result.evictions_by_reason},
            {"nodeFailures", result.node_failures},
            {"replacements", result.replacements},
+           {"displaced", result.displaced()},
            {"lostGpuSeconds", result.lost_gpu_seconds},
            {"goodput", result.goodput},
            {"waiting", waiting},
@@ -131,6 +161,8 @@ Json simulation_tree(const SimulationReport& report) {
            {"waitSecondsBySize", sizes_json(result.waits_by_size)},
            {"totalWaitSeconds", total_waits_json(result)},
            {"usefulShare", result.account.share(core::GpuAccount::kUseful)},
+           {"trainingShare", share_json(result.training_share())},
+           {"permanentGangs", permanent_json(result)},
            {"gpuUse", result.gpu_use},
            {"gpuUseLoaded", result.gpu_use_loaded},
            {"makespanSeconds", seconds(result.end - result.begin)},
@@ -196,14 +228,7 @@ output::Report simulation_summary(const SimulationReport& report) {
     out.parts.emplace_back("idle       " + shares_text(result.account, kIdleFragmented, kParts));
   }
   out.parts.emplace_back(last);
-  if (result.node_failures > 0)
-    out.parts.emplace_back(grouped(result.node_failures, "node failure: ", "node failures: ") +
-                           grouped(result.replacements, "replacement, ", "replacements, ") +
-                           grouped(result.evictions, "eviction, ", "evictions, ") +
-                           grouped(result.lost_gpu_hours()) + " GPU-hours lost");
-  else if (result.evictions > 0)
-    out.parts.emplace_back(grouped(result.evictions, "eviction, ", "evictions, ") +
-                           grouped(result.lost_gpu_hours()) + " GPU-hours lost");
+  add_losses(result, out);
   if (report.comparison)
     out.parts.emplace_back("observed vs simulated: " + comparison_text(*report.comparison));
   return out;

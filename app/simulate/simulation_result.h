@@ -46,11 +46,28 @@ using StartTimes = std::vector<std::optional<std::int64_t>>;
 enum class SizeClass : std::uint8_t { kSmall, kMedium, kLarge };
 inline constexpr std::size_t kSizeClasses = 3;
 
+/// A gang without a run time. Times are nanoseconds.
+struct PermanentGang {
+  std::shared_ptr<const Workload> workload;
+  std::int64_t arrival = 0, evictions = 0, replacements = 0;
+  /// These are the periods of its work that was not lost, in order, up to the last arrival.
+  std::vector<std::pair<std::int64_t, std::int64_t>> work = {};
+
+  /// Returns nothing if it arrives last.
+  std::optional<double> training_share(std::int64_t last_arrival) const {
+    if (last_arrival <= arrival) return std::nullopt;
+    std::int64_t worked = 0;
+    for (const auto& [begin, end] : work) worked += end - begin;
+    return static_cast<double>(worked) / static_cast<double>(last_arrival - arrival);
+  }
+};
+
 struct SimulationResult {
   std::int64_t gangs = 0, admitted = 0, finished = 0;
   std::int64_t evictions = 0;
   std::map<std::string, std::int64_t> evictions_by_reason;
   std::int64_t node_failures = 0, replacements = 0;
+  std::map<std::size_t, PermanentGang> permanent;  // by position in the trace
   /// GPU time that did no lasting work: what a gang ran since its last checkpoint, and the
   /// time that a gang stood still for a lost node.
   double lost_gpu_seconds = 0;
@@ -80,6 +97,21 @@ struct SimulationResult {
   std::vector<std::shared_ptr<const Workload>> ring;
 
   std::int64_t lost_gpu_hours() const { return std::llround(lost_gpu_seconds / 3600); }
+  std::int64_t displaced() const {
+    const auto found =
+        evictions_by_reason.find(std::string(preemption_name(PreemptionReason::kRepair)));
+    return found == evictions_by_reason.end() ? 0 : found->second;
+  }
+  /// Returns the mean of the permanent gangs that have a share, or nothing if there is none.
+  std::optional<double> training_share() const {
+    double sum = 0, count = 0;
+    for (const auto& [position, gang] : permanent) {
+      const std::optional<double> share = gang.training_share(account.until);
+      sum += share.value_or(0);
+      count += share ? 1 : 0;
+    }
+    return count > 0 ? std::optional(sum / count) : std::nullopt;
+  }
 };
 
 }  // namespace tessera::core

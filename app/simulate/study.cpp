@@ -40,18 +40,21 @@ output::Table losses_of(const Study& study) {
                        {"NODE FAILURES", kRight},
                        {"REPLACEMENTS", kRight},
                        {"EVICTIONS", kRight},
+                       {"DISPLACED", kRight},
                        {"LOST GPU-HOURS", kRight}});
   for (const std::vector<Trial>& trials : study) {
     core::SimulationResult sum;
+    std::int64_t displaced = 0;
     for (const Trial& trial : trials) {
       sum.node_failures += trial.report.result.node_failures;
       sum.replacements += trial.report.result.replacements;
       sum.evictions += trial.report.result.evictions;
+      displaced += trial.report.result.displaced();
       sum.lost_gpu_seconds += trial.report.result.lost_gpu_seconds;
     }
     if (sum.node_failures == 0) continue;
     table.add({trials[0].report.profile, grouped(sum.node_failures), grouped(sum.replacements),
-               grouped(sum.evictions), grouped(sum.lost_gpu_hours())});
+               grouped(sum.evictions), grouped(displaced), grouped(sum.lost_gpu_hours())});
   }
   return table;
 }
@@ -145,15 +148,92 @@ output::Series cumulative_waits(const std::vector<Trial>& trials, std::size_t si
   return out;
 }
 
+/// Plots how many hours the gang at that position of the first sample has trained. A flat part of
+/// a line is time that a failure has cost.
+output::Plot training_plot(const Study& study, std::size_t position, const std::string& of_first) {
+  constexpr double kHour = 3600;
+  const core::Workload& workload = *study[0][0].report.result.permanent.at(position).workload;
+  output::Plot plot{"Training of " + workload.key() + " (" +
+                        grouped(workload.total_gpus(), "GPU", "GPUs") + ")" + of_first,
+                    "hours since its arrival", "hours of work that was not lost"};
+  for (std::size_t color = 0; color < study.size(); ++color) {
+    const SimulationReport& report = study[color][0].report;
+    const auto own = report.result.permanent.find(position);
+    if (own == report.result.permanent.end()) continue;
+    const auto hours = [&](std::int64_t time) {
+      return seconds(time - own->second.arrival) / kHour;
+    };
+    output::Series series{report.profile, {{0, 0}}, color};
+    double trained = 0;
+    for (const auto& [begin, end] : own->second.work) {
+      series.points.emplace_back(hours(begin), trained);
+      trained += hours(end) - hours(begin);
+      series.points.emplace_back(hours(end), trained);
+    }
+    series.points.emplace_back(hours(report.result.account.until), trained);
+    plot.series.push_back(std::move(series));
+  }
+  return plot;
+}
+
+/// A trace may have thousands of gangs that never end, so only the largest get a plot.
+std::vector<output::Plot> training_plots(const Study& study, const std::string& of_first) {
+  constexpr std::size_t kMostPlots = 12;
+  const core::SimulationResult& first = study[0][0].report.result;
+  std::multimap<std::int64_t, std::size_t, std::greater<>> by_size;
+  for (const auto& [position, gang] : first.permanent) {
+    if (gang.training_share(first.account.until))
+      by_size.emplace(gang.workload->total_gpus(), position);
+  }
+  std::vector<output::Plot> plots;
+  for (const auto& [gpus, position] : by_size) {
+    if (plots.size() < kMostPlots) plots.push_back(training_plot(study, position, of_first));
+  }
+  return plots;
+}
+
+Metric p95_wait(std::size_t size, Metric::Kind kind) {
+  return {&core::Waits::p95, size, false, kind};
+}
+
+/// Returns the metrics of the tables. The training share is among them only if a gang has one.
+std::vector<Metric> shown_metrics(const Study& study) {
+  using enum Metric::Kind;
+  std::vector<Metric> all{p95_wait(0, kTotalWait), p95_wait(1, kTotalWait), p95_wait(2, kTotalWait),
+                          Metric(), Metric{.kind = kUsefulShare}};
+  const auto has_share = [](const Trial& each) {
+    return each.report.result.training_share().has_value();
+  };
+  if (std::any_of(study[0].begin(), study[0].end(), has_share))
+    all.push_back({.kind = kTrainingShare});
+  return all;
+}
+
+nlohmann::ordered_json comparisons_json(const Study& study) {
+  using enum Metric::Kind;
+  std::vector<std::vector<Metric>> groups{
+      {p95_wait(0, kWait), p95_wait(1, kWait), p95_wait(2, kWait), Metric()},
+      {p95_wait(0, kTotalWait), p95_wait(1, kTotalWait), p95_wait(2, kTotalWait),
+       Metric{.kind = kUsefulShare}}};
+  if (const Metric last = shown_metrics(study).back(); last.kind == kTrainingShare)
+    groups.push_back({last});
+  const std::vector<Figures> base = figures_by_sample(study[0]);
+  nlohmann::ordered_json all = nlohmann::ordered_json::array();
+  for (const std::vector<Metric>& metrics : groups) {
+    for (const std::vector<Trial>& trials : std::span(study).subspan(1)) {
+      for (const Metric& metric : metrics)
+        all.push_back(pair_up(metric, figures_by_sample(trials), base)
+                          .json(trials[0].report.profile, study[0][0].report.profile));
+    }
+  }
+  return all;
+}
+
 }  // namespace
 
 output::Report study_summary(const Study& study, std::int64_t wall_nanoseconds, bool interrupted) {
   using Tree = nlohmann::ordered_json;
   constexpr auto kRight = output::Table::Align::kRight;
-  const auto p95 = [](std::size_t size, bool total) {
-    return Metric{&core::Waits::p95, size, false, total};
-  };
-  const Metric useful{.of_account = true};
   Tree json{{"apiVersion", "tessera.dev/v1alpha1"},
             {"kind", "SimulationList"},
             {"runs", Tree::array()},
@@ -161,13 +241,16 @@ output::Report study_summary(const Study& study, std::int64_t wall_nanoseconds, 
   if (interrupted) json["interrupted"] = true;
   if (study[0].empty())
     return {"Simulation", {"no sample is complete"}, {}, output::json_text(json)};
-  output::Table means({{"PROFILE"},
-                       {"WAIT p95 <=8", kRight},
-                       {"WAIT p95 9-64", kRight},
-                       {"WAIT p95 >64", kRight},
-                       {"GPU USE LOADED", kRight},
-                       {"USEFUL", kRight},
-                       {"LEFT WAITING", kRight}});
+  const std::vector<Metric> metrics = shown_metrics(study);
+  std::vector<output::Table::Column> columns{{"PROFILE"},
+                                             {"WAIT p95 <=8", kRight},
+                                             {"WAIT p95 9-64", kRight},
+                                             {"WAIT p95 >64", kRight},
+                                             {"GPU USE LOADED", kRight},
+                                             {"USEFUL", kRight}};
+  if (metrics.back().kind == Metric::Kind::kTrainingShare) columns.push_back({"TRAINING", kRight});
+  columns.push_back({"LEFT WAITING", kRight});
+  output::Table means(columns);
   const std::string& baseline = study[0][0].report.profile;
   output::Table verdicts(
       {{"PROFILE"}, {"METRIC"}, {"vs " + baseline + " (95 %)", kRight}, {"VERDICT"}});
@@ -181,7 +264,7 @@ output::Report study_summary(const Study& study, std::int64_t wall_nanoseconds, 
     }
     const std::vector<Figures> own = figures_by_sample(trials);
     std::vector<std::string> cells{profile};
-    for (const Metric& metric : {p95(0, true), p95(1, true), p95(2, true), Metric(), useful}) {
+    for (const Metric& metric : metrics) {
       const Paired alone = pair_up(metric, own, own), paired = pair_up(metric, own, base);
       cells.push_back(alone.samples > 0 ? metric.value_text(alone.ours) : "");
       if (&trials == study.data()) continue;
@@ -190,14 +273,7 @@ output::Report study_summary(const Study& study, std::int64_t wall_nanoseconds, 
     cells.push_back(grouped(waiting));
     means.add(std::move(cells));
   }
-  for (const bool total : {false, true}) {
-    for (const std::vector<Trial>& trials : std::span(study).subspan(1)) {
-      for (const Metric& metric :
-           {p95(0, total), p95(1, total), p95(2, total), total ? useful : Metric()})
-        json["comparisons"].push_back(pair_up(metric, figures_by_sample(trials), base)
-                                          .json(trials[0].report.profile, baseline));
-    }
-  }
+  json["comparisons"] = comparisons_json(study);
   output::Report out{
       "Simulation",
       {study_heading(study, wall_nanoseconds), means, std::string(), account_table(study)},
@@ -233,7 +309,8 @@ std::vector<output::Plot> study_plots(const Study& study) {
       startable.series.back().points.emplace_back(hours, moment.startable16);
     }
   }
-  std::vector plots{account_plot(study), waits, use, waiting, startable};
+  std::vector<output::Plot> plots = training_plots(study, of_first);
+  plots.insert(plots.end(), {account_plot(study), waits, use, waiting, startable});
   if (output::Plot shares = shares_plot(study); shares.series.size() > 1)
     plots.push_back(std::move(shares));
   return plots;

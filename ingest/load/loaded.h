@@ -41,6 +41,9 @@ struct NodeFailure {
   topology::Symbol node;
   std::int64_t at = 0, down = kRunsForEver;
   Where where = {};
+  bool drained = false;  // The node is cordoned before its pods end.
+  /// A failure that was drawn for one sample has the position of the sample's first gang.
+  std::optional<std::size_t> first_gang = {};
 };
 
 struct Loaded {

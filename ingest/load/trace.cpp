@@ -153,7 +153,7 @@ void Trace::add_failure(ReadContext& context, const reader::Object& line) {
   NodeFailure failure{.node = {},
                       .where = where_of(line, inner.root.position(), "nodeFailure.node")};
   check_keys(context, line, {"time", "nodeFailure"});
-  if (inner.root.is(Type::kMap)) check_keys(context, inner, {"node", "downSeconds"});
+  if (inner.root.is(Type::kMap)) check_keys(context, inner, {"node", "downSeconds", "drained"});
   if (!node.is(Type::kString)) report(context, failure.where, "must be the name of a node");
   if (line.root["time"]) {
     failure.at = read_seconds(context, line, "time").value_or(0);
@@ -162,6 +162,12 @@ void Trace::add_failure(ReadContext& context, const reader::Object& line) {
   }
   if (down && !down.is(Type::kNull))
     failure.down = read_seconds(context, inner, "downSeconds").value_or(0);
+  if (const Value drained = inner.root["drained"]; drained && !drained.is(Type::kNull)) {
+    failure.drained = drained.text() == "true";
+    if (!drained.is(Type::kBool))
+      report(context, where_of(line, drained.position(), "nodeFailure.drained"),
+             "must be true or false");
+  }
   if (context.error_count() != errors) return;
   failure.node = topology::Symbol(node.text());
   failures_.push_back(std::move(failure));

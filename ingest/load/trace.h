@@ -70,7 +70,8 @@ class Trace {
   /// The last line is a Job of that form, which was read without any message.
   void note_form(std::string form, reader::Position job);
 
-  /// Reads a line {"time": seconds, "nodeFailure": {"node": name, "downSeconds": seconds}}.
+  /// Reads a line {"time": seconds, "nodeFailure": {"node": name, "downSeconds": seconds,
+  /// "drained": true}}.
   void add_failure(ReadContext& context, const reader::Object& line);
   /// Only the first errors of this file are shown.
   void note_file(std::string_view file) {

@@ -142,8 +142,10 @@ std::int64_t RowCluster::slice_trays() const {
 RowGang RowCluster::gang_of(const TraceRow& row) const {
   if (row.pods > 0) return {row.pods, divided_up(row.gpus, row.pods)};
   if (row.gpus <= tray_gpus) return {1, row.gpus};
-  const std::int64_t trays = divided_up(row.gpus, tray_gpus), slice = slice_trays();
-  if (trays <= rack_trays || rack_label.empty()) return {trays, tray_gpus};
+  const std::int64_t trays = divided_up(row.gpus, tray_gpus),
+                     slice = row.slice > 0 ? row.slice : slice_trays();
+  const bool takes_one_rack = trays <= (row.slice > 0 ? row.slice : rack_trays);
+  if (takes_one_rack || rack_label.empty()) return {trays, tray_gpus};
   return {divided_up(trays, slice) * slice, tray_gpus, slice};
 }
 
@@ -209,8 +211,8 @@ std::string RowCluster::job_text(const TraceRow& row, std::int64_t number) const
 }
 
 std::string RowCluster::line_text(const TraceRow& row, std::int64_t number) const {
-  return R"({"time":)" + seconds_of_row(row.arrival) + R"(,"runSeconds":)" +
-         seconds_of_row(row.run) +
+  return R"({"time":)" + seconds_of_row(row.arrival) +
+         (row.run == INT64_MAX ? "" : R"(,"runSeconds":)" + seconds_of_row(row.run)) +
          (row.start > 0 ? R"(,"startSeconds":)" + seconds_of_row(*row.start) : "") +
          (row.checkpoint > 0 ? R"(,"checkpointSeconds":)" + seconds_of_row(*row.checkpoint) : "") +
          R"(,"workload":)" + job_text(row, number) + "}\n";

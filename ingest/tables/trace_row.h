@@ -19,7 +19,7 @@ inline constexpr std::int64_t kMostRows = 2'000'000;
 inline constexpr std::int64_t kMostGpusOfRow = 10'000'000;
 
 struct TraceRow {
-  std::int64_t arrival = 0, run = 0;  // nanoseconds
+  std::int64_t arrival = 0, run = 0;  // nanoseconds; a run of INT64_MAX never ends
   std::int64_t gpus = 1;
   std::int64_t limit_seconds = 0;  // 0: none
   std::int64_t pods = 0;           // 0: as few as hold the GPUs
@@ -27,6 +27,7 @@ struct TraceRow {
   std::string queue = {};          // a LocalQueue; empty: the queues take turns
   int line = 0;
   std::optional<std::int64_t> start = {}, checkpoint = {};  // nanoseconds
+  std::int64_t slice = 0;  // It has this many nodes in each of its racks. With 0, its size decides.
 };
 
 struct RowGang {

@@ -19,16 +19,17 @@ subjectTo:
 
 Metric read_metric(config::ValueReader& file, reader::Value map, const std::string& path) {
   using core::Waits;
-  const auto kind = file.choice(map["metric"], path + ".metric",
-                                {"waitSeconds", "gpuUseLoaded", "totalWaitSeconds", "usefulShare"});
-  if (kind != 0 && kind != 2) {
-    const Metric share{.of_account = kind == 3};
-    if (kind && (map["percentile"] || map["where"]))
+  const auto chosen_kind =
+      file.choice(map["metric"], path + ".metric", {Metric::kKeys.begin(), Metric::kKeys.end()});
+  const auto kind = chosen_kind ? static_cast<Metric::Kind>(*chosen_kind) : Metric::Kind::kGpuUse;
+  if (kind != Metric::Kind::kWait && kind != Metric::Kind::kTotalWait) {
+    const Metric share{.kind = kind};
+    if (chosen_kind && (map["percentile"] || map["where"]))
       file.report(map, path, std::string(share.key()) + " has no percentile and no where");
     return share;
   }
   constexpr std::array kRanks = {&Waits::p50, &Waits::p95, &Waits::p99, &Waits::mean, &Waits::max};
-  Metric out{.wait = &Waits::p95, .of_account = kind == 2};
+  Metric out{.wait = &Waits::p95, .kind = kind};
   if (const reader::Value rank = map["percentile"]) {
     const auto chosen = file.choice(rank, path + ".percentile", {"50", "95", "99", "mean", "max"});
     out.wait = kRanks[static_cast<std::size_t>(chosen.value_or(1))];

@@ -76,8 +76,7 @@ std::string changes_text(const config::Profile& profile, const config::Profile& 
   auto fields = config::differences(profile, baseline);
   std::vector<std::string> changes;
   if (fields.size() > kFew) {
-    for (const config::Profile& each : {config::default_profile(), config::kueue_0_19_profile(),
-                                        config::backfill_profile(), config::goodput_profile()}) {
+    for (const config::Profile& each : config::built_in_settings().profiles) {
       auto others = config::differences(profile, each);
       if (others.size() >= fields.size()) continue;
       fields = std::move(others);

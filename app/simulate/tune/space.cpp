@@ -99,9 +99,15 @@ void read_axes(config::ValueReader& file, reader::Value map, const std::string& 
 
 }  // namespace
 
-Space default_space(const config::Settings& settings, const config::Profile& baseline) {
+Space default_space(const config::Settings& settings, const config::Profile& baseline,
+                    bool tries_long_jobs) {
+  const config::Profile long_jobs = config::long_jobs_profile();
   Space space;
-  for (const config::Profile& profile : settings.profiles) space.push_back({profile});
+  for (const config::Profile& profile : settings.profiles) {
+    const bool is_long_jobs =
+        profile.name == long_jobs.name && config::differences(profile, long_jobs).empty();
+    if (tries_long_jobs || !is_long_jobs) space.push_back({profile});
+  }
   // The user's own profiles come first, so that a small --runs cannot leave them out.
   const config::Settings built_in = config::built_in_settings();
   std::stable_partition(space.begin(), space.end(), [&](const Grid& each) {

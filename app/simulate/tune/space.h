@@ -24,8 +24,9 @@ struct Grid {
 using Space = std::vector<Grid>;
 
 /// The profiles of the settings, several patient ones, and a grid around the baseline over the keys
-/// that the schema marks.
-Space default_space(const config::Settings& settings, const config::Profile& baseline);
+/// that the schema marks. The built-in `long-jobs` weakens quota, so it is tried only on request.
+Space default_space(const config::Settings& settings, const config::Profile& baseline,
+                    bool tries_long_jobs = false);
 
 /// With any error, the space must not be used.
 Space read_space(const std::string& file, const config::Settings& settings,
