@@ -93,6 +93,7 @@ class Simulation {
   bool only_ring_remains();
   std::vector<Input> inputs();
   std::vector<Input> reviews();
+  void tell_kept_slots(std::size_t at);
   CycleRecords run_instant(std::vector<Input> first);
   std::int64_t grace_of(const Workload& workload) const;
   void end_grace(GangId id);
@@ -225,6 +226,7 @@ std::vector<Input> Simulation::reviews() {
     if (change != 0) resize(gang.id, change);
     hold(at, slots);
     follow_lost_hosts(at);
+    if (slots->has_open_slots() || change != 0) tell_kept_slots(at);
   }
   return inputs;
 }
@@ -376,6 +378,18 @@ void Simulation::follow_lost_hosts(std::size_t at) {
   if (gang.job.is_stalled()) run_job(at);
 }
 
+/// An open slot holds no node, so another gang may get the one that it names.
+void Simulation::tell_kept_slots(std::size_t at) {
+  if (observer_ == nullptr) return;
+  const Admission& held = *gangs_[at].admission;
+  std::vector<Slot> kept = slots_of(held);
+  std::erase_if(kept, [](const Slot& each) { return each.wanted != nullptr; });
+  observer_->replaced(now_,
+                      {.gang = gangs_[at].id,
+                       .admission = std::make_shared<const Admission>(with_slots(held, kept))},
+                      *trace_[at].workload);
+}
+
 void Simulation::replace(const Replacement& replacement) {
   const std::optional<std::size_t> at = position(replacement.gang);
   if (!at || !replacement.admission) return;
@@ -383,7 +397,7 @@ void Simulation::replace(const Replacement& replacement) {
   if (replacement.dropped > 0) resize(held.gang, held.gpus() - gangs_[*at].job.gpus());
   hold(*at, held.admission);
   follow_lost_hosts(*at);
-  if (held.admission->has_open_slots()) return;
+  if (held.admission->has_open_slots()) return tell_kept_slots(*at);
   ++result_.replacements;
   if (PermanentGang* permanent = gangs_[*at].job.permanent()) ++permanent->replacements;
   if (observer_ != nullptr) observer_->replaced(now_, replacement, *held.workload);

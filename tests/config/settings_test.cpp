@@ -29,7 +29,7 @@ TEST(Settings, AFilesOwnProfileNamedBackfillKeepsItsMeaning) {
 
 TEST(Settings, BuiltInProfilesAreTheDocumentedOnes) {
   const Settings settings = built_in_settings();
-  ASSERT_EQ(settings.profiles.size(), 4u);
+  ASSERT_EQ(settings.profiles.size(), 5u);
   EXPECT_TRUE(settings.find_profile("backfill")->backfill);
   EXPECT_EQ(settings.find_profile("goodput")->max_patience, 7'200'000'000'000);
   const Profile& kueue = *settings.find_profile("kueue");
@@ -432,6 +432,27 @@ TEST(Settings, FilesOfEarlierVersionsKeepTheirProfiles) {
   EXPECT_EQ(again.find_profile("default")->victims, Victims::kFewest);
   EXPECT_EQ(again.find_profile("goodput")->max_patience, 0);
   EXPECT_NE(again.find_profile("backfill"), nullptr);
+}
+
+TEST(Settings, OnlyLongJobsProtectsGangs) {
+  for (const Profile& each : built_in_settings().profiles)
+    EXPECT_EQ(each.protected_gpus, each.name == "long-jobs" ? 512 : 0) << each.name;
+}
+
+TEST(Settings, DisplacementNeedsHeldRoomSequentialRoundsAndSlotsThatPreempt) {
+  for (const std::string keys :
+       {"preemption: {hold: false}, replacement: {", "rounds: Kueue, replacement: {",
+        "replacement: {openSlots: Hold, "}) {
+    const LoadedSettings loaded = parse("profiles: [{name: p, " + keys + "protectedGpus: 8}}]\n");
+    ASSERT_EQ(loaded.errors.size(), 1U) << keys;
+    EXPECT_EQ(loaded.errors[0].where.field, "profiles[0].replacement.protectedGpus") << keys;
+  }
+}
+
+TEST(Settings, AnOlderProfileNamedLongJobsGainsNoPower) {
+  const LoadedSettings loaded = parse("profiles: [{name: long-jobs, backfill: {enabled: true}}]\n");
+  ASSERT_TRUE(loaded.errors.empty());
+  EXPECT_EQ(loaded.settings.find_profile("long-jobs")->protected_gpus, 0);
 }
 
 TEST(Settings, PatienceIsAnErrorInKueuesRounds) {

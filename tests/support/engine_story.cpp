@@ -61,6 +61,7 @@ class StoryObserver : public core::SimulationObserver {
   }
   void evicted(std::int64_t now, const core::SimulatedEviction& eviction) override {
     add(now, "evicted", eviction.gang, eviction.by);
+    log.back().is_displaced = eviction.reason == "Repair";
     if (eviction.by.empty()) released(now, eviction.gang, *eviction.workload);
   }
   void released(std::int64_t now, core::GangId gang, const core::Workload&) override {
@@ -75,7 +76,8 @@ class StoryObserver : public core::SimulationObserver {
   void replaced(std::int64_t now, const core::Replacement& replacement,
                 const core::Workload&) override {
     held_[replacement.gang] = nodes_of(*replacement.admission);
-    add(now, "moves", replacement.gang);
+    const bool is_whole = replacement.result == core::Replacement::Result::kReplaced;
+    add(now, is_whole ? "moves" : "loses", replacement.gang);
   }
   void finished(std::int64_t now, core::GangId gang, const core::Workload&) override {
     held_.erase(gang);
@@ -127,7 +129,9 @@ std::vector<int> nodes_of(const core::Admission& admission) {
 int job_number(const std::string& key) { return std::stoi(key.substr(key.rfind('j') + 1)); }
 
 std::string Story::settings() const {
-  return "profiles: [{name: story, " + profile + "}]\n" +
+  return with_numbers("profiles: [{name: base, replacement: {protectedGpus: $}}, ",
+                      {4 * protected_nodes}) +
+         "{name: story, " + (protected_nodes > 0 ? "extends: base, " : "") + profile + "}]\n" +
          (fair_use.empty() ? "" : "admissionFairSharing: " + fair_use + "\n") +
          (shares_fairly ? "fairSharing: {preemptionStrategies: [LessThanOrEqualToFinalShare, "
                           "LessThanInitialShare]}\n"
@@ -235,7 +239,8 @@ StoryLog Story::simulate(core::SimulationResult* result) const {
   outages.reserve(failures.size());
   for (const Failure& each : failures)
     outages.push_back({&input.inventory.nodes.at(static_cast<std::size_t>(each.node)),
-                       each.at * kStorySecond, (each.at + each.down) * kStorySecond});
+                       each.at * kStorySecond, (each.at + each.down) * kStorySecond,
+                       each.is_drained});
   const config::Profile& chosen = *read.settings.find_profile("story");
   core::LocalEngine engine(std::make_shared<const core::Definitions>(input.inventory),
                            {.profile = chosen,
@@ -245,8 +250,10 @@ StoryLog Story::simulate(core::SimulationResult* result) const {
                             .fair_use = read.settings.fair_use},
                            {.batch = static_cast<std::size_t>(chosen.batch)});
   StoryObserver observer;
+  core::ClusterRepairs repairs(chosen, input.inventory.nodes);
   core::SimulationResult own =
-      core::simulate(engine, trace, {std::int64_t{4} * nodes, 0}, &observer, outages);
+      core::simulate(engine, trace, {std::int64_t{4} * nodes, 0}, &observer, outages, INT64_MAX,
+                     repairs_as_cluster ? &repairs : nullptr);
   EXPECT_FALSE(own.stopped) << "the simulation does not end";
   EXPECT_EQ(own.counters.retracted, 0U);
   if (result != nullptr) *result = std::move(own);

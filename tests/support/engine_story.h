@@ -22,11 +22,12 @@ struct StoryJob {
 
 struct StoryEvent {
   int at = 0;
-  /// "starts", "grows", "moves", "must shrink", "shrinks", "evicted", "released" or "ends"
+  /// "starts", "grows", "loses", "moves", "must shrink", "shrinks", "evicted", "released" or "ends"
   std::string what;
   std::size_t job = 0;
   std::vector<int> nodes = {};  // The job holds these afterwards.
   int by = -1;                  // This is the preemptor, if there is one.
+  bool is_displaced = false;    // It is evicted with the reason Repair.
 };
 using StoryLog = std::vector<StoryEvent>;
 
@@ -39,6 +40,7 @@ int job_number(const std::string& key);
 struct Story {
   struct Failure {
     int at = 0, node = 0, down = 0;
+    bool is_drained = false;
   };
 
   std::vector<StoryJob> jobs;
@@ -56,6 +58,8 @@ struct Story {
   bool has_flavors = false;
   /// A further rack is the flavor of the queue kLab, which has a cohort of its own.
   bool has_lab = false;
+  int protected_nodes = 0;          // This is `replacement.protectedGpus`, in nodes.
+  bool repairs_as_cluster = false;  // Only simulate() heeds this.
   static constexpr int kLab = 3;
 
   int flavor_of(int node) const {

@@ -61,6 +61,40 @@ TEST_F(OfflinePreemption, OnlyTheLatestSliceGrowsAndItMayEvict) {
   EXPECT_THAT(outcome(), testing::StartsWith("slice2 -, slice1 Gated, low "));
 }
 
+/// The gang "new" has lost a node, and needs all four hosts. The gang "small" is on one of them.
+struct Displacement : OfflinePreemption {
+  Displacement() {
+    options.profile.protected_gpus = 12;
+    core::Workload& lost = asks("new", 4);
+    lost.priority = 0;
+    lost.status.lost_node = true;
+  }
+};
+
+TEST_F(Displacement, EvictsAnEqualGangThatThePolicySpares) {
+  runs("small", "h0:1");
+  EXPECT_EQ(outcome(), "new Preempting, evicts small, ");
+}
+
+TEST_F(Displacement, SparesAWorkloadOfADelegatedQueue) {
+  runs("small", "h0:1").is_delegated = true;
+  EXPECT_EQ(outcome(), "new TopologyFit, ");
+}
+
+TEST_F(Displacement, NamesTheHigherGangInItsWay) {
+  runs("small", "h0:1").priority = 1;
+  EXPECT_EQ(outcome(), "new TopologyFit, ");
+  EXPECT_THAT(evidence.preemption_limit, testing::EndsWith("small (higher priority)"));
+}
+
+TEST_F(Displacement, IsAdvisedWhileItIsOff) {
+  options.profile.protected_gpus = 0;
+  runs("small", "h0:1");
+  EXPECT_EQ(outcome(), "new TopologyFit, ");
+  EXPECT_THAT(evidence.preemption_limit,
+              testing::HasSubstr("protectedGpus: 16 it would evict 1 smaller gang and start"));
+}
+
 TEST_F(OfflinePreemption, PatienceNeedsATimeAndIsExplained) {
   constexpr std::int64_t kHour = config::kNanosPerHour;
   options.profile = config::goodput_profile();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Random stories mix preemption, fair sharing, backfill, patience, elastic gangs, node failures,
-// flavors and cohorts.
+// displacement, flavors and cohorts.
 // The checks read only the log of events, and share no code with the engine.
 #include <gtest/gtest.h>
 
@@ -80,6 +80,21 @@ void add_flavors(Story& story) {
   if (story.jobs[1].run % 30 != 0) share_by_use(story);
 }
 
+/// Large jobs run longer and all nodes fail, so that there is much to displace.
+void protect_large_jobs(Story& story) {
+  story.protected_nodes = 2 + story.jobs[0].run / 10 % 2;
+  for (StoryJob& job : story.jobs) job.run *= job.pods > 2 ? 3 : 1;
+  story.failures.clear();
+  for (int node = 0; node < story.nodes; ++node) {
+    const StoryJob& dice = story.jobs[static_cast<std::size_t>(node)];
+    story.failures.push_back(
+        {100 + 120 * (node * 5 % story.nodes), node, dice.run + 100, dice.in_rack});
+  }
+  std::sort(story.failures.begin(), story.failures.end(),
+            [](const auto& a, const auto& b) { return a.at < b.at; });
+  if (story.jobs[1].run % 30 == 0) share_by_use(story);
+}
+
 /// The lab gets more Jobs than it can run at once.
 void add_lab_jobs(Story& story) {
   const std::vector<StoryJob> others = story.jobs;
@@ -103,6 +118,8 @@ class StoryCheck {
       const StoryEvent& event = log_[i];
       SCOPED_TRACE(text_of({event}) + "by " + std::to_string(event.by));
       held_[event.job] = event.nodes;
+      if (event.what == "loses") damaged_.insert(event.job);
+      if (event.what == "starts") damaged_.erase(event.job);
       ended += event.what == "ends" ? 1U : 0U;
       if (i + 1 == log_.size() || log_[i + 1].at != event.at) check_holdings();
       if (event.what == "evicted" && event.by >= 0) check_preemption(event);
@@ -111,9 +128,43 @@ class StoryCheck {
     EXPECT_EQ(ended, story.jobs.size());
   }
 
-  int preemptions = 0, overtaken = 0;
+  int preemptions = 0, overtaken = 0, displacements = 0, new_victims = 0;
 
  private:
+  bool is_protected(const StoryJob& job) const {
+    return story_.protected_nodes > 0 &&
+           (job.least > 0 ? job.least : job.pods) >= story_.protected_nodes;
+  }
+
+  bool may_displace(std::size_t gang, std::size_t victim) const {
+    const StoryJob &x = story_.jobs[gang], &y = story_.jobs[victim];
+    const bool is_guaranteed = story_.is_kai && y.priority >= 2;
+    return is_protected(x) && !is_protected(y) && x.priority != 3 && x.priority >= y.priority &&
+           !is_guaranteed;
+  }
+
+  /// Returns true if a node has failed under the job since it last started.
+  bool has_lost_node(std::size_t job, int now) const {
+    bool has_lost = false;
+    std::vector<int> held;
+    int since = 0;
+    const auto note_failures_until = [&](int until) {
+      for (const Story::Failure& each : story_.failures) {
+        const bool hits = std::count(held.begin(), held.end(), each.node) > 0;
+        has_lost = has_lost || (hits && each.at >= since && each.at <= until);
+      }
+    };
+    for (const StoryEvent& each : log_) {
+      if (each.job != job || each.at > now) continue;
+      note_failures_until(each.at);
+      if (each.what == "starts" && each.at < now) has_lost = false;
+      held = each.nodes;
+      since = each.at;
+    }
+    note_failures_until(now);
+    return has_lost;
+  }
+
   void check_holdings() const {
     std::set<int> taken;
     std::map<std::pair<int, int>, std::ptrdiff_t> used;  // by queue and flavor
@@ -127,7 +178,7 @@ class StoryCheck {
         EXPECT_TRUE(taken.insert(node).second) << "two pods have node " << node;
         EXPECT_TRUE(!job.in_rack || node / 4 == held_[j][0] / 4) << "j" << j << " has two racks";
       }
-      EXPECT_TRUE(pods == 0 ||
+      EXPECT_TRUE(pods == 0 || (pods <= job.pods && damaged_.contains(j)) ||
                   (pods <= job.pods && pods >= (job.least > 0 ? job.least : job.pods)));
       if (pods == 0) continue;
       const int flavor = story_.flavor_of(held_[j][0]);
@@ -153,25 +204,39 @@ class StoryCheck {
       const bool share_a_cohort = (x.queue == Story::kLab) == (y.queue == Story::kLab);
       return share_a_cohort && x.priority != 3 && (x.queue != y.queue || x.priority > y.priority);
     };
-    EXPECT_TRUE(may_evict(by, eviction.job));
+    if (eviction.is_displaced) {
+      EXPECT_TRUE(may_displace(by, eviction.job) && has_lost_node(by, eviction.at));
+      ++displacements;
+    } else {
+      EXPECT_TRUE(may_evict(by, eviction.job));
+    }
     const int end = eviction.at + kLongestGrace;
+    const auto opens_slot = [&](const StoryEvent& each) {
+      return each.what == "loses" && each.at == eviction.at;
+    };
+    // Open slots withdraw no admission, and they open only after a cycle has seen the failure.
+    const bool cannot_withdraw =
+        damaged_.contains(by) || std::any_of(log_.begin(), log_.end(), opens_slot);
     bool is_served = false;
     bool is_overtaken =
         std::any_of(story_.failures.begin(), story_.failures.end(),
                     [&](const auto& each) { return each.at > eviction.at && each.at <= end; });
     for (const StoryEvent& each : log_) {
-      if (each.at < eviction.at || each.at > end + kLongestGrace) continue;
+      if (each.at < eviction.at || each.at > end + kLongestGrace || opens_slot(each)) continue;
       const bool gains = each.what == "starts" || each.what == "grows";
       const bool is_later =
           story_.jobs[eviction.job].grace == 0 ? &each > &eviction : each.at > eviction.at;
-      EXPECT_FALSE(gains && each.job == eviction.job && !is_later)
-          << "it was admitted in the instant of its eviction";
-      is_served = is_served || (gains && each.job == by && is_later && each.at <= end);
+      const bool is_new = gains && each.job == eviction.job && !is_later;
+      EXPECT_TRUE(!is_new || cannot_withdraw) << "it was admitted in the instant of its eviction";
+      new_victims += is_new ? 1 : 0;
+      const bool gets_nodes = gains || (story_.repairs_as_cluster && each.what == "moves");
+      is_served = is_served || (gets_nodes && each.job == by && is_later && each.at <= end);
       // A gang that takes the room either starts, or waits for further victims.
       const bool preempts = each.by >= 0 && is_later && each.at <= end;
       const std::size_t taker = preempts ? static_cast<std::size_t>(each.by) : each.job;
       is_overtaken = is_overtaken || (each.job == by && !gains) ||
-                     ((gains || preempts) && taker != eviction.job && may_evict(taker, by));
+                     ((gains || preempts) && taker != eviction.job &&
+                      (may_evict(taker, by) || may_displace(taker, by)));
     }
     EXPECT_TRUE(is_served || is_overtaken) << "it was evicted in vain";
     ++preemptions;
@@ -181,6 +246,7 @@ class StoryCheck {
   const Story& story_;
   const StoryLog log_;
   std::vector<std::vector<int>> held_;  // by job
+  std::set<std::size_t> damaged_;       // These have had an open slot since they started.
 };
 
 /// TESSERA_FIRST_STORY repeats a seed.
@@ -188,7 +254,7 @@ void check_random_stories(unsigned seeds, const std::function<StoryLog(Story&)>&
   const char* given = std::getenv("TESSERA_FIRST_STORY");
   const unsigned first = given == nullptr ? 0 : static_cast<unsigned>(std::stoul(given));
   seeds = std::getenv("TESSERA_SOAK") != nullptr ? 20 * seeds : soaked(seeds, seeds / 10);
-  int preemptions = 0, overtaken = 0;
+  int preemptions = 0, overtaken = 0, displacements = 0, new_victims = 0, protecting = 0;
   for (unsigned seed = first; seed < first + seeds; ++seed) {
     SCOPED_TRACE(seed);
     Story story = random_story(seed);
@@ -196,7 +262,12 @@ void check_random_stories(unsigned seeds, const std::function<StoryLog(Story&)>&
     if (testing::Test::HasFailure()) return;
     preemptions += check.preemptions;
     overtaken += check.overtaken;
+    displacements += check.displacements;
+    new_victims += check.new_victims;
+    protecting += story.protected_nodes > 0 ? 1 : 0;
   }
+  EXPECT_LE(new_victims, preemptions / 20);
+  EXPECT_GE(displacements, protecting / 10);
   EXPECT_GT(preemptions, static_cast<int>(seeds));
   EXPECT_LT(overtaken, 5 + preemptions / 4);
 }
@@ -235,6 +306,20 @@ TEST(AllFeatures, HoldTogetherWithSeveralFlavorsAndCohorts) {
     add_flavors(story);
     add_lab_jobs(story);
     return serve_story(story, 20'000, 7);
+  });
+}
+
+TEST(AllFeatures, HoldTogetherWithDisplacement) {
+  for (const bool as_cluster : {false, true}) {
+    check_random_stories(150, [&](Story& story) {
+      protect_large_jobs(story);
+      story.repairs_as_cluster = as_cluster;
+      return story.simulate();
+    });
+  }
+  check_random_stories(20, [](Story& story) {
+    protect_large_jobs(story);
+    return serve_story(story, 40'000, 7);
   });
 }
 

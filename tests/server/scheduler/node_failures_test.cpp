@@ -165,6 +165,30 @@ TEST_P(NodeFailuresAsKueue, OneNodeIsReplacedAndTwoEvict) {
   EXPECT_EQ(effects(), "admit admit evict admit ");
 }
 
+struct Recovery : Racks {
+  Recovery() : Racks("profiles: [{name: p, replacement: {protectedGpus: 16}}]", "p") {
+    write(job_yaml("long", 4) + job_yaml("peer", 4));
+    for (const char* name : {"a", "b"}) write(job_yaml(name, 1));
+    remove(node_yaml(0));
+  }
+};
+
+TEST_P(Recovery, SurvivesARestartAndDisplacesOnlySmallerGangs) {
+  EXPECT_EQ(nodes("job-long") + "| " + nodes("job-a"), "| n1 ");
+  restart();
+  take_snapshot();
+  restart();
+  write(node_yaml(0));
+  EXPECT_EQ(nodes("job-long") + "| " + nodes("job-peer"), "n0 n1 n2 n3 | n4 n5 n6 n7 ");
+  EXPECT_FALSE(gang("job-long")->lost_node);
+}
+
+TEST_P(Recovery, EndsWhenTheJobIsResubmitted) {
+  remove(job_yaml("long", 4));
+  write(job_yaml("long", 4) + node_yaml(0));
+  EXPECT_EQ(nodes("job-long"), "");
+}
+
 const std::string kElastic = ", annotations: {kueue.x-k8s.io/elastic-job: 'true'}";
 
 struct ElasticGangs : Racks {};
@@ -296,6 +320,7 @@ TEST_P(PodsNotReady, EvictTheirGangIfItDoesNotRecoverInTime) {
 
 INSTANTIATE_TEST_SUITE_P(Engines, NodeFailures, testing::Bool());
 INSTANTIATE_TEST_SUITE_P(Engines, NodeFailuresAsKueue, testing::Bool());
+INSTANTIATE_TEST_SUITE_P(Engines, Recovery, testing::Bool());
 INSTANTIATE_TEST_SUITE_P(Engines, ElasticGangs, testing::Bool());
 INSTANTIATE_TEST_SUITE_P(Engines, SecondPass, testing::Bool());
 INSTANTIATE_TEST_SUITE_P(Engines, PodsNotReady, testing::Bool());

@@ -23,11 +23,12 @@ std::string rewritten(std::string text, const std::string& old, const std::strin
 }
 
 struct BackloggedServer : Served {
-  static constexpr std::array kProfiles = {"default", "backfill", "kueue-0.19", "goodput", "eager"};
+  static constexpr std::array kProfiles = {"default", "backfill",  "kueue-0.19", "goodput",
+                                           "eager",   "long-jobs", "protecting"};
   // With this profile, a gang is due at once, so that there are reservations.
   static constexpr const char* kEager =
       "profiles: [{name: eager, extends: backfill, backfill: {limitWeight: 0, workWeight: 0, "
-      "noLimitDelay: 0s}}]\n";
+      "noLimitDelay: 0s}}, {name: protecting, extends: eager, replacement: {protectedGpus: 8}}]\n";
 
   static constexpr std::array kPastUse = {"", "admissionFairSharing: {}\n", "",
                                           "admissionFairSharing: {acrossQueues: true}\n"};
@@ -51,6 +52,15 @@ struct BackloggedServer : Served {
           "---\n{apiVersion: kueue.x-k8s.io/v1beta2, kind: WorkloadPriorityClass, metadata: {name: "
           "high}, value: 9}");
     for (int i = between(4, 14); i-- > 0;) add_job("j" + std::to_string(i));
+    if (setup.profile == "protecting") lose_nodes();
+  }
+
+  /// Some gangs are evicted, and then recover. Most of the nodes return.
+  void lose_nodes() {
+    for (int node = between(0, 3); node < 4; node += between(1, 4)) {
+      remove(node_yaml(node));
+      if (between(0, 2) > 0) store(node_yaml(node));
+    }
   }
 
   int between(int least, int most) {

@@ -93,7 +93,8 @@ class StoryServer : public Served {
     job.by = own.preempted ? job_number(own.preempted->workload) : -1;
     if (own.evicting && !std::exchange(job.is_evicted, true))
       log.push_back({at_, "evicted", j, held,
-                     own.eviction == core::EvictionReason::kPreempted ? job.by : -1});
+                     own.eviction == core::EvictionReason::kPreempted ? job.by : -1,
+                     own.preempted && own.preempted->reason == core::PreemptionReason::kRepair});
   }
 
   const Story& story_;

@@ -18,6 +18,8 @@ class Checker {
   void check_stops(bool holds_room = true) {
     stops_.emplace(network_, workloads_, past_, holds_room);
   }
+  /// The replicas have this value of `replacement.protectedGpus`.
+  void allow_displacement(std::int64_t protected_gpus) { past_.set_protected_gpus(protected_gpus); }
   /// From now on it checks guarantee 8.
   void check_repairs() { repairs_.emplace(network_, workloads_, past_); }
   /// From now on it checks guarantee 9.

@@ -15,6 +15,7 @@ void ClusterPast::follow(const std::string& resource, const Json& before, const 
           ? node_of(before) != node_of(after) || gpus_of(before) != gpus_of(after)
           : resource == "gangs" || resource == "workloads" || resource == "clusterqueues";
   if (changes_charge) note_borrowing();
+  if (protected_gpus_ > 0 && (resource == "nodes" || resource == "gangs")) note_lost_nodes();
   if (is_idle_check(object) || name_of(object) == "idle") note_idle_checks();
   if (resource == "pods") return note_pod(before, after);
   if (resource == "nodes") return note_node(before, after);
@@ -49,6 +50,33 @@ bool ClusterPast::may_reclaim(const std::string& own, const std::string& other,
          borrowed_.try_emplace(other, kNever).first->second >= since;
 }
 
+bool ClusterPast::may_displace(const WorkloadPast& gang, const WorkloadPast& victim,
+                               std::int64_t since) const {
+  if (protected_gpus_ == 0 || gang.priorities.empty() || victim.priorities.empty()) return false;
+  return gang.lost_node >= since && gang.most_gpus >= protected_gpus_ &&
+         victim.fewest_gpus < protected_gpus_ &&
+         *gang.priorities.rbegin() >= *victim.priorities.begin();
+}
+
+bool ClusterPast::is_broken(const std::string& node) {
+  const Controllers& nodes = workloads_.nodes();
+  return !is_healthy(server_.get("nodes", node)) || nodes.is_rejecting(node) ||
+         nodes.was_unbindable(node) || by_node_[node].unhealthy >= network_.lag.horizon();
+}
+
+void ClusterPast::note_lost_nodes() {
+  for (const auto& [name, gang] : server_.all("gangs")) {
+    const std::vector<std::string> hosts = hosts_in(admission_of(gang));
+    const std::string app = app_of_gang(gang);
+    WorkloadPast& past = by_workload_[app];
+    if (std::any_of(hosts.begin(), hosts.end(), std::bind_front(&ClusterPast::is_broken, this))) {
+      past.lost_node = kStill;
+    } else if (is_admitted(gang) && past.waited != kStill) {
+      note(past.lost_node, false);
+    }
+  }
+}
+
 void ClusterPast::note_borrowing() {
   std::map<std::string, std::int64_t> charged = charged_gpus();
   for (const auto& [name, queue] : server_.all("clusterqueues"))
@@ -69,6 +97,7 @@ void ClusterPast::note_node(const Json& before, const Json& after) {
   NodePast& past = by_node_[name_of(after.is_null() ? before : after)];
   by_resource_["nodes"] = past.changed = past.usage_changed = loop_.now();
   note(past.drained, after.is_null() || field(after, {"spec", "unschedulable"}) == true);
+  note(past.unhealthy, !is_healthy(after));
   if (before.is_null() == after.is_null()) return;
   for (const auto& [name, each] : by_workload_) note_workload(name);
 }
@@ -146,7 +175,19 @@ void ClusterPast::note_workload(const std::string& name) {
   note_incomplete(past, is_incomplete);
   if (owner.is_null()) return;
   past.least = std::min(past.least, least_pods(owner) - succeeded);
+  note_size(past, owner, succeeded);
   note_terms(past, owner, spec);
+}
+
+/// Pods may differ from their template.
+void ClusterPast::note_size(WorkloadPast& past, const Json& owner, std::int64_t succeeded) {
+  std::int64_t smallest = gpus_of(owner["spec"]["template"]), largest = smallest;
+  for (const std::string& each : workloads_.pods_of(name_of(owner))) {
+    smallest = std::min(smallest, gpus_of(server_.get("pods", each)));
+    largest = std::max(largest, gpus_of(server_.get("pods", each)));
+  }
+  past.fewest_gpus = std::min(past.fewest_gpus, smallest * (least_pods(owner) - succeeded));
+  past.most_gpus = std::max(past.most_gpus, largest * least_pods(owner));
 }
 
 void ClusterPast::note_tree(const Json& group) {
@@ -158,6 +199,9 @@ void ClusterPast::note_tree(const Json& group) {
   for (const auto& [replica, is_whole] : whole_replicas(group, runs))
     note_incomplete(by_replica_[replica], !is_whole);
   note_incomplete(past, !has_enough_replicas(group, runs));
+  past.fewest_gpus = 0;  // The minimum of a tree is somewhere below its whole size.
+  past.most_gpus =
+      std::max(past.most_gpus, kGpusPerNode * std::ssize(workloads_.pods_of(name_of(group))));
   note_terms(past, group, group["spec"]);
 }
 

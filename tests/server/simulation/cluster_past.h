@@ -17,11 +17,15 @@ struct WorkloadPast {
   std::int64_t changed = kNever;  // Its object changed, or one of its pods ended.
   std::int64_t waited = kNever, started_pod = kNever, suspended = kNever, inactive = kNever;
   std::int64_t incomplete = kNever, incomplete_since = kNever;
+  std::int64_t lost_node = kNever;  // A slot was on a broken node, and it was not whole since.
+  /// The GPUs of its minimum size were never below the first, and never above the second.
+  std::int64_t fewest_gpus = INT64_MAX, most_gpus = 0;
   std::int64_t staying = 0;  // This counts the running pods that its owner still wants.
 };
 
 struct NodePast {
   std::int64_t changed = kNever, usage_changed = kNever;
+  std::int64_t unhealthy = kNever;
   std::int64_t drained = kNever;  // It was cordoned or deleted.
   std::int64_t guarded = kNever;  // It had an idle check that a budget covers.
 };
@@ -43,6 +47,10 @@ class ClusterPast {
   /// Returns true if the other queue is in the same cohort, and has borrowed since that time.
   bool may_reclaim(const std::string& own, const std::string& other, std::int64_t since);
 
+  void set_protected_gpus(std::int64_t gpus) { protected_gpus_ = gpus; }
+  std::int64_t protected_gpus() const { return protected_gpus_; }
+  /// Returns true if the first workload may have had the right to displace the second since then.
+  bool may_displace(const WorkloadPast& gang, const WorkloadPast& victim, std::int64_t since) const;
   /// Counts the running pods of a workload whose nodes exist.
   std::int64_t running(const std::string& name);
   /// Returns the racks of those pods that have this part_of().
@@ -66,6 +74,9 @@ class ClusterPast {
   void note_pod(const Json& before, const Json& after);
   void note_gang(const Json& before, const Json& after);
   void note_workload(const std::string& name);
+  void note_size(WorkloadPast& past, const Json& owner, std::int64_t succeeded);
+  bool is_broken(const std::string& node);
+  void note_lost_nodes();
   void note_tree(const Json& group);
   void note_incomplete(WorkloadPast& past, bool is_incomplete);
   void note_terms(WorkloadPast& past, const Json& owner, const Json& spec);
@@ -81,6 +92,7 @@ class ClusterPast {
   std::map<std::string, WorkloadPast> by_workload_, by_replica_;
   std::map<std::string, NodePast> by_node_;
   std::map<std::string, std::int64_t> by_resource_, borrowed_;
+  std::int64_t protected_gpus_ = 0;
 };
 
 }  // namespace tessera::simulation

@@ -22,6 +22,7 @@ class Controllers {
   void set_rejecting(const std::string& node, bool rejects);
   /// Returns true if the node has ever been unbindable, so that a gang may be avoiding it.
   bool was_unbindable(const std::string& node) const { return once_unbindable_.contains(node); }
+  bool is_rejecting(const std::string& node) const { return rejecting_.contains(node); }
   /// Taints all nodes, as cloud providers do with GPU nodes.
   void taint_gpu_nodes();
   /// A node that is ready again keeps its NoExecute taint for this time.

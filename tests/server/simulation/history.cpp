@@ -34,6 +34,7 @@ class History : public Cluster {
     const std::int64_t third = loop.between(0, 2);
     calm_ = third == 0;
     sound_network_ = third <= 1;
+    checker.allow_displacement(options_.protected_gpus);
     checker.check_stops();
     checker.check_repairs();
     checker.check_restarts();
@@ -45,7 +46,11 @@ class History : public Cluster {
     for (std::int64_t i = loop.between(2, 12); i > 0; --i)
       sometime([this, i] { submit("job" + std::to_string(i)); });
     for (std::int64_t i = loop.between(0, 3); i > 0; --i) sometime([this] { harm_node(nodes_); });
-    if (loop.percent(60)) training_.start(racks_, rack_size_);
+    if (options_.protected_gpus > 0 && loop.percent(70)) {
+      training_.start_beside_small_jobs(racks_, rack_size_);
+    } else if (loop.percent(60)) {
+      training_.start(racks_, rack_size_);
+    }
     if (!server.get("clusterqueues", "lab").is_null()) start_lab_jobs();
     for (std::int64_t i = calm_ ? 0 : loop.between(sound_network_ ? 1 : 0, 3); i > 0; --i)
       sometime([this] { harm_replica(); });
@@ -98,6 +103,8 @@ class History : public Cluster {
     options_.profile = loop.one_of<std::string>({"hasty", "reserving", "patient"});
     if (network.bug == PlantedBug::kNoHeldNodes) options_.open_slots = "Move";
     if (const char* value = std::getenv("TESSERA_OPEN_SLOTS")) options_.open_slots = value;
+    if (seed_ % 7 < 2 && options_.open_slots == "Preempt")
+      options_.protected_gpus = kGpusPerNode * (seed_ % 28 == 0 ? 3 : 2);
     options_.settings.reclaim_ignores_budgets = loop.percent(30);
     options_.settings.lease_duration = loop.one_of<std::int64_t>({5, 15}) * kSecond;
     options_.settings.bind_timeout =

@@ -28,9 +28,11 @@ enum class PlantedBug : std::uint8_t {
   kRewritesGangs,     // A field of each Gang is lost, and written again.
   kNoHeldNodes,       // Open slots hold no nodes.
   // These break guarantee 3.
-  kEvictsAtTakeover,  // A new leader evicts the running gangs.
-  kIgnoresSpares,     // An open slot fits no node.
-  kWholeBudget,       // Each victim gets the whole disruption budget.
+  kEvictsAtTakeover,    // A new leader evicts the running gangs.
+  kIgnoresSpares,       // An open slot fits no node.
+  kWholeBudget,         // Each victim gets the whole disruption budget.
+  kDisplacesProtected,  // The protected size is taken to be one node larger.
+  kDisplacesHigher,     // All priorities are taken to be equal.
 };
 
 /// Misspells each occurrence of the key.

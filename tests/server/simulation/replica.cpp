@@ -10,9 +10,11 @@ namespace tessera::simulation {
 namespace {
 
 /// Under the profile `reserving`, a blocked gang gets its reservation at once.
-std::string configuration_of(const ReplicaOptions& options) {
+std::string configuration_of(const ReplicaOptions& options, PlantedBug bug) {
+  const bool misreads_size = bug == PlantedBug::kDisplacesProtected && options.protected_gpus > 0;
   const std::string replacement =
-      "replacement: {maxWait: 40s, openSlots: " + options.open_slots + "}";
+      "replacement: {maxWait: 40s, openSlots: " + options.open_slots + ", protectedGpus: " +
+      std::to_string(options.protected_gpus + (misreads_size ? kGpusPerNode : 0)) + "}";
   return R"(
 apiVersion: tessera.dev/v1alpha1
 kind: Configuration
@@ -30,6 +32,8 @@ profiles:
 void plant(PlantedBug bug, live::Manifest& copy) {
   std::string& metadata = copy.body.metadata;
   if (bug == PlantedBug::kNoPodCharge) hide("cluster-queue", metadata);
+  if (bug == PlantedBug::kDisplacesHigher && copy.kind == "Job")
+    hide("priorityClassName", copy.body.spec);
   const std::size_t at = metadata.find("\"tessera.dev/scheduled");
   if (bug == PlantedBug::kIgnoresMinimum && copy.kind == "Job" && at != std::string::npos &&
       metadata.find("min-member") == std::string::npos)
@@ -94,7 +98,7 @@ Replica::Replica(Network& network, const std::string& identity, ReplicaOptions o
   require(scheduler->recover(options_.journal, false));
   for (const server::ItemChange& each : scheduler->everything().items)
     recovered_.push_back(each.item);
-  server::Setup setup{configuration_of(options_), options_.profile};
+  server::Setup setup{configuration_of(options_, network.bug), options_.profile};
   setup.role = server::ClusterRole::kStandby;
   require(intake_.emplace(std::move(scheduler), 0, arrivals_)
               .configure(setup, options_.settings, process_.wall_time()));

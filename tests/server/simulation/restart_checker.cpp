@@ -87,6 +87,8 @@ void RestartChecker::note_admitted(const Json& job, const Json& gang, Run& run) 
 
 void RestartChecker::follow(const std::string& resource, const Json& before, const Json& after) {
   if (resource != "gangs") return;
+  recovering_.erase(owner_of(before));
+  if (field(after, {"status", "recovering"}) == true) recovering_.insert(owner_of(after));
   if (!is_admitted(before) && is_admitted(after)) admitted_at_[name_of(after)] = loop_.now();
   const auto found = runs_.find(owner_of(before));
   if (found == runs_.end() || !is_admitted(before)) return;
@@ -221,6 +223,11 @@ bool RestartChecker::may_evict(const Json& job, const Json& gang) {
   const bool is_protected = !server_.get("poddisruptionbudgets", app_of_gang(gang)).is_null() ||
                             server_.get("jobs", owner_of(gang)).is_null();
   if (is_protected) return false;
+  const WorkloadPast &own = past_.workload(name_of(job)), &victim = past_.workload(owner_of(gang));
+  const bool displaces = recovering_.contains(name_of(job)) &&
+                         victim.most_gpus < past_.protected_gpus() &&
+                         priority_of(gang) <= *own.priorities.begin();
+  if (displaces) return true;
   const std::string& queue = text(admission_of(gang), {"clusterQueue"});
   if (queue == queue_of(job))
     return priority_of(gang) < *past_.workload(name_of(job)).priorities.begin();

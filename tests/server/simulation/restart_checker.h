@@ -43,6 +43,7 @@ class RestartChecker {
   ClusterPast& past_;
   std::map<std::string, Run> runs_;                  // by Job
   std::map<std::string, std::int64_t> admitted_at_;  // by Gang
+  std::set<std::string> recovering_;                 // The Gangs of these Jobs say so.
 };
 
 }  // namespace tessera::simulation

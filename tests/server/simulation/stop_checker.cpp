@@ -10,6 +10,7 @@ constexpr Verdict kRequested{"stop", "the gang is not active"},
     kDeadlinePassed{"stop", "a pod is missing at its deadline, and no spare fits"},
     kReplicaBroken{"stop", "its replica has lost a node"},
     kPreemptorStarts{"stop", "the preemptor starts"},
+    kMayDisplace{"displacement", "a protected gang has lost a node, and its victim is smaller"},
     kNodeNeeded{"victim", "the preemptor gets one of its nodes"},
     kQuotaNeeded{"victim", "the preemptor lacks quota"},
     kPromiseUnseen{"victim", "no Gang has shown the room of the preemptor", 2},
@@ -88,6 +89,7 @@ void StopChecker::follow(const std::string& resource, const Json& before, const 
 
 void StopChecker::check_stop(const std::string& name, const Statement& stated) {
   if (past_.workload(name).inactive >= network_.lag.horizon()) return network_.pass(kRequested);
+  if (stated.message.find("(Repair)") != std::string::npos) return check_displacement(name, stated);
   if (stated.reason == "Preempted") return check_preemption(name, stated);
   check_missing_pod(name, stated);
 }
@@ -205,9 +207,25 @@ void StopChecker::check_preemption(const std::string& victim, const Statement& s
     return loop_.after(kLongestStop, [=, this] { check_later_borrower(stop, message); });
   if (stop.preemptors.empty())
     return network_.report(3, victim + " is stopped, although nobody may preempt it: " + message);
+  follow_up(stop, named.empty() ? Statement() : stated);
+}
+
+void StopChecker::check_displacement(const std::string& victim, const Statement& stated) {
+  const std::size_t end = stated.message.find(", which has lost a node"),
+                    begin = stated.message.rfind('/', end) + 1;
+  const std::string gang = stated.message.substr(begin, end - begin);
+  if (!past_.may_displace(past_.workload(gang), past_.workload(victim), stated.horizon))
+    return network_.report(
+        3, victim + " is stopped, although " + gang + " may not displace it: " + stated.message);
+  network_.pass(kMayDisplace);
+  follow_up({victim, {gang}, loop_.now(), network_.lag.horizon()}, stated);
+}
+
+/// The preemptor must start, and must need the victim if the statement has its slots.
+void StopChecker::follow_up(const Preemption& stop, const Statement& stated) {
   if (network_.serves_deletion) budget_ignored_at_[stop.preemptors[0]] = stop.time;
-  if (!named.empty() && !stated.slots.empty())
-    loop_.after(Lag::kUsual, [=, this] { check_need(victim, stop.preemptors[0], stated); });
+  if (!stated.slots.empty())
+    loop_.after(Lag::kUsual, [=, this] { check_need(stop.victim, stop.preemptors[0], stated); });
   await_preemptor(stop);
 }
 
@@ -284,7 +302,9 @@ std::optional<Verdict> StopChecker::later_obstacle(const Preemption& stop,
     if (!holds_room_) return kRoomNotHeld;
     const bool was_promoted = other.changed >= stop.time && other.priorities.size() > 1 &&
                               *other.priorities.rbegin() > *own.priorities.rbegin();
-    if ((name != stop.victim || was_promoted) && may_preempt(other, own, kNever)) return kOvertaken;
+    const bool may_evict =
+        may_preempt(other, own, kNever) || past_.may_displace(other, own, stop.horizon);
+    if ((name != stop.victim || was_promoted) && may_evict) return kOvertaken;
   }
   if (past_.changed("nodes") >= stop.horizon) return kNodeChanged;
   for (const char* resource :

@@ -40,6 +40,8 @@ class StopChecker {
   void check_missing_pod(const std::string& name, const Statement& stated);
   bool spares_fit(const std::string& name, const Statement& stated);
   void check_preemption(const std::string& victim, const Statement& stated);
+  void check_displacement(const std::string& victim, const Statement& stated);
+  void follow_up(const Preemption& stop, const Statement& stated);
   void check_later_borrower(const Preemption& stop, const std::string& message);
   void note_promise(const Json& gang);
   void check_need(const std::string& victim, const std::string& preemptor, const Statement& stated);

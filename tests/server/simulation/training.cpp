@@ -8,14 +8,31 @@ void Training::start(std::int64_t racks, std::int64_t rack_size) {
   JobSpec job = spec_of("train", std::max<std::int64_t>(2, rack_size - loop_.between(0, 1)));
   if (racks > 1 && loop_.percent(35)) job.slice = std::exchange(job.pods, 2 * job.pods);
   submit(job);
-  for (std::int64_t i = loop_.between(1, 2); i > 0; --i) {
+  harm_nodes(loop_.between(1, 2));
+  if (loop_.percent(40)) crash_repeatedly(loop_.one_of<std::int64_t>({1, 1, 20}));
+}
+
+void Training::start_beside_small_jobs(std::int64_t racks, std::int64_t rack_size) {
+  JobSpec job = spec_of("train", std::max<std::int64_t>(2, rack_size - loop_.between(0, 2)));
+  if (racks > 1 && loop_.percent(50)) job.slice = std::exchange(job.pods, 2 * job.pods);
+  submit(job);
+  for (std::int64_t i = std::min<std::int64_t>(6, racks * rack_size - job.pods + 1); i > 0; --i) {
+    JobSpec small = spec_of("filler" + std::to_string(i), loop_.one_of<std::int64_t>({1, 1, 2}));
+    small.queue = "b";
+    if (loop_.percent(70)) small.priority_class = job.priority_class;
+    ports_.sometime([=, this] { cluster_.add_job(small); }, 10 * kSecond);
+  }
+  loop_.after(10 * kSecond, [this] { harm_nodes(3); });
+}
+
+void Training::harm_nodes(std::int64_t times) {
+  for (; times > 0; --times) {
     ports_.sometime(
         [this] {
           if (const auto nodes = nodes_of("train"); !nodes.empty()) ports_.harm_node(nodes);
         },
         60 * kSecond);
   }
-  if (loop_.percent(40)) crash_repeatedly(loop_.one_of<std::int64_t>({1, 1, 20}));
 }
 
 JobSpec Training::spec_of(const std::string& name, std::int64_t pods) {

@@ -19,10 +19,13 @@ class Training {
 
   /// Submits the Jobs, and plans their failures.
   void start(std::int64_t racks, std::int64_t rack_size);
+  /// As start(), but the Job arrives first, and small Jobs take the nodes that it leaves.
+  void start_beside_small_jobs(std::int64_t racks, std::int64_t rack_size);
 
  private:
   JobSpec spec_of(const std::string& name, std::int64_t pods);
   void submit(const JobSpec& job);
+  void harm_nodes(std::int64_t times);
   void start_rivals(std::int64_t rack_size);
   void crash_repeatedly(std::int64_t times);
   std::vector<std::string> nodes_of(const std::string& name);

@@ -84,6 +84,8 @@ TEST(Histories, ReachTheHardCases) {
                                    R"("reason":"NodeFailures")",
                                    R"("reason":"Reserved")",
                                    R"("reason":"Partial")",
+                                   R"("recovering":true)",
+                                   "(Repair)",
                                    R"("term":3)",
                                    "tessera.dev/term",
                                    "/binding 409",
@@ -165,6 +167,40 @@ TEST(PlantedConnectorBugs, WholeBudgetBreaksGuarantee3) {
   };
   EXPECT_THAT(violation_with(PlantedBug::kWholeBudget), testing::StartsWith("guarantee 3"));
   EXPECT_EQ(violation_with({}), "");
+}
+
+/// A Job of three pods loses a node, and the other Job has the rest of its rack.
+std::string violation_of_displacement(PlantedBug bug, const JobSpec& other) {
+  Cluster cluster(1);
+  cluster.network.bug = bug;
+  cluster.checker.allow_displacement(8);
+  cluster.checker.check_stops();
+  cluster.add_rack("r", 3 + other.pods);
+  for (const char* queue : {"a", "b"}) cluster.add_queue(queue, 16);
+  for (const int value : {1, 2}) {
+    Json priority = named("p" + std::to_string(value));
+    priority["value"] = value;
+    cluster.server.put("priorityclasses", priority);
+  }
+  cluster.start({.profile = "hasty", .protected_gpus = 8});
+  cluster.add_job({.name = "train", .pods = 3, .priority_class = "p1"});
+  cluster.run(10);
+  cluster.add_job(other);
+  cluster.run(10);
+  cluster.controllers.set_gpus("r-0", 0);
+  cluster.run(100);
+  return cluster.checker.violation();
+}
+
+TEST(PlantedConnectorBugs, DisplacingAProtectedOrHigherGangBreaksGuarantee3) {
+  const std::pair<PlantedBug, JobSpec> cases[] = {
+      {PlantedBug::kDisplacesProtected, {"other", 2, Way::kGate, "b", kGpusPerNode, "p1"}},
+      {PlantedBug::kDisplacesHigher, {"other", 1, Way::kGate, "b", kGpusPerNode, "p2"}}};
+  for (const auto& [bug, other] : cases) {
+    EXPECT_THAT(violation_of_displacement(bug, other),
+                testing::ContainsRegex("^guarantee 3.*train may not displace it"));
+    EXPECT_EQ(violation_of_displacement({}, other), "");
+  }
 }
 
 TEST(PlantedConnectorBugs, NoHeldNodesBreaksGuarantee8) {
